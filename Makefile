@@ -13,7 +13,7 @@ run: release ## build muster and show it at work (the default)
 
 release: deps-build
 	@cmake --preset release -B $(BUILD)/release
-	@cmake --build $(BUILD)/release --parallel $(JOBS)
+	@cmake --build $(BUILD)/release --parallel $(JOBS) --target muster
 
 test: deps-build deps-tests ## build with every assertion on, run all tests
 	@cmake --preset debug -B $(BUILD)/debug
@@ -30,7 +30,8 @@ package: release deps-e2e ## make the Debian package
 coverage: deps-build deps-tests ## which lines and branches the tests execute
 	@tools/coverage --build $(BUILD)/cov --jobs $(JOBS) --min src/plugins=95
 
-bench: release ## measure; one JSON line per benchmark
+bench: deps-tests release ## measure; one JSON line per benchmark
+	@cmake --build $(BUILD)/release --parallel $(JOBS) --target benchmarks
 	@bench/run
 
 compare: release deps-e2e ## muster and kube-scheduler, end to end, on one API server (an hour; --quick: bench/compare)
