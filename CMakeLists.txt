@@ -82,9 +82,9 @@ target_compile_definitions(mst_version INTERFACE
 
 # --- rooms ----------------------------------------------------------------------------------------
 
-# From the bottom up: a room sees itself and those before it (STYLE.md 1, tools/tidy).
-set(rooms base codec api cluster cel dra framework plugins queue placement preempt cycle
-          client server controllers sim daemon cli)
+file(STRINGS src/layers.txt rooms REGEX "^[a-z]")
+list(TRANSFORM rooms REPLACE " .*" "")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/layers.txt)
 # pkg-config modules that a room is linked with.
 set(packages_codec yaml-0.1)
 set(packages_client libcurl libevent openssl)
@@ -126,7 +126,7 @@ endif()
 # The library of the room that has <name>.c, or of everything if there is none. What tests/ has
 # itself (the harness) needs the lowest room only.
 function(room_of name out)
-  file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/*/${name}.c)
+  file(GLOB found ${PROJECT_SOURCE_DIR}/src/*/${name}.c)
   set(${out} ${everything} PARENT_SCOPE)
   if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${name}.c)
     set(${out} mst_base PARENT_SCOPE)

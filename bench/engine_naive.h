@@ -7,7 +7,7 @@
 #ifndef MST_BENCH_ENGINE_NAIVE_H
 #define MST_BENCH_ENGINE_NAIVE_H
 
-#include "framework/framework.h"
+#include "eval/framework.h"
 
 /*
  * Picks a node for each of the pods in order, placing each before the next one, and takes all of

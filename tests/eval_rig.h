@@ -10,7 +10,7 @@
 #include "base/rng.h"
 #include "base/sort.h"
 #include "cluster/affinity.h"
-#include "framework/eval.h"
+#include "eval/eval.h"
 #include "plugins/registry.h"
 
 enum { EVAL_KINDS = 10, EVAL_PODS = 60, EVAL_ZONES = 3 };

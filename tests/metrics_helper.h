@@ -5,8 +5,8 @@
 #ifndef MST_METRICS_HELPER_H
 #define MST_METRICS_HELPER_H
 
-#include "daemon/metrics_scheduler.h"
 #include "engine_helper.h"
+#include "metrics/metrics_scheduler.h"
 #include "tap.h"
 
 struct world {

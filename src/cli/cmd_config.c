@@ -4,9 +4,9 @@
 #include <stdio.h>
 
 #include "cli/setup.h"
-#include "cli/table.h"
+#include "manifest/files.h"
 #include "plugins/registry.h"
-#include "sim/files.h"
+#include "view/table.h"
 
 /* How a diagnostic about the gates names its place. */
 #define GATES "--feature-gates"

@@ -7,10 +7,10 @@
 #include <stdio.h>
 
 #include "base/sort.h"
-#include "cli/explain_print.h"
 #include "cli/report.h"
 #include "cli/setup.h"
-#include "cli/table.h"
+#include "view/explain_print.h"
+#include "view/table.h"
 
 struct target {
     bool any; /* no target: everything that is pending */

@@ -9,7 +9,7 @@
 #include "cli/scheduler_flags.h"
 #include "cli/serving_flags.h"
 #include "cli/setup.h"
-#include "daemon/clock.h"
+#include "client/clock.h"
 #include "daemon/process.h"
 #include "sim/clock.h"
 

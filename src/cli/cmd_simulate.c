@@ -8,7 +8,7 @@
 
 #include "cli/report.h"
 #include "cli/setup.h"
-#include "cli/table.h"
+#include "view/table.h"
 
 enum {
     EFFECT_ATTEMPTS = 6, /* -o effects without --max-attempts: as the reference program */

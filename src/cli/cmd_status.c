@@ -3,9 +3,9 @@
  */
 #include <stdio.h>
 
-#include "cli/output.h"
 #include "cli/setup.h"
 #include "cli/status.h"
+#include "view/output.h"
 
 static int print(struct mst_status_list *list, const struct mst_args *args, int64_t now_s)
 {

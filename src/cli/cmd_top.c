@@ -5,11 +5,11 @@
  */
 #include <stdio.h>
 
-#include "cli/output.h"
 #include "cli/setup.h"
-#include "cli/table.h"
 #include "cli/top.h"
 #include "sim/run.h"
+#include "view/output.h"
+#include "view/table.h"
 
 static int print(struct mst_top *top, const struct mst_args *args)
 {

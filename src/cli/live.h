@@ -10,7 +10,7 @@
 #include "base/log.h"
 #include "cli/command.h"
 #include "client/connection.h"
-#include "daemon/snapshot.h"
+#include "client/snapshot.h"
 
 /* The flags behind it, for the tables of commands. */
 #define MST_LIVE_FLAGS                                                                             \

@@ -11,8 +11,8 @@
 #ifndef MST_NAME_PROFILES_H
 #define MST_NAME_PROFILES_H
 
-#include "framework/config.h"
-#include "sim/scenario.h"
+#include "config/config.h"
+#include "manifest/scenario.h"
 
 /*
  * Replaces `config`, which is the default one, if the scenario has objects of a cluster and other

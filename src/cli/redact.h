@@ -4,7 +4,7 @@
 #ifndef MST_REDACT_H
 #define MST_REDACT_H
 
-#include "sim/doc.h"
+#include "codec/doc.h"
 
 /* What servers note for themselves and nobody else reads: metadata.managedFields. */
 void mst_redact_noise(struct mst_doc *object);

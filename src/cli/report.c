@@ -5,10 +5,10 @@
  */
 #include "cli/report.h"
 
-#include "cli/explain_print.h"
-#include "cli/output.h"
 #include "cli/report_internal.h"
-#include "sim/show.h"
+#include "manifest/show.h"
+#include "view/explain_print.h"
+#include "view/output.h"
 
 /* ---- shared ---- */
 

@@ -5,7 +5,7 @@
 #define MST_REPORT_INTERNAL_H
 
 #include "cli/report.h"
-#include "cli/table.h"
+#include "view/table.h"
 
 /* What a pod or a group is up to, in one word, with how it should look. */
 struct mst_standing {

@@ -18,8 +18,4 @@ struct mst_serving_setup {
 bool mst_serving_flags_read(const struct mst_args *args, struct mst_serving_setup *out);
 void mst_serving_setup_done(struct mst_serving_setup *setup);
 
-/* As mst_serving_options.explain. */
-int mst_serving_explain(void *ctx, struct mst_engine *engine, int64_t now_ns, struct mst_str kind,
-                        struct mst_str ns, struct mst_str name, bool json, struct mst_buf *out);
-
 #endif

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "cli/name_profiles.h"
-#include "daemon/clock.h"
+#include "client/clock.h"
 #include "plugins/registry.h"
 #include "sim/clock.h"
 

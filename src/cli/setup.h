@@ -8,8 +8,8 @@
 #include "base/log.h"
 #include "cli/live.h"
 #include "client/extender_client.h"
-#include "framework/config.h"
-#include "sim/scenario.h"
+#include "config/config.h"
+#include "manifest/scenario.h"
 
 /* The flags behind it, for the tables of commands. */
 #define MST_FILENAME_FLAG                                                                          \

@@ -9,8 +9,8 @@
 #define MST_STATUS_H
 
 #include "cli/live.h"
-#include "cli/table.h"
-#include "sim/scenario.h"
+#include "manifest/scenario.h"
+#include "view/table.h"
 
 struct mst_group_status {
     const struct mst_object *object; /* NULL: pods name it, but it is not there */

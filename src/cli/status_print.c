@@ -1,10 +1,10 @@
 /*
  * status_print.c - how PodGroups and lone pods stand, as a table and as JSON.
  */
-#include "cli/output.h"
 #include "cli/report_internal.h"
 #include "cli/status.h"
 #include "codec/json.h"
+#include "view/output.h"
 
 static const char *policy_of(const struct mst_group_status *group)
 {

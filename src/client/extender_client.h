@@ -10,7 +10,7 @@
 #define MST_EXTENDER_CLIENT_H
 
 #include "base/err.h"
-#include "framework/extender_call.h"
+#include "eval/extender_call.h"
 
 struct mst_extender_client;
 

@@ -32,7 +32,7 @@ struct mst_usage {
     uint32_t refs;
 };
 
-/* What a pod asks for that only a certain plugin can judge (framework/config.h `missing`). */
+/* What a pod asks for that only a certain plugin can judge (config/config.h `missing`). */
 enum {
     MST_NEEDS_POD_AFFINITY = 1 << 0, /* required (anti-)affinity among pods: InterPodAffinity */
     MST_NEEDS_SPREAD = 1 << 1,       /* a DoNotSchedule constraint: PodTopologySpread */

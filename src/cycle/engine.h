@@ -14,7 +14,7 @@
 #define MST_ENGINE_H
 
 #include "base/log.h"
-#include "framework/extender_call.h"
+#include "eval/extender_call.h"
 #include "queue/queue.h"
 
 struct mst_engine;

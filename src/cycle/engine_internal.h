@@ -5,8 +5,8 @@
 #define MST_ENGINE_INTERNAL_H
 
 #include "cycle/stats.h"
-#include "framework/batch.h"
-#include "framework/extender.h"
+#include "eval/batch.h"
+#include "eval/extender.h"
 #include "preempt/preempt.h"
 
 /* A bind that was sent; once answered, pod is MST_ROW_NONE. */

@@ -12,7 +12,7 @@
 #define MST_STATS_H
 
 #include "cycle/engine.h"
-#include "framework/batch.h"
+#include "eval/batch.h"
 #include "framework/marks.h"
 #include "queue/queue_stats.h"
 

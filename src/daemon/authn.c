@@ -12,8 +12,8 @@
 
 #include <openssl/evp.h>
 
+#include "client/clock.h"
 #include "daemon/authn_internal.h"
-#include "daemon/clock.h"
 
 enum { TTL_MS = 10000 };
 

@@ -3,8 +3,8 @@
  */
 #include "daemon/feeds.h"
 
-#include "daemon/followed.h"
-#include "sim/scenario.h"
+#include "client/followed.h"
+#include "manifest/scenario.h"
 
 enum { FEEDS_MAX = 24 };
 

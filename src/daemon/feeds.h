@@ -7,8 +7,8 @@
 #ifndef MST_FEEDS_H
 #define MST_FEEDS_H
 
+#include "client/discover.h"
 #include "client/reflector.h"
-#include "daemon/discover.h"
 #include "framework/gates.h"
 
 struct mst_feeds;

@@ -3,7 +3,7 @@
  */
 #include "daemon/objects.h"
 
-#include "sim/show.h"
+#include "manifest/show.h"
 
 void mst_objects_done(struct mst_objects *objects)
 {

@@ -9,7 +9,7 @@
 
 #include "api/api.h"
 #include "base/map.h"
-#include "framework/extender_call.h"
+#include "eval/extender_call.h"
 
 /* Zero-initialised is valid and empty. */
 struct mst_objects {

@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 #include "base/rng.h"
+#include "client/clock.h"
 #include "client/lease.h"
-#include "daemon/clock.h"
 
 enum {
     DRAIN_S = 25, /* a pod is killed 30 s after it was told to end */

@@ -5,9 +5,9 @@
 
 #include <event2/event.h>
 
+#include "client/clock.h"
 #include "cluster/volumes.h"
 #include "daemon/calls.h"
-#include "daemon/clock.h"
 #include "daemon/objects.h"
 
 /* Decisions made in one turn of the loop end after this long, so that answers are taken. */

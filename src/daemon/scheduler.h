@@ -13,9 +13,9 @@
 
 #include "client/writer.h"
 #include "daemon/feeds.h"
-#include "daemon/pod_amounts.h"
 #include "daemon/shadow.h"
-#include "sim/record.h"
+#include "metrics/pod_amounts.h"
+#include "record/record.h"
 
 struct mst_scheduler;
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "daemon/endpoints.h"
-#include "daemon/metrics_scheduler.h"
+#include "metrics/metrics_scheduler.h"
 
 enum {
     /* A lease that nobody renews is a sick process only this long after it expired. */

@@ -11,8 +11,8 @@
 #include "client/lease.h"
 #include "cycle/stats.h"
 #include "daemon/authn.h"
-#include "daemon/metrics_component.h"
 #include "daemon/scheduler.h"
+#include "metrics/metrics_component.h"
 
 struct mst_serving;
 
@@ -69,5 +69,9 @@ void mst_serving_show(struct mst_serving *serving, struct mst_scheduler *schedul
                       const struct mst_lease *lease);
 /* /readyz fails: the process is about to end. */
 void mst_serving_ending(struct mst_serving *serving);
+
+/* As mst_serving_options.explain. */
+int mst_serving_explain(void *ctx, struct mst_engine *engine, int64_t now_ns, struct mst_str kind,
+                        struct mst_str ns, struct mst_str name, bool json, struct mst_buf *out);
 
 #endif

@@ -9,7 +9,7 @@
 #include <event2/event.h>
 
 #include "base/map.h"
-#include "daemon/clock.h"
+#include "client/clock.h"
 
 enum { PATIENCE_MS = 30000, SWEEP_MS = 1000 };
 

@@ -175,7 +175,7 @@ enum {
 };
 
 /*
- * What of a pod its answers depend on, for signatures (framework/signature.h, plugins.md 5).
+ * What of a pod its answers depend on, for signatures (eval/signature.h, plugins.md 5).
  */
 enum {
     MST_SIGNS_NOTHING = 1 << 0, /* it can sign, and adds nothing */

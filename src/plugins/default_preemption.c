@@ -7,7 +7,7 @@
  * cluster; the framework only knows by this plugin that it is wanted, and with which arguments.
  */
 #include "cluster/preemptors.h"
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 #include "plugins/registry.h"
 
 static void done(void *instance)

@@ -15,7 +15,7 @@
 #include "plugins/score_range.h"
 #include "plugins/vector.h"
 
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 
 enum { AFFINITY = 1, ANTI = 2, EXISTING = 3 };
 

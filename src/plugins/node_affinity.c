@@ -6,7 +6,7 @@
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go
  */
 #include "base/sort.h"
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 #include "plugins/node_selector.h"
 #include "plugins/registry.h"
 

@@ -14,7 +14,7 @@
 #include "plugins/registry.h"
 #include "plugins/vector.h"
 
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 
 /* ---- instance ---- */
 

@@ -7,8 +7,8 @@
 #ifndef MST_PLUGINS_RESOURCE_INPUTS_H
 #define MST_PLUGINS_RESOURCE_INPUTS_H
 
+#include "config/plugin_args.h"
 #include "framework/plugin.h"
-#include "framework/plugin_args.h"
 
 struct mst_resource_input {
     uint32_t column;

@@ -5,7 +5,7 @@
 #ifndef MST_PLUGINS_SHAPE_H
 #define MST_PLUGINS_SHAPE_H
 
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 
 /*
  * The line's height at a utilization in percent, times 10: 0..100 for a checked shape, which has a

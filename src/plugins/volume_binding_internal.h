@@ -5,7 +5,7 @@
 #ifndef MST_PLUGINS_VOLUME_BINDING_INTERNAL_H
 #define MST_PLUGINS_VOLUME_BINDING_INTERNAL_H
 
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 #include "plugins/csi_translate.h"
 #include "plugins/node_selector.h"
 #include "plugins/registry.h"

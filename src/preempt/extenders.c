@@ -14,7 +14,7 @@
  * Source:     spec/preemption.md 5 (P6), 9; kubernetes v1.37 framework/preemption (callExtenders),
  *             pkg/scheduler/extender.go (ProcessPreemption).
  */
-#include "framework/extender.h"
+#include "eval/extender.h"
 #include "preempt/preempt_internal.h"
 
 /* One extender's turn. */

@@ -13,7 +13,7 @@
 #define MST_PREEMPT_H
 
 #include "cluster/awaited.h"
-#include "framework/eval.h"
+#include "eval/eval.h"
 
 /* What earlier searches found out, so that pods that are alike need not ask again. */
 struct mst_dry_cache;

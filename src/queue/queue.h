@@ -23,7 +23,7 @@
 #define MST_QUEUE_H
 
 #include "base/heap.h"
-#include "framework/framework.h"
+#include "eval/framework.h"
 
 typedef enum {
     MST_STORE_NONE, /* unknown to the queue: bound, gone, never added */

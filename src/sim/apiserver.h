@@ -14,8 +14,8 @@
 
 #include "base/heap.h"
 #include "cycle/engine.h"
+#include "manifest/scenario.h"
 #include "sim/clock.h"
-#include "sim/scenario.h"
 
 /* An object that exists or existed. Its history is kept for reports. */
 struct mst_served {

@@ -10,9 +10,9 @@
 #define MST_RUN_H
 
 #include "cycle/explain.h"
+#include "record/effect_lines.h"
+#include "record/record.h"
 #include "sim/apiserver.h"
-#include "sim/effect_lines.h"
-#include "sim/record.h"
 #include "sim/use.h"
 
 struct mst_run;

@@ -3,8 +3,8 @@
  *
  * Invariants: a call takes no virtual time; what it answers is told before the next step.
  */
+#include "manifest/show.h"
 #include "sim/run_internal.h"
-#include "sim/show.h"
 
 struct bodies {
     struct mst_run *run;

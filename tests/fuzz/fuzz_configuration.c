@@ -2,7 +2,7 @@
  * fuzz_configuration.c - any bytes as a KubeSchedulerConfiguration: no crash, and what is accepted
  * prints as a configuration that is accepted again.
  */
-#include "framework/config.h"
+#include "config/config.h"
 #include "plugins/registry.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);

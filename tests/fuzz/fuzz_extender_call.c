@@ -2,7 +2,7 @@
  * fuzz_extender_call.c - any bytes as the answer of an extender, for every verb: no crash, and
  * either an error or an answer, never half of one.
  */
-#include "framework/extender_call.h"
+#include "eval/extender_call.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -1,5 +1,5 @@
 /* KubeSchedulerConfiguration: documents, merge and expansion, args, and every refusal's words. */
-#include "framework/config.h"
+#include "config/config.h"
 #include "tap.h"
 
 /* ---- the names and points of the plugins; nothing of them is ever called here ---- */

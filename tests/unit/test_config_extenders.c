@@ -1,6 +1,6 @@
 /* Extenders of a configuration: order of calls, defaults, TLS, resources taken from Fit. */
 #include "codec/json.h"
-#include "framework/config_internal.h"
+#include "config/config_internal.h"
 #include "tap.h"
 
 static mst_rc any_init(const struct mst_view *view, const struct mst_value *args,

@@ -1,7 +1,7 @@
 /* A configuration written in full: it reads back as itself, and every default is in it. */
 #include "codec/json.h"
-#include "framework/config.h"
-#include "framework/plugin_args.h"
+#include "config/config.h"
+#include "config/plugin_args.h"
 #include "tap.h"
 
 static mst_rc any_init(const struct mst_view *view, const struct mst_value *args,

@@ -1,5 +1,5 @@
 /* Values of a configuration document: Go's durations in and out, paths, types. */
-#include "framework/config_internal.h"
+#include "config/config_internal.h"
 #include "tap.h"
 
 struct fixture {

@@ -1,7 +1,7 @@
 /* Who may enter the queue while its victims are being evicted; arguments; the hint. */
 #include "cluster/preemptors.h"
 #include "cluster_helper.h"
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 #include "plugins/registry.h"
 #include "tap.h"
 

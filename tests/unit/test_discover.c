@@ -1,5 +1,5 @@
 /* What is served is asked for once, and again until there is an answer. */
-#include "daemon/discover.h"
+#include "client/discover.h"
 
 #include "fake_client.h"
 #include "tap.h"

@@ -1,5 +1,5 @@
 /* Changeable JSON values: copied from a tape, changed, written. */
-#include "sim/doc.h"
+#include "codec/doc.h"
 
 #include "tap.h"
 

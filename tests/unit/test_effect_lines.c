@@ -1,5 +1,5 @@
 /* Effects as JSON lines: fields, patches, order within a cycle, the last line. */
-#include "sim/effect_lines.h"
+#include "record/effect_lines.h"
 
 #include "tap.h"
 

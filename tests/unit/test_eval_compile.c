@@ -1,6 +1,6 @@
 /* What plugins may answer before any node is looked at, and what becomes of it. */
 #include "cluster_helper.h"
-#include "framework/eval.h"
+#include "eval/eval.h"
 #include "tap.h"
 
 /* One plugin's answers; the instance. */

@@ -1,5 +1,5 @@
 /* Explanations and scores as text and as JSON. */
-#include "cli/explain_print.h"
+#include "view/explain_print.h"
 
 #include "tap.h"
 

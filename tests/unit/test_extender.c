@@ -1,7 +1,7 @@
 /* Questions and answers of one attempt: what is kept, what is dropped, when there are too many. */
 #include <stdio.h>
 
-#include "framework/extender.h"
+#include "eval/extender.h"
 #include "tap.h"
 
 struct book {

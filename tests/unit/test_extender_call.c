@@ -1,5 +1,5 @@
 /* What extenders are sent and what is made of their answers; errors as upstream prints them. */
-#include "framework/extender_call.h"
+#include "eval/extender_call.h"
 #include "tap.h"
 
 static void write_pod(void *ctx, const struct mst_ext_pod *pod, struct mst_json_writer *w)

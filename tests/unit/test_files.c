@@ -1,5 +1,5 @@
 /* Files, directories and standard input, in a fixed order; what cannot be read is told. */
-#include "sim/files.h"
+#include "manifest/files.h"
 
 #include <stdio.h>
 #include <stdlib.h>

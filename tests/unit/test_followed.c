@@ -1,5 +1,5 @@
 /* The table of what is followed: consistent with itself and with the kinds. */
-#include "daemon/followed.h"
+#include "client/followed.h"
 
 #include "api/api.h"
 #include "tap.h"

@@ -1,5 +1,5 @@
 /* What Go 1.26's json.Decoder says; the texts were printed by it. */
-#include "framework/go_json.h"
+#include "codec/go_json.h"
 #include "tap.h"
 
 static const struct {

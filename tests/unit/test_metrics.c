@@ -2,7 +2,7 @@
  * The registry of metrics, and its text as Prometheus' Go client prints it. Numbers are what Go's
  * strconv.FormatFloat(f, 'g', -1, 64) gave for them.
  */
-#include "server/metrics.h"
+#include "metrics/metrics.h"
 
 #include <math.h>
 

@@ -1,5 +1,5 @@
 /* What every component counts: requests, its process, versions, gates, leading, health checks. */
-#include "daemon/metrics_component.h"
+#include "metrics/metrics_component.h"
 
 #include "client/exec_plugin.h"
 

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "base/sort.h"
-#include "daemon/metrics_component.h"
-#include "daemon/metrics_families.h"
+#include "metrics/metrics_component.h"
+#include "metrics/metrics_families.h"
 #include "tap.h"
 #include "upstream_metrics.h"
 

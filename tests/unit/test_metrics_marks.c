@@ -2,7 +2,7 @@
  * Histograms of what the engine marks: the stopwatches against a clock that the test moves, each
  * family's labels, and an engine whose clock goes on by a microsecond whenever it is read.
  */
-#include "daemon/metrics_marks.h"
+#include "metrics/metrics_marks.h"
 
 #include <stdlib.h>
 

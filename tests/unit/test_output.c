@@ -1,5 +1,5 @@
 /* Ages in one unit; JSON as YAML. */
-#include "cli/output.h"
+#include "view/output.h"
 
 #include "tap.h"
 

@@ -1,6 +1,6 @@
 /* pluginConfig's args: values and defaults of the plugins that are here, refusals of all. */
 #include "codec/yaml.h"
-#include "framework/plugin_args.h"
+#include "config/plugin_args.h"
 #include "tap.h"
 
 struct fixture {

@@ -1,5 +1,5 @@
 /* What /metrics/resources says of pods: families, units, labels, sharing, rows that come and go. */
-#include "daemon/pod_amounts.h"
+#include "metrics/pod_amounts.h"
 
 #include "cluster_helper.h"
 #include "tap.h"

@@ -1,8 +1,8 @@
 /* Who would have to go, as text and as JSON lines. */
 #include <stdio.h>
 
-#include "cli/explain_print.h"
 #include "tap.h"
+#include "view/explain_print.h"
 
 static struct mst_evictee gone[] = {
     { .pod = MST_STR("d/a"), .node = MST_STR("n1"), .priority = 5 },

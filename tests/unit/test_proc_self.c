@@ -1,5 +1,5 @@
 /* What is read from /proc: whole, in parts, damaged, and the real one. */
-#include "daemon/proc_self.h"
+#include "metrics/proc_self.h"
 
 #include "proc_fake.h"
 #include "tap.h"

@@ -1,5 +1,5 @@
 /* The linked plugins against the configuration's table of names. */
-#include "framework/config.h"
+#include "config/config.h"
 #include "plugins/registry.h"
 #include "tap.h"
 

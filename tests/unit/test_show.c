@@ -1,5 +1,5 @@
 /* Objects as the API server shows them, and that reading them back changes nothing. */
-#include "sim/show.h"
+#include "manifest/show.h"
 
 #include "sim_fixture.h"
 

@@ -1,7 +1,7 @@
 /* A cluster is listed kind by kind and page by page; what cannot be had is told apart. */
-#include "daemon/snapshot.h"
+#include "client/snapshot.h"
 
-#include "daemon/followed.h"
+#include "client/followed.h"
 #include "fake_client.h"
 #include "tap.h"
 

@@ -1,5 +1,5 @@
 /* Columns of text: widths, alignment, cuts, colours, nothing that steers a terminal. */
-#include "cli/table.h"
+#include "view/table.h"
 
 #include "tap.h"
 
