@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../tests/proto_vectors.h"
 #include "api/stream.h"
 #include "bench.h"
+#include "proto_vectors.h"
 
 enum { PODS = 10000, REDUCED_PODS = 500 };
 

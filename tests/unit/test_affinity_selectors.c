@@ -1,5 +1,5 @@
 /* test_affinity_selectors.c - default selectors: what means a pod, and when classes follow. */
-#include "cluster_objects.h"
+#include "cluster_rows.h"
 #include "tap.h"
 
 #define SERVICE(name, selector)                                                                    \
@@ -77,86 +77,85 @@ static void test_default_selector(struct mst_test *t)
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         t_case(t, cases[i].name);
         /* The pod after the objects, and before them: classes follow. */
-        struct mst_objects *o = objects_new("");
+        struct rows *o = rows_admitted("");
         struct mst_str pod =
             mst_arena_printf(&o->arena, POD("p", "app: a, tier: t, hash: h", "%s"), cases[i].owner);
-        objects_apply(o, cases[i].objects);
-        objects_apply(o, pod.p);
+        rows_apply(o, cases[i].objects);
+        rows_apply(o, pod.p);
         struct mst_label_selector selector;
-        mst_default_selector(&o->cluster, &objects_only(o, pod.p)->u.pod, &o->arena, &selector);
-        t_str(t, objects_selector_text(o, &selector), cases[i].want);
-        t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), cases[i].want);
+        mst_default_selector(&o->cluster, &rows_decode(o, pod.p)->u.pod, &o->arena, &selector);
+        t_str(t, rows_selector_text(o, &selector), cases[i].want);
+        t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), cases[i].want);
         mst_cluster_check(&o->cluster);
-        objects_free(o);
+        rows_free(o);
 
-        o = objects_new("");
-        objects_apply(o, mst_arena_printf(&o->arena, POD("p", "app: a, tier: t, hash: h", "%s"),
-                                          cases[i].owner)
-                             .p);
-        objects_apply(o, cases[i].objects);
-        t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), cases[i].want);
+        o = rows_admitted("");
+        rows_apply(o, mst_arena_printf(&o->arena, POD("p", "app: a, tier: t, hash: h", "%s"),
+                                       cases[i].owner)
+                          .p);
+        rows_apply(o, cases[i].objects);
+        t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), cases[i].want);
         mst_cluster_check(&o->cluster);
-        objects_free(o);
+        rows_free(o);
     }
 }
 
 static void test_changes_of_objects(struct mst_test *t)
 {
-    struct mst_objects *o = objects_new(POD("p", "app: a, tier: t", "") POD("q", "app: b", ""));
+    struct rows *o = rows_admitted(POD("p", "app: a, tier: t", "") POD("q", "app: b", ""));
     struct mst_cluster *c = &o->cluster;
     t_bool(t, c->pods_matter, false);
-    t_int(t, objects_pod(o, "p")->class_id, objects_pod(o, "q")->class_id);
-    t_int(t, objects_class(o, "p")->labels, UINT32_MAX);
-    objects_apply(o, SERVICE("s", "selector: {app: a}"));
+    t_int(t, rows_pod_row(o, "p")->class_id, rows_pod_row(o, "q")->class_id);
+    t_int(t, rows_class(o, "p")->labels, UINT32_MAX);
+    rows_apply(o, SERVICE("s", "selector: {app: a}"));
     t_bool(t, c->pods_matter, true);
     uint64_t g = c->selector_generation;
-    uint64_t q = objects_class(o, "q")->serial;
-    objects_apply(o, SERVICE("s", "selector: {app: a}, clusterIP: 10.0.0.1"));
+    uint64_t q = rows_class(o, "q")->serial;
+    rows_apply(o, SERVICE("s", "selector: {app: a}, clusterIP: 10.0.0.1"));
     t_int(t, c->selector_generation, g);
-    objects_apply(o, SERVICE("s", "selector: {tier: t}"));
+    rows_apply(o, SERVICE("s", "selector: {tier: t}"));
     t_ok(t, c->selector_generation > g);
-    t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), "tier=t");
-    t_int(t, objects_class(o, "q")->serial, q);
-    objects_apply(o,
-                  SERVICE("u", "selector: {tier: t}") SERVICE("v", "selector: {tier: t, app: a}"));
-    t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), "app=a,tier=t");
+    t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), "tier=t");
+    t_int(t, rows_class(o, "q")->serial, q);
+    rows_apply(o, SERVICE("u", "selector: {tier: t}") SERVICE("v", "selector: {tier: t, app: a}"));
+    t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), "app=a,tier=t");
     static const char *const gone[] = { "u", "v", "s", "s" };
     static const char *const left[] = { "app=a,tier=t", "tier=t", "nil", "nil" };
     for (size_t i = 0; i < MST_COUNT(gone); i++) {
         struct mst_object object = { .kind = MST_KIND_SERVICE };
         object.u.meta.name = mst_str_of(gone[i]);
-        object.u.meta.namespace_ = objects_sym(o, "default");
+        object.u.meta.namespace_ = rows_sym(o, "default");
         mst_cluster_selector_remove(c, &object);
-        t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), left[i]);
+        t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), left[i]);
     }
-    objects_apply(o, SERVICE("w", "selector: {app: a}")); /* takes a free place */
-    t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), "app=a");
+    rows_apply(o, SERVICE("w", "selector: {app: a}")); /* takes a free place */
+    t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), "app=a");
     mst_cluster_check(c);
-    objects_free(o);
+    rows_free(o);
 }
 
 static void test_owner_changes(struct mst_test *t)
 {
-    struct mst_objects *o =
-        objects_new(RS("r", "selector: {matchLabels: {app: a}}") POD("p", "app: a", ""));
-    t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), "nil");
-    objects_apply(o, POD("p", "app: a", OWNED("apps/v1", "ReplicaSet", "r", "true")));
-    t_str(t, objects_selector_text(o, &objects_class(o, "p")->default_selector), "app In a");
-    objects_free(o);
+    struct rows *o =
+        rows_admitted(RS("r", "selector: {matchLabels: {app: a}}") POD("p", "app: a", ""));
+    t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), "nil");
+    rows_apply(o, POD("p", "app: a", OWNED("apps/v1", "ReplicaSet", "r", "true")));
+    t_str(t, rows_selector_text(o, &rows_class(o, "p")->default_selector), "app In a");
+    rows_free(o);
 }
 
 static void test_own_constraints_need_no_default(struct mst_test *t)
 {
-    struct mst_objects *o = objects_new(
+    struct rows *o = rows_admitted(
         "{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: a}}, spec: "
         "{topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: "
         "DoNotSchedule, labelSelector: {matchLabels: {app: a}}}]}}\n---\n" SERVICE(
             "s", "selector: {app: a}"));
-    const struct mst_class *c = objects_class(o, "p");
+    const struct mst_class *c = rows_class(o, "p");
     t_int(t, c->spread.n, 1);
-    t_str(t, objects_selector_text(o, &c->spread.v[0].label_selector), "app=a");
+    t_str(t, rows_selector_text(o, &c->spread.v[0].label_selector), "app=a");
     t_bool(t, c->default_selector.set, false);
-    objects_free(o);
+    rows_free(o);
 }
 
 MST_TEST_MAIN(T(test_default_selector), T(test_changes_of_objects), T(test_owner_changes),

@@ -1,6 +1,6 @@
 /* test_copy.c - copies say the same after the original is gone; keys tell every field apart. */
 #include "cluster/copy.h"
-#include "cluster_objects.h"
+#include "cluster_rows.h"
 #include "tap.h"
 
 /* Each line differs from all others in one thing that decides. */
@@ -67,16 +67,16 @@ static void put_all(struct mst_buf *key, const struct mst_pod_spec *spec)
 }
 
 /* The spec of one text, decoded with symbols that all share. */
-static struct mst_objects *decode(struct mst_test *t, struct mst_syms *syms, size_t i)
+static struct rows *decode(struct mst_test *t, struct mst_syms *syms, size_t i)
 {
-    struct mst_objects *o = objects_new("");
+    struct rows *o = rows_admitted("");
     o->api.syms = syms;
     t_case(t, specs[i]);
-    (void)objects_only(o, mst_arena_printf(&o->arena,
-                                           "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: "
-                                           "{%s}}",
-                                           specs[i])
-                              .p);
+    (void)rows_decode(o, mst_arena_printf(&o->arena,
+                                          "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: "
+                                          "{%s}}",
+                                          specs[i])
+                             .p);
     return o;
 }
 
@@ -84,7 +84,7 @@ static void test_copies_outlive(struct mst_test *t)
 {
     struct mst_syms *syms = mst_syms_new();
     for (size_t i = 0; i < MST_COUNT(specs); i++) {
-        struct mst_objects *o = decode(t, syms, i);
+        struct rows *o = decode(t, syms, i);
         MST_AUTO(mst_buf) before = { 0 };
         MST_AUTO(mst_buf) after = { 0 };
         struct mst_arena arena = { 0 };
@@ -97,7 +97,7 @@ static void test_copies_outlive(struct mst_test *t)
         };
         copy.spread.v = mst_copy_spread(&arena, spec->spread.v, spec->spread.n);
         copy.spread.n = spec->spread.n;
-        objects_free(o); /* whatever the copy still borrows is gone now */
+        rows_free(o); /* whatever the copy still borrows is gone now */
         put_all(&after, &copy);
         t_ok(t, mst_str_eq(mst_buf_span(&before), mst_buf_span(&after)));
         mst_arena_done(&arena);
@@ -110,11 +110,11 @@ static void test_keys_tell_apart(struct mst_test *t)
     struct mst_syms *syms = mst_syms_new();
     struct mst_map seen = { 0 };
     for (size_t i = 0; i < MST_COUNT(specs); i++) {
-        struct mst_objects *o = decode(t, syms, i);
+        struct rows *o = decode(t, syms, i);
         MST_AUTO(mst_buf) key = { 0 };
         put_all(&key, &o->last->u.pod.spec);
         t_bool(t, mst_map_set(&seen, mst_buf_span(&key), i), true);
-        objects_free(o);
+        rows_free(o);
     }
     mst_map_done(&seen);
     mst_syms_free(syms);

@@ -3,7 +3,7 @@
 #include "codec/yaml.h"
 #include "tap.h"
 
-#include "unit/quantity_vectors.h"
+#include "quantity_vectors.h"
 
 struct setup {
     struct mst_arena arena;

@@ -1,6 +1,6 @@
 /* test_label_keys.c - classes tell pods apart by the labels that somebody asks for, no others. */
 #include "base/rng.h"
-#include "cluster_objects.h"
+#include "cluster_rows.h"
 #include "tap.h"
 
 #define POD(name, labels, spec)                                                                    \
@@ -12,30 +12,30 @@
 
 static void test_index_labels_share_a_class(struct mst_test *t)
 {
-    struct mst_objects *o =
-        objects_new(POD("a", "job: j, index: '1'", "") POD("b", "job: j, index: '2'", "")
-                        POD("c", "job: k, index: '2'", ""));
+    struct rows *o =
+        rows_admitted(POD("a", "job: j, index: '1'", "") POD("b", "job: j, index: '2'", "")
+                          POD("c", "job: k, index: '2'", ""));
     struct mst_cluster *c = &o->cluster;
     t_bool(t, c->pods_matter, false);
-    t_int(t, objects_pod(o, "a")->class_id, objects_pod(o, "c")->class_id);
-    objects_apply(o, POD("x", "job: j", "nodeName: n1, " ANTI("matchLabels: {job: j}")));
+    t_int(t, rows_pod_row(o, "a")->class_id, rows_pod_row(o, "c")->class_id);
+    rows_apply(o, POD("x", "job: j", "nodeName: n1, " ANTI("matchLabels: {job: j}")));
     t_bool(t, c->pods_matter, true);
-    t_int(t, objects_pod(o, "a")->class_id, objects_pod(o, "b")->class_id);
-    t_ok(t, objects_pod(o, "a")->class_id != objects_pod(o, "c")->class_id);
-    t_ok(t, objects_pod(o, "a")->labels != objects_pod(o, "b")->labels);
-    t_int(t, mst_cluster_labels(c, objects_class(o, "a")->labels)->set.n, 1);
-    uint64_t other = objects_class(o, "c")->serial;
-    objects_apply(o, POD("y1", "",
-                         "nodeName: n1, " ANTI("matchExpressions: [{key: index, operator: "
-                                               "Exists}]")));
-    t_ok(t, objects_pod(o, "a")->class_id != objects_pod(o, "b")->class_id);
-    t_ok(t, objects_class(o, "c")->serial != other);
+    t_int(t, rows_pod_row(o, "a")->class_id, rows_pod_row(o, "b")->class_id);
+    t_ok(t, rows_pod_row(o, "a")->class_id != rows_pod_row(o, "c")->class_id);
+    t_ok(t, rows_pod_row(o, "a")->labels != rows_pod_row(o, "b")->labels);
+    t_int(t, mst_cluster_labels(c, rows_class(o, "a")->labels)->set.n, 1);
+    uint64_t other = rows_class(o, "c")->serial;
+    rows_apply(o, POD("y1", "",
+                      "nodeName: n1, " ANTI("matchExpressions: [{key: index, operator: "
+                                            "Exists}]")));
+    t_ok(t, rows_pod_row(o, "a")->class_id != rows_pod_row(o, "b")->class_id);
+    t_ok(t, rows_class(o, "c")->serial != other);
     /* Once mentioned, a key stays; a pod that leaves changes nothing. */
-    other = objects_class(o, "c")->serial;
-    mst_cluster_pod_remove(c, objects_row(o, "y1"));
-    t_int(t, objects_class(o, "c")->serial, other);
+    other = rows_class(o, "c")->serial;
+    mst_cluster_pod_remove(c, rows_pod(o, "y1"));
+    t_int(t, rows_class(o, "c")->serial, other);
     mst_cluster_check(c);
-    objects_free(o);
+    rows_free(o);
 }
 
 static void test_what_mentions(struct mst_test *t)
@@ -68,24 +68,24 @@ static void test_what_mentions(struct mst_test *t)
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         t_case(t, cases[i].name);
-        struct mst_objects *o = objects_new(POD("a", "k: '1'", "") POD("b", "k: '2'", ""));
-        objects_apply(o, mst_arena_printf(&o->arena, POD("p", "k: '1'", "%s"), cases[i].spec).p);
+        struct rows *o = rows_admitted(POD("a", "k: '1'", "") POD("b", "k: '2'", ""));
+        rows_apply(o, mst_arena_printf(&o->arena, POD("p", "k: '1'", "%s"), cases[i].spec).p);
         t_bool(t, o->cluster.pods_matter, cases[i].matter);
-        t_bool(t, objects_pod(o, "a")->class_id != objects_pod(o, "b")->class_id, cases[i].key);
+        t_bool(t, rows_pod_row(o, "a")->class_id != rows_pod_row(o, "b")->class_id, cases[i].key);
         mst_cluster_check(&o->cluster);
-        objects_free(o);
+        rows_free(o);
     }
 }
 
 static void test_label_update_changes_the_class(struct mst_test *t)
 {
-    struct mst_objects *o = objects_new(POD("x", "", ANTI("matchLabels: {app: a}"))
-                                            POD("a", "app: a", "") POD("b", "app: b", ""));
-    t_ok(t, objects_pod(o, "a")->class_id != objects_pod(o, "b")->class_id);
-    objects_apply(o, POD("b", "app: a, more: m", ""));
-    t_int(t, objects_pod(o, "a")->class_id, objects_pod(o, "b")->class_id);
+    struct rows *o = rows_admitted(POD("x", "", ANTI("matchLabels: {app: a}"))
+                                       POD("a", "app: a", "") POD("b", "app: b", ""));
+    t_ok(t, rows_pod_row(o, "a")->class_id != rows_pod_row(o, "b")->class_id);
+    rows_apply(o, POD("b", "app: a, more: m", ""));
+    t_int(t, rows_pod_row(o, "a")->class_id, rows_pod_row(o, "b")->class_id);
     mst_cluster_check(&o->cluster);
-    objects_free(o);
+    rows_free(o);
 }
 
 /* ---- random: every selector of the cluster gets the same answer from a class as from its pods
@@ -181,7 +181,7 @@ static void test_random_answers(struct mst_test *t)
     struct mst_rng rng;
     mst_rng_init(&rng, 4);
     for (int round = 0; round < 40; round++) {
-        struct mst_objects *o = objects_new("");
+        struct rows *o = rows_admitted("");
         for (uint32_t i = 0; i < 30; i++) {
             MST_AUTO(mst_buf) yaml = { 0 };
             if (below(&rng, 4) == 0)
@@ -189,12 +189,12 @@ static void test_random_answers(struct mst_test *t)
             else
                 random_pod(&rng, &yaml, below(&rng, 12));
             mst_buf_char(&yaml, '\0');
-            objects_apply(o, yaml.p);
+            rows_apply(o, yaml.p);
             for (uint32_t row = 0; row < o->cluster.pods.n; row++)
                 t_same_answers(t, &o->cluster, row);
             mst_cluster_check(&o->cluster);
         }
-        objects_free(o);
+        rows_free(o);
     }
 }
 

@@ -1,6 +1,6 @@
 /* test_lists.c - the order of the pods on a node: a slice whose holes its last element fills. */
 #include "base/rng.h"
-#include "cluster_objects.h"
+#include "cluster_rows.h"
 #include "tap.h"
 
 enum { PODS = 9 };
@@ -19,7 +19,7 @@ static void slice_remove(struct slice *s, uint32_t pod)
         }
 }
 
-static void expect_order(struct mst_test *t, struct mst_objects *o, const struct slice *s)
+static void expect_order(struct mst_test *t, struct rows *o, const struct slice *s)
 {
     uint32_t pod = o->cluster.nodes.first_pod[0];
     for (uint32_t i = s->n; i-- > 0; pod = o->cluster.pods.v[pod].node_next)
@@ -27,18 +27,18 @@ static void expect_order(struct mst_test *t, struct mst_objects *o, const struct
     t_int(t, pod, MST_ROW_NONE);
 }
 
-static struct mst_objects *make(uint32_t pods[PODS])
+static struct rows *make(uint32_t pods[PODS])
 {
-    struct mst_objects *o = objects_new("{apiVersion: v1, kind: Node, metadata: {name: n1}}");
+    struct rows *o = rows_admitted("{apiVersion: v1, kind: Node, metadata: {name: n1}}");
     for (uint32_t i = 0; i < PODS; i++) {
         char text[200];
         snprintf(text, sizeof(text),
                  "{apiVersion: v1, kind: Pod, metadata: {name: p%u}, spec: {containers: [{name: "
                  "c}]}}",
                  i);
-        objects_apply(o, text);
+        rows_apply(o, text);
         snprintf(text, sizeof(text), "p%u", i);
-        pods[i] = objects_row(o, text);
+        pods[i] = rows_pod(o, text);
     }
     return o;
 }
@@ -46,7 +46,7 @@ static struct mst_objects *make(uint32_t pods[PODS])
 static void test_random_changes_and_undo(struct mst_test *t)
 {
     uint32_t pods[PODS];
-    struct mst_objects *o = make(pods);
+    struct rows *o = make(pods);
     struct mst_rng rng;
     mst_rng_init(&rng, 7);
     struct slice now = { .n = 0 }, before[3];
@@ -76,13 +76,13 @@ static void test_random_changes_and_undo(struct mst_test *t)
     while (depth)
         mst_txn_rollback(&o->cluster, marks[--depth]);
     mst_cluster_check(&o->cluster);
-    objects_free(o);
+    rows_free(o);
 }
 
 static void test_order_survives_the_node(struct mst_test *t)
 {
     uint32_t pods[PODS];
-    struct mst_objects *o = make(pods);
+    struct rows *o = make(pods);
     struct slice now = { .n = 0 };
     for (uint32_t i = 0; i < 4; i++) {
         mst_cluster_place(&o->cluster, pods[i], 0);
@@ -91,23 +91,23 @@ static void test_order_survives_the_node(struct mst_test *t)
     }
     mst_cluster_node_remove(&o->cluster, mst_sym_of_text(o->syms, "n1"));
     t_int(t, o->cluster.nodes.count, 0);
-    objects_apply(o, "{apiVersion: v1, kind: Node, metadata: {name: n1}}");
+    rows_apply(o, "{apiVersion: v1, kind: Node, metadata: {name: n1}}");
     expect_order(t, o, &now);
-    objects_free(o);
+    rows_free(o);
 }
 
 static void test_an_updated_pod_is_the_newest(struct mst_test *t)
 {
     uint32_t pods[PODS];
-    struct mst_objects *o = make(pods);
+    struct rows *o = make(pods);
     for (uint32_t i = 0; i < 4; i++) {
         mst_cluster_place(&o->cluster, pods[i], 0);
         mst_cluster_assume(&o->cluster, pods[i]);
     }
-    objects_apply(o, "{apiVersion: v1, kind: Pod, metadata: {name: p1}, spec: {nodeName: n1, "
-                     "containers: [{name: c}]}}");
+    rows_apply(o, "{apiVersion: v1, kind: Pod, metadata: {name: p1}, spec: {nodeName: n1, "
+                  "containers: [{name: c}]}}");
     expect_order(t, o, &(struct slice){ .v = { pods[0], pods[3], pods[2], pods[1] }, .n = 4 });
-    objects_free(o);
+    rows_free(o);
 }
 
 MST_TEST_MAIN(T(test_random_changes_and_undo), T(test_order_survives_the_node),

@@ -21,7 +21,7 @@ static int64_t read_clock(void *ctx)
 
 static void start(struct world *w, bool upstream, const char *config)
 {
-    world_init(w, upstream, config);
+    metrics_world_init(w, upstream, config);
     mst_sched_metrics_set_clock(w->m, read_clock, w);
     w->marks = mst_sched_metrics_marks(w->m);
     w->h->marks = w->marks;

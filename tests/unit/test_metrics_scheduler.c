@@ -15,7 +15,7 @@ static const char signs[] =
 /* With a configuration: profile upstream. */
 static void start(struct world *w, const char *upstream)
 {
-    world_init(w, upstream, upstream);
+    metrics_world_init(w, upstream, upstream);
     host_start(w->h);
 }
 

@@ -3,7 +3,7 @@
 #include "base/rng.h"
 #include "tap.h"
 
-#include "unit/quantity_vectors.h"
+#include "quantity_vectors.h"
 
 static struct mst_quantity parse(struct mst_test *t, const char *text)
 {

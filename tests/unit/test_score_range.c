@@ -4,7 +4,7 @@
 #include "plugins/score_range.h"
 
 #include "base/rng.h"
-#include "tests/tap.h"
+#include "tap.h"
 
 enum { ROWS_MAX = 41, ROUNDS = 2000 };
 
