@@ -1,0 +1,81 @@
+/*
+ * cel.h - CEL expressions that select devices: compile once, evaluate per device.
+ *
+ * Invariants: the result depends on the expression and the device alone, so callers may cache it.
+ *             An expression that cannot be evaluated is an error, never false.
+ * Source:     spec/dra.md 9.
+ */
+#ifndef MST_CEL_H
+#define MST_CEL_H
+
+#include "api/quantity.h"
+
+enum {
+    MST_CEL_LENGTH_MAX = 10240, /* bytes of an expression, as the API allows */
+    MST_CEL_DEPTH_MAX = 250,    /* nested operations */
+    MST_CEL_COST_MAX = 1000000, /* steps of one evaluation */
+};
+
+typedef enum {
+    MST_CEL_UNSET, /* no value field is set: an error when the attribute is used */
+    MST_CEL_BOOL,
+    MST_CEL_INT,
+    MST_CEL_STRING,
+    MST_CEL_VERSION,
+} mst_cel_attribute_type;
+
+/* `number` holds a bool or an int, `text` a string or a version. */
+struct mst_cel_scalar {
+    int64_t number;
+    struct mst_str text;
+};
+
+/* Names are "domain/id", or "id" for the domain of the driver. */
+struct mst_cel_attribute {
+    struct mst_str name;
+    mst_cel_attribute_type type;
+    bool list; /* false: value_count is 1 */
+    const struct mst_cel_scalar *values;
+    uint32_t value_count;
+};
+
+struct mst_cel_capacity {
+    struct mst_str name;
+    struct mst_quantity value;
+};
+
+/* The variable `device`. Borrowed for the duration of a call. */
+struct mst_cel_device {
+    struct mst_str driver;
+    bool allow_multiple_allocations;
+    const struct mst_cel_attribute *attributes;
+    uint32_t attribute_count;
+    const struct mst_cel_capacity *capacities;
+    uint32_t capacity_count;
+};
+
+struct mst_cel_program;
+
+/*
+ * Parses and type-checks a selector; the text is copied. NULL on failure, with
+ * "compilation failed: LINE:COLUMN: cause" in `err`.
+ */
+struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_err *err);
+void mst_cel_free(struct mst_cel_program *program);
+
+/* What an evaluation found, also when it failed. */
+struct mst_cel_result {
+    bool matches;
+    uint32_t cost;         /* steps taken */
+    uint32_t line, column; /* of the operation that failed, from 1 */
+};
+
+/*
+ * Evaluates the selector, in scratch memory of the program.
+ *
+ * Errors   MST_ENOTFOUND: "no such key: NAME". MST_ELIMIT: the cost limit. MST_EINVAL: any other.
+ */
+mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_device *device,
+                       struct mst_cel_result *out, struct mst_err *err) MST_WARN_UNUSED;
+
+#endif
