@@ -35,6 +35,7 @@ static void scene_init(struct scene *s, bool gang)
     s->syms = mst_syms_new();
     mst_cluster_init(&s->cluster, s->syms);
     s->cluster.groups_enabled = true;
+    s->config.behaviour = mst_behaviour_of(false);
     s->config.initial_backoff_s = 1;
     s->config.unschedulable_timeout_s = 300;
     s->config.max_backoff_s = gang ? 10 : 0; /* 0: what failed is ready again at once */

@@ -42,6 +42,7 @@ static void set_defaults(struct mst_config *config)
     const struct mst_gates gates = config->gates;
     *config = (struct mst_config){
         .upstream = upstream,
+        .behaviour = mst_behaviour_of(upstream),
         .gates = gates,
         .initial_backoff_s = 1,
         .max_backoff_s = 10,

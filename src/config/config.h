@@ -111,7 +111,8 @@ struct mst_cfg_extender {
 const char *mst_cfg_verb_key(mst_extender_verb verb);
 
 struct mst_config {
-    bool upstream; /* behaviour profile */
+    bool upstream; /* --profile upstream; decision code reads `behaviour` */
+    struct mst_behaviour behaviour;
     struct mst_gates gates;
     struct mst_opt_int percentage_of_nodes;
     int64_t initial_backoff_s, max_backoff_s;

@@ -13,7 +13,7 @@ void mst_engine_batches_init(struct mst_engine *engine)
     bool any = false;
     for (uint32_t i = 0; i < engine->framework_count; i++)
         any |= engine->frameworks[i].signs;
-    if (engine->config->upstream && any)
+    if (!engine->config->behaviour.no_batching && any)
         engine->batches = mst_calloc(engine->framework_count, sizeof(*engine->batches));
 }
 

@@ -33,10 +33,10 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
     engine->cluster.groups_enabled = engine->config->gates.on[MST_GATE_GenericWorkload];
-    engine->cluster.ports_as_set = engine->config->upstream;
-    engine->cluster.assumes_for_good = engine->config->upstream;
-    engine->cluster.fit_scores_whole_pod = !engine->config->upstream;
-    engine->cluster.scheduled_is_final = !engine->config->upstream;
+    engine->cluster.ports_as_set = !engine->config->behaviour.count_host_ports;
+    engine->cluster.assumes_for_good = !engine->config->behaviour.roll_back_assumed_volumes;
+    engine->cluster.fit_scores_whole_pod = engine->config->behaviour.fit_scores_whole_pod;
+    engine->cluster.scheduled_is_final = engine->config->behaviour.scheduled_is_final;
     mst_evals_init(&engine->evals, MST_EVAL_BUDGET);
     mst_asks_init(&engine->asks, engine->config);
     if (engine->config->extenders.n)
@@ -134,7 +134,7 @@ static void tell_freed(struct mst_engine *engine)
 void mst_engine_find_ghosts(struct mst_engine *engine)
 {
     struct mst_cluster *c = &engine->cluster;
-    if (!engine->config->upstream || !c->nominated_pod_count)
+    if (engine->config->behaviour.nominees_keep_requests || !c->nominated_pod_count)
         return;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         uint32_t pod = mst_cluster_nominated_first(c, row);
@@ -214,7 +214,7 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     advance(engine, now_ns);
     take_left(engine, out);
     engine->out = out;
-    if (!engine->begun && !engine->config->upstream)
+    if (!engine->begun && engine->config->behaviour.repair_on_takeover)
         mst_engine_take_over(engine);
     engine->begun = true;
     mst_queue_tick(engine->queue, now_ns);

@@ -110,7 +110,7 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
     set_texts(engine, e);
     mst_eviction_promises(engine, e, preemption);
     mst_vec_push(&engine->evictions, e);
-    if (!engine->config->upstream)
+    if (engine->config->behaviour.mark_disrupted_groups)
         mark_groups(engine, e);
     return e;
 }
@@ -159,7 +159,7 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
     event->note = in_memory ? mst_arena_printf(&engine->out->arena,
                                                "%.*s (in kube-scheduler memory).", MST_ARG(e->note))
                             : keep(engine, e->note);
-    if (e->group || !engine->config->upstream)
+    if (e->group || engine->config->behaviour.event_names_preemptor)
         event->related = keep(engine, e->related);
 }
 
@@ -236,7 +236,8 @@ static void finish(struct mst_engine *engine, struct mst_eviction *e)
         mst_eviction_sync_failed(engine, e);
     else if ((e->failed || e->silent_end) && lives)
         mst_queue_activate(engine->queue, e->group, e->row, engine->now_ns);
-    if (e->failed && !engine->config->upstream && mst_eviction_keep_rest(engine, e))
+    if (e->failed && engine->config->behaviour.finish_partial_evictions &&
+        mst_eviction_keep_rest(engine, e))
         return;
     forget(engine, e);
     free_eviction(e);
@@ -298,7 +299,8 @@ bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event
     if (!failed && !event->gone)
         tell(engine, e, v, false);
     /* Nothing will tell of a victim that was gone before; upstream waits for another event then. */
-    if (event->gone && v == &e->victims[e->n - 1] && !engine->config->upstream && !e->sync)
+    if (event->gone && v == &e->victims[e->n - 1] &&
+        engine->config->behaviour.activate_if_victim_gone && !e->sync)
         e->silent_end = true;
     if (failed && !e->failed)
         e->error = mst_arena_str(&e->arena, event->reason.n ? event->reason : MST_STR("failed"));
@@ -336,7 +338,7 @@ void mst_eviction_clear_lower(struct mst_engine *engine, const struct mst_preemp
         clear_lower(engine, preemption->victims.node, c->pods.v[p->row].priority);
         return;
     }
-    if (engine->config->upstream)
+    if (!engine->config->behaviour.clear_lower_nominations)
         return; /* it looks for them on a node named "cluster" */
     for (uint32_t i = 0; i < preemption->nomination_count; i++)
         if (preemption->nominations[i].node != MST_ROW_NONE)

@@ -74,7 +74,7 @@ static void note_seat(const struct noting *n, uint32_t pod, uint32_t row, uint8_
 void mst_eviction_await(struct mst_engine *engine, const struct mst_preemptor *p,
                         const struct mst_preemption *preemption)
 {
-    if (engine->config->upstream || !preemption->victims.n ||
+    if (!engine->config->behaviour.await_volume_detach || !preemption->victims.n ||
         mst_framework_slot(p->fw, "NodeVolumeLimits") == MST_ROW_NONE)
         return;
     struct mst_cluster *c = &engine->cluster;

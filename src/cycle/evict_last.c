@@ -96,7 +96,7 @@ static bool is_in_broken_unit(const struct mst_engine *engine, const struct mst_
 
 bool mst_eviction_spares_last(struct mst_engine *engine, const struct mst_eviction *e)
 {
-    if (engine->config->upstream || is_in_broken_unit(engine, e))
+    if (!engine->config->behaviour.spare_last_victim || is_in_broken_unit(engine, e))
         return false;
     return !mst_eviction_preemptor_lives(engine, e) || (e->n > 1 && fits_already(engine, e));
 }

@@ -309,7 +309,7 @@ static void look_for_group(struct look *l, const struct mst_popped *popped)
 /* Nominations of those whose turn it is count as upstream counts them, see find_ghosts. */
 static void set_ghosts(const struct look *l, const struct mst_popped *popped, bool on)
 {
-    if (!l->engine->config->upstream)
+    if (l->engine->config->behaviour.nominees_keep_requests)
         return;
     if (on)
         mst_engine_find_ghosts(l->engine);

@@ -61,7 +61,8 @@ static void fill_scores(struct mst_eval *eval, uint32_t row, struct mst_arena *a
 static void fill_rejection(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
                            bool alone, struct mst_arena *arena, struct mst_rejection *out)
 {
-    const bool failed = eval->fw->view.upstream && mst_eval_is_error(eval, verdict);
+    const bool failed =
+        !eval->fw->view.behaviour.filter_error_rejects_node && mst_eval_is_error(eval, verdict);
     out->code = failed                               ? MST_ERROR
                 : verdict & MST_VERDICT_UNRESOLVABLE ? MST_UNRESOLVABLE
                                                      : MST_UNSCHEDULABLE;

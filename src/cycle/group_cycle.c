@@ -28,10 +28,7 @@ static struct reference reference_of(const struct mst_engine *engine, uint32_t g
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     struct reference ref = { .first = first,
                              .never = engine->cluster.pods.v[first].never_preempts };
-    bool gate = engine->config->gates.on[MST_GATE_PodGroupPreemptionPolicy];
-    /* muster follows the group's policy whenever it has one, upstream exactly when the gate is on.
-     */
-    ref.of_group = engine->config->upstream ? gate : g->preemption_policy != MST_SYM_NONE;
+    ref.of_group = mst_group_policy_applies(engine, g);
     if (ref.of_group)
         ref.never = mst_str_is(policy_text(engine, g->preemption_policy), "Never");
     return ref;
@@ -134,7 +131,8 @@ static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t,
 static uint32_t permit_waiters(const struct mst_engine *engine, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    if (!engine->config->upstream || !t->fw->has_permit || g->policy != MST_POLICY_GANG ||
+    if (engine->config->behaviour.no_permit_barrier || !t->fw->has_permit ||
+        g->policy != MST_POLICY_GANG ||
         !engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation])
         return 0;
     int64_t before_last = g->min_count - t->scheduled_before - 1;
@@ -194,7 +192,7 @@ static void submit_success(struct mst_engine *engine, const struct mst_group_try
     mst_assert(g->policy != MST_POLICY_GANG || t->fw->gang_slot == MST_ROW_NONE ||
                g->scheduled_count >= g->min_count);
     mst_effect_group_status(engine, t->group, true, "Scheduled", MST_STR(""));
-    if (!engine->config->upstream)
+    if (engine->config->behaviour.mark_disrupted_groups)
         mst_effect_group_runs_again(engine, t->group);
     mst_queue_group_done(engine->queue, t->group, MST_GROUP_SUCCESS, engine->now_ns);
 }
@@ -208,7 +206,7 @@ static void try_again(struct mst_engine *engine, const struct mst_group_try *t,
 {
     struct mst_group_row *g = &engine->cluster.groups.v[t->group];
     bool room = t->evicting && !preemption->ongoing && !preemption->victims.n;
-    g->tried_again = room && !g->tried_again && !engine->config->upstream;
+    g->tried_again = room && !g->tried_again && engine->config->behaviour.retry_without_victims;
     if (g->tried_again)
         mst_queue_activate(engine->queue, true, t->group, engine->now_ns);
 }

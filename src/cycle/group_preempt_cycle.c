@@ -14,8 +14,8 @@
  */
 static bool keeps_nomination(const struct mst_engine *engine, uint32_t pod)
 {
-    return engine->cluster.nodes.count &&
-           (engine->config->upstream || engine->cluster.pods.v[pod].never_preempts);
+    return engine->cluster.nodes.count && (!engine->config->behaviour.clear_stale_nominations ||
+                                           engine->cluster.pods.v[pod].never_preempts);
 }
 
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t)
@@ -41,7 +41,8 @@ static void place(void *ctx, struct mst_trial_placement *out)
     };
     for (uint32_t i = 0; i < t.member_count; i++)
         t.members[i].pod = rerun->t->members[i].pod;
-    mst_nodes_hide_images(&engine->cluster.nodes, engine->config->upstream);
+    mst_nodes_hide_images(&engine->cluster.nodes,
+                          !engine->config->behaviour.preemption_sees_images);
     mst_group_try(engine, &t);
     mst_nodes_hide_images(&engine->cluster.nodes, false);
     out->code = t.waits ? MST_WAIT : t.code;
@@ -80,12 +81,17 @@ struct mst_group_placer mst_engine_placer(struct mst_placing *placing)
 
 /* ---- the answer ---- */
 
+bool mst_group_policy_applies(const struct mst_engine *engine, const struct mst_group_row *group)
+{
+    if (engine->config->behaviour.ungated_group_policy)
+        return group->preemption_policy != MST_SYM_NONE;
+    return engine->config->gates.on[MST_GATE_PodGroupPreemptionPolicy];
+}
+
 bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    bool gate = engine->config->gates.on[MST_GATE_PodGroupPreemptionPolicy];
-    bool of_group = engine->config->upstream ? gate : g->preemption_policy != MST_SYM_NONE;
-    if (of_group)
+    if (mst_group_policy_applies(engine, g))
         return g->preemption_policy != MST_SYM_NONE &&
                mst_str_is(mst_sym_str(engine->syms, g->preemption_policy), "Never");
     for (uint32_t i = 0; i < t->member_count; i++)
@@ -121,7 +127,7 @@ static void take_seats(struct mst_engine *engine, struct mst_group_try *t,
 /* Too few pods exist: evicting cannot help (profile muster, spec/preemption.md 14). */
 static bool is_pointless(const struct mst_engine *engine, const struct mst_group_try *t)
 {
-    return !engine->config->upstream && t->refused_early;
+    return engine->config->behaviour.no_preemption_below_quorum && t->refused_early;
 }
 
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,

@@ -174,7 +174,7 @@ void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_
                         struct mst_arena *arena, struct mst_group_texts *out)
 {
     bool placements = engine->config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling];
-    if (engine->config->upstream)
+    if (!engine->config->behaviour.concise_group_messages)
         texts_upstream(t, placements, arena, out);
     else
         texts_muster(t, placements, arena, out);

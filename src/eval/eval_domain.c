@@ -96,7 +96,7 @@ void mst_eval_dry_renew(struct mst_eval *eval)
 static void tell_dry(struct mst_eval *eval, bool begins)
 {
     const struct mst_framework *fw = eval->fw;
-    for (uint32_t i = 0; fw->view.upstream && i < fw->slot_count; i++) {
+    for (uint32_t i = 0; !fw->view.behaviour.exclusive_claims_by_key && i < fw->slot_count; i++) {
         const struct mst_plugin *plugin = fw->slots[i].plugin;
         void *state = eval->filter_state[i];
         if (!plugin->dry_begin || !state || eval->skipped >> i & 1)

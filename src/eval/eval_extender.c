@@ -125,7 +125,9 @@ static outcome filter_all(struct extended *x)
             return FAILED;
         }
         keep_statuses(x, answer);
-        x->emptied |= answer->objects && x->eval->fw->view.upstream; /* names do not refill them */
+        x->emptied |=
+            answer->objects &&
+            !x->eval->fw->view.behaviour.extender_nodes_keep_pods; /* names do not refill them */
     }
     return GOES_ON;
 }

@@ -15,7 +15,8 @@ static bool counts_against(const struct mst_view *view, uint32_t nominated, uint
     const struct mst_pod_row *n = &view->cluster->pods.v[nominated];
     const struct mst_pod_row *p = &view->cluster->pods.v[pod];
     /* Members of one group are placed together: their seats of before do not matter. */
-    if (!view->upstream && p->group != MST_ROW_NONE && n->group == p->group)
+    if (view->behaviour.ignore_sibling_nominations && p->group != MST_ROW_NONE &&
+        n->group == p->group)
         return false;
     return nominated != pod && n->node == MST_ROW_NONE && n->priority >= p->priority;
 }
@@ -55,8 +56,9 @@ static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, u
     struct mst_cluster *cluster = eval->fw->view.cluster;
     /* Upstream does not ask a plugin that skips; muster does: the nominee may be what it looks for.
      */
-    uint64_t slots =
-        eval->fw->view.upstream ? mst_eval_domain_filters(eval) : eval->counting & ~eval->skipped;
+    uint64_t slots = eval->fw->view.behaviour.refilter_for_nominees
+                         ? eval->counting & ~eval->skipped
+                         : mst_eval_domain_filters(eval);
     uint64_t change = mst_nodes_change_end(&cluster->nodes), stamp = cluster->nodes.stamp[row];
     uint32_t mark = mst_txn_begin(cluster), ghosts;
     *ret_with = place_nominated(&eval->fw->view, pod, row, &ghosts) > 0;
@@ -144,7 +146,7 @@ static const mst_verdict *kept_verdicts(struct mst_eval *eval, uint32_t pod,
     const struct mst_nodes *nodes = eval->fw->view.nodes;
     const struct mst_pod_row *p = &eval->fw->view.cluster->pods.v[pod];
     struct mst_kept_verdicts *kept = &eval->with_nominated;
-    if (eval->counting || eval->fw->view.upstream)
+    if (eval->counting || !eval->fw->view.behaviour.nominees_keep_requests)
         return NULL;
     if (kept->cap < nodes->count || kept->compiled != eval->compiled ||
         kept->priority != p->priority || kept->group != p->group)

@@ -119,7 +119,7 @@ uint32_t mst_pick_wanted(const struct mst_framework *fw, uint32_t n)
     if (n < SAMPLE_MIN)
         return n;
     int64_t percent = fw->percentage_of_nodes;
-    if (percent == 0 && !fw->view.upstream)
+    if (percent == 0 && fw->view.behaviour.evaluate_all_nodes)
         return n; /* looking at every node costs us next to nothing */
     if (percent == 0)
         percent = MST_MAX(50 - (int64_t)n / 125, 5);
@@ -216,7 +216,7 @@ static bool fails(struct mst_evals *evals, struct mst_eval *eval, struct mst_are
                   struct mst_pick *out)
 {
     const struct mst_framework *fw = eval->fw;
-    if (!fw->view.upstream || !eval->may_err || !any_error(eval))
+    if (fw->view.behaviour.filter_error_rejects_node || !eval->may_err || !any_error(eval))
         return false;
     mst_pick_candidates(evals, eval);
     const uint32_t n = evals->candidates.n, want = mst_pick_wanted(fw, n);
@@ -287,7 +287,8 @@ bool mst_pick_first(struct mst_eval *eval, uint32_t pod, mst_sym name, struct ms
         out->feasible = 1;
         return true;
     }
-    if (eval->restricted && !(eval->fw->view.upstream && mst_eval_is_error(eval, verdict))) {
+    if (eval->restricted && !(!eval->fw->view.behaviour.filter_error_rejects_node &&
+                              mst_eval_is_error(eval, verdict))) {
         mst_vec_push(forced, (struct mst_forced){ row, eval->verdict[row] });
         mst_eval_force(eval, row, verdict);
         eval->also_restricting = (uint64_t)1 << mst_verdict_slot(verdict);

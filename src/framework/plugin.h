@@ -10,6 +10,7 @@
 #ifndef MST_PLUGIN_H
 #define MST_PLUGIN_H
 
+#include "framework/behaviour.h"
 #include "framework/event.h"
 #include "framework/gates.h"
 
@@ -83,7 +84,7 @@ struct mst_view {
     struct mst_nodes *nodes;     /* &cluster->nodes */
     struct mst_syms *syms;
     const struct mst_gates *gates;
-    bool upstream; /* behaviour profile of spec/README.md */
+    struct mst_behaviour behaviour;
 };
 
 struct mst_preemption_args; /* plugin_args.h */

@@ -22,7 +22,7 @@ static const struct mst_group_row *group_of(const struct mst_view *view, uint32_
 static struct mst_str unknown_group_text(const struct mst_view *view,
                                          const struct mst_group_row *group, struct mst_arena *arena)
 {
-    if (view->upstream && view->gates->on[MST_GATE_CompositePodGroup])
+    if (!view->behaviour.name_missing_group && view->gates->on[MST_GATE_CompositePodGroup])
         return mst_arena_printf(arena,
                                 "failed to build hierarchy snapshot: pod group object not found in "
                                 "state for podgroup/%.*s/%.*s",

@@ -105,7 +105,7 @@ static struct mst_str collect_of_pods(const struct mst_view *view, struct limits
 static void collect_of_away(const struct mst_view *view, struct limits_state *state, uint32_t row,
                             struct mst_arena *scratch)
 {
-    if (view->upstream)
+    if (!view->behaviour.victims_free_attachments)
         return;
     for (uint32_t pod = view->nodes->first_away[row]; pod != MST_ROW_NONE;
          pod = view->cluster->pods.v[pod].away_next)
@@ -196,8 +196,9 @@ static bool exceeds(const struct mst_view *view, const struct counting *c)
 {
     const struct mst_attachables *attached = &c->state->attached, *wanted = &c->state->wanted;
     /* Profile upstream counts a wanted volume that is attached already, but to no pod, twice. */
-    const struct mst_attachables seen = { .v = attached->v,
-                                          .n = view->upstream ? c->in_pods : attached->n };
+    const struct mst_attachables seen = {
+        .v = attached->v, .n = view->behaviour.count_attachments_once ? attached->n : c->in_pods
+    };
     int64_t count = 0, fresh = 0;
     for (uint32_t i = 0; i < attached->n; i++)
         count += attached->v[i].driver == c->driver && !is_left(c, &attached->v[i]);
@@ -372,8 +373,9 @@ static mst_hint attachment_deleted(const struct mst_view *view, const void *inst
     for (uint32_t i = 0; want && i < want->list.n; i++) {
         const struct mst_migrated *plugin = mst_migrated_inline(want->list.v[i].source);
         /* Upstream forgets claims of ephemeral volumes. */
-        const bool claim = view->upstream ? want->list.v[i].source == MST_VOLUME_PVC
-                                          : want->list.v[i].claim_key.p != NULL;
+        const bool claim = view->behaviour.hint_ephemeral_claims
+                               ? want->list.v[i].claim_key.p != NULL
+                               : want->list.v[i].source == MST_VOLUME_PVC;
         if (claim || (plugin && mst_str_is(attacher, plugin->driver)))
             return MST_HINT_QUEUE;
     }

@@ -62,8 +62,8 @@ static void describe(const struct mst_view *view, const struct mst_class *klass,
             from->node_affinity_policy == MST_SYM_NONE || from->node_affinity_policy == honor,
         .honor_taints = from->node_taints_policy == honor,
     };
-    out->counts_nothing = view->upstream && out->selector->set && is_empty(out->selector) &&
-                          !has_merged_key(view, klass, out);
+    out->counts_nothing = !view->behaviour.empty_spread_selects_all && out->selector->set &&
+                          is_empty(out->selector) && !has_merged_key(view, klass, out);
 }
 
 uint32_t mst_spread_constraints(const struct mst_view *view, const struct spread_instance *instance,

@@ -155,8 +155,9 @@ static bool is_sufficient(const struct mst_view *view, const struct mst_csi_stor
     const struct mst_quantity *limit = mst_capacity_limit(c);
     if (!limit)
         return false;
-    return view->upstream ? mst_quantity_value(limit) >= mst_quantity_value(request)
-                          : mst_quantity_cmp(limit, request) >= 0;
+    return view->behaviour.exact_storage_capacity
+               ? mst_quantity_cmp(limit, request) >= 0
+               : mst_quantity_value(limit) >= mst_quantity_value(request);
 }
 
 static void find_capacities(const struct mst_view *view, struct mst_delayed_claim *claim,

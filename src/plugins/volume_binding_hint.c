@@ -97,8 +97,9 @@ static mst_hint capacity_changed(const struct mst_view *view, const void *instan
     const struct mst_quantity *now = mst_capacity_limit(&event->object->u.csi_storage_capacity);
     if (!now)
         return MST_HINT_SKIP;
-    const bool larger = !was || (view->upstream ? mst_quantity_value(now) > mst_quantity_value(was)
-                                                : mst_quantity_cmp(now, was) > 0);
+    const bool larger = !was || (view->behaviour.exact_storage_capacity
+                                     ? mst_quantity_cmp(now, was) > 0
+                                     : mst_quantity_value(now) > mst_quantity_value(was));
     return larger ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 

@@ -137,7 +137,7 @@ struct mst_reservation *mst_binding_reserve(const struct mst_view *view, const v
     uint32_t count = found->bindings.n;
     for (uint32_t i = 0; i < found->provisions.n; i++) {
         const bool stale = is_provisioned_before(found, i);
-        if (stale && !view->upstream)
+        if (stale && view->behaviour.write_claims_once)
             continue;
         writes[count] = pvc_write(view, found->provisions.v[i].pvc, view->nodes->name[row]);
         writes[count++].stale = stale;

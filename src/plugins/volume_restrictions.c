@@ -116,7 +116,8 @@ static void pre_filter(const struct mst_view *view, const void *instance,
         return;
     }
     /* Upstream skips on the first glance; profile muster looks again where pods are nominated. */
-    const bool skip = view->upstream ? !claims_in_use(view->cluster, state) : !state->claims.n;
+    const bool skip = view->behaviour.refilter_for_nominees ? !state->claims.n
+                                                            : !claims_in_use(view->cluster, state);
     if (state->inline_sources || !skip)
         *out = (struct mst_pre_filter){ .code = MST_SUCCESS, .state = state };
 }
@@ -207,7 +208,8 @@ static bool nominated_namesake(const struct mst_view *view, uint32_t row,
                                const struct restrictions_state *state)
 {
     const struct mst_cluster *cluster = view->cluster;
-    if (!view->upstream || !state->claims.n || !cluster->nodes.nominated_count[row])
+    if (view->behaviour.exclusive_claims_by_key || !state->claims.n ||
+        !cluster->nodes.nominated_count[row])
         return false;
     for (uint32_t pod = cluster->nodes.first_pod[row]; pod != MST_ROW_NONE;
          pod = cluster->pods.v[pod].node_next) {

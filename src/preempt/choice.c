@@ -9,7 +9,7 @@
 
 void mst_note_unproven(const struct mst_preempt *x, struct mst_preemption *out)
 {
-    if (out->proven || x->fw->view.upstream || !x->fw->preemption.improve)
+    if (out->proven || !x->fw->view.behaviour.improve_victims || !x->fw->preemption.improve)
         return;
     out->message =
         mst_arena_printf(x->arena, "%.*s (the best that was found within the search budget)",

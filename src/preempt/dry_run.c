@@ -22,7 +22,7 @@ static void say(struct mst_dry_run *out, mst_code code, struct mst_str reason)
  */
 static bool refuse_unknown(const struct mst_preempt *x, mst_sym node, struct mst_dry_run *out)
 {
-    if (node == MST_SYM_NONE || !x->fw->view.upstream)
+    if (node == MST_SYM_NONE || x->fw->view.behaviour.evict_on_unknown_nodes)
         return false;
     struct mst_str name = mst_sym_str(x->fw->view.syms, node);
     say(out, MST_ERROR,
@@ -43,7 +43,8 @@ static bool fits_when_all_gone(struct mst_seats *seats, uint32_t row, const stru
     mst_verdict verdict = mst_eval_verdict(eval, seats->v[0].a.pod, row);
     if (verdict == MST_VERDICT_OK)
         return true;
-    if (seats->x->fw->view.upstream && mst_eval_is_error(eval, verdict)) {
+    if (!seats->x->fw->view.behaviour.filter_error_rejects_node &&
+        mst_eval_is_error(eval, verdict)) {
         say(out, MST_ERROR, mst_eval_error_text(eval, row, verdict, seats->x->arena));
         return false;
     }
@@ -153,7 +154,7 @@ static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_
         return;
     struct mst_unit *victims = MST_NEW_N(x->arena, struct mst_unit, units->n);
     uint32_t n, violations = 0;
-    bool better = !x->fw->view.upstream && x->fw->preemption.improve;
+    bool better = x->fw->view.behaviour.improve_victims && x->fw->preemption.improve;
     mst_seats_move(seats, &row);
     if (better)
         out->proven = mst_choose_better(seats, units, false, steps, victims, &n, &violations);
@@ -166,7 +167,7 @@ static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_
     if (n)
         return;
     struct mst_str name = mst_sym_str(x->fw->view.syms, x->fw->view.nodes->name[row]);
-    if (x->fw->view.upstream)
+    if (!x->fw->view.behaviour.allow_victimless_nodes)
         say(out, MST_ERROR,
             mst_arena_printf(x->arena, "expected at least one victim pod on node \"%.*s\"",
                              MST_ARG(name)));

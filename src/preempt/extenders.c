@@ -209,18 +209,18 @@ static const struct mst_dry_run *run_on(const struct mst_dry_runs *runs, uint32_
 static bool take_node(struct turn *t, const struct mst_ext_kept *kept, uint32_t row,
                       struct mst_dry_run *out)
 {
-    const bool upstream = t->x->fw->view.upstream;
+    const bool checked = t->x->fw->view.behaviour.check_extender_victims;
     const struct mst_dry_run *sent = run_on(t->sent, row);
-    if (!upstream && sent && repeats(t, kept, &sent->victims)) {
+    if (checked && sent && repeats(t, kept, &sent->victims)) {
         *out = *sent;
         return true;
     }
     *out = (struct mst_dry_run){
         .code = MST_SUCCESS,
         .victims = { .node = row },
-        .proven = upstream,
+        .proven = !checked,
     };
-    if (!(upstream ? name_pods(t, kept, out) : name_units(t, kept, out)))
+    if (!(checked ? name_units(t, kept, out) : name_pods(t, kept, out)))
         return false;
     out->victims.violations = clamp_violations(kept->pdb_violations);
     return true;

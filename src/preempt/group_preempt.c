@@ -29,7 +29,7 @@ static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
             if (mst_pod_preempted(&c->pods.v[pod]) && mst_unit_priority(c, pod) < priority)
                 return true;
-        if (row != MST_ROW_NONE && !view->upstream &&
+        if (row != MST_ROW_NONE && view->behaviour.await_volume_detach &&
             mst_awaits_volumes(view, c->groups.v[g->group].uid, name))
             return true;
     }
@@ -65,8 +65,8 @@ static void keep_seats(const struct mst_preempt *x, const struct mst_preempting_
 static bool answer_early(const struct mst_preempt *x, const struct mst_preempting_group *g,
                          struct mst_preemption *out)
 {
-    bool upstream = x->fw->view.upstream;
-    bool ongoing = (!g->never || !upstream) && is_ongoing(&x->fw->view, g);
+    bool ongoing_first = x->fw->view.behaviour.ongoing_before_policy;
+    bool ongoing = (!g->never || ongoing_first) && is_ongoing(&x->fw->view, g);
     if (ongoing) {
         keep_seats(x, g, out);
         return true;
@@ -93,7 +93,7 @@ static void found(struct search *s, struct mst_preemption *out)
     const struct mst_preempt *x = s->x;
     mst_units_sort(x, mst_manner_of(x), s->victims, s->victim_count);
     mst_units_victims(x, s->victims, s->victim_count, MST_ROW_NONE, &out->victims);
-    if (!x->fw->view.upstream)
+    if (x->fw->view.behaviour.victim_order_and_budgets)
         out->victims.violations = s->violations;
     struct mst_nomination *seats = MST_NEW_N(x->arena, struct mst_nomination, s->seats.n);
     for (uint32_t i = 0; i < s->seats.n; i++)
@@ -147,7 +147,7 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
     const struct mst_preempt *x = s->x;
     struct mst_trial_placement placed = { .code = MST_UNSCHEDULABLE };
     take_all(s);
-    if (!x->fw->view.upstream)
+    if (x->fw->view.behaviour.rank_nodes_by_victims)
         place_ranked(s, &placed);
     /* What ranking costs in scores it may cost in members: then the scores decide alone. */
     if (placed.code == MST_UNSCHEDULABLE)
@@ -163,7 +163,7 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
     s->victim_count = mst_reprieve(&s->seats, &s->units, s->victims);
     for (uint32_t i = 0; i < s->victim_count; i++)
         s->violations += s->victims[i].violations;
-    s->proven = x->fw->view.upstream;
+    s->proven = !x->fw->view.behaviour.improve_victims;
     found(s, out);
 }
 
@@ -307,7 +307,7 @@ static void search(const struct mst_preempt *x, const struct mst_preempting_grou
         .x = x, .g = g, .units = *units, .victims = MST_NEW_N(x->arena, struct mst_unit, units->n)
     };
     mst_seats_begin(&s.seats, x, g->placer);
-    if (!x->fw->view.upstream && x->fw->preemption.improve)
+    if (x->fw->view.behaviour.improve_victims && x->fw->preemption.improve)
         search_better(&s, out);
     else
         search_as_upstream(&s, out);
@@ -322,7 +322,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
     struct mst_units units;
     mst_units_find(x, MST_ROW_NONE, c->groups.v[g->group].priority, &units);
-    if (units.unknown_node != MST_SYM_NONE && x->fw->view.upstream) {
+    if (units.unknown_node != MST_SYM_NONE && !x->fw->view.behaviour.evict_on_unknown_nodes) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,
             mst_arena_printf(x->arena,

@@ -34,7 +34,7 @@ static struct mst_run_cost cost_as_upstream(const struct mst_preempt *x,
 
 static bool compares_sets(const struct mst_preempt *x)
 {
-    return !x->fw->view.upstream && x->fw->preemption.improve;
+    return x->fw->view.behaviour.improve_victims && x->fw->preemption.improve;
 }
 
 /* The budgets and the most important unit: mostly they decide, and no unit has to be looked at. */

@@ -27,7 +27,7 @@ static bool volumes_are_leaving(const struct mst_preempt *x, uint32_t pod,
                                 const struct mst_pick *pick, uint32_t row)
 {
     const struct mst_view *view = &x->fw->view;
-    if (view->upstream || !view->cluster->awaited || !pick->verdict)
+    if (!view->behaviour.await_volume_detach || !view->cluster->awaited || !pick->verdict)
         return false;
     return mst_verdict_slot(pick->verdict[row]) == mst_framework_slot(x->fw, "NodeVolumeLimits") &&
            mst_awaits_volumes(view, view->cluster->pods.v[pod].uid, view->nodes->name[row]);

@@ -41,7 +41,7 @@ void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below,
 typedef enum { MST_AS_UPSTREAM, MST_AS_MUSTER } mst_manner;
 static inline mst_manner mst_manner_of(const struct mst_preempt *x)
 {
-    return x->fw->view.upstream ? MST_AS_UPSTREAM : MST_AS_MUSTER;
+    return x->fw->view.behaviour.victim_order_and_budgets ? MST_AS_MUSTER : MST_AS_UPSTREAM;
 }
 /* Most important first. */
 int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *a,

@@ -51,7 +51,7 @@ static bool is_local(const struct mst_seats *s, const struct mst_seat *seat)
 {
     const struct mst_framework *fw = s->x->fw;
     uint64_t asked = seat->eval->counting & ~seat->eval->skipped;
-    if (fw->view.upstream)
+    if (!fw->view.behaviour.refilter_on_reprieve)
         asked &= ~seat->a.skips;
     return !asked && !mst_cluster_class(fw->view.cluster, seat->eval->class_id)->volumes;
 }
@@ -162,12 +162,12 @@ static void unplace(struct mst_seats *s, const struct mst_seat *seat, uint32_t r
 static bool fits(const struct mst_seats *s, const struct mst_seat *seat, uint32_t row)
 {
     /* What those placed before it have been promised is not there for this one. */
-    if (!seat->local && !s->x->fw->view.upstream && s->n > 1)
+    if (!seat->local && s->x->fw->view.behaviour.members_see_assumed_volumes && s->n > 1)
         mst_eval_dry_renew(seat->eval);
     if (seat->eval->pre_code != MST_SUCCESS)
         return false;
     /* Upstream goes on skipping what skipped when the cluster was empty; muster asks everybody. */
-    seat->eval->skips_now = s->x->fw->view.upstream ? seat->a.skips : 0;
+    seat->eval->skips_now = s->x->fw->view.behaviour.refilter_on_reprieve ? 0 : seat->a.skips;
     return mst_eval_verdict(seat->eval, seat->a.pod, row) == MST_VERDICT_OK;
 }
 

@@ -76,7 +76,7 @@ static void check_pod(const struct mst_queue *queue, uint32_t pod)
     }
     if (!lone)
         mst_assert(p->e.store == MST_STORE_NONE);
-    bool held = !lone && !queue->o.config->upstream &&
+    bool held = !lone && queue->o.config->behaviour.report_held_members &&
                 (p->at == MST_AT_INCOMPLETE ||
                  (p->at == MST_AT_ENTITY && queue->groups.v[p->group].e.gated));
     mst_assert(held == (p->hold_ns != MST_Q_NEVER));

@@ -212,7 +212,8 @@ static void retry_alone(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     uint32_t errors = queue->pods.v[pod].e.errors_count;
     mst_q_new_group_entity(queue, group, pod);
     mst_q_join(queue, group, pod);
-    g->e.errors_count = queue->o.config->upstream && errors <= 1 ? 0 : errors;
+    g->e.errors_count =
+        !queue->o.config->behaviour.back_off_failed_binds && errors <= 1 ? 0 : errors;
     mst_q_requeue(queue, mst_q_group_id(group), MST_REQUEUE_AFTER_BACKOFF, now_ns);
 }
 
@@ -226,7 +227,7 @@ static void delay_rest(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     const struct mst_q_pod *p = &queue->pods.v[pod];
     uint32_t id = mst_q_group_id(p->group);
     struct mst_entity *e = &queue->groups.v[p->group].e;
-    if (queue->o.config->upstream || e->store != MST_STORE_ACTIVE ||
+    if (!queue->o.config->behaviour.back_off_failed_binds || e->store != MST_STORE_ACTIVE ||
         p->e.errors_count <= e->errors_count)
         return;
     mst_q_leave(queue, id);

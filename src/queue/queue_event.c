@@ -216,7 +216,7 @@ void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *ev
     mst_q_cause(queue, event->label);
     bool any = find_listeners(queue, event);
     /* Backoff first: a group that the event moves there must not be moved by it a second time. */
-    if (!queue->o.config->upstream && event->resource != MST_ON_WILDCARD &&
+    if (queue->o.config->behaviour.events_end_group_backoff && event->resource != MST_ON_WILDCARD &&
         (any || may_make_placements(event)))
         wake_groups_in_backoff(queue, event, now_ns);
     if (any)
@@ -245,7 +245,7 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
         const struct mst_entity *own = &queue->pods.v[pod].e;
         bool blamed = own->unschedulable != 0 || own->pending != 0;
         /* 1.38 and profile muster: a member that nobody rejected does not wake its gated group. */
-        if (!blamed && mst_q_is_group(id) && !queue->o.config->upstream)
+        if (!blamed && mst_q_is_group(id) && queue->o.config->behaviour.ignore_unrejected_updates)
             continue;
         mst_requeue how = judge_pod(queue, pod, &events[i]);
         if (how != MST_REQUEUE_SKIP)

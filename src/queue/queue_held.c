@@ -17,7 +17,7 @@
 void mst_q_hold(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
 {
     struct mst_q_pod *p = &queue->pods.v[pod];
-    if (queue->o.config->upstream || p->hold_ns != MST_Q_NEVER)
+    if (!queue->o.config->behaviour.report_held_members || p->hold_ns != MST_Q_NEVER)
         return;
     p->hold_ns = now_ns;
     p->notice = MST_NOTICE_WAITS;

@@ -131,7 +131,7 @@ static bool pod_passes(struct mst_queue *queue, uint32_t pod)
 static uint32_t find_gate(struct mst_queue *queue, const struct mst_q_group *group)
 {
     const struct mst_q_members *m = &group->members;
-    if (queue->o.config->upstream) {
+    if (!queue->o.config->behaviour.gate_by_first_member) {
         for (uint32_t i = m->n; i-- > 0;)
             if (!pod_passes(queue, mst_q_member(m, i)))
                 return mst_q_member(m, i);
@@ -354,7 +354,7 @@ void mst_q_put_back(struct mst_queue *queue, uint32_t group, uint32_t joined, in
         /* Upstream leaves a group gated when the member that gated it leaves. */
         if (joined != MST_ROW_NONE)
             mst_q_hold(queue, joined, now_ns);
-        else if (!queue->o.config->upstream)
+        else if (queue->o.config->behaviour.recheck_gate_on_leave)
             mst_q_requeue(queue, id, MST_REQUEUE_AFTER_BACKOFF, now_ns);
         return;
     }

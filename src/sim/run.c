@@ -176,7 +176,7 @@ static int64_t worth_until(struct mst_run *run)
 {
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     int64_t until_ns = INT64_MIN;
-    bool tells = !run->options.config->upstream;
+    bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned)
             continue;

@@ -196,6 +196,10 @@ printf 'int f(int n)\n{\n    /* tidy: allow recursion: n halves */\n    return f
 passes "what is allowed where it stands"
 
 fresh
+printf 'int f(void)\n{\n    return config->upstream;\n}\n' | file src/cycle/a.c
+finds "a test of the profile in decision code" "src/cycle/a.c:[0-9]*: behaviour"
+
+fresh
 printf 'MST_VECTOR\nstatic int f(int n)\n{\n    return n;\n}\n' | file src/sim/a.c
 printf 'MST_VECTOR\nstatic int f(int n)\n{\n    return n;\n}\n' | file src/sim/b.c
 finds "two clones of one name" "src/sim/b.c:5: clones: f is cloned in src/sim/a.c as well"

@@ -68,7 +68,11 @@ struct mst_fixture *fixture_new(const char *yaml)
     mst_gates_default(&f->gates, false);
     f->api = (struct mst_api){ .syms = f->syms, .arena = &f->arena, .diags = &f->diags };
     f->view = (struct mst_view){
-        .cluster = &f->cluster, .nodes = &f->cluster.nodes, .syms = f->syms, .gates = &f->gates
+        .cluster = &f->cluster,
+        .nodes = &f->cluster.nodes,
+        .syms = f->syms,
+        .gates = &f->gates,
+        .behaviour = mst_behaviour_of(false),
     };
     fixture_apply(f, yaml);
     return f;

@@ -157,7 +157,7 @@ struct world *world_new(uint64_t seed, bool upstream)
     struct world *w = mst_calloc(1, sizeof(*w));
     mst_rng_init(&w->rng, seed);
     w->f = fixture_new("");
-    w->f->view.upstream = upstream;
+    w->f->view.behaviour = mst_behaviour_of(upstream);
     for (uint32_t i = 0; i < WORLD_NODES; i++)
         domain_world_node(w, i);
     world_namespace(w, "a");

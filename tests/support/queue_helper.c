@@ -113,6 +113,7 @@ void world_init(struct world *w, bool upstream)
     w->cluster.groups_enabled = true;
     w->ns = mst_sym_of_text(w->syms, "default");
     w->config.upstream = upstream;
+    w->config.behaviour = mst_behaviour_of(upstream);
     w->config.initial_backoff_s = 1;
     w->config.max_backoff_s = 10;
     w->config.unschedulable_timeout_s = 300;
@@ -123,7 +124,7 @@ void world_init(struct world *w, bool upstream)
                                       .nodes = &w->cluster.nodes,
                                       .syms = w->syms,
                                       .gates = &w->config.gates,
-                                      .upstream = upstream };
+                                      .behaviour = w->config.behaviour };
         fw->profile = i;
         fw->slot_count = SLOT_COUNT;
         for (uint32_t slot = 0; slot < SLOT_COUNT; slot++)

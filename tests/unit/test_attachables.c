@@ -123,7 +123,7 @@ static struct mst_fixture *build(const struct model *m, const bool *away)
 static struct mst_str verdict(struct mst_fixture *f, bool upstream)
 {
     const struct fixture_plugin p = fixture_plugin(f, &mst_plugin_node_volume_limits, NULL);
-    f->view.upstream = upstream;
+    f->view.behaviour = mst_behaviour_of(upstream);
     return fixture_verdict(f, &p, "p4", "node");
 }
 

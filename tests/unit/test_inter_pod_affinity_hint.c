@@ -68,9 +68,9 @@ static void test_hint_of_pods_that_come_and_go(struct mst_test *t)
                                : strcmp(pod_cases[i].other, "lostweb") == 0 ? "lost/lostweb"
                                                                             : pod_cases[i].other),
         };
-        f->view.upstream = true;
+        f->view.behaviour = mst_behaviour_of(true);
         t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].upstream);
-        f->view.upstream = false;
+        f->view.behaviour = mst_behaviour_of(false);
         t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].muster);
     }
     fixture_plugin_done(&p);

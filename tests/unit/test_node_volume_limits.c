@@ -89,7 +89,7 @@ static void test_limits_verdicts(struct mst_test *t)
         t_str(t, fixture_verdict(f, &p, cases[i].pod, cases[i].node), cases[i].verdict);
     }
     t_case(t, "profile upstream counts an attached volume twice");
-    f->view.upstream = true;
+    f->view.behaviour = mst_behaviour_of(true);
     t_str(t, fixture_verdict(f, &p, "held", "held"), FULL);
     t_case(t, "without the gate nobody asks for drivers");
     f->gates.on[MST_GATE_VolumeLimitScaling] = false;
@@ -119,10 +119,10 @@ static void test_limits_hints(struct mst_test *t)
     t_int(t, fixture_hint(f, &p, "b", &e), MST_HINT_QUEUE);
     t_int(t, fixture_hint(f, &p, "ebs-inline", &e), MST_HINT_SKIP);
     t_int(t, fixture_hint(f, &p, "own", &e), MST_HINT_QUEUE);
-    f->view.upstream = true;
+    f->view.behaviour = mst_behaviour_of(true);
     t_int(t, fixture_hint(f, &p, "own", &e), MST_HINT_SKIP);
     t_int(t, fixture_hint(f, &p, "b", &e), MST_HINT_QUEUE);
-    f->view.upstream = false;
+    f->view.behaviour = mst_behaviour_of(false);
     e = (struct mst_cluster_event){ .resource = MST_ON_PVC, .actions = MST_ACT_ADD };
     e.object = storage_object(f, MST_VOL_PVC, "default/b");
     t_int(t, fixture_hint(f, &p, "b", &e), MST_HINT_QUEUE);

@@ -98,7 +98,7 @@ static const struct {
 static void run_case(struct mst_test *t, size_t i, bool upstream)
 {
     struct mst_fixture *f = fixture_new(nodes);
-    f->view.upstream = upstream;
+    f->view.behaviour = mst_behaviour_of(upstream);
     fixture_apply(f, cases[i].others);
     MST_AUTO(mst_buf) pod = { 0 };
     mst_buf_printf(&pod,
@@ -135,7 +135,7 @@ static void test_empty_selector_by_profile(struct mst_test *t)
         struct mst_fixture *f = fixture_new(nodes);
         fixture_apply(f, TWO_ONE POD("w", "labels: {app: a}",
                                      SPREAD(HARD("zone", "1", "labelSelector: {}"))));
-        f->view.upstream = upstream;
+        f->view.behaviour = mst_behaviour_of(upstream);
         struct fixture_plugin p = fixture_plugin(f, &mst_plugin_pod_topology_spread, NULL);
         struct domain_run *run = domain_run_new(f, &p, "w");
         domain_run_pick(run, NULL);
@@ -163,7 +163,7 @@ static void test_nominated_pod_in_a_trial(struct mst_test *t)
         mst_buf_char(&text, '\0');
         struct mst_fixture *f = fixture_new(nodes);
         fixture_apply(f, text.p);
-        f->view.upstream = true;
+        f->view.behaviour = mst_behaviour_of(true);
         struct fixture_plugin p = fixture_plugin(f, &mst_plugin_pod_topology_spread, NULL);
         struct domain_run *run = domain_run_new(f, &p, "w");
         const uint32_t guest = fixture_pod(f, "guest"), n1 = fixture_node(f, "n1");

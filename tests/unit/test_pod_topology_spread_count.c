@@ -281,7 +281,7 @@ static void run_world(struct mst_test *t, uint64_t seed)
         .klass = fixture_class(w->f, pod),
         .ns = w->f->cluster.pods.v[fixture_pod(w->f, pod)].ns,
         .list = list,
-        .upstream = w->f->view.upstream,
+        .upstream = !w->f->view.behaviour.empty_spread_selects_all,
     };
     take_constraints(&twin);
     for (uint32_t i = 0; i < 40; i++) {

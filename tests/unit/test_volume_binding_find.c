@@ -191,7 +191,7 @@ static void test_find_provisions(struct mst_test *t)
         if (mst_str_is(a, "Success"))
             t_int(t, fixture_score(f, &p, provisions[i].pod, "a"), provisions[i].score_a);
     }
-    f->view.upstream = true;
+    f->view.behaviour = mst_behaviour_of(true);
     t_case(t, "profile upstream rounds up");
     t_str(t, fixture_verdict(f, &p, "fraction", "a"), "Success");
     fixture_plugin_done(&p);

@@ -108,7 +108,7 @@ static void test_binding_hint_of_a_fraction(struct mst_test *t)
     const struct mst_object *less = storage_object(f, MST_VOL_CAPACITY, "default/one-and-a-half");
     const struct mst_object *more = storage_object(f, MST_VOL_CAPACITY, "default/milli");
     t_int(t, hint(f, &p, "open", MST_ON_CSI_STORAGE_CAPACITY, less, more), MST_HINT_QUEUE);
-    f->view.upstream = true;
+    f->view.behaviour = mst_behaviour_of(true);
     t_int(t, hint(f, &p, "open", MST_ON_CSI_STORAGE_CAPACITY, less, more), MST_HINT_SKIP);
     fixture_plugin_done(&p);
     fixture_free(f);

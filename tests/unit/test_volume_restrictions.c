@@ -69,7 +69,7 @@ static void test_restrictions_verdicts(struct mst_test *t)
         t_str(t, fixture_verdict(f, &p, cases[i].pod, "n1"), cases[i].n1);
         t_str(t, fixture_verdict(f, &p, cases[i].pod, "n2"), cases[i].n2);
     }
-    f->view.upstream = true; /* an unused claim is not even asked about */
+    f->view.behaviour = mst_behaviour_of(true); /* an unused claim is not even asked about */
     t_str(t, fixture_verdict(f, &p, "wants-free", "n1"), "Skip");
     t_str(t, fixture_verdict(f, &p, "wants-once", "n1"), IN_USE);
     mst_cluster_check(&f->cluster);
@@ -95,14 +95,14 @@ static void test_restrictions_nominated_namesake(struct mst_test *t)
     mst_cluster_nominate(&f->cluster, fixture_pod(f, "no-volumes"), mst_sym_of_text(f->syms, "n1"));
     const uint32_t mark = mst_txn_begin(&f->cluster);
     mst_cluster_place(&f->cluster, fixture_pod(f, "no-volumes"), n1);
-    f->view.upstream = true;
+    f->view.behaviour = mst_behaviour_of(true);
     t_str(t, fixture_verdict(f, &p, "disk-and-free", "n1"), "Success");
     mst_cluster_place(&f->cluster, other, n1);
     t_str(t, fixture_verdict(f, &p, "disk-and-free", "n1"), IN_USE);
     t_str(t, fixture_verdict(f, &p, "disk-and-free", "n2"), "Success");
     t_str(t, fixture_verdict(f, &p, "gce-rw", "n2"), "Success"); /* names no such claim */
     t_case(t, "profile muster compares namespaces");
-    f->view.upstream = false;
+    f->view.behaviour = mst_behaviour_of(false);
     t_str(t, fixture_verdict(f, &p, "disk-and-free", "n1"), "Success");
     mst_txn_rollback(&f->cluster, mark);
     fixture_free(f);
