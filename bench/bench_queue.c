@@ -90,7 +90,7 @@ static void pop_and_fail(void *ctx)
     for (uint32_t i = 0; i < CYCLES; i++) {
         struct mst_popped popped;
         mst_assert(mst_queue_pop(s->queue, s->now_ns, &popped));
-        mst_queue_pod_failed(s->queue, popped.id, 0, 0, s->now_ns);
+        mst_queue_pod_failed(s->queue, popped.entity.row, 0, 0, s->now_ns);
     }
 }
 

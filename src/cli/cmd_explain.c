@@ -14,7 +14,7 @@
 
 struct target {
     bool any; /* no target: everything that is pending */
-    bool group;
+    mst_entity_kind kind;
     struct mst_str ns, name;
 };
 
@@ -35,9 +35,10 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
 {
     static const struct {
         const char *prefix;
-        bool group;
-    } kinds[] = { { "pod/", false },     { "pods/", false },     { "po/", false },
-                  { "podgroup/", true }, { "podgroups/", true }, { "pg/", true } };
+        mst_entity_kind kind;
+    } kinds[] = { { "pod/", MST_ENTITY_POD },         { "pods/", MST_ENTITY_POD },
+                  { "po/", MST_ENTITY_POD },          { "podgroup/", MST_ENTITY_GROUP },
+                  { "podgroups/", MST_ENTITY_GROUP }, { "pg/", MST_ENTITY_GROUP } };
     const char *ns = mst_args_text(args, "namespace", NULL);
     out->ns = ns ? mst_str_of(ns) : context_ns.n ? context_ns : MST_STR("default");
     out->any = args->words.n == 0;
@@ -50,7 +51,7 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
         size_t skip = strlen(kinds[i].prefix);
         struct mst_str rest = { word.p + skip, word.n - skip };
         const char *slash = rest.n ? memchr(rest.p, '/', rest.n) : NULL;
-        out->group = kinds[i].group;
+        out->kind = kinds[i].kind;
         out->name = rest;
         if (slash) {
             out->ns = (struct mst_str){ rest.p, (size_t)(slash - rest.p) };
@@ -110,20 +111,21 @@ static int load(struct explaining *x)
 
 /* ---- explanations ---- */
 
-static bool is_target(const struct explaining *x, bool group, mst_sym ns, struct mst_str name)
+static bool is_target(const struct explaining *x, mst_entity_kind kind, mst_sym ns,
+                      struct mst_str name)
 {
     struct mst_str ns_text = mst_sym_str(x->setup.syms, ns);
     if (x->target.any)
         return mst_scope_has(&x->scope, ns_text);
-    return x->target.group == group && mst_str_eq(ns_text, x->target.ns) &&
+    return x->target.kind == kind && mst_str_eq(ns_text, x->target.ns) &&
            mst_str_eq(name, x->target.name);
 }
 
-static void explain_one(struct explaining *x, bool group, uint32_t row)
+static void explain_one(struct explaining *x, struct mst_ref entity)
 {
     struct mst_arena arena = { 0 };
     struct mst_explanation e = { 0 };
-    mst_run_explain(&x->run, group, row, &arena, &e);
+    mst_run_explain(&x->run, entity, &arena, &e);
     if (x->json) {
         struct mst_json_writer w = { .out = &x->out };
         mst_explanation_json(&e, &w);
@@ -153,19 +155,19 @@ static void explain_all(struct explaining *x)
         for (uint32_t p = group->first_pod; group->live && p != MST_ROW_NONE;
              p = cluster->pods.v[p].group_next)
             pending |= waits(&cluster->pods.v[p]);
-        if (!group->live || !is_target(x, true, group->ns, group->name))
+        if (!group->live || !is_target(x, MST_ENTITY_GROUP, group->ns, group->name))
             continue;
         if (pending || (!x->target.any && group->known))
-            explain_one(x, true, row);
+            explain_one(x, mst_group_ref(cluster, row));
         x->pending += pending;
     }
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         const struct mst_pod_row *pod = &cluster->pods.v[row];
-        if (!pod->live || !is_target(x, false, pod->ns, pod->name))
+        if (!pod->live || !is_target(x, MST_ENTITY_POD, pod->ns, pod->name))
             continue;
         bool pending = waits(pod);
         if (x->target.any ? pending && pod->group == MST_ROW_NONE : true) {
-            explain_one(x, false, row);
+            explain_one(x, mst_pod_ref(row));
             x->pending += pending;
         }
     }
@@ -226,8 +228,9 @@ static void score_all(struct explaining *x)
         bool in_group = pod->group != MST_ROW_NONE;
         if (!waits(pod))
             continue;
-        bool wanted = is_target(x, false, pod->ns, pod->name) ||
-                      (in_group && is_target(x, true, pod->ns, cluster->groups.v[pod->group].name));
+        bool wanted = is_target(x, MST_ENTITY_POD, pod->ns, pod->name) ||
+                      (in_group &&
+                       is_target(x, MST_ENTITY_GROUP, pod->ns, cluster->groups.v[pod->group].name));
         if (wanted)
             mst_vec_push(&pods, keyed_of(x, &arena, row));
     }
@@ -240,11 +243,11 @@ static void score_all(struct explaining *x)
 
 /* ---- preemption ---- */
 
-static void preempt_one(struct explaining *x, bool group, uint32_t row)
+static void preempt_one(struct explaining *x, struct mst_ref entity)
 {
     struct mst_arena arena = { 0 };
     struct mst_preempt_answer answer;
-    mst_run_explain_preempt(&x->run, group, row, &arena, &answer);
+    mst_run_explain_preempt(&x->run, entity, &arena, &answer);
     if (x->json) {
         mst_preempt_json(&answer, &x->out);
     } else {
@@ -270,14 +273,14 @@ static void preempt_held(struct explaining *x, bool incomplete)
             continue;
         mst_store store = mst_queue_store_of(mst_engine_queue(x->run.engine), row, &gated);
         bool of_group = pod->group != MST_ROW_NONE &&
-                        is_target(x, true, pod->ns, cluster->groups.v[pod->group].name);
+                        is_target(x, MST_ENTITY_GROUP, pod->ns, cluster->groups.v[pod->group].name);
         if ((store == MST_STORE_INCOMPLETE) == incomplete && (incomplete || gated) &&
-            (of_group || is_target(x, false, pod->ns, pod->name)))
+            (of_group || is_target(x, MST_ENTITY_POD, pod->ns, pod->name)))
             mst_vec_push(&pods, keyed_of(x, &arena, row));
     }
     mst_sort(pods.v, pods.n, sizeof(*pods.v), by_key, NULL);
     for (uint32_t i = 0; i < pods.n; i++)
-        preempt_one(x, false, pods.v[i].row);
+        preempt_one(x, mst_pod_ref(pods.v[i].row));
     mst_vec_done(&pods);
     mst_arena_done(&arena);
 }
@@ -287,18 +290,14 @@ static void preempt_all(struct explaining *x)
 {
     const struct mst_cluster *cluster = mst_engine_cluster(x->run.engine);
     struct mst_arena arena = { 0 };
-    struct mst_waiting *list;
+    struct mst_ref *list;
     preempt_held(x, false);
     preempt_held(x, true);
     uint32_t n = mst_queue_ready(mst_engine_queue(x->run.engine), &arena, &list);
     for (uint32_t i = 0; i < n; i++) {
-        uint32_t row = list[i].id;
-        bool wanted =
-            list[i].group
-                ? is_target(x, true, cluster->groups.v[row].ns, cluster->groups.v[row].name)
-                : is_target(x, false, cluster->pods.v[row].ns, cluster->pods.v[row].name);
-        if (wanted)
-            preempt_one(x, list[i].group, row);
+        const struct mst_entity_meta meta = mst_ref_meta(cluster, list[i]);
+        if (is_target(x, list[i].kind, meta.ns, meta.name))
+            preempt_one(x, list[i]);
     }
     mst_arena_done(&arena);
 }
@@ -336,7 +335,8 @@ static int answer(struct explaining *x)
     }
     if (!x->shown && !x->target.any) {
         fprintf(stderr, "muster explain: no %s%s \"%.*s\" in namespace \"%.*s\"\n",
-                scores || preempts ? "pending " : "", x->target.group ? "PodGroup" : "pod",
+                scores || preempts ? "pending " : "",
+                x->target.kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(x->target.kind),
                 MST_ARG(x->target.name), MST_ARG(x->target.ns));
         return MST_EXIT_BAD_INPUT;
     }

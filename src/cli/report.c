@@ -185,11 +185,11 @@ static void print_pods(struct mst_reporting *r, struct mst_buf *out)
 
 /* ---- explanations ---- */
 
-static void explain_row(struct mst_reporting *r, bool group, uint32_t row, struct mst_buf *out)
+static void explain_row(struct mst_reporting *r, struct mst_ref entity, struct mst_buf *out)
 {
     struct mst_arena arena = { 0 };
     struct mst_explanation e = { 0 };
-    mst_run_explain(r->run, group, row, &arena, &e);
+    mst_run_explain(r->run, entity, &arena, &e);
     mst_explanation_print(&e, r->options->colours, out);
     mst_buf_char(out, '\n');
     mst_arena_done(&arena);
@@ -206,7 +206,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
             mst_cluster_group(cluster, group->object.u.meta.namespace_, group->object.u.meta.name);
         bool waits = r->groups.v[i].pending_pod != UINT32_MAX || !r->groups.v[i].members;
         if (group->live && waits && row != MST_ROW_NONE)
-            explain_row(r, true, row, out);
+            explain_row(r, mst_group_ref(cluster, row), out);
     }
     for (uint32_t i = 0; i < server->served.n; i++) {
         const struct mst_served *pod = &server->served.v[r->order[i]];
@@ -216,7 +216,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
         struct mst_str key = mst_served_group(server, pod);
         uint32_t row = row_of(r, pod);
         if (row != MST_ROW_NONE && !(key.n && mst_map_has(&r->group_ids, key)))
-            explain_row(r, false, row, out);
+            explain_row(r, mst_pod_ref(row), out);
     }
 }
 

@@ -73,16 +73,15 @@ void mst_awaited_end(struct mst_cluster *cluster, struct mst_str uid)
         free_all(cluster);
 }
 
-struct mst_awaited *mst_awaited_begin(struct mst_cluster *cluster, bool group, uint32_t row)
+struct mst_awaited *mst_awaited_begin(struct mst_cluster *cluster, struct mst_ref entity)
 {
-    const struct mst_str uid = group ? cluster->groups.v[row].uid : cluster->pods.v[row].uid;
+    const struct mst_str uid = mst_ref_meta(cluster, entity).uid;
     mst_awaited_end(cluster, uid);
     if (!cluster->awaited)
         cluster->awaited = mst_calloc(1, sizeof(*cluster->awaited));
     struct mst_awaited *awaited = mst_calloc(1, sizeof(*awaited));
     awaited->uid = mst_text_copy(uid);
-    awaited->group = group;
-    awaited->row = row;
+    awaited->entity = entity;
     awaited->deadline_ns = INT64_MAX;
     (void)mst_map_set(&cluster->awaited->by_uid, awaited->uid, (uint64_t)(uintptr_t)awaited);
     mst_vec_push(&cluster->awaited->list, awaited);

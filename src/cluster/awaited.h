@@ -15,7 +15,7 @@
 #ifndef MST_AWAITED_H
 #define MST_AWAITED_H
 
-#include "cluster/cluster.h"
+#include "cluster/entity.h"
 
 struct mst_awaited_volume {
     mst_sym node, driver;
@@ -26,9 +26,8 @@ struct mst_awaited_victim {
     struct mst_str uid; /* heap: the row may be somebody else's by then */
 };
 struct mst_awaited {
-    struct mst_str uid; /* heap */
-    bool group;
-    uint32_t row; /* of the preemptor */
+    struct mst_str uid;    /* heap */
+    struct mst_ref entity; /* the preemptor */
     MST_VEC(struct mst_awaited_volume) volumes;
     MST_VEC(struct mst_awaited_victim) victims; /* those that use the volumes */
     bool leaving;                               /* some victim is on its way out */
@@ -40,7 +39,7 @@ struct mst_awaits {
 };
 
 /* A new record without volumes, instead of one that the preemptor may have. */
-struct mst_awaited *mst_awaited_begin(struct mst_cluster *cluster, bool group, uint32_t row);
+struct mst_awaited *mst_awaited_begin(struct mst_cluster *cluster, struct mst_ref entity);
 void mst_awaited_add_volume(struct mst_cluster *cluster, struct mst_awaited *awaited, mst_sym node,
                             mst_sym driver, struct mst_str handle);
 void mst_awaited_add_victim(const struct mst_cluster *cluster, struct mst_awaited *awaited,

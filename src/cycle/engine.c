@@ -107,10 +107,10 @@ static void tell_held(struct mst_engine *engine)
 static void emit_attempt(struct mst_engine *engine, const struct mst_popped *popped)
 {
     struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_ATTEMPT,
-                       popped->group ? MST_KIND_POD_GROUP : MST_KIND_POD, popped->id);
+        mst_effect_add(engine, MST_EFFECT_ATTEMPT, mst_entity_api_kind(popped->entity.kind),
+                       popped->entity.row);
     e->attempt = popped->attempt;
-    if (!popped->group)
+    if (!mst_ref_is_group(popped->entity))
         return;
     struct mst_str *pods = MST_NEW_N(&engine->out->arena, struct mst_str, popped->pod_count);
     for (uint32_t i = 0; i < popped->pod_count; i++)
@@ -177,11 +177,11 @@ static bool attempt(struct mst_engine *engine)
     emit_attempt(engine, &popped);
     mst_engine_find_ghosts(engine);
     if (engine->evals.asks)
-        mst_engine_begin_asks(engine, popped.group, popped.id, popped.pod_count, false);
-    const bool over = popped.group ? mst_engine_group_cycle(engine, &popped)
-                                   : mst_engine_pod_cycle(engine, &popped);
+        mst_engine_begin_asks(engine, popped.entity, popped.pod_count, false);
+    const bool over = mst_ref_is_group(popped.entity) ? mst_engine_group_cycle(engine, &popped)
+                                                      : mst_engine_pod_cycle(engine, &popped);
     if (over) {
-        mst_count_cycle(engine, popped.group);
+        mst_count_cycle(engine, popped.entity.kind);
         mst_asks_end(&engine->asks);
         tell_freed(engine);
     } else {

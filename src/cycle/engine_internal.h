@@ -126,7 +126,8 @@ static inline void mst_engine_mark_idle(const struct mst_engine *engine, mst_par
     mst_mark_zero(engine->marks, UINT32_C(1) << point);
     mst_engine_sample_point(engine, point, profile, code, NULL);
 }
-void mst_engine_mark_preemption(const struct mst_engine *engine, bool group, mst_code code);
+void mst_engine_mark_preemption(const struct mst_engine *engine, mst_entity_kind kind,
+                                mst_code code);
 /* What was told of the event at hand since its stopwatch began: its samples. */
 void mst_engine_mark_handled(struct mst_engine *engine);
 
@@ -271,12 +272,12 @@ struct mst_effect *mst_engine_send_plain_bind(struct mst_engine *engine, uint32_
 /* ---- extenders (extender_calls.c) ---- */
 
 /* An attempt of the popped entity begins: it may ask. `look`: it is only looked at (explain.c). */
-void mst_engine_begin_asks(struct mst_engine *engine, bool group, uint32_t id, uint32_t pod_count,
+void mst_engine_begin_asks(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count,
                            bool look);
 /* Sends what was noted. */
 void mst_engine_send_asks(struct mst_engine *engine);
 /* A look at something (explain.c) begins and ends; true: it has all the answers it needs. */
-void mst_engine_look(struct mst_engine *engine, bool group, uint32_t id, uint32_t pod_count);
+void mst_engine_look(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count);
 bool mst_engine_looked(struct mst_engine *engine, struct mst_effects *calls);
 /* The answer to a bind of an extender: empty, or why it failed; in the engine's arena. */
 struct mst_str mst_engine_bound_by_extender(struct mst_engine *engine, const struct mst_bind *bind,
@@ -330,7 +331,7 @@ struct mst_group_placer mst_engine_placer(struct mst_placing *placing);
 /* ---- counting (stats.c); nothing without stats ---- */
 
 /* An attempt is over (not: it has to wait for extenders). */
-void mst_count_cycle(struct mst_engine *engine, bool group);
+void mst_count_cycle(struct mst_engine *engine, mst_entity_kind kind);
 /* The failure handler has the pod; `late`: after it was placed. */
 void mst_count_failed(struct mst_engine *engine, uint32_t pod, bool error, bool late);
 /* The pod has its place and is about to be bound; it is still popped. */
@@ -345,17 +346,18 @@ void mst_count_bind_answered(struct mst_engine *engine, uint32_t pod, uint32_t p
 void mst_count_bound(struct mst_engine *engine, uint32_t pod, uint32_t profile);
 void mst_count_group(struct mst_engine *engine, uint32_t profile, mst_result result);
 /* Somebody looked for victims: how that ended. */
-void mst_count_preemption(struct mst_engine *engine, bool group, mst_code code);
-void mst_count_victims(struct mst_engine *engine, bool group, const struct mst_victims *victims);
-void mst_count_eviction(struct mst_engine *engine, bool group, bool failed, int64_t began_ns);
+void mst_count_preemption(struct mst_engine *engine, mst_entity_kind kind, mst_code code);
+void mst_count_victims(struct mst_engine *engine, mst_entity_kind kind,
+                       const struct mst_victims *victims);
+void mst_count_eviction(struct mst_engine *engine, mst_entity_kind kind, bool failed,
+                        int64_t began_ns);
 
 /* ---- evictions (evict.c) ---- */
 
 struct mst_eviction;
 /* Who needs the room. */
 struct mst_preemptor {
-    bool group;
-    uint32_t row; /* of the pod or the group */
+    struct mst_ref entity;
     const struct mst_framework *fw;
     struct mst_str fit_text; /* of a lone pod: why it fits nowhere */
 };

@@ -14,10 +14,11 @@ void mst_engine_sample_point(const struct mst_engine *engine, mst_part point, ui
                     });
 }
 
-void mst_engine_mark_preemption(const struct mst_engine *engine, bool group, mst_code code)
+void mst_engine_mark_preemption(const struct mst_engine *engine, mst_entity_kind kind,
+                                mst_code code)
 {
     mst_mark_sample(engine->marks, MST_PART_PREEMPTION,
-                    &(struct mst_sample){ .group = group, .code = code });
+                    &(struct mst_sample){ .preemptor = kind, .code = code });
 }
 
 /* An update of several properties has several names, and each gets the whole time. */

@@ -16,7 +16,7 @@
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
 {
-    return p->group ? engine->cluster.groups.v[p->row].uid : engine->cluster.pods.v[p->row].uid;
+    return mst_ref_meta(&engine->cluster, p->entity).uid;
 }
 
 static uint32_t live_count(const struct mst_engine *engine, const struct mst_victims *victims)
@@ -56,10 +56,10 @@ static uint32_t unit_of(const struct mst_cluster *c, uint32_t pod)
 /* What is said about every victim. */
 static void set_texts(const struct mst_engine *engine, struct mst_eviction *e)
 {
-    const char *type = e->group ? "podgroup" : "pod";
+    const char *type = mst_entity_label(e->entity.kind);
     e->note = mst_arena_printf(&e->arena, "Preempted by %s %.*s on node %.*s", type,
                                MST_ARG(e->uid), MST_ARG(e->target));
-    e->related = mst_arena_printf(&e->arena, "%s %.*s/%.*s", e->group ? "PodGroup" : "Pod",
+    e->related = mst_arena_printf(&e->arena, "%s %.*s/%.*s", mst_entity_kind_name(e->entity.kind),
                                   MST_ARG(mst_sym_str(engine->syms, e->ns)), MST_ARG(e->name));
     e->why = mst_arena_printf(&e->arena, "%.*s: preempting to accommodate a higher priority %s",
                               MST_ARG(engine->frameworks[e->profile].scheduler_name), type);
@@ -90,14 +90,13 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
 {
     const struct mst_cluster *c = &engine->cluster;
     struct mst_eviction *e = mst_calloc(1, sizeof(*e));
-    e->group = p->group;
+    const struct mst_entity_meta meta = mst_ref_meta(c, p->entity);
     e->began_ns = engine->now_ns;
-    e->row = p->row;
+    e->entity = p->entity;
     e->profile = p->fw->profile;
-    e->ns = p->group ? c->groups.v[p->row].ns : c->pods.v[p->row].ns;
-    e->name =
-        mst_arena_str(&e->arena, p->group ? c->groups.v[p->row].name : c->pods.v[p->row].name);
-    e->uid = mst_arena_str(&e->arena, uid_of(engine, p));
+    e->ns = meta.ns;
+    e->name = mst_arena_str(&e->arena, meta.name);
+    e->uid = mst_arena_str(&e->arena, meta.uid);
     uint32_t node = preemption->victims.node;
     e->target =
         node == MST_ROW_NONE ? MST_STR("cluster") : mst_sym_str(engine->syms, c->nodes.name[node]);
@@ -159,7 +158,7 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
     event->note = in_memory ? mst_arena_printf(&engine->out->arena,
                                                "%.*s (in kube-scheduler memory).", MST_ARG(e->note))
                             : keep(engine, e->note);
-    if (e->group || engine->config->behaviour.event_names_preemptor)
+    if (mst_ref_is_group(e->entity) || engine->config->behaviour.event_names_preemptor)
         event->related = keep(engine, e->related);
 }
 
@@ -228,14 +227,14 @@ static void forget(struct mst_engine *engine, const struct mst_eviction *e)
 
 static void finish(struct mst_engine *engine, struct mst_eviction *e)
 {
-    mst_count_eviction(engine, e->group, e->failed, e->began_ns);
+    mst_count_eviction(engine, e->entity.kind, e->failed, e->began_ns);
     if (!e->sync)
         mst_preemptor_end(&engine->cluster, e->uid);
     bool lives = mst_eviction_preemptor_lives(engine, e);
     if (e->sync && e->failed && lives)
         mst_eviction_sync_failed(engine, e);
     else if ((e->failed || e->silent_end) && lives)
-        mst_queue_activate(engine->queue, e->group, e->row, engine->now_ns);
+        mst_queue_activate(engine->queue, e->entity, engine->now_ns);
     if (e->failed && engine->config->behaviour.finish_partial_evictions &&
         mst_eviction_keep_rest(engine, e))
         return;
@@ -334,21 +333,22 @@ void mst_eviction_clear_lower(struct mst_engine *engine, const struct mst_preemp
                               const struct mst_preemption *preemption)
 {
     const struct mst_cluster *c = &engine->cluster;
-    if (!p->group) {
-        clear_lower(engine, preemption->victims.node, c->pods.v[p->row].priority);
+    if (!mst_ref_is_group(p->entity)) {
+        clear_lower(engine, preemption->victims.node, c->pods.v[p->entity.row].priority);
         return;
     }
     if (!engine->config->behaviour.clear_lower_nominations)
         return; /* it looks for them on a node named "cluster" */
     for (uint32_t i = 0; i < preemption->nomination_count; i++)
         if (preemption->nominations[i].node != MST_ROW_NONE)
-            clear_lower(engine, preemption->nominations[i].node, c->groups.v[p->row].priority);
+            clear_lower(engine, preemption->nominations[i].node,
+                        c->groups.v[p->entity.row].priority);
 }
 
 void mst_engine_evict(struct mst_engine *engine, const struct mst_preemptor *p,
                       const struct mst_preemption *preemption)
 {
-    mst_count_victims(engine, p->group, &preemption->victims);
+    mst_count_victims(engine, p->entity.kind, &preemption->victims);
     if (!live_count(engine, &preemption->victims))
         return;
     if (!is_async(engine)) {

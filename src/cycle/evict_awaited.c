@@ -82,9 +82,9 @@ void mst_eviction_await(struct mst_engine *engine, const struct mst_preemptor *p
     const struct noting n = { .engine = engine,
                               .view = &p->fw->view,
                               .preemption = preemption,
-                              .awaited = mst_awaited_begin(c, p->group, p->row) };
-    if (!p->group)
-        note_seat(&n, p->row, preemption->victims.node, seen);
+                              .awaited = mst_awaited_begin(c, p->entity) };
+    if (!mst_ref_is_group(p->entity))
+        note_seat(&n, p->entity.row, preemption->victims.node, seen);
     for (uint32_t i = 0; i < preemption->nomination_count; i++)
         note_seat(&n, preemption->nominations[i].pod, preemption->nominations[i].node, seen);
     n.awaited->leaving = mst_awaited_has_victims(c, n.awaited, true);
@@ -104,9 +104,9 @@ static bool may_be_nominated(const struct mst_cluster *c, uint32_t pod, mst_sym 
 
 static bool is_nominated(const struct mst_cluster *c, const struct mst_awaited *a, mst_sym node)
 {
-    if (!a->group)
-        return may_be_nominated(c, a->row, node);
-    for (uint32_t pod = c->groups.v[a->row].first_pod; pod != MST_ROW_NONE;
+    if (!mst_ref_is_group(a->entity))
+        return may_be_nominated(c, a->entity.row, node);
+    for (uint32_t pod = c->groups.v[a->entity.row].first_pod; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].group_next)
         if (may_be_nominated(c, pod, node))
             return true;
@@ -115,11 +115,8 @@ static bool is_nominated(const struct mst_cluster *c, const struct mst_awaited *
 
 static bool is_waiting(const struct mst_cluster *c, const struct mst_awaited *a)
 {
-    if (a->group)
-        return a->row < c->groups.n && c->groups.v[a->row].live && c->groups.v[a->row].known &&
-               mst_str_eq(c->groups.v[a->row].uid, a->uid);
-    return c->pods.v[a->row].live && c->pods.v[a->row].node == MST_ROW_NONE &&
-           mst_str_eq(c->pods.v[a->row].uid, a->uid);
+    return mst_ref_exists(c, a->entity, a->uid) &&
+           (mst_ref_is_group(a->entity) || c->pods.v[a->entity.row].node == MST_ROW_NONE);
 }
 
 /* There is still something to wait for. */
@@ -172,7 +169,7 @@ void mst_awaited_poll(struct mst_engine *engine)
             continue;
         }
         if (is_waiting(c, a))
-            mst_queue_activate(engine->queue, a->group, a->row, engine->now_ns);
+            mst_queue_activate(engine->queue, a->entity, engine->now_ns);
         mst_awaited_end(c, a->uid);
     }
 }

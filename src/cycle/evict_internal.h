@@ -24,8 +24,8 @@ struct mst_eviction_promise {
 struct mst_eviction {
     int64_t began_ns;
     struct mst_arena arena;
-    bool group;
-    uint32_t row, profile;
+    struct mst_ref entity; /* the preemptor */
+    uint32_t profile;
     mst_sym ns;
     struct mst_str name, uid;          /* of the preemptor */
     struct mst_str target;             /* a node, or "cluster" */

@@ -14,22 +14,18 @@ bool mst_eviction_same_pod(const struct mst_engine *engine, const struct mst_evi
 
 bool mst_eviction_preemptor_lives(const struct mst_engine *engine, const struct mst_eviction *e)
 {
-    const struct mst_cluster *c = &engine->cluster;
-    if (e->group)
-        return e->row < c->groups.n && c->groups.v[e->row].live && c->groups.v[e->row].known &&
-               mst_str_eq(c->groups.v[e->row].uid, e->uid);
-    return c->pods.v[e->row].live && mst_str_eq(c->pods.v[e->row].uid, e->uid);
+    return mst_ref_exists(&engine->cluster, e->entity, e->uid);
 }
 
 void mst_eviction_promises(const struct mst_engine *engine, struct mst_eviction *e,
                            const struct mst_preemption *preemption)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t n = e->group ? preemption->nomination_count : 1;
+    uint32_t n = mst_ref_is_group(e->entity) ? preemption->nomination_count : 1;
     e->promises = MST_NEW_N(&e->arena, struct mst_eviction_promise, n);
-    if (!e->group) {
+    if (!mst_ref_is_group(e->entity)) {
         e->promises[e->promise_count++] =
-            (struct mst_eviction_promise){ e->row, c->nodes.name[preemption->victims.node] };
+            (struct mst_eviction_promise){ e->entity.row, c->nodes.name[preemption->victims.node] };
         return;
     }
     for (uint32_t i = 0; i < n; i++) {

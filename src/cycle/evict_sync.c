@@ -33,8 +33,8 @@ void mst_eviction_sync_begin(struct mst_engine *engine, const struct mst_preempt
     struct mst_eviction *e = mst_eviction_new(engine, p, preemption);
     e->sync = true;
     e->fit_text = mst_arena_str(&e->arena, p->fit_text);
-    if (!e->group)
-        e->nominated_before = engine->cluster.pods.v[e->row].status_nominated;
+    if (!mst_ref_is_group(e->entity))
+        e->nominated_before = engine->cluster.pods.v[e->entity.row].status_nominated;
     for (uint32_t calls = order_victims(engine, e); e->sent < calls;)
         mst_eviction_send(engine, e);
 }
@@ -54,14 +54,14 @@ void mst_eviction_sync_rest(struct mst_engine *engine)
 static void fail_pod(struct mst_engine *engine, const struct mst_eviction *e)
 {
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_pod_row *p = &c->pods.v[e->row];
+    const struct mst_pod_row *p = &c->pods.v[e->entity.row];
     if (p->node != MST_ROW_NONE || p->status_nominated != e->promises[0].node)
         return; /* it has moved on */
     struct mst_str text = mst_arena_printf(&engine->arena, "%.*s preemption: %.*s",
                                            MST_ARG(e->fit_text), MST_ARG(e->error));
-    mst_cluster_nominate(c, e->row, e->nominated_before);
-    mst_effect_event(engine, e->row, true, "FailedScheduling", "Scheduling", text);
-    mst_effect_pod_status(engine, e->row, "Unschedulable", text,
+    mst_cluster_nominate(c, e->entity.row, e->nominated_before);
+    mst_effect_event(engine, e->entity.row, true, "FailedScheduling", "Scheduling", text);
+    mst_effect_pod_status(engine, e->entity.row, "Unschedulable", text,
                           e->nominated_before == MST_SYM_NONE ? MST_NNN_CLEAR : MST_NNN_SET,
                           e->nominated_before);
 }
@@ -76,7 +76,7 @@ static void fail_group(struct mst_engine *engine, const struct mst_eviction *e)
                          "error in \"%s\" PodGroupPostFilter plugins: pod group preemption: %.*s",
                          mst_framework_slot_name(fw, fw->preempts_groups), MST_ARG(e->error));
     uint32_t next;
-    for (uint32_t pod = c->groups.v[e->row].first_pod; pod != MST_ROW_NONE; pod = next) {
+    for (uint32_t pod = c->groups.v[e->entity.row].first_pod; pod != MST_ROW_NONE; pod = next) {
         next = c->pods.v[pod].group_next;
         if (c->pods.v[pod].node != MST_ROW_NONE || c->pods.v[pod].deleting ||
             c->pods.v[pod].node_name != MST_SYM_NONE)
@@ -85,17 +85,17 @@ static void fail_group(struct mst_engine *engine, const struct mst_eviction *e)
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", text);
         mst_effect_pod_status(engine, pod, "SchedulerError", text, MST_NNN_CLEAR, MST_SYM_NONE);
     }
-    mst_effect_group_status(engine, e->row, false, "SchedulerError", text);
+    mst_effect_group_status(engine, e->entity.row, false, "SchedulerError", text);
 }
 
 void mst_eviction_sync_failed(struct mst_engine *engine, const struct mst_eviction *e)
 {
-    if (e->group)
+    if (mst_ref_is_group(e->entity))
         fail_group(engine, e);
     else
         fail_pod(engine, e);
     mst_awaited_end(&engine->cluster, e->uid);
     /* Upstream's preemptor waits for a victim that did go, or for another event. */
     if (engine->config->behaviour.activate_on_sync_failure)
-        mst_queue_activate(engine->queue, e->group, e->row, engine->now_ns);
+        mst_queue_activate(engine->queue, e->entity, engine->now_ns);
 }

@@ -15,14 +15,15 @@ enum { ROOM_MAX = 100000 };
 static void collect(struct mst_trial *t)
 {
     const struct mst_cluster *c = &t->engine->cluster;
-    uint32_t pod = t->group ? c->groups.v[t->id].first_pod : t->id;
-    uint32_t n = t->group ? c->groups.v[t->id].all_count : 1;
+    uint32_t pod =
+        mst_ref_is_group(t->entity) ? c->groups.v[t->entity.row].first_pod : t->entity.row;
+    uint32_t n = mst_ref_is_group(t->entity) ? c->groups.v[t->entity.row].all_count : 1;
     t->members = MST_NEW_N(t->arena, struct mst_member, n);
     while (pod != MST_ROW_NONE) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!p->assigned && !p->assumed && !p->deleting && p->class_id != UINT32_MAX)
             t->members[t->member_count++].pod = pod;
-        pod = t->group ? p->group_next : MST_ROW_NONE;
+        pod = mst_ref_is_group(t->entity) ? p->group_next : MST_ROW_NONE;
     }
     if (t->member_count)
         t->fw = &t->engine->frameworks[c->pods.v[t->members[0].pod].profile];
@@ -250,9 +251,9 @@ static uint32_t distinct_classes(const struct mst_trial *t, uint32_t *first)
 static void begin(struct mst_trial *t, struct mst_explanation *out)
 {
     const struct mst_cluster *c = &t->engine->cluster;
-    *out = (struct mst_explanation){ .group = t->group };
-    if (t->group) {
-        const struct mst_group_row *g = &c->groups.v[t->id];
+    *out = (struct mst_explanation){ .kind = t->entity.kind };
+    if (mst_ref_is_group(t->entity)) {
+        const struct mst_group_row *g = &c->groups.v[t->entity.row];
         out->ns = mst_sym_str(c->syms, g->ns);
         out->name = g->name;
         out->policy = g->policy;
@@ -260,7 +261,7 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->scheduled = g->scheduled_count;
         t->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
     } else {
-        const struct mst_pod_row *p = &c->pods.v[t->id];
+        const struct mst_pod_row *p = &c->pods.v[t->entity.row];
         out->ns = mst_sym_str(c->syms, p->ns);
         out->name = p->name;
         out->members = 1;
@@ -299,8 +300,9 @@ static struct mst_str state_text(const struct mst_trial *t, const struct mst_exp
 static struct mst_str message_text(const struct mst_trial *t, const struct mst_explanation *out)
 {
     const struct mst_cluster *c = &t->engine->cluster;
-    const struct mst_cond *cond =
-        t->group ? &c->groups.v[t->id].initially_scheduled : &c->pods.v[t->id].scheduled;
+    const struct mst_cond *cond = mst_ref_is_group(t->entity)
+                                      ? &c->groups.v[t->entity.row].initially_scheduled
+                                      : &c->pods.v[t->entity.row].scheduled;
     if (cond->message.n)
         return cond->message;
     return out->classes.n ? out->classes.v[0].message : MST_STR_NONE;
@@ -340,14 +342,14 @@ static void run_trial(struct mst_trial *t, struct mst_explanation *out)
     end_trial(t, mark, assumes_for_good);
 }
 
-bool mst_explain(struct mst_engine *engine, bool group, uint32_t id, int64_t now_ns,
+bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
 {
-    struct mst_trial t = { .engine = engine, .group = group, .id = id, .arena = arena };
+    struct mst_trial t = { .engine = engine, .entity = entity, .arena = arena };
     uint32_t start = engine->evals.next_start;
     collect(&t);
     begin(&t, out);
-    mst_engine_look(engine, group, id, t.member_count);
+    mst_engine_look(engine, entity, t.member_count);
     if (t.member_count)
         run_trial(&t, out);
     else

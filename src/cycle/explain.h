@@ -50,7 +50,7 @@ struct mst_fix {
 };
 
 struct mst_explanation {
-    bool group;
+    mst_entity_kind kind;
     struct mst_str ns, name;
     mst_policy policy;
     int64_t min_count;    /* 1 for a lone pod and a basic group */
@@ -66,12 +66,12 @@ struct mst_explanation {
 };
 
 /*
- * `id` is a row of the cluster. Everything in `out` lives in `arena`.
+ * Everything in `out` lives in `arena`.
  *
  * calls     emptied; when false is returned, calls to extenders that have to be carried out and
  *           answered (mst_engine_event) before the same question is asked again.
  */
-bool mst_explain(struct mst_engine *engine, bool group, uint32_t id, int64_t now_ns,
+bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls);
 
 /* ---- scores, for `--scores` and comparison with the oracle ---- */
@@ -152,7 +152,7 @@ typedef enum {
 } mst_preempt_result;
 
 struct mst_preempt_answer {
-    bool group;
+    mst_entity_kind kind;
     struct mst_str ns, name;
     int32_t priority;
     mst_preempt_result result;
@@ -168,11 +168,10 @@ struct mst_preempt_answer {
     struct mst_eviction_plan allowed;
 };
 /*
- * What an attempt of the entity alone would come to, and who would have to go for it. `id` is a row
- * of the cluster; the result lives in `arena`. False: as mst_explain.
+ * What an attempt of the entity alone would come to, and who would have to go for it. The
+ * result lives in `arena`. False: as mst_explain.
  */
-bool mst_explain_preempt(struct mst_engine *engine, bool group, uint32_t id,
-                         struct mst_arena *arena, struct mst_preempt_answer *out,
-                         struct mst_effects *calls);
+bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
+                         struct mst_preempt_answer *out, struct mst_effects *calls);
 
 #endif

@@ -21,7 +21,7 @@ static struct mst_fix *add(struct mst_explanation *out, struct mst_fix fix)
 
 static void fix_existence(const struct mst_trial *t, struct mst_explanation *out)
 {
-    const struct mst_group_row *g = &t->engine->cluster.groups.v[t->id];
+    const struct mst_group_row *g = &t->engine->cluster.groups.v[t->entity.row];
     if (!g->known) {
         add(out,
             (struct mst_fix){ .kind = MST_FIX_GATES,
@@ -65,7 +65,7 @@ static void fix_gates(const struct mst_trial *t, struct mst_explanation *out)
 static bool fix_rules(const struct mst_trial *t, struct mst_explanation *out)
 {
     struct mst_group_try members = {
-        .group = t->id, .fw = t->fw, .members = t->members, .member_count = t->member_count
+        .group = t->entity.row, .fw = t->fw, .members = t->members, .member_count = t->member_count
     };
     bool error;
     struct mst_str text = mst_group_refusal(t->engine, &members, &error);
@@ -264,9 +264,9 @@ static void fix_nodes(const struct mst_trial *t, uint32_t missing, struct mst_ex
 void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out)
 {
     out->fixes.v = MST_NEW_N(t->arena, struct mst_fix, FIXES_MAX);
-    if (t->group)
+    if (mst_ref_is_group(t->entity))
         fix_existence(t, out);
-    if (t->group && t->member_count && fix_rules(t, out))
+    if (mst_ref_is_group(t->entity) && t->member_count && fix_rules(t, out))
         return;
     fix_gates(t, out);
     uint32_t missing = mst_trial_missing(t);

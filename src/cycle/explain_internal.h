@@ -11,8 +11,7 @@
 struct mst_trial {
     struct mst_engine *engine;
     const struct mst_framework *fw;
-    bool group;
-    uint32_t id;
+    struct mst_ref entity;
     struct mst_member *members;
     uint32_t member_count;
     uint32_t placed;

@@ -82,7 +82,7 @@ static struct mst_eviction_plan plan_of(const struct look *l, const struct mst_v
         .node = victims->node == MST_ROW_NONE ? MST_STR("cluster") : node_name(l, victims->node),
         .pods = { MST_NEW_N(l->arena, struct mst_evictee, victims->n), victims->n },
         .violations = victims->violations,
-        .group_disruptions = l->out->group ? victims->group_disruptions : 0,
+        .group_disruptions = l->out->kind != MST_ENTITY_POD ? victims->group_disruptions : 0,
     };
     for (uint32_t i = 0; i < victims->n; i++)
         plan.pods.v[i] = evictee_of(l, victims->pods[i]);
@@ -317,42 +317,42 @@ static void set_ghosts(const struct look *l, const struct mst_popped *popped, bo
         l->engine->cluster.pods.v[popped->pods[i]].ghost = on;
 }
 
-static void begin(const struct look *l, bool group, uint32_t id)
+static void begin(const struct look *l, struct mst_ref entity)
 {
     const struct mst_cluster *c = &l->engine->cluster;
     struct mst_preempt_answer *out = l->out;
-    *out = (struct mst_preempt_answer){ .group = group, .result = MST_PREEMPT_UNSCHEDULABLE };
-    out->ns = mst_sym_str(c->syms, group ? c->groups.v[id].ns : c->pods.v[id].ns);
-    out->name = keep(l, group ? c->groups.v[id].name : c->pods.v[id].name);
-    out->priority = group ? c->groups.v[id].priority : c->pods.v[id].priority;
+    const struct mst_entity_meta meta = mst_ref_meta(c, entity);
+    *out = (struct mst_preempt_answer){ .kind = entity.kind, .result = MST_PREEMPT_UNSCHEDULABLE };
+    out->ns = mst_sym_str(c->syms, meta.ns);
+    out->name = keep(l, meta.name);
+    out->priority = meta.priority;
 }
 
-bool mst_explain_preempt(struct mst_engine *engine, bool group, uint32_t id,
-                         struct mst_arena *arena, struct mst_preempt_answer *out,
-                         struct mst_effects *calls)
+bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
+                         struct mst_preempt_answer *out, struct mst_effects *calls)
 {
     struct look l = { .engine = engine, .arena = arena, .out = out };
     struct mst_popped popped;
-    begin(&l, group, id);
+    begin(&l, entity);
     bool held = false;
-    bool queued = mst_queue_look(engine->queue, group, &id, &popped);
+    bool queued = mst_queue_look(engine->queue, &entity, &popped);
     if (queued)
         (void)mst_queue_store_of(engine->queue, popped.pods[0], &held);
     if (!queued || held) {
         out->result = MST_PREEMPT_GATED;
-        if (!group)
-            out->message = keep(&l, mst_queue_gate_text(engine->queue, id, arena));
+        if (!mst_ref_is_group(entity))
+            out->message = keep(&l, mst_queue_gate_text(engine->queue, entity.row, arena));
         return true;
     }
     uint32_t start = engine->evals.next_start;
     struct mst_rng rng = engine->rng;
     l.fw = &engine->frameworks[engine->cluster.pods.v[popped.pods[0]].profile];
     set_ghosts(&l, &popped, true);
-    mst_engine_look(engine, group, id, popped.pod_count);
-    if (group)
+    mst_engine_look(engine, entity, popped.pod_count);
+    if (mst_ref_is_group(entity))
         look_for_group(&l, &popped);
-    else if (!engine->cluster.pods.v[id].deleting)
-        look_for_pod(&l, id);
+    else if (!engine->cluster.pods.v[entity.row].deleting)
+        look_for_pod(&l, entity.row);
     set_ghosts(&l, &popped, false);
     engine->rng = rng;
     engine->evals.next_start = start;

@@ -203,7 +203,7 @@ bool mst_explain_scores(struct mst_engine *engine, uint32_t pod, bool all, struc
 
     struct mst_pick pick;
     uint32_t start = engine->evals.next_start;
-    mst_engine_look(engine, false, pod, 1);
+    mst_engine_look(engine, mst_pod_ref(pod), 1);
     mst_eval_pick(&engine->evals, fw, pod, NULL, arena, &pick);
     engine->evals.next_start = start; /* looking leaves no trace */
     if (pick.code == MST_SUCCESS) {

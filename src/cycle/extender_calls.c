@@ -8,12 +8,12 @@
  */
 #include "cycle/engine_internal.h"
 
-void mst_engine_begin_asks(struct mst_engine *engine, bool group, uint32_t id, uint32_t pod_count,
+void mst_engine_begin_asks(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count,
                            bool look)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_str uid = group ? c->groups.v[id].uid : c->pods.v[id].uid;
-    const uint64_t who = (uint64_t)id << 2 | (uint64_t)group << 1 | look;
+    const struct mst_str uid = mst_ref_meta(c, entity).uid;
+    const uint64_t who = (uint64_t)entity.row << 3 | (uint64_t)entity.kind << 1 | look;
     const uint64_t owner = mst_hash_mix(mst_hash(uid.n ? uid.p : "", uid.n), who);
     mst_asks_begin(&engine->asks, owner | 1, pod_count);
 }
@@ -45,10 +45,10 @@ void mst_engine_send_asks(struct mst_engine *engine)
     }
 }
 
-void mst_engine_look(struct mst_engine *engine, bool group, uint32_t id, uint32_t pod_count)
+void mst_engine_look(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count)
 {
     if (engine->evals.asks)
-        mst_engine_begin_asks(engine, group, id, pod_count, true);
+        mst_engine_begin_asks(engine, entity, pod_count, true);
 }
 
 bool mst_engine_looked(struct mst_engine *engine, struct mst_effects *calls)

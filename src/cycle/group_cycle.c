@@ -208,15 +208,17 @@ static void try_again(struct mst_engine *engine, const struct mst_group_try *t,
     bool room = t->evicting && !preemption->ongoing && !preemption->victims.n;
     g->tried_again = room && !g->tried_again && engine->config->behaviour.retry_without_victims;
     if (g->tried_again)
-        mst_queue_activate(engine->queue, true, t->group, engine->now_ns);
+        mst_queue_activate(engine->queue, mst_group_ref(&engine->cluster, t->group),
+                           engine->now_ns);
 }
 
 static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                            const struct mst_preemption *preemption)
 {
-    const struct mst_preemptor preemptor = { .group = true, .row = t->group, .fw = t->fw };
+    const struct mst_preemptor preemptor = { .entity = mst_group_ref(&engine->cluster, t->group),
+                                             .fw = t->fw };
     if (t->post.n) /* somebody looked for victims */
-        mst_count_preemption(engine, true, preemption->code);
+        mst_count_preemption(engine, preemptor.entity.kind, preemption->code);
     mst_count_group(engine, t->fw->profile,
                     t->code == MST_ERROR ? MST_RESULT_ERROR
                     : t->evicting        ? MST_RESULT_WAITING
@@ -270,7 +272,7 @@ static void submit(struct mst_engine *engine, struct mst_group_try *t,
 
 bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *popped)
 {
-    mst_assert(popped->pod_count > 0 && engine->cluster.groups.v[popped->id].known);
+    mst_assert(popped->pod_count > 0 && engine->cluster.groups.v[popped->entity.row].known);
     struct mst_group_try t = mst_group_try_of(engine, popped);
     bool error;
     struct mst_str text = mst_group_refusal(engine, &t, &error);

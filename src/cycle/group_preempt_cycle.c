@@ -155,7 +155,7 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
         t->waits = true;
         return;
     }
-    mst_engine_mark_preemption(engine, true, out->code);
+    mst_engine_mark_preemption(engine, mst_group_ref(&engine->cluster, t->group).kind, out->code);
     mst_engine_mark(engine, MST_PART_GROUP_POST_FILTER, t->fw, out->code,
                     mst_framework_slot_name(t->fw, t->fw->preempts_groups));
     t->post = mst_arena_printf(&engine->arena, "pod group preemption: %.*s", MST_ARG(out->message));

@@ -9,7 +9,7 @@
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
     struct mst_group_try t = {
-        .group = popped->id,
+        .group = popped->entity.row,
         .fw = &engine->frameworks[engine->cluster.pods.v[popped->pods[0]].profile],
         .members = MST_NEW_N(&engine->arena, struct mst_member, popped->pod_count),
         .member_count = popped->pod_count,

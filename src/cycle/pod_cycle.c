@@ -26,7 +26,7 @@ static void look_for_victims(struct mst_engine *engine, uint32_t pod,
     mst_preempt_pod(&x, pod, pick, out->trials, &out->preemption);
     if (out->preemption.code == MST_WAIT)
         return;
-    mst_engine_mark_preemption(engine, false, out->preemption.code);
+    mst_engine_mark_preemption(engine, MST_ENTITY_POD, out->preemption.code);
     mst_engine_mark(engine, MST_PART_POST_FILTER, fw, out->preemption.code,
                     mst_framework_slot_name(fw, fw->preempts_pods));
     if (out->preemption.message.n)
@@ -63,12 +63,14 @@ static bool fail(struct mst_engine *engine, uint32_t pod, const struct mst_frame
                  const struct mst_pick *pick)
 {
     struct mst_pod_no no;
-    struct mst_preemptor preemptor = { .row = pod, .fw = fw, .fit_text = pick->message };
+    struct mst_preemptor preemptor = { .entity = mst_pod_ref(pod),
+                                       .fw = fw,
+                                       .fit_text = pick->message };
     mst_pod_no_of(engine, pod, fw, pick, NULL, &no);
     if (no.preemption.code == MST_WAIT)
         return false;
     if (no.asked)
-        mst_count_preemption(engine, false, no.preemption.code);
+        mst_count_preemption(engine, MST_ENTITY_POD, no.preemption.code);
     if (no.preemption.code == MST_SUCCESS)
         mst_engine_evict_begin(engine, &preemptor, &no.preemption);
     mst_engine_fail_pod(engine, pod, false, &no.failure);
@@ -79,7 +81,7 @@ static bool fail(struct mst_engine *engine, uint32_t pod, const struct mst_frame
 
 bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *popped)
 {
-    uint32_t pod = popped->id;
+    uint32_t pod = popped->entity.row;
     if (mst_engine_skip_deleting(engine, pod))
         return true;
     const struct mst_framework *fw = &engine->frameworks[engine->cluster.pods.v[pod].profile];

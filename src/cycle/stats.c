@@ -26,11 +26,11 @@ void mst_stats_reset(struct mst_stats *stats)
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }
 
-void mst_count_cycle(struct mst_engine *engine, bool group)
+void mst_count_cycle(struct mst_engine *engine, mst_entity_kind kind)
 {
     if (engine->stats) {
-        engine->stats->pod_cycles += !group;
-        engine->stats->group_cycles += group;
+        engine->stats->pod_cycles += kind == MST_ENTITY_POD;
+        engine->stats->group_cycles += kind != MST_ENTITY_POD;
     }
 }
 
@@ -124,31 +124,33 @@ void mst_count_group(struct mst_engine *engine, uint32_t profile, mst_result res
                      (struct mst_stat_attempt){ .profile = profile, .result = result });
 }
 
-void mst_count_preemption(struct mst_engine *engine, bool group, mst_code code)
+void mst_count_preemption(struct mst_engine *engine, mst_entity_kind kind, mst_code code)
 {
     if (!engine->stats)
         return;
-    engine->stats->preemption_attempts += !group;
-    if (group)
+    engine->stats->preemption_attempts += kind == MST_ENTITY_POD;
+    if (kind != MST_ENTITY_POD)
         mst_vec_push(&engine->stats->group_preemptions, code);
 }
 
-void mst_count_victims(struct mst_engine *engine, bool group, const struct mst_victims *victims)
+void mst_count_victims(struct mst_engine *engine, mst_entity_kind kind,
+                       const struct mst_victims *victims)
 {
     if (engine->stats)
         mst_vec_push(&engine->stats->victims,
-                     (struct mst_stat_victims){ .group = group,
+                     (struct mst_stat_victims){ .kind = kind,
                                                 .victims = victims->n,
                                                 .violations = victims->violations,
                                                 .group_disruptions = victims->group_disruptions });
 }
 
-void mst_count_eviction(struct mst_engine *engine, bool group, bool failed, int64_t began_ns)
+void mst_count_eviction(struct mst_engine *engine, mst_entity_kind kind, bool failed,
+                        int64_t began_ns)
 {
     if (engine->stats)
         mst_vec_push(&engine->stats->evictions,
                      (struct mst_stat_eviction){
-                         .group = group, .failed = failed, .ns = engine->now_ns - began_ns });
+                         .kind = kind, .failed = failed, .ns = engine->now_ns - began_ns });
 }
 
 /* ---- what is ---- */

@@ -40,13 +40,14 @@ struct mst_stat_bound {
 
 /* Victims chosen for somebody. */
 struct mst_stat_victims {
-    bool group;
+    mst_entity_kind kind;
     uint32_t victims, violations, group_disruptions;
 };
 
 /* Evictions for somebody, from the first to the last answer. */
 struct mst_stat_eviction {
-    bool group, failed;
+    mst_entity_kind kind;
+    bool failed;
     int64_t ns;
 };
 

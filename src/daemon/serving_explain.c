@@ -5,9 +5,10 @@
 #include "view/explain_print.h"
 
 /* Row of the group or the pod of that name, or MST_ROW_NONE. */
-static uint32_t find(const struct mst_cluster *cluster, bool group, mst_sym ns, struct mst_str name)
+static uint32_t find(const struct mst_cluster *cluster, mst_entity_kind kind, mst_sym ns,
+                     struct mst_str name)
 {
-    if (!group)
+    if (kind == MST_ENTITY_POD)
         return mst_cluster_pod(cluster, ns, name);
     for (uint32_t row = 0; row < cluster->groups.n; row++) {
         const struct mst_group_row *g = &cluster->groups.v[row];
@@ -17,13 +18,13 @@ static uint32_t find(const struct mst_cluster *cluster, bool group, mst_sym ns, 
     return MST_ROW_NONE;
 }
 
-static int explain_row(struct mst_engine *engine, int64_t now_ns, bool group, uint32_t row,
-                       bool json, struct mst_buf *out)
+static int explain_row(struct mst_engine *engine, int64_t now_ns, struct mst_ref entity, bool json,
+                       struct mst_buf *out)
 {
     struct mst_arena arena = { 0 };
     struct mst_effects calls = { 0 };
     struct mst_explanation e = { 0 };
-    const bool told = mst_explain(engine, group, row, now_ns, &arena, &e, &calls);
+    const bool told = mst_explain(engine, entity, now_ns, &arena, &e, &calls);
     if (!told) {
         mst_buf_text(out, "extenders would have to be asked, which this page does not do\n");
     } else if (json) {
@@ -44,12 +45,16 @@ int mst_serving_explain(void *ctx, struct mst_engine *engine, int64_t now_ns, st
     const struct mst_cluster *cluster = mst_engine_cluster(engine);
     const mst_sym sym = mst_sym_find(cluster->syms, ns);
     (void)ctx;
-    for (int group = 1; group >= 0; group--) {
-        if (kind.p && mst_str_is(kind, "podgroups") != (group == 1))
+    static const struct {
+        const char *resource;
+        mst_entity_kind kind;
+    } kinds[] = { { "podgroups", MST_ENTITY_GROUP }, { "pods", MST_ENTITY_POD } };
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        if (kind.p && !mst_str_is(kind, kinds[i].resource))
             continue;
-        const uint32_t row = find(cluster, group == 1, sym, name);
-        if (row != MST_ROW_NONE)
-            return explain_row(engine, now_ns, group == 1, row, json, out);
+        const struct mst_ref entity = { kinds[i].kind, find(cluster, kinds[i].kind, sym, name) };
+        if (entity.row != MST_ROW_NONE)
+            return explain_row(engine, now_ns, entity, json, out);
     }
     mst_buf_printf(out, "no %s \"%.*s\" in namespace \"%.*s\"\n",
                    kind.p ? mst_str_is(kind, "pods") ? "pod" : "pod group" : "pod or pod group",

@@ -13,6 +13,7 @@
 #ifndef MST_MARKS_H
 #define MST_MARKS_H
 
+#include "cluster/entity.h"
 #include "framework/plugin.h"
 
 typedef enum {
@@ -53,8 +54,8 @@ struct mst_sample {
     mst_part point;     /* plugins: where */
     const char *plugin; /* plugins, queueing hints; a point: one plugin did all of it */
     const char *event;  /* queueing hints, events: the label */
-    bool group;         /* preemption: for a group */
-    bool yes;           /* a queueing hint says Queue; there is a node hint */
+    mst_entity_kind preemptor;
+    bool yes; /* a queueing hint says Queue; there is a node hint */
 };
 
 struct mst_marks {

@@ -142,7 +142,7 @@ static struct mst_series *preemption_series(const struct mst_mark_metrics *m,
                                             const struct mst_sample *labels)
 {
     return series_of(m, MST_FAM_PREEMPTION_EVALUATION,
-                     MST_LABEL_VALUES(labels->group ? MST_STR("podgroup") : MST_STR("pod"),
+                     MST_LABEL_VALUES(mst_str_of(mst_entity_label(labels->preemptor)),
                                       code_of(labels)));
 }
 

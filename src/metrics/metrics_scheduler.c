@@ -108,9 +108,9 @@ static struct mst_str result_name(mst_result result)
     return MST_STR_NONE;
 }
 
-static struct mst_str preemptor_name(bool group)
+static struct mst_str preemptor_name(mst_entity_kind kind)
 {
-    return group ? MST_STR("podgroup") : MST_STR("pod");
+    return mst_str_of(mst_entity_label(kind));
 }
 
 /* ---- taking over ---- */
@@ -173,8 +173,8 @@ static void take_preemptions(struct mst_sched_metrics *m, const struct mst_stats
             MST_LABEL_VALUES(mst_str_of(mst_code_name(stats->group_preemptions.v[i]))), 1);
     for (uint32_t i = 0; i < stats->victims.n; i++) {
         const struct mst_stat_victims *v = &stats->victims.v[i];
-        const struct mst_label_values preemptor = MST_LABEL_VALUES(preemptor_name(v->group));
-        observe(m, v->group ? MST_FAM_GROUP_VICTIMS : MST_FAM_PREEMPTION_VICTIMS,
+        const struct mst_label_values preemptor = MST_LABEL_VALUES(preemptor_name(v->kind));
+        observe(m, v->kind != MST_ENTITY_POD ? MST_FAM_GROUP_VICTIMS : MST_FAM_PREEMPTION_VICTIMS,
                 MST_LABEL_VALUES(MST_STR_NONE), v->victims, 1);
         observe(m, MST_FAM_GROUP_DISRUPTIONS, preemptor, v->group_disruptions,
                 v->group_disruptions > 0);
@@ -187,7 +187,7 @@ static void take_preemptions(struct mst_sched_metrics *m, const struct mst_stats
         const double seconds = (double)e->ns * 1e-9;
         add(m, MST_FAM_EVICTIONS, MST_LABEL_VALUES(result), 1);
         observe(m, MST_FAM_EVICTION_DURATION, MST_LABEL_VALUES(result), seconds, 1);
-        observe(m, MST_FAM_PREEMPTION_EXECUTION, MST_LABEL_VALUES(preemptor_name(e->group), result),
+        observe(m, MST_FAM_PREEMPTION_EXECUTION, MST_LABEL_VALUES(preemptor_name(e->kind), result),
                 seconds, 1);
     }
 }
@@ -201,11 +201,11 @@ static void take_queue(struct mst_sched_metrics *m, const struct mst_queue_stats
                                      : in->store == MST_STORE_BACKOFF ? MST_STR("backoff")
                                                                       : MST_STR("unschedulable");
         add(m, MST_FAM_INCOMING_PODS, MST_LABEL_VALUES(queue, event), (double)in->pods);
-        for (int group = 0; group < 2; group++)
-            if (in->entities[group])
+        for (int kind = 0; kind < MST_ENTITY_KINDS; kind++)
+            if (in->entities[kind])
                 add(m, MST_FAM_INCOMING_ENTITIES,
-                    MST_LABEL_VALUES(queue, event, preemptor_name(group)),
-                    (double)in->entities[group]);
+                    MST_LABEL_VALUES(queue, event, preemptor_name((mst_entity_kind)kind)),
+                    (double)in->entities[kind]);
     }
 }
 
@@ -237,9 +237,10 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
     mst_census_of(engine, &census);
     for (uint32_t i = 0; i < MST_DEPTH_COUNT; i++) {
         set(m, MST_FAM_PENDING_PODS, MST_LABEL_VALUES(DEPTHS[i]), (double)census.queue.pods[i]);
-        for (int group = 0; group < 2 && i < MST_DEPTH_INCOMPLETE; group++)
-            set(m, MST_FAM_QUEUED_ENTITIES, MST_LABEL_VALUES(DEPTHS[i], preemptor_name(group)),
-                (double)census.queue.entities[i][group]);
+        for (int kind = 0; kind < MST_ENTITY_KINDS && i < MST_DEPTH_INCOMPLETE; kind++)
+            set(m, MST_FAM_QUEUED_ENTITIES,
+                MST_LABEL_VALUES(DEPTHS[i], preemptor_name((mst_entity_kind)kind)),
+                (double)census.queue.entities[i][kind]);
     }
     set(m, MST_FAM_CACHE_SIZE, MST_LABEL_VALUES(MST_STR("nodes")), (double)census.nodes);
     set(m, MST_FAM_CACHE_SIZE, MST_LABEL_VALUES(MST_STR("pods")), (double)census.pods);

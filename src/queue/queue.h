@@ -23,6 +23,7 @@
 #define MST_QUEUE_H
 
 #include "base/heap.h"
+#include "cluster/entity.h"
 #include "eval/framework.h"
 
 typedef enum {
@@ -40,8 +41,7 @@ typedef enum {
 typedef enum { MST_GROUP_SUCCESS, MST_GROUP_REJECTED, MST_GROUP_ERROR } mst_group_end;
 
 struct mst_popped {
-    bool group;
-    uint32_t id;      /* row of the pod or of the group */
+    struct mst_ref entity;
     uint32_t attempt; /* 1 for the first */
     const uint32_t
         *pods; /* members in scheduling order, or the pod itself; valid until handed back */
@@ -106,7 +106,7 @@ void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *ev
  * The entity of a pod or group is tried again at once, if it waits or backs off: what it waited for
  * sends no event.
  */
-void mst_queue_activate(struct mst_queue *queue, bool group, uint32_t id, int64_t now_ns);
+void mst_queue_activate(struct mst_queue *queue, struct mst_ref entity, int64_t now_ns);
 /* Timers (1.6): backoff flush on each whole second, unschedulable flush every 30 s. */
 void mst_queue_tick(struct mst_queue *queue, int64_t now_ns);
 /* When mst_queue_tick or mst_queue_held next has something to do; INT64_MAX: never. */
@@ -140,19 +140,15 @@ void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end
 
 /* ---- views ---- */
 
-struct mst_waiting {
-    bool group;
-    uint32_t id;
-};
 /* The entities that are ready, in the order in which they would be popped; how many. */
 uint32_t mst_queue_ready(const struct mst_queue *queue, struct mst_arena *arena,
-                         struct mst_waiting **out);
+                         struct mst_ref **out);
 /*
  * What mst_queue_pop would hand out for this entity, without taking it out (`attempt` is that of
  * the next one). False: nothing of it is queued. `out->pods` is valid until the queue changes; a
- * lone pod's points to `*id`.
+ * lone pod's points to `entity->row`.
  */
-bool mst_queue_look(const struct mst_queue *queue, bool group, const uint32_t *id,
+bool mst_queue_look(const struct mst_queue *queue, const struct mst_ref *entity,
                     struct mst_popped *out);
 mst_store mst_queue_store_of(const struct mst_queue *queue, uint32_t pod, bool *ret_gated);
 /*
@@ -163,7 +159,7 @@ int64_t mst_queue_since(const struct mst_queue *queue, uint32_t pod);
 /* Attempts of the entity that a popped pod belongs to; and whether the unschedulable timeout was
  * the last to wake it. */
 uint32_t mst_queue_tries(const struct mst_queue *queue, uint32_t pod, bool *ret_after_flush);
-uint32_t mst_queue_attempts(const struct mst_queue *queue, bool group, uint32_t id);
+uint32_t mst_queue_attempts(const struct mst_queue *queue, struct mst_ref entity);
 /*
  * When mst_queue_tick moves the entity of the pod out of backoff: the first whole second after its
  * expiration. INT64_MAX when it is not in a backoff store.

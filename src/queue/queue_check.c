@@ -29,9 +29,10 @@ int64_t mst_queue_since(const struct mst_queue *queue, uint32_t pod)
     return pod < queue->pods.n ? queue->pods.v[pod].e.initial_ns : MST_Q_NEVER;
 }
 
-uint32_t mst_queue_attempts(const struct mst_queue *queue, bool group, uint32_t id)
+uint32_t mst_queue_attempts(const struct mst_queue *queue, struct mst_ref entity)
 {
-    if (group)
+    const uint32_t id = entity.row;
+    if (mst_ref_is_group(entity))
         return id < queue->groups.n ? queue->groups.v[id].e.attempts : 0;
     return id < queue->pods.n ? queue->pods.v[id].e.attempts : 0;
 }

@@ -69,9 +69,10 @@ bool mst_queue_pop(struct mst_queue *queue, int64_t now_ns, struct mst_popped *o
     if (!mst_q_is_group(id)) {
         pop_member(queue, id / 2);
         queue->popped_pod = id / 2;
-        *out = (struct mst_popped){
-            .id = id / 2, .attempt = e->attempts, .pods = &queue->popped_pod, .pod_count = 1
-        };
+        *out = (struct mst_popped){ .entity = mst_pod_ref(id / 2),
+                                    .attempt = e->attempts,
+                                    .pods = &queue->popped_pod,
+                                    .pod_count = 1 };
         return true;
     }
     struct mst_q_group *group = &queue->groups.v[id / 2];
@@ -81,8 +82,7 @@ bool mst_queue_pop(struct mst_queue *queue, int64_t now_ns, struct mst_popped *o
         begin_attempt(&queue->pods.v[pod].e);
         pop_member(queue, pod);
     }
-    *out = (struct mst_popped){ .group = true,
-                                .id = id / 2,
+    *out = (struct mst_popped){ .entity = mst_q_ref(queue, id),
                                 .attempt = e->attempts,
                                 .pods = group->members.v + group->members.begin,
                                 .pod_count = group->members.n };
@@ -121,35 +121,34 @@ static int compare_ready(const void *a, const void *b, void *ctx)
 }
 
 uint32_t mst_queue_ready(const struct mst_queue *queue, struct mst_arena *arena,
-                         struct mst_waiting **out)
+                         struct mst_ref **out)
 {
     const struct mst_heap *heap = &queue->active;
     uint32_t *ids = MST_NEW_N(arena, uint32_t, heap->count);
-    struct mst_waiting *list = MST_NEW_N(arena, struct mst_waiting, heap->count);
+    struct mst_ref *list = MST_NEW_N(arena, struct mst_ref, heap->count);
     if (heap->count)
         memcpy(ids, heap->ids, heap->count * sizeof(*ids));
     mst_sort(ids, heap->count, sizeof(*ids), compare_ready, (void *)queue);
     for (uint32_t i = 0; i < heap->count; i++)
-        list[i] = (struct mst_waiting){ .group = mst_q_is_group(ids[i]), .id = ids[i] / 2 };
+        list[i] = mst_q_ref(queue, ids[i]);
     *out = list;
     return heap->count;
 }
 
-bool mst_queue_look(const struct mst_queue *queue, bool group, const uint32_t *id,
+bool mst_queue_look(const struct mst_queue *queue, const struct mst_ref *entity,
                     struct mst_popped *out)
 {
-    if (*id >= (group ? queue->groups.n : queue->pods.n))
+    if (entity->row >= (mst_ref_is_group(*entity) ? queue->groups.n : queue->pods.n))
         return false;
-    if (!group) {
-        const struct mst_q_pod *p = &queue->pods.v[*id];
+    if (!mst_ref_is_group(*entity)) {
+        const struct mst_q_pod *p = &queue->pods.v[entity->row];
         *out = (struct mst_popped){
-            .id = *id, .attempt = p->e.attempts + 1, .pods = id, .pod_count = 1
+            .entity = *entity, .attempt = p->e.attempts + 1, .pods = &entity->row, .pod_count = 1
         };
         return p->group == MST_ROW_NONE && p->at == MST_AT_ENTITY;
     }
-    const struct mst_q_group *g = &queue->groups.v[*id];
-    *out = (struct mst_popped){ .group = true,
-                                .id = *id,
+    const struct mst_q_group *g = &queue->groups.v[entity->row];
+    *out = (struct mst_popped){ .entity = *entity,
                                 .attempt = g->e.attempts + 1,
                                 .pods = g->members.v + g->members.begin,
                                 .pod_count = g->members.n };

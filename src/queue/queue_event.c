@@ -253,19 +253,20 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
     }
 }
 
-void mst_queue_activate(struct mst_queue *queue, bool group, uint32_t id, int64_t now_ns)
+void mst_queue_activate(struct mst_queue *queue, struct mst_ref entity, int64_t now_ns)
 {
     mst_q_first_use(queue, now_ns);
     mst_q_cause(queue, "ForceActivate");
-    if (id >= (group ? queue->groups.n : queue->pods.n))
+    if (entity.row >= (mst_ref_is_group(entity) ? queue->groups.n : queue->pods.n))
         return;
-    if (!group && queue->pods.v[id].at != MST_AT_ENTITY)
+    if (!mst_ref_is_group(entity) && queue->pods.v[entity.row].at != MST_AT_ENTITY)
         return;
-    uint32_t entity = group ? mst_q_group_id(id) : mst_q_id_of(queue, id);
-    uint8_t store = mst_q_entity(queue, entity)->store;
+    uint32_t id =
+        mst_ref_is_group(entity) ? mst_q_group_id(entity.row) : mst_q_id_of(queue, entity.row);
+    uint8_t store = mst_q_entity(queue, id)->store;
     if (store == MST_STORE_UNSCHEDULABLE || store == MST_STORE_BACKOFF ||
         store == MST_STORE_ERROR_BACKOFF)
-        mst_q_requeue(queue, entity, MST_REQUEUE_NOW, now_ns);
+        mst_q_requeue(queue, id, MST_REQUEUE_NOW, now_ns);
 }
 
 /* ---- timers ---- */

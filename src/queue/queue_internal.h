@@ -134,6 +134,10 @@ static inline bool mst_q_is_group(uint32_t id)
 {
     return id & 1;
 }
+static inline struct mst_ref mst_q_ref(const struct mst_queue *queue, uint32_t id)
+{
+    return mst_q_is_group(id) ? mst_group_ref(queue->o.cluster, id / 2) : mst_pod_ref(id / 2);
+}
 static inline struct mst_entity *mst_q_entity(const struct mst_queue *queue, uint32_t id)
 {
     return mst_q_is_group(id) ? &queue->groups.v[id / 2].e : &queue->pods.v[id / 2].e;
@@ -181,11 +185,12 @@ static inline void mst_q_count(struct mst_queue *queue, uint32_t id, mst_store s
 {
     if (!queue->o.stats || !queue->cause)
         return;
-    const bool group = mst_q_is_group(id);
+    const struct mst_ref entity = mst_q_ref(queue, id);
     const mst_store queue_of = store == MST_STORE_ERROR_BACKOFF ? MST_STORE_BACKOFF : store;
     const bool moved = queue->named == MST_STORE_NONE || queue->named != queue_of;
     mst_queue_stats_add(queue->o.stats, queue->cause, store,
-                        group ? queue->groups.v[id / 2].members.n : 1, group, moved);
+                        mst_ref_is_group(entity) ? queue->groups.v[entity.row].members.n : 1,
+                        entity.kind, moved);
 }
 
 /* ---- queue_members.c ---- */

@@ -37,12 +37,12 @@ static struct mst_queue_incoming *find(struct mst_queue_stats *stats, const char
 }
 
 void mst_queue_stats_add(struct mst_queue_stats *stats, const char *event, mst_store store,
-                         uint64_t pods, bool group, bool moved)
+                         uint64_t pods, mst_entity_kind kind, bool moved)
 {
     struct mst_queue_incoming *in =
         find(stats, event, store == MST_STORE_ERROR_BACKOFF ? MST_STORE_BACKOFF : store);
     in->pods += pods;
-    in->entities[group] += moved;
+    in->entities[kind] += moved;
 }
 
 uint32_t mst_queue_tries(const struct mst_queue *queue, uint32_t pod, bool *ret_after_flush)
@@ -79,7 +79,7 @@ void mst_queue_depths_of(const struct mst_queue *queue, struct mst_queue_depths 
         if (p->group != MST_ROW_NONE || p->at != MST_AT_ENTITY || depth == MST_DEPTH_COUNT)
             continue;
         out->pods[depth]++;
-        out->entities[depth][false]++;
+        out->entities[depth][MST_ENTITY_POD]++;
     }
     for (uint32_t i = 0; i < queue->groups.n; i++) {
         const struct mst_q_group *g = &queue->groups.v[i];
@@ -89,7 +89,7 @@ void mst_queue_depths_of(const struct mst_queue *queue, struct mst_queue_depths 
         if (depth == MST_DEPTH_COUNT)
             continue;
         out->pods[depth] += g->members.n;
-        out->entities[depth][true]++;
+        out->entities[depth][mst_group_ref(queue->o.cluster, i).kind]++;
     }
 }
 

@@ -17,7 +17,7 @@ struct mst_queue_incoming {
     const char *event; /* "NodeAdd", "BackoffComplete", ...; static text */
     mst_store store;   /* active, backoff, unschedulable (gated or not) */
     uint64_t pods;
-    uint64_t entities[2]; /* lone pods, groups */
+    uint64_t entities[MST_ENTITY_KINDS];
 };
 
 /* Zero-initialised is valid and empty. */
@@ -30,7 +30,7 @@ void mst_queue_stats_done(struct mst_queue_stats *stats);
 void mst_queue_stats_reset(struct mst_queue_stats *stats);
 /* `pods` of one entity came in; it counts as moved when `moved`. */
 void mst_queue_stats_add(struct mst_queue_stats *stats, const char *event, mst_store store,
-                         uint64_t pods, bool group, bool moved);
+                         uint64_t pods, mst_entity_kind kind, bool moved);
 
 typedef enum {
     MST_DEPTH_ACTIVE,
@@ -45,7 +45,7 @@ typedef enum {
 /* How many wait where. */
 struct mst_queue_depths {
     uint64_t pods[MST_DEPTH_COUNT];
-    uint64_t entities[MST_DEPTH_COUNT][2]; /* lone pods, groups; none in the last two */
+    uint64_t entities[MST_DEPTH_COUNT][MST_ENTITY_KINDS]; /* none at the last two depths */
 };
 /* O(pods and groups). */
 void mst_queue_depths_of(const struct mst_queue *queue, struct mst_queue_depths *out);

@@ -92,11 +92,11 @@ static void answer_all(struct mst_run *run, const struct mst_effects *calls)
         mst_run_call(run, &calls->list.v[i], answer_only, &error);
 }
 
-void mst_run_explain(struct mst_run *run, bool group, uint32_t id, struct mst_arena *arena,
+void mst_run_explain(struct mst_run *run, struct mst_ref entity, struct mst_arena *arena,
                      struct mst_explanation *out)
 {
     struct mst_effects calls = { 0 };
-    while (!mst_explain(run->engine, group, id, run->clock.now_ns, arena, out, &calls))
+    while (!mst_explain(run->engine, entity, run->clock.now_ns, arena, out, &calls))
         answer_all(run, &calls);
     mst_effects_done(&calls);
 }
@@ -110,11 +110,11 @@ void mst_run_explain_scores(struct mst_run *run, uint32_t pod, bool all, struct 
     mst_effects_done(&calls);
 }
 
-void mst_run_explain_preempt(struct mst_run *run, bool group, uint32_t id, struct mst_arena *arena,
+void mst_run_explain_preempt(struct mst_run *run, struct mst_ref entity, struct mst_arena *arena,
                              struct mst_preempt_answer *out)
 {
     struct mst_effects calls = { 0 };
-    while (!mst_explain_preempt(run->engine, group, id, arena, out, &calls))
+    while (!mst_explain_preempt(run->engine, entity, arena, out, &calls))
         answer_all(run, &calls);
     mst_effects_done(&calls);
 }

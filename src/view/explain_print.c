@@ -39,19 +39,19 @@ static void label(struct mst_buf *out, bool colours, const char *text)
 static void print_head(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     MST_AUTO(mst_buf) title = { 0 };
-    mst_buf_printf(&title, "%s %.*s/%.*s", e->group ? "PodGroup" : "Pod", MST_ARG(e->ns),
+    mst_buf_printf(&title, "%s %.*s/%.*s", mst_entity_kind_name(e->kind), MST_ARG(e->ns),
                    MST_ARG(e->name));
     mst_styled(out, colours, MST_STYLE_BOLD, mst_buf_span(&title));
-    if (e->group && e->policy == MST_POLICY_GANG)
+    if (e->kind != MST_ENTITY_POD && e->policy == MST_POLICY_GANG)
         mst_buf_printf(out, " (gang, minCount %lld)", (long long)e->min_count);
-    else if (e->group)
+    else if (e->kind != MST_ENTITY_POD)
         mst_buf_printf(out, " (%s)", policy_name(e->policy));
     mst_buf_printf(out, ": %.*s\n", MST_ARG(e->state));
     if (e->message.n) {
         label(out, colours, "why");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->message));
     }
-    if (!e->group)
+    if (e->kind == MST_ENTITY_POD)
         return;
     label(out, colours, "members");
     mst_buf_printf(out, "%u known, %u scheduled, %u queued", e->members, e->scheduled, e->queued);
@@ -93,7 +93,7 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
                         bool colours, struct mst_buf *out)
 {
     label(out, colours, "pods");
-    if (e->group) {
+    if (e->kind != MST_ENTITY_POD) {
         mst_buf_printf(out, "%u x ", c->pods.n);
         mst_buf_printf(out, "%.*s: ", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
         print_names(out, &c->pods);
@@ -102,7 +102,7 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
         mst_buf_printf(out, "%.*s\n", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
     }
     label(out, colours, "room");
-    if (e->group)
+    if (e->kind != MST_ENTITY_POD)
         mst_buf_printf(out,
                        "%u of %u placed; %u of %u nodes would take the next one; alone, %u "
                        "of them fit\n",
@@ -206,10 +206,10 @@ static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
 void mst_explanation_json(const struct mst_explanation *e, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
-    key_str(w, "kind", e->group ? MST_STR("PodGroup") : MST_STR("Pod"));
+    key_str(w, "kind", mst_str_of(mst_entity_kind_name(e->kind)));
     key_str(w, "namespace", e->ns);
     key_str(w, "name", e->name);
-    if (e->group) {
+    if (e->kind != MST_ENTITY_POD) {
         key_str(w, "policy", mst_str_of(policy_name(e->policy)));
         key_int(w, "minCount", e->min_count);
     }

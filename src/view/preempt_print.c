@@ -84,7 +84,7 @@ static void trials_json(struct mst_json_writer *w, const struct mst_preempt_answ
 
 static void print_entity(const struct mst_preempt_answer *a, struct mst_buf *out)
 {
-    mst_buf_printf(out, "%s %.*s/%.*s", a->group ? "PodGroup" : "Pod", MST_ARG(a->ns),
+    mst_buf_printf(out, "%s %.*s/%.*s", mst_entity_kind_name(a->kind), MST_ARG(a->ns),
                    MST_ARG(a->name));
 }
 
@@ -289,13 +289,13 @@ void mst_preempt_print(const struct mst_preempt_answer *a, bool colours, struct 
     print_seats(&a->binds, colours, "binds", out);
     if (a->result == MST_PREEMPT_PREEMPTING) {
         label(out, colours, "goes");
-        if (!a->group)
+        if (a->kind == MST_ENTITY_POD)
             mst_buf_printf(out, "on %.*s: ", MST_ARG(a->chosen.node));
         print_plan(&a->chosen, out);
         if (a->chosen.pods.n) {
             label(out, colours, "fewer");
             mst_buf_printf(out, "no: with any of these back, %s does not fit where it is placed\n",
-                           a->group ? "the group" : "the pod");
+                           a->kind != MST_ENTITY_POD ? "the group" : "the pod");
         }
         print_others(a, colours, out);
     }

@@ -462,17 +462,18 @@ static inline void sim_pry(struct sim *s)
     if (!n || mst_rng_below(&s->pry, 3))
         return;
     uint32_t row = (uint32_t)mst_rng_below(&s->pry, n);
+    const struct mst_ref entity = group ? mst_group_ref(cluster, row) : mst_pod_ref(row);
     mst_arena_reset(&s->pry_arena);
     struct mst_explanation explanation;
     struct mst_pod_answer answer;
     struct mst_effects calls = { 0 };
     struct mst_preempt_answer preempt;
     if (group ? cluster->groups.v[row].live : cluster->pods.v[row].live)
-        (void)mst_explain(s->engine, group, row, s->now, &s->pry_arena, &explanation, &calls);
+        (void)mst_explain(s->engine, entity, s->now, &s->pry_arena, &explanation, &calls);
     if (!group && cluster->pods.v[row].live && cluster->pods.v[row].class_id != UINT32_MAX)
         (void)mst_explain_scores(s->engine, row, row % 2 == 0, &s->pry_arena, &answer, &calls);
     if (group ? cluster->groups.v[row].live : cluster->pods.v[row].live)
-        (void)mst_explain_preempt(s->engine, group, row, &s->pry_arena, &preempt, &calls);
+        (void)mst_explain_preempt(s->engine, entity, &s->pry_arena, &preempt, &calls);
     mst_effects_done(&calls);
     mst_engine_check(s->engine);
 }

@@ -33,7 +33,7 @@ void mark_sample(void *ctx, mst_part part, const struct mst_sample *s)
     if (part == MST_PART_PLUGIN)
         mst_buf_printf(b, " %s", mark_names[s->point]);
     if (part == MST_PART_PREEMPTION)
-        mst_buf_text(b, s->group ? " group" : " pod");
+        mst_buf_text(b, s->preemptor != MST_ENTITY_POD ? " group" : " pod");
     if (s->plugin)
         mst_buf_printf(b, " %s", s->plugin);
     if (s->event)

@@ -6,7 +6,9 @@ static void explain(struct host *h, const char *pod, const char *group, struct m
 {
     MST_AUTO(mst_buf) before = { 0 }, after = { 0 };
     mst_cluster_dump(mst_engine_cluster(h->engine), &before);
-    (void)mst_explain(h->engine, group != NULL, group ? host_group(h, group) : host_pod(h, pod),
+    (void)mst_explain(h->engine,
+                      group ? (struct mst_ref){ MST_ENTITY_GROUP, host_group(h, group) }
+                            : mst_pod_ref(host_pod(h, pod)),
                       h->now, &h->arena, out, &h->out);
     mst_cluster_dump(mst_engine_cluster(h->engine), &after);
     mst_assert(mst_str_eq(mst_buf_span(&before), mst_buf_span(&after)));
@@ -23,7 +25,7 @@ static void test_explain_lone_pod(struct mst_test *t)
     host_run(h);
     struct mst_explanation e;
     explain(h, "p", NULL, &e);
-    t_bool(t, e.group, false);
+    t_int(t, e.kind, MST_ENTITY_POD);
     t_str(t, e.name, "p");
     t_int(t, e.min_count, 1);
     t_int(t, e.members, 1);
@@ -60,7 +62,7 @@ static void test_explain_gang(struct mst_test *t)
     host_run(h);
     struct mst_explanation e;
     explain(h, NULL, "g", &e);
-    t_bool(t, e.group, true);
+    t_int(t, e.kind, MST_ENTITY_GROUP);
     t_int(t, e.policy, MST_POLICY_GANG);
     t_int(t, e.min_count, 3);
     t_int(t, e.queued, 3);

@@ -4,7 +4,9 @@
 
 static void explain(struct host *h, const char *pod, const char *group, struct mst_explanation *out)
 {
-    (void)mst_explain(h->engine, group != NULL, group ? host_group(h, group) : host_pod(h, pod),
+    (void)mst_explain(h->engine,
+                      group ? (struct mst_ref){ MST_ENTITY_GROUP, host_group(h, group) }
+                            : mst_pod_ref(host_pod(h, pod)),
                       h->now, &h->arena, out, &h->out);
     mst_engine_check(h->engine);
 }

@@ -6,9 +6,11 @@ static void look(struct host *h, const char *pod, const char *group, struct mst_
 {
     MST_AUTO(mst_buf) before = { 0 }, after = { 0 };
     mst_cluster_dump(mst_engine_cluster(h->engine), &before);
-    mst_assert(mst_explain_preempt(h->engine, group != NULL,
-                                   group ? host_group(h, group) : host_pod(h, pod), &h->arena, out,
-                                   &h->out));
+    mst_assert(mst_explain_preempt(h->engine,
+                                   group
+                                       ? (struct mst_ref){ MST_ENTITY_GROUP, host_group(h, group) }
+                                       : mst_pod_ref(host_pod(h, pod)),
+                                   &h->arena, out, &h->out));
     mst_cluster_dump(mst_engine_cluster(h->engine), &after);
     mst_assert(mst_str_eq(mst_buf_span(&before), mst_buf_span(&after)));
     mst_engine_check(h->engine);
@@ -52,7 +54,7 @@ static void test_a_lone_pod(struct mst_test *t)
         struct mst_preempt_answer a;
         host_add(h, (struct host_pod_spec){ .name = "p", .cpu = "2", .priority = 9 });
         look(h, "p", NULL, &a);
-        t_ok(t, !a.group && a.priority == 9);
+        t_ok(t, a.kind == MST_ENTITY_POD && a.priority == 9);
         t_int(t, a.result, MST_PREEMPT_PREEMPTING);
         t_str(t, a.name, "p");
         t_int(t, a.candidates.n, 2);
@@ -165,7 +167,7 @@ static void test_a_group(struct mst_test *t)
         struct host *h = gangs(upstream, "priorityClassName: p9");
         struct mst_preempt_answer a;
         look(h, NULL, "g", &a);
-        t_ok(t, a.group && a.priority == 9);
+        t_ok(t, a.kind == MST_ENTITY_GROUP && a.priority == 9);
         t_int(t, a.result, MST_PREEMPT_PREEMPTING);
         t_str(t, a.chosen.node, "cluster");
         t_int(t, a.chosen.pods.n, 2);

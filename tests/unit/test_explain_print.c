@@ -21,7 +21,7 @@ static void fill(struct mst_explanation *e, struct mst_class_explanation *c,
     *fix = (struct mst_fix){ .kind = MST_FIX_MIN_COUNT,
                              .count = 2,
                              .text = MST_STR("lower minCount from 5 to 2") };
-    *e = (struct mst_explanation){ .group = true,
+    *e = (struct mst_explanation){ .kind = MST_ENTITY_GROUP,
                                    .ns = MST_STR("default"),
                                    .name = MST_STR("g"),
                                    .policy = MST_POLICY_GANG,

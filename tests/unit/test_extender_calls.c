@@ -367,7 +367,7 @@ static void test_extender_waits(struct mst_test *t)
     t_ok(t, mst_engine_waits(h->engine));
     t_int(t, mst_engine_cycles(h->engine), 0);
     bool gated;
-    t_int(t, mst_queue_attempts(mst_engine_queue(h->engine), false, host_pod(h, "a")), 0);
+    t_int(t, mst_queue_attempts(mst_engine_queue(h->engine), mst_pod_ref(host_pod(h, "a"))), 0);
     t_int(t, host_store(h, "a", &gated), MST_STORE_ACTIVE);
     host_add(h, (struct host_pod_spec){ .name = "b" });
     host_run(h);
@@ -470,10 +470,10 @@ static void test_extender_explain(struct mst_test *t)
     host_run(h);
     struct mst_explanation e;
     struct mst_effects calls = { 0 };
-    t_ok(t, !mst_explain(h->engine, false, host_pod(h, "a"), h->now, &h->arena, &e, &calls));
+    t_ok(t, !mst_explain(h->engine, mst_pod_ref(host_pod(h, "a")), h->now, &h->arena, &e, &calls));
     t_int(t, calls.list.n, 1);
     host_answer_call(h, calls.list.v[0].id, s.filter);
-    t_ok(t, mst_explain(h->engine, false, host_pod(h, "a"), h->now, &h->arena, &e, &calls));
+    t_ok(t, mst_explain(h->engine, mst_pod_ref(host_pod(h, "a")), h->now, &h->arena, &e, &calls));
     t_str(t, e.classes.v[0].message, "0/3 nodes are available: 3 a.");
     t_int(t, e.classes.v[0].feasible, 0);
     t_int(t, e.classes.v[0].reasons.n, 1);

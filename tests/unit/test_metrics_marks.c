@@ -118,7 +118,7 @@ static const struct {
       "preemption_evaluation_duration_seconds_count{preemptor=\"pod\",result=\"Success\"}" },
     { "preemption for a group",
       MST_PART_PREEMPTION,
-      { .code = MST_UNSCHEDULABLE, .group = true },
+      { .code = MST_UNSCHEDULABLE, .preemptor = MST_ENTITY_GROUP },
       "preemption_evaluation_duration_seconds_count{preemptor=\"podgroup\","
       "result=\"Unschedulable\"}" },
     { "a node hint",

@@ -70,7 +70,7 @@ static void test_a_lone_pod(struct mst_test *t)
 static void test_a_group(struct mst_test *t)
 {
     expect(t,
-           &(struct mst_preempt_answer){ .group = true,
+           &(struct mst_preempt_answer){ .kind = MST_ENTITY_GROUP,
                                          .ns = MST_STR("d"),
                                          .name = MST_STR("g"),
                                          .result = MST_PREEMPT_PREEMPTING,

@@ -139,7 +139,8 @@ static void test_an_explanation(struct mst_test *t)
         struct mst_explanation out;
         struct mst_effects calls = { 0 };
         t_case(t, worlds[i].name);
-        t_ok(t, mst_explain(h->engine, true, host_group(h, "g"), h->now, &arena, &out, &calls));
+        t_ok(t, mst_explain(h->engine, (struct mst_ref){ MST_ENTITY_GROUP, host_group(h, "g") },
+                            h->now, &arena, &out, &calls));
         t_int(t, out.would_fit, worlds[i].would_fit);
         t_bool(t, out.feasible, worlds[i].fits);
         t_bool(t, nothing_assumed(h), true);

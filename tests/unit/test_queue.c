@@ -11,10 +11,10 @@ static void test_lone_pod_life(struct mst_test *t)
     uint32_t a = add(&w, (struct pod_spec){ .name = "a" });
     t_int(t, store(&w, a), MST_STORE_ACTIVE);
     t_int(t, mst_queue_since(w.queue, a), T0);
-    t_int(t, mst_queue_attempts(w.queue, false, a), 0);
+    t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(a)), 0);
     t_int(t, pop(&w), a);
     t_int(t, store(&w, a), MST_STORE_POPPED);
-    t_int(t, mst_queue_attempts(w.queue, false, a), 1);
+    t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(a)), 1);
     mst_queue_pod_scheduled(w.queue, a);
     t_int(t, store(&w, a), MST_STORE_NONE);
     remove_pod(&w, a);
@@ -66,7 +66,7 @@ static void test_members_before_their_group(struct mst_test *t)
     /* The entity has the time of the first of its pods, so it comes before the lone pod. */
     struct mst_popped popped;
     t_ok(t, mst_queue_pop(w.queue, w.now, &popped));
-    t_ok(t, popped.group && popped.id == g && popped.pod_count == 2);
+    t_ok(t, mst_ref_is_group(popped.entity) && popped.entity.row == g && popped.pod_count == 2);
     t_ok(t, popped.pods[0] == b && popped.pods[1] == a);
     mst_queue_pod_scheduled(w.queue, a);
     mst_queue_pod_scheduled(w.queue, b);
@@ -151,7 +151,7 @@ static void test_group_priority_is_refreshed(struct mst_test *t)
     update_group(&w, (struct group_spec){ .name = "g", .priority = 9 }, 1);
     struct mst_popped popped;
     t_ok(t, mst_queue_pop(w.queue, w.now, &popped));
-    t_ok(t, popped.group && popped.id == g);
+    t_ok(t, mst_ref_is_group(popped.entity) && popped.entity.row == g);
     (void)lone;
     world_done(&w);
 }
@@ -190,7 +190,7 @@ static void test_row_is_reused(struct mst_test *t)
     remove_pod(&w, a);
     uint32_t b = add(&w, (struct pod_spec){ .name = "b" });
     t_int(t, b, a);
-    t_int(t, mst_queue_attempts(w.queue, false, b), 0);
+    t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(b)), 0);
     t_int(t, pop(&w), b);
     mst_queue_pod_scheduled(w.queue, b);
     mst_queue_check(w.queue);

@@ -16,8 +16,8 @@ static void test_views_of_unknown_rows(struct mst_test *t)
     t_int(t, mst_queue_store_of(w.queue, 5, &is_gated), MST_STORE_NONE);
     t_bool(t, is_gated, false);
     t_int(t, mst_queue_since(w.queue, 5), INT64_MIN);
-    t_int(t, mst_queue_attempts(w.queue, false, 5), 0);
-    t_int(t, mst_queue_attempts(w.queue, true, 5), 0);
+    t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(5)), 0);
+    t_int(t, mst_queue_attempts(w.queue, (struct mst_ref){ MST_ENTITY_GROUP, 5 }), 0);
     t_int(t, mst_queue_backoff_end(w.queue, 5), INT64_MAX);
     t_ok(t, !mst_queue_gate_text(w.queue, 5, &w.arena).p);
     mst_queue_check(w.queue);
@@ -35,13 +35,13 @@ static void test_attempts_and_since(struct mst_test *t)
         t_int(t, pop(&w), g);
         mst_queue_member_failed(w.queue, a, BIT(SLOT_FIT), 0, w.now);
         mst_queue_group_done(w.queue, g, MST_GROUP_SUCCESS, w.now);
-        t_int(t, mst_queue_attempts(w.queue, true, g), i);
-        t_int(t, mst_queue_attempts(w.queue, false, a), i);
+        t_int(t, mst_queue_attempts(w.queue, (struct mst_ref){ MST_ENTITY_GROUP, g }), i);
+        t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(a)), i);
         t_int(t, mst_queue_since(w.queue, a), T0);
     }
     /* The one that joins late starts at 0. */
     uint32_t b = add(&w, (struct pod_spec){ .name = "b", .group = "g" });
-    t_int(t, mst_queue_attempts(w.queue, false, b), 0);
+    t_int(t, mst_queue_attempts(w.queue, mst_pod_ref(b)), 0);
     t_int(t, mst_queue_since(w.queue, b), w.now);
     world_done(&w);
 }

@@ -240,31 +240,32 @@ static void test_ready_is_the_order_of_pop(struct mst_test *t)
     uint32_t held = add(&w, (struct pod_spec){ .name = "held", .gates = "x", .priority = 9 });
     (void)add(&w, (struct pod_spec){ .name = "high", .priority = 9 });
     (void)add(&w, (struct pod_spec){ .name = "low2", .priority = 1 });
-    struct mst_waiting *list;
+    struct mst_ref *list;
     uint32_t n = mst_queue_ready(w.queue, &w.arena, &list);
     t_int(t, n, 4);
-    t_ok(t, list[1].group && list[1].id == group);
+    t_ok(t, mst_ref_is_group(list[1]) && list[1].row == group);
     struct mst_popped look, got;
-    t_bool(t, mst_queue_look(w.queue, true, &group, &look), true);
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_GROUP, group }, &look), true);
     t_int(t, look.pod_count, 2);
     t_ok(t, look.pods[0] == m1 && look.pods[1] == m2);
-    t_bool(t, mst_queue_look(w.queue, false, &held, &look), true);
-    t_bool(t, mst_queue_look(w.queue, false, &m1, &look), false); /* its group is the entity */
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_POD, held }, &look), true);
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_POD, m1 }, &look),
+           false); /* its group is the entity */
     const uint32_t nobody = 1000;
-    t_bool(t, mst_queue_look(w.queue, false, &nobody, &look), false);
-    t_bool(t, mst_queue_look(w.queue, true, &nobody, &look), false);
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_POD, nobody }, &look), false);
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_GROUP, nobody }, &look), false);
     for (uint32_t i = 0; i < n; i++) {
-        t_bool(t, mst_queue_look(w.queue, list[i].group, &list[i].id, &look), true);
+        t_bool(t, mst_queue_look(w.queue, &list[i], &look), true);
         t_bool(t, mst_queue_pop(w.queue, w.now, &got), true);
-        t_ok(t, got.group == list[i].group && got.id == list[i].id);
+        t_ok(t, got.entity.kind == list[i].kind && got.entity.row == list[i].row);
         t_ok(t, look.attempt == got.attempt && look.pod_count == got.pod_count);
         for (uint32_t k = 0; k < got.pod_count; k++)
             mst_queue_pod_scheduled(w.queue, got.pods[k]);
-        if (got.group)
-            mst_queue_group_done(w.queue, got.id, MST_GROUP_SUCCESS, w.now);
+        if (mst_ref_is_group(got.entity))
+            mst_queue_group_done(w.queue, got.entity.row, MST_GROUP_SUCCESS, w.now);
     }
     t_int(t, mst_queue_ready(w.queue, &w.arena, &list), 0);
-    t_bool(t, mst_queue_look(w.queue, true, &group, &look), false);
+    t_bool(t, mst_queue_look(w.queue, &(struct mst_ref){ MST_ENTITY_GROUP, group }, &look), false);
     mst_queue_check(w.queue);
     world_done(&w);
 }

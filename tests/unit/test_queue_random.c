@@ -33,10 +33,11 @@ static void compare(struct mst_test *t, struct twin *x, uint64_t seed, uint32_t 
         bool same = got == want && got_gated == want_gated &&
                     mst_queue_backoff_end(x->w->queue, i) == want_end;
         if (p->present)
-            same &= mst_queue_attempts(x->w->queue, false, i) == p->attempts &&
+            same &= mst_queue_attempts(x->w->queue, mst_pod_ref(i)) == p->attempts &&
                     mst_queue_since(x->w->queue, i) == p->initial;
         if (in && p->group != MST_ROW_NONE)
-            same &= mst_queue_attempts(x->w->queue, true, p->group) == e->attempts;
+            same &= mst_queue_attempts(x->w->queue, (struct mst_ref){ MST_ENTITY_GROUP,
+                                                                      p->group }) == e->attempts;
         if (!same)
             t_fail(t, "seed %" PRIu64 " step %u pod %u: store %d want %d, gated %d want %d", seed,
                    step, i, (int)got, (int)want, got_gated, want_gated);
@@ -237,12 +238,13 @@ static void do_cycle(struct sim *s, uint32_t step)
     if (!got || !want)
         return;
     bool same = popped.pod_count == s->twin.order_n &&
-                popped.group == is_group(&s->twin, s->twin.popped) &&
+                mst_ref_is_group(popped.entity) == is_group(&s->twin, s->twin.popped) &&
                 popped.attempt == s->twin.popped->attempts;
     for (uint32_t i = 0; same && i < popped.pod_count; i++)
         same = popped.pods[i] == s->twin.order[i];
     if (!same)
-        t_fail(s->t, "seed %" PRIu64 " step %u: popped %u, not the same", s->seed, step, popped.id);
+        t_fail(s->t, "seed %" PRIu64 " step %u: popped %u, not the same", s->seed, step,
+               popped.entity.row);
     compare(s->t, &s->twin, s->seed, step);
     mst_group_end end = (mst_group_end)below(s, 3);
     uint32_t order[PODS], n = popped.pod_count;
@@ -252,12 +254,12 @@ static void do_cycle(struct sim *s, uint32_t step)
             mst_queue_pod_scheduled(s->w.queue, order[i]);
             twin_scheduled(&s->twin, order[i]);
         } else {
-            fail_pod(s, order[i], popped.group);
+            fail_pod(s, order[i], mst_ref_is_group(popped.entity));
         }
     }
-    if (popped.group) {
-        mst_queue_group_done(s->w.queue, popped.id, end, s->w.now);
-        twin_group_done(&s->twin, popped.id, end);
+    if (mst_ref_is_group(popped.entity)) {
+        mst_queue_group_done(s->w.queue, popped.entity.row, end, s->w.now);
+        twin_group_done(&s->twin, popped.entity.row, end);
     }
 }
 

@@ -19,7 +19,7 @@ static void test_active_order(struct mst_test *t)
     t_int(t, store(&w, m), MST_STORE_ACTIVE);
     struct mst_popped popped;
     t_ok(t, mst_queue_pop(w.queue, w.now, &popped));
-    t_ok(t, popped.group && popped.id == group && popped.attempt == 1);
+    t_ok(t, mst_ref_is_group(popped.entity) && popped.entity.row == group && popped.attempt == 1);
     t_ok(t, popped.pod_count == 1 && popped.pods[0] == m);
     mst_queue_pod_scheduled(w.queue, m);
     mst_queue_group_done(w.queue, group, MST_GROUP_SUCCESS, w.now);

@@ -1,0 +1,53 @@
+/*
+ * entity.h - a typed reference to what is scheduled as one: a pod, a PodGroup or a tree of groups.
+ *
+ * PodGroups and CompositePodGroups are both rows of mst_cluster.groups.
+ */
+#ifndef MST_ENTITY_H
+#define MST_ENTITY_H
+
+#include "cluster/cluster.h"
+
+typedef enum { MST_ENTITY_POD, MST_ENTITY_GROUP, MST_ENTITY_COMPOSITE } mst_entity_kind;
+enum { MST_ENTITY_KINDS = MST_ENTITY_COMPOSITE + 1 };
+
+struct mst_ref {
+    mst_entity_kind kind;
+    uint32_t row;
+};
+
+static inline struct mst_ref mst_pod_ref(uint32_t row)
+{
+    return (struct mst_ref){ MST_ENTITY_POD, row };
+}
+
+static inline struct mst_ref mst_group_ref(const struct mst_cluster *cluster, uint32_t row)
+{
+    const bool composite = cluster->groups.v[row].composite;
+    return (struct mst_ref){ composite ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP, row };
+}
+
+/* True if the row is one of mst_cluster.groups. */
+static inline bool mst_ref_is_group(struct mst_ref ref)
+{
+    return ref.kind != MST_ENTITY_POD;
+}
+
+/* The kind of the object in the API. */
+mst_kind mst_entity_api_kind(mst_entity_kind kind);
+/* "Pod", "PodGroup" or "CompositePodGroup". */
+const char *mst_entity_kind_name(mst_entity_kind kind);
+/* The same in lower case, as metric labels and eviction messages spell it. */
+const char *mst_entity_label(mst_entity_kind kind);
+
+/* What all entities have. The texts are borrowed from the row. */
+struct mst_entity_meta {
+    mst_sym ns;
+    struct mst_str name, uid;
+    int32_t priority;
+};
+struct mst_entity_meta mst_ref_meta(const struct mst_cluster *cluster, struct mst_ref ref);
+/* True if the row still holds the object with this UID. Rows are reused after a deletion. */
+bool mst_ref_exists(const struct mst_cluster *cluster, struct mst_ref ref, struct mst_str uid);
+
+#endif
