@@ -186,8 +186,8 @@ static void drop_bind_mount_options(struct mst_pod_spec *spec)
     spec->ephemeral_bind_mount_options = false;
 }
 
-static bool admit_pod(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
-                      void *ctx)
+bool mst_admit_pod(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
+                   void *ctx)
 {
     struct mst_pod *pod = &object->u.pod;
     struct priority_fields fields = { &pod->spec.priority_class_name, &pod->spec.priority,
@@ -237,8 +237,8 @@ static void drop_gated(const struct mst_api *api, struct mst_group_spec *spec, b
         spec->parent = MST_STR_NONE;
 }
 
-static bool admit_group(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
-                        void *ctx)
+bool mst_admit_group(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
+                     void *ctx)
 {
     struct mst_pod_group *group = &object->u.group;
     struct mst_group_spec *spec = &group->spec;
@@ -256,8 +256,12 @@ static bool admit_group(struct mst_api *api, struct mst_object *object, mst_clas
     return true;
 }
 
-static void admit_workload(const struct mst_api *api, struct mst_workload *workload)
+bool mst_admit_workload(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
+                        void *ctx)
 {
+    struct mst_workload *workload = &object->u.workload;
+    (void)lookup;
+    (void)ctx;
     uint32_t n = 0;
     for (uint32_t i = 0; i < workload->templates.n; i++) {
         struct mst_group_template *template = &workload->templates.v[i];
@@ -267,6 +271,7 @@ static void admit_workload(const struct mst_api *api, struct mst_workload *workl
             workload->templates.v[n++] = *template;
     }
     workload->templates.n = n;
+    return true;
 }
 
 /* ---- namespaces ---- */
@@ -291,8 +296,17 @@ static void label_namespace(struct mst_api *api, struct mst_meta *meta)
     meta->labels.n++;
 }
 
-static bool admit_class(struct mst_api *api, const struct mst_object *object,
-                        mst_class_lookup *lookup, void *ctx)
+bool mst_admit_namespace(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
+                         void *ctx)
+{
+    (void)lookup;
+    (void)ctx;
+    label_namespace(api, &object->u.meta);
+    return true;
+}
+
+bool mst_admit_priority_class(struct mst_api *api, struct mst_object *object,
+                              mst_class_lookup *lookup, void *ctx)
 {
     struct mst_class_ref other;
     if (!object->u.priority_class.global_default || !lookup || !lookup(ctx, MST_STR(""), &other) ||
@@ -310,28 +324,6 @@ bool mst_api_admit(struct mst_api *api, struct mst_object *object, mst_class_loo
 {
     if (mst_kind_namespaced(object->kind) && object->u.meta.namespace_ == MST_SYM_NONE)
         object->u.meta.namespace_ = mst_sym_of(api->syms, MST_STR("default"));
-    switch (object->kind) {
-    case MST_KIND_POD: return admit_pod(api, object, lookup, ctx);
-    case MST_KIND_POD_GROUP:
-    case MST_KIND_COMPOSITE_POD_GROUP: return admit_group(api, object, lookup, ctx);
-    case MST_KIND_WORKLOAD: admit_workload(api, &object->u.workload); break;
-    case MST_KIND_NAMESPACE: label_namespace(api, &object->u.meta); break;
-    case MST_KIND_PRIORITY_CLASS: return admit_class(api, object, lookup, ctx);
-    case MST_KIND_NODE:
-    case MST_KIND_PDB:
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET:
-    case MST_KIND_PV:
-    case MST_KIND_PVC:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT:
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_COUNT: break;
-    }
-    return true;
+    const struct mst_kind_info *info = mst_kind_info(object->kind);
+    return !info->admit || info->admit(api, object, lookup, ctx);
 }

@@ -79,7 +79,7 @@ bool mst_api_admit(struct mst_api *api, struct mst_object *object, mst_class_loo
  */
 bool mst_api_validate(struct mst_api *api, const struct mst_object *object);
 
-/* "Pod", "PodGroup", ... */
+/* "Pod", "PodGroup"; "Kind.group" where the name alone is ambiguous. */
 const char *mst_kind_name(mst_kind kind);
 bool mst_kind_namespaced(mst_kind kind);
 /* "ns/name", or "name" when cluster-scoped, in the arena. */

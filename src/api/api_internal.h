@@ -4,7 +4,7 @@
 #ifndef MST_API_INTERNAL_H
 #define MST_API_INTERNAL_H
 
-#include "api/api.h"
+#include "api/kinds.h"
 
 /*
  * A field's place in its object, as a chain of steps on the callers' stacks. Building one costs
@@ -112,8 +112,6 @@ void mst_decode_report(struct mst_decoder *d, mst_diag_level level, const struct
 /* False when `text` is no RFC 3339 time. */
 bool mst_time_parse(struct mst_str text, struct mst_time *out);
 
-/* The schema of an object's root, NULL for kinds that are not modelled (schema.c). */
-const struct mst_schema *mst_schema_of(mst_kind kind);
 /* One template of a Workload's list: into a struct mst_group_spec. */
 extern const struct mst_schema mst_schema_pod_group_template, mst_schema_composite_template;
 /* The union inside a disruption mode: into an unsigned, bit 0 `single`, bit 1 `all`. */
@@ -139,6 +137,15 @@ typedef enum {
 mst_version_verdict mst_kind_of(struct mst_str api_version, struct mst_str kind,
                                 struct mst_arena *arena, mst_kind *ret_kind,
                                 struct mst_str *ret_text);
+
+/* Hooks of the descriptors in kinds_core.c (defaults.c, admit.c). */
+typedef void mst_default_hook(struct mst_api *api, struct mst_object *object);
+mst_default_hook mst_default_pod, mst_default_node, mst_default_group, mst_default_priority_class,
+    mst_default_pv, mst_default_pvc, mst_default_storage_class, mst_default_csi_driver;
+typedef bool mst_admit_hook(struct mst_api *api, struct mst_object *object,
+                            mst_class_lookup *lookup, void *ctx);
+mst_admit_hook mst_admit_pod, mst_admit_group, mst_admit_workload, mst_admit_namespace,
+    mst_admit_priority_class;
 
 /* ---- requests (requests.c) ---- */
 

@@ -434,14 +434,10 @@ static void decode_object(struct walk *walk, const struct mst_value *value,
     object->kind = found;
     object->api_version = api_version;
     object->source = value;
-    mst_decode_struct(&d, mst_schema_of(found), NULL, value, &object->u);
-    if (found == MST_KIND_WORKLOAD) {
-        const struct mst_value *spec = mst_value_get(value, "spec");
-        if (spec && spec->type == MST_OBJECT)
-            mst_decode_templates(&d, spec, &MST_AT(NULL, "spec"), &object->u.workload);
-    }
-    if (found == MST_KIND_COMPOSITE_POD_GROUP)
-        object->u.group.composite = true;
+    const struct mst_kind_info *info = mst_kind_info(found);
+    mst_decode_struct(&d, info->schema, NULL, value, &object->u);
+    if (info->decoded)
+        info->decoded(&d, object);
     if (api->diags->error_count != errors)
         return;
     walk->count++;

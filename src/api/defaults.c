@@ -145,8 +145,9 @@ static void default_status(struct mst_pod_status *status)
     round_requirements(&status->resources);
 }
 
-static void default_pod(struct mst_api *api, struct mst_pod *pod)
+void mst_default_pod(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_pod *pod = &object->u.pod;
     struct mst_pod_spec *spec = &pod->spec;
     if (spec->restart_policy == MST_SYM_NONE)
         spec->restart_policy = mst_sym_of(api->syms, MST_STR("Always"));
@@ -169,8 +170,10 @@ static void default_pod(struct mst_api *api, struct mst_pod *pod)
     default_status(&pod->status);
 }
 
-static void default_node(struct mst_node *node)
+void mst_default_node(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_node *node = &object->u.node;
+    (void)api;
     round_resources(&node->capacity);
     round_resources(&node->allocatable);
     if (!node->allocatable_set && node->capacity.v) {
@@ -179,8 +182,9 @@ static void default_node(struct mst_node *node)
     }
 }
 
-static void default_group(struct mst_api *api, struct mst_pod_group *group)
+void mst_default_group(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_pod_group *group = &object->u.group;
     if (group->spec.disruption == MST_DISRUPT_NIL)
         group->spec.disruption = MST_DISRUPT_SINGLE;
     if (api->upstream && api->preemption_policy && group->spec.preemption_policy == MST_SYM_NONE)
@@ -193,55 +197,43 @@ static void default_sym(struct mst_api *api, mst_sym *field, const char *value)
         *field = mst_sym_of_text(api->syms, value);
 }
 
-static void default_pv(struct mst_api *api, struct mst_pv *pv)
+void mst_default_pv(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_pv *pv = &object->u.pv;
     round_resources(&pv->capacity);
     default_sym(api, &pv->phase, "Pending");
     default_sym(api, &pv->volume_mode, "Filesystem");
 }
 
-static void default_pvc(struct mst_api *api, struct mst_pvc *pvc)
+void mst_default_pvc(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_pvc *pvc = &object->u.pvc;
     round_resources(&pvc->requests);
     default_sym(api, &pvc->phase, "Pending");
     default_sym(api, &pvc->volume_mode, "Filesystem");
 }
 
-static void default_csi_driver(struct mst_csi_driver *driver)
+void mst_default_csi_driver(struct mst_api *api, struct mst_object *object)
 {
+    struct mst_csi_driver *driver = &object->u.csi_driver;
+    (void)api;
     if (!driver->storage_capacity.set)
         driver->storage_capacity = (struct mst_opt_bool){ .value = false, .set = true };
 }
 
+void mst_default_priority_class(struct mst_api *api, struct mst_object *object)
+{
+    default_sym(api, &object->u.priority_class.preemption_policy, "PreemptLowerPriority");
+}
+
+void mst_default_storage_class(struct mst_api *api, struct mst_object *object)
+{
+    default_sym(api, &object->u.storage_class.binding_mode, "Immediate");
+}
+
 void mst_api_default(struct mst_api *api, struct mst_object *object)
 {
-    switch (object->kind) {
-    case MST_KIND_POD: default_pod(api, &object->u.pod); break;
-    case MST_KIND_NODE: default_node(&object->u.node); break;
-    case MST_KIND_POD_GROUP:
-    case MST_KIND_COMPOSITE_POD_GROUP: default_group(api, &object->u.group); break;
-    case MST_KIND_PRIORITY_CLASS:
-        if (object->u.priority_class.preemption_policy == MST_SYM_NONE)
-            object->u.priority_class.preemption_policy =
-                mst_sym_of(api->syms, MST_STR("PreemptLowerPriority"));
-        break;
-    case MST_KIND_PV: default_pv(api, &object->u.pv); break;
-    case MST_KIND_PVC: default_pvc(api, &object->u.pvc); break;
-    case MST_KIND_STORAGE_CLASS:
-        default_sym(api, &object->u.storage_class.binding_mode, "Immediate");
-        break;
-    case MST_KIND_CSI_DRIVER: default_csi_driver(&object->u.csi_driver); break;
-    case MST_KIND_NAMESPACE:
-    case MST_KIND_WORKLOAD:
-    case MST_KIND_PDB:
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT:
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_COUNT: break;
-    }
+    const struct mst_kind_info *info = mst_kind_info(object->kind);
+    if (info->set_defaults)
+        info->set_defaults(api, object);
 }

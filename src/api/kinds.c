@@ -5,40 +5,13 @@
  */
 #include "api/api_internal.h"
 
-struct kind {
-    const char *name;
-    const char *group; /* "" is core */
-    const char *versions[2];
-    bool namespaced;
-};
+static const struct mst_kind_info unknown = { .group = "", .name = "", .plural = "" };
 
-static const struct kind kinds[MST_KIND_COUNT] = {
-    [MST_KIND_UNKNOWN] = { "", "", { NULL, NULL }, false },
-    [MST_KIND_POD] = { "Pod", "", { "v1", NULL }, true },
-    [MST_KIND_NODE] = { "Node", "", { "v1", NULL }, false },
-    [MST_KIND_NAMESPACE] = { "Namespace", "", { "v1", NULL }, false },
-    [MST_KIND_POD_GROUP] = { "PodGroup", "scheduling.k8s.io", { "v1beta1", "v1alpha3" }, true },
-    [MST_KIND_COMPOSITE_POD_GROUP] = { "CompositePodGroup",
-                                       "scheduling.k8s.io",
-                                       { "v1alpha3", NULL },
-                                       true },
-    [MST_KIND_WORKLOAD] = { "Workload", "scheduling.k8s.io", { "v1beta1", "v1alpha3" }, true },
-    [MST_KIND_PRIORITY_CLASS] = { "PriorityClass", "scheduling.k8s.io", { "v1", NULL }, false },
-    [MST_KIND_PV] = { "PersistentVolume", "", { "v1", NULL }, false },
-    [MST_KIND_PVC] = { "PersistentVolumeClaim", "", { "v1", NULL }, true },
-    [MST_KIND_STORAGE_CLASS] = { "StorageClass", "storage.k8s.io", { "v1", NULL }, false },
-    [MST_KIND_CSI_NODE] = { "CSINode", "storage.k8s.io", { "v1", NULL }, false },
-    [MST_KIND_CSI_DRIVER] = { "CSIDriver", "storage.k8s.io", { "v1", NULL }, false },
-    [MST_KIND_CSI_STORAGE_CAPACITY] = { "CSIStorageCapacity",
-                                        "storage.k8s.io",
-                                        { "v1", NULL },
-                                        true },
-    [MST_KIND_VOLUME_ATTACHMENT] = { "VolumeAttachment", "storage.k8s.io", { "v1", NULL }, false },
-    [MST_KIND_PDB] = { "PodDisruptionBudget", "policy", { "v1", NULL }, true },
-    [MST_KIND_SERVICE] = { "Service", "", { "v1", NULL }, true },
-    [MST_KIND_REPLICATION_CONTROLLER] = { "ReplicationController", "", { "v1", NULL }, true },
-    [MST_KIND_REPLICA_SET] = { "ReplicaSet", "apps", { "v1", NULL }, true },
-    [MST_KIND_STATEFUL_SET] = { "StatefulSet", "apps", { "v1", NULL }, true },
+static const struct mst_kind_info *const kinds[MST_KIND_COUNT] = {
+    &unknown,
+#define MST_KIND(id, descriptor) &(descriptor),
+#include "api/kinds.def"
+#undef MST_KIND
 };
 
 /* Kubernetes has them, muster does not look at them. */
@@ -96,16 +69,65 @@ static const char *const ignored[] = {
     "VolumeAttributesClass",
 };
 
-const char *mst_kind_name(mst_kind kind)
+const struct mst_kind_info *mst_kind_info(mst_kind kind)
 {
     mst_assert((uint32_t)kind < MST_KIND_COUNT);
-    return kinds[kind].name;
+    return kinds[kind];
+}
+
+const char *mst_kind_name(mst_kind kind)
+{
+    const struct mst_kind_info *info = mst_kind_info(kind);
+    return info->qualified_name ? info->qualified_name : info->name;
 }
 
 bool mst_kind_namespaced(mst_kind kind)
 {
-    mst_assert((uint32_t)kind < MST_KIND_COUNT);
-    return kinds[kind].namespaced;
+    return mst_kind_info(kind)->namespaced;
+}
+
+size_t mst_kind_bytes(mst_kind kind)
+{
+    return mst_kind_info(kind)->schema->size;
+}
+
+mst_kind mst_kind_find(struct mst_str group, struct mst_str name)
+{
+    MST_EACH_KIND (kind)
+        if (mst_str_is(name, kinds[kind]->name) && mst_str_is(group, kinds[kind]->group))
+            return kind;
+    return MST_KIND_UNKNOWN;
+}
+
+mst_kind mst_kind_named(struct mst_str name)
+{
+    MST_EACH_KIND (kind)
+        if (mst_str_is(name, mst_kind_name(kind)))
+            return kind;
+    return MST_KIND_UNKNOWN;
+}
+
+void mst_kind_print_api_version(mst_kind kind, const char *version, struct mst_buf *out)
+{
+    const struct mst_kind_info *info = mst_kind_info(kind);
+    if (*info->group) {
+        mst_buf_text(out, info->group);
+        mst_buf_char(out, '/');
+    }
+    mst_buf_text(out, version ? version : info->versions[0]);
+}
+
+void mst_kind_print_path(mst_kind kind, const char *version, struct mst_str ns, struct mst_buf *out)
+{
+    const struct mst_kind_info *info = mst_kind_info(kind);
+    mst_buf_text(out, *info->group ? "/apis/" : "/api/");
+    mst_kind_print_api_version(kind, version, out);
+    if (info->namespaced && ns.n) {
+        mst_buf_text(out, "/namespaces/");
+        mst_buf_str(out, ns);
+    }
+    mst_buf_char(out, '/');
+    mst_buf_text(out, info->plural);
 }
 
 /* A group of a custom resource, which may well reuse one of our names. */
@@ -155,7 +177,7 @@ static struct mst_str advice(mst_kind kind, struct mst_str api_version, struct m
 static struct mst_str wrong_version(mst_kind kind, struct mst_str api_version,
                                     struct mst_arena *arena)
 {
-    const struct kind *k = &kinds[kind];
+    const struct mst_kind_info *k = kinds[kind];
     struct mst_str text = advice(kind, api_version, arena);
     if (text.p)
         return text;
@@ -174,24 +196,16 @@ static const char *similar_kind(struct mst_str kind)
 {
     const char *best = NULL;
     uint32_t best_distance = 3;
-    for (uint32_t i = MST_KIND_POD; i < MST_KIND_COUNT; i++) {
-        struct mst_str name = mst_str_of(kinds[i].name);
+    MST_EACH_KIND (i) {
+        struct mst_str name = mst_str_of(kinds[i]->name);
         uint32_t max = name.n >= 8 ? 2 : 1;
         uint32_t distance = mst_edit_distance(kind, name, max);
         if (distance <= max && distance < best_distance) {
-            best = kinds[i].name;
+            best = kinds[i]->name;
             best_distance = distance;
         }
     }
     return best;
-}
-
-static mst_kind find_kind(struct mst_str name)
-{
-    for (uint32_t i = MST_KIND_POD; i < MST_KIND_COUNT; i++)
-        if (mst_str_is(name, kinds[i].name))
-            return (mst_kind)i;
-    return MST_KIND_UNKNOWN;
 }
 
 static struct mst_str ignored_text(struct mst_str api_version, struct mst_str kind, bool known,
@@ -212,18 +226,20 @@ mst_version_verdict mst_kind_of(struct mst_str api_version, struct mst_str kind,
                                 struct mst_arena *arena, mst_kind *ret_kind,
                                 struct mst_str *ret_text)
 {
-    mst_kind found = find_kind(kind);
     const char *slash = api_version.n ? memchr(api_version.p, '/', api_version.n) : NULL;
     struct mst_str group = { api_version.p, slash ? (size_t)(slash - api_version.p) : 0 };
     struct mst_str version =
         slash ? (struct mst_str){ slash + 1, api_version.n - group.n - 1 } : api_version;
-    if (found == MST_KIND_UNKNOWN || is_foreign_group(group)) {
+    const mst_kind exact = mst_kind_find(group, kind);
+    /* A known name in the wrong built-in group is a mistake, in a custom group another kind. */
+    const mst_kind found = exact != MST_KIND_UNKNOWN ? exact : mst_kind_named(kind);
+    if (exact == MST_KIND_UNKNOWN && (found == MST_KIND_UNKNOWN || is_foreign_group(group))) {
         *ret_text = ignored_text(api_version, kind, found != MST_KIND_UNKNOWN, arena);
         return MST_VERSION_IGNORED;
     }
-    for (size_t i = 0; i < MST_COUNT(kinds[found].versions); i++) {
-        const char *known = kinds[found].versions[i];
-        if (known && mst_str_is(version, known) && mst_str_is(group, kinds[found].group)) {
+    for (size_t i = 0; i < MST_COUNT(kinds[found]->versions); i++) {
+        const char *known = kinds[found]->versions[i];
+        if (known && mst_str_is(version, known) && found == exact) {
             *ret_kind = found;
             return MST_VERSION_OK;
         }

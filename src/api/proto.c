@@ -90,6 +90,11 @@ static const struct mst_proto_message *message_of(struct mst_str api_version, st
     return &other;
 }
 
+bool mst_proto_knows(struct mst_str api_version, struct mst_str kind)
+{
+    return message_of(api_version, kind) != &other;
+}
+
 static bool is_list_kind(struct mst_str kind)
 {
     return kind.n > 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;

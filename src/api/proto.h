@@ -38,6 +38,9 @@ mst_rc mst_proto_open(struct mst_str bytes, struct mst_proto_doc *out, struct ms
 mst_rc mst_proto_parse(struct mst_str bytes, struct mst_arena *arena, const struct mst_value **out,
                        struct mst_err *err) MST_WARN_UNUSED;
 
+/* Whether the kind has protobuf tables. Other kinds must be requested as JSON. */
+bool mst_proto_knows(struct mst_str api_version, struct mst_str kind);
+
 /* A list without a tape of the whole. */
 struct mst_proto_list {
     struct mst_str api_version, kind; /* of its items */

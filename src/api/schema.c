@@ -1,5 +1,5 @@
 /*
- * schema.c - the fields that many kinds share, and which schema belongs to which kind.
+ * schema.c - the fields that many kinds share.
  *
  * Source: kubernetes v1.37 staging k8s.io/apimachinery meta/v1, k8s.io/api core/v1.
  */
@@ -83,30 +83,3 @@ static const struct mst_field node_selector_fields[] = {
     LIST(mst_node_selector, terms, mst_schema_node_term, "nodeSelectorTerms"),
 };
 SHARED(node_selector, mst_node_selector, init_node_selector);
-
-const struct mst_schema *mst_schema_of(mst_kind kind)
-{
-    static const struct mst_schema *const roots[MST_KIND_COUNT] = {
-        [MST_KIND_POD] = &mst_schema_pod,
-        [MST_KIND_NODE] = &mst_schema_node,
-        [MST_KIND_NAMESPACE] = &mst_schema_namespace,
-        [MST_KIND_POD_GROUP] = &mst_schema_pod_group,
-        [MST_KIND_COMPOSITE_POD_GROUP] = &mst_schema_composite,
-        [MST_KIND_WORKLOAD] = &mst_schema_workload,
-        [MST_KIND_PRIORITY_CLASS] = &mst_schema_priority_class,
-        [MST_KIND_PDB] = &mst_schema_pdb,
-        [MST_KIND_PV] = &mst_schema_pv,
-        [MST_KIND_PVC] = &mst_schema_pvc,
-        [MST_KIND_STORAGE_CLASS] = &mst_schema_storage_class,
-        [MST_KIND_CSI_NODE] = &mst_schema_csi_node,
-        [MST_KIND_CSI_DRIVER] = &mst_schema_csi_driver,
-        [MST_KIND_CSI_STORAGE_CAPACITY] = &mst_schema_csi_storage_capacity,
-        [MST_KIND_VOLUME_ATTACHMENT] = &mst_schema_volume_attachment,
-        [MST_KIND_SERVICE] = &mst_schema_service,
-        [MST_KIND_REPLICATION_CONTROLLER] = &mst_schema_replication_controller,
-        [MST_KIND_REPLICA_SET] = &mst_schema_replica_set,
-        [MST_KIND_STATEFUL_SET] = &mst_schema_stateful_set,
-    };
-    mst_assert((uint32_t)kind < MST_KIND_COUNT);
-    return roots[kind];
-}

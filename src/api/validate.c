@@ -160,35 +160,11 @@ void mst_v_name_joined(struct mst_validator *v, const struct mst_path *path, mst
 bool mst_api_validate(struct mst_api *api, const struct mst_object *object)
 {
     struct mst_validator v = { .api = api, .object = object };
-    switch (object->kind) {
-    case MST_KIND_POD: mst_validate_pod(&v, &object->u.pod); break;
-    case MST_KIND_NODE: mst_validate_node(&v, &object->u.node); break;
-    case MST_KIND_NAMESPACE: mst_validate_meta(&v, &object->u.meta, MST_NAME_LABEL, false); break;
-    case MST_KIND_POD_GROUP:
-    case MST_KIND_COMPOSITE_POD_GROUP: mst_validate_group(&v, &object->u.group); break;
-    case MST_KIND_WORKLOAD: mst_validate_workload(&v, &object->u.workload); break;
-    case MST_KIND_PRIORITY_CLASS: mst_validate_priority_class(&v, &object->u.priority_class); break;
-    case MST_KIND_PDB: mst_validate_pdb(&v, &object->u.pdb); break;
-    case MST_KIND_SERVICE: mst_validate_meta(&v, &object->u.meta, MST_NAME_LABEL, true); break;
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET:
-        mst_validate_meta(&v, &object->u.meta, MST_NAME_SUBDOMAIN, true);
-        break;
-    case MST_KIND_PV:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_VOLUME_ATTACHMENT:
-        mst_validate_meta(&v, &object->u.meta, MST_NAME_SUBDOMAIN, false);
-        break;
-    case MST_KIND_PVC:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-        mst_validate_meta(&v, &object->u.meta, MST_NAME_SUBDOMAIN, true);
-        break;
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_COUNT: break;
-    }
+    const struct mst_kind_info *info = mst_kind_info(object->kind);
+    if (info->validate)
+        info->validate(&v, object);
+    else
+        mst_validate_meta(&v, &object->u.meta, MST_NAME_SUBDOMAIN, info->namespaced);
     mst_map_done(&v.seen);
     return v.error_count == 0;
 }

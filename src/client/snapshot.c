@@ -9,7 +9,7 @@
 
 #include <event2/event.h>
 
-#include "client/followed.h"
+#include "api/kinds.h"
 #include "codec/json.h"
 
 enum {
@@ -26,9 +26,8 @@ typedef enum { LIST_WAITS, LIST_ASKS, LIST_SLEEPS, LIST_DONE } list_state;
 /* One kind. */
 struct list {
     struct mst_snapshot *snapshot;
-    /* Where it may be: the first that is served counts. */
-    const struct mst_followed *places;
-    uint32_t place_count, place;
+    mst_kind kind;
+    uint32_t version_i; /* the first version that is served counts */
     list_state state;
     uint32_t tries, restarts;
     struct mst_request_handle *request;
@@ -51,9 +50,9 @@ struct mst_snapshot {
 
 static void start_some(struct mst_snapshot *s);
 
-static const struct mst_followed *place_of(const struct list *list)
+static const struct mst_kind_info *info_of(const struct list *list)
 {
-    return &list->places[list->place];
+    return mst_kind_info(list->kind);
 }
 
 /* ---- the end ---- */
@@ -81,8 +80,7 @@ static void hand_out(struct mst_snapshot *s)
     for (uint32_t i = 0; i < s->lists.n; i++) {
         const struct list *list = &s->lists.v[i];
         for (uint32_t k = 0; k < list->pages.n; k++) {
-            struct mst_str label =
-                mst_arena_printf(&s->arena, "cluster/%s", place_of(list)->resource);
+            struct mst_str label = mst_arena_printf(&s->arena, "cluster/%s", info_of(list)->plural);
             if (k)
                 label = mst_arena_printf(&s->arena, "%.*s#%u", MST_ARG(label), k + 1);
             mst_vec_push(&s->documents,
@@ -97,35 +95,35 @@ static void hand_out(struct mst_snapshot *s)
 /* Why the list is not to be had, with what helps. */
 static void explain(const struct list *list, const struct mst_reply *reply, struct mst_err *err)
 {
-    const struct mst_followed *f = place_of(list);
+    const struct mst_kind_info *f = info_of(list);
     const struct mst_str why = reply->problem;
     if (reply->net == MST_NET_OK && reply->status == 401)
         mst_fail(err, MST_EIO,
                  "list %s: 401 Unauthorized: %.*s; the server does not know who this is: look at "
                  "the user of the kubeconfig's context",
-                 f->resource, MST_ARG(why));
+                 f->plural, MST_ARG(why));
     else if (reply->net == MST_NET_OK && reply->status == 403)
         mst_fail(err, MST_EIO,
                  "list %s: 403 Forbidden: %.*s; a ClusterRole that allows it has the rule "
                  "apiGroups: [\"%s\"], resources: [\"%s\"], verbs: [\"list\"]",
-                 f->resource, MST_ARG(why), f->group, f->resource);
+                 f->plural, MST_ARG(why), f->group, f->plural);
     else if (reply->net == MST_NET_OK)
-        mst_fail(err, MST_EIO, "list %s: the server answers %d: %.*s", f->resource, reply->status,
+        mst_fail(err, MST_EIO, "list %s: the server answers %d: %.*s", f->plural, reply->status,
                  MST_ARG(why));
     else
-        mst_fail(err, MST_EIO, "list %s: %.*s", f->resource, MST_ARG(why));
+        mst_fail(err, MST_EIO, "list %s: %.*s", f->plural, MST_ARG(why));
 }
 
 static void note_refusal(struct list *list)
 {
     struct mst_snapshot *s = list->snapshot;
-    const struct mst_followed *f = place_of(list);
+    const struct mst_kind_info *f = info_of(list);
     mst_vec_push(&s->notes,
                  mst_arena_printf(&s->arena,
                                   "%s may not be listed (403 Forbidden) and count as absent; a "
                                   "ClusterRole that allows it has the rule apiGroups: [\"%s\"], "
                                   "resources: [\"%s\"], verbs: [\"list\"]",
-                                  f->resource, f->group, f->resource));
+                                  f->plural, f->group, f->plural));
 }
 
 /* ---- pages ---- */
@@ -230,7 +228,7 @@ static void take_page(struct list *list, struct mst_str body)
         struct mst_err err;
         mst_fail(&err, MST_EDECODE,
                  "list %s: the answer is no list in JSON; is this a Kubernetes API server?",
-                 place_of(list)->resource);
+                 info_of(list)->plural);
         end(s, &err);
         return;
     }
@@ -282,13 +280,14 @@ static void refused(struct list *list, const struct mst_reply *reply)
 {
     struct mst_err err;
     const bool absent = reply->status == 404, denied = reply->status == 403;
-    if (!place_of(list)->optional || (!absent && !denied)) {
+    if (!info_of(list)->optional || (!absent && !denied)) {
         explain(list, reply, &err);
         end(list->snapshot, &err);
         return;
     }
-    if (list->place + 1 < list->place_count) {
-        list->place++;
+    if (list->version_i + 1 < MST_KIND_VERSIONS_MAX &&
+        info_of(list)->versions[list->version_i + 1]) {
+        list->version_i++;
         ask(list);
         return;
     }
@@ -330,9 +329,10 @@ static void add_escaped(struct mst_buf *out, struct mst_str text)
 
 static void ask(struct list *list)
 {
-    const struct mst_followed *f = place_of(list);
+    const struct mst_kind_info *f = info_of(list);
     MST_AUTO(mst_buf) path = { 0 };
-    mst_buf_printf(&path, "%s?limit=%d", f->path, PAGE);
+    mst_kind_print_path(list->kind, f->versions[list->version_i], MST_STR_NONE, &path);
+    mst_buf_printf(&path, "?limit=%d", PAGE);
     if (f->query)
         mst_buf_printf(&path, "&%s", f->query);
     if (list->next.n) {
@@ -379,23 +379,13 @@ static void on_begin(evutil_socket_t fd, short what, void *ctx)
 
 /* ---- life ---- */
 
-static void add_list(struct mst_snapshot *s, const struct mst_followed *places, uint32_t count)
-{
-    mst_vec_push(&s->lists, (struct list){ .snapshot = s, .places = places, .place_count = count });
-}
-
 struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options)
 {
     struct mst_snapshot *s = mst_calloc(1, sizeof(*s));
-    uint32_t count;
     s->options = *options;
-    const struct mst_followed *fixed = mst_followed_fixed(&count);
-    for (uint32_t i = 0; i < count; i++)
-        add_list(s, &fixed[i], 1);
-    const struct mst_followed *groups = mst_followed_groups(&count);
-    add_list(s, groups, count);
-    add_list(s, mst_followed_composites(), 1);
-    add_list(s, mst_followed_classes(), 1);
+    MST_EACH_KIND (kind)
+        if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER)
+            mst_vec_push(&s->lists, (struct list){ .snapshot = s, .kind = kind });
     /* Lists are borrowed by timers and requests: the vector does not grow from here on. */
     for (uint32_t i = 0; i < s->lists.n; i++) {
         s->lists.v[i].timer = evtimer_new(options->loop, on_timer, &s->lists.v[i]);

@@ -4,6 +4,7 @@
  * Source: kubernetes v1.37 client-go tools/events (event_recorder.go, event_broadcaster.go),
  *         tools/record/util (GenerateEventName), apis/core/validation (limits).
  */
+#include "api/kinds.h"
 #include "base/time_text.h"
 #include "client/writer_internal.h"
 #include "codec/json.h"
@@ -42,16 +43,11 @@ static void time_member(struct mst_json_writer *w, const char *key, int64_t unix
     member(w, key, mst_buf_span(&text));
 }
 
-static void print_version_of(struct mst_str kind, const struct mst_writer_options *o,
+static void print_version_of(mst_kind kind, const struct mst_writer_options *o,
                              struct mst_json_writer *w)
 {
     MST_AUTO(mst_buf) text = { 0 };
-    if (mst_str_is(kind, "PodGroup"))
-        mst_buf_printf(&text, "scheduling.k8s.io/%s", o->group_version);
-    else if (mst_str_is(kind, "CompositePodGroup"))
-        mst_buf_text(&text, "scheduling.k8s.io/v1alpha3");
-    else
-        mst_buf_text(&text, "v1");
+    mst_kind_print_api_version(kind, kind == MST_KIND_POD_GROUP ? o->group_version : NULL, &text);
     member(w, "apiVersion", mst_buf_span(&text));
 }
 
@@ -64,22 +60,16 @@ static void print_reference(const struct reference *to, const struct mst_writer_
                             struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
-    print_version_of(to->kind, o, w);
-    member(w, "kind", to->kind);
+    const mst_kind kind = mst_kind_named(to->kind);
+    mst_assert(kind != MST_KIND_UNKNOWN);
+    print_version_of(kind, o, w);
+    member(w, "kind", mst_str_of(mst_kind_info(kind)->name));
     member(w, "name", to->name);
     if (to->ns.n)
         member(w, "namespace", to->ns);
     if (to->uid.n)
         member(w, "uid", to->uid);
     mst_jw_object_end(w);
-}
-
-static mst_kind kind_named(struct mst_str name)
-{
-    for (mst_kind kind = MST_KIND_UNKNOWN + 1; kind < MST_KIND_COUNT; kind++)
-        if (mst_str_is(name, mst_kind_name(kind)))
-            return kind;
-    return MST_KIND_UNKNOWN;
 }
 
 /* "Kind ns/name" */
@@ -95,7 +85,7 @@ static void print_related(const struct mst_record *r, const struct mst_writer_op
                             .ns = { ns, (size_t)(slash - ns) },
                             .name = { slash + 1, (size_t)(end - slash - 1) } };
     const struct mst_object *object =
-        o->lookup ? o->lookup(o->ctx, kind_named(to.kind), to.ns, to.name) : NULL;
+        o->lookup ? o->lookup(o->ctx, mst_kind_named(to.kind), to.ns, to.name) : NULL;
     if (object)
         to.uid = object->u.meta.uid;
     mst_jw_key(w, "related");

@@ -9,6 +9,7 @@
  * Source:     kubernetes v1.37 pkg/scheduler/util (PatchPodStatus, PatchPodGroupStatus),
  *             plugins/defaultbinder, component-helpers storage/volume (GetBindVolumeToClaim).
  */
+#include "api/kinds.h"
 #include "base/time_text.h"
 #include "client/writer_internal.h"
 #include "codec/json.h"
@@ -36,32 +37,10 @@ static void open(struct mst_json_writer *w, const char *key)
 
 /* ---- paths ---- */
 
-static const char *resource_of(mst_kind kind)
-{
-    if (kind == MST_KIND_POD)
-        return "pods";
-    if (kind == MST_KIND_POD_GROUP)
-        return "podgroups";
-    if (kind == MST_KIND_PVC)
-        return "persistentvolumeclaims";
-    mst_assert(kind == MST_KIND_PV);
-    return "persistentvolumes";
-}
-
 static void path_of(const struct mst_effect *e, const char *group_version, struct mst_buf *out)
 {
-    if (e->object_kind == MST_KIND_POD_GROUP) {
-        mst_buf_text(out, "/apis/scheduling.k8s.io/");
-        mst_buf_text(out, group_version);
-    } else {
-        mst_buf_text(out, "/api/v1");
-    }
-    if (e->object_kind != MST_KIND_PV) {
-        mst_buf_text(out, "/namespaces/");
-        mst_buf_str(out, e->ns);
-    }
-    mst_buf_char(out, '/');
-    mst_buf_text(out, resource_of(e->object_kind));
+    mst_kind_print_path(e->object_kind, e->object_kind == MST_KIND_POD_GROUP ? group_version : NULL,
+                        e->ns, out);
     mst_buf_char(out, '/');
     mst_buf_str(out, e->name);
 }

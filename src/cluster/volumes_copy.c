@@ -7,6 +7,8 @@
  */
 #include "cluster/volumes_internal.h"
 
+#include "api/kinds.h"
+
 struct packer {
     char *at; /* NULL: only count */
     size_t n;
@@ -185,21 +187,6 @@ static void pack_capacity(struct packer *p, struct mst_csi_storage_capacity *c)
     pack_quantity(&c->maximum.value);
 }
 
-static size_t size_of(mst_kind kind)
-{
-    static const size_t sizes[MST_KIND_COUNT] = {
-        [MST_KIND_PV] = sizeof(struct mst_pv),
-        [MST_KIND_PVC] = sizeof(struct mst_pvc),
-        [MST_KIND_STORAGE_CLASS] = sizeof(struct mst_storage_class),
-        [MST_KIND_CSI_NODE] = sizeof(struct mst_csi_node),
-        [MST_KIND_CSI_DRIVER] = sizeof(struct mst_csi_driver),
-        [MST_KIND_CSI_STORAGE_CAPACITY] = sizeof(struct mst_csi_storage_capacity),
-        [MST_KIND_VOLUME_ATTACHMENT] = sizeof(struct mst_volume_attachment),
-    };
-    mst_assert(sizes[kind] > 0);
-    return sizes[kind];
-}
-
 static void pack_object(struct packer *p, struct mst_object *o)
 {
     pack_meta(p, &o->u.meta);
@@ -219,7 +206,7 @@ static void pack_object(struct packer *p, struct mst_object *o)
 
 struct mst_stored *mst_stored_copy(const struct mst_object *object, struct mst_str key)
 {
-    const size_t own = offsetof(struct mst_object, u) + size_of(object->kind);
+    const size_t own = offsetof(struct mst_object, u) + mst_kind_bytes(object->kind);
     const size_t head = (offsetof(struct mst_stored, object) + own + 15) & ~(size_t)15;
     struct mst_object draft;
     memset(&draft, 0, sizeof(draft));

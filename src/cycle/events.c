@@ -407,72 +407,103 @@ static void set_group(struct mst_engine *engine, const struct mst_pod_group *gro
 
 /* ---- dispatch ---- */
 
-static void set(struct mst_engine *engine, const struct mst_object *object)
+static void on_pod(struct mst_engine *engine, const struct mst_object *object)
 {
-    switch (object->kind) {
-    case MST_KIND_POD: set_pod(engine, &object->u.pod); break;
-    case MST_KIND_NODE: set_node(engine, &object->u.node); break;
-    case MST_KIND_POD_GROUP:
-    case MST_KIND_COMPOSITE_POD_GROUP: set_group(engine, &object->u.group); break;
-    case MST_KIND_NAMESPACE: mst_cluster_namespace_set(&engine->cluster, &object->u.ns); break;
-    case MST_KIND_PDB: mst_cluster_budget_set(&engine->cluster, &object->u.pdb); break;
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET: mst_cluster_selector_set(&engine->cluster, object); break;
-    case MST_KIND_PV:
-    case MST_KIND_PVC:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT: mst_engine_storage_set(engine, object); break;
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_WORKLOAD:
-    case MST_KIND_PRIORITY_CLASS:
-    case MST_KIND_COUNT: break;
-    }
+    set_pod(engine, &object->u.pod);
 }
 
-static void remove_object(struct mst_engine *engine, const struct mst_object *object)
+static void on_pod_removed(struct mst_engine *engine, const struct mst_object *object)
 {
-    uint32_t row;
-    switch (object->kind) {
-    case MST_KIND_POD:
-        row = mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
-        if (row != MST_ROW_NONE)
-            pod_removed(engine, row);
-        break;
-    case MST_KIND_NODE: remove_node(engine, object->u.meta.name); break;
-    case MST_KIND_POD_GROUP:
-        row = mst_cluster_group(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
-        if (row != MST_ROW_NONE && engine->cluster.groups.v[row].known)
-            group_removed(engine, row);
-        break;
-    case MST_KIND_NAMESPACE:
-        mst_cluster_namespace_remove(&engine->cluster,
-                                     mst_sym_of(engine->syms, object->u.meta.name));
-        break;
-    case MST_KIND_PDB:
-        mst_cluster_budget_remove(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
-        break;
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET: mst_cluster_selector_remove(&engine->cluster, object); break;
-    case MST_KIND_PV:
-    case MST_KIND_PVC:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT: mst_engine_storage_removed(engine, object); break;
-    case MST_KIND_COMPOSITE_POD_GROUP:
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_WORKLOAD:
-    case MST_KIND_PRIORITY_CLASS:
-    case MST_KIND_COUNT: break;
-    }
+    uint32_t row =
+        mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
+    if (row != MST_ROW_NONE)
+        pod_removed(engine, row);
+}
+
+static void on_node(struct mst_engine *engine, const struct mst_object *object)
+{
+    set_node(engine, &object->u.node);
+}
+
+static void on_node_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    remove_node(engine, object->u.meta.name);
+}
+
+static void on_group(struct mst_engine *engine, const struct mst_object *object)
+{
+    set_group(engine, &object->u.group);
+}
+
+static void on_group_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    uint32_t row =
+        mst_cluster_group(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
+    if (row != MST_ROW_NONE && engine->cluster.groups.v[row].known)
+        group_removed(engine, row);
+}
+
+static void on_namespace(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_namespace_set(&engine->cluster, &object->u.ns);
+}
+
+static void on_namespace_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_namespace_remove(&engine->cluster, mst_sym_of(engine->syms, object->u.meta.name));
+}
+
+static void on_budget(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_budget_set(&engine->cluster, &object->u.pdb);
+}
+
+static void on_budget_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_budget_remove(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
+}
+
+static void on_selector(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_selector_set(&engine->cluster, object);
+}
+
+static void on_selector_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    mst_cluster_selector_remove(&engine->cluster, object);
+}
+
+typedef void object_handler(struct mst_engine *engine, const struct mst_object *object);
+
+/* The engine ignores kinds without a row. */
+static const struct {
+    object_handler *set, *remove;
+} handlers[MST_KIND_COUNT] = {
+    [MST_KIND_POD] = { on_pod, on_pod_removed },
+    [MST_KIND_NODE] = { on_node, on_node_removed },
+    [MST_KIND_POD_GROUP] = { on_group, on_group_removed },
+    [MST_KIND_NAMESPACE] = { on_namespace, on_namespace_removed },
+    [MST_KIND_PDB] = { on_budget, on_budget_removed },
+    [MST_KIND_SERVICE] = { on_selector, on_selector_removed },
+    [MST_KIND_REPLICATION_CONTROLLER] = { on_selector, on_selector_removed },
+    [MST_KIND_REPLICA_SET] = { on_selector, on_selector_removed },
+    [MST_KIND_STATEFUL_SET] = { on_selector, on_selector_removed },
+    [MST_KIND_PV] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_PVC] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_STORAGE_CLASS] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_CSI_NODE] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_CSI_DRIVER] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_CSI_STORAGE_CAPACITY] = { mst_engine_storage_set, mst_engine_storage_removed },
+    [MST_KIND_VOLUME_ATTACHMENT] = { mst_engine_storage_set, mst_engine_storage_removed },
+};
+
+static void dispatch(struct mst_engine *engine, const struct mst_event *event)
+{
+    const mst_kind kind = event->object->kind;
+    object_handler *handler =
+        event->kind == MST_EVENT_SET ? handlers[kind].set : handlers[kind].remove;
+    if (handler)
+        handler(engine, event->object);
 }
 
 void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, int64_t now_ns)
@@ -481,8 +512,8 @@ void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, 
     engine->now_ns = now_ns;
     mst_mark_begin(engine->marks, MST_PART_EVENT);
     switch (event->kind) {
-    case MST_EVENT_SET: set(engine, event->object); break;
-    case MST_EVENT_REMOVE: remove_object(engine, event->object); break;
+    case MST_EVENT_SET:
+    case MST_EVENT_REMOVE: dispatch(engine, event); break;
     case MST_EVENT_EFFECT_DONE:
     case MST_EVENT_EFFECT_FAILED: mst_engine_answer(engine, event); break;
     }

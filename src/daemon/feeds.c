@@ -3,22 +3,22 @@
  */
 #include "daemon/feeds.h"
 
-#include "client/followed.h"
+#include "api/kinds.h"
+#include "api/proto.h"
 #include "manifest/scenario.h"
-
-enum { FEEDS_MAX = 24 };
 
 struct one {
     struct mst_feeds *feeds;
     struct mst_reflector *reflector;
     mst_kind kind;
+    struct mst_buf path;
     bool synced;
 };
 
 struct mst_feeds {
     struct mst_feeds_options options;
     struct mst_api api;
-    struct one list[FEEDS_MAX];
+    struct one list[MST_KIND_COUNT];
     uint32_t count, synced_count;
     bool all_started;
 };
@@ -46,23 +46,30 @@ static void on_synced(void *ctx)
         feeds->options.synced(feeds->options.ctx);
 }
 
-static void start(struct mst_feeds *feeds, const struct mst_followed *feed)
+/* A NULL `version` is the preferred one. */
+static void start(struct mst_feeds *feeds, mst_kind kind, const char *version)
 {
-    mst_assert(feeds->count < FEEDS_MAX);
+    const struct mst_kind_info *feed = mst_kind_info(kind);
+    mst_assert(feeds->count < MST_KIND_COUNT);
     const struct mst_feeds_options *o = &feeds->options;
     struct one *one = &feeds->list[feeds->count++];
-    *one = (struct one){ .feeds = feeds, .kind = feed->kind };
+    *one = (struct one){ .feeds = feeds, .kind = kind };
+    MST_AUTO(mst_buf) api_version = { 0 };
+    mst_kind_print_api_version(kind, version, &api_version);
+    mst_kind_print_path(kind, version, MST_STR_NONE, &one->path);
+    mst_buf_char(&one->path, '\0');
     const struct mst_reflector_options options = {
         .loop = o->loop,
         .client = o->client,
         .api = &feeds->api,
         .log = o->log,
-        .kind = feed->kind,
-        .path = feed->path,
+        .kind = kind,
+        .path = one->path.p,
         .query = feed->query,
-        .protobuf = !o->whole,
+        .protobuf =
+            !o->whole && mst_proto_knows(mst_buf_span(&api_version), mst_str_of(feed->name)),
         .optional = feed->optional,
-        .watch_list = feed->stream && o->gates->on[MST_GATE_WatchListClient],
+        .watch_list = feed->numerous && o->gates->on[MST_GATE_WatchListClient],
         .seed = o->seed + feeds->count,
         .set = on_set,
         .gone = on_gone,
@@ -78,13 +85,9 @@ static void start_groups(struct mst_feeds *feeds)
     const struct mst_feeds_options *o = &feeds->options;
     if (!o->gates->on[MST_GATE_GenericWorkload] || !o->served.group_version)
         return;
-    uint32_t count;
-    const struct mst_followed *groups = mst_followed_groups(&count);
-    for (uint32_t i = 0; i < count; i++)
-        if (mst_str_is(mst_followed_version(&groups[i]), o->served.group_version))
-            start(feeds, &groups[i]);
+    start(feeds, MST_KIND_POD_GROUP, o->served.group_version);
     if (o->gates->on[MST_GATE_CompositePodGroup] && o->served.composites)
-        start(feeds, mst_followed_composites());
+        start(feeds, MST_KIND_COMPOSITE_POD_GROUP, NULL);
 }
 
 struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
@@ -92,10 +95,9 @@ struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
     struct mst_feeds *feeds = mst_calloc(1, sizeof(*feeds));
     feeds->options = *options;
     feeds->api = mst_scenario_api(options->syms, options->gates, options->upstream, NULL, NULL);
-    uint32_t count;
-    const struct mst_followed *fixed = mst_followed_fixed(&count);
-    for (uint32_t i = 0; i < count; i++)
-        start(feeds, &fixed[i]);
+    MST_EACH_KIND (kind)
+        if (mst_kind_info(kind)->fetch == MST_FETCH_WATCH)
+            start(feeds, kind, NULL);
     start_groups(feeds);
     feeds->all_started = true;
     return feeds;
@@ -105,8 +107,10 @@ void mst_feeds_free(struct mst_feeds *feeds)
 {
     if (!feeds)
         return;
-    for (uint32_t i = 0; i < feeds->count; i++)
+    for (uint32_t i = 0; i < feeds->count; i++) {
         mst_reflector_free(feeds->list[i].reflector);
+        mst_buf_done(&feeds->list[i].path);
+    }
     mst_free(feeds);
 }
 

@@ -3,6 +3,7 @@
  */
 #include "manifest/show.h"
 
+#include "api/kinds.h"
 #include "base/time_text.h"
 
 struct showing {
@@ -157,8 +158,9 @@ static void show_containers(const struct showing *s, struct mst_doc *spec, const
     }
 }
 
-static void show_pod(const struct showing *s, struct mst_doc *doc, const struct mst_pod *pod)
+static void show_pod(const struct showing *s, struct mst_doc *doc, const struct mst_object *object)
 {
+    const struct mst_pod *pod = &object->u.pod;
     struct mst_doc *spec = make(s, doc, "spec", MST_OBJECT);
     set_sym(s, spec, "nodeName", pod->spec.node_name);
     set_sym(s, spec, "restartPolicy", pod->spec.restart_policy);
@@ -183,8 +185,9 @@ static void show_pod(const struct showing *s, struct mst_doc *doc, const struct 
 }
 
 static void show_group(const struct showing *s, struct mst_doc *doc,
-                       const struct mst_pod_group *group)
+                       const struct mst_object *object)
 {
+    const struct mst_pod_group *group = &object->u.group;
     struct mst_doc *spec = make(s, doc, "spec", MST_OBJECT);
     set_str(s, spec, "priorityClassName", group->spec.priority_class_name);
     set_sym(s, spec, "preemptionPolicy", group->spec.preemption_policy);
@@ -204,8 +207,9 @@ static void show_amounts(const struct showing *s, struct mst_doc *map,
             mst_quantity_text(&resources->v[i].quantity, s->arena);
 }
 
-static void show_node(const struct showing *s, struct mst_doc *doc, const struct mst_node *node)
+static void show_node(const struct showing *s, struct mst_doc *doc, const struct mst_object *object)
 {
+    const struct mst_node *node = &object->u.node;
     struct mst_doc *status = make(s, doc, "status", MST_OBJECT);
     const mst_resources *resources = &node->allocatable;
     struct mst_doc *map = mst_doc_get(status, "allocatable");
@@ -245,13 +249,34 @@ static void show_pv(const struct showing *s, struct mst_doc *doc, const struct m
     set_sym(s, make(s, doc, "status", MST_OBJECT), "phase", pv->phase);
 }
 
-static void show_pvc(const struct showing *s, struct mst_doc *doc, const struct mst_pvc *pvc)
+static void show_pvc(const struct showing *s, struct mst_doc *doc, const struct mst_object *object)
 {
+    const struct mst_pvc *pvc = &object->u.pvc;
     struct mst_doc *spec = make(s, doc, "spec", MST_OBJECT);
     set_str(s, spec, "volumeName", pvc->volume_name);
     set_sym(s, spec, "storageClassName", pvc->class_name);
     set_sym(s, make(s, doc, "status", MST_OBJECT), "phase", pvc->phase);
 }
+
+static void show_priority_class(const struct showing *s, struct mst_doc *doc,
+                                const struct mst_object *object)
+{
+    set_sym(s, doc, "preemptionPolicy", object->u.priority_class.preemption_policy);
+}
+
+typedef void show_hook(const struct showing *s, struct mst_doc *doc,
+                       const struct mst_object *object);
+
+/* Kinds without a row are shown as their manifest, with current metadata. */
+static show_hook *const show_hooks[MST_KIND_COUNT] = {
+    [MST_KIND_POD] = show_pod,
+    [MST_KIND_NODE] = show_node,
+    [MST_KIND_POD_GROUP] = show_group,
+    [MST_KIND_COMPOSITE_POD_GROUP] = show_group,
+    [MST_KIND_PV] = show_pv,
+    [MST_KIND_PVC] = show_pvc,
+    [MST_KIND_PRIORITY_CLASS] = show_priority_class,
+};
 
 /* apiVersion and kind come first; members of a typed list do not carry them. */
 static struct mst_doc *begin(const struct showing *s, const struct mst_object *object)
@@ -260,7 +285,7 @@ static struct mst_doc *begin(const struct showing *s, const struct mst_object *o
         object->source ? mst_doc_of(s->arena, object->source) : mst_doc_new(s->arena, MST_OBJECT);
     struct mst_doc *out = mst_doc_new(s->arena, MST_OBJECT);
     mst_doc_set_str(s->arena, out, "apiVersion", object->api_version);
-    mst_doc_set_str(s->arena, out, "kind", mst_str_of(mst_kind_name(object->kind)));
+    mst_doc_set_str(s->arena, out, "kind", mst_str_of(mst_kind_info(object->kind)->name));
     mst_doc_remove(doc, "apiVersion");
     mst_doc_remove(doc, "kind");
     out->last->next = doc->first;
@@ -275,30 +300,7 @@ struct mst_doc *mst_show_object(struct mst_syms *syms, const struct mst_object *
     struct showing s = { .syms = syms, .arena = arena };
     struct mst_doc *doc = begin(&s, object);
     show_meta(&s, doc, &object->u.meta);
-    switch (object->kind) {
-    case MST_KIND_POD: show_pod(&s, doc, &object->u.pod); break;
-    case MST_KIND_NODE: show_node(&s, doc, &object->u.node); break;
-    case MST_KIND_POD_GROUP:
-    case MST_KIND_COMPOSITE_POD_GROUP: show_group(&s, doc, &object->u.group); break;
-    case MST_KIND_PV: show_pv(&s, doc, object); break;
-    case MST_KIND_PVC: show_pvc(&s, doc, &object->u.pvc); break;
-    case MST_KIND_PRIORITY_CLASS:
-        set_sym(&s, doc, "preemptionPolicy", object->u.priority_class.preemption_policy);
-        break;
-    case MST_KIND_NAMESPACE:
-    case MST_KIND_WORKLOAD:
-    case MST_KIND_PDB:
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT:
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_COUNT: break;
-    }
+    if (show_hooks[object->kind])
+        show_hooks[object->kind](&s, doc, object);
     return doc;
 }

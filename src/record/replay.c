@@ -1,6 +1,7 @@
 /*
  * replay.c - a recording is fed to a new engine; the first step that does something else is told.
  */
+#include "api/kinds.h"
 #include "manifest/scenario.h"
 #include "record/effect_lines.h"
 #include "record/record.h"
@@ -96,10 +97,8 @@ static mst_rc feed_set(struct replaying *r, const struct mst_value *object, int6
 
 static mst_kind kind_of(const struct mst_value *name)
 {
-    for (int k = MST_KIND_POD; name && name->type == MST_STRING && k < MST_KIND_COUNT; k++)
-        if (mst_str_is(mst_value_str(name), mst_kind_name((mst_kind)k)))
-            return (mst_kind)k;
-    return MST_KIND_UNKNOWN;
+    return name && name->type == MST_STRING ? mst_kind_named(mst_value_str(name))
+                                            : MST_KIND_UNKNOWN;
 }
 
 static mst_rc feed_removed(struct replaying *r, const struct mst_value *v, int64_t at_ns,

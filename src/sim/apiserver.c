@@ -371,30 +371,16 @@ bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
 /* The order in which a scheduler's first lists bring the kinds. */
 static uint32_t kind_rank(const struct mst_object *object)
 {
-    switch (object->kind) {
-    case MST_KIND_PRIORITY_CLASS: return 0;
-    case MST_KIND_NAMESPACE: return 1;
-    case MST_KIND_NODE: return 2;
-    case MST_KIND_WORKLOAD: return 3;
-    case MST_KIND_COMPOSITE_POD_GROUP: return 4;
-    case MST_KIND_POD_GROUP: return 5;
-    case MST_KIND_PDB:
-    case MST_KIND_PV:
-    case MST_KIND_PVC:
-    case MST_KIND_STORAGE_CLASS:
-    case MST_KIND_CSI_NODE:
-    case MST_KIND_CSI_DRIVER:
-    case MST_KIND_CSI_STORAGE_CAPACITY:
-    case MST_KIND_VOLUME_ATTACHMENT:
-    case MST_KIND_SERVICE:
-    case MST_KIND_REPLICATION_CONTROLLER:
-    case MST_KIND_REPLICA_SET:
-    case MST_KIND_STATEFUL_SET: return 6;
-    case MST_KIND_POD: return has_node(object) ? 7 : 8;
-    case MST_KIND_UNKNOWN:
-    case MST_KIND_COUNT: break;
-    }
-    return 9;
+    static const mst_kind early[] = {
+        MST_KIND_PRIORITY_CLASS, MST_KIND_NAMESPACE,           MST_KIND_NODE,
+        MST_KIND_WORKLOAD,       MST_KIND_COMPOSITE_POD_GROUP, MST_KIND_POD_GROUP
+    };
+    if (object->kind == MST_KIND_POD)
+        return has_node(object) ? 7 : 8;
+    uint32_t rank = 0;
+    while (rank < MST_COUNT(early) && early[rank] != object->kind)
+        rank++;
+    return rank;
 }
 
 struct first {

@@ -117,6 +117,7 @@ bool same_scalar(const struct mst_field *field, const void *a, const void *b)
     return true;
 }
 
+/* The recursion follows the schema, whose depth is fixed. */
 bool same_struct(const struct mst_schema *schema, const void *x, const void *y,
                  struct mst_buf *path)
 {
@@ -164,7 +165,7 @@ bool same_object(const struct mst_object *a, const struct mst_object *b, struct 
 {
     if (a->kind != b->kind || !mst_str_eq(a->api_version, b->api_version))
         return false;
-    if (!same_struct(mst_schema_of(a->kind), &a->u, &b->u, path))
+    if (!same_struct(mst_kind_info(a->kind)->schema, &a->u, &b->u, path))
         return false;
     return a->kind != MST_KIND_WORKLOAD || same_templates(&a->u.workload, &b->u.workload, path);
 }

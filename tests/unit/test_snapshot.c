@@ -1,7 +1,7 @@
 /* A cluster is listed kind by kind and page by page; what cannot be had is told apart. */
 #include "client/snapshot.h"
 
-#include "client/followed.h"
+#include "api/kinds.h"
 #include "fake_client.h"
 #include "tap.h"
 
@@ -97,8 +97,9 @@ static const struct mst_snapshot_document *document(const struct rig *rig, const
 static void test_snapshot_lists_every_kind(struct mst_test *t)
 {
     struct rig rig;
-    uint32_t fixed;
-    (void)mst_followed_fixed(&fixed);
+    uint32_t listed = 0;
+    MST_EACH_KIND (kind)
+        listed += mst_kind_info(kind)->fetch != MST_FETCH_NEVER;
     rig_init(&rig);
     t_int(t, rig.client.n, 0); /* nothing from within mst_snapshot_new */
     struct mst_request_handle *h = next(&rig);
@@ -111,14 +112,14 @@ static void test_snapshot_lists_every_kind(struct mst_test *t)
     t_bool(t, rig.failed, false);
     t_int(t, rig.told, 1);
     /* Groups in the newest version only, composites, priority classes. */
-    t_int(t, rig.client.sent, fixed + 3);
-    t_int(t, rig.progress, fixed + 3);
+    t_int(t, rig.client.sent, listed);
+    t_int(t, rig.progress, listed);
     const struct mst_snapshot_document *list;
-    t_int(t, documents(&rig, &list), fixed + 3);
+    t_int(t, documents(&rig, &list), listed);
     t_str(t, list[0].label, "cluster/nodes");
     t_str(t, list[0].text, TWO);
-    t_str(t, list[fixed].label, "cluster/podgroups");
-    t_str(t, list[fixed + 2].label, "cluster/priorityclasses");
+    t_str(t, list[MST_KIND_POD_GROUP - 1].label, "cluster/podgroups");
+    t_str(t, list[MST_KIND_PRIORITY_CLASS - 1].label, "cluster/priorityclasses");
     t_int(t, mst_snapshot_stats_of(rig.snapshot).objects, 2);
     rig_done(&rig);
 }
