@@ -214,7 +214,7 @@ static int replay(const struct mst_args *args, const char *path)
     static const char *const others[] = { "filename",     "kubeconfig",    "context", "config",
                                           "profile",      "feature-gates", "seed",    "until",
                                           "max-attempts", "record",        "explain", "output",
-                                          "deletions" };
+                                          "deletions",    "nodes" };
     for (size_t i = 0; i < MST_COUNT(others); i++)
         if (mst_args_has(args, others[i]))
             return mst_usage_error(args->command,
@@ -317,6 +317,7 @@ const struct mst_command mst_command_simulate = {
     .flag_count = MST_COUNT(flags),
     .examples =
         "  muster simulate -f examples/gang-fits\n"
+        "  muster simulate -f job.yaml --nodes " MST_NODE_SPEC_EXAMPLE "\n"
         "  muster simulate -f cluster.yaml -f jobs/ --explain\n"
         "  kubectl get nodes,pods,podgroups -A -o yaml | muster simulate -f - -o wide\n"
         "  muster simulate --context prod -f more-nodes.yaml --explain\n"

@@ -95,6 +95,7 @@ static const struct mst_flag flags[] = {
               "that are fuller first, groups that have more first" },
     MST_NAMESPACE_FLAGS,
     MST_FILENAME_FLAG,
+    MST_NODES_FLAG,
     MST_LIVE_FLAGS,
     { .name = "output",
       .letter = 'o',

@@ -140,6 +140,25 @@ static int read_cluster(struct mst_setup *setup, const struct mst_args *args)
     return MST_EXIT_OK;
 }
 
+static int add_nodes(struct mst_setup *setup, const struct mst_args *args)
+{
+    MST_VEC(const char *) specs = { 0 };
+    for (uint32_t i = 0; i < args->given.n; i++)
+        if (strcmp(args->given.v[i].flag->name, "nodes") == 0)
+            mst_vec_push(&specs, args->given.v[i].value);
+    if (!specs.n)
+        return MST_EXIT_OK;
+    MST_AUTO(mst_buf) json = { 0 };
+    struct mst_err err;
+    const mst_rc rc = mst_node_specs_write(specs.v, specs.n, &json, &err);
+    mst_vec_done(&specs);
+    if (rc)
+        return mst_usage_error(args->command, "flag --nodes: %s", err.text);
+    mst_files_add_generated(&setup->scenario.files, MST_STR(MST_NODE_SPECS_FILE),
+                            mst_buf_span(&json));
+    return MST_EXIT_OK;
+}
+
 static int load_files(struct mst_setup *setup, const struct mst_args *args)
 {
     MST_VEC(const char *) paths = { 0 };
@@ -161,6 +180,8 @@ int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by
 {
     const bool files = mst_args_has(args, "filename");
     const bool named = mst_args_has(args, "kubeconfig") || mst_args_has(args, "context");
+    if (add_nodes(setup, args))
+        return MST_EXIT_BAD_INPUT;
     if (named || args->plugin || (!files && by_default)) {
         const int code = read_cluster(setup, args);
         if (code)

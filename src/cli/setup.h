@@ -9,6 +9,7 @@
 #include "cli/live.h"
 #include "client/extender_client.h"
 #include "config/config.h"
+#include "manifest/node_specs.h"
 #include "manifest/scenario.h"
 
 /* The flags behind it, for the tables of commands. */
@@ -19,8 +20,17 @@
                 "input; may be given more than once"                                               \
     }
 
+#define MST_NODES_FLAG                                                                             \
+    {                                                                                              \
+        .name = "nodes", .arg = "COUNT:ITEM,...", .repeats = true,                                 \
+        .help = "add generated nodes, as in " MST_NODE_SPEC_EXAMPLE "\n"                           \
+                "other items: name=PREFIX, taint:KEY=VALUE:EFFECT, label:KEY=VALUE,\n"             \
+                "label:KEY=rack/4 (racks of 4 nodes), label:KEY=zone%3 (3 zones in turn);\n"       \
+                "may be given more than once"                                                      \
+    }
+
 #define MST_SETUP_FLAGS                                                                            \
-    MST_FILENAME_FLAG, MST_LIVE_FLAGS,                                                             \
+    MST_FILENAME_FLAG, MST_NODES_FLAG, MST_LIVE_FLAGS,                                             \
         { .name = "config",                                                                        \
           .arg = "FILE",                                                                           \
           .file = true,                                                                            \
