@@ -4,6 +4,7 @@
 #include "cluster/awaited.h"
 
 #include "cluster/cluster_internal.h"
+#include "cluster/tree.h"
 
 const struct mst_awaited *mst_awaited_find(const struct mst_cluster *cluster, struct mst_str uid)
 {
@@ -22,7 +23,7 @@ const struct mst_awaited *mst_awaited_of_pod(const struct mst_cluster *cluster, 
     const bool grouped = p->group != MST_ROW_NONE && cluster->groups.v[p->group].known;
     if (own || !grouped)
         return own;
-    return mst_awaited_find(cluster, cluster->groups.v[p->group].uid);
+    return mst_awaited_find(cluster, cluster->groups.v[mst_pod_root(cluster, pod)].uid);
 }
 
 /* Verdicts of the row that were kept are about what was awaited before. */

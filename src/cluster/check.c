@@ -53,6 +53,7 @@ static void check_groups(const struct mst_cluster *cluster)
         }
         mst_assert(all == group->all_count);
         mst_assert(scheduled == group->scheduled_count);
+        mst_tree_check(cluster, g);
     }
 }
 

@@ -62,6 +62,18 @@ struct mst_pod_row {
 /* The pod is on its way out because a scheduler evicted it for somebody else. */
 bool mst_pod_preempted(const struct mst_pod_row *pod);
 
+/* The place of a group in its tree (tree.h). Links are rows of groups, or MST_ROW_NONE. */
+struct mst_tree_node {
+    uint32_t parent, first_child, last_child, next, prev;
+    uint32_t child_count, ready_children;
+    uint32_t top;         /* the highest existing group on the way up, perhaps itself */
+    uint32_t root;        /* `top` if it exists and names no parent */
+    uint32_t victim_unit; /* the highest group with disruptionMode all, perhaps itself */
+    uint32_t depth;       /* 1 for `top` */
+    bool ready;           /* enough pods exist, or enough children are ready */
+    bool cyclic;          /* on or below a cycle of parents */
+};
+
 struct mst_group_row {
     bool live;
     bool known; /* the object exists; members may come first */
@@ -72,8 +84,9 @@ struct mst_group_row {
     int64_t min_count;
     int32_t priority;
     mst_sym preemption_policy;
-    bool disrupted_whole;       /* disruptionMode all: its running pods are one victim */
-    struct mst_str parent;      /* heap: parentCompositePodGroupName */
+    bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
+    struct mst_tree_node tree;
+    struct mst_str workload;    /* heap: workloadRef.workloadName */
     mst_sym_list topology_keys; /* heap */
     int64_t generation;
     struct mst_time created;
@@ -126,13 +139,14 @@ struct mst_cluster {
     struct mst_map pod_ids; /* "ns/name" -> row */
     MST_VEC(struct mst_group_row) groups;
     MST_VEC(uint32_t) free_groups;
-    struct mst_map group_ids; /* "ns/name" -> row */
+    struct mst_map group_ids, composite_ids; /* "ns/name" -> row */
     /* by symbol of a node name: first pod assigned to it while we do not know the node; first
      * nominated pod */
     MST_VEC(uint32_t) unknown_head;
     MST_VEC(uint32_t) nominated_head;
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
+    bool trees_enabled;  /* gate CompositePodGroup, likewise; off: parents are ignored */
     /*
      * Profile upstream, set like groups_enabled: a node's used host ports are a set, as in
      * kube-scheduler. When one of two pods with the same port leaves, the port is lost for the
@@ -248,7 +262,7 @@ void mst_cluster_group_condition(struct mst_cluster *cluster, uint32_t row,
                                  const struct mst_cond *condition);
 void mst_cluster_group_disruption(struct mst_cluster *cluster, uint32_t row,
                                   const struct mst_cond *condition);
-/* Forgets the object; the row stays while members do. */
+/* Forgets the object; the row stays while members or children do. */
 void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row);
 
 /* ---- classes ---- */

@@ -65,6 +65,15 @@ void mst_group_join(struct mst_cluster *cluster, uint32_t group, uint32_t pod);
 void mst_group_leave(struct mst_cluster *cluster, uint32_t pod);
 void mst_groups_done(struct mst_cluster *cluster);
 
+/* tree.c: a new row has no links. */
+void mst_tree_init(struct mst_cluster *cluster, uint32_t group);
+/* The group's object was set or removed. `parent` is a row of a composite, or MST_ROW_NONE. */
+void mst_tree_update(struct mst_cluster *cluster, uint32_t group, uint32_t parent);
+/* Must follow every change of a group's all_count. */
+void mst_tree_recount(struct mst_cluster *cluster, uint32_t group);
+/* Asserts that the group's links and derived fields are consistent. */
+void mst_tree_check(const struct mst_cluster *cluster, uint32_t group);
+
 /* volumes_pods.c */
 void mst_pod_volumes_done(struct mst_cluster *cluster);
 

@@ -6,22 +6,40 @@
  * that are assigned or assumed (kept by cluster.c through mst_group_join/leave and assume/forget).
  */
 #include "cluster/cluster_internal.h"
+#include "cluster/tree.h"
 
-uint32_t mst_cluster_group(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name)
+static uint32_t find(const struct mst_cluster *cluster, const struct mst_map *ids, mst_sym ns,
+                     struct mst_str name)
 {
     uint64_t id;
     /* The scratch arena is not part of the state. */
     struct mst_str key = mst_key_of((struct mst_cluster *)cluster, ns, name);
-    return mst_map_get(&cluster->group_ids, key, &id) ? (uint32_t)id : MST_ROW_NONE;
+    return mst_map_get(ids, key, &id) ? (uint32_t)id : MST_ROW_NONE;
 }
 
-uint32_t mst_group_row_of(struct mst_cluster *cluster, mst_sym ns, struct mst_str name)
+uint32_t mst_cluster_group(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name)
 {
-    uint32_t row = mst_cluster_group(cluster, ns, name);
+    return find(cluster, &cluster->group_ids, ns, name);
+}
+
+uint32_t mst_cluster_composite(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name)
+{
+    return find(cluster, &cluster->composite_ids, ns, name);
+}
+
+static struct mst_map *ids_of(struct mst_cluster *cluster, bool composite)
+{
+    return composite ? &cluster->composite_ids : &cluster->group_ids;
+}
+
+static uint32_t row_of(struct mst_cluster *cluster, bool composite, mst_sym ns, struct mst_str name)
+{
+    uint32_t row = find(cluster, ids_of(cluster, composite), ns, name);
     if (row != MST_ROW_NONE)
         return row;
     struct mst_group_row fresh = {
         .live = true,
+        .composite = composite,
         .ns = ns,
         .name = mst_text_copy(name),
         .first_pod = MST_ROW_NONE,
@@ -34,19 +52,25 @@ uint32_t mst_group_row_of(struct mst_cluster *cluster, mst_sym ns, struct mst_st
         row = cluster->groups.n;
         mst_vec_push(&cluster->groups, fresh);
     }
-    mst_map_set(&cluster->group_ids, mst_key_of(cluster, ns, name), row);
+    mst_map_set(ids_of(cluster, composite), mst_key_of(cluster, ns, name), row);
+    mst_tree_init(cluster, row);
     return row;
+}
+
+uint32_t mst_group_row_of(struct mst_cluster *cluster, mst_sym ns, struct mst_str name)
+{
+    return row_of(cluster, false, ns, name);
 }
 
 static void forget_object(struct mst_group_row *g)
 {
     mst_text_free(&g->uid);
-    mst_text_free(&g->parent);
+    mst_text_free(&g->workload);
     mst_free(g->topology_keys.v);
     mst_cond_free(&g->initially_scheduled);
     mst_cond_free(&g->disruption);
     g->topology_keys = (mst_sym_list){ 0 };
-    g->known = g->composite = false;
+    g->known = false;
     g->policy = MST_POLICY_UNSET;
     g->min_count = 0;
     g->priority = 0;
@@ -57,22 +81,32 @@ static void forget_object(struct mst_group_row *g)
 static void drop_if_unused(struct mst_cluster *cluster, uint32_t row)
 {
     struct mst_group_row *g = &cluster->groups.v[row];
-    if (g->known || g->first_pod != MST_ROW_NONE)
+    if (g->known || g->first_pod != MST_ROW_NONE || g->tree.child_count)
         return;
-    mst_map_delete(&cluster->group_ids, mst_key_of(cluster, g->ns, g->name));
+    mst_map_delete(ids_of(cluster, g->composite), mst_key_of(cluster, g->ns, g->name));
     mst_text_free(&g->name);
     *g = (struct mst_group_row){ 0 };
     mst_vec_push(&cluster->free_groups, row);
 }
 
+static void set_parent(struct mst_cluster *cluster, uint32_t row, struct mst_str name)
+{
+    const uint32_t before = cluster->groups.v[row].tree.parent;
+    uint32_t parent = MST_ROW_NONE;
+    if (name.n && cluster->trees_enabled)
+        parent = row_of(cluster, true, cluster->groups.v[row].ns, name);
+    mst_tree_update(cluster, row, parent);
+    if (before != MST_ROW_NONE && before != row)
+        drop_if_unused(cluster, before);
+}
+
 uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod_group *group)
 {
     mst_arena_reset(&cluster->scratch);
-    uint32_t row = mst_group_row_of(cluster, group->meta.namespace_, group->meta.name);
+    uint32_t row = row_of(cluster, group->composite, group->meta.namespace_, group->meta.name);
     struct mst_group_row *g = &cluster->groups.v[row];
     const struct mst_group_spec *spec = &group->spec;
     g->known = true;
-    g->composite = group->composite;
     g->policy = spec->policy;
     g->min_count = spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
     g->priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
@@ -81,15 +115,17 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     g->generation = group->meta.generation;
     g->created = group->meta.created;
     mst_text_set(&g->uid, group->meta.uid);
-    mst_text_set(&g->parent, spec->parent);
+    mst_text_set(&g->workload, spec->workload_name);
     g->topology_keys.v =
         mst_realloc(g->topology_keys.v, MST_MAX(1u, spec->topology_keys.n), sizeof(mst_sym));
     g->topology_keys.n = spec->topology_keys.n;
     for (uint32_t i = 0; i < spec->topology_keys.n; i++)
         g->topology_keys.v[i] = spec->topology_keys.v[i];
     if (!cluster->scheduled_is_final || !mst_str_is(g->initially_scheduled.status, "True"))
-        mst_cond_set(&g->initially_scheduled, &group->conditions, "PodGroupInitiallyScheduled");
+        mst_cond_set(&g->initially_scheduled, &group->conditions,
+                     mst_scheduled_condition_type(g->composite));
     mst_cond_set(&g->disruption, &group->conditions, "DisruptionTarget");
+    set_parent(cluster, row, spec->parent);
     return row;
 }
 
@@ -109,6 +145,7 @@ void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row)
 {
     mst_arena_reset(&cluster->scratch);
     forget_object(&cluster->groups.v[row]);
+    set_parent(cluster, row, MST_STR_NONE);
     drop_if_unused(cluster, row);
 }
 
@@ -125,6 +162,7 @@ void mst_group_join(struct mst_cluster *cluster, uint32_t group, uint32_t pod)
         cluster->pods.v[g->last_pod].group_next = pod;
     g->last_pod = pod;
     g->all_count++;
+    mst_tree_recount(cluster, group);
     g->scheduled_count += p->assigned || p->assumed;
 }
 
@@ -141,6 +179,7 @@ void mst_group_leave(struct mst_cluster *cluster, uint32_t pod)
         p->group_prev;
     p->group = p->group_prev = p->group_next = MST_ROW_NONE;
     g->all_count--;
+    mst_tree_recount(cluster, row);
     g->scheduled_count -= p->assigned || p->assumed;
     drop_if_unused(cluster, row);
 }
@@ -156,4 +195,5 @@ void mst_groups_done(struct mst_cluster *cluster)
     mst_vec_done(&cluster->groups);
     mst_vec_done(&cluster->free_groups);
     mst_map_done(&cluster->group_ids);
+    mst_map_done(&cluster->composite_ids);
 }

@@ -33,6 +33,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
     engine->cluster.groups_enabled = engine->config->gates.on[MST_GATE_GenericWorkload];
+    engine->cluster.trees_enabled = engine->config->gates.on[MST_GATE_CompositePodGroup];
     engine->cluster.ports_as_set = !engine->config->behaviour.count_host_ports;
     engine->cluster.assumes_for_good = !engine->config->behaviour.roll_back_assumed_volumes;
     engine->cluster.fit_scores_whole_pod = engine->config->behaviour.fit_scores_whole_pod;

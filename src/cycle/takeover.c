@@ -30,8 +30,8 @@ static bool has_member_of_ours(const struct mst_cluster *c, const struct mst_gro
 static void tell_scheduled(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    if (g->policy != MST_POLICY_UNSET && !g->parent.n && g->scheduled_count >= g->min_count &&
-        has_member_of_ours(&engine->cluster, g))
+    if (g->policy != MST_POLICY_UNSET && g->tree.root == group &&
+        g->scheduled_count >= g->min_count && has_member_of_ours(&engine->cluster, g))
         mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
 }
 

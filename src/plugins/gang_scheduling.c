@@ -2,11 +2,12 @@
  * GangScheduling - a gang starts only when enough of its pods are known, and is placed only when
  * enough of them find a node.
  * Reads: the pod's group row.  Requeue on: a pod of the group added or assigned, the group
- * added, its minCount lowered.
+ * added, its minCount lowered. In a tree, the same for any of its groups.
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go
  *
- * Not here: Permit (the cycle counts the quorum once after submission), groups with a parent.
+ * Not here: Permit (the cycle counts the quorum once after submission).
  */
+#include "cluster/tree.h"
 #include "plugins/registry.h"
 
 static const struct mst_group_row *group_of(const struct mst_view *view, uint32_t pod)
@@ -32,6 +33,23 @@ static struct mst_str unknown_group_text(const struct mst_view *view,
                             MST_ARG(group->name));
 }
 
+/* Only the root counts: the pods of a branch that is not ready pass too, and fail in the cycle. */
+static void pre_enqueue_tree(const struct mst_cluster *cluster, uint32_t leaf,
+                             struct mst_arena *arena, struct mst_status *out)
+{
+    const struct mst_group_row *groups = cluster->groups.v;
+    const uint32_t root = groups[leaf].tree.root;
+    if (root != MST_ROW_NONE && groups[root].tree.ready)
+        return;
+    out->code = MST_UNRESOLVABLE;
+    if (root == MST_ROW_NONE)
+        out->reason = mst_tree_rootless_text(cluster, leaf, arena);
+    else
+        out->reason =
+            mst_arena_printf(arena, "waiting for composite pod group \"%.*s\" tree to meet quorum",
+                             MST_ARG(groups[root].name));
+}
+
 static void pre_enqueue(const struct mst_view *view, const void *instance, uint32_t pod,
                         struct mst_arena *arena, struct mst_status *out)
 {
@@ -45,7 +63,9 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
         out->reason = unknown_group_text(view, group, arena);
         return;
     }
-    if (group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count) {
+    if (mst_in_tree(group)) {
+        pre_enqueue_tree(view->cluster, view->cluster->pods.v[pod].group, arena, out);
+    } else if (group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count) {
         out->code = MST_UNRESOLVABLE;
         out->reason =
             MST_STR("waiting for minCount pods from a gang to appear in scheduling queue");
@@ -76,8 +96,8 @@ static mst_hint pod_added(const struct mst_view *view, const void *instance, uin
     (void)instance;
     (void)klass;
     mst_assert(event->pod != MST_ROW_NONE);
-    const uint32_t group = view->cluster->pods.v[pod].group;
-    const bool same = group != MST_ROW_NONE && view->cluster->pods.v[event->pod].group == group;
+    const uint32_t group = mst_pod_root(view->cluster, pod);
+    const bool same = group != MST_ROW_NONE && mst_pod_root(view->cluster, event->pod) == group;
     return same ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
@@ -86,8 +106,9 @@ static mst_hint group_added(const struct mst_view *view, const void *instance, u
 {
     (void)instance;
     (void)klass;
-    const uint32_t group = view->cluster->pods.v[pod].group;
-    return group != MST_ROW_NONE && event->group == group ? MST_HINT_QUEUE : MST_HINT_SKIP;
+    const uint32_t group = mst_pod_root(view->cluster, pod);
+    const bool same = group != MST_ROW_NONE && mst_group_root(view->cluster, event->group) == group;
+    return same ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
 static mst_hint group_updated(const struct mst_view *view, const void *instance, uint32_t pod,
@@ -104,6 +125,8 @@ static const struct mst_event_registration events[] = {
     { MST_ON_ASSIGNED_POD, MST_ACT_ADD, pod_added },
     { MST_ON_POD_GROUP, MST_ACT_ADD, group_added },
     { MST_ON_POD_GROUP, MST_ACT_UPDATE, group_updated },
+    { MST_ON_COMPOSITE_POD_GROUP, MST_ACT_ADD, group_added },
+    { MST_ON_COMPOSITE_POD_GROUP, MST_ACT_UPDATE, group_updated }, /* minGroupCount, from v1beta1 */
 };
 
 const struct mst_plugin mst_plugin_gang_scheduling = {

@@ -10,6 +10,7 @@
  * Not here:   stores (queue_store.c), events (queue_event.c), cycles (queue_cycle.c).
  * Source:     spec/scheduling.md 1.1, 1.2.
  */
+#include "cluster/tree.h"
 #include "queue/queue_internal.h"
 
 static const struct mst_entity ENTITY_NONE = {
@@ -82,7 +83,7 @@ static void want_pod(struct mst_queue *queue, uint32_t pod)
         pod_reset(&queue->pods.v[queue->pods.n++]);
 }
 
-static void want_group(struct mst_queue *queue, uint32_t group)
+void mst_q_want_group(struct mst_queue *queue, uint32_t group)
 {
     mst_vec_reserve(&queue->groups, (size_t)group + 1);
     while (queue->groups.n <= group)
@@ -100,7 +101,7 @@ void mst_q_first_use(struct mst_queue *queue, int64_t now_ns)
 bool mst_q_resolvable(const struct mst_queue *queue, uint32_t group)
 {
     const struct mst_group_row *row = &queue->o.cluster->groups.v[group];
-    return row->live && row->known && !row->composite && row->parent.n == 0;
+    return row->live && row->tree.root == group;
 }
 
 /* ---- members without an entity ---- */
@@ -212,11 +213,11 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     struct mst_q_pod *p = &queue->pods.v[pod];
     mst_assert(p->at == MST_AT_NONE);
     pod_reset(p);
-    p->group = row->group;
+    p->group = mst_pod_root(queue->o.cluster, pod);
     p->e.priority = row->priority;
     mst_q_stamp(queue, &p->e, now_ns);
     if (p->group != MST_ROW_NONE) {
-        want_group(queue, p->group);
+        mst_q_want_group(queue, p->group);
         mst_q_add_member(queue, pod, now_ns);
         return;
     }
@@ -224,16 +225,23 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     mst_q_enter_active(queue, mst_q_pod_id(pod), true, now_ns);
 }
 
-/* Takes a member out of its entity, which goes on without it, or ends. */
-static void leave_entity(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
+void mst_q_detach_member(struct mst_queue *queue, uint32_t pod)
 {
-    uint32_t group = queue->pods.v[pod].group;
-    struct mst_q_group *g = &queue->groups.v[group];
-    mst_q_members_remove(queue, &g->members, pod);
-    queue->pods.v[pod].at = MST_AT_NONE;
+    struct mst_q_pod *p = &queue->pods.v[pod];
+    struct mst_q_group *g = &queue->groups.v[p->group];
+    mst_assert(p->at == MST_AT_ENTITY || p->at == MST_AT_INCOMPLETE);
+    if (p->at == MST_AT_ENTITY)
+        mst_q_members_remove(queue, &g->members, pod);
+    else
+        take_from_list(queue, g->incomplete.v, &g->incomplete.n, pod);
+    p->at = MST_AT_NONE;
     if (g->e.gate_pod == pod)
         g->e.gate_pod = MST_ROW_NONE;
-    if (g->members.n == 0)
+}
+
+void mst_q_members_left(struct mst_queue *queue, uint32_t group, int64_t now_ns)
+{
+    if (queue->groups.v[group].members.n == 0)
         mst_q_drop_group_entity(queue, group);
     else
         mst_q_put_back(queue, group, MST_ROW_NONE, now_ns);
@@ -248,10 +256,12 @@ static void take_out(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     switch ((mst_q_at)p->at) {
     case MST_AT_NONE: break;
     case MST_AT_ENTITY:
-        if (g)
-            leave_entity(queue, pod, now_ns);
-        else
+        if (g) {
+            mst_q_detach_member(queue, pod);
+            mst_q_members_left(queue, p->group, now_ns);
+        } else {
             mst_q_leave(queue, mst_q_pod_id(pod));
+        }
         break;
     case MST_AT_INCOMPLETE: take_from_list(queue, g->incomplete.v, &g->incomplete.n, pod); break;
     case MST_AT_PENDING: take_from_list(queue, g->pending.v, &g->pending.n, pod); break;
@@ -319,7 +329,7 @@ void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
 {
     mst_q_first_use(queue, now_ns);
     struct mst_q_pod *p = &queue->pods.v[pod];
-    uint32_t group = mst_q_row(queue, pod)->group;
+    uint32_t group = mst_pod_root(queue->o.cluster, pod);
     if (group == p->group) {
         refresh_pod(queue, pod);
         text_changed(queue, pod);
@@ -339,7 +349,6 @@ static void enter_incomplete(struct mst_queue *queue, uint32_t group, int64_t no
     uint32_t n = g->incomplete.n;
     if (n == 0)
         return;
-    mst_assert(g->e.store == MST_STORE_NONE || g->e.store == MST_STORE_POPPED);
     uint32_t *pods = g->incomplete.v;
     g->incomplete.n = 0;
     uint32_t first = pods[0];
@@ -349,10 +358,10 @@ static void enter_incomplete(struct mst_queue *queue, uint32_t group, int64_t no
         if (p->e.since_serial < queue->pods.v[first].e.since_serial)
             first = pods[i];
     }
-    if (queue->popped == mst_q_group_id(group)) {
+    if (g->e.store != MST_STORE_NONE) { /* popped, or the root of a tree that gained a branch */
         for (uint32_t i = 0; i < n; i++) {
             mst_q_unhold(queue, pods[i]);
-            mst_q_to_pending(queue, pods[i]);
+            mst_q_add_member(queue, pods[i], now_ns);
         }
         return;
     }

@@ -1,7 +1,7 @@
 /*
  * queue.h - who waits to be scheduled, why, until when, and what wakes them.
  *
- * An entity is a lone pod or a PodGroup with its queued members. It is in exactly one store:
+ * An entity is a lone pod or a root group with its queued members. It is in exactly one store:
  * active, backoff, error backoff, unschedulable (rejected and waiting for an event, or gated), or
  * it was popped and not yet handed back. Members whose group is not known wait in `incomplete`;
  * members that arrive while their group is the last one popped wait in `pending`.
@@ -91,7 +91,7 @@ void mst_queue_pod_removed(struct mst_queue *queue, uint32_t pod, int64_t now_ns
 void mst_queue_group_added(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*
  * The object changed: the order of stores is refreshed, nothing moves, unless the group becomes or
- * ceases to be one that this version can schedule (as if added or removed).
+ * ceases to be a root (as if added or removed).
  */
 void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*
@@ -99,6 +99,12 @@ void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t no
  * it.
  */
 void mst_queue_group_removed(struct mst_queue *queue, uint32_t group, int64_t now_ns);
+/*
+ * A group that is or was part of a tree was added, changed or removed: the pods below it move to
+ * their new root. `old_root` was its tree.root before. Call before the three functions above.
+ */
+void mst_queue_tree_changed(struct mst_queue *queue, uint32_t group, uint32_t old_root,
+                            int64_t now_ns);
 /* An event that may help somebody: hints, moves (1.7). */
 void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *event,
                      int64_t now_ns);

@@ -10,6 +10,7 @@
  *             hold it was made for is over.
  * Source:     spec/scheduling.md 1.3; K-5501.
  */
+#include "cluster/tree.h"
 #include "queue/queue_internal.h"
 
 #define HELD_NS ((int64_t)MST_HELD_S * MST_Q_SECOND)
@@ -78,7 +79,7 @@ static struct mst_str incomplete_text(struct mst_queue *queue, uint32_t pod,
 {
     const struct mst_group_row *row = &queue->o.cluster->groups.v[queue->pods.v[pod].group];
     if (row->live && row->known)
-        return MST_STR("composite pod groups are not supported by this version of muster");
+        return mst_tree_rootless_text(queue->o.cluster, queue->pods.v[pod].group, arena);
     return mst_arena_printf(arena,
                             "waiting for pods's pod group \"%.*s\" to appear in scheduling queue",
                             MST_ARG(row->name));

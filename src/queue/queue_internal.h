@@ -58,7 +58,7 @@ typedef enum { MST_NOTICE_NONE, MST_NOTICE_WAITS, MST_NOTICE_DONE, MST_NOTICE_AG
 
 struct mst_q_pod {
     struct mst_entity e;
-    uint32_t group;  /* row, MST_ROW_NONE: lone */
+    uint32_t group;  /* mst_pod_root; MST_ROW_NONE: lone */
     uint32_t list_i; /* place in its group's incomplete or pending list */
     uint8_t at;      /* mst_q_at */
     uint8_t notice;  /* mst_q_notice */
@@ -241,9 +241,15 @@ void mst_q_first_use(struct mst_queue *queue, int64_t now_ns);
 /* The pod's object was replaced: keys of orders are refreshed, nothing moves. */
 void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
 
+/* Extends the queue's rows to include this group. */
+void mst_q_want_group(struct mst_queue *queue, uint32_t group);
+/* Takes a member out of its entity or incomplete list. An entity then needs mst_q_members_left. */
+void mst_q_detach_member(struct mst_queue *queue, uint32_t pod);
+/* Drops the entity if it is empty, else runs PreEnqueue again. */
+void mst_q_members_left(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /* A member enters by the rules of 1.2. Its place must be MST_AT_NONE. */
 void mst_q_add_member(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
-/* The group's object is there and this version can schedule it: members may form an entity. */
+/* The group's object is there and it is a root: members may form an entity. */
 bool mst_q_resolvable(const struct mst_queue *queue, uint32_t group);
 void mst_q_to_incomplete(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
 void mst_q_to_pending(struct mst_queue *queue, uint32_t pod);

@@ -110,7 +110,7 @@ void world_init(struct world *w, bool upstream)
     *w = (struct world){ .now = T0 };
     w->syms = mst_syms_new();
     mst_cluster_init(&w->cluster, w->syms);
-    w->cluster.groups_enabled = true;
+    w->cluster.groups_enabled = w->cluster.trees_enabled = true;
     w->ns = mst_sym_of_text(w->syms, "default");
     w->config.upstream = upstream;
     w->config.behaviour = mst_behaviour_of(upstream);

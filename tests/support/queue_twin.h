@@ -112,7 +112,7 @@ static bool active_less(const struct twin *x, const struct twin_entity *a,
 static bool resolvable(const struct twin *x, uint32_t group)
 {
     const struct mst_group_row *row = &x->w->cluster.groups.v[group];
-    return row->known && !row->composite && row->parent.n == 0;
+    return row->known && !row->composite && row->tree.parent == MST_ROW_NONE;
 }
 
 /* ---- the rules ---- */

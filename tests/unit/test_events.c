@@ -324,8 +324,8 @@ static void test_events_group_with_a_parent(struct mst_test *t)
     member(h, "a");
     host_wait(h, 20);
     t_str(t, host_log(h),
-          "pod default/a NotReadyForScheduling: composite pod groups are not supported by this "
-          "version of muster\n");
+          "pod default/a NotReadyForScheduling: compositepodgroup/default/tree not found in "
+          "workload forest\n");
     t_int(t, host_store(h, "a", NULL), MST_STORE_INCOMPLETE);
     host_free(h);
 }

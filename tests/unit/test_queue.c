@@ -135,7 +135,9 @@ static void test_composites_stay_incomplete(struct mst_test *t)
         uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g" });
         t_int(t, store(&w, a), MST_STORE_INCOMPLETE);
         t_str(t, mst_queue_gate_text(w.queue, a, &w.arena),
-              "composite pod groups are not supported by this version of muster");
+              specs[i].composite
+                  ? "waiting for pods's pod group \"g\" to appear in scheduling queue"
+                  : "compositepodgroup/default/root not found in workload forest");
         mst_queue_check(w.queue);
         world_done(&w);
     }

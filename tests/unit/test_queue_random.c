@@ -168,8 +168,9 @@ static void do_group(struct sim *s)
     struct group_spec spec = { .name = group_names[below(s, 4)],
                                .min_count = below(s, 5),
                                .priority = (int32_t)below(s, 3),
-                               .composite = below(s, 12) == 0,
                                .parent = below(s, 12) == 0 ? "above" : NULL };
+    if (below(s, 12) == 0)
+        spec.parent = "another";
     uint32_t row = mst_cluster_group(&s->w.cluster, s->w.ns, mst_str_of(spec.name));
     bool known = row != MST_ROW_NONE && s->w.cluster.groups.v[row].known;
     if (known && below(s, 4) == 0) {

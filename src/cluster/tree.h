@@ -1,0 +1,94 @@
+/*
+ * tree.h - the forest of CompositePodGroups and PodGroups.
+ *
+ * Groups arrive in any order: a parent that is named but missing has a row with `known` false.
+ * Input may contain cycles and chains of any length, so no walk here is recursive.
+ *
+ * Invariants: children are ordered by creation time, name and kind; the derived fields of
+ *             mst_tree_node are current after every call that changes the cluster.
+ * Source:     spec/composite.md 4, 5, 11.
+ */
+#ifndef MST_TREE_H
+#define MST_TREE_H
+
+#include "cluster/entity.h"
+
+enum { MST_TREE_DEPTH_MAX = 4 }; /* levels that the API allows, the PodGroups included */
+
+/* The row of a CompositePodGroup, known or only named as a parent; else MST_ROW_NONE. */
+uint32_t mst_cluster_composite(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name);
+
+/* True for a CompositePodGroup and for a PodGroup with a parent. */
+static inline bool mst_in_tree(const struct mst_group_row *group)
+{
+    return group->composite || group->tree.parent != MST_ROW_NONE;
+}
+
+/* The root of the group's tree, or the group itself while it has none. */
+static inline uint32_t mst_group_root(const struct mst_cluster *cluster, uint32_t group)
+{
+    const uint32_t root = cluster->groups.v[group].tree.root;
+    return root == MST_ROW_NONE ? group : root;
+}
+
+/* mst_group_root of the pod's group; MST_ROW_NONE for a standalone pod. */
+static inline uint32_t mst_pod_root(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const uint32_t group = cluster->pods.v[pod].group;
+    return group == MST_ROW_NONE ? group : mst_group_root(cluster, group);
+}
+
+/* The group whose pods are all evicted with this pod, or MST_ROW_NONE. */
+static inline uint32_t mst_pod_victim_unit(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const uint32_t group = cluster->pods.v[pod].group;
+    return group == MST_ROW_NONE ? group : cluster->groups.v[group].tree.victim_unit;
+}
+
+/* The priority of the pod as a victim: that of its highest existing group, else its own. */
+static inline int32_t mst_pod_victim_priority(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    if (p->group == MST_ROW_NONE || !cluster->groups.v[p->group].known)
+        return p->priority;
+    return cluster->groups.v[cluster->groups.v[p->group].tree.top].priority;
+}
+
+/* The group after `group` in a preorder walk that began at `top`; MST_ROW_NONE at the end. */
+uint32_t mst_tree_next(const struct mst_cluster *cluster, uint32_t top, uint32_t group);
+/* The first of the pods at or below `top`, which may be a PodGroup; else MST_ROW_NONE. */
+uint32_t mst_tree_first_pod(const struct mst_cluster *cluster, uint32_t top);
+/* The one after `pod`, in tree order and then in order of arrival; MST_ROW_NONE at the end. */
+uint32_t mst_tree_next_pod(const struct mst_cluster *cluster, uint32_t top, uint32_t pod);
+
+/* Returns the number of pods of a PodGroup that count towards its minimum. */
+typedef uint32_t mst_leaf_count(const struct mst_cluster *cluster, uint32_t leaf, const void *ctx);
+/*
+ * True if the group reaches its minimum of pods, or of children that reach theirs. With `count`
+ * NULL the assumed and bound pods count. False for a group on or below a cycle. O(groups below).
+ */
+bool mst_tree_satisfied(const struct mst_cluster *cluster, uint32_t group, mst_leaf_count *count,
+                        const void *ctx);
+
+/* "PodGroupInitiallyScheduled" or "CompositePodGroupInitiallyScheduled". */
+const char *mst_scheduled_condition_type(bool composite);
+
+/* ---- messages (tree_text.c); all allocated in `arena` ---- */
+
+/* "podgroup/ns/name" or "compositepodgroup/ns/name". */
+struct mst_str mst_group_key(const struct mst_cluster *cluster, uint32_t group,
+                             struct mst_arena *arena);
+/* Why an existing group has no root: the missing ancestor or the cycle. */
+struct mst_str mst_tree_rootless_text(const struct mst_cluster *cluster, uint32_t group,
+                                      struct mst_arena *arena);
+/* Why a CompositePodGroup is not ready: "1/2 child groups ready: decode has 1/2 pods". */
+struct mst_str mst_tree_unready_text(const struct mst_cluster *cluster, uint32_t group,
+                                     struct mst_arena *arena);
+/* The error of a tree with more than `depth_max` levels, or an absent span. */
+struct mst_str mst_tree_depth_error(const struct mst_cluster *cluster, uint32_t root,
+                                    uint32_t depth_max, struct mst_arena *arena);
+/* The first violation of the rules on depth, Workload, priority and policy, or an absent span. */
+struct mst_str mst_tree_layout_error(const struct mst_cluster *cluster, uint32_t root,
+                                     struct mst_arena *arena);
+
+#endif

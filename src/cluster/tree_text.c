@@ -1,0 +1,141 @@
+/*
+ * tree_text.c - why a tree of groups cannot be scheduled, as far as its objects alone show that.
+ *
+ * Source: spec/composite.md 4-6, 17.
+ */
+#include "cluster/tree.h"
+
+enum { NAMED_MAX = 4 }; /* groups listed in one message */
+
+struct mst_str mst_group_key(const struct mst_cluster *cluster, uint32_t group,
+                             struct mst_arena *arena)
+{
+    const struct mst_group_row *g = &cluster->groups.v[group];
+    return mst_arena_printf(arena, "%s/%.*s/%.*s",
+                            mst_entity_label(mst_group_ref(cluster, group).kind),
+                            MST_ARG(mst_sym_str(cluster->syms, g->ns)), MST_ARG(g->name));
+}
+
+/* The member of the cycle with the lowest name, so that all groups below it report the same. */
+static uint32_t cycle_start(const struct mst_group_row *groups, uint32_t group)
+{
+    uint32_t slow = group, fast = group;
+    do {
+        slow = groups[slow].tree.parent;
+        fast = groups[groups[fast].tree.parent].tree.parent;
+    } while (slow != fast);
+    uint32_t start = slow;
+    for (uint32_t at = groups[slow].tree.parent; at != slow; at = groups[at].tree.parent)
+        if (mst_str_cmp(groups[at].name, groups[start].name) < 0)
+            start = at;
+    return start;
+}
+
+struct mst_str mst_tree_rootless_text(const struct mst_cluster *cluster, uint32_t group,
+                                      struct mst_arena *arena)
+{
+    const struct mst_group_row *groups = cluster->groups.v;
+    mst_assert(groups[group].known);
+    mst_assert(groups[group].tree.root == MST_ROW_NONE);
+    if (!groups[group].tree.cyclic) {
+        const struct mst_str key =
+            mst_group_key(cluster, groups[groups[group].tree.top].tree.parent, arena);
+        return mst_arena_printf(arena, "%.*s not found in workload forest", MST_ARG(key));
+    }
+    MST_AUTO(mst_buf) path = { 0 };
+    const uint32_t start = cycle_start(groups, group);
+    uint32_t at = start, named = 0;
+    do {
+        mst_buf_printf(&path, "%.*s -> ", MST_ARG(groups[at].name));
+        at = groups[at].tree.parent;
+    } while (at != start && ++named < NAMED_MAX);
+    return mst_arena_printf(arena, "cycle detected in hierarchy: %.*s%s%.*s",
+                            MST_ARG(mst_buf_span(&path)), at == start ? "" : "... -> ",
+                            MST_ARG(groups[start].name));
+}
+
+struct mst_str mst_tree_unready_text(const struct mst_cluster *cluster, uint32_t group,
+                                     struct mst_arena *arena)
+{
+    const struct mst_group_row *groups = cluster->groups.v, *g = &groups[group];
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_printf(&text, "%u/%lld child groups ready", g->tree.ready_children,
+                   (long long)g->min_count);
+    uint32_t named = 0;
+    for (uint32_t at = g->tree.first_child; at != MST_ROW_NONE && named < NAMED_MAX;
+         at = groups[at].tree.next) {
+        const struct mst_group_row *child = &groups[at];
+        if (!child->tree.ready)
+            mst_buf_printf(&text, "%s%.*s has %u/%lld %s", named++ ? ", " : ": ",
+                           MST_ARG(child->name),
+                           child->composite ? child->tree.ready_children : child->all_count,
+                           (long long)child->min_count,
+                           child->composite ? "child groups ready" : "pods");
+    }
+    const uint32_t unnamed = g->tree.child_count - g->tree.ready_children - named;
+    if (unnamed)
+        mst_buf_printf(&text, ", %u more not ready", unnamed);
+    if (g->tree.child_count < g->min_count)
+        mst_buf_printf(&text, "%s%lld not created yet", named ? ", " : ": ",
+                       (long long)(g->min_count - g->tree.child_count));
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+struct mst_str mst_tree_depth_error(const struct mst_cluster *cluster, uint32_t root,
+                                    uint32_t depth_max, struct mst_arena *arena)
+{
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(cluster, root, at)) {
+        if (!cluster->groups.v[at].composite || cluster->groups.v[at].tree.depth < depth_max)
+            continue;
+        const struct mst_str key = mst_group_key(cluster, at, arena);
+        return mst_arena_printf(arena,
+                                "hierarchy depth exceeds maximum allowed depth %u at \"%.*s\"",
+                                depth_max, MST_ARG(key));
+    }
+    return MST_STR_NONE;
+}
+
+static struct mst_str policy_of(const struct mst_cluster *cluster, const struct mst_group_row *g)
+{
+    return g->preemption_policy == MST_SYM_NONE ? MST_STR("PreemptLowerPriority")
+                                                : mst_sym_str(cluster->syms, g->preemption_policy);
+}
+
+static struct mst_str mismatch(const struct mst_cluster *cluster, uint32_t root, uint32_t group,
+                               struct mst_arena *arena)
+{
+    const struct mst_group_row *g = &cluster->groups.v[group], *r = &cluster->groups.v[root];
+    const bool same_workload = mst_str_eq(g->workload, r->workload);
+    const bool same_policy = g->preemption_policy == MST_SYM_NONE ||
+                             mst_str_eq(policy_of(cluster, g), policy_of(cluster, r));
+    if (same_workload && g->priority == r->priority && same_policy)
+        return MST_STR_NONE;
+    const struct mst_str key = mst_group_key(cluster, group, arena);
+    const struct mst_str root_key = mst_group_key(cluster, root, arena);
+    if (!same_workload)
+        return mst_arena_printf(arena,
+                                "pod group workload does not match root workload, got: "
+                                "\"%.*s\" (\"%.*s\") and \"%.*s\" (\"%.*s\")",
+                                MST_ARG(g->workload), MST_ARG(key), MST_ARG(r->workload),
+                                MST_ARG(root_key));
+    if (g->priority != r->priority)
+        return mst_arena_printf(
+            arena,
+            "all pod groups in a hierarchy should have the same priority as "
+            "the root pod group's priority, got %d (\"%.*s\") and %d (\"%.*s\")",
+            g->priority, MST_ARG(key), r->priority, MST_ARG(root_key));
+    return mst_arena_printf(arena,
+                            "all pod groups in a hierarchy should have the same preemption "
+                            "policy, got %.*s (\"%.*s\") and %.*s",
+                            MST_ARG(policy_of(cluster, g)), MST_ARG(key),
+                            MST_ARG(policy_of(cluster, r)));
+}
+
+struct mst_str mst_tree_layout_error(const struct mst_cluster *cluster, uint32_t root,
+                                     struct mst_arena *arena)
+{
+    struct mst_str text = mst_tree_depth_error(cluster, root, MST_TREE_DEPTH_MAX, arena);
+    for (uint32_t at = root; !text.p && at != MST_ROW_NONE; at = mst_tree_next(cluster, root, at))
+        text = mismatch(cluster, root, at, arena);
+    return text;
+}
