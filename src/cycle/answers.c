@@ -68,7 +68,7 @@ static void bind_done(struct mst_engine *engine, const struct mst_bind *bind)
 {
     mst_count_bound(engine, bind->pod, bind->profile);
     mst_engine_mark_idle(engine, MST_PART_POST_BIND, bind->profile, MST_SUCCESS);
-    mst_engine_unreserve(engine, bind->pod, false);
+    mst_unreserve(&engine->held, bind->pod, false);
     struct mst_str note = assigned_note(engine, &engine->cluster.pods.v[bind->pod]);
     mst_effect_event(engine, bind->pod, false, "Scheduled", "Binding", note);
 }

@@ -36,30 +36,3 @@ void mst_engine_sign(struct mst_engine *engine, uint32_t row, const struct mst_p
     engine->signatures.v[row] = mst_sign_pod(fw, row, pod, &engine->cluster.scratch);
     mst_engine_mark(engine, MST_PART_SIGN, fw, MST_SUCCESS, NULL);
 }
-
-static void pick(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
-                 struct mst_pick *out)
-{
-    struct mst_rng *ties = mst_engine_ties(engine);
-    if (!engine->batches) {
-        mst_eval_pick_batched(&engine->evals, fw, pod, ties, NULL, &engine->arena, out);
-        return;
-    }
-    const struct mst_batch_ask ask = {
-        .batch = &engine->batches[fw->profile],
-        .signature = engine->signatures.v[pod],
-        .cycle = engine->cycle,
-        .now_ns = engine->now_ns,
-        .groups = engine->config->gates.on[MST_GATE_GenericWorkload],
-    };
-    mst_eval_pick_batched(&engine->evals, fw, pod, ties, &ask, &engine->arena, out);
-}
-
-void mst_engine_pick(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
-                     struct mst_pick *out)
-{
-    engine->evals.marks = engine->marks;
-    engine->evals.plugin_marks = mst_engine_plugin_marks(engine);
-    pick(engine, fw, pod, out);
-    engine->evals.marks = engine->evals.plugin_marks = NULL;
-}

@@ -11,57 +11,6 @@
 
 #define POLL_NS ((int64_t)1000000000)
 
-static struct mst_held_volumes *held_of(struct mst_engine *engine, uint32_t pod)
-{
-    for (uint32_t i = 0; i < engine->held.n; i++)
-        if (engine->held.v[i].pod == pod)
-            return &engine->held.v[i];
-    return NULL;
-}
-
-static const struct mst_slot *slot_of(const struct mst_engine *engine,
-                                      const struct mst_held_volumes *held)
-{
-    return &engine->frameworks[held->profile].slots[held->slot];
-}
-
-static const struct mst_view *view_of(const struct mst_engine *engine,
-                                      const struct mst_held_volumes *held)
-{
-    return &engine->frameworks[held->profile].view;
-}
-
-/* ---- Reserve ---- */
-
-void mst_engine_reserve(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod)
-{
-    for (uint32_t slot = 0; slot < fw->slot_count; slot++) {
-        const struct mst_slot *s = &fw->slots[slot];
-        if (!s->plugin->reserve)
-            continue;
-        struct mst_reservation *reservation =
-            s->plugin->reserve(&fw->view, s->instance, pod, engine->cluster.pods.v[pod].node,
-                               &engine->arena);
-        if (reservation)
-            mst_vec_push(&engine->held, (struct mst_held_volumes){ .pod = pod,
-                                                                   .slot = slot,
-                                                                   .profile = fw->profile,
-                                                                   .reservation = reservation });
-    }
-}
-
-void mst_engine_unreserve(struct mst_engine *engine, uint32_t pod, bool revert)
-{
-    struct mst_held_volumes *held = held_of(engine, pod);
-    if (!held)
-        return;
-    const struct mst_slot *s = slot_of(engine, held);
-    s->plugin->unreserve(view_of(engine, held), s->instance, held->reservation, revert);
-    const uint32_t at = (uint32_t)(held - engine->held.v);
-    engine->held.n--;
-    memmove(held, held + 1, (engine->held.n - at) * sizeof(*held));
-}
-
 /* ---- PreBind ---- */
 
 static struct mst_str keep(struct mst_engine *engine, struct mst_str s)
@@ -105,7 +54,7 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
 {
     const bool tells = engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation];
     mst_mark_begin(tells ? engine->marks : NULL, MST_PART_PRE_FLIGHT);
-    struct mst_held_volumes *held = held_of(engine, pod);
+    struct mst_held_volumes *held = mst_reserved(&engine->held, pod);
     if (tells)
         mst_engine_mark(engine, MST_PART_PRE_FLIGHT,
                         &engine->frameworks[engine->cluster.pods.v[pod].profile],
@@ -134,11 +83,11 @@ void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_
 {
     mst_engine_assigned_event(engine, pod, MST_ACT_DELETE); /* while the row still shows it */
     if (engine->cluster.pods.v[pod].assigned) {
-        mst_engine_unreserve(engine, pod, false);
+        mst_unreserve(&engine->held, pod, false);
         return; /* the API says it has a node, perhaps another one: reality wins */
     }
     mst_mark_begin(engine->marks, MST_PART_UNRESERVE);
-    mst_engine_unreserve(engine, pod, true);
+    mst_unreserve(&engine->held, pod, true);
     mst_engine_mark(engine, MST_PART_UNRESERVE,
                     &engine->frameworks[engine->cluster.pods.v[pod].profile], MST_SUCCESS, NULL);
     mst_cluster_forget(&engine->cluster, pod);
@@ -150,7 +99,7 @@ void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_
 static void give_up(struct mst_engine *engine, const struct mst_held_volumes *held,
                     const char *stage, struct mst_str reason)
 {
-    const char *name = slot_of(engine, held)->plugin->name;
+    const char *name = held->fw->slots[held->slot].plugin->name;
     mst_count_pre_bound(engine, held->pod, MST_ERROR, name);
     mst_engine_bind_failed(engine, held->pod,
                            mst_arena_printf(&engine->arena, "running PreBind plugin \"%s\": %s%.*s",
@@ -159,7 +108,7 @@ static void give_up(struct mst_engine *engine, const struct mst_held_volumes *he
 
 bool mst_engine_may_cancel_bind(struct mst_engine *engine, uint32_t pod)
 {
-    const struct mst_held_volumes *held = held_of(engine, pod);
+    const struct mst_held_volumes *held = mst_reserved(&engine->held, pod);
     return held && held->waits;
 }
 
@@ -167,7 +116,7 @@ bool mst_engine_cancel_bind(struct mst_engine *engine, uint32_t pod, struct mst_
 {
     if (!mst_engine_may_cancel_bind(engine, pod))
         return false;
-    const struct mst_held_volumes copy = *held_of(engine, pod);
+    const struct mst_held_volumes copy = *mst_reserved(&engine->held, pod);
     give_up(engine, &copy, "", reason);
     return true;
 }
@@ -175,11 +124,10 @@ bool mst_engine_cancel_bind(struct mst_engine *engine, uint32_t pod, struct mst_
 /* One look at a waiting pod: bind it, wait on, or give it up. */
 static void look_at(struct mst_engine *engine, struct mst_held_volumes *held)
 {
-    const struct mst_slot *s = slot_of(engine, held);
+    const struct mst_slot *s = &held->fw->slots[held->slot];
     struct mst_str reason = MST_STR_NONE;
-    const mst_code code =
-        s->plugin->pre_bind_done(view_of(engine, held), s->instance, held->reservation, held->pod,
-                                 &engine->arena, &reason);
+    const mst_code code = s->plugin->pre_bind_done(&held->fw->view, s->instance, held->reservation,
+                                                   held->pod, &engine->arena, &reason);
     if (code == MST_SUCCESS) {
         held->waits = false; /* kept until the bind is answered */
         mst_count_pre_bound(engine, held->pod, MST_SUCCESS, s->plugin->name);

@@ -4,6 +4,7 @@
 #ifndef MST_ENGINE_INTERNAL_H
 #define MST_ENGINE_INTERNAL_H
 
+#include "cycle/attempt.h"
 #include "cycle/stats.h"
 #include "eval/batch.h"
 #include "eval/extender.h"
@@ -23,17 +24,6 @@ enum { MST_EVENT_LABELS_MAX = 8 };
 struct mst_event_labels {
     const char *v[MST_EVENT_LABELS_MAX];
     uint32_t n;
-};
-
-/* What a plugin set aside for a pod that is placed but not bound (bind_volumes.c). */
-struct mst_held_volumes {
-    uint32_t pod;
-    uint32_t slot; /* of the profile's framework */
-    uint32_t profile;
-    struct mst_reservation *reservation;
-    bool waits;                       /* the writes are out, the bind is not */
-    uint64_t first_write, last_write; /* effect ids */
-    int64_t poll_ns, deadline_ns;
 };
 
 struct mst_engine {
@@ -63,27 +53,13 @@ struct mst_engine {
     struct mst_arena arena;         /* reset when a cycle ends */
     MST_VEC(struct mst_bind) binds; /* ascending by effect id */
     uint32_t binds_begin;           /* the ones before are answered */
-    MST_VEC(struct mst_held_volumes) held;
+    struct mst_reserves held;
     int64_t held_poll_ns;                     /* the next time some of them has to be looked at */
     MST_VEC(struct mst_eviction *) evictions; /* under way, oldest first (evict.c) */
     MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
 };
 
 /* ---- a member or lone pod that was not placed (scheduling.md 4.3) ---- */
-
-typedef enum {
-    MST_NNN_KEEP,
-    MST_NNN_CLEAR,
-    MST_NNN_SET,
-} mst_nnn;
-
-struct mst_failure {
-    bool error;             /* reason SchedulerError instead of Unschedulable */
-    struct mst_str message; /* condition and event */
-    uint64_t slots;         /* who rejected it */
-    mst_nnn nominated;
-    mst_sym node; /* with MST_NNN_SET */
-};
 
 /* The failure handler: back to the queue, nomination, event, patch. */
 void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
@@ -167,9 +143,6 @@ void mst_engine_batches_init(struct mst_engine *engine);
 void mst_engine_batches_done(struct mst_engine *engine);
 /* A waiting pod is new or has changed: its signature. */
 void mst_engine_sign(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);
-/* Finds the pod a node, as a part of its profile's batch if it has one. */
-void mst_engine_pick(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
-                     struct mst_pick *out);
 
 /* EFFECT_DONE or EFFECT_FAILED (answers.c). */
 void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event);
@@ -189,80 +162,7 @@ void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod);
 void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t action);
 /* True if the pod's object is being deleted: says so, and the pod is done (2.1 step 2). */
 bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod);
-/* "ns/name" in the arena. */
-struct mst_str mst_engine_pod_key(const struct mst_engine *engine, struct mst_arena *arena,
-                                  uint32_t pod);
 struct mst_rng *mst_engine_ties(struct mst_engine *engine);
-
-/* ---- group algorithm (group_try.c), also for looking without acting (explain.c) ---- */
-
-typedef enum { MST_MEMBER_UNTRIED, MST_MEMBER_PLACED, MST_MEMBER_REJECTED } mst_member_state;
-
-struct mst_member {
-    uint32_t pod;
-    mst_member_state state;
-    struct mst_pick pick; /* when rejected: message and slots */
-    mst_nnn nominated;    /* what becomes of its nomination when the group is not placed */
-    mst_sym seat;         /* with MST_NNN_SET */
-};
-
-struct mst_group_try {
-    uint32_t group;
-    const struct mst_framework *fw;
-    struct mst_member *members;
-    uint32_t member_count;
-    uint32_t scheduled_before; /* S of the snapshot */
-    uint32_t placed;
-    bool refused_early;  /* before the first pod */
-    bool nothing_new;    /* feasible, but no pod was placed */
-    bool waits;          /* extenders have to answer first: nothing below means anything */
-    mst_code code;       /* MST_SUCCESS, MST_UNSCHEDULABLE, MST_ERROR */
-    struct mst_str text; /* PlacementFeasible's, or the error's */
-    bool evicting;       /* victims make room for it */
-    struct mst_str post; /* what PodGroupPostFilter said, empty: nothing */
-    bool asks_what_if;   /* in: look for victims as if its policy allowed it */
-};
-
-/*
- * Places the members in order on the open transaction (scheduling.md 2.4). `out->members` is filled
- * by the caller with the pods. The caller commits or rolls back.
- */
-void mst_group_try(struct mst_engine *engine, struct mst_group_try *out);
-/* An attempt for what was popped, in the engine's arena: nothing is tried yet. */
-struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped);
-/* Members that are being deleted take no part. */
-void mst_group_leave_out_deleting(const struct mst_engine *engine, struct mst_group_try *t);
-
-/*
- * Why the members are not even tried, in the engine's arena, or an absent span: the first rule that
- * they break (scheduling.md 2.2), which is an error, or something that nobody here can judge.
- */
-struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t,
-                                 bool *ret_error);
-
-/* What becomes of the members' nominations when nobody makes room. */
-void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t);
-/* Whether the group's preemptionPolicy takes precedence over its members'. */
-bool mst_group_policy_applies(const struct mst_engine *engine, const struct mst_group_row *group);
-/* The group may not preempt: its own policy, or some member's. */
-bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_group_try *t);
-/*
- * PodGroupPostFilter of a group that was rejected (group_preempt_cycle.c): fills in `post`, `waits`
- * and the members' nominations; an error becomes the group's.
- */
-void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
-                                struct mst_preemption *out);
-
-/* The texts of scheduling.md 4.2. */
-struct mst_group_texts {
-    struct mst_str condition, untried, placed;
-};
-void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_try *t,
-                        struct mst_arena *arena, struct mst_group_texts *out);
-
-/* What a member is told that was not placed, or whose group was not. */
-struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const struct mst_member *m,
-                                        const struct mst_group_texts *texts);
 
 /* The bind itself, once nothing has to be waited for; an extender that binds goes first. */
 struct mst_effect *mst_engine_send_bind(struct mst_engine *engine, uint32_t pod);
@@ -276,9 +176,6 @@ void mst_engine_begin_asks(struct mst_engine *engine, struct mst_ref entity, uin
                            bool look);
 /* Sends what was noted. */
 void mst_engine_send_asks(struct mst_engine *engine);
-/* A look at something (explain.c) begins and ends; true: it has all the answers it needs. */
-void mst_engine_look(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count);
-bool mst_engine_looked(struct mst_engine *engine, struct mst_effects *calls);
 /* The answer to a bind of an extender: empty, or why it failed; in the engine's arena. */
 struct mst_str mst_engine_bound_by_extender(struct mst_engine *engine, const struct mst_bind *bind,
                                             const struct mst_event *event);
@@ -290,11 +187,6 @@ void mst_engine_find_extenders(struct mst_engine *engine, uint32_t row, const st
 
 /* ---- volumes between placing and binding (bind_volumes.c) ---- */
 
-/* The pod was placed: sets aside what else it needs there. */
-void mst_engine_reserve(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod);
-/* The pod is bound, or (`revert`) does not run where it was placed. Nothing when nothing is held.
- */
-void mst_engine_unreserve(struct mst_engine *engine, uint32_t pod, bool revert);
 /* Sends the writes that must come before the bind; false when there are none. */
 bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod);
 /* Binds the pods whose writes have come true; gives up those that cannot or whose time is up. */
@@ -303,30 +195,6 @@ void mst_engine_poll_held(struct mst_engine *engine);
 bool mst_engine_write_failed(struct mst_engine *engine, uint64_t effect_id, struct mst_str reason);
 /* An assumed pod will not run: off the node, back to the queue, with these words. */
 void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_str message);
-
-/* ---- preemption ---- */
-
-/* What becomes of a lone pod that fits nowhere. */
-struct mst_pod_no {
-    struct mst_failure failure;
-    bool asked; /* somebody looked for victims */
-    struct mst_preemption preemption;
-    mst_preempt_trials *trials; /* see mst_preempt_pod */
-};
-/* Looks for victims and acts on nothing (pod_cycle.c). */
-void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_framework *fw,
-                   const struct mst_pick *pick, mst_preempt_trials *trials, struct mst_pod_no *out);
-
-/* What a search for victims works with, in the engine's arena (pod_cycle.c). */
-struct mst_preempt mst_engine_preempt(struct mst_engine *engine, const struct mst_framework *fw);
-
-/* How a group's pods are placed on a trial (group_preempt_cycle.c). */
-struct mst_placing {
-    struct mst_engine *engine;
-    const struct mst_framework *fw;
-    const struct mst_group_try *t; /* NULL: `place` will not be asked for */
-};
-struct mst_group_placer mst_engine_placer(struct mst_placing *placing);
 
 /* ---- counting (stats.c); nothing without stats ---- */
 

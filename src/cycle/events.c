@@ -72,7 +72,7 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     mst_engine_handles(engine, occupied ? "AssignedPodDelete" : "UnscheduledPodDelete");
     if (!occupied)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
-    mst_engine_unreserve(engine, row, true);
+    mst_unreserve(&engine->held, row, true);
     mst_asks_pod_changed(&engine->asks, p->uid);
     mst_cluster_pod_retire(&engine->cluster, row);
     if (occupied)

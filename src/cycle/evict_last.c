@@ -68,8 +68,7 @@ static bool fits_already(struct mst_engine *engine, const struct mst_eviction *e
             gone[n++] = e->victims[i].pod;
     const struct mst_framework *fw = &engine->frameworks[e->profile];
     struct mst_preempt x = mst_engine_preempt(engine, fw);
-    struct mst_placing placing = { .engine = engine, .fw = fw };
-    const struct mst_group_placer placer = mst_engine_placer(&placing);
+    const struct mst_placer placer = mst_engine_placer(engine, fw);
     return mst_preempt_fits(&x, &placer, seats, e->promise_count, gone, n);
 }
 

@@ -45,27 +45,6 @@ void mst_engine_send_asks(struct mst_engine *engine)
     }
 }
 
-void mst_engine_look(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count)
-{
-    if (engine->evals.asks)
-        mst_engine_begin_asks(engine, entity, pod_count, true);
-}
-
-bool mst_engine_looked(struct mst_engine *engine, struct mst_effects *calls)
-{
-    calls->list.n = 0;
-    mst_arena_reset(&calls->arena);
-    if (!engine->asks.open) {
-        mst_asks_end(&engine->asks);
-        return true;
-    }
-    struct mst_effects *out = engine->out;
-    engine->out = calls;
-    mst_engine_send_asks(engine);
-    engine->out = out;
-    return false;
-}
-
 /* ---- bind ---- */
 
 static struct mst_extender_call bind_call(const struct mst_engine *engine, uint32_t extender,

@@ -8,6 +8,28 @@
  */
 #include "cycle/engine_internal.h"
 
+struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    struct mst_group_try t = {
+        .group = popped->entity.row,
+        .fw = &engine->frameworks[engine->cluster.pods.v[popped->pods[0]].profile],
+        .members = MST_NEW_N(&engine->arena, struct mst_member, popped->pod_count),
+        .member_count = popped->pod_count,
+    };
+    for (uint32_t i = 0; i < popped->pod_count; i++)
+        t.members[i].pod = popped->pods[i];
+    return t;
+}
+
+void mst_group_leave_out_deleting(const struct mst_engine *engine, struct mst_group_try *t)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (!engine->cluster.pods.v[t->members[i].pod].deleting)
+            t->members[kept++] = t->members[i];
+    t->member_count = kept;
+}
+
 /* ---- checks before the first pod (2.2) ---- */
 
 static struct mst_str policy_text(const struct mst_engine *engine, mst_sym policy)
@@ -244,19 +266,14 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
 /* Commits the trial if it succeeded, else takes it back. */
 static void try_members(struct mst_engine *engine, struct mst_group_try *t)
 {
-    uint32_t mark = mst_txn_begin(&engine->cluster);
-    mst_group_try(engine, t);
-    if (t->code == MST_SUCCESS && !t->waits) {
-        mst_txn_commit(&engine->cluster, mark);
-        return;
-    }
-    for (uint32_t i = t->member_count; i-- > 0;) {
-        mst_mark_begin(engine->marks, MST_PART_UNRESERVE);
-        mst_engine_unreserve(engine, t->members[i].pod, true);
-        if (t->members[i].state == MST_MEMBER_PLACED)
-            mst_engine_mark(engine, MST_PART_UNRESERVE, t->fw, MST_SUCCESS, NULL);
-    }
-    mst_txn_rollback(&engine->cluster, mark);
+    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    const struct mst_scope everywhere = { 0 };
+    const uint32_t savepoint = mst_txn_begin(&engine->cluster);
+    mst_place(&placer, t, everywhere);
+    if (t->code == MST_SUCCESS && !t->waits)
+        mst_txn_commit(&engine->cluster, savepoint);
+    else
+        mst_placer_rollback(&placer, everywhere, savepoint);
 }
 
 static void submit(struct mst_engine *engine, struct mst_group_try *t,

@@ -1,8 +1,7 @@
 /*
  * group_preempt_cycle.c - a group that was rejected looks for victims.
  *
- * Runs the group's own algorithm again on the emptied cluster (preempt/ asks for it) and turns the
- * answer into texts and nominations; the evictions themselves are evict.c's.
+ * Turns the result of preempt/ into messages and nominations; evict.c executes the evictions.
  *
  * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
@@ -25,58 +24,6 @@ void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try
         bool keeps = m->state != MST_MEMBER_PLACED && keeps_nomination(engine, m->pod);
         m->nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
     }
-}
-
-/* ---- the algorithm on another cluster ---- */
-
-static void place(void *ctx, struct mst_trial_placement *out)
-{
-    struct mst_placing *rerun = ctx;
-    struct mst_engine *engine = rerun->engine;
-    struct mst_group_try t = {
-        .group = rerun->t->group,
-        .fw = rerun->t->fw,
-        .members = MST_NEW_N(&engine->arena, struct mst_member, rerun->t->member_count),
-        .member_count = rerun->t->member_count,
-    };
-    for (uint32_t i = 0; i < t.member_count; i++)
-        t.members[i].pod = rerun->t->members[i].pod;
-    mst_nodes_hide_images(&engine->cluster.nodes,
-                          !engine->config->behaviour.preemption_sees_images);
-    mst_group_try(engine, &t);
-    mst_nodes_hide_images(&engine->cluster.nodes, false);
-    out->code = t.waits ? MST_WAIT : t.code;
-    out->text = t.text;
-    if (t.code == MST_UNSCHEDULABLE) {
-        struct mst_group_texts texts;
-        mst_group_texts_of(engine, &t, &engine->arena, &texts);
-        out->text = texts.untried;
-    }
-    out->v = MST_NEW_N(&engine->arena, struct mst_assignment, t.member_count);
-    for (uint32_t i = 0; i < t.member_count; i++)
-        if (t.members[i].state == MST_MEMBER_PLACED)
-            out->v[out->n++] = (struct mst_assignment){ .pod = t.members[i].pod,
-                                                        .node = t.members[i].pick.node,
-                                                        .skips = t.members[i].pick.skips };
-}
-
-static void reserve(void *ctx, uint32_t pod)
-{
-    struct mst_placing *rerun = ctx;
-    mst_engine_reserve(rerun->engine, rerun->fw, pod);
-}
-
-static void unreserve(void *ctx, uint32_t pod)
-{
-    struct mst_placing *rerun = ctx;
-    mst_engine_unreserve(rerun->engine, pod, true);
-}
-
-struct mst_group_placer mst_engine_placer(struct mst_placing *placing)
-{
-    return (struct mst_group_placer){
-        .ctx = placing, .place = place, .reserve = reserve, .unreserve = unreserve
-    };
 }
 
 /* ---- the answer ---- */
@@ -135,15 +82,9 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
 {
     if (t->fw->preempts_groups == MST_ROW_NONE || is_pointless(engine, t))
         return;
-    struct mst_placing placing = { .engine = engine, .fw = t->fw, .t = t };
-    const struct mst_group_placer placer = mst_engine_placer(&placing);
-    uint32_t *pods = MST_NEW_N(&engine->arena, uint32_t, t->member_count);
-    for (uint32_t i = 0; i < t->member_count; i++)
-        pods[i] = t->members[i].pod;
+    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
     const struct mst_preempting_group group = {
-        .group = t->group,
-        .pods = pods,
-        .pod_count = t->member_count,
+        .attempt = t,
         .never = !t->asks_what_if && mst_group_never_preempts(engine, t),
         .placer = &placer,
     };
@@ -158,6 +99,11 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
     mst_engine_mark_preemption(engine, mst_group_ref(&engine->cluster, t->group).kind, out->code);
     mst_engine_mark(engine, MST_PART_GROUP_POST_FILTER, t->fw, out->code,
                     mst_framework_slot_name(t->fw, t->fw->preempts_groups));
+    if (out->failed) {
+        struct mst_group_texts texts;
+        mst_group_texts_of(engine, out->failed, &engine->arena, &texts);
+        out->message = texts.untried;
+    }
     t->post = mst_arena_printf(&engine->arena, "pod group preemption: %.*s", MST_ARG(out->message));
     if (out->code == MST_ERROR) {
         t->code = MST_ERROR;

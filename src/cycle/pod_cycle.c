@@ -5,6 +5,25 @@
  */
 #include "cycle/engine_internal.h"
 
+struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_framework *fw)
+{
+    return (struct mst_placer){
+        .cluster = &engine->cluster,
+        .fw = fw,
+        .evals = &engine->evals,
+        .reserves = &engine->held,
+        .arena = &engine->arena,
+        .ties = mst_engine_ties(engine),
+        .marks = engine->marks,
+        .plugin_marks = mst_engine_plugin_marks(engine),
+        .batch = { .batch = engine->batches ? &engine->batches[fw->profile] : NULL,
+                   .cycle = engine->cycle,
+                   .now_ns = engine->now_ns,
+                   .groups = engine->cluster.groups_enabled },
+        .signatures = engine->signatures.v,
+    };
+}
+
 struct mst_preempt mst_engine_preempt(struct mst_engine *engine, const struct mst_framework *fw)
 {
     return (struct mst_preempt){ .evals = &engine->evals,
@@ -86,14 +105,12 @@ bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *po
         return true;
     const struct mst_framework *fw = &engine->frameworks[engine->cluster.pods.v[pod].profile];
     struct mst_pick pick;
-    mst_engine_pick(engine, fw, pod, &pick);
+    const struct mst_placer placer = mst_engine_placer(engine, fw);
+    const struct mst_scope everywhere = { 0 };
+    mst_placer_pick(&placer, pod, everywhere, &pick);
     if (pick.code == MST_WAIT)
         return false;
-    if (pick.code == MST_SUCCESS) {
-        mst_cluster_place(&engine->cluster, pod, pick.node);
-        mst_mark_begin(engine->marks, MST_PART_RESERVE);
-        mst_engine_reserve(engine, fw, pod);
-        mst_engine_mark(engine, MST_PART_RESERVE, fw, MST_SUCCESS, NULL);
+    if (pick.code == MST_SUCCESS && mst_placer_assume(&placer, pod, everywhere, &pick)) {
         mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile, MST_SUCCESS);
         mst_engine_bind(engine, pod);
         return true;

@@ -19,6 +19,25 @@ void mst_batch_done(struct mst_batch *batch)
     *batch = (struct mst_batch){ 0 };
 }
 
+struct mst_batch mst_batch_copy(const struct mst_batch *batch)
+{
+    struct mst_batch copy = {
+        .signature = batch->signature,
+        .created_ns = batch->created_ns,
+        .width = batch->width,
+        .chosen = batch->chosen,
+        .cycle = batch->cycle,
+        .node = batch->node,
+    };
+    for (uint32_t i = 0; i < batch->names.n; i++)
+        mst_vec_push(&copy.names, batch->names.v[i]);
+    for (uint32_t i = 0; i < batch->totals.n; i++)
+        mst_vec_push(&copy.totals, batch->totals.v[i]);
+    for (uint32_t i = 0; i < batch->raws.n; i++)
+        mst_vec_push(&copy.raws, batch->raws.v[i]);
+    return copy;
+}
+
 static void forget(struct mst_batch *batch)
 {
     batch->names.n = batch->totals.n = batch->raws.n = 0;

@@ -57,8 +57,10 @@ struct mst_batch {
 };
 
 void mst_batch_done(struct mst_batch *batch);
+/* A deep copy, for a dry run. */
+struct mst_batch mst_batch_copy(const struct mst_batch *batch);
 
-/* One pod that asks: what mst_eval_pick_batched needs to know. */
+/* One pod that asks: what mst_eval_pick_with needs to know. */
 struct mst_batch_ask {
     struct mst_batch *batch;
     struct mst_signature signature; /* of the pod */

@@ -120,16 +120,43 @@ struct mst_eval {
  *
  * compare  <0: row a comes before row b, 0: neither does. A total preorder.
  * placed   a pod has got its place on the row; the preference may change.
+ * unplaced undoes `placed`.
  */
 struct mst_ranker {
     void *ctx;
     int (*compare)(void *ctx, uint32_t a, uint32_t b);
     void (*placed)(void *ctx, uint32_t row);
+    void (*unplaced)(void *ctx, uint32_t row);
+};
+
+/* Candidate nodes, in list order. A NULL pointer to one stands for all nodes. */
+struct mst_node_set {
+    const uint32_t *rows;
+    uint32_t n;
+};
+
+static inline uint32_t mst_node_set_size(const struct mst_node_set *set,
+                                         const struct mst_nodes *nodes)
+{
+    return set ? set->n : nodes->count;
+}
+
+static inline uint32_t mst_node_set_row(const struct mst_node_set *set, uint32_t i)
+{
+    return set ? set->rows[i] : i;
+}
+
+/* Each field may be NULL. */
+struct mst_pick_options {
+    struct mst_rng *ties;
+    const struct mst_batch_ask *batch; /* opportunistic batching (batch.h) */
+    const struct mst_ranker *ranker;
+    const struct mst_node_set *nodes;
 };
 
 struct mst_evals {
-    struct mst_asks *asks;           /* borrowed; NULL: there are no extenders */
-    const struct mst_ranker *ranker; /* borrowed; NULL: scores decide alone */
+    struct mst_asks *asks;        /* borrowed; NULL: there are no extenders */
+    struct mst_pick_options pick; /* of the pick in progress */
     /* Borrowed, of the pick at hand: of points, of single plugins; NULL: nobody measures. */
     const struct mst_marks *marks, *plugin_marks;
     MST_VEC(struct mst_eval *) by_class; /* NULL: not cached */
@@ -144,10 +171,9 @@ struct mst_evals {
     MST_VEC(int64_t) frame_total; /* without the plugins that count pods */
     MST_VEC(int64_t) frame_sum;   /* with them */
     MST_VEC(int64_t) frame_score[MST_DOMAIN_SCORES_MAX];
-    uint32_t next_start;             /* rotation of node sampling (scheduling.md 3.3) */
-    MST_VEC(uint32_t) list_order;    /* of all rows */
-    MST_VEC(uint32_t) candidates;    /* of the pick at hand */
-    const struct mst_batch_ask *ask; /* of the pick at hand; NULL: it is no part of a batch */
+    uint32_t next_start;          /* rotation of node sampling (scheduling.md 3.3) */
+    MST_VEC(uint32_t) list_order; /* of all rows */
+    MST_VEC(uint32_t) candidates; /* of the pick at hand */
     uint64_t list_order_generation;
 };
 
@@ -216,12 +242,12 @@ void mst_eval_pick(struct mst_evals *evals, const struct mst_framework *fw, uint
                    struct mst_rng *rng, struct mst_arena *arena, struct mst_pick *out);
 
 /*
- * The same as a part of opportunistic batching (batch.h): a hint is tried right after the nominated
- * node, and what the pod leaves behind is stored. `ask` NULL: mst_eval_pick.
+ * The same with options. With a batch, its hint is tried right after the nominated node, and the
+ * remaining feasible nodes are stored.
  */
-void mst_eval_pick_batched(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
-                           struct mst_rng *rng, const struct mst_batch_ask *ask,
-                           struct mst_arena *arena, struct mst_pick *out);
+void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
+                        const struct mst_pick_options *options, struct mst_arena *arena,
+                        struct mst_pick *out);
 
 /* Rows whose verdict was replaced for one pod, and what it was. */
 struct mst_forced {

@@ -154,10 +154,10 @@ void mst_pick_candidates(struct mst_evals *evals, const struct mst_eval *eval)
 static void tell_batch(const struct mst_evals *evals, struct mst_eval *eval, uint32_t row)
 {
     mst_mark_halt(evals->marks, MST_PART_SCORE);
-    if (!evals->ask)
+    if (!evals->pick.batch)
         return;
     mst_mark_go(evals->marks, MST_PART_STORE);
-    mst_batch_store(evals->ask, eval, row);
+    mst_batch_store(evals->pick.batch, eval, row);
     mst_mark_halt(evals->marks, MST_PART_STORE);
 }
 
@@ -316,7 +316,7 @@ const mst_verdict *mst_pick_verdicts(const struct mst_eval *eval, struct mst_are
 /* Of the feasible rows only those of the lowest rank are left. The eval has a frame. */
 static void leave_lowest(struct mst_evals *evals, struct mst_eval *eval)
 {
-    const struct mst_ranker *ranker = evals->ranker;
+    const struct mst_ranker *ranker = evals->pick.ranker;
     const uint32_t count = eval->fw->view.nodes->count;
     uint32_t lowest = MST_ROW_NONE;
     mst_assert(eval->frame);
@@ -335,7 +335,7 @@ static void pick_any(struct mst_evals *evals, struct mst_eval *eval, struct mst_
 {
     if (eval->pre_code == MST_SUCCESS && fails(evals, eval, arena, out))
         return;
-    if (eval->pre_code == MST_SUCCESS && evals->ranker && eval->feasible_count)
+    if (eval->pre_code == MST_SUCCESS && evals->pick.ranker && eval->feasible_count)
         leave_lowest(evals, eval);
     if (eval->pre_code == MST_SUCCESS)
         choose(evals, eval, rng, out);
@@ -406,13 +406,17 @@ static void tell_chosen(const struct mst_evals *evals, const struct mst_eval *ev
 void mst_eval_pick(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
                    struct mst_rng *rng, struct mst_arena *arena, struct mst_pick *out)
 {
-    mst_eval_pick_batched(evals, fw, pod, rng, NULL, arena, out);
+    mst_eval_pick_with(evals, fw, pod, &(struct mst_pick_options){ .ties = rng }, arena, out);
 }
 
-void mst_eval_pick_batched(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
-                           struct mst_rng *rng, const struct mst_batch_ask *ask,
-                           struct mst_arena *arena, struct mst_pick *out)
+void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
+                        const struct mst_pick_options *options, struct mst_arena *arena,
+                        struct mst_pick *out)
 {
+    struct mst_rng *rng = options->ties;
+    const struct mst_batch_ask *ask = options->batch;
+    mst_assert(!options->nodes);
+    evals->pick = *options;
     *out = (struct mst_pick){ .node = MST_ROW_NONE };
     struct mst_cluster *cluster = fw->view.cluster;
     if (!cluster->nodes.count) {
@@ -424,7 +428,8 @@ void mst_eval_pick_batched(struct mst_evals *evals, const struct mst_framework *
     struct mst_eval *eval = mst_eval_of(evals, fw, pod);
     struct mst_frame frame;
     mst_forced_rows forced = { 0 };
-    mst_eval_open_for(eval, cluster->nominated_pod_count > NOMINATED_FEW || evals->ranker, &frame);
+    mst_eval_open_for(eval, cluster->nominated_pod_count > NOMINATED_FEW || evals->pick.ranker,
+                      &frame);
     const uint64_t extenders = evals->asks ? cluster->pods.v[pod].extenders : 0;
     mst_sym first = cluster->pods.v[pod].status_nominated, hint = MST_SYM_NONE;
     if (ask)
@@ -433,7 +438,6 @@ void mst_eval_pick_batched(struct mst_evals *evals, const struct mst_framework *
         hint = mst_batch_hint(ask, eval, pod, rng);
     if (first == MST_SYM_NONE)
         first = hint;
-    evals->ask = ask;
     bool fast = false;
     if (extenders && eval->pre_code == MST_SUCCESS) {
         mst_pick_extended(evals, eval, pod, extenders, rng, arena, out);
@@ -447,7 +451,6 @@ void mst_eval_pick_batched(struct mst_evals *evals, const struct mst_framework *
     out->eval = eval;
     mst_eval_close(eval, &frame);
     eval->also_restricting = 0;
-    evals->ask = NULL;
     if (ask && out->code == MST_SUCCESS)
         tell_chosen(evals, eval, ask, cluster->nodes.name[out->node],
                     fast ? hint != MST_SYM_NONE : out->feasible > 1);

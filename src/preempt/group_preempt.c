@@ -20,9 +20,9 @@ enum { RANKED_SHARE = 4 }; /* of the steps, for the second beginning of a search
 static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_group *g)
 {
     const struct mst_cluster *c = view->cluster;
-    int32_t priority = c->groups.v[g->group].priority;
-    for (uint32_t i = 0; i < g->pod_count; i++) {
-        mst_sym name = c->pods.v[g->pods[i]].status_nominated;
+    int32_t priority = c->groups.v[g->attempt->group].priority;
+    for (uint32_t i = 0; i < g->attempt->member_count; i++) {
+        mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
         uint32_t row =
             name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
         uint32_t pod = row == MST_ROW_NONE ? (uint32_t)MST_ROW_NONE : c->nodes.first_pod[row];
@@ -30,7 +30,7 @@ static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_
             if (mst_pod_preempted(&c->pods.v[pod]) && mst_unit_priority(c, pod) < priority)
                 return true;
         if (row != MST_ROW_NONE && view->behaviour.await_volume_detach &&
-            mst_awaits_volumes(view, c->groups.v[g->group].uid, name))
+            mst_awaits_volumes(view, c->groups.v[g->attempt->group].uid, name))
             return true;
     }
     return false;
@@ -47,17 +47,18 @@ static void keep_seats(const struct mst_preempt *x, const struct mst_preempting_
                        struct mst_preemption *out)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    struct mst_nomination *seats = MST_NEW_N(x->arena, struct mst_nomination, g->pod_count);
-    for (uint32_t i = 0; i < g->pod_count; i++) {
-        mst_sym name = c->pods.v[g->pods[i]].status_nominated;
+    struct mst_nomination *seats =
+        MST_NEW_N(x->arena, struct mst_nomination, g->attempt->member_count);
+    for (uint32_t i = 0; i < g->attempt->member_count; i++) {
+        mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
         seats[i] = (struct mst_nomination){
-            .pod = g->pods[i],
+            .pod = g->attempt->members[i].pod,
             .node = name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name),
         };
     }
     out->ongoing = true;
     out->nominations = seats;
-    out->nomination_count = g->pod_count;
+    out->nomination_count = g->attempt->member_count;
     say(out, MST_SUCCESS, MST_STR("ongoing preemption on nominated nodes"));
 }
 
@@ -107,29 +108,44 @@ static void found(struct search *s, struct mst_preemption *out)
     mst_note_unproven(x, out);
 }
 
-/*
- * With the units gone: places the group and takes its pods off again. `ranking`: rather where its
- * use condemns the least; NULL: as the scores say.
- */
-static void place_group(const struct search *s, struct mst_ranking *ranking,
-                        struct mst_trial_placement *placed)
+struct trial {
+    mst_code code;
+    const struct mst_group_try *attempt;
+    struct mst_assignment *v;
+    uint32_t n;
+};
+
+/* Places the group while the units are removed, then takes its pods off again. */
+static void place_group(const struct search *s, const struct mst_ranking *ranking,
+                        struct trial *out)
 {
-    const struct mst_preempting_group *g = s->g;
-    struct mst_cluster *c = s->x->fw->view.cluster;
-    uint32_t mark = mst_txn_begin(c);
-    *placed = (struct mst_trial_placement){ .code = MST_ERROR };
-    s->x->evals->ranker = ranking ? mst_ranking_ranker(ranking) : NULL;
-    g->placer->place(g->placer->ctx, placed);
-    s->x->evals->ranker = NULL;
-    for (uint32_t i = g->pod_count; i-- > 0;) {
-        if (ranking && c->pods.v[g->pods[i]].node != MST_ROW_NONE)
-            mst_rank_take_back(ranking, c->pods.v[g->pods[i]].node);
-        g->placer->unreserve(g->placer->ctx, g->pods[i]);
+    const struct mst_placer *placer = s->g->placer;
+    struct mst_cluster *c = placer->cluster;
+    const struct mst_scope scope = { .ranker = ranking ? mst_ranking_ranker(ranking) : NULL };
+    struct mst_group_try *t = mst_group_try_clone(s->g->attempt, placer->arena);
+    const uint32_t savepoint = mst_txn_begin(c);
+    mst_nodes_hide_images(&c->nodes, !placer->fw->view.behaviour.preemption_sees_images);
+    mst_place(placer, t, scope);
+    mst_nodes_hide_images(&c->nodes, false);
+    mst_placer_rollback(placer, scope, savepoint);
+    *out = (struct trial){ .code = t->waits ? MST_WAIT : t->code,
+                           .attempt = t,
+                           .v = MST_NEW_N(placer->arena, struct mst_assignment, t->member_count) };
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const struct mst_member *m = &t->members[i];
+        if (m->state == MST_MEMBER_PLACED)
+            out->v[out->n++] =
+                (struct mst_assignment){ m->pod, m->pick.node, m->pick.skips, m->nodes };
     }
-    mst_txn_rollback(c, mark);
 }
 
-static void place_ranked(const struct search *s, struct mst_trial_placement *placed)
+static void fail(const struct trial *trial, struct mst_preemption *out)
+{
+    say(out, trial->code, trial->attempt->text);
+    out->failed = trial->code == MST_UNSCHEDULABLE ? trial->attempt : NULL;
+}
+
+static void place_ranked(const struct search *s, struct trial *placed)
 {
     place_group(s, mst_ranking_of(s->x, &s->units), placed);
 }
@@ -145,7 +161,7 @@ static void take_all(struct search *s)
 static void search_as_upstream(struct search *s, struct mst_preemption *out)
 {
     const struct mst_preempt *x = s->x;
-    struct mst_trial_placement placed = { .code = MST_UNSCHEDULABLE };
+    struct trial placed = { .code = MST_UNSCHEDULABLE };
     take_all(s);
     if (x->fw->view.behaviour.rank_nodes_by_victims)
         place_ranked(s, &placed);
@@ -153,7 +169,7 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
     if (placed.code == MST_UNSCHEDULABLE)
         place_group(s, NULL, &placed);
     if (placed.code != MST_SUCCESS) {
-        say(out, placed.code, placed.text);
+        fail(&placed, out);
         return;
     }
     mst_manner manner = mst_manner_of(x);
@@ -176,7 +192,7 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
 static bool place_somehow(struct search *s, int64_t *steps, struct mst_preemption *out)
 {
     const struct mst_preempting_group *g = s->g;
-    struct mst_trial_placement placed, ranked;
+    struct trial placed, ranked;
     place_group(s, NULL, &placed);
     if (placed.code == MST_UNSCHEDULABLE) {
         place_ranked(s, &ranked);
@@ -186,18 +202,18 @@ static bool place_somehow(struct search *s, int64_t *steps, struct mst_preemptio
         mst_seats_set(&s->seats, placed.v, placed.n);
         return true;
     }
-    say(out, placed.code, placed.text);
-    if (placed.code != MST_UNSCHEDULABLE)
+    fail(&placed, out);
+    if (placed.code != MST_UNSCHEDULABLE || g->attempt->child_count ||
+        g->placer->cluster->groups.v[g->attempt->group].topology_keys.n)
         return false;
-    struct mst_assignment *all = MST_NEW_N(s->x->arena, struct mst_assignment, g->pod_count);
-    for (uint32_t i = 0; i < g->pod_count; i++)
-        all[i].pod = g->pods[i];
-    mst_seats_set(&s->seats, all, g->pod_count);
+    struct mst_assignment *all =
+        MST_NEW_N(s->x->arena, struct mst_assignment, g->attempt->member_count);
+    for (uint32_t i = 0; i < g->attempt->member_count; i++)
+        all[i].pod = g->attempt->members[i].pod;
+    mst_seats_set(&s->seats, all, g->attempt->member_count);
     mst_seats_answer answer = mst_seats_find(&s->seats, steps);
-    if (answer == MST_SEATS_UNKNOWN)
-        out->message =
-            mst_arena_printf(s->x->arena, "%.*s (not proven: the search budget is exhausted)",
-                             MST_ARG(out->message));
+    if (answer == MST_SEATS_FOUND)
+        out->failed = NULL;
     return answer == MST_SEATS_FOUND;
 }
 
@@ -254,7 +270,7 @@ static bool is_better(const struct search *s, const struct result *a, const stru
            0;
 }
 
-static bool began_there(const struct result *r, const struct mst_trial_placement *placed)
+static bool began_there(const struct result *r, const struct trial *placed)
 {
     bool same = placed->n == r->seat_count;
     for (uint32_t i = 0; i < placed->n && same; i++)
@@ -270,7 +286,7 @@ static bool began_there(const struct result *r, const struct mst_trial_placement
 static void try_ranked(struct search *s, struct result *best)
 {
     int64_t steps = s->x->fw->preemption.search_steps / RANKED_SHARE;
-    struct mst_trial_placement placed;
+    struct trial placed;
     place_ranked(s, &placed);
     if (placed.code != MST_SUCCESS || began_there(best, &placed))
         return;
@@ -284,8 +300,9 @@ static void try_ranked(struct search *s, struct result *best)
 static void search_better(struct search *s, struct mst_preemption *out)
 {
     int64_t steps = s->x->fw->preemption.search_steps;
-    for (uint32_t i = 0; i < s->g->pod_count; i++)
-        mst_seats_know(&s->seats, s->g->pods[i]); /* what skips only on the emptied cluster */
+    for (uint32_t i = 0; i < s->g->attempt->member_count; i++)
+        mst_seats_know(&s->seats,
+                       s->g->attempt->members[i].pod); /* what skips only on the emptied cluster */
     take_all(s);
     if (!place_somehow(s, &steps, out))
         return;
@@ -321,7 +338,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
     struct mst_units units;
-    mst_units_find(x, MST_ROW_NONE, c->groups.v[g->group].priority, &units);
+    mst_units_find(x, MST_ROW_NONE, c->groups.v[g->attempt->group].priority, &units);
     if (units.unknown_node != MST_SYM_NONE && !x->fw->view.behaviour.evict_on_unknown_nodes) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,
@@ -342,7 +359,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     mst_txn_rollback(c, mark);
 }
 
-bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_group_placer *placer,
+bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,
                       const struct mst_assignment *v, uint32_t n, const uint32_t *gone,
                       uint32_t gone_count)
 {

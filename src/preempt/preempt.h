@@ -13,7 +13,7 @@
 #define MST_PREEMPT_H
 
 #include "cluster/awaited.h"
-#include "eval/eval.h"
+#include "placement/placement.h"
 
 /* What earlier searches found out, so that pods that are alike need not ask again. */
 struct mst_dry_cache;
@@ -53,6 +53,8 @@ struct mst_preemption {
     bool proven;            /* nobody better could go instead, as far as the order says */
     bool ongoing;           /* a group's: victims of before are still going; nobody else goes */
     struct mst_victims victims;
+    /* The group does not fit even without all candidates: that attempt, in place of `message`. */
+    const struct mst_group_try *failed;
     /* of a group: where each pod shall go (MST_ROW_NONE: no node, its nomination ends) */
     const struct mst_nomination *nominations;
     uint32_t nomination_count;
@@ -82,39 +84,20 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
 /* Where the group's members went in a trial, in the order of scheduling. */
 struct mst_assignment {
     uint32_t pod, node;
-    uint64_t skips; /* mst_pick.skips */
-};
-struct mst_trial_placement {
-    mst_code code; /* MST_SUCCESS, or why not, with the text */
-    struct mst_str text;
-    struct mst_assignment *v;
-    uint32_t n;
-};
-/*
- * A group's way to be placed, on the open transaction.
- *
- * place    the whole algorithm, leaving the pods where they went; tells evals->ranker of each
- * reserve  one pod was placed: sets aside what else it needs; unreserve takes that back
- */
-struct mst_group_placer {
-    void *ctx;
-    void (*place)(void *ctx, struct mst_trial_placement *out);
-    void (*reserve)(void *ctx, uint32_t pod);
-    void (*unreserve)(void *ctx, uint32_t pod);
+    uint64_t skips;                   /* mst_pick.skips */
+    const struct mst_node_set *nodes; /* where it may be moved */
 };
 
 struct mst_preempting_group {
-    uint32_t group;
-    const uint32_t *pods; /* members without a node, in scheduling order */
-    uint32_t pod_count;
-    bool never; /* its preemption policy is Never */
-    const struct mst_group_placer *placer;
+    const struct mst_group_try *attempt; /* the one that failed; only its input is read */
+    bool never;                          /* its preemption policy is Never */
+    const struct mst_placer *placer;
 };
 /*
  * Would these pods, in scheduling order, pass their filters where they are to go, if those were
- * gone? `placer` as above; it may be NULL for one pod. O(pods * plugins).
+ * gone? `placer` may be NULL for one pod. O(pods * plugins).
  */
-bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_group_placer *placer,
+bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,
                       const struct mst_assignment *v, uint32_t n, const uint32_t *gone,
                       uint32_t gone_count);
 /*

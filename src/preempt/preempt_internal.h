@@ -84,7 +84,7 @@ struct mst_seat {
  */
 struct mst_seats {
     const struct mst_preempt *x;
-    const struct mst_group_placer *placer;
+    const struct mst_placer *placer;
     struct mst_seat *v; /* in scheduling order */
     uint32_t n;
     MST_VEC(struct mst_eval *) evals; /* one per class; the first `lent` are somebody else's */
@@ -94,7 +94,7 @@ struct mst_seats {
         *next; /* by row: the first seat there, and the next after each; NULL: n <= 1 */
 };
 void mst_seats_begin(struct mst_seats *s, const struct mst_preempt *x,
-                     const struct mst_group_placer *placer);
+                     const struct mst_placer *placer);
 /* An evaluation of some pods' class, in a dry run, instead of making one. */
 void mst_seats_lend(struct mst_seats *s, struct mst_eval *eval);
 /* The pod's class is compiled now, whatever changes before mst_seats_set. */
@@ -126,9 +126,7 @@ mst_seats_answer mst_seats_find(struct mst_seats *s, int64_t *steps);
 struct mst_ranking;
 /* Before anybody is placed. `units` are those that may go; they stay as they are. */
 struct mst_ranking *mst_ranking_of(const struct mst_preempt *x, const struct mst_units *units);
-/* For mst_evals.ranker; mst_rank_take_back undoes its `placed`. */
 const struct mst_ranker *mst_ranking_ranker(const struct mst_ranking *r);
-void mst_rank_take_back(struct mst_ranking *r, uint32_t row);
 
 /* ---- the better choice (improve.c), profile muster ---- */
 

@@ -7,7 +7,7 @@
  * are scored.
  *
  * Owns:       nothing; the ranking lives in the search's arena.
- * Invariants: a row's summary is that of its units that are not condemned; mst_rank_take_back
+ * Invariants: a row's summary is that of its units that are not condemned; `unplaced`
  *             undoes the ranker's `placed` exactly.
  * Differs:    the cost is an overestimate (most of the units may stay); improve.c looks further.
  * Source:     spec/preemption.md 15 (Cost-aware G4).
@@ -149,8 +149,9 @@ static void placed(void *ctx, uint32_t row)
             resum(r, &r->units[r->of[i]]);
 }
 
-void mst_rank_take_back(struct mst_ranking *r, uint32_t row)
+static void unplaced(void *ctx, uint32_t row)
 {
+    struct mst_ranking *r = ctx;
     for (uint32_t i = r->begin[row]; i < r->begin[row + 1]; i++) {
         mst_assert(r->condemned[r->of[i]] > 0);
         if (!--r->condemned[r->of[i]])
@@ -207,7 +208,8 @@ struct mst_ranking *mst_ranking_of(const struct mst_preempt *x, const struct mst
     const uint32_t rows = x->fw->view.nodes->count;
     struct mst_ranking *r = MST_NEW(x->arena, struct mst_ranking);
     r->x = x;
-    r->ranker = (struct mst_ranker){ .ctx = r, .compare = compare, .placed = placed };
+    r->ranker =
+        (struct mst_ranker){ .ctx = r, .compare = compare, .placed = placed, .unplaced = unplaced };
     const uint32_t n = order_units(r, units);
     r->condemned = MST_NEW_N(x->arena, uint32_t, n);
     r->summary = MST_NEW_N(x->arena, struct summary, rows);

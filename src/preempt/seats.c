@@ -11,7 +11,7 @@
 enum { ROWS_PER_STEP = 16 }; /* a look at a row's room costs less than asking its filters */
 
 void mst_seats_begin(struct mst_seats *s, const struct mst_preempt *x,
-                     const struct mst_group_placer *placer)
+                     const struct mst_placer *placer)
 {
     *s = (struct mst_seats){ .x = x, .placer = placer };
 }
@@ -142,7 +142,7 @@ static void place(struct mst_seats *s, struct mst_seat *seat, uint32_t row)
     mst_cluster_place(c, seat->a.pod, row);
     row_changed(s, row);
     if (!seat->local)
-        s->placer->reserve(s->placer->ctx, seat->a.pod);
+        mst_reserve(s->placer->reserves, s->placer->fw, seat->a.pod, s->placer->arena);
 }
 
 static void unplace(struct mst_seats *s, const struct mst_seat *seat, uint32_t row)
@@ -151,7 +151,7 @@ static void unplace(struct mst_seats *s, const struct mst_seat *seat, uint32_t r
     if (seat->local) {
         mst_cluster_unplace(c, seat->a.pod);
     } else {
-        s->placer->unreserve(s->placer->ctx, seat->a.pod);
+        mst_unreserve(s->placer->reserves, seat->a.pod, true);
         mst_txn_rollback(c, seat->mark);
     }
     row_changed(s, row);
@@ -264,6 +264,15 @@ static uint32_t first_row(const struct mst_seats *s, const struct walk *w)
     return like_before ? w->row[d - 1] : 0;
 }
 
+static bool may_move_to(const struct mst_seat *seat, uint32_t row)
+{
+    const struct mst_node_set *set = seat->a.nodes;
+    bool within = !set;
+    for (uint32_t i = 0; !within && i < set->n; i++)
+        within = set->rows[i] == row;
+    return within && mst_eval_allows(seat->eval, row);
+}
+
 /* Seats the pod of this depth on the next row that takes it. False: there is none, or no steps. */
 static bool advance(struct mst_seats *s, struct walk *w, int64_t *steps)
 {
@@ -271,7 +280,7 @@ static bool advance(struct mst_seats *s, struct walk *w, int64_t *steps)
     uint32_t rows = s->x->fw->view.nodes->count;
     for (uint32_t row = first_row(s, w); row<rows && * steps> 0; row++) {
         (*steps)--;
-        if (!mst_eval_allows(seat->eval, row) || !fits(s, seat, row))
+        if (!may_move_to(seat, row) || !fits(s, seat, row))
             continue;
         place(s, seat, row);
         w->row[w->depth] = row;

@@ -9,7 +9,7 @@
 #ifndef MST_RUN_H
 #define MST_RUN_H
 
-#include "cycle/explain.h"
+#include "explain/explain.h"
 #include "record/effect_lines.h"
 #include "record/record.h"
 #include "sim/apiserver.h"

@@ -5,7 +5,7 @@
 #define MST_EXPLAIN_PRINT_H
 
 #include "codec/json.h"
-#include "cycle/explain.h"
+#include "explain/explain.h"
 
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out);
 void mst_explanation_json(const struct mst_explanation *e, struct mst_json_writer *w);

@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 #include "cycle/engine.h"
-#include "cycle/explain.h"
+#include "explain/explain.h"
 #include "plugins/registry.h"
 #include "sim_world.h"
 

@@ -28,7 +28,7 @@
 #include "api/api.h"
 #include "codec/yaml.h"
 #include "cycle/engine.h"
-#include "cycle/explain.h"
+#include "explain/explain.h"
 #include "plugins/registry.h"
 
 #define HOST_SECOND INT64_C(1000000000)

@@ -118,31 +118,6 @@ uint32_t world_pod(struct eviction_world *w, const struct world_pod *p)
     return row;
 }
 
-void world_place(void *ctx, struct mst_trial_placement *out)
-{
-    struct eviction_world *w = ctx;
-    *out = (struct mst_trial_placement){ .code = MST_UNSCHEDULABLE, .text = MST_STR("no room") };
-    out->v = MST_NEW_N(&w->arena, struct mst_assignment, w->pending_count);
-    for (uint32_t i = 0; i < w->pending_count; i++) {
-        struct mst_pick pick;
-        mst_eval_pick(&w->evals, &w->fw, w->pending[i], NULL, &w->arena, &pick);
-        if (pick.code != MST_SUCCESS)
-            continue;
-        mst_cluster_place(&w->cluster, w->pending[i], pick.node);
-        if (w->evals.ranker)
-            w->evals.ranker->placed(w->evals.ranker->ctx, pick.node);
-        out->v[out->n++] = (struct mst_assignment){ w->pending[i], pick.node, pick.skips };
-    }
-    if (out->n >= w->need)
-        out->code = MST_SUCCESS;
-}
-
-void world_nothing(void *ctx, uint32_t pod)
-{
-    (void)ctx;
-    (void)pod;
-}
-
 struct mst_preemption world_preempt(struct eviction_world *w, const char *group)
 {
     struct mst_preempt x = {
@@ -153,15 +128,23 @@ struct mst_preemption world_preempt(struct eviction_world *w, const char *group)
     MST_AUTO(mst_buf) after = { 0 };
     mst_cluster_dump(&w->cluster, &before);
     if (group) {
-        const struct mst_group_placer placer = {
-            .ctx = w, .place = world_place, .reserve = world_nothing, .unreserve = world_nothing
-        };
-        const struct mst_preempting_group g = {
+        struct mst_reserves reserves = { 0 };
+        const struct mst_placer placer = { .cluster = &w->cluster,
+                                           .fw = &w->fw,
+                                           .evals = &w->evals,
+                                           .reserves = &reserves,
+                                           .arena = &w->arena };
+        struct mst_member members[WORLD_PENDING_MAX];
+        for (uint32_t i = 0; i < w->pending_count; i++)
+            members[i] = (struct mst_member){ .pod = w->pending[i] };
+        const struct mst_group_try attempt = {
             .group = mst_cluster_group(&w->cluster, world_sym(w, "default"), mst_str_of(group)),
-            .pods = w->pending,
-            .pod_count = w->pending_count,
-            .placer = &placer,
+            .fw = &w->fw,
+            .members = members,
+            .member_count = w->pending_count,
         };
+        w->cluster.groups.v[attempt.group].min_count = w->need;
+        const struct mst_preempting_group g = { .attempt = &attempt, .placer = &placer };
         mst_preempt_group(&x, &g, &out);
     } else {
         struct mst_pick pick;

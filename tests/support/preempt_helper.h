@@ -51,7 +51,7 @@ struct eviction_world {
     "}}, {name: NodeResourcesFit, args: {scoringStrategy: {type: LeastAllocated, resources: "      \
     "[{name: cpu, weight: 1}]}}}], plugins: {multiPoint: {disabled: [{name: '*'}], enabled: "      \
     "[{name: PrioritySort}, {name: NodeAffinity}, {name: NodeResourcesFit}, {name: "               \
-    "DefaultBinder}, {name: DefaultPreemption}]}}}]}"
+    "DefaultBinder}, {name: DefaultPreemption}, {name: GangScheduling}]}}}]}"
 
 mst_sym world_sym(struct eviction_world *w, const char *text);
 
@@ -70,10 +70,6 @@ void world_budget(struct eviction_world *w, const char *name, const char *app, i
 uint32_t world_pod(struct eviction_world *w, const struct world_pod *p);
 
 /* ---- asking ---- */
-
-void world_place(void *ctx, struct mst_trial_placement *out);
-
-void world_nothing(void *ctx, uint32_t pod);
 
 /* Victims for the pending pods: of the group, or of the only one. */
 struct mst_preemption world_preempt(struct eviction_world *w, const char *group);

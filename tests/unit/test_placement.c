@@ -3,6 +3,12 @@
 #include "engine_helper.h"
 #include "tap.h"
 
+static void place(struct mst_engine *engine, struct mst_group_try *t)
+{
+    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    mst_place(&placer, t, (struct mst_scope){ 0 });
+}
+
 struct trial {
     struct host *h;
     struct mst_member members[8];
@@ -28,7 +34,7 @@ static uint32_t begin(struct trial *x, int min, const char *const *cpus)
                                    .members = x->members,
                                    .member_count = n };
     uint32_t mark = mst_txn_begin(&x->h->engine->cluster);
-    mst_group_try(x->h->engine, &x->t);
+    place(x->h->engine, &x->t);
     return mark;
 }
 
@@ -93,7 +99,7 @@ static const struct {
 #undef P
 #undef R
 #undef U
-static void test_group_try_outcomes(struct mst_test *t)
+static void test_placement_outcomes(struct mst_test *t)
 {
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct trial x;
@@ -113,7 +119,7 @@ static void test_group_try_outcomes(struct mst_test *t)
 }
 
 /* Enough run already, but nobody new fits: not a success, or it would be retried for ever. */
-static void test_group_try_nothing_new(struct mst_test *t)
+static void test_placement_nothing_new(struct mst_test *t)
 {
     struct host *h = host_new(false);
     host_node(h, "n1", "cpu: 1", NULL);
@@ -127,7 +133,7 @@ static void test_group_try_nothing_new(struct mst_test *t)
                                .members = &m,
                                .member_count = 1 };
     uint32_t mark = mst_txn_begin(&h->engine->cluster);
-    mst_group_try(h->engine, &g);
+    place(h->engine, &g);
     t_int(t, g.code, MST_UNSCHEDULABLE);
     t_int(t, g.scheduled_before, 1);
     t_bool(t, g.nothing_new, true);
@@ -139,7 +145,7 @@ static void test_group_try_nothing_new(struct mst_test *t)
 }
 
 /* A placed member's nomination is dropped on the transaction, and comes back with it. */
-static void test_group_try_nominations(struct mst_test *t)
+static void test_placement_nominations(struct mst_test *t)
 {
     struct host *h = host_new(false);
     host_node(h, "n1", "cpu: 4", NULL);
@@ -154,7 +160,7 @@ static void test_group_try_nominations(struct mst_test *t)
                                .member_count = 1 };
     c->groups.v[g.group].min_count = 1;
     uint32_t mark = mst_txn_begin(c);
-    mst_group_try(h->engine, &g);
+    place(h->engine, &g);
     t_int(t, g.code, MST_SUCCESS);
     t_int(t, c->nominated_pod_count, 0);
     mst_txn_rollback(c, mark);
@@ -207,11 +213,11 @@ static void try_with(struct trial *x, const struct mst_plugin *plugin, mst_code 
         .group = host_group(x->h, "g"), .fw = fw, .members = x->members, .member_count = 1
     };
     const uint32_t mark = mst_txn_begin(&x->h->engine->cluster);
-    mst_group_try(x->h->engine, &x->t);
+    place(x->h->engine, &x->t);
     mst_txn_rollback(&x->h->engine->cluster, mark);
 }
 
-static void test_group_try_odd_answers(struct mst_test *t)
+static void test_placement_odd_answers(struct mst_test *t)
 {
 #define FEASIBILITY "failed to evaluate placement feasibility: "
 #define UNEXPECTED FEASIBILITY "unexpected status from PlacementFeasible plugin: "
@@ -255,5 +261,5 @@ static void test_group_try_odd_answers(struct mst_test *t)
     host_free(x.h);
 }
 
-MST_TEST_MAIN(T(test_group_try_outcomes), T(test_group_try_nothing_new),
-              T(test_group_try_nominations), T(test_group_try_odd_answers))
+MST_TEST_MAIN(T(test_placement_outcomes), T(test_placement_nothing_new),
+              T(test_placement_nominations), T(test_placement_odd_answers))

@@ -5,14 +5,14 @@
  *             of nodes and the generator of ties are put back: looking never changes a decision.
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
-#include "cycle/engine_internal.h"
-#include "cycle/explain.h"
+#include "cycle/preview.h"
+#include "explain/explain.h"
 
 #include "base/sort.h"
 
 struct look {
     struct mst_engine *engine;
-    const struct mst_framework *fw;
+    const struct mst_placer *placer;
     struct mst_arena *arena; /* of the answer; what the attempt makes is in the engine's */
     struct mst_preempt_answer *out;
 };
@@ -26,7 +26,7 @@ static struct mst_str keep(const struct look *l, struct mst_str s)
 
 static struct mst_str node_name(const struct look *l, uint32_t row)
 {
-    return mst_sym_str(l->engine->syms, l->engine->cluster.nodes.name[row]);
+    return mst_sym_str(l->placer->cluster->syms, l->placer->cluster->nodes.name[row]);
 }
 
 static mst_seats new_seats(const struct look *l, uint32_t max)
@@ -51,14 +51,14 @@ static int compare_seats(const void *a, const void *b, void *ctx)
 /* The node that it is promised by this attempt; not what it was promised before. */
 static void add_nomination(const struct look *l, uint32_t pod, const struct mst_failure *failure)
 {
-    mst_sym before = l->engine->cluster.pods.v[pod].status_nominated;
+    mst_sym before = l->placer->cluster->pods.v[pod].status_nominated;
     if (failure->nominated == MST_NNN_SET && failure->node != before)
-        add_seat(l, &l->out->nominated, pod, mst_sym_str(l->engine->syms, failure->node));
+        add_seat(l, &l->out->nominated, pod, mst_sym_str(l->placer->cluster->syms, failure->node));
 }
 
 static struct mst_evictee evictee_of(const struct look *l, uint32_t pod)
 {
-    const struct mst_cluster *c = &l->engine->cluster;
+    const struct mst_cluster *c = l->placer->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     struct mst_evictee e = {
         .pod = mst_engine_pod_key(l->engine, l->arena, pod),
@@ -128,7 +128,7 @@ static void fill_trials(const struct look *l, const mst_preempt_trials *trials)
 static void fill_hopeless(const struct look *l, const struct mst_pick *pick)
 {
     struct mst_preempt_answer *out = l->out;
-    const struct mst_nodes *nodes = &l->engine->cluster.nodes;
+    const struct mst_nodes *nodes = &l->placer->cluster->nodes;
     out->hopeless.v = MST_NEW_N(l->arena, struct mst_preempt_refusal, nodes->count);
     for (uint32_t row = 0; pick->verdict && row < nodes->count; row++) {
         if (!(pick->verdict[row] & MST_VERDICT_UNRESOLVABLE))
@@ -154,11 +154,11 @@ static void refuse_everywhere(const struct look *l, struct mst_str why)
 static void ask_what_if(struct look *l, uint32_t pod, const struct mst_pick *pick)
 {
     struct mst_engine *engine = l->engine;
-    struct mst_preempt x = mst_engine_preempt(engine, l->fw);
+    struct mst_preempt x = mst_engine_preempt(engine, l->placer->fw);
     struct mst_preemption other;
-    engine->cluster.pods.v[pod].never_preempts = false;
+    l->placer->cluster->pods.v[pod].never_preempts = false;
     mst_preempt_pod(&x, pod, pick, NULL, &other);
-    engine->cluster.pods.v[pod].never_preempts = true;
+    l->placer->cluster->pods.v[pod].never_preempts = true;
     l->out->never = true;
     l->out->what_if = other.code == MST_SUCCESS;
     if (l->out->what_if)
@@ -174,7 +174,7 @@ static void look_for_pod(struct look *l, uint32_t pod)
     struct mst_pod_no no;
     out->nominated = new_seats(l, 1);
     out->binds = new_seats(l, 1);
-    mst_eval_pick(&engine->evals, l->fw, pod, mst_engine_ties(engine), &engine->arena, &pick);
+    mst_placer_pick(l->placer, pod, (struct mst_scope){ 0 }, &pick);
     if (pick.code == MST_WAIT)
         return;
     if (pick.code == MST_SUCCESS) {
@@ -182,7 +182,7 @@ static void look_for_pod(struct look *l, uint32_t pod)
         add_seat(l, &out->binds, pod, node_name(l, pick.node));
         return;
     }
-    mst_pod_no_of(engine, pod, l->fw, &pick, &trials, &no);
+    mst_pod_no_of(engine, pod, l->placer->fw, &pick, &trials, &no);
     if (no.preemption.code == MST_WAIT) {
         mst_vec_done(&trials);
         return;
@@ -194,11 +194,11 @@ static void look_for_pod(struct look *l, uint32_t pod)
     if (!no.asked)
         return;
     fill_hopeless(l, &pick);
-    struct mst_preempt x = mst_engine_preempt(engine, l->fw);
+    struct mst_preempt x = mst_engine_preempt(engine, l->placer->fw);
     struct mst_str why;
     if (!mst_preempt_eligible(&x, pod, &pick, &why))
         refuse_everywhere(l, why);
-    if (engine->cluster.pods.v[pod].never_preempts)
+    if (l->placer->cluster->pods.v[pod].never_preempts)
         ask_what_if(l, pod, &pick);
     if (no.preemption.code != MST_SUCCESS)
         return;
@@ -210,13 +210,11 @@ static void look_for_pod(struct look *l, uint32_t pod)
 
 static void try_group(struct look *l, struct mst_group_try *t)
 {
-    struct mst_engine *engine = l->engine;
-    uint32_t mark = mst_txn_begin(&engine->cluster);
-    mst_group_try(engine, t);
-    for (uint32_t i = t->member_count; i-- > 0;)
-        mst_engine_unreserve(engine, t->members[i].pod, true);
-    mst_txn_rollback(&engine->cluster, mark);
-    mst_group_nominations(engine, t);
+    const struct mst_scope everywhere = { 0 };
+    const uint32_t savepoint = mst_txn_begin(l->placer->cluster);
+    mst_place(l->placer, t, everywhere);
+    mst_placer_rollback(l->placer, everywhere, savepoint);
+    mst_group_nominations(l->engine, t);
 }
 
 /* The members' words, each once, one a line: the group's condition keeps what it says. */
@@ -252,7 +250,7 @@ static void fill_members(struct look *l, const struct mst_group_try *t)
     }
     mst_sort(out->binds.v, out->binds.n, sizeof(*out->binds.v), compare_seats, NULL);
     mst_sort(out->nominated.v, out->nominated.n, sizeof(*out->nominated.v), compare_seats, NULL);
-    const struct mst_group_row *g = &l->engine->cluster.groups.v[t->group];
+    const struct mst_group_row *g = &l->placer->cluster->groups.v[t->group];
     if (mst_str_is(g->initially_scheduled.status, "True"))
         out->message = joined_texts(l, said, n);
     else if (t->code != MST_SUCCESS)
@@ -306,20 +304,9 @@ static void look_for_group(struct look *l, const struct mst_popped *popped)
 
 /* ---- the record ---- */
 
-/* Nominations of those whose turn it is count as upstream counts them, see find_ghosts. */
-static void set_ghosts(const struct look *l, const struct mst_popped *popped, bool on)
-{
-    if (l->engine->config->behaviour.nominees_keep_requests)
-        return;
-    if (on)
-        mst_engine_find_ghosts(l->engine);
-    for (uint32_t i = 0; i < popped->pod_count; i++)
-        l->engine->cluster.pods.v[popped->pods[i]].ghost = on;
-}
-
 static void begin(const struct look *l, struct mst_ref entity)
 {
-    const struct mst_cluster *c = &l->engine->cluster;
+    const struct mst_cluster *c = l->placer->cluster;
     struct mst_preempt_answer *out = l->out;
     const struct mst_entity_meta meta = mst_ref_meta(c, entity);
     *out = (struct mst_preempt_answer){ .kind = entity.kind, .result = MST_PREEMPT_UNSCHEDULABLE };
@@ -331,31 +318,19 @@ static void begin(const struct look *l, struct mst_ref entity)
 bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
                          struct mst_preempt_answer *out, struct mst_effects *calls)
 {
-    struct look l = { .engine = engine, .arena = arena, .out = out };
-    struct mst_popped popped;
+    struct mst_preview preview;
+    mst_preview_begin(&preview, engine, entity);
+    struct look l = { .engine = engine, .placer = &preview.placer, .arena = arena, .out = out };
     begin(&l, entity);
-    bool held = false;
-    bool queued = mst_queue_look(engine->queue, &entity, &popped);
-    if (queued)
-        (void)mst_queue_store_of(engine->queue, popped.pods[0], &held);
-    if (!queued || held) {
+    if (!preview.ready) {
         out->result = MST_PREEMPT_GATED;
         if (!mst_ref_is_group(entity))
-            out->message = keep(&l, mst_queue_gate_text(engine->queue, entity.row, arena));
-        return true;
-    }
-    uint32_t start = engine->evals.next_start;
-    struct mst_rng rng = engine->rng;
-    l.fw = &engine->frameworks[engine->cluster.pods.v[popped.pods[0]].profile];
-    set_ghosts(&l, &popped, true);
-    mst_engine_look(engine, entity, popped.pod_count);
-    if (mst_ref_is_group(entity))
-        look_for_group(&l, &popped);
-    else if (!engine->cluster.pods.v[entity.row].deleting)
+            out->message =
+                keep(&l, mst_queue_gate_text(mst_engine_queue(engine), entity.row, arena));
+    } else if (mst_ref_is_group(entity)) {
+        look_for_group(&l, &preview.popped);
+    } else if (!l.placer->cluster->pods.v[entity.row].deleting) {
         look_for_pod(&l, entity.row);
-    set_ghosts(&l, &popped, false);
-    engine->rng = rng;
-    engine->evals.next_start = start;
-    mst_arena_reset(&engine->arena);
-    return mst_engine_looked(engine, calls);
+    }
+    return mst_preview_end(&preview, calls);
 }

@@ -3,8 +3,8 @@
  *
  * Source: the oracle's mode `plugins`; spec/plugins.md 2.
  */
-#include "cycle/engine_internal.h"
-#include "cycle/explain.h"
+#include "cycle/preview.h"
+#include "explain/explain.h"
 
 #include "base/sort.h"
 
@@ -155,7 +155,7 @@ static void fill_post_filter(struct mst_engine *engine, const struct mst_framewo
 {
     struct mst_pod_no no;
     out->post_filter = MST_UNSCHEDULABLE;
-    if (engine->cluster.pods.v[pod].group != MST_ROW_NONE)
+    if (fw->view.cluster->pods.v[pod].group != MST_ROW_NONE)
         return;
     mst_pod_no_of(engine, pod, fw, pick, NULL, &no);
     if (no.asked) {
@@ -166,21 +166,22 @@ static void fill_post_filter(struct mst_engine *engine, const struct mst_framewo
             mst_arena_printf(arena, "preemption: %.*s", MST_ARG(no.preemption.message));
         out->nominates = no.failure.nominated != MST_NNN_KEEP;
         if (no.failure.nominated == MST_NNN_SET)
-            out->nominated = mst_sym_str(engine->syms, no.failure.node);
+            out->nominated = mst_sym_str(fw->view.cluster->syms, no.failure.node);
     }
-    mst_arena_reset(&engine->arena);
 }
 
 bool mst_explain_scores(struct mst_engine *engine, uint32_t pod, bool all, struct mst_arena *arena,
                         struct mst_pod_answer *out, struct mst_effects *calls)
 {
-    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const struct mst_pod_row *p = &mst_engine_cluster(engine)->pods.v[pod];
     mst_assert(p->live && p->class_id != UINT32_MAX);
-    const struct mst_framework *fw = &engine->frameworks[p->profile];
-    struct mst_nodes *nodes = &engine->cluster.nodes;
+    const struct mst_framework *fw = mst_engine_framework(engine, p->profile);
+    struct mst_preview preview;
+    mst_preview_begin(&preview, engine, mst_pod_ref(pod));
+    struct mst_nodes *nodes = &fw->view.cluster->nodes;
     *out = (struct mst_pod_answer){ 0 };
     ask_pre_enqueue(fw, pod, arena, out);
-    struct mst_eval *eval = mst_eval_of(&engine->evals, fw, pod);
+    struct mst_eval *eval = mst_eval_of(preview.placer.evals, fw, pod);
     struct mst_frame frame;
     mst_eval_open(eval, &frame);
     fill_pre_filter(eval, arena, out);
@@ -202,16 +203,13 @@ bool mst_explain_scores(struct mst_engine *engine, uint32_t pod, bool all, struc
     mst_eval_close(eval, &frame);
 
     struct mst_pick pick;
-    uint32_t start = engine->evals.next_start;
-    mst_engine_look(engine, mst_pod_ref(pod), 1);
-    mst_eval_pick(&engine->evals, fw, pod, NULL, arena, &pick);
-    engine->evals.next_start = start; /* looking leaves no trace */
+    mst_eval_pick(preview.placer.evals, fw, pod, NULL, arena, &pick);
     if (pick.code == MST_SUCCESS) {
-        out->host = mst_sym_str(engine->syms, nodes->name[pick.node]);
+        out->host = mst_sym_str(fw->view.cluster->syms, nodes->name[pick.node]);
     } else if (pick.code != MST_WAIT) {
         out->reason = pick.code == MST_ERROR ? MST_STR("SchedulerError") : MST_STR("Unschedulable");
         out->message = pick.message;
         fill_post_filter(engine, fw, pod, &pick, arena, out);
     }
-    return mst_engine_looked(engine, calls);
+    return mst_preview_end(&preview, calls);
 }

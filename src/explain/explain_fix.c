@@ -5,7 +5,7 @@
  * pods taken off, so every plugin judges it as it would judge the real new node (its host name
  * aside).
  */
-#include "cycle/explain_internal.h"
+#include "explain/explain_internal.h"
 
 enum { FIXES_MAX = 8, SHAPES_MAX = 32, NEW_NODES_MAX = 100000 };
 
@@ -21,7 +21,7 @@ static struct mst_fix *add(struct mst_explanation *out, struct mst_fix fix)
 
 static void fix_existence(const struct mst_trial *t, struct mst_explanation *out)
 {
-    const struct mst_group_row *g = &t->engine->cluster.groups.v[t->entity.row];
+    const struct mst_group_row *g = &t->placer.cluster->groups.v[t->entity.row];
     if (!g->known) {
         add(out,
             (struct mst_fix){ .kind = MST_FIX_GATES,
@@ -42,7 +42,7 @@ static void fix_existence(const struct mst_trial *t, struct mst_explanation *out
 
 static void fix_gates(const struct mst_trial *t, struct mst_explanation *out)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     uint32_t gated = 0, example = MST_ROW_NONE;
     for (uint32_t i = 0; i < t->member_count; i++)
         if (c->pods.v[t->members[i].pod].gates.n) {
@@ -61,21 +61,11 @@ static void fix_gates(const struct mst_trial *t, struct mst_explanation *out)
     add(out, (struct mst_fix){ .kind = MST_FIX_GATES, .count = gated, .text = text });
 }
 
-/* Members that break a rule are refused before anybody looks for room. True if they are. */
-static bool fix_rules(const struct mst_trial *t, struct mst_explanation *out)
+static void fix_rules(const struct mst_trial *t, struct mst_explanation *out)
 {
-    struct mst_group_try members = {
-        .group = t->entity.row, .fw = t->fw, .members = t->members, .member_count = t->member_count
-    };
-    bool error;
-    struct mst_str text = mst_group_refusal(t->engine, &members, &error);
-    if (!text.p || !error)
-        return false;
-    out->feasible = false;
     add(out, (struct mst_fix){ .kind = MST_FIX_GATES,
                                .text = mst_arena_printf(t->arena, "make the members agree: %.*s",
-                                                        MST_ARG(text)) });
-    return true;
+                                                        MST_ARG(t->refusal)) });
 }
 
 static void fix_min_count(const struct mst_trial *t, struct mst_explanation *out)
@@ -114,15 +104,17 @@ static uint32_t shortages(const struct mst_nodes *nodes, const struct mst_usage 
 static void fix_free(const struct mst_trial *t, const struct mst_member *m,
                      struct mst_explanation *out)
 {
-    struct mst_cluster *c = &t->engine->cluster;
-    struct mst_eval *eval = mst_eval_of(&t->engine->evals, t->fw, m->pod);
+    struct mst_cluster *c = t->placer.cluster;
+    struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, m->pod);
     const struct mst_usage *u = mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
-    uint32_t fit = mst_framework_slot(t->fw, "NodeResourcesFit");
+    uint32_t fit = mst_framework_slot(t->placer.fw, "NodeResourcesFit");
     const uint32_t *rank = mst_nodes_rank(&c->nodes);
     uint32_t best = MST_ROW_NONE, best_resource = 0;
     int64_t best_amount = 0;
     double best_share = 0;
-    for (uint32_t row = 0; row < c->nodes.count && eval->pre_code == MST_SUCCESS; row++) {
+    const uint32_t n = eval->pre_code == MST_SUCCESS ? mst_node_set_size(m->nodes, &c->nodes) : 0;
+    for (uint32_t i = 0; i < n; i++) {
+        const uint32_t row = mst_node_set_row(m->nodes, i);
         mst_verdict v = eval->verdict[row];
         uint32_t resource;
         int64_t amount;
@@ -176,20 +168,16 @@ static bool same_shape(const struct mst_nodes *nodes, uint32_t a, uint32_t b, ms
 }
 
 /* One row of each shape, lowest names first. */
-static uint32_t find_shapes(struct mst_cluster *c, struct mst_arena *arena, uint32_t *out)
+static uint32_t find_shapes(struct mst_cluster *c, struct mst_node_set sorted, uint32_t *out)
 {
-    const uint32_t *rank = mst_nodes_rank(&c->nodes);
     mst_sym hostname = mst_sym_of_text(c->syms, "kubernetes.io/hostname");
-    uint32_t *row_at = MST_NEW_N(arena, uint32_t, c->nodes.count);
-    for (uint32_t row = 0; row < c->nodes.count; row++)
-        row_at[rank[row]] = row;
     uint32_t n = 0;
-    for (uint32_t i = 0; i < c->nodes.count && n < SHAPES_MAX; i++) {
+    for (uint32_t i = 0; i < sorted.n && n < SHAPES_MAX; i++) {
         uint32_t k = 0;
-        while (k < n && !same_shape(&c->nodes, out[k], row_at[i], hostname))
+        while (k < n && !same_shape(&c->nodes, out[k], sorted.rows[i], hostname))
             k++;
         if (k == n)
-            out[n++] = row_at[i];
+            out[n++] = sorted.rows[i];
     }
     return n;
 }
@@ -202,7 +190,7 @@ static void empty_row(struct mst_cluster *c, uint32_t row)
 
 static bool takes(const struct mst_trial *t, uint32_t pod, uint32_t row)
 {
-    struct mst_eval *eval = mst_eval_of(&t->engine->evals, t->fw, pod);
+    struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, pod);
     return eval->pre_code == MST_SUCCESS && mst_eval_allows(eval, row) &&
            mst_eval_verdict(eval, pod, row) == MST_VERDICT_OK;
 }
@@ -210,7 +198,7 @@ static bool takes(const struct mst_trial *t, uint32_t pod, uint32_t row)
 /* How many empty nodes like `row` the missing members need; 0: none of them would do. */
 static uint32_t nodes_needed(const struct mst_trial *t, uint32_t row, uint32_t missing)
 {
-    struct mst_cluster *c = &t->engine->cluster;
+    struct mst_cluster *c = t->placer.cluster;
     uint32_t nodes = 1, placed = 0;
     uint32_t mark = mst_txn_begin(c);
     empty_row(c, row);
@@ -226,22 +214,19 @@ static uint32_t nodes_needed(const struct mst_trial *t, uint32_t row, uint32_t m
             if (!takes(t, pod, row))
                 continue;
         }
-        mst_cluster_place(c, pod, row);
-        mst_engine_reserve(t->engine, t->fw, pod);
-        placed++;
+        struct mst_pick pick = { .code = MST_SUCCESS, .node = row };
+        placed += mst_placer_assume(&t->placer, pod, (struct mst_scope){ 0 }, &pick);
     }
-    for (uint32_t i = t->member_count; i-- > 0;)
-        if (t->members[i].state == MST_MEMBER_REJECTED)
-            mst_engine_unreserve(t->engine, t->members[i].pod, true);
-    mst_txn_rollback(c, mark);
+    mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, mark);
     return placed >= missing ? nodes : 0;
 }
 
-static void fix_nodes(const struct mst_trial *t, uint32_t missing, struct mst_explanation *out)
+static void fix_nodes(const struct mst_trial *t, const struct mst_node_set *set, uint32_t missing,
+                      struct mst_explanation *out)
 {
-    struct mst_cluster *c = &t->engine->cluster;
+    struct mst_cluster *c = t->placer.cluster;
     uint32_t shapes[SHAPES_MAX];
-    uint32_t n = find_shapes(c, t->arena, shapes);
+    uint32_t n = find_shapes(c, mst_nodes_by_name(t, set), shapes);
     uint32_t best = MST_ROW_NONE, best_count = 0;
     for (uint32_t i = 0; i < n; i++) {
         uint32_t count = nodes_needed(t, shapes[i], missing);
@@ -266,7 +251,9 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out)
     out->fixes.v = MST_NEW_N(t->arena, struct mst_fix, FIXES_MAX);
     if (mst_ref_is_group(t->entity))
         fix_existence(t, out);
-    if (mst_ref_is_group(t->entity) && t->member_count && fix_rules(t, out))
+    if (t->refusal_is_error)
+        fix_rules(t, out);
+    if (t->refusal.p)
         return;
     fix_gates(t, out);
     uint32_t missing = mst_trial_missing(t);
@@ -279,7 +266,7 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out)
         if (missing == 1)
             fix_free(t, refused, out);
         fix_min_count(t, out);
-        fix_nodes(t, missing, out);
+        fix_nodes(t, refused->nodes, missing, out);
     }
     if (!out->fixes.n && out->feasible)
         add(out, (struct mst_fix){ .kind = MST_FIX_NOTHING_NEEDED,

@@ -4,13 +4,16 @@
 #ifndef MST_EXPLAIN_INTERNAL_H
 #define MST_EXPLAIN_INTERNAL_H
 
-#include "cycle/engine_internal.h"
-#include "cycle/explain.h"
+#include "cycle/preview.h"
+#include "explain/explain.h"
 
 /* One trial of everything that waits, without stopping at the first "no". */
 struct mst_trial {
     struct mst_engine *engine;
-    const struct mst_framework *fw;
+    struct mst_placer placer;     /* with the explanation's arena */
+    struct mst_group_try attempt; /* of a group */
+    struct mst_str refusal;       /* why the group is not tried at all; absent if it is */
+    bool refusal_is_error;
     struct mst_ref entity;
     struct mst_member *members;
     uint32_t member_count;
@@ -34,6 +37,9 @@ static inline uint32_t mst_trial_missing(const struct mst_trial *t)
  * transaction.
  */
 void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out);
+
+/* The rows of a set, by node name. */
+struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set);
 
 /* Amount of a resource as people write it: "1500m", "4Gi", "8". */
 struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int64_t amount);

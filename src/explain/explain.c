@@ -4,73 +4,87 @@
  * Invariants: the transaction is rolled back, the rotation of nodes and the generator of ties are
  * put back: looking never changes a later decision.
  */
-#include "cycle/explain_internal.h"
+#include "explain/explain_internal.h"
 
 #include "base/sort.h"
 
 enum { ROOM_MAX = 100000 };
 
-/* ---- who waits ---- */
+/* ---- the attempt ---- */
 
-static void collect(struct mst_trial *t)
+static void collect(struct mst_trial *t, const struct mst_popped *popped)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
-    uint32_t pod =
-        mst_ref_is_group(t->entity) ? c->groups.v[t->entity.row].first_pod : t->entity.row;
-    uint32_t n = mst_ref_is_group(t->entity) ? c->groups.v[t->entity.row].all_count : 1;
-    t->members = MST_NEW_N(t->arena, struct mst_member, n);
-    while (pod != MST_ROW_NONE) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->assigned && !p->assumed && !p->deleting && p->class_id != UINT32_MAX)
-            t->members[t->member_count++].pod = pod;
-        pod = mst_ref_is_group(t->entity) ? p->group_next : MST_ROW_NONE;
+    if (!popped->pod_count)
+        return;
+    if (!mst_ref_is_group(t->entity)) {
+        t->members = MST_NEW(t->arena, struct mst_member);
+        t->members->pod = t->entity.row;
+        t->member_count = !t->placer.cluster->pods.v[t->entity.row].deleting;
+        return;
     }
-    if (t->member_count)
-        t->fw = &t->engine->frameworks[c->pods.v[t->members[0].pod].profile];
+    t->attempt = mst_group_try_of(t->engine, popped);
+    const struct mst_str refusal = mst_group_refusal(t->engine, &t->attempt, &t->refusal_is_error);
+    if (refusal.p)
+        t->refusal = mst_arena_str(t->arena, refusal);
+    mst_group_leave_out_deleting(t->engine, &t->attempt);
+    t->members = t->attempt.members;
+    t->member_count = t->attempt.member_count;
 }
 
-static int compare_members(const void *a, const void *b, void *ctx)
+static bool place_pod(struct mst_trial *t)
 {
-    const struct mst_cluster *c = ctx;
-    int32_t x = c->pods.v[((const struct mst_member *)a)->pod].priority;
-    int32_t y = c->pods.v[((const struct mst_member *)b)->pod].priority;
-    return (x < y) - (x > y); /* stable: arrival decides */
+    const struct mst_scope everywhere = { 0 };
+    struct mst_member *m = t->members;
+    mst_placer_pick(&t->placer, m->pod, everywhere, &m->pick);
+    if (m->pick.code == MST_WAIT)
+        return false;
+    t->placed =
+        m->pick.code == MST_SUCCESS && mst_placer_assume(&t->placer, m->pod, everywhere, &m->pick);
+    m->state = t->placed ? MST_MEMBER_PLACED : MST_MEMBER_REJECTED;
+    return t->placed;
 }
 
 /*
- * Places what fits, in order. A class that was refused once is not asked again: the trial only
- * fills nodes up.
+ * Returns the result of the real attempt. That stops once it cannot succeed, so a second run finds
+ * out how many members fit; they are left assumed.
  */
-static void place_all(struct mst_trial *t)
+static bool place_group(struct mst_trial *t, struct mst_preview *preview)
 {
-    struct mst_engine *engine = t->engine;
-    uint32_t *refused = MST_NEW_N(t->arena, uint32_t, t->member_count);
-    uint32_t refused_count = 0;
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        struct mst_member *m = &t->members[i];
-        uint32_t class_id = engine->cluster.pods.v[m->pod].class_id, at = 0;
-        while (at < refused_count &&
-               engine->cluster.pods.v[t->members[refused[at]].pod].class_id != class_id)
-            at++;
-        if (at < refused_count) {
-            m->state = MST_MEMBER_REJECTED;
-            m->pick = t->members[refused[at]].pick;
-            continue;
-        }
-        mst_eval_pick(&engine->evals, t->fw, m->pod, NULL, t->arena, &m->pick);
-        if (m->pick.code == MST_WAIT)
-            return; /* the trial will be made again */
-        if (m->pick.code == MST_SUCCESS) {
-            m->state = MST_MEMBER_PLACED;
-            t->placed++;
-            mst_cluster_nominate(&engine->cluster, m->pod, MST_SYM_NONE);
-            mst_cluster_place(&engine->cluster, m->pod, m->pick.node);
-            mst_engine_reserve(engine, t->fw, m->pod);
-        } else {
-            m->state = MST_MEMBER_REJECTED;
-            refused[refused_count++] = i;
-        }
+    const struct mst_placer *placer = &t->placer;
+    struct mst_scope scope = { 0 };
+    uint32_t savepoint = mst_txn_begin(placer->cluster);
+    mst_place(placer, &t->attempt, scope);
+    const bool feasible = t->attempt.code == MST_SUCCESS && !t->attempt.waits;
+    if (feasible) {
+        mst_txn_commit(placer->cluster, savepoint);
+    } else {
+        mst_placer_rollback(placer, scope, savepoint);
+        mst_preview_rewind(preview);
+        scope.keep_going = true;
+        savepoint = mst_txn_begin(placer->cluster);
+        mst_place(placer, &t->attempt, scope);
+        mst_placer_rollback(placer, scope, savepoint);
+        (void)mst_place_again(placer, &t->attempt, scope);
     }
+    t->placed = t->attempt.placed;
+    return feasible;
+}
+
+static int compare_ranks(const void *a, const void *b, void *ctx)
+{
+    const uint32_t *rank = ctx, x = rank[*(const uint32_t *)a], y = rank[*(const uint32_t *)b];
+    return (x > y) - (x < y);
+}
+
+struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set)
+{
+    struct mst_nodes *nodes = &t->placer.cluster->nodes;
+    const uint32_t n = mst_node_set_size(set, nodes);
+    uint32_t *rows = MST_NEW_N(t->arena, uint32_t, n);
+    for (uint32_t i = 0; i < n; i++)
+        rows[i] = mst_node_set_row(set, i);
+    mst_sort(rows, n, sizeof(*rows), compare_ranks, (void *)mst_nodes_rank(nodes));
+    return (struct mst_node_set){ .rows = rows, .n = n };
 }
 
 /* ---- per class ---- */
@@ -87,7 +101,7 @@ struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int
 
 static struct mst_str request_text(const struct mst_trial *t, const struct mst_class *class)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     const struct mst_usage *u = mst_cluster_usage(c, class->usage);
     struct mst_str text = MST_STR("");
     for (uint32_t i = 0; i < u->amounts.n; i++) {
@@ -114,7 +128,7 @@ static int64_t row_room(const struct mst_nodes *nodes, const struct mst_usage *u
 
 static uint32_t class_room(const struct mst_trial *t, struct mst_eval *eval)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     const struct mst_usage *u = mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
     int64_t room = 0;
     if (eval->pre_code != MST_SUCCESS)
@@ -156,16 +170,14 @@ static int compare_reasons(const void *a, const void *b, void *ctx)
 }
 
 /* Which nodes say no, and why, in order of their names; a reason has room for `max` of them. */
-static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval, uint32_t max,
+static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval,
+                         const struct mst_node_set *set, uint32_t max,
                          struct mst_class_explanation *ce)
 {
-    struct mst_nodes *nodes = &t->engine->cluster.nodes;
-    uint32_t *row_at = MST_NEW_N(t->arena, uint32_t, nodes->count);
-    const uint32_t *rank = mst_nodes_rank(nodes);
-    for (uint32_t row = 0; row < nodes->count; row++)
-        row_at[rank[row]] = row;
-    for (uint32_t i = 0; i < nodes->count; i++) {
-        uint32_t row = row_at[i];
+    struct mst_nodes *nodes = &t->placer.cluster->nodes;
+    const struct mst_node_set sorted = mst_nodes_by_name(t, set);
+    for (uint32_t i = 0; i < sorted.n; i++) {
+        uint32_t row = sorted.rows[i];
         mst_verdict v = eval->verdict[row];
         if (v == MST_VERDICT_OK)
             continue;
@@ -197,19 +209,20 @@ static void add_words(const struct mst_trial *t, const struct mst_pick *pick, ui
 static void fill_class(const struct mst_trial *t, uint32_t class_id,
                        struct mst_class_explanation *ce)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     *ce = (struct mst_class_explanation){
         .pods = { MST_NEW_N(t->arena, struct mst_str, t->member_count), 0 },
-        .node_count = c->nodes.count,
         .request = request_text(t, mst_cluster_class(c, class_id)),
     };
     uint32_t example = MST_ROW_NONE;
+    const struct mst_node_set *set = NULL;
     const struct mst_pick *refused = NULL;
     for (uint32_t i = 0; i < t->member_count; i++) {
         const struct mst_member *m = &t->members[i];
         if (c->pods.v[m->pod].class_id != class_id)
             continue;
         example = m->pod;
+        set = refused ? set : m->nodes;
         ce->pods.v[ce->pods.n++] = mst_engine_pod_key(t->engine, t->arena, m->pod);
         ce->placed += m->state == MST_MEMBER_PLACED;
         if (m->state == MST_MEMBER_REJECTED && !ce->message.p) {
@@ -218,12 +231,14 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
         }
     }
     const uint32_t max = c->nodes.count + (refused ? refused->words.n : 0);
-    struct mst_eval *eval = mst_eval_of(&t->engine->evals, t->fw, example);
+    struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, example);
     struct mst_frame frame;
     mst_eval_open(eval, &frame);
-    ce->feasible = eval->pre_code == MST_SUCCESS ? eval->feasible_count : 0;
+    ce->node_count = mst_node_set_size(set, &c->nodes);
+    for (uint32_t i = 0; i < ce->node_count && eval->pre_code == MST_SUCCESS; i++)
+        ce->feasible += eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK;
     if (ce->message.p && eval->pre_code == MST_SUCCESS)
-        fill_reasons(t, eval, max, ce);
+        fill_reasons(t, eval, set, max, ce);
     mst_eval_close(eval, &frame);
     if (refused && refused->by_extender) {
         ce->feasible = 0;
@@ -234,7 +249,7 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
 /* The first member of each class, in order. Returns how many. */
 static uint32_t distinct_classes(const struct mst_trial *t, uint32_t *first)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     struct mst_map seen = { 0 };
     uint32_t n = 0;
     for (uint32_t i = 0; i < t->member_count; i++) {
@@ -250,7 +265,7 @@ static uint32_t distinct_classes(const struct mst_trial *t, uint32_t *first)
 
 static void begin(struct mst_trial *t, struct mst_explanation *out)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     *out = (struct mst_explanation){ .kind = t->entity.kind };
     if (mst_ref_is_group(t->entity)) {
         const struct mst_group_row *g = &c->groups.v[t->entity.row];
@@ -276,7 +291,7 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
 static struct mst_str state_text(const struct mst_trial *t, const struct mst_explanation *out,
                                  int64_t now_ns)
 {
-    struct mst_queue *queue = t->engine->queue;
+    struct mst_queue *queue = mst_engine_queue(t->engine);
     if (!t->member_count)
         return out->scheduled ? MST_STR("scheduled") : MST_STR("has no pods");
     uint32_t pod = t->members[0].pod;
@@ -299,63 +314,55 @@ static struct mst_str state_text(const struct mst_trial *t, const struct mst_exp
 
 static struct mst_str message_text(const struct mst_trial *t, const struct mst_explanation *out)
 {
-    const struct mst_cluster *c = &t->engine->cluster;
+    const struct mst_cluster *c = t->placer.cluster;
     const struct mst_cond *cond = mst_ref_is_group(t->entity)
                                       ? &c->groups.v[t->entity.row].initially_scheduled
                                       : &c->pods.v[t->entity.row].scheduled;
     if (cond->message.n)
         return cond->message;
+    if (t->refusal.p)
+        return t->refusal;
     return out->classes.n ? out->classes.v[0].message : MST_STR_NONE;
 }
 
-/* Takes back what was set aside for members; in no profile do others lose anything by a look. */
-static void end_trial(struct mst_trial *t, uint32_t mark, bool assumes_for_good)
+static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct mst_explanation *out)
 {
-    for (uint32_t i = t->member_count; i-- > 0;)
-        mst_engine_unreserve(t->engine, t->members[i].pod, true);
-    mst_txn_rollback(&t->engine->cluster, mark);
-    t->engine->cluster.assumes_for_good = assumes_for_good;
-}
-
-static void run_trial(struct mst_trial *t, struct mst_explanation *out)
-{
-    struct mst_engine *engine = t->engine;
-    mst_sort(t->members, t->member_count, sizeof(*t->members), compare_members, &engine->cluster);
     uint32_t *first = MST_NEW_N(t->arena, uint32_t, t->member_count);
     uint32_t n = distinct_classes(t, first);
     out->classes.v = MST_NEW_N(t->arena, struct mst_class_explanation, n);
     out->classes.n = n;
     uint32_t *room = MST_NEW_N(t->arena, uint32_t, n);
     for (uint32_t i = 0; i < n; i++)
-        room[i] = class_room(t, mst_eval_of(&engine->evals, t->fw, first[i]));
-    const bool assumes_for_good = engine->cluster.assumes_for_good;
-    engine->cluster.assumes_for_good = false;
-    uint32_t mark = mst_txn_begin(&engine->cluster);
-    place_all(t);
+        room[i] = class_room(t, mst_eval_of(t->placer.evals, t->placer.fw, first[i]));
+    const uint32_t savepoint = mst_txn_begin(t->placer.cluster);
+    const bool fits = mst_ref_is_group(t->entity) ? place_group(t, preview) : place_pod(t);
+    out->feasible = fits && preview->ready && !t->refusal.p;
     out->would_fit = t->placed;
     for (uint32_t i = 0; i < n; i++) {
-        fill_class(t, engine->cluster.pods.v[first[i]].class_id, &out->classes.v[i]);
+        fill_class(t, t->placer.cluster->pods.v[first[i]].class_id, &out->classes.v[i]);
         out->classes.v[i].room = room[i];
     }
-    out->feasible = t->placed > 0 && t->scheduled + t->placed >= t->min_count;
     mst_explain_fixes(t, out);
-    end_trial(t, mark, assumes_for_good);
+    mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, savepoint);
 }
 
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
 {
-    struct mst_trial t = { .engine = engine, .entity = entity, .arena = arena };
-    uint32_t start = engine->evals.next_start;
-    collect(&t);
+    struct mst_preview preview;
+    mst_preview_begin(&preview, engine, entity);
+    struct mst_trial t = {
+        .engine = engine, .placer = preview.placer, .entity = entity, .arena = arena
+    };
+    t.placer.arena = arena;
+    t.placer.batch.now_ns = now_ns;
+    collect(&t, &preview.popped);
     begin(&t, out);
-    mst_engine_look(engine, entity, t.member_count);
     if (t.member_count)
-        run_trial(&t, out);
+        run_trial(&t, &preview, out);
     else
         mst_explain_fixes(&t, out);
     out->state = state_text(&t, out, now_ns);
     out->message = message_text(&t, out);
-    engine->evals.next_start = start;
-    return mst_engine_looked(engine, calls);
+    return mst_preview_end(&preview, calls);
 }

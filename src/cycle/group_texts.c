@@ -1,0 +1,67 @@
+/*
+ * group_texts.c - the messages of a group that was not scheduled, and of its members.
+ *
+ * Source: spec/scheduling.md 4.2.
+ */
+#include "cycle/engine_internal.h"
+
+#define GENERAL "pod group is unschedulable"
+
+static struct mst_str join(struct mst_arena *arena, struct mst_str a, struct mst_str b)
+{
+    return mst_arena_printf(arena, "%.*s, %.*s", MST_ARG(a), MST_ARG(b));
+}
+
+/*
+ * Profile upstream: the pieces as v1.37.2 strings them together. F, the text of the preemption
+ * hook, is appended even when it is empty: a trailing ", ".
+ */
+static void texts_upstream(const struct mst_group_try *t, bool placements, struct mst_arena *arena,
+                           struct mst_group_texts *out)
+{
+    const struct mst_str g = MST_STR(GENERAL);
+    struct mst_str core; /* what a member gets that nobody looked at */
+    if (t->nothing_new) {
+        core = g;
+    } else if (placements) {
+        struct mst_str first = t->refused_early ? g : t->text;
+        core = join(arena, g,
+                    mst_arena_printf(arena,
+                                     "0/1 placements are available, first placement status: %.*s",
+                                     MST_ARG(first)));
+    } else {
+        core = t->refused_early ? join(arena, g, t->text) : t->text;
+    }
+    out->untried = core;
+    out->condition = join(arena, core, t->post);
+    out->placed = t->evicting ? out->condition : join(arena, g, out->condition);
+}
+
+/* Profile muster: the same pieces, each at most once, and always with the count. */
+static void texts_muster(const struct mst_group_try *t, bool placements, struct mst_arena *arena,
+                         struct mst_group_texts *out)
+{
+    const struct mst_str g = MST_STR(GENERAL);
+    struct mst_str core = g;
+    if (!t->nothing_new && placements)
+        core = join(arena, g,
+                    mst_arena_printf(arena,
+                                     "0/1 placements are available, first placement status: %.*s",
+                                     MST_ARG(t->text)));
+    else if (!t->nothing_new)
+        core = t->refused_early ? join(arena, g, t->text) : t->text;
+    out->untried = core;
+    out->condition = t->post.n ? join(arena, core, t->post) : core;
+    bool general = t->evicting || t->nothing_new || placements || t->refused_early;
+    out->placed = general ? out->condition : join(arena, g, out->condition);
+}
+
+void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_try *t,
+                        struct mst_arena *arena, struct mst_group_texts *out)
+{
+    bool placements = engine->config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling];
+    if (!engine->config->behaviour.concise_group_messages)
+        texts_upstream(t, placements, arena, out);
+    else
+        texts_muster(t, placements, arena, out);
+}

@@ -1,0 +1,113 @@
+/*
+ * preview.c - see preview.h.
+ */
+#include "cycle/preview.h"
+
+#include "cycle/engine_internal.h"
+
+/* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
+static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref entity)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *group = mst_ref_is_group(entity) ? &c->groups.v[entity.row] : NULL;
+    const uint32_t first = group ? group->first_pod : entity.row;
+    uint32_t size = 1, n = 0;
+    for (uint32_t pod = first; group && pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next)
+        size++;
+    uint32_t *pods = MST_NEW_N(&engine->arena, uint32_t, size);
+    for (uint32_t pod = first; pod != MST_ROW_NONE;) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->assigned && !p->assumed && p->class_id != UINT32_MAX)
+            pods[n++] = pod;
+        pod = group ? p->group_next : MST_ROW_NONE;
+    }
+    return (struct mst_popped){ .entity = entity, .pods = pods, .pod_count = n };
+}
+
+/* The pods count as popped; see mst_engine_find_ghosts. */
+static void set_ghosts(const struct mst_preview *preview, bool on)
+{
+    if (preview->engine->config->behaviour.nominees_keep_requests)
+        return;
+    for (uint32_t i = 0; i < preview->popped.pod_count; i++)
+        preview->engine->cluster.pods.v[preview->popped.pods[i]].ghost = on;
+}
+
+void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
+                       struct mst_ref entity)
+{
+    struct mst_cluster *c = &engine->cluster;
+    mst_assert(c->txn_depth == 0);
+    *preview = (struct mst_preview){
+        .engine = engine,
+        .entity = entity,
+        .saved = { .rng = engine->rng,
+                   .next_start = engine->evals.next_start,
+                   .assumes_for_good = c->assumes_for_good,
+                   .marks = engine->marks,
+                   .stats = engine->stats },
+    };
+    struct mst_popped *popped = &preview->popped;
+    bool held = true;
+    if (mst_queue_look(engine->queue, &preview->entity, popped))
+        (void)mst_queue_store_of(engine->queue, popped->pods[0], &held);
+    else
+        *popped = pending_pods(engine, entity);
+    preview->ready = !held;
+    c->assumes_for_good = false;
+    engine->marks = NULL;
+    engine->stats = NULL;
+    engine->cycle++;
+    const uint32_t profile = popped->pod_count ? c->pods.v[popped->pods[0]].profile : 0;
+    preview->placer = mst_engine_placer(engine, &engine->frameworks[profile]);
+    struct mst_batch *batch = preview->placer.batch.batch;
+    if (batch) {
+        preview->saved.batch = *batch;
+        *batch = mst_batch_copy(&preview->saved.batch);
+    }
+    mst_engine_find_ghosts(engine);
+    set_ghosts(preview, true);
+    if (engine->evals.asks)
+        mst_engine_begin_asks(engine, entity, popped->pod_count, true);
+}
+
+void mst_preview_rewind(struct mst_preview *preview)
+{
+    preview->engine->rng = preview->saved.rng;
+    preview->engine->evals.next_start = preview->saved.next_start;
+    struct mst_batch *batch = preview->placer.batch.batch;
+    if (batch) {
+        mst_batch_done(batch);
+        *batch = mst_batch_copy(&preview->saved.batch);
+    }
+}
+
+bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
+{
+    struct mst_engine *engine = preview->engine;
+    mst_assert(engine->cluster.txn_depth == 0);
+    mst_preview_rewind(preview);
+    struct mst_batch *batch = preview->placer.batch.batch;
+    if (batch) {
+        mst_batch_done(batch);
+        *batch = preview->saved.batch;
+    }
+    set_ghosts(preview, false);
+    engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
+    engine->marks = preview->saved.marks;
+    engine->stats = preview->saved.stats;
+    engine->cycle--;
+    mst_arena_reset(&engine->arena);
+
+    calls->list.n = 0;
+    mst_arena_reset(&calls->arena);
+    if (!engine->asks.open) {
+        mst_asks_end(&engine->asks);
+        return true;
+    }
+    struct mst_effects *out = engine->out;
+    engine->out = calls;
+    mst_engine_send_asks(engine);
+    engine->out = out;
+    return false;
+}

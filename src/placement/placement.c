@@ -1,0 +1,152 @@
+/*
+ * placement.c - the greedy pass over a group's members, and the entry point for a root group.
+ *
+ * Source: spec/scheduling.md 2.4.
+ */
+#include "placement/placement.h"
+
+bool mst_place_feasible(const struct mst_placer *placer, struct mst_group_try *t,
+                        struct mst_progress progress)
+{
+    const struct mst_framework *fw = placer->fw;
+    struct mst_status status;
+    mst_mark_begin(placer->marks, MST_PART_PLACEMENT_FEASIBLE);
+    mst_framework_feasible(fw, t->group, progress, placer->arena, &status);
+    mst_placer_sample(placer, MST_PART_PLACEMENT_FEASIBLE, status.code,
+                      fw->gang_slot == MST_ROW_NONE ? NULL
+                                                    : mst_framework_slot_name(fw, fw->gang_slot));
+    t->text = status.reason;
+    switch (status.code) {
+    case MST_SUCCESS:
+    case MST_WAIT: t->code = status.code; return true;
+    case MST_UNSCHEDULABLE: t->code = MST_UNSCHEDULABLE; return false;
+    case MST_ERROR:
+        t->text = mst_arena_printf(placer->arena,
+                                   "failed to evaluate placement feasibility: running "
+                                   "PlacementFeasible plugin: %.*s",
+                                   MST_ARG(status.reason));
+        break;
+    case MST_UNRESOLVABLE:
+    case MST_SKIP:
+    case MST_PENDING:
+        t->text = mst_arena_printf(placer->arena,
+                                   "failed to evaluate placement feasibility: unexpected status "
+                                   "from PlacementFeasible plugin: %s",
+                                   mst_code_name(status.code));
+        break;
+    }
+    t->code = MST_ERROR;
+    return false;
+}
+
+static bool continues(const struct mst_placer *placer, struct mst_group_try *t,
+                      struct mst_scope scope, uint32_t remaining)
+{
+    const struct mst_progress progress = { .scheduled = t->scheduled_before + t->placed,
+                                           .remaining = remaining };
+    return mst_place_feasible(placer, t, progress) || (scope.keep_going && t->code != MST_ERROR);
+}
+
+static void fail_with_member(const struct mst_placer *placer, struct mst_group_try *t,
+                             const struct mst_member *m)
+{
+    t->code = MST_ERROR;
+    t->text = mst_arena_printf(placer->arena, "failed to schedule other pod from a pod group: %.*s",
+                               MST_ARG(m->pick.message));
+}
+
+/* The member before `m` is of the same class and was rejected, so `m` would be too. */
+static bool repeats_rejection(const struct mst_cluster *cluster, const struct mst_member *m)
+{
+    const struct mst_pod_row *pod = &cluster->pods.v[m->pod], *last = &cluster->pods.v[m[-1].pod];
+    return m[-1].state == MST_MEMBER_REJECTED && pod->class_id == last->class_id &&
+           pod->status_nominated == last->status_nominated;
+}
+
+void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
+                       struct mst_scope scope)
+{
+    mst_assert(placer->cluster->txn_depth > 0);
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        t->members[i].state = MST_MEMBER_UNTRIED;
+        t->members[i].nodes = scope.nodes;
+    }
+    t->scheduled_before = placer->cluster->groups.v[t->group].scheduled_count;
+    t->placed = 0;
+    t->waits = false;
+    t->refused_early = !continues(placer, t, scope, t->member_count);
+    for (uint32_t i = 0; i < t->member_count && !t->refused_early; i++) {
+        struct mst_member *m = &t->members[i];
+        if (scope.keep_going && i > 0 && repeats_rejection(placer->cluster, m))
+            m->pick = m[-1].pick;
+        else
+            mst_placer_pick(placer, m->pod, scope, &m->pick);
+        t->waits = m->pick.code == MST_WAIT;
+        if (t->waits)
+            return;
+        const bool placed =
+            m->pick.code == MST_SUCCESS && mst_placer_assume(placer, m->pod, scope, &m->pick);
+        m->state = placed ? MST_MEMBER_PLACED : MST_MEMBER_REJECTED;
+        t->placed += placed;
+        if (m->pick.code == MST_ERROR) {
+            fail_with_member(placer, t, m);
+            return;
+        }
+        if (!continues(placer, t, scope, t->member_count - i - 1))
+            return;
+    }
+    if (t->code == MST_WAIT)
+        t->code = MST_UNSCHEDULABLE;
+}
+
+bool mst_place_again(const struct mst_placer *placer, struct mst_group_try *t,
+                     struct mst_scope scope)
+{
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        struct mst_member *m = &t->members[i];
+        if (m->state != MST_MEMBER_PLACED || mst_placer_assume(placer, m->pod, scope, &m->pick))
+            continue;
+        m->state = MST_MEMBER_REJECTED;
+        t->placed--;
+        fail_with_member(placer, t, m);
+        return false;
+    }
+    return true;
+}
+
+void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope)
+{
+    mst_place_members(placer, t, scope);
+    t->nothing_new = !t->waits && t->code == MST_SUCCESS && t->placed == 0;
+    if (t->nothing_new)
+        t->code = MST_UNSCHEDULABLE;
+}
+
+/* The recursion is as deep as the tree, which is validated before it is placed. */
+static struct mst_group_try clone_onto(const struct mst_group_try *t, struct mst_member *members,
+                                       struct mst_arena *arena)
+{
+    struct mst_group_try clone = {
+        .group = t->group,
+        .fw = t->fw,
+        .members = members,
+        .member_count = t->member_count,
+        .children = MST_NEW_N(arena, struct mst_group_try, t->child_count),
+        .child_count = t->child_count,
+    };
+    for (uint32_t i = 0; i < t->child_count; i++) {
+        const struct mst_group_try *child = &t->children[i];
+        clone.children[i] = clone_onto(child, members + (child->members - t->members), arena);
+    }
+    return clone;
+}
+
+struct mst_group_try *mst_group_try_clone(const struct mst_group_try *t, struct mst_arena *arena)
+{
+    struct mst_member *members = MST_NEW_N(arena, struct mst_member, t->member_count);
+    for (uint32_t i = 0; i < t->member_count; i++)
+        members[i].pod = t->members[i].pod;
+    struct mst_group_try *clone = MST_NEW(arena, struct mst_group_try);
+    *clone = clone_onto(t, members, arena);
+    return clone;
+}

@@ -1,0 +1,76 @@
+/*
+ * placement.h - places the members of a group. The scheduling cycle, preemption and explanations
+ * all call mst_place, so they cannot disagree.
+ *
+ * Every function works on the caller's open transaction. After a success the placed members are
+ * assumed on their nodes. After a failure the members' states describe the attempt that is
+ * reported, some of them may still be assumed, and the caller must call mst_placer_rollback.
+ *
+ * Not here:   effects, the queue, condition texts (cycle/).
+ * Source:     spec/scheduling.md 2.4.
+ */
+#ifndef MST_PLACEMENT_H
+#define MST_PLACEMENT_H
+
+#include "placement/placer.h"
+
+/* What happens to the nominatedNodeName of a pod that is not scheduled. */
+typedef enum { MST_NNN_KEEP, MST_NNN_CLEAR, MST_NNN_SET } mst_nnn;
+
+typedef enum { MST_MEMBER_UNTRIED, MST_MEMBER_PLACED, MST_MEMBER_REJECTED } mst_member_state;
+
+struct mst_member {
+    uint32_t pod;
+    mst_member_state state;
+    struct mst_pick pick;             /* placed: the node; rejected: message and slots */
+    const struct mst_node_set *nodes; /* where it was tried; preemption moves it only within */
+    mst_nnn nominated;                /* set by the cycle when the group is not scheduled */
+    mst_sym seat;                     /* with MST_NNN_SET */
+};
+
+/* One attempt for a PodGroup or a CompositePodGroup: its input, then its result. */
+struct mst_group_try {
+    uint32_t group;
+    const struct mst_framework *fw;
+    /* Pending pods in scheduling order. Those of a child are a slice of its parent's. */
+    struct mst_member *members;
+    uint32_t member_count;
+    struct mst_group_try *children; /* of a composite, in child order */
+    uint32_t child_count;
+
+    uint32_t scheduled_before; /* members that were assumed or bound already */
+    uint32_t placed;           /* members in state MST_MEMBER_PLACED */
+    bool refused_early;        /* before the first pod */
+    bool nothing_new;          /* feasible, but no pod was placed */
+    bool waits;                /* for extenders; the other results are undefined */
+    mst_code code;             /* MST_SUCCESS, MST_UNSCHEDULABLE, MST_ERROR */
+    struct mst_str text;       /* PlacementFeasible's, or the error's */
+
+    /* Set by the cycle at PodGroupPostFilter. */
+    bool evicting;       /* preemption found victims */
+    struct mst_str post; /* the plugin's message, or empty */
+    bool asks_what_if;   /* input: run preemption even if the policy is Never */
+};
+
+/* The whole algorithm for a root group. It fails if it places no new pod. */
+void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope);
+
+/* One pass over the members of a PodGroup, each on its best node. Replaces earlier results. */
+void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
+                       struct mst_scope scope);
+
+/* Runs PlacementFeasible and stores its code and text in `t`. False: the attempt cannot succeed. */
+bool mst_place_feasible(const struct mst_placer *placer, struct mst_group_try *t,
+                        struct mst_progress progress);
+
+/*
+ * Assumes the placed members of a result that was rolled back, without filtering them again.
+ * False: Reserve failed, and `t` holds the error.
+ */
+bool mst_place_again(const struct mst_placer *placer, struct mst_group_try *t,
+                     struct mst_scope scope);
+
+/* A new attempt with the same groups and pods as `t`, and no results. */
+struct mst_group_try *mst_group_try_clone(const struct mst_group_try *t, struct mst_arena *arena);
+
+#endif

@@ -1,0 +1,55 @@
+/*
+ * placer.c - see placer.h.
+ */
+#include "placement/placer.h"
+
+void mst_placer_pick(const struct mst_placer *placer, uint32_t pod, struct mst_scope scope,
+                     struct mst_pick *out)
+{
+    struct mst_evals *evals = placer->evals;
+    struct mst_pick_options options = { .ties = placer->ties,
+                                        .ranker = scope.ranker,
+                                        .nodes = scope.nodes };
+    struct mst_batch_ask batch;
+    if (placer->batch.batch) {
+        batch = placer->batch;
+        batch.signature = placer->signatures[pod];
+        options.batch = &batch;
+    }
+    evals->marks = placer->marks;
+    evals->plugin_marks = placer->plugin_marks;
+    mst_eval_pick_with(evals, placer->fw, pod, &options, placer->arena, out);
+    evals->marks = evals->plugin_marks = NULL;
+}
+
+bool mst_placer_assume(const struct mst_placer *placer, uint32_t pod, struct mst_scope scope,
+                       struct mst_pick *pick)
+{
+    mst_assert(pick->code == MST_SUCCESS);
+    mst_cluster_nominate(placer->cluster, pod, MST_SYM_NONE);
+    mst_cluster_place(placer->cluster, pod, pick->node);
+    mst_mark_begin(placer->marks, MST_PART_RESERVE);
+    mst_reserve(placer->reserves, placer->fw, pod, placer->arena);
+    mst_placer_sample(placer, MST_PART_RESERVE, MST_SUCCESS, NULL);
+    if (scope.ranker)
+        scope.ranker->placed(scope.ranker->ctx, pick->node);
+    return true;
+}
+
+void mst_placer_rollback(const struct mst_placer *placer, struct mst_scope scope,
+                         uint32_t savepoint)
+{
+    struct mst_cluster *cluster = placer->cluster;
+    for (uint32_t i = cluster->undo.n; i-- > savepoint;) {
+        const struct mst_undo undo = cluster->undo.v[i]; /* Unreserve may grow the log */
+        if (undo.kind != MST_UNDO_PLACE || cluster->pods.v[undo.pod].assigned ||
+            cluster->pods.v[undo.pod].assumed)
+            continue;
+        mst_mark_begin(placer->marks, MST_PART_UNRESERVE);
+        mst_unreserve(placer->reserves, undo.pod, true);
+        mst_placer_sample(placer, MST_PART_UNRESERVE, MST_SUCCESS, NULL);
+        if (scope.ranker)
+            scope.ranker->unplaced(scope.ranker->ctx, undo.node);
+    }
+    mst_txn_rollback(cluster, savepoint);
+}
