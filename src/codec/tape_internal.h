@@ -1,10 +1,10 @@
 /*
- * tape_internal.h - what the readers and writers of the codec share: UTF-8, duplicate keys,
- * numbers.
+ * tape_internal.h - what the readers and writers of the codec share: duplicate keys, numbers.
  */
 #ifndef MST_TAPE_INTERNAL_H
 #define MST_TAPE_INTERNAL_H
 
+#include "base/utf8.h"
 #include "codec/tape.h"
 
 #define MST_LIKELY(x) __builtin_expect(!!(x), 1)
@@ -24,56 +24,6 @@ static inline uint32_t mst_col(const char *line_begin, const char *p)
 
 /* For messages: at most MST_DIAG_KEY_MAX bytes, cut at a character. */
 struct mst_str mst_clip(struct mst_str s);
-
-/* Length of the UTF-8 sequence at p, 1 to 4; 0 if it is invalid or goes past `end`. p < end. */
-static inline uint32_t mst_utf8_len(const char *p, const char *end)
-{
-    const unsigned char *u = (const unsigned char *)p;
-    ptrdiff_t left = end - p;
-    if (u[0] < 0x80)
-        return 1;
-    if (left >= 2 && u[0] >= 0xC2 && u[0] <= 0xDF)
-        return (u[1] & 0xC0) == 0x80 ? 2 : 0;
-    if (left >= 3 && (u[0] & 0xF0) == 0xE0) {
-        unsigned char low = u[0] == 0xE0 ? 0xA0 : 0x80;  /* no overlong forms */
-        unsigned char high = u[0] == 0xED ? 0x9F : 0xBF; /* no surrogates */
-        return u[1] >= low && u[1] <= high && (u[2] & 0xC0) == 0x80 ? 3 : 0;
-    }
-    if (left >= 4 && u[0] >= 0xF0 && u[0] <= 0xF4) {
-        unsigned char low = u[0] == 0xF0 ? 0x90 : 0x80;
-        unsigned char high = u[0] == 0xF4 ? 0x8F : 0xBF; /* not above U+10FFFF */
-        return u[1] >= low && u[1] <= high && (u[2] & 0xC0) == 0x80 && (u[3] & 0xC0) == 0x80 ? 4
-                                                                                             : 0;
-    }
-    return 0;
-}
-
-/*
- * Appends code point `c` (not a surrogate, at most 0x10FFFF) to `out`; returns the bytes written.
- */
-static inline uint32_t mst_utf8_put(char *out, uint32_t c)
-{
-    if (c < 0x80) {
-        out[0] = (char)c;
-        return 1;
-    }
-    if (c < 0x800) {
-        out[0] = (char)(0xC0 | c >> 6);
-        out[1] = (char)(0x80 | (c & 0x3F));
-        return 2;
-    }
-    if (c < 0x10000) {
-        out[0] = (char)(0xE0 | c >> 12);
-        out[1] = (char)(0x80 | (c >> 6 & 0x3F));
-        out[2] = (char)(0x80 | (c & 0x3F));
-        return 3;
-    }
-    out[0] = (char)(0xF0 | c >> 18);
-    out[1] = (char)(0x80 | (c >> 12 & 0x3F));
-    out[2] = (char)(0x80 | (c >> 6 & 0x3F));
-    out[3] = (char)(0x80 | (c & 0x3F));
-    return 4;
-}
 
 /*
  * Makes the keys of a complete object unique: the last value wins, in the place of the first key,

@@ -1,0 +1,254 @@
+/*
+ * cel_internal.h - values, types and syntax trees of CEL.
+ *
+ * A type is a string in prefix notation, one letter per kind: "Ls" is list(string), "MsLi" is
+ * map(string, list(int)). "*" is dyn, and "_" is the open element type of an empty literal.
+ */
+#ifndef MST_CEL_INTERNAL_H
+#define MST_CEL_INTERNAL_H
+
+#include "cel/cel.h"
+
+enum {
+    CEL_BOOL = 'b',
+    CEL_INT = 'i',
+    CEL_UINT = 'u',
+    CEL_DOUBLE = 'd',
+    CEL_STRING = 's',
+    CEL_BYTES = 'y',
+    CEL_NULL = 'n',
+    CEL_LIST = 'L',
+    CEL_MAP = 'M',
+    CEL_OPTIONAL = 'O',
+    CEL_QUANTITY = 'q',
+    CEL_SEMVER = 'v',
+    CEL_TYPE = 'T',
+    CEL_DEVICE = 'D',
+    CEL_DYN = '*',
+    CEL_OPEN = '_',
+    CEL_ERROR = 'E',
+};
+
+/* ---- values (value.c) ---- */
+
+struct cel_quantity;
+struct cel_semver;
+
+struct cel_value {
+    char kind;
+    bool open;   /* a map in which every missing key has an empty map */
+    bool sum;    /* a result of add() or sub(): Kubernetes fails on it to the right of == */
+    uint32_t at; /* an error's offset in the expression */
+    union {
+        int64_t i; /* int, bool, and the kind that a type value names */
+        uint64_t u;
+        double d;
+        struct mst_str s; /* string, bytes, error */
+        struct {          /* list; optional: 0 or 1 element; map: keys and values alternate */
+            struct cel_value *v;
+            size_t n;
+        };
+        const struct cel_quantity *quantity;
+        const struct cel_semver *semver;
+    };
+};
+
+struct cel_node;
+
+/* The state of one evaluation. */
+struct cel_run {
+    struct mst_arena *arena;
+    struct cel_value *variables; /* by slot; 0 is `device` */
+    const struct cel_node *node; /* being evaluated */
+    uint64_t cost;
+};
+
+#define CEL_NO_KEY "no such key: "
+
+static inline struct cel_value cel_bool(bool b)
+{
+    return (struct cel_value){ .kind = CEL_BOOL, .i = b };
+}
+
+static inline struct cel_value cel_int(int64_t i)
+{
+    return (struct cel_value){ .kind = CEL_INT, .i = i };
+}
+
+static inline struct cel_value cel_double(double d)
+{
+    return (struct cel_value){ .kind = CEL_DOUBLE, .d = d };
+}
+
+static inline struct cel_value cel_string(const char *p, size_t n)
+{
+    return (struct cel_value){ .kind = CEL_STRING, .s = { p ? p : "", n } };
+}
+
+static inline bool cel_is_number(char kind)
+{
+    return kind == CEL_INT || kind == CEL_UINT || kind == CEL_DOUBLE;
+}
+
+/* The value of an int, a uint or a bool. */
+static inline __int128 cel_integer(struct cel_value a)
+{
+    return a.kind == CEL_UINT ? (__int128)a.u : (__int128)a.i;
+}
+
+/* Counts steps. False once the limit is exceeded; the result is then discarded. */
+static inline bool cel_charge(struct cel_run *run, uint64_t steps)
+{
+    run->cost += MST_MIN(steps, (uint64_t)MST_CEL_COST_MAX + 1);
+    return run->cost <= MST_CEL_COST_MAX;
+}
+
+/* Errors are values, because && and || can absorb them. */
+struct cel_value mst_cel_error(struct cel_run *run, const char *format, ...) MST_PRINTF(2, 3);
+struct cel_value mst_cel_no_overload(struct cel_run *run);
+struct cel_value mst_cel_over_limit(struct cel_run *run);
+/* An empty list, map or optional with space for `capacity` values, already charged for. */
+struct cel_value mst_cel_collection(struct cel_run *run, char kind, size_t capacity);
+struct cel_value mst_cel_some(struct cel_run *run, struct cel_value value);
+struct cel_value mst_cel_string_copy(struct cel_run *run, struct mst_str text);
+/* A bool, or an error where a quantity or version meets another kind. */
+struct cel_value mst_cel_equal(struct cel_run *run, struct cel_value a, struct cel_value b);
+/* -1, 0 or 1, or an error for kinds without an order. */
+struct cel_value mst_cel_compare(struct cel_run *run, struct cel_value a, struct cel_value b);
+/* The first equal element of a list or key of a map, or NULL. */
+struct cel_value *mst_cel_find(struct cel_run *run, struct cel_value in, struct cel_value wanted);
+
+/* The value of `device` (device.c). */
+struct cel_value mst_cel_device_value(struct cel_run *run, const struct mst_cel_device *device);
+
+/* ---- functions (fn_*.c) ---- */
+
+typedef struct cel_value cel_function(struct cel_run *run, const struct cel_value *args,
+                                      int variant);
+
+/*
+ * A method's name starts with "." and its receiver is the first parameter. Type variables: A and B
+ * stand for any type, N for one numeric type, C for one ordered type. "#" accepts any number.
+ */
+struct cel_overload {
+    const char *name, *parameters, *result;
+    cel_function *call;
+    int variant;
+};
+
+enum { CEL_ARGUMENTS_MAX = 4 }; /* unused ones are passed with kind 0 */
+
+/* Each table ends with an entry without a name. */
+extern const struct cel_overload mst_cel_operators[], mst_cel_conversions[], mst_cel_strings[],
+    mst_cel_lists[], mst_cel_quantities[], mst_cel_semvers[], mst_cel_regexes[];
+
+/* Constructors and orders of the two Kubernetes types. */
+struct cel_value mst_cel_quantity(struct cel_run *run, struct mst_str text);
+int mst_cel_quantity_order(const struct cel_quantity *a, const struct cel_quantity *b);
+struct cel_value mst_cel_semver(struct cel_run *run, struct mst_str text);
+int mst_cel_semver_order(const struct cel_semver *a, const struct cel_semver *b);
+/* string(x), int(x) and so on, for a scalar. */
+struct cel_value mst_cel_convert(struct cel_run *run, const struct cel_value *args, int kind);
+/* A compiled pattern in the arena; NULL on failure. */
+const void *mst_cel_regex_compile(struct mst_arena *arena, struct mst_str pattern,
+                                  struct mst_err *err);
+
+/* ---- syntax trees ---- */
+
+typedef enum {
+    CEL_LITERAL,
+    CEL_VARIABLE,
+    CEL_SELECT,   /* operand, field name as a literal */
+    CEL_INDEX,    /* operand, key */
+    CEL_HAS,      /* as CEL_SELECT */
+    CEL_CALL,     /* arguments */
+    CEL_NEW_LIST, /* elements */
+    CEL_NEW_MAP,  /* keys and values in turn */
+    CEL_AND,
+    CEL_OR,
+    CEL_IF,
+    CEL_OR_ELSE, /* optional, alternative */
+    CEL_MACRO,   /* range, [filter,] body */
+} cel_operation;
+
+typedef enum {
+    CEL_ALL,
+    CEL_EXISTS,
+    CEL_EXISTS_ONE,
+    CEL_FILTER,
+    CEL_TO_LIST,
+    CEL_TO_MAP,
+    CEL_TO_ENTRIES,
+    CEL_SORT_BY,
+    CEL_BIND,
+    CEL_OPT_MAP,
+    CEL_OPT_FLAT_MAP,
+} cel_macro;
+
+enum { CEL_OVERLOADS_MAX = 8 };
+
+struct cel_node {
+    cel_operation operation;
+    uint32_t at, height;
+    struct mst_str name; /* of a variable or function */
+    struct cel_node **children;
+    uint32_t count;
+    bool optional;       /* a.?b, a[?b]; CEL_OR_ELSE: the result stays optional */
+    bool optional_entry; /* [?this], {?key: this} */
+    struct cel_value literal;
+    /* Set by the checker. */
+    const char *type;
+    cel_macro macro;
+    uint32_t slot, variable_count;
+    const struct cel_overload *overloads[CEL_OVERLOADS_MAX];
+    uint32_t overload_count;
+    const void *regex; /* a literal pattern, compiled */
+};
+
+/* The state of one compilation. Only the first failure is kept. */
+struct cel_compiler {
+    struct mst_arena *arena;
+    struct mst_str text;
+    struct mst_str failure;
+    uint32_t failure_at, slot_count;
+};
+
+/* Records a failure and returns NULL (program.c). */
+void *mst_cel_reject(struct cel_compiler *compiler, uint32_t at, const char *format, ...)
+    MST_PRINTF(3, 4);
+
+struct cel_token {
+    enum { CEL_TOKEN_END, CEL_TOKEN_SYMBOL, CEL_TOKEN_NAME, CEL_TOKEN_LITERAL } kind;
+    uint32_t at;
+    struct mst_str text;
+    struct cel_value literal; /* an int holds its magnitude in `u` */
+};
+
+/* The token at or after `at`; CEL_TOKEN_END after a failure (lex.c). */
+struct cel_token mst_cel_lex(struct cel_compiler *compiler, uint32_t at);
+/* NULL after a failure (parse.c). */
+struct cel_node *mst_cel_parse(struct cel_compiler *compiler);
+/* Resolves macros, variables and overloads. The type, or NULL after a failure (check.c). */
+const char *mst_cel_check(struct cel_compiler *compiler, struct cel_node *root);
+/* Evaluates a checked tree (eval.c, macros.c). */
+struct cel_value mst_cel_eval(struct cel_run *run, const struct cel_node *node);
+struct cel_value mst_cel_eval_macro(struct cel_run *run, const struct cel_node *node);
+/* Folds one more operand into && (decisive: false) or || (true). True if that decides it. */
+bool mst_cel_fold_logic(struct cel_run *run, struct cel_value *result, struct cel_value operand,
+                        bool decisive);
+/* The elements in the order of their keys (fn_lists.c). */
+struct cel_value mst_cel_sort_by(struct cel_run *run, struct cel_value list, struct cel_value keys);
+
+/* ---- types (types.c); a type needs no terminator ---- */
+
+int mst_cel_type_length(const char *type);
+const char *mst_cel_kind_name(char kind);
+/* The most general of two compatible types, or NULL. `strict`: dyn matches only dyn. */
+const char *mst_cel_type_join(struct mst_arena *arena, const char *a, const char *b, bool strict);
+/* The result type if the overload accepts the call's argument types, or NULL. */
+const char *mst_cel_overload_type(struct mst_arena *arena, const struct cel_overload *overload,
+                                  const struct cel_node *call);
+/* Whether it accepts these values. */
+bool mst_cel_overload_accepts(const struct cel_overload *overload, const struct cel_value *args);
+
+#endif

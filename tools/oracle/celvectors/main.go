@@ -1,0 +1,86 @@
+// Command celvectors generates device selectors and prints what Kubernetes' own compiler makes of
+// each: "true", "false" or "error", a tab, and the expression. tests/golden/test_cel_vectors.c
+// evaluates the same lines on the same device.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand"
+	"regexp"
+	"strconv"
+	"strings"
+
+	resourceapi "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/dynamic-resource-allocation/cel"
+)
+
+var device = cel.Device{
+	Driver: "gpu.io",
+	Attributes: map[resourceapi.QualifiedName]resourceapi.DeviceAttribute{
+		"model":       {StringValue: new("H100 80GB")},
+		"index":       {IntValue: new(int64(3))},
+		"mig":         {BoolValue: new(true)},
+		"cuda":        {VersionValue: new("12.4.0-rc.1")},
+		"links":       {IntValues: []int64{2, 0, 1}},
+		"modes":       {StringValues: []string{"a", "ab"}},
+		"pci.io/root": {StringValue: new("pci0")},
+	},
+	Capacity: map[resourceapi.QualifiedName]resourceapi.DeviceCapacity{
+		"memory": {Value: resource.MustParse("80Gi")},
+		"share":  {Value: resource.MustParse("500m")},
+	},
+}
+
+var hole = regexp.MustCompile(`@\w`)
+
+// expand fills the holes of a random production. A few get the wrong type, to test the checker.
+func expand(rng *rand.Rand, kind byte, depth int) string {
+	choices := grammar[kind].leaves
+	if depth > 0 && rng.Intn(8) > 0 && grammar[kind].inner != "" {
+		choices = grammar[kind].inner
+	}
+	list := strings.Split(choices, ";")
+	return hole.ReplaceAllStringFunc(strings.TrimSpace(list[rng.Intn(len(list))]), func(h string) string {
+		wanted := h[1]
+		if grammar[wanted].inner != "" && rng.Intn(40) == 0 {
+			const kinds = "biudsqvISoaaa"
+			wanted = kinds[rng.Intn(len(kinds))]
+		}
+		return expand(rng, wanted, depth-1)
+	})
+}
+
+func result(expression string) (outcome string) {
+	// cel-go panics while it compiles an optional entry of dynamic type, as in [?dyn(1)].
+	defer func() {
+		if recover() != nil {
+			outcome = "error"
+		}
+	}()
+	compiler := cel.GetCompiler(cel.Features{EnableConsumableCapacity: true})
+	compiled := compiler.CompileCELExpression(expression, cel.Options{DisableCostEstimation: true})
+	if compiled.Error != nil {
+		return "error"
+	}
+	matches, _, err := compiled.DeviceMatches(context.Background(), device)
+	if err != nil {
+		return "error"
+	}
+	return strconv.FormatBool(matches)
+}
+
+func main() {
+	count := flag.Int("count", 5000, "number of distinct expressions")
+	seed := flag.Int64("seed", 1, "seed of the generator")
+	flag.Parse()
+	rng := rand.New(rand.NewSource(*seed))
+	for seen := map[string]bool{}; len(seen) < *count; {
+		if expression := expand(rng, 'b', 1+rng.Intn(3)); !seen[expression] {
+			seen[expression] = true
+			fmt.Printf("%s\t%s\n", result(expression), expression)
+		}
+	}
+}
