@@ -132,11 +132,12 @@ static void read_plugins(const struct reader *r, const struct mst_value *v, stru
 static void check_args(const struct reader *r, const struct mst_cfg_args *args, struct mst_str path)
 {
     const bool removed = mst_cfg_plugin_removed(args->name);
+    const struct mst_plugin *plugin = mst_args_plugin(r->registry, args->name);
     if (removed) {
         mst_cfg_invalid(&r->rd, args->at, path, mst_cfg_quote(&r->rd, args->name),
                         "was invalid in version \"" VERSION
                         "\" (KubeSchedulerConfiguration is version \"" VERSION "\")");
-    } else if (mst_args_known(args->name)) {
+    } else if (plugin) {
         const struct mst_args_reader reader = {
             .syms = r->syms,
             .arena = r->rd.arena,
@@ -145,7 +146,7 @@ static void check_args(const struct reader *r, const struct mst_cfg_args *args, 
             .own_fields = !r->config->upstream,
             .path = mst_at_key(&r->rd, path, "args"),
         };
-        mst_args_check(&reader, args->name, args->args);
+        mst_args_check(&reader, plugin, args->args);
     } else if (mst_cfg_plugin_known(r->registry, args->name)) {
         mst_diag_add(r->rd.diags, MST_DIAG_WARNING, args->at,
                      "%.*s: plugin %.*s takes no args, they have no effect", MST_ARG(path),
@@ -402,7 +403,7 @@ static bool check_kind(const struct reader *r, const struct mst_value *root)
     else if (mst_str_is(version, VERSION) && mst_str_is(kind, "KubeSchedulerConfiguration"))
         return true;
     else if (mst_str_is(version, VERSION) && kind.n > 4 &&
-             mst_args_known((struct mst_str){ kind.p, kind.n - 4 }) &&
+             mst_args_plugin(r->registry, (struct mst_str){ kind.p, kind.n - 4 }) &&
              memcmp(kind.p + kind.n - 4, "Args", 4) == 0)
         mst_cfg_error(&r->rd, root,
                       "couldn't decode as KubeSchedulerConfiguration, got " VERSION ", Kind=%.*s: ",

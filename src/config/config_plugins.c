@@ -180,14 +180,13 @@ static uint32_t points_of_linked(const struct mst_plugin *p)
         { MST_POINT_PRE_BIND, PRE_BIND },
         { MST_POINT_BIND, BIND },
         { MST_POINT_POST_BIND, POST_BIND },
-        { MST_POINT_POST_FILTER, POST_FILTER },
-        { MST_POINT_POD_GROUP_POST_FILTER, GROUP_POST_FILTER },
-        { MST_POINT_PLACEMENT_GENERATE, PLACEMENT_GENERATE },
-        { MST_POINT_PLACEMENT_SCORE, PLACEMENT_SCORE },
     };
     uint32_t at = (p->pre_enqueue ? PRE_ENQUEUE : 0) | (p->pre_filter ? PRE_FILTER : 0) |
                   (p->filter ? FILTER : 0) | (p->pre_score ? PRE_SCORE : 0) |
-                  (p->score ? SCORE : 0);
+                  (p->score ? SCORE : 0) | (p->post_filter ? POST_FILTER : 0) |
+                  (p->group_post_filter ? GROUP_POST_FILTER : 0) |
+                  (p->placement_generate ? PLACEMENT_GENERATE : 0) |
+                  (p->placement_score ? PLACEMENT_SCORE : 0);
     for (size_t i = 0; i < MST_COUNT(bits); i++)
         if (p->points & bits[i].bit)
             at |= bits[i].points;
@@ -222,7 +221,8 @@ static void default_set(const struct mst_config *config, const struct mst_regist
     for (uint32_t i = 0; i < registry->n; i++) {
         const struct mst_plugin *p = registry->v[i];
         const struct mst_str name = mst_str_of(p->name);
-        if (!find_in_tree(name) && (!p->gate || gate_is_on(&config->gates, p->gate)))
+        if (!find_in_tree(name) && !(p->extension && config->upstream) &&
+            (!p->gate || gate_is_on(&config->gates, p->gate)))
             push(out, (struct mst_cfg_entry){ name, p->default_weight, NULL });
     }
 }

@@ -2,7 +2,7 @@
  * plugin_args.c - pluginConfig's `args`: decoded strictly, completed with the defaults, checked.
  *
  * Owns:       nothing: values live in the reader's arena.
- * Invariants: args of plugins that are not linked in are checked as strictly as the others.
+ * Not here:   the fields of each plugin, which its check_args and print_args hooks handle.
  * Source:     spec/plugins.md 6.4; kubernetes v1.37 pkg/scheduler/apis/config/validation
  *             (validation_pluginargs.go), v1/defaults.go.
  */
@@ -11,17 +11,12 @@
 #include "api/api.h"
 #include "config/config_internal.h"
 
-static struct mst_reading reading_of(const struct mst_args_reader *r)
-{
-    return (struct mst_reading){ .arena = r->arena, .diags = r->diags };
-}
-
 /* ---- parts that several args share ---- */
 
-static mst_sym_list read_syms(const struct mst_args_reader *r, const struct mst_value *object,
-                              struct mst_str path, const char *key)
+mst_sym_list mst_args_syms(const struct mst_args_reader *r, const struct mst_value *object,
+                           struct mst_str path, const char *key)
 {
-    const struct mst_reading rd = reading_of(r);
+    const struct mst_reading rd = mst_args_reading(r);
     const struct mst_value *list = mst_cfg_list(&rd, object, path, key);
     mst_sym_list out = { 0 };
     if (!list)
@@ -37,20 +32,15 @@ static mst_sym_list read_syms(const struct mst_args_reader *r, const struct mst_
     return out;
 }
 
-struct resource_list {
-    struct mst_resource_weight *v;
-    uint32_t n;
-};
-
 /* Absent or empty: cpu and memory, weight 1. A weight of 0 becomes 1. */
-static struct resource_list read_resources(const struct mst_args_reader *r,
-                                           const struct mst_value *object, struct mst_str path)
+mst_resource_weights mst_args_resources(const struct mst_args_reader *r,
+                                        const struct mst_value *object, struct mst_str path)
 {
     static const char *const fields[] = { "name", "weight" };
-    const struct mst_reading rd = reading_of(r);
+    const struct mst_reading rd = mst_args_reading(r);
     const struct mst_value *list = object ? mst_cfg_list(&rd, object, path, "resources") : NULL;
     const struct mst_str at = mst_at_key(&rd, path, "resources");
-    struct resource_list out = {
+    mst_resource_weights out = {
         .v = MST_NEW_N(r->arena, struct mst_resource_weight, list && list->n ? list->n : 2),
     };
     if (!list || list->n == 0) {
@@ -76,7 +66,7 @@ static struct resource_list read_resources(const struct mst_args_reader *r,
 void mst_args_shape_check(const struct mst_args_reader *r, const struct mst_value *at,
                           const mst_shape *shape, struct mst_str path)
 {
-    const struct mst_reading rd = reading_of(r);
+    const struct mst_reading rd = mst_args_reading(r);
     if (shape->n == 0) {
         mst_cfg_required(&rd, at, path, "at least one point must be specified");
         return;
@@ -104,7 +94,7 @@ mst_shape mst_args_shape(const struct mst_args_reader *r, const struct mst_value
                          struct mst_str path)
 {
     static const char *const fields[] = { "utilization", "score" };
-    const struct mst_reading rd = reading_of(r);
+    const struct mst_reading rd = mst_args_reading(r);
     const struct mst_value *list = mst_cfg_list(&rd, object, path, "shape");
     const struct mst_str at = mst_at_key(&rd, path, "shape");
     mst_shape out = { 0 };
@@ -121,341 +111,6 @@ mst_shape mst_args_shape(const struct mst_args_reader *r, const struct mst_value
         (void)mst_cfg_int(&rd, v, element, "score", 32, &p->score);
     }
     return out;
-}
-
-/* ---- NodeResourcesFitArgs ---- */
-
-static const struct {
-    const char *name;
-    mst_scoring_strategy strategy;
-} strategies[] = {
-    { "LeastAllocated", MST_LEAST_ALLOCATED },
-    { "MostAllocated", MST_MOST_ALLOCATED },
-    { "RequestedToCapacityRatio", MST_REQUESTED_TO_CAPACITY_RATIO },
-};
-
-static bool read_strategy_type(const struct mst_reading *rd, const struct mst_value *v,
-                               struct mst_str path, struct mst_fit_args *out)
-{
-    struct mst_str type = MST_STR("");
-    (void)mst_cfg_str(rd, v, path, "type", &type);
-    for (size_t i = 0; i < MST_COUNT(strategies); i++) {
-        if (mst_str_is(type, strategies[i].name)) {
-            out->strategy = strategies[i].strategy;
-            return true;
-        }
-    }
-    mst_cfg_error(rd, v,
-                  "%.*s: Unsupported value: %.*s: supported values: \"LeastAllocated\", "
-                  "\"MostAllocated\", \"RequestedToCapacityRatio\"",
-                  MST_ARG(mst_at_key(rd, path, "type")), MST_ARG(mst_cfg_quote(rd, type)));
-    return false;
-}
-
-static void read_ratio(const struct mst_args_reader *r, const struct mst_value *v,
-                       struct mst_str path, bool is_ratio, struct mst_fit_args *out)
-{
-    static const char *const fields[] = { "shape" };
-    const struct mst_reading rd = reading_of(r);
-    const struct mst_value *ratio = mst_value_get(v, "requestedToCapacityRatio");
-    const struct mst_str at = mst_at_key(&rd, path, "requestedToCapacityRatio");
-    if (!ratio || ratio->type == MST_NULL) {
-        if (is_ratio)
-            mst_cfg_required(&rd, v, at, "must be specified when type is RequestedToCapacityRatio");
-        return;
-    }
-    if (!mst_cfg_object(&rd, ratio, at, fields, MST_COUNT(fields)))
-        return;
-    out->shape = mst_args_shape(r, ratio, at);
-    if (is_ratio)
-        mst_args_shape_check(r, ratio, &out->shape, mst_at_key(&rd, at, "shape"));
-    else
-        mst_cfg_error(&rd, ratio,
-                      "%.*s: Forbidden: must be nil when type is not RequestedToCapacityRatio",
-                      MST_ARG(at));
-}
-
-static void read_strategy(const struct mst_args_reader *r, const struct mst_value *args,
-                          struct mst_fit_args *out)
-{
-    static const char *const fields[] = { "type", "resources", "requestedToCapacityRatio" };
-    const struct mst_reading rd = reading_of(r);
-    const struct mst_value *v = args ? mst_value_get(args, "scoringStrategy") : NULL;
-    const struct mst_str path = mst_at_key(&rd, r->path, "scoringStrategy");
-    const bool given = mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields));
-    const struct resource_list resources = read_resources(r, given ? v : NULL, path);
-    out->strategy = MST_LEAST_ALLOCATED;
-    out->resources.v = resources.v;
-    out->resources.n = resources.n;
-    if (!given)
-        return;
-    const bool known = read_strategy_type(&rd, v, path, out);
-    for (uint32_t i = 0; i < resources.n; i++) {
-        const struct mst_resource_weight *w = &resources.v[i];
-        if (w->weight > 0 && w->weight <= 100)
-            continue;
-        const struct mst_str detail =
-            mst_arena_printf(r->arena, "resource weight of %.*s not in valid range (0, 100]",
-                             MST_ARG(mst_sym_str(r->syms, w->name)));
-        const struct mst_str at = mst_at_index(&rd, mst_at_key(&rd, path, "resources"), i);
-        mst_cfg_invalid_int(&rd, v, mst_at_key(&rd, at, "weight"), w->weight, detail.p);
-    }
-    read_ratio(r, v, path, known && out->strategy == MST_REQUESTED_TO_CAPACITY_RATIO, out);
-}
-
-void mst_args_fit(const struct mst_args_reader *r, const struct mst_value *args,
-                  struct mst_fit_args *out)
-{
-    static const char *const fields[] = { "apiVersion", "kind", "ignoredResources",
-                                          "ignoredResourceGroups", "scoringStrategy" };
-    const struct mst_reading rd = reading_of(r);
-    *out = (struct mst_fit_args){ 0 };
-    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
-        args = NULL;
-    if (args) {
-        out->ignored_resources = read_syms(r, args, r->path, "ignoredResources");
-        out->ignored_groups = read_syms(r, args, r->path, "ignoredResourceGroups");
-    }
-    struct mst_str path = mst_at_key(&rd, r->path, "ignoredResources");
-    for (uint32_t i = 0; i < out->ignored_resources.n; i++)
-        mst_cfg_label_key(&rd, args, mst_at_index(&rd, path, i),
-                          mst_sym_str(r->syms, out->ignored_resources.v[i]));
-    path = mst_at_key(&rd, r->path, "ignoredResourceGroups");
-    for (uint32_t i = 0; i < out->ignored_groups.n; i++) {
-        const struct mst_str group = mst_sym_str(r->syms, out->ignored_groups.v[i]);
-        const struct mst_str at = mst_at_index(&rd, path, i);
-        if (memchr(group.p, '/', group.n))
-            mst_cfg_invalid(&rd, args, at, mst_cfg_quote(&rd, group),
-                            "resource group name can't contain '/'");
-        mst_cfg_label_key(&rd, args, at, group);
-    }
-    read_strategy(r, args, out);
-}
-
-/* ---- NodeResourcesBalancedAllocationArgs ---- */
-
-void mst_args_balanced(const struct mst_args_reader *r, const struct mst_value *args,
-                       struct mst_balanced_args *out)
-{
-    static const char *const fields[] = { "apiVersion", "kind", "resources" };
-    const struct mst_reading rd = reading_of(r);
-    *out = (struct mst_balanced_args){ 0 };
-    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
-        args = NULL;
-    const struct resource_list resources = read_resources(r, args, r->path);
-    out->resources.v = resources.v;
-    out->resources.n = resources.n;
-    const struct mst_str path = mst_at_key(&rd, r->path, "resources");
-    for (uint32_t i = 0; i < resources.n; i++) {
-        const struct mst_str at = mst_at_index(&rd, path, i);
-        bool repeated = false;
-        for (uint32_t j = 0; j < i && !repeated; j++)
-            repeated = resources.v[j].name == resources.v[i].name;
-        if (repeated)
-            mst_cfg_error(&rd, args, "%.*s: Duplicate value: %.*s",
-                          MST_ARG(mst_at_key(&rd, at, "name")),
-                          MST_ARG(mst_cfg_quote(&rd, mst_sym_str(r->syms, resources.v[i].name))));
-        if (resources.v[i].weight != 1)
-            mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, at, "weight"), resources.v[i].weight,
-                                "must be 1");
-    }
-}
-
-/* ---- DefaultPreemptionArgs ---- */
-
-/* What profile muster adds: how the victims are chosen. */
-static void read_search(const struct mst_args_reader *r, const struct mst_value *args,
-                        struct mst_preemption_args *out)
-{
-    const struct mst_reading rd = reading_of(r);
-    struct mst_str policy = MST_STR("Importance");
-    out->improve = true;
-    out->search_steps = MST_SEARCH_STEPS;
-    if (!args)
-        return;
-    (void)mst_cfg_bool(&rd, args, r->path, "improve", &out->improve);
-    (void)mst_cfg_int(&rd, args, r->path, "searchBudget", 64, &out->search_steps);
-    (void)mst_cfg_str(&rd, args, r->path, "victimPolicy", &policy);
-    (void)mst_cfg_bool(&rd, args, r->path, "gangFirst", &out->gang_first);
-    if (out->search_steps < 0)
-        mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, "searchBudget"), out->search_steps,
-                            "not in valid range [0, inf)");
-    out->smallest = mst_str_is(policy, "Smallest");
-    if (!out->smallest && !mst_str_is(policy, "Importance"))
-        mst_cfg_error(&rd, args,
-                      "%.*s: Unsupported value: %.*s: supported values: \"Importance\", "
-                      "\"Smallest\"",
-                      MST_ARG(mst_at_key(&rd, r->path, "victimPolicy")),
-                      MST_ARG(mst_cfg_quote(&rd, policy)));
-    if (out->gang_first && (out->smallest || !out->improve))
-        mst_cfg_error(&rd, args,
-                      "%.*s: Invalid value: true: needs victimPolicy \"Importance\" and improve",
-                      MST_ARG(mst_at_key(&rd, r->path, "gangFirst")));
-}
-
-void mst_args_preemption(const struct mst_args_reader *r, const struct mst_value *args,
-                         struct mst_preemption_args *out)
-{
-    static const char *const fields[] = { "apiVersion",
-                                          "kind",
-                                          "minCandidateNodesPercentage",
-                                          "minCandidateNodesAbsolute",
-                                          "improve",
-                                          "searchBudget",
-                                          "victimPolicy",
-                                          "gangFirst" };
-    const struct mst_reading rd = reading_of(r);
-    const uint32_t known = r->own_fields ? MST_COUNT(fields) : 4;
-    *out = (struct mst_preemption_args){ .candidates_percent = 10, .candidates_min = 100 };
-    if (args && !mst_cfg_object(&rd, args, r->path, fields, known))
-        args = NULL;
-    if (args) {
-        (void)mst_cfg_int(&rd, args, r->path, fields[2], 32, &out->candidates_percent);
-        (void)mst_cfg_int(&rd, args, r->path, fields[3], 32, &out->candidates_min);
-    }
-    if (r->own_fields)
-        read_search(r, args, out);
-    const struct mst_str percentage_at = mst_at_key(&rd, r->path, fields[2]);
-    const struct mst_str absolute_at = mst_at_key(&rd, r->path, fields[3]);
-    const int64_t percentage = out->candidates_percent, absolute = out->candidates_min;
-    if (percentage < 0 || percentage > 100)
-        mst_cfg_invalid_int(&rd, args, percentage_at, percentage, "not in valid range [0, 100]");
-    if (absolute < 0)
-        mst_cfg_invalid_int(&rd, args, absolute_at, absolute, "not in valid range [0, inf)");
-    if (percentage == 0 && absolute == 0) {
-        mst_cfg_invalid_int(&rd, args, percentage_at, 0,
-                            "cannot be zero at the same time as minCandidateNodesAbsolute");
-        mst_cfg_invalid_int(&rd, args, absolute_at, 0,
-                            "cannot be zero at the same time as minCandidateNodesPercentage");
-    }
-}
-
-/* ---- NodeAffinityArgs ---- */
-
-static mst_selector_op op_of(struct mst_str text)
-{
-    static const struct {
-        const char *text;
-        mst_selector_op op;
-    } ops[] = {
-        { "In", MST_OP_IN }, { "NotIn", MST_OP_NOT_IN },
-        { "Gt", MST_OP_GT }, { "Exists", MST_OP_EXISTS },
-        { "Lt", MST_OP_LT }, { "DoesNotExist", MST_OP_DOES_NOT_EXIST },
-    };
-    for (size_t i = 0; i < MST_COUNT(ops); i++)
-        if (mst_str_is(text, ops[i].text))
-            return ops[i].op;
-    return MST_OP_INVALID;
-}
-
-static mst_requirements read_requirements(const struct mst_args_reader *r,
-                                          const struct mst_value *term, struct mst_str path,
-                                          const char *key)
-{
-    static const char *const fields[] = { "key", "operator", "values" };
-    const struct mst_reading rd = reading_of(r);
-    const struct mst_value *list = mst_cfg_list(&rd, term, path, key);
-    const struct mst_str at = mst_at_key(&rd, path, key);
-    mst_requirements out = { 0 };
-    if (!list)
-        return out;
-    out.v = MST_NEW_N(r->arena, struct mst_requirement, list->n);
-    uint32_t i = 0;
-    MST_EACH_ELEMENT (v, list) {
-        const struct mst_str element = mst_at_index(&rd, at, i++);
-        struct mst_requirement *q = &out.v[out.n++];
-        struct mst_str name = MST_STR("");
-        q->op_text = MST_STR("");
-        if (mst_cfg_object(&rd, v, element, fields, MST_COUNT(fields))) {
-            (void)mst_cfg_str(&rd, v, element, "key", &name);
-            (void)mst_cfg_str(&rd, v, element, "operator", &q->op_text);
-            q->values = read_syms(r, v, element, "values");
-        }
-        q->key = mst_sym_of(r->syms, name);
-        q->op_text = mst_arena_str(r->arena, q->op_text);
-        q->op = op_of(q->op_text);
-    }
-    return out;
-}
-
-static void read_term(const struct mst_args_reader *r, const struct mst_value *v,
-                      struct mst_str path, struct mst_node_selector_term *out)
-{
-    static const char *const fields[] = { "matchExpressions", "matchFields" };
-    const struct mst_reading rd = reading_of(r);
-    if (!mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields)))
-        return;
-    out->match_expressions = read_requirements(r, v, path, "matchExpressions");
-    out->match_fields = read_requirements(r, v, path, "matchFields");
-    const struct mst_str error = mst_node_term_error(r->syms, out, r->arena);
-    if (error.p)
-        mst_cfg_error(&rd, v, error.n && error.p[0] == '[' ? "%.*s: %.*s" : "%.*s.%.*s",
-                      MST_ARG(path), MST_ARG(error));
-}
-
-static void read_required(const struct mst_args_reader *r, const struct mst_value *v,
-                          struct mst_str path, struct mst_node_selector *out)
-{
-    static const char *const fields[] = { "nodeSelectorTerms" };
-    const struct mst_reading rd = reading_of(r);
-    if (!mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields)))
-        return;
-    out->set = true;
-    const struct mst_value *list = mst_cfg_list(&rd, v, path, "nodeSelectorTerms");
-    const struct mst_str at = mst_at_key(&rd, path, "nodeSelectorTerms");
-    if (!list)
-        return;
-    out->terms.v = MST_NEW_N(r->arena, struct mst_node_selector_term, list->n);
-    MST_EACH_ELEMENT (term, list) {
-        const uint32_t i = out->terms.n++;
-        read_term(r, term, mst_at_index(&rd, at, i), &out->terms.v[i]);
-    }
-}
-
-static void read_preferred(const struct mst_args_reader *r, const struct mst_value *affinity,
-                           struct mst_str path, struct mst_node_affinity *out)
-{
-    static const char *const fields[] = { "weight", "preference" };
-    static const char key[] = "preferredDuringSchedulingIgnoredDuringExecution";
-    const struct mst_reading rd = reading_of(r);
-    const struct mst_value *list = mst_cfg_list(&rd, affinity, path, key);
-    const struct mst_str at = mst_at_key(&rd, path, key);
-    if (!list)
-        return;
-    out->preferred_set = true;
-    out->preferred.v = MST_NEW_N(r->arena, struct mst_preferred_node, list->n);
-    MST_EACH_ELEMENT (v, list) {
-        const uint32_t i = out->preferred.n++;
-        const struct mst_str element = mst_at_index(&rd, at, i);
-        struct mst_preferred_node *p = &out->preferred.v[i];
-        if (!mst_cfg_object(&rd, v, element, fields, MST_COUNT(fields)))
-            continue;
-        (void)mst_cfg_int(&rd, v, element, "weight", 32, &p->weight);
-        /* Upstream names the list's element as the place of a term's errors. */
-        read_term(r, mst_value_get(v, "preference"), element, &p->preference);
-    }
-}
-
-void mst_args_node_affinity(const struct mst_args_reader *r, const struct mst_value *args,
-                            struct mst_node_affinity_args *out)
-{
-    static const char *const fields[] = { "apiVersion", "kind", "addedAffinity" };
-    static const char required[] = "requiredDuringSchedulingIgnoredDuringExecution";
-    static const char *const affinity_fields[] = {
-        required, "preferredDuringSchedulingIgnoredDuringExecution"
-    };
-    const struct mst_reading rd = reading_of(r);
-    *out = (struct mst_node_affinity_args){ 0 };
-    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
-        return;
-    const struct mst_value *v = mst_value_get(args, "addedAffinity");
-    const struct mst_str path = mst_at_key(&rd, r->path, "addedAffinity");
-    if (!mst_cfg_object(&rd, v, path, affinity_fields, MST_COUNT(affinity_fields)))
-        return;
-    out->added.set = true;
-    read_required(r, mst_value_get(v, required), mst_at_key(&rd, path, required),
-                  &out->added.required);
-    read_preferred(r, v, path, &out->added);
 }
 
 /* ---- for a plugin's init ---- */
@@ -476,4 +131,124 @@ mst_rc mst_args_end(struct mst_args_run *run, struct mst_err *err)
         rc = mst_fail(err, MST_EINVAL, "%.*s", MST_ARG(run->diags.list.v[0].text));
     mst_diags_done(&run->diags);
     return rc;
+}
+
+/* ---- for print_args ---- */
+
+void mst_args_put_resources(struct mst_json_writer *w, const struct mst_syms *syms,
+                            mst_resource_weights resources)
+{
+    mst_jw_key(w, "resources");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < resources.n; i++) {
+        mst_jw_object_begin(w);
+        mst_cfg_put_text(w, "name", mst_sym_str(syms, resources.v[i].name));
+        mst_cfg_put_int(w, "weight", resources.v[i].weight);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
+void mst_args_put_shape(struct mst_json_writer *w, mst_shape shape)
+{
+    mst_jw_key(w, "shape");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < shape.n; i++) {
+        mst_jw_object_begin(w);
+        mst_cfg_put_int(w, "utilization", shape.v[i].utilization);
+        mst_cfg_put_int(w, "score", shape.v[i].score);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
+void mst_args_put_given(struct mst_json_writer *w, const struct mst_value *args, const char *key)
+{
+    const struct mst_value *v = mst_value_get(args, key);
+    if (!v || v->type == MST_NULL || (v->type == MST_ARRAY && !v->n))
+        return;
+    mst_jw_key(w, key);
+    mst_jw_value(w, v);
+}
+
+/* ---- DynamicResourcesArgs: valid configuration although the plugin is not linked in ---- */
+
+#define SECOND ((int64_t)1000000000)
+
+/* The gates of both timeouts are on by default and not among those that can be set here. */
+static void check_dynamic_resources(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "filterTimeout", "bindingTimeout" };
+    const struct mst_reading rd = mst_args_reading(r);
+    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return;
+    int64_t ns;
+    if (mst_cfg_duration(&rd, args, r->path, "filterTimeout", &ns) && ns < 0)
+        mst_cfg_invalid(&rd, args, mst_at_key(&rd, r->path, "filterTimeout"),
+                        mst_cfg_duration_text(&rd, ns), "must be zero or positive");
+    if (mst_cfg_duration(&rd, args, r->path, "bindingTimeout", &ns) && ns < SECOND)
+        mst_cfg_invalid(&rd, args, mst_at_key(&rd, r->path, "bindingTimeout"),
+                        mst_cfg_duration_text(&rd, ns), "must be at least 1 second");
+}
+
+static void print_dynamic_resources(const struct mst_args_reader *r, const struct mst_value *args,
+                                    struct mst_json_writer *w)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    int64_t filter_ns = 10 * SECOND, binding_ns = 600 * SECOND;
+    if (args) {
+        (void)mst_cfg_duration(&rd, args, r->path, "filterTimeout", &filter_ns);
+        (void)mst_cfg_duration(&rd, args, r->path, "bindingTimeout", &binding_ns);
+    }
+    mst_cfg_put_duration(w, "filterTimeout", filter_ns);
+    mst_cfg_put_duration(w, "bindingTimeout", binding_ns);
+}
+
+static const struct mst_plugin unlinked = {
+    .name = "DynamicResources",
+    .check_args = check_dynamic_resources,
+    .print_args = print_dynamic_resources,
+};
+
+/* ---- by plugin ---- */
+
+const struct mst_plugin *mst_args_plugin(const struct mst_registry *registry, struct mst_str name)
+{
+    for (uint32_t i = 0; i < registry->n; i++)
+        if (registry->v[i]->check_args && mst_str_is(name, registry->v[i]->name))
+            return registry->v[i];
+    return mst_str_is(name, unlinked.name) ? &unlinked : NULL;
+}
+
+/* `kind` and `apiVersion` may be left out; if they are there, they must be right. */
+static bool right_kind(const struct mst_args_reader *r, struct mst_str name,
+                       const struct mst_value *args)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    const struct mst_str group = MST_STR("kubescheduler.config.k8s.io");
+    const struct mst_str want = mst_arena_printf(r->arena, "%.*sArgs", MST_ARG(name));
+    struct mst_str kind = want, version = MST_STR("kubescheduler.config.k8s.io/v1");
+    (void)mst_cfg_str(&rd, args, r->path, "kind", &kind);
+    (void)mst_cfg_str(&rd, args, r->path, "apiVersion", &version);
+    const char *slash = memchr(version.p, '/', version.n);
+    const struct mst_str got_group = { version.p, slash ? (size_t)(slash - version.p) : 0 };
+    if ((kind.n && !mst_str_eq(kind, want)) || (version.n && !mst_str_eq(got_group, group))) {
+        mst_cfg_error(&rd, args, "args for plugin %.*s were not of type %.*s.%.*s, got %.*s%s%.*s",
+                      MST_ARG(name), MST_ARG(want), MST_ARG(group), MST_ARG(kind),
+                      got_group.n ? "." : "", MST_ARG(got_group));
+        return false;
+    }
+    if (version.n && !mst_str_is(version, "kubescheduler.config.k8s.io/v1")) {
+        mst_cfg_error(&rd, args, "no kind \"%.*s\" is registered for version \"%.*s\"",
+                      MST_ARG(want), MST_ARG(version));
+        return false;
+    }
+    return true;
+}
+
+void mst_args_check(const struct mst_args_reader *r, const struct mst_plugin *plugin,
+                    const struct mst_value *args)
+{
+    if (!args || args->type != MST_OBJECT || right_kind(r, mst_str_of(plugin->name), args))
+        plugin->check_args(r, args);
 }

@@ -11,8 +11,8 @@
 #define MST_PLUGIN_ARGS_H
 
 #include "api/types.h"
-#include "codec/tape.h"
-#include "framework/gates.h"
+#include "config/config_values.h"
+#include "framework/plugin.h"
 
 struct mst_args_reader {
     struct mst_syms *syms;
@@ -24,7 +24,7 @@ struct mst_args_reader {
 };
 
 /*
- * A plugin's init between begin and end: it calls one of the readers below with &run.reader.
+ * A plugin's init between begin and end: it calls its own reader with &run.reader.
  * Values are made in `arena`; end gives the first error, if there was one.
  */
 struct mst_args_run {
@@ -39,34 +39,11 @@ struct mst_resource_weight {
     mst_sym name;
     int64_t weight; /* 1..100 once checked */
 };
+typedef MST_LIST(struct mst_resource_weight) mst_resource_weights;
 struct mst_shape_point {
     int64_t utilization, score; /* 0..100, 0..10 once checked */
 };
 typedef MST_LIST(struct mst_shape_point) mst_shape;
-
-typedef enum {
-    MST_LEAST_ALLOCATED,
-    MST_MOST_ALLOCATED,
-    MST_REQUESTED_TO_CAPACITY_RATIO,
-} mst_scoring_strategy;
-
-struct mst_fit_args {
-    mst_sym_list ignored_resources, ignored_groups;
-    mst_scoring_strategy strategy;
-    MST_LIST(struct mst_resource_weight) resources;
-    mst_shape shape;
-};
-struct mst_balanced_args {
-    MST_LIST(struct mst_resource_weight) resources;
-};
-struct mst_node_affinity_args {
-    struct mst_node_affinity added; /* `set` false: none */
-};
-
-struct mst_volume_binding_args {
-    int64_t bind_timeout_s;
-    mst_shape shape; /* without the gate StorageCapacityScoring: empty */
-};
 
 /* Questions about one pod and one row that a search for better victims may ask, by default. */
 #define MST_SEARCH_STEPS 20000
@@ -80,32 +57,34 @@ struct mst_preemption_args {
     bool gang_first; /* pods that go alone matter as much as their gang: one goes, its mates next */
 };
 
-/* `args` may be NULL: then the defaults. `out` is complete only if no error was added. */
-void mst_args_fit(const struct mst_args_reader *r, const struct mst_value *args,
-                  struct mst_fit_args *out);
-void mst_args_balanced(const struct mst_args_reader *r, const struct mst_value *args,
-                       struct mst_balanced_args *out);
-void mst_args_node_affinity(const struct mst_args_reader *r, const struct mst_value *args,
-                            struct mst_node_affinity_args *out);
+static inline struct mst_reading mst_args_reading(const struct mst_args_reader *r)
+{
+    return (struct mst_reading){ .arena = r->arena, .diags = r->diags };
+}
 
-/* 0..100 percent, at least 0 nodes, not both 0. */
-void mst_args_preemption(const struct mst_args_reader *r, const struct mst_value *args,
-                         struct mst_preemption_args *out);
-
-/* Timeout in seconds, at least 0; the shape's default is "emptier is better". */
-void mst_args_volume_binding(const struct mst_args_reader *r, const struct mst_value *args,
-                             struct mst_volume_binding_args *out);
-
+/* A member that is a list of strings. */
+mst_sym_list mst_args_syms(const struct mst_args_reader *r, const struct mst_value *object,
+                           struct mst_str path, const char *key);
+/* The member `resources`; `object` may be NULL. */
+mst_resource_weights mst_args_resources(const struct mst_args_reader *r,
+                                        const struct mst_value *object, struct mst_str path);
 /* The member `shape` of an object, and what is wrong with it (rules of plugins.md 6.4). */
 mst_shape mst_args_shape(const struct mst_args_reader *r, const struct mst_value *object,
                          struct mst_str path);
 void mst_args_shape_check(const struct mst_args_reader *r, const struct mst_value *at,
                           const mst_shape *shape, struct mst_str path);
 
-/* Whether plugin `name` has arguments at all. */
-bool mst_args_known(struct mst_str name);
-/* Checks the args of any plugin that has some, of plugins that are not linked in too. */
-void mst_args_check(const struct mst_args_reader *r, struct mst_str name,
+/* For print_args: the members `resources` and `shape`. */
+void mst_args_put_resources(struct mst_json_writer *w, const struct mst_syms *syms,
+                            mst_resource_weights resources);
+void mst_args_put_shape(struct mst_json_writer *w, mst_shape shape);
+/* Copies a member of `args` unless it is absent, null or an empty list. */
+void mst_args_put_given(struct mst_json_writer *w, const struct mst_value *args, const char *key);
+
+/* The plugin of that name if it has argument hooks, else NULL. */
+const struct mst_plugin *mst_args_plugin(const struct mst_registry *registry, struct mst_str name);
+/* Checks `kind` and `apiVersion`, then calls the plugin's check_args. */
+void mst_args_check(const struct mst_args_reader *r, const struct mst_plugin *plugin,
                     const struct mst_value *args);
 
 #endif

@@ -3,6 +3,7 @@
  */
 #include "eval/framework.h"
 #include "eval/extender.h"
+#include "framework/post_filter.h"
 
 static uint32_t slot_of(const struct mst_framework *fw, const struct mst_plugin *plugin)
 {
@@ -33,6 +34,18 @@ static bool has_pre_score(const struct mst_plugin *p)
 static bool has_score(const struct mst_plugin *p)
 {
     return p->score != NULL;
+}
+static bool has_post_filter(const struct mst_plugin *p)
+{
+    return p->post_filter != NULL;
+}
+static bool has_group_post_filter(const struct mst_plugin *p)
+{
+    return p->group_post_filter != NULL;
+}
+static bool has_placement_score(const struct mst_plugin *p)
+{
+    return p->placement_score != NULL;
 }
 
 /* The slots enabled at a configured point, in its order. */
@@ -76,6 +89,20 @@ static void find_gang(struct mst_framework *fw, const struct mst_cfg_profile *pr
             fw->has_permit = true;
 }
 
+static void find_placement(struct mst_framework *fw, const struct mst_cfg_profile *profile)
+{
+    fw->generator_slot = MST_ROW_NONE;
+    if (profile->points[MST_CFG_PLACEMENT_GENERATE].n &&
+        fw->view.gates->on[MST_GATE_TopologyAwareWorkloadScheduling])
+        fw->generator_slot = slot_of(fw, profile->points[MST_CFG_PLACEMENT_GENERATE].v[0].plugin);
+    fw->placement_score_count =
+        order_of(fw, profile, MST_CFG_PLACEMENT_SCORE, has_placement_score, fw->placement_score);
+    for (uint32_t i = 0; i < profile->points[MST_CFG_PLACEMENT_SCORE].n; i++) {
+        const struct mst_cfg_enabled *enabled = &profile->points[MST_CFG_PLACEMENT_SCORE].v[i];
+        fw->slots[slot_of(fw, enabled->plugin)].placement_weight = enabled->weight;
+    }
+}
+
 static uint32_t preempting_slot(const struct mst_framework *fw,
                                 const struct mst_cfg_profile *profile, mst_cfg_point point)
 {
@@ -87,6 +114,10 @@ static uint32_t preempting_slot(const struct mst_framework *fw,
 
 static void find_preemption(struct mst_framework *fw, const struct mst_cfg_profile *profile)
 {
+    fw->post_filter_count =
+        order_of(fw, profile, MST_CFG_POST_FILTER, has_post_filter, fw->post_filter);
+    fw->group_post_filter_count = order_of(fw, profile, MST_CFG_POD_GROUP_POST_FILTER,
+                                           has_group_post_filter, fw->group_post_filter);
     fw->preempts_pods = preempting_slot(fw, profile, MST_CFG_POST_FILTER);
     fw->preempts_groups = preempting_slot(fw, profile, MST_CFG_POD_GROUP_POST_FILTER);
     uint32_t slot = fw->preempts_pods != MST_ROW_NONE ? fw->preempts_pods : fw->preempts_groups;
@@ -168,6 +199,7 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
         fw->slots[slot].weight = profile->points[MST_CFG_SCORE].v[i].weight;
     }
     find_gang(fw, profile);
+    find_placement(fw, profile);
     find_preemption(fw, profile);
     find_signers(fw, config, profile);
     add_extenders(fw, config);
@@ -264,6 +296,28 @@ mst_hint mst_framework_hint(const struct mst_framework *fw, uint32_t slot, uint3
     mst_assert(class_id != UINT32_MAX);
     return r->hint(&fw->view, fw->slots[slot].instance, pod,
                    mst_cluster_class(fw->view.cluster, class_id), event);
+}
+
+void mst_framework_post_filter(const struct mst_framework *fw, struct mst_post_filter *in,
+                               struct mst_status *out)
+{
+    const bool group = in->group != MST_ROW_NONE;
+    const uint32_t count = group ? fw->group_post_filter_count : fw->post_filter_count;
+    struct mst_reasons reasons = { .arena = in->arena };
+    *out = (struct mst_status){ .code = MST_UNSCHEDULABLE, .plugin = MST_ROW_NONE };
+    for (uint32_t i = 0; i < count; i++) {
+        in->slot = group ? fw->group_post_filter[i] : fw->post_filter[i];
+        const struct mst_slot *s = &fw->slots[in->slot];
+        out->reason = MST_STR_NONE;
+        (group ? s->plugin->group_post_filter : s->plugin->post_filter)(&fw->view, s->instance, in,
+                                                                        out);
+        out->plugin = in->slot;
+        if (out->code != MST_UNSCHEDULABLE)
+            return;
+        if (out->reason.n)
+            mst_reason_add(&reasons, out->reason);
+    }
+    out->reason = reasons.n == 1 ? reasons.v[0] : mst_reasons_joined(&reasons, in->arena);
 }
 
 void mst_framework_feasible(const struct mst_framework *fw, uint32_t group,

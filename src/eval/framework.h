@@ -17,6 +17,7 @@ struct mst_slot {
     const struct mst_plugin *plugin;
     void *instance;
     int64_t weight; /* as a Score plugin; 0 when it does not score */
+    int64_t placement_weight;
 };
 
 struct mst_framework {
@@ -33,6 +34,10 @@ struct mst_framework {
     uint8_t generation[MST_SLOTS_MAX]; /* slots with that hook */
     uint32_t generation_count;
     uint32_t pre_enqueue_count, pre_filter_count, filter_count, score_count, pre_score_count;
+    uint8_t post_filter[MST_SLOTS_MAX], group_post_filter[MST_SLOTS_MAX];
+    uint8_t placement_score[MST_SLOTS_MAX];
+    uint32_t post_filter_count, group_post_filter_count, placement_score_count;
+    uint32_t generator_slot; /* at PlacementGenerate; MST_ROW_NONE: constraints are ignored */
     /* Signatures (signature.h): whether pods can have one, and who is asked. */
     bool signs, refuses_claims;
     uint64_t signing; /* slots */
@@ -69,6 +74,13 @@ bool mst_framework_listens(const struct mst_framework *fw, uint32_t slot,
 /* The plugin's hint; MST_HINT_SKIP when it did not register for the event. */
 mst_hint mst_framework_hint(const struct mst_framework *fw, uint32_t slot, uint32_t pod,
                             const struct mst_cluster_event *event);
+
+/*
+ * PostFilter, or PodGroupPostFilter for a group. The first result other than MST_UNSCHEDULABLE is
+ * returned; otherwise the reasons are joined. out->plugin is the last plugin that ran.
+ */
+void mst_framework_post_filter(const struct mst_framework *fw, struct mst_post_filter *in,
+                               struct mst_status *out);
 
 /* PlacementFeasible for what is placed so far (scheduling.md 0.1); without a plugin: feasible. */
 void mst_framework_feasible(const struct mst_framework *fw, uint32_t group,

@@ -87,7 +87,13 @@ struct mst_view {
     struct mst_behaviour behaviour;
 };
 
-struct mst_preemption_args; /* plugin_args.h */
+struct mst_json_writer;
+struct mst_args_reader; /* config/plugin_args.h */
+struct mst_preemption_args;
+struct mst_post_filter;       /* post_filter.h */
+struct mst_placement_request; /* placements.h */
+struct mst_placements;
+struct mst_proposals;
 
 /* ---- extension points ---- */
 
@@ -168,11 +174,7 @@ enum {
     MST_POINT_PERMIT = 1 << 2,
     MST_POINT_PRE_BIND = 1 << 3,
     MST_POINT_BIND = 1 << 4,
-    MST_POINT_POST_FILTER = 1 << 5,
-    MST_POINT_POD_GROUP_POST_FILTER = 1 << 6,
-    MST_POINT_POST_BIND = 1 << 7,
-    MST_POINT_PLACEMENT_GENERATE = 1 << 8,
-    MST_POINT_PLACEMENT_SCORE = 1 << 9,
+    MST_POINT_POST_BIND = 1 << 5,
 };
 
 /*
@@ -198,10 +200,18 @@ struct mst_plugin {
     mst_normalize normalize;
     int64_t default_weight; /* in the default set; 0 where nothing is scored */
     const char *gate;       /* part of the default set only with this feature gate, NULL: always */
+    bool extension;         /* not in the default set of profile upstream */
     uint32_t signs;         /* MST_SIGNS_*; 0: with it no pod of the profile has a signature */
     /* The same for one pod, 0: it cannot be signed. NULL: always `signs`. */
     uint32_t (*sign)(const void *instance, const struct mst_pod *pod);
 
+    /*
+     * A plugin with arguments has both hooks; `args` is NULL when none are given. check_args reports
+     * every error to the reader. print_args writes the members of valid args, defaults included.
+     */
+    void (*check_args)(const struct mst_args_reader *r, const struct mst_value *args);
+    void (*print_args)(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w);
     /*
      * Makes the instance of one profile. `args` is pluginConfig's `args` (NULL: none given). Text
      * in the instance must not point into args. NULL init: no arguments, no instance; giving args
@@ -299,6 +309,23 @@ struct mst_plugin {
     mst_code (*pre_bind_done)(const struct mst_view *view, const void *instance,
                               const struct mst_reservation *reservation, uint32_t pod,
                               struct mst_arena *arena, struct mst_str *ret_reason);
+
+    /*
+     * PostFilter and PodGroupPostFilter: a standalone pod or a group is unschedulable. `out` starts
+     * as MST_UNSCHEDULABLE without a reason; any other code skips the remaining plugins.
+     */
+    void (*post_filter)(const struct mst_view *view, const void *instance,
+                        const struct mst_post_filter *in, struct mst_status *out);
+    void (*group_post_filter)(const struct mst_view *view, const void *instance,
+                              const struct mst_post_filter *in, struct mst_status *out);
+
+    /* PlacementGenerate: the domains that a group may be confined to. */
+    void (*placement_generate)(const struct mst_view *view, const void *instance,
+                               const struct mst_placement_request *request,
+                               struct mst_placements *out);
+    /* PlacementScore: 0..100 for each proposal. Returns an error text, or an absent span. */
+    struct mst_str (*placement_score)(const struct mst_view *view, const void *instance,
+                                      const struct mst_proposals *proposals, int64_t *scores);
 
     /*
      * DefaultPreemption only: at PostFilter and PodGroupPostFilter victims are looked for

@@ -21,6 +21,37 @@ enum { AFFINITY = 1, ANTI = 2, EXISTING = 3 };
 
 /* ---- instance ---- */
 
+static void read_args(const struct mst_args_reader *r, const struct mst_value *args,
+                      struct ipa_instance *out)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "hardPodAffinityWeight",
+                                          "ignorePreferredTermsOfExistingPods" };
+    const struct mst_reading rd = mst_args_reading(r);
+    *out = (struct ipa_instance){ .hard_weight = 1 };
+    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return;
+    (void)mst_cfg_bool(&rd, args, r->path, fields[3], &out->ignore_preferred);
+    if (mst_cfg_int(&rd, args, r->path, fields[2], 32, &out->hard_weight) &&
+        (out->hard_weight < 0 || out->hard_weight > 100))
+        mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, fields[2]), out->hard_weight,
+                            "not in valid range [0, 100]");
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    struct ipa_instance unused;
+    read_args(r, args, &unused);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    struct ipa_instance a;
+    read_args(r, args, &a);
+    mst_cfg_put_int(w, "hardPodAffinityWeight", a.hard_weight);
+    mst_cfg_put_bool(w, "ignorePreferredTermsOfExistingPods", a.ignore_preferred);
+}
+
 static void done(void *instance)
 {
     mst_free(instance);
@@ -29,21 +60,14 @@ static void done(void *instance)
 static mst_rc init(const struct mst_view *view, const struct mst_value *args, void **ret_instance,
                    struct mst_err *err)
 {
-    struct ipa_instance out = { .hard_weight = 1 };
-    if (args) {
-        MST_AUTO(mst_arena) arena = { 0 };
-        struct mst_args_run run;
-        mst_args_begin(&run, view->syms, view->gates, &arena);
-        mst_args_check(&run.reader, MST_STR("InterPodAffinity"), args);
-        mst_rc rc = mst_args_end(&run, err);
-        if (rc)
-            return rc;
-        const struct mst_value *weight = mst_value_get(args, "hardPodAffinityWeight");
-        const struct mst_value *ignore = mst_value_get(args, "ignorePreferredTermsOfExistingPods");
-        if (weight && weight->type == MST_NUMBER)
-            (void)mst_value_int(weight, &out.hard_weight); /* checked above */
-        out.ignore_preferred = ignore && ignore->type == MST_TRUE;
-    }
+    struct ipa_instance out;
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_args_run run;
+    mst_args_begin(&run, view->syms, view->gates, &arena);
+    read_args(&run.reader, args, &out);
+    mst_rc rc = mst_args_end(&run, err);
+    if (rc)
+        return rc;
     if (view->gates->on[MST_GATE_InterPodAffinityHostnameFastPath])
         out.hostname = mst_sym_of_text(view->syms, "kubernetes.io/hostname");
     struct ipa_instance *instance = mst_calloc(1, sizeof(*instance));
@@ -278,6 +302,8 @@ const struct mst_plugin mst_plugin_inter_pod_affinity = {
     .signs = MST_SIGNS_LABELS,
     .sign = sign,
     .default_weight = 2,
+    .check_args = check_args,
+    .print_args = print_args,
     .init = init,
     .done = done,
     .pre_filter = pre_filter,

@@ -12,6 +12,10 @@
 
 enum { ENFORCED = 1, POD = 2 };
 
+struct mst_node_affinity_args {
+    struct mst_node_affinity added; /* `set` false: none */
+};
+
 /* addedAffinity of the profile. */
 struct affinity_instance {
     struct mst_arena arena;
@@ -24,6 +28,147 @@ struct affinity_state {
     bool required_set;
     struct mst_compiled_terms required;
 };
+
+/* ---- NodeAffinityArgs ---- */
+
+static mst_selector_op op_of(struct mst_str text)
+{
+    static const struct {
+        const char *text;
+        mst_selector_op op;
+    } ops[] = {
+        { "In", MST_OP_IN }, { "NotIn", MST_OP_NOT_IN },
+        { "Gt", MST_OP_GT }, { "Exists", MST_OP_EXISTS },
+        { "Lt", MST_OP_LT }, { "DoesNotExist", MST_OP_DOES_NOT_EXIST },
+    };
+    for (size_t i = 0; i < MST_COUNT(ops); i++)
+        if (mst_str_is(text, ops[i].text))
+            return ops[i].op;
+    return MST_OP_INVALID;
+}
+
+static mst_requirements read_requirements(const struct mst_args_reader *r,
+                                          const struct mst_value *term, struct mst_str path,
+                                          const char *key)
+{
+    static const char *const fields[] = { "key", "operator", "values" };
+    const struct mst_reading rd = mst_args_reading(r);
+    const struct mst_value *list = mst_cfg_list(&rd, term, path, key);
+    const struct mst_str at = mst_at_key(&rd, path, key);
+    mst_requirements out = { 0 };
+    if (!list)
+        return out;
+    out.v = MST_NEW_N(r->arena, struct mst_requirement, list->n);
+    uint32_t i = 0;
+    MST_EACH_ELEMENT (v, list) {
+        const struct mst_str element = mst_at_index(&rd, at, i++);
+        struct mst_requirement *q = &out.v[out.n++];
+        struct mst_str name = MST_STR("");
+        q->op_text = MST_STR("");
+        if (mst_cfg_object(&rd, v, element, fields, MST_COUNT(fields))) {
+            (void)mst_cfg_str(&rd, v, element, "key", &name);
+            (void)mst_cfg_str(&rd, v, element, "operator", &q->op_text);
+            q->values = mst_args_syms(r, v, element, "values");
+        }
+        q->key = mst_sym_of(r->syms, name);
+        q->op_text = mst_arena_str(r->arena, q->op_text);
+        q->op = op_of(q->op_text);
+    }
+    return out;
+}
+
+static void read_term(const struct mst_args_reader *r, const struct mst_value *v,
+                      struct mst_str path, struct mst_node_selector_term *out)
+{
+    static const char *const fields[] = { "matchExpressions", "matchFields" };
+    const struct mst_reading rd = mst_args_reading(r);
+    if (!mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields)))
+        return;
+    out->match_expressions = read_requirements(r, v, path, "matchExpressions");
+    out->match_fields = read_requirements(r, v, path, "matchFields");
+    const struct mst_str error = mst_node_term_error(r->syms, out, r->arena);
+    if (error.p)
+        mst_cfg_error(&rd, v, error.n && error.p[0] == '[' ? "%.*s: %.*s" : "%.*s.%.*s",
+                      MST_ARG(path), MST_ARG(error));
+}
+
+static void read_required(const struct mst_args_reader *r, const struct mst_value *v,
+                          struct mst_str path, struct mst_node_selector *out)
+{
+    static const char *const fields[] = { "nodeSelectorTerms" };
+    const struct mst_reading rd = mst_args_reading(r);
+    if (!mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields)))
+        return;
+    out->set = true;
+    const struct mst_value *list = mst_cfg_list(&rd, v, path, "nodeSelectorTerms");
+    const struct mst_str at = mst_at_key(&rd, path, "nodeSelectorTerms");
+    if (!list)
+        return;
+    out->terms.v = MST_NEW_N(r->arena, struct mst_node_selector_term, list->n);
+    MST_EACH_ELEMENT (term, list) {
+        const uint32_t i = out->terms.n++;
+        read_term(r, term, mst_at_index(&rd, at, i), &out->terms.v[i]);
+    }
+}
+
+static void read_preferred(const struct mst_args_reader *r, const struct mst_value *affinity,
+                           struct mst_str path, struct mst_node_affinity *out)
+{
+    static const char *const fields[] = { "weight", "preference" };
+    static const char key[] = "preferredDuringSchedulingIgnoredDuringExecution";
+    const struct mst_reading rd = mst_args_reading(r);
+    const struct mst_value *list = mst_cfg_list(&rd, affinity, path, key);
+    const struct mst_str at = mst_at_key(&rd, path, key);
+    if (!list)
+        return;
+    out->preferred_set = true;
+    out->preferred.v = MST_NEW_N(r->arena, struct mst_preferred_node, list->n);
+    MST_EACH_ELEMENT (v, list) {
+        const uint32_t i = out->preferred.n++;
+        const struct mst_str element = mst_at_index(&rd, at, i);
+        struct mst_preferred_node *p = &out->preferred.v[i];
+        if (!mst_cfg_object(&rd, v, element, fields, MST_COUNT(fields)))
+            continue;
+        (void)mst_cfg_int(&rd, v, element, "weight", 32, &p->weight);
+        /* Upstream names the list's element as the place of a term's errors. */
+        read_term(r, mst_value_get(v, "preference"), element, &p->preference);
+    }
+}
+
+static void read_args(const struct mst_args_reader *r, const struct mst_value *args,
+                      struct mst_node_affinity_args *out)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "addedAffinity" };
+    static const char required[] = "requiredDuringSchedulingIgnoredDuringExecution";
+    static const char *const affinity_fields[] = {
+        required, "preferredDuringSchedulingIgnoredDuringExecution"
+    };
+    const struct mst_reading rd = mst_args_reading(r);
+    *out = (struct mst_node_affinity_args){ 0 };
+    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return;
+    const struct mst_value *v = mst_value_get(args, "addedAffinity");
+    const struct mst_str path = mst_at_key(&rd, r->path, "addedAffinity");
+    if (!mst_cfg_object(&rd, v, path, affinity_fields, MST_COUNT(affinity_fields)))
+        return;
+    out->added.set = true;
+    read_required(r, mst_value_get(v, required), mst_at_key(&rd, path, required),
+                  &out->added.required);
+    read_preferred(r, v, path, &out->added);
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    struct mst_node_affinity_args unused;
+    read_args(r, args, &unused);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    (void)r;
+    mst_args_put_given(w, args, "addedAffinity");
+}
 
 /* ---- instance ---- */
 
@@ -40,7 +185,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     struct affinity_instance *instance = mst_calloc(1, sizeof(*instance));
     struct mst_args_run run;
     mst_args_begin(&run, view->syms, view->gates, &instance->arena);
-    mst_args_node_affinity(&run.reader, args, &instance->args);
+    read_args(&run.reader, args, &instance->args);
     mst_rc rc = mst_args_end(&run, err);
     if (rc) {
         done(instance);
@@ -50,7 +195,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     mst_terms_compile(view->syms, &added->required, &instance->arena, &instance->required);
     const struct mst_str bad =
         mst_terms_compile_preferred(view->syms, added, &instance->arena, &instance->preferred);
-    mst_assert(!bad.p); /* mst_args_node_affinity checked it */
+    mst_assert(!bad.p); /* read_args checked it */
     *ret_instance = instance;
     return MST_OK;
 }
@@ -309,6 +454,8 @@ const struct mst_plugin mst_plugin_node_affinity = {
     .signs = MST_SIGNS_NODE_AFFINITY,
     .normalize = MST_NORMALIZE_DEFAULT,
     .default_weight = 2,
+    .check_args = check_args,
+    .print_args = print_args,
     .init = init,
     .done = done,
     .pre_filter = pre_filter,

@@ -15,6 +15,50 @@
 #include "plugins/resource_inputs.h"
 #include "plugins/vector.h"
 
+struct mst_balanced_args {
+    mst_resource_weights resources;
+};
+
+static void read_args(const struct mst_args_reader *r, const struct mst_value *args,
+                      struct mst_balanced_args *out)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "resources" };
+    const struct mst_reading rd = mst_args_reading(r);
+    *out = (struct mst_balanced_args){ 0 };
+    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        args = NULL;
+    const mst_resource_weights resources = mst_args_resources(r, args, r->path);
+    out->resources = resources;
+    const struct mst_str path = mst_at_key(&rd, r->path, "resources");
+    for (uint32_t i = 0; i < resources.n; i++) {
+        const struct mst_str at = mst_at_index(&rd, path, i);
+        bool repeated = false;
+        for (uint32_t j = 0; j < i && !repeated; j++)
+            repeated = resources.v[j].name == resources.v[i].name;
+        if (repeated)
+            mst_cfg_error(&rd, args, "%.*s: Duplicate value: %.*s",
+                          MST_ARG(mst_at_key(&rd, at, "name")),
+                          MST_ARG(mst_cfg_quote(&rd, mst_sym_str(r->syms, resources.v[i].name))));
+        if (resources.v[i].weight != 1)
+            mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, at, "weight"), resources.v[i].weight,
+                                "must be 1");
+    }
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    struct mst_balanced_args unused;
+    read_args(r, args, &unused);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    struct mst_balanced_args a;
+    read_args(r, args, &a);
+    mst_args_put_resources(w, r->syms, a.resources);
+}
+
 struct balanced_instance {
     struct mst_arena arena;
     struct mst_balanced_args args;
@@ -26,7 +70,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     struct balanced_instance *instance = mst_calloc(1, sizeof(*instance));
     struct mst_args_run run;
     mst_args_begin(&run, view->syms, view->gates, &instance->arena);
-    mst_args_balanced(&run.reader, args, &instance->args);
+    read_args(&run.reader, args, &instance->args);
     mst_rc rc = mst_args_end(&run, err);
     if (rc) {
         mst_arena_done(&instance->arena);
@@ -245,6 +289,8 @@ const struct mst_plugin mst_plugin_node_resources_balanced_allocation = {
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_RESOURCES,
     .default_weight = 1,
+    .check_args = check_args,
+    .print_args = print_args,
     .init = init,
     .done = done,
     .pre_score = pre_score,

@@ -331,10 +331,11 @@ static int64_t room(const struct mst_view *view, const void *state_, uint32_t ro
 
 const struct mst_plugin mst_plugin_node_resources_fit = {
     .name = "NodeResourcesFit",
-    .points = MST_POINT_PLACEMENT_SCORE,
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_RESOURCES,
     .default_weight = 1,
+    .check_args = mst_fit_check_args,
+    .print_args = mst_fit_print_args,
     .init = init,
     .done = done,
     .pre_filter = pre_filter,

@@ -16,6 +16,114 @@
 
 #include "config/plugin_args.h"
 
+/* ---- PodTopologySpreadArgs ---- */
+
+struct constraint {
+    struct mst_str key, action;
+};
+
+static void check_action(const struct mst_reading *rd, const struct mst_value *at,
+                         struct mst_str path, struct mst_str action)
+{
+    if (action.n == 0)
+        mst_cfg_required(rd, at, path, "can not be empty");
+    else if (!mst_str_is(action, "DoNotSchedule") && !mst_str_is(action, "ScheduleAnyway"))
+        mst_cfg_error(rd, at,
+                      "%.*s: Unsupported value: %.*s: supported values: \"DoNotSchedule\", "
+                      "\"ScheduleAnyway\"",
+                      MST_ARG(path), MST_ARG(mst_cfg_quote(rd, action)));
+}
+
+static void check_constraint(const struct mst_args_reader *r, const struct mst_value *v,
+                             struct mst_str path, struct constraint *out)
+{
+    static const char *const fields[] = { "maxSkew",          "topologyKey",   "whenUnsatisfiable",
+                                          "labelSelector",    "minDomains",    "nodeAffinityPolicy",
+                                          "nodeTaintsPolicy", "matchLabelKeys" };
+    const struct mst_reading rd = mst_args_reading(r);
+    *out = (struct constraint){ MST_STR(""), MST_STR("") };
+    if (!mst_cfg_object(&rd, v, path, fields, MST_COUNT(fields)))
+        return;
+    int64_t skew = 0, domains;
+    struct mst_str policy;
+    (void)mst_cfg_int(&rd, v, path, "maxSkew", 32, &skew);
+    (void)mst_cfg_int(&rd, v, path, "minDomains", 32, &domains);
+    (void)mst_cfg_str(&rd, v, path, "topologyKey", &out->key);
+    (void)mst_cfg_str(&rd, v, path, "whenUnsatisfiable", &out->action);
+    (void)mst_cfg_str(&rd, v, path, "nodeAffinityPolicy", &policy);
+    (void)mst_cfg_str(&rd, v, path, "nodeTaintsPolicy", &policy);
+    (void)mst_cfg_list(&rd, v, path, "matchLabelKeys");
+    if (skew <= 0)
+        mst_cfg_invalid_int(&rd, v, mst_at_key(&rd, path, "maxSkew"), skew,
+                            "not in valid range (0, inf)");
+    if (out->key.n == 0)
+        mst_cfg_required(&rd, v, mst_at_key(&rd, path, "topologyKey"), "can not be empty");
+    else
+        mst_cfg_label_key(&rd, v, mst_at_key(&rd, path, "topologyKey"), out->key);
+    check_action(&rd, v, mst_at_key(&rd, path, "whenUnsatisfiable"), out->action);
+    const struct mst_value *selector = mst_value_get(v, "labelSelector");
+    if (selector && selector->type != MST_NULL)
+        mst_cfg_error(&rd, selector,
+                      "%.*s: Forbidden: constraint must not define a selector, as they deduced for "
+                      "each pod",
+                      MST_ARG(mst_at_key(&rd, path, "labelSelector")));
+}
+
+static void check_constraints(const struct mst_args_reader *r, const struct mst_value *list,
+                              struct mst_str path)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    struct constraint *seen = MST_NEW_N(r->arena, struct constraint, list->n);
+    uint32_t n = 0;
+    MST_EACH_ELEMENT (v, list) {
+        const struct mst_str at = mst_at_index(&rd, path, n);
+        check_constraint(r, v, at, &seen[n]);
+        for (uint32_t i = 0; i < n; i++) {
+            if (!mst_str_eq(seen[i].key, seen[n].key) ||
+                !mst_str_eq(seen[i].action, seen[n].action))
+                continue;
+            mst_cfg_error(&rd, v, "%.*s: Duplicate value: \"{%.*s, %.*s}\"", MST_ARG(at),
+                          MST_ARG(seen[n].key), MST_ARG(seen[n].action));
+            break;
+        }
+        n++;
+    }
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "defaultConstraints",
+                                          "defaultingType" };
+    const struct mst_reading rd = mst_args_reading(r);
+    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return;
+    const struct mst_value *list = mst_cfg_list(&rd, args, r->path, "defaultConstraints");
+    struct mst_str type = MST_STR("System");
+    (void)mst_cfg_str(&rd, args, r->path, "defaultingType", &type);
+    if (type.n == 0)
+        type = MST_STR("System");
+    const struct mst_str at = mst_at_key(&rd, r->path, "defaultingType");
+    if (!mst_str_is(type, "System") && !mst_str_is(type, "List"))
+        mst_cfg_error(&rd, args,
+                      "%.*s: Unsupported value: %.*s: supported values: \"System\", \"List\"",
+                      MST_ARG(at), MST_ARG(mst_cfg_quote(&rd, type)));
+    else if (mst_str_is(type, "System") && list && list->n)
+        mst_cfg_invalid(&rd, args, at, mst_cfg_quote(&rd, type),
+                        "when .defaultConstraints are not empty");
+    if (list)
+        check_constraints(r, list, mst_at_key(&rd, r->path, "defaultConstraints"));
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    (void)r;
+    const struct mst_value *type = mst_value_get(args, "defaultingType");
+    const bool typed = type && type->type == MST_STRING && type->n;
+    mst_args_put_given(w, args, "defaultConstraints");
+    mst_cfg_put_text(w, "defaultingType", typed ? mst_value_str(type) : MST_STR("System"));
+}
+
 /* ---- instance ---- */
 
 static void done(void *instance_)
@@ -71,7 +179,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
         MST_AUTO(mst_arena) arena = { 0 };
         struct mst_args_run run;
         mst_args_begin(&run, view->syms, view->gates, &arena);
-        mst_args_check(&run.reader, MST_STR("PodTopologySpread"), args);
+        check_args(&run.reader, args);
         mst_rc rc = mst_args_end(&run, err);
         if (rc)
             return rc;
@@ -276,6 +384,8 @@ const struct mst_plugin mst_plugin_pod_topology_spread = {
     .signs = MST_SIGNS_NOTHING,
     .sign = sign,
     .default_weight = 2,
+    .check_args = check_args,
+    .print_args = print_args,
     .init = init,
     .done = done,
     .pre_filter = pre_filter,

@@ -12,6 +12,66 @@
 
 /* ---- arguments ---- */
 
+/* The shape's points; none where the default stands. */
+static mst_shape volume_shape(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    const struct mst_value *shape = mst_value_get(args, "shape");
+    if (!shape || shape->type == MST_NULL)
+        return (mst_shape){ 0 };
+    const mst_shape points = mst_args_shape(r, args, r->path);
+    const struct mst_str at = mst_at_key(&rd, r->path, "shape");
+    if (!r->gates->on[MST_GATE_StorageCapacityScoring]) {
+        MST_AUTO(mst_buf) text = { 0 };
+        struct mst_json_writer writer = { .out = &text };
+        mst_jw_value(&writer, shape);
+        mst_cfg_invalid(&rd, shape, at, mst_buf_span(&text),
+                        "unexpected field `shape`, remove it or turn on the feature gate "
+                        "StorageCapacityScoring");
+    } else if (points.n) { /* an empty list means the default shape */
+        mst_args_shape_check(r, shape, &points, at);
+    }
+    return points;
+}
+
+static void read_args(const struct mst_args_reader *r, const struct mst_value *args,
+                      struct mst_volume_binding_args *out)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "bindTimeoutSeconds", "shape" };
+    static const struct mst_shape_point emptier_is_better[] = { { 0, 10 }, { 100, 0 } };
+    const struct mst_reading rd = mst_args_reading(r);
+    *out = (struct mst_volume_binding_args){ .bind_timeout_s = 600 };
+    if (args && mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields))) {
+        if (mst_cfg_int(&rd, args, r->path, "bindTimeoutSeconds", 64, &out->bind_timeout_s) &&
+            out->bind_timeout_s < 0)
+            mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, "bindTimeoutSeconds"),
+                                out->bind_timeout_s,
+                                "invalid BindTimeoutSeconds, should not be a negative value");
+        out->shape = volume_shape(r, args);
+    }
+    if (!out->shape.n && r->gates->on[MST_GATE_StorageCapacityScoring]) {
+        out->shape.n = MST_COUNT(emptier_is_better);
+        out->shape.v = MST_NEW_N(r->arena, struct mst_shape_point, out->shape.n);
+        memcpy(out->shape.v, emptier_is_better, sizeof(emptier_is_better));
+    }
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    struct mst_volume_binding_args unused;
+    read_args(r, args, &unused);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    struct mst_volume_binding_args a;
+    read_args(r, args, &a);
+    mst_cfg_put_int(w, "bindTimeoutSeconds", a.bind_timeout_s);
+    if (a.shape.n)
+        mst_args_put_shape(w, a.shape);
+}
+
 static void done(void *instance_)
 {
     struct mst_binding_instance *instance = instance_;
@@ -25,7 +85,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     struct mst_binding_instance *instance = mst_calloc(1, sizeof(*instance));
     struct mst_args_run run;
     mst_args_begin(&run, view->syms, view->gates, &instance->arena);
-    mst_args_volume_binding(&run.reader, args, &instance->args);
+    read_args(&run.reader, args, &instance->args);
     mst_rc rc = mst_args_end(&run, err);
     if (rc) {
         done(instance);
@@ -213,6 +273,8 @@ const struct mst_plugin mst_plugin_volume_binding = {
     .default_weight = 1,
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_VOLUMES,
+    .check_args = check_args,
+    .print_args = print_args,
     .init = init,
     .done = done,
     .pre_filter = pre_filter,

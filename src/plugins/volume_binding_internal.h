@@ -10,6 +10,11 @@
 #include "plugins/node_selector.h"
 #include "plugins/registry.h"
 
+struct mst_volume_binding_args {
+    int64_t bind_timeout_s;
+    mst_shape shape; /* without the gate StorageCapacityScoring: empty */
+};
+
 /* ---- which nodes something can be reached from ---- */
 
 typedef enum {

@@ -1,5 +1,6 @@
 /* KubeSchedulerConfiguration: documents, merge and expansion, args, and every refusal's words. */
 #include "config/config.h"
+#include "plugins/node_resources_fit.h"
 #include "tap.h"
 
 /* ---- the names and points of the plugins; nothing of them is ever called here ---- */
@@ -26,6 +27,10 @@ static void any_filter(const struct mst_view *view, const void *instance, void *
 {
     (void)view, (void)instance, (void)state, (void)row, (void)row_end, (void)reject, (void)verdict;
 }
+static void any_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    (void)r, (void)args;
+}
 static void any_pre_score(const struct mst_view *view, const void *instance,
                           const struct mst_class *klass, struct mst_arena *arena,
                           struct mst_pre_score *out)
@@ -47,13 +52,13 @@ static const struct mst_plugin fakes[] = {
     { .name = "NodeName", FILTERS },
     { .name = "NodeUnschedulable", FILTERS },
     { .name = "TaintToleration", FILTERS, SCORES },
-    { .name = "NodeAffinity", .init = any_init, FILTERS, SCORES },
+    { .name = "NodeAffinity", .check_args = any_args, .init = any_init, FILTERS, SCORES },
     { .name = "NodePorts", FILTERS },
     { .name = "NodeResourcesFit",
       .init = any_init,
       FILTERS,
       SCORES,
-      .points = MST_POINT_PLACEMENT_SCORE },
+      .check_args = mst_fit_check_args },
     { .name = "NodeResourcesBalancedAllocation", .init = any_init, SCORES },
     { .name = "ImageLocality", SCORES },
     { .name = "DefaultBinder", .points = MST_POINT_BIND },

@@ -1,6 +1,7 @@
 /* Extenders of a configuration: order of calls, defaults, TLS, resources taken from Fit. */
 #include "codec/json.h"
 #include "config/config_internal.h"
+#include "plugins/node_resources_fit.h"
 #include "tap.h"
 
 static mst_rc any_init(const struct mst_view *view, const struct mst_value *args,
@@ -16,7 +17,11 @@ static void any_filter(const struct mst_view *view, const void *instance, void *
 }
 static const struct mst_plugin fakes[] = {
     { .name = "PrioritySort", .points = MST_POINT_QUEUE_SORT },
-    { .name = "NodeResourcesFit", .init = any_init, .filter = any_filter },
+    { .name = "NodeResourcesFit",
+      .check_args = mst_fit_check_args,
+      .print_args = mst_fit_print_args,
+      .init = any_init,
+      .filter = any_filter },
 };
 static const struct mst_plugin *const fake_list[] = { &fakes[0], &fakes[1] };
 

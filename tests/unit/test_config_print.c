@@ -2,6 +2,7 @@
 #include "codec/json.h"
 #include "config/config.h"
 #include "config/plugin_args.h"
+#include "plugins/registry.h"
 #include "tap.h"
 
 static mst_rc any_init(const struct mst_view *view, const struct mst_value *args,
@@ -22,13 +23,40 @@ static void any_filter(const struct mst_view *view, const void *instance, void *
     (void)view, (void)instance, (void)state, (void)row, (void)row_end, (void)reject, (void)verdict;
 }
 
-/* Two of the default set; every other plugin is known and lacking. */
+static void check_own(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    (void)mst_cfg_list(&rd, args, r->path, "free");
+}
+static void print_own(const struct mst_args_reader *r, const struct mst_value *args,
+                      struct mst_json_writer *w)
+{
+    (void)r;
+    mst_args_put_given(w, args, "free");
+}
+
+/* Two of the default set and the plugins with arguments; the others are known and lacking. */
 static const struct mst_plugin fakes[] = {
     { .name = "PrioritySort", .points = MST_POINT_QUEUE_SORT },
     { .name = "NodeName", .filter = any_filter, .pre_filter = any_pre_filter },
-    { .name = "OwnRule", .init = any_init, .filter = any_filter },
+    { .name = "OwnRule",
+      .check_args = check_own,
+      .print_args = print_own,
+      .init = any_init,
+      .filter = any_filter },
 };
-static const struct mst_plugin *const fake_list[] = { &fakes[0], &fakes[1], &fakes[2] };
+static const struct mst_plugin *const fake_list[] = {
+    &fakes[0],
+    &fakes[1],
+    &fakes[2],
+    &mst_plugin_node_affinity,
+    &mst_plugin_node_resources_fit,
+    &mst_plugin_volume_binding,
+    &mst_plugin_pod_topology_spread,
+    &mst_plugin_inter_pod_affinity,
+    &mst_plugin_default_preemption,
+    &mst_plugin_node_resources_balanced_allocation,
+};
 
 struct written {
     struct mst_config config;
@@ -195,7 +223,7 @@ static const struct {
     { "no shape without its gate", HEAD, false, "StorageCapacityScoring=false",
       "\"kind\":\"VolumeBindingArgs\",\"bindTimeoutSeconds\":600}" },
     { "an embedder's args", ARGS("OwnRule", "{free: [1, two]}"), false, "",
-      "{\"name\":\"OwnRule\",\"args\":{\"free\":[1,\"two\"]}}" },
+      "\"kind\":\"OwnRuleArgs\",\"free\":[1,\"two\"]}}" },
     { "two profiles", HEAD "profiles: [{schedulerName: a}, {schedulerName: \"b\\\"\"}]\n", false,
       "", "{\"schedulerName\":\"b\\\"\",\"plugins\"" },
 };

@@ -1,7 +1,15 @@
 /* pluginConfig's args: values and defaults of the plugins that are here, refusals of all. */
 #include "codec/yaml.h"
 #include "config/plugin_args.h"
+#include "plugins/node_resources_fit.h"
+#include "plugins/registry.h"
 #include "tap.h"
+
+static const struct mst_plugin *with_args(struct mst_str name)
+{
+    const struct mst_registry registry = mst_plugins_registry();
+    return mst_args_plugin(&registry, name);
+}
 
 struct fixture {
     struct mst_syms *syms;
@@ -231,8 +239,9 @@ static void test_args_checks(struct mst_test *t)
         struct fixture f;
         begin(&f);
         t_case(t, checks[i].args);
-        t_bool(t, mst_args_known(mst_str_of(checks[i].plugin)), true);
-        mst_args_check(&f.reader, mst_str_of(checks[i].plugin), value_of(&f, checks[i].args));
+        t_bool(t, with_args(mst_str_of(checks[i].plugin)) != NULL, true);
+        mst_args_check(&f.reader, with_args(mst_str_of(checks[i].plugin)),
+                       value_of(&f, checks[i].args));
         t_str(t, said(&f), checks[i].errors);
         end(&f);
     }
@@ -243,7 +252,7 @@ static void test_args_shape_needs_its_gate(struct mst_test *t)
     struct fixture f;
     begin(&f);
     f.gates.on[MST_GATE_StorageCapacityScoring] = false;
-    mst_args_check(&f.reader, MST_STR("VolumeBinding"),
+    mst_args_check(&f.reader, with_args(MST_STR("VolumeBinding")),
                    value_of(&f, "{shape: [{utilization: 0, score: 10}]}"));
     t_str(
         t, said(&f),
@@ -254,9 +263,9 @@ static void test_args_shape_needs_its_gate(struct mst_test *t)
 
 static void test_args_only_of_plugins_that_have_some(struct mst_test *t)
 {
-    t_bool(t, mst_args_known(MST_STR("NodeName")), false);
-    t_bool(t, mst_args_known(MST_STR("GangScheduling")), false);
-    t_bool(t, mst_args_known(MST_STR("NodeResourcesFitArgs")), false);
+    t_bool(t, with_args(MST_STR("NodeName")) != NULL, false);
+    t_bool(t, with_args(MST_STR("GangScheduling")) != NULL, false);
+    t_bool(t, with_args(MST_STR("NodeResourcesFitArgs")) != NULL, false);
 }
 
 MST_TEST_MAIN(T(test_args_fit_defaults), T(test_args_fit_values), T(test_args_checks),
