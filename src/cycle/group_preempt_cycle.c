@@ -6,6 +6,7 @@
  * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "cycle/engine_internal.h"
+#include "framework/post_filter.h"
 
 /*
  * Upstream leaves the nomination of a member that was not placed; muster only where it still may
@@ -77,11 +78,18 @@ static bool is_pointless(const struct mst_engine *engine, const struct mst_group
     return engine->config->behaviour.no_preemption_below_quorum && t->refused_early;
 }
 
-void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
-                                struct mst_preemption *out)
+struct preempting {
+    struct mst_engine *engine;
+    const struct mst_group_try *t;
+    struct mst_preemption *result;
+};
+
+static void preempt(void *ctx, struct mst_status *status)
 {
-    if (t->fw->preempts_groups == MST_ROW_NONE || is_pointless(engine, t))
-        return;
+    const struct preempting *p = ctx;
+    struct mst_engine *engine = p->engine;
+    const struct mst_group_try *t = p->t;
+    struct mst_preemption *out = p->result;
     const struct mst_placer placer = mst_engine_placer(engine, t->fw);
     const struct mst_preempting_group group = {
         .attempt = t,
@@ -89,28 +97,53 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
         .placer = &placer,
     };
     struct mst_preempt x = mst_engine_preempt(engine, t->fw);
-    mst_mark_begin(engine->marks, MST_PART_GROUP_POST_FILTER);
     mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
     mst_preempt_group(&x, &group, out);
-    if (out->code == MST_WAIT) { /* extenders have to say where the members would go */
-        t->waits = true;
+    status->code = out->code;
+    if (out->code == MST_WAIT)
         return;
-    }
     mst_engine_mark_preemption(engine, mst_group_ref(&engine->cluster, t->group).kind, out->code);
-    mst_engine_mark(engine, MST_PART_GROUP_POST_FILTER, t->fw, out->code,
-                    mst_framework_slot_name(t->fw, t->fw->preempts_groups));
     if (out->failed) {
         struct mst_group_texts texts;
         mst_group_texts_of(engine, out->failed, &engine->arena, &texts);
         out->message = texts.untried;
     }
-    t->post = mst_arena_printf(&engine->arena, "pod group preemption: %.*s", MST_ARG(out->message));
-    if (out->code == MST_ERROR) {
+    status->reason = out->message;
+}
+
+void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
+                                struct mst_preemption *out)
+{
+    if (!t->fw->group_post_filter_count || is_pointless(engine, t))
+        return;
+    struct mst_failed_pod *pods = MST_NEW_N(&engine->arena, struct mst_failed_pod, t->member_count);
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const struct mst_member *m = &t->members[i];
+        const bool everywhere = m->state == MST_MEMBER_REJECTED && !m->nodes;
+        pods[i] = (struct mst_failed_pod){ m->pod, everywhere ? m->pick.verdict : NULL };
+    }
+    struct mst_post_filter in = {
+        .group = t->group,
+        .pods = pods,
+        .pod_count = t->member_count,
+        .arena = &engine->arena,
+        .preempt = preempt,
+        .ctx = &(struct preempting){ engine, t, out },
+    };
+    struct mst_status status;
+    mst_mark_begin(engine->marks, MST_PART_GROUP_POST_FILTER);
+    mst_framework_post_filter(t->fw, &in, &status);
+    t->waits = status.code == MST_WAIT;
+    if (t->waits)
+        return;
+    const char *plugin = mst_framework_slot_name(t->fw, status.plugin);
+    mst_engine_mark(engine, MST_PART_GROUP_POST_FILTER, t->fw, status.code, plugin);
+    t->post = status.reason;
+    if (status.code == MST_ERROR) {
         t->code = MST_ERROR;
         t->text =
             mst_arena_printf(&engine->arena, "error in \"%s\" PodGroupPostFilter plugins: %.*s",
-                             mst_framework_slot_name(t->fw, t->fw->preempts_groups),
-                             MST_ARG(t->post));
+                             plugin, MST_ARG(t->post));
     }
     t->evicting = out->code == MST_SUCCESS;
     if (t->evicting)

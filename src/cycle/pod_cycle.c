@@ -4,6 +4,7 @@
  * Source: spec/scheduling.md 2.1, 3, 4.
  */
 #include "cycle/engine_internal.h"
+#include "framework/post_filter.h"
 
 struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_framework *fw)
 {
@@ -33,25 +34,52 @@ struct mst_preempt mst_engine_preempt(struct mst_engine *engine, const struct ms
                                  .cache = engine->dry_cache };
 }
 
-/* PostFilter: victims for a pod that fits nowhere; says in `failure` what became of it. */
-static void look_for_victims(struct mst_engine *engine, uint32_t pod,
-                             const struct mst_framework *fw, const struct mst_pick *pick,
-                             struct mst_pod_no *out)
+struct preempting {
+    struct mst_engine *engine;
+    const struct mst_framework *fw;
+    uint32_t pod;
+    const struct mst_pick *pick;
+    struct mst_pod_no *result;
+};
+
+static void preempt(void *ctx, struct mst_status *out)
 {
-    struct mst_preempt x = mst_engine_preempt(engine, fw);
-    struct mst_failure *failure = &out->failure;
-    mst_mark_begin(engine->marks, MST_PART_POST_FILTER);
-    mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
-    mst_preempt_pod(&x, pod, pick, out->trials, &out->preemption);
-    if (out->preemption.code == MST_WAIT)
+    const struct preempting *p = ctx;
+    struct mst_preemption *preemption = &p->result->preemption;
+    struct mst_preempt x = mst_engine_preempt(p->engine, p->fw);
+    p->result->asked = true;
+    mst_mark_begin(p->engine->marks, MST_PART_PREEMPTION);
+    mst_preempt_pod(&x, p->pod, p->pick, p->result->trials, preemption);
+    out->code = preemption->code;
+    if (out->code == MST_WAIT)
         return;
-    mst_engine_mark_preemption(engine, MST_ENTITY_POD, out->preemption.code);
-    mst_engine_mark(engine, MST_PART_POST_FILTER, fw, out->preemption.code,
-                    mst_framework_slot_name(fw, fw->preempts_pods));
-    if (out->preemption.message.n)
-        failure->message =
-            mst_arena_printf(&engine->arena, "%.*s preemption: %.*s", MST_ARG(failure->message),
-                             MST_ARG(out->preemption.message));
+    out->reason = preemption->message;
+    mst_engine_mark_preemption(p->engine, MST_ENTITY_POD, out->code);
+}
+
+/* Adds the message and the nomination of the PostFilter plugins to out->failure. */
+static void post_filter(struct mst_engine *engine, uint32_t pod, const struct mst_framework *fw,
+                        const struct mst_pick *pick, struct mst_pod_no *out)
+{
+    struct mst_failure *failure = &out->failure;
+    struct mst_post_filter in = {
+        .group = MST_ROW_NONE,
+        .pods = &(struct mst_failed_pod){ pod, pick->verdict },
+        .pod_count = 1,
+        .arena = &engine->arena,
+        .preempt = preempt,
+        .ctx = &(struct preempting){ engine, fw, pod, pick, out },
+    };
+    struct mst_status status;
+    mst_mark_begin(engine->marks, MST_PART_POST_FILTER);
+    mst_framework_post_filter(fw, &in, &status);
+    if (status.code == MST_WAIT)
+        return;
+    mst_engine_mark(engine, MST_PART_POST_FILTER, fw, status.code,
+                    mst_framework_slot_name(fw, status.plugin));
+    if (status.reason.n)
+        failure->message = mst_arena_printf(&engine->arena, "%.*s %.*s", MST_ARG(failure->message),
+                                            MST_ARG(status.reason));
     failure->nominated = out->preemption.clears_nomination ? MST_NNN_CLEAR : MST_NNN_KEEP;
     if (out->preemption.code != MST_SUCCESS)
         return;
@@ -72,9 +100,8 @@ void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_fra
         .preemption = { .code = MST_UNSCHEDULABLE },
         .trials = trials,
     };
-    out->asked = !out->failure.error && pick->eval && fw->preempts_pods != MST_ROW_NONE;
-    if (out->asked)
-        look_for_victims(engine, pod, fw, pick, out);
+    if (!out->failure.error && pick->eval && fw->post_filter_count)
+        post_filter(engine, pod, fw, pick, out);
 }
 
 /* False: extenders that preempt have to answer first, and nothing has happened yet. */

@@ -206,7 +206,7 @@ struct mst_plugin {
     uint32_t (*sign)(const void *instance, const struct mst_pod *pod);
 
     /*
-     * A plugin with arguments has both hooks; `args` is NULL when none are given. check_args reports
+     * A plugin with arguments has both hooks; `args` is NULL if none are given. check_args reports
      * every error to the reader. print_args writes the members of valid args, defaults included.
      */
     void (*check_args)(const struct mst_args_reader *r, const struct mst_value *args);
