@@ -46,6 +46,9 @@ program 'no TAP\n' 'Test Passed.'
 program 'no TAP\n' 'Test Failed.'
 counts "programs without TAP count as one test" "1 passed, 1 failed" 1
 
+program '1..2\nok 1 - a\nok 2 - b # SKIP no tool\n' 'Test Passed.'
+counts "a skipped test has not passed" "1 passed, 0 failed, 1 skipped" 0
+
 counts "nothing ran" "0 passed, 0 failed" 1
 
 echo "1..$number"
