@@ -33,13 +33,43 @@ static bool is_at(const struct mst_cluster *cluster, uint32_t at, mst_sym ns, st
            compare(cluster, &cluster->budgets->list.v[at], ns, name) == 0;
 }
 
+/* Victims under the budget whose deletion has not been observed. */
+static int64_t victims_in_flight(const struct mst_cluster *cluster, const struct mst_budget *b)
+{
+    int64_t n = 0;
+    for (uint32_t i = 0; i < cluster->pods.n; i++) {
+        const struct mst_pod_row *p = &cluster->pods.v[i];
+        n += p->live && p->evictions && !p->deleting && p->ns == b->ns &&
+             mst_selector_means(cluster, &b->selector, p->labels);
+    }
+    return n;
+}
+
+/*
+ * The charges that a new status does not include. Pods and budgets come through separate watches,
+ * so either a lower currentHealthy or an observed deletion settles a charge.
+ */
+static int64_t still_charged(const struct mst_cluster *cluster, const struct mst_budget *b,
+                             const struct mst_pdb *pdb)
+{
+    const int64_t lost = b->healthy - pdb->current_healthy;
+    if (!b->charged || (!lost && pdb->disruptions_allowed == b->allowed + b->charged))
+        return b->charged;
+    if (lost >= b->charged)
+        return 0;
+    const int64_t unexplained = lost > 0 ? b->charged - lost : b->charged;
+    const int64_t in_flight = victims_in_flight(cluster, b);
+    return MST_MIN(unexplained, in_flight);
+}
+
 static void take(struct mst_budget *b, const struct mst_pdb *pdb)
 {
     mst_arena_reset(&b->arena);
     b->ns = pdb->meta.namespace_;
     b->name = mst_arena_str(&b->arena, pdb->meta.name);
     b->selector = mst_copy_selector(&b->arena, &pdb->selector);
-    b->allowed = pdb->disruptions_allowed;
+    b->allowed = pdb->disruptions_allowed - b->charged;
+    b->healthy = pdb->current_healthy;
     struct mst_str *names = MST_NEW_N(&b->arena, struct mst_str, pdb->disrupted_pods.n);
     for (uint32_t i = 0; i < pdb->disrupted_pods.n; i++)
         names[i] = mst_arena_str(&b->arena, pdb->disrupted_pods.v[i]);
@@ -59,6 +89,7 @@ void mst_cluster_budget_set(struct mst_cluster *cluster, const struct mst_pdb *p
         memmove(gap + 1, gap, (budgets->list.n - 1 - at) * sizeof(*gap));
         *gap = (struct mst_budget){ .allowed = 0 };
     }
+    budgets->list.v[at].charged = still_charged(cluster, &budgets->list.v[at], pdb);
     take(&budgets->list.v[at], pdb);
     budgets->generation++;
 }
@@ -76,6 +107,29 @@ void mst_cluster_budget_remove(struct mst_cluster *cluster, mst_sym ns, struct m
     memmove(gap, gap + 1, (budgets->list.n - 1 - at) * sizeof(*gap));
     budgets->list.n--;
     budgets->generation++;
+}
+
+static void add_charge(struct mst_cluster *cluster, uint32_t pod, int change)
+{
+    struct mst_budgets *budgets = cluster->budgets;
+    for (uint32_t i = 0; budgets && i < budgets->list.n; i++) {
+        struct mst_budget *b = &budgets->list.v[i];
+        if (b->charged + change < 0 || !mst_budget_covers(cluster, b, pod, true))
+            continue;
+        b->charged += change;
+        b->allowed -= change;
+        budgets->generation++;
+    }
+}
+
+void mst_cluster_budgets_charge(struct mst_cluster *cluster, uint32_t pod)
+{
+    add_charge(cluster, pod, +1);
+}
+
+void mst_cluster_budgets_refund(struct mst_cluster *cluster, uint32_t pod)
+{
+    add_charge(cluster, pod, -1);
 }
 
 void mst_budgets_done(struct mst_cluster *cluster)
@@ -101,7 +155,7 @@ bool mst_budget_covers(const struct mst_cluster *cluster, const struct mst_budge
                        bool api_meaning)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
-    if (b->ns != p->ns)
+    if (b->ns != p->ns || p->evictions) /* a victim is charged once */
         return false;
     bool empty = !b->selector.match_labels.n && !b->selector.match_expressions.n;
     bool bare = !mst_cluster_labels(cluster, p->labels)->set.n;

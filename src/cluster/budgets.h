@@ -13,7 +13,9 @@ struct mst_budget {
     mst_sym ns;
     struct mst_str name;
     struct mst_label_selector selector;
-    int64_t allowed;    /* status.disruptionsAllowed */
+    int64_t allowed;    /* status.disruptionsAllowed less `charged` */
+    int64_t charged;    /* our victims that the status does not show yet */
+    int64_t healthy;    /* status.currentHealthy */
     mst_strs disrupted; /* names of pods that the API server has charged already */
     struct mst_arena arena;
 };
@@ -26,6 +28,11 @@ struct mst_budgets {
 void mst_cluster_budget_set(struct mst_cluster *cluster, const struct mst_pdb *pdb);
 void mst_cluster_budget_remove(struct mst_cluster *cluster, mst_sym ns, struct mst_str name);
 void mst_budgets_done(struct mst_cluster *cluster);
+
+/* Charges a new victim to the budgets that cover it, until their status changes. */
+void mst_cluster_budgets_charge(struct mst_cluster *cluster, uint32_t pod);
+/* Returns one charge to each budget that covers the pod: it was spared, or replaces a victim. */
+void mst_cluster_budgets_refund(struct mst_cluster *cluster, uint32_t pod);
 
 /*
  * Evicting the pod would be charged to the budget.

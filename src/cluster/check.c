@@ -42,15 +42,19 @@ static void check_groups(const struct mst_cluster *cluster)
 {
     for (uint32_t g = 0; g < cluster->groups.n; g++) {
         const struct mst_group_row *group = &cluster->groups.v[g];
-        uint32_t all = 0, scheduled = 0;
+        uint32_t members = 0, all = 0, scheduled = 0;
         if (!group->live)
             continue;
         for (uint32_t i = group->first_pod; i != MST_ROW_NONE; i = cluster->pods.v[i].group_next) {
             const struct mst_pod_row *p = &cluster->pods.v[i];
             mst_assert(p->live && p->group == g);
+            members++;
+            if (!mst_member_counts(cluster, p))
+                continue;
             all++;
             scheduled += p->assigned || p->assumed;
         }
+        mst_assert(members == group->member_count);
         mst_assert(all == group->all_count);
         mst_assert(scheduled == group->scheduled_count);
         mst_tree_check(cluster, g);

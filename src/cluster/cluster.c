@@ -150,7 +150,13 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
     if (p->node != MST_ROW_NONE &&
         (p->start_time.set != start.set || p->start_time.unix_s != start.unix_s))
         mst_nodes_restamp(&cluster->nodes, p->node); /* it decides between victims */
-    p->deleting = pod->meta.deleted.set;
+    if (p->deleting != pod->meta.deleted.set) {
+        mst_group_count(cluster, p, -1);
+        p->deleting = pod->meta.deleted.set;
+        mst_group_count(cluster, p, +1);
+        if (p->group != MST_ROW_NONE)
+            mst_tree_recount(cluster, p->group);
+    }
     p->never_preempts =
         mst_str_is(mst_sym_str(cluster->syms, pod->spec.preemption_policy), "Never");
     p->priority = pod->spec.priority.set ? (int32_t)pod->spec.priority.value : 0;
@@ -320,7 +326,7 @@ uint32_t mst_cluster_pod_add(struct mst_cluster *cluster, const struct mst_pod *
 static void become_assigned(struct mst_cluster *cluster, uint32_t row, mst_sym node_name)
 {
     struct mst_pod_row *p = &cluster->pods.v[row];
-    bool counted = p->assigned || p->assumed;
+    mst_group_count(cluster, p, -1);
     if (p->nominated != MST_SYM_NONE)
         mst_cluster_nominate(cluster, row, MST_SYM_NONE);
     if (p->node_name != node_name) {
@@ -329,8 +335,7 @@ static void become_assigned(struct mst_cluster *cluster, uint32_t row, mst_sym n
     }
     p->assigned = true;
     p->assumed = false;
-    if (!counted && p->group != MST_ROW_NONE)
-        cluster->groups.v[p->group].scheduled_count++;
+    mst_group_count(cluster, p, +1);
 }
 
 /*

@@ -38,8 +38,9 @@ struct mst_pod_row {
     mst_kind controller; /* ReplicationController, ReplicaSet, StatefulSet, or MST_KIND_UNKNOWN */
     struct mst_str controller_name; /* heap */
     int32_t priority;
-    uint32_t node;     /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
-    mst_sym node_name; /* of the assigned or assumed node, known to us or not */
+    uint32_t evictions; /* pending or successful ones that name it as a victim */
+    uint32_t node;      /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
+    mst_sym node_name;  /* of the assigned or assumed node, known to us or not */
     uint32_t node_next, node_prev; /* pods of the same row, or of the same unknown node */
     uint32_t away_next, away_prev; /* see mst_nodes.first_away */
     bool away;
@@ -90,9 +91,12 @@ struct mst_group_row {
     mst_sym_list topology_keys; /* heap */
     int64_t generation;
     struct mst_time created;
-    uint32_t first_pod, last_pod;        /* members, in order of arrival */
-    uint32_t all_count;                  /* known, not terminal, with a profile here or assigned */
-    uint32_t scheduled_count;            /* assigned or assumed */
+    uint32_t first_pod, last_pod; /* members, in order of arrival */
+    uint32_t member_count;        /* known, not terminal, with a profile here or assigned */
+    uint32_t all_count;           /* of those, the ones for which mst_member_counts holds */
+    uint32_t scheduled_count;     /* of those, assigned or assumed */
+    int64_t incomplete_check_ns;  /* see cycle/incomplete.c; 0: not watched */
+    bool incomplete_reported;
     struct mst_cond initially_scheduled; /* PodGroupInitiallyScheduled */
     struct mst_cond disruption;          /* DisruptionTarget */
     bool tried_again; /* at once, because its last attempt found room without a victim */
@@ -161,6 +165,7 @@ struct mst_cluster {
     bool fit_scores_whole_pod; /* profile muster: Fit scores pod-level requests and resize status */
     /* Profile muster: a group that was scheduled stays so, whatever an older object still says. */
     bool scheduled_is_final;
+    bool quorum_of_live_members; /* as in struct mst_behaviour */
 
     MST_VEC(struct mst_class *) classes; /* NULL where free */
     MST_VEC(uint32_t) free_classes;
@@ -247,6 +252,14 @@ void mst_cluster_pod_disruption(struct mst_cluster *cluster, uint32_t row,
 void mst_cluster_assume(struct mst_cluster *cluster, uint32_t pod);
 /* Takes an assumed pod off its node. */
 void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod);
+/* Records that an eviction of the pod was decided (+1) or abandoned (-1). */
+void mst_cluster_count_eviction(struct mst_cluster *cluster, uint32_t pod, int change);
+/* Whether a member counts towards its group's minCount. */
+static inline bool mst_member_counts(const struct mst_cluster *cluster,
+                                     const struct mst_pod_row *pod)
+{
+    return !cluster->quorum_of_live_members || (!pod->deleting && !pod->evictions);
+}
 /* The nominator's entry; MST_SYM_NONE clears it. Can be undone inside a transaction. */
 void mst_cluster_nominate(struct mst_cluster *cluster, uint32_t pod, mst_sym node_name);
 /* First pod nominated to a row's node, then row->nominated_next. MST_ROW_NONE ends. */

@@ -63,6 +63,17 @@ void mst_cluster_nominee_changed(struct mst_cluster *cluster, uint32_t pod);
 uint32_t mst_group_row_of(struct mst_cluster *cluster, mst_sym ns, struct mst_str name);
 void mst_group_join(struct mst_cluster *cluster, uint32_t group, uint32_t pod);
 void mst_group_leave(struct mst_cluster *cluster, uint32_t pod);
+/* Takes a pod out of its group's counts before its state changes (-1), and back in after (+1). */
+static inline void mst_group_count(struct mst_cluster *cluster, const struct mst_pod_row *pod,
+                                   int sign)
+{
+    if (pod->group == MST_ROW_NONE || !mst_member_counts(cluster, pod))
+        return;
+    struct mst_group_row *group = &cluster->groups.v[pod->group];
+    group->all_count += (uint32_t)sign;
+    if (pod->assigned || pod->assumed)
+        group->scheduled_count += (uint32_t)sign;
+}
 void mst_groups_done(struct mst_cluster *cluster);
 
 /* tree.c: a new row has no links. */

@@ -2,8 +2,8 @@
  * groups.c - rows of pod groups and who belongs to them.
  *
  * Owns:       the rows' text. A row lives while its object or a member does: members may come
- * first. Invariants: all_count is the length of the member list; scheduled_count counts its members
- * that are assigned or assumed (kept by cluster.c through mst_group_join/leave and assume/forget).
+ * first.
+ * Invariants: member_count is the length of the member list; mst_group_count keeps the other counts.
  */
 #include "cluster/cluster_internal.h"
 #include "cluster/tree.h"
@@ -161,9 +161,9 @@ void mst_group_join(struct mst_cluster *cluster, uint32_t group, uint32_t pod)
     else
         cluster->pods.v[g->last_pod].group_next = pod;
     g->last_pod = pod;
-    g->all_count++;
+    g->member_count++;
+    mst_group_count(cluster, p, +1);
     mst_tree_recount(cluster, group);
-    g->scheduled_count += p->assigned || p->assumed;
 }
 
 void mst_group_leave(struct mst_cluster *cluster, uint32_t pod)
@@ -177,11 +177,24 @@ void mst_group_leave(struct mst_cluster *cluster, uint32_t pod)
         p->group_next;
     *(p->group_next == MST_ROW_NONE ? &g->last_pod : &cluster->pods.v[p->group_next].group_prev) =
         p->group_prev;
+    mst_group_count(cluster, p, -1);
     p->group = p->group_prev = p->group_next = MST_ROW_NONE;
-    g->all_count--;
+    g->member_count--;
     mst_tree_recount(cluster, row);
-    g->scheduled_count -= p->assigned || p->assumed;
     drop_if_unused(cluster, row);
+}
+
+void mst_cluster_count_eviction(struct mst_cluster *cluster, uint32_t pod, int change)
+{
+    struct mst_pod_row *p = &cluster->pods.v[pod];
+    mst_assert(change > 0 ? p->evictions < UINT32_MAX : p->evictions > 0);
+    mst_group_count(cluster, p, -1);
+    p->evictions += (uint32_t)change;
+    mst_group_count(cluster, p, +1);
+    if (p->group != MST_ROW_NONE)
+        mst_tree_recount(cluster, p->group);
+    if (p->node != MST_ROW_NONE)
+        mst_nodes_restamp(&cluster->nodes, p->node); /* budgets skip victims */
 }
 
 void mst_groups_done(struct mst_cluster *cluster)

@@ -286,10 +286,10 @@ void mst_cluster_assume(struct mst_cluster *cluster, uint32_t pod)
     mst_assert(p->node != MST_ROW_NONE && !p->assigned && !p->assumed);
     if (p->nominated != MST_SYM_NONE)
         mst_cluster_nominate(cluster, pod, MST_SYM_NONE);
+    mst_group_count(cluster, p, -1);
     p->assumed = true;
     p->node_name = cluster->nodes.name[p->node];
-    if (p->group != MST_ROW_NONE)
-        cluster->groups.v[p->group].scheduled_count++;
+    mst_group_count(cluster, p, +1);
 }
 
 void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod)
@@ -302,8 +302,8 @@ void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod)
     else
         mst_list_remove(cluster, MST_PODS_ON_NODE, mst_unknown_head(cluster, p->node_name), pod,
                         NULL);
+    mst_group_count(cluster, p, -1);
     p->assumed = false;
     p->node_name = MST_SYM_NONE;
-    if (p->group != MST_ROW_NONE)
-        cluster->groups.v[p->group].scheduled_count--;
+    mst_group_count(cluster, p, +1);
 }

@@ -38,6 +38,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->cluster.assumes_for_good = !engine->config->behaviour.roll_back_assumed_volumes;
     engine->cluster.fit_scores_whole_pod = engine->config->behaviour.fit_scores_whole_pod;
     engine->cluster.scheduled_is_final = engine->config->behaviour.scheduled_is_final;
+    engine->cluster.quorum_of_live_members = engine->config->behaviour.quorum_of_live_members;
     mst_evals_init(&engine->evals, MST_EVAL_BUDGET);
     mst_asks_init(&engine->asks, engine->config);
     if (engine->config->extenders.n)

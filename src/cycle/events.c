@@ -47,6 +47,8 @@ void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t
     const char *label = action == MST_ACT_ADD      ? "AssignedPodAdd"
                         : action == MST_ACT_DELETE ? "AssignedPodDelete"
                                                    : "AssignedPodUpdate";
+    if (action == MST_ACT_ADD)
+        mst_cluster_budgets_refund(&engine->cluster, pod);
     struct mst_cluster_event e = pod_event(MST_ON_ASSIGNED_POD, action, label, pod);
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }

@@ -74,15 +74,17 @@ static void mark_groups(struct mst_engine *engine, const struct mst_eviction *e)
             mst_effect_group_disrupted(engine, e->victims[i].unit, e->why);
 }
 
-struct mst_eviction_victim mst_eviction_victim_of(const struct mst_engine *engine,
-                                                  struct mst_eviction *e, uint32_t pod)
+struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, struct mst_eviction *e,
+                                                  uint32_t pod)
 {
     const struct mst_pod_row *v = &engine->cluster.pods.v[pod];
-    return (struct mst_eviction_victim){ .ns = v->ns,
-                                         .name = mst_arena_str(&e->arena, v->name),
-                                         .uid = mst_arena_str(&e->arena, v->uid),
-                                         .pod = pod,
-                                         .unit = unit_of(&engine->cluster, pod) };
+    struct mst_eviction_victim victim = { .ns = v->ns,
+                                          .name = mst_arena_str(&e->arena, v->name),
+                                          .uid = mst_arena_str(&e->arena, v->uid),
+                                          .pod = pod,
+                                          .unit = unit_of(&engine->cluster, pod) };
+    mst_victim_mark(engine, &victim);
+    return victim;
 }
 
 struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct mst_preemptor *p,
@@ -200,6 +202,7 @@ void mst_eviction_send(struct mst_engine *engine, struct mst_eviction *e)
     if (in_memory)
         tell(engine, e, v, true);
     if (went || in_memory) {
+        mst_victim_unmark(engine, v);
         v->effect_id = engine->effect_count;
         v->gone = true;
         e->silent_end |= last && !e->sync;
@@ -215,6 +218,8 @@ void mst_eviction_send(struct mst_engine *engine, struct mst_eviction *e)
 
 static void forget(struct mst_engine *engine, const struct mst_eviction *e)
 {
+    for (uint32_t i = 0; i < e->n; i++)
+        mst_victim_unmark(engine, &e->victims[i]);
     for (uint32_t i = 0; i < engine->evictions.n; i++) {
         if (engine->evictions.v[i] != e)
             continue;
@@ -305,6 +310,7 @@ bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event
         e->error = mst_arena_str(&e->arena, event->reason.n ? event->reason : MST_STR("failed"));
     e->failed |= failed;
     v->gone |= !failed;
+    v->marked &= failed;
     e->answered++;
     if (e->sync || e->rest)
         mst_eviction_settle(engine, e);

@@ -12,6 +12,7 @@ struct mst_eviction_victim {
     uint32_t pod;
     uint32_t unit;      /* row of the group that it goes with, MST_ROW_NONE: it goes alone */
     uint64_t effect_id; /* 0: not sent */
+    bool marked;        /* counted in the pod row, to be undone unless it is evicted */
     bool gone;          /* evicted, or needs not be any more */
 };
 
@@ -49,8 +50,8 @@ struct mst_eviction {
 struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct mst_preemptor *p,
                                       const struct mst_preemption *preemption);
 /* The pod as a victim of the eviction. */
-struct mst_eviction_victim mst_eviction_victim_of(const struct mst_engine *engine,
-                                                  struct mst_eviction *e, uint32_t pod);
+struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, struct mst_eviction *e,
+                                                  uint32_t pod);
 /* The next victim's turn. */
 void mst_eviction_send(struct mst_engine *engine, struct mst_eviction *e);
 /* Lower nominations on the nodes that are promised now. */
@@ -58,6 +59,13 @@ void mst_eviction_clear_lower(struct mst_engine *engine, const struct mst_preemp
                               const struct mst_preemption *preemption);
 /* Ends the eviction if everything sent is answered and nothing more will be sent. */
 void mst_eviction_settle(struct mst_engine *engine, struct mst_eviction *e);
+
+/* ---- evict_victim.c ---- */
+
+/* From now on the victim is charged to its budgets and does not count towards minCount. */
+void mst_victim_mark(struct mst_engine *engine, struct mst_eviction_victim *v);
+/* Undoes the mark of a victim that stays. No effect on an unmarked one. */
+void mst_victim_unmark(struct mst_engine *engine, struct mst_eviction_victim *v);
 
 /* ---- evict_sync.c ---- */
 

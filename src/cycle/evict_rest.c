@@ -37,6 +37,8 @@ static bool wait_with(struct mst_engine *engine, struct mst_eviction *e)
     for (uint32_t i = 0; i < e->n; i++)
         if (!is_over(engine, &e->victims[i]))
             e->victims[kept++] = e->victims[i];
+        else
+            mst_victim_unmark(engine, &e->victims[i]);
     e->n = kept;
     e->sent = e->answered = 0;
     e->retry_ns = engine->now_ns + e->pause_ns;
@@ -64,6 +66,8 @@ bool mst_eviction_keep_rest(struct mst_engine *engine, struct mst_eviction *e)
     for (uint32_t i = 0; i < e->n; i++)
         if (e->victims[i].unit != MST_ROW_NONE && is_broken(e, e->victims[i].unit))
             left[n++] = e->victims[i];
+        else
+            mst_victim_unmark(engine, &e->victims[i]);
     e->victims = left;
     e->n = n;
     e->rest = true;

@@ -58,7 +58,7 @@ static bool is_running(const struct mst_pod_row *p)
 static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_unit *unit)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    uint32_t room = unit->group == MST_ROW_NONE ? 1 : c->groups.v[unit->group].scheduled_count;
+    uint32_t room = unit->group == MST_ROW_NONE ? 1 : c->groups.v[unit->group].member_count;
     unit->pods = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
     unit->rows = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
     if (unit->group == MST_ROW_NONE) {
