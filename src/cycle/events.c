@@ -11,6 +11,7 @@
 #include "api/api.h"
 #include "cluster/affinity.h"
 #include "cluster/budgets.h"
+#include "cluster/tree.h"
 
 /* ---- pods ---- */
 
@@ -100,6 +101,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     }
     mst_engine_sign(engine, row, pod);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
+    mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
     struct mst_cluster_event e =
         pod_event(MST_ON_UNSCHEDULED_POD, MST_ACT_ADD, "UnscheduledPodAdd", row);
     mst_queue_event(engine->queue, &e, engine->now_ns);
@@ -248,6 +250,8 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
         mst_engine_sign(engine, row, pod);
     if (!p->assigned && !p->assumed)
         mst_queue_pod_updated(engine->queue, row, events, n, engine->now_ns);
+    if (actions && !p->assigned && !p->assumed)
+        mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
     mst_usage_unref(&engine->cluster, before.usage);
     mst_labels_unref(&engine->cluster, before.labels);
     p = &engine->cluster.pods.v[row];
@@ -404,6 +408,8 @@ static void set_group(struct mst_engine *engine, const struct mst_pod_group *gro
         mst_queue_group_updated(engine->queue, row, engine->now_ns);
     else
         mst_queue_group_added(engine->queue, row, engine->now_ns);
+    if (!known || e.new_min_count < old_min) /* a new group may be a branch of a waiting tree */
+        mst_queue_group_changed(engine->queue, mst_group_root(c, row), engine->now_ns);
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }
 

@@ -150,7 +150,7 @@ void mst_q_new_group_entity(struct mst_queue *queue, uint32_t group, uint32_t po
     const struct mst_entity *from = &queue->pods.v[pod].e;
     g->e = ENTITY_NONE;
     g->e.priority = queue->o.cluster->groups.v[group].priority;
-    g->e.since_ns = from->since_ns;
+    g->e.since_ns = g->e.queued_ns = from->since_ns;
     g->e.since_serial = from->since_serial;
     g->e.initial_ns = from->initial_ns;
     g->any_unschedulable = g->any_pending = 0;

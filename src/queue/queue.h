@@ -105,6 +105,11 @@ void mst_queue_group_removed(struct mst_queue *queue, uint32_t group, int64_t no
  */
 void mst_queue_tree_changed(struct mst_queue *queue, uint32_t group, uint32_t old_root,
                             int64_t now_ns);
+/*
+ * The group itself changed in a way that may let it fit: a new or updated member, a lower minCount.
+ * Ends its backoff as a helpful event does. No effect for MST_ROW_NONE.
+ */
+void mst_queue_group_changed(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /* An event that may help somebody: hints, moves (1.7). */
 void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *event,
                      int64_t now_ns);

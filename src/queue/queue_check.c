@@ -144,7 +144,7 @@ void mst_queue_check(const struct mst_queue *queue)
     for (uint32_t id = queue->unschedulable_head; id != MST_Q_NONE;) {
         const struct mst_entity *e = mst_q_entity(queue, id);
         mst_assert(e->store == MST_STORE_UNSCHEDULABLE && e->prev == prev);
-        mst_assert(MST_MAX(e->since_ns, e->flush_ns) >= queue->unschedulable_oldest_ns);
+        mst_assert(MST_MAX(e->queued_ns, e->flush_ns) >= queue->unschedulable_oldest_ns);
         prev = id;
         id = e->next;
         walked++;

@@ -282,8 +282,10 @@ static void settle(struct mst_queue *queue, struct mst_entity *e, mst_group_end 
 {
     e->backoff_ns = MST_Q_NEVER;
     e->flush_ns = MST_Q_NEVER;
+    e->helped = false;
     switch (end) {
     case MST_GROUP_SUCCESS:
+        e->keeps_turn = false; /* it had its turn: a backlog must not stay ahead for ever */
         e->unschedulable_count = e->errors_count = 0;
         if (!had)
             mst_q_stamp(queue, e, now_ns);
@@ -298,6 +300,7 @@ static void settle(struct mst_queue *queue, struct mst_entity *e, mst_group_end 
         mst_q_stamp(queue, e, now_ns);
         break;
     }
+    e->keeps_turn = end != MST_GROUP_SUCCESS && queue->o.config->behaviour.groups_keep_turn;
 }
 
 void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end end,

@@ -185,12 +185,42 @@ static bool may_make_placements(const struct mst_cluster_event *event)
            (event->actions & (MST_ACT_ADD | MST_ACT_UPDATE_NODE_LABEL)) != 0;
 }
 
+/*
+ * An event may let the group fit. Events cause at most one attempt per initial backoff, so an early
+ * one shortens the backoff instead of ending it. A timed retry does not count: it would hand the
+ * capacity freed just after it to entities further back.
+ */
+static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
+{
+    struct mst_entity *e = mst_q_entity(queue, id);
+    mst_assert(e->store == MST_STORE_ERROR_BACKOFF);
+    const int64_t initial_s = queue->o.config->initial_backoff_s;
+    if ((now_ns - e->queued_ns) / MST_Q_SECOND >= initial_s ||
+        (e->timed_retry && !e->errors_count)) {
+        e->timed_retry = false;
+        mst_q_requeue_as(queue, id, MST_REQUEUE_NOW, now_ns);
+        return;
+    }
+    if (e->errors_count)
+        return; /* failed bindings cause events themselves and must keep backing off */
+    e->helped = true;
+    if ((e->backoff_ns - e->queued_ns) / MST_Q_SECOND < initial_s)
+        return;
+    e->backoff_ns = e->queued_ns + initial_s * MST_Q_SECOND;
+    mst_heap_put(&queue->error_backoff, id);
+}
+
+void mst_queue_group_changed(struct mst_queue *queue, uint32_t group, int64_t now_ns)
+{
+    if (queue->o.config->behaviour.events_end_group_backoff && group < queue->groups.n &&
+        queue->groups.v[group].e.store == MST_STORE_ERROR_BACKOFF)
+        end_backoff(queue, mst_q_group_id(group), now_ns);
+}
+
 static bool wakes_group(struct mst_queue *queue, uint32_t group,
-                        const struct mst_cluster_event *event, int64_t now_ns)
+                        const struct mst_cluster_event *event)
 {
     const struct mst_q_group *g = &queue->groups.v[group];
-    if (now_ns - g->e.since_ns < queue->o.config->initial_backoff_s * MST_Q_SECOND)
-        return false;
     if (g->any_unschedulable == 0 && g->any_pending == 0)
         return g->e.errors_count == 0 && may_make_placements(event);
     return judge_members(queue, g, event) != MST_REQUEUE_SKIP;
@@ -203,11 +233,11 @@ static void wake_groups_in_backoff(struct mst_queue *queue, const struct mst_clu
     queue->scratch_ids.n = 0;
     for (uint32_t i = 0; i < queue->error_backoff.count; i++) {
         uint32_t id = queue->error_backoff.ids[i];
-        if (mst_q_is_group(id) && wakes_group(queue, id / 2, event, now_ns))
+        if (mst_q_is_group(id) && wakes_group(queue, id / 2, event))
             mst_vec_push(&queue->scratch_ids, id);
     }
     for (uint32_t i = 0; i < queue->scratch_ids.n; i++)
-        mst_q_requeue_as(queue, queue->scratch_ids.v[i], MST_REQUEUE_NOW, now_ns);
+        end_backoff(queue, queue->scratch_ids.v[i], now_ns);
 }
 
 void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *event, int64_t now_ns)
@@ -281,8 +311,10 @@ static void flush_backoff(struct mst_queue *queue, struct mst_heap *heap, int64_
 {
     while (heap->count > 0) {
         uint32_t id = mst_heap_top(heap);
-        if (backoff_end(mst_q_entity(queue, id)) > now_ns)
+        struct mst_entity *e = mst_q_entity(queue, id);
+        if (backoff_end(e) > now_ns)
             return;
+        e->timed_retry = !e->helped;
         /* With SchedulerPopFromBackoffQ it passed PreEnqueue on entering backoff. */
         mst_q_enter_active(queue, id, !mst_q_pops_backoff(queue), now_ns);
     }
@@ -291,7 +323,7 @@ static void flush_backoff(struct mst_queue *queue, struct mst_heap *heap, int64_
 /* From when on the unschedulable timeout counts. */
 static int64_t waits_since(const struct mst_entity *e)
 {
-    return MST_MAX(e->since_ns, e->flush_ns);
+    return MST_MAX(e->queued_ns, e->flush_ns);
 }
 
 /* Moves what had waited too long at `due_ns`. */

@@ -28,7 +28,8 @@ enum {
  * Times are pairs (ns, serial): many things happen in one virtual instant and keep their order.
  */
 struct mst_entity {
-    int64_t since_ns; /* upstream's Timestamp */
+    int64_t since_ns;  /* upstream's Timestamp, as the key of the order */
+    int64_t queued_ns; /* the same as the start of backoff and timeout; never kept */
     uint64_t since_serial;
     int64_t initial_ns;              /* first entry to the active store */
     uint64_t unschedulable, pending; /* slots that rejected a pod; groups: always 0 (1.1) */
@@ -38,6 +39,9 @@ struct mst_entity {
 
     uint8_t store; /* mst_store of the entity */
     bool gated;
+    bool keeps_turn;                 /* a group whose since_ns survives failed attempts */
+    bool helped;                     /* a group: an event since its last attempt may let it fit */
+    bool timed_retry;                /* a group: only the backoff timer caused its last attempt */
     bool passed;                     /* in a heap: PreEnqueue said yes for every member */
     uint32_t gate_pod, gate_profile; /* the member that gates, and the profile of gate_slot */
     int64_t backoff_ns;              /* BackoffExpiration, MST_Q_NEVER: not computed */
@@ -170,6 +174,9 @@ static inline int64_t mst_q_floor_second(int64_t ns)
 /* Sets a time to now, after everything that was set before. */
 static inline void mst_q_stamp(struct mst_queue *queue, struct mst_entity *e, int64_t now_ns)
 {
+    e->queued_ns = now_ns;
+    if (e->keeps_turn)
+        return;
     e->since_ns = now_ns;
     e->since_serial = ++queue->serial;
 }

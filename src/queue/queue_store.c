@@ -80,7 +80,7 @@ static int64_t backoff_expiration(const struct mst_queue *queue, uint32_t id)
     int64_t initial = seconds_to_ns(queue->o.config->initial_backoff_s);
     uint32_t doublings = MST_MIN(count - 1, 62u);
     int64_t duration = initial > max >> doublings ? max : initial << doublings;
-    int64_t end = e->since_ns + duration;
+    int64_t end = e->queued_ns + duration;
     return mst_q_pops_backoff(queue) ? mst_q_floor_second(end) : end;
 }
 
@@ -191,7 +191,7 @@ static void list_append(struct mst_queue *queue, uint32_t id)
         mst_q_entity(queue, e->prev)->next = id;
     queue->unschedulable_tail = id;
     queue->unschedulable_count++;
-    int64_t since_ns = MST_MAX(e->since_ns, e->flush_ns);
+    int64_t since_ns = MST_MAX(e->queued_ns, e->flush_ns);
     queue->unschedulable_oldest_ns = MST_MIN(queue->unschedulable_oldest_ns, since_ns);
 }
 
@@ -293,6 +293,18 @@ static void set_initial(struct mst_entity *e, int64_t now_ns)
         e->initial_ns = now_ns;
 }
 
+/* A group waits from its first entry to the active store on; time spent gated does not count. */
+static void take_turn(struct mst_queue *queue, uint32_t id, int64_t now_ns)
+{
+    struct mst_entity *e = mst_q_entity(queue, id);
+    if (!queue->o.config->behaviour.groups_keep_turn || e->attempts)
+        return;
+    mst_q_leave(queue, id);
+    set_initial(e, now_ns);
+    e->since_ns = e->initial_ns;
+    e->keeps_turn = true;
+}
+
 void mst_q_enter_active(struct mst_queue *queue, uint32_t id, bool ask, int64_t now_ns)
 {
     if (ask && !passes(queue, id)) {
@@ -300,6 +312,8 @@ void mst_q_enter_active(struct mst_queue *queue, uint32_t id, bool ask, int64_t 
         return;
     }
     set_gated(queue, id, false, now_ns);
+    if (mst_q_is_group(id))
+        take_turn(queue, id, now_ns);
     mst_q_enter_heap(queue, id, MST_STORE_ACTIVE);
     mst_q_entity(queue, id)->passed = true;
     set_initial(mst_q_entity(queue, id), now_ns);

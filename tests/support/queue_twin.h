@@ -26,8 +26,8 @@ struct twin_pod {
 
 struct twin_entity {
     mst_store store;
-    bool gated;
-    int64_t since, initial, backoff, flush;
+    bool gated, keeps_turn, helped, timed_retry;
+    int64_t turn, since, initial, backoff, flush;
     uint64_t serial;
     uint32_t attempts, rejections, errors, gate_slot, gate_profile, gate_pod;
 };
@@ -106,7 +106,7 @@ static bool active_less(const struct twin *x, const struct twin_entity *a,
     int32_t p = priority_of(x, a), q = priority_of(x, b);
     if (p != q)
         return p > q;
-    return a->since != b->since ? a->since < b->since : a->serial < b->serial;
+    return a->turn != b->turn ? a->turn < b->turn : a->serial < b->serial;
 }
 
 static bool resolvable(const struct twin *x, uint32_t group)
@@ -126,12 +126,11 @@ static bool backing_off(struct twin *x, struct twin_entity *e)
     if (e->backoff == MST_Q_NEVER) {
         uint32_t members[PODS];
         uint32_t n = members_of(x, e, members);
-        /* For the sizes at hand: floor of 10^10 * sqrt(n), by counting up. */
+        /* floor(10^10 * sqrt(n)), digit by digit. */
         int64_t max = SEC(10);
-        while (n > 1 && (__int128)(max + 1000) * (max + 1000) <= (__int128)n * SEC(10) * SEC(10))
-            max += 1000;
-        while (n > 1 && (__int128)(max + 1) * (max + 1) <= (__int128)n * SEC(10) * SEC(10))
-            max++;
+        for (int64_t by = SEC(10); by; by /= 10)
+            while ((__int128)(max + by) * (max + by) <= (__int128)n * SEC(10) * SEC(10))
+                max += by;
         int64_t duration = SEC(1);
         for (uint32_t i = 1; i < count && duration < max; i++)
             duration *= 2;
@@ -198,6 +197,32 @@ static void set_place(struct twin *x, struct twin_entity *e, mst_store place, bo
     }
     if (place == MST_STORE_ACTIVE && e->initial == MST_Q_NEVER)
         e->initial = x->w->now;
+    if (place == MST_STORE_ACTIVE && is_group(x, e) && !e->attempts && !x->w->config.upstream) {
+        e->turn = e->initial;
+        e->keeps_turn = true;
+    }
+}
+
+static void stamp(struct twin *x, struct twin_entity *e)
+{
+    e->since = x->w->now;
+    if (e->keeps_turn)
+        return;
+    e->turn = e->since;
+    e->serial = ++x->serial;
+}
+
+static void requeue(struct twin *x, struct twin_entity *e, mst_requeue how);
+
+static void help_group(struct twin *x, struct twin_entity *e)
+{
+    if (x->w->now - e->since >= SEC(1) || (e->timed_retry && !e->errors)) {
+        e->timed_retry = false;
+        requeue(x, e, MST_REQUEUE_NOW);
+    } else if (!e->errors) {
+        e->helped = true;
+        e->backoff = MST_MIN(e->backoff, e->since + SEC(1));
+    }
 }
 
 static void to_active(struct twin *x, struct twin_entity *e, bool ask)
@@ -241,6 +266,7 @@ static void put_back(struct twin *x, struct twin_entity *e, bool joined)
 static void new_entity(struct twin_entity *e, const struct twin_pod *from)
 {
     *e = (struct twin_entity){ .since = from->since,
+                               .turn = from->since,
                                .serial = from->serial,
                                .initial = from->initial,
                                .backoff = MST_Q_NEVER,
@@ -388,12 +414,11 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
             return;
         if (best != MST_REQUEUE_SKIP)
             requeue(x, e, best);
-    } else if (e->store == MST_STORE_ERROR_BACKOFF && is_group(x, e) && !upstream && !wildcard &&
-               x->w->now - e->since >= SEC(1)) {
+    } else if (e->store == MST_STORE_ERROR_BACKOFF && is_group(x, e) && !upstream && !wildcard) {
         bool room = !blamed && e->errors == 0 && event->resource == MST_ON_NODE &&
                     (event->actions & (MST_ACT_ADD | MST_ACT_UPDATE_NODE_LABEL));
         if (best != MST_REQUEUE_SKIP || room)
-            requeue(x, e, MST_REQUEUE_NOW);
+            help_group(x, e);
     }
 }
 
@@ -424,8 +449,10 @@ static void tick_entity(struct twin *x, struct twin_entity *e, bool flush, int64
     int64_t now = x->w->now;
     if (e->store == MST_STORE_BACKOFF || e->store == MST_STORE_ERROR_BACKOFF) {
         /* Some whole second up to now lies after the expiration. */
-        if (e->backoff < mst_q_floor_second(now))
-            to_active(x, e, !x->w->config.gates.on[MST_GATE_SchedulerPopFromBackoffQ]);
+        if (e->backoff >= mst_q_floor_second(now))
+            return;
+        e->timed_retry = !e->helped;
+        to_active(x, e, !x->w->config.gates.on[MST_GATE_SchedulerPopFromBackoffQ]);
     } else if (flush && e->store == MST_STORE_UNSCHEDULABLE &&
                due - MST_MAX(e->since, e->flush) > SEC(300)) {
         e->flush = now;
@@ -502,8 +529,7 @@ static void twin_failed(struct twin *x, uint32_t pod, uint64_t bad, uint64_t pen
             if (!x->w->config.upstream && e->store == MST_STORE_ACTIVE && p->errors > e->errors) {
                 e->errors = p->errors;
                 e->backoff = MST_Q_NEVER;
-                e->since = x->w->now;
-                e->serial = ++x->serial;
+                stamp(x, e);
                 requeue(x, e, MST_REQUEUE_AFTER_BACKOFF);
             }
             return;
@@ -558,10 +584,11 @@ static void twin_group_done(struct twin *x, uint32_t group, mst_group_end end)
         return;
     }
     e->backoff = e->flush = MST_Q_NEVER;
-    if (end != MST_GROUP_SUCCESS || !had) {
-        e->since = x->w->now;
-        e->serial = ++x->serial;
-    }
+    e->helped = false;
+    e->keeps_turn &= end != MST_GROUP_SUCCESS;
+    if (end != MST_GROUP_SUCCESS || !had)
+        stamp(x, e);
+    e->keeps_turn = end != MST_GROUP_SUCCESS && !x->w->config.upstream;
     e->errors = end == MST_GROUP_ERROR ? e->errors + 1 : 0;
     if (end == MST_GROUP_REJECTED)
         e->rejections++;

@@ -111,7 +111,7 @@ static void test_group_ends(struct mst_test *t)
         mst_queue_group_done(w.queue, g, ends[i].end, w.now);
         t_int(t, store(&w, pods[0]), ends[i].want);
         if (ends[i].want != MST_STORE_NONE) {
-            t_int(t, e->since_ns, ends[i].keeps_time ? T0 : w.now);
+            t_int(t, e->queued_ns, ends[i].keeps_time ? T0 : w.now);
             t_int(t, e->attempts, 1);
             bool ok = ends[i].end == MST_GROUP_SUCCESS;
             t_int(t, e->unschedulable_count, ok ? 0 : 2 + (ends[i].end == MST_GROUP_REJECTED));
