@@ -199,7 +199,10 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     bool queued = !p->assumed;
-    bool nominated_elsewhere = p->nominated != MST_SYM_NONE && p->nominated != pod->spec.node_name;
+    /* Assuming a pod clears its nomination in memory without an event. */
+    const mst_sym nominated =
+        p->assumed && engine->config->behaviour.complete_hints ? p->status_nominated : p->nominated;
+    bool nominated_elsewhere = nominated != MST_SYM_NONE && nominated != pod->spec.node_name;
     mst_engine_handles(engine, "AssignedPodAdd");
     mst_engine_handles(engine, "UnscheduledPodDelete"); /* upstream asks its queue in any case */
     if (queued)
@@ -214,6 +217,24 @@ static uint32_t features_of(const struct mst_engine *engine, uint32_t row)
 {
     uint32_t class_id = engine->cluster.pods.v[row].class_id;
     return class_id == UINT32_MAX ? 0 : mst_cluster_class(&engine->cluster, class_id)->features;
+}
+
+/* Changes of a pod that can help others, for which kube-scheduler sends no event. */
+static void report_unhinted(struct mst_engine *engine, uint32_t row, uint32_t actions,
+                            bool terminating, const struct pod_before *before)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    if (terminating && (p->assigned || p->assumed))
+        mst_engine_assigned_event(engine, row, MST_ACT_TERMINATING);
+    if (!actions || p->assigned || (!p->assumed && p->nominated == MST_SYM_NONE))
+        return;
+    /* An assumed or nominated pod takes part in filtering as an assigned one does. */
+    struct mst_cluster_event events[POD_UPDATES];
+    const uint32_t n = split_update(engine, row, actions, before, events);
+    for (uint32_t i = 0; i < n; i++) {
+        events[i].resource = MST_ON_ASSIGNED_POD;
+        mst_queue_event(engine->queue, &events[i], engine->now_ns);
+    }
 }
 
 static void pod_updated(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
@@ -252,6 +273,8 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
         mst_queue_pod_updated(engine->queue, row, events, n, engine->now_ns);
     if (actions && !p->assigned && !p->assumed)
         mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
+    if (engine->config->behaviour.complete_hints)
+        report_unhinted(engine, row, actions, p->deleting && !old_deleting, &before);
     mst_usage_unref(&engine->cluster, before.usage);
     mst_labels_unref(&engine->cluster, before.labels);
     p = &engine->cluster.pods.v[row];
@@ -453,7 +476,14 @@ static void on_group_removed(struct mst_engine *engine, const struct mst_object 
 
 static void on_namespace(struct mst_engine *engine, const struct mst_object *object)
 {
+    const uint64_t generation = engine->cluster.namespace_generation;
     mst_cluster_namespace_set(&engine->cluster, &object->u.ns);
+    if (!engine->config->behaviour.complete_hints ||
+        generation == engine->cluster.namespace_generation)
+        return;
+    const struct mst_cluster_event e =
+        pod_event(MST_ON_NAMESPACE, MST_ACT_UPDATE, "NamespaceUpdate", MST_ROW_NONE);
+    mst_queue_event(engine->queue, &e, engine->now_ns);
 }
 
 static void on_namespace_removed(struct mst_engine *engine, const struct mst_object *object)

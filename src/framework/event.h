@@ -23,7 +23,8 @@ typedef enum {
     MST_ON_CSI_DRIVER,
     MST_ON_CSI_STORAGE_CAPACITY,
     MST_ON_VOLUME_ATTACHMENT,
-    MST_ON_WILDCARD, /* `*`: always passes */
+    MST_ON_NAMESPACE, /* its labels changed; not upstream */
+    MST_ON_WILDCARD,  /* `*`: always passes */
     MST_ON_COUNT
 } mst_event_resource;
 
@@ -44,6 +45,7 @@ enum {
     MST_ACT_UPDATE_POD_GATES_ELIMINATED = 1 << 12,
     MST_ACT_UPDATE = 1 << 13, /* anything else, and registrations for every update */
     MST_ACT_ALL = (1 << 14) - 1,
+    MST_ACT_TERMINATING = 1 << 14, /* an assigned pod got a deletionTimestamp; not upstream */
 };
 
 struct mst_cluster_event {

@@ -81,6 +81,26 @@ static bool update_helps(const struct mst_view *view, const struct mst_affinity 
            matches_any_anti(view, own, event->new_labels) != YES;
 }
 
+/*
+ * A pod stopped matching. It may have been the last peer of a pod that can then be the first of its
+ * kind, or have left one anti-affinity term while it still matches another.
+ */
+static bool lost_match(const struct mst_view *view, const struct mst_class *klass,
+                       const struct mst_affinity *own, const struct mst_cluster_event *event)
+{
+    const bool deleted = event->actions & MST_ACT_DELETE;
+    const uint32_t before = deleted ? view->cluster->pods.v[event->pod].labels : event->old_labels;
+    for (uint32_t i = 0; !deleted && i < own->anti.required.n; i++) {
+        const struct mst_pod_affinity_term *term = &own->anti.required.v[i];
+        if (means(view, term, own->ns, before) != NO &&
+            means(view, term, own->ns, event->new_labels) != YES)
+            return true;
+    }
+    return klass->labels != UINT32_MAX && matches_all(view, own, klass->labels) != NO &&
+           matches_all(view, own, before) != NO &&
+           (deleted || matches_all(view, own, event->new_labels) != YES);
+}
+
 static mst_hint pod_changed(const struct mst_view *view, const void *instance, uint32_t pod,
                             const struct mst_class *klass, const struct mst_cluster_event *event)
 {
@@ -98,6 +118,8 @@ static mst_hint pod_changed(const struct mst_view *view, const void *instance, u
     else if (other->affinity && klass->labels != UINT32_MAX)
         helps = matches_any_anti(view, mst_cluster_affinity(view->cluster, other->affinity),
                                  klass->labels) != NO;
+    if (!helps && own && view->behaviour.complete_hints && !(event->actions & MST_ACT_ADD))
+        helps = lost_match(view, klass, own, event);
     return helps ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
@@ -113,7 +135,11 @@ static mst_hint node_changed(const struct mst_view *view, const void *instance, 
     (void)pod;
     const struct mst_affinity *own = mst_cluster_affinity(view->cluster, klass->affinity);
     const struct mst_node_facts *from = event->old_node, *to = event->new_node;
-    mst_assert(to);
+    /* Running pods' anti-affinity can use any topology key, and ends when their node is deleted. */
+    if (view->behaviour.complete_hints)
+        return MST_HINT_QUEUE;
+    if (!to)
+        return MST_HINT_SKIP;
     for (uint32_t i = 0; own && i < own->affinity.required.n; i++) {
         const mst_sym key = own->affinity.required.v[i].topology_key;
         const mst_sym now = label_of(to, key);
@@ -132,5 +158,6 @@ static mst_hint node_changed(const struct mst_view *view, const void *instance, 
 const struct mst_event_registration mst_ipa_events[MST_IPA_EVENT_COUNT] = {
     { MST_ON_ASSIGNED_POD, MST_ACT_ADD | MST_ACT_UPDATE_POD_LABEL | MST_ACT_DELETE, pod_changed },
     { MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_LABEL, NULL },
-    { MST_ON_NODE, MST_ACT_ADD | MST_ACT_UPDATE_NODE_LABEL, node_changed },
+    { MST_ON_NODE, MST_ACT_ADD | MST_ACT_DELETE | MST_ACT_UPDATE_NODE_LABEL, node_changed },
+    { MST_ON_NAMESPACE, MST_ACT_UPDATE, NULL },
 };

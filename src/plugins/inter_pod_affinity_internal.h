@@ -111,6 +111,6 @@ void mst_ipa_begin(const struct mst_view *view, struct ipa_state *state);
 
 /* inter_pod_affinity_hint.c */
 extern const struct mst_event_registration mst_ipa_events[];
-enum { MST_IPA_EVENT_COUNT = 3 };
+enum { MST_IPA_EVENT_COUNT = 4 };
 
 #endif

@@ -101,6 +101,10 @@ static mst_hint node_changed(const struct mst_view *view, const void *instance, 
     for (uint32_t i = 0; i < c.n; i++)
         if (label_of(from, c.v[i].from->topology_key) != label_of(to, c.v[i].from->topology_key))
             return MST_HINT_QUEUE;
+    /* Any label can move the node in or out of the pod's node affinity, and so of the counts. */
+    if (view->behaviour.complete_hints && event->actions & MST_ACT_UPDATE_NODE_LABEL &&
+        (klass->node_selector.n || klass->node_affinity.required.set))
+        return MST_HINT_QUEUE;
     return same_taints(from->taints, to->taints) ? MST_HINT_SKIP : MST_HINT_QUEUE;
 }
 
@@ -112,4 +116,5 @@ const struct mst_event_registration mst_spread_events[MST_SPREAD_EVENT_COUNT] = 
     { MST_ON_NODE,
       MST_ACT_ADD | MST_ACT_DELETE | MST_ACT_UPDATE_NODE_LABEL | MST_ACT_UPDATE_NODE_TAINT,
       node_changed },
+    { MST_ON_ASSIGNED_POD, MST_ACT_TERMINATING, assigned_pod_changed },
 };

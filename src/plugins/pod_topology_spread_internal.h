@@ -118,6 +118,6 @@ void mst_spread_part(struct spread_constraint *c, uint32_t domain);
 
 /* pod_topology_spread_hint.c */
 extern const struct mst_event_registration mst_spread_events[];
-enum { MST_SPREAD_EVENT_COUNT = 3 };
+enum { MST_SPREAD_EVENT_COUNT = 4 };
 
 #endif
