@@ -7,6 +7,7 @@
  * Source:     spec/scheduling.md 2.7, spec/plugins.md 4.15; kubernetes v1.37
  *             pkg/scheduler/schedule_one.go (bindingCycle), plugins/volumebinding/binder.go.
  */
+#include "cluster/tree.h"
 #include "cycle/engine_internal.h"
 
 #define POLL_NS ((int64_t)1000000000)
@@ -79,6 +80,21 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
     return true;
 }
 
+/*
+ * The node that an assumed pod keeps as a nomination while its binding is retried, or MST_SYM_NONE.
+ * The rest of a gang is bound by then and is useless if another pod takes this capacity.
+ */
+static mst_sym node_to_hold(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (!engine->config->behaviour.hold_failed_binds || p->group == MST_ROW_NONE ||
+        p->node == MST_ROW_NONE || !mst_member_counts(c, p))
+        return MST_SYM_NONE;
+    const struct mst_group_row *g = &c->groups.v[p->group];
+    return g->policy == MST_POLICY_GANG || mst_in_tree(g) ? p->node_name : (mst_sym)MST_SYM_NONE;
+}
+
 void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_str message)
 {
     mst_engine_assigned_event(engine, pod, MST_ACT_DELETE); /* while the row still shows it */
@@ -90,10 +106,14 @@ void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_
     mst_unreserve(&engine->held, pod, true);
     mst_engine_mark(engine, MST_PART_UNRESERVE,
                     &engine->frameworks[engine->cluster.pods.v[pod].profile], MST_SUCCESS, NULL);
+    const mst_sym node = node_to_hold(engine, pod);
     mst_cluster_forget(&engine->cluster, pod);
     mst_engine_fail_pod(engine, pod, true,
-                        &(struct mst_failure){
-                            .error = true, .message = message, .nominated = MST_NNN_CLEAR });
+                        &(struct mst_failure){ .error = true,
+                                               .message = message,
+                                               .nominated = node == MST_SYM_NONE ? MST_NNN_CLEAR
+                                                                                 : MST_NNN_SET,
+                                               .node = node });
 }
 
 static void give_up(struct mst_engine *engine, const struct mst_held_volumes *held,

@@ -5,6 +5,7 @@
  * taken over into our own rows at once, so the next decision already sees it.
  */
 #include "cycle/engine_internal.h"
+#include "cycle/incomplete.h"
 
 enum { NOTE_MAX = 1024 };
 
@@ -43,10 +44,9 @@ struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kin
     return &engine->out->list.v[engine->out->list.n - 1];
 }
 
-void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
-                      const char *action, struct mst_str note)
+static void fill_event(struct mst_engine *engine, struct mst_effect *e, bool warning,
+                       const char *reason, const char *action, struct mst_str note)
 {
-    struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod);
     e->type = mst_str_of(warning ? "Warning" : "Normal");
     e->reason = mst_str_of(reason);
     e->action = mst_str_of(action);
@@ -54,6 +54,21 @@ void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, con
         e->note = mst_arena_printf(&engine->out->arena, "%.*s ...", NOTE_MAX - 4, note.p);
     else
         e->note = keep(engine, note);
+}
+
+void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
+                      const char *action, struct mst_str note)
+{
+    fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod), warning, reason,
+               action, note);
+}
+
+void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warning,
+                            const char *reason, const char *action, struct mst_str note)
+{
+    const mst_kind kind = mst_entity_api_kind(mst_group_ref(&engine->cluster, group).kind);
+    fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, kind, group), warning, reason,
+               action, note);
 }
 
 struct mst_condition mst_effect_condition(struct mst_engine *engine, const char *type,
@@ -110,6 +125,7 @@ void mst_effect_pod_status(struct mst_engine *engine, uint32_t pod, const char *
     bool change = !same_condition(&p->scheduled, &next);
     node = nominated == MST_NNN_SET ? node : (mst_sym)MST_SYM_NONE;
     bool renominate = nominated != MST_NNN_KEEP && change_nomination(engine, pod, node);
+    mst_incomplete_watch(engine, pod);
     if (!change && !renominate)
         return;
     struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_POD_STATUS, MST_KIND_POD, pod);

@@ -5,6 +5,7 @@
  *             transaction is open.
  */
 #include "cycle/engine_internal.h"
+#include "cycle/incomplete.h"
 
 enum { HELD_BATCH = 256 };
 
@@ -45,6 +46,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         engine->evals.asks = &engine->asks;
     engine->dry_cache = mst_dry_cache_new();
     engine->now_ns = INT64_MIN;
+    engine->incomplete_check_ns = INT64_MAX;
     engine->held_poll_ns = INT64_MAX;
     engine->out = &engine->left;
     if (make_frameworks(engine, err)) {
@@ -128,7 +130,8 @@ static void emit_attempt(struct mst_engine *engine, const struct mst_popped *pop
 static void tell_freed(struct mst_engine *engine)
 {
     for (uint32_t i = 0; i < engine->freed.n; i++)
-        if (!engine->cluster.pods.v[engine->freed.v[i]].assumed)
+        if (engine->cluster.pods.v[engine->freed.v[i]].live &&
+            !engine->cluster.pods.v[engine->freed.v[i]].assumed)
             mst_engine_nomination_freed(engine, engine->freed.v[i]);
     engine->freed.n = 0;
 }
@@ -150,7 +153,7 @@ void mst_engine_find_ghosts(struct mst_engine *engine)
 
 /* What an attempt changes before it is known whether extenders must answer first. */
 struct beginning {
-    uint32_t effects, next_start;
+    uint32_t effects, freed, next_start;
     uint64_t effect_count;
     struct mst_rng rng;
 };
@@ -158,7 +161,7 @@ struct beginning {
 /* As if the attempt had not begun. */
 static void take_back(struct mst_engine *engine, const struct beginning *b)
 {
-    mst_assert(engine->freed.n == 0);
+    mst_assert(engine->freed.n == b->freed);
     mst_assert(engine->cluster.txn_depth == 0);
     mst_queue_unpop(engine->queue);
     engine->out->list.n = b->effects;
@@ -171,7 +174,7 @@ static void take_back(struct mst_engine *engine, const struct beginning *b)
 static bool attempt(struct mst_engine *engine)
 {
     struct mst_popped popped;
-    const struct beginning b = { engine->out->list.n, engine->evals.next_start,
+    const struct beginning b = { engine->out->list.n, engine->freed.n, engine->evals.next_start,
                                  engine->effect_count, engine->rng };
     if (engine->asks.open || !mst_queue_pop(engine->queue, engine->now_ns, &popped))
         return false;
@@ -224,6 +227,7 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     mst_engine_poll_held(engine);
     mst_evictions_retry(engine);
     mst_awaited_poll(engine);
+    mst_incomplete_poll(engine);
 }
 
 bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
@@ -252,6 +256,7 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     int64_t deadline_ns = MST_MIN(engine->held_poll_ns, mst_evictions_deadline(engine));
     const int64_t awaited_ns = mst_awaited_deadline(engine);
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
+    deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);
     return MST_MIN(mst_queue_deadline(engine->queue, now_ns), deadline_ns);
 }
 

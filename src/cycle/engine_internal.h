@@ -55,6 +55,7 @@ struct mst_engine {
     uint32_t binds_begin;           /* the ones before are answered */
     struct mst_reserves held;
     int64_t held_poll_ns;                     /* the next time some of them has to be looked at */
+    int64_t incomplete_check_ns;              /* incomplete.c; INT64_MAX: no gang is watched */
     MST_VEC(struct mst_eviction *) evictions; /* under way, oldest first (evict.c) */
     MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
 };
@@ -111,6 +112,8 @@ void mst_engine_mark_handled(struct mst_engine *engine);
 
 struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kind,
                                   mst_kind object_kind, uint32_t row);
+void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warning,
+                            const char *reason, const char *action, struct mst_str note);
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
                       const char *action, struct mst_str note);
 /*
