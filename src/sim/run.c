@@ -1,6 +1,7 @@
 /*
  * run.c - a scenario from its first moment to its last: the engine, the API server and the clock.
  */
+#include "cluster/tree.h"
 #include "sim/run_internal.h"
 
 /* A pod that waits for volumes, or a retry that changes nothing, is given up after this long. */
@@ -135,6 +136,17 @@ static bool work(struct mst_run *run)
 
 /* ---- can anything still change? ---- */
 
+static bool changed_since_attempt(struct mst_run *run, uint32_t pod)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    const uint32_t root = mst_pod_root(c, pod);
+    const struct mst_ref ref = root == MST_ROW_NONE ? mst_pod_ref(pod) : mst_group_ref(c, root);
+    const struct mst_entity_meta meta = mst_ref_meta(c, ref);
+    const struct mst_run_entity *entity =
+        entity_of(run, mst_entity_kind_name(ref.kind), mst_sym_str(c->syms, meta.ns), meta.name);
+    return !entity->attempts || entity->change_seen != run->server.change_count;
+}
+
 /* True for a pod whose next attempt may end differently, or shows one more retry. */
 static bool may_move(struct mst_run *run, uint32_t row)
 {
@@ -153,14 +165,7 @@ static bool may_move(struct mst_run *run, uint32_t row)
     case MST_STORE_PENDING:
     case MST_STORE_POPPED: return false;
     }
-    if (run->options.retry_unchanged)
-        return true;
-    const struct mst_group_row *group =
-        pod->group != MST_ROW_NONE ? &cluster->groups.v[pod->group] : NULL;
-    struct mst_str ns = mst_sym_str(cluster->syms, pod->ns);
-    const struct mst_run_entity *entity =
-        group ? entity_of(run, "PodGroup", ns, group->name) : entity_of(run, "Pod", ns, pod->name);
-    return !entity->attempts || entity->change_seen != run->server.change_count;
+    return run->options.retry_unchanged || changed_since_attempt(run, row);
 }
 
 /* True while a pod is held by something that it will be told about (spec/scheduling.md 1.3). */
@@ -187,6 +192,47 @@ static int64_t worth_until(struct mst_run *run)
             until_ns = run->change_ns + (MST_HELD_S + 1) * MST_NS_PER_S;
     }
     return until_ns;
+}
+
+/* True if an attempt of the entity would bind or evict a pod now. */
+static bool would_succeed(struct mst_run *run, struct mst_ref entity)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_preempt_answer answer;
+    mst_run_explain_preempt(run, entity, &arena, &answer);
+    return answer.result == MST_PREEMPT_SCHEDULED || answer.result == MST_PREEMPT_PREEMPTING;
+}
+
+/*
+ * True if an entity that no event requeued will succeed at the periodic flush. Pods that differ
+ * only by name are evaluated once.
+ */
+static bool flush_would_help(struct mst_run *run)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    struct mst_queue *queue = mst_engine_queue(run->engine);
+    MST_AUTO(mst_map) seen = { 0 };
+    MST_AUTO(mst_arena) arena = { 0 };
+    const int64_t waited_s = (run->clock.now_ns - run->change_ns - HORIZON_NS) / MST_NS_PER_S;
+    if (run->options.retry_unchanged || waited_s > run->options.config->unschedulable_timeout_s)
+        return false;
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        bool gated;
+        if (!p->live || mst_queue_store_of(queue, row, &gated) != MST_STORE_UNSCHEDULABLE ||
+            (gated && mst_queue_gate_text(queue, row, &arena).n) ||
+            !changed_since_attempt(run, row))
+            continue;
+        if (run->options.config->extenders.n)
+            return true; /* only the attempt itself may call them */
+        const uint32_t root = mst_pod_root(c, row);
+        const uint32_t key[] = { root, p->class_id, (uint32_t)p->priority, p->never_preempts,
+                                 p->nominated };
+        if (mst_map_set(&seen, (struct mst_str){ (const char *)key, sizeof(key) }, 0) &&
+            would_succeed(run, root == MST_ROW_NONE ? mst_pod_ref(row) : mst_group_ref(c, root)))
+            return true;
+    }
+    return false;
 }
 
 /* ---- the loop ---- */
@@ -233,7 +279,8 @@ static bool wait_for_next(struct mst_run *run)
     int64_t due_ns = mst_apiserver_next(&run->server);
     int64_t next_ns = mst_engine_deadline(run->engine, run->clock.now_ns);
     run->end = MST_RUN_SETTLED;
-    if (due_ns == MST_NEVER && (next_ns == MST_NEVER || next_ns > worth_until(run)))
+    if (due_ns == MST_NEVER &&
+        (next_ns == MST_NEVER || (next_ns > worth_until(run) && !flush_would_help(run))))
         return false;
     next_ns = MST_MIN(next_ns, due_ns);
     if (next_ns > until_of(run)) {
