@@ -3,7 +3,7 @@
  *
  * Owns:       the rows' text. A row lives while its object or a member does: members may come
  * first.
- * Invariants: member_count is the length of the member list; mst_group_count keeps the other counts.
+ * Invariants: member_count is the length of the member list; mst_group_count keeps the others.
  */
 #include "cluster/cluster_internal.h"
 #include "cluster/tree.h"

@@ -1,7 +1,7 @@
 /*
  * incomplete.c - reports gangs that have some members bound, too few to run, and others pending.
  *
- * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. A gang without
+ * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. One without
  * pending members is not reported: it looks the same as a job that is finishing.
  *
  * Invariants: engine->incomplete_check_ns is no later than that of any watched root group.

@@ -10,6 +10,7 @@
  *             profiles began, never another scheduler's work.
  * Source:     spec/scheduling.md 4.4, spec/preemption.md 8.
  */
+#include "cluster/tree.h"
 #include "cycle/evict_internal.h"
 
 static bool runs(const struct mst_pod_row *pod)
@@ -27,11 +28,23 @@ static bool has_member_of_ours(const struct mst_cluster *c, const struct mst_gro
     return false;
 }
 
+/* Terminating members count here: the condition records that the group did start. */
+static uint32_t ever_bound(const struct mst_cluster *c, uint32_t leaf, const void *ctx)
+{
+    (void)ctx;
+    uint32_t n = 0;
+    for (uint32_t pod = c->groups.v[leaf].first_pod; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].group_next)
+        n += c->pods.v[pod].assigned;
+    return n;
+}
+
 static void tell_scheduled(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     if (g->policy != MST_POLICY_UNSET && g->tree.root == group &&
-        g->scheduled_count >= g->min_count && has_member_of_ours(&engine->cluster, g))
+        mst_tree_satisfied(&engine->cluster, group, ever_bound, NULL) &&
+        has_member_of_ours(&engine->cluster, g))
         mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
 }
 

@@ -2,7 +2,7 @@
  * withdraw.h - bindings that must not be sent any more because a node was deleted.
  *
  * The API server accepts a binding to a node that does not exist. Only the driver knows which
- * bindings it has not sent yet; it answers those with EFFECT_FAILED, and their pods are placed again.
+ * bindings it has not sent yet; it answers those with EFFECT_FAILED, which requeues the pods.
  *
  * Source: spec/scheduling.md 2.7.
  */

@@ -133,6 +133,7 @@ static void test_hint_of_nodes(struct mst_test *t)
         if (node_cases[i].from)
             fixture_apply(f, node_cases[i].from);
         t_case(t, node_cases[i].to);
+        f->view.behaviour.complete_hints = false; /* with it, every node event requeues */
         t_int(t,
               fixture_node_hint(f, &p, node_cases[i].pod, "x", node_cases[i].to,
                                 node_cases[i].from ? MST_ACT_UPDATE_NODE_LABEL : MST_ACT_ADD),
