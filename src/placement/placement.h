@@ -17,7 +17,12 @@
 /* What happens to the nominatedNodeName of a pod that is not scheduled. */
 typedef enum { MST_NNN_KEEP, MST_NNN_CLEAR, MST_NNN_SET } mst_nnn;
 
-typedef enum { MST_MEMBER_UNTRIED, MST_MEMBER_PLACED, MST_MEMBER_REJECTED } mst_member_state;
+typedef enum {
+    MST_MEMBER_UNTRIED,
+    MST_MEMBER_PLACED,
+    MST_MEMBER_REJECTED,
+    MST_MEMBER_DISCARDED, /* found a node, but its branch of a tree failed and was rolled back */
+} mst_member_state;
 
 struct mst_member {
     uint32_t pod;
@@ -27,6 +32,12 @@ struct mst_member {
     mst_nnn nominated;                /* set by the cycle when the group is not scheduled */
     mst_sym seat;                     /* with MST_NNN_SET */
 };
+
+/* True if the member found a node, whether or not it keeps it. */
+static inline bool mst_member_fitted(const struct mst_member *m)
+{
+    return m->state == MST_MEMBER_PLACED || m->state == MST_MEMBER_DISCARDED;
+}
 
 /* One attempt for a PodGroup or a CompositePodGroup: its input, then its result. */
 struct mst_group_try {
@@ -54,6 +65,10 @@ struct mst_group_try {
 
 /* The whole algorithm for a root group. It fails if it places no new pod. */
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope);
+
+/* Places one group of a tree, or a standalone PodGroup. */
+void mst_place_group(const struct mst_placer *placer, struct mst_group_try *t,
+                     struct mst_scope scope);
 
 /* One pass over the members of a PodGroup, each on its best node. Replaces earlier results. */
 void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,

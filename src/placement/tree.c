@@ -1,0 +1,157 @@
+/*
+ * tree.c - see tree.h.
+ */
+#include "placement/tree.h"
+
+#include "base/sort.h"
+
+/* ---- building an attempt ---- */
+
+struct queued {
+    uint32_t group, order, pod;
+};
+
+struct builder {
+    const struct mst_cluster *cluster;
+    struct mst_arena *arena;
+    const struct queued *pods; /* sorted by group, then order */
+    uint32_t pod_count;
+};
+
+static int compare_queued(const void *a, const void *b, void *ctx)
+{
+    const struct queued *x = a, *y = b;
+    (void)ctx;
+    if (x->group != y->group)
+        return x->group < y->group ? -1 : 1;
+    return (x->order > y->order) - (x->order < y->order);
+}
+
+static uint32_t first_of_group(const struct builder *b, uint32_t group)
+{
+    uint32_t low = 0, high = b->pod_count;
+    while (low < high) {
+        const uint32_t mid = low + (high - low) / 2;
+        if (b->pods[mid].group < group)
+            low = mid + 1;
+        else
+            high = mid;
+    }
+    return low;
+}
+
+/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static void build(const struct builder *b, struct mst_group_try *t)
+{
+    const struct mst_group_row *groups = b->cluster->groups.v;
+    mst_assert(groups[t->group].tree.depth <= MST_ATTEMPT_DEPTH_MAX);
+    t->member_count = 0;
+    for (uint32_t i = first_of_group(b, t->group); i < b->pod_count && b->pods[i].group == t->group;
+         i++)
+        t->members[t->member_count++] = (struct mst_member){ .pod = b->pods[i].pod };
+    t->child_count = groups[t->group].tree.child_count;
+    t->children = MST_NEW_N(b->arena, struct mst_group_try, t->child_count);
+    uint32_t row = groups[t->group].tree.first_child;
+    for (uint32_t i = 0; i < t->child_count; i++, row = groups[row].tree.next) {
+        t->children[i] = (struct mst_group_try){
+            .group = row, .fw = t->fw, .members = t->members + t->member_count, .code = MST_SKIP
+        };
+        build(b, &t->children[i]);
+        t->member_count += t->children[i].member_count;
+    }
+}
+
+void mst_group_try_expand(const struct mst_cluster *cluster, struct mst_group_try *t,
+                          struct mst_arena *arena)
+{
+    mst_assert(cluster->groups.v[t->group].composite);
+    if (cluster->groups.v[t->group].tree.cyclic ||
+        mst_tree_depth_error(cluster, t->group, MST_ATTEMPT_DEPTH_MAX, arena).p)
+        return;
+    const uint32_t n = t->member_count;
+    struct queued *pods = MST_NEW_N(arena, struct queued, n);
+    for (uint32_t i = 0; i < n; i++)
+        pods[i] = (struct queued){ cluster->pods.v[t->members[i].pod].group, i, t->members[i].pod };
+    mst_sort(pods, n, sizeof(*pods), compare_queued, NULL);
+    build(&(struct builder){ cluster, arena, pods, n }, t);
+    mst_assert(t->member_count == n);
+}
+
+/* ---- placing ---- */
+
+/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static void forget_results(struct mst_group_try *t)
+{
+    t->code = MST_SKIP;
+    t->placed = 0;
+    t->waits = false;
+    for (uint32_t i = 0; i < t->child_count; i++)
+        forget_results(&t->children[i]);
+}
+
+static bool place_child(const struct mst_placer *placer, struct mst_group_try *child,
+                        struct mst_scope scope)
+{
+    const uint32_t savepoint = mst_txn_begin(placer->cluster);
+    mst_place_group(placer, child, scope);
+    if (!child->waits && child->code == MST_SUCCESS) {
+        mst_txn_commit(placer->cluster, savepoint);
+        return true;
+    }
+    mst_placer_rollback(placer, scope, savepoint);
+    for (uint32_t i = 0; i < child->member_count; i++)
+        if (child->members[i].state == MST_MEMBER_PLACED)
+            child->members[i].state = MST_MEMBER_DISCARDED;
+    return false;
+}
+
+void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t,
+                        struct mst_scope scope)
+{
+    mst_assert(placer->cluster->txn_depth > 0);
+    forget_results(t);
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        t->members[i].state = MST_MEMBER_UNTRIED;
+        t->members[i].nodes = scope.nodes;
+    }
+    struct mst_progress progress = { .remaining = t->child_count };
+    uint32_t discarded = 0;
+    for (;;) {
+        const bool reachable = mst_place_feasible(placer, t, progress);
+        if (!progress.remaining || t->code == MST_ERROR || (!reachable && !scope.keep_going))
+            break;
+        struct mst_group_try *child = &t->children[t->child_count - progress.remaining--];
+        const bool placed = place_child(placer, child, scope);
+        t->waits = child->waits;
+        if (t->waits)
+            return;
+        if (child->code == MST_ERROR) {
+            t->code = MST_ERROR;
+            t->text =
+                mst_arena_printf(placer->arena,
+                                 "composite pod group evaluation failed due to child error: %.*s",
+                                 MST_ARG(child->text));
+            return;
+        }
+        progress.scheduled += placed;
+        *(placed ? &t->placed : &discarded) += child->placed;
+    }
+    if (t->code == MST_WAIT)
+        t->code = MST_UNSCHEDULABLE;
+    if (t->code != MST_SUCCESS)
+        t->placed += discarded;
+}
+
+struct mst_group_try *mst_failed_child(const struct mst_group_try *t)
+{
+    struct mst_group_try *first = NULL;
+    for (uint32_t i = 0; i < t->child_count; i++) {
+        struct mst_group_try *child = &t->children[i];
+        if (!mst_group_try_failed(child))
+            continue;
+        if (child->member_count)
+            return child;
+        first = first ? first : child;
+    }
+    return first;
+}

@@ -1,0 +1,42 @@
+/*
+ * tree.h - places a CompositePodGroup: its children in order, each on a nested transaction.
+ *
+ * Invariants: an attempt has at most MST_ATTEMPT_DEPTH_MAX levels, which bounds every recursion
+ *             over mst_group_try.children.
+ * Source:     spec/composite.md 7.
+ */
+#ifndef MST_PLACEMENT_TREE_H
+#define MST_PLACEMENT_TREE_H
+
+#include "cluster/tree.h"
+#include "placement/placement.h"
+
+/* kube-scheduler schedules trees one level deeper than the API allows. */
+enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX + 1 };
+
+/*
+ * Sorts the members of a root composite into tree order and builds its children. The pods of one
+ * PodGroup keep their order. A tree that is too deep gets no children.
+ */
+void mst_group_try_expand(const struct mst_cluster *cluster, struct mst_group_try *t,
+                          struct mst_arena *arena);
+
+/*
+ * One pass over the children of a composite; later ones see the pods of earlier ones. Replaces
+ * earlier results. A child that fails is rolled back and its placed members become
+ * MST_MEMBER_DISCARDED; they count in t->placed only if `t` fails too. A child that is not reached
+ * has code MST_SKIP.
+ */
+void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t,
+                        struct mst_scope scope);
+
+/* True if the group was evaluated and did not succeed. */
+static inline bool mst_group_try_failed(const struct mst_group_try *t)
+{
+    return t->code != MST_SUCCESS && t->code != MST_SKIP;
+}
+
+/* The first child that failed, preferring one with pending pods; NULL if none failed. */
+struct mst_group_try *mst_failed_child(const struct mst_group_try *t);
+
+#endif
