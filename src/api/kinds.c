@@ -166,11 +166,6 @@ static struct mst_str advice(mst_kind kind, struct mst_str api_version, struct m
             "instead of spec.podGroups[].policy, a PodGroup object per group, and "
             "spec.schedulingGroup.podGroupName instead of spec.workloadRef in pods",
             now);
-    if (kind == MST_KIND_COMPOSITE_POD_GROUP &&
-        mst_str_is(api_version, "scheduling.k8s.io/v1beta1"))
-        return mst_arena_printf(arena,
-                                "CompositePodGroup exists only in \"scheduling.k8s.io/v1alpha3\", "
-                                "not in \"scheduling.k8s.io/v1beta1\"");
     return MST_STR_NONE;
 }
 

@@ -3,6 +3,7 @@
  */
 #include "base/sort.h"
 #include "cli/report_internal.h"
+#include "cluster/tree.h"
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)
 {
@@ -43,13 +44,38 @@ static int64_t min_count_of(const struct mst_served *group)
     return spec->policy == MST_POLICY_GANG ? MST_MAX(spec->min_count, (int64_t)1) : 1;
 }
 
+static void arrange(struct mst_reporting *r)
+{
+    struct mst_apiserver *server = &r->run->server;
+    uint32_t *parents = MST_NEW_N(&r->arena, uint32_t, r->groups.n);
+    for (uint32_t i = 0; i < r->groups.n; i++) {
+        const struct mst_str key =
+            mst_served_group(server, &server->served.v[r->groups.v[i].served]);
+        const struct mst_group_stat *parent = key.n ? stat_of(r, key) : NULL;
+        parents[i] = parent ? (uint32_t)(parent - r->groups.v) : MST_FOREST_NONE;
+    }
+    r->group_rows = mst_forest_order(parents, r->groups.n, &r->arena);
+}
+
+static void add_child(struct mst_group_stat *parent, const struct mst_group_stat *child)
+{
+    parent->members += child->members;
+    parent->bound += child->bound;
+    parent->finished += child->finished;
+    parent->first_ns = MST_MIN(parent->first_ns, child->first_ns);
+    if (child->pending_pod != UINT32_MAX)
+        parent->pending_pod = child->pending_pod;
+    if (child->quorum_ns != MST_NEVER)
+        mst_vec_push(&parent->bound_ns, child->quorum_ns);
+}
+
 void mst_report_groups_collect(struct mst_reporting *r)
 {
     struct mst_apiserver *server = &r->run->server;
     for (uint32_t n = 0; n < server->served.n; n++) {
         uint32_t i = r->order[n];
         const struct mst_object *object = &server->served.v[i].object;
-        if (object->kind != MST_KIND_POD_GROUP)
+        if (object->kind != MST_KIND_POD_GROUP && object->kind != MST_KIND_COMPOSITE_POD_GROUP)
             continue;
         struct mst_str key = mst_object_key(server->syms, object, &r->arena);
         mst_map_set(&r->group_ids, key, r->groups.n);
@@ -61,24 +87,28 @@ void mst_report_groups_collect(struct mst_reporting *r)
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[r->order[i]].object.kind == MST_KIND_POD)
             count_pod(r, r->order[i]);
-    for (uint32_t i = 0; i < r->groups.n; i++) {
-        struct mst_group_stat *stat = &r->groups.v[i];
+    arrange(r);
+    for (uint32_t i = r->groups.n; i-- > 0;) { /* children first */
+        const struct mst_forest_row *row = &r->group_rows[i];
+        struct mst_group_stat *stat = &r->groups.v[row->item];
         int64_t min = min_count_of(&server->served.v[stat->served]);
         mst_sort(stat->bound_ns.v, stat->bound_ns.n, sizeof(int64_t), by_time, NULL);
         if (stat->bound_ns.n >= min)
             stat->quorum_ns = stat->bound_ns.v[min - 1];
+        if (row->parent != MST_FOREST_NONE)
+            add_child(&r->groups.v[row->parent], stat);
     }
 }
 
 bool mst_report_group_partial(struct mst_reporting *r, const struct mst_group_stat *stat)
 {
-    return stat->bound >= min_count_of(&r->run->server.served.v[stat->served]) &&
+    return stat->bound_ns.n >= min_count_of(&r->run->server.served.v[stat->served]) &&
            stat->pending_pod != UINT32_MAX;
 }
 
 bool mst_report_group_scheduled(struct mst_reporting *r, const struct mst_group_stat *stat)
 {
-    return stat->bound >= min_count_of(&r->run->server.served.v[stat->served]) &&
+    return stat->bound_ns.n >= min_count_of(&r->run->server.served.v[stat->served]) &&
            stat->pending_pod == UINT32_MAX;
 }
 
@@ -87,7 +117,8 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
     const struct mst_apiserver *server = &r->run->server;
     const struct mst_served *group = &server->served.v[stat->served];
     const struct mst_condition *c =
-        mst_report_condition(&group->object.u.group.conditions, "PodGroupInitiallyScheduled");
+        mst_report_condition(&group->object.u.group.conditions,
+                             mst_scheduled_condition_type(group->object.u.group.composite));
     struct mst_str pod_reason = MST_STR_NONE;
     if (stat->pending_pod != UINT32_MAX)
         pod_reason = mst_report_pod_standing(r, &server->served.v[stat->pending_pod]).reason;
@@ -99,10 +130,12 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         return (struct mst_standing){ "Finished", MST_STYLE_DIM, MST_STR_NONE };
     if (mst_report_group_scheduled(r, stat))
         return (struct mst_standing){ "Scheduled", MST_STYLE_GOOD, MST_STR_NONE };
-    if (stat->bound >= min_count_of(group) || (c && mst_str_is(c->status, "True")))
+    if (stat->bound_ns.n >= min_count_of(group) || (c && mst_str_is(c->status, "True")))
         return (struct mst_standing){ "Partial", MST_STYLE_BAD, pod_reason };
     if (c && mst_str_is(c->reason, "SchedulerError"))
         return (struct mst_standing){ "Error", MST_STYLE_BAD, c->message };
+    if (c && mst_str_is(c->reason, "Invalid"))
+        return (struct mst_standing){ "Invalid", MST_STYLE_BAD, c->message };
     if (c)
         return (struct mst_standing){ "Unschedulable", MST_STYLE_BAD, c->message };
     return (struct mst_standing){ "Waiting", MST_STYLE_BAD, pod_reason };
@@ -134,12 +167,15 @@ static void add_waited(struct mst_reporting *r, const struct mst_group_stat *sta
     mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&text));
 }
 
-static void add_row(struct mst_reporting *r, const struct mst_group_stat *stat,
+static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
                     struct mst_table *table)
 {
+    const struct mst_group_stat *stat = &r->groups.v[row->item];
     const struct mst_served *group = &r->run->server.served.v[stat->served];
     struct mst_standing standing = standing_of(r, stat);
-    mst_table_add(table, MST_STYLE_PLAIN, mst_report_name(r, &group->object));
+    const struct mst_str name = mst_report_name(r, &group->object);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%.*s%s%.*s", MST_ARG(row->branch),
+                   group->object.u.group.composite ? "cpg/" : "", MST_ARG(name));
     mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(policy_word(group)));
     mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)min_count_of(group));
     mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u", stat->bound, stat->members);
@@ -176,7 +212,7 @@ void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out)
         table.column_count = MST_COUNT(wide);
     }
     for (uint32_t i = 0; i < r->groups.n; i++)
-        add_row(r, &r->groups.v[i], &table);
+        add_row(r, &r->group_rows[i], &table);
     mst_table_print(&table, r->options->colours, out);
     mst_buf_char(out, '\n');
     mst_table_done(&table);

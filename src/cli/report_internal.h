@@ -5,6 +5,7 @@
 #define MST_REPORT_INTERNAL_H
 
 #include "cli/report.h"
+#include "view/forest.h"
 #include "view/table.h"
 
 /* What a pod or a group is up to, in one word, with how it should look. */
@@ -21,7 +22,8 @@ struct mst_reporting {
     const uint32_t *order; /* indices of the server's objects, by document */
     /* groups, in order of first arrival; filled by mst_report_groups_collect */
     MST_VEC(struct mst_group_stat) groups;
-    struct mst_map group_ids; /* "PodGroup/ns/name" -> index into groups */
+    struct mst_map group_ids;                /* "Kind/ns/name" -> index into groups */
+    const struct mst_forest_row *group_rows; /* the groups in tree order */
 };
 
 struct mst_group_stat {
@@ -31,8 +33,8 @@ struct mst_group_stat {
     uint32_t finished;
     uint32_t pending_pod; /* served index of the first member without a node, UINT32_MAX: none */
     int64_t first_ns;     /* arrival of the first member */
-    MST_VEC(int64_t) bound_ns;
-    int64_t quorum_ns; /* when min_count members had a node; MST_NEVER: never */
+    MST_VEC(int64_t) bound_ns; /* of its members; of a composite, its children's quorum_ns */
+    int64_t quorum_ns;         /* when min_count members had a node; MST_NEVER: never */
 };
 
 /* "name" in namespace default, else "ns/name". */

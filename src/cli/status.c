@@ -6,22 +6,33 @@
 
 #include "base/sort.h"
 #include "cli/report_internal.h"
+#include "cluster/tree.h"
 
 struct counting {
     struct mst_status_list *list;
     const struct mst_scope *scope;
-    struct mst_map ids; /* "ns/name" -> index of groups */
+    struct mst_buf key;
+    struct mst_map ids; /* key_of -> index of groups */
 };
 
-static struct mst_group_status *group_of(struct counting *c, struct mst_str ns, struct mst_str name)
+static struct mst_str key_of(struct counting *c, bool composite, struct mst_str ns,
+                             struct mst_str name)
+{
+    c->key.n = 0;
+    mst_buf_printf(&c->key, "%d/%.*s/%.*s", composite, MST_ARG(ns), MST_ARG(name));
+    return mst_buf_span(&c->key);
+}
+
+static struct mst_group_status *group_of(struct counting *c, bool composite, struct mst_str ns,
+                                         struct mst_str name)
 {
     struct mst_status_list *list = c->list;
-    MST_AUTO(mst_buf) key = { 0 };
+    const struct mst_str key = key_of(c, composite, ns, name);
     uint64_t index = list->groups.n;
-    mst_buf_printf(&key, "%.*s/%.*s", MST_ARG(ns), MST_ARG(name));
-    if (!mst_map_get(&c->ids, mst_buf_span(&key), &index)) {
-        mst_map_set(&c->ids, mst_buf_span(&key), index);
-        mst_vec_push(&list->groups, (struct mst_group_status){ .ns = ns, .name = name });
+    if (!mst_map_get(&c->ids, key, &index)) {
+        mst_map_set(&c->ids, key, index);
+        mst_vec_push(&list->groups,
+                     (struct mst_group_status){ .ns = ns, .name = name, .composite = composite });
     }
     return &list->groups.v[index];
 }
@@ -62,8 +73,10 @@ static void count_pod(struct counting *c, const struct mst_pod *pod)
             count_lone(list, pod);
         return;
     }
-    struct mst_group_status *group = group_of(c, ns, pod->spec.group_name);
+    struct mst_group_status *group = group_of(c, false, ns, pod->spec.group_name);
     group->members++;
+    group->quorum_present++;
+    group->quorum_bound += bound;
     group->bound += bound;
     group->pending += !bound;
     group->running += bound && mst_str_is(mst_sym_str(list->syms, pod->status.phase), "Running");
@@ -94,10 +107,16 @@ static void set_state(struct mst_group_status *group, const char *state, mst_sty
 static const struct mst_condition *said_of(const struct mst_group_status *group)
 {
     const struct mst_condition *c =
-        mst_report_condition(&group->object->u.group.conditions, "PodGroupInitiallyScheduled");
+        mst_report_condition(&group->object->u.group.conditions,
+                             mst_scheduled_condition_type(group->composite));
     if (c && mst_str_is(c->status, "False"))
         return c;
     return group->waiter ? refusal_of(group->waiter) : NULL;
+}
+
+static const char *quorum_unit(const struct mst_group_status *group)
+{
+    return group->composite ? "child groups" : "members";
 }
 
 static void judge_waiting(struct mst_status_list *list, struct mst_group_status *group)
@@ -105,18 +124,21 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
     const int64_t minimum = minimum_of(group);
     const struct mst_condition *said = said_of(group);
     const struct mst_str message = said ? said->message : MST_STR_NONE;
-    if (group->bound >= minimum)
+    if (group->quorum_bound >= minimum)
         set_state(group, "Partial", MST_STYLE_BAD, message);
     else if (group->bound)
         set_state(group, "Degraded", MST_STYLE_BAD, message);
     else if (group->gated == group->pending)
         set_state(group, "Gated", MST_STYLE_DIM, MST_STR("scheduling gates hold every member"));
-    else if (group->members < minimum)
+    else if (group->quorum_present < minimum)
         set_state(group, "Incomplete", MST_STYLE_BAD,
-                  mst_arena_printf(&list->arena, "%u of at least %lld members are there",
-                                   group->members, (long long)minimum));
+                  mst_arena_printf(&list->arena, "%u of at least %lld %s are %s",
+                                   group->quorum_present, (long long)minimum, quorum_unit(group),
+                                   group->composite ? "complete" : "there"));
     else if (said && mst_str_is(said->reason, "SchedulerError"))
         set_state(group, "Error", MST_STYLE_BAD, message);
+    else if (said && mst_str_is(said->reason, "Invalid"))
+        set_state(group, "Invalid", MST_STYLE_BAD, message);
     else if (said)
         set_state(group, "Unschedulable", MST_STYLE_BAD, message);
     else
@@ -126,20 +148,24 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
 static void judge(struct mst_status_list *list, struct mst_group_status *group)
 {
     if (!group->object) {
-        set_state(group, "Missing", MST_STYLE_BAD, MST_STR("there is no PodGroup of this name"));
+        set_state(group, "Missing", MST_STYLE_BAD,
+                  group->composite ? MST_STR("there is no CompositePodGroup of this name")
+                                   : MST_STR("there is no PodGroup of this name"));
         return;
     }
     const int64_t minimum = minimum_of(group);
     if (group->object->u.meta.deleted.set)
         set_state(group, "Terminating", MST_STYLE_DIM, MST_STR_NONE);
     else if (!group->members)
-        set_state(group, "Empty", MST_STYLE_DIM, MST_STR("no pod names it"));
+        set_state(group, "Empty", MST_STYLE_DIM,
+                  group->composite ? MST_STR("its groups have no pods")
+                                   : MST_STR("no pod names it"));
     else if (group->pending)
         judge_waiting(list, group);
-    else if (group->bound < minimum)
+    else if (group->quorum_bound < minimum)
         set_state(group, "Degraded", MST_STYLE_BAD,
-                  mst_arena_printf(&list->arena, "%u of at least %lld members are left",
-                                   group->bound, (long long)minimum));
+                  mst_arena_printf(&list->arena, "%u of at least %lld %s are left",
+                                   group->quorum_bound, (long long)minimum, quorum_unit(group)));
     else if (group->running == group->members)
         set_state(group, "Running", MST_STYLE_GOOD, MST_STR_NONE);
     else
@@ -173,6 +199,48 @@ static void sort_nodes(const struct mst_status_list *list, struct mst_group_stat
     group->nodes.n = n;
 }
 
+/* A parent that does not exist gets an entry too. */
+static void count_group(struct counting *c, struct mst_str ns, const struct mst_object *object)
+{
+    const struct mst_pod_group *group = &object->u.group;
+    group_of(c, group->composite, ns, group->meta.name)->object = object;
+    if (group->spec.parent.n)
+        (void)group_of(c, true, ns, group->spec.parent);
+}
+
+static void arrange(struct counting *c)
+{
+    struct mst_status_list *list = c->list;
+    struct mst_group_status *groups = list->groups.v;
+    mst_sort(groups, list->groups.n, sizeof(*groups), by_name, NULL);
+    for (uint32_t i = 0; i < list->groups.n; i++)
+        mst_map_set(&c->ids, key_of(c, groups[i].composite, groups[i].ns, groups[i].name), i);
+    uint32_t *parents = MST_NEW_N(&list->arena, uint32_t, list->groups.n);
+    for (uint32_t i = 0; i < list->groups.n; i++) {
+        const struct mst_str parent =
+            groups[i].object ? groups[i].object->u.group.spec.parent : MST_STR_NONE;
+        parents[i] = parent.n ? (uint32_t)(group_of(c, true, groups[i].ns, parent) - groups)
+                              : MST_FOREST_NONE;
+    }
+    list->rows = mst_forest_order(parents, list->groups.n, &list->arena);
+}
+
+static void add_child(struct mst_group_status *parent, const struct mst_group_status *child)
+{
+    parent->members += child->members;
+    parent->bound += child->bound;
+    parent->running += child->running;
+    parent->pending += child->pending;
+    parent->gated += child->gated;
+    parent->children++;
+    parent->quorum_present += child->quorum_present >= minimum_of(child);
+    parent->quorum_bound += child->quorum_bound >= minimum_of(child);
+    if (child->waiter)
+        parent->waiter = child->waiter;
+    for (uint32_t i = 0; i < child->nodes.n; i++)
+        mst_vec_push(&parent->nodes, child->nodes.v[i]);
+}
+
 void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
                         const struct mst_scope *scope)
 {
@@ -185,14 +253,23 @@ void mst_status_collect(struct mst_status_list *list, const struct mst_scenario 
             continue;
         if (doc->object.kind == MST_KIND_POD)
             count_pod(&c, &doc->object.u.pod);
-        else if (doc->object.kind == MST_KIND_POD_GROUP && mst_scope_has(scope, ns))
-            group_of(&c, ns, doc->object.u.meta.name)->object = &doc->object;
+        else if ((doc->object.kind == MST_KIND_POD_GROUP ||
+                  doc->object.kind == MST_KIND_COMPOSITE_POD_GROUP) &&
+                 mst_scope_has(scope, ns))
+            count_group(&c, ns, &doc->object);
     }
+    arrange(&c);
     mst_map_done(&c.ids);
-    mst_sort(list->groups.v, list->groups.n, sizeof(*list->groups.v), by_name, NULL);
-    for (uint32_t i = 0; i < list->groups.n; i++) {
-        sort_nodes(list, &list->groups.v[i]);
-        judge(list, &list->groups.v[i]);
+    mst_buf_done(&c.key);
+    for (uint32_t i = list->groups.n; i-- > 0;) { /* children first */
+        const struct mst_forest_row *row = &list->rows[i];
+        struct mst_group_status *group = &list->groups.v[row->item];
+        sort_nodes(list, group);
+        judge(list, group);
+        if (row->cycle)
+            set_state(group, "Invalid", MST_STYLE_BAD, MST_STR("it is its own ancestor"));
+        if (row->parent != MST_FOREST_NONE)
+            add_child(&list->groups.v[row->parent], group);
     }
 }
 

@@ -2,20 +2,25 @@
  * status.h - how PodGroups and lone pods stand: what the objects say, nothing attempted.
  *
  * Owns:       one entry per group. Borrows scenario and symbols.
- * Invariants: groups are sorted by namespace and name; a pod is counted once, in its group or as a
- *             lone one; pods that ran to their end are not counted.
+ * Invariants: groups are sorted by namespace and name; a pod is counted in its group and its
+ *             ancestors, or as a lone one; pods that ran to their end are not counted.
  */
 #ifndef MST_STATUS_H
 #define MST_STATUS_H
 
 #include "cli/live.h"
 #include "manifest/scenario.h"
+#include "view/forest.h"
 #include "view/table.h"
 
 struct mst_group_status {
-    const struct mst_object *object; /* NULL: pods name it, but it is not there */
+    const struct mst_object *object; /* NULL: pods or groups name it, but it is not there */
     struct mst_str ns, name;
-    uint32_t members, bound, running, pending, gated;
+    bool composite;
+    uint32_t members, bound, running, pending, gated; /* pods, at any depth */
+    uint32_t children;
+    /* What counts towards its minimum: pods, or child groups that reach their own. */
+    uint32_t quorum_present, quorum_bound;
     MST_VEC(mst_sym) nodes;       /* of its members, each once, by name */
     const struct mst_pod *waiter; /* its first member without a node */
     const char *state;
@@ -27,6 +32,7 @@ struct mst_status_list {
     struct mst_syms *syms;
     struct mst_arena arena;
     MST_VEC(struct mst_group_status) groups;
+    const struct mst_forest_row *rows;                     /* the groups in tree order */
     uint32_t lone_unschedulable, lone_gated, lone_untried; /* pods without group and node */
     uint32_t pending;                                      /* pods, those of groups included */
 };

@@ -55,12 +55,14 @@ static void add_wide(struct mst_status_list *list, const struct mst_group_status
     mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&nodes));
 }
 
-static void add_group(struct mst_status_list *list, const struct mst_group_status *group,
-                      int64_t now_s, bool wide, struct mst_table *table)
+static void add_group(struct mst_status_list *list, const struct mst_forest_row *row, int64_t now_s,
+                      bool wide, struct mst_table *table)
 {
+    const struct mst_group_status *group = &list->groups.v[row->item];
     const bool gang = group->object && group->object->u.group.spec.policy == MST_POLICY_GANG;
     mst_table_add(table, MST_STYLE_PLAIN, group->ns);
-    mst_table_add(table, MST_STYLE_PLAIN, group->name);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%.*s%s%.*s", MST_ARG(row->branch),
+                   group->composite ? "cpg/" : "", MST_ARG(group->name));
     mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(policy_of(group)));
     if (gang)
         mst_table_addf(table, MST_STYLE_PLAIN, "%lld",
@@ -97,7 +99,7 @@ static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide,
     struct mst_table table = { .columns = wide ? all : narrow,
                                .column_count = wide ? MST_COUNT(all) : MST_COUNT(narrow) };
     for (uint32_t i = 0; i < list->groups.n; i++)
-        add_group(list, &list->groups.v[i], now_s, wide, &table);
+        add_group(list, &list->rows[i], now_s, wide, &table);
     if (list->groups.n)
         mst_table_print(&table, colours, out);
     else
@@ -151,10 +153,12 @@ static void key_str(struct mst_json_writer *w, const char *key, struct mst_str v
     mst_jw_str(w, value);
 }
 
-static void spec_json(const struct mst_group_spec *spec, struct mst_json_writer *w)
+static void spec_json(const struct mst_pod_group *group, struct mst_json_writer *w)
 {
+    const struct mst_group_spec *spec = &group->spec;
+    key_str(w, "parent", spec->parent);
     if (spec->policy == MST_POLICY_GANG)
-        key_int(w, "minCount", spec->min_count);
+        key_int(w, group->composite ? "minGroupCount" : "minCount", spec->min_count);
     if (spec->priority.set)
         key_int(w, "priority", spec->priority.value);
     if (!spec->workload_ref_set)
@@ -173,8 +177,12 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     key_str(w, "message", group->message);
     key_str(w, "policy", mst_str_of(policy_of(group)));
     if (group->object) {
-        spec_json(&group->object->u.group.spec, w);
+        spec_json(&group->object->u.group, w);
         key_int(w, "ageSeconds", MST_MAX(age_of(group, now_s), (int64_t)0));
+    }
+    if (group->composite) {
+        key_int(w, "children", group->children);
+        key_int(w, "childrenScheduled", group->quorum_bound);
     }
     key_int(w, "members", group->members);
     key_int(w, "bound", group->bound);
@@ -189,15 +197,23 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     mst_jw_object_end(w);
 }
 
+static void groups_json(struct mst_status_list *list, bool composite, int64_t now_s,
+                        struct mst_json_writer *w)
+{
+    mst_jw_key(w, composite ? "compositeGroups" : "groups");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < list->groups.n; i++)
+        if (list->groups.v[i].composite == composite)
+            group_json(list, &list->groups.v[i], now_s, w);
+    mst_jw_array_end(w);
+}
+
 void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
     mst_jw_object_begin(&w);
-    mst_jw_key(&w, "groups");
-    mst_jw_array_begin(&w);
-    for (uint32_t i = 0; i < list->groups.n; i++)
-        group_json(list, &list->groups.v[i], now_s, &w);
-    mst_jw_array_end(&w);
+    groups_json(list, false, now_s, &w);
+    groups_json(list, true, now_s, &w);
     mst_jw_key(&w, "podsWithoutGroup");
     mst_jw_object_begin(&w);
     key_int(&w, "unschedulable", list->lone_unschedulable);

@@ -38,7 +38,7 @@ static void apply(const struct mst_effect *effect, struct mst_syms *syms, struct
 /* A pod that has its node says more than any patch; what is being written of it is old. */
 static bool takes_patches(const struct mst_object *object)
 {
-    return object->kind == MST_KIND_POD_GROUP ||
+    return object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP ||
            (object->kind == MST_KIND_POD && object->u.pod.spec.node_name == MST_SYM_NONE);
 }
 

@@ -9,6 +9,7 @@
  */
 #include "client/backoff.h"
 #include "client/writer_internal.h"
+#include "cluster/tree.h"
 
 enum {
     BUSY_PART = 4, /* few: no more than this part of `parallel` */
@@ -39,8 +40,10 @@ static mst_queue_line line_of(const struct mst_work *work)
     const struct mst_effect *e = &work->effect;
     if (!mst_work_is_status(work))
         return MST_LINE_WORK;
-    const bool is_success = mst_str_eq(e->condition.type, MST_STR("PodGroupInitiallyScheduled")) &&
-                            mst_str_eq(e->condition.status, MST_STR("True"));
+    const bool composite = e->object_kind == MST_KIND_COMPOSITE_POD_GROUP;
+    const bool is_success =
+        mst_str_is(e->condition.type, mst_scheduled_condition_type(composite)) &&
+        mst_str_eq(e->condition.status, MST_STR("True"));
     return is_success ? MST_LINE_SUCCESS : MST_LINE_STATUS;
 }
 

@@ -9,6 +9,7 @@
 #include "base/sort.h"
 
 #define PROTECTION "scheduling.k8s.io/podgroup-protection"
+#define COMPOSITE_PROTECTION "scheduling.k8s.io/compositepodgroup-protection"
 
 /* ---- watchers, versions ---- */
 
@@ -77,8 +78,18 @@ bool mst_served_finished(const struct mst_apiserver *server, const struct mst_se
     return mst_str_is(phase, "Succeeded") || mst_str_is(phase, "Failed");
 }
 
+static bool is_group(const struct mst_object *object)
+{
+    return object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP;
+}
+
 struct mst_str mst_served_group(struct mst_apiserver *server, const struct mst_served *served)
 {
+    const struct mst_pod_group *group = &served->object.u.group;
+    if (is_group(&served->object) && group->spec.parent.n)
+        return mst_arena_printf(&server->arena, "CompositePodGroup/%.*s/%.*s",
+                                MST_ARG(mst_sym_str(server->syms, group->meta.namespace_)),
+                                MST_ARG(group->spec.parent));
     const struct mst_pod *pod = &served->object.u.pod;
     if (served->object.kind != MST_KIND_POD || !pod->spec.group_set || !pod->spec.group_name.n)
         return MST_STR_NONE;
@@ -109,7 +120,7 @@ static void count_member(struct mst_apiserver *server, const struct mst_served *
 
 static bool is_protected(struct mst_apiserver *server, const struct mst_served *served)
 {
-    if (served->object.kind != MST_KIND_POD_GROUP)
+    if (!is_group(&served->object))
         return false;
     struct mst_str key = mst_object_key(server->syms, &served->object, &server->arena);
     uint64_t count = 0;
@@ -117,7 +128,8 @@ static bool is_protected(struct mst_apiserver *server, const struct mst_served *
         return false;
     const mst_strs *finalizers = &served->object.u.meta.finalizers;
     for (uint32_t i = 0; i < finalizers->n; i++)
-        if (mst_str_is(finalizers->v[i], PROTECTION))
+        if (mst_str_is(finalizers->v[i],
+                       served->object.u.group.composite ? COMPOSITE_PROTECTION : PROTECTION))
             return true;
     return false;
 }
@@ -126,7 +138,7 @@ static bool is_protected(struct mst_apiserver *server, const struct mst_served *
 
 static void remove_now(struct mst_apiserver *server, struct mst_served *served)
 {
-    bool counted = served->object.kind == MST_KIND_POD && !mst_served_finished(server, served);
+    bool counted = !mst_served_finished(server, served);
     served->live = false;
     served->deleting = false;
     if (served->ended_ns == MST_NEVER)
@@ -220,7 +232,7 @@ static void create(struct mst_apiserver *server, struct mst_served *served, uint
         mst_apiserver_started(server, served);
     if (mst_served_finished(server, served))
         served->ended_ns = server->clock->now_ns;
-    else if (served->object.kind == MST_KIND_POD)
+    else
         count_member(server, served, 1);
 }
 
@@ -284,8 +296,7 @@ static void update(struct mst_apiserver *server, struct mst_served *served, uint
     keep_from_old(&served->object, &old.object);
     if (old.bound_ns == MST_NEVER && has_node(&served->object))
         mst_apiserver_started(server, served);
-    bool is_pod = served->object.kind == MST_KIND_POD;
-    if (is_pod && !was_finished) {
+    if (!was_finished) {
         /* The group may have changed, or the pod may have ended: count out, count in. */
         bool finished = mst_served_finished(server, served);
         if (!finished)

@@ -94,7 +94,7 @@ struct mst_served *mst_apiserver_find(struct mst_apiserver *server, mst_kind kin
 
 /* A pod that ran to its end (Succeeded, Failed). */
 bool mst_served_finished(const struct mst_apiserver *server, const struct mst_served *served);
-/* "PodGroup/ns/name" of the pod's group, absent without one. */
+/* "Kind/ns/name" of a pod's group or of a group's parent, absent without one. */
 struct mst_str mst_served_group(struct mst_apiserver *server, const struct mst_served *served);
 
 #endif

@@ -100,9 +100,9 @@ static const struct {
     { "[1]", "expected object, got array", MST_DIAG_ERROR, 0 },
     { "{apiVersion: v2, kind: Pod}", "apiVersion \"v2\" is not known for kind Pod, expected \"v1\"",
       MST_DIAG_ERROR, 0 },
-    { "{apiVersion: scheduling.k8s.io/v1beta1, kind: CompositePodGroup}",
-      "CompositePodGroup exists only in \"scheduling.k8s.io/v1alpha3\", not in "
-      "\"scheduling.k8s.io/v1beta1\"",
+    { "{apiVersion: scheduling.k8s.io/v1, kind: CompositePodGroup}",
+      "apiVersion \"scheduling.k8s.io/v1\" is not known for kind CompositePodGroup, expected "
+      "\"scheduling.k8s.io/v1alpha3\" or \"scheduling.k8s.io/v1beta1\"",
       MST_DIAG_ERROR, 0 },
     { "{apiVersion: v1, kind: ConfigMap}", "kind ConfigMap (v1) is ignored", MST_DIAG_WARNING, 0 },
     { "{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup}",

@@ -169,6 +169,7 @@ static void test_status_json(struct mst_test *t)
           "      \"ageSeconds\": 10800,\n      \"members\": 1,\n      \"bound\": 0,\n"
           "      \"running\": 0,\n      \"pending\": 1,\n      \"gated\": 1,\n"
           "      \"nodes\": []\n    }\n  ],\n"
+          "  \"compositeGroups\": [],\n"
           "  \"podsWithoutGroup\": {\n    \"unschedulable\": 0,\n    \"gated\": 0,\n"
           "    \"untried\": 0\n  },\n  \"pending\": 1\n}\n");
     mst_status_done(&list);
