@@ -5,7 +5,7 @@
  * the end. "body" is what an extender answered: a replay asks nobody. Effects are kept as hashes:
  * enough to say where a replay first differs.
  *
- *   {"muster":"recording","version":2,"profile":"muster","gates":"A=true,...","config":"...",
+ *   {"muster":"recording","version":3,"profile":"muster","gates":"A=true,...","config":"...",
  *    "seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
@@ -21,7 +21,8 @@
 #include "base/log.h"
 #include "cycle/engine.h"
 
-enum { MST_RECORD_VERSION = 2 }; /* 1 had no flush, and no bindings of volumes */
+/* Version 2 has the same lines, from an engine without topology, trees and devices. */
+enum { MST_RECORD_VERSION = 3, MST_RECORD_VERSION_MIN = 2 };
 
 /* A running hash over effects: same bytes, same value. Zero-initialised is the beginning. */
 struct mst_effect_hash {

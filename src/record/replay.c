@@ -234,13 +234,15 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
     if (!mst_str_is(text_of(mst_value_get(head, "muster")), "recording"))
         return damaged(r, err, "this is no recording of muster");
     if (!mst_value_get(head, "version") ||
-        !mst_value_int(mst_value_get(head, "version"), &version) || version != MST_RECORD_VERSION)
+        !mst_value_int(mst_value_get(head, "version"), &version) ||
+        version < MST_RECORD_VERSION_MIN || version > MST_RECORD_VERSION)
         return damaged(r, err, "a recording of another version");
     if (v && !mst_value_int(v, &seed))
         return damaged(r, err, "the seed is no number");
     mst_rc rc = make_config(r, head, err);
     if (rc)
         return rc;
+    r->config.behaviour.replays_version_2 = version == 2;
     struct mst_engine_options options = { .config = &r->config,
                                           .registry = r->registry,
                                           .syms = r->syms,
