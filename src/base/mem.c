@@ -34,10 +34,14 @@ struct mst_arena_chunk {
 };
 _Static_assert(sizeof(struct mst_arena_chunk) == ALIGN, "what follows the header is aligned");
 
+/* Not a bug, so no core dump. Exit handlers are skipped because they may allocate. */
 static _Noreturn void out_of_memory(size_t bytes)
 {
-    (void)fprintf(stderr, "out of memory: %zu bytes wanted\n", bytes);
-    abort();
+    (void)fprintf(
+        stderr,
+        "muster: out of memory allocating %zu bytes; raise the memory limit or reduce the input\n",
+        bytes);
+    _Exit(EXIT_FAILURE);
 }
 
 void *mst_calloc(size_t count, size_t size)
