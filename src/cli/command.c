@@ -7,6 +7,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "codec/encoding.h"
+#include "view/table.h"
+
 static const struct mst_command *const commands[] = {
 #define MST_COMMAND(name) &mst_command_##name,
 #include "cli/commands.def"
@@ -48,12 +51,30 @@ bool mst_program_completes(const char *path)
     return strcmp(name_of(path), "kubectl_complete-muster") == 0;
 }
 
+MST_PRINTF(1, 0) static void print_error(const char *format, va_list args)
+{
+    char text[4096];
+    MST_AUTO(mst_buf) escaped = { 0 };
+    const int n = vsnprintf(text, sizeof(text), format, args);
+    mst_text_escape(mst_str_of(text), true, &escaped);
+    fprintf(stderr, "%.*s%s", MST_ARG(mst_buf_span(&escaped)),
+            n < (int)sizeof(text) ? "" : "...\n");
+}
+
+void mst_print_error(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    print_error(format, args);
+    va_end(args);
+}
+
 int mst_usage_error(const struct mst_command *command, const char *format, ...)
 {
     va_list args;
     fprintf(stderr, "muster %s: ", command->name);
     va_start(args, format);
-    vfprintf(stderr, format, args);
+    print_error(format, args);
     va_end(args);
     fprintf(stderr, "\nmuster %s --help says more\n", command->name);
     return MST_EXIT_BAD_INPUT;
@@ -64,7 +85,7 @@ int mst_usage_errors(const struct mst_command *command, struct mst_str lines)
     while (lines.n) {
         const char *end = memchr(lines.p, '\n', lines.n);
         size_t n = end ? (size_t)(end - lines.p) : lines.n;
-        fprintf(stderr, "muster %s: %.*s\n", command->name, (int)n, lines.p);
+        mst_print_error("muster %s: %.*s\n", command->name, (int)n, lines.p);
         n += end != NULL;
         lines.p += n;
         lines.n -= n;
@@ -213,8 +234,18 @@ struct mst_str mst_nearest(const char *alternatives, const char *text)
 
 int mst_print(const struct mst_buf *buf)
 {
-    size_t n = buf->n ? fwrite(buf->p, 1, buf->n, stdout) : 0;
-    if (n == buf->n && fflush(stdout) == 0)
+    enum { PIECE_BYTES = 1 << 16 };
+    MST_AUTO(mst_buf) shown = { 0 };
+    bool ok = true;
+    for (size_t at = 0; ok && at < buf->n; shown.n = 0) {
+        size_t n = MST_MIN(buf->n - at, (size_t)PIECE_BYTES);
+        while (at + n < buf->n && (buf->p[at + n] & 0xC0) == 0x80)
+            n++; /* to the end of the character */
+        mst_terminal_text((struct mst_str){ buf->p + at, n }, &shown);
+        ok = fwrite(shown.p, 1, shown.n, stdout) == shown.n;
+        at += n;
+    }
+    if (ok && fflush(stdout) == 0)
         return MST_EXIT_OK;
     if (errno != EPIPE)
         fprintf(stderr, "muster: standard output cannot be written\n");

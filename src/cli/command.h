@@ -114,7 +114,12 @@ void mst_complete(int count, char *const *words, struct mst_buf *out);
 struct mst_str mst_nearest(const char *alternatives, const char *text);
 bool mst_is_alternative(const char *alternatives, const char *text);
 
-/* To standard output; MST_EXIT_FAILED with a message when it cannot be written. */
+/* To standard error, with control characters escaped. */
+void mst_print_error(const char *format, ...) MST_PRINTF(1, 2);
+/*
+ * To standard output, with control characters escaped and the styles of mst_styled applied.
+ * MST_EXIT_FAILED with a message when it cannot be written.
+ */
 int mst_print(const struct mst_buf *buf);
 
 #endif

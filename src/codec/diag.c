@@ -10,6 +10,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "codec/encoding.h"
+
 enum { TEXT_MAX = 1000 }; /* bytes of one message; longer ones end in "..." */
 
 void mst_diags_done(struct mst_diags *diags)
@@ -90,7 +92,7 @@ void mst_diag_add_at(struct mst_diags *diags, mst_diag_level level, uint32_t lin
 void mst_diag_print(const struct mst_diag *diag, struct mst_buf *out)
 {
     if (diag->file.n) {
-        mst_buf_str(out, diag->file);
+        mst_text_escape(diag->file, false, out);
         mst_buf_char(out, ':');
     }
     if (diag->line) {
@@ -102,9 +104,9 @@ void mst_diag_print(const struct mst_diag *diag, struct mst_buf *out)
         mst_buf_char(out, ' ');
     mst_buf_text(out, diag->level == MST_DIAG_ERROR ? "error: " : "warning: ");
     if (diag->object.n) {
-        mst_buf_str(out, diag->object);
+        mst_text_escape(diag->object, false, out);
         mst_buf_text(out, ": ");
     }
-    mst_buf_str(out, diag->text);
+    mst_text_escape(diag->text, true, out);
     mst_buf_char(out, '\n');
 }

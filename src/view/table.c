@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "codec/encoding.h"
+
 bool mst_colours_wanted(void)
 {
     const char *no = getenv("NO_COLOR"), *term = getenv("TERM");
@@ -26,23 +28,26 @@ static const char *code_of(mst_style style)
     return NULL;
 }
 
-/* Text of manifests must not steer the terminal. */
-static void add_clean(struct mst_buf *out, struct mst_str text)
+/* Stands for ESC in our own styles. It is not valid UTF-8, so no object can contain it. */
+#define STYLE_MARK "\xFF"
+
+void mst_terminal_text(struct mst_str text, struct mst_buf *out)
 {
-    for (size_t i = 0; i < text.n; i++) {
-        unsigned char c = (unsigned char)text.p[i];
-        mst_buf_char(out, (char)(c < 0x20 || c == 0x7f ? '?' : c));
-    }
+    const size_t begin = out->n;
+    mst_text_escape(text, true, out);
+    for (size_t i = begin; i < out->n; i++)
+        if (out->p[i] == STYLE_MARK[0])
+            out->p[i] = '\033';
 }
 
 void mst_styled(struct mst_buf *out, bool colours, mst_style style, struct mst_str text)
 {
     const char *code = colours ? code_of(style) : NULL;
     if (code)
-        mst_buf_printf(out, "\033[%sm", code);
-    add_clean(out, text);
+        mst_buf_printf(out, STYLE_MARK "[%sm", code);
+    mst_text_escape(text, false, out);
     if (code)
-        mst_buf_text(out, "\033[0m");
+        mst_buf_text(out, STYLE_MARK "[0m");
 }
 
 /* Characters, not bytes. */
@@ -71,7 +76,10 @@ static struct mst_str cut(struct mst_arena *arena, struct mst_str text, uint32_t
 void mst_table_add(struct mst_table *table, mst_style style, struct mst_str text)
 {
     uint32_t column = table->cells.n % table->column_count;
-    struct mst_str kept = text.n ? mst_arena_str(&table->arena, text) : MST_STR("-");
+    MST_AUTO(mst_buf) escaped = { 0 };
+    mst_text_escape(text, false, &escaped);
+    struct mst_str kept =
+        text.n ? mst_arena_str(&table->arena, mst_buf_span(&escaped)) : MST_STR("-");
     mst_vec_push(&table->cells,
                  (struct mst_cell){ .text = cut(&table->arena, kept, table->columns[column].max),
                                     .style = style });

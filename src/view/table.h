@@ -16,7 +16,9 @@ typedef enum {
 
 /* True when standard output is a terminal that may be coloured (NO_COLOR, TERM=dumb). */
 bool mst_colours_wanted(void);
-/* The text with the style around it, if `colours`. Control characters become '?'. */
+/* Appends output as it is printed: control characters escaped, styles as escape sequences. */
+void mst_terminal_text(struct mst_str text, struct mst_buf *out);
+/* The text, escaped, and if `colours` marked with its style for mst_terminal_text. */
 void mst_styled(struct mst_buf *out, bool colours, mst_style style, struct mst_str text);
 
 struct mst_column {

@@ -12,7 +12,9 @@ static void expect(struct mst_test *t, const struct mst_table *table, bool colou
 {
     MST_AUTO(mst_buf) out = { 0 };
     mst_table_print(table, colours, &out);
-    t_str(t, mst_buf_span(&out), want);
+    MST_AUTO(mst_buf) shown = { 0 };
+    mst_terminal_text(mst_buf_span(&out), &shown);
+    t_str(t, mst_buf_span(&shown), want);
 }
 
 static void test_table_layout(struct mst_test *t)
@@ -41,8 +43,8 @@ static void test_table_colours_and_control_characters(struct mst_test *t)
     static const struct mst_column one[] = { { "X", false, 0 } };
     struct mst_table table = { .columns = one, .column_count = 1 };
     mst_table_add(&table, MST_STYLE_BAD, MST_STR("a\033[2Jb\n"));
-    expect(t, &table, false, "X\na?[2Jb?\n");
-    expect(t, &table, true, "\033[1mX\033[0m\n\033[31ma?[2Jb?\033[0m\n");
+    expect(t, &table, false, "X\na\\u001b[2Jb\\u000a\n");
+    expect(t, &table, true, "\033[1mX\033[0m\n\033[31ma\\u001b[2Jb\\u000a\033[0m\n");
     mst_table_done(&table);
 }
 

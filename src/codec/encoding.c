@@ -1,0 +1,94 @@
+/*
+ * encoding.c - UTF-16 and byte order marks in, control characters out.
+ *
+ * iconv is not used: glibc loads its UTF-16 converter at run time, and minimal images omit it.
+ */
+#include "codec/encoding.h"
+
+#include "codec/tape_internal.h"
+
+enum { CHARACTER_BYTES_MAX = 4, REPLACEMENT = 0xFFFD };
+
+/* Returns the length of the byte order mark. */
+static size_t detect(struct mst_str text, mst_charset *out)
+{
+    const char *p = text.p;
+    if (mst_str_has_prefix(text, "\xFF\xFE") || mst_str_has_prefix(text, "\xFE\xFF")) {
+        *out = p[0] == '\xFF' ? MST_TEXT_UTF16LE : MST_TEXT_UTF16BE;
+        return 2;
+    }
+    if (text.n >= 4 && p[0] && !p[1] && p[2] && !p[3])
+        *out = MST_TEXT_UTF16LE;
+    else if (text.n >= 4 && !p[0] && p[1] && !p[2] && p[3])
+        *out = MST_TEXT_UTF16BE;
+    else
+        *out = MST_TEXT_UTF8;
+    return mst_str_has_prefix(text, MST_UTF8_BOM) ? strlen(MST_UTF8_BOM) : 0;
+}
+
+static uint32_t unit_at(const char *p, bool little)
+{
+    return (uint32_t)(unsigned char)p[little] << 8 | (unsigned char)p[!little];
+}
+
+/* Returns the number of bytes consumed. */
+static size_t convert_utf16(struct mst_str text, bool little, bool last, struct mst_buf *out)
+{
+    size_t at = 0;
+    mst_buf_reserve(out, text.n / 2 * 3 + CHARACTER_BYTES_MAX);
+    while (at + (last ? 1 : CHARACTER_BYTES_MAX) <= text.n) {
+        uint32_t c = at + 2 <= text.n ? unit_at(text.p + at, little) : REPLACEMENT;
+        at += 2;
+        if ((c & 0xF800) == 0xD800) {
+            const uint32_t low = at + 2 <= text.n ? unit_at(text.p + at, little) : 0;
+            const bool pair = c < 0xDC00 && (low & 0xFC00) == 0xDC00;
+            c = pair ? 0x10000 + ((c & 0x3FF) << 10) + (low & 0x3FF) : REPLACEMENT;
+            at += pair ? 2 : 0;
+        }
+        out->n += mst_utf8_put(out->p + out->n, c);
+    }
+    mst_assert(out->n <= out->cap);
+    return MST_MIN(at, text.n);
+}
+
+void mst_text_convert(mst_charset *charset, struct mst_buf *raw, bool last, struct mst_buf *out)
+{
+    const bool first = *charset == MST_TEXT_UNDETECTED;
+    if (!raw->n || (first && !last && raw->n < CHARACTER_BYTES_MAX))
+        return;
+    const size_t mark = first ? detect(mst_buf_span(raw), charset) : 0;
+    const struct mst_str text = { raw->p + mark, raw->n - mark };
+    size_t used = text.n;
+    if (*charset == MST_TEXT_UTF8)
+        mst_buf_str(out, text);
+    else
+        used = convert_utf16(text, *charset == MST_TEXT_UTF16LE, last, out);
+    raw->n = text.n - used;
+    memmove(raw->p, text.p + used, raw->n);
+}
+
+void mst_text_to_utf8(struct mst_buf *text)
+{
+    mst_charset charset;
+    if (!detect(mst_buf_span(text), &charset) && charset == MST_TEXT_UTF8)
+        return;
+    struct mst_buf converted = { 0 };
+    charset = MST_TEXT_UNDETECTED;
+    mst_text_convert(&charset, text, true, &converted);
+    mst_buf_done(text);
+    *text = converted;
+}
+
+void mst_text_escape(struct mst_str text, bool layout, struct mst_buf *out)
+{
+    const unsigned char *p = (const unsigned char *)text.p;
+    for (size_t i = 0; i < text.n; i++) {
+        const bool kept = layout && (p[i] == '\n' || p[i] == '\t');
+        if (p[i] == 0xC2 && i + 1 < text.n && (p[i + 1] & 0xE0) == 0x80)
+            mst_buf_printf(out, "\\u%04x", p[++i]);
+        else if ((p[i] < ' ' && !kept) || p[i] == 0x7F)
+            mst_buf_printf(out, "\\u%04x", p[i]);
+        else
+            mst_buf_char(out, text.p[i]);
+    }
+}
