@@ -13,6 +13,7 @@
 
 #include "client/connection_internal.h"
 #include "client/small_file.h"
+#include "codec/encoding.h"
 #include "codec/yaml.h"
 
 enum { FILES_MAX = 64 };
@@ -202,19 +203,18 @@ static mst_rc follow_context(const struct load *load, struct mst_str name, struc
         rc = mst_kube_text(&context, "namespace", &ns, err);
     if (rc)
         return rc;
-    if (!cluster_name.n || !user_name.n)
+    if (!cluster_name.n)
         return mst_kube_fail(&context, context.value, err,
-                             "%s: not given; name one of %ss:", cluster_name.n ? "user" : "cluster",
-                             cluster_name.n ? "user" : "cluster");
+                             "cluster: not given; name one of clusters:");
     rc = find_entry(load, "clusters", "cluster", cluster_name, &cluster, err);
-    if (!rc)
+    if (!rc && user_name.n)
         rc = find_entry(load, "users", "user", user_name, &user, err);
     if (rc)
         return mst_wrap(err, "context \"%.*s\"", MST_ARG(name));
     if (ns.n)
         load->out->namespace_ = ns;
     rc = read_cluster(load, &cluster, err);
-    if (!rc)
+    if (!rc && user_name.n) /* without a user, requests are anonymous */
         rc = mst_kube_user(&user, cluster.value, load->out, err);
     return rc;
 }
@@ -307,6 +307,7 @@ static mst_rc read_file(struct load *load, struct mst_str path, struct mst_err *
     const mst_rc rc = mst_small_file_read_waiting(path, &bytes, err);
     if (rc)
         return rc;
+    mst_text_to_utf8(&bytes);
     return add_file(load, path, mst_arena_str(load->scratch, mst_buf_span(&bytes)), err);
 }
 
