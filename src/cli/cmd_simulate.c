@@ -3,7 +3,6 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "cli/report.h"
@@ -12,6 +11,7 @@
 
 enum {
     EFFECT_ATTEMPTS = 6, /* -o effects without --max-attempts: as the reference program */
+    PROGRESS_DELAY_MS = 100,
     ATTEMPTS_LIMIT = 1000000000,
 };
 
@@ -29,8 +29,7 @@ struct simulation {
     struct mst_buf out;
     FILE *record;
     struct mst_recorder recorder;
-    struct timespec shown; /* when progress was last shown */
-    bool progress_shown;
+    struct mst_status_line progress;
 };
 
 static output output_of(const struct mst_args *args)
@@ -61,24 +60,10 @@ static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
 static void on_progress(void *ctx, const struct mst_run *run)
 {
     struct simulation *s = ctx;
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    int64_t passed_ms =
-        (now.tv_sec - s->shown.tv_sec) * 1000LL + (now.tv_nsec - s->shown.tv_nsec) / 1000000;
-    if (passed_ms < 100)
-        return;
-    s->shown = now;
-    s->progress_shown = true;
     MST_AUTO(mst_buf) time = { 0 };
     mst_duration_print_short(run->clock.now_ns - MST_SIM_START_NS, &time);
-    fprintf(stderr, "\r\033[K%.*s virtual, %u attempts, %u pods bound",
-            MST_ARG(mst_buf_span(&time)), run->attempt_count, run->bind_count);
-}
-
-static void clear_progress(const struct simulation *s)
-{
-    if (s->progress_shown)
-        fputs("\r\033[K", stderr);
+    mst_status_line_show(&s->progress, "%.*s virtual, %u attempts, %u pods bound",
+                         MST_ARG(mst_buf_span(&time)), run->attempt_count, run->bind_count);
 }
 
 /* ---- before and after ---- */
@@ -91,8 +76,8 @@ static bool open_record(struct simulation *s)
     s->record = fopen(path, "we");
     if (!s->record) {
         char text[128];
-        fprintf(stderr, "muster simulate: flag --record: %s: %s\n", path,
-                strerror_r(errno, text, sizeof(text)));
+        mst_print_error("muster simulate: flag --record: %s: %s\n", path,
+                        strerror_r(errno, text, sizeof(text)));
         return false;
     }
     struct mst_recording_head head = {
@@ -111,7 +96,7 @@ static bool close_record(struct simulation *s)
     struct mst_err err;
     if (!s->record || mst_recorder_end(&s->recorder, &err) == MST_OK)
         return true;
-    fprintf(stderr, "muster simulate: flag --record: %s\n", err.text);
+    mst_print_error("muster simulate: flag --record: %s\n", err.text);
     return false;
 }
 
@@ -126,7 +111,7 @@ static int run_scenario(struct simulation *s)
     if (loaded)
         return loaded;
     if (mst_extender_client_new(&s->setup.config, &s->client, &err)) {
-        fprintf(stderr, "muster simulate: %s\n", err.text);
+        mst_print_error("muster simulate: %s\n", err.text);
         return MST_EXIT_BAD_INPUT;
     }
     if (!open_record(s))
@@ -154,14 +139,14 @@ static int run_scenario(struct simulation *s)
         .ctx = s,
     };
     if (mst_run_init(&s->run, &options, &err)) {
-        fprintf(stderr, "muster simulate: %s\n", err.text);
+        mst_print_error("muster simulate: %s\n", err.text);
         return MST_EXIT_BAD_INPUT;
     }
     s->running = true;
     s->setup.now_ns = &s->run.clock.now_ns;
-    clock_gettime(CLOCK_MONOTONIC, &s->shown);
+    mst_status_line_init(&s->progress, PROGRESS_DELAY_MS);
     mst_run_go(&s->run);
-    clear_progress(s);
+    mst_status_line_done(&s->progress);
     return close_record(s) ? MST_EXIT_OK : MST_EXIT_FAILED;
 }
 
@@ -177,7 +162,7 @@ static int print_result(struct simulation *s)
     case OUT_JSON: mst_report_objects_json(&s->run, &s->out); break;
     case OUT_YAML:
         if (mst_report_objects_yaml(&s->run, &s->out, &err)) {
-            fprintf(stderr, "muster simulate: %s\n", err.text);
+            mst_print_error("muster simulate: %s\n", err.text);
             return MST_EXIT_FAILED;
         }
         break;
@@ -225,7 +210,7 @@ static int replay(const struct mst_args *args, const char *path)
     MST_AUTO(mst_buf) out = { 0 };
     struct mst_err err;
     if (mst_file_read(path, &text, &err)) {
-        fprintf(stderr, "muster simulate: flag --replay: %s\n", err.text);
+        mst_print_error("muster simulate: flag --replay: %s\n", err.text);
         return MST_EXIT_BAD_INPUT;
     }
     struct mst_setup setup;
@@ -234,7 +219,7 @@ static int replay(const struct mst_args *args, const char *path)
     int code = MST_EXIT_BAD_INPUT;
     if (ok && mst_replay_run(mst_buf_span(&text), &setup.registry, mst_setup_log(&setup), &result,
                              &err)) {
-        fprintf(stderr, "muster simulate: flag --replay: %s: %s\n", path, err.text);
+        mst_print_error("muster simulate: flag --replay: %s: %s\n", path, err.text);
     } else if (ok) {
         if (result.same)
             mst_buf_printf(&out, "%s: same effects (%llu events, %llu steps, %llu effects)\n", path,

@@ -8,6 +8,7 @@
 
 #include "cli/name_profiles.h"
 #include "client/clock.h"
+#include "manifest/node_checks.h"
 #include "plugins/registry.h"
 #include "sim/clock.h"
 
@@ -52,7 +53,7 @@ static void show_lines(const char *flag, const char *level, const struct mst_buf
         const char *end = memchr(rest.p, '\n', rest.n);
         size_t n = end ? (size_t)(end - rest.p) : rest.n;
         if (n)
-            fprintf(stderr, "muster: %s: flag --%s: %.*s\n", level, flag, (int)n, rest.p);
+            mst_print_error("muster: %s: flag --%s: %.*s\n", level, flag, (int)n, rest.p);
         n += end != NULL;
         rest.p += n;
         rest.n -= n;
@@ -80,7 +81,7 @@ static bool read_config(struct mst_setup *setup, const char *path)
         return true;
     }
     if (mst_file_read(path, &setup->config_text, &err)) {
-        fprintf(stderr, "muster: flag --config: %s\n", err.text);
+        mst_print_error("muster: flag --config: %s\n", err.text);
         return false;
     }
     setup->diags.file = mst_str_of(path);
@@ -159,19 +160,32 @@ static int add_nodes(struct mst_setup *setup, const struct mst_args *args)
     return MST_EXIT_OK;
 }
 
+static void show_progress(void *ctx, const struct mst_loader *loader)
+{
+    mst_status_line_show(ctx, "reading: %u objects, %llu MB", loader->document_count,
+                         (unsigned long long)(loader->read_bytes / 1000000));
+}
+
 static int load_files(struct mst_setup *setup, const struct mst_args *args)
 {
     MST_VEC(const char *) paths = { 0 };
     for (uint32_t i = 0; i < args->given.n; i++)
         if (strcmp(args->given.v[i].flag->name, "filename") == 0)
             mst_vec_push(&paths, args->given.v[i].value);
+    enum { PROGRESS_DELAY_MS = 500 };
+    mst_status_line_init(&setup->progress, PROGRESS_DELAY_MS);
+    setup->scenario.loader.on_progress = show_progress;
+    setup->scenario.loader.progress_ctx = &setup->progress;
     const bool ok = mst_scenario_load(&setup->scenario, setup->syms, &setup->config.gates,
                                       setup->config.upstream, paths.v, paths.n, &setup->diags);
+    mst_status_line_done(&setup->progress);
+    if (ok && args->command != &mst_command_status) /* status does not look at nodes */
+        mst_check_node_capacity(&setup->scenario, &setup->diags);
     const uint32_t errors = setup->diags.error_count;
     mst_diags_show(&setup->diags);
     if (errors)
-        fprintf(stderr, "muster: %u error%s in the manifests, nothing was done\n", errors,
-                errors == 1 ? "" : "s");
+        mst_print_error("muster: %u error%s in the manifests, nothing was done\n", errors,
+                        errors == 1 ? "" : "s");
     mst_vec_done(&paths);
     return ok ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }

@@ -3,6 +3,8 @@
  */
 #include "codec/doc.h"
 
+#include "codec/packed.h"
+
 struct mst_doc *mst_doc_new(struct mst_arena *arena, mst_value_type type)
 {
     struct mst_doc *doc = MST_NEW(arena, struct mst_doc);
@@ -27,6 +29,7 @@ struct mst_doc *mst_doc_of(struct mst_arena *arena, const struct mst_value *valu
     } open[MST_DEPTH_MAX + 1];
     uint32_t depth = 0;
     struct mst_doc *root = NULL;
+    value = mst_value_unpack(value, arena);
     const struct mst_value *end = mst_value_next(value);
     for (const struct mst_value *v = value; v < end;) {
         while (depth && v >= open[depth - 1].end)

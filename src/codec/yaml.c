@@ -37,6 +37,7 @@ struct open {
 
 struct loader {
     yaml_parser_t parser;
+    struct mst_yaml_reader *reader;
     struct mst_arena *arena;
     struct mst_diags *diags;
     struct mst_str text;
@@ -55,6 +56,21 @@ struct loader {
     mst_rc rc;
 };
 
+/* The likely cause of an error at the current place, or "". */
+static const char *hint(const struct loader *l)
+{
+    const char *end = l->text.p + l->text.n, *p = l->line_begin;
+    const char *newline = memchr(p, '\n', (size_t)(end - p));
+    end = newline ? newline : end;
+    while (p < end && *p == ' ')
+        p++;
+    if (p < end && *p == '\t')
+        return "; this line is indented with a tab, and YAML allows only spaces";
+    if (memmem(p, (size_t)(end - p), "{{", 2) || memmem(p, (size_t)(end - p), "{%", 2))
+        return "; this looks like a template: render it first, for example with \"helm template\"";
+    return "";
+}
+
 /* Always false, for `return fail(...)`. */
 __attribute__((format(printf, 3, 4))) static bool fail(struct loader *l, mst_rc rc,
                                                        const char *format, ...)
@@ -64,7 +80,8 @@ __attribute__((format(printf, 3, 4))) static bool fail(struct loader *l, mst_rc 
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    mst_diag_add_at(l->diags, MST_DIAG_ERROR, l->line, mst_col(l->line_begin, l->at), "%s", text);
+    mst_diag_add_at(l->diags, MST_DIAG_ERROR, l->line, mst_col(l->line_begin, l->at), "%s%s", text,
+                    rc == MST_EDECODE ? hint(l) : "");
     l->rc = rc;
     return false;
 }
@@ -160,6 +177,7 @@ static uint32_t begin_anchor(struct loader *l, const yaml_char_t *name)
 {
     if (!name)
         return NO_ANCHOR;
+    l->reader->anchors_seen = true;
     mst_map_set(&l->anchor_names, mst_str_of((const char *)name), l->anchors.n);
     mst_vec_push(&l->anchors, (struct anchor){ 0 });
     return l->anchors.n - 1;
@@ -377,6 +395,22 @@ static bool on_begin(struct loader *l, mst_value_type type, const yaml_char_t *t
     return true;
 }
 
+/* Two objects without a separator would be read as one, and the first would be lost. */
+static bool check_single_kind(struct loader *l, const struct mst_value *root)
+{
+    const struct mst_value *first = mst_value_get(root, "kind");
+    MST_EACH_MEMBER (key, root) {
+        if (!first || key < first || !mst_str_is(mst_value_str(key), "kind"))
+            continue;
+        mst_diag_add(
+            l->diags, MST_DIAG_ERROR, key,
+            "a second \"kind\" in one document: a line \"---\" is missing before this object");
+        l->rc = MST_EDECODE;
+        return false;
+    }
+    return true;
+}
+
 static bool on_end(struct loader *l)
 {
     mst_assert(l->depth > 0);
@@ -394,6 +428,8 @@ static bool on_end(struct loader *l)
             return false;
         }
     }
+    if (open->object && !l->depth && l->reader->single_kind && !check_single_kind(l, container))
+        return false;
     if (open->object)
         mst_tape_dedup(container, l->diags);
     l->tape.n = open->at + container->span;
@@ -505,7 +541,7 @@ mst_rc mst_yaml_next(struct mst_yaml_reader *reader, struct mst_arena *arena,
                      struct mst_diags *diags, const struct mst_value **out)
 {
     while (reader->rest.n) {
-        struct loader l = { .arena = arena, .diags = diags };
+        struct loader l = { .reader = reader, .arena = arena, .diags = diags };
         l.text = mst_yaml_take(reader, &l.first_line);
         l.line = l.first_line;
         l.at = l.line_begin = l.text.p;

@@ -13,6 +13,8 @@
 struct mst_yaml_reader {
     struct mst_str rest; /* not yet read */
     uint32_t line;       /* line number of rest's first byte, from 1 */
+    bool single_kind;    /* set by the caller: a second top-level "kind" is an error */
+    bool anchors_seen;   /* a document read so far defines an anchor */
 };
 
 void mst_yaml_init(struct mst_yaml_reader *reader, struct mst_str text);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/sort.h"
+#include "codec/encoding.h"
 
 struct mst_fd {
     int fd;
@@ -30,18 +31,33 @@ static mst_rc fail_errno(struct mst_err *err, const char *path, int error)
     return mst_fail(err, MST_EIO, "%s: %s", path, strerror_r(error, text, sizeof(text)));
 }
 
+enum { PIECE_BYTES = 1 << 16 };
+
+static int open_path(const char *path)
+{
+    return strcmp(path, "-") == 0 ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
+}
+
+/* As read(2), appending to `out`. */
+static ssize_t read_piece(int fd, struct mst_buf *out)
+{
+    mst_buf_reserve(out, PIECE_BYTES);
+    const ssize_t n = TEMP_FAILURE_RETRY(read(fd, out->p + out->n, PIECE_BYTES));
+    if (n > 0)
+        out->n += (size_t)n;
+    return n;
+}
+
 static mst_rc read_all(int fd, const char *path, struct mst_buf *out, struct mst_err *err)
 {
     for (;;) {
-        mst_buf_reserve(out, 1 << 16);
-        ssize_t n = read(fd, out->p + out->n, out->cap - out->n);
-        if (n < 0 && errno == EINTR)
-            continue;
+        const ssize_t n = read_piece(fd, out);
         if (n < 0)
             return fail_errno(err, path, errno);
-        if (n == 0)
+        if (n == 0) {
+            mst_text_to_utf8(out);
             return MST_OK;
-        out->n += (size_t)n;
+        }
         if (out->n > MST_DOCUMENT_BYTES_MAX)
             return mst_fail(err, MST_ELIMIT, "%s: larger than %zu MiB", path,
                             MST_DOCUMENT_BYTES_MAX >> 20);
@@ -50,9 +66,7 @@ static mst_rc read_all(int fd, const char *path, struct mst_buf *out, struct mst
 
 mst_rc mst_file_read(const char *path, struct mst_buf *out, struct mst_err *err)
 {
-    MST_AUTO(mst_fd) fd = { .fd = STDIN_FILENO };
-    if (strcmp(path, "-") != 0)
-        fd.fd = open(path, O_RDONLY | O_CLOEXEC);
+    MST_AUTO(mst_fd) fd = { .fd = open_path(path) };
     if (fd.fd < 0)
         return fail_errno(err, path, errno);
     return read_all(fd.fd, path, out, err);
@@ -63,6 +77,44 @@ static void complain(struct mst_diags *diags, struct mst_str path, const char *t
     diags->file = path;
     diags->object = MST_STR_NONE;
     mst_diag_add_at(diags, MST_DIAG_ERROR, 0, 0, "%s", text);
+}
+
+static void complain_errno(struct mst_diags *diags, struct mst_str path)
+{
+    char text[128];
+    complain(diags, path, strerror_r(errno, text, sizeof(text)));
+}
+
+bool mst_file_reader_init(struct mst_file_reader *reader, const struct mst_file *file,
+                          struct mst_diags *diags)
+{
+    *reader = (struct mst_file_reader){ .file = file, .fd = -1 };
+    if (file->text.p)
+        return true;
+    reader->fd = open_path(file->path.p);
+    if (reader->fd < 0)
+        complain_errno(diags, file->path);
+    return reader->fd >= 0;
+}
+
+size_t mst_file_reader_next(struct mst_file_reader *reader, struct mst_buf *out,
+                            struct mst_diags *diags)
+{
+    if (reader->fd < 0) {
+        const size_t size = MST_MIN(reader->file->text.n - reader->at, (size_t)PIECE_BYTES);
+        mst_buf_add(out, reader->file->text.p + reader->at, size);
+        reader->at += size;
+        return size;
+    }
+    const ssize_t n = read_piece(reader->fd, out);
+    if (n < 0)
+        complain_errno(diags, reader->file->path);
+    return n < 0 ? 0 : (size_t)n;
+}
+
+void mst_file_reader_done(struct mst_file_reader *reader)
+{
+    mst_fd_done(&(struct mst_fd){ reader->fd });
 }
 
 static bool has_suffix(const char *name, const char *suffix)
@@ -78,18 +130,13 @@ static void add_file(struct mst_files *files, const char *path, struct mst_diags
         complain(diags, kept, "too many files: at most 100000 are read");
         return;
     }
-    MST_AUTO(mst_buf) text = { 0 };
-    struct mst_err err;
-    if (mst_file_read(path, &text, &err)) {
-        /* The text begins with the path, which the diagnostic says already. */
-        size_t prefix = kept.n + 2;
-        complain(diags, kept, strlen(err.text) > prefix ? err.text + prefix : err.text);
-        return;
-    }
-    mst_vec_push(&files->list,
-                 (struct mst_file){ .path = kept,
-                                    .text = mst_arena_str(&files->arena, mst_buf_span(&text)),
-                                    .json = has_suffix(path, ".json") });
+    if (strcmp(path, "-") == 0 || access(path, F_OK) == 0)
+        mst_vec_push(&files->list,
+                     (struct mst_file){ .path = kept, .json = has_suffix(path, ".json") });
+    else if (mst_str_has_prefix(kept, "http://") || mst_str_has_prefix(kept, "https://"))
+        complain(diags, kept, "URLs are not fetched; pipe \"curl -fsSL URL\" into \"-f -\"");
+    else
+        complain_errno(diags, kept);
 }
 
 static bool is_manifest(const char *name)
@@ -109,8 +156,7 @@ static void add_directory(struct mst_files *files, const char *path, struct mst_
     struct mst_str kept = mst_arena_str(&files->arena, mst_str_of(path));
     DIR *dir = opendir(path);
     if (!dir) {
-        char text[128];
-        complain(diags, kept, strerror_r(errno, text, sizeof(text)));
+        complain_errno(diags, kept);
         return;
     }
     MST_VEC(struct mst_str) names = { 0 };
@@ -149,6 +195,7 @@ void mst_files_add(struct mst_files *files, const char *path, struct mst_diags *
 
 void mst_files_add_served(struct mst_files *files, struct mst_str label, struct mst_str json)
 {
+    mst_assert(json.p);
     mst_vec_push(&files->list,
                  (struct mst_file){ .path = label, .text = json, .json = true, .served = true });
 }

@@ -9,9 +9,9 @@
 
 struct mst_file {
     struct mst_str path; /* as given, "DIR/NAME" for what is in a directory, "-" */
-    struct mst_str text;
-    bool json;   /* one JSON value; else YAML documents, or JSON documents one after another */
-    bool served; /* what an API server answered with, not what a person wrote */
+    struct mst_str text; /* absent: read from `path` */
+    bool json;           /* named or known to be JSON */
+    bool served;         /* what an API server answered with, not what a person wrote */
 };
 
 /* Zero-initialised is valid and empty. */
@@ -23,11 +23,11 @@ struct mst_files {
 enum { MST_FILES_MAX = 100000 };
 
 /*
- * Adds the texts behind `path`: a file, a directory (its *.yaml, *.yml and *.json, by name, not
+ * Adds the files behind `path`: a file, a directory (its *.yaml, *.yml and *.json, by name, not
  * what is below it), or "-" for standard input.
  *
  * diags    takes an error for each thing that cannot be read; what can be read is kept.
- * Limits   MST_DOCUMENT_BYTES_MAX per file, MST_FILES_MAX files.
+ * Limits   MST_FILES_MAX files.
  */
 void mst_files_add(struct mst_files *files, const char *path, struct mst_diags *diags);
 /*
@@ -40,7 +40,22 @@ void mst_files_add_served(struct mst_files *files, struct mst_str label, struct 
 void mst_files_add_generated(struct mst_files *files, struct mst_str label, struct mst_str json);
 void mst_files_done(struct mst_files *files);
 
-/* One whole file (or "-") into `out`. Errors MST_EIO, MST_ELIMIT with the path in the text. */
+/* Reads one entry of the list in pieces. */
+struct mst_file_reader {
+    const struct mst_file *file;
+    int fd; /* negative: the text is in memory */
+    size_t at;
+};
+
+/* False after an error was added to `diags`; the reader must be freed either way. */
+bool mst_file_reader_init(struct mst_file_reader *reader, const struct mst_file *file,
+                          struct mst_diags *diags);
+/* Appends the next piece and returns its size: 0 at the end, or after an error in `diags`. */
+size_t mst_file_reader_next(struct mst_file_reader *reader, struct mst_buf *out,
+                            struct mst_diags *diags);
+void mst_file_reader_done(struct mst_file_reader *reader);
+
+/* One whole file (or "-") as UTF-8. Errors MST_EIO, MST_ELIMIT with the path in the text. */
 mst_rc mst_file_read(const char *path, struct mst_buf *out, struct mst_err *err) MST_WARN_UNUSED;
 
 #endif

@@ -5,11 +5,9 @@
  */
 #include "manifest/scenario.h"
 
-#include <stdio.h>
-
 #include "base/time_text.h"
-#include "codec/yaml.h"
 #include "manifest/annotations.h"
+#include "manifest/node_checks.h"
 
 /* Objects without creationTimestamp are as old as their place in the input, well before the run. */
 #define EPOCH_S 1767225600LL /* 2026-01-01T00:00:00Z */
@@ -89,40 +87,10 @@ static bool take_object(void *ctx, struct mst_object *object)
     return true;
 }
 
-/* A JSON reader's error says its place in words: "line L, column C: what". */
-static void add_json_error(struct mst_diags *diags, const char *text)
-{
-    unsigned line = 0, col = 0;
-    int used = 0;
-    if (sscanf(text, "line %u, column %u: %n", &line, &col, &used) == 2 && used > 0)
-        text += used;
-    mst_diag_add_at(diags, MST_DIAG_ERROR, line, col, "%s", text);
-}
-
 static void read_json(struct reading *r, struct mst_str text)
 {
-    const struct mst_value *doc;
-    struct mst_err err;
-    if (mst_json_parse(text, NULL, &r->scenario->arena, r->diags, &doc, &err))
-        add_json_error(r->diags, err.text);
-    else
-        mst_api_decode(&r->api, doc, take_object, r);
-}
-
-static void read_yaml(struct reading *r, struct mst_str text)
-{
-    struct mst_yaml_reader reader;
-    mst_yaml_init(&reader, text);
-    while (!r->full) {
-        const struct mst_value *doc;
-        mst_rc rc = mst_yaml_next(&reader, &r->scenario->arena, r->diags, &doc);
-        if (rc == MST_ENOTFOUND)
-            return;
-        r->diags->object = MST_STR_NONE;
-        if (rc == MST_OK)
-            mst_api_decode(&r->api, doc, take_object, r);
-        r->diags->object = MST_STR_NONE;
-    }
+    const struct mst_file file = { .path = r->file, .text = text, .json = true };
+    mst_loader_read(&r->scenario->loader, &file, &r->api, take_object, r);
 }
 
 /*
@@ -154,10 +122,7 @@ static void read_files(struct reading *r)
         r->file = r->diags->file = file->path;
         r->served = file->served;
         r->diags->object = MST_STR_NONE;
-        if (file->json)
-            read_json(r, file->text);
-        else
-            read_yaml(r, file->text);
+        mst_loader_read(&scenario->loader, file, &r->api, take_object, r);
         if (file->served)
             soften(r->diags, first, false);
         else if (scenario->docs.n == before && r->diags->error_count == errors) {
@@ -433,6 +398,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
         if (doc->origin != MST_DOC_LISTED)
             mst_annotations_read(doc, diags);
     }
+    mst_check_generated_names(scenario, diags);
     replace(scenario);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         set_place(scenario, &scenario->docs.v[i], diags);
@@ -451,6 +417,7 @@ void mst_scenario_done(struct mst_scenario *scenario)
 {
     mst_vec_done(&scenario->docs);
     mst_map_done(&scenario->classes);
+    mst_loader_done(&scenario->loader);
     mst_files_done(&scenario->files);
     mst_arena_done(&scenario->arena);
 }

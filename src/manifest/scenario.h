@@ -24,7 +24,7 @@
 #include "api/api.h"
 #include "base/map.h"
 #include "framework/gates.h"
-#include "manifest/files.h"
+#include "manifest/loader.h"
 
 /* Every run begins on 2026-06-01T00:00:00Z, so that two runs of one scenario are the same bytes. */
 #define MST_SIM_START_S 1780272000LL
@@ -58,6 +58,7 @@ struct mst_scenario {
     struct mst_syms *syms; /* borrowed */
     struct mst_arena arena;
     struct mst_files files;
+    struct mst_loader loader;
     MST_VEC(struct mst_scenario_doc) docs; /* in order of reading */
     struct mst_map classes;                /* PriorityClass name -> index into docs */
     uint32_t default_class;                /* index into docs, UINT32_MAX: none */

@@ -39,9 +39,9 @@ static void test_files_directory_is_sorted(struct mst_test *t)
     mst_files_add(&files, slashed, &diags);
     t_int(t, diags.error_count, 0);
     t_int(t, files.list.n, 3);
-    t_str(t, files.list.v[0].text, "a.json");
-    t_str(t, files.list.v[1].text, "b.yaml");
-    t_str(t, files.list.v[2].text, "c.yml");
+    t_text(t, files.list.v[0].path.p + strlen(slashed), "a.json");
+    t_text(t, files.list.v[1].path.p + strlen(slashed), "b.yaml");
+    t_text(t, files.list.v[2].path.p + strlen(slashed), "c.yml");
     t_ok(t, !strstr(files.list.v[0].path.p, "//"));
     mst_files_done(&files);
     mst_diags_done(&diags);

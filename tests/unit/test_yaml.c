@@ -300,7 +300,8 @@ static void test_syntax_errors(struct mst_test *t)
           "!3:1: could not find expected ':' (while scanning a simple key that begins in line 2)" },
         { "a: b: c\n", "!1:5: mapping values are not allowed in this context" },
         { "a:\n\t- 1\n",
-          "!2:1: found character that cannot start any token (while scanning for the next token)" },
+          "!2:1: found character that cannot start any token (while scanning for the next token); "
+          "this line is indented with a tab, and YAML allows only spaces" },
         { "a: 'x\n", "!2:1: found unexpected end of stream (while scanning a quoted scalar that "
                      "begins in line 1)" },
         { "a: \"\\q\"\n", "!1:5: found unknown escape character (while parsing a quoted scalar)" },

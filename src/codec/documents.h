@@ -1,0 +1,41 @@
+/*
+ * documents.h - reads a stream of YAML documents or JSON values of any length in bounded memory.
+ *
+ * A document whose kind ends in "List" is delivered item by item, and need not fit in memory.
+ */
+#ifndef MST_DOCUMENTS_H
+#define MST_DOCUMENTS_H
+
+#include "codec/tape.h"
+
+/* Several times the largest object that etcd stores, to allow for indentation. */
+enum { MST_DOCUMENTS_WINDOW_BYTES = 8 << 20 };
+
+/* Valid during the callback only. */
+struct mst_document {
+    const struct mst_value *value;
+    struct mst_str api_version, kind; /* its own, else those that its list implies, else absent */
+    bool is_item;                     /* of a list; then it is an object and has both */
+    uint32_t item_i;
+};
+
+struct mst_documents_options {
+    /* Appends some bytes of the input; false at its end. */
+    bool (*read)(void *ctx, struct mst_buf *out);
+    /* False stops the reading. */
+    bool (*each)(void *ctx, const struct mst_document *document);
+    void *ctx;
+    bool json;           /* a syntax error in JSON is final: the text is not retried as YAML */
+    size_t window_bytes; /* documents up to this size are parsed whole; 0: the default */
+};
+
+/*
+ * Reads to the end. The input is UTF-8 or UTF-16.
+ *
+ * Diags    syntax errors and limits. Reading resumes at the next YAML document; items that precede
+ *          an error in a large list have been delivered already.
+ * Limits   MST_DOCUMENT_BYTES_MAX for what must be parsed whole.
+ */
+void mst_documents_read(const struct mst_documents_options *options, struct mst_diags *diags);
+
+#endif

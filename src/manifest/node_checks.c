@@ -1,0 +1,58 @@
+/*
+ * node_checks.c - diagnostics about the nodes of a scenario as a whole.
+ */
+#include "manifest/node_checks.h"
+
+#include "manifest/node_specs.h"
+
+void mst_check_generated_names(const struct mst_scenario *scenario, struct mst_diags *diags)
+{
+    MST_AUTO(mst_map) generated = { 0 };
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        if (mst_str_is(scenario->docs.v[i].file, MST_NODE_SPECS_FILE))
+            mst_map_set(&generated, scenario->docs.v[i].object.u.meta.name, 0);
+    for (uint32_t i = 0; i < scenario->docs.n && mst_map_count(&generated); i++) {
+        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
+        if (doc->object.kind != MST_KIND_NODE || doc->origin == MST_DOC_WRITTEN ||
+            !mst_map_has(&generated, doc->object.u.meta.name))
+            continue;
+        diags->file = MST_STR(MST_NODE_SPECS_FILE);
+        diags->object = MST_STR_NONE;
+        mst_diag_add(diags, MST_DIAG_ERROR, NULL,
+                     "node %.*s exists already in %.*s; choose other names with name=PREFIX",
+                     MST_ARG(doc->object.u.meta.name), MST_ARG(doc->file));
+        return;
+    }
+}
+
+static void check_allocatable(const struct mst_scenario *scenario,
+                              const struct mst_scenario_doc *doc, struct mst_diags *diags)
+{
+    const mst_resources *allocatable = &doc->object.u.node.allocatable;
+    for (uint32_t i = 0; i < allocatable->n; i++)
+        if (mst_str_is(mst_sym_str(scenario->syms, allocatable->v[i].name), "pods"))
+            return;
+    diags->file = doc->file;
+    diags->object = mst_object_label(scenario->syms, &doc->object, &diags->arena);
+    mst_diag_add(diags, MST_DIAG_WARNING, doc->object.source, "%s",
+                 allocatable->n
+                     ? "status.allocatable has no \"pods\", so no pod fits; add pods: 110"
+                     : "no status.allocatable, so no pod fits; add, for example, "
+                       "status: {allocatable: {cpu: 8, memory: 32Gi, pods: 110}}");
+}
+
+void mst_check_node_capacity(const struct mst_scenario *scenario, struct mst_diags *diags)
+{
+    bool has_nodes = false;
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
+        has_nodes |= doc->object.kind == MST_KIND_NODE;
+        if (doc->object.kind == MST_KIND_NODE && doc->origin == MST_DOC_WRITTEN)
+            check_allocatable(scenario, doc, diags);
+    }
+    diags->file = diags->object = MST_STR_NONE;
+    if (!has_nodes && scenario->loader.document_count)
+        mst_diag_add(diags, MST_DIAG_WARNING, NULL,
+                     "there are no nodes; add Node manifests with -f, or generate some with "
+                     "--nodes " MST_NODE_SPEC_EXAMPLE);
+}
