@@ -34,6 +34,14 @@ uint32_t mst_tree_next(const struct mst_cluster *cluster, uint32_t top, uint32_t
     return next;
 }
 
+uint32_t mst_tree_size(const struct mst_cluster *cluster, uint32_t top)
+{
+    uint32_t n = 0;
+    for (uint32_t at = top; at != MST_ROW_NONE; at = mst_tree_next(cluster, top, at))
+        n++;
+    return n;
+}
+
 static uint32_t first_pod_from(const struct mst_cluster *cluster, uint32_t top, uint32_t group)
 {
     for (; group != MST_ROW_NONE; group = mst_tree_next(cluster, top, group))
@@ -183,6 +191,7 @@ void mst_tree_init(struct mst_cluster *cluster, uint32_t group)
 void mst_tree_update(struct mst_cluster *cluster, uint32_t group, uint32_t parent)
 {
     const uint32_t before = node_of(cluster, group)->parent;
+    const uint32_t root_before = mst_group_root(cluster, group);
     if (before != parent && before != MST_ROW_NONE)
         unlink_child(cluster, group);
     if (before != parent && parent != MST_ROW_NONE)
@@ -191,6 +200,14 @@ void mst_tree_update(struct mst_cluster *cluster, uint32_t group, uint32_t paren
     const bool cyclic = leads_to_cycle(cluster, group);
     for (uint32_t at = group; at != MST_ROW_NONE; at = mst_tree_next(cluster, group, at))
         inherit(cluster, at, cyclic, node_of(cluster, at));
+    if (!cluster->nominated_pod_count ||
+        (!cluster->groups.v[group].composite && root_before == mst_group_root(cluster, group)))
+        return;
+    /* Cached verdicts depend on which nominated pods share a root. */
+    for (uint32_t pod = mst_tree_first_pod(cluster, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(cluster, group, pod))
+        if (cluster->pods.v[pod].nominated != MST_SYM_NONE)
+            mst_cluster_nominee_changed(cluster, pod);
 }
 
 void mst_tree_check(const struct mst_cluster *cluster, uint32_t group)

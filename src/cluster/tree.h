@@ -56,6 +56,8 @@ static inline int32_t mst_pod_victim_priority(const struct mst_cluster *cluster,
 
 /* The group after `group` in a preorder walk that began at `top`; MST_ROW_NONE at the end. */
 uint32_t mst_tree_next(const struct mst_cluster *cluster, uint32_t top, uint32_t group);
+/* The number of groups at or below `top`. */
+uint32_t mst_tree_size(const struct mst_cluster *cluster, uint32_t top);
 /* The first of the pods at or below `top`, which may be a PodGroup; else MST_ROW_NONE. */
 uint32_t mst_tree_first_pod(const struct mst_cluster *cluster, uint32_t top);
 /* The one after `pod`, in tree order and then in order of arrival; MST_ROW_NONE at the end. */

@@ -28,7 +28,7 @@ struct mst_failure {
 /* An attempt for what was popped, in the engine's arena: nothing is tried yet. */
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped);
 /* Members that are being deleted take no part. */
-void mst_group_leave_out_deleting(const struct mst_engine *engine, struct mst_group_try *t);
+void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_try *t);
 
 /*
  * Why the members are not even tried, in the engine's arena, or an absent span: the first rule that

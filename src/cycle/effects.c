@@ -4,6 +4,7 @@
  * Owns:       the numbering of effects. Invariants: an effect that changes an object's status is
  * taken over into our own rows at once, so the next decision already sees it.
  */
+#include "cluster/tree.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
 
@@ -63,10 +64,15 @@ void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, con
                action, note);
 }
 
+static mst_kind kind_of(const struct mst_engine *engine, uint32_t group)
+{
+    return mst_entity_api_kind(mst_group_ref(&engine->cluster, group).kind);
+}
+
 void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warning,
                             const char *reason, const char *action, struct mst_str note)
 {
-    const mst_kind kind = mst_entity_api_kind(mst_group_ref(&engine->cluster, group).kind);
+    const mst_kind kind = kind_of(engine, group);
     fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, kind, group), warning, reason,
                action, note);
 }
@@ -154,6 +160,9 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
     struct mst_group_row *g = &engine->cluster.groups.v[group];
     if (!g->known || mst_str_is(g->initially_scheduled.status, "True"))
         return;
+    if (g->composite && !engine->config->behaviour.composite_conditions)
+        return;
+    const char *type = mst_scheduled_condition_type(g->composite);
     bool same_status = !scheduled && g->initially_scheduled.status.n;
     struct mst_cond next = {
         .status = scheduled ? MST_STR("True") : MST_STR("False"),
@@ -166,10 +175,10 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
     if (same_condition(&g->initially_scheduled, &next))
         return;
     struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, MST_KIND_POD_GROUP, group);
+        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
     e->condition_set = true;
-    e->before = mst_effect_condition(engine, "PodGroupInitiallyScheduled", &g->initially_scheduled);
-    e->condition = mst_effect_condition(engine, "PodGroupInitiallyScheduled", &next);
+    e->before = mst_effect_condition(engine, type, &g->initially_scheduled);
+    e->condition = mst_effect_condition(engine, type, &next);
     mst_cluster_group_condition(&engine->cluster, group, &next);
 }
 
@@ -188,7 +197,7 @@ static void patch_disruption(struct mst_engine *engine, uint32_t group, const ch
     if (same_condition(&g->disruption, &next))
         return;
     struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, MST_KIND_POD_GROUP, group);
+        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
     e->condition_set = true;
     e->before = mst_effect_condition(engine, "DisruptionTarget", &g->disruption);
     e->condition = mst_effect_condition(engine, "DisruptionTarget", &next);
@@ -197,8 +206,10 @@ static void patch_disruption(struct mst_engine *engine, uint32_t group, const ch
 
 void mst_effect_group_disrupted(struct mst_engine *engine, uint32_t group, struct mst_str why)
 {
-    if (engine->cluster.groups.v[group].known)
-        patch_disruption(engine, group, "True", "PreemptionByScheduler", why);
+    if (!engine->cluster.groups.v[group].known)
+        return;
+    for (uint32_t at = group; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, group, at))
+        patch_disruption(engine, at, "True", "PreemptionByScheduler", why);
 }
 
 void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group)

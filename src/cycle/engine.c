@@ -4,8 +4,10 @@
  * Invariants: time never goes back; at most one entity is attempted per step; outside of a call no
  *             transaction is open.
  */
+#include "base/sort.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
+#include "cycle/tree_cycle.h"
 
 enum { HELD_BATCH = 256 };
 
@@ -34,7 +36,8 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
     engine->cluster.groups_enabled = engine->config->gates.on[MST_GATE_GenericWorkload];
-    engine->cluster.trees_enabled = engine->config->gates.on[MST_GATE_CompositePodGroup];
+    engine->cluster.trees_enabled = engine->config->gates.on[MST_GATE_CompositePodGroup] ||
+                                    engine->config->behaviour.replays_version_2;
     engine->cluster.ports_as_set = !engine->config->behaviour.count_host_ports;
     engine->cluster.assumes_for_good = !engine->config->behaviour.roll_back_assumed_volumes;
     engine->cluster.fit_scores_whole_pod = engine->config->behaviour.fit_scores_whole_pod;
@@ -101,9 +104,11 @@ static void tell_held(struct mst_engine *engine)
     uint32_t n;
     do {
         n = mst_queue_held(engine->queue, engine->now_ns, &engine->arena, held, HELD_BATCH);
-        for (uint32_t i = 0; i < n; i++)
+        for (uint32_t i = 0; i < n; i++) {
             mst_effect_pod_status(engine, held[i].pod, "NotReadyForScheduling", held[i].text,
                                   MST_NNN_KEEP, MST_SYM_NONE);
+            mst_tree_report_held(engine, held[i].pod);
+        }
         mst_arena_reset(&engine->arena);
     } while (n == HELD_BATCH);
 }
@@ -119,6 +124,8 @@ static void emit_attempt(struct mst_engine *engine, const struct mst_popped *pop
     struct mst_str *pods = MST_NEW_N(&engine->out->arena, struct mst_str, popped->pod_count);
     for (uint32_t i = 0; i < popped->pod_count; i++)
         pods[i] = mst_engine_pod_key(engine, &engine->out->arena, popped->pods[i]);
+    if (popped->entity.kind == MST_ENTITY_COMPOSITE)
+        mst_sort_strs(pods, popped->pod_count); /* the queue does not know the order of the tree */
     e->pods.v = pods;
     e->pods.n = popped->pod_count;
 }

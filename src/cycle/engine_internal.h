@@ -155,6 +155,13 @@ void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event)
 /* False: extenders have to answer first, and nothing has happened yet. */
 bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *popped);
 bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *popped);
+/* True if members below the quorum wait at Permit, which shows as a nomination before the bind. */
+bool mst_engine_has_permit_barrier(const struct mst_engine *engine, const struct mst_framework *fw);
+/* Permit and binding of a placed member. */
+void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
+                            bool waits_at_permit);
+/* Sets the conditions of a group whose members have been submitted. */
+void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_group_try *t);
 /*
  * Profile upstream: kube-scheduler looks a nominated pod up in its queue. A member of the group at
  * hand is not there, and an empty pod of priority 0 is added in its place.
@@ -268,6 +275,10 @@ void mst_awaited_changed(struct mst_engine *engine);
 /* Gives up waits whose time is up; when that will be. */
 void mst_awaited_poll(struct mst_engine *engine);
 int64_t mst_awaited_deadline(const struct mst_engine *engine);
+
+/* A PodGroup or CompositePodGroup was added or changed, or is gone (group_events.c). */
+void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *object);
+void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object *object);
 
 /* storage_events.c */
 void mst_engine_storage_set(struct mst_engine *engine, const struct mst_object *object);

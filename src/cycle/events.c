@@ -392,50 +392,6 @@ static void remove_node(struct mst_engine *engine, struct mst_str name)
     mst_cluster_node_remove(&engine->cluster, sym);
 }
 
-/* ---- groups ---- */
-
-static void group_removed(struct mst_engine *engine, uint32_t row)
-{
-    mst_engine_handles(engine, "scheduling.k8s.io/PodGroupDelete");
-    mst_cluster_group_remove(&engine->cluster, row);
-    mst_awaited_changed(engine);
-    mst_queue_group_removed(engine->queue, row, engine->now_ns);
-}
-
-static void set_group(struct mst_engine *engine, const struct mst_pod_group *group)
-{
-    struct mst_cluster *c = &engine->cluster;
-    if (!c->groups_enabled || group->composite)
-        return; /* trees: members of a group with a parent stay incomplete (queue/) */
-    uint32_t row = mst_cluster_group(c, group->meta.namespace_, group->meta.name);
-    bool known = row != MST_ROW_NONE && c->groups.v[row].known;
-    if (known && !mst_str_eq(c->groups.v[row].uid, group->meta.uid)) {
-        group_removed(engine, row);
-        known = false;
-    }
-    int64_t old_min =
-        known && c->groups.v[row].policy == MST_POLICY_GANG ? c->groups.v[row].min_count : -1;
-    row = mst_cluster_group_set(c, group);
-    struct mst_cluster_event e = {
-        .resource = MST_ON_POD_GROUP,
-        .actions = known ? MST_ACT_UPDATE : MST_ACT_ADD,
-        .label = known ? "scheduling.k8s.io/PodGroupUpdate" : "scheduling.k8s.io/PodGroupAdd",
-        .pod = MST_ROW_NONE,
-        .group = row,
-        .old_min_count = old_min,
-        .new_min_count =
-            c->groups.v[row].policy == MST_POLICY_GANG ? c->groups.v[row].min_count : -1,
-    };
-    mst_engine_handles(engine, e.label);
-    if (known)
-        mst_queue_group_updated(engine->queue, row, engine->now_ns);
-    else
-        mst_queue_group_added(engine->queue, row, engine->now_ns);
-    if (!known || e.new_min_count < old_min) /* a new group may be a branch of a waiting tree */
-        mst_queue_group_changed(engine->queue, mst_group_root(c, row), engine->now_ns);
-    mst_queue_event(engine->queue, &e, engine->now_ns);
-}
-
 /* ---- dispatch ---- */
 
 static void on_pod(struct mst_engine *engine, const struct mst_object *object)
@@ -459,19 +415,6 @@ static void on_node(struct mst_engine *engine, const struct mst_object *object)
 static void on_node_removed(struct mst_engine *engine, const struct mst_object *object)
 {
     remove_node(engine, object->u.meta.name);
-}
-
-static void on_group(struct mst_engine *engine, const struct mst_object *object)
-{
-    set_group(engine, &object->u.group);
-}
-
-static void on_group_removed(struct mst_engine *engine, const struct mst_object *object)
-{
-    uint32_t row =
-        mst_cluster_group(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
-    if (row != MST_ROW_NONE && engine->cluster.groups.v[row].known)
-        group_removed(engine, row);
 }
 
 static void on_namespace(struct mst_engine *engine, const struct mst_object *object)
@@ -519,7 +462,8 @@ static const struct {
 } handlers[MST_KIND_COUNT] = {
     [MST_KIND_POD] = { on_pod, on_pod_removed },
     [MST_KIND_NODE] = { on_node, on_node_removed },
-    [MST_KIND_POD_GROUP] = { on_group, on_group_removed },
+    [MST_KIND_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
+    [MST_KIND_COMPOSITE_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
     [MST_KIND_NAMESPACE] = { on_namespace, on_namespace_removed },
     [MST_KIND_PDB] = { on_budget, on_budget_removed },
     [MST_KIND_SERVICE] = { on_selector, on_selector_removed },

@@ -12,6 +12,7 @@
  *             pkg/scheduler/framework/preemption/executor.go
  */
 #include "cluster/preemptors.h"
+#include "cluster/tree.h"
 #include "cycle/evict_internal.h"
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
@@ -46,13 +47,6 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
     mst_eviction_clear_lower(engine, p, preemption); /* also when all victims leave anyway */
 }
 
-static uint32_t unit_of(const struct mst_cluster *c, uint32_t pod)
-{
-    uint32_t group = c->pods.v[pod].group;
-    return group != MST_ROW_NONE && c->groups.v[group].disrupted_whole ? group
-                                                                       : (uint32_t)MST_ROW_NONE;
-}
-
 /* What is said about every victim. */
 static void set_texts(const struct mst_engine *engine, struct mst_eviction *e)
 {
@@ -82,7 +76,7 @@ struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, str
                                           .name = mst_arena_str(&e->arena, v->name),
                                           .uid = mst_arena_str(&e->arena, v->uid),
                                           .pod = pod,
-                                          .unit = unit_of(&engine->cluster, pod) };
+                                          .unit = mst_pod_victim_unit(&engine->cluster, pod) };
     mst_victim_mark(engine, &victim);
     return victim;
 }

@@ -11,6 +11,7 @@
  * Invariants: profile muster alone. A restart of the process ends all waits.
  * Source:     spec/preemption.md 11 (After eviction).
  */
+#include "cluster/tree.h"
 #include "cycle/evict_internal.h"
 #include "plugins/attachables.h"
 
@@ -106,8 +107,8 @@ static bool is_nominated(const struct mst_cluster *c, const struct mst_awaited *
 {
     if (!mst_ref_is_group(a->entity))
         return may_be_nominated(c, a->entity.row, node);
-    for (uint32_t pod = c->groups.v[a->entity.row].first_pod; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = mst_tree_first_pod(c, a->entity.row); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, a->entity.row, pod))
         if (may_be_nominated(c, pod, node))
             return true;
     return false;

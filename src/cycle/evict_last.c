@@ -4,6 +4,7 @@
  * Invariants: a unit goes whole; in profile upstream nobody is spared.
  * Source:     spec/preemption.md 8, 14.
  */
+#include "cluster/tree.h"
 #include "cycle/evict_internal.h"
 
 bool mst_eviction_same_pod(const struct mst_engine *engine, const struct mst_eviction_victim *v)
@@ -82,8 +83,8 @@ static bool is_in_broken_unit(const struct mst_engine *engine, const struct mst_
             return true;
     if (last->unit == MST_ROW_NONE || !mst_eviction_same_pod(engine, last))
         return false;
-    for (uint32_t pod = c->groups.v[last->unit].first_pod; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = mst_tree_first_pod(c, last->unit); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, last->unit, pod))
         if (c->pods.v[pod].deleting)
             return true;
     return false;

@@ -8,6 +8,7 @@
  * Not here:   which units were broken before the process was started (takeover.c).
  * Source:     spec/preemption.md 8, 14.
  */
+#include "cluster/tree.h"
 #include "cycle/evict_internal.h"
 
 #define PAUSE_NS INT64_C(1000000000)
@@ -18,8 +19,7 @@ static bool is_over(const struct mst_engine *engine, const struct mst_eviction_v
     const struct mst_cluster *c = &engine->cluster;
     if (v->gone || !mst_eviction_same_pod(engine, v) || c->pods.v[v->pod].deleting)
         return true;
-    const struct mst_group_row *g = &c->groups.v[v->unit];
-    return c->pods.v[v->pod].group != v->unit || !g->known || !g->disrupted_whole;
+    return mst_pod_victim_unit(c, v->pod) != v->unit;
 }
 
 static bool is_broken(const struct mst_eviction *e, uint32_t unit)

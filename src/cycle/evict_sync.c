@@ -10,6 +10,7 @@
  *             (prepareCandidate), schedule_one_podgroup.go.
  */
 #include "cycle/evict_internal.h"
+#include "cycle/tree_cycle.h"
 
 /* Those that are given up in memory come last: the preemptor has to be in the queue by then. */
 static uint32_t order_victims(struct mst_engine *engine, struct mst_eviction *e)
@@ -76,8 +77,8 @@ static void fail_group(struct mst_engine *engine, const struct mst_eviction *e)
                          "error in \"%s\" PodGroupPostFilter plugins: pod group preemption: %.*s",
                          mst_framework_slot_name(fw, fw->preempts_groups), MST_ARG(e->error));
     uint32_t next;
-    for (uint32_t pod = c->groups.v[e->entity.row].first_pod; pod != MST_ROW_NONE; pod = next) {
-        next = c->pods.v[pod].group_next;
+    for (uint32_t pod = mst_tree_first_pod(c, e->entity.row); pod != MST_ROW_NONE; pod = next) {
+        next = mst_tree_next_pod(c, e->entity.row, pod);
         if (c->pods.v[pod].node != MST_ROW_NONE || c->pods.v[pod].deleting ||
             c->pods.v[pod].node_name != MST_SYM_NONE)
             continue;
@@ -85,7 +86,7 @@ static void fail_group(struct mst_engine *engine, const struct mst_eviction *e)
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", text);
         mst_effect_pod_status(engine, pod, "SchedulerError", text, MST_NNN_CLEAR, MST_SYM_NONE);
     }
-    mst_effect_group_status(engine, e->entity.row, false, "SchedulerError", text);
+    mst_tree_fail_groups(engine, e->entity.row, "SchedulerError", text);
 }
 
 void mst_eviction_sync_failed(struct mst_engine *engine, const struct mst_eviction *e)

@@ -1,5 +1,5 @@
 /*
- * group_cycle.c - one attempt for a PodGroup: check it, try its members together, take all or
+ * group_cycle.c - one attempt for a root group: check it, try its members together, take all or
  * nothing.
  *
  * Invariants: the members are placed on one transaction that is either committed whole (quorum met)
@@ -7,6 +7,7 @@
  * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
 #include "cycle/engine_internal.h"
+#include "cycle/tree_cycle.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
@@ -18,16 +19,21 @@ struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct ms
     };
     for (uint32_t i = 0; i < popped->pod_count; i++)
         t.members[i].pod = popped->pods[i];
+    if (popped->entity.kind == MST_ENTITY_COMPOSITE)
+        mst_group_try_expand(&engine->cluster, &t, &engine->arena);
     return t;
 }
 
-void mst_group_leave_out_deleting(const struct mst_engine *engine, struct mst_group_try *t)
+void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_try *t)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < t->member_count; i++)
         if (!engine->cluster.pods.v[t->members[i].pod].deleting)
             t->members[kept++] = t->members[i];
+    const bool changed = kept < t->member_count;
     t->member_count = kept;
+    if (changed && t->child_count)
+        mst_group_try_expand(&engine->cluster, t, &engine->arena);
 }
 
 /* ---- checks before the first pod (2.2) ---- */
@@ -97,8 +103,8 @@ static struct mst_str check_members(struct mst_engine *engine, const struct mst_
             return text;
     }
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t pod = c->groups.v[t->group].first_pod;
-    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+    uint32_t pod = mst_tree_first_pod(c, t->group);
+    for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, t->group, pod)) {
         if (!c->pods.v[pod].assigned && !c->pods.v[pod].assumed)
             continue;
         struct mst_str text = check_member(engine, t->group, pod, &ref);
@@ -121,10 +127,18 @@ static struct mst_str refuse_unsupported(const struct mst_engine *engine, uint32
     return MST_STR_NONE;
 }
 
+static struct mst_str check_layout(struct mst_engine *engine, uint32_t group)
+{
+    return engine->cluster.groups.v[group].composite ? mst_tree_refusal(engine, group)
+                                                     : MST_STR_NONE;
+}
+
 struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t,
                                  bool *ret_error)
 {
-    struct mst_str text = check_members(engine, t);
+    struct mst_str text = check_layout(engine, t->group);
+    if (!text.p)
+        text = check_members(engine, t);
     *ret_error = text.p != NULL;
     return text.p ? text : refuse_unsupported(engine, t->group, t->fw);
 }
@@ -137,13 +151,20 @@ static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t,
         mst_engine_fail_pod(engine, t->members[i].pod, true,
                             &(struct mst_failure){
                                 .error = error, .message = text, .nominated = MST_NNN_CLEAR });
-    mst_effect_group_status(engine, t->group, false, error ? "SchedulerError" : "Unschedulable",
-                            text);
+    const char *reason = error ? "SchedulerError" : "Unschedulable";
+    mst_tree_fail_groups(engine, t->group, check_layout(engine, t->group).p ? "Invalid" : reason,
+                         text);
     mst_queue_group_done(engine->queue, t->group, error ? MST_GROUP_ERROR : MST_GROUP_REJECTED,
                          engine->now_ns);
 }
 
 /* ---- submit (2.6) ---- */
+
+bool mst_engine_has_permit_barrier(const struct mst_engine *engine, const struct mst_framework *fw)
+{
+    return !engine->config->behaviour.no_permit_barrier && fw->has_permit &&
+           engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation];
+}
 
 /*
  * Profile upstream has a Permit barrier: all members below the quorum but the one that completes it
@@ -153,9 +174,7 @@ static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t,
 static uint32_t permit_waiters(const struct mst_engine *engine, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    if (engine->config->behaviour.no_permit_barrier || !t->fw->has_permit ||
-        g->policy != MST_POLICY_GANG ||
-        !engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation])
+    if (!mst_engine_has_permit_barrier(engine, t->fw) || g->policy != MST_POLICY_GANG)
         return 0;
     int64_t before_last = g->min_count - t->scheduled_before - 1;
     return before_last > 0 ? (uint32_t)before_last : 0;
@@ -177,7 +196,7 @@ struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const str
     else if (t->code == MST_ERROR)
         failure.message = t->text;
     else
-        failure.message = m->state == MST_MEMBER_PLACED ? texts->placed : texts->untried;
+        failure.message = mst_member_fitted(m) ? texts->placed : texts->untried;
     if (failure.error)
         failure.nominated = MST_NNN_CLEAR;
     return failure;
@@ -190,32 +209,47 @@ static void fail_member(struct mst_engine *engine, const struct mst_group_try *t
     mst_engine_fail_pod(engine, m->pod, true, &failure);
 }
 
+void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
+                            bool waits_at_permit)
+{
+    mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile,
+                         waits_at_permit ? MST_WAIT : MST_SUCCESS);
+    if (waits_at_permit)
+        mst_effect_nominate(engine, pod,
+                            engine->cluster.nodes.name[engine->cluster.pods.v[pod].node]);
+    mst_engine_bind(engine, pod);
+}
+
+void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_group_try *t)
+{
+    mst_assert(t->fw->gang_slot == MST_ROW_NONE ||
+               mst_tree_satisfied(&engine->cluster, t->group, NULL, NULL));
+    mst_effect_group_status(engine, t->group, true, "Scheduled", MST_STR(""));
+    if (engine->config->behaviour.mark_disrupted_groups)
+        mst_effect_group_runs_again(engine, t->group);
+}
+
+static void bind_members(struct mst_engine *engine, const struct mst_group_try *t)
+{
+    const uint32_t waiters = permit_waiters(engine, t);
+    for (uint32_t i = 0, bound = 0; i < t->member_count; i++) {
+        const struct mst_member *m = &t->members[i];
+        if (m->state == MST_MEMBER_PLACED)
+            mst_engine_bind_member(engine, t->fw, m->pod, bound++ < waiters);
+        else
+            fail_member(engine, t, m, NULL);
+    }
+    mst_engine_group_scheduled(engine, t);
+}
+
 static void submit_success(struct mst_engine *engine, const struct mst_group_try *t)
 {
     engine->cluster.groups.v[t->group].tried_again = false;
     mst_count_group(engine, t->fw->profile, MST_RESULT_SCHEDULED);
-    uint32_t waiters = permit_waiters(engine, t);
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        const struct mst_member *m = &t->members[i];
-        if (m->state != MST_MEMBER_PLACED) {
-            fail_member(engine, t, m, NULL);
-            continue;
-        }
-        mst_engine_mark_idle(engine, MST_PART_PERMIT, t->fw->profile,
-                             waiters ? MST_WAIT : MST_SUCCESS);
-        if (waiters) {
-            waiters--;
-            uint32_t node = engine->cluster.pods.v[m->pod].node;
-            mst_effect_nominate(engine, m->pod, engine->cluster.nodes.name[node]);
-        }
-        mst_engine_bind(engine, m->pod);
-    }
-    const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    mst_assert(g->policy != MST_POLICY_GANG || t->fw->gang_slot == MST_ROW_NONE ||
-               g->scheduled_count >= g->min_count);
-    mst_effect_group_status(engine, t->group, true, "Scheduled", MST_STR(""));
-    if (engine->config->behaviour.mark_disrupted_groups)
-        mst_effect_group_runs_again(engine, t->group);
+    if (t->child_count)
+        mst_tree_submit(engine, t);
+    else
+        bind_members(engine, t);
     mst_queue_group_done(engine->queue, t->group, MST_GROUP_SUCCESS, engine->now_ns);
 }
 
@@ -247,13 +281,8 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                                          : MST_RESULT_UNSCHEDULABLE);
     if (t->evicting)
         mst_engine_evict_begin(engine, &preemptor, preemption);
-    struct mst_group_texts texts;
-    mst_group_texts_of(engine, t, &engine->arena, &texts);
+    mst_tree_submit(engine, t);
     bool error = t->code == MST_ERROR;
-    for (uint32_t i = 0; i < t->member_count; i++)
-        fail_member(engine, t, &t->members[i], &texts);
-    mst_effect_group_status(engine, t->group, false, error ? "SchedulerError" : "Unschedulable",
-                            error ? t->text : texts.condition);
     /* An error of the hook comes after the queue has made up its mind. */
     mst_queue_group_done(engine->queue, t->group,
                          error && !t->post.n ? MST_GROUP_ERROR : MST_GROUP_REJECTED,

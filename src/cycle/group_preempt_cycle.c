@@ -6,6 +6,7 @@
  * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "cycle/engine_internal.h"
+#include "cycle/tree_cycle.h"
 #include "framework/post_filter.h"
 
 /*
@@ -20,9 +21,11 @@ static bool keeps_nomination(const struct mst_engine *engine, uint32_t pod)
 
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t)
 {
+    if (t->child_count && t->member_count && !t->waits)
+        mst_tree_drop_overruled(engine, t);
     for (uint32_t i = 0; i < t->member_count; i++) {
         struct mst_member *m = &t->members[i];
-        bool keeps = m->state != MST_MEMBER_PLACED && keeps_nomination(engine, m->pod);
+        bool keeps = !mst_member_fitted(m) && keeps_nomination(engine, m->pod);
         m->nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
     }
 }

@@ -33,7 +33,7 @@ static void texts_upstream(const struct mst_group_try *t, bool placements, struc
         core = t->refused_early ? join(arena, g, t->text) : t->text;
     }
     out->untried = core;
-    out->condition = join(arena, core, t->post);
+    out->condition = t->no_post_filter ? core : join(arena, core, t->post);
     out->placed = t->evicting ? out->condition : join(arena, g, out->condition);
 }
 

@@ -20,9 +20,10 @@ static bool runs(const struct mst_pod_row *pod)
 
 /* ---- groups that are scheduled ---- */
 
-static bool has_member_of_ours(const struct mst_cluster *c, const struct mst_group_row *g)
+static bool has_member_of_ours(const struct mst_cluster *c, uint32_t group)
 {
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
         if (runs(&c->pods.v[pod]) && c->pods.v[pod].known_profile)
             return true;
     return false;
@@ -39,13 +40,24 @@ static uint32_t ever_bound(const struct mst_cluster *c, uint32_t leaf, const voi
     return n;
 }
 
-static void tell_scheduled(struct mst_engine *engine, uint32_t group)
+/* A group is scheduled if it and all its ancestors have reached their minimum. */
+static void tell_scheduled(struct mst_engine *engine, uint32_t root)
 {
-    const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    if (g->policy != MST_POLICY_UNSET && g->tree.root == group &&
-        mst_tree_satisfied(&engine->cluster, group, ever_bound, NULL) &&
-        has_member_of_ours(&engine->cluster, g))
-        mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
+    const struct mst_cluster *c = &engine->cluster;
+    if (c->groups.v[root].tree.root != root)
+        return;
+    uint32_t unscheduled_depth = UINT32_MAX; /* of the branch that the walk is skipping */
+    for (uint32_t group = root; group != MST_ROW_NONE; group = mst_tree_next(c, root, group)) {
+        const struct mst_group_row *g = &c->groups.v[group];
+        if (g->tree.depth > unscheduled_depth)
+            continue;
+        const bool scheduled = g->policy != MST_POLICY_UNSET &&
+                               mst_tree_satisfied(c, group, ever_bound, NULL) &&
+                               has_member_of_ours(c, group);
+        unscheduled_depth = scheduled ? UINT32_MAX : g->tree.depth;
+        if (scheduled)
+            mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
+    }
 }
 
 /* ---- groups that are half evicted ---- */
@@ -82,23 +94,23 @@ static bool is_left(const struct mst_pod_row *pod, const struct trace *trace)
            (!pod->start_time.set || pod->start_time.unix_s < trace->since_s);
 }
 
-static uint32_t left_count(const struct mst_cluster *c, const struct mst_group_row *g,
-                           const struct trace *trace)
+static uint32_t left_count(const struct mst_cluster *c, uint32_t group, const void *trace)
 {
     uint32_t n = 0;
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
         n += is_left(&c->pods.v[pod], trace);
     return n;
 }
 
 /* The latest eviction of members that are on their way out. False: there are none. */
-static bool some_go(const struct mst_engine *engine, const struct mst_group_row *g,
-                    struct trace *ret_trace)
+static bool some_go(const struct mst_engine *engine, uint32_t group, struct trace *ret_trace)
 {
     const struct mst_cluster *c = &engine->cluster;
     struct trace trace;
     bool any = false;
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod)) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!mst_pod_preempted(p) || !is_ours(engine, &p->disruption, &trace))
             continue;
@@ -118,17 +130,18 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_group_row *g = &c->groups.v[group];
     struct trace trace;
-    if (!g->disrupted_whole)
+    if (g->tree.victim_unit != group)
         return;
-    const bool going = some_go(engine, g, &trace);
+    const bool going = some_go(engine, group, &trace);
     if (!going && (g->policy != MST_POLICY_GANG || !is_ours(engine, &g->disruption, &trace)))
         return;
-    const uint32_t n = left_count(c, g, &trace);
-    if (!n || (!going && n >= g->min_count))
+    const uint32_t n = left_count(c, group, &trace);
+    if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))
         return;
     mst_effect_group_disrupted(engine, group, trace.why);
     struct mst_eviction *e = mst_eviction_rest_new(engine, trace.why, n);
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
         if (is_left(&c->pods.v[pod], &trace))
             e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
 }

@@ -7,6 +7,7 @@
  * Invariants: what is kept is about one priority and group, and about no class that counts pods.
  * Source:     spec/plugins.md 2.2.
  */
+#include "cluster/tree.h"
 #include "eval/eval_internal.h"
 
 /* Does a nominated pod count against this one on its node (plugins.md 2.2)? */
@@ -16,7 +17,7 @@ static bool counts_against(const struct mst_view *view, uint32_t nominated, uint
     const struct mst_pod_row *p = &view->cluster->pods.v[pod];
     /* Members of one group are placed together: their seats of before do not matter. */
     if (view->behaviour.ignore_sibling_nominations && p->group != MST_ROW_NONE &&
-        n->group == p->group)
+        mst_pod_root(view->cluster, nominated) == mst_pod_root(view->cluster, pod))
         return false;
     return nominated != pod && n->node == MST_ROW_NONE && n->priority >= p->priority;
 }
@@ -104,7 +105,7 @@ static mst_verdict final_verdict(struct mst_eval *eval, uint32_t pod, uint32_t r
 /* ---- kept verdicts ---- */
 
 /* Nothing of what is kept is about this class, priority and group any more. */
-static void forget_kept(struct mst_eval *eval, const struct mst_pod_row *p)
+static void forget_kept(struct mst_eval *eval, const struct mst_pod_row *p, uint32_t root)
 {
     struct mst_kept_verdicts *kept = &eval->with_nominated;
     uint32_t rows = eval->fw->view.nodes->count;
@@ -119,7 +120,7 @@ static void forget_kept(struct mst_eval *eval, const struct mst_pod_row *p)
         memset(kept->stamp, 0, kept->cap * sizeof(*kept->stamp));
     kept->compiled = eval->compiled;
     kept->priority = p->priority;
-    kept->group = p->group;
+    kept->group = root;
 }
 
 /* Rows whose answers are about this pod, now, and nobody else. */
@@ -148,9 +149,10 @@ static const mst_verdict *kept_verdicts(struct mst_eval *eval, uint32_t pod,
     struct mst_kept_verdicts *kept = &eval->with_nominated;
     if (eval->counting || !eval->fw->view.behaviour.nominees_keep_requests)
         return NULL;
+    const uint32_t root = mst_pod_root(eval->fw->view.cluster, pod);
     if (kept->cap < nodes->count || kept->compiled != eval->compiled ||
-        kept->priority != p->priority || kept->group != p->group)
-        forget_kept(eval, p);
+        kept->priority != p->priority || kept->group != root)
+        forget_kept(eval, p, root);
     look_anew(eval, pod, forced);
     for (uint32_t row = mst_nodes_next_stale(nodes, kept->stamp, 0); row < nodes->count;
          row = mst_nodes_next_stale(nodes, kept->stamp, row + 1)) {

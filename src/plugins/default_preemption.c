@@ -7,6 +7,7 @@
  * cluster; the framework only knows by this plugin that it is wanted, and with which arguments.
  */
 #include "cluster/preemptors.h"
+#include "cluster/tree.h"
 #include "config/plugin_args.h"
 #include "framework/post_filter.h"
 #include "plugins/registry.h"
@@ -160,7 +161,7 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
         }
         return;
     }
-    const struct mst_group_row *group = &view->cluster->groups.v[p->group];
+    const struct mst_group_row *group = &view->cluster->groups.v[mst_pod_root(view->cluster, pod)];
     if (group->known && mst_preemptor_waits(view->cluster, group->uid)) {
         out->code = MST_UNRESOLVABLE;
         out->reason = MST_STR("waiting for the preemption for this pod group to be finished");

@@ -133,7 +133,8 @@ static void place_group(const struct search *s, const struct mst_ranking *rankin
                            .v = MST_NEW_N(placer->arena, struct mst_assignment, t->member_count) };
     for (uint32_t i = 0; i < t->member_count; i++) {
         const struct mst_member *m = &t->members[i];
-        if (m->state == MST_MEMBER_PLACED)
+        if (m->state == MST_MEMBER_PLACED ||
+            (mst_member_fitted(m) && !placer->fw->view.behaviour.no_victims_for_failed_branches))
             out->v[out->n++] =
                 (struct mst_assignment){ m->pod, m->pick.node, m->pick.skips, m->nodes };
     }

@@ -6,7 +6,7 @@
 
 #include "preempt/preempt.h"
 
-typedef enum { MST_UNIT_POD = 1, MST_UNIT_GROUP = 2 } mst_unit_rank;
+typedef enum { MST_UNIT_POD = 1, MST_UNIT_GROUP = 2, MST_UNIT_COMPOSITE = 3 } mst_unit_rank;
 
 /* What is evicted as one, or not at all. */
 struct mst_unit {

@@ -9,24 +9,14 @@
  */
 #include "base/sort.h"
 #include "cluster/budgets.h"
+#include "cluster/tree.h"
 #include "preempt/preempt_internal.h"
 
 #define NS_PER_S INT64_C(1000000000)
 
-/* The group whose running pods go together with this one, or MST_ROW_NONE. */
-static uint32_t whole_group(const struct mst_cluster *c, uint32_t pod)
-{
-    uint32_t group = c->pods.v[pod].group;
-    bool whole =
-        group != MST_ROW_NONE && c->groups.v[group].known && c->groups.v[group].disrupted_whole;
-    return whole ? group : (uint32_t)MST_ROW_NONE;
-}
-
 int32_t mst_unit_priority(const struct mst_cluster *c, uint32_t pod)
 {
-    const struct mst_pod_row *p = &c->pods.v[pod];
-    bool grouped = p->group != MST_ROW_NONE && c->groups.v[p->group].known;
-    return grouped ? c->groups.v[p->group].priority : p->priority;
+    return mst_pod_victim_priority(c, pod);
 }
 
 int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod)
@@ -43,10 +33,23 @@ int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod)
 
 /* ---- finding them ---- */
 
+/* Pods of one unit: by the branches on which they part, composites first, then by name. */
 static int compare_names(const void *a, const void *b, void *ctx)
 {
     const struct mst_cluster *c = ctx;
-    return mst_str_cmp(c->pods.v[*(const uint32_t *)a].name, c->pods.v[*(const uint32_t *)b].name);
+    const struct mst_pod_row *p = &c->pods.v[*(const uint32_t *)a],
+                             *q = &c->pods.v[*(const uint32_t *)b];
+    if (p->group == q->group)
+        return mst_str_cmp(p->name, q->name);
+    const struct mst_group_row *x = &c->groups.v[p->group], *y = &c->groups.v[q->group];
+    while (x->tree.parent != y->tree.parent) {
+        if (x->tree.depth > y->tree.depth)
+            x = &c->groups.v[x->tree.parent];
+        else
+            y = &c->groups.v[y->tree.parent];
+    }
+    return x->composite != y->composite ? y->composite - x->composite
+                                        : mst_str_cmp(x->name, y->name);
 }
 
 static bool is_running(const struct mst_pod_row *p)
@@ -58,14 +61,16 @@ static bool is_running(const struct mst_pod_row *p)
 static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_unit *unit)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    uint32_t room = unit->group == MST_ROW_NONE ? 1 : c->groups.v[unit->group].member_count;
+    uint32_t room = unit->group == MST_ROW_NONE;
+    for (uint32_t g = unit->group; g != MST_ROW_NONE; g = mst_tree_next(c, unit->group, g))
+        room += c->groups.v[g].member_count;
     unit->pods = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
     unit->rows = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
     if (unit->group == MST_ROW_NONE) {
         unit->pods[unit->n++] = pod;
     } else {
-        uint32_t at = c->groups.v[unit->group].first_pod;
-        for (; at != MST_ROW_NONE; at = c->pods.v[at].group_next)
+        uint32_t at = mst_tree_first_pod(c, unit->group);
+        for (; at != MST_ROW_NONE; at = mst_tree_next_pod(c, unit->group, at))
             if (is_running(&c->pods.v[at]))
                 unit->pods[unit->n++] = at;
         mst_sort(unit->pods, unit->n, sizeof(uint32_t), compare_names, (void *)c);
@@ -97,11 +102,13 @@ static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod)
     const struct mst_cluster *c = x->fw->view.cluster;
     struct mst_unit unit = {
         .priority = mst_unit_priority(c, pod),
-        .group = whole_group(c, pod),
+        .group = mst_pod_victim_unit(c, pod),
         .start_ns = INT64_MAX,
     };
     unit.rank = unit.group != MST_ROW_NONE ? MST_UNIT_GROUP : MST_UNIT_POD;
     unit.upstream_rank = c->pods.v[pod].group != MST_ROW_NONE ? MST_UNIT_GROUP : MST_UNIT_POD;
+    if (unit.group != MST_ROW_NONE && c->groups.v[unit.group].composite)
+        unit.rank = unit.upstream_rank = MST_UNIT_COMPOSITE;
     collect_pods(x, pod, &unit);
     for (uint32_t i = 0; i < unit.n; i++) {
         int64_t start_ns = mst_start_ns(x, unit.pods[i]);
@@ -151,7 +158,7 @@ static void find_on_row(struct finding *f, uint32_t row)
     while (pod != MST_ROW_NONE && c->pods.v[pod].node_next != MST_ROW_NONE)
         pod = c->pods.v[pod].node_next;
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_prev) {
-        uint32_t group = whole_group(c, pod);
+        uint32_t group = mst_pod_victim_unit(c, pod);
         f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
         bool low = mst_unit_priority(c, pod) < f->below;
         if (!is_running(&c->pods.v[pod]) || (group == MST_ROW_NONE && !low))
@@ -328,7 +335,7 @@ void mst_units_victims(const struct mst_preempt *x, const struct mst_unit *v, ui
         out->n += v[i].n;
         out->violations += v[i].violations;
         mst_unit_rank rank = mst_manner_of(x) == MST_AS_UPSTREAM ? v[i].upstream_rank : v[i].rank;
-        out->group_disruptions += rank == MST_UNIT_GROUP;
+        out->group_disruptions += rank != MST_UNIT_POD;
     }
     out->pods = pods;
 }

@@ -100,8 +100,8 @@ void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t no
  */
 void mst_queue_group_removed(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*
- * A group that is or was part of a tree was added, changed or removed: the pods below it move to
- * their new root. `old_root` was its tree.root before. Call before the three functions above.
+ * A group of a tree was added or removed: the pods below it move to
+ * their new root. `old_root` was its tree.root before. 
  */
 void mst_queue_tree_changed(struct mst_queue *queue, uint32_t group, uint32_t old_root,
                             int64_t now_ns);

@@ -325,6 +325,8 @@ static void test_events_group_with_a_parent(struct mst_test *t)
     host_wait(h, 20);
     t_str(t, host_log(h),
           "pod default/a NotReadyForScheduling: compositepodgroup/default/tree not found in "
+          "workload forest\n"
+          "group default/g False SchedulerError: compositepodgroup/default/tree not found in "
           "workload forest\n");
     t_int(t, host_store(h, "a", NULL), MST_STORE_INCOMPLETE);
     host_free(h);

@@ -1,0 +1,149 @@
+/*
+ * tree_outcome.c - the result and the messages of each group after the attempt of a tree.
+ *
+ * A group that failed keeps its own result. One that succeeded or was never reached takes that of
+ * its nearest failed ancestor. An error of the root overrules everything.
+ *
+ * Source: spec/composite.md 8; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
+ */
+#include "cycle/engine_internal.h"
+#include "cycle/tree_cycle.h"
+
+struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root)
+{
+    if (engine->config->behaviour.validate_trees)
+        return mst_tree_layout_error(&engine->cluster, root, &engine->arena);
+    return mst_tree_depth_error(&engine->cluster, root, MST_ATTEMPT_DEPTH_MAX, &engine->arena);
+}
+
+static const struct mst_group_try *cause_of(const struct mst_group_try *child,
+                                            const struct mst_group_try *parent_cause)
+{
+    const bool own = parent_cause->code == MST_SUCCESS ||
+                     (parent_cause->code != MST_ERROR && mst_group_try_failed(child));
+    mst_assert(!own || child->code != MST_SKIP);
+    return own ? child : parent_cause;
+}
+
+/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause,
+                           bool keep_rejections)
+{
+    for (uint32_t i = 0; i < t->child_count; i++)
+        drop_overruled(&t->children[i], cause_of(&t->children[i], cause), keep_rejections);
+    if (t->child_count || cause == t)
+        return;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (!keep_rejections || t->members[i].state != MST_MEMBER_REJECTED)
+            t->members[i].state = MST_MEMBER_UNTRIED;
+}
+
+void mst_tree_drop_overruled(const struct mst_engine *engine, struct mst_group_try *root)
+{
+    drop_overruled(root, root, engine->config->behaviour.name_failed_children);
+}
+
+/* ---- messages ---- */
+
+struct conclusion {
+    struct mst_engine *engine;
+    const struct mst_group_try *root;
+    mst_group_outcomes list;
+};
+
+/* The groups at and below `t` that share its result. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static uint32_t count_heirs(const struct mst_group_try *t)
+{
+    uint32_t n = 1;
+    for (uint32_t i = 0; i < t->child_count; i++)
+        if (!mst_group_try_failed(&t->children[i]))
+            n += count_heirs(&t->children[i]);
+    return n;
+}
+
+/* kube-scheduler appends the PodGroupPostFilter text once for each group that shares a status. */
+static struct mst_str post_text(const struct conclusion *c, const struct mst_group_try *t)
+{
+    if (c->engine->config->behaviour.concise_group_messages || !t->child_count)
+        return c->root->post;
+    MST_AUTO(mst_buf) text = { 0 };
+    for (uint32_t i = count_heirs(t); i-- > 0;)
+        mst_buf_printf(&text, "%.*s%s", MST_ARG(c->root->post), i ? ", " : "");
+    return mst_arena_str(&c->engine->arena, mst_buf_span(&text));
+}
+
+static struct mst_group_texts with_suffix(struct mst_arena *arena, struct mst_group_texts texts,
+                                          struct mst_str suffix)
+{
+    struct mst_str *const all[] = { &texts.condition, &texts.untried, &texts.placed };
+    for (size_t i = 0; i < MST_COUNT(all); i++)
+        *all[i] = mst_arena_printf(arena, "%.*s%.*s", MST_ARG(*all[i]), MST_ARG(suffix));
+    return texts;
+}
+
+/* "; child a/b: " and the reason of the deepest group on the path of failures. */
+static struct mst_str failed_child_text(struct mst_engine *engine, const struct mst_group_try *t)
+{
+    MST_AUTO(mst_buf) path = { 0 };
+    for (const struct mst_group_try *child; (child = mst_failed_child(t)); t = child)
+        mst_buf_printf(&path, "%s%.*s", path.n ? "/" : "",
+                       MST_ARG(engine->cluster.groups.v[child->group].name));
+    if (!path.n)
+        return MST_STR("");
+    return mst_arena_printf(&engine->arena, "; child %.*s: %.*s", MST_ARG(mst_buf_span(&path)),
+                            MST_ARG(t->text));
+}
+
+static struct mst_group_texts own_texts(const struct conclusion *c, const struct mst_group_try *t)
+{
+    struct mst_engine *engine = c->engine;
+    struct mst_group_texts texts = { t->text, t->text, t->text };
+    if (t->code == MST_SUCCESS || t->code == MST_ERROR)
+        return texts;
+    struct mst_group_try final = *t;
+    final.evicting = c->root->evicting;
+    final.no_post_filter = c->root->code == MST_SUCCESS;
+    if (!final.no_post_filter)
+        final.post = post_text(c, t);
+    mst_group_texts_of(engine, &final, &engine->arena, &texts);
+    if (!engine->config->behaviour.name_failed_children || !t->child_count)
+        return texts;
+    return with_suffix(&engine->arena, texts, failed_child_text(engine, t));
+}
+
+static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,
+                                               const struct mst_group_outcome *o)
+{
+    if (!engine->config->behaviour.name_failed_children || o->cause != o->group ||
+        o->cause->code != MST_UNSCHEDULABLE || !o->group->child_count)
+        return o->texts;
+    const struct mst_str name = engine->cluster.groups.v[o->group->group].name;
+    return with_suffix(&engine->arena, o->texts,
+                       mst_arena_printf(&engine->arena,
+                                        "; inherited from composite pod group \"%.*s\"",
+                                        MST_ARG(name)));
+}
+
+/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static void conclude(struct conclusion *c, struct mst_group_outcome outcome)
+{
+    if (outcome.cause == outcome.group)
+        outcome.texts = own_texts(c, outcome.group);
+    c->list.v[c->list.n++] = outcome;
+    const struct mst_group_texts texts = bequeathed_texts(c->engine, &outcome);
+    for (uint32_t i = 0; i < outcome.group->child_count; i++) {
+        const struct mst_group_try *child = &outcome.group->children[i];
+        conclude(c, (struct mst_group_outcome){ child, cause_of(child, outcome.cause), texts });
+    }
+}
+
+mst_group_outcomes mst_tree_outcomes(struct mst_engine *engine, const struct mst_group_try *root)
+{
+    const uint32_t n = mst_tree_size(&engine->cluster, root->group);
+    struct conclusion c = { engine,
+                            root,
+                            { MST_NEW_N(&engine->arena, struct mst_group_outcome, n), 0 } };
+    conclude(&c, (struct mst_group_outcome){ .group = root, .cause = root });
+    mst_assert(c.list.n == n);
+    return c.list;
+}
