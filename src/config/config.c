@@ -387,6 +387,25 @@ void mst_config_default(struct mst_config *config, const struct mst_registry *re
 
 /* ---- the document ---- */
 
+/* What to do about a document of another kind or version, or "". */
+static const char *kind_advice(const struct reader *r, const struct mst_value *root,
+                               struct mst_str kind)
+{
+    static const char wanted[] = "KubeSchedulerConfiguration";
+    const struct mst_value *data = mst_value_get(root, "data");
+    if (mst_str_is(kind, wanted))
+        return "; write apiVersion: " VERSION;
+    if (mst_str_is(kind, "ConfigMap") && data && data->type == MST_OBJECT)
+        MST_EACH_MEMBER (key, data)
+            if (key[1].type == MST_STRING && memmem(key[1].p, key[1].n, wanted, strlen(wanted)))
+                return mst_arena_printf(r->rd.arena,
+                                        "; the configuration is the value of data[\"%.*s\"]: pass "
+                                        "that text alone",
+                                        MST_ARG(mst_value_str(key)))
+                    .p;
+    return "";
+}
+
 static bool check_kind(const struct reader *r, const struct mst_value *root)
 {
     struct mst_str kind = MST_STR(""), version = MST_STR("");
@@ -409,8 +428,8 @@ static bool check_kind(const struct reader *r, const struct mst_value *root)
                       "couldn't decode as KubeSchedulerConfiguration, got " VERSION ", Kind=%.*s: ",
                       MST_ARG(kind));
     else
-        mst_cfg_error(&r->rd, root, "no kind \"%.*s\" is registered for version \"%.*s\"",
-                      MST_ARG(kind), MST_ARG(version));
+        mst_cfg_error(&r->rd, root, "no kind \"%.*s\" is registered for version \"%.*s\"%s",
+                      MST_ARG(kind), MST_ARG(version), kind_advice(r, root, kind));
     return false;
 }
 

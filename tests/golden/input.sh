@@ -92,11 +92,15 @@ expect 0 '"arg-p1100"' simulate -f dump.json --nodes 10:cpu=1 -o json
 printf 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n' >config.yaml
 utf16 <config.yaml >wide-config.yaml
 expect 0 valid config check wide-config.yaml
+sed 's,/v1$,/v1beta2,' config.yaml >old.yaml
+expect 2 'write apiVersion: kubescheduler.config.k8s.io/v1' config check old.yaml
+{ printf 'apiVersion: v1\nkind: ConfigMap\ndata:\n  a: b\n  sched.yaml: |\n' && sed 's/^/    /' config.yaml; } >map.yaml
+expect 2 'the value of data["sched.yaml"]' config check map.yaml
 mkfifo port
 python3 "$live/apiserver.py" "$live/cluster.json" >port &
 server=$!
 trap 'kill "$server"; rm -rf "$work"' EXIT
-read -r port <port
+port=$(head -n 1 port)
 utf16 >anonymous <<EOF
 current-context: c
 contexts: [{name: c, context: {cluster: c}}]

@@ -389,7 +389,8 @@ static const struct {
     { "old version",
       "kind: KubeSchedulerConfiguration\napiVersion: kubescheduler.config.k8s.io/v1beta3\n",
       "no kind \"KubeSchedulerConfiguration\" is registered for version "
-      "\"kubescheduler.config.k8s.io/v1beta3\"\n" },
+      "\"kubescheduler.config.k8s.io/v1beta3\"; write apiVersion: "
+      "kubescheduler.config.k8s.io/v1\n" },
     { "another kind of the group",
       "kind: NodeAffinityArgs\napiVersion: kubescheduler.config.k8s.io/v1\n",
       "couldn't decode as KubeSchedulerConfiguration, got kubescheduler.config.k8s.io/v1, "
