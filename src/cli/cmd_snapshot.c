@@ -7,8 +7,8 @@
 #include <stdio.h>
 
 #include "api/api.h"
+#include "api/redact.h"
 #include "cli/live.h"
-#include "cli/redact.h"
 #include "codec/json.h"
 #include "codec/yaml.h"
 
@@ -48,7 +48,7 @@ static void write_object(struct printing *p, const struct mst_value *list,
     mst_doc_remove(doc, "kind");
     mst_redact_noise(doc);
     if (p->redact)
-        mst_redact(doc);
+        mst_redact(doc, api_version(list), item_kind(list));
     mst_jw_object_begin(w);
     mst_jw_key(w, "apiVersion");
     mst_jw_str(w, api_version(list));
@@ -171,9 +171,8 @@ static const struct mst_flag flags[] = {
       .values = "yaml|json",
       .help = "what to print (default yaml); json has one object a line" },
     { .name = "redact",
-      .help = "leave out what no decision reads: commands, arguments, environments, probes,\n"
-              "templates, addresses, container states, parameters of volumes, annotations but\n"
-              "those of scheduling; names, labels and images stay" },
+      .help = "keep only the fields and annotations that scheduling reads\n"
+              "(names, labels, images and volume identifiers are among them)" },
 };
 
 const struct mst_command mst_command_snapshot = {

@@ -1,65 +1,93 @@
-/* What no decision reads goes; what decisions read stays. */
-#include "cli/redact.h"
+/* Only the fields that scheduling reads survive. */
+#include "api/redact.h"
 
+#include "api/kinds.h"
+#include "codec/yaml.h"
 #include "tap.h"
 
-static void check(struct mst_test *t, bool all, const char *text, const char *want)
+static struct mst_doc *parse(struct mst_arena *arena, const char *yaml)
 {
-    struct mst_arena arena = { 0 };
-    struct mst_err err;
-    const struct mst_value *value;
-    MST_AUTO(mst_buf) out = { 0 };
-    struct mst_json_writer w = { .out = &out };
-    const mst_rc rc = mst_json_parse(mst_str_of(text), NULL, &arena, NULL, &value, &err);
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_yaml_reader reader;
+    const struct mst_value *value = NULL;
+    mst_yaml_init(&reader, mst_str_of(yaml));
+    const mst_rc rc = mst_yaml_next(&reader, arena, &diags, &value);
     mst_assert(rc == MST_OK);
-    struct mst_doc *doc = mst_doc_of(&arena, value);
-    if (all)
-        mst_redact(doc);
-    else
-        mst_redact_noise(doc);
-    mst_doc_write(doc, &w);
-    t_str(t, mst_buf_span(&out), want);
-    mst_arena_done(&arena);
+    return mst_doc_of(arena, value);
 }
 
-static void test_redact(struct mst_test *t)
+static void check_equal(struct mst_test *t, const struct mst_doc *doc, const char *yaml)
 {
-    static const struct {
-        const char *name, *text, *want;
-    } cases[] = {
-        { "every container of a list",
-          "{\"spec\":{\"containers\":[{\"name\":\"a\",\"env\":[1],\"image\":\"i\"},{\"name\":\"b\"}"
-          ","
-          "{\"args\":[2],\"ports\":[]}]}}",
-          "{\"spec\":{\"containers\":[{\"name\":\"a\",\"image\":\"i\"},{\"name\":\"b\"},"
-          "{\"ports\":[]}]}}" },
-        { "below an element",
-          "{\"spec\":{\"volumes\":[{\"name\":\"a\"},{\"csi\":{\"driver\":\"d\","
-          "\"volumeAttributes\":"
-          "{\"k\":\"v\"}}}]}}",
-          "{\"spec\":{\"volumes\":[{\"name\":\"a\"},{\"csi\":{\"driver\":\"d\"}}]}}" },
-        { "empty lists", "{\"spec\":{\"containers\":[],\"template\":{}}}",
-          "{\"spec\":{\"containers\":[]}}" },
-        { "other types", "{\"spec\":{\"containers\":\"no\",\"volumes\":[1,null]},\"status\":7}",
-          "{\"spec\":{\"containers\":\"no\",\"volumes\":[1,null]},\"status\":7}" },
-        { "annotations",
-          "{\"metadata\":{\"annotations\":{\"a\":\"1\",\"pv.kubernetes.io/bound-by-controller\":"
-          "\"yes\",\"b\":\"2\",\"simulate.muster/run-for\":\"5s\"},\"labels\":{\"x\":\"y\"}}}",
-          "{\"metadata\":{\"annotations\":{\"pv.kubernetes.io/bound-by-controller\":\"yes\","
-          "\"simulate.muster/run-for\":\"5s\"},\"labels\":{\"x\":\"y\"}}}" },
-        { "no annotation is kept", "{\"metadata\":{\"annotations\":{\"a\":\"1\"},\"name\":\"n\"}}",
-          "{\"metadata\":{\"name\":\"n\"}}" },
-        { "addresses", "{\"status\":{\"nodeInfo\":{},\"addresses\":[],\"allocatable\":{}}}",
-          "{\"status\":{\"allocatable\":{}}}" },
-        { "no object", "[1]", "[1]" },
-    };
-    for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        t_case(t, cases[i].name);
-        check(t, true, cases[i].text, cases[i].want);
-    }
-    t_case(t, "noise");
-    check(t, false, "{\"metadata\":{\"managedFields\":[1],\"annotations\":{\"a\":\"1\"}}}",
-          "{\"metadata\":{\"annotations\":{\"a\":\"1\"}}}");
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) got = { 0 };
+    MST_AUTO(mst_buf) want = { 0 };
+    mst_doc_write(doc, &(struct mst_json_writer){ .out = &got });
+    mst_doc_write(parse(&arena, yaml), &(struct mst_json_writer){ .out = &want });
+    mst_buf_char(&want, 0);
+    t_str(t, mst_buf_span(&got), want.p);
 }
 
-MST_TEST_MAIN(T(test_redact))
+static const struct {
+    const char *version, *kind, *text, *want;
+} cases[] = {
+    { "v1", "Pod", "spec: {containers: [{env: [S], image: i}, {args: [S], future: S}]}",
+      "spec: {containers: [{image: i}, {}]}" },
+    { "v1", "Pod", "spec: {volumes: [{nfs: {server: S}}, {gitRepo: {repository: S}}]}",
+      "spec: {volumes: [{nfs: {}}, {gitRepo: {}}]}" },
+    { "v1", "Pod", "spec: {volumes: [{csi: {driver: d, volumeAttributes: {k: S}}}]}",
+      "spec: {volumes: [{csi: {driver: d}}]}" },
+    { "v1", "Pod", "spec: {containers: [{volumeMounts: [{subPath: S, bindMountOptions: [a]}]}]}",
+      "spec: {containers: [{volumeMounts: [{bindMountOptions: [a]}]}]}" },
+    { "v1", "Pod", "spec: {ephemeralContainers: [{command: [S]}], containers: S}",
+      "spec: {ephemeralContainers: [{}], containers: null}" },
+    { "v1", "Pod",
+      "status: {conditions: [{message: S, type: Ready}, {message: m, type: PodScheduled}]}",
+      "status: {conditions: [{type: Ready}, {message: m, type: PodScheduled}]}" },
+    { "v1", "Pod", "metadata: {annotations: {a: S, simulate.muster/run-for: 5s, b: S}}",
+      "metadata: {annotations: {simulate.muster/run-for: 5s}}" },
+    { "v1", "PersistentVolume",
+      "metadata: {annotations: {volume.beta.kubernetes.io/mount-options: S}}", "metadata: {}" },
+    { "v1", "PersistentVolume", "spec: {flexVolume: {options: {k: S}}}", "spec: {flexVolume: {}}" },
+    { "v1", "Node", "status: {addresses: [S], allocatable: {cpu: 1}}",
+      "status: {allocatable: {cpu: 1}}" },
+    { "scheduling.k8s.io/v1", "PriorityClass", "{value: 1, description: S}", "value: 1" },
+    { "scheduling.k8s.io/v1beta1", "Workload",
+      "spec: {compositePodGroupTemplates: [{podGroupTemplates: [{name: a, future: S}]}]}",
+      "spec: {compositePodGroupTemplates: [{podGroupTemplates: [{name: a}]}]}" },
+    { "example.com/v1", "Pod", "{metadata: {name: a}, spec: {nodeName: S}}",
+      "metadata: {name: a}" },
+};
+
+static void test_redact_fields(struct mst_test *t)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].text);
+        struct mst_doc *doc = parse(&arena, cases[i].text);
+        mst_redact(doc, mst_str_of(cases[i].version), mst_str_of(cases[i].kind));
+        check_equal(t, doc, cases[i].want);
+    }
+}
+
+static void test_redact_every_kind(struct mst_test *t)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_EACH_KIND (kind) {
+        MST_AUTO(mst_buf) version = { 0 };
+        t_case(t, mst_kind_name(kind));
+        mst_kind_print_api_version(kind, NULL, &version);
+        struct mst_doc *doc = parse(&arena, "{future: S, metadata: {labels: {a: b}, future: S}}");
+        mst_redact(doc, mst_buf_span(&version), mst_str_of(mst_kind_info(kind)->name));
+        check_equal(t, doc, "metadata: {labels: {a: b}}");
+    }
+}
+
+static void test_redact_noise(struct mst_test *t)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_doc *doc = parse(&arena, "metadata: {managedFields: [1], annotations: {a: b}}");
+    mst_redact_noise(doc);
+    check_equal(t, doc, "metadata: {annotations: {a: b}}");
+}
+
+MST_TEST_MAIN(T(test_redact_fields), T(test_redact_every_kind), T(test_redact_noise))

@@ -1,0 +1,168 @@
+/*
+ * redact.c - the allow-list of snapshot --redact, derived from the decoder's schemas.
+ *
+ * Invariants: a field survives only if a schema row reads it, so new kinds are covered and fields
+ *             of a newer server are dropped. A decode hook is assumed to read its whole value; one
+ *             that reads only a part needs a row in `partial_hooks`.
+ */
+#include "api/redact.h"
+
+#include "api/kinds.h"
+#include "api/schema_fields.h"
+
+/* An entry that ends in '/' is a prefix. */
+static const char *const kept_annotations[] = {
+    "simulate.muster/",
+    "pv.kubernetes.io/bind-completed",
+    "pv.kubernetes.io/bound-by-controller",
+    "volume.kubernetes.io/selected-node",
+    "volume.beta.kubernetes.io/storage-class",
+    "storage.alpha.kubernetes.io/migrated-plugins",
+    "storageclass.kubernetes.io/is-default-class",
+    "storageclass.beta.kubernetes.io/is-default-class",
+    "resource.kubernetes.io/pod-claim-name",
+    "resource.kubernetes.io/extended-resource-claim",
+    "batch.kubernetes.io/job-completion-index",
+};
+
+/* Schemas that only select fields; nothing is decoded with them. */
+static const struct mst_field mount_fields[] = { BARE(STR, "name"),
+                                                 BARE(STRS, "bindMountOptions") };
+SCHEMA_OF(mount, char, NULL);
+static const struct mst_field ephemeral_fields[] = { INLINE(mount, "volumeMounts") };
+SCHEMA_OF(ephemeral, char, NULL);
+static const struct mst_field restart_rule_fields[] = { BARE(STR, "action") };
+SCHEMA_OF(restart_rule, char, NULL);
+static const struct mst_field unknown_kind_fields[] = { INLINE(mst_schema_meta, "metadata") };
+SCHEMA_OF(unknown_kind, char, NULL);
+
+static const struct {
+    mst_field_hook *hook;
+    const struct mst_schema *schema;
+} partial_hooks[] = {
+    { mst_decode_mounts, &mount },
+    { mst_decode_ephemeral, &ephemeral },
+    { mst_decode_restart_rules, &restart_rule },
+    { mst_decode_disruption, &mst_schema_disruption },
+};
+
+/* Rows that the Workload schemas skip because mst_decode_templates reads them. */
+static const struct mst_field template_fields[] = {
+    INLINE(mst_schema_pod_group_template, "podGroupTemplates"),
+    INLINE(mst_schema_composite_template, "compositePodGroupTemplates"),
+};
+SCHEMA_OF(template, char, NULL);
+
+/* A value that is still to be reduced: an object of the schema, or a list of them. */
+struct task {
+    struct mst_doc *doc;
+    const struct mst_schema *schema;
+};
+typedef MST_VEC(struct task) tasks;
+
+static const struct mst_field *field_named(const struct mst_schema *schema, struct mst_str name)
+{
+    for (uint32_t i = 0; i < schema->field_count; i++)
+        if (mst_str_is(name, schema->fields[i].name))
+            return &schema->fields[i];
+    return NULL;
+}
+
+/* Removes the member that `link` points to, or steps over it. Returns the next link. */
+static struct mst_doc **filter(struct mst_doc *object, struct mst_doc **link, bool keep)
+{
+    if (keep) {
+        object->last = *link;
+        return &(*link)->next;
+    }
+    *link = (*link)->next;
+    if (!object->first)
+        object->last = NULL;
+    return link;
+}
+
+static bool is_kept_annotation(struct mst_str key)
+{
+    for (size_t i = 0; i < MST_COUNT(kept_annotations); i++) {
+        const char *kept = kept_annotations[i];
+        if (kept[strlen(kept) - 1] == '/' ? mst_str_has_prefix(key, kept) : mst_str_is(key, kept))
+            return true;
+    }
+    return false;
+}
+
+/* Free text is decoded, but only the scheduler's own messages are ever used. */
+static bool is_free_text(const struct task *task, struct mst_str key)
+{
+    if (task->schema != &mst_schema_condition || !mst_str_is(key, "message"))
+        return mst_str_is(key, "description");
+    const struct mst_doc *type = mst_doc_get(task->doc, "type");
+    if (!type || !type->text.n)
+        return true;
+    return !memmem(type->text.p, type->text.n, "Scheduled", strlen("Scheduled")) &&
+           !mst_str_is(type->text, "DisruptionTarget");
+}
+
+/* The schema for the contents of a field that is kept; NULL keeps all of them. */
+static const struct mst_schema *contents_of(const struct mst_field *field)
+{
+    if (field->kind == MST_FIELD_IGNORED)
+        return &mst_schema_empty; /* only its presence is read */
+    for (size_t i = 0; i < MST_COUNT(partial_hooks); i++)
+        if (field->hook == partial_hooks[i].hook)
+            return partial_hooks[i].schema;
+    return field->sub;
+}
+
+/* Whether the member stays; its contents are reduced, or queued for that. */
+static bool reduce_member(const struct task *task, struct mst_doc *member, tasks *todo)
+{
+    const struct mst_field *field = field_named(task->schema, member->key);
+    if (field && field->kind == MST_FIELD_IGNORED && field->flag_op == MST_FLAG_NONE)
+        field = field_named(&template, member->key);
+    if (!field || is_free_text(task, member->key))
+        return false;
+    if (field->kind == MST_FIELD_ANNOTATIONS) {
+        for (struct mst_doc **link = &member->first; *link;)
+            link = filter(member, link, is_kept_annotation((*link)->key));
+        return member->first != NULL;
+    }
+    const struct mst_schema *schema = contents_of(field);
+    if (schema)
+        mst_vec_push(todo, (struct task){ member, schema });
+    return true;
+}
+
+static void reduce(const struct task *task, tasks *todo)
+{
+    struct mst_doc *doc = task->doc;
+    if (doc->type == MST_ARRAY)
+        for (struct mst_doc *element = doc->first; element; element = element->next)
+            mst_vec_push(todo, (struct task){ element, task->schema });
+    else if (doc->type == MST_OBJECT)
+        for (struct mst_doc **link = &doc->first; *link;)
+            link = filter(doc, link, reduce_member(task, *link, todo));
+    else
+        doc->type = MST_NULL;
+}
+
+void mst_redact_noise(struct mst_doc *object)
+{
+    struct mst_doc *metadata = mst_doc_get(object, "metadata");
+    if (metadata)
+        mst_doc_remove(metadata, "managedFields");
+}
+
+void mst_redact(struct mst_doc *object, struct mst_str api_version, struct mst_str kind)
+{
+    const char *slash = api_version.n ? memchr(api_version.p, '/', api_version.n) : NULL;
+    const struct mst_str group = { api_version.p, slash ? (size_t)(slash - api_version.p) : 0 };
+    const struct mst_schema *schema = mst_kind_info(mst_kind_find(group, kind))->schema;
+    tasks todo = { 0 };
+    mst_vec_push(&todo, (struct task){ object, schema ? schema : &unknown_kind });
+    while (todo.n) {
+        const struct task task = todo.v[--todo.n];
+        reduce(&task, &todo);
+    }
+    mst_vec_done(&todo);
+}
