@@ -32,7 +32,7 @@ struct mst_kind_info {
     bool namespaced;
 
     mst_kind_fetch fetch;
-    bool optional;     /* 404 and 403 mean "no objects" */
+    bool optional;     /* may not be served: watched only once API discovery finds it */
     bool numerous;     /* the initial list is worth streaming */
     const char *query; /* extra list parameters, or NULL */
 

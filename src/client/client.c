@@ -132,13 +132,30 @@ static void fail_auth(struct mst_request_handle *r)
     mst_request_end(r, &reply);
 }
 
+bool mst_request_fenced(const struct mst_request_handle *r)
+{
+    const struct mst_client_options *o = &r->client->options;
+    return r->spec.method != MST_GET && o->may_write && !o->may_write(o->seen_ctx);
+}
+
+static void transmit(struct mst_request_handle *r)
+{
+    if (mst_request_fenced(r)) {
+        const struct mst_reply reply = { .net = MST_NET_REFUSED,
+                                         .retry_after_s = -1,
+                                         .problem =
+                                             MST_STR("not sent: this instance is not the leader") };
+        mst_request_end(r, &reply);
+        return;
+    }
+    mst_request_move(r, MST_REQ_RUNNING);
+    mst_transfer_start(r);
+}
+
 static void start(struct mst_request_handle *r)
 {
     switch (mst_auth_ready(r->client)) {
-    case MST_AUTH_READY:
-        mst_request_move(r, MST_REQ_RUNNING);
-        mst_transfer_start(r);
-        break;
+    case MST_AUTH_READY: transmit(r); break;
     case MST_AUTH_WAIT: mst_request_move(r, MST_REQ_WAITING); break;
     case MST_AUTH_FAILED: fail_auth(r); break;
     }
@@ -176,8 +193,7 @@ void mst_client_credentials(struct mst_client *client, bool have)
             fail_auth(r);
             continue;
         }
-        mst_request_move(r, MST_REQ_RUNNING);
-        mst_transfer_start(r);
+        transmit(r);
     }
     mst_client_kick(client);
 }
@@ -250,6 +266,7 @@ mst_rc mst_client_new(const struct mst_client_options *options, struct mst_clien
     evtimer_assign(&client->kick, options->loop, on_kick, client);
     evtimer_assign(&client->rate_timer, options->loop, on_kick, client);
     mst_loop_init(client);
+    mst_liveness_init(client);
     mst_rc rc = set_server(client, err);
     if (!rc)
         rc = mst_auth_init(client, err);
@@ -277,6 +294,7 @@ void mst_client_free(struct mst_client *client)
     while (client->lists[MST_REQ_FREE].first)
         free_request(client->lists[MST_REQ_FREE].first);
     mst_loop_done(client);
+    mst_liveness_done(client);
     event_del(&client->kick);
     event_del(&client->rate_timer);
     mst_auth_done(client);

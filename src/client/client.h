@@ -26,6 +26,9 @@ struct mst_client;
 struct mst_exec_end;
 struct mst_request_handle;
 
+/* A cheap request that shows whether a connection works; the status does not matter. */
+#define MST_PROBE_PATH "/version"
+
 /*
  * What became of a request, for metrics. `limited_ns` is what the rate held it back for, -1 when it
  * was not asked; `took_ns` counts from mst_client_send, and is -1 for what is `endless`.
@@ -54,6 +57,12 @@ struct mst_client_options {
     void (*seen)(void *ctx, const struct mst_request_seen *seen);
     /* Each run of the connection's exec plug-in. Must not call the client. May be NULL. */
     void (*plugin_ended)(void *ctx, const struct mst_exec_end *end);
+    /* Fencing: checked just before anything but a GET is sent. NULL: always allowed. */
+    bool (*may_write)(void *ctx);
+    /* Silent connections are probed after 20 ticks and closed after 35. 0: never. */
+    int64_t liveness_tick_ms;
+    /* A probe was not answered and all connections were closed: watches are behind. May be NULL. */
+    void (*connection_dead)(void *ctx);
     void *seen_ctx;
 };
 
@@ -72,6 +81,7 @@ typedef enum {
 /* What came back. Text is borrowed for the callback. */
 struct mst_reply {
     mst_net net;
+    bool opened;            /* response headers arrived, even if the connection broke later */
     int status;             /* HTTP status; 0 without an answer */
     struct mst_str type;    /* Content-Type without parameters */
     struct mst_str body;    /* empty for streams, but for an answer that is no 200 */
@@ -90,6 +100,7 @@ struct mst_request_spec {
     int64_t timeout_ms;  /* 0: 30 s; < 0: none */
     int64_t idle_ms;     /* streams: broken when nothing comes for so long; 0: never */
     bool urgent;         /* not held back by the rate limit (leases, Events) */
+    bool vital;          /* a timeout closes all connections, so that the retry gets a new one */
     bool endless;        /* a watch: how long it takes says nothing about the server */
     /*
      * Streams: bytes of a 200's body as they come. False: enough, the request ends and `done`

@@ -98,12 +98,25 @@ struct mst_auth {
     struct mst_headers *headers; /* of this version */
 };
 
+struct mst_client_socket {
+    curl_socket_t fd;
+    uint32_t silent_ticks;
+};
+
+struct mst_liveness {
+    MST_VEC(struct mst_client_socket) sockets; /* open and not shut down */
+    struct event tick;
+    bool probing;
+    uint32_t probe_ticks;
+};
+
 struct mst_client {
     struct mst_client_options options;
     CURLM *multi;
     struct event timer, kick, rate_timer;
     struct mst_rate rate;
     struct mst_auth auth;
+    struct mst_liveness liveness;
     struct mst_request_list lists[MST_REQ_STATES];
     uint32_t answers_due;     /* RUNNING, without streams */
     struct mst_arena scratch; /* of one reply */
@@ -130,6 +143,21 @@ void mst_request_drop(struct mst_request_handle *request);
 void mst_client_credentials(struct mst_client *client, bool have);
 /* What can be started is started when the loop comes round. */
 void mst_client_kick(struct mst_client *client);
+
+/* True for a write that `may_write` forbids now. */
+bool mst_request_fenced(const struct mst_request_handle *request);
+
+/* ---- client_liveness.c ---- */
+
+void mst_liveness_init(struct mst_client *client);
+/* After libcurl has closed its sockets. */
+void mst_liveness_done(struct mst_client *client);
+void mst_liveness_opened(struct mst_client *client, curl_socket_t fd);
+void mst_liveness_heard(struct mst_client *client, curl_socket_t fd);
+/* CURLOPT_CLOSESOCKETFUNCTION; `ctx` is the client. */
+int mst_liveness_close_socket(void *ctx, curl_socket_t fd);
+/* Shuts down every connection; their requests then fail from the loop. */
+void mst_liveness_disconnect(struct mst_client *client);
 
 /* ---- client_loop.c ---- */
 

@@ -72,6 +72,8 @@ static void on_ready(evutil_socket_t fd, short what, void *ctx)
 {
     static const struct timeval wait = { .tv_usec = MORE_MS * 1000 };
     struct watched *w = ctx;
+    if (what & EV_READ)
+        mst_liveness_heard(w->client, fd);
     if (what == EV_READ && w->client->answers_due >= MANY_DUE) {
         event_del(&w->ready);
         if (!evtimer_pending(&w->more, NULL))

@@ -91,6 +91,9 @@ static size_t give_body(char *bytes, size_t size, size_t n, void *ctx)
 {
     struct mst_request_handle *r = ctx;
     const size_t count = MST_MIN(size * n, r->upload.n - r->uploaded);
+    /* Checked again because connecting, or a pause of the process, can outlast the Lease. */
+    if (count && mst_request_fenced(r))
+        return CURL_READFUNC_ABORT;
     if (count)
         memcpy(bytes, r->upload.p + r->uploaded, count);
     r->uploaded += count;
@@ -99,11 +102,11 @@ static size_t give_body(char *bytes, size_t size, size_t n, void *ctx)
 
 static int set_socket(void *ctx, curl_socket_t fd, curlsocktype purpose)
 {
-    (void)ctx;
     const int on = 1, idle = KEEPALIVE_IDLE_S, every = KEEPALIVE_EVERY_S, tries = KEEPALIVE_TRIES;
     const unsigned int unacknowledged = UNACKNOWLEDGED_MS;
     if (purpose != CURLSOCKTYPE_IPCXN)
         return CURL_SOCKOPT_OK;
+    mst_liveness_opened(ctx, fd);
     /* Without them a dead peer is noticed later; that is all. */
     (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
@@ -146,6 +149,9 @@ void mst_transfer_init(struct mst_request_handle *r)
     MST_CURL_SET(easy, CURLOPT_PIPEWAIT, client->tls ? 1L : 0L);
     MST_CURL_SET(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
     MST_CURL_SET(easy, CURLOPT_SOCKOPTFUNCTION, set_socket);
+    MST_CURL_SET(easy, CURLOPT_SOCKOPTDATA, r->client);
+    MST_CURL_SET(easy, CURLOPT_CLOSESOCKETFUNCTION, mst_liveness_close_socket);
+    MST_CURL_SET(easy, CURLOPT_CLOSESOCKETDATA, r->client);
     mst_curl_set_text(easy, CURLOPT_USERAGENT, mst_buf_span(&client->user_agent));
     /* "" also keeps libcurl from looking at the environment: proxy.c did, as Go does. */
     mst_curl_set_text(easy, CURLOPT_PROXY, mst_buf_span(&client->proxy));
@@ -356,6 +362,9 @@ void mst_transfer_finish(struct mst_request_handle *r, CURLcode code)
         code = CURLE_PARTIAL_FILE;
     mst_arena_reset(&r->client->scratch);
     reply.net = net_of_transfer(r, code);
+    reply.opened = r->head_whole;
+    if (reply.net == MST_NET_TIMEOUT && r->spec.vital)
+        mst_liveness_disconnect(r->client);
     if (reply.net == MST_NET_OK) {
         reply.status = (int)status_of(r);
         reply.type = type_of(r);

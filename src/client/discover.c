@@ -1,29 +1,35 @@
 /*
- * discover.c - what the API server serves of what we would use: asked once, before anything else.
- *
- * Invariants: a server that does not answer is asked again, ever more slowly, up to RETRY_MAX_MS.
+ * discover.c - each round requests the APIResourceList of every group version of the wanted kinds.
  */
 #include "client/discover.h"
 
 #include <event2/event.h>
 
+#include "api/kinds.h"
 #include "codec/json.h"
 
-enum { RETRY_MIN_MS = 200, RETRY_MAX_MS = 5000 };
+enum { RETRY_MIN_MS = 200, RETRY_MAX_MS = 5000, PERIOD_MS = 30000, REFRESH_MS = 1000 };
 
-/* In the order of preference; both have the same resources but for CompositePodGroups. */
-static const char *const versions[] = { "v1beta1", "v1alpha3" };
+/* One version of one kind. Candidates with the same group version share a request. */
+struct candidate {
+    mst_kind kind;
+    const char *version;
+    bool served;
+    bool checked; /* in this round */
+};
 
 struct mst_discovery {
     struct mst_discovery_options options;
     struct mst_request_handle *request;
     struct event *timer;
     int64_t retry_ms;
-    uint32_t asked; /* index of the version that is being asked for */
+    MST_VEC(struct candidate) candidates; /* a kind's preferred version comes first */
+    uint32_t current;
+    bool reported, refresh;
     struct mst_served_apis served;
 };
 
-static void ask(struct mst_discovery *d);
+static void advance(struct mst_discovery *d);
 
 /* Does the APIResourceList name the resource? */
 static bool lists(struct mst_str body, const char *resource)
@@ -46,68 +52,123 @@ static bool lists(struct mst_str body, const char *resource)
     return found;
 }
 
-static void answer(struct mst_discovery *d)
+static void schedule(struct mst_discovery *d, int64_t ms)
 {
+    const struct timeval after = { ms / 1000, ms % 1000 * 1000 };
+    evtimer_add(d->timer, &after);
+}
+
+static void log_change(const struct mst_discovery *d, mst_kind kind, const char *version)
+{
+    const struct mst_log_pair name = MST_KSTR("kind", mst_str_of(mst_kind_name(kind)));
+    /* Most clusters lack some optional kind; at startup only missing PodGroups are notable. */
+    const int level = d->reported || kind == MST_KIND_POD_GROUP ? 0 : 2;
+    if (version)
+        mst_log(d->options.log, level, "Resource is served", name,
+                MST_KSTR("version", mst_str_of(version)));
+    else
+        mst_log(d->options.log, level, "Resource is not served", name);
+}
+
+static void finish_round(struct mst_discovery *d)
+{
+    struct mst_served_apis served = { 0 };
+    for (uint32_t i = 0; i < d->candidates.n; i++) {
+        struct candidate *c = &d->candidates.v[i];
+        c->checked = false;
+        if (c->served && !served.version[c->kind])
+            served.version[c->kind] = c->version;
+    }
+    MST_EACH_KIND (kind)
+        if (d->options.wanted[kind] &&
+            (!d->reported || served.version[kind] != d->served.version[kind]))
+            log_change(d, kind, served.version[kind]);
+    d->served = served;
+    d->reported = true;
+    d->current = 0;
+    schedule(d, d->refresh ? REFRESH_MS : d->options.period_ms);
     d->options.done(d->options.ctx, &d->served);
 }
 
-static void retry(struct mst_discovery *d, const struct mst_reply *reply)
-{
-    mst_log(d->options.log, 0, "Failed to ask the API server what it serves, asking again",
-            MST_KSTR("err", reply->problem), MST_KINT("afterMilliseconds", d->retry_ms));
-    const struct timeval after = { d->retry_ms / 1000, d->retry_ms % 1000 * 1000 };
-    evtimer_add(d->timer, &after);
-    d->retry_ms = MST_MIN(d->retry_ms * 2, (int64_t)RETRY_MAX_MS);
-}
-
-static void answered(void *ctx, const struct mst_reply *reply)
+static void on_reply(void *ctx, const struct mst_reply *reply)
 {
     struct mst_discovery *d = ctx;
     d->request = NULL;
-    const bool denied = reply->status == 403, missing = reply->status == 404;
-    if (reply->net != MST_NET_OK || (reply->status != 200 && !denied && !missing)) {
-        retry(d, reply);
+    if (reply->net != MST_NET_OK ||
+        (reply->status != 200 && reply->status != 403 && reply->status != 404)) {
+        mst_log(d->options.log, 0, "API discovery failed, retrying",
+                MST_KSTR("err", reply->problem), MST_KINT("afterMilliseconds", d->retry_ms));
+        schedule(d, d->retry_ms);
+        d->retry_ms = MST_MIN(d->retry_ms * 2, (int64_t)RETRY_MAX_MS);
         return;
     }
-    /* Who may not look is most likely to find them: the reflectors will say what is wrong. */
-    if (!d->served.group_version && (denied || (!missing && lists(reply->body, "podgroups"))))
-        d->served.group_version = versions[d->asked];
-    if (strcmp(versions[d->asked], "v1alpha3") == 0 && !denied && !missing)
-        d->served.composites = lists(reply->body, "compositepodgroups");
-    if (++d->asked < MST_COUNT(versions))
-        ask(d);
-    else
-        answer(d);
+    d->retry_ms = RETRY_MIN_MS;
+    const struct candidate *requested = &d->candidates.v[d->current];
+    for (uint32_t i = d->current; i < d->candidates.n; i++) {
+        struct candidate *c = &d->candidates.v[i];
+        const struct mst_kind_info *info = mst_kind_info(c->kind);
+        if (strcmp(info->group, mst_kind_info(requested->kind)->group) != 0 ||
+            strcmp(c->version, requested->version) != 0)
+            continue;
+        c->checked = true;
+        if (reply->status != 403)
+            c->served = reply->status == 200 && lists(reply->body, info->plural);
+    }
+    advance(d);
 }
 
-static void ask(struct mst_discovery *d)
+static void advance(struct mst_discovery *d)
 {
+    while (d->current < d->candidates.n && d->candidates.v[d->current].checked)
+        d->current++;
+    if (d->current == d->candidates.n) {
+        finish_round(d);
+        return;
+    }
+    const struct candidate *c = &d->candidates.v[d->current];
     MST_AUTO(mst_buf) path = { 0 };
-    mst_buf_printf(&path, "/apis/scheduling.k8s.io/%s", versions[d->asked]);
-    const struct mst_request_spec spec = {
-        .method = MST_GET,
-        .path = mst_buf_span(&path),
-        .done = answered,
-        .ctx = d,
-    };
+    mst_buf_text(&path, *mst_kind_info(c->kind)->group ? "/apis/" : "/api/");
+    mst_kind_print_api_version(c->kind, c->version, &path);
+    const struct mst_request_spec spec = { .path = mst_buf_span(&path),
+                                           .done = on_reply,
+                                           .ctx = d };
     d->request = mst_client_send(d->options.client, &spec);
 }
 
 static void on_timer(evutil_socket_t fd, short what, void *ctx)
 {
-    (void)fd;
-    (void)what;
-    ask(ctx);
+    struct mst_discovery *d = ctx;
+    (void)fd, (void)what;
+    if (d->current == 0)
+        d->refresh = false;
+    advance(d);
 }
 
 struct mst_discovery *mst_discovery_new(const struct mst_discovery_options *options)
 {
     struct mst_discovery *d = mst_calloc(1, sizeof(*d));
     *d = (struct mst_discovery){ .options = *options, .retry_ms = RETRY_MIN_MS };
+    if (!options->period_ms)
+        d->options.period_ms = PERIOD_MS;
+    MST_EACH_KIND (kind) {
+        const char *const *versions = mst_kind_info(kind)->versions;
+        /* Served until shown otherwise: if discovery is forbidden, the list reports the truth. */
+        for (uint32_t i = 0; options->wanted[kind] && i < MST_KIND_VERSIONS_MAX && versions[i]; i++)
+            mst_vec_push(&d->candidates, (struct candidate){ .kind = kind,
+                                                             .version = versions[i],
+                                                             .served = true });
+    }
     d->timer = evtimer_new(options->loop, on_timer, d);
     mst_assert(d->timer);
-    ask(d);
+    schedule(d, 0);
     return d;
+}
+
+void mst_discovery_refresh(struct mst_discovery *d)
+{
+    if (!d->refresh && !d->request)
+        schedule(d, REFRESH_MS);
+    d->refresh = true;
 }
 
 void mst_discovery_free(struct mst_discovery *d)
@@ -117,5 +178,6 @@ void mst_discovery_free(struct mst_discovery *d)
     if (d->request)
         mst_client_cancel(d->options.client, d->request);
     event_free(d->timer);
+    mst_vec_done(&d->candidates);
     mst_free(d);
 }

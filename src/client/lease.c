@@ -35,7 +35,8 @@ struct mst_lease {
     struct mst_request_handle *request;
     lease_request what;
     struct mst_rng rng;
-    lease_state state;
+    _Atomic lease_state state;
+    bool optimistic; /* the write in flight began its round, without a read */
 
     /* The Lease as the server last showed it; `body` is what `doc` and `seen` point into. */
     struct mst_arena arena;
@@ -46,8 +47,10 @@ struct mst_lease {
     struct mst_buf reported;
     bool maybe_ours; /* we wrote, or it said so when it was seen last */
 
-    int64_t sent_ms, renewed_ms; /* monotonic */
-    uint64_t slow_renewals;
+    int64_t sent_ms; /* monotonic */
+    _Atomic int64_t renewed_ms;
+    _Atomic uint64_t slow_renewals;
+    bool release_refused;
     void (*released)(void *ctx);
     void *released_ctx;
 };
@@ -194,6 +197,8 @@ static void send_request(struct mst_lease *lease, lease_request what, struct mst
     const int64_t half_ms = lease->options.renew_deadline_ms / 2;
     mst_assert(!lease->request && what != NOTHING);
     lease->what = what;
+    if (what == READ)
+        lease->optimistic = false;
     lease->sent_ms = mst_monotonic_ms();
     lease->request = mst_client_send(lease->options.client,
                                      &(struct mst_request_spec){
@@ -202,6 +207,7 @@ static void send_request(struct mst_lease *lease, lease_request what, struct mst
                                          .body = body,
                                          .timeout_ms = MST_MAX(half_ms, INT64_C(1)),
                                          .urgent = true,
+                                         .vital = true,
                                          .done = on_done,
                                          .ctx = lease });
 }
@@ -285,6 +291,7 @@ static void on_timer(evutil_socket_t fd, short what, void *ctx)
     (void)what;
     if (lease->request)
         return;
+    lease->optimistic = true;
     if (lease->state == RELEASING && !lease->maybe_ours)
         finish_release(lease);
     else if (lease->doc && lease->state != WAITING)
@@ -337,7 +344,7 @@ void mst_lease_release(struct mst_lease *lease, void (*released)(void *ctx), voi
 static void on_read(struct mst_lease *lease, const struct mst_reply *reply)
 {
     struct mst_err err;
-    if (reply->net == MST_NET_OK && reply->status == 404 && lease->state == WAITING) {
+    if (reply->net == MST_NET_OK && reply->status == 404) {
         send_record(lease, CREATE, false);
         return;
     }
@@ -369,11 +376,10 @@ static void on_read(struct mst_lease *lease, const struct mst_reply *reply)
     send_record(lease, WRITE, false);
 }
 
-/* After a refusal the newest Lease is read; after anything else, the next try reads it. */
+/* A failed optimistic write is followed by a read; any other failure ends the round. */
 static void on_write_failed(struct mst_lease *lease, const struct mst_reply *reply)
 {
     const bool conflict = reply->net == MST_NET_OK && reply->status == 409;
-    const bool optimistic = lease->state == LEADING && lease->what == WRITE && lease->doc;
     lease->doc = NULL;
     if (conflict)
         mst_log(lease->options.log, 4, "Lease was changed by another",
@@ -384,7 +390,7 @@ static void on_write_failed(struct mst_lease *lease, const struct mst_reply *rep
                         ? "Failed to update lease: grant get, create and update on leases (RBAC)"
                         : "Failed to update lease",
                     reply->problem);
-    if (optimistic)
+    if (lease->optimistic)
         send_request(lease, READ, MST_STR(""));
     else
         wait_retry(lease, lease->state == WAITING);
@@ -399,8 +405,11 @@ static void on_release_step(struct mst_lease *lease, const struct mst_reply *rep
     if (gone) {
         finish_release(lease);
     } else if (ok && see(lease, reply->body, &err)) {
-        arm(lease->timer, 0); /* it is ours still, or no longer */
-    } else if (ok || wrote) {
+        /* If it is still ours after a refused write, wait before the next one. */
+        arm(lease->timer,
+            lease->maybe_ours && lease->release_refused ? lease->options.retry_ms : 0);
+    } else if (wrote) {
+        lease->release_refused = reply->status != 409;
         send_request(lease, READ, MST_STR("")); /* who has it now? */
     } else {
         log_problem(lease, "Failed to release lease", reply->problem);

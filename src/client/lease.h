@@ -40,6 +40,8 @@ struct mst_lease *mst_lease_new(const struct mst_lease_options *options);
 void mst_lease_release(struct mst_lease *lease, void (*released)(void *ctx), void *ctx);
 void mst_lease_free(struct mst_lease *lease);
 
+/* The following may be called from any thread. */
+
 /* Looks at the clock: false as soon as the deadline is over, even before `stopped` is told. */
 bool mst_lease_leads(const struct mst_lease *lease);
 /* For /healthz: not leading, or renewed within the lease's time and `grace_ms`. */

@@ -135,6 +135,47 @@ struct mst_reflector_stats mst_reflector_stats_of(const struct mst_reflector *r)
     return r->stats;
 }
 
+struct mst_reflector_health mst_reflector_health_of(const struct mst_reflector *r)
+{
+    return (struct mst_reflector_health){ .forbidden = r->forbidden,
+                                          .relisting = r->relisting,
+                                          .watching = r->request && r->step == MST_REFLECT_WATCH };
+}
+
+static void stop(struct mst_reflector *r)
+{
+    if (r->request)
+        mst_client_cancel(r->options.client, r->request);
+    r->request = NULL;
+    evtimer_del(r->timer);
+}
+
+void mst_reflector_relist(struct mst_reflector *r)
+{
+    stop(r);
+    r->version_lost = true;
+    r->relisting = r->served;
+    start_over(r);
+    schedule(r, 0);
+}
+
+void mst_reflector_discovered(struct mst_reflector *r, const char *path)
+{
+    /* Authorization precedes routing, so only discovery can explain a 403 as "not served". */
+    if (!path && r->forbidden) {
+        stop(r);
+        mst_reflector_absent(r);
+    }
+    const bool absent = r->synced && !r->served && !r->request;
+    if (!path || (!absent && mst_str_is(mst_buf_span(&r->path), path)))
+        return;
+    r->path.n = r->api_version.n = 0;
+    mst_buf_text(&r->path, path);
+    set_api_version(r, path);
+    r->intake.options.api_version = mst_buf_span(&r->api_version);
+    mst_reflector_relist(r);
+}
+
 /* ---- requests ---- */
 
 /* A value of a query: what is not plain is percent-encoded. */
@@ -161,26 +202,24 @@ static void add_number(struct mst_buf *url, const char *name, uint64_t value)
 }
 
 /* The version that a list must not be older than; "" asks for the newest. */
-static struct mst_str version_wanted(const struct mst_reflector *r, struct mst_str at_first)
+static struct mst_str version_wanted(const struct mst_reflector *r)
 {
-    if (r->version_lost)
-        return MST_STR("");
-    return r->version.n ? mst_buf_span(&r->version) : at_first;
+    return r->version_lost ? MST_STR("") : mst_buf_span(&r->version);
 }
 
 /*
  * A list again, at a version, is asked for without pages: that is how it comes from the server's
- * cache instead of etcd. The first is asked for in pages, from whatever the cache has.
+ * cache instead of etcd. The first is a consistent read in pages: version 0 could be stale.
  */
 static void add_list_query(struct mst_reflector *r)
 {
-    const struct mst_str version = version_wanted(r, MST_STR("0"));
+    const struct mst_str version = version_wanted(r);
     if (r->next_page.n) {
         add_number(&r->url, "limit", r->options.page);
         add_parameter(&r->url, "continue", mst_buf_span(&r->next_page));
         return;
     }
-    if (!r->whole && (!version.n || mst_str_is(version, "0")))
+    if (!r->whole && !version.n)
         add_number(&r->url, "limit", r->options.page);
     if (version.n)
         add_parameter(&r->url, "resourceVersion", version);
@@ -188,7 +227,7 @@ static void add_list_query(struct mst_reflector *r)
 
 static void add_watch_query(struct mst_reflector *r, uint64_t timeout_s)
 {
-    const struct mst_str version = version_wanted(r, MST_STR(""));
+    const struct mst_str version = version_wanted(r);
     add_number(&r->url, "watch", 1);
     if (version.n)
         add_parameter(&r->url, "resourceVersion", version);
@@ -226,7 +265,8 @@ static void ask(struct mst_reflector *r)
         spec.idle_ms = (int64_t)(timeout_s + WATCH_MARGIN_S) * 1000;
     }
     if (r->query.n)
-        mst_buf_printf(&r->url, "&%.*s", MST_ARG(mst_buf_span(&r->query)));
+        mst_buf_printf(&r->url, "%c%.*s", memchr(r->url.p, '?', r->url.n) ? '&' : '?',
+                       MST_ARG(mst_buf_span(&r->query)));
     if (r->step == MST_REFLECT_STREAM || (r->step == MST_REFLECT_LIST && !r->next_page.n))
         mst_known_round(&r->known);
     r->bytes = r->bytes_seen = 0;
@@ -325,7 +365,6 @@ static void lose_version(struct mst_reflector *r)
     schedule(r, again ? backoff(r, MST_NET_OK) : 0);
 }
 
-/* Who may not look now may soon: a server that starts refuses before it has read its roles. */
 static void wait_for_resource(struct mst_reflector *r, const struct failure *f)
 {
     mst_log(r->options.log, r->synced && !r->served ? 4 : 2, "Resource is not served",
@@ -333,8 +372,7 @@ static void wait_for_resource(struct mst_reflector *r, const struct failure *f)
     mst_reflector_absent(r);
     start_over(r);
     const int64_t longest_ms = r->backoff.max_ms * ABSENT_FACTOR_MAX;
-    const int64_t first_ms = f->code == 403 ? r->backoff.min_ms : r->backoff.max_ms;
-    r->absent_ms = r->absent_ms ? MST_MIN(r->absent_ms * 2, longest_ms) : first_ms;
+    r->absent_ms = r->absent_ms ? MST_MIN(r->absent_ms * 2, longest_ms) : r->backoff.max_ms;
     schedule(r, r->absent_ms + (int64_t)mst_rng_below(&r->rng, (uint64_t)r->absent_ms / 10 + 1));
 }
 
@@ -362,7 +400,7 @@ static void list_failed(struct mst_reflector *r, const struct failure *f)
         lose_version(r);
         return;
     }
-    if ((f->code == 404 || f->code == 403) && r->options.optional) {
+    if (f->code == 404 && r->options.optional) {
         wait_for_resource(r, f);
         return;
     }
@@ -435,7 +473,7 @@ static void watch_failed(struct mst_reflector *r, const struct failure *f, bool 
 static void watch_ended(struct mst_reflector *r, const struct mst_reply *reply)
 {
     const int64_t lived_ms = mst_monotonic_ms() - r->sent_ms;
-    const bool opened = reply->net == MST_NET_OK || r->bytes;
+    const bool opened = reply->net == MST_NET_OK || reply->opened || r->bytes;
     if (r->progress || (opened && lived_ms >= SHORT_WATCH_MS)) {
         mst_log(r->options.log, 4, "Watch closed", MST_KSTR("path", mst_buf_span(&r->path)));
         schedule(r, 0);
@@ -472,6 +510,10 @@ static void list_ended(struct mst_reflector *r)
 
 static void failed(struct mst_reflector *r, const struct failure *f, bool opened)
 {
+    if (f->code == 403) {
+        r->forbidden = true;
+        r->relisting = false; /* waiting would stop all scheduling until RBAC is fixed */
+    }
     switch (r->step) {
     case MST_REFLECT_LIST: list_failed(r, f); break;
     case MST_REFLECT_STREAM: stream_failed(r, f); break;

@@ -28,7 +28,7 @@ struct mst_reflector_options {
     const char *path;       /* "/api/v1/pods" */
     const char *query;      /* further parameters, "fieldSelector=..."; NULL: none */
     bool protobuf;          /* ask for protobuf first; JSON is understood all the same */
-    bool optional;          /* 404 (and 403) count as "no objects"; looked for again at times */
+    bool optional;          /* a 404 counts as synced and keeps known objects; retried slowly */
     bool watch_list;        /* stream the first list (sendInitialEvents); falls back to pages */
     uint32_t page;          /* objects per page of a list; 0: 500 */
     int64_t backoff_min_ms; /* 0: 800 */
@@ -56,6 +56,17 @@ bool mst_reflector_has_synced(const struct mst_reflector *reflector);
 bool mst_reflector_served(const struct mst_reflector *reflector);
 /* Objects known now. */
 uint32_t mst_reflector_count(const struct mst_reflector *reflector);
+
+struct mst_reflector_health {
+    bool forbidden; /* a 403 since the last complete list */
+    bool relisting; /* mst_reflector_relist has not finished */
+    bool watching;  /* a watch request is in flight */
+};
+struct mst_reflector_health mst_reflector_health_of(const struct mst_reflector *reflector);
+/* Abandons the request in flight and lists the newest state. Not from the reflector's callbacks. */
+void mst_reflector_relist(struct mst_reflector *reflector);
+/* Applies a discovery result: the resource is served at `path`, or not at all (NULL). */
+void mst_reflector_discovered(struct mst_reflector *reflector, const char *path);
 
 /* Since the start. `lists` counts pages, `watches` initial streams too; bytes are of bodies. */
 struct mst_reflector_stats {

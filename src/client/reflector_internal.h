@@ -50,7 +50,7 @@ struct mst_reflector {
     struct mst_err problem;
 
     struct mst_buf scratch;
-    bool synced, served;
+    bool synced, served, forbidden, relisting;
     struct mst_reflector_stats stats;
 };
 
@@ -58,7 +58,7 @@ struct mst_reflector {
 bool mst_reflector_item(void *ctx, const struct mst_item *item);
 /* The list or initial stream is complete at `version`: what it did not have is gone. */
 void mst_reflector_complete(struct mst_reflector *r, struct mst_str version);
-/* There is no such resource: all of it is gone. */
+/* The resource is not served. Known objects stay: another API server may still serve them. */
 void mst_reflector_absent(struct mst_reflector *r);
 /* A line about the resource; `more` goes between its path and what is wrong. */
 void mst_reflector_log(const struct mst_reflector *r, mst_severity severity, const char *message,

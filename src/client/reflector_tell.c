@@ -174,6 +174,7 @@ void mst_reflector_complete(struct mst_reflector *r, struct mst_str version)
     r->next_page.n = 0;
     r->absent_ms = 0;
     r->served = true;
+    r->forbidden = r->relisting = false;
     set_version(r, version);
     mst_log(r->options.log, 2, "Caches populated", MST_KSTR("path", mst_buf_span(&r->path)),
             MST_KINT("objects", mst_known_count(&r->known)), MST_KSTR("resourceVersion", version));
@@ -182,8 +183,7 @@ void mst_reflector_complete(struct mst_reflector *r, struct mst_str version)
 
 void mst_reflector_absent(struct mst_reflector *r)
 {
-    mst_known_round(&r->known);
-    sweep(r);
+    r->forbidden = r->relisting = false;
     r->version.n = 0;
     r->version_lost = r->served = false;
     tell_synced(r);

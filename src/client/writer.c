@@ -333,7 +333,7 @@ static void send_request(struct mst_queue *queue)
 {
     struct mst_writer *writer = queue->writer;
     struct mst_writer_request *request = &writer->request;
-    mst_work_print(queue->first, writer->options.group_version, request);
+    mst_work_print(queue->first, writer->options.versions, request);
     const struct mst_request_spec spec = {
         .method = request->method,
         .path = mst_buf_span(&request->path),

@@ -23,15 +23,16 @@ struct mst_writer_options {
     struct event_base *loop;
     struct mst_client *client;
     const struct mst_log *log;
-    uint32_t parallel;         /* requests at a time; 0: 64 */
-    int64_t status_wait_ms;    /* at most, of a status patch behind bindings; 0: 5,000 */
-    int64_t success_wait_ms;   /* the same where it says that a group was scheduled; 0: 30,000 */
-    double success_qps;        /* of those patches beside bindings; 0: 50 */
-    uint32_t events_max;       /* Events that wait; more are dropped, oldest first; 0: 10,000 */
-    double events_qps;         /* 0: 50; < 0: none are sent */
-    const char *instance;      /* reportingInstance, "<scheduler>-<hostname>" */
-    const char *group_version; /* of PodGroups: "v1beta1" or "v1alpha3" */
-    uint64_t seed;             /* of jitter and names of Events */
+    uint32_t parallel;       /* requests at a time; 0: 64 */
+    int64_t status_wait_ms;  /* at most, of a status patch behind bindings; 0: 5,000 */
+    int64_t success_wait_ms; /* the same where it says that a group was scheduled; 0: 30,000 */
+    double success_qps;      /* of those patches beside bindings; 0: 50 */
+    uint32_t events_max;     /* Events that wait; more are dropped, oldest first; 0: 10,000 */
+    double events_qps;       /* 0: 50; < 0: none are sent */
+    const char *instance;    /* reportingInstance, "<scheduler>-<hostname>" */
+    const char *const
+        *versions; /* served API version by kind, NULL for the preferred one; borrowed */
+    uint64_t seed; /* of jitter and names of Events */
     int64_t
         retry_min_ms; /* before the second try, doubled for each after it; 0: 50; < 0: no wait */
     int64_t retry_max_ms;              /* 0: 5,000 */

@@ -47,7 +47,7 @@ static void print_version_of(mst_kind kind, const struct mst_writer_options *o,
                              struct mst_json_writer *w)
 {
     MST_AUTO(mst_buf) text = { 0 };
-    mst_kind_print_api_version(kind, kind == MST_KIND_POD_GROUP ? o->group_version : NULL, &text);
+    mst_kind_print_api_version(kind, o->versions[kind], &text);
     member(w, "apiVersion", mst_buf_span(&text));
 }
 

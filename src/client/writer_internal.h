@@ -49,8 +49,8 @@ struct mst_writer_request {
     struct mst_buf path, body;
 };
 
-/* The request of the work's stage. `group_version` is the PodGroups'. */
-void mst_work_print(const struct mst_work *work, const char *group_version,
+/* The request of the work's stage. `versions` as in mst_writer_options. */
+void mst_work_print(const struct mst_work *work, const char *const *versions,
                     struct mst_writer_request *out);
 
 /* ---- writer_answers.c ---- */

@@ -37,10 +37,9 @@ static void open(struct mst_json_writer *w, const char *key)
 
 /* ---- paths ---- */
 
-static void path_of(const struct mst_effect *e, const char *group_version, struct mst_buf *out)
+static void path_of(const struct mst_effect *e, const char *const *versions, struct mst_buf *out)
 {
-    mst_kind_print_path(e->object_kind, e->object_kind == MST_KIND_POD_GROUP ? group_version : NULL,
-                        e->ns, out);
+    mst_kind_print_path(e->object_kind, versions[e->object_kind], e->ns, out);
     mst_buf_char(out, '/');
     mst_buf_str(out, e->name);
 }
@@ -256,12 +255,12 @@ static void print_main(const struct mst_work *work, struct mst_writer_request *o
     }
 }
 
-void mst_work_print(const struct mst_work *work, const char *group_version,
+void mst_work_print(const struct mst_work *work, const char *const *versions,
                     struct mst_writer_request *out)
 {
     out->path.n = out->body.n = 0;
     out->type = NULL;
-    path_of(&work->effect, group_version, &out->path);
+    path_of(&work->effect, versions, &out->path);
     switch (work->stage) {
     case MST_STAGE_MARK: patch_status(&work->effect, out); break;
     case MST_STAGE_MAIN: print_main(work, out); break;

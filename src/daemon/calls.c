@@ -1,18 +1,16 @@
 /*
  * calls.c - calls to HTTP extenders beside the event loop.
  *
- * Owns:       two queues under one lock: calls to send, calls that came back. The pipe wakes the
+ * Owns:       two queues under one lock: calls to send, calls that came back. The mailbox wakes the
  *             loop, the condition wakes the thread.
  * Invariants: a call is in one of the queues or in the hands of one thread.
  */
 #include "daemon/calls.h"
 
-#include <event2/event.h>
-#include <fcntl.h>
 #include <pthread.h>
-#include <unistd.h>
 
 #include "client/extender_client.h"
+#include "daemon/mailbox.h"
 
 struct call {
     struct call *next;
@@ -36,8 +34,7 @@ struct mst_calls {
     pthread_cond_t wake;
     struct queue to_send, back; /* under `lock` */
     bool stop;                  /* under `lock` */
-    int pipe[2];
-    struct event *readable;
+    struct mst_mailbox *mailbox;
     uint32_t pending;
 };
 
@@ -79,18 +76,21 @@ static struct call *wait_for_call(struct mst_calls *calls)
     return call;
 }
 
+static void deliver(void *ctx);
+
 static void *send_all(void *ctx)
 {
     struct mst_calls *calls = ctx;
     for (struct call *call; (call = wait_for_call(calls));) {
-        call->ok = mst_extender_client_send(calls->client, &call->call, call->url,
-                                            mst_buf_span(&call->body), &call->text);
+        if (calls->options.may_send && !calls->options.may_send(calls->options.ctx))
+            mst_buf_text(&call->text, "not sent: this instance is not the leader");
+        else
+            call->ok = mst_extender_client_send(calls->client, &call->call, call->url,
+                                                mst_buf_span(&call->body), &call->text);
         pthread_mutex_lock(&calls->lock);
         put(&calls->back, call);
         pthread_mutex_unlock(&calls->lock);
-        /* A full pipe wakes the loop as well as one more byte would. */
-        const ssize_t n = write(calls->pipe[1], "", 1);
-        (void)n;
+        mst_mailbox_post(calls->mailbox, deliver, calls);
     }
     return NULL;
 }
@@ -111,13 +111,9 @@ static void answer(struct mst_calls *calls, struct call *call)
     call_free(call);
 }
 
-static void on_readable(evutil_socket_t fd, short what, void *ctx)
+static void deliver(void *ctx)
 {
     struct mst_calls *calls = ctx;
-    char bytes[64];
-    (void)what;
-    while (read(fd, bytes, sizeof(bytes)) == (ssize_t)sizeof(bytes))
-        continue;
     for (;;) {
         pthread_mutex_lock(&calls->lock);
         struct call *call = take(&calls->back);
@@ -161,15 +157,10 @@ mst_rc mst_calls_new(const struct mst_calls_options *options, struct mst_calls *
     *calls = (struct mst_calls){ .options = *options, .client = client };
     calls->to_send.end = &calls->to_send.first;
     calls->back.end = &calls->back.first;
-    bool ok = pipe2(calls->pipe, O_CLOEXEC | O_NONBLOCK) == 0;
-    mst_assert(ok);
-    calls->readable =
-        event_new(options->loop, calls->pipe[0], EV_READ | EV_PERSIST, on_readable, calls);
-    ok = calls->readable && event_add(calls->readable, NULL) == 0;
-    mst_assert(ok);
+    calls->mailbox = mst_mailbox_new(options->loop);
     pthread_mutex_init(&calls->lock, NULL);
     pthread_cond_init(&calls->wake, NULL);
-    ok = pthread_create(&calls->thread, NULL, send_all, calls) == 0;
+    const bool ok = pthread_create(&calls->thread, NULL, send_all, calls) == 0;
     mst_assert(ok);
     *out = calls;
     return MST_OK;
@@ -184,9 +175,7 @@ void mst_calls_free(struct mst_calls *calls)
     pthread_cond_signal(&calls->wake);
     pthread_mutex_unlock(&calls->lock);
     pthread_join(calls->thread, NULL);
-    event_free(calls->readable);
-    close(calls->pipe[0]);
-    close(calls->pipe[1]);
+    mst_mailbox_free(calls->mailbox);
     for (struct call *call; (call = take(&calls->to_send)) || (call = take(&calls->back));)
         call_free(call);
     pthread_cond_destroy(&calls->wake);

@@ -20,6 +20,8 @@ struct mst_calls_options {
     const struct mst_config *config;
     struct mst_extender_objects objects; /* what bodies are made of, on the loop's thread */
     void (*answer)(void *ctx, const struct mst_event *event);
+    /* Fencing: checked on the sending thread before each call. NULL: always allowed. */
+    bool (*may_send)(void *ctx);
     void *ctx;
 };
 

@@ -20,7 +20,7 @@ struct mst_feeds {
     struct mst_api api;
     struct one list[MST_KIND_COUNT];
     uint32_t count, synced_count;
-    bool all_started;
+    bool synced; /* stays true when a kind is discovered later */
 };
 
 static void on_set(void *ctx, const struct mst_object *object)
@@ -42,8 +42,10 @@ static void on_synced(void *ctx)
     mst_assert(!one->synced);
     one->synced = true;
     feeds->synced_count++;
-    if (mst_feeds_synced(feeds))
-        feeds->options.synced(feeds->options.ctx);
+    if (feeds->synced || feeds->synced_count < feeds->count)
+        return;
+    feeds->synced = true;
+    feeds->options.synced(feeds->options.ctx);
 }
 
 /* A NULL `version` is the preferred one. */
@@ -79,15 +81,60 @@ static void start(struct mst_feeds *feeds, mst_kind kind, const char *version)
     one->reflector = mst_reflector_new(&options);
 }
 
-/* Groups, in the version that is served. */
-static void start_groups(struct mst_feeds *feeds)
+bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind)
 {
-    const struct mst_feeds_options *o = &feeds->options;
-    if (!o->gates->on[MST_GATE_GenericWorkload] || !o->served.group_version)
-        return;
-    start(feeds, MST_KIND_POD_GROUP, o->served.group_version);
-    if (o->gates->on[MST_GATE_CompositePodGroup] && o->served.composites)
-        start(feeds, MST_KIND_COMPOSITE_POD_GROUP, NULL);
+    if (kind == MST_KIND_POD_GROUP)
+        return gates->on[MST_GATE_GenericWorkload];
+    if (kind == MST_KIND_COMPOSITE_POD_GROUP)
+        return gates->on[MST_GATE_GenericWorkload] && gates->on[MST_GATE_CompositePodGroup];
+    const mst_kind_fetch fetch = mst_kind_info(kind)->fetch;
+    return fetch == MST_FETCH_WATCH || fetch == MST_FETCH_DISCOVERED;
+}
+
+static struct mst_reflector *reflector_of(const struct mst_feeds *feeds, mst_kind kind)
+{
+    for (uint32_t i = 0; i < feeds->count; i++)
+        if (feeds->list[i].kind == kind)
+            return feeds->list[i].reflector;
+    return NULL;
+}
+
+void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served)
+{
+    MST_EACH_KIND (kind)
+        if (served->version[kind] && !reflector_of(feeds, kind))
+            start(feeds, kind, served->version[kind]);
+    for (uint32_t i = 0; i < feeds->count; i++) {
+        const struct one *one = &feeds->list[i];
+        if (!mst_kind_info(one->kind)->optional)
+            continue;
+        const char *version = served->version[one->kind];
+        MST_AUTO(mst_buf) path = { 0 };
+        mst_kind_print_path(one->kind, version, MST_STR_NONE, &path);
+        mst_buf_char(&path, '\0');
+        mst_reflector_discovered(one->reflector, version ? path.p : NULL);
+    }
+}
+
+void mst_feeds_relist(struct mst_feeds *feeds)
+{
+    for (uint32_t i = 0; i < feeds->count; i++)
+        mst_reflector_relist(feeds->list[i].reflector);
+}
+
+void mst_feeds_catch_up(struct mst_feeds *feeds, mst_kind kind)
+{
+    struct mst_reflector *reflector = reflector_of(feeds, kind);
+    if (reflector && !mst_reflector_health_of(reflector).watching)
+        mst_reflector_relist(reflector);
+}
+
+bool mst_feeds_relisting(const struct mst_feeds *feeds)
+{
+    for (uint32_t i = 0; i < feeds->count; i++)
+        if (mst_reflector_health_of(feeds->list[i].reflector).relisting)
+            return true;
+    return false;
 }
 
 struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
@@ -96,10 +143,9 @@ struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
     feeds->options = *options;
     feeds->api = mst_scenario_api(options->syms, options->gates, options->upstream, NULL, NULL);
     MST_EACH_KIND (kind)
-        if (mst_kind_info(kind)->fetch == MST_FETCH_WATCH)
+        if (mst_feeds_wants(options->gates, kind) && !mst_kind_info(kind)->optional)
             start(feeds, kind, NULL);
-    start_groups(feeds);
-    feeds->all_started = true;
+    mst_feeds_discovered(feeds, &options->served);
     return feeds;
 }
 
@@ -116,16 +162,20 @@ void mst_feeds_free(struct mst_feeds *feeds)
 
 bool mst_feeds_synced(const struct mst_feeds *feeds)
 {
-    return feeds->all_started && feeds->synced_count == feeds->count;
+    return feeds->synced;
 }
 
 void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out)
 {
     const char *between = "";
     for (uint32_t i = 0; i < feeds->count; i++) {
-        if (feeds->list[i].synced)
+        const struct mst_reflector_health health =
+            mst_reflector_health_of(feeds->list[i].reflector);
+        if (feeds->list[i].synced && !health.forbidden && !health.relisting)
             continue;
         mst_buf_printf(out, "%s%s", between, mst_kind_name(feeds->list[i].kind));
+        if (health.forbidden)
+            mst_buf_text(out, " (forbidden)");
         between = ", ";
     }
 }

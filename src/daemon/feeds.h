@@ -32,9 +32,19 @@ struct mst_feeds_options {
 struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options);
 void mst_feeds_free(struct mst_feeds *feeds);
 
+/* Whether the scheduler watches this kind where it is served. */
+bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind);
+/* Starts, moves or suspends the reflectors of optional kinds after a discovery round. */
+void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served);
+/* Lists every kind again. */
+void mst_feeds_relist(struct mst_feeds *feeds);
+/* Lists one kind again, unless its watch is open. */
+void mst_feeds_catch_up(struct mst_feeds *feeds, mst_kind kind);
+bool mst_feeds_relisting(const struct mst_feeds *feeds);
+
 /* `synced` was told. */
 bool mst_feeds_synced(const struct mst_feeds *feeds);
-/* The kinds whose first list is not there yet, for people: "Pod, Node". */
+/* The kinds that are not listed yet, forbidden or being listed again: "Pod, Node". */
 void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out);
 /* Over all kinds: objects known now, bytes read since the start. */
 struct mst_feeds_size {

@@ -8,23 +8,29 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "api/kinds.h"
 #include "base/rng.h"
 #include "client/clock.h"
-#include "client/lease.h"
 
 enum {
-    DRAIN_S = 25, /* a pod is killed 30 s after it was told to end */
+    DRAIN_S = 25,     /* the grace periods in deploy/ cover this and the release of the Lease */
+    STALL_LEASES = 4, /* lease durations after which the main loop counts as stalled */
+    STALL_MS = 60000, /* the same without leader election */
+    LIVENESS_TICK_MS = 1000,
     HOSTNAME_BYTES = 256,
 };
 
 struct mst_process {
     const struct mst_process_options *options;
     struct event_base *loop;
-    struct event *signals[2], *drain_timer;
-    struct mst_client *client;
+    struct event *signals[2], *drain_timer, *takeover_timer;
+    struct mst_client *client;         /* on the main loop; its writes are fenced */
+    struct mst_client *control_client; /* on the control loop: the Lease and access reviews */
     struct mst_discovery *discovery;
     struct mst_scheduler *scheduler;
-    struct mst_lease *lease;
+    struct mst_control *control;
+    struct mst_buf identity;
+    struct mst_err lookup_error;
     struct mst_serving *serving;
     struct mst_rng rng;
     char hostname[HOSTNAME_BYTES];
@@ -34,46 +40,63 @@ struct mst_process {
 
 static void end(struct mst_process *p, int code)
 {
-    p->code = code;
+    p->code = MST_MAX(p->code, code);
     event_base_loopbreak(p->loop);
 }
 
 static void fail(struct mst_process *p, const struct mst_err *err)
 {
     const struct mst_log_pair why = MST_KSTR("err", mst_str_of(err->text));
-    mst_log_line(p->options->log, MST_LOG_ERROR, __FILE__, __LINE__, "Cannot go on", &why, 1);
+    mst_log_line(p->options->log, MST_LOG_ERROR, __FILE__, __LINE__, "Fatal error, exiting", &why,
+                 1);
     end(p, 1);
 }
 
 /* ---- leading ---- */
 
-static int64_t wall_now(void *ctx)
+static bool elects(const struct mst_process *p)
 {
-    (void)ctx;
-    return mst_wall_now();
+    return p->options->config->leader.elect && !p->options->dry_run;
 }
 
-static void on_started(void *ctx)
+/* The fence for every API write and extender call of the scheduler. Any thread. */
+static bool may_write(void *ctx)
 {
+    const struct mst_process *p = ctx;
+    return !elects(p) || mst_control_leads(p->control);
+}
+
+static void on_connection_verified(void *ctx, const struct mst_reply *reply)
+{
+    static const struct timeval retry = { .tv_usec = 200000 };
     struct mst_process *p = ctx;
-    if (!p->ending)
+    if (reply->net != MST_NET_OK)
+        evtimer_add(p->takeover_timer, &retry);
+    else if (!p->ending)
         mst_scheduler_lead(p->scheduler);
 }
 
-static void on_stopped(void *ctx)
+/* The Lease has its own connection, so holding it does not show that the watches are alive. */
+static void on_acquired(void *ctx)
 {
     struct mst_process *p = ctx;
-    if (p->ending)
-        return;
-    struct mst_err err;
-    mst_fail(&err, MST_EIO, "leader election lost");
-    fail(p, &err);
+    const struct mst_request_spec probe = {
+        .path = MST_STR(MST_PROBE_PATH), .urgent = true, .done = on_connection_verified, .ctx = p
+    };
+    mst_client_send(p->client, &probe);
 }
 
-static void on_leader(void *ctx, struct mst_str identity)
+static void on_takeover_timer(evutil_socket_t fd, short what, void *ctx)
 {
-    struct mst_process *p = ctx;
-    mst_log(p->options->log, 0, "New leader elected", MST_KSTR("identity", identity));
+    (void)fd, (void)what;
+    on_acquired(ctx);
+}
+
+static void on_lost(void *ctx)
+{
+    struct mst_err err;
+    mst_fail(&err, MST_EIO, "leader election lost");
+    fail(ctx, &err);
 }
 
 /* A random UUID, version 4. */
@@ -89,35 +112,37 @@ static void print_uuid(struct mst_rng *rng, struct mst_buf *out)
 static void elect(struct mst_process *p)
 {
     const struct mst_cfg_leader_election *election = &p->options->config->leader;
-    MST_AUTO(mst_buf) identity = { 0 };
-    mst_buf_printf(&identity, "%s_", p->hostname);
-    print_uuid(&p->rng, &identity);
+    mst_buf_printf(&p->identity, "%s_", p->hostname);
+    print_uuid(&p->rng, &p->identity);
     const struct mst_lease_options options = {
-        .loop = p->loop,
-        .client = p->client,
+        .client = p->control_client,
         .log = p->options->log,
         .ns = election->ns,
         .name = election->name,
-        .identity = mst_buf_span(&identity),
+        .identity = mst_buf_span(&p->identity),
         .lease_ms = election->lease_ns / MST_NS_PER_MS,
         .renew_deadline_ms = election->renew_ns / MST_NS_PER_MS,
         .retry_ms = election->retry_ns / MST_NS_PER_MS,
         .seed = mst_rng_next(&p->rng),
-        .now_unix_ns = wall_now,
-        .started = on_started,
-        .stopped = on_stopped,
-        .leader = on_leader,
-        .ctx = p,
     };
-    p->lease = mst_lease_new(&options);
-    mst_serving_show(p->serving, p->scheduler, p->lease);
+    mst_control_elect(p->control, &options);
 }
 
 /* ---- the end ---- */
 
 static void on_released(void *ctx)
 {
-    end(ctx, 0);
+    struct mst_process *p = ctx;
+    end(p, mst_control_stalled(p->control) ? 1 : 0);
+}
+
+/* On the control thread. Supervisors without a liveness probe restart only what has exited. */
+static void on_abandon(void *ctx)
+{
+    const struct mst_process *p = ctx;
+    mst_log_line(p->options->log, MST_LOG_ERROR, __FILE__, __LINE__,
+                 "Scheduling loop is still stalled, exiting", NULL, 0);
+    _exit(1);
 }
 
 static void on_drained(void *ctx)
@@ -127,15 +152,12 @@ static void on_drained(void *ctx)
     const struct mst_writer_stats s =
         writer ? mst_writer_stats_of(writer) : (struct mst_writer_stats){ 0 };
     const uint32_t events_left = writer ? mst_writer_events_pending(writer) : 0;
-    mst_log(p->options->log, 1, "Everything that was decided is carried out",
-            MST_KINT("binds", (int64_t)s.binds), MST_KINT("bindErrors", (int64_t)s.bind_errors),
-            MST_KINT("patches", (int64_t)s.patches), MST_KINT("evictions", (int64_t)s.evictions),
-            MST_KINT("retries", (int64_t)s.retries), MST_KINT("events", (int64_t)s.events_sent),
+    mst_log(p->options->log, 1, "Pending API writes completed", MST_KINT("binds", (int64_t)s.binds),
+            MST_KINT("bindErrors", (int64_t)s.bind_errors), MST_KINT("patches", (int64_t)s.patches),
+            MST_KINT("evictions", (int64_t)s.evictions), MST_KINT("retries", (int64_t)s.retries),
+            MST_KINT("events", (int64_t)s.events_sent),
             MST_KINT("eventsDropped", (int64_t)s.events_dropped + events_left));
-    if (p->lease)
-        mst_lease_release(p->lease, on_released, p);
-    else
-        end(p, 0);
+    mst_control_release(p->control);
 }
 
 static void on_drain_timer(evutil_socket_t fd, short what, void *ctx)
@@ -143,7 +165,7 @@ static void on_drain_timer(evutil_socket_t fd, short what, void *ctx)
     struct mst_process *p = ctx;
     (void)fd;
     (void)what;
-    mst_log(p->options->log, 0, "Not everything could be carried out in time, ending anyway");
+    mst_log(p->options->log, 0, "Shutdown timed out with API writes pending");
     end(p, 0);
 }
 
@@ -157,7 +179,7 @@ static void on_signal(evutil_socket_t fd, short what, void *ctx)
     }
     p->ending = true;
     mst_serving_ending(p->serving);
-    mst_log(p->options->log, 0, "Told to end", MST_KINT("signal", fd));
+    mst_log(p->options->log, 0, "Shutting down", MST_KINT("signal", fd));
     const struct timeval after = { DRAIN_S, 0 };
     evtimer_add(p->drain_timer, &after);
     mst_scheduler_drain(p->scheduler);
@@ -169,8 +191,30 @@ static void on_synced(void *ctx)
 {
     struct mst_process *p = ctx;
     const struct mst_feeds_size size = mst_feeds_size_of(mst_scheduler_feeds(p->scheduler));
-    mst_log(p->options->log, 1, "Everything is listed", MST_KINT("objects", (int64_t)size.objects),
+    mst_log(p->options->log, 1, "Caches synced", MST_KINT("objects", (int64_t)size.objects),
             MST_KINT("bytes", (int64_t)size.bytes));
+    mst_serving_show(p->serving, p->scheduler);
+    if (elects(p) && !p->ending)
+        elect(p);
+}
+
+static void on_heartbeat(void *ctx)
+{
+    struct mst_process *p = ctx;
+    mst_serving_show(p->serving, p->scheduler);
+}
+
+static void on_needs_discovery(void *ctx)
+{
+    struct mst_process *p = ctx;
+    mst_discovery_refresh(p->discovery);
+}
+
+static void on_connection_dead(void *ctx)
+{
+    struct mst_process *p = ctx;
+    if (p->scheduler)
+        mst_scheduler_resync(p->scheduler);
 }
 
 static void on_stepped(void *ctx, const struct mst_engine *engine, int64_t took_ns)
@@ -184,8 +228,10 @@ static void on_served(void *ctx, const struct mst_served_apis *served)
     struct mst_process *p = ctx;
     const struct mst_process_options *o = p->options;
     struct mst_err err;
-    if (o->config->gates.on[MST_GATE_GenericWorkload] && !served->group_version)
-        mst_log(o->log, 0, "The API server serves no PodGroups: pods are scheduled one by one");
+    if (p->scheduler) {
+        mst_scheduler_discovered(p->scheduler, served);
+        return;
+    }
     const struct mst_scheduler_options options = {
         .loop = p->loop,
         .client = p->client,
@@ -206,16 +252,16 @@ static void on_served(void *ctx, const struct mst_served_apis *served)
         .stepped = on_stepped,
         .synced = on_synced,
         .drained = on_drained,
+        .may_write = may_write,
+        .needs_discovery = on_needs_discovery,
         .ctx = p,
     };
     if (mst_scheduler_new(&options, &p->scheduler, &err)) {
         fail(p, &err);
         return;
     }
-    mst_serving_show(p->serving, p->scheduler, NULL);
-    if (o->config->leader.elect && !o->dry_run)
-        elect(p);
-    else
+    mst_serving_show(p->serving, p->scheduler);
+    if (!elects(p))
         mst_scheduler_lead(p->scheduler);
 }
 
@@ -247,35 +293,50 @@ static void on_plugin_ended(void *ctx, const struct mst_exec_end *end)
 
 static mst_rc connect_client(struct mst_process *p, struct mst_err *err)
 {
-    const struct mst_client_options options = {
-        .loop = p->loop,
+    struct mst_client_options options = {
+        .loop = mst_control_loop(p->control),
         .connection = p->options->connection,
         .log = p->options->log,
         .user_agent = "muster/scheduler",
         .qps = p->options->qps,
         .burst = p->options->burst,
+        .liveness_tick_ms = LIVENESS_TICK_MS,
         .seen = on_seen,
         .plugin_ended = on_plugin_ended,
         .seen_ctx = p,
     };
+    const mst_rc rc = mst_client_new(&options, &p->control_client, err);
+    if (rc)
+        return rc;
+    options.loop = p->loop;
+    options.may_write = may_write;
+    options.connection_dead = on_connection_dead;
     return mst_client_new(&options, &p->client, err);
 }
 
+static void fail_lookup(void *ctx)
+{
+    struct mst_process *p = ctx;
+    fail(p, &p->lookup_error);
+}
+
+/* On the control thread, at most once. */
 static void on_lookup_failed(void *ctx, struct mst_str problem)
 {
-    struct mst_err err;
-    mst_fail(&err, MST_EIO,
+    struct mst_process *p = ctx;
+    mst_fail(&p->lookup_error, MST_EIO,
              "the cluster's authentication configuration cannot be read: %.*s; "
              "--authentication-tolerate-lookup-failure=true serves without it",
              MST_ARG(problem));
-    fail(ctx, &err);
+    mst_control_post_main(p->control, fail_lookup, p);
 }
 
 static mst_rc serve(struct mst_process *p, struct mst_err *err)
 {
     const struct mst_serving_options options = {
-        .loop = p->loop,
-        .client = p->client,
+        .control = p->control,
+        .client = p->control_client,
+        .elects = elects(p),
         .config = p->options->config,
         .log = p->options->log,
         .flags = p->options->serving,
@@ -287,13 +348,36 @@ static mst_rc serve(struct mst_process *p, struct mst_err *err)
     return mst_serving_new(&options, &p->serving, err);
 }
 
+static void make_control(struct mst_process *p)
+{
+    const int64_t lease_ms = p->options->config->leader.lease_ns / MST_NS_PER_MS;
+    const struct mst_control_options options = {
+        .main_loop = p->loop,
+        .log = p->options->log,
+        .stall_ms = elects(p) ? STALL_LEASES * lease_ms : STALL_MS,
+        .heartbeat = on_heartbeat,
+        .acquired = on_acquired,
+        .lost = on_lost,
+        .released = on_released,
+        .abandon = on_abandon,
+        .ctx = p,
+    };
+    p->control = mst_control_new(&options);
+    p->takeover_timer = evtimer_new(p->loop, on_takeover_timer, p);
+    mst_assert(p->takeover_timer);
+}
+
 static void process_done(struct mst_process *p)
 {
     mst_discovery_free(p->discovery);
+    mst_scheduler_free(p->scheduler); /* first: its extender thread reads the Lease */
+    mst_control_stop(p->control);
     mst_serving_free(p->serving);
-    mst_lease_free(p->lease);
-    mst_scheduler_free(p->scheduler);
     mst_client_free(p->client);
+    mst_client_free(p->control_client);
+    mst_control_free(p->control);
+    mst_buf_done(&p->identity);
+    event_free(p->takeover_timer);
     for (size_t i = 0; i < MST_COUNT(p->signals); i++)
         event_free(p->signals[i]);
     event_free(p->drain_timer);
@@ -311,13 +395,18 @@ int mst_process_run(const struct mst_process_options *options)
     /* Two instances must not have one identity, nor the same jitter. */
     mst_rng_init(&p.rng, (uint64_t)mst_wall_now() ^ (uint64_t)getpid() << 32);
     watch_signals(&p);
+    make_control(&p);
     if (connect_client(&p, &err) || serve(&p, &err)) {
         fail(&p, &err);
     } else {
-        const struct mst_discovery_options discovery = {
+        struct mst_discovery_options discovery = {
             .loop = p.loop, .client = p.client, .log = options->log, .done = on_served, .ctx = &p
         };
+        MST_EACH_KIND (kind)
+            discovery.wanted[kind] =
+                mst_kind_info(kind)->optional && mst_feeds_wants(&options->config->gates, kind);
         p.discovery = mst_discovery_new(&discovery);
+        mst_control_start(p.control);
         event_base_dispatch(p.loop);
     }
     process_done(&p);

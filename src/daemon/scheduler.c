@@ -5,6 +5,7 @@
 
 #include <event2/event.h>
 
+#include "api/kinds.h"
 #include "client/clock.h"
 #include "cluster/volumes.h"
 #include "daemon/calls.h"
@@ -12,6 +13,8 @@
 
 /* Decisions made in one turn of the loop end after this long, so that answers are taken. */
 #define TURN_NS (2 * MST_NS_PER_MS)
+/* Finished relists and status patches produce no engine event, so they are polled for. */
+#define POLL_NS (20 * MST_NS_PER_MS)
 enum {
     /*
      * Effects that may wait to be carried out before attempts pause. Decisions that nobody can
@@ -35,7 +38,8 @@ struct mst_scheduler {
     struct mst_objects objects;
     struct mst_arena overlays; /* see mst_writer_overlay; for one event */
     struct event *turn;        /* the next turn, at once or when the engine wants it */
-    bool synced, leads, draining, drained_told;
+    bool synced, leads, draining, drained_told, relisting;
+    const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
 };
 
 int64_t mst_scheduler_now(const struct mst_scheduler *s)
@@ -74,7 +78,7 @@ static uint32_t backlog(const struct mst_scheduler *s)
 
 static bool may_attempt(const struct mst_scheduler *s)
 {
-    return !s->draining && backlog(s) < BACKLOG_MAX && pending(s) < PENDING_MAX;
+    return !s->draining && !s->relisting && backlog(s) < BACKLOG_MAX && pending(s) < PENDING_MAX;
 }
 
 /* Of the pod, or of a member of the group, that the effect is about. */
@@ -145,10 +149,13 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     bool any = s->synced && s->leads;
     (void)fd;
     (void)what;
+    s->relisting = s->relisting && mst_feeds_relisting(s->feeds);
     while (any && mst_mono_now() - began_ns < TURN_NS)
         any = step(s);
     if (any) {
         wake(s);
+    } else if (s->relisting || (s->draining && pending(s))) {
+        wake_after(s, POLL_NS);
     } else if (s->synced && s->leads && may_attempt(s)) {
         const int64_t now_ns = mst_scheduler_now(s);
         const int64_t at_ns = mst_engine_deadline(s->engine, now_ns);
@@ -202,6 +209,12 @@ static void keep_amounts(struct mst_scheduler *s, const struct mst_pod *pod)
         mst_pod_amounts_set(s->amounts, row, pod);
 }
 
+static bool needs_discovery(const struct mst_scheduler *s, const struct mst_object *object)
+{
+    return !s->options.served.version[MST_KIND_POD_GROUP] && object->kind == MST_KIND_POD &&
+           object->u.pod.spec.group_set && s->options.config->gates.on[MST_GATE_GenericWorkload];
+}
+
 static void on_set(void *ctx, const struct mst_object *object)
 {
     struct mst_scheduler *s = ctx;
@@ -213,6 +226,8 @@ static void on_set(void *ctx, const struct mst_object *object)
                       : object,
     };
     const bool keep = s->amounts && object->kind == MST_KIND_POD && !has_amounts(s, &object->u.pod);
+    if (s->options.needs_discovery && needs_discovery(s, object))
+        s->options.needs_discovery(s->options.ctx);
     if (s->calls)
         mst_objects_set(&s->objects, s->options.syms, object);
     if (s->shadow && object->kind == MST_KIND_POD)
@@ -275,6 +290,19 @@ static int64_t wall_now(void *ctx)
 
 /* ---- lifecycle ---- */
 
+static bool may_call_extender(void *ctx)
+{
+    const struct mst_scheduler *s = ctx;
+    return !s->options.may_write || s->options.may_write(s->options.ctx);
+}
+
+static void update_versions(struct mst_scheduler *s)
+{
+    MST_EACH_KIND (kind)
+        if (s->options.served.version[kind])
+            s->versions[kind] = s->options.served.version[kind];
+}
+
 static void make_writer(struct mst_scheduler *s)
 {
     MST_AUTO(mst_buf) instance = { 0 };
@@ -287,8 +315,7 @@ static void make_writer(struct mst_scheduler *s)
         .log = s->options.log,
         .events_qps = s->options.events_qps,
         .instance = instance.p,
-        .group_version =
-            s->options.served.group_version ? s->options.served.group_version : "v1beta1",
+        .versions = s->versions,
         .seed = s->options.seed,
         .now_unix_ns = wall_now,
         .lookup = lookup,
@@ -343,6 +370,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
     };
     struct mst_scheduler *s = mst_calloc(1, sizeof(*s));
     *s = (struct mst_scheduler){ .options = *options };
+    update_versions(s);
     mst_daemon_clock_init(&s->clock);
     s->engine = mst_engine_new(&engine_options, err);
     mst_rc rc = s->engine ? MST_OK : err->rc;
@@ -350,6 +378,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         const struct mst_calls_options calls = { .loop = options->loop,
                                                  .config = options->config,
                                                  .objects = mst_objects_writer(&s->objects),
+                                                 .may_send = may_call_extender,
                                                  .answer = on_answer,
                                                  .ctx = s };
         rc = mst_calls_new(&calls, &s->calls, err);
@@ -392,6 +421,24 @@ void mst_scheduler_free(struct mst_scheduler *s)
 void mst_scheduler_lead(struct mst_scheduler *s)
 {
     s->leads = true;
+    /* An interrupted watch may have missed the previous leader's bindings. */
+    if (s->synced)
+        mst_feeds_catch_up(s->feeds, MST_KIND_POD);
+    s->relisting = mst_feeds_relisting(s->feeds);
+    wake(s);
+}
+
+void mst_scheduler_discovered(struct mst_scheduler *s, const struct mst_served_apis *served)
+{
+    s->options.served = *served;
+    update_versions(s);
+    mst_feeds_discovered(s->feeds, served);
+}
+
+void mst_scheduler_resync(struct mst_scheduler *s)
+{
+    mst_feeds_relist(s->feeds);
+    s->relisting = true;
     wake(s);
 }
 

@@ -40,6 +40,10 @@ struct mst_scheduler_options {
     bool keep_amounts;             /* what pods ask for, exact: mst_scheduler_amounts */
     /* After each step that did something, with how long it took; may be NULL. */
     void (*stepped)(void *ctx, const struct mst_engine *engine, int64_t took_ns);
+    /* Fencing of extender calls, from any thread; may be NULL. */
+    bool (*may_write)(void *ctx);
+    /* A pod refers to a kind that is not served; may be NULL. */
+    void (*needs_discovery)(void *ctx);
     void *ctx;
 };
 
@@ -50,6 +54,11 @@ void mst_scheduler_free(struct mst_scheduler *scheduler);
 
 /* From now on entities are attempted (once everything is listed). */
 void mst_scheduler_lead(struct mst_scheduler *scheduler);
+/* Applies the result of a later discovery round. */
+void mst_scheduler_discovered(struct mst_scheduler *scheduler,
+                              const struct mst_served_apis *served);
+/* The caches have missed events: suspends attempts until everything is listed again. */
+void mst_scheduler_resync(struct mst_scheduler *scheduler);
 /* No further attempt; `drained` follows when what was decided is carried out. */
 void mst_scheduler_drain(struct mst_scheduler *scheduler);
 

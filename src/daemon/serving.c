@@ -3,6 +3,7 @@
  */
 #include "daemon/serving.h"
 
+#include <pthread.h>
 #include <stdio.h>
 
 #include "daemon/endpoints.h"
@@ -11,6 +12,13 @@
 enum {
     /* A lease that nobody renews is a sick process only this long after it expired. */
     WATCHDOG_GRACE_MS = 20000,
+    DEFERRED_MAX = 64,
+};
+
+/* A request that is lent to the main thread. */
+struct deferred {
+    struct mst_serving *serving;
+    struct mst_https_request *request; /* NULL: the slot is free */
 };
 
 struct mst_serving {
@@ -19,13 +27,15 @@ struct mst_serving {
     struct mst_https *server;         /* NULL: nothing is served */
     struct mst_access *access;
     struct mst_endpoints endpoints;
-    struct mst_health_check checks[3];
+    struct mst_health_check checks[5];
     struct mst_stats stats;
     struct mst_sched_metrics *metrics;
     struct mst_component_metrics *component;
     struct mst_scheduler *scheduler;
-    const struct mst_lease *lease;
-    bool ending;
+    struct deferred deferred[DEFERRED_MAX];
+    pthread_mutex_t lock;    /* for `unsynced` and `component`, except its SLIs (control thread) */
+    struct mst_buf unsynced; /* the kinds that keep /readyz failing */
+    _Atomic bool ending;
 };
 
 /* ---- health ---- */
@@ -33,7 +43,8 @@ struct mst_serving {
 static bool check_lease(void *ctx, struct mst_err *why)
 {
     const struct mst_serving *s = ctx;
-    if (!s->lease || mst_lease_healthy(s->lease, WATCHDOG_GRACE_MS))
+    const struct mst_lease *lease = mst_control_lease(s->options.control);
+    if (!lease || mst_lease_healthy(lease, WATCHDOG_GRACE_MS))
         return true;
     mst_fail(why, MST_EIO, "failed election to renew leadership on the lease in time");
     return false;
@@ -47,18 +58,25 @@ static bool check_shutdown(void *ctx, struct mst_err *why)
     return !s->ending;
 }
 
-static bool check_synced(void *ctx, struct mst_err *why)
+static bool check_loop(void *ctx, struct mst_err *why)
 {
     const struct mst_serving *s = ctx;
-    MST_AUTO(mst_buf) missing = { 0 };
-    if (s->scheduler && mst_scheduler_synced(s->scheduler))
+    if (!mst_control_stalled(s->options.control))
         return true;
-    if (s->scheduler)
-        mst_feeds_missing(mst_scheduler_feeds(s->scheduler), &missing);
-    else
-        mst_buf_text(&missing, "everything");
-    mst_fail(why, MST_EIO, "waiting for handlers to sync: %.*s", MST_ARG(mst_buf_span(&missing)));
+    mst_fail(why, MST_EIO, "the scheduling loop is stalled");
     return false;
+}
+
+static bool check_synced(void *ctx, struct mst_err *why)
+{
+    struct mst_serving *s = ctx;
+    pthread_mutex_lock(&s->lock);
+    const bool synced = !s->unsynced.n;
+    if (!synced)
+        mst_fail(why, MST_EIO, "waiting for handlers to sync: %.*s",
+                 MST_ARG(mst_buf_span(&s->unsynced)));
+    pthread_mutex_unlock(&s->lock);
+    return synced;
 }
 
 /* ---- contents ---- */
@@ -91,12 +109,15 @@ static void print_shadow(const struct mst_shadow *shadow, struct mst_buf *out)
 static void print_metrics(void *ctx, struct mst_buf *out)
 {
     struct mst_serving *s = ctx;
+    const struct mst_lease *lease = mst_control_lease(s->options.control);
     const struct mst_leading leading = {
-        .name = s->lease ? s->options.config->leader.name : MST_STR_NONE,
-        .leads = s->lease && mst_lease_leads(s->lease),
-        .slow_renewals = s->lease ? mst_lease_slow_renewals(s->lease) : 0,
+        .name = s->options.elects ? s->options.config->leader.name : MST_STR_NONE,
+        .leads = mst_control_leads(s->options.control),
+        .slow_renewals = lease ? mst_lease_slow_renewals(lease) : 0,
     };
+    pthread_mutex_lock(&s->lock);
     mst_component_metrics_print(s->component, &leading, PROC, out);
+    pthread_mutex_unlock(&s->lock);
     if (!s->scheduler)
         return;
     mst_sched_metrics_print(s->metrics, mst_scheduler_engine(s->scheduler), out);
@@ -108,7 +129,9 @@ static void reset_metrics(void *ctx)
 {
     struct mst_serving *s = ctx;
     mst_sched_metrics_reset(s->metrics);
+    pthread_mutex_lock(&s->lock);
     mst_component_metrics_reset(s->component);
+    pthread_mutex_unlock(&s->lock);
 }
 
 static void print_slis(void *ctx, struct mst_buf *out)
@@ -127,7 +150,8 @@ static void reset_slis(void *ctx)
 static void print_resources(void *ctx, struct mst_buf *out)
 {
     const struct mst_serving *s = ctx;
-    const bool leads = s->scheduler && (!s->lease || mst_lease_leads(s->lease));
+    const bool leads =
+        s->scheduler && (!s->options.elects || mst_control_leads(s->options.control));
     if (leads && mst_scheduler_amounts(s->scheduler))
         mst_pod_amounts_print(mst_scheduler_amounts(s->scheduler),
                               mst_engine_cluster(mst_scheduler_engine(s->scheduler)), out);
@@ -213,13 +237,52 @@ static void answer_explain(struct mst_serving *s, struct mst_https_request *requ
 
 /* ---- requests ---- */
 
-static void on_allowed(void *ctx, struct mst_https_request *request)
+static void route(struct mst_serving *s, struct mst_https_request *request)
 {
-    struct mst_serving *s = ctx;
     if (mst_str_has_prefix(mst_https_path(request), "/debug/explain"))
         answer_explain(s, request);
     else
         mst_endpoints_answer(&s->endpoints, request);
+}
+
+static void send_deferred(void *ctx)
+{
+    struct deferred *d = ctx;
+    struct mst_https_request *request = d->request;
+    d->request = NULL;
+    mst_https_resume(request);
+}
+
+static void render_deferred(void *ctx)
+{
+    struct deferred *d = ctx;
+    route(d->serving, d->request);
+    mst_control_post(d->serving->options.control, send_deferred, d);
+}
+
+static bool is_health_path(struct mst_str path)
+{
+    return mst_str_has_prefix(path, "/healthz") || mst_str_has_prefix(path, "/livez") ||
+           mst_str_has_prefix(path, "/readyz") || mst_str_is(path, "/metrics/slis");
+}
+
+static void on_allowed(void *ctx, struct mst_https_request *request)
+{
+    struct mst_serving *s = ctx;
+    if (is_health_path(mst_https_path(request))) {
+        mst_endpoints_answer(&s->endpoints, request);
+        return;
+    }
+    for (uint32_t i = 0; i < DEFERRED_MAX; i++) {
+        if (s->deferred[i].request)
+            continue;
+        s->deferred[i] = (struct deferred){ s, request };
+        mst_https_suspend(request);
+        mst_control_post_main(s->options.control, render_deferred, &s->deferred[i]);
+        return;
+    }
+    mst_https_answer(request, 503, "text/plain; charset=utf-8",
+                     MST_STR("too many requests are waiting for the scheduling loop\n"));
 }
 
 static void on_request(void *ctx, struct mst_https_request *request)
@@ -245,13 +308,16 @@ static void on_looked_up(void *ctx, struct mst_str problem)
 
 static void fill_endpoints(struct mst_serving *s)
 {
-    s->checks[0] = (struct mst_health_check){ "leaderElection", check_lease, s };
-    s->checks[1] = (struct mst_health_check){ "shutdown", check_shutdown, s };
-    s->checks[2] = (struct mst_health_check){ "sched-handler-sync", check_synced, s };
+    s->checks[0] = (struct mst_health_check){ "ping", mst_health_ping, NULL };
+    s->checks[1] = (struct mst_health_check){ "scheduling-loop", check_loop, s };
+    s->checks[2] = (struct mst_health_check){ "leaderElection", check_lease, s };
+    s->checks[3] = (struct mst_health_check){ "shutdown", check_shutdown, s };
+    s->checks[4] = (struct mst_health_check){ "sched-handler-sync", check_synced, s };
     s->endpoints = (struct mst_endpoints){
         .log = s->options.log,
-        .healthz = { s->checks, 1 },
-        .readyz = { s->checks, 3 },
+        .livez = { s->checks, 2 },
+        .healthz = { s->checks + 1, 2 },
+        .readyz = { s->checks + 1, 4 },
         .metrics = { print_metrics, reset_metrics },
         .slis = { print_slis, reset_slis },
         .resources = { print_resources, reset_resources },
@@ -265,7 +331,7 @@ static mst_rc listen_on(struct mst_serving *s, struct mst_err *err)
 {
     const struct mst_serving_flags *f = &s->options.flags;
     const struct mst_https_options options = {
-        .loop = s->options.loop,
+        .loop = mst_control_loop(s->options.control),
         .log = s->options.log,
         .address = f->address,
         .port = MST_MAX(f->port, 0),
@@ -295,10 +361,11 @@ static mst_rc check_callers(struct mst_serving *s, struct mst_err *err)
 {
     const struct mst_serving_flags *f = &s->options.flags;
     if (f->review_connection) {
-        const struct mst_client_options client = { .loop = s->options.loop,
+        const struct mst_client_options client = { .loop = mst_control_loop(s->options.control),
                                                    .connection = f->review_connection,
                                                    .log = s->options.log,
                                                    .user_agent = "muster/authorizer",
+                                                   .liveness_tick_ms = 1000,
                                                    .seen = on_review_seen,
                                                    .plugin_ended = on_review_plugin,
                                                    .seen_ctx = s };
@@ -307,7 +374,7 @@ static mst_rc check_callers(struct mst_serving *s, struct mst_err *err)
             return rc;
     }
     const struct mst_access_options options = {
-        .loop = s->options.loop,
+        .loop = mst_control_loop(s->options.control),
         .client = s->review_client ? s->review_client : s->options.client,
         .server = s->server,
         .log = s->options.log,
@@ -331,6 +398,8 @@ mst_rc mst_serving_new(const struct mst_serving_options *options, struct mst_ser
     struct mst_serving *s = mst_calloc(1, sizeof(*s));
     mst_rc rc = MST_OK;
     s->options = *options;
+    pthread_mutex_init(&s->lock, NULL);
+    mst_serving_show(s, NULL);
     s->metrics = mst_sched_metrics_new(options->config);
     s->component = mst_component_metrics_new(&options->config->gates, options->build);
     fill_endpoints(s);
@@ -354,12 +423,17 @@ void mst_serving_free(struct mst_serving *s)
 {
     if (!s)
         return;
+    for (uint32_t i = 0; i < DEFERRED_MAX; i++)
+        if (s->deferred[i].request)
+            send_deferred(&s->deferred[i]);
     mst_access_free(s->access);
     mst_https_free(s->server);
     mst_client_free(s->review_client);
     mst_sched_metrics_free(s->metrics);
     mst_component_metrics_free(s->component);
     mst_stats_done(&s->stats);
+    mst_buf_done(&s->unsynced);
+    pthread_mutex_destroy(&s->lock);
     mst_free(s);
 }
 
@@ -380,12 +454,16 @@ const struct mst_marks *mst_serving_marks(const struct mst_serving *s)
 
 void mst_serving_seen(struct mst_serving *s, const struct mst_request_seen *seen)
 {
+    pthread_mutex_lock(&s->lock);
     mst_component_metrics_request(s->component, seen);
+    pthread_mutex_unlock(&s->lock);
 }
 
 void mst_serving_plugin_ended(struct mst_serving *s, const struct mst_exec_end *end)
 {
+    pthread_mutex_lock(&s->lock);
     mst_component_metrics_plugin(s->component, end);
+    pthread_mutex_unlock(&s->lock);
 }
 
 void mst_serving_stepped(struct mst_serving *s, const struct mst_engine *engine, int64_t took_ns)
@@ -393,11 +471,16 @@ void mst_serving_stepped(struct mst_serving *s, const struct mst_engine *engine,
     mst_sched_metrics_take(s->metrics, engine, &s->stats, (double)took_ns / MST_NS_PER_S);
 }
 
-void mst_serving_show(struct mst_serving *s, struct mst_scheduler *scheduler,
-                      const struct mst_lease *lease)
+void mst_serving_show(struct mst_serving *s, struct mst_scheduler *scheduler)
 {
     s->scheduler = scheduler;
-    s->lease = lease;
+    pthread_mutex_lock(&s->lock);
+    s->unsynced.n = 0;
+    if (scheduler)
+        mst_feeds_missing(mst_scheduler_feeds(scheduler), &s->unsynced);
+    else
+        mst_buf_text(&s->unsynced, "API discovery");
+    pthread_mutex_unlock(&s->lock);
 }
 
 void mst_serving_ending(struct mst_serving *s)

@@ -3,14 +3,17 @@
  *
  * Owns:       server, access checks, the registry of metrics and what it is fed from.
  * Invariants: until the scheduler is there, /readyz says so and the rest works all the same.
+ * Threads:    the server, access checks and health checks run on the control thread. Every other
+ *             page is rendered on the main thread and may use the engine. The functions below are
+ *             for the main thread; mst_serving_seen and mst_serving_plugin_ended are for both.
  * Source:     spec/scheduling.md 5, 5.1; spec/plugins.md 7 (flags).
  */
 #ifndef MST_SERVING_H
 #define MST_SERVING_H
 
-#include "client/lease.h"
 #include "cycle/stats.h"
 #include "daemon/authn.h"
+#include "daemon/control.h"
 #include "daemon/scheduler.h"
 #include "metrics/metrics_component.h"
 
@@ -31,8 +34,9 @@ struct mst_serving_flags {
 };
 
 struct mst_serving_options {
-    struct event_base *loop;
-    struct mst_client *client;
+    struct mst_control *control; /* not running while `serving` is created or freed */
+    struct mst_client *client;   /* on the control loop */
+    bool elects;                 /* leader election is on */
     const struct mst_config *config;
     const struct mst_log *log;
     struct mst_serving_flags flags;
@@ -43,7 +47,8 @@ struct mst_serving_options {
      */
     int (*explain)(void *ctx, struct mst_engine *engine, int64_t now_ns, struct mst_str kind,
                    struct mst_str ns, struct mst_str name, bool json, struct mst_buf *out);
-    /* strict_lookup: the cluster's authentication configuration could not be read. */
+    /* strict_lookup: the cluster's authentication configuration could not be read.
+     * Called on the control thread. */
     void (*failed)(void *ctx, struct mst_str problem);
     void *ctx;
 };
@@ -64,9 +69,8 @@ void mst_serving_plugin_ended(struct mst_serving *serving, const struct mst_exec
 /* Takes over what was counted in a step of this length. */
 void mst_serving_stepped(struct mst_serving *serving, const struct mst_engine *engine,
                          int64_t took_ns);
-/* From now on answers are about these; NULL: not there (any more). */
-void mst_serving_show(struct mst_serving *serving, struct mst_scheduler *scheduler,
-                      const struct mst_lease *lease);
+/* Sets the scheduler that pages describe, and publishes its readiness. Call periodically. */
+void mst_serving_show(struct mst_serving *serving, struct mst_scheduler *scheduler);
 /* /readyz fails: the process is about to end. */
 void mst_serving_ending(struct mst_serving *serving);
 

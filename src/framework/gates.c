@@ -186,6 +186,11 @@ static bool set_one(struct mst_gates *gates, struct mst_str name, bool value, bo
         gates->on[i] = value;
         return true;
     }
+    if (value && mst_str_is(name, "CoordinatedLeaderElection")) {
+        mst_buf_text(errors, "feature gate CoordinatedLeaderElection is not supported; turn it off "
+                             "for every scheduler that shares the Lease\n");
+        return false;
+    }
     if (mst_gate_is_of_others(name))
         return true;
     mst_buf_printf(upstream ? errors : warnings, "unrecognized feature gate: %.*s\n",

@@ -169,8 +169,19 @@ static void on_request(struct evhttp_request *http, void *ctx)
         mst_https_answer(request, 400, "text/plain; charset=utf-8", MST_STR("400 Bad Request\n"));
 }
 
+static void buffer_header_text(struct mst_https_request *request, const char *text)
+{
+    const struct mst_str terminated = { text, strlen(text) + 1 };
+    mst_vec_push(&request->buffered.headers, mst_arena_str(&request->arena, terminated).p);
+}
+
 void mst_https_add_header(struct mst_https_request *request, const char *name, const char *value)
 {
+    if (request->suspended) {
+        buffer_header_text(request, name);
+        buffer_header_text(request, value);
+        return;
+    }
     if (request->http)
         evhttp_add_header(evhttp_request_get_output_headers(request->http), name, value);
 }
@@ -198,6 +209,13 @@ static void send_answer(struct mst_https_request *request, int status, const cha
 void mst_https_answer(struct mst_https_request *request, int status, const char *type,
                       struct mst_str body)
 {
+    if (request->suspended) {
+        if (type)
+            mst_https_add_header(request, "Content-Type", type);
+        request->buffered.status = status;
+        request->buffered.body = mst_arena_str(&request->arena, body);
+        return;
+    }
     /* What happens while the answer is sent is none of the request's business any more. */
     struct mst_https_request copy = *request;
     unlink_request(request);
@@ -207,7 +225,47 @@ void mst_https_answer(struct mst_https_request *request, int status, const char 
     request_free(request);
 }
 
+void mst_https_suspend(struct mst_https_request *request)
+{
+    mst_assert(!request->suspended);
+    request->suspended = true;
+}
+
+void mst_https_resume(struct mst_https_request *request)
+{
+    const char *const *headers = request->buffered.headers.v;
+    mst_assert(request->suspended);
+    request->suspended = false;
+    for (uint32_t i = 0; i < request->buffered.headers.n; i += 2)
+        mst_https_add_header(request, headers[i], headers[i + 1]);
+    mst_vec_done(&request->buffered.headers);
+    mst_https_answer(request, request->buffered.status ? request->buffered.status : 503, NULL,
+                     request->buffered.body);
+}
+
 /* ---- life ---- */
+
+/* Both address families on one socket, whatever net.ipv6.bindv6only is. NULL with errno set. */
+static struct evconnlistener *listen_dual_stack(const struct mst_https_options *o)
+{
+    const struct sockaddr_in6 any = { .sin6_family = AF_INET6,
+                                      .sin6_port = htons((uint16_t)o->port) };
+    const int off = 0, fd = socket(AF_INET6, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    struct evconnlistener *listener = NULL;
+    if (fd < 0)
+        return NULL;
+    if (setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off)) == 0 &&
+        evutil_make_listen_socket_reuseable(fd) == 0 &&
+        bind(fd, (const struct sockaddr *)&any, sizeof(any)) == 0)
+        listener = evconnlistener_new(o->loop, NULL, NULL,
+                                      LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC, BACKLOG, fd);
+    if (!listener) {
+        const int error = errno;
+        evutil_closesocket(fd);
+        errno = error;
+    }
+    return listener;
+}
 
 static mst_rc bind_address(struct mst_https *server, struct mst_err *err)
 {
@@ -226,10 +284,15 @@ static mst_rc bind_address(struct mst_https *server, struct mst_err *err)
     } else if (inet_pton(AF_INET, o->address, &in.sin_addr) != 1) {
         return mst_fail(err, MST_EINVAL, "address '%s': it is no IPv4 or IPv6 address", o->address);
     }
-    server->listener =
-        evconnlistener_new_bind(o->loop, NULL, NULL,
-                                LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE,
-                                BACKLOG, address, n);
+    const bool wildcard = !in.sin_addr.s_addr && IN6_IS_ADDR_UNSPECIFIED(&in6.sin6_addr);
+    if (wildcard)
+        server->listener = listen_dual_stack(o);
+    /* A host without IPv6 falls back to the address as given. */
+    if (!wildcard || (!server->listener && errno != EADDRINUSE))
+        server->listener = evconnlistener_new_bind(o->loop, NULL, NULL,
+                                                   LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC |
+                                                       LEV_OPT_REUSEABLE,
+                                                   BACKLOG, address, n);
     if (!server->listener)
         return mst_fail(err, MST_EIO, "listen on %s, port %d: %s; choose another address or port",
                         o->address, o->port, strerror_r(errno, why, sizeof(why)));

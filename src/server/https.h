@@ -94,4 +94,11 @@ void mst_https_add_header(struct mst_https_request *request, const char *name, c
 void mst_https_answer(struct mst_https_request *request, int status, const char *type,
                       struct mst_str body);
 
+/*
+ * Lends the request to another thread, which may read and answer it: the response is buffered. The
+ * server's thread then calls mst_https_resume, which sends it (503 if there is none).
+ */
+void mst_https_suspend(struct mst_https_request *request);
+void mst_https_resume(struct mst_https_request *request);
+
 #endif

@@ -40,6 +40,12 @@ struct mst_https_request {
     MST_LIST(struct mst_https_pair) headers;
     MST_LIST(struct mst_https_pair) query;
     struct mst_tls_peer who;
+    bool suspended;
+    struct {
+        int status;                    /* 0: not answered */
+        struct mst_str body;           /* in `arena` */
+        MST_VEC(const char *) headers; /* name, value, name, ...; in `arena` */
+    } buffered;
 };
 
 struct mst_https {

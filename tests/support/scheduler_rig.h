@@ -9,6 +9,7 @@
 #include "daemon/scheduler.h"
 
 #include <event2/event.h>
+#include <stdio.h>
 
 #include "codec/yaml.h"
 #include "plugins/registry.h"
@@ -18,6 +19,7 @@
 struct mst_reflector {
     struct mst_reflector_options options;
     char path[96];
+    struct mst_reflector_health health;
 };
 
 static struct {
@@ -29,6 +31,7 @@ struct mst_reflector *mst_reflector_new(const struct mst_reflector_options *opti
 {
     struct mst_reflector *r = mst_calloc(1, sizeof(*r));
     r->options = *options;
+    r->health.watching = true;
     mst_assert(strlen(options->path) < sizeof(r->path));
     memcpy(r->path, options->path, strlen(options->path) + 1);
     mst_assert(feeds.n < MST_COUNT(feeds.list));
@@ -50,6 +53,21 @@ struct mst_reflector_stats mst_reflector_stats_of(const struct mst_reflector *r)
 {
     (void)r;
     return (struct mst_reflector_stats){ .events = 1 };
+}
+
+struct mst_reflector_health mst_reflector_health_of(const struct mst_reflector *r)
+{
+    return r->health;
+}
+
+void mst_reflector_relist(struct mst_reflector *r)
+{
+    r->health.relisting = true;
+}
+
+void mst_reflector_discovered(struct mst_reflector *r, const char *path)
+{
+    snprintf(r->path, sizeof(r->path), "%s", path ? path : "");
 }
 
 struct mst_writer {
@@ -161,7 +179,8 @@ static inline void rig_init(struct rig *rig, const char *config, bool dry_run)
         .syms = rig->syms,
         .config = &rig->config,
         .registry = &rig->registry,
-        .served = { .group_version = "v1beta1", .composites = true },
+        .served.version = { [MST_KIND_POD_GROUP] = "v1beta1",
+                            [MST_KIND_COMPOSITE_POD_GROUP] = "v1alpha3" },
         .hostname = "here",
         .dry_run = dry_run,
         .keep_amounts = true,

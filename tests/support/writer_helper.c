@@ -147,7 +147,8 @@ void rig_start(struct rig *r, struct mst_writer_options o)
     o.loop = r->loop;
     o.client = &r->client;
     o.instance = "s-host";
-    o.group_version = "v1beta1";
+    static const char *const preferred[MST_KIND_COUNT] = { 0 };
+    o.versions = preferred;
     o.retry_min_ms = o.retry_min_ms ? o.retry_min_ms : 1;
     o.retry_max_ms = o.retry_max_ms ? o.retry_max_ms : 1;
     o.tries_max = o.tries_max ? o.tries_max : 3;

@@ -20,6 +20,7 @@ struct rig {
     struct mst_calls *calls;
     struct mst_buf answers;
     uint32_t count;
+    bool fenced;
 };
 
 static void on_answer(void *ctx, const struct mst_event *event)
@@ -30,6 +31,11 @@ static void on_answer(void *ctx, const struct mst_event *event)
                    event->kind == MST_EVENT_EFFECT_FAILED ? "failed" : "done",
                    (int)event->effect_id,
                    memmem(event->reason.p, event->reason.n, "refused", 7) ? "refused" : "?");
+}
+
+static bool may_send(void *ctx)
+{
+    return !((const struct rig *)ctx)->fenced;
 }
 
 static void write_pod(void *ctx, const struct mst_ext_pod *pod, struct mst_json_writer *w)
@@ -56,6 +62,7 @@ static void rig_init(struct rig *rig)
                                                .config = &rig->config,
                                                .objects = { write_pod, write_node, NULL },
                                                .answer = on_answer,
+                                               .may_send = may_send,
                                                .ctx = rig };
     const mst_rc rc = mst_calls_new(&options, &rig->calls, &err);
     mst_assert(rc == MST_OK);
@@ -111,4 +118,17 @@ static void test_freed_with_calls_waiting(struct mst_test *t)
     t_int(t, rig.count, 0);
 }
 
-MST_TEST_MAIN(T(test_answers_in_order), T(test_freed_with_calls_waiting))
+static void test_fenced_call_is_not_sent(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig);
+    rig.fenced = true;
+    call(&rig, 1);
+    while (!rig.count)
+        event_base_loop(rig.loop, EVLOOP_ONCE);
+    t_str(t, mst_buf_span(&rig.answers), "failed 1 ?, "); /* a connection would be "refused" */
+    rig_done(&rig);
+}
+
+MST_TEST_MAIN(T(test_fenced_call_is_not_sent), T(test_answers_in_order),
+              T(test_freed_with_calls_waiting))

@@ -1,4 +1,4 @@
-/* What is served is asked for once, and again until there is an answer. */
+/* API discovery: version preference, retries and later rounds. */
 #include "client/discover.h"
 
 #include "fake_client.h"
@@ -22,7 +22,12 @@ static void rig_init(struct rig *rig)
 {
     *rig = (struct rig){ .client = { .loop = event_base_new() } };
     const struct mst_discovery_options options = {
-        .loop = rig->client.loop, .client = &rig->client, .done = on_done, .ctx = rig
+        .loop = rig->client.loop,
+        .client = &rig->client,
+        .wanted = { [MST_KIND_POD_GROUP] = true, [MST_KIND_COMPOSITE_POD_GROUP] = true },
+        .period_ms = 1,
+        .done = on_done,
+        .ctx = rig
     };
     rig->discovery = mst_discovery_new(&options);
 }
@@ -36,6 +41,7 @@ static void rig_done(struct rig *rig)
 static void answer(struct mst_test *t, struct rig *rig, const char *path, int status,
                    const char *body)
 {
+    fake_next(&rig->client, 5000);
     t_int(t, rig->client.n, 1);
     struct mst_request_handle *h = rig->client.pending[0];
     t_str(t, mst_buf_span(&h->path), path);
@@ -64,7 +70,7 @@ static const struct {
     { "the old one only", 404, "", 200, GROUPS, "v1alpha3", false },
     { "none", 404, "", 404, "", NULL, false },
     { "a version without groups", 200, "{\"resources\":[]}", 404, "", NULL, false },
-    { "not allowed to look", 403, "", 403, "", "v1beta1", false },
+    { "not allowed to look", 403, "", 403, "", "v1beta1", true },
     { "no JSON", 200, "]", 200, "{}", NULL, false },
     { "wrong types", 200, "{\"resources\":[1,{\"name\":2}]}", 200, "{\"resources\":7}", NULL,
       false },
@@ -81,10 +87,13 @@ static void test_versions(struct mst_test *t)
         answer(t, &rig, ALPHA, cases[i].alpha_status, cases[i].alpha);
         t_int(t, rig.told, 1);
         if (cases[i].version)
-            t_text(t, rig.served.group_version ? rig.served.group_version : "-", cases[i].version);
+            t_text(t,
+                   rig.served.version[MST_KIND_POD_GROUP] ? rig.served.version[MST_KIND_POD_GROUP]
+                                                          : "-",
+                   cases[i].version);
         else
-            t_ok(t, !rig.served.group_version);
-        t_bool(t, rig.served.composites, cases[i].composites);
+            t_ok(t, !rig.served.version[MST_KIND_POD_GROUP]);
+        t_bool(t, rig.served.version[MST_KIND_COMPOSITE_POD_GROUP] != NULL, cases[i].composites);
         rig_done(&rig);
     }
 }
@@ -108,4 +117,21 @@ static void test_asks_again(struct mst_test *t)
     t_int(t, rig.told, 0);
 }
 
-MST_TEST_MAIN(T(test_versions), T(test_asks_again))
+static void test_later_rounds(struct mst_test *t)
+{
+    static const struct {
+        int status;
+        bool served;
+    } rounds[] = { { 404, false }, { 403, false }, { 200, true }, { 403, true }, { 404, false } };
+    struct rig rig;
+    rig_init(&rig);
+    for (size_t i = 0; i < MST_COUNT(rounds); i++) {
+        answer(t, &rig, BETA, rounds[i].status, GROUPS);
+        answer(t, &rig, ALPHA, 404, "");
+        t_int(t, rig.told, i + 1);
+        t_bool(t, rig.served.version[MST_KIND_POD_GROUP] != NULL, rounds[i].served);
+    }
+    rig_done(&rig);
+}
+
+MST_TEST_MAIN(T(test_later_rounds), T(test_versions), T(test_asks_again))

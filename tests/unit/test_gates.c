@@ -197,5 +197,18 @@ static void test_stages(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_stages), T(test_gates_defaults), T(test_gates_emulated), T(test_gates_lists),
-              T(test_gates_stages), T(test_gates_dependencies))
+static void test_coordinated_election_is_rejected(struct mst_test *t)
+{
+    struct mst_gates gates;
+    MST_AUTO(mst_buf) errors = { 0 };
+    mst_gates_default(&gates, false);
+    t_ok(t, mst_gates_set(&gates, MST_STR("CoordinatedLeaderElection=false"), false, &errors,
+                          &errors));
+    t_ok(t, !mst_gates_set(&gates, MST_STR("CoordinatedLeaderElection=true"), false, &errors,
+                           &errors));
+    t_ok(t, mst_str_has_prefix(mst_buf_span(&errors), "feature gate CoordinatedLeaderElection"));
+}
+
+MST_TEST_MAIN(T(test_coordinated_election_is_rejected), T(test_stages), T(test_gates_defaults),
+              T(test_gates_emulated), T(test_gates_lists), T(test_gates_stages),
+              T(test_gates_dependencies))

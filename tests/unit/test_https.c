@@ -488,12 +488,21 @@ static void test_address_of_version_6(struct mst_test *t)
         close(fd);
     if (!there)
         return; /* a machine without it */
-    start(t, &w, (struct mst_https_options){ .address = "::1" });
-    struct test_client c = { .family = AF_INET6, .send = MST_STR(GET("/six")), .answers = 1 };
-    ask(&w, &c);
-    saw(t, &w, "GET /six\n");
-    mst_buf_done(&c.got);
-    stop(&w);
+    static const struct {
+        const char *address;
+        int family;
+    } cases[] = { { "::1", AF_INET6 }, { "0.0.0.0", AF_INET6 }, { "0.0.0.0", 0 }, { "::", 0 } };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].address);
+        start(t, &w, (struct mst_https_options){ .address = cases[i].address });
+        struct test_client c = { .family = cases[i].family,
+                                 .send = MST_STR(GET("/six")),
+                                 .answers = 1 };
+        ask(&w, &c);
+        saw(t, &w, "GET /six\n");
+        mst_buf_done(&c.got);
+        stop(&w);
+    }
 }
 
 static void test_bad_options(struct mst_test *t)

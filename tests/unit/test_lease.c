@@ -544,7 +544,39 @@ static void test_lease_random(struct mst_test *t)
     world_done(&w);
 }
 
-MST_TEST_MAIN(T(test_lease_creates_and_renews), T(test_lease_conflicting_update),
+static void test_lease_waits_after_a_refused_round(struct mst_test *t)
+{
+    static const int statuses[] = { 403, 409, 429, 500 };
+    for (size_t i = 0; i < MST_COUNT(statuses); i++) {
+        struct world w;
+        world_init(&w, t);
+        struct elector *a = elect(&w, 0, false);
+        run_until(&w, &a->started, 1);
+        fake_answer(fake_next(&a->client, 5000), statuses[i], "no");
+        serve(a, a->client.pending[0]);
+        fake_answer(a->client.pending[0], statuses[i], "no");
+        t_int(t, a->client.n, 0);
+        run_writes(&w, 1);
+        t_int(t, a->stopped, 0);
+        world_done(&w);
+    }
+}
+
+static void test_lease_is_recreated(struct mst_test *t)
+{
+    struct world w;
+    world_init(&w, t);
+    struct elector *a = elect(&w, 0, false);
+    run_until(&w, &a->started, 1);
+    w.server.exists = false;
+    run_writes(&w, 2);
+    t_ok(t, w.server.exists && mst_lease_leads(a->lease));
+    t_int(t, a->started, 1);
+    world_done(&w);
+}
+
+MST_TEST_MAIN(T(test_lease_waits_after_a_refused_round), T(test_lease_is_recreated),
+              T(test_lease_creates_and_renews), T(test_lease_conflicting_update),
               T(test_lease_stolen), T(test_lease_lost_answers), T(test_lease_refusals),
               T(test_lease_late_answer), T(test_lease_takes_over), T(test_lease_wall_clock_steps),
               T(test_lease_release), T(test_lease_release_without),

@@ -136,7 +136,7 @@ static struct mst_request_handle *start(struct mst_test *t, struct rig *rig,
                                         const struct mst_reflector_options *options)
 {
     rig->reflector = mst_reflector_new(options);
-    fake_body(next(t, rig, "/api/v1/nodes?limit=500&resourceVersion=0"),
+    fake_body(next(t, rig, "/api/v1/nodes?limit=500"),
               NODE_LIST("10", "", NODE("a", "u1", "3") "," NODE("b", "u2", "10")));
     told(t, rig, "+a@3 +b@10 . ");
     return next(t, rig,
@@ -181,8 +181,7 @@ static void test_reflector_pages(struct mst_test *t)
     options.page = 2;
     options.query = "fieldSelector=x";
     rig.reflector = mst_reflector_new(&options);
-    struct mst_request_handle *h =
-        next(t, &rig, "/api/v1/nodes?limit=2&resourceVersion=0&fieldSelector=x");
+    struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes?limit=2&fieldSelector=x");
     static const char first[] = NODE_LIST("10", ",\"continue\":\"a/+=\"",
                                           NODE("a\\\"]}", "u1", "3") ",\n " NODE("b", "u2", "10"));
     for (size_t i = 0; i + 1 < sizeof(first); i++)
@@ -206,12 +205,12 @@ static void test_reflector_continuation_expires(struct mst_test *t)
     rig_init(&rig);
     const struct mst_reflector_options options = plain(&rig);
     rig.reflector = mst_reflector_new(&options);
-    fake_body(next(t, &rig, "/api/v1/nodes?limit=500&resourceVersion=0"),
+    fake_body(next(t, &rig, "/api/v1/nodes?limit=500"),
               NODE_LIST("10", ",\"continue\":\"x\"",
                         NODE("a", "u1", "3") "," NODE("b", "u2", "4")));
     fake_answer(next(t, &rig, "/api/v1/nodes?limit=500&continue=x"), 410, "expired");
-    struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes?resourceVersion=0");
-    t_text(t, h->path.p, "/api/v1/nodes?resourceVersion=0");
+    struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes");
+    t_text(t, h->path.p, "/api/v1/nodes");
     fake_body(h, NODE_LIST("12", "", NODE("b", "u2", "4") "," NODE("c", "u3", "11")));
     told(t, &rig, "+a@3 +b@4 +c@11 -a#u1 . ");
     next(t, &rig, "/api/v1/nodes?watch=1&resourceVersion=12&");
@@ -297,7 +296,7 @@ static void test_reflector_initial_stream_refused(struct mst_test *t)
             fake_answer(h, statuses[i], "sendInitialEvents is forbidden");
         else
             fake_answer(h, 200, ""); /* it ends before the initial events do */
-        fake_body(next(t, &rig, "/api/v1/nodes?limit=500&resourceVersion=0"),
+        fake_body(next(t, &rig, "/api/v1/nodes?limit=500"),
                   NODE_LIST("10", "", NODE("a", "u1", "3")));
         told(t, &rig, "+a@3 . ");
         next(t, &rig, "/api/v1/nodes?watch=1&resourceVersion=10&allow");
@@ -407,7 +406,7 @@ static void test_reflector_list_failures(struct mst_test *t)
         rig_init(&rig);
         const struct mst_reflector_options options = plain(&rig);
         rig.reflector = mst_reflector_new(&options);
-        struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes?limit=500&resourceVersion=0");
+        struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes?limit=500");
         if (cases[i].net)
             fake_fail(h, cases[i].net);
         else if (cases[i].status == 200)
@@ -416,7 +415,7 @@ static void test_reflector_list_failures(struct mst_test *t)
             fake_answer(h, cases[i].status, cases[i].body);
         t_int(t, rig.client.n, 0);
         t_ok(t, logged(&rig, cases[i].line));
-        next(t, &rig, "/api/v1/nodes?limit=500&resourceVersion=0");
+        next(t, &rig, "/api/v1/nodes?limit=500");
         told(t, &rig, "");
         rig_done(&rig);
     }
@@ -488,17 +487,22 @@ static void test_reflector_optional(struct mst_test *t)
             options.backoff_max_ms = 60000; /* what is refused is looked for again before that */
         rig.reflector = mst_reflector_new(&options);
         fake_answer(next(t, &rig, "/api/v1/nodes?limit"), statuses[i], "not found");
-        told(t, &rig, ". ");
-        t_ok(t, mst_reflector_has_synced(rig.reflector));
+        const bool forbidden = statuses[i] == 403;
+        t_bool(t, mst_reflector_has_synced(rig.reflector), !forbidden);
+        t_bool(t, logged(&rig, "(RBAC)"), forbidden);
         t_ok(t, !mst_reflector_served(rig.reflector));
         fake_body(next(t, &rig, "/api/v1/nodes?limit"), NODE_LIST("10", "", NODE("a", "u1", "3")));
-        told(t, &rig, "+a@3 ");
+        told(t, &rig, forbidden ? "+a@3 . " : ". +a@3 ");
         t_ok(t, mst_reflector_served(rig.reflector));
         fake_answer(next(t, &rig, "/api/v1/nodes?watch=1"), statuses[i], "not found");
         fake_answer(next(t, &rig, "/api/v1/nodes?resourceVersion=10"), statuses[i], "not found");
-        told(t, &rig, "-a#u1 ");
+        t_int(t, mst_reflector_count(rig.reflector), 1);
+        t_bool(t, mst_reflector_health_of(rig.reflector).forbidden, forbidden);
+        mst_reflector_discovered(rig.reflector, NULL);
+        t_ok(t, !mst_reflector_health_of(rig.reflector).forbidden);
         t_ok(t, !mst_reflector_served(rig.reflector));
-        next(t, &rig, "/api/v1/nodes?limit=500&resourceVersion=0");
+        mst_reflector_discovered(rig.reflector, "/api/v2/nodes");
+        next(t, &rig, "/api/v2/nodes?limit=500");
         rig_done(&rig);
     }
 }
@@ -587,12 +591,32 @@ static void test_reflector_free(struct mst_test *t)
     rig_done(&rig);
 }
 
-MST_TEST_MAIN(T(test_reflector_list_and_watch), T(test_reflector_pages),
-              T(test_reflector_continuation_expires), T(test_reflector_relist_tells_the_difference),
-              T(test_reflector_late_deletion), T(test_reflector_initial_stream),
-              T(test_reflector_initial_stream_refused), T(test_reflector_version_is_lost),
-              T(test_reflector_watch_failures), T(test_reflector_list_failures),
-              T(test_reflector_expiry_after_failures), T(test_reflector_retry_after),
-              T(test_reflector_cut_frame), T(test_reflector_optional),
-              T(test_reflector_bad_object_in_a_list), T(test_reflector_bad_object_that_was_good),
-              T(test_reflector_odd_events), T(test_reflector_free))
+static void test_reflector_lists_consistently(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig);
+    const struct mst_reflector_options options = plain(&rig);
+    rig.reflector = mst_reflector_new(&options);
+    for (int again = 0; again < 2; again++) {
+        struct mst_request_handle *h = next(t, &rig, "/api/v1/nodes");
+        t_text(t, h->path.p, "/api/v1/nodes?limit=500");
+        t_bool(t, mst_reflector_health_of(rig.reflector).relisting, again);
+        fake_body(h, NODE_LIST("10", "", NODE("a", "u1", "3")));
+        next(t, &rig, "/api/v1/nodes?watch=1");
+        t_ok(t, mst_reflector_health_of(rig.reflector).watching);
+        t_ok(t, !mst_reflector_health_of(rig.reflector).relisting);
+        mst_reflector_relist(rig.reflector);
+    }
+    rig_done(&rig);
+}
+
+MST_TEST_MAIN(T(test_reflector_lists_consistently), T(test_reflector_list_and_watch),
+              T(test_reflector_pages), T(test_reflector_continuation_expires),
+              T(test_reflector_relist_tells_the_difference), T(test_reflector_late_deletion),
+              T(test_reflector_initial_stream), T(test_reflector_initial_stream_refused),
+              T(test_reflector_version_is_lost), T(test_reflector_watch_failures),
+              T(test_reflector_list_failures), T(test_reflector_expiry_after_failures),
+              T(test_reflector_retry_after), T(test_reflector_cut_frame),
+              T(test_reflector_optional), T(test_reflector_bad_object_in_a_list),
+              T(test_reflector_bad_object_that_was_good), T(test_reflector_odd_events),
+              T(test_reflector_free))

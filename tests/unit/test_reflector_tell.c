@@ -33,7 +33,7 @@ struct world {
     uint64_t forgotten; /* versions up to this one cannot be watched from, or listed at */
     uint64_t cache;     /* lists are no older than this */
     bool calm;          /* no more changes or faults */
-    bool optional;      /* 403 and 404 mean that there is nothing */
+    bool optional;      /* a 404 counts as synced */
 
     /* the reply under way */
     struct mst_request_handle *request;
@@ -135,10 +135,8 @@ static void on_gone(void *ctx, const struct mst_object *object)
     struct told *told = &w->told[name % NAMES];
     t_ok(w->t, told->uid && told->uid == uid);
     const struct told real = at(w, name, now(w));
-    t_ok(w->t, real.uid != uid || w->optional); /* it is gone indeed */
+    t_ok(w->t, real.uid != uid); /* it is gone indeed */
     told->uid = 0;
-    if (w->optional)
-        told->version = 0;
     w->gones++;
 }
 

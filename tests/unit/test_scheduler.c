@@ -241,8 +241,57 @@ static void test_amounts(struct mst_test *t)
     rig_done(&rig);
 }
 
-MST_TEST_MAIN(T(test_follows_what_is_served), T(test_streams_by_gate),
-              T(test_waits_for_lists_and_lead), T(test_missing_lists_are_named),
-              T(test_events_name_the_profile), T(test_backlog), T(test_drains),
-              T(test_drains_at_once), T(test_dry_run_writes_nothing), T(test_looks_up_volumes),
-              T(test_overlays), T(test_amounts))
+static void test_no_attempt_on_stale_caches(struct mst_test *t)
+{
+    for (int dead = 0; dead < 2; dead++) {
+        struct rig rig;
+        t_case(t, dead ? "dead connection" : "takeover without a pod watch");
+        rig_init(&rig, NULL, false);
+        sync_all();
+        feed_of(MST_KIND_POD)->health.watching = dead;
+        mst_scheduler_lead(rig.scheduler);
+        if (dead)
+            mst_scheduler_resync(rig.scheduler);
+        apply(&rig, NODE POD("a"));
+        turn(&rig);
+        t_int(t, the_writer->pending, 0);
+        for (uint32_t i = 0; i < feeds.n; i++)
+            feeds.list[i]->health.relisting = false;
+        event_base_loop(rig.loop, EVLOOP_ONCE);
+        turn(&rig);
+        t_int(t, the_writer->pending, 1);
+        rig_done(&rig);
+    }
+}
+
+static void test_drain_ends_after_a_status_patch(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, NULL, false);
+    the_writer->other_pending = 1;
+    mst_scheduler_drain(rig.scheduler);
+    turn(&rig);
+    t_int(t, rig.drained, 0);
+    the_writer->other_pending = 0;
+    event_base_loop(rig.loop, EVLOOP_ONCE);
+    t_int(t, rig.drained, 1);
+    rig_done(&rig);
+}
+
+static void test_group_version_changes(struct mst_test *t)
+{
+    const struct mst_served_apis served = { .version[MST_KIND_POD_GROUP] = "v1alpha3" };
+    struct rig rig;
+    rig_init(&rig, NULL, false);
+    mst_scheduler_discovered(rig.scheduler, &served);
+    t_text(t, feed_of(MST_KIND_POD_GROUP)->path, "/apis/scheduling.k8s.io/v1alpha3/podgroups");
+    t_text(t, the_writer->options.versions[MST_KIND_POD_GROUP], "v1alpha3");
+    rig_done(&rig);
+}
+
+MST_TEST_MAIN(T(test_no_attempt_on_stale_caches), T(test_drain_ends_after_a_status_patch),
+              T(test_group_version_changes), T(test_follows_what_is_served),
+              T(test_streams_by_gate), T(test_waits_for_lists_and_lead),
+              T(test_missing_lists_are_named), T(test_events_name_the_profile), T(test_backlog),
+              T(test_drains), T(test_drains_at_once), T(test_dry_run_writes_nothing),
+              T(test_looks_up_volumes), T(test_overlays), T(test_amounts))

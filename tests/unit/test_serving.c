@@ -1,6 +1,8 @@
 /* The scheduler's port: what it says before, while and after the scheduler is there. */
 #include "daemon/serving.h"
 
+#include <semaphore.h>
+
 #include "https_client.h"
 #include "scheduler_rig.h"
 #include "tap.h"
@@ -8,6 +10,9 @@
 struct port {
     struct rig rig;
     struct mst_serving *serving;
+    struct mst_control *control;
+    struct event_base *wait_loop; /* runs while the test waits for a response */
+    sem_t abandoned;
     bool failed;
 };
 
@@ -27,14 +32,32 @@ static void on_failed(void *ctx, struct mst_str problem)
     p->failed = problem.n > 0;
 }
 
-static void port_init(struct port *p)
+static void ignore(void *ctx)
+{
+    (void)ctx;
+}
+
+static void on_abandon(void *ctx)
+{
+    sem_post(&((struct port *)ctx)->abandoned);
+}
+
+static void port_start(struct port *p, int64_t stall_ms)
 {
     struct mst_err err;
     struct mst_str paths[] = { MST_STR("/*") };
     *p = (struct port){ .failed = false };
     rig_init(&p->rig, NULL, false);
+    sem_init(&p->abandoned, 0, 0);
+    p->wait_loop = p->rig.loop;
+    p->control = mst_control_new(&(struct mst_control_options){ .main_loop = p->rig.loop,
+                                                                .stall_ms = stall_ms,
+                                                                .heartbeat = ignore,
+                                                                .released = ignore,
+                                                                .abandon = on_abandon,
+                                                                .ctx = p });
     const struct mst_serving_options options = {
-        .loop = p->rig.loop,
+        .control = p->control,
         .config = &p->rig.config,
         .flags = { .address = "127.0.0.1", .port = -1, .always_allow_paths = { paths, 1 } },
         .build = { "v", "c", "cc" },
@@ -44,11 +67,20 @@ static void port_init(struct port *p)
     };
     const mst_rc rc = mst_serving_new(&options, &p->serving, &err);
     mst_assert(rc == MST_OK);
+    mst_control_start(p->control);
+}
+
+static void port_init(struct port *p)
+{
+    port_start(p, 600000);
 }
 
 static void port_done(struct port *p)
 {
+    mst_control_stop(p->control);
     mst_serving_free(p->serving);
+    mst_control_free(p->control);
+    sem_destroy(&p->abandoned);
     rig_done(&p->rig);
 }
 
@@ -63,7 +95,7 @@ static void ask(struct mst_test *t, struct port *p, const char *method, const ch
                              .send = mst_buf_span(&request),
                              .answers = 1 };
     t_case(t, path);
-    test_client_run(&c, p->rig.loop);
+    test_client_run(&c, p->wait_loop);
     const struct mst_str got = mst_buf_span(&c.got);
     t_ok(t, memmem(got.p, got.n, status, strlen(status)));
     t_ok(t, memmem(got.p, got.n, text, strlen(text)));
@@ -93,9 +125,14 @@ static void test_with_the_scheduler(struct mst_test *t)
 {
     struct port p;
     port_init(&p);
-    mst_serving_show(p.serving, p.rig.scheduler, NULL);
+    mst_serving_show(p.serving, p.rig.scheduler);
     ask(t, &p, "GET", "/readyz", " 500 ", "[-]sched-handler-sync failed");
     sync_all();
+    feed_of(MST_KIND_POD_GROUP)->health.forbidden = true;
+    mst_serving_show(p.serving, p.rig.scheduler);
+    ask(t, &p, "GET", "/readyz/sched-handler-sync", " 500 ", "sync: PodGroup (forbidden)");
+    feed_of(MST_KIND_POD_GROUP)->health.forbidden = false;
+    mst_serving_show(p.serving, p.rig.scheduler);
     ask(t, &p, "GET", "/readyz", " 200 ", "ok");
     ask(t, &p, "GET", "/metrics", " 200 ", "scheduler_pending_pods{queue=\"active\"} 0");
     apply(&p.rig, "{kind: Pod, apiVersion: v1, metadata: {name: r, namespace: default, uid: r}, "
@@ -140,7 +177,7 @@ static void test_explains(struct mst_test *t)
 {
     struct port p;
     port_init(&p);
-    mst_serving_show(p.serving, p.rig.scheduler, NULL);
+    mst_serving_show(p.serving, p.rig.scheduler);
     ask(t, &p, "GET", "/debug/explain/a/b", " 200 ", "[|a|b|text|1]");
     ask(t, &p, "GET", "/debug/explain/pods/a/b?output=json", " 200 ", "[pods|a|b|json|1]");
     ask(t, &p, "GET", "/debug/explain/podgroups/a/b?output=text", " 200 ", "[podgroups|a|b|text");
@@ -162,7 +199,7 @@ static void test_nothing_is_served(struct mst_test *t)
     struct mst_err err;
     struct mst_serving *serving;
     rig_init(&rig, NULL, false);
-    const struct mst_serving_options options = { .loop = rig.loop, .config = &rig.config };
+    const struct mst_serving_options options = { .config = &rig.config };
     t_int(t, mst_serving_new(&options, &serving, &err), MST_OK);
     t_int(t, mst_serving_port(serving), 0);
     t_ok(t, mst_serving_stats(serving));
@@ -176,8 +213,9 @@ static void test_port_in_use(struct mst_test *t)
     struct mst_err err;
     struct mst_serving *second = NULL;
     port_init(&p);
+    mst_control_stop(p.control);
     const struct mst_serving_options options = {
-        .loop = p.rig.loop,
+        .control = p.control,
         .config = &p.rig.config,
         .flags = { .address = "127.0.0.1", .port = mst_serving_port(p.serving) },
     };
@@ -186,6 +224,27 @@ static void test_port_in_use(struct mst_test *t)
     port_done(&p);
 }
 
-MST_TEST_MAIN(T(test_before_the_scheduler), T(test_with_the_scheduler),
+static void test_probes_do_not_need_the_main_loop(struct mst_test *t)
+{
+    struct port p;
+    port_init(&p);
+    p.wait_loop = event_base_new();
+    ask(t, &p, "GET", "/livez?verbose", " 200 ", "[+]scheduling-loop ok");
+    ask(t, &p, "GET", "/readyz", " 500 ", "[-]sched-handler-sync failed");
+    event_base_free(p.wait_loop);
+    port_done(&p);
+}
+
+static void test_stalled_main_loop_fails_livez(struct mst_test *t)
+{
+    struct port p;
+    port_start(&p, 1);
+    sem_wait(&p.abandoned);
+    ask(t, &p, "GET", "/livez", " 500 ", "[-]scheduling-loop failed");
+    port_done(&p);
+}
+
+MST_TEST_MAIN(T(test_probes_do_not_need_the_main_loop), T(test_stalled_main_loop_fails_livez),
+              T(test_before_the_scheduler), T(test_with_the_scheduler),
               T(test_counts_of_every_component), T(test_explains), T(test_nothing_is_served),
               T(test_port_in_use))
