@@ -211,11 +211,6 @@ struct mst_cluster_event kind_event(mst_event_resource resource, uint32_t action
     return event;
 }
 
-void send(struct world *w, struct mst_cluster_event event)
-{
-    mst_queue_event(w->queue, &event, w->now);
-}
-
 uint32_t add(struct world *w, struct pod_spec spec)
 {
     uint32_t row = cluster_add(w, spec);

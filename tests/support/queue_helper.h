@@ -59,7 +59,11 @@ struct mst_cluster_event pod_event(mst_event_resource resource, uint32_t actions
 /* Something that helps pods of one kind (or KIND_ANY). */
 struct mst_cluster_event kind_event(mst_event_resource resource, uint32_t actions, int64_t kind);
 
-void send(struct world *w, struct mst_cluster_event event);
+/* Inline, because an exported `send` would replace libc's in every test program. */
+static inline void send(struct world *w, struct mst_cluster_event event)
+{
+    mst_queue_event(w->queue, &event, w->now);
+}
 
 /* As the engine does: cluster, queue, event. */
 uint32_t add(struct world *w, struct pod_spec spec);
