@@ -20,7 +20,8 @@ spec:
     spec:
       serviceAccountName: muster
       priorityClassName: system-cluster-critical
-      terminationGracePeriodSeconds: 20
+      # Up to 25 s for pending writes and 10 s to release the Lease.
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

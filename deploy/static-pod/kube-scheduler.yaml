@@ -9,6 +9,7 @@ metadata:
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
+  terminationGracePeriodSeconds: 40
   securityContext:
     seccompProfile: {type: RuntimeDefault}
   containers:

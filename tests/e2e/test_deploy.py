@@ -30,7 +30,8 @@ def add_crd(env, kind):
 def manifests_are_valid(env):
     env.namespace()
     deploy = os.path.join(env.root, "deploy")
-    for overlay in ("overlays/second-scheduler", "overlays/replace-kube-scheduler", "static-pod"):
+    for overlay in ("overlays/second-scheduler", "overlays/replace-kube-scheduler",
+                    "overlays/dedicated-nodes", "static-pod"):
         said = env.plane.kubectl("apply", "--dry-run=server", "--validate=strict", "-k",
                                  os.path.join(deploy, overlay))
         env.note(f"{overlay}: {len(said.splitlines())} objects")
@@ -77,6 +78,9 @@ def rights_suffice(env):
         env.wait_bound(4, "g-")
         procs.until("the refusal is told", 30,
                     lambda: env.group_condition("too-many")[0] == "False")
+        procs.until("a pod's status is patched and the Lease is renewed", 30, lambda: {
+            ("patch", "", "pods/status"), ("update", "coordination.k8s.io", "leases"),
+        } <= audit.used(env.plane.audit()), every=0.5)
         assert scheduler.get("/livez")[0] == 200 and scheduler.get("/readyz")[0] == 200
         assert scheduler.get("/metrics")[0] in (401, 403), "anybody may read /metrics"
         status, text = scheduler.get("/metrics", token=env.plane.token)
@@ -124,3 +128,39 @@ def replaces_kube_scheduler(env):
     finally:
         real.stop()
         env.deploy("second-scheduler")
+
+
+@test("with overlay dedicated-nodes, muster and kube-scheduler never share a node")
+def dedicated_nodes(env):
+    env.namespace()
+    env.deploy("dedicated-nodes")
+    try:
+        env.plane.kubectl("label", "node", "node-0", "scheduler=muster")
+        env.plane.kubectl("taint", "node", "node-0", "scheduler=muster:NoSchedule")
+        env.gang("g", 4, tolerations=[{"key": "scheduler", "value": "muster"}])
+        for i in range(10):
+            env.pod(f"other-{i}", schedulerName="default-scheduler")
+        env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
+        env.plane.scheduler.start()
+        with env.scheduler():
+            env.wait_bound(14)
+        assert {p["spec"]["nodeName"] for p in env.bound("g-")} == {"node-0"}
+        assert "node-0" not in {p["spec"]["nodeName"] for p in env.bound("other-")}
+    finally:
+        env.plane.scheduler.stop()
+        env.api.patch("/api/v1/nodes/node-0", {"metadata": {"labels": {"scheduler": None}},
+                                               "spec": {"taints": None}})
+        env.deploy("second-scheduler")
+
+
+@test("grace periods cover the drain and the release of the Lease")
+def grace_periods(env):
+    def number(path, pattern):
+        with open(os.path.join(env.root, path)) as f:
+            return int(re.search(pattern + r"(\d+)", f.read()).group(1))
+    renew_deadline = 10
+    needed = number("src/daemon/process.c", "DRAIN_S = ") + renew_deadline
+    for path in ("base/deployment.yaml", "static-pod/kube-scheduler.yaml",
+                 "systemd/muster-scheduler.service"):
+        grace = number("deploy/" + path, "(?:terminationGracePeriodSeconds: |TimeoutStopSec=)")
+        assert grace > needed, f"{path}: {grace} s, but shutdown can take {needed} s"

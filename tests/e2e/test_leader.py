@@ -1,14 +1,15 @@
 """Two instances: one schedules, the other takes over."""
+import itertools
 import threading
 import time
 
 from harness import audit, procs
+from harness.env import LEASE
 from harness.proxy import FaultProxy
 from harness.tap import test
 
 QUICK = ("--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s",
          "--leader-elect-retry-period=1s")
-LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/muster"
 
 
 def holder(env):
@@ -30,14 +31,13 @@ def pair(env, **options):
 @test("SIGKILL of the leader in the middle of a gang: the second instance completes it")
 def leader_is_killed(env):
     env.namespace()
-    slow, seen = {"on": True}, []
+    slow, seen = {"on": True}, itertools.count()
 
     def rule(method, path):
-        """The n-th bind takes n tenths of a second, so that they are done one after the other."""
+        """Only the first bindings succeed, so the kill always lands in the middle of the gang."""
         if not slow["on"] or not path.split("?")[0].endswith("/binding"):
             return None
-        seen.append(path)
-        return {"delay": 0.1 * len(seen)}
+        return {"status": 503} if next(seen) >= 3 else None
     proxy = FaultProxy(env.plane, rule)
     env.proxies.append(proxy)
     first, _ = pair(env, server=f"https://127.0.0.1:{proxy.port}")
@@ -146,11 +146,12 @@ def metrics_of_every_component(env):
         env.pod(f"m-{i}", cpu="250m")
     env.wait_bound(5, "m-")
     page = lambda one, path="/metrics": one.get(path, token=env.plane.token)[1]
-    procs.until("the bindings are counted", 10, lambda: first.gauges("rest_client_requests_total"))
-    answers = first.gauges("rest_client_requests_total")
     host = env.plane.server.split("//")[1]
-    posted = answers.get(f'{{code="201",host="{host}",method="POST"}}', 0)
-    assert posted >= 5, answers
+    posted = f'{{code="201",host="{host}",method="POST"}}'
+    procs.until("the bindings are counted", 10,
+                lambda: (first.gauges("rest_client_requests_total") or {}).get(posted, 0) >= 5)
+    answers = first.gauges("rest_client_requests_total")
+    env.check_idle()  # the watch has delivered the bindings, which /metrics/resources shows
     assert not [labels for labels in answers if "code=\"5" in labels or "<error>" in labels], answers
     assert 'leader_election_master_status{name="muster"} 1\n' in page(first)
     assert 'leader_election_master_status{name="muster"} 0\n' in page(second)

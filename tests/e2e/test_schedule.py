@@ -111,7 +111,7 @@ def gang_preempts(env):
         env.wait_bound(4, "high-", 60)
         left = len(env.pods("low-"))
         assert left == 6, f"{10 - left} pods were evicted, 4 had to go"
-        assert env.events("Preempted", "low-"), "no event tells the victims why"
+        procs.until("the victims have an event", 20, lambda: env.events("Preempted", "low-"))
     env.check_binds()
     env.check_room()
 

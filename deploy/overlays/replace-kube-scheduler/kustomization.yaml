@@ -2,6 +2,9 @@
 #
 # It takes part in the election for kube-scheduler's own Lease, so at any time one of them
 # schedules, never both. README.md says how to hand over, and back.
+#
+# kube-scheduler must run with --feature-gates=GenericWorkload=true. It can win the Lease whenever
+# muster restarts, and without the gate it binds gangs in part.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: kube-system

@@ -11,6 +11,7 @@ from .scheduler import Scheduler
 
 NODES, CPU = 10, 4
 PODS = "/api/v1/namespaces/{}/pods"
+LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/muster"
 SCHEDULER = "muster"  # spec.schedulerName, as overlays/second-scheduler has it
 
 
@@ -27,6 +28,8 @@ class Env:
         self.api = self.plane.api
         self.hollow = None
         self.configuration = None
+        self.audit_start = 0
+        self.rounds = self.seed = None  # of the failover campaign
 
     def start(self):
         self.plane.start()
@@ -54,6 +57,7 @@ class Env:
 
     def namespace(self):
         self.count += 1
+        self.audit_start = len(self.plane.audit())
         self.ns = f"t{self.count}"
         self.api.create("/api/v1/namespaces", {"metadata": {"name": self.ns}})
         return self.ns
@@ -87,6 +91,8 @@ class Env:
         for proxy in self.proxies:
             proxy.stop()
         self.schedulers, self.proxies = [], []
+        # A killed leader leaves its Lease, and the next test would wait for it to expire.
+        self.api.patiently(60, self.api.delete, LEASE)
         if not self.ns:
             return
         for path in (f"/apis/batch/v1/namespaces/{self.ns}/jobs",
@@ -203,7 +209,7 @@ class Env:
 
     def check_permissions(self):
         """Nothing that the scheduler asked for was forbidden, so the roles of deploy/ do."""
-        forbidden = audit.forbidden(self.plane.audit())
+        forbidden = audit.forbidden(self.plane.audit()[self.audit_start:])
         assert not forbidden, f"forbidden by the roles of deploy/: {sorted(forbidden)}"
 
 

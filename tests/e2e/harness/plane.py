@@ -8,6 +8,7 @@ import json
 import os
 import secrets
 import signal
+import sys
 import time
 
 from . import procs
@@ -122,9 +123,18 @@ class Plane:
                                                    ca=self.path("ca.crt"), user=user))
 
     def start(self, controllers=True):
-        self.etcd.start()
-        self.apiserver.start()
-        self.wait_ready()
+        """Start-up is tried twice: on a busy machine the API server's start-up hooks time out."""
+        for last in (False, True):
+            self.etcd.start()
+            self.apiserver.start()
+            try:
+                self.wait_ready()
+                break
+            except (RuntimeError, AssertionError) as error:
+                self.stop()
+                if last:
+                    raise
+                print(f"# control plane start-up failed, retrying: {error!r}", file=sys.stderr)
         if controllers:
             self.controllers.start()
         return self

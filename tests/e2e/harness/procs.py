@@ -6,6 +6,7 @@ is left when the pipe closes, so that even a harness that was killed leaves noth
 """
 import atexit
 import os
+import random
 import signal
 import socket
 import subprocess
@@ -33,11 +34,16 @@ _ports = set()
 
 
 def free_port():
-    """A port of the loopback interface that nobody listens on and that was not given out before."""
+    """An unused loopback port below Linux's ephemeral range.
+
+    An ephemeral port could be taken by any outgoing connection before its server (re)starts."""
     while True:
+        port = random.randrange(12000, 32000)
         with socket.socket() as s:
-            s.bind(("127.0.0.1", 0))
-            port = s.getsockname()[1]
+            try:
+                s.bind(("127.0.0.1", port))
+            except OSError:
+                continue
         with _lock:
             if port not in _ports:
                 _ports.add(port)

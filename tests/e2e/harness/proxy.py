@@ -25,6 +25,7 @@ class CutProxy:
         self.listener = socket.create_server(("127.0.0.1", 0), backlog=128)
         self.port = self.listener.getsockname()[1]
         self.pairs, self.lock, self.cuts = set(), threading.Lock(), 0
+        self.hung = set()
         self.stopping = threading.Event()
         threading.Thread(target=self._accept, daemon=True).start()
         if every:
@@ -54,7 +55,8 @@ class CutProxy:
                     data = one.recv(65536)
                     if not data:
                         return
-                    (far if one is near else near).sendall(data)
+                    if pair not in self.hung:
+                        (far if one is near else near).sendall(data)
         except (OSError, ValueError):
             pass
         finally:
@@ -62,6 +64,11 @@ class CutProxy:
                 self.pairs.discard(pair)
             near.close()
             far.close()
+
+    def hang(self):
+        """Current connections stay open but discard their data; new ones work."""
+        with self.lock:
+            self.hung = set(self.pairs)
 
     def cut(self):
         with self.lock:

@@ -21,7 +21,7 @@ MEMORY_MB = 64  # a cluster of ten nodes takes some 20
 class Scheduler:
     """One instance. With `supervised` it is started again when it ends, as a kubelet would."""
 
-    def __init__(self, env, name, server=None, flags=(), supervised=True):
+    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None):
         self.env, self.name, self.supervised = env, name, supervised
         self.directory = os.path.join(env.plane.directory, "schedulers", name)
         os.makedirs(self.directory, exist_ok=True)
@@ -32,8 +32,11 @@ class Scheduler:
         kubeconfig = env.plane.write_kubeconfig(os.path.join(self.directory, "kubeconfig"),
                                                 f"tokenFile: {token}", server)
         config = os.path.join(self.directory, "scheduler.yaml")
+        text = env.configuration
+        if qps:
+            text = re.sub(r"qps: \d+\n  burst: \d+", f"qps: {qps}\n  burst: 1", text)
         with open(config, "w") as f:
-            f.write(env.configuration.replace(
+            f.write(text.replace(
                 "clientConnection:\n", f"clientConnection:\n  kubeconfig: {kubeconfig}\n", 1))
         self.program = procs.Program(name, [
             *env.command, "--config", config, "--bind-address", "127.0.0.1",
@@ -41,12 +44,13 @@ class Scheduler:
             "--authentication-kubeconfig", kubeconfig, "--authorization-kubeconfig", kubeconfig,
             "-v", "2", *flags], os.path.join(self.directory, "log"))
         self.stopping = threading.Event()
+        self.supervisor = threading.Thread(target=self._supervise, daemon=True)
         self.exits, self.memory_mb = [], 0
 
     def start(self, wait=True):
         self.program.start()
         if self.supervised:
-            threading.Thread(target=self._supervise, daemon=True).start()
+            self.supervisor.start()
         if wait:
             procs.until(f"{self.name} is ready\n{self.program.tail()}", 60, self.is_ready)
         return self
@@ -57,6 +61,19 @@ class Scheduler:
             if not self.program.alive and not self.stopping.is_set():
                 self.exits.append(self.program.process.returncode)
                 self.program.start()
+
+    def _unsupervise(self):
+        """Waits for a restart in progress, whose process would otherwise outlive the test."""
+        self.stopping.set()
+        if self.supervisor.is_alive():
+            self.supervisor.join()
+
+    def logged(self, text):
+        with open(self.program.log, errors="replace") as f:
+            return text in f.read()
+
+    def wait_logged(self, text, seconds=30):
+        procs.until(f"{self.name} logs {text!r}", seconds, lambda: self.logged(text), every=0.05)
 
     def measure(self):
         """Keeps the most memory that it had so far."""
@@ -104,7 +121,7 @@ class Scheduler:
             connection.close()
 
     def stop(self, grace=15):
-        self.stopping.set()
+        self._unsupervise()
         self.measure()
         if self.program.process is None:
             return None
@@ -113,6 +130,6 @@ class Scheduler:
 
     def kill(self):
         """As when the machine goes: no lease is given back, nothing is finished. For good."""
-        self.stopping.set()
+        self._unsupervise()
         self.measure()
         self.program.kill()

@@ -41,29 +41,23 @@ def say(out, env, name, seconds, error):
             print(f"#   {line}", file=out)
 
 
-def run(tests, env, tries=1, out=sys.stdout):
-    """Runs them in order, prints TAP, and at the end "N passed, N failed". True: all passed.
-
-    A test that fails is run again, up to `tries` times, on a cleaned cluster: a busy machine makes real
-    servers late. What failed before a pass is printed, too."""
-    passed = failed = 0
+def run(tests, env, out=sys.stdout):
+    """Runs each test once and prints TAP, then the totals. True if some passed and none failed."""
+    passed = failed = skips = 0
     print(f"1..{len(tests)}", file=out, flush=True)
     for number, (text, function) in enumerate(tests, 1):
-        for left in reversed(range(tries)):
-            env.notes = []
-            error, skipped, seconds = attempt(function, env)
-            if error and left:
-                print(f"# {function.__name__} failed and is run again", file=out)
-                say(out, env, function.__name__, seconds, error)
-                out.flush()
-                env.clean()
-                continue
-            break
-        passed, failed = passed + (error is None), failed + (error is not None)
+        env.notes = []
+        error, skipped, seconds = attempt(function, env)
+        if error is not None:
+            failed += 1
+        elif skipped is not None:
+            skips += 1
+        else:
+            passed += 1
         skip = f" # SKIP {skipped}" if skipped else ""
         print(f"{'ok' if error is None else 'not ok'} {number} - {text}{skip}", file=out)
         say(out, env, function.__name__, seconds, error)
         out.flush()
         env.clean()
-    print(f"{passed} passed, {failed} failed", file=out, flush=True)
+    print(f"{passed} passed, {failed} failed, {skips} skipped", file=out, flush=True)
     return failed == 0 and passed > 0
