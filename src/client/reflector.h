@@ -62,6 +62,7 @@ struct mst_reflector_health {
     bool relisting; /* mst_reflector_relist has not finished */
     bool watching;  /* a watch request is in flight */
 };
+/* The current state, for readiness and for deciding whether the cache can be trusted. */
 struct mst_reflector_health mst_reflector_health_of(const struct mst_reflector *reflector);
 /* Abandons the request in flight and lists the newest state. Not from the reflector's callbacks. */
 void mst_reflector_relist(struct mst_reflector *reflector);
