@@ -6,7 +6,7 @@ JOBS   ?= $(shell nproc 2>/dev/null || echo 2)
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: run test e2e package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: run test e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and show it at work (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster tools/tour
@@ -21,6 +21,12 @@ test: deps-build deps-tests ## build with every assertion on, run all tests
 
 e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run
+
+failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
+
+alerts: deps-tests ## test the Prometheus alert rules with promtool
+	@tests/alerts/run
 
 package: release deps-package ## make the Debian package
 	@cd $(BUILD)/release && cpack -G DEB

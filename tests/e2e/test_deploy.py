@@ -5,8 +5,9 @@ import os
 import re
 
 from harness import audit, procs
+from harness.proxy import FaultProxy
 from harness.scheduler import USER
-from harness.tap import test
+from harness.tap import Skip, test
 
 KNOWN = re.compile(r"\b(scheduler_[a-z_]+)")
 SUFFIX = re.compile(r"_(bucket|sum|count)$")
@@ -164,3 +165,25 @@ def grace_periods(env):
                  "systemd/muster-scheduler.service"):
         grace = number("deploy/" + path, "(?:terminationGracePeriodSeconds: |TimeoutStopSec=)")
         assert grace > needed, f"{path}: {grace} s, but shutdown can take {needed} s"
+
+
+@test("the series that tests/alerts feeds to promtool are exported by a real leader")
+def alert_series(env):
+    if env.stand_in:
+        raise Skip("includes muster's own metrics")
+    env.namespace()
+    with open(os.path.join(env.root, "tests", "alerts", "series.json")) as f:
+        wanted = set(json.load(f).values())
+    proxy = FaultProxy(env.plane, lambda method, path:
+                       {"status": 403} if path.endswith("/denied/binding") else None)
+    env.proxies.append(proxy)
+    with env.scheduler(server=f"https://127.0.0.1:{proxy.port}") as scheduler:
+        env.gang("fits", 2)
+        env.gang("too-large", 2, cpu="5")
+        env.pod("denied")
+
+        def exported():
+            page = scheduler.get("/metrics", token=env.plane.token)[1]
+            wanted.difference_update(line.rpartition(" ")[0] for line in page.splitlines())
+            return not wanted
+        procs.until(wanted, 15, exported, every=0.5)

@@ -105,7 +105,7 @@ def safety_large_preemption(env):
         big.plane.stop()
 
 
-@test("a standby replaces its half-dead connections and does not schedule from stale caches")
+@test("a standby replaces its half-dead connections, catches up and takes over")
 def safety_half_dead_connection(env):
     begin(env)
     first = env.add_scheduler(flags=QUICK, supervised=False)

@@ -1,3 +1,4 @@
+# Tested by `make alerts`. A standby also exports queue gauges; `unless on (instance) ...` drops them.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -12,17 +13,25 @@ spec:
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: No instance of muster answers
-        description: Pods of its schedulerName stay pending. Look at the pods of deployment muster in kube-system.
+        summary: No muster instance can be scraped
+        description: New pods stay pending. Check the pods of Deployment muster in kube-system.
+    - alert: MusterNoLeader
+      expr: max(leader_election_master_status{job="muster-metrics"}) == 0
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: No muster instance holds the Lease
+        description: Check /readyz and the holder of the Lease. If kube-scheduler holds it, restart kube-scheduler.
     - alert: MusterNotScheduling
       expr: >-
-        sum(scheduler_pending_pods{job="muster-metrics", queue="active"}) > 0
-        and sum(rate(scheduler_schedule_attempts_total{job="muster-metrics"}[5m])) == 0
+        sum(scheduler_pending_pods{job="muster-metrics", queue="active"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+        unless sum(rate(scheduler_schedule_attempts_total{job="muster-metrics"}[5m])) > 0
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Pods are ready to be tried and none is
-        description: No leader, or a leader that is stuck. See /readyz and the Lease in kube-system.
+        summary: Pods are queued but the leader makes no attempts
+        description: Check the leader's /readyz, and its log for failing lists or writes.
     - alert: MusterErrors
       expr: >-
         sum(rate(scheduler_schedule_attempts_total{job="muster-metrics", result="error"}[10m]))
@@ -30,16 +39,44 @@ spec:
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: More than one in twenty attempts ends in an error
-        description: An error is not a refusal; the log and the pods' conditions (SchedulerError) name it.
+        summary: Over 5% of scheduling attempts end in an error
+        description: The log and the PodScheduled conditions with reason SchedulerError give the cause.
+    - alert: MusterGangPartiallyBound
+      expr: >-
+        sum(muster_gangs_below_min_count{job="muster-metrics"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: A gang holds nodes with fewer than minCount members
+        description: Find it with `kubectl muster status`, and check the events of its PodGroup.
     - alert: MusterGangsPending
       expr: >-
-        sum(scheduler_queued_entities{job="muster-metrics", type="podgroup", queue="unschedulable"}) > 0
+        sum(scheduler_queued_entities{job="muster-metrics", type="podgroup", queue=~"active|backoff|unschedulable"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
       for: 1h
       labels: {severity: info}
       annotations:
-        summary: Gangs have been waiting for room for an hour
-        description: "`kubectl muster explain podgroup/NAME` says what each of them lacks."
+        summary: Pod groups have been pending for an hour
+        description: Run `kubectl muster explain podgroup/NAME` to see what each one lacks.
+    - alert: MusterSlowGroupAttempts
+      expr: >-
+        histogram_quantile(0.99, sum by (le) (rate(
+        scheduler_podgroup_scheduling_attempt_duration_seconds_bucket{job="muster-metrics"}[10m]))) > 1
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: The P99 of pod group attempts exceeds 1 s
+        description: Other pods wait during these attempts. Check for CPU throttling and very large pending groups.
+    - alert: MusterFailedAttemptStorm
+      expr: >-
+        sum(rate(scheduler_podgroup_schedule_attempts_total{job="muster-metrics", result=~"unschedulable|error"}[5m]))
+        > 0.9 * sum(rate(scheduler_podgroup_schedule_attempts_total{job="muster-metrics"}[5m])) > 10
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: Over 10 pod group attempts per second fail, and few succeed
+        description: scheduler_queue_incoming_entities_total shows which event requeues the groups.
     - alert: MusterSlowBinding
       expr: >-
         histogram_quantile(0.99, sum by (le) (rate(
@@ -47,11 +84,23 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: Binding takes long
-        description: The API server is slow, or answers 429. Look at its latency and at priority and fairness. (Buckets end at 0.2 s.)
-    - alert: MusterPreemptsALot
-      expr: sum(increase(scheduler_workload_preemption_attempts_total{job="muster-metrics"}[1h])) > 100
+        summary: The P99 of bindings exceeds 0.2 s, the last bucket
+        description: Check API server latency, API Priority and Fairness, and clientConnection.qps.
+    - alert: MusterBindingThroughputLow
+      expr: >-
+        (sum(rate(scheduler_schedule_attempts_total{job="muster-metrics", result="scheduled"}[30m])) or vector(0))
+        < 0.5 * (sum(rate(scheduler_schedule_attempts_total{job="muster-metrics", result="scheduled"}[30m] offset 1d)) > 0.1)
+        and sum((scheduler_pending_pods{job="muster-metrics", queue="active"}
+        or scheduler_goroutines{job="muster-metrics", operation="binding"})
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+      for: 30m
       labels: {severity: warning}
       annotations:
-        summary: Gangs keep evicting others
-        description: Priorities may be too fine, or the cluster too small for what it is asked.
+        summary: The binding rate is under half of yesterday's despite a backlog
+        description: Check API server latency, admission webhooks and the duration of scheduling attempts.
+    - alert: MusterPreemptsALot
+      expr: sum(increase(scheduler_workload_preemption_victims_sum{job="muster-metrics"}[1h])) > 100
+      labels: {severity: warning}
+      annotations:
+        summary: Pod groups preempted over 100 pods in an hour
+        description: There may be too many priority levels, or too little capacity.
