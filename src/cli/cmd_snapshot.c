@@ -43,17 +43,19 @@ static struct mst_str api_version(const struct mst_value *list)
 static void write_object(struct printing *p, const struct mst_value *list,
                          const struct mst_value *item, struct mst_json_writer *w)
 {
+    /* Items of a generic List, as proxies and mock servers return, carry their own type. */
+    const struct mst_value *typed = item_kind(item).n && api_version(item).n ? item : list;
     struct mst_doc *doc = mst_doc_of(&p->arena, item);
     mst_doc_remove(doc, "apiVersion");
     mst_doc_remove(doc, "kind");
     mst_redact_noise(doc);
     if (p->redact)
-        mst_redact(doc, api_version(list), item_kind(list));
+        mst_redact(doc, api_version(typed), item_kind(typed));
     mst_jw_object_begin(w);
     mst_jw_key(w, "apiVersion");
-    mst_jw_str(w, api_version(list));
+    mst_jw_str(w, api_version(typed));
     mst_jw_key(w, "kind");
-    mst_jw_str(w, item_kind(list));
+    mst_jw_str(w, item_kind(typed));
     for (const struct mst_doc *member = doc->first; member; member = member->next) {
         mst_jw_key_str(w, member->key);
         mst_doc_write(member, w);

@@ -11,6 +11,7 @@ What is odd is chosen by the prefix of the server's address, so that one server 
     /denied     nodes are forbidden
     /guest      groups and priority classes are forbidden
     /busy       every first question is answered with 503
+    /generic    lists of kind List, whose items carry their type
     /html       no API server at all
 """
 import http.server
@@ -63,6 +64,9 @@ def answer(objects, prefix, path, query):
             page["apiVersion"] = "/".join(path.split("/")[2:-1])
     if prefix == "old" and groups:
         page["apiVersion"] = "scheduling.k8s.io/v1alpha3"
+    if prefix == "generic":
+        own = {"apiVersion": page["apiVersion"], "kind": page["kind"].removesuffix("List")}
+        page.update(apiVersion="v1", kind="List", items=[own | item for item in page["items"]])
     if start + size < len(items):
         page["metadata"]["continue"] = str(start + size)
     return 200, page
