@@ -68,6 +68,14 @@ static const char *hint(const struct loader *l)
         return "; this line is indented with a tab, and YAML allows only spaces";
     if (memmem(p, (size_t)(end - p), "{{", 2) || memmem(p, (size_t)(end - p), "{%", 2))
         return "; this looks like a template: render it first, for example with \"helm template\"";
+    if (mst_str_has_prefix((struct mst_str){ p, (size_t)(end - p) }, "```"))
+        return "; remove the Markdown code fence";
+    if (end - p > 1 && memchr(p, '\r', (size_t)(end - p - 1)))
+        return "; lines must end in LF or CRLF, not in CR alone";
+    if (mst_str_has_prefix(l->text, "//"))
+        return "; neither JSON nor YAML has // comments";
+    if (memmem(l->text.p, (size_t)(end - l->text.p), "\xC2\xA0", 2))
+        return "; a no-break space (U+00A0) in or above this line may be meant as a space";
     return "";
 }
 

@@ -49,6 +49,14 @@ yaml_pod '{{ .Release.Name }}' >value.yaml
 { echo '{{- if .Values.on }}' && yaml_pod a; } >guard.yaml
 simulated 2 'render it first' value.yaml
 simulated 2 'render it first' guard.yaml
+{ echo '```yaml' && yaml_pod a; } >fenced.yaml
+simulated 2 'Markdown code fence' fenced.yaml
+tr '\n' '\r' <two.yaml >cr.yaml
+simulated 2 'not in CR alone' cr.yaml
+{ echo '// pods' && json_pod a | sed 's/:/: /'; } >comment.json
+simulated 2 '// comments' comment.json
+yaml_pod a | sed '1s/ /\xc2\xa0/' >pasted.yaml
+simulated 2 'no-break space' pasted.yaml
 mkdir overlay chart
 echo 'resources: [../two.yaml]' >overlay/kustomization.yaml
 simulated 2 'pipe "kubectl kustomize DIR" into "-f -"' overlay
@@ -107,6 +115,11 @@ contexts: [{name: c, context: {cluster: c}}]
 clusters: [{name: c, cluster: {server: "http://127.0.0.1:$port"}}]
 EOF
 expect 0 'kind: Node' snapshot --kubeconfig anonymous
+expect 0 allocatable snapshot --redact --kubeconfig anonymous
+mv out typed.yaml
+iconv -f UTF-16 -t UTF-8 anonymous | sed "s,:$port,&/generic," >generic
+expect 0 allocatable snapshot --redact --kubeconfig generic
+check 'generic lists give the same snapshot' cmp -s out typed.yaml
 
 # Sanitizers reserve more address space than any useful limit.
 if ! grep -qa '__[at]san_init' "$MUSTER"; then
