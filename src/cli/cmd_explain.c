@@ -9,6 +9,7 @@
 #include "base/sort.h"
 #include "cli/report.h"
 #include "cli/setup.h"
+#include "cluster/tree.h"
 #include "view/explain_print.h"
 #include "view/table.h"
 
@@ -36,9 +37,15 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
     static const struct {
         const char *prefix;
         mst_entity_kind kind;
-    } kinds[] = { { "pod/", MST_ENTITY_POD },         { "pods/", MST_ENTITY_POD },
-                  { "po/", MST_ENTITY_POD },          { "podgroup/", MST_ENTITY_GROUP },
-                  { "podgroups/", MST_ENTITY_GROUP }, { "pg/", MST_ENTITY_GROUP } };
+    } kinds[] = { { "pod/", MST_ENTITY_POD },
+                  { "pods/", MST_ENTITY_POD },
+                  { "po/", MST_ENTITY_POD },
+                  { "podgroup/", MST_ENTITY_GROUP },
+                  { "podgroups/", MST_ENTITY_GROUP },
+                  { "pg/", MST_ENTITY_GROUP },
+                  { "compositepodgroup/", MST_ENTITY_COMPOSITE },
+                  { "compositepodgroups/", MST_ENTITY_COMPOSITE },
+                  { "cpg/", MST_ENTITY_COMPOSITE } };
     const char *ns = mst_args_text(args, "namespace", NULL);
     out->ns = ns ? mst_str_of(ns) : context_ns.n ? context_ns : MST_STR("default");
     out->any = args->words.n == 0;
@@ -63,7 +70,7 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
     mst_usage_error(
         args->command,
         "invalid argument \"%.*s\"; allowed: pod/NAME, podgroup/NAME, pod/NAMESPACE/NAME,"
-        " podgroup/NAMESPACE/NAME",
+        " podgroup/NAMESPACE/NAME, cpg/NAME, cpg/NAMESPACE/NAME",
         MST_ARG(word));
     return false;
 }
@@ -121,6 +128,21 @@ static bool is_target(const struct explaining *x, mst_entity_kind kind, mst_sym 
            mst_str_eq(name, x->target.name);
 }
 
+/* True if the group is the target, or belongs to the same tree. */
+static bool in_target(const struct explaining *x, uint32_t group)
+{
+    const struct mst_cluster *c = mst_engine_cluster(x->run.engine);
+    const struct mst_group_row *g = &c->groups.v[group];
+    if (x->target.any)
+        return is_target(x, mst_group_ref(c, group).kind, g->ns, g->name);
+    if (x->target.kind == MST_ENTITY_POD || !mst_str_eq(mst_sym_str(c->syms, g->ns), x->target.ns))
+        return false;
+    const uint32_t target = x->target.kind == MST_ENTITY_COMPOSITE
+                                ? mst_cluster_composite(c, g->ns, x->target.name)
+                                : mst_cluster_group(c, g->ns, x->target.name);
+    return target != MST_ROW_NONE && mst_group_root(c, target) == mst_group_root(c, group);
+}
+
 static void explain_one(struct explaining *x, struct mst_ref entity)
 {
     struct mst_arena arena = { 0 };
@@ -151,12 +173,14 @@ static void explain_all(struct explaining *x)
     const struct mst_cluster *cluster = mst_engine_cluster(x->run.engine);
     for (uint32_t row = 0; row < cluster->groups.n; row++) {
         const struct mst_group_row *group = &cluster->groups.v[row];
-        bool pending = false;
-        for (uint32_t p = group->first_pod; group->live && p != MST_ROW_NONE;
-             p = cluster->pods.v[p].group_next)
-            pending |= waits(&cluster->pods.v[p]);
-        if (!group->live || !is_target(x, MST_ENTITY_GROUP, group->ns, group->name))
+        if (!group->live || mst_group_root(cluster, row) != row || !in_target(x, row))
             continue;
+        if (x->target.any && group->composite && group->tree.root == MST_ROW_NONE)
+            continue; /* its PodGroups are explained */
+        bool pending = false;
+        for (uint32_t p = mst_tree_first_pod(cluster, row); p != MST_ROW_NONE;
+             p = mst_tree_next_pod(cluster, row, p))
+            pending |= waits(&cluster->pods.v[p]);
         if (pending || (!x->target.any && group->known))
             explain_one(x, mst_group_ref(cluster, row));
         x->pending += pending;
@@ -229,8 +253,7 @@ static void score_all(struct explaining *x)
         if (!waits(pod))
             continue;
         bool wanted = is_target(x, MST_ENTITY_POD, pod->ns, pod->name) ||
-                      (in_group &&
-                       is_target(x, MST_ENTITY_GROUP, pod->ns, cluster->groups.v[pod->group].name));
+                      (in_group && in_target(x, pod->group));
         if (wanted)
             mst_vec_push(&pods, keyed_of(x, &arena, row));
     }
@@ -272,8 +295,7 @@ static void preempt_held(struct explaining *x, bool incomplete)
         if (!waits(pod))
             continue;
         mst_store store = mst_queue_store_of(mst_engine_queue(x->run.engine), row, &gated);
-        bool of_group = pod->group != MST_ROW_NONE &&
-                        is_target(x, MST_ENTITY_GROUP, pod->ns, cluster->groups.v[pod->group].name);
+        bool of_group = pod->group != MST_ROW_NONE && in_target(x, pod->group);
         if ((store == MST_STORE_INCOMPLETE) == incomplete && (incomplete || gated) &&
             (of_group || is_target(x, MST_ENTITY_POD, pod->ns, pod->name)))
             mst_vec_push(&pods, keyed_of(x, &arena, row));
@@ -296,7 +318,8 @@ static void preempt_all(struct explaining *x)
     uint32_t n = mst_queue_ready(mst_engine_queue(x->run.engine), &arena, &list);
     for (uint32_t i = 0; i < n; i++) {
         const struct mst_entity_meta meta = mst_ref_meta(cluster, list[i]);
-        if (is_target(x, list[i].kind, meta.ns, meta.name))
+        if (mst_ref_is_group(list[i]) ? in_target(x, list[i].row)
+                                      : is_target(x, list[i].kind, meta.ns, meta.name))
             preempt_one(x, list[i]);
     }
     mst_arena_done(&arena);
@@ -383,7 +406,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_explain = {
     .name = "explain",
     .summary = "why a pod or a group is pending, and what would change that",
-    .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME] [flags]",
+    .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME] [flags]",
     .about =
         "Reads the cluster of the kubeconfig, or with -f manifests and snapshots instead, or with\n"
         "-f and --kubeconfig or --context both: what if? Nothing is written to the cluster.\n"
@@ -392,7 +415,8 @@ const struct mst_command mst_command_explain = {
         "still pending against what is really free: which nodes refuse for which reason, how\n"
         "many members fit, and the smallest change that would make it fit. Without a target\n"
         "everything that is pending is explained: in the context's namespace, or -A in all of\n"
-        "them. NAME may be NAMESPACE/NAME.\n"
+        "them. NAME may be NAMESPACE/NAME. Any group of a tree (cpg is CompositePodGroup)\n"
+        "stands for the whole tree; the output names the child that fails.\n"
         "\n"
         "Exit code 0: nothing (of it) is pending. 3: something is. 2: bad input. 1: the cluster\n"
         "does not answer, or does not allow it.",

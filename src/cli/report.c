@@ -6,6 +6,7 @@
 #include "cli/report.h"
 
 #include "cli/report_internal.h"
+#include "cluster/tree.h"
 #include "manifest/show.h"
 #include "view/explain_print.h"
 #include "view/output.h"
@@ -35,7 +36,11 @@ void mst_report_span(int64_t ns, struct mst_buf *out)
 
 struct mst_str mst_report_short(struct mst_str reason)
 {
-    static const char mark[] = "first placement status: ";
+    static const char mark[] = "first placement status: ", child_mark[] = "; child ";
+    const char *child =
+        reason.n ? memmem(reason.p, reason.n, child_mark, sizeof(child_mark) - 1) : NULL;
+    if (child)
+        return (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
     const char *at = reason.n ? memmem(reason.p, reason.n, mark, sizeof(mark) - 1) : NULL;
     if (!at)
         return reason;
@@ -202,10 +207,12 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
     struct mst_cluster *cluster = mst_engine_cluster(r->run->engine);
     for (uint32_t i = 0; i < r->groups.n; i++) {
         const struct mst_served *group = &server->served.v[r->groups.v[i].served];
-        uint32_t row =
-            mst_cluster_group(cluster, group->object.u.meta.namespace_, group->object.u.meta.name);
+        const struct mst_meta *meta = &group->object.u.meta;
+        uint32_t row = group->object.u.group.composite
+                           ? mst_cluster_composite(cluster, meta->namespace_, meta->name)
+                           : mst_cluster_group(cluster, meta->namespace_, meta->name);
         bool waits = r->groups.v[i].pending_pod != UINT32_MAX || !r->groups.v[i].members;
-        if (group->live && waits && row != MST_ROW_NONE)
+        if (group->live && waits && row != MST_ROW_NONE && mst_group_root(cluster, row) == row)
             explain_row(r, mst_group_ref(cluster, row), out);
     }
     for (uint32_t i = 0; i < server->served.n; i++) {

@@ -3,6 +3,7 @@
  */
 #include "cycle/preview.h"
 
+#include "cluster/tree.h"
 #include "cycle/engine_internal.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
@@ -10,16 +11,17 @@ static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref 
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_group_row *group = mst_ref_is_group(entity) ? &c->groups.v[entity.row] : NULL;
-    const uint32_t first = group ? group->first_pod : entity.row;
+    const uint32_t first = group ? mst_tree_first_pod(c, entity.row) : entity.row;
     uint32_t size = 1, n = 0;
-    for (uint32_t pod = first; group && pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next)
+    for (uint32_t pod = first; group && pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, entity.row, pod))
         size++;
     uint32_t *pods = MST_NEW_N(&engine->arena, uint32_t, size);
     for (uint32_t pod = first; pod != MST_ROW_NONE;) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!p->assigned && !p->assumed && p->class_id != UINT32_MAX)
             pods[n++] = pod;
-        pod = group ? p->group_next : MST_ROW_NONE;
+        pod = group ? mst_tree_next_pod(c, entity.row, pod) : MST_ROW_NONE;
     }
     return (struct mst_popped){ .entity = entity, .pods = pods, .pod_count = n };
 }

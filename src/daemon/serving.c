@@ -181,7 +181,7 @@ static void print_config(void *ctx, struct mst_buf *out)
     mst_arena_done(&arena);
 }
 
-/* "/debug/explain/[pods|podgroups/]NAMESPACE/NAME" into its parts; false: it is not one. */
+/* "/debug/explain/[RESOURCE/]NAMESPACE/NAME" into its parts; false: it is not one. */
 static bool split_target(struct mst_str path, struct mst_str parts[3])
 {
     static const char prefix[] = "/debug/explain/";
@@ -202,7 +202,8 @@ static bool split_target(struct mst_str path, struct mst_str parts[3])
     parts[0] = n == 3 ? words[0] : MST_STR_NONE;
     parts[1] = words[n - 2];
     parts[2] = words[n - 1];
-    return !parts[0].p || mst_str_is(parts[0], "pods") || mst_str_is(parts[0], "podgroups");
+    return !parts[0].p || mst_str_is(parts[0], "pods") || mst_str_is(parts[0], "podgroups") ||
+           mst_str_is(parts[0], "compositepodgroups");
 }
 
 static void answer_explain(struct mst_serving *s, struct mst_https_request *request)
@@ -219,9 +220,10 @@ static void answer_explain(struct mst_serving *s, struct mst_https_request *requ
         mst_buf_text(&out, "output: text and json are allowed\n");
         status = 400;
     } else if (!split_target(mst_https_path(request), part)) {
-        mst_buf_text(&out, "ask for /debug/explain/NAMESPACE/NAME, "
-                           "/debug/explain/pods/NAMESPACE/NAME or "
-                           "/debug/explain/podgroups/NAMESPACE/NAME, ?output=text|json\n");
+        mst_buf_text(&out,
+                     "ask for /debug/explain/NAMESPACE/NAME, "
+                     "/debug/explain/pods/NAMESPACE/NAME or "
+                     "/debug/explain/[composite]podgroups/NAMESPACE/NAME, ?output=text|json\n");
     } else if (!s->scheduler) {
         mst_buf_text(&out, "the scheduler is not connected yet\n");
         status = 503;

@@ -1,6 +1,7 @@
 /*
  * serving_explain.c - /debug/explain: `muster explain`, of the scheduler that runs.
  */
+#include "cluster/tree.h"
 #include "daemon/serving.h"
 #include "view/explain_print.h"
 
@@ -10,12 +11,9 @@ static uint32_t find(const struct mst_cluster *cluster, mst_entity_kind kind, ms
 {
     if (kind == MST_ENTITY_POD)
         return mst_cluster_pod(cluster, ns, name);
-    for (uint32_t row = 0; row < cluster->groups.n; row++) {
-        const struct mst_group_row *g = &cluster->groups.v[row];
-        if (g->live && g->known && g->ns == ns && mst_str_eq(g->name, name))
-            return row;
-    }
-    return MST_ROW_NONE;
+    const uint32_t row = kind == MST_ENTITY_COMPOSITE ? mst_cluster_composite(cluster, ns, name)
+                                                      : mst_cluster_group(cluster, ns, name);
+    return row != MST_ROW_NONE && cluster->groups.v[row].known ? row : (uint32_t)MST_ROW_NONE;
 }
 
 static int explain_row(struct mst_engine *engine, int64_t now_ns, struct mst_ref entity, bool json,
@@ -48,7 +46,9 @@ int mst_serving_explain(void *ctx, struct mst_engine *engine, int64_t now_ns, st
     static const struct {
         const char *resource;
         mst_entity_kind kind;
-    } kinds[] = { { "podgroups", MST_ENTITY_GROUP }, { "pods", MST_ENTITY_POD } };
+    } kinds[] = { { "podgroups", MST_ENTITY_GROUP },
+                  { "pods", MST_ENTITY_POD },
+                  { "compositepodgroups", MST_ENTITY_COMPOSITE } };
     for (size_t i = 0; i < MST_COUNT(kinds); i++) {
         if (kind.p && !mst_str_is(kind, kinds[i].resource))
             continue;

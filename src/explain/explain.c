@@ -272,8 +272,7 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->ns = mst_sym_str(c->syms, g->ns);
         out->name = g->name;
         out->policy = g->policy;
-        out->members = g->all_count;
-        out->scheduled = g->scheduled_count;
+        mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
         t->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
     } else {
         const struct mst_pod_row *p = &c->pods.v[t->entity.row];
@@ -284,6 +283,8 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         t->min_count = 1;
     }
     out->min_count = t->min_count;
+    if (t->entity.kind == MST_ENTITY_COMPOSITE)
+        t->min_count = 1; /* its minimum counts groups */
     t->scheduled = out->scheduled;
     out->queued = t->member_count;
 }
@@ -325,22 +326,35 @@ static struct mst_str message_text(const struct mst_trial *t, const struct mst_e
     return out->classes.n ? out->classes.v[0].message : MST_STR_NONE;
 }
 
+static bool has_class(const struct mst_trial *t, uint32_t class_id)
+{
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (t->placer.cluster->pods.v[t->members[i].pod].class_id == class_id)
+            return true;
+    return false;
+}
+
+/* May narrow `t` to one group of a tree. */
 static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct mst_explanation *out)
 {
     uint32_t *first = MST_NEW_N(t->arena, uint32_t, t->member_count);
     uint32_t n = distinct_classes(t, first);
     out->classes.v = MST_NEW_N(t->arena, struct mst_class_explanation, n);
-    out->classes.n = n;
     uint32_t *room = MST_NEW_N(t->arena, uint32_t, n);
     for (uint32_t i = 0; i < n; i++)
         room[i] = class_room(t, mst_eval_of(t->placer.evals, t->placer.fw, first[i]));
-    const uint32_t savepoint = mst_txn_begin(t->placer.cluster);
+    uint32_t savepoint = mst_txn_begin(t->placer.cluster);
     const bool fits = mst_ref_is_group(t->entity) ? place_group(t, preview) : place_pod(t);
     out->feasible = fits && preview->ready && !t->refusal.p;
     out->would_fit = t->placed;
+    if (t->entity.kind == MST_ENTITY_COMPOSITE)
+        mst_explain_tree(t, &savepoint, out);
     for (uint32_t i = 0; i < n; i++) {
-        fill_class(t, t->placer.cluster->pods.v[first[i]].class_id, &out->classes.v[i]);
-        out->classes.v[i].room = room[i];
+        const uint32_t class_id = t->placer.cluster->pods.v[first[i]].class_id;
+        if (!has_class(t, class_id))
+            continue;
+        fill_class(t, class_id, &out->classes.v[out->classes.n]);
+        out->classes.v[out->classes.n++].room = room[i];
     }
     mst_explain_fixes(t, out);
     mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, savepoint);
@@ -349,6 +363,9 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
 {
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    if (mst_ref_is_group(entity))
+        entity = mst_group_ref(c, mst_group_root(c, entity.row));
     struct mst_preview preview;
     mst_preview_begin(&preview, engine, entity);
     struct mst_trial t = {
@@ -358,11 +375,12 @@ bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_n
     t.placer.batch.now_ns = now_ns;
     collect(&t, &preview.popped);
     begin(&t, out);
+    const struct mst_trial whole = t;
     if (t.member_count)
         run_trial(&t, &preview, out);
     else
         mst_explain_fixes(&t, out);
-    out->state = state_text(&t, out, now_ns);
-    out->message = message_text(&t, out);
+    out->state = state_text(&whole, out, now_ns);
+    out->message = message_text(&whole, out);
     return mst_preview_end(&preview, calls);
 }

@@ -49,6 +49,24 @@ struct mst_fix {
     struct mst_str text; /* the sentence for people */
 };
 
+typedef enum {
+    MST_BRANCH_SCHEDULED, /* reaches its minimum already and places nothing new */
+    MST_BRANCH_FITS,
+    MST_BRANCH_FAILS,
+    MST_BRANCH_INCOMPLETE, /* too few of its pods or child groups exist */
+    MST_BRANCH_NOT_TRIED,
+} mst_branch_result;
+
+/* One group of a tree. The counts are of pods at any depth below it. */
+struct mst_branch {
+    mst_entity_kind kind;
+    struct mst_str name;
+    uint32_t parent;   /* index in the same list; UINT32_MAX for the first */
+    int64_t min_count; /* pods, or child groups */
+    uint32_t members, scheduled, queued, would_fit;
+    mst_branch_result result;
+};
+
 struct mst_explanation {
     mst_entity_kind kind;
     struct mst_str ns, name;
@@ -60,13 +78,19 @@ struct mst_explanation {
     uint32_t would_fit;   /* of the queued ones, tried in order */
     bool feasible;        /* an attempt now would succeed */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
-    struct mst_str message; /* what the condition says or would say */
+    struct mst_str message;           /* what the condition says or would say */
+    MST_LIST(struct mst_branch) tree; /* of a composite with queued pods, in tree order */
+    /* The group that keeps the tree pending. If it has a name, what follows is about it alone. */
+    struct {
+        mst_entity_kind kind;
+        struct mst_str name, message;
+    } failing;
     MST_LIST(struct mst_class_explanation) classes;
     MST_LIST(struct mst_fix) fixes; /* smallest first */
 };
 
 /*
- * Everything in `out` lives in `arena`.
+ * A group of a tree is explained through its root. Everything in `out` lives in `arena`.
  *
  * calls     emptied; when false is returned, calls to extenders that have to be carried out and
  *           answered (mst_engine_event) before the same question is asked again.

@@ -25,18 +25,22 @@ static void fix_existence(const struct mst_trial *t, struct mst_explanation *out
     if (!g->known) {
         add(out,
             (struct mst_fix){ .kind = MST_FIX_GATES,
-                              .text = mst_arena_printf(t->arena, "create the PodGroup %.*s/%.*s",
+                              .text = mst_arena_printf(t->arena, "create the %s %.*s/%.*s",
+                                                       mst_entity_kind_name(t->entity.kind),
                                                        MST_ARG(out->ns), MST_ARG(out->name)) });
         return;
     }
-    if (out->members < t->min_count) {
-        uint32_t missing = (uint32_t)(t->min_count - out->members);
+    const struct mst_fix tree = mst_explain_tree_fix(t);
+    if (tree.text.p)
+        add(out, tree);
+    if (!g->composite && g->all_count < t->min_count) {
+        uint32_t missing = (uint32_t)(t->min_count - g->all_count);
         add(out, (struct mst_fix){
                      .kind = MST_FIX_MEMBERS,
                      .count = missing,
                      .text = mst_arena_printf(
                          t->arena, "create %u more pod%s of the group (it has %u of %lld)", missing,
-                         missing == 1 ? "" : "s", out->members, (long long)t->min_count) });
+                         missing == 1 ? "" : "s", g->all_count, (long long)t->min_count) });
     }
 }
 
@@ -64,15 +68,18 @@ static void fix_gates(const struct mst_trial *t, struct mst_explanation *out)
 static void fix_rules(const struct mst_trial *t, struct mst_explanation *out)
 {
     add(out, (struct mst_fix){ .kind = MST_FIX_GATES,
-                               .text = mst_arena_printf(t->arena, "make the members agree: %.*s",
+                               .text = mst_arena_printf(t->arena, "%s: %.*s",
+                                                        t->entity.kind == MST_ENTITY_COMPOSITE
+                                                            ? "correct the tree"
+                                                            : "make the members agree",
                                                         MST_ARG(t->refusal)) });
 }
 
 static void fix_min_count(const struct mst_trial *t, struct mst_explanation *out)
 {
     uint32_t could = t->scheduled + t->placed;
-    if (out->policy != MST_POLICY_GANG || !t->placed || could >= t->min_count ||
-        out->members < t->min_count)
+    if (t->entity.kind != MST_ENTITY_GROUP || !t->placed || could >= t->min_count ||
+        t->placer.cluster->groups.v[t->entity.row].all_count < t->min_count)
         return;
     add(out, (struct mst_fix){ .kind = MST_FIX_MIN_COUNT,
                                .count = could,

@@ -4,6 +4,7 @@
 #ifndef MST_EXPLAIN_INTERNAL_H
 #define MST_EXPLAIN_INTERNAL_H
 
+#include "cluster/tree.h"
 #include "cycle/preview.h"
 #include "explain/explain.h"
 
@@ -37,6 +38,17 @@ static inline uint32_t mst_trial_missing(const struct mst_trial *t)
  * transaction.
  */
 void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out);
+
+/* The pods at or below a group. */
+void mst_explain_count_pods(const struct mst_cluster *c, uint32_t group, uint32_t *ret_members,
+                            uint32_t *ret_scheduled);
+/*
+ * After the attempt of a composite: lists its groups. If a child is the cause of a failure, narrows
+ * the trial to it and replaces the open transaction, `*savepoint`, by the state that child left.
+ */
+void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_explanation *out);
+/* The missing ancestor or children of an existing group. No text if none is missing. */
+struct mst_fix mst_explain_tree_fix(const struct mst_trial *t);
 
 /* The rows of a set, by node name. */
 struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set);

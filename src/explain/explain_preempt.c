@@ -6,6 +6,7 @@
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
 #include "cycle/preview.h"
+#include "cycle/tree_cycle.h"
 #include "explain/explain.h"
 
 #include "base/sort.h"
@@ -63,14 +64,12 @@ static struct mst_evictee evictee_of(const struct look *l, uint32_t pod)
     struct mst_evictee e = {
         .pod = mst_engine_pod_key(l->engine, l->arena, pod),
         .node = p->node_name == MST_SYM_NONE ? MST_STR("") : mst_sym_str(c->syms, p->node_name),
-        .priority = p->priority,
+        .priority = mst_pod_victim_priority(c, pod),
         .leaving = p->deleting,
     };
-    if (p->group == MST_ROW_NONE || !c->groups.v[p->group].known)
-        return e;
-    const struct mst_group_row *g = &c->groups.v[p->group];
-    e.priority = g->priority;
-    if (g->disrupted_whole)
+    const uint32_t unit = mst_pod_victim_unit(c, pod);
+    const struct mst_group_row *g = unit == MST_ROW_NONE ? NULL : &c->groups.v[unit];
+    if (g)
         e.unit = mst_arena_printf(l->arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
                                   MST_ARG(g->name));
     return e;
@@ -232,19 +231,21 @@ static struct mst_str joined_texts(const struct look *l, struct mst_str *texts, 
 static void fill_members(struct look *l, const struct mst_group_try *t)
 {
     struct mst_preempt_answer *out = l->out;
-    struct mst_group_texts texts = { 0 };
+    const mst_group_outcomes all = mst_tree_outcomes(l->engine, t);
+    const struct mst_group_outcome *leaf = all.v; /* members and outcomes are both in tree order */
     struct mst_str *said = MST_NEW_N(l->arena, struct mst_str, t->member_count);
     uint32_t n = 0;
-    mst_group_texts_of(l->engine, t, l->arena, &texts);
     out->binds = new_seats(l, t->member_count);
     out->nominated = new_seats(l, t->member_count);
     for (uint32_t i = 0; i < t->member_count; i++) {
         const struct mst_member *m = &t->members[i];
+        while (leaf->group->group != l->placer->cluster->pods.v[m->pod].group)
+            leaf++;
         if (t->code == MST_SUCCESS && m->state == MST_MEMBER_PLACED) {
             add_seat(l, &out->binds, m->pod, node_name(l, m->pick.node));
             continue;
         }
-        struct mst_failure failure = mst_group_failure_of(t, m, &texts);
+        struct mst_failure failure = mst_group_failure_of(leaf->cause, m, &leaf->texts);
         add_nomination(l, m->pod, &failure);
         said[n++] = failure.message;
     }
@@ -254,7 +255,7 @@ static void fill_members(struct look *l, const struct mst_group_try *t)
     if (mst_str_is(g->initially_scheduled.status, "True"))
         out->message = joined_texts(l, said, n);
     else if (t->code != MST_SUCCESS)
-        out->message = keep(l, t->code == MST_ERROR ? t->text : texts.condition);
+        out->message = keep(l, all.v[0].texts.condition);
 }
 
 /* What a group would come to whose policy is Never. */

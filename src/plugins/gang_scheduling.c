@@ -85,8 +85,10 @@ static void placement_feasible(const struct mst_view *view, const void *instance
     const bool reachable = (int64_t)progress.scheduled + progress.remaining >= min;
     out->code = reachable ? MST_WAIT : MST_UNSCHEDULABLE;
     out->reason =
-        mst_arena_printf(arena, "minCount (%lld) %s: %u scheduled, %u remaining", (long long)min,
-                         reachable ? "is not yet satisfied" : "cannot be satisfied",
+        mst_arena_printf(arena, "%s (%lld) %s: %u scheduled, %u remaining",
+                         row->composite && view->behaviour.name_failed_children ? "minGroupCount"
+                                                                                : "minCount",
+                         (long long)min, reachable ? "is not yet satisfied" : "cannot be satisfied",
                          progress.scheduled, progress.remaining);
 }
 

@@ -36,6 +36,11 @@ static void label(struct mst_buf *out, bool colours, const char *text)
     mst_buf_printf(out, "%*s", (int)(WIDTH - strlen(text)), "");
 }
 
+static const char *minimum_name(const struct mst_explanation *e)
+{
+    return e->kind == MST_ENTITY_COMPOSITE ? "minGroupCount" : "minCount";
+}
+
 static void print_head(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     MST_AUTO(mst_buf) title = { 0 };
@@ -43,7 +48,7 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
                    MST_ARG(e->name));
     mst_styled(out, colours, MST_STYLE_BOLD, mst_buf_span(&title));
     if (e->kind != MST_ENTITY_POD && e->policy == MST_POLICY_GANG)
-        mst_buf_printf(out, " (gang, minCount %lld)", (long long)e->min_count);
+        mst_buf_printf(out, " (gang, %s %lld)", minimum_name(e), (long long)e->min_count);
     else if (e->kind != MST_ENTITY_POD)
         mst_buf_printf(out, " (%s)", policy_name(e->policy));
     mst_buf_printf(out, ": %.*s\n", MST_ARG(e->state));
@@ -58,6 +63,37 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     if (e->queued)
         mst_buf_printf(out, "; %u of the queued would fit now", e->would_fit);
     mst_buf_char(out, '\n');
+}
+
+/* Also releases the table. */
+static void print_indented(struct mst_table *table, bool colours, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_table_print(table, colours, &text);
+    struct mst_str rest = mst_buf_span(&text);
+    while (rest.n) {
+        const char *end = memchr(rest.p, '\n', rest.n);
+        size_t n = (size_t)(end - rest.p) + 1;
+        mst_buf_printf(out, "           %.*s", (int)n, rest.p);
+        rest.p += n;
+        rest.n -= n;
+    }
+    mst_table_done(table);
+}
+
+static void print_tree(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+{
+    if (!e->tree.n)
+        return;
+    struct mst_table table;
+    mst_explanation_tree_table(e, &table);
+    print_indented(&table, colours, out);
+    if (!e->failing.name.n)
+        return;
+    label(out, colours, "child");
+    mst_buf_printf(out, "%s %.*s fails%s%.*s\n", mst_entity_kind_name(e->failing.kind),
+                   MST_ARG(e->failing.name), e->failing.message.n ? ": " : "",
+                   MST_ARG(e->failing.message));
 }
 
 static void print_reasons(const struct mst_class_explanation *c, bool colours, struct mst_buf *out)
@@ -76,17 +112,7 @@ static void print_reasons(const struct mst_class_explanation *c, bool colours, s
         mst_table_add(&table, MST_STYLE_BAD, r->reason);
         mst_table_add(&table, MST_STYLE_PLAIN, mst_buf_span(&names));
     }
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_table_print(&table, colours, &text);
-    struct mst_str rest = mst_buf_span(&text);
-    while (rest.n) {
-        const char *end = memchr(rest.p, '\n', rest.n);
-        size_t n = (size_t)(end - rest.p) + 1;
-        mst_buf_printf(out, "           %.*s", (int)n, rest.p);
-        rest.p += n;
-        rest.n -= n;
-    }
-    mst_table_done(&table);
+    print_indented(&table, colours, out);
 }
 
 static void print_class(const struct mst_explanation *e, const struct mst_class_explanation *c,
@@ -115,10 +141,13 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     print_head(e, colours, out);
+    print_tree(e, colours, out);
     for (uint32_t i = 0; i < e->classes.n; i++)
         print_class(e, &e->classes.v[i], colours, out);
     for (uint32_t i = 0; i < e->fixes.n; i++) {
         label(out, colours, i ? "or" : "helps");
+        if (e->failing.name.n)
+            mst_buf_printf(out, "for %.*s: ", MST_ARG(e->failing.name));
         mst_styled(out, colours, MST_STYLE_GOOD, e->fixes.v[i].text);
         mst_buf_char(out, '\n');
     }
@@ -211,7 +240,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     key_str(w, "name", e->name);
     if (e->kind != MST_ENTITY_POD) {
         key_str(w, "policy", mst_str_of(policy_name(e->policy)));
-        key_int(w, "minCount", e->min_count);
+        key_int(w, minimum_name(e), e->min_count);
     }
     key_str(w, "state", e->state);
     if (e->message.n)
@@ -222,6 +251,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     key_int(w, "wouldFit", e->would_fit);
     mst_jw_key(w, "feasible");
     mst_jw_bool(w, e->feasible);
+    mst_explanation_tree_json(e, w);
     mst_jw_key(w, "classes");
     mst_jw_array_begin(w);
     for (uint32_t i = 0; i < e->classes.n; i++)

@@ -28,4 +28,10 @@ void mst_scores_print(struct mst_str pod, const struct mst_pod_answer *answer, b
 void mst_preempt_json(const struct mst_preempt_answer *answer, struct mst_buf *out);
 void mst_preempt_print(const struct mst_preempt_answer *answer, bool colours, struct mst_buf *out);
 
+struct mst_table;
+/* Initialises `table` with the groups of an explained tree (tree_print.c). */
+void mst_explanation_tree_table(const struct mst_explanation *e, struct mst_table *table);
+/* Adds the keys "tree" and "failingChild" to the open object, where they apply. */
+void mst_explanation_tree_json(const struct mst_explanation *e, struct mst_json_writer *w);
+
 #endif
