@@ -41,7 +41,7 @@ END
 { leaf a root 2 2 && composite mid root 1 && leaf b mid 3 3; } >below.yaml
 { composite root '' 2 && cat below.yaml; } >tree.yaml
 
-expect 0 '│ └─b' simulate -f tree.yaml --nodes 5:cpu=1
+expect 0 '  └─b' simulate -f tree.yaml --nodes 5:cpu=1
 expect 0 CompositePodGroupInitiallyScheduled simulate -f tree.yaml --nodes 5:cpu=1 -o yaml
 cp out bound.yaml
 expect 0 '└─cpg/mid' status -f bound.yaml
