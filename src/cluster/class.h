@@ -39,7 +39,6 @@ enum {
     MST_NEEDS_VOLUMES = 1 << 2,      /* claims or restricted sources: the volume plugins */
     MST_NEEDS_CLAIMS = 1 << 3,       /* resource claims: DynamicResources */
     MST_NEEDS_FEATURES = 1 << 4,     /* declared node features: NodeDeclaredFeatures */
-    MST_NEEDS_TOPOLOGY = 1 << 5,     /* of a group, never of a class: TopologyPlacementGenerator */
 };
 
 struct mst_class {

@@ -9,6 +9,7 @@
 #include "cluster/budgets.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/preemptors.h"
+#include "cluster/topology.h"
 #include "cluster/volumes.h"
 
 void mst_cluster_init(struct mst_cluster *cluster, struct mst_syms *syms)
@@ -51,6 +52,7 @@ void mst_cluster_done(struct mst_cluster *cluster)
     mst_budgets_done(cluster);
     mst_preemptors_done(cluster);
     mst_awaited_done(cluster);
+    mst_topology_done(cluster);
     mst_vec_done(&cluster->undo);
     mst_vec_done(&cluster->txn_marks);
     mst_arena_done(&cluster->scratch);
@@ -241,6 +243,7 @@ static void take_ties(struct mst_cluster *cluster, uint32_t row, const struct ms
     struct mst_pod_row *p = &cluster->pods.v[row];
     uint32_t old_labels = p->labels, old_affinity = p->affinity, node = p->node;
     p->labels = mst_labels_of(cluster, pod);
+    p->topology_preferred = mst_topology_preferred(cluster->syms, &pod->meta);
     uint32_t affinity = mst_affinity_of(cluster, pod);
     struct mst_str controller_name;
     p->controller = mst_controller_of(pod, &controller_name);

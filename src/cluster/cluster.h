@@ -52,8 +52,9 @@ struct mst_pod_row {
     bool ghost; /* profile upstream: its nomination counts as an empty pod of priority 0 */
     uint32_t nominated_next, nominated_prev;
     mst_sym scheduler_name;
-    uint64_t extenders;   /* which extenders care for it, a bit each; set by the engine */
-    struct mst_str gates; /* heap: "a b", absent without scheduling gates */
+    mst_sym topology_preferred; /* the annotation (topology.h), or MST_SYM_NONE */
+    uint64_t extenders;         /* which extenders care for it, a bit each; set by the engine */
+    struct mst_str gates;       /* heap: "a b", absent without scheduling gates */
     int64_t generation;
     struct mst_time created, start_time;
     struct mst_cond scheduled;  /* PodScheduled */
@@ -89,6 +90,7 @@ struct mst_group_row {
     struct mst_tree_node tree;
     struct mst_str workload;    /* heap: workloadRef.workloadName */
     mst_sym_list topology_keys; /* heap */
+    mst_sym topology_preferred; /* the annotation (topology.h), or MST_SYM_NONE */
     int64_t generation;
     struct mst_time created;
     uint32_t first_pod, last_pod; /* members, in order of arrival */
@@ -199,6 +201,7 @@ struct mst_cluster {
     struct mst_volume_store *volumes; /* volumes.c */
     struct mst_budgets *budgets;      /* budgets.h, NULL: none */
     struct mst_preemptors *preemptors; /* preemptors.h, NULL: none yet */
+    struct mst_topology *topology;     /* topology.h, NULL: not built */
     struct mst_awaits *awaited;        /* awaited.h, NULL: none */
     bool
         pods_matter; /* some pod or object speaks about pods: classes tell labels apart (class.c) */
@@ -315,22 +318,6 @@ void mst_txn_commit(struct mst_cluster *cluster, uint32_t mark);
  */
 void mst_cluster_place(struct mst_cluster *cluster, uint32_t pod, uint32_t node);
 void mst_cluster_unplace(struct mst_cluster *cluster, uint32_t pod);
-
-/* ---- topology ---- */
-
-/* The nodes by the value of one label key. */
-struct mst_domains {
-    mst_sym key;
-    uint64_t set_generation, change_end; /* of the nodes when it was made */
-    uint32_t count;                      /* domains; nodes without the label belong to none */
-    mst_sym *value;                      /* [domain], ascending bytewise */
-    uint32_t *domain_of;                 /* [row], MST_ROW_NONE without label */
-    uint32_t *begin; /* [count + 1]: rows of domain d are rows[begin[d]..begin[d+1]) */
-    uint32_t *rows;  /* ascending within a domain */
-};
-/* Made afresh in `arena`. O(rows log rows). */
-void mst_cluster_domains(struct mst_cluster *cluster, mst_sym key, struct mst_arena *arena,
-                         struct mst_domains *out);
 
 /* ---- checks ---- */
 

@@ -6,6 +6,7 @@
  * Invariants: member_count is the length of the member list; mst_group_count keeps the others.
  */
 #include "cluster/cluster_internal.h"
+#include "cluster/topology.h"
 #include "cluster/tree.h"
 
 static uint32_t find(const struct mst_cluster *cluster, const struct mst_map *ids, mst_sym ns,
@@ -112,6 +113,8 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     g->priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
     g->preemption_policy = spec->preemption_policy;
     g->disrupted_whole = spec->disruption == MST_DISRUPT_ALL;
+    g->topology_preferred = mst_topology_preferred(cluster->syms, &group->meta);
+    mst_topology_trim(cluster);
     g->generation = group->meta.generation;
     g->created = group->meta.created;
     mst_text_set(&g->uid, group->meta.uid);

@@ -132,7 +132,7 @@ static const struct known_plugin in_tree[] = {
     { "NodeDeclaredFeatures", FILTERS, 0, MST_GATE_NodeDeclaredFeatures, MST_NEEDS_FEATURES },
     { "GangScheduling", PRE_ENQUEUE | PERMIT, 0, MST_GATE_GenericWorkload, 0 },
     { "TopologyPlacementGenerator", PLACEMENT_GENERATE, 0, MST_GATE_TopologyAwareWorkloadScheduling,
-      MST_NEEDS_TOPOLOGY },
+      0 },
     { "PodGroupPodsCount", PLACEMENT_SCORE, 1, MST_GATE_TopologyAwareWorkloadScheduling, 0 },
 };
 

@@ -114,13 +114,13 @@ static struct mst_str check_members(struct mst_engine *engine, const struct mst_
     return MST_STR_NONE;
 }
 
-/* A constraint that nobody here can judge keeps the group pending: it is never ignored. */
+/* Recordings of version 2 come from a release without topology placement. */
 static struct mst_str refuse_unsupported(const struct mst_engine *engine, uint32_t group,
                                          const struct mst_framework *fw)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    if (g->topology_keys.n && (fw->missing & MST_NEEDS_TOPOLOGY) &&
-        engine->config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling])
+    if (g->topology_keys.n && fw->generator_slot != MST_ROW_NONE &&
+        engine->config->behaviour.replays_version_2)
         return MST_STR(
             "this version of muster does not support topology constraints of pod groups; "
             "the group stays pending");
@@ -188,9 +188,10 @@ struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const str
         .error = t->code == MST_ERROR || own_error,
         .nominated = m->nominated,
         .node = m->seat,
+        .slots = m->other_slots,
     };
     if (m->state == MST_MEMBER_REJECTED)
-        failure.slots = m->pick.slots;
+        failure.slots |= m->pick.slots;
     if (m->state == MST_MEMBER_REJECTED && (t->code != MST_ERROR || own_error))
         failure.message = m->pick.message;
     else if (t->code == MST_ERROR)

@@ -14,6 +14,7 @@
 
 #include "base/heap.h"
 #include "base/rng.h"
+#include "cluster/topology.h"
 #include "eval/framework.h"
 #include "framework/marks.h"
 
@@ -129,12 +130,7 @@ struct mst_ranker {
     void (*unplaced)(void *ctx, uint32_t row);
 };
 
-/* Candidate nodes, in list order. A NULL pointer to one stands for all nodes. */
-struct mst_node_set {
-    const uint32_t *rows;
-    uint32_t n;
-};
-
+/* A NULL set stands for all nodes. */
 static inline uint32_t mst_node_set_size(const struct mst_node_set *set,
                                          const struct mst_nodes *nodes)
 {
@@ -226,7 +222,7 @@ struct mst_pick {
     struct mst_str message;   /* of a failure: upstream's FitError text, in the arena given */
     bool by_extender;         /* extenders rejected the last of the nodes */
     mst_extender_words words; /* what they said of which node, in the arena given */
-    /* Of a failure after the filters: what they said of each row, in the arena given. */
+    /* Of a failure after the filters: by position in the node set, in the arena given. */
     const mst_verdict *verdict;
     /* Good until the evals are asked again; NULL where nobody looked at the nodes. */
     struct mst_eval *eval;

@@ -180,7 +180,7 @@ uint64_t mst_eval_domain_filters(const struct mst_eval *eval)
 }
 
 /* Does any of them score, as far as can be told before the filters? */
-static bool may_score(struct mst_eval *eval)
+bool mst_domain_may_score(struct mst_eval *eval)
 {
     const struct mst_framework *fw = eval->fw;
     for (uint32_t i = 0; i < eval->domain_score_count; i++) {
@@ -247,7 +247,7 @@ void mst_eval_open_for(struct mst_eval *eval, bool always, struct mst_frame *fra
         return;
     if (!always && !filters) {
         mst_mark_go(marks, MST_PART_PRE_SCORE);
-        const bool scores = may_score(eval);
+        const bool scores = mst_domain_may_score(eval);
         mst_mark_halt(marks, MST_PART_PRE_SCORE);
         if (!scores)
             return;

@@ -227,26 +227,12 @@ static void refill_rows(struct extended *x, const struct emptied *e)
 
 /* ---- choosing ---- */
 
-/* Of what is left only the rows of the lowest rank stay. */
-static void leave_lowest(struct extended *x)
-{
-    const struct mst_ranker *ranker = x->evals->pick.ranker;
-    uint32_t lowest = x->rows.v[0], kept = 0;
-    for (uint32_t i = 1; i < x->rows.n; i++)
-        if (ranker->compare(ranker->ctx, x->rows.v[i], lowest) < 0)
-            lowest = x->rows.v[i];
-    for (uint32_t i = 0; i < x->rows.n; i++)
-        if (ranker->compare(ranker->ctx, x->rows.v[i], lowest) == 0)
-            x->rows.v[kept++] = x->rows.v[i];
-    x->rows.n = kept;
-}
-
 /* Scores run over what is left alone. */
 static outcome choose(struct extended *x, struct mst_rng *rng, struct mst_pick *out)
 {
     struct mst_eval *eval = x->eval;
     if (x->evals->pick.ranker && x->rows.n)
-        leave_lowest(x);
+        x->rows.n = mst_ranker_lowest(x->evals->pick.ranker, x->rows.v, x->rows.n);
     const uint32_t count = eval->fw->view.nodes->count;
     const bool *in = mark_rows(x);
     mst_forced_rows hidden = { 0 };
@@ -382,8 +368,7 @@ static void search(struct extended *x)
         if (x->eval->verdict[row] == MST_VERDICT_OK)
             mst_vec_push(&x->rows, row);
     }
-    evals->next_start =
-        (evals->next_start + looked + stale_statuses(x)) % x->eval->fw->view.nodes->count;
+    evals->next_start = (evals->next_start + looked + stale_statuses(x)) % mst_pick_size(x->eval);
 }
 
 static void search_and_choose(struct extended *x, struct mst_rng *rng, struct mst_pick *out)

@@ -33,6 +33,7 @@ void mst_eval_refilter(struct mst_eval *eval);
 void mst_domain_row(struct mst_eval *eval, uint32_t row); /* the row changed */
 void mst_domain_scan(struct mst_eval *eval);              /* every row is new */
 void mst_domain_begin(struct mst_eval *eval);
+bool mst_domain_may_score(struct mst_eval *eval);
 /* Filters of the given slots on a range of rows, in the configured order. */
 void mst_domain_filter(struct mst_eval *eval, uint64_t slots, uint32_t begin, uint32_t end,
                        mst_verdict *verdict);
@@ -76,5 +77,21 @@ void mst_pick_candidates(struct mst_evals *evals, const struct mst_eval *eval);
 void mst_pick_extended(struct mst_evals *evals, struct mst_eval *eval, uint32_t pod,
                        uint64_t extenders, struct mst_rng *rng, struct mst_arena *arena,
                        struct mst_pick *out);
+
+/* ---- within evals->pick.nodes (eval_subset.c) ---- */
+
+/* True: mst_subset_pick applies, and the pick has begun without a frame. */
+bool mst_subset_begin(struct mst_eval *eval, const struct mst_pick_options *options);
+void mst_subset_pick(struct mst_eval *eval, uint32_t pod, struct mst_arena *arena,
+                     struct mst_pick *out);
+/* Otherwise the rows outside the set are hidden in the open frame. */
+void mst_subset_hide_others(struct mst_eval *eval, const struct mst_node_set *set);
+/* Keeps the rows of the lowest rank, in order. Returns how many. */
+uint32_t mst_ranker_lowest(const struct mst_ranker *ranker, uint32_t *rows, uint32_t n);
+/* The number of nodes that the pick in progress chooses from. */
+static inline uint32_t mst_pick_size(const struct mst_eval *eval)
+{
+    return mst_node_set_size(eval->owner->pick.nodes, eval->fw->view.nodes);
+}
 
 #endif

@@ -80,11 +80,13 @@ static uint32_t run_end(const mst_verdict *verdict, uint32_t row, uint32_t n)
 static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint64_t *slots)
 {
     struct mst_map distinct = { 0 }; /* verdict -> first row << 32 | nodes */
-    uint32_t end, n = eval->fw->view.nodes->count;
-    for (uint32_t row = 0; row < n; row = end) {
+    const struct mst_node_set *set = eval->owner->pick.nodes;
+    uint32_t end, n = mst_pick_size(eval);
+    for (uint32_t i = 0; i < n; i = end) {
+        const uint32_t row = mst_node_set_row(set, i);
         mst_verdict v = eval->verdict[row];
         bool alone = v & MST_VERDICT_PER_ROW;
-        end = alone ? row + 1 : run_end(eval->verdict, row, n);
+        end = alone || set ? i + 1 : run_end(eval->verdict, row, n);
         if (alone) {
             count_reasons(h, eval, row, v, 1);
             *slots |= (uint64_t)1 << mst_verdict_slot(v);
@@ -92,7 +94,7 @@ static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint6
             struct mst_str key = { (const char *)&v, sizeof(v) };
             uint64_t entry = (uint64_t)row << 32;
             (void)mst_map_get(&distinct, key, &entry);
-            mst_map_set(&distinct, key, entry + (end - row));
+            mst_map_set(&distinct, key, entry + (end - i));
         }
     }
     const struct mst_map_entry *e;
@@ -127,7 +129,7 @@ struct mst_str mst_fit_text(struct mst_reason_counts *h, uint32_t node_count)
 
 struct mst_str mst_eval_message(struct mst_eval *eval, struct mst_arena *arena, uint64_t *ret_slots)
 {
-    uint32_t node_count = eval->fw->view.nodes->count;
+    uint32_t node_count = mst_pick_size(eval);
     *ret_slots = eval->restricting;
     if (eval->pre_code != MST_SUCCESS) {
         if (eval->pre_slot != MST_ROW_NONE)

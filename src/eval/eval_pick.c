@@ -143,9 +143,10 @@ const uint32_t *mst_evals_list_order(struct mst_evals *evals, struct mst_nodes *
 void mst_pick_candidates(struct mst_evals *evals, const struct mst_eval *eval)
 {
     struct mst_nodes *nodes = eval->fw->view.nodes;
-    const uint32_t *order = mst_evals_list_order(evals, nodes);
+    const uint32_t *order =
+        evals->pick.nodes ? evals->pick.nodes->rows : mst_evals_list_order(evals, nodes);
     evals->candidates.n = 0;
-    for (uint32_t i = 0; i < nodes->count; i++)
+    for (uint32_t i = 0, n = mst_pick_size(eval); i < n; i++)
         if (mst_eval_allows(eval, order[i]))
             mst_vec_push(&evals->candidates, order[i]);
 }
@@ -228,7 +229,7 @@ static bool fails(struct mst_evals *evals, struct mst_eval *eval, struct mst_are
         out->code = MST_ERROR;
         out->feasible = 0;
         out->message = mst_eval_error_text(eval, row, eval->verdict[row], arena);
-        evals->next_start = (evals->next_start + i) % fw->view.nodes->count;
+        evals->next_start = (evals->next_start + i) % mst_pick_size(eval);
         return true;
     }
     return false;
@@ -247,7 +248,7 @@ static void choose(struct mst_evals *evals, struct mst_eval *eval, struct mst_rn
                    struct mst_pick *out)
 {
     const struct mst_framework *fw = eval->fw;
-    uint32_t count = fw->view.nodes->count;
+    uint32_t count = mst_pick_size(eval);
     bool all = !eval->restricted && mst_pick_wanted(fw, count) >= count;
     out->feasible = eval->feasible_count;
     if (all) { /* a whole turn of the rotation */
@@ -276,7 +277,7 @@ bool mst_pick_first(struct mst_eval *eval, uint32_t pod, mst_sym name, struct ms
     if (name == MST_SYM_NONE || eval->pre_code != MST_SUCCESS)
         return false;
     uint32_t row = mst_nodes_row(&cluster->nodes, name);
-    if (row == MST_ROW_NONE)
+    if (row == MST_ROW_NONE || !mst_node_set_has(&cluster->nodes, eval->owner->pick.nodes, row))
         return false;
     mst_mark_go(eval->owner->marks, MST_PART_FILTER);
     mst_verdict verdict = mst_eval_verdict(eval, pod, row);
@@ -298,18 +299,24 @@ bool mst_pick_first(struct mst_eval *eval, uint32_t pod, mst_sym name, struct ms
 
 void mst_pick_with_nominated(struct mst_eval *eval, uint32_t pod, mst_forced_rows *forced)
 {
-    if (!eval->fw->view.cluster->nominated_pod_count)
-        return;
-    mst_mark_go(eval->owner->marks, MST_PART_FILTER);
-    mst_eval_apply_nominated(eval, pod, forced);
-    mst_mark_halt(eval->owner->marks, MST_PART_FILTER);
+    if (eval->fw->view.cluster->nominated_pod_count) {
+        mst_mark_go(eval->owner->marks, MST_PART_FILTER);
+        mst_eval_apply_nominated(eval, pod, forced);
+        mst_mark_halt(eval->owner->marks, MST_PART_FILTER);
+    }
+    if (eval->owner->pick.nodes && eval->frame)
+        mst_subset_hide_others(eval, eval->owner->pick.nodes);
 }
 
 const mst_verdict *mst_pick_verdicts(const struct mst_eval *eval, struct mst_arena *arena)
 {
-    uint32_t rows = eval->fw->view.nodes->count;
+    const struct mst_node_set *set = eval->owner->pick.nodes;
+    uint32_t rows = mst_pick_size(eval);
     mst_verdict *verdict = mst_arena_alloc(arena, rows * sizeof(*verdict));
-    memcpy(verdict, eval->verdict, rows * sizeof(*verdict));
+    if (!set)
+        memcpy(verdict, eval->verdict, rows * sizeof(*verdict));
+    for (uint32_t i = 0; set && i < rows; i++)
+        verdict[i] = eval->verdict[set->rows[i]];
     return verdict;
 }
 
@@ -415,22 +422,27 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
 {
     struct mst_rng *rng = options->ties;
     const struct mst_batch_ask *ask = options->batch;
-    mst_assert(!options->nodes);
-    evals->pick = *options;
     *out = (struct mst_pick){ .node = MST_ROW_NONE };
     struct mst_cluster *cluster = fw->view.cluster;
-    if (!cluster->nodes.count) {
+    if (!mst_node_set_size(options->nodes, &cluster->nodes)) {
         out->code = MST_UNRESOLVABLE;
         out->message = MST_STR("no nodes available to schedule pods");
         return;
     }
+    evals->pick = *options;
     mst_mark_zero(evals->marks, PICK_PARTS);
     struct mst_eval *eval = mst_eval_of(evals, fw, pod);
     struct mst_frame frame;
     mst_forced_rows forced = { 0 };
-    mst_eval_open_for(eval, cluster->nominated_pod_count > NOMINATED_FEW || evals->pick.ranker,
-                      &frame);
     const uint64_t extenders = evals->asks ? cluster->pods.v[pod].extenders : 0;
+    const bool direct = options->nodes && !extenders && mst_subset_begin(eval, options);
+    if (direct)
+        frame = (struct mst_frame){ 0 };
+    else
+        mst_eval_open_for(eval,
+                          cluster->nominated_pod_count > NOMINATED_FEW || options->ranker ||
+                              options->nodes,
+                          &frame);
     mst_sym first = cluster->pods.v[pod].status_nominated, hint = MST_SYM_NONE;
     if (ask)
         ask->batch->hinted = MST_SYM_NONE;
@@ -441,7 +453,11 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
     bool fast = false;
     if (extenders && eval->pre_code == MST_SUCCESS) {
         mst_pick_extended(evals, eval, pod, extenders, rng, arena, out);
-    } else if (!(fast = mst_pick_first(eval, pod, first, out, &forced))) {
+    } else if (!(fast = mst_pick_first(eval, pod, first, out, &forced)) && direct) {
+        mst_subset_pick(eval, pod, arena, out);
+        if (out->feasible)
+            tell_batch(evals, eval, out->node);
+    } else if (!fast) {
         mst_pick_with_nominated(eval, pod, &forced);
         pick_any(evals, eval, rng, arena, out);
     }
@@ -451,6 +467,7 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
     out->eval = eval;
     mst_eval_close(eval, &frame);
     eval->also_restricting = 0;
+    evals->pick.nodes = NULL;
     if (ask && out->code == MST_SUCCESS)
         tell_chosen(evals, eval, ask, cluster->nodes.name[out->node],
                     fast ? hint != MST_SYM_NONE : out->feasible > 1);

@@ -35,6 +35,8 @@ typedef enum {
     MST_PART_SIGN,
     MST_PART_PLACEMENT_FEASIBLE,
     MST_PART_GROUP_POST_FILTER,
+    MST_PART_PLACEMENT_GENERATE,
+    MST_PART_PLACEMENT_SCORE,
     MST_PART_POINTS, /* how many these are */
     /* others */
     MST_PART_PLUGIN = MST_PART_POINTS, /* one plugin at one point */
@@ -44,6 +46,7 @@ typedef enum {
     MST_PART_NODE_HINT,  /* batching (batch.h): asking for a hint, its rescoring, storing */
     MST_PART_RESCORE,
     MST_PART_STORE,
+    MST_PART_PLACEMENT, /* the members of a PodGroup in one placement */
     MST_PART_COUNT,
 } mst_part;
 
@@ -55,7 +58,8 @@ struct mst_sample {
     const char *plugin; /* plugins, queueing hints; a point: one plugin did all of it */
     const char *event;  /* queueing hints, events: the label */
     mst_entity_kind preemptor;
-    bool yes; /* a queueing hint says Queue; there is a node hint */
+    uint32_t placements; /* generated for a PodGroup */
+    bool yes;            /* a queueing hint says Queue; there is a node hint */
 };
 
 struct mst_marks {

@@ -150,6 +150,17 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_PDB_VIOLATIONS] =
         COUNTER("preemption_pdb_violations_total", ALPHA,
                 "Victims that a disruption budget would have protected.", "preemptor"),
+    [MST_FAM_PLACEMENTS] =
+        COUNTER("generated_placements_total", ALPHA,
+                "Topology domains proposed for pod groups.", "profile"),
+    [MST_FAM_PLACEMENT_EVALUATIONS] =
+        COUNTER("placement_evaluations_total", ALPHA,
+                "Attempts to place a pod group in one domain, by result: feasible or infeasible.",
+                "result", "profile"),
+    [MST_FAM_PLACEMENT_DURATION] =
+        HISTOGRAM("placement_evaluation_duration_seconds", ALPHA,
+                  "Duration of an attempt to place a pod group in one domain.",
+                  0.001, 2, 15, "result", "profile"),
 };
 /* clang-format on */
 
@@ -157,6 +168,8 @@ mst_gate mst_family_gate(mst_fam family)
 {
     if (family < MST_FAM_EVICTIONS)
         return MST_GATE_COUNT;
+    if (family >= MST_FAM_PLACEMENTS && family <= MST_FAM_PLACEMENT_DURATION)
+        return MST_GATE_TopologyAwareWorkloadScheduling;
     return family <= MST_FAM_EVICTION_DURATION ? MST_GATE_SchedulerAsyncPreemption
                                                : MST_GATE_GenericWorkload;
 }

@@ -46,6 +46,8 @@ static const char *const point_names[MST_PART_POINTS] = {
     [MST_PART_SIGN] = "Sign",
     [MST_PART_PLACEMENT_FEASIBLE] = "PlacementFeasible",
     [MST_PART_GROUP_POST_FILTER] = "PodGroupPostFilter",
+    [MST_PART_PLACEMENT_GENERATE] = "PlacementGenerate",
+    [MST_PART_PLACEMENT_SCORE] = "PlacementScore",
 };
 
 /* ---- stopwatches ---- */
@@ -146,6 +148,13 @@ static struct mst_series *preemption_series(const struct mst_mark_metrics *m,
                                       code_of(labels)));
 }
 
+static struct mst_series *placement_series(const struct mst_mark_metrics *m, mst_fam family,
+                                           const struct mst_sample *labels)
+{
+    const char *result = labels->code == MST_SUCCESS ? "feasible" : "infeasible";
+    return series_of(m, family, MST_LABEL_VALUES(mst_str_of(result), profile_of(m, labels)));
+}
+
 static struct mst_series *part_series(struct mst_mark_metrics *m, mst_part part,
                                       const struct mst_sample *labels)
 {
@@ -157,6 +166,8 @@ static struct mst_series *part_series(struct mst_mark_metrics *m, mst_part part,
         return hint_series(m, labels);
     if (part == MST_PART_EVENT)
         return series_of(m, MST_FAM_EVENT_DURATION, MST_LABEL_VALUES(mst_str_of(labels->event)));
+    if (part == MST_PART_PLACEMENT)
+        return placement_series(m, MST_FAM_PLACEMENT_DURATION, labels);
     if (part == MST_PART_PREEMPTION)
         return preemption_series(m, labels);
     const struct mst_str profile = profile_of(m, labels);
@@ -175,6 +186,11 @@ void mst_mark_metrics_observe(struct mst_mark_metrics *m, mst_part part,
     struct mst_series *series = part_series(m, part, labels);
     if (series)
         mst_series_observe(series, seconds);
+    if (series && part == MST_PART_PLACEMENT)
+        mst_series_add(placement_series(m, MST_FAM_PLACEMENT_EVALUATIONS, labels), 1);
+    if (labels->placements)
+        mst_series_add(series_of(m, MST_FAM_PLACEMENTS, MST_LABEL_VALUES(profile_of(m, labels))),
+                       labels->placements);
     if (part < MST_PART_POINTS && labels->plugin)
         mst_series_observe(plugin_series(m, part, labels), seconds);
 }

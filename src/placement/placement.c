@@ -116,15 +116,6 @@ bool mst_place_again(const struct mst_placer *placer, struct mst_group_try *t,
     return true;
 }
 
-void mst_place_group(const struct mst_placer *placer, struct mst_group_try *t,
-                     struct mst_scope scope)
-{
-    if (placer->cluster->groups.v[t->group].composite)
-        mst_place_children(placer, t, scope);
-    else
-        mst_place_members(placer, t, scope);
-}
-
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope)
 {
     mst_place_group(placer, t, scope);

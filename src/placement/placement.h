@@ -29,6 +29,7 @@ struct mst_member {
     mst_member_state state;
     struct mst_pick pick;             /* placed: the node; rejected: message and slots */
     const struct mst_node_set *nodes; /* where it was tried; preemption moves it only within */
+    uint64_t other_slots;             /* plugins that kept the group out of other domains */
     mst_nnn nominated;                /* set by the cycle when the group is not scheduled */
     mst_sym seat;                     /* with MST_NNN_SET */
 };
@@ -38,6 +39,20 @@ static inline bool mst_member_fitted(const struct mst_member *m)
 {
     return m->state == MST_MEMBER_PLACED || m->state == MST_MEMBER_DISCARDED;
 }
+
+struct mst_domain_fit {
+    const struct mst_node_set *nodes;
+    uint32_t placed;
+};
+
+/* The last topology level that was tried. */
+struct mst_domain_result {
+    mst_sym key;                          /* MST_SYM_NONE: the group was not confined to a domain */
+    uint32_t count;                       /* its candidate domains */
+    bool pinned;                          /* running members have excluded the others */
+    const struct mst_node_set *nodes;     /* the domain of the result; NULL if there is none */
+    MST_LIST(struct mst_domain_fit) fits; /* with keep_going: every domain that was tried */
+};
 
 /* One attempt for a PodGroup or a CompositePodGroup: its input, then its result. */
 struct mst_group_try {
@@ -56,6 +71,7 @@ struct mst_group_try {
     bool waits;                /* for extenders; the other results are undefined */
     mst_code code;             /* MST_SUCCESS, MST_UNSCHEDULABLE, MST_ERROR */
     struct mst_str text;       /* PlacementFeasible's, or the error's */
+    struct mst_domain_result domains;
 
     /* Set by the cycle at PodGroupPostFilter. */
     bool evicting;       /* preemption found victims */
@@ -67,7 +83,7 @@ struct mst_group_try {
 /* The whole algorithm for a root group. It fails if it places no new pod. */
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope);
 
-/* Places one group of a tree, or a standalone PodGroup. */
+/* Places one group of a tree, or a standalone PodGroup, in its best domain (domains.c). */
 void mst_place_group(const struct mst_placer *placer, struct mst_group_try *t,
                      struct mst_scope scope);
 

@@ -89,6 +89,15 @@ static void forget_results(struct mst_group_try *t)
         forget_results(&t->children[i]);
 }
 
+void mst_group_try_reset(struct mst_group_try *t, const struct mst_node_set *nodes)
+{
+    forget_results(t);
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        t->members[i].state = MST_MEMBER_UNTRIED;
+        t->members[i].nodes = nodes;
+    }
+}
+
 static bool place_child(const struct mst_placer *placer, struct mst_group_try *child,
                         struct mst_scope scope)
 {
@@ -109,11 +118,7 @@ void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t
                         struct mst_scope scope)
 {
     mst_assert(placer->cluster->txn_depth > 0);
-    forget_results(t);
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        t->members[i].state = MST_MEMBER_UNTRIED;
-        t->members[i].nodes = scope.nodes;
-    }
+    mst_group_try_reset(t, scope.nodes);
     struct mst_progress progress = { .remaining = t->child_count };
     uint32_t discarded = 0;
     for (;;) {

@@ -30,6 +30,9 @@ void mst_group_try_expand(const struct mst_cluster *cluster, struct mst_group_tr
 void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t,
                         struct mst_scope scope);
 
+/* Marks every group and member at or below `t` as not yet tried within `nodes`. */
+void mst_group_try_reset(struct mst_group_try *t, const struct mst_node_set *nodes);
+
 /* True if the group was evaluated and did not succeed. */
 static inline bool mst_group_try_failed(const struct mst_group_try *t)
 {

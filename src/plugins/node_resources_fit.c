@@ -256,6 +256,14 @@ static void score(const struct mst_view *view, const void *instance_, void *stat
     mst_fit_score(view->nodes, &instance->args, state, begin, end, raw);
 }
 
+static struct mst_str placement_score(const struct mst_view *view, const void *instance_,
+                                      const struct mst_proposals *proposals, int64_t *scores)
+{
+    const struct fit_instance *instance = instance_;
+    mst_fit_score_placements(view->cluster, &instance->args, proposals, scores);
+    return MST_STR_NONE;
+}
+
 /* ---- hints ---- */
 
 static int64_t amount_of(const struct mst_usage *usage, uint32_t column)
@@ -344,6 +352,7 @@ const struct mst_plugin mst_plugin_node_resources_fit = {
     .room = room,
     .pre_score = pre_score,
     .score = score,
+    .placement_score = placement_score,
     .events = events,
     .event_count = MST_COUNT(events),
 };

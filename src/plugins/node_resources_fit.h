@@ -31,4 +31,8 @@ void mst_fit_score(const struct mst_nodes *nodes, const struct mst_fit_args *arg
                    const struct mst_resource_inputs *inputs, uint32_t begin, uint32_t end,
                    int64_t *raw);
 
+/* scores[i] for each proposal. */
+void mst_fit_score_placements(const struct mst_cluster *cluster, const struct mst_fit_args *args,
+                              const struct mst_proposals *proposals, int64_t *scores);
+
 #endif

@@ -165,7 +165,7 @@ static void test_config_default_profile(struct mst_test *t)
     t_str(t, runs(&r, 0, MST_CFG_PLACEMENT_SCORE), "NodeResourcesFit=1");
     t_int(t, p->missing,
           MST_NEEDS_POD_AFFINITY | MST_NEEDS_SPREAD | MST_NEEDS_VOLUMES | MST_NEEDS_CLAIMS |
-              MST_NEEDS_FEATURES | MST_NEEDS_TOPOLOGY);
+              MST_NEEDS_FEATURES);
     end(&r);
 }
 
@@ -314,13 +314,12 @@ static void test_config_missing_plugins(struct mst_test *t)
         { "two left out",
           PROFILE
           "    multiPoint: {disabled: [{name: InterPodAffinity}, {name: PodTopologySpread}]}\n",
-          MST_NEEDS_VOLUMES | MST_NEEDS_CLAIMS | MST_NEEDS_FEATURES | MST_NEEDS_TOPOLOGY },
+          MST_NEEDS_VOLUMES | MST_NEEDS_CLAIMS | MST_NEEDS_FEATURES },
         { "scoring alone judges nothing",
           PROFILE "    multiPoint: {disabled: [{name: InterPodAffinity}]}\n"
                   "    score: {enabled: [{name: InterPodAffinity}]}\n"
                   "    preScore: {enabled: [{name: InterPodAffinity}]}\n",
-          MST_NEEDS_SPREAD | MST_NEEDS_VOLUMES | MST_NEEDS_CLAIMS | MST_NEEDS_FEATURES |
-              MST_NEEDS_TOPOLOGY },
+          MST_NEEDS_SPREAD | MST_NEEDS_VOLUMES | MST_NEEDS_CLAIMS | MST_NEEDS_FEATURES },
         { "one volume plugin is enough",
           PROFILE
           "    multiPoint: {disabled: [{name: '*'}], enabled: [{name: PrioritySort}, {name: "
@@ -336,7 +335,7 @@ static void test_config_missing_plugins(struct mst_test *t)
           PROFILE
           "    multiPoint: {disabled: [{name: '*'}], enabled: [{name: PrioritySort}, {name: "
           "DefaultBinder}, {name: TopologyPlacement}]}\n",
-          MST_NEEDS_TOPOLOGY },
+          0 },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct read r;

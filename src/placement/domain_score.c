@@ -1,0 +1,174 @@
+/*
+ * domain_score.c - compares candidate domains without placing anything: capacity, PlacementScore.
+ *
+ * Invariants: a bound uses node-local filters only, so it is never too low. Sums are kept per
+ *             domain and computed again only where a node changed.
+ * Source:     spec/topology.md 6, 9.
+ */
+#include "base/sort.h"
+#include "placement/domains_internal.h"
+
+enum { PODS_PER_NODE_MAX = 1 << 20 }; /* where no plugin sets a limit */
+
+/* ---- demand ---- */
+
+struct class_size {
+    uint32_t pod, count, usage;
+    uint64_t same_requests; /* members of any class */
+};
+
+static struct mst_str bytes_of(const uint32_t *id)
+{
+    return (struct mst_str){ (const char *)id, sizeof(*id) };
+}
+
+static int larger_first(const void *a_, const void *b_, void *ctx)
+{
+    const struct class_size *a = a_, *b = b_;
+    (void)ctx;
+    if (a->same_requests != b->same_requests)
+        return a->same_requests > b->same_requests ? -1 : 1;
+    return (a->count < b->count) - (a->count > b->count);
+}
+
+struct mst_group_demand mst_group_demand_of(const struct mst_placer *placer,
+                                            const struct mst_group_try *t)
+{
+    struct class_size *sizes = MST_NEW_N(placer->arena, struct class_size, t->member_count);
+    MST_AUTO(mst_map) classes = { 0 };
+    MST_AUTO(mst_map) usages = { 0 };
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const struct mst_pod_row *pod = &placer->cluster->pods.v[t->members[i].pod];
+        uint64_t at = n, same = 0;
+        if (!mst_map_get(&classes, bytes_of(&pod->class_id), &at)) {
+            mst_map_set(&classes, bytes_of(&pod->class_id), n);
+            sizes[n++] = (struct class_size){ .pod = t->members[i].pod, .usage = pod->usage };
+        }
+        sizes[at].count++;
+        (void)mst_map_get(&usages, bytes_of(&pod->usage), &same);
+        mst_map_set(&usages, bytes_of(&pod->usage), same + 1);
+    }
+    for (uint32_t i = 0; i < n; i++)
+        (void)mst_map_get(&usages, bytes_of(&sizes[i].usage), &sizes[i].same_requests);
+    mst_sort(sizes, n, sizeof(*sizes), larger_first, NULL);
+    struct mst_group_demand demand = { .class_count = MST_MIN(n, (uint32_t)MST_DEMAND_CLASSES),
+                                       .member_count = t->member_count };
+    for (uint32_t i = 0; i < demand.class_count; i++) {
+        demand.classes[i].pod = sizes[i].pod;
+        demand.classes[i].count = sizes[i].count;
+    }
+    return demand;
+}
+
+/* ---- capacity ---- */
+
+static int64_t capacity_of(const struct mst_eval *eval, struct mst_domain *domain, uint64_t *slots)
+{
+    if (eval->pre_code != MST_SUCCESS)
+        return 0;
+    bool is_new;
+    struct mst_domain_memo *memo =
+        mst_domain_memo(eval->fw->view.nodes, domain, MST_RES_MAX + 1 + eval->compiled, &is_new);
+    for (uint32_t i = 0; is_new && i < domain->nodes.n; i++) {
+        const mst_verdict verdict = eval->verdict[domain->nodes.rows[i]];
+        if (verdict == MST_VERDICT_OK) {
+            const int64_t pods = mst_eval_room(eval, domain->nodes.rows[i]);
+            memo->sum[0] += MST_MIN(pods, (int64_t)PODS_PER_NODE_MAX);
+        } else if (mst_verdict_slot(verdict) < MST_SLOTS_MAX) {
+            memo->sum[1] |= (int64_t)(UINT64_C(1) << mst_verdict_slot(verdict));
+        }
+    }
+    *slots |= (uint64_t)memo->sum[1];
+    return memo->sum[0];
+}
+
+uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_group_demand *demand,
+                             struct mst_domain_candidate *v, uint32_t n)
+{
+    uint64_t slots = 0;
+    for (uint32_t i = 0; i < n; i++)
+        v[i].bound = demand->member_count;
+    for (uint32_t k = 0; k < demand->class_count; k++) {
+        const struct mst_eval *eval =
+            mst_eval_of(placer->evals, placer->fw, demand->classes[k].pod);
+        for (uint32_t f = 0; f < eval->filter_count; f++)
+            if (placer->fw->slots[eval->filters[f]].plugin->room)
+                slots |= UINT64_C(1) << eval->filters[f];
+        for (uint32_t i = 0; i < n; i++) {
+            const int64_t capacity = capacity_of(eval, v[i].nodes->domain, &slots);
+            if (k == 0)
+                v[i].capacity = capacity;
+            if (capacity < demand->classes[k].count)
+                v[i].bound -= demand->classes[k].count - (uint32_t)capacity;
+        }
+    }
+    return slots;
+}
+
+/* ---- scores ---- */
+
+static struct mst_proposal propose(const struct mst_group_try *t, bool all, struct mst_arena *arena)
+{
+    uint32_t *pods = MST_NEW_N(arena, uint32_t, t->member_count), n = 0;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (all || t->members[i].state == MST_MEMBER_PLACED)
+            pods[n++] = t->members[i].pod;
+    return (struct mst_proposal){ .pods = pods, .pod_count = n };
+}
+
+static struct mst_str add_scores(const struct mst_placer *placer,
+                                 const struct mst_proposals *proposals,
+                                 struct mst_domain_candidate **v)
+{
+    const struct mst_framework *fw = placer->fw;
+    int64_t *scores = MST_NEW_N(placer->arena, int64_t, proposals->n);
+    for (uint32_t k = 0; k < fw->placement_score_count; k++) {
+        const struct mst_slot *s = &fw->slots[fw->placement_score[k]];
+        const struct mst_str error =
+            s->plugin->placement_score(&fw->view, s->instance, proposals, scores);
+        if (error.p)
+            return mst_arena_printf(placer->arena,
+                                    "running NormalizePlacementScore on PlacementScore plugins: "
+                                    "plugin \"%s\" failed with: %.*s",
+                                    s->plugin->name, MST_ARG(error));
+        for (uint32_t i = 0; i < proposals->n; i++) {
+            mst_assert(scores[i] >= 0 && scores[i] <= 100);
+            v[i]->score += scores[i] * s->placement_weight;
+        }
+    }
+    return MST_STR_NONE;
+}
+
+static int best_first(const void *a_, const void *b_, void *ctx)
+{
+    const struct mst_domain_candidate *a = *(struct mst_domain_candidate *const *)a_;
+    const struct mst_domain_candidate *b = *(struct mst_domain_candidate *const *)b_;
+    (void)ctx;
+    if (a->score != b->score)
+        return a->score > b->score ? -1 : 1;
+    return (a->tie > b->tie) - (a->tie < b->tie);
+}
+
+struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct mst_group_try *t,
+                                struct mst_domain_candidate **v, uint32_t n)
+{
+    if (n < 2)
+        return MST_STR_NONE;
+    mst_mark_begin(placer->marks, MST_PART_PLACEMENT_SCORE);
+    const struct mst_proposal whole = propose(t, true, placer->arena);
+    struct mst_proposal *list = MST_NEW_N(placer->arena, struct mst_proposal, n);
+    for (uint32_t i = 0; i < n; i++) {
+        list[i] = v[i]->result ? propose(v[i]->result, false, placer->arena) : whole;
+        list[i].domain = v[i]->nodes->domain;
+        list[i].capacity = v[i]->capacity;
+        v[i]->score = 0;
+        /* Without a seed the first name wins a tie, because the sort is stable. */
+        v[i]->tie = placer->ties ? mst_rng_below(placer->ties, UINT32_MAX) : 0;
+    }
+    const struct mst_proposals proposals = { t->group, t->member_count, list, n, placer->arena };
+    const struct mst_str error = add_scores(placer, &proposals, v);
+    mst_sort(v, n, sizeof(struct mst_domain_candidate *), best_first, NULL);
+    mst_placer_sample(placer, MST_PART_PLACEMENT_SCORE, error.p ? MST_ERROR : MST_SUCCESS, NULL);
+    return error;
+}

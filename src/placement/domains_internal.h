@@ -1,0 +1,71 @@
+/*
+ * domains_internal.h - what the files of topology-aware placement share.
+ */
+#ifndef MST_PLACEMENT_DOMAINS_INTERNAL_H
+#define MST_PLACEMENT_DOMAINS_INTERNAL_H
+
+#include "placement/domains.h"
+
+/* ---- capacity and scores (domain_score.c) ---- */
+
+enum { MST_DEMAND_CLASSES = 4 };
+
+/* The largest pod classes of a group. The first has the most common requests. */
+struct mst_group_demand {
+    struct {
+        uint32_t pod, count;
+    } classes[MST_DEMAND_CLASSES];
+    uint32_t class_count, member_count;
+};
+
+struct mst_domain_candidate {
+    const struct mst_node_set *nodes;
+    int64_t capacity; /* in pods of the first class */
+    uint32_t bound;   /* no attempt places more members here */
+    uint32_t placed;  /* by the attempt, if there was one */
+    bool tried;
+    const struct mst_group_try *result; /* of a successful attempt that was rolled back */
+    int64_t score;
+    uint64_t tie; /* the lowest wins */
+};
+
+struct mst_group_demand mst_group_demand_of(const struct mst_placer *placer,
+                                            const struct mst_group_try *t);
+/* Sets `capacity` and `bound`. Returns the slots of the plugins that limit them. */
+uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_group_demand *demand,
+                             struct mst_domain_candidate *v, uint32_t n);
+/*
+ * Runs PlacementScore and sorts the best first. One without a result is scored as if it held
+ * every member. Returns an error text, or an absent span.
+ */
+struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct mst_group_try *t,
+                                struct mst_domain_candidate **v, uint32_t n);
+
+/* ---- few sub-domains (domain_packing.c) ---- */
+
+struct mst_packing {
+    const struct mst_placer *placer;
+    const struct mst_group_demand *demand;
+    uint32_t group;
+    uint32_t *rank; /* [row], for the planned placement: the turn of the row's narrowest domain */
+    uint32_t rank_count;
+    const struct mst_ranker *outer;
+    struct mst_ranker ranker;
+};
+
+/* A ranker that fills few domains of `levels` within scope.nodes; scope.ranker takes precedence. */
+const struct mst_ranker *mst_packing_plan(struct mst_packing *packing, struct mst_scope scope,
+                                          mst_sym_list levels);
+
+/* ---- neighbours by index (index_order.c) ---- */
+
+/* Sorts the members of a PodGroup by their index label. False: some member has none. */
+bool mst_sort_by_index(const struct mst_placer *placer, struct mst_group_try *t);
+/*
+ * Exchanges the nodes of interchangeable placed members so that they ascend by `rank` (may be NULL)
+ * and name. Only `t` changes. Returns true if any member moved.
+ */
+bool mst_arrange_by_index(const struct mst_placer *placer, struct mst_group_try *t,
+                          const uint32_t *rank);
+
+#endif
