@@ -22,6 +22,10 @@ struct mst_api {
      * after it, and CompositePodGroups get no protection finalizer (api.md 5.2, 5.3).
      */
     bool upstream;
+    /* Receives documents of kinds without a descriptor; true means no warning. May be NULL. */
+    bool (*other)(void *ctx, struct mst_str api_version, struct mst_str kind,
+                  const struct mst_value *document);
+    void *other_ctx;
 };
 
 /*

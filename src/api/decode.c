@@ -425,6 +425,9 @@ static void decode_object(struct walk *walk, const struct mst_value *value,
     struct mst_str text;
     mst_version_verdict verdict = mst_kind_of(api_version, kind, &api->diags->arena, &found, &text);
     if (verdict != MST_VERSION_OK) {
+        if (verdict == MST_VERSION_IGNORED && api->other &&
+            api->other(api->other_ctx, api_version, kind, value))
+            return;
         mst_decode_report(&d, verdict == MST_VERSION_WRONG ? MST_DIAG_ERROR : MST_DIAG_WARNING,
                           NULL, value, text);
         return;

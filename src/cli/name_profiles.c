@@ -3,7 +3,8 @@
  */
 #include "cli/name_profiles.h"
 
-#include "codec/json.h"
+#include "codec/doc.h"
+#include "manifest/workloads.h"
 
 enum {
     NAMES_MAX = 999, /* beside the default one, of the 1,000 that a document may have */
@@ -29,24 +30,32 @@ static bool is_word(struct mst_str name)
     return name.n > 0 && name.n <= NAME_BYTES_MAX;
 }
 
-/* The names of pods that wait, if anything here was stored by a server. */
+static void add_name(struct mst_syms *syms, struct mst_str name, names *out)
+{
+    if (is_word(name) && !mst_str_is(name, "default-scheduler") && out->n < NAMES_MAX &&
+        !has(out, mst_sym_of(syms, name)))
+        mst_vec_push(out, mst_sym_of(syms, name));
+}
+
 static void collect(const struct mst_scenario *scenario, names *out)
 {
     bool stored = false;
-    const mst_sym usual = mst_sym_of(scenario->syms, MST_STR("default-scheduler"));
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        stored |= scenario->docs.v[i].origin != MST_DOC_WRITTEN && !scenario->docs.v[i].implied;
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
-        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
-        stored |= doc->origin != MST_DOC_WRITTEN && !doc->implied;
-        if (doc->object.kind != MST_KIND_POD)
+        const struct mst_object *object = &scenario->docs.v[i].object;
+        if (object->kind != MST_KIND_POD || object->u.pod.spec.node_name != MST_SYM_NONE)
             continue;
-        const struct mst_pod_spec *spec = &doc->object.u.pod.spec;
-        const mst_sym name = spec->scheduler_name;
-        if (spec->node_name == MST_SYM_NONE && name != usual && out->n < NAMES_MAX &&
-            !has(out, name) && is_word(mst_sym_str(scenario->syms, name)))
-            mst_vec_push(out, name);
+        const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);
+        if (stored || mst_str_is(name, "muster"))
+            add_name(scenario->syms, name, out);
     }
-    if (!stored)
-        out->n = 0;
+    for (uint32_t i = 0; i < scenario->workloads.n; i++) {
+        const struct mst_plan *plan = &scenario->workloads.v[i].plan;
+        for (uint32_t k = 0; k < plan->sets.n; k++)
+            add_name(scenario->syms, mst_value_text(plan->sets.v[k].pod, "spec.schedulerName"),
+                     out);
+    }
 }
 
 static void add_profile(struct mst_json_writer *w, struct mst_str name)

@@ -5,8 +5,8 @@
  * without one, every spec.schedulerName that pods which wait name counts as a profile of its own,
  * with the default plugins, beside default-scheduler.
  *
- * Not here:   manifests that no server has stored: there a name that is not configured is the name
- *             of somebody else's scheduler, as in a cluster.
+ * The names in the pod templates of workloads count too. Of hand-written pods without any stored
+ * object, only the name "muster" counts: other names belong to other schedulers.
  */
 #ifndef MST_NAME_PROFILES_H
 #define MST_NAME_PROFILES_H
@@ -15,8 +15,8 @@
 #include "manifest/scenario.h"
 
 /*
- * Replaces `config`, which is the default one, if the scenario has objects of a cluster and other
- * names than default-scheduler in it. `ret_text` is set to the KubeSchedulerConfiguration that says
+ * Replaces `config`, which is the default one, if the scenario has such names.
+ * `ret_text` is set to the KubeSchedulerConfiguration that says
  * so, for recordings, or left empty. More names than a configuration may have are left out.
  */
 void mst_name_profiles(struct mst_config *config, const struct mst_registry *registry,

@@ -41,6 +41,8 @@ struct mst_doc *mst_doc_of(struct mst_arena *arena, const struct mst_value *valu
         }
         struct mst_doc *doc = mst_doc_new(arena, (mst_value_type)v->type);
         doc->key = key;
+        doc->line = v->line;
+        doc->col = v->col;
         if (doc->type == MST_NUMBER || doc->type == MST_STRING)
             doc->text = mst_value_str(v);
         if (depth)

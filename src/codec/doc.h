@@ -12,6 +12,7 @@
 
 struct mst_doc {
     mst_value_type type;
+    uint32_t line, col;  /* in the source; 0: built by the program */
     struct mst_str text; /* MST_NUMBER, MST_STRING */
     struct mst_str key;  /* in an object */
     struct mst_doc *first, *last, *next;
@@ -40,5 +41,32 @@ void mst_doc_set_int(struct mst_arena *arena, struct mst_doc *object, const char
 
 /* No recursion. Fails never; nesting deeper than MST_DEPTH_MAX is asserted. */
 void mst_doc_write(const struct mst_doc *doc, struct mst_json_writer *w);
+
+/* The document as a tape in `arena`. Texts are borrowed, not copied. */
+const struct mst_value *mst_doc_tape(const struct mst_doc *doc, struct mst_arena *arena);
+
+/* ---- dotted paths ("spec.template"); "" is the value itself; every reader accepts NULL ---- */
+
+/* Removes the first step from a path and returns it. */
+struct mst_str mst_path_next(const char **path);
+/* mst_value_get with a span as the key. */
+const struct mst_value *mst_value_member(const struct mst_value *v, struct mst_str key);
+/* NULL when the value is absent or null. */
+const struct mst_value *mst_value_at(const struct mst_value *v, const char *path);
+/* An absent span when the value is no string. */
+struct mst_str mst_value_text(const struct mst_value *v, const char *path);
+/* Whether two values are written alike, with members in the same order. */
+bool mst_value_equal(const struct mst_value *a, const struct mst_value *b);
+/* "spec.jobs[2].name": the path from `root` to `v`; "" if `v` is not inside. */
+struct mst_str mst_value_path(const struct mst_value *root, const struct mst_value *v,
+                              struct mst_arena *arena);
+/* mst_doc_make along a path, which must outlive the document. */
+struct mst_doc *mst_doc_at(struct mst_arena *arena, struct mst_doc *object, const char *path,
+                           mst_value_type type);
+/* Replaces a value with a copy of `value`. */
+void mst_doc_assign(struct mst_arena *arena, struct mst_doc *doc, const struct mst_value *value);
+/* Sets the member at a path to a copy of `value`, unless that is NULL or null. */
+void mst_doc_put(struct mst_arena *arena, struct mst_doc *object, const char *path,
+                 const struct mst_value *value);
 
 #endif

@@ -69,6 +69,13 @@ static bool read_count(struct mst_diags *diags, const struct mst_value *at,
     return false;
 }
 
+/* Workloads without a kind descriptor have MST_KIND_UNKNOWN. */
+static bool has_pods(const struct mst_object *object)
+{
+    return object->kind == MST_KIND_POD || object->kind == MST_KIND_UNKNOWN ||
+           mst_workload_kind_of(object->api_version, mst_str_of(mst_kind_name(object->kind)));
+}
+
 static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
                      const struct mst_annotation *a, struct mst_str name)
 {
@@ -84,9 +91,9 @@ static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
             MST_ARG(a->key));
         return;
     }
-    if (names[i].pods_only && doc->object.kind != MST_KIND_POD) {
+    if (names[i].pods_only && !has_pods(&doc->object)) {
         mst_diag_add(diags, MST_DIAG_ERROR, at,
-                     "metadata.annotations[%.*s]: Forbidden: only pods can have it",
+                     "metadata.annotations[%.*s]: Forbidden: only pods and workloads can have it",
                      MST_ARG(a->key));
         return;
     }

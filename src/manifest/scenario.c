@@ -5,9 +5,13 @@
  */
 #include "manifest/scenario.h"
 
+#include "api/names.h"
+#include "api/unmodelled.h"
 #include "base/time_text.h"
+#include "codec/doc.h"
 #include "manifest/annotations.h"
 #include "manifest/node_checks.h"
+#include "manifest/workloads.h"
 
 /* Objects without creationTimestamp are as old as their place in the input, well before the run. */
 #define EPOCH_S 1767225600LL /* 2026-01-01T00:00:00Z */
@@ -56,6 +60,7 @@ struct reading {
     struct mst_str file;
     bool served; /* the file is a server's answer */
     bool full;   /* the limit was reached and said */
+    bool others; /* the file has documents for workloads.c */
 };
 
 static bool take_object(void *ctx, struct mst_object *object)
@@ -85,6 +90,16 @@ static bool take_object(void *ctx, struct mst_object *object)
                                                                 .run_ns = MST_NEVER,
                                                                 .next = UINT32_MAX });
     return true;
+}
+
+static bool take_other(void *ctx, struct mst_str api_version, struct mst_str kind,
+                       const struct mst_value *document)
+{
+    struct reading *r = ctx;
+    const struct mst_other_doc doc = { document, api_version, kind, r->served };
+    const bool taken = mst_workloads_take(r->scenario, &r->api, &doc);
+    r->others |= taken;
+    return taken;
 }
 
 static void read_json(struct reading *r, struct mst_str text)
@@ -121,11 +136,12 @@ static void read_files(struct reading *r)
         const uint32_t first = r->diags->list.n;
         r->file = r->diags->file = file->path;
         r->served = file->served;
+        r->others = false;
         r->diags->object = MST_STR_NONE;
         mst_loader_read(&scenario->loader, file, &r->api, take_object, r);
         if (file->served)
             soften(r->diags, first, false);
-        else if (scenario->docs.n == before && r->diags->error_count == errors) {
+        else if (scenario->docs.n == before && !r->others && r->diags->error_count == errors) {
             r->diags->object = MST_STR_NONE;
             mst_diag_add_at(r->diags, MST_DIAG_WARNING, 0, 0, "no object in this file");
         }
@@ -133,19 +149,6 @@ static void read_files(struct reading *r)
 }
 
 /* ---- filling in what is missing ---- */
-
-/* A name as the server makes it from generateName; the suffix counts instead of being drawn. */
-static void generate_name(struct mst_scenario *scenario, struct mst_meta *meta, uint32_t number)
-{
-    static const char letters[] = "bcdfghjklmnpqrstvwxz2456789";
-    enum { BASE_MAX = 58, SUFFIX = 5, LETTERS = sizeof(letters) - 1 };
-    char suffix[SUFFIX];
-    for (uint32_t i = SUFFIX; i-- > 0; number /= LETTERS)
-        suffix[i] = letters[number % LETTERS];
-    size_t n = MST_MIN(meta->generate_name.n, (size_t)BASE_MAX);
-    meta->name = mst_arena_printf(&scenario->arena, "%.*s%.*s", (int)n, meta->generate_name.p,
-                                  SUFFIX, suffix);
-}
 
 static struct mst_str make_uid(struct mst_scenario *scenario, const struct mst_object *object)
 {
@@ -167,7 +170,7 @@ static void fill_in(struct mst_scenario *scenario, struct mst_scenario_doc *doc,
     else if (meta->namespace_ == MST_SYM_NONE || meta->namespace_ == MST_SYM_EMPTY)
         meta->namespace_ = mst_sym_of_text(scenario->syms, "default");
     if (!meta->name.n && meta->generate_name.n)
-        generate_name(scenario, meta, index);
+        meta->name = mst_name_generate(meta->generate_name, index, &scenario->arena);
     if (!meta->uid.n)
         meta->uid = make_uid(scenario, &doc->object);
 }
@@ -220,6 +223,10 @@ static void add_namespaces(struct reading *r)
             note_namespace(&seen, object->u.meta.name, true);
         else if (object->u.meta.namespace_ != MST_SYM_NONE)
             note_namespace(&seen, mst_sym_str(scenario->syms, object->u.meta.namespace_), false);
+    }
+    for (uint32_t i = 0; i < scenario->workloads.n; i++) {
+        const mst_sym ns = scenario->workloads.v[i].plan.head.meta.namespace_;
+        note_namespace(&seen, mst_sym_str(scenario->syms, ns), false);
     }
     r->file = MST_STR("(implied)");
     r->served = false;
@@ -353,23 +360,104 @@ static void complete_stored(const struct mst_scenario_doc *doc, struct mst_api *
         soften(api->diags, first, true);
 }
 
+/* ---- admission ---- */
+
+static const struct mst_value *annotation(const struct mst_object *object, const char *key)
+{
+    return mst_value_get(mst_value_at(object->source, "metadata.annotations"), key);
+}
+
+static bool is_marked(const struct mst_object *object, const char *key)
+{
+    return mst_str_is(mst_value_text(annotation(object, key), ""), "true");
+}
+
+/* Of several, the newest wins, then the lowest name. */
+static mst_sym find_default_storage_class(const struct mst_scenario *scenario)
+{
+    const struct mst_meta *best = NULL;
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_object *object = &scenario->docs.v[i].object;
+        const struct mst_meta *meta = &object->u.meta;
+        if (object->kind != MST_KIND_STORAGE_CLASS ||
+            !(is_marked(object, "storageclass.kubernetes.io/is-default-class") ||
+              is_marked(object, "storageclass.beta.kubernetes.io/is-default-class")))
+            continue;
+        if (!best || meta->created.unix_s > best->created.unix_s ||
+            (meta->created.unix_s == best->created.unix_s &&
+             mst_str_cmp(meta->name, best->name) < 0))
+            best = meta;
+    }
+    return best ? mst_sym_of(scenario->syms, best->name) : MST_SYM_NONE;
+}
+
+/* Extends the first error about each missing PriorityClass with a manifest that defines it. */
+static void suggest_class(struct mst_scenario *scenario, const struct mst_object *object,
+                          struct mst_diags *diags)
+{
+    const struct mst_str name = mst_value_text(object->source, "spec.priorityClassName");
+    struct mst_diag *last = diags->list.n ? &diags->list.v[diags->list.n - 1] : NULL;
+    if (!last || !mst_str_has_prefix(last->text, "no PriorityClass") ||
+        !mst_name_ok(MST_NAME_SUBDOMAIN, name) || !mst_map_set(&scenario->missing_classes, name, 0))
+        return;
+    last->text = mst_arena_printf(&diags->arena,
+                                  "%.*s; define it, with the value your cluster uses:\n"
+                                  "---\napiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\n"
+                                  "metadata:\n  name: %.*s\nvalue: 1000",
+                                  MST_ARG(last->text), MST_ARG(name));
+}
+
+/* A new object. False when admission refuses it; validation errors only go to diags. */
+static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst_object *object)
+{
+    if (object->kind == MST_KIND_POD && !mst_admission_mutate(&scenario->admission, api, object))
+        return false;
+    if (object->kind == MST_KIND_PVC && !mst_value_at(object->source, "spec.storageClassName") &&
+        !annotation(object, "volume.beta.kubernetes.io/storage-class"))
+        object->u.pvc.class_name = scenario->default_storage_class;
+    mst_api_default(api, object);
+    if (!mst_api_admit(api, object, find_class, scenario)) {
+        suggest_class(scenario, object, api->diags);
+        return false;
+    }
+    if (object->kind == MST_KIND_POD)
+        complete_bound_pod(scenario, &object->u.pod);
+    (void)mst_api_validate(api, object);
+    return true;
+}
+
 static void complete(struct mst_scenario *scenario, struct mst_api *api, uint32_t index,
                      struct mst_map *last)
 {
     struct mst_scenario_doc *doc = &scenario->docs.v[index];
     set_place(scenario, doc, api->diags);
-    mst_api_default(api, &doc->object);
     if (doc->origin != MST_DOC_WRITTEN) {
+        mst_api_default(api, &doc->object);
         complete_stored(doc, api);
-        chain(scenario, index, last, api->diags);
+    } else if (!admit(scenario, api, &doc->object)) {
         return;
     }
-    if (!mst_api_admit(api, &doc->object, find_class, scenario))
-        return;
-    if (doc->object.kind == MST_KIND_POD)
-        complete_bound_pod(scenario, &doc->object.u.pod);
-    (void)mst_api_validate(api, &doc->object);
     chain(scenario, index, last, api->diags);
+}
+
+bool mst_scenario_admit(struct mst_scenario *scenario, const struct mst_value *manifest,
+                        struct mst_diags *diags, struct mst_scenario_doc *out)
+{
+    struct mst_api api = scenario->api;
+    const uint32_t errors = diags->error_count;
+    api.diags = diags;
+    const struct mst_object *object = mst_api_decode_one(&api, manifest);
+    if (!object)
+        return false;
+    *out = (struct mst_scenario_doc){ .object = *object,
+                                      .origin = MST_DOC_WRITTEN,
+                                      .delete_ns = MST_NEVER,
+                                      .run_ns = MST_NEVER,
+                                      .next = UINT32_MAX,
+                                      .generated = true };
+    fill_in(scenario, out, scenario->docs.n);
+    mst_annotations_read(out, diags);
+    return admit(scenario, &api, &out->object) && diags->error_count == errors;
 }
 
 bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
@@ -383,6 +471,10 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
         .diags = diags,
         .api = mst_scenario_api(syms, gates, upstream, &scenario->arena, diags),
     };
+    scenario->api = r.api;
+    scenario->api.diags = NULL;
+    r.api.other = take_other;
+    r.api.other_ctx = &r;
     for (uint32_t i = 0; i < path_count; i++)
         mst_files_add(&scenario->files, paths[i], diags);
     read_files(&r);
@@ -405,10 +497,12 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
         fill_in_created(&scenario->docs.v[i], i);
         note_class(scenario, i, diags);
     }
+    scenario->default_storage_class = find_default_storage_class(scenario);
     struct mst_map last = { 0 };
     for (uint32_t i = 0; i < scenario->docs.n; i++)
         complete(scenario, &r.api, i, &last);
     mst_map_done(&last);
+    mst_workloads_complete(scenario, gates, diags);
     diags->file = diags->object = MST_STR_NONE;
     return diags->error_count == 0;
 }
@@ -417,6 +511,11 @@ void mst_scenario_done(struct mst_scenario *scenario)
 {
     mst_vec_done(&scenario->docs);
     mst_map_done(&scenario->classes);
+    mst_map_done(&scenario->missing_classes);
+    mst_map_done(&scenario->ignored);
+    mst_vec_done(&scenario->workloads);
+    mst_vec_done(&scenario->unexpanded);
+    mst_admission_done(&scenario->admission);
     mst_loader_done(&scenario->loader);
     mst_files_done(&scenario->files);
     mst_arena_done(&scenario->arena);

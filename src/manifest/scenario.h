@@ -23,6 +23,8 @@
 
 #include "api/api.h"
 #include "base/map.h"
+#include "controllers/admission.h"
+#include "controllers/plan.h"
 #include "framework/gates.h"
 #include "manifest/loader.h"
 
@@ -43,9 +45,10 @@ struct mst_scenario_doc {
     int64_t delete_ns; /* MST_NEVER: not by this document */
     int64_t run_ns;    /* MST_NEVER: for ever */
     uint32_t fail_binds;
-    uint32_t next; /* the next document of this object, UINT32_MAX: none */
-    bool update;   /* not the first document of this object */
-    bool implied;  /* nobody wrote it: a namespace that some object is in */
+    uint32_t next;  /* the next document of this object, UINT32_MAX: none */
+    bool update;    /* not the first document of this object */
+    bool implied;   /* nobody wrote it: a namespace that some object is in */
+    bool generated; /* by a controller during a run; such documents follow all others */
 };
 
 enum {
@@ -62,6 +65,17 @@ struct mst_scenario {
     MST_VEC(struct mst_scenario_doc) docs; /* in order of reading */
     struct mst_map classes;                /* PriorityClass name -> index into docs */
     uint32_t default_class;                /* index into docs, UINT32_MAX: none */
+    struct mst_api api;                    /* without diags */
+    struct mst_admission admission;
+    mst_sym default_storage_class;
+    struct mst_map missing_classes; /* PriorityClasses whose definition was suggested */
+    /* See workloads.h. */
+    MST_VEC(struct mst_workload_doc) workloads;
+    MST_VEC(struct mst_unexpanded) unexpanded;
+    struct mst_map ignored; /* kind -> number of documents */
+    uint32_t workload_count;
+    uint64_t expanded_pods, expanded_values;
+    bool has_stored_pods;
 };
 
 /*
@@ -75,6 +89,12 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
                        const struct mst_gates *gates, bool upstream, const char *const *paths,
                        uint32_t path_count, struct mst_diags *diags);
 void mst_scenario_done(struct mst_scenario *scenario);
+/*
+ * Decodes, defaults, admits and validates a manifest that a controller built. The manifest must
+ * live as long as the scenario; `out` is not added to it. False after an error in diags.
+ */
+bool mst_scenario_admit(struct mst_scenario *scenario, const struct mst_value *manifest,
+                        struct mst_diags *diags, struct mst_scenario_doc *out);
 
 /*
  * The steps of a server for one decoded object that is created, for mst_scenario_load, replays and

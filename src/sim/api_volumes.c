@@ -103,6 +103,22 @@ static struct mst_served *provision(struct mst_apiserver *server, const struct m
     return mst_apiserver_add(server, &object, claim->doc);
 }
 
+void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_served *claim)
+{
+    const size_t index = (size_t)(claim - server->served.v);
+    const struct mst_str name = mst_sym_str(server->syms, claim->object.u.pvc.class_name);
+    const struct mst_served *served =
+        name.n ? live(server, MST_KIND_STORAGE_CLASS, MST_STR(""), name, MST_STR_NONE) : NULL;
+    if (!served || claim->object.u.pvc.volume_name.n)
+        return;
+    const struct mst_storage_class *class = &served->object.u.storage_class;
+    if (!mst_str_is(mst_sym_str(server->syms, class->binding_mode), "Immediate") ||
+        mst_str_is(mst_sym_str(server->syms, class->provisioner), "kubernetes.io/no-provisioner"))
+        return;
+    struct mst_served *pv = provision(server, claim);
+    finish(server, pv, &server->served.v[index]);
+}
+
 static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_effect *effect)
 {
     struct mst_served *served = live(server, MST_KIND_PVC, effect->ns, effect->name, effect->uid);

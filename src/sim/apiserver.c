@@ -6,7 +6,9 @@
  */
 #include "sim/apiserver_internal.h"
 
+#include "api/unmodelled.h"
 #include "base/sort.h"
+#include "codec/doc.h"
 
 #define PROTECTION "scheduling.k8s.io/podgroup-protection"
 #define COMPOSITE_PROTECTION "scheduling.k8s.io/compositepodgroup-protection"
@@ -24,12 +26,14 @@ void mst_apiserver_publish(struct mst_apiserver *server, struct mst_served *serv
     set_version(server, &served->object.u.meta);
     struct mst_event event = { .kind = MST_EVENT_SET, .object = &served->object };
     server->watcher(server->watcher_ctx, &event);
+    mst_apiserver_workloads_notify(server, served);
 }
 
 static void publish_gone(struct mst_apiserver *server, struct mst_served *served)
 {
     struct mst_event event = { .kind = MST_EVENT_REMOVE, .object = &served->object };
     server->watcher(server->watcher_ctx, &event);
+    mst_apiserver_workloads_notify(server, served);
 }
 
 /* ---- what is due when ---- */
@@ -98,8 +102,6 @@ struct mst_str mst_served_group(struct mst_apiserver *server, const struct mst_s
                             MST_ARG(pod->spec.group_name));
 }
 
-static void remove_now(struct mst_apiserver *server, struct mst_served *served);
-
 /* A member appeared or left; the last one takes a group with it whose deletion waited for that. */
 static void count_member(struct mst_apiserver *server, const struct mst_served *pod, int change)
 {
@@ -115,7 +117,7 @@ static void count_member(struct mst_apiserver *server, const struct mst_served *
         return;
     struct mst_served *served = &server->served.v[index];
     if (served->live && served->deleting)
-        remove_now(server, served);
+        mst_apiserver_remove(server, served);
 }
 
 static bool is_protected(struct mst_apiserver *server, const struct mst_served *served)
@@ -136,7 +138,7 @@ static bool is_protected(struct mst_apiserver *server, const struct mst_served *
 
 /* ---- the end of things ---- */
 
-static void remove_now(struct mst_apiserver *server, struct mst_served *served)
+void mst_apiserver_remove(struct mst_apiserver *server, struct mst_served *served)
 {
     bool counted = !mst_served_finished(server, served);
     served->live = false;
@@ -177,7 +179,7 @@ static void delete_object(struct mst_apiserver *server, struct mst_served *serve
         grace_s = MST_MIN(grace_s, MST_DURATION_MAX_NS / MST_NS_PER_S);
     }
     if (!grace_s && !is_protected(server, served)) {
-        remove_now(server, served);
+        mst_apiserver_remove(server, served);
         return;
     }
     served->deleting = true;
@@ -236,22 +238,6 @@ static void create(struct mst_apiserver *server, struct mst_served *served, uint
         count_member(server, served, 1);
 }
 
-static bool same_value(const struct mst_value *a, const struct mst_value *b)
-{
-    if (!a || !b)
-        return a == b;
-    if (a->span != b->span)
-        return false;
-    for (uint32_t i = 0; i < a->span; i++) {
-        if (a[i].type != b[i].type || a[i].n != b[i].n)
-            return false;
-        bool text = a[i].type == MST_STRING || a[i].type == MST_NUMBER;
-        if (text && a[i].n && memcmp(a[i].p, b[i].p, a[i].n) != 0)
-            return false;
-    }
-    return true;
-}
-
 /* What an update leaves alone: identity, and a status that the new document does not speak of. */
 static void keep_from_old(struct mst_object *object, const struct mst_object *old)
 {
@@ -263,8 +249,8 @@ static void keep_from_old(struct mst_object *object, const struct mst_object *ol
     meta->deleted = old->u.meta.deleted;
     meta->deletion_grace_s = old->u.meta.deletion_grace_s;
     if (!mst_value_get(given, "generation")) {
-        bool changed =
-            !same_value(mst_value_get(object->source, "spec"), mst_value_get(old->source, "spec"));
+        bool changed = !mst_value_equal(mst_value_get(object->source, "spec"),
+                                        mst_value_get(old->source, "spec"));
         meta->generation = old->u.meta.generation + (changed && old->u.meta.generation);
     }
     const struct mst_value *status = mst_value_get(object->source, "status");
@@ -329,7 +315,8 @@ struct mst_served *mst_apiserver_add(struct mst_apiserver *server, const struct 
     return served;
 }
 
-static void arrive(struct mst_apiserver *server, uint32_t doc_i)
+/* Returns the index of the object in `served`. */
+static uint32_t arrive(struct mst_apiserver *server, uint32_t doc_i)
 {
     const struct mst_scenario_doc *doc = &server->scenario->docs.v[doc_i];
     struct mst_str key = mst_object_key(server->syms, &doc->object, &server->arena);
@@ -348,31 +335,71 @@ static void arrive(struct mst_apiserver *server, uint32_t doc_i)
         schedule_for(server, served, MST_DUE_DELETE, MST_SIM_START_NS + doc->delete_ns);
     server->change_count++;
     mst_apiserver_publish(server, served);
+    return (uint32_t)index;
+}
+
+struct mst_served *mst_apiserver_create(struct mst_apiserver *server,
+                                        const struct mst_value *manifest, struct mst_str *ret_error)
+{
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_scenario_doc doc;
+    if (!mst_scenario_admit(server->scenario, manifest, &diags, &doc)) {
+        *ret_error = mst_arena_str(&server->arena, mst_diags_first_error(&diags));
+        return NULL;
+    }
+    mst_clock_tick(server->clock);
+    const int64_t now_ns = server->clock->now_ns;
+    doc.object.u.meta.created = (struct mst_time){ .unix_s = now_ns / MST_NS_PER_S, .set = true };
+    if (doc.delete_ns <= now_ns - MST_SIM_START_NS)
+        doc.delete_ns = MST_NEVER; /* a template's delete-at spares later pods */
+    mst_vec_push(&server->scenario->docs, doc);
+    const uint32_t index = arrive(server, server->scenario->docs.n - 1);
+    return &server->served.v[index];
 }
 
 /* ---- time ---- */
 
-int64_t mst_apiserver_next(const struct mst_apiserver *server)
+static bool reconciler_busy(const struct mst_apiserver *server)
+{
+    return server->reconciler && mst_reconciler_busy(server->reconciler);
+}
+
+static int64_t next_due(const struct mst_apiserver *server)
 {
     if (!server->due_heap.count)
         return MST_NEVER;
     return server->dues.v[mst_heap_top(&server->due_heap)].at_ns;
 }
 
+int64_t mst_apiserver_next(const struct mst_apiserver *server)
+{
+    return reconciler_busy(server) ? MST_SIM_START_NS : next_due(server);
+}
+
 bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
 {
     if (mst_apiserver_next(server) > now_ns)
         return false;
+    /* Controllers act when everything due has arrived, so that they adopt existing pods. */
+    if (next_due(server) > now_ns) {
+        mst_reconciler_sync(server->reconciler, now_ns);
+        return true;
+    }
     struct mst_due due = server->dues.v[mst_heap_pop(&server->due_heap)];
+    if (due.kind == MST_DUE_WORKLOAD) {
+        mst_apiserver_workload_due(server, &due);
+        return true;
+    }
     struct mst_served *served = due.kind == MST_DUE_ARRIVE ? NULL : &server->served.v[due.subject];
     if (served && (!served->live || served->life != due.life))
         return true; /* of an earlier life, or gone already */
     mst_clock_tick(server->clock);
     switch (due.kind) {
+    case MST_DUE_WORKLOAD: break;
     case MST_DUE_ARRIVE: arrive(server, due.subject); break;
     case MST_DUE_FINISH: finish(server, served); break;
     case MST_DUE_DELETE: delete_object(server, served, due.at_ns); break;
-    case MST_DUE_GONE: remove_now(server, served); break;
+    case MST_DUE_GONE: mst_apiserver_remove(server, served); break;
     }
     return true;
 }
@@ -459,11 +486,15 @@ void mst_apiserver_init(struct mst_apiserver *server, struct mst_scenario *scena
                                       .resource_version = 1000 };
     server->due_heap.before = due_before;
     server->due_heap.ctx = server;
+    while (scenario->docs.n && scenario->docs.v[scenario->docs.n - 1].generated)
+        scenario->docs.n--; /* left by an earlier run */
     schedule_arrivals(server);
+    mst_apiserver_workloads_init(server);
 }
 
 void mst_apiserver_done(struct mst_apiserver *server)
 {
+    mst_reconciler_free(server->reconciler);
     mst_vec_done(&server->served);
     mst_vec_done(&server->dues);
     mst_map_done(&server->by_key);

@@ -13,6 +13,7 @@
 #define MST_APISERVER_H
 
 #include "base/heap.h"
+#include "controllers/reconcile.h"
 #include "cycle/engine.h"
 #include "manifest/scenario.h"
 #include "sim/clock.h"
@@ -34,14 +35,21 @@ struct mst_served {
 };
 
 /* What a change of the world is, in the order in which things due at one time happen. */
-typedef enum { MST_DUE_FINISH, MST_DUE_GONE, MST_DUE_DELETE, MST_DUE_ARRIVE } mst_due_kind;
+typedef enum {
+    MST_DUE_FINISH,
+    MST_DUE_GONE,
+    MST_DUE_DELETE,
+    MST_DUE_WORKLOAD,
+    MST_DUE_ARRIVE
+} mst_due_kind;
 
 struct mst_due {
     int64_t at_ns;
     mst_due_kind kind;
     uint32_t rank; /* arrivals at the start: groups of kinds first, then by name */
     uint32_t serial;
-    uint32_t subject; /* ARRIVE: a document; else an index of `served` */
+    uint32_t
+        subject; /* ARRIVE: a document; WORKLOAD: see api_workloads.c; else an index of `served` */
     uint32_t life;
 };
 
@@ -59,6 +67,7 @@ struct mst_apiserver {
     struct mst_map members;            /* "ns/group" -> living members that have not finished */
     MST_VEC(struct mst_due) dues;
     struct mst_heap due_heap;
+    struct mst_reconciler *reconciler; /* NULL: the scenario has no workloads */
     uint64_t resource_version;
     bool ends_at_once;     /* deleted pods go without their grace period */
     uint64_t change_count; /* changes that may matter to a decision: all but status patches */

@@ -20,4 +20,24 @@ struct mst_served *mst_apiserver_add(struct mst_apiserver *server, const struct 
 void mst_apiserver_volume_effect(struct mst_apiserver *server, const struct mst_effect *effect,
                                  struct mst_str *ret_error);
 
+/*
+ * Admits and publishes a controller's object; a live object of that name is updated. `manifest`
+ * (see mst_doc_tape) must live in scenario->arena. Pointers into `served` and the scenario's
+ * documents become invalid. NULL, with the reason in `ret_error`, when the object is refused.
+ */
+struct mst_served *mst_apiserver_create(struct mst_apiserver *server,
+                                        const struct mst_value *manifest,
+                                        struct mst_str *ret_error);
+/* Removes an object at once, whatever its grace period and finalizers. */
+void mst_apiserver_remove(struct mst_apiserver *server, struct mst_served *served);
+/* Binds a new claim to a new volume if its StorageClass provisions immediately. */
+void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_served *claim);
+
+/* Creates the reconciler and schedules the scenario's workloads. */
+void mst_apiserver_workloads_init(struct mst_apiserver *server);
+/* Executes an MST_DUE_WORKLOAD. */
+void mst_apiserver_workload_due(struct mst_apiserver *server, const struct mst_due *due);
+/* Reports a changed or removed object to the reconciler. */
+void mst_apiserver_workloads_notify(struct mst_apiserver *server, const struct mst_served *served);
+
 #endif

@@ -73,7 +73,7 @@ static void test_annotations_for_pods_only(struct mst_test *t)
     t_str(
         t, mst_buf_span(&said),
         "FILE:3:61: error: Node n0: metadata.annotations[simulate.muster/run-for]: Forbidden: only "
-        "pods can have it\n");
+        "pods and workloads can have it\n");
     fixture_done(&f);
 }
 

@@ -1,0 +1,102 @@
+/*
+ * workload_notes.c - summary lines about workloads and ignored documents.
+ */
+#include "cli/workload_notes.h"
+
+#include <stdio.h>
+
+#include "codec/encoding.h"
+#include "manifest/workloads.h"
+
+bool mst_workload_selected(const struct mst_syms *syms, const struct mst_workload_filter *filter,
+                           const struct mst_plan *plan)
+{
+    return plan && mst_scope_has(&filter->scope, mst_sym_str(syms, plan->head.meta.namespace_)) &&
+           (!filter->kind ||
+            (filter->kind == plan->kind && mst_str_eq(filter->name, plan->head.meta.name)));
+}
+
+static void add_line(struct mst_buf *out, struct mst_str subject, struct mst_str text)
+{
+    mst_text_escape(subject, false, out);
+    mst_buf_text(out, ": ");
+    mst_text_escape(text, false, out);
+    mst_buf_char(out, '\n');
+}
+
+/* Returns whether the workload lacks pods. */
+static bool note_workload(const struct mst_syms *syms, const struct mst_workload_status *status,
+                          bool targeted, struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_plan *plan = status->plan;
+    const struct mst_str label = mst_workload_label(syms, plan, &arena);
+    if (status->failure.p)
+        add_line(out, label, status->failure);
+    else if (status->failed_indexes)
+        add_line(out, label,
+                 mst_arena_printf(&arena, "failed: %u of its indexes exceeded backoffLimitPerIndex",
+                                  status->failed_indexes));
+    else if (status->withheld)
+        add_line(out, label,
+                 mst_arena_printf(
+                     &arena, "%u pod%s not created yet (waiting for earlier pods or a backoff)",
+                     status->withheld, status->withheld == 1 ? "" : "s"));
+    else if (status->settled && !targeted)
+        return false;
+    else if (plan->suspended)
+        add_line(out, label, MST_STR("suspended, so it has no pods; unset suspend to simulate it"));
+    else if (plan->finished)
+        add_line(out, label, MST_STR("finished; remove its status to simulate it"));
+    if (plan->assumes_gang && !status->settled && !plan->suspended && !plan->finished)
+        add_line(out, label,
+                 MST_STR("gang scheduling assumed; on a cluster its pods need a PodGroup"));
+    return status->failure.p || status->failed_indexes || status->withheld;
+}
+
+static uint32_t note_documents(const struct mst_scenario *scenario, const struct mst_scope *scope,
+                               struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) kinds = { 0 };
+    const struct mst_map_entry *e;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->unexpanded.n; i++) {
+        const struct mst_unexpanded *u = &scenario->unexpanded.v[i];
+        if (!mst_scope_has(scope, u->ns) || (u->stored && scenario->has_stored_pods))
+            continue;
+        count++;
+        add_line(out,
+                 mst_arena_printf(&arena, "%.*s %.*s/%.*s", MST_ARG(u->kind), MST_ARG(u->ns),
+                                  MST_ARG(u->name)),
+                 mst_arena_printf(&arena,
+                                  "not simulated: muster cannot expand this kind (%.*s); supply "
+                                  "its pods or a Job instead",
+                                  MST_ARG(u->api_version)));
+    }
+    for (uint32_t at = 0; mst_map_next(&scenario->ignored, &at, &e);)
+        mst_buf_printf(&kinds, "%s%llu %.*s", kinds.n ? ", " : "", (unsigned long long)e->value,
+                       (int)e->key_n, e->key);
+    if (kinds.n)
+        add_line(out, MST_STR("ignored"), mst_buf_span(&kinds));
+    return count;
+}
+
+uint32_t mst_workload_notes(const struct mst_apiserver *server,
+                            const struct mst_workload_filter *filter, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) lines = { 0 };
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
+        const struct mst_workload_status status = mst_reconciler_status(server->reconciler, i);
+        if (mst_workload_selected(server->syms, filter, status.plan))
+            count += note_workload(server->syms, &status, filter->kind != NULL, &lines);
+    }
+    if (!filter->kind)
+        count += note_documents(server->scenario, &filter->scope, &lines);
+    if (out)
+        mst_buf_str(out, mst_buf_span(&lines));
+    else if (lines.n)
+        fwrite(lines.p, 1, lines.n, stderr);
+    return count;
+}

@@ -1,0 +1,28 @@
+/*
+ * workload_notes.h - what the tables of pods cannot show: workloads whose pods do not exist, and
+ * documents that were ignored.
+ */
+#ifndef MST_WORKLOAD_NOTES_H
+#define MST_WORKLOAD_NOTES_H
+
+#include "cli/live.h"
+#include "sim/apiserver.h"
+
+/* Selects workloads: by namespace and, if `kind` is set, by kind and name. */
+struct mst_workload_filter {
+    struct mst_scope scope;
+    const struct mst_workload_kind *kind;
+    struct mst_str name;
+};
+
+/* Whether the filter selects a workload; false for NULL. */
+bool mst_workload_selected(const struct mst_syms *syms, const struct mst_workload_filter *filter,
+                           const struct mst_plan *plan);
+/*
+ * Appends one line per finding to `out`; with NULL, prints them to standard error.
+ * Returns the number of workloads that lack pods, which makes the exit code 3.
+ */
+uint32_t mst_workload_notes(const struct mst_apiserver *server,
+                            const struct mst_workload_filter *filter, struct mst_buf *out);
+
+#endif

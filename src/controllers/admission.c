@@ -1,0 +1,233 @@
+/*
+ * admission.c - the admission plugins RuntimeClass and LimitRanger, applied to pod manifests.
+ */
+#include "controllers/admission.h"
+
+#include "api/unmodelled.h"
+#include "codec/doc.h"
+
+void mst_admission_done(struct mst_admission *admission)
+{
+    mst_vec_done(&admission->runtime_classes);
+    mst_vec_done(&admission->limit_ranges);
+    mst_map_done(&admission->missing);
+}
+
+/* ---- input ---- */
+
+static bool expect(const struct mst_value *root, const struct mst_value *v, mst_value_type type,
+                   struct mst_diags *diags)
+{
+    const struct mst_value wanted = { .type = type };
+    if (!v || v->type == type)
+        return v != NULL;
+    const struct mst_str path = mst_value_path(root, v, &diags->arena);
+    mst_diag_add(diags, MST_DIAG_ERROR, v, "%.*s: expected %s, got %s", MST_ARG(path),
+                 mst_value_type_name(&wanted), mst_value_type_name(v));
+    return false;
+}
+
+static void check_quantities(const struct mst_value *root, const struct mst_value *map,
+                             struct mst_diags *diags)
+{
+    if (!expect(root, map, MST_OBJECT, diags))
+        return;
+    MST_EACH_MEMBER (key, map) {
+        struct mst_quantity quantity;
+        struct mst_err err;
+        if ((key[1].type == MST_NUMBER || expect(root, key + 1, MST_STRING, diags)) &&
+            mst_quantity_parse(mst_value_str(key + 1), &quantity, &err)) {
+            const struct mst_str path = mst_value_path(root, key + 1, &diags->arena);
+            mst_diag_add(diags, MST_DIAG_ERROR, key + 1, "%.*s: %s", MST_ARG(path), err.text);
+        }
+    }
+}
+
+void mst_admission_add_runtime_class(struct mst_admission *admission,
+                                     const struct mst_value *manifest, struct mst_diags *diags)
+{
+    const uint32_t errors = diags->error_count;
+    check_quantities(manifest, mst_value_at(manifest, "overhead.podFixed"), diags);
+    (void)expect(manifest, mst_value_at(manifest, "scheduling.nodeSelector"), MST_OBJECT, diags);
+    (void)expect(manifest, mst_value_at(manifest, "scheduling.tolerations"), MST_ARRAY, diags);
+    if (diags->error_count == errors)
+        mst_vec_push(&admission->runtime_classes, manifest);
+}
+
+static struct mst_str namespace_of(const struct mst_value *manifest)
+{
+    const struct mst_str ns = mst_value_text(manifest, "metadata.namespace");
+    return ns.n ? ns : MST_STR("default");
+}
+
+/* In order of precedence: a LimitRange derives missing defaults from its other fields. */
+static const char *const request_sources[] = { "defaultRequest", "default", "max", "min" };
+static const char *const limit_sources[] = { "default", "max" };
+
+void mst_admission_add_limit_range(struct mst_admission *admission,
+                                   const struct mst_value *manifest, struct mst_diags *diags)
+{
+    const uint32_t errors = diags->error_count;
+    const struct mst_value *limits = mst_value_at(manifest, "spec.limits");
+    if (!expect(manifest, limits, MST_ARRAY, diags))
+        return;
+    MST_EACH_ELEMENT (item, limits)
+        for (size_t i = 0; i < MST_COUNT(request_sources); i++)
+            check_quantities(manifest, mst_value_at(item, request_sources[i]), diags);
+    if (diags->error_count != errors)
+        return;
+    for (uint32_t i = 0; i < admission->limit_ranges.n; i++) {
+        const struct mst_value *other = admission->limit_ranges.v[i];
+        if (mst_str_eq(namespace_of(other), namespace_of(manifest)) &&
+            mst_str_eq(mst_value_text(other, "metadata.name"),
+                       mst_value_text(manifest, "metadata.name"))) {
+            admission->limit_ranges.v[i] = manifest;
+            return;
+        }
+    }
+    mst_vec_push(&admission->limit_ranges, manifest);
+}
+
+/* ---- pods ---- */
+
+/* Adds the members of `from` that the map at `path` lacks. */
+static void add_missing(struct mst_arena *arena, struct mst_doc *object, const char *path,
+                        const struct mst_value *from)
+{
+    if (!from)
+        return;
+    struct mst_doc *map = mst_doc_at(arena, object, path, MST_OBJECT);
+    MST_EACH_MEMBER (key, from) {
+        const struct mst_str name = mst_value_str(key);
+        if (!mst_doc_get(map, mst_arena_str(arena, name).p))
+            mst_doc_assign(arena, mst_doc_make(arena, map, name, MST_NULL), key + 1);
+    }
+}
+
+static void default_containers(struct mst_arena *arena, const struct mst_doc *list,
+                               const struct mst_value *item)
+{
+    for (struct mst_doc *c = list ? list->first : NULL; c; c = c->next) {
+        const struct mst_doc *limits = mst_doc_get(mst_doc_get(c, "resources"), "limits");
+        if (c->type != MST_OBJECT)
+            continue;
+        /* A server defaults requests to the container's own limits before admission. */
+        if (limits && limits->type == MST_OBJECT)
+            add_missing(arena, c, "resources.requests", mst_doc_tape(limits, arena));
+        for (size_t i = 0; i < MST_COUNT(request_sources); i++)
+            add_missing(arena, c, "resources.requests", mst_value_at(item, request_sources[i]));
+        for (size_t i = 0; i < MST_COUNT(limit_sources); i++)
+            add_missing(arena, c, "resources.limits", mst_value_at(item, limit_sources[i]));
+    }
+}
+
+static void apply_limit_range(struct mst_arena *arena, const struct mst_doc *pod,
+                              const struct mst_value *range)
+{
+    const struct mst_doc *spec = mst_doc_get(pod, "spec");
+    const struct mst_value *limits = mst_value_at(range, "spec.limits");
+    MST_EACH_ELEMENT (item, limits) {
+        if (!mst_str_is(mst_value_text(item, "type"), "Container"))
+            continue;
+        default_containers(arena, mst_doc_get(spec, "containers"), item);
+        default_containers(arena, mst_doc_get(spec, "initContainers"), item);
+    }
+}
+
+static const struct mst_value *runtime_class_of(struct mst_admission *admission,
+                                                const struct mst_value *pod,
+                                                struct mst_diags *diags)
+{
+    const struct mst_str name = mst_value_text(pod, "spec.runtimeClassName");
+    if (!name.n)
+        return NULL;
+    for (uint32_t i = admission->runtime_classes.n; i > 0; i--)
+        if (mst_str_eq(mst_value_text(admission->runtime_classes.v[i - 1], "metadata.name"), name))
+            return admission->runtime_classes.v[i - 1];
+    if (!mst_value_at(pod, "spec.overhead") && mst_map_set(&admission->missing, name, 0))
+        mst_diag_add(diags, MST_DIAG_WARNING, mst_value_at(pod, "spec.runtimeClassName"),
+                     "spec.runtimeClassName: RuntimeClass \"%.*s\" is not in the input; add it "
+                     "if it has an overhead, a node selector or tolerations",
+                     MST_ARG(name));
+    return NULL;
+}
+
+static bool selectors_agree(const struct mst_value *pod, const struct mst_value *class,
+                            struct mst_diags *diags)
+{
+    const struct mst_value *selector = mst_value_at(class, "scheduling.nodeSelector");
+    if (!selector)
+        return true;
+    MST_EACH_MEMBER (key, selector) {
+        const struct mst_value *own =
+            mst_value_member(mst_value_at(pod, "spec.nodeSelector"), mst_value_str(key));
+        if (own && !mst_value_equal(own, key + 1)) {
+            mst_diag_add(diags, MST_DIAG_ERROR, own,
+                         "spec.nodeSelector[%.*s]: conflicts with the node selector of "
+                         "RuntimeClass \"%.*s\"",
+                         MST_ARG(mst_value_str(key)),
+                         MST_ARG(mst_value_text(class, "metadata.name")));
+            return false;
+        }
+    }
+    return true;
+}
+
+static void apply_runtime_class(struct mst_arena *arena, struct mst_doc *pod,
+                                const struct mst_value *class)
+{
+    const struct mst_value *tolerations = mst_value_at(class, "scheduling.tolerations");
+    mst_doc_put(arena, pod, "spec.overhead", mst_value_at(class, "overhead.podFixed"));
+    add_missing(arena, pod, "spec.nodeSelector", mst_value_at(class, "scheduling.nodeSelector"));
+    if (!tolerations)
+        return;
+    struct mst_doc *list = mst_doc_at(arena, pod, "spec.tolerations", MST_ARRAY);
+    MST_EACH_ELEMENT (toleration, tolerations)
+        mst_doc_assign(arena, mst_doc_append(arena, list, MST_NULL), toleration);
+}
+
+/* The first decoding has reported the warnings; an error can only come from a RuntimeClass. */
+static bool decode_again(const struct mst_api *api, const struct mst_doc *edited,
+                         struct mst_object *pod)
+{
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_api quiet = *api;
+    quiet.diags = &diags;
+    const struct mst_object *result = mst_api_decode_one(&quiet, mst_doc_tape(edited, api->arena));
+    if (!result) {
+        mst_diag_add(api->diags, MST_DIAG_ERROR, pod->source, "invalid RuntimeClass: %.*s",
+                     MST_ARG(mst_diags_first_error(&diags)));
+        return false;
+    }
+    pod->source = result->source;
+    pod->u.pod.spec = result->u.pod.spec;
+    return true;
+}
+
+bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
+                          struct mst_object *pod)
+{
+    MST_AUTO(mst_arena) scratch = { 0 };
+    const struct mst_str ns = mst_sym_str(api->syms, pod->u.meta.namespace_);
+    const struct mst_value *class = runtime_class_of(admission, pod->source, api->diags);
+    struct mst_doc *doc = NULL;
+    if (class) {
+        if (!selectors_agree(pod->source, class, api->diags))
+            return false;
+        doc = mst_doc_of(&scratch, pod->source);
+        apply_runtime_class(&scratch, doc, class);
+    }
+    for (uint32_t i = 0; i < admission->limit_ranges.n; i++) {
+        if (!mst_str_eq(namespace_of(admission->limit_ranges.v[i]), ns))
+            continue;
+        if (!doc)
+            doc = mst_doc_of(&scratch, pod->source);
+        apply_limit_range(&scratch, doc, admission->limit_ranges.v[i]);
+    }
+    if (!doc)
+        return true;
+    /* Items of a PodList may omit these. */
+    mst_doc_set_str(&scratch, doc, "apiVersion", MST_STR("v1"));
+    mst_doc_set_str(&scratch, doc, "kind", MST_STR("Pod"));
+    return decode_again(api, doc, pod);
+}

@@ -1,0 +1,33 @@
+/*
+ * admission.h - the admission plugins RuntimeClass and LimitRanger, applied to pod manifests.
+ *
+ * They edit the manifest, so that output and recordings show the pod as a server would store it.
+ *
+ * Borrows:    the manifests of RuntimeClasses and LimitRanges.
+ * Source:     kubernetes v1.37 plugin/pkg/admission/{runtimeclass,limitranger}.
+ */
+#ifndef MST_ADMISSION_H
+#define MST_ADMISSION_H
+
+#include "api/api.h"
+#include "base/map.h"
+
+/* Zero-initialised is valid and empty. */
+struct mst_admission {
+    MST_VEC(const struct mst_value *) runtime_classes;
+    MST_VEC(const struct mst_value *) limit_ranges;
+    struct mst_map missing; /* RuntimeClasses that a warning has named */
+};
+
+void mst_admission_done(struct mst_admission *admission);
+/* Validates and adds a RuntimeClass. It replaces an earlier one of the same name. */
+void mst_admission_add_runtime_class(struct mst_admission *admission,
+                                     const struct mst_value *manifest, struct mst_diags *diags);
+/* The same for a LimitRange. */
+void mst_admission_add_limit_range(struct mst_admission *admission,
+                                   const struct mst_value *manifest, struct mst_diags *diags);
+/* Edits a decoded pod before it is defaulted. False, with an error, when it is refused. */
+bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
+                          struct mst_object *pod);
+
+#endif

@@ -1,0 +1,289 @@
+/*
+ * observe.c - records pod and node events in the slots of pod sets, and adopts existing pods.
+ */
+#include "controllers/plan_internal.h"
+#include "controllers/reconcile_internal.h"
+
+enum { BACKOFF_S = 10, BACKOFF_MAX_S = 600, BACKOFF_DOUBLINGS_MAX = 6 };
+
+struct mst_slot *mst_slot_at(struct mst_set_state *state, uint32_t index)
+{
+    while (state->slots.n <= index)
+        mst_vec_push(&state->slots, (struct mst_slot){ .state = MST_SLOT_FREE });
+    return &state->slots.v[index];
+}
+
+void mst_slot_move(struct mst_set_state *state, uint32_t index, mst_slot_state to)
+{
+    struct mst_slot *slot = mst_slot_at(state, index);
+    if (slot->state != MST_SLOT_FREE) {
+        mst_assert(state->counts[slot->state] > 0);
+        state->counts[slot->state]--;
+    }
+    if (to == MST_SLOT_FREE)
+        state->first_free = MST_MIN(state->first_free, index);
+    else
+        state->counts[to]++;
+    slot->state = to;
+}
+
+uint32_t mst_slot_first_free(struct mst_set_state *state)
+{
+    while (mst_slot_at(state, state->first_free)->state != MST_SLOT_FREE)
+        state->first_free++;
+    return state->first_free;
+}
+
+/* ---- adoption ---- */
+
+static struct mst_set_state *set_of(struct mst_reconciler *r, const struct mst_owner *owner,
+                                    mst_sym ns, struct mst_str role)
+{
+    uint64_t id;
+    if (!owner->name.n || !owner->kind.n)
+        return NULL;
+    mst_arena_reset(&r->scratch);
+    const struct mst_str key =
+        mst_pod_set_key(&r->scratch, owner, mst_sym_str(r->api.syms, ns), role);
+    return mst_map_get(&r->set_ids, key, &id) && r->sets.v[id]->current ? r->sets.v[id] : NULL;
+}
+
+static struct mst_set_state *find_adopter(struct mst_reconciler *r, const struct mst_meta *pod)
+{
+    for (uint32_t i = 0; i < r->adopters.n; i++) {
+        struct mst_set_state *state = r->adopters.v[i];
+        const struct mst_plan *plan = r->workloads[state->workload].status.plan;
+        bool invalid = false;
+        if (state->current && plan->head.meta.namespace_ == pod->namespace_ &&
+            mst_label_selector_matches(&plan->head.selector, pod->labels, &invalid))
+            return state;
+    }
+    const struct mst_owner job = { .kind = MST_STR("Job"),
+                                   .name = mst_label_text(r->api.syms, pod, MST_JOB_NAME_LABEL) };
+    return set_of(r, &job, pod->namespace_, MST_STR_NONE);
+}
+
+static struct mst_set_state *find_set(struct mst_reconciler *r, const struct mst_meta *pod)
+{
+    const struct mst_owner *owner = mst_controlling_owner(pod);
+    if (!owner)
+        return find_adopter(r, pod);
+    const struct mst_owner deployment = { .kind = MST_STR("Deployment"),
+                                          .name = mst_pod_deployment(r->api.syms, pod) };
+    const struct mst_str role = mst_pod_role(r->api.syms, pod);
+    struct mst_set_state *state = set_of(r, &deployment, pod->namespace_, MST_STR_NONE);
+    if (!state && role.n)
+        state = set_of(r, owner, pod->namespace_, role);
+    return state ? state : set_of(r, owner, pod->namespace_, MST_STR_NONE);
+}
+
+/* The node that a DaemonSet's pod runs on or is pinned to. */
+static mst_sym target_node(const struct mst_pod *pod)
+{
+    const struct mst_node_selector *required = &pod->spec.node_affinity.required;
+    if (pod->spec.node_name > MST_SYM_EMPTY || !required->terms.n)
+        return pod->spec.node_name;
+    const mst_requirements *fields = &required->terms.v[0].match_fields;
+    return fields->n && fields->v[0].values.n ? fields->v[0].values.v[0] : MST_SYM_NONE;
+}
+
+/* UINT32_MAX when the pod has no place in the set. */
+static uint32_t find_slot(const struct mst_reconciler *r, struct mst_set_state *state,
+                          const struct mst_pod *pod)
+{
+    const struct mst_pod_set *set = state->set;
+    const struct mst_str name = pod->meta.name;
+    struct mst_str text = MST_STR_NONE;
+    uint64_t node;
+    int64_t index;
+    switch (set->identity) {
+    case MST_PODS_ANONYMOUS: return mst_slot_first_free(state);
+    case MST_PODS_PER_NODE:
+        text = mst_sym_str(r->api.syms, target_node(pod));
+        return text.n && mst_map_get(&r->node_ids, text, &node) ? (uint32_t)node : UINT32_MAX;
+    case MST_PODS_INDEXED:
+        text = mst_label_text(r->api.syms, &pod->meta, MST_JOB_INDEX);
+        if (!text.n)
+            return mst_slot_first_free(state);
+        break;
+    case MST_PODS_ORDINAL:
+        if (name.n > set->prefix.n + 1 && memcmp(name.p, set->prefix.p, set->prefix.n) == 0)
+            text = (struct mst_str){ name.p + set->prefix.n + 1, name.n - set->prefix.n - 1 };
+        break;
+    }
+    if (!text.n || !mst_str_int64(text, &index) || index < set->first_index ||
+        index - set->first_index >= MST_EXPANSION_PODS_MAX)
+        return UINT32_MAX;
+    return (uint32_t)(index - set->first_index);
+}
+
+static bool awaits_removal(const struct mst_pod_set *set)
+{
+    return set->await_removal || set->identity == MST_PODS_ORDINAL;
+}
+
+static mst_slot_state state_of(const struct mst_reconciler *r, const struct mst_pod_set *set,
+                               const struct mst_pod *pod)
+{
+    const struct mst_str phase = mst_sym_str(r->api.syms, pod->status.phase);
+    if (mst_str_is(phase, "Succeeded"))
+        return MST_SLOT_DONE;
+    if (mst_str_is(phase, "Failed"))
+        return MST_SLOT_FREE;
+    if (pod->meta.deleted.set)
+        return awaits_removal(set) ? MST_SLOT_TERMINATING : MST_SLOT_FREE;
+    return pod->spec.node_name > MST_SYM_EMPTY ? MST_SLOT_RUNNING : MST_SLOT_PENDING;
+}
+
+static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod *pod)
+{
+    struct mst_set_state *state = find_set(r, &pod->meta);
+    struct mst_pod_place place = { state, UINT32_MAX };
+    if (!state)
+        return place;
+    const mst_slot_state now = state_of(r, state->set, pod);
+    const bool replica = !state->set->job && state->set->identity != MST_PODS_ORDINAL;
+    if (now == MST_SLOT_FREE || (now == MST_SLOT_DONE && replica))
+        return place;
+    const uint32_t slot = find_slot(r, state, pod);
+    if (slot == UINT32_MAX || mst_slot_at(state, slot)->state != MST_SLOT_FREE)
+        return place;
+    place.slot = slot;
+    if (!state->serial)
+        state->group = pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
+    state->started = true;
+    mst_reconciler_enqueue(r, state->workload);
+    return place;
+}
+
+/* ---- lost pods ---- */
+
+static int64_t backoff_ns(uint32_t failures)
+{
+    mst_assert(failures > 0);
+    const int seconds = BACKOFF_S << MST_MIN(failures - 1, (uint32_t)BACKOFF_DOUBLINGS_MAX);
+    return MST_MIN(seconds, BACKOFF_MAX_S) * MST_NS_PER_S;
+}
+
+static bool is_disrupted(const struct mst_pod *pod)
+{
+    for (uint32_t i = 0; i < pod->status.conditions.n; i++)
+        if (mst_str_is(pod->status.conditions.v[i].type, "DisruptionTarget"))
+            return mst_str_is(pod->status.conditions.v[i].status, "True");
+    return false;
+}
+
+/* The pod garbage collector sets DisruptionTarget on such pods. */
+static bool lost_its_node(const struct mst_reconciler *r, const struct mst_pod *pod)
+{
+    const struct mst_str name = mst_sym_str(r->api.syms, pod->spec.node_name);
+    uint64_t id;
+    return name.n && mst_map_get(&r->node_ids, name, &id) && !r->nodes.v[id].live;
+}
+
+static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
+                          const struct mst_pod *pod, int64_t now_ns)
+{
+    struct mst_set_state *state = place.state;
+    const struct mst_pod_set *set = state->set;
+    struct mst_slot *slot = &state->slots.v[place.slot];
+    const bool disrupted = is_disrupted(pod) || lost_its_node(r, pod);
+    const mst_failure_action action = disrupted ? set->on_disruption : MST_FAILURE_COUNT;
+    struct mst_workload_state *workload = &r->workloads[state->workload];
+    if (set->backoff_limit_per_index.set)
+        slot->not_before_ns = now_ns + backoff_ns(slot->failures + 1);
+    else
+        state->not_before_ns = now_ns + backoff_ns(++state->failure_streak);
+    if (action == MST_FAILURE_IGNORE)
+        return;
+    slot->failures++;
+    if (action == MST_FAILURE_FATAL) {
+        workload->job_failure = "failed: its podFailurePolicy ends it on a disruption";
+    } else if (++state->failures > set->backoff_limit) {
+        workload->job_failure = "failed: it lost more pods than backoffLimit allows; a "
+                                "podFailurePolicy can ignore DisruptionTarget";
+    } else if (set->backoff_limit_per_index.set &&
+               slot->failures > set->backoff_limit_per_index.value) {
+        mst_slot_move(state, place.slot, MST_SLOT_DONE);
+        workload->status.failed_indexes++;
+    }
+}
+
+static void lose(struct mst_reconciler *r, struct mst_pod_place place, const struct mst_pod *pod,
+                 mst_slot_state from, int64_t now_ns)
+{
+    struct mst_workload_state *workload = &r->workloads[place.state->workload];
+    const struct mst_pod_set *set = place.state->set;
+    struct mst_slot *slot = &place.state->slots.v[place.slot];
+    slot->lost = true;
+    if (slot->deleted || !place.state->current)
+        return;
+    slot->not_before_ns = now_ns;
+    for (uint32_t i = 0; i < set->restart_count && from != MST_SLOT_TERMINATING; i++)
+        workload->sets.v[set->restart_first + i]->recreate = true;
+    if (set->job && slot->state == MST_SLOT_FREE)
+        count_failure(r, place, pod, now_ns);
+}
+
+void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_pod *pod,
+                        bool removed, int64_t now_ns)
+{
+    while (r->pods.n <= id)
+        mst_vec_push(&r->pods, (struct mst_pod_place){ 0 });
+    if (!r->pods.v[id].state && !removed) {
+        r->pods.v[id] = r->creating.state ? r->creating : adopt(r, pod);
+        r->creating.state = NULL;
+    }
+    const struct mst_pod_place place = r->pods.v[id];
+    if (removed)
+        r->pods.v[id].state = NULL;
+    if (!place.state || place.slot == UINT32_MAX)
+        return;
+    struct mst_slot *slot = mst_slot_at(place.state, place.slot);
+    const mst_slot_state from = slot->state;
+    const mst_slot_state to = removed ? MST_SLOT_FREE : state_of(r, place.state->set, pod);
+    mst_assert(from == MST_SLOT_FREE || slot->pod == id);
+    if (from == to)
+        return;
+    mst_slot_move(place.state, place.slot, to);
+    if (from == MST_SLOT_FREE) {
+        slot->pod = id;
+        slot->deleted = false;
+    } else if (to == MST_SLOT_FREE || to == MST_SLOT_TERMINATING) {
+        lose(r, place, pod, from, now_ns);
+    }
+    if (to == MST_SLOT_DONE) {
+        place.state->failure_streak = 0;
+        place.state->not_before_ns = 0;
+    }
+    if (to == MST_SLOT_DONE || to == MST_SLOT_FREE)
+        r->pods.v[id].slot = UINT32_MAX;
+    /* A binding matters only while pods wait for others. */
+    const bool waits = r->workloads[place.state->workload].status.withheld || from == MST_SLOT_FREE;
+    if (to != MST_SLOT_PENDING && (to != MST_SLOT_RUNNING || waits))
+        mst_reconciler_enqueue(r, place.state->workload);
+}
+
+uint32_t mst_reconciler_owner(const struct mst_reconciler *r, uint32_t pod)
+{
+    return pod < r->pods.n && r->pods.v[pod].state ? r->pods.v[pod].state->workload
+                                                   : MST_WORKLOAD_NONE;
+}
+
+void mst_reconciler_node(struct mst_reconciler *r, const struct mst_node *node, bool removed,
+                         bool settled)
+{
+    uint64_t id = r->nodes.n;
+    if (!mst_map_get(&r->node_ids, node->meta.name, &id)) {
+        mst_map_set(&r->node_ids, node->meta.name, id);
+        mst_vec_push(&r->nodes, (struct mst_known_node){ 0 });
+    }
+    r->nodes.v[id] = (struct mst_known_node){ .name = mst_sym_of(r->api.syms, node->meta.name),
+                                              .labels = node->meta.labels,
+                                              .taints = node->taints.v,
+                                              .taint_count = node->taints.n,
+                                              .live = !removed,
+                                              .settled = settled };
+    for (uint32_t i = 0; i < r->daemons.n; i++)
+        mst_reconciler_enqueue(r, r->daemons.v[i]->workload);
+}

@@ -1,0 +1,147 @@
+/*
+ * plan.h - translates a workload (Job, Deployment, JobSet, ...) into sets of identical pods.
+ *
+ * A plan is the desired state of one version of a workload. Intermediate objects (the Jobs of a
+ * JobSet, the StatefulSets of a LeaderWorkerSet) become pod sets and are not created.
+ *
+ * Owns:       nothing; a plan lives in the arena of its mst_api and borrows the manifest.
+ * Not here:   when pods are created and replaced (reconcile.h).
+ * Source:     spec/controllers.md 3, 4, 8.3.
+ */
+#ifndef MST_PLAN_H
+#define MST_PLAN_H
+
+#include "api/api.h"
+
+/* Limits over all workloads of a run. Kubernetes supports 150,000 pods. */
+enum {
+    MST_EXPANSION_PODS_MAX = 500000,
+    MST_EXPANSION_VALUES_MAX = 128000000, /* JSON keys and values in the created manifests */
+};
+
+struct mst_planner;
+
+struct mst_workload_kind {
+    const char *name, *api_version, *plural;
+    const char *short_name; /* may be NULL */
+    void (*plan)(struct mst_planner *p);
+    const char *name_label;  /* pod label that holds the workload's name; may be NULL */
+    const char *spec_fields; /* separated by spaces; NULL: unknown fields are not reported */
+    bool selects;            /* spec.selector is a required label selector */
+    bool starts_runs;        /* its children have generated names and are reconciled on their own */
+};
+
+/* NULL when the kind cannot be expanded. */
+const struct mst_workload_kind *mst_workload_kind_of(struct mst_str api_version,
+                                                     struct mst_str kind);
+/* By the names kubectl accepts: "job", "jobs", "job.batch", "sts". NULL when unknown. */
+const struct mst_workload_kind *mst_workload_kind_named(struct mst_str word);
+/* Whether owner references or labels tie a pod to the named workload of its namespace. */
+bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_kind *kind,
+                       struct mst_str name, const struct mst_meta *pod);
+/* The controlling owner, or NULL. */
+const struct mst_owner *mst_controlling_owner(const struct mst_meta *meta);
+/* The value of a label, or an absent span. */
+struct mst_str mst_label_text(const struct mst_syms *syms, const struct mst_meta *meta,
+                              const char *key);
+
+#define MST_LWS_PREFIX "leaderworkerset.sigs.k8s.io/"
+
+typedef enum {
+    MST_PODS_ANONYMOUS, /* PREFIX-xxxxx */
+    MST_PODS_INDEXED,   /* PREFIX-INDEX-xxxxx */
+    MST_PODS_ORDINAL,   /* PREFIX-INDEX; a replacement has the same name */
+    MST_PODS_PER_NODE,  /* PREFIX-xxxxx, pinned to a node */
+} mst_pod_identity;
+
+/* Pod sets first .. first + count - 1 of the same plan must be running, or complete. */
+struct mst_dependency {
+    uint32_t first, count;
+    bool complete;
+};
+typedef MST_LIST(struct mst_dependency) mst_dependencies;
+
+typedef enum { MST_FAILURE_COUNT, MST_FAILURE_IGNORE, MST_FAILURE_FATAL } mst_failure_action;
+
+struct mst_pod_set {
+    struct mst_str key;    /* identifies the set across versions, and its pods in a dump */
+    struct mst_str prefix; /* of pod names */
+    const struct mst_value *template; /* in the workload's manifest */
+    const struct mst_value *pod;      /* Pod manifest without name and index */
+    const struct mst_value *claims;   /* volumeClaimTemplates, or NULL */
+    /* Created before the pods: a Workload or ReplicaSet, and a PodGroup. Each may be NULL. */
+    const struct mst_value *objects[2];
+    const struct mst_pod *daemon; /* MST_PODS_PER_NODE: `pod`, decoded */
+    mst_pod_identity identity;
+    const char *pod_labels; /* pattern with {index} and {pod}; may be NULL */
+    uint32_t first_index;
+    uint32_t total;       /* replicas or completions */
+    uint32_t parallelism; /* at most this many at once */
+    mst_dependencies after;
+    bool ordered;       /* one at a time, each after the previous one has a node */
+    bool await_removal; /* a terminating pod is not replaced yet */
+    bool assigns_group; /* the controller, not the template, names the PodGroup */
+    /* When a pod is lost, these sets of the plan lose all of theirs. */
+    uint32_t restart_first, restart_count;
+    /* Jobs: a lost pod is a failure. */
+    bool job;
+    bool work_queue; /* no completions: the first success ends pod creation */
+    uint32_t backoff_limit;
+    struct mst_opt_int backoff_limit_per_index;
+    mst_failure_action on_disruption;
+};
+
+struct mst_plan {
+    /* Set by the caller. */
+    const struct mst_workload_kind *kind;
+    const struct mst_value *source;
+    struct mst_workload_selector head; /* metadata, with name, namespace and UID, and selector */
+    /* Set by mst_plan_make. */
+    MST_LIST(struct mst_pod_set) sets;
+    bool suspended;
+    bool finished;     /* according to its status */
+    bool assumes_gang; /* it has a PodGroup that its operator creates only when configured to */
+    uint32_t restarts_max;
+};
+
+struct mst_plan_options {
+    bool groups;              /* gate GenericWorkload */
+    bool job_groups;          /* gate WorkloadWithJob */
+    bool group_owned_jobs;    /* see behaviour.def */
+    bool group_operator_pods; /* see behaviour.def */
+    int64_t now_s;            /* names the run of a CronJob */
+    /* The manifest of the Workload whose controllerRef is `owner`, or NULL. */
+    const struct mst_value *(*find_workload)(void *ctx, mst_sym ns, const struct mst_owner *owner);
+    void *ctx;
+};
+
+/* Returns false after reporting the first invalid field to api->diags; the plan is then empty. */
+bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
+                   const struct mst_plan_options *options);
+
+struct mst_pod_request {
+    uint32_t index;       /* from 0 */
+    struct mst_str name;  /* from mst_pod_set_name */
+    struct mst_str node;  /* MST_PODS_PER_NODE */
+    struct mst_str group; /* absent: as planned; empty: none */
+};
+
+/* The name of a pod. `serial` varies the generated suffix. */
+struct mst_str mst_pod_set_name(const struct mst_pod_set *set, uint32_t index, uint64_t serial,
+                                struct mst_arena *arena);
+/* The manifest of a pod. It borrows the texts of `request`. */
+const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
+                                        const struct mst_pod_request *request,
+                                        struct mst_arena *arena);
+/* The PersistentVolumeClaim of a pod for one element of set->claims. */
+const struct mst_value *mst_pod_set_claim(const struct mst_pod_set *set,
+                                          const struct mst_value *template, struct mst_str pod,
+                                          struct mst_arena *arena);
+/* The PersistentVolumeClaim for a generic ephemeral volume, owned by the pod. */
+const struct mst_value *mst_ephemeral_claim(const struct mst_syms *syms, const struct mst_meta *pod,
+                                            const struct mst_volume *volume,
+                                            struct mst_arena *arena);
+/* A reproducible UID in the form of a UUID. */
+struct mst_str mst_uid_from(struct mst_str seed, struct mst_arena *arena);
+
+#endif

@@ -1,0 +1,160 @@
+/*
+ * plan_internal.h - the building blocks of the planners of all workload kinds.
+ *
+ * Readers accept NULL and report wrong types, so a planner reads on after an error.
+ */
+#ifndef MST_PLAN_INTERNAL_H
+#define MST_PLAN_INTERNAL_H
+
+#include "codec/doc.h"
+#include "controllers/plan.h"
+
+#define MST_JOB_NAME_LABEL "batch.kubernetes.io/job-name"
+#define MST_JOB_INDEX "batch.kubernetes.io/job-completion-index"
+#define MST_JOBSET_PREFIX "jobset.sigs.k8s.io/"
+#define MST_KUBEFLOW_PREFIX "training.kubeflow.org/"
+#define MST_STATEFUL_LABELS                                                                        \
+    "statefulset.kubernetes.io/pod-name={pod},apps.kubernetes.io/pod-index={index}"
+
+/* A pod set whose manifest can still be edited. */
+struct mst_draft {
+    struct mst_pod_set set;
+    struct mst_doc *pod;
+};
+
+struct mst_planner {
+    struct mst_plan *plan;
+    struct mst_api *api;
+    const struct mst_plan_options *options;
+    struct mst_arena *arena;  /* texts and tapes of the plan */
+    struct mst_arena scratch; /* drafts */
+    const struct mst_value *spec;
+    struct mst_str ns;
+    struct mst_owner self;
+    MST_VEC(struct mst_draft *) drafts;
+    uint64_t values; /* in the drafts */
+    bool failed;
+};
+
+/* ---- reading ---- */
+
+/* Reports "PATH.FIELD: TEXT", where PATH leads to `at`. `field` may be NULL. */
+void mst_plan_fail(struct mst_planner *p, const struct mst_value *at, const char *field,
+                   struct mst_str text);
+/* The value at a dotted path, or NULL. MST_TRUE stands for both booleans. */
+const struct mst_value *mst_plan_get(struct mst_planner *p, const struct mst_value *v,
+                                     const char *path, mst_value_type type);
+/* As mst_plan_get; absence is an error. */
+const struct mst_value *mst_plan_require(struct mst_planner *p, const struct mst_value *v,
+                                         const char *path, mst_value_type type);
+/* A non-negative int32. */
+uint32_t mst_plan_count(struct mst_planner *p, const struct mst_value *v, const char *path,
+                        uint32_t fallback);
+/* A boolean that defaults to false. */
+bool mst_plan_flag(struct mst_planner *p, const struct mst_value *v, const char *path);
+/* A string that defaults to "". */
+struct mst_str mst_plan_text(struct mst_planner *p, const struct mst_value *v, const char *path);
+/* A field with two legal values: whether it is `other` and not the default, `usual`. */
+bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const char *path,
+                     const char *usual, const char *other);
+/* The annotation of a manifest or template, or an absent span. */
+struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key);
+/* False, with an error at `at`, when that many pods exceed the limit. */
+bool mst_plan_within_limit(struct mst_planner *p, const struct mst_value *at, uint64_t pods);
+
+/* The volumeClaimTemplates of `spec`, each with a name, or NULL. */
+const struct mst_value *mst_plan_claims(struct mst_planner *p, const struct mst_value *spec);
+
+/* ---- writing ---- */
+
+/* A placeholder of a pattern. Lists end with a NULL name. */
+struct mst_var {
+    const char *name;
+    struct mst_str value;
+};
+/* Sets the members "KEY=VALUE,..." of `map`. A VALUE of the form {name} is taken from `vars`. */
+void mst_pattern_apply(struct mst_arena *arena, struct mst_doc *map, const char *pattern,
+                       const struct mst_var *vars);
+/* A manifest with namespace and, if not NULL, controlling owner. */
+struct mst_doc *mst_manifest_new(struct mst_arena *arena, const struct mst_owner *id,
+                                 struct mst_str ns, const struct mst_owner *owner);
+/* Appends an owner reference. */
+void mst_manifest_own(struct mst_arena *arena, struct mst_doc *manifest,
+                      const struct mst_owner *owner, bool controller);
+/* Copies labels, annotations and spec of a template. */
+void mst_manifest_fill(struct mst_arena *arena, struct mst_doc *manifest,
+                       const struct mst_value *template);
+
+/* A decimal number in the plan's arena. */
+struct mst_str mst_plan_number(struct mst_planner *p, uint64_t n);
+/* FNV-1a of a text in the alphabet of generated names, as upstream's controllers compute it. */
+struct mst_str mst_plan_hash(struct mst_planner *p, struct mst_str text);
+/* Changes when the template does. Differs: upstream hashes its Go structs. */
+struct mst_str mst_plan_revision(struct mst_planner *p, const struct mst_value *template);
+/* Parses JSON that is part of the program. */
+const struct mst_value *mst_plan_literal(struct mst_planner *p, const char *json);
+/* The identity of an object that the workload's controller creates. */
+struct mst_owner mst_plan_child(struct mst_planner *p, const char *api_version, const char *kind,
+                                struct mst_str name);
+/* Adds a set of `count` anonymous pods, named after their owner. Never returns NULL. */
+struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *template,
+                               const struct mst_owner *owner, uint32_t count);
+/* Adds labels to the pods of a set; see mst_pattern_apply. */
+void mst_plan_label(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
+                    const struct mst_var *vars);
+/* Distinguishes sets of one owner, by the value of a label that mst_pod_role reads. */
+void mst_plan_role(struct mst_planner *p, struct mst_draft *draft, struct mst_str role);
+/* Starts a set when sets first .. first + count - 1 are running. */
+void mst_plan_after(struct mst_planner *p, struct mst_draft *draft, uint32_t first, uint32_t count);
+
+/* "KIND/NS/NAME", followed by "/ROLE" if there is one. */
+struct mst_str mst_pod_set_key(struct mst_arena *arena, const struct mst_owner *owner,
+                               struct mst_str ns, struct mst_str role);
+/* The role of a pod among the pods of its owner, or an absent span. */
+struct mst_str mst_pod_role(const struct mst_syms *syms, const struct mst_meta *pod);
+/* The name of the Deployment behind a pod's ReplicaSet, or an absent span. */
+struct mst_str mst_pod_deployment(const struct mst_syms *syms, const struct mst_meta *pod);
+
+/* ---- Jobs and groups ---- */
+
+struct mst_job {
+    struct mst_owner id;
+    const struct mst_owner *parent;   /* NULL: a root Job */
+    const struct mst_value *manifest; /* with metadata and spec */
+    bool in_job_set;                  /* JobSet's defaults apply */
+};
+/* Adds the pods of a Job, with their Workload and PodGroup. */
+struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *job);
+/* Gives a set the labels and the default failure handling of a Job. */
+void mst_plan_as_job(struct mst_planner *p, struct mst_draft *draft, const struct mst_owner *job);
+/* Decides whether the Job controller creates a Workload and a PodGroup, and plans them. */
+void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct mst_draft *draft);
+
+struct mst_gang {
+    struct mst_str name;
+    uint32_t first;     /* the members are this set and all later ones */
+    uint32_t min_count; /* 0: all of their pods */
+    bool requested;     /* the manifest asks for gang scheduling */
+};
+/* Plans an operator's PodGroup, unless the templates already name a group. */
+void mst_plan_gang(struct mst_planner *p, struct mst_gang gang);
+
+/* The planners of workload_kinds.c. */
+typedef void mst_planner_fn(struct mst_planner *p);
+/* plan_job.c */
+mst_planner_fn mst_plan_job, mst_plan_cron_job;
+/* plan_apps.c */
+mst_planner_fn mst_plan_deployment, mst_plan_replica_set, mst_plan_stateful_set,
+    mst_plan_daemon_set;
+/* plan_replicated.c */
+mst_planner_fn mst_plan_job_set, mst_plan_leader_worker_set;
+/* plan_roles.c */
+mst_planner_fn mst_plan_ray_cluster, mst_plan_ray_job, mst_plan_pytorch_job, mst_plan_mpi_job;
+
+/* The fields of a JobSpec. */
+#define MST_JOB_FIELDS                                                                             \
+    "parallelism completions activeDeadlineSeconds podFailurePolicy successPolicy backoffLimit "   \
+    "backoffLimitPerIndex maxFailedIndexes selector manualSelector template "                      \
+    "ttlSecondsAfterFinished completionMode suspend podReplacementPolicy managedBy scheduling"
+
+#endif

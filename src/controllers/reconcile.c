@@ -1,0 +1,411 @@
+/*
+ * reconcile.c - brings the pods of a workload in line with its plan.
+ */
+#include "codec/doc.h"
+#include "controllers/reconcile_internal.h"
+
+struct sync {
+    struct mst_reconciler *r;
+    struct mst_workload_state *workload;
+    int64_t now_ns, wake_ns;
+};
+
+struct mst_reconciler *mst_reconciler_new(const struct mst_api *api, uint32_t workload_count,
+                                          const struct mst_reconciler_driver *driver)
+{
+    struct mst_reconciler *r = mst_calloc(1, sizeof(*r));
+    r->api = *api;
+    r->driver = *driver;
+    r->workloads = mst_calloc(workload_count, sizeof(*r->workloads));
+    r->workload_count = workload_count;
+    return r;
+}
+
+void mst_reconciler_free(struct mst_reconciler *r)
+{
+    if (!r)
+        return;
+    for (uint32_t i = 0; i < r->workload_count; i++) {
+        mst_vec_done(&r->workloads[i].sets);
+        mst_vec_done(&r->workloads[i].retired);
+    }
+    for (uint32_t i = 0; i < r->sets.n; i++) {
+        mst_vec_done(&r->sets.v[i]->slots);
+        mst_free(r->sets.v[i]);
+    }
+    mst_free(r->workloads);
+    mst_vec_done(&r->sets);
+    mst_vec_done(&r->daemons);
+    mst_vec_done(&r->adopters);
+    mst_vec_done(&r->pods);
+    mst_vec_done(&r->nodes);
+    mst_vec_done(&r->queue);
+    mst_map_done(&r->set_ids);
+    mst_map_done(&r->node_ids);
+    mst_arena_done(&r->scratch);
+    mst_free(r);
+}
+
+void mst_reconciler_enqueue(struct mst_reconciler *r, uint32_t workload)
+{
+    mst_assert(workload < r->workload_count);
+    if (!r->workloads[workload].queued)
+        mst_vec_push(&r->queue, workload);
+    r->workloads[workload].queued = true;
+}
+
+bool mst_reconciler_busy(const struct mst_reconciler *r)
+{
+    return r->queue_head < r->queue.n;
+}
+
+struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload)
+{
+    mst_assert(workload < r->workload_count);
+    return r->workloads[workload].status;
+}
+
+/* ---- plans ---- */
+
+/* Forgets successes and failures; the next sync deletes the pods. */
+static void start_over(struct mst_set_state *state)
+{
+    for (uint32_t i = 0; i < state->slots.n; i++) {
+        if (state->slots.v[i].state == MST_SLOT_DONE)
+            mst_slot_move(state, i, MST_SLOT_FREE);
+        state->slots.v[i].failures = 0;
+        state->slots.v[i].not_before_ns = 0;
+    }
+    state->failures = state->failure_streak = 0;
+    state->not_before_ns = 0;
+    state->recreate = true;
+}
+
+static struct mst_set_state *state_for(struct mst_reconciler *r, uint32_t workload,
+                                       const struct mst_pod_set *set)
+{
+    const struct mst_workload_status *status = &r->workloads[workload].status;
+    uint64_t id;
+    if (mst_map_get(&r->set_ids, set->key, &id) && r->sets.v[id]->workload == workload &&
+        !r->sets.v[id]->current)
+        return r->sets.v[id];
+    struct mst_set_state *state = mst_calloc(1, sizeof(*state));
+    state->set = set;
+    state->workload = workload;
+    mst_map_set(&r->set_ids, set->key, r->sets.n);
+    mst_vec_push(&r->sets, state);
+    if (set->identity == MST_PODS_PER_NODE)
+        mst_vec_push(&r->daemons, state);
+    if (status->plan->head.selector.set && !status->settled)
+        mst_vec_push(&r->adopters, state);
+    return state;
+}
+
+void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
+                             const struct mst_plan *plan, bool settled)
+{
+    mst_reconciler_enqueue(r, workload);
+    struct mst_workload_state *w = &r->workloads[workload];
+    /* A stored template has the server's defaults and cannot be compared with a written one. */
+    const bool comparable = !w->status.settled;
+    for (uint32_t i = 0; i < w->sets.n; i++) {
+        w->sets.v[i]->current = false;
+        mst_vec_push(&w->retired, w->sets.v[i]);
+        if (!plan) {
+            start_over(w->sets.v[i]);
+            w->sets.v[i]->group = MST_STR_NONE;
+        }
+    }
+    w->sets.n = 0;
+    if (!plan) {
+        w->status = (struct mst_workload_status){ 0 };
+        w->job_failure = NULL;
+        w->restarts = 0;
+        return;
+    }
+    w->status.plan = plan;
+    w->status.settled = settled;
+    for (uint32_t i = 0; i < plan->sets.n; i++) {
+        const struct mst_pod_set *set = &plan->sets.v[i];
+        struct mst_set_state *state = state_for(r, workload, set);
+        if (comparable && !set->job && !mst_value_equal(state->set->template, set->template))
+            state->recreate = true;
+        state->set = set;
+        state->current = state->changed = true;
+        mst_vec_push(&w->sets, state);
+    }
+}
+
+/* ---- deleting ---- */
+
+static uint32_t active(const struct mst_set_state *state)
+{
+    return state->counts[MST_SLOT_PENDING] + state->counts[MST_SLOT_RUNNING];
+}
+
+static void delete_pod(const struct sync *s, struct mst_set_state *state, uint32_t index)
+{
+    struct mst_slot *slot = &state->slots.v[index];
+    if (slot->state != MST_SLOT_PENDING && slot->state != MST_SLOT_RUNNING)
+        return;
+    slot->deleted = true;
+    s->r->driver.delete_pod(s->r->driver.ctx, slot->pod);
+}
+
+/* Pending pods first, then from the highest index. */
+static void scale_down(const struct sync *s, struct mst_set_state *state, uint32_t wanted)
+{
+    for (uint32_t i = state->slots.n; i > 0 && active(state) > wanted; i--)
+        if (state->slots.v[i - 1].state == MST_SLOT_PENDING)
+            delete_pod(s, state, i - 1);
+    for (uint32_t i = state->slots.n; i > 0 && active(state) > wanted; i--)
+        delete_pod(s, state, i - 1);
+}
+
+/* Deletes the pods of sets that left the plan, and the objects that no remaining set needs. */
+static void collect_garbage(const struct sync *s)
+{
+    struct mst_workload_state *w = s->workload;
+    MST_AUTO(mst_map) needed = { 0 }; /* by UID */
+    for (uint32_t i = 0; i < w->sets.n; i++) {
+        const struct mst_pod_set *set = w->sets.v[i]->set;
+        for (size_t k = 0; k < MST_COUNT(set->objects); k++)
+            if (set->objects[k])
+                mst_map_set(&needed, mst_value_text(set->objects[k], "metadata.uid"), 0);
+    }
+    for (uint32_t i = 0; i < w->retired.n; i++) {
+        struct mst_set_state *state = w->retired.v[i];
+        if (!state->current)
+            scale_down(s, state, 0);
+        for (size_t k = 0; k < MST_COUNT(state->objects); k++) {
+            const struct mst_value *object = state->objects[k];
+            if (object && !mst_map_has(&needed, mst_value_text(object, "metadata.uid")))
+                s->r->driver.remove(s->r->driver.ctx, object);
+            state->objects[k] = NULL;
+        }
+    }
+    w->retired.n = 0;
+}
+
+/* ---- creating ---- */
+
+static bool stop(const struct sync *s, struct mst_str reason)
+{
+    s->workload->status.failure =
+        mst_arena_printf(s->r->api.arena, "cannot create its pods: %.*s", MST_ARG(reason));
+    return false;
+}
+
+static bool create(const struct sync *s, const struct mst_value *manifest, bool update)
+{
+    const struct mst_str refusal = s->r->driver.create(s->r->driver.ctx, manifest, update);
+    return !refusal.p || stop(s, refusal);
+}
+
+static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32_t index)
+{
+    struct mst_reconciler *r = s->r;
+    struct mst_arena *arena = r->api.arena;
+    const struct mst_pod_set *set = state->set;
+    const mst_sym ns = s->workload->status.plan->head.meta.namespace_;
+    struct mst_pod_request request = { .index = index };
+    if (r->created++ >= MST_EXPANSION_PODS_MAX)
+        return stop(s, mst_arena_printf(arena, "the limit of %d created pods is reached",
+                                        MST_EXPANSION_PODS_MAX));
+    for (;;) {
+        request.name = mst_pod_set_name(set, index, state->serial++, arena);
+        if (!r->driver.name_taken(r->driver.ctx, ns, request.name))
+            break;
+        if (set->identity == MST_PODS_ORDINAL)
+            return stop(s,
+                        mst_arena_printf(arena, "pod %.*s already exists", MST_ARG(request.name)));
+    }
+    if (set->identity == MST_PODS_PER_NODE)
+        request.node = mst_sym_str(r->api.syms, r->nodes.v[index].name);
+    if (!mst_value_at(set->template, "spec.schedulingGroup"))
+        request.group = state->group;
+    if (set->claims) {
+        MST_EACH_ELEMENT (claim, set->claims)
+            if (!create(s, mst_pod_set_claim(set, claim, request.name, arena), false))
+                return false;
+    }
+    r->creating = (struct mst_pod_place){ state, index };
+    const bool created = create(s, mst_pod_set_pod(set, &request, arena), false);
+    mst_assert(!created || !r->creating.state);
+    r->creating.state = NULL;
+    return created;
+}
+
+/* False, with a timer, while the slot or its set is backing off. */
+static bool is_due(struct sync *s, const struct mst_set_state *state, const struct mst_slot *slot)
+{
+    const int64_t due_ns = MST_MAX(state->not_before_ns, slot->not_before_ns);
+    if (due_ns > s->now_ns)
+        s->wake_ns = MST_MIN(s->wake_ns, due_ns);
+    return due_ns <= s->now_ns;
+}
+
+static uint32_t wanted_pods(const struct mst_set_state *state)
+{
+    const struct mst_pod_set *set = state->set;
+    const uint32_t done = state->counts[MST_SLOT_DONE];
+    if (set->work_queue && done)
+        return active(state);
+    return MST_MIN(set->parallelism, set->total - MST_MIN(done, set->total));
+}
+
+static void scale(struct sync *s, struct mst_set_state *state)
+{
+    const struct mst_pod_set *set = state->set;
+    const uint32_t end = set->identity == MST_PODS_ANONYMOUS ? UINT32_MAX : set->total;
+    for (uint32_t i = state->slots.n; i > end; i--)
+        delete_pod(s, state, i - 1);
+    const uint32_t wanted = wanted_pods(state);
+    scale_down(s, state, wanted);
+    uint32_t missing =
+        wanted - MST_MIN(wanted, active(state) + state->counts[MST_SLOT_TERMINATING]);
+    for (uint32_t i = mst_slot_first_free(state); i < end && missing && state->started; i++) {
+        const struct mst_slot *slot = mst_slot_at(state, i);
+        if (slot->state != MST_SLOT_FREE)
+            continue;
+        if (set->ordered && i > 0 && slot[-1].state != MST_SLOT_RUNNING &&
+            slot[-1].state != MST_SLOT_DONE)
+            break;
+        missing--;
+        if (is_due(s, state, slot) && !create_pod(s, state, i))
+            return;
+    }
+    s->workload->status.withheld += wanted - MST_MIN(wanted, active(state));
+}
+
+static void replace_lost(struct sync *s, struct mst_set_state *state)
+{
+    for (uint32_t i = 0; i < state->slots.n && active(state) < state->set->parallelism; i++) {
+        const struct mst_slot *slot = &state->slots.v[i];
+        if (slot->state == MST_SLOT_FREE && slot->lost && is_due(s, state, slot) &&
+            !create_pod(s, state, i))
+            return;
+    }
+}
+
+/* ---- DaemonSets ---- */
+
+static bool selects_node(struct mst_syms *syms, const struct mst_pod_spec *spec,
+                         const struct mst_known_node *node)
+{
+    const struct mst_node_selector *required = &spec->node_affinity.required;
+    if (spec->node_name > MST_SYM_EMPTY && spec->node_name != node->name)
+        return false;
+    for (uint32_t i = 0; i < spec->node_selector.n; i++)
+        if (mst_labels_get(node->labels, spec->node_selector.v[i].key) !=
+            spec->node_selector.v[i].value)
+            return false;
+    for (uint32_t i = 0; i < required->terms.n; i++)
+        if (mst_node_term_matches(syms, &required->terms.v[i], node->labels, node->name))
+            return true;
+    return !required->set;
+}
+
+static bool tolerates(const struct mst_api *api, const struct mst_pod_spec *spec,
+                      const struct mst_known_node *node, const char *effect)
+{
+    for (uint32_t i = 0; i < node->taint_count; i++) {
+        bool tolerated = !mst_str_is(mst_sym_str(api->syms, node->taints[i].effect), effect);
+        for (uint32_t k = 0; k < spec->tolerations.n && !tolerated; k++)
+            tolerated = mst_toleration_tolerates(api->syms, &spec->tolerations.v[k],
+                                                 &node->taints[i], api->comparison);
+        if (!tolerated)
+            return false;
+    }
+    return true;
+}
+
+static void cover_nodes(struct sync *s, struct mst_set_state *state)
+{
+    const struct mst_reconciler *r = s->r;
+    const struct mst_pod *pod = state->set->daemon;
+    for (uint32_t i = 0; pod && i < r->nodes.n; i++) {
+        const struct mst_known_node *node = &r->nodes.v[i];
+        const struct mst_slot *slot = mst_slot_at(state, i);
+        if (s->workload->status.settled && node->settled && !slot->lost)
+            continue;
+        if (!node->live || !selects_node(r->api.syms, &pod->spec, node) ||
+            !tolerates(&r->api, &pod->spec, node, "NoExecute"))
+            delete_pod(s, state, i);
+        else if (slot->state == MST_SLOT_FREE &&
+                 tolerates(&r->api, &pod->spec, node, "NoSchedule") && is_due(s, state, slot) &&
+                 !create_pod(s, state, i))
+            return;
+    }
+}
+
+/* ---- one sync ---- */
+
+static bool dependencies_met(const struct mst_workload_state *w, mst_dependencies after)
+{
+    for (uint32_t i = 0; i < after.n; i++) {
+        mst_assert(after.v[i].first + after.v[i].count <= w->sets.n);
+        for (uint32_t k = after.v[i].count; k > 0; k--) { /* the last is ready last */
+            const struct mst_set_state *other = w->sets.v[after.v[i].first + k - 1];
+            if (wanted_pods(other) > (after.v[i].complete ? 0 : other->counts[MST_SLOT_RUNNING]))
+                return false;
+        }
+    }
+    return true;
+}
+
+static void sync_set(struct sync *s, struct mst_set_state *state)
+{
+    const struct mst_workload_status *status = &s->workload->status;
+    const struct mst_pod_set *set = state->set;
+    if (state->recreate || (status->plan->suspended && !status->settled)) {
+        scale_down(s, state, 0);
+        state->recreate = state->started = false;
+    }
+    if (status->failure.p || status->plan->finished || status->plan->head.meta.deleted.set)
+        return;
+    /* As in the Job controller, a workload that already has pods gets no new group. */
+    if (state->changed && !status->settled && !state->group.p) {
+        for (size_t k = 0; k < MST_COUNT(set->objects); k++) {
+            if (set->objects[k] && !create(s, set->objects[k], true))
+                return;
+            state->objects[k] = set->objects[k];
+        }
+    }
+    state->changed = false;
+    if (status->plan->suspended)
+        return;
+    state->started = state->started || dependencies_met(s->workload, set->after);
+    if (set->identity == MST_PODS_PER_NODE)
+        cover_nodes(s, state);
+    else if (status->settled)
+        replace_lost(s, state);
+    else
+        scale(s, state);
+}
+
+void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
+{
+    mst_assert(mst_reconciler_busy(r));
+    const uint32_t id = r->queue.v[r->queue_head++];
+    struct mst_workload_state *w = &r->workloads[id];
+    struct sync s = { .r = r, .workload = w, .now_ns = now_ns, .wake_ns = INT64_MAX };
+    if (!mst_reconciler_busy(r))
+        r->queue.n = r->queue_head = 0;
+    w->queued = false;
+    w->status.withheld = 0;
+    if (w->retired.n)
+        collect_garbage(&s);
+    if (w->job_failure) {
+        if (w->restarts++ >= w->status.plan->restarts_max)
+            w->status.failure = mst_str_of(w->job_failure);
+        w->job_failure = NULL;
+        for (uint32_t i = 0; i < w->sets.n; i++)
+            start_over(w->sets.v[i]);
+    }
+    for (uint32_t i = 0; i < w->sets.n; i++)
+        sync_set(&s, w->sets.v[i]);
+    if (s.wake_ns != INT64_MAX && s.wake_ns != w->wake_ns)
+        r->driver.enqueue_at(r->driver.ctx, id, s.wake_ns);
+    w->wake_ns = s.wake_ns;
+}

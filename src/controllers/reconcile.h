@@ -1,0 +1,73 @@
+/*
+ * reconcile.h - the control loop of all workloads: creates, replaces and deletes their pods.
+ *
+ * The driver reports plans, pods and nodes, calls mst_reconciler_sync while work is queued, and
+ * executes requests through callbacks. Time is a parameter. A pod with a node counts as ready.
+ *
+ * Owns:       the state of every pod set. Borrows plans and the texts of reported objects.
+ * Invariants: a pod occupies at most one slot of one set; a slot holds at most one pod.
+ */
+#ifndef MST_RECONCILE_H
+#define MST_RECONCILE_H
+
+#include "controllers/plan.h"
+
+#define MST_WORKLOAD_NONE UINT32_MAX
+
+/* Workloads and pods are identified by small numbers that the driver assigns. */
+struct mst_reconciler_driver {
+    void *ctx;
+    /*
+     * Creates an object unless it exists; with `update`, replaces one created earlier. A new pod
+     * must be reported before the call returns. Returns the reason for a refusal, if any.
+     */
+    struct mst_str (*create)(void *ctx, const struct mst_value *manifest, bool update);
+    void (*remove)(void *ctx, const struct mst_value *manifest);
+    void (*delete_pod)(void *ctx, uint32_t pod);
+    /* Whether a pod has that name. A finished, controlled pod is deleted to free it. */
+    bool (*name_taken)(void *ctx, mst_sym ns, struct mst_str name);
+    /* Requests a call of mst_reconciler_enqueue at that time. */
+    void (*enqueue_at)(void *ctx, uint32_t workload, int64_t at_ns);
+};
+
+struct mst_reconciler;
+
+/* Manifests are built in api->arena. */
+struct mst_reconciler *mst_reconciler_new(const struct mst_api *api, uint32_t workload_count,
+                                          const struct mst_reconciler_driver *driver);
+void mst_reconciler_free(struct mst_reconciler *r);
+
+/*
+ * Creates or updates a workload; a NULL plan deletes it. Report it before the pods it should adopt.
+ * `settled`: a real controller has acted on it, so only pods lost from now on are replaced.
+ */
+void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
+                             const struct mst_plan *plan, bool settled);
+/* Reports a new, changed or removed pod. Never calls the driver. */
+void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_pod *pod,
+                        bool removed, int64_t now_ns);
+/* Reports a node. `settled`: it is part of a dump and already has its DaemonSet pods. */
+void mst_reconciler_node(struct mst_reconciler *r, const struct mst_node *node, bool removed,
+                         bool settled);
+
+/* Queues a workload for a sync. */
+void mst_reconciler_enqueue(struct mst_reconciler *r, uint32_t workload);
+/* Whether a sync is queued. */
+bool mst_reconciler_busy(const struct mst_reconciler *r);
+/* Syncs the first queued workload. */
+void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns);
+
+/* The workload that controls a pod, or MST_WORKLOAD_NONE. */
+uint32_t mst_reconciler_owner(const struct mst_reconciler *r, uint32_t pod);
+
+struct mst_workload_status {
+    const struct mst_plan *plan; /* NULL: the workload does not exist now */
+    bool settled;
+    struct mst_str failure;  /* why it stopped; absent: it did not */
+    uint32_t withheld;       /* pods that wait for earlier pods or for a backoff to be created */
+    uint32_t failed_indexes; /* over backoffLimitPerIndex */
+};
+/* The state of a workload as of its last sync. */
+struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);
+
+#endif

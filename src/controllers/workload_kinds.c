@@ -1,0 +1,130 @@
+/*
+ * workload_kinds.c - the table of workload kinds, and how a pod is traced to its workload.
+ */
+#include <strings.h>
+
+#include "controllers/plan_internal.h"
+
+#define REPLICA_FIELDS "replicas selector template minReadySeconds"
+
+static const struct mst_workload_kind kinds[] = {
+    { "Job", "batch/v1", "jobs", .plan = mst_plan_job, .name_label = MST_JOB_NAME_LABEL,
+      .spec_fields = MST_JOB_FIELDS },
+    { "CronJob", "batch/v1", "cronjobs", "cj", mst_plan_cron_job, .starts_runs = true,
+      .spec_fields = "schedule timeZone startingDeadlineSeconds concurrencyPolicy suspend "
+                     "jobTemplate successfulJobsHistoryLimit failedJobsHistoryLimit" },
+    { "Deployment", "apps/v1", "deployments", "deploy", mst_plan_deployment, .selects = true,
+      .spec_fields = REPLICA_FIELDS " strategy revisionHistoryLimit paused "
+                                    "progressDeadlineSeconds" },
+    { "ReplicaSet", "apps/v1", "replicasets", "rs", mst_plan_replica_set, .selects = true },
+    { "ReplicationController", "v1", "replicationcontrollers", "rc", .plan = mst_plan_replica_set },
+    { "StatefulSet", "apps/v1", "statefulsets", "sts", mst_plan_stateful_set, .selects = true },
+    { "DaemonSet", "apps/v1", "daemonsets", "ds", mst_plan_daemon_set, .selects = true,
+      .spec_fields = "selector template updateStrategy minReadySeconds revisionHistoryLimit" },
+    { "JobSet", "jobset.x-k8s.io/v1alpha2", "jobsets", .plan = mst_plan_job_set,
+      .name_label = MST_JOBSET_PREFIX "jobset-name" },
+    { "LeaderWorkerSet", "leaderworkerset.x-k8s.io/v1", "leaderworkersets", "lws",
+      mst_plan_leader_worker_set, .name_label = MST_LWS_PREFIX "name" },
+    { "RayCluster", "ray.io/v1", "rayclusters", .plan = mst_plan_ray_cluster,
+      .name_label = "ray.io/cluster" },
+    { "RayJob", "ray.io/v1", "rayjobs", .plan = mst_plan_ray_job, .starts_runs = true },
+    { "PyTorchJob", "kubeflow.org/v1", "pytorchjobs", .plan = mst_plan_pytorch_job },
+    { "MPIJob", "kubeflow.org/v2beta1", "mpijobs", .plan = mst_plan_mpi_job,
+      .name_label = MST_KUBEFLOW_PREFIX "job-name" },
+};
+
+const struct mst_workload_kind *mst_workload_kind_of(struct mst_str api_version,
+                                                     struct mst_str kind)
+{
+    for (size_t i = 0; i < MST_COUNT(kinds); i++)
+        if (mst_str_is(kind, kinds[i].name) && mst_str_is(api_version, kinds[i].api_version))
+            return &kinds[i];
+    return NULL;
+}
+
+static bool is_name(struct mst_str word, const char *name)
+{
+    return name && strlen(name) == word.n && strncasecmp(word.p, name, word.n) == 0;
+}
+
+const struct mst_workload_kind *mst_workload_kind_named(struct mst_str word)
+{
+    const char *dot = memchr(word.p, '.', word.n);
+    const struct mst_str name = { word.p, dot ? (size_t)(dot - word.p) : word.n };
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        const struct mst_workload_kind *k = &kinds[i];
+        const struct mst_str group = { k->api_version, strcspn(k->api_version, "/") };
+        if (dot && !mst_str_eq(group, (struct mst_str){ dot + 1, word.n - name.n - 1 }))
+            continue;
+        if (is_name(name, k->name) || is_name(name, k->plural) || is_name(name, k->short_name))
+            return k;
+    }
+    return NULL;
+}
+
+const struct mst_owner *mst_controlling_owner(const struct mst_meta *meta)
+{
+    for (uint32_t i = 0; i < meta->owners.n; i++)
+        if (meta->owners.v[i].controller.value)
+            return &meta->owners.v[i];
+    return NULL;
+}
+
+struct mst_str mst_label_text(const struct mst_syms *syms, const struct mst_meta *meta,
+                              const char *key)
+{
+    return mst_sym_str(syms, mst_labels_get(meta->labels, mst_sym_find(syms, mst_str_of(key))));
+}
+
+struct mst_str mst_pod_set_key(struct mst_arena *arena, const struct mst_owner *owner,
+                               struct mst_str ns, struct mst_str role)
+{
+    return mst_arena_printf(arena, "%.*s/%.*s/%.*s%s%.*s", MST_ARG(owner->kind), MST_ARG(ns),
+                            MST_ARG(owner->name), role.n ? "/" : "", (int)role.n,
+                            role.n ? role.p : "");
+}
+
+struct mst_str mst_pod_role(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    static const char *const labels[] = {
+        "ray.io/group",
+        MST_KUBEFLOW_PREFIX "replica-type",
+        MST_LWS_PREFIX "group-index",
+    };
+    struct mst_str role = MST_STR_NONE;
+    for (size_t i = 0; i < MST_COUNT(labels) && !role.n; i++)
+        role = mst_label_text(syms, pod, labels[i]);
+    return role;
+}
+
+/* "a-b" of "a-b-c". */
+static struct mst_str without_suffix(struct mst_str name)
+{
+    const char *dash = name.n ? memrchr(name.p, '-', name.n) : NULL;
+    return dash ? (struct mst_str){ name.p, (size_t)(dash - name.p) } : MST_STR_NONE;
+}
+
+struct mst_str mst_pod_deployment(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    const struct mst_owner *owner = mst_controlling_owner(pod);
+    if (!owner || !mst_str_is(owner->kind, "ReplicaSet") ||
+        !mst_label_text(syms, pod, "pod-template-hash").n)
+        return MST_STR_NONE;
+    return without_suffix(owner->name);
+}
+
+bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_kind *kind,
+                       struct mst_str name, const struct mst_meta *pod)
+{
+    const struct mst_owner *owner = mst_controlling_owner(pod);
+    if (kind->name_label && mst_str_eq(mst_label_text(syms, pod, kind->name_label), name))
+        return true;
+    if (!owner)
+        return false;
+    if (kind->plan == mst_plan_deployment)
+        return mst_str_eq(mst_pod_deployment(syms, pod), name);
+    if (kind->starts_runs)
+        return mst_str_is(owner->kind, kind->plan == mst_plan_cron_job ? "Job" : "RayCluster") &&
+               mst_str_eq(without_suffix(owner->name), name);
+    return mst_str_is(owner->kind, kind->name) && mst_str_eq(owner->name, name);
+}

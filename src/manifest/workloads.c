@@ -1,0 +1,288 @@
+/*
+ * workloads.c - sorts documents without a kind descriptor, and plans the workloads among them.
+ */
+#include "manifest/workloads.h"
+
+#include "api/unmodelled.h"
+#include "codec/doc.h"
+#include "manifest/annotations.h"
+
+/* Built-in kinds that have no effect on placement. */
+static const char irrelevant[] =
+    "ConfigMap Secret ServiceAccount Endpoints Event ComponentStatus HorizontalPodAutoscaler";
+/* Kinds that contain pod specs but create no pods. */
+static const char passive[] =
+    "ControllerRevision PodTemplate CustomResourceDefinition TrainingRuntime "
+    "ClusterTrainingRuntime "
+    "ServingRuntime ClusterServingRuntime WorkflowTemplate ClusterWorkflowTemplate Policy "
+    "ClusterPolicy";
+/* Kinds that create pods although they need not contain a pod spec. */
+static const char active[] = "TrainJob SparkApplication InferenceService LLMInferenceService "
+                             "Workflow CronWorkflow FlinkDeployment VirtualMachine";
+
+struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_plan *plan,
+                                  struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "%s %.*s/%.*s", plan->kind->name,
+                            MST_ARG(mst_sym_str(syms, plan->head.meta.namespace_)),
+                            MST_ARG(plan->head.meta.name));
+}
+
+/* ---- reading ---- */
+
+static bool has_pod_spec(const struct mst_value *manifest)
+{
+    for (uint32_t i = 0; i < manifest->span; i++) {
+        const struct mst_value *list = mst_value_get(manifest + i, "containers");
+        if (list && list->type == MST_ARRAY && list->n && mst_value_get(list + 1, "image"))
+            return true;
+    }
+    return false;
+}
+
+static bool mentions(struct mst_str text, const char *part)
+{
+    return memmem(text.p, text.n, part, strlen(part)) != NULL;
+}
+
+/* Queues, quotas, and misspelt built-in kinds keep their own warning. */
+static bool is_irrelevant(const struct mst_other_doc *doc)
+{
+    const struct mst_str version = doc->api_version;
+    if (mst_word_in(doc->kind, irrelevant) || mst_word_in(doc->kind, passive))
+        return true;
+    return mentions(version, ".") && !mentions(version, "scheduling") &&
+           !mentions(version, "kueue") && !mentions(version, "resource.k8s.io") &&
+           !mentions(version, "storage.k8s.io") && !mentions(version, "node.k8s.io");
+}
+
+static bool is_stored(const struct mst_value *manifest)
+{
+    return mst_value_text(manifest, "metadata.uid").n &&
+           mst_value_text(manifest, "metadata.resourceVersion").n;
+}
+
+static void take_workload(struct mst_scenario *scenario, struct mst_api *api,
+                          const struct mst_other_doc *doc, const struct mst_workload_kind *kind)
+{
+    struct mst_workload_doc w = { .plan = { .kind = kind, .source = doc->source },
+                                  .origin = doc->listed              ? MST_DOC_LISTED
+                                            : is_stored(doc->source) ? MST_DOC_STORED
+                                                                     : MST_DOC_WRITTEN,
+                                  .file = api->diags->file };
+    struct mst_meta *meta = &w.plan.head.meta;
+    if (!mst_api_decode_head(api, doc->source, kind->selects, &w.plan.head))
+        return;
+    if (!meta->name.n && meta->generate_name.n)
+        meta->name = mst_name_generate(meta->generate_name, scenario->workloads.n, api->arena);
+    if (!meta->name.n) {
+        mst_diag_add(api->diags, MST_DIAG_ERROR, doc->source,
+                     "metadata.name: Required value: name or generateName is required");
+        return;
+    }
+    if (meta->namespace_ <= MST_SYM_EMPTY)
+        meta->namespace_ = mst_sym_of_text(api->syms, "default");
+    struct mst_scenario_doc times = { .object = { .source = doc->source, .u.meta = *meta },
+                                      .delete_ns = MST_NEVER };
+    if (!doc->listed)
+        mst_annotations_read(&times, api->diags);
+    w.arrive_ns = times.arrive_ns;
+    w.delete_ns = times.delete_ns;
+    mst_vec_push(&scenario->workloads, w);
+}
+
+bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
+                        const struct mst_other_doc *doc)
+{
+    const struct mst_workload_kind *kind = mst_workload_kind_of(doc->api_version, doc->kind);
+    const struct mst_str ns = mst_value_text(doc->source, "metadata.namespace");
+    struct mst_str name = mst_value_text(doc->source, "metadata.name");
+    if (!name.n)
+        name = MST_STR("(unnamed)");
+    const bool creates_pods = !mst_word_in(doc->kind, passive) &&
+                              (mst_word_in(doc->kind, active) || has_pod_spec(doc->source));
+    bool taken = true;
+    api->diags->object =
+        mst_arena_printf(&api->diags->arena, "%.*s %.*s", MST_ARG(doc->kind), MST_ARG(name));
+    if (kind) {
+        take_workload(scenario, api, doc, kind);
+    } else if (mst_str_is(doc->kind, "RuntimeClass") &&
+               mst_str_is(doc->api_version, "node.k8s.io/v1")) {
+        mst_admission_add_runtime_class(&scenario->admission, doc->source, api->diags);
+    } else if (mst_str_is(doc->kind, "LimitRange") && mst_str_is(doc->api_version, "v1")) {
+        mst_admission_add_limit_range(&scenario->admission, doc->source, api->diags);
+    } else if (creates_pods) {
+        mst_vec_push(&scenario->unexpanded,
+                     (struct mst_unexpanded){ doc->api_version, doc->kind,
+                                              ns.n ? ns : MST_STR("default"), name,
+                                              is_stored(doc->source) });
+        taken = mentions(doc->api_version, "."); /* the warning corrects a misspelt kind */
+    } else if (is_irrelevant(doc)) {
+        uint64_t count = 0;
+        (void)mst_map_get(&scenario->ignored, doc->kind, &count);
+        mst_map_set(&scenario->ignored, doc->kind, count + 1);
+    } else {
+        taken = false;
+    }
+    api->diags->object = MST_STR_NONE;
+    return taken;
+}
+
+/* ReplicaSets and StatefulSets are both objects of the scheduler and workloads. */
+static void take_object(struct mst_scenario *scenario, const struct mst_scenario_doc *doc)
+{
+    const struct mst_workload_kind *kind =
+        mst_workload_kind_of(doc->object.api_version, mst_str_of(mst_kind_name(doc->object.kind)));
+    /* Without a template the object only supplies a selector to PodTopologySpread. */
+    if (kind && mst_value_at(doc->object.source, "spec.template.spec"))
+        mst_vec_push(&scenario->workloads,
+                     (struct mst_workload_doc){ .plan = { .kind = kind,
+                                                          .source = doc->object.source,
+                                                          .head = doc->object.u.selector },
+                                                .origin = doc->origin,
+                                                .file = doc->file,
+                                                .arrive_ns = doc->arrive_ns,
+                                                .delete_ns = doc->delete_ns });
+}
+
+/* ---- which documents count ---- */
+
+/* The label of the workload that created `plan`, or an absent span. */
+static struct mst_str parent_label(const struct mst_syms *syms, const struct mst_plan *plan,
+                                   struct mst_arena *arena)
+{
+    const struct mst_meta *meta = &plan->head.meta;
+    const struct mst_owner *owner = mst_controlling_owner(meta);
+    const struct mst_owner lws = { .kind = MST_STR("LeaderWorkerSet"),
+                                   .name = mst_label_text(syms, meta, MST_LWS_PREFIX "name") };
+    if (owner && mst_str_is(owner->kind, "Pod"))
+        owner = &lws;
+    if (!owner || !owner->kind.n || !owner->name.n)
+        return MST_STR_NONE;
+    return mst_arena_printf(arena, "%.*s %.*s/%.*s", MST_ARG(owner->kind),
+                            MST_ARG(mst_sym_str(syms, meta->namespace_)), MST_ARG(owner->name));
+}
+
+/* Drops replaced documents, and one of each parent and child that describe the same pods. */
+static void drop_redundant(struct mst_scenario *scenario)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_map) best = { 0 }; /* label -> the document that counts at the start */
+    struct mst_workload_doc *v = scenario->workloads.v;
+    const uint32_t n = scenario->workloads.n;
+    bool *dropped = MST_NEW_N(&arena, bool, n);
+    uint64_t other;
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_str label = mst_workload_label(scenario->syms, &v[i].plan, &arena);
+        if (!v[i].arrive_ns &&
+            (!mst_map_get(&best, label, &other) || v[other].origin < v[i].origin))
+            mst_map_set(&best, label, i);
+    }
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_str parent = parent_label(scenario->syms, &v[i].plan, &arena);
+        if (mst_map_get(&best, mst_workload_label(scenario->syms, &v[i].plan, &arena), &other))
+            dropped[i] |= v[i].origin < v[other].origin;
+        if (!parent.n || !mst_map_get(&best, parent, &other) ||
+            v[other].plan.kind == v[i].plan.kind)
+            continue;
+        if (!v[other].plan.kind->starts_runs)
+            dropped[i] = true;
+        else if (v[other].origin != MST_DOC_WRITTEN)
+            dropped[other] = true;
+    }
+    scenario->workloads.n = 0;
+    for (uint32_t i = 0; i < n; i++)
+        if (!dropped[i])
+            v[scenario->workloads.n++] = v[i];
+}
+
+/* Gives the document an id and a UID: those of its previous version, if there is one. */
+static void identify(struct mst_scenario *scenario, struct mst_workload_doc *w,
+                     const struct mst_workload_doc *previous, struct mst_diags *diags)
+{
+    struct mst_meta *meta = &w->plan.head.meta;
+    const bool update = previous && previous->delete_ns > w->arrive_ns;
+    w->id = previous ? previous->id : scenario->workload_count++;
+    if (previous && w->arrive_ns <= previous->arrive_ns)
+        mst_diag_add(diags, MST_DIAG_ERROR, w->plan.source,
+                     "metadata.name: Duplicate value: \"%.*s\": already defined at %.*s:%u; an "
+                     "update needs a later " MST_SCENARIO_PREFIX "arrive-at",
+                     MST_ARG(meta->name), MST_ARG(previous->file), previous->plan.source->line);
+    if (update) {
+        meta->uid = previous->plan.head.meta.uid;
+        meta->created = previous->plan.head.meta.created;
+        w->delete_ns = MST_MIN(w->delete_ns, previous->delete_ns);
+        return;
+    }
+    meta->created.unix_s = MST_SIM_START_S + w->arrive_ns / MST_NS_PER_S;
+    if (!meta->uid.n)
+        meta->uid = mst_uid_from(mst_arena_printf(&diags->arena, "%.*s %lld",
+                                                  MST_ARG(diags->object), (long long)w->arrive_ns),
+                                 &scenario->arena);
+}
+
+/* ---- planning ---- */
+
+struct workload_index {
+    MST_VEC(const struct mst_object *) objects;
+};
+
+static const struct mst_value *find_workload(void *ctx, mst_sym ns, const struct mst_owner *owner)
+{
+    const struct workload_index *index = ctx;
+    for (uint32_t i = 0; i < index->objects.n; i++) {
+        const struct mst_workload *w = &index->objects.v[i]->u.workload;
+        if (w->meta.namespace_ == ns && mst_str_eq(w->controller_kind, owner->kind) &&
+            mst_str_eq(w->controller_name, owner->name))
+            return index->objects.v[i]->source;
+    }
+    return NULL;
+}
+
+static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *options,
+                     struct mst_diags *diags)
+{
+    MST_AUTO(mst_map) latest = { 0 };
+    for (uint32_t i = 0; i < scenario->workloads.n; i++) {
+        struct mst_workload_doc *w = &scenario->workloads.v[i];
+        const struct mst_value *status = mst_value_at(w->plan.source, "status");
+        MST_AUTO(mst_diags) unreported = { 0 }; /* a server has accepted a settled workload */
+        struct mst_api api = scenario->api;
+        uint64_t previous = 0;
+        diags->file = w->file;
+        diags->object = mst_workload_label(scenario->syms, &w->plan, &diags->arena);
+        const bool seen = mst_map_get(&latest, diags->object, &previous);
+        identify(scenario, w, seen ? &scenario->workloads.v[previous] : NULL, diags);
+        mst_map_set(&latest, diags->object, i);
+        w->settled = w->origin == MST_DOC_LISTED || (w->origin == MST_DOC_STORED && status &&
+                                                     scenario->has_stored_pods && !w->arrive_ns);
+        api.diags = w->settled ? &unreported : diags;
+        options->now_s = w->plan.head.meta.created.unix_s;
+        if (mst_plan_make(&w->plan, &api, options) && !mst_workload_check(scenario, w, diags))
+            return;
+    }
+}
+
+void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gates *gates,
+                            struct mst_diags *diags)
+{
+    struct workload_index index = { 0 };
+    struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
+                                        .job_groups = gates->on[MST_GATE_WorkloadWithJob],
+                                        .group_owned_jobs = !scenario->api.upstream,
+                                        .group_operator_pods = !scenario->api.upstream,
+                                        .find_workload = find_workload,
+                                        .ctx = &index };
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
+        if (doc->object.kind == MST_KIND_POD)
+            scenario->has_stored_pods |= doc->origin != MST_DOC_WRITTEN;
+        else if (doc->object.kind == MST_KIND_WORKLOAD)
+            mst_vec_push(&index.objects, &doc->object);
+        else
+            take_object(scenario, doc);
+    }
+    drop_redundant(scenario);
+    plan_all(scenario, &options, diags);
+    mst_vec_done(&index.objects);
+}

@@ -1,0 +1,48 @@
+/*
+ * workloads.h - the documents of a scenario that the scheduler never sees: workloads, inputs of
+ * admission, and kinds that are ignored.
+ *
+ * Invariants: after loading, every workload has a valid plan, and the pods of those that will be
+ *             expanded pass admission and validation.
+ */
+#ifndef MST_WORKLOADS_H
+#define MST_WORKLOADS_H
+
+#include "manifest/scenario.h"
+
+/* One version of a workload. */
+struct mst_workload_doc {
+    struct mst_plan plan;
+    mst_doc_origin origin;
+    struct mst_str file;
+    int64_t arrive_ns, delete_ns;
+    uint32_t id;  /* shared by all versions of the workload; below scenario->workload_count */
+    bool settled; /* the input has the pods that a real controller made for it */
+};
+
+/* A document with a pod template that no planner understands. */
+struct mst_unexpanded {
+    struct mst_str api_version, kind, ns, name;
+    bool stored;
+};
+
+struct mst_other_doc {
+    const struct mst_value *source;
+    struct mst_str api_version, kind;
+    bool listed;
+};
+
+/* Takes a document of a kind without descriptor. False: it deserves the decoder's warning. */
+bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
+                        const struct mst_other_doc *doc);
+/* Plans and validates the workloads, once all other documents are complete. */
+void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gates *gates,
+                            struct mst_diags *diags);
+/* Reports what admission would refuse. False when the limits of expansion are exceeded. */
+bool mst_workload_check(struct mst_scenario *scenario, const struct mst_workload_doc *w,
+                        struct mst_diags *diags);
+/* "Job default/train". */
+struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_plan *plan,
+                                  struct mst_arena *arena);
+
+#endif
