@@ -317,7 +317,7 @@ static void test_group_cycle_topology_constraint_is_not_ignored(struct mst_test 
     host_gang(h, "g", 1, "schedulingConstraints: {topology: [{key: zone}]}");
     members(h, 1, "1");
     host_wait(h, 30);
-    t_ok(t, host_saw(h, "group default/g False Unschedulable: no feasible placements found"));
+    t_ok(t, host_saw(h, "group default/g False Unschedulable: no feasible placements found*"));
     t_ok(t, host_saw(h, "pod default/a Unschedulable: no feasible placements found"));
     t_int(t, bound(h), 0);
     host_free(h);

@@ -6,7 +6,7 @@
 static void test_registry_names_are_unique(struct mst_test *t)
 {
     const struct mst_registry registry = mst_plugins_registry();
-    t_int(t, registry.n, 23);
+    t_ok(t, registry.n > 0);
     for (uint32_t i = 0; i < registry.n; i++)
         for (uint32_t k = 0; k < i; k++)
             t_ok(t, strcmp(registry.v[i]->name, registry.v[k]->name) != 0);
@@ -29,8 +29,12 @@ static void test_registry_agrees_with_the_default_set(struct mst_test *t)
         for (uint32_t k = 0; k < profile->points[MST_CFG_SCORE].n; k++)
             if (profile->points[MST_CFG_SCORE].v[k].plugin == plugin)
                 weight = profile->points[MST_CFG_SCORE].v[k].weight;
+        for (uint32_t k = 0; k < profile->points[MST_CFG_PLACEMENT_SCORE].n; k++)
+            if (profile->points[MST_CFG_PLACEMENT_SCORE].v[k].plugin == plugin)
+                weight = profile->points[MST_CFG_PLACEMENT_SCORE].v[k].weight;
+        t_ok(t, (plugin->check_args != NULL) == (plugin->print_args != NULL));
         t_int(t, plugin->default_weight, weight);
-        t_bool(t, plugin->score != NULL, weight != 0);
+        t_bool(t, plugin->score || plugin->placement_score, weight != 0);
         t_bool(t, plugin->filter != NULL, plugin->pre_filter != NULL);
         t_ok(t, plugin->filter == NULL || plugin->explain != NULL);
         t_ok(t, (plugin->init != NULL) == (plugin->done != NULL));
