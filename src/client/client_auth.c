@@ -167,7 +167,7 @@ static mst_auth_state token_ready(struct mst_client *client)
         return MST_AUTH_FAILED;
     /* The old one may still do: it is in the middle of being replaced, say. */
     auth->read_ns = now_ns;
-    mst_log(client->options.log, 0, "Cannot read the token again, the old one is used",
+    mst_log(client->options.log, 0, "Failed to reload the token, keeping the previous one",
             MST_KSTR("err", mst_str_of(err.text)));
     return MST_AUTH_READY;
 }

@@ -33,8 +33,8 @@ static mst_rc read_file(const char *field, struct mst_str path, struct mst_buf *
 {
     struct mst_err why;
     const mst_rc rc = mst_small_file_read(path, out, &why);
-    return rc ? mst_fail(err, rc, "%s: cannot read %s; put a file there that can be read", field,
-                         why.text)
+    return rc ? mst_fail(err, rc, "%s: cannot read %s; check that the file exists and is readable",
+                         field, why.text)
               : MST_OK;
 }
 
@@ -67,7 +67,7 @@ static void look_at_authority(struct mst_client *client)
     struct mst_err err;
     if (read_authority(client, &ca, &err)) {
         if (note(&auth->files.ca_problem, &err))
-            mst_log(log, 0, "Cannot use the file of the certificate authority, the old one is kept",
+            mst_log(log, 0, "Failed to reload the CA bundle, keeping the previous one",
                     MST_KSTR("file", path), MST_KSTR("err", mst_str_of(err.text)));
         return;
     }
@@ -76,8 +76,7 @@ static void look_at_authority(struct mst_client *client)
         return;
     replace(&auth->files.ca, &ca);
     auth->tls_version++;
-    mst_log(log, 2, "The certificate authority was renewed, new connections use it",
-            MST_KSTR("file", path));
+    mst_log(log, 2, "Reloaded the CA bundle for new connections", MST_KSTR("file", path));
 }
 
 /* ---- the pair ---- */
@@ -102,7 +101,7 @@ static void look_at_pair(struct mst_client *client)
     struct mst_err err;
     if (read_pair(client, &cert, &key, &err)) {
         if (note(&auth->files.pair_problem, &err))
-            mst_log(log, 0, "Cannot use the files of the client certificate, the old one is kept",
+            mst_log(log, 0, "Failed to reload the client certificate, keeping the previous one",
                     MST_KSTR("certificate", c->cert_file), MST_KSTR("key", c->key_file),
                     MST_KSTR("err", mst_str_of(err.text)));
         return;
@@ -117,7 +116,7 @@ static void look_at_pair(struct mst_client *client)
     replace(&auth->files.key, &key);
     auth->tls_version++;
     mst_auth_changed(auth);
-    mst_log(log, 2, "The client certificate was renewed, new connections use it",
+    mst_log(log, 2, "Reloaded the client certificate for new connections",
             MST_KSTR("certificate", c->cert_file), MST_KSTR("key", c->key_file));
 }
 

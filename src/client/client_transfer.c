@@ -314,12 +314,12 @@ static struct mst_str net_problem(struct mst_request_handle *r, CURLcode code, m
     const struct mst_str server = r->client->options.connection->server;
     const char *what = r->error[0] ? r->error : curl_easy_strerror(code), *hint = "";
     if (r->idle_too_long)
-        what = "nothing came for too long";
+        what = "idle timeout exceeded";
     else if (code == CURLE_PARTIAL_FILE && !r->head_whole)
-        what = r->header_bytes ? "the answer ended within its head"
-                               : "the connection ended before the answer came";
+        what = r->header_bytes ? "the response headers are truncated"
+                               : "the connection closed without a response";
     if (r->too_large)
-        what = "the answer is too large";
+        what = "the response is too large";
     if (net == MST_NET_TLS)
         hint = " (check certificate-authority, tls-server-name and the client certificate)";
     return mst_arena_printf(&r->client->scratch, "%s %.*s: %s%s", mst_method_name(r->spec.method),

@@ -131,7 +131,7 @@ static mst_rc check(const struct mst_exec_credentials *c, struct mst_err *err)
 {
     if (!c->token.n && !c->cert_pem.n && !c->key_pem.n)
         return mst_fail(err, MST_EINVAL,
-                        "the answer has neither status.token nor status.clientCertificateData");
+                        "the output has neither status.token nor status.clientCertificateData");
     if (!c->cert_pem.n != !c->key_pem.n)
         return mst_fail(err, MST_EINVAL,
                         "status.clientCertificateData and status.clientKeyData go together, one "
@@ -153,14 +153,14 @@ mst_rc mst_exec_read(struct mst_str text, struct mst_str api_version, struct mst
     struct mst_str expires;
     mst_rc rc = mst_json_parse(text, &options, arena, NULL, &root, err);
     if (rc)
-        return mst_wrap(err, "the answer is not JSON");
+        return mst_wrap(err, "the output is not JSON");
     if (!is_text(root, "kind", MST_STR("ExecCredential")) ||
         !is_text(root, "apiVersion", api_version))
-        return mst_fail(err, MST_EINVAL, "the answer is no ExecCredential of %.*s",
+        return mst_fail(err, MST_EINVAL, "the output is not an ExecCredential of %.*s",
                         MST_ARG(api_version));
     const struct mst_value *status = mst_value_get(root, "status");
     if (!status || status->type != MST_OBJECT)
-        return mst_fail(err, MST_EINVAL, "the answer has no status");
+        return mst_fail(err, MST_EINVAL, "the output has no status");
     rc = member(status, "token", arena, &read.token, err);
     if (!rc)
         rc = member(status, "clientCertificateData", arena, &read.cert_pem, err);

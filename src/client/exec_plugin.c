@@ -180,7 +180,7 @@ static void fill_problem(const struct mst_exec *e, const struct mst_err *why, st
         if ((unsigned char)clean.p[i] < ' ')
             clean.p[i] = ' ';
     if (clean.n)
-        mst_buf_printf(out, "; it says: %.*s", (int)MST_MIN(clean.n, (size_t)COMPLAINT_SHOWN_MAX),
+        mst_buf_printf(out, "; stderr: %.*s", (int)MST_MIN(clean.n, (size_t)COMPLAINT_SHOWN_MAX),
                        clean.p);
     if (e->start_error.rc && plugin->install_hint.n)
         mst_buf_printf(out, "; %.*s", MST_ARG(plugin->install_hint));

@@ -50,7 +50,7 @@ static struct mst_str first_problem(const struct mst_intake *in)
     for (uint32_t i = 0; i < in->diags.list.n; i++)
         if (in->diags.list.v[i].level == MST_DIAG_ERROR)
             return in->diags.list.v[i].text;
-    return in->diags.list.n ? in->diags.list.v[0].text : MST_STR("it is no object of a kind known");
+    return in->diags.list.n ? in->diags.list.v[0].text : MST_STR("not an object of a known kind");
 }
 
 /* Who it is comes from the tape: the object may not be there. */
@@ -166,7 +166,7 @@ mst_rc mst_intake_end(struct mst_intake *in, struct mst_list_head *out, struct m
     if (rc == MST_OK)
         rc = mst_list_next(&list, &in->api, &none, err);
     if (rc != MST_ENOTFOUND)
-        return rc ? rc : mst_fail(err, MST_EDECODE, "list: an item is no object");
+        return rc ? rc : mst_fail(err, MST_EDECODE, "list: an item is not an object");
     if (!list.resource_version.n || mst_str_is(list.resource_version, "0"))
         return mst_fail(err, MST_EDECODE, "list without metadata.resourceVersion");
     *out = (struct mst_list_head){ list.resource_version, list.continue_ };

@@ -278,8 +278,8 @@ static void on_deadline(evutil_socket_t fd, short what, void *ctx)
     if (lease->state == LEADING) {
         lose(lease, "no renewal was acknowledged before the renew deadline");
     } else if (lease->state == RELEASING) {
-        log_problem(lease, "Failed to release lease, it ends by itself",
-                    MST_STR("the API server did not answer in time"));
+        log_problem(lease, "Failed to release lease, leaving it to expire",
+                    MST_STR("the request timed out"));
         finish_release(lease);
     }
 }
@@ -363,11 +363,11 @@ static void on_read(struct mst_lease *lease, const struct mst_reply *reply)
         return;
     }
     if (lease->state == LEADING && !is_ours(lease)) {
-        lose(lease, "another holds the lease");
+        lose(lease, "another instance holds the lease");
         return;
     }
     if (is_held(lease)) {
-        mst_log(lease->options.log, 4, "Lease is held by and has not yet expired",
+        mst_log(lease->options.log, 4, "Lease is held by another instance and has not expired",
                 MST_KSTR("lock", lease->path), MST_KSTR("holder", lease->seen.holder));
         wait_retry(lease, true);
         return;
@@ -382,7 +382,7 @@ static void on_write_failed(struct mst_lease *lease, const struct mst_reply *rep
     const bool conflict = reply->net == MST_NET_OK && reply->status == 409;
     lease->doc = NULL;
     if (conflict)
-        mst_log(lease->options.log, 4, "Lease was changed by another",
+        mst_log(lease->options.log, 4, "Conflict while updating lease",
                 MST_KSTR("lock", lease->path));
     else
         log_problem(lease,

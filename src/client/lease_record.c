@@ -28,7 +28,7 @@ mst_rc mst_lease_record_read(struct mst_str body, struct mst_arena *arena,
         return mst_wrap(err, "Lease");
     const struct mst_value *meta = mst_value_get(doc, "metadata");
     if (!meta || meta->type != MST_OBJECT)
-        return mst_fail(err, MST_EDECODE, "Lease: metadata is no object");
+        return mst_fail(err, MST_EDECODE, "Lease: metadata is not an object");
     const struct mst_value *spec = mst_value_get(doc, "spec");
     *ret_doc = doc;
     *out = (struct mst_lease_record){

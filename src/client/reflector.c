@@ -296,8 +296,9 @@ static void look_after_stream(struct mst_reflector *r)
     }
     mst_client_cancel(r->options.client, r->request);
     r->request = NULL;
-    mst_reflector_log(r, MST_LOG_WARNING, "Initial stream stands still, listing instead",
-                      "nothing came for 60 s");
+    mst_reflector_log(r, MST_LOG_WARNING,
+                      "Streaming list stalled, falling back to a paginated list",
+                      "no data received for 60 s");
     r->stream_refused = true;
     start_over(r);
     schedule(r, 0);
@@ -379,7 +380,7 @@ static void wait_for_resource(struct mst_reflector *r, const struct failure *f)
 static const char *advice(int64_t code)
 {
     switch (code) {
-    case 401: return "Failed to list or watch: the API server does not accept our credentials";
+    case 401: return "Failed to list or watch: the API server rejected the credentials";
     case 403:
         return "Failed to list or watch: grant the verbs list and watch on this resource (RBAC)";
     case 404: return "Failed to list or watch: the API server does not serve this resource";
@@ -419,7 +420,7 @@ static void stream_failed(struct mst_reflector *r, const struct failure *f)
         lose_version(r);
         return;
     }
-    mst_log(r->options.log, 4, "Initial stream failed", MST_KSTR("path", mst_buf_span(&r->path)),
+    mst_log(r->options.log, 4, "Streaming list failed", MST_KSTR("path", mst_buf_span(&r->path)),
             MST_KSTR("err", mst_str_of(f->text)));
     if (f->code == 429) {
         wait_as_asked(r, f);
@@ -481,7 +482,7 @@ static void watch_ended(struct mst_reflector *r, const struct mst_reply *reply)
     }
     MST_AUTO(mst_buf) text = { 0 };
     if (reply->net == MST_NET_OK)
-        mst_buf_text(&text, "the watch was closed at once, without events");
+        mst_buf_text(&text, "the watch closed immediately without events");
     else
         mst_buf_str(&text, reply->problem);
     mst_buf_char(&text, '\0');
@@ -536,7 +537,7 @@ static void on_body(struct mst_reflector *r, const struct mst_reply *reply)
     } else if (r->step == MST_REFLECT_LIST) {
         list_ended(r);
     } else {
-        f.text = "the watch ended before the initial events did";
+        f.text = "the watch closed before the initial events were complete";
         stream_failed(r, &f);
     }
 }

@@ -84,7 +84,7 @@ static void report_bad(struct mst_reflector *r, const struct mst_item *item, con
 static void take_set(struct mst_reflector *r, const struct mst_item *item)
 {
     if (!item->id.name.n || !item->version.n) {
-        report_bad(r, item, "An object without a name or a version is left out",
+        report_bad(r, item, "Ignoring invalid object without a name or resourceVersion",
                    item->object ? MST_STR("metadata is incomplete") : item->problem);
         return;
     }
@@ -94,8 +94,8 @@ static void take_set(struct mst_reflector *r, const struct mst_item *item)
     if (!item->object) {
         report_bad(r, item,
                    verdict == MST_KNOWN_NEW || verdict == MST_KNOWN_REPLACED
-                       ? "An object that cannot be read is left out; correct or delete it"
-                       : "A change of an object cannot be read and is left out; correct the object",
+                       ? "Ignoring invalid object; correct or delete it"
+                       : "Ignoring invalid update; correct the object",
                    item->problem);
         mst_known_keep(&r->known, &item->id);
         return;
@@ -112,7 +112,8 @@ static void take_set(struct mst_reflector *r, const struct mst_item *item)
 static void take_deleted(struct mst_reflector *r, const struct mst_item *item)
 {
     if (!item->id.name.n) {
-        report_bad(r, item, "A deletion without a name is left out", MST_STR("no metadata.name"));
+        report_bad(r, item, "Ignoring invalid deletion event without a name",
+                   MST_STR("no metadata.name"));
         return;
     }
     const mst_known_verdict verdict = mst_known_look(&r->known, &item->id, item->version);

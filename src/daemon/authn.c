@@ -175,9 +175,9 @@ static const struct mst_value *status_of(struct mst_check *check, const struct m
     }
     const struct mst_str body = mst_arena_str(&check->arena, reply->body);
     if (mst_json_parse(body, NULL, &check->arena, NULL, &root, &err))
-        *ret_why = mst_arena_printf(&check->arena, "the answer to a review: %s", err.text);
+        *ret_why = mst_arena_printf(&check->arena, "the review response: %s", err.text);
     else if (!(status = mst_value_get(root, "status")))
-        *ret_why = MST_STR("the answer to a review has no status");
+        *ret_why = MST_STR("the review response has no status");
     return status;
 }
 
@@ -406,7 +406,7 @@ static void identify(struct mst_check *check)
     if (token.n && access->o.client) {
         review_token(check, token);
     } else if (mst_https_has_certificate(request) && !name.p) {
-        refuse_stranger(check, MST_STR("no CA that is known signed the client certificate"));
+        refuse_stranger(check, MST_STR("the client certificate is not signed by a trusted CA"));
     } else {
         check->caller.name = MST_STR("system:anonymous");
         mst_vec_push(&check->caller.groups, MST_STR("system:unauthenticated"));

@@ -90,7 +90,7 @@ static void over(void *ctx, const struct mst_reply *reply)
     access->lookup.asking = NULL;
     struct mst_str problem = MST_STR_NONE;
     if (reply->net != MST_NET_OK || reply->status != 200)
-        problem = reply->problem.n ? reply->problem : MST_STR("no answer that can be used");
+        problem = reply->problem.n ? reply->problem : MST_STR("no usable response");
     else if (!take(access, reply->body, &err))
         problem = mst_str_of(err.text);
     if (problem.p)

@@ -91,15 +91,15 @@ static void print_shadow(const struct mst_shadow *shadow, struct mst_buf *out)
                  { "only_there", s.only_there },
                  { "other_node", s.other_node },
                  { "same", s.same } };
-    mst_buf_text(out, "# HELP muster_dry_run_decisions_total [ALPHA] Decisions of a dry run, "
-                      "compared with those of the scheduler that runs\n"
+    mst_buf_text(out, "# HELP muster_dry_run_decisions_total [ALPHA] Number of dry run decisions, "
+                      "by comparison with the active scheduler.\n"
                       "# TYPE muster_dry_run_decisions_total counter\n");
     for (size_t i = 0; i < MST_COUNT(rows); i++)
         mst_buf_printf(out, "muster_dry_run_decisions_total{result=\"%s\"} %llu\n", rows[i].result,
                        (unsigned long long)rows[i].count);
     mst_buf_printf(out,
-                   "# HELP muster_dry_run_evictions_total [ALPHA] Evictions that a dry run did not "
-                   "make\n# TYPE muster_dry_run_evictions_total counter\n"
+                   "# HELP muster_dry_run_evictions_total [ALPHA] Number of evictions skipped by a "
+                   "dry run.\n# TYPE muster_dry_run_evictions_total counter\n"
                    "muster_dry_run_evictions_total %llu\n",
                    (unsigned long long)s.evictions);
 }
@@ -299,8 +299,8 @@ static void on_looked_up(void *ctx, struct mst_str problem)
     if (!problem.p)
         return;
     mst_log(s->options.log, 0,
-            "Unable to get the cluster's authentication configuration: client certificates that "
-            "only it knows are not accepted",
+            "Unable to get the cluster's authentication configuration: client certificates "
+            "signed by the cluster's CA will be rejected",
             MST_KSTR("err", problem));
     if (s->options.flags.strict_lookup)
         s->options.failed(s->options.ctx, problem);

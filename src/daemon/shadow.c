@@ -169,7 +169,7 @@ static void compare(struct mst_shadow *shadow, struct waiting *w, struct mst_str
 {
     const bool same = mst_str_eq(w->node, node);
     struct mst_shadow_stats *s = &shadow->stats;
-    const char *message = same        ? "Dry run: both chose the same node"
+    const char *message = same        ? "Dry run: both schedulers chose the same node"
                           : w->node.p ? "Dry run: the other scheduler chose another node"
                                       : "Dry run: only the other scheduler bound the pod";
     s->same += same;

@@ -20,74 +20,86 @@ static const double size_bounds[] = { 64,    256,    512,     1024,    4096,    
 const struct mst_metric_family mst_component_families[MST_CF_COUNT] = {
     [MST_CF_REQUESTS] =
         FAMILY(MST_COUNTER, "rest_client_requests_total", "ALPHA",
-               "Requests to the API server, by the status of the answer, or <error> without one.",
+               "Number of API requests by HTTP status code; <error> means no response.",
                "code", "method", "host"),
     [MST_CF_REQUEST_DURATION] =
         HISTOGRAM("rest_client_request_duration_seconds", duration_bounds,
-                  "Time that requests took, what the rate limit held them back for included; "
-                  "without watches.", "verb", "host"),
+                  "API request latency, including rate limiting; excludes watches.",
+                  "verb", "host"),
     [MST_CF_REQUEST_SIZE] =
         HISTOGRAM("rest_client_request_size_bytes", size_bounds,
-                  "Size of the bodies of requests, without watches.", "verb", "host"),
+                  "Size of API request bodies; excludes watches.",
+                  "verb", "host"),
     [MST_CF_RESPONSE_SIZE] =
         HISTOGRAM("rest_client_response_size_bytes", size_bounds,
-                  "Size of the bodies of answers, unpacked, without watches.", "verb", "host"),
+                  "Uncompressed size of API response bodies; excludes watches.",
+                  "verb", "host"),
     [MST_CF_LIMITER_DURATION] =
         HISTOGRAM("rest_client_rate_limiter_duration_seconds", duration_bounds,
-                  "Time that the rate limit (clientConnection.qps and burst) held requests back.",
+                  "Delay caused by the client rate limit (clientConnection.qps and burst).",
                   "verb", "host"),
     [MST_CF_PLUGIN_CALLS] =
         FAMILY(MST_COUNTER, "rest_client_exec_plugin_call_total", "ALPHA",
-               "Runs of the exec plug-in that has the credentials, by how they ended.",
+               "Number of credential plugin runs by exit code and status.",
                "code", "call_status"),
     [MST_CF_CPU] = PROCESS(MST_COUNTER, "cpu_seconds_total",
-                           "Processor time, of the program and of the kernel for it."),
-    [MST_CF_RESIDENT] = PROCESS(MST_GAUGE, "resident_memory_bytes", "Memory in use."),
-    [MST_CF_VIRTUAL] = PROCESS(MST_GAUGE, "virtual_memory_bytes", "Address space in use."),
+                           "User and system CPU time."),
+    [MST_CF_RESIDENT] = PROCESS(MST_GAUGE, "resident_memory_bytes",
+                                "Resident set size."),
+    [MST_CF_VIRTUAL] = PROCESS(MST_GAUGE, "virtual_memory_bytes",
+                               "Virtual memory size."),
     [MST_CF_VIRTUAL_MAX] =
-        PROCESS(MST_GAUGE, "virtual_memory_max_bytes", "Limit of the address space."),
+        PROCESS(MST_GAUGE, "virtual_memory_max_bytes",
+                "Virtual memory limit."),
     [MST_CF_FILES] = PROCESS(MST_GAUGE, "open_fds", "Open file descriptors."),
     [MST_CF_FILES_MAX] = PROCESS(MST_GAUGE, "max_fds", "Limit of open file descriptors."),
     [MST_CF_START] =
-        PROCESS(MST_GAUGE, "start_time_seconds", "When the process started, in Unix time."),
+        PROCESS(MST_GAUGE, "start_time_seconds",
+                "Process start time as a Unix timestamp."),
     [MST_CF_RECEIVED] =
         PROCESS(MST_COUNTER, "network_receive_bytes_total",
-                "Bytes that came over the network, of the process' network namespace."),
+                "Bytes received in the network namespace of the process."),
     [MST_CF_SENT] =
         PROCESS(MST_COUNTER, "network_transmit_bytes_total",
-                "Bytes that went over the network, of the process' network namespace."),
+                "Bytes sent in the network namespace of the process."),
     [MST_CF_BUILD] =
         FAMILY(MST_GAUGE, "kubernetes_build_info", "BETA",
-               "1; the labels say which Kubernetes it stands in for. See also muster_build_info.",
+               "Always 1, labeled with the Kubernetes version that muster implements.",
                "major", "minor", "git_version", "git_commit", "git_tree_state", "build_date",
                "go_version", "compiler", "platform"),
     [MST_CF_MUSTER_BUILD] =
-        FAMILY(MST_GAUGE, "muster_build_info", "ALPHA", "1; the labels say which muster it is.",
+        FAMILY(MST_GAUGE, "muster_build_info", "ALPHA",
+               "Always 1, labeled with the muster version.",
                "version", "commit", "compiler"),
     [MST_CF_VERSION] =
         FAMILY(MST_GAUGE, "version_info", "ALPHA",
-               "1; the labels say which Kubernetes it stands in for, and which is emulated.",
+               "Always 1, labeled with the implemented and emulated Kubernetes versions.",
                "component", "binary", "emulation", "min_compat"),
     [MST_CF_FEATURE] =
         FAMILY(MST_GAUGE, "kubernetes_feature_enabled", "BETA",
-               "Whether a feature gate that concerns the scheduler is on.", "name", "stage"),
+               "Whether a scheduler feature gate is enabled.",
+               "name", "stage"),
     [MST_CF_LEADS] =
         FAMILY(MST_GAUGE, "leader_election_master_status", "ALPHA",
-               "Whether it leads: 1, or waits: 0, by the name of the Lease.", "name"),
+               "1 if this instance holds the named Lease, otherwise 0.",
+               "name"),
     [MST_CF_SLOW_RENEWALS] =
         FAMILY(MST_COUNTER, "leader_election_slowpath_total", "ALPHA",
-               "Renewals of the Lease that had to read it first.", "name"),
+               "Number of Lease renewals that required a read first.",
+               "name"),
 };
 
 const struct mst_metric_family mst_sli_families[MST_SLI_COUNT] = {
     [MST_SLI_CHECK] =
         FAMILY(MST_GAUGE, "kubernetes_healthcheck", "STABLE",
-               "Whether a health check was passed when it was made last.", "name", "type"),
+               "Latest result of a health check: 1 if it passed.",
+               "name", "type"),
     [MST_SLI_CHECKS] =
         FAMILY(MST_COUNTER, "kubernetes_healthchecks_total", "STABLE",
-               "Health checks that were made, by how they ended.", "name", "type", "status"),
+               "Number of health checks by result.",
+               "name", "type", "status"),
     [MST_SLI_START] =
         FAMILY(MST_GAUGE, "process_start_time_seconds", "ALPHA",
-               "When the process started, in Unix time."),
+               "Process start time as a Unix timestamp."),
 };
 /* clang-format on */

@@ -207,7 +207,7 @@ void mst_pod_amounts_print(const struct mst_pod_amounts *amounts, const struct m
                            struct mst_buf *out)
 {
     print_family(amounts, cluster, "kube_pod_resource_limit",
-                 "What a pod may use at most, by resource, in its unit if it has one.", 1, out);
+                 "Resource limit of a pod, in the unit given by the unit label.", 1, out);
     print_family(amounts, cluster, "kube_pod_resource_request",
-                 "What a pod asks for, by resource, in its unit if it has one.", 0, out);
+                 "Resource request of a pod, in the unit given by the unit label.", 0, out);
 }

@@ -160,7 +160,7 @@ mst_rc mst_pem_read(const char *path, struct mst_buf *out, struct mst_err *err)
     const bool failed = ferror(file);
     fclose(file);
     if (failed)
-        return mst_fail(err, MST_EIO, "read '%s': it is no file that can be read", path);
+        return mst_fail(err, MST_EIO, "read '%s': not a readable file", path);
     if (out->n > MST_PEM_BYTES_MAX)
         return mst_fail(err, MST_ELIMIT, "read '%s': more than %d bytes", path, MST_PEM_BYTES_MAX);
     return MST_OK;

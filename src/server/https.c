@@ -282,7 +282,7 @@ static mst_rc bind_address(struct mst_https *server, struct mst_err *err)
         address = (const struct sockaddr *)&in6;
         n = sizeof(in6);
     } else if (inet_pton(AF_INET, o->address, &in.sin_addr) != 1) {
-        return mst_fail(err, MST_EINVAL, "address '%s': it is no IPv4 or IPv6 address", o->address);
+        return mst_fail(err, MST_EINVAL, "address '%s': not an IPv4 or IPv6 address", o->address);
     }
     const bool wildcard = !in.sin_addr.s_addr && IN6_IS_ADDR_UNSPECIFIED(&in6.sin6_addr);
     if (wildcard)
@@ -307,7 +307,7 @@ void mst_https_reload(struct mst_https *server)
 {
     struct mst_err err;
     if (server->tls && mst_tls_reload(server->tls, &err))
-        complain(server, "Cannot load the certificates again, going on with those at hand",
+        complain(server, "Failed to reload serving certificates, keeping the previous ones",
                  err.text);
 }
 

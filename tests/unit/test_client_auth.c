@@ -218,7 +218,7 @@ static void test_auth_plugin_fails(struct mst_test *t)
     for (int i = 0; i < 3; i++) {
         t_int(t, r[i].told, 1);
         t_int(t, r[i].net, MST_NET_AUTH);
-        t_ok(t, rig_has(&r[i].problem, "exec plug-in \"sh\": failed with exit code 1; it says: no "
+        t_ok(t, rig_has(&r[i].problem, "exec plug-in \"sh\": failed with exit code 1; stderr: no "
                                        "login"));
         rig_reply_done(&r[i]);
     }

@@ -166,7 +166,7 @@ static void test_files_renewed(struct mst_test *t)
     write_file(w.ca_path, mst_buf_span(&both));
     expect(t, &w, "old 2");
     expect(t, &w, "old 2");
-    expect_lines(t, &w, 1, "The certificate authority was renewed");
+    expect_lines(t, &w, 1, "Reloaded the CA bundle");
     expect_crowd(t, &w, "old ");
     t_case(t, "the server's certificate");
     renewing_identity(&w.server, &w.server_cert[1]);
@@ -178,7 +178,7 @@ static void test_files_renewed(struct mst_test *t)
     t_case(t, "the client's certificate");
     write_pair(&w, &w.user[1], &w.user[1]);
     expect_crowd(t, &w, "new ");
-    expect_lines(t, &w, 1, "The client certificate was renewed");
+    expect_lines(t, &w, 1, "Reloaded the client certificate");
     t_case(t, "nothing changes");
     const uint32_t connections = renewing_count(&w.server);
     expect_end(t, &w, MST_NET_OK, 200);
@@ -285,14 +285,15 @@ static void test_files_broken(struct mst_test *t)
         { "half a certificate", "client-certificate: no certificate in it; want PEM", "/user.crt",
           cut_certificate },
         { "no key in it", "client-key: no private key in it; want PEM", "/user.key", empty_key },
-        { "no key", "/user.key: No such file or directory; put a file there that can be read",
+        { "no key",
+          "/user.key: No such file or directory; check that the file exists and is readable",
           "/user.key", remove_key },
         { "half an authority",
           "certificate-authority: certificate 2 in it is damaged or cut off; write the whole file",
           "/ca.crt", cut_second_authority },
-        { "no authority", "/ca.crt: No such file or directory; put a file", "/ca.crt",
+        { "no authority", "/ca.crt: No such file or directory; check that", "/ca.crt",
           remove_authority },
-        { "a directory", "/ca.crt: not a regular file; put a file", "/ca.crt", make_directory },
+        { "a directory", "/ca.crt: not a regular file; check that", "/ca.crt", make_directory },
     };
     struct world w;
     world_begin(&w, EVERY_REQUEST);
@@ -303,7 +304,7 @@ static void test_files_broken(struct mst_test *t)
         cases[i].act(&w);
         expect(t, &w, "old 1");
         t_ok(t, rig_has(&w.lines, cases[i].path));
-        t_ok(t, rig_has(&w.lines, "the old one is kept"));
+        t_ok(t, rig_has(&w.lines, "keeping the previous one"));
         expect_lines(t, &w, 1, cases[i].says);
         /* Said once. */
         expect(t, &w, "old 1");
@@ -329,7 +330,7 @@ static void test_files_broken(struct mst_test *t)
     expect_lines(t, &w, 1, "No such file");
     write_pair(&w, &w.user[1], &w.user[1]);
     expect(t, &w, "new 2");
-    expect_lines(t, &w, 1, "was renewed");
+    expect_lines(t, &w, 1, "Reloaded");
     t_case(t, "a broken authority keeps nobody from a good pair");
     remove_authority(&w);
     write_pair(&w, &w.user[0], &w.user[0]);
@@ -373,7 +374,7 @@ static void test_files_not_looked_at(struct mst_test *t)
 {
     for (int i = 0; i < 2; i++) {
         struct world w;
-        t_case(t, i ? "no files" : "half a pair");
+        t_case(t, i ? "not a readable file" : "half a pair");
         world_begin(&w, EVERY_REQUEST);
         w.rig.connection.key_file = w.rig.connection.ca_file = MST_STR_NONE;
         if (i)

@@ -180,7 +180,7 @@ static void test_transfer_breaks(struct mst_test *t)
         { "/hang-body", MST_NET_TIMEOUT, "imed out" },
         { "/nothing", MST_NET_BROKEN, "GET http:" },
         { "/half", MST_NET_BROKEN, "GET http:" },
-        { "/half-head", MST_NET_BROKEN, "within its head" },
+        { "/half-head", MST_NET_BROKEN, "headers are truncated" },
         { "/rubbish", MST_NET_BROKEN, "" },
         { "/flood", MST_NET_BROKEN, "oo large" },
     };

@@ -514,18 +514,20 @@ static void test_bad_options(struct mst_test *t)
         struct mst_https_options options;
         const char *text;
     } cases[] = {
-        { "address", { .address = "localhost" }, "it is no IPv4 or IPv6 address" },
+        { "address", { .address = "localhost" }, "not an IPv4 or IPv6 address" },
         { "port", { .address = "127.0.0.1", .port = 70000 }, "port 70000" },
         { "taken",
           { .address = "127.0.0.1", .port = mst_https_port(w.server) },
           "Address already" },
         { "no key", { .address = "127.0.0.1", .cert_file = "c" }, "give both" },
-        { "no file",
+        { "not a readable file",
           { .address = "127.0.0.1", .cert_file = "/no/c", .key_file = "/no/k" },
           "/no/c" },
         { "no CA", { .address = "127.0.0.1", .client_ca_file = "/no/ca" }, "/no/ca" },
         { "CA", { .address = "127.0.0.1", .client_ca_file = "/dev/null" }, "it is empty" },
-        { "directory", { .address = "127.0.0.1", .client_ca_file = "/tmp" }, "no file" },
+        { "directory",
+          { .address = "127.0.0.1", .client_ca_file = "/tmp" },
+          "not a readable file" },
         { "version", { .address = "127.0.0.1", .min_version = "TLS9" }, "use VersionTLS12" },
         { "ciphers", { .address = "127.0.0.1", .ciphers = "nonsense" }, "list of TLS ciphers" },
     };

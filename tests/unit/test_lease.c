@@ -314,7 +314,7 @@ static void test_lease_stolen(struct mst_test *t)
     const uint32_t writes = w.server.writes;
     run_until(&w, &a->stopped, 1);
     t_int(t, w.server.writes, writes);
-    t_ok(t, logged(&w, "another holds the lease"));
+    t_ok(t, logged(&w, "another instance holds the lease"));
     t_str(t, mst_buf_span(&a->leaders), "A X ");
     world_done(&w);
 }
@@ -354,7 +354,7 @@ static void test_lease_refusals(struct mst_test *t)
         { 403, "no", "grant get, create and update on leases (RBAC)" },
         { 500, "no", "Error retrieving lease" },
         { 200, "{", "Lease: line 1" },
-        { 200, "{\"metadata\":3}", "metadata is no object" },
+        { 200, "{\"metadata\":3}", "metadata is not an object" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct world w;

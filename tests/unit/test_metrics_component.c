@@ -268,18 +268,18 @@ static void test_slis(struct mst_test *t)
     mst_component_metrics_check(w.m, "ping", "livez", true);
     mst_component_slis_print(w.m, w.proc.root, &w.page);
     t_str(t, mst_buf_span(&w.page),
-          "# HELP kubernetes_healthcheck [STABLE] Whether a health check was passed when it was "
-          "made last.\n# TYPE kubernetes_healthcheck gauge\n"
+          "# HELP kubernetes_healthcheck [STABLE] Latest result of a health check: 1 if it "
+          "passed.\n# TYPE kubernetes_healthcheck gauge\n"
           "kubernetes_healthcheck{name=\"leaderElection\",type=\"readyz\"} 0\n"
           "kubernetes_healthcheck{name=\"ping\",type=\"livez\"} 1\n"
-          "# HELP kubernetes_healthchecks_total [STABLE] Health checks that were made, by how they "
-          "ended.\n# TYPE kubernetes_healthchecks_total counter\n"
+          "# HELP kubernetes_healthchecks_total [STABLE] Number of health checks by result.\n# "
+          "TYPE kubernetes_healthchecks_total counter\n"
           "kubernetes_healthchecks_total{name=\"leaderElection\",status=\"error\","
           "type=\"readyz\"} 1\n"
           "kubernetes_healthchecks_total{name=\"leaderElection\",status=\"success\","
           "type=\"readyz\"} 2\n"
           "kubernetes_healthchecks_total{name=\"ping\",status=\"success\",type=\"livez\"} 1\n"
-          "# HELP process_start_time_seconds [ALPHA] When the process started, in Unix time.\n"
+          "# HELP process_start_time_seconds [ALPHA] Process start time as a Unix timestamp.\n"
           "# TYPE process_start_time_seconds gauge\nprocess_start_time_seconds 1.7000000425e+09\n");
     print(&w);
     want_none(t, &w, "kubernetes_healthcheck");

@@ -56,11 +56,11 @@ static struct mst_str page(struct world *w)
 }
 
 #define LIMIT                                                                                      \
-    "# HELP kube_pod_resource_limit [STABLE] What a pod may use at most, by resource, in its "     \
-    "unit if it has one.\n# TYPE kube_pod_resource_limit gauge\n"
+    "# HELP kube_pod_resource_limit [STABLE] Resource limit of a pod, in the unit given by the "   \
+    "unit label.\n# TYPE kube_pod_resource_limit gauge\n"
 #define REQUEST                                                                                    \
-    "# HELP kube_pod_resource_request [STABLE] What a pod asks for, by resource, in its unit if "  \
-    "it has one.\n# TYPE kube_pod_resource_request gauge\n"
+    "# HELP kube_pod_resource_request [STABLE] Resource request of a pod, in the unit given by "   \
+    "the unit label.\n# TYPE kube_pod_resource_request gauge\n"
 #define POD(name, spec)                                                                            \
     "{kind: Pod, apiVersion: v1, metadata: {name: " name "}, spec: {" spec "}}\n---\n"
 

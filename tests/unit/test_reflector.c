@@ -390,7 +390,7 @@ static void test_reflector_list_failures(struct mst_test *t)
         int status;
     } cases[] = {
         { "refused", "", "Failed to list or watch", MST_NET_REFUSED, 0 },
-        { "401", "no", "does not accept our credentials", MST_NET_OK, 401 },
+        { "401", "no", "rejected the credentials", MST_NET_OK, 401 },
         { "403", "no", "grant the verbs list and watch on this resource (RBAC)", MST_NET_OK, 403 },
         { "404", "no", "does not serve this resource", MST_NET_OK, 404 },
         { "500", "no", "Failed to list or watch", MST_NET_OK, 500 },

@@ -90,7 +90,7 @@ class Scheduler:
         crashes = [code for code in self.exits if code < 0 and code != -signal.SIGKILL]
         assert not crashes, f"{self.name}: ended by signals: {crashes}"
         with open(self.program.log, errors="replace") as f:
-            bad = [line for line in f if "is left out" in line]
+            bad = [line for line in f if "Ignoring invalid" in line]
         assert not bad, f"{self.name}: objects that it could not read:\n{''.join(bad)}"
         assert self.memory_mb <= MEMORY_MB, f"{self.name}: {self.memory_mb} MB of memory"
 
