@@ -9,6 +9,7 @@
 #include "base/sort.h"
 #include "cli/report.h"
 #include "cli/setup.h"
+#include "cli/workload_target.h"
 #include "cluster/tree.h"
 #include "view/explain_print.h"
 #include "view/table.h"
@@ -16,6 +17,7 @@
 struct target {
     bool any; /* no target: everything that is pending */
     mst_entity_kind kind;
+    const struct mst_workload_kind *workload; /* if set, instead of `kind` */
     struct mst_str ns, name;
 };
 
@@ -26,7 +28,8 @@ struct explaining {
     struct mst_run run;
     bool running, json, colours;
     struct target target;
-    struct mst_scope scope; /* without a target */
+    struct mst_workload_target members; /* of target.workload */
+    struct mst_scope scope;             /* without a target */
     struct mst_buf out;
     uint32_t shown, pending;
 };
@@ -52,13 +55,16 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
     if (out->any)
         return true;
     struct mst_str word = mst_str_of(args->words.v[0]);
-    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
-        if (!mst_str_has_prefix(word, kinds[i].prefix))
-            continue;
-        size_t skip = strlen(kinds[i].prefix);
+    const size_t skip = strcspn(word.p, "/") + 1;
+    out->workload = mst_workload_kind_named((struct mst_str){ word.p, skip - 1 });
+    bool known = out->workload != NULL;
+    for (size_t i = 0; i < MST_COUNT(kinds) && !known; i++) {
+        known = mst_str_has_prefix(word, kinds[i].prefix);
+        out->kind = kinds[i].kind;
+    }
+    if (known && skip <= word.n) {
         struct mst_str rest = { word.p + skip, word.n - skip };
         const char *slash = rest.n ? memchr(rest.p, '/', rest.n) : NULL;
-        out->kind = kinds[i].kind;
         out->name = rest;
         if (slash) {
             out->ns = (struct mst_str){ rest.p, (size_t)(slash - rest.p) };
@@ -70,7 +76,8 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
     mst_usage_error(
         args->command,
         "invalid argument \"%.*s\"; allowed: pod/NAME, podgroup/NAME, pod/NAMESPACE/NAME,"
-        " podgroup/NAMESPACE/NAME, cpg/NAME, cpg/NAMESPACE/NAME",
+        " podgroup/NAMESPACE/NAME, cpg/NAME, cpg/NAMESPACE/NAME, or a workload: job/NAME,"
+        " deployment/NAME, jobset/NAME, ...",
         MST_ARG(word));
     return false;
 }
@@ -87,6 +94,7 @@ static int load(struct explaining *x)
         return mst_usage_error(x->args->command, "--all-namespaces has no meaning with a target");
     if (!mst_setup_init(&x->setup, x->args) || !read_target(x->args, MST_STR_NONE, &x->target))
         return MST_EXIT_BAD_INPUT;
+    x->setup.live.workload = x->target.workload;
     const int loaded = mst_setup_load(&x->setup, x->args, true);
     /* What the target's namespace is without -n, the context says. */
     if (loaded || !read_target(x->args, x->setup.live.connection.namespace_, &x->target))
@@ -124,6 +132,9 @@ static bool is_target(const struct explaining *x, mst_entity_kind kind, mst_sym 
     struct mst_str ns_text = mst_sym_str(x->setup.syms, ns);
     if (x->target.any)
         return mst_scope_has(&x->scope, ns_text);
+    if (x->target.workload)
+        return kind == MST_ENTITY_POD && mst_str_eq(ns_text, x->target.ns) &&
+               mst_map_has(&x->members.pods, name);
     return x->target.kind == kind && mst_str_eq(ns_text, x->target.ns) &&
            mst_str_eq(name, x->target.name);
 }
@@ -135,6 +146,8 @@ static bool in_target(const struct explaining *x, uint32_t group)
     const struct mst_group_row *g = &c->groups.v[group];
     if (x->target.any)
         return is_target(x, mst_group_ref(c, group).kind, g->ns, g->name);
+    if (x->target.workload)
+        return x->members.roots[mst_group_root(c, group)];
     if (x->target.kind == MST_ENTITY_POD || !mst_str_eq(mst_sym_str(c->syms, g->ns), x->target.ns))
         return false;
     const uint32_t target = x->target.kind == MST_ENTITY_COMPOSITE
@@ -341,30 +354,59 @@ static void say_nothing(struct explaining *x)
                        x->run.bind_count == 1 ? "s" : "ve");
 }
 
+/* Prints what the explanations of pods and groups do not cover. */
+static void summarise(struct explaining *x, const struct mst_workload_filter *filter,
+                      bool attempted)
+{
+    MST_AUTO(mst_buf) notes = { 0 };
+    if (filter->kind && !x->json)
+        mst_workload_target_print(&x->members, filter, &notes);
+    const uint32_t incomplete = mst_workload_notes(&x->run.server, filter, x->json ? NULL : &notes);
+    x->pending += attempted ? incomplete : 0;
+    if (!x->shown && !x->json && !filter->kind && !incomplete)
+        say_nothing(x);
+    if (x->shown && notes.n)
+        mst_buf_char(&x->out, '\n');
+    mst_buf_str(&x->out, mst_buf_span(&notes));
+}
+
+static const char *target_kind(const struct target *target)
+{
+    if (target->workload)
+        return target->workload->name;
+    return target->kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(target->kind);
+}
+
 static int answer(struct explaining *x)
 {
     bool scores = mst_args_has(x->args, "scores"), preempts = mst_args_has(x->args, "preemption");
     if (scores && preempts)
         return mst_usage_error(x->args->command, "--scores and --preemption do not go together");
-    if (scores || preempts) {
+    const struct mst_workload_filter filter = {
+        .scope = x->target.any ? x->scope : (struct mst_scope){ .ns = x->target.ns },
+        .kind = x->target.workload,
+        .name = x->target.name,
+    };
+    if (scores || preempts)
         mst_run_load(&x->run);
-        if (scores)
-            score_all(x);
-        else
-            preempt_all(x);
-    } else {
+    else
         mst_run_go(&x->run);
+    if (filter.kind)
+        mst_workload_target_find(&x->members, &x->run, &filter, !x->json);
+    if (scores)
+        score_all(x);
+    else if (preempts)
+        preempt_all(x);
+    else
         explain_all(x);
-    }
-    if (!x->shown && !x->target.any) {
+    if (!x->shown && !x->target.any && !x->members.found) {
         fprintf(stderr, "muster explain: no %s%s \"%.*s\" in namespace \"%.*s\"\n",
-                scores || preempts ? "pending " : "",
-                x->target.kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(x->target.kind),
+                scores || preempts ? "pending " : "", target_kind(&x->target),
                 MST_ARG(x->target.name), MST_ARG(x->target.ns));
         return MST_EXIT_BAD_INPUT;
     }
-    if (!x->shown && !x->json)
-        say_nothing(x);
+    if (x->target.any || filter.kind)
+        summarise(x, &filter, !scores && !preempts);
     int code = mst_print(&x->out);
     return code ? code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
@@ -379,6 +421,7 @@ static int run(const struct mst_args *args)
         code = answer(&x);
     if (x.running)
         mst_run_done(&x.run);
+    mst_workload_target_done(&x.members);
     mst_buf_done(&x.out);
     mst_extender_client_free(x.client);
     mst_setup_done(&x.setup);
@@ -406,7 +449,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_explain = {
     .name = "explain",
     .summary = "why a pod or a group is pending, and what would change that",
-    .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME] [flags]",
+    .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
     .about =
         "Reads the cluster of the kubeconfig, or with -f manifests and snapshots instead, or with\n"
         "-f and --kubeconfig or --context both: what if? Nothing is written to the cluster.\n"
@@ -417,6 +460,8 @@ const struct mst_command mst_command_explain = {
         "everything that is pending is explained: in the context's namespace, or -A in all of\n"
         "them. NAME may be NAMESPACE/NAME. Any group of a tree (cpg is CompositePodGroup)\n"
         "stands for the whole tree; the output names the child that fails.\n"
+        "A workload stands for its pods: job, cronjob, deployment, replicaset, statefulset,\n"
+        "daemonset, jobset, lws, raycluster, rayjob, pytorchjob, mpijob.\n"
         "\n"
         "Exit code 0: nothing (of it) is pending. 3: something is. 2: bad input. 1: the cluster\n"
         "does not answer, or does not allow it.",
@@ -424,6 +469,7 @@ const struct mst_command mst_command_explain = {
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,
     .examples = "  muster explain podgroup/train -n team-a\n"
+                "  muster explain job/train\n"
                 "  muster explain -A\n"
                 "  muster explain --context prod -f more-nodes.yaml podgroup/train\n"
                 "  muster explain -f examples/gang-too-big\n"

@@ -7,6 +7,7 @@
 
 #include "cli/report.h"
 #include "cli/setup.h"
+#include "cli/workload_notes.h"
 #include "view/table.h"
 
 enum {
@@ -172,10 +173,13 @@ static int print_result(struct simulation *s)
                               &s->out);
         break;
     }
+    const struct mst_workload_filter all = { .scope.all = true };
+    const bool table = s->out_format == OUT_TABLE || s->out_format == OUT_WIDE;
+    const uint32_t incomplete = mst_workload_notes(&s->run.server, &all, table ? &s->out : NULL);
     int code = mst_print(&s->out);
     if (code)
         return code;
-    return mst_report_unplaced(&s->run) ? MST_EXIT_PENDING : MST_EXIT_OK;
+    return incomplete || mst_report_unplaced(&s->run) ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
 static void done(struct simulation *s)
@@ -288,6 +292,7 @@ const struct mst_command mst_command_simulate = {
         "virtual clock that starts at 2026-06-01T00:00:00Z, and shows what became of them.\n"
         "With --kubeconfig or --context it begins with what a cluster has; nothing is written\n"
         "there. Manifests given as well are added, or replace the object of their name.\n"
+        "Jobs, Deployments, StatefulSets, JobSets and other workloads are expanded to pods.\n"
         "\n"
         "Annotations on the manifests make them a scenario:\n"
         "  simulate.muster/arrive-at: 10s   created then (a later document of the same object is\n"
@@ -295,6 +300,7 @@ const struct mst_command mst_command_simulate = {
         "  simulate.muster/delete-at: 5m    deleted then; pods with a node get their grace period\n"
         "  simulate.muster/run-for: 30m     pods: Succeeded that long after they got a node\n"
         "  simulate.muster/fail-bind: \"2\"   pods: the first two bindings fail\n"
+        "On a workload, run-for and fail-bind apply to each of its pods.\n"
         "\n"
         "Exit code 0: everything that may run has a node. 3: something stays unschedulable.\n"
         "2: bad input. 1: a file could not be written, or a replay differs.",

@@ -5,6 +5,7 @@
 
 #include "cli/setup.h"
 #include "cli/status.h"
+#include "cli/workload_notes.h"
 #include "view/output.h"
 
 static int print(struct mst_status_list *list, const struct mst_args *args, int64_t now_s)
@@ -28,6 +29,27 @@ static int print(struct mst_status_list *list, const struct mst_args *args, int6
     return code ? code : list->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
+static void discard_event(void *ctx, const struct mst_event *event)
+{
+    (void)ctx;
+    (void)event;
+}
+
+/* Adds the objects that controllers create at time zero. Returns as mst_workload_notes. */
+static uint32_t expand(struct mst_scenario *scenario, const struct mst_scope *scope)
+{
+    struct mst_clock clock;
+    struct mst_apiserver server;
+    mst_clock_init(&clock);
+    mst_apiserver_init(&server, scenario, &clock, discard_event, NULL);
+    while (scenario->workloads.n && mst_apiserver_step(&server, MST_SIM_START_NS))
+        continue;
+    const uint32_t incomplete =
+        mst_workload_notes(&server, &(struct mst_workload_filter){ .scope = *scope }, NULL);
+    mst_apiserver_done(&server);
+    return incomplete;
+}
+
 static int run(const struct mst_args *args)
 {
     struct mst_setup setup;
@@ -39,8 +61,11 @@ static int run(const struct mst_args *args)
     if (!code) {
         struct mst_status_list list = { 0 };
         const struct mst_scope scope = mst_scope_of(&setup.live, args);
+        const uint32_t incomplete = expand(&setup.scenario, &scope);
         mst_status_collect(&list, &setup.scenario, &scope);
         code = print(&list, args, mst_setup_now(&setup));
+        if (!code && incomplete)
+            code = MST_EXIT_PENDING;
         mst_status_done(&list);
     }
     mst_setup_done(&setup);

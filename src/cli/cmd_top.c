@@ -7,6 +7,7 @@
 
 #include "cli/setup.h"
 #include "cli/top.h"
+#include "cli/workload_notes.h"
 #include "sim/run.h"
 #include "view/output.h"
 #include "view/table.h"
@@ -46,6 +47,7 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     const struct mst_scope scope = mst_scope_of(&setup->live, args);
     mst_run_load(run);
+    mst_workload_notes(&run->server, &(struct mst_workload_filter){ .scope = scope }, NULL);
     if (args->words.n && strcmp(args->words.v[0], "groups") == 0)
         mst_top_groups(&top, cluster, &scope);
     else

@@ -36,7 +36,8 @@
 
 /* Zero-initialised is valid: nothing was read. */
 struct mst_live {
-    bool read; /* a cluster was */
+    bool read;                                /* a cluster was */
+    const struct mst_workload_kind *workload; /* set before reading to list this kind too */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

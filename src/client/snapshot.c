@@ -26,7 +26,7 @@ typedef enum { LIST_WAITS, LIST_ASKS, LIST_SLEEPS, LIST_DONE } list_state;
 /* One kind. */
 struct list {
     struct mst_snapshot *snapshot;
-    mst_kind kind;
+    const struct mst_kind_info *info;
     uint32_t version_i; /* the first version that is served counts */
     list_state state;
     uint32_t tries, restarts;
@@ -52,7 +52,7 @@ static void start_some(struct mst_snapshot *s);
 
 static const struct mst_kind_info *info_of(const struct list *list)
 {
-    return mst_kind_info(list->kind);
+    return list->info;
 }
 
 /* ---- the end ---- */
@@ -331,7 +331,8 @@ static void ask(struct list *list)
 {
     const struct mst_kind_info *f = info_of(list);
     MST_AUTO(mst_buf) path = { 0 };
-    mst_kind_print_path(list->kind, f->versions[list->version_i], MST_STR_NONE, &path);
+    mst_buf_printf(&path, "/api%s%s/%s/%s", *f->group ? "s/" : "", f->group,
+                   f->versions[list->version_i], f->plural);
     mst_buf_printf(&path, "?limit=%d", PAGE);
     if (f->query)
         mst_buf_printf(&path, "&%s", f->query);
@@ -385,7 +386,9 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
     s->options = *options;
     MST_EACH_KIND (kind)
         if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER)
-            mst_vec_push(&s->lists, (struct list){ .snapshot = s, .kind = kind });
+            mst_vec_push(&s->lists, (struct list){ .snapshot = s, .info = mst_kind_info(kind) });
+    for (uint32_t i = 0; i < options->extra_count; i++)
+        mst_vec_push(&s->lists, (struct list){ .snapshot = s, .info = &options->extra[i] });
     /* Lists are borrowed by timers and requests: the vector does not grow from here on. */
     for (uint32_t i = 0; i < s->lists.n; i++) {
         s->lists.v[i].timer = evtimer_new(options->loop, on_timer, &s->lists.v[i]);

@@ -12,6 +12,7 @@
 
 #include "client/client.h"
 
+struct mst_kind_info;
 struct mst_snapshot;
 
 /* One page of a list, as the server answered: a typed list in JSON. */
@@ -23,6 +24,9 @@ struct mst_snapshot_document {
 struct mst_snapshot_options {
     struct event_base *loop;
     struct mst_client *client;
+    /* Further kinds to list, by group, plural and versions. Borrowed until `done`. */
+    const struct mst_kind_info *extra;
+    uint32_t extra_count;
     int64_t retry_min_ms; /* before a question is asked again; doubled each time; 0: 500 */
     /*
      * Everything is there, or `err` says why not. What was not listed since it is not served or

@@ -1,0 +1,86 @@
+/*
+ * workload_target.c - resolves `muster explain job/NAME` to the pods and groups of the workload.
+ */
+#include "cli/workload_target.h"
+
+#include "cluster/tree.h"
+
+static bool is_selected(const struct mst_apiserver *server,
+                        const struct mst_workload_filter *filter, uint32_t workload)
+{
+    return workload != MST_WORKLOAD_NONE &&
+           mst_workload_selected(server->syms, filter,
+                                 mst_reconciler_status(server->reconciler, workload).plan);
+}
+
+/* The pod's metadata suffices, so the input need not contain the workload itself. */
+static bool belongs(const struct mst_apiserver *server, const struct mst_workload_filter *filter,
+                    uint32_t index)
+{
+    const struct mst_served *pod = &server->served.v[index];
+    const struct mst_meta *meta = &pod->object.u.meta;
+    if (pod->object.kind != MST_KIND_POD || !pod->live ||
+        !mst_scope_has(&filter->scope, mst_sym_str(server->syms, meta->namespace_)))
+        return false;
+    return mst_workload_owns(server->syms, filter->kind, filter->name, meta) ||
+           (server->reconciler &&
+            is_selected(server, filter, mst_reconciler_owner(server->reconciler, index)));
+}
+
+void mst_workload_target_find(struct mst_workload_target *target, struct mst_run *run,
+                              const struct mst_workload_filter *filter, bool distinct)
+{
+    const struct mst_apiserver *server = &run->server;
+    struct mst_cluster *cluster = mst_engine_cluster(run->engine);
+    MST_AUTO(mst_map) classes = { 0 };
+    target->roots = mst_calloc(cluster->groups.n + 1, sizeof(bool));
+    for (uint32_t i = 0; i < server->scenario->workload_count; i++)
+        target->found |= is_selected(server, filter, i);
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const struct mst_served *served = &server->served.v[i];
+        const struct mst_meta *meta = &served->object.u.meta;
+        if (!belongs(server, filter, i))
+            continue;
+        target->found = true;
+        if (mst_served_finished(server, served))
+            continue;
+        const bool pending = served->bound_ns == MST_NEVER;
+        target->pending += pending;
+        target->bound += served->came_bound;
+        target->bindable += !pending && !served->came_bound;
+        const uint32_t row = mst_cluster_pod(cluster, meta->namespace_, meta->name);
+        if (row == MST_ROW_NONE)
+            continue;
+        const struct mst_pod_row *pod = &cluster->pods.v[row];
+        const struct mst_str class = { (const char *)&pod->class_id, sizeof(pod->class_id) };
+        if (pod->group != MST_ROW_NONE)
+            target->roots[mst_pod_root(cluster, row)] = true;
+        else if (pending && (!distinct || mst_map_set(&classes, class, 0)))
+            mst_map_set(&target->pods, meta->name, 0);
+        else
+            target->similar += pending;
+    }
+}
+
+void mst_workload_target_print(const struct mst_workload_target *target,
+                               const struct mst_workload_filter *filter, struct mst_buf *out)
+{
+    const uint32_t pods = target->bound + target->bindable + target->pending;
+    mst_buf_printf(out, "%s %.*s/%.*s: %u pod%s", filter->kind->name, MST_ARG(filter->scope.ns),
+                   MST_ARG(filter->name), pods, pods == 1 ? "" : "s");
+    if (target->bound)
+        mst_buf_printf(out, ", %u bound", target->bound);
+    if (target->bindable)
+        mst_buf_printf(out, ", %u schedulable", target->bindable);
+    if (target->pending)
+        mst_buf_printf(out, ", %u pending", target->pending);
+    if (target->similar)
+        mst_buf_printf(out, " (%u identical not shown)", target->similar);
+    mst_buf_char(out, '\n');
+}
+
+void mst_workload_target_done(struct mst_workload_target *target)
+{
+    mst_map_done(&target->pods);
+    mst_free(target->roots);
+}
