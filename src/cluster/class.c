@@ -33,6 +33,17 @@ static void put_amounts(struct mst_buf *key, const struct mst_amount *v, uint32_
     }
 }
 
+void mst_class_peer_key(const struct mst_class *c, struct mst_buf *key)
+{
+    put_tolerations(key, c->tolerations.v, c->tolerations.n);
+    mst_put_labels(key, c->node_selector);
+    mst_put_node_affinity(key, &c->node_affinity);
+    mst_put_u32(key, c->labels);
+    mst_put_u32(key, c->affinity);
+    mst_put_spread(key, c->spread.v, c->spread.n);
+    mst_put_selector(key, &c->default_selector);
+}
+
 static void class_key(const struct mst_class *c, struct mst_buf *key)
 {
     mst_put_u32(key, c->profile);
@@ -46,15 +57,9 @@ static void class_key(const struct mst_class *c, struct mst_buf *key)
         mst_put_u32(key, c->images.v[i]);
     put_amounts(key, c->score_amounts.v, c->score_amounts.n);
     put_amounts(key, c->balance_amounts.v, c->balance_amounts.n);
-    put_tolerations(key, c->tolerations.v, c->tolerations.n);
-    mst_put_labels(key, c->node_selector);
-    mst_put_node_affinity(key, &c->node_affinity);
-    mst_put_u32(key, c->labels);
-    mst_put_u32(key, c->affinity);
     mst_put_u32(key, c->volumes);
     mst_put_u32(key, c->features);
-    mst_put_spread(key, c->spread.v, c->spread.n);
-    mst_put_selector(key, &c->default_selector);
+    mst_class_peer_key(c, key);
 }
 
 /* ---- deep copies into the class's arena ---- */

@@ -76,6 +76,9 @@ struct mst_class {
     uint32_t image_slots; /* init containers + containers + image volumes */
 };
 
+/* Appends all that inter-pod affinity and spreading read of a class. */
+void mst_class_peer_key(const struct mst_class *c, struct mst_buf *key);
+
 /* "nginx" means "nginx:latest": the last ':' is not after the last '/'. */
 bool mst_image_lacks_tag(struct mst_str image);
 

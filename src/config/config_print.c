@@ -27,7 +27,7 @@ static void put_args(const struct printing *p, const struct mst_args_reader *r,
 {
     const struct mst_registry linked = { &used->plugin, used->plugin != NULL };
     const struct mst_plugin *plugin = mst_args_plugin(&linked, used->name);
-    if (!plugin)
+    if (!plugin || (plugin->own_args && (!used->args || p->config->upstream)))
         return;
     mst_assert(plugin->print_args);
     mst_jw_object_begin(p->w);

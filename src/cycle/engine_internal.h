@@ -44,6 +44,7 @@ struct mst_engine {
     struct mst_asks asks;
     struct mst_rng rng;
     bool random_ties;
+    int64_t steps; /* left of the current group attempt's budget */
     int64_t now_ns;
     bool begun;                     /* there was a step */
     uint32_t cycle;                 /* attempts so far */

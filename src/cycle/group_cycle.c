@@ -19,6 +19,7 @@ struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct ms
     };
     for (uint32_t i = 0; i < popped->pod_count; i++)
         t.members[i].pod = popped->pods[i];
+    engine->steps = t.fw->budgets.attempt;
     if (popped->entity.kind == MST_ENTITY_COMPOSITE)
         mst_group_try_expand(&engine->cluster, &t, &engine->arena);
     return t;
@@ -225,7 +226,8 @@ void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_grou
 {
     mst_assert(t->fw->gang_slot == MST_ROW_NONE ||
                mst_tree_satisfied(&engine->cluster, t->group, NULL, NULL));
-    mst_effect_group_status(engine, t->group, true, "Scheduled", MST_STR(""));
+    mst_effect_group_status(engine, t->group, true, "Scheduled",
+                            t->search.searched ? t->search.text : MST_STR(""));
     if (engine->config->behaviour.mark_disrupted_groups)
         mst_effect_group_runs_again(engine, t->group);
 }

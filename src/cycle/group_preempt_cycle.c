@@ -110,6 +110,10 @@ static void preempt(void *ctx, struct mst_status *status)
         struct mst_group_texts texts;
         mst_group_texts_of(engine, out->failed, &engine->arena, &texts);
         out->message = texts.untried;
+        if (out->failed->search.result == MST_SEARCH_EXHAUSTED)
+            out->message = mst_arena_printf(&engine->arena,
+                                            "%.*s (not proven: the search budget is exhausted)",
+                                            MST_ARG(out->message));
     }
     status->reason = out->message;
 }

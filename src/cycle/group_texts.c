@@ -63,6 +63,10 @@ static void texts_muster(const struct mst_group_try *t, bool placements, struct 
     out->condition = t->post.n ? join(arena, core, t->post) : core;
     bool general = t->evicting || t->nothing_new || placements || t->refused_early;
     out->placed = general ? out->condition : join(arena, g, out->condition);
+    /* Not in the pods' messages: its figures change often, and each change is a patch per pod. */
+    if (t->search.searched && !t->evicting)
+        out->condition =
+            mst_arena_printf(arena, "%.*s; %.*s", MST_ARG(out->condition), MST_ARG(t->search.text));
 }
 
 void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_try *t,

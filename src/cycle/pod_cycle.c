@@ -14,6 +14,7 @@ struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_
         .evals = &engine->evals,
         .reserves = &engine->held,
         .arena = &engine->arena,
+        .steps = &engine->steps,
         .ties = mst_engine_ties(engine),
         .marks = engine->marks,
         .plugin_marks = mst_engine_plugin_marks(engine),

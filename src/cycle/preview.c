@@ -76,6 +76,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
 void mst_preview_rewind(struct mst_preview *preview)
 {
     preview->engine->rng = preview->saved.rng;
+    preview->engine->steps = preview->placer.fw->budgets.attempt;
     preview->engine->evals.next_start = preview->saved.next_start;
     struct mst_batch *batch = preview->placer.batch.batch;
     if (batch) {

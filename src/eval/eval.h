@@ -54,6 +54,7 @@ struct mst_batch_ask;
 struct mst_eval {
     const struct mst_framework *fw;
     struct mst_evals *owner;
+    const struct mst_eval *peer; /* see mst_eval_for_filters */
     uint32_t class_id;
     uint64_t class_serial;
     struct mst_arena arena;
@@ -264,6 +265,12 @@ void mst_eval_restore(struct mst_eval *eval, mst_forced_rows *rows);
  */
 struct mst_eval *mst_eval_single(struct mst_evals *evals, const struct mst_framework *fw,
                                  uint32_t pod);
+/*
+ * The same for filters alone, with no row counted yet. `peer` is NULL, or has the same
+ * mst_class_peer_key and lends its counters; it must outlive the result.
+ */
+struct mst_eval *mst_eval_for_filters(struct mst_evals *evals, const struct mst_framework *fw,
+                                      uint32_t pod, const struct mst_eval *peer);
 void mst_eval_free(struct mst_eval *eval);
 
 /*

@@ -106,7 +106,12 @@ static bool ask_pre_filter(struct mst_eval *eval, uint32_t slot, const struct ms
     const struct mst_marks *marks = eval->owner->plugin_marks;
     struct mst_pre_filter answer = { .code = MST_SUCCESS };
     mst_mark_begin(marks, MST_PART_PLUGIN);
-    s->plugin->pre_filter(&eval->fw->view, s->instance, class, &eval->arena, &answer);
+    if (eval->peer && s->plugin->links && s->plugin->row_changed)
+        answer = (struct mst_pre_filter){ .code = eval->peer->skipped >> slot & 1 ? MST_SKIP
+                                                                                  : MST_SUCCESS,
+                                          .state = eval->peer->filter_state[slot] };
+    else
+        s->plugin->pre_filter(&eval->fw->view, s->instance, class, &eval->arena, &answer);
     mst_mark_plugin(marks, MST_PART_PRE_FILTER, s->plugin->name, answer.code);
     eval->filter_state[slot] = answer.state;
     if (s->plugin->row_changed && answer.state &&
@@ -272,4 +277,20 @@ void mst_eval_compile(struct mst_eval *eval, const struct mst_framework *fw, uin
     mst_mark_halt(marks, MST_PART_PRE_SCORE);
     if (!fw->score_count)
         eval->constant = 1; /* without any Score plugin every node gets 1 */
+}
+
+struct mst_eval *mst_eval_for_filters(struct mst_evals *evals, const struct mst_framework *fw,
+                                      uint32_t pod, const struct mst_eval *peer)
+{
+    mst_assert(!peer || peer->pre_code == MST_SUCCESS);
+    struct mst_eval *eval = mst_eval_new(evals);
+    eval->peer = peer;
+    mst_eval_compile(eval, fw, fw->view.cluster->pods.v[pod].class_id);
+    uint64_t filtering = 0;
+    for (uint32_t i = 0; i < eval->domain_filter_count; i++)
+        filtering |= UINT64_C(1) << eval->domain_filters[i];
+    eval->counting &= filtering & ~eval->skipped;
+    eval->cap = fw->view.nodes->count;
+    eval->verdict = mst_calloc(MST_MAX(1u, eval->cap), sizeof(*eval->verdict));
+    return eval;
 }

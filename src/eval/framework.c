@@ -84,6 +84,10 @@ static void find_gang(struct mst_framework *fw, const struct mst_cfg_profile *pr
     for (uint32_t i = 0; i < fw->slot_count; i++)
         if (fw->slots[i].plugin->placement_feasible)
             fw->gang_slot = i;
+    fw->budgets = MST_DEFAULT_BUDGETS;
+    for (uint32_t i = 0; i < fw->slot_count; i++)
+        if (fw->slots[i].plugin->budgets)
+            fw->slots[i].plugin->budgets(fw->slots[i].instance, &fw->budgets);
     for (uint32_t i = 0; i < profile->points[MST_CFG_PERMIT].n; i++)
         if (profile->points[MST_CFG_PERMIT].v[i].plugin->placement_feasible)
             fw->has_permit = true;

@@ -7,6 +7,7 @@
 #include "explain/explain_internal.h"
 
 #include "base/sort.h"
+#include "placement/solver.h"
 
 enum { ROOM_MAX = 100000 };
 
@@ -59,12 +60,14 @@ static bool place_group(struct mst_trial *t, struct mst_preview *preview)
         mst_txn_commit(placer->cluster, savepoint);
     } else {
         mst_placer_rollback(placer, scope, savepoint);
+        const struct mst_search_outcome search = t->attempt.search;
         mst_preview_rewind(preview);
         scope.keep_going = true;
         savepoint = mst_txn_begin(placer->cluster);
         mst_place(placer, &t->attempt, scope);
         mst_placer_rollback(placer, scope, savepoint);
         (void)mst_place_again(placer, &t->attempt, scope);
+        t->attempt.search = search;
     }
     t->placed = t->attempt.placed;
     return feasible;
@@ -91,12 +94,7 @@ struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct ms
 
 struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int64_t amount)
 {
-    struct mst_quantity q = { .nano = (mst_nano)amount * 1000000000 };
-    if (resource == MST_RES_CPU)
-        q.nano = (mst_nano)amount * 1000000;
-    if (resource == MST_RES_MEMORY || resource == MST_RES_EPHEMERAL)
-        q.format = MST_BINARY_SI;
-    return mst_quantity_text(&q, t->arena);
+    return mst_resource_text(resource, amount, t->arena);
 }
 
 static struct mst_str request_text(const struct mst_trial *t, const struct mst_class *class)
@@ -345,6 +343,8 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
         room[i] = class_room(t, mst_eval_of(t->placer.evals, t->placer.fw, first[i]));
     uint32_t savepoint = mst_txn_begin(t->placer.cluster);
     const bool fits = mst_ref_is_group(t->entity) ? place_group(t, preview) : place_pod(t);
+    if (!t->refusal.p)
+        out->search = t->attempt.search;
     out->feasible = fits && preview->ready && !t->refusal.p;
     out->would_fit = t->placed;
     if (t->entity.kind == MST_ENTITY_COMPOSITE)

@@ -8,6 +8,7 @@
 #define MST_EXPLAIN_H
 
 #include "cycle/engine.h"
+#include "placement/search_outcome.h"
 
 /* One reason and the nodes that give it. A node with two reasons is in both. */
 struct mst_reason_nodes {
@@ -85,6 +86,7 @@ struct mst_explanation {
         mst_entity_kind kind;
         struct mst_str name, message;
     } failing;
+    struct mst_search_outcome search;
     MST_LIST(struct mst_class_explanation) classes;
     MST_LIST(struct mst_fix) fixes; /* smallest first */
 };

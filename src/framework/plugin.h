@@ -90,6 +90,7 @@ struct mst_view {
 struct mst_json_writer;
 struct mst_args_reader; /* config/plugin_args.h */
 struct mst_preemption_args;
+struct mst_links;             /* links.h */
 struct mst_post_filter;       /* post_filter.h */
 struct mst_placement_request; /* placements.h */
 struct mst_placements;
@@ -132,6 +133,12 @@ struct mst_event_registration {
     mst_hint (*hint)(const struct mst_view *view, const void *instance, uint32_t pod,
                      const struct mst_class *klass, const struct mst_cluster_event *event);
 };
+
+/* Limits on the work for a group, in steps (placement/probe.h). */
+struct mst_step_budgets {
+    int64_t search, attempt;
+};
+#define MST_DEFAULT_BUDGETS ((struct mst_step_budgets){ .search = 2000000, .attempt = 10000000 })
 
 struct mst_progress {
     uint32_t scheduled, remaining; /* pods of a PodGroup, children of a CompositePodGroup */
@@ -209,6 +216,7 @@ struct mst_plugin {
      * A plugin with arguments has both hooks; `args` is NULL if none are given. check_args reports
      * every error to the reader. print_args writes the members of valid args, defaults included.
      */
+    bool own_args; /* kube-scheduler's plugin takes none: they are printed only when given */
     void (*check_args)(const struct mst_args_reader *r, const struct mst_value *args);
     void (*print_args)(const struct mst_args_reader *r, const struct mst_value *args,
                        struct mst_json_writer *w);
@@ -280,6 +288,13 @@ struct mst_plugin {
      * few. For bounds of searches. NULL: as many as there may be.
      */
     int64_t (*room)(const struct mst_view *view, const void *state, uint32_t row);
+    /* The amount of a resource column that the filter requires to be free on every node, or 0. */
+    int64_t (*request)(const void *state, uint32_t column);
+    /*
+     * Appends how `pod` changes the class's verdicts on other nodes than its own. A plugin that has
+     * both this and row_changed may read only what mst_class_peer_key covers: its state is shared.
+     */
+    void (*links)(const struct mst_view *view, void *state, uint32_t pod, struct mst_links *out);
 
     /*
      * A dry run begins (mst_eval_dry_begin): from here on pods move about on the open transaction.
@@ -334,6 +349,7 @@ struct mst_plugin {
     void (*preemption)(const void *instance, struct mst_preemption_args *out);
 
     /* GangScheduling only (scheduling.md 0.1). */
+    void (*budgets)(const void *instance, struct mst_step_budgets *out);
     void (*placement_feasible)(const struct mst_view *view, const void *instance, uint32_t group,
                                struct mst_progress progress, struct mst_arena *arena,
                                struct mst_status *out);

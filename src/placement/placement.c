@@ -5,6 +5,8 @@
  */
 #include "placement/placement.h"
 
+#include "placement/search.h"
+
 #include "placement/tree.h"
 
 bool mst_place_feasible(const struct mst_placer *placer, struct mst_group_try *t,
@@ -65,6 +67,17 @@ static bool repeats_rejection(const struct mst_cluster *cluster, const struct ms
            pod->status_nominated == last->status_nominated;
 }
 
+/* An estimate that ignores what the verdict cache holds, so that caching changes no decision. */
+static int64_t pick_steps(const struct mst_cluster *c, const struct mst_group_try *t, uint32_t i,
+                          struct mst_scope scope)
+{
+    const struct mst_pod_row *pod = &c->pods.v[t->members[i].pod];
+    const uint32_t nodes = mst_node_set_size(scope.nodes, &c->nodes);
+    if (i == 0 || pod->class_id != c->pods.v[t->members[i - 1].pod].class_id)
+        return 1 + (c->pods_matter ? nodes : nodes / MST_CHEAP_PER_STEP);
+    return 1 + (scope.ranker || scope.nodes || pod->affinity ? nodes / MST_CHEAP_PER_STEP : 0);
+}
+
 void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
                        struct mst_scope scope)
 {
@@ -83,6 +96,7 @@ void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
             m->pick = m[-1].pick;
         else
             mst_placer_pick(placer, m->pod, scope, &m->pick);
+        mst_placer_charge(placer, pick_steps(placer->cluster, t, i, scope));
         t->waits = m->pick.code == MST_WAIT;
         if (t->waits)
             return;
@@ -118,10 +132,18 @@ bool mst_place_again(const struct mst_placer *placer, struct mst_group_try *t,
 
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope)
 {
+    const uint32_t savepoint = mst_txn_begin(placer->cluster);
     mst_place_group(placer, t, scope);
     t->nothing_new = !t->waits && t->code == MST_SUCCESS && t->placed == 0;
     if (t->nothing_new)
         t->code = MST_UNSCHEDULABLE;
+    if (t->waits || t->code != MST_UNSCHEDULABLE || scope.keep_going ||
+        !placer->fw->view.behaviour.search_placements) {
+        mst_txn_commit(placer->cluster, savepoint);
+        return;
+    }
+    mst_placer_rollback(placer, scope, savepoint);
+    mst_search(placer, t, scope);
 }
 
 /* The recursion is as deep as the tree, which is validated before it is placed. */

@@ -13,6 +13,7 @@
 #define MST_PLACEMENT_H
 
 #include "placement/placer.h"
+#include "placement/search_outcome.h"
 
 /* What happens to the nominatedNodeName of a pod that is not scheduled. */
 typedef enum { MST_NNN_KEEP, MST_NNN_CLEAR, MST_NNN_SET } mst_nnn;
@@ -27,6 +28,7 @@ typedef enum {
 struct mst_member {
     uint32_t pod;
     mst_member_state state;
+    uint32_t order; /* the placement is valid in this order; ties keep the order of the members */
     struct mst_pick pick;             /* placed: the node; rejected: message and slots */
     const struct mst_node_set *nodes; /* where it was tried; preemption moves it only within */
     uint64_t other_slots;             /* plugins that kept the group out of other domains */
@@ -64,13 +66,14 @@ struct mst_group_try {
     struct mst_group_try *children; /* of a composite, in child order */
     uint32_t child_count;
 
-    uint32_t scheduled_before; /* members that were assumed or bound already */
-    uint32_t placed;           /* members in state MST_MEMBER_PLACED */
-    bool refused_early;        /* before the first pod */
-    bool nothing_new;          /* feasible, but no pod was placed */
-    bool waits;                /* for extenders; the other results are undefined */
-    mst_code code;             /* MST_SUCCESS, MST_UNSCHEDULABLE, MST_ERROR */
-    struct mst_str text;       /* PlacementFeasible's, or the error's */
+    uint32_t scheduled_before;        /* members that were assumed or bound already */
+    uint32_t placed;                  /* members in state MST_MEMBER_PLACED */
+    bool refused_early;               /* before the first pod */
+    bool nothing_new;                 /* feasible, but no pod was placed */
+    bool waits;                       /* for extenders; the other results are undefined */
+    mst_code code;                    /* MST_SUCCESS, MST_UNSCHEDULABLE, MST_ERROR */
+    struct mst_str text;              /* PlacementFeasible's, or the error's */
+    struct mst_search_outcome search; /* of a root whose greedy pass failed */
     struct mst_domain_result domains;
 
     /* Set by the cycle at PodGroupPostFilter. */

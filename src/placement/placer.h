@@ -17,11 +17,20 @@ struct mst_placer {
     struct mst_reserves *reserves;
     struct mst_arena *arena; /* results; valid until the attempt ends */
     struct mst_rng *ties;    /* NULL: the lowest name wins a tie */
+    int64_t *steps;          /* what is left of the attempt's budget; may become negative */
     /* Timing hooks of extension points and of single plugins; NULL: not measured. */
     const struct mst_marks *marks, *plugin_marks;
     struct mst_batch_ask batch;             /* batch.batch NULL: no opportunistic batching */
     const struct mst_signature *signatures; /* [pod], with batching */
 };
+
+/* So many reads of a node's columns or cached verdict count as one step. */
+enum { MST_CHEAP_PER_STEP = 16 };
+
+static inline void mst_placer_charge(const struct mst_placer *placer, int64_t steps)
+{
+    *placer->steps -= steps;
+}
 
 /* Where and how pods are placed. Zero is the scheduling cycle on the whole cluster. */
 struct mst_scope {

@@ -98,8 +98,8 @@ void mst_group_try_reset(struct mst_group_try *t, const struct mst_node_set *nod
     }
 }
 
-static bool place_child(const struct mst_placer *placer, struct mst_group_try *child,
-                        struct mst_scope scope)
+bool mst_place_child(const struct mst_placer *placer, struct mst_group_try *child,
+                     struct mst_scope scope)
 {
     const uint32_t savepoint = mst_txn_begin(placer->cluster);
     mst_place_group(placer, child, scope);
@@ -126,7 +126,7 @@ void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t
         if (!progress.remaining || t->code == MST_ERROR || (!reachable && !scope.keep_going))
             break;
         struct mst_group_try *child = &t->children[t->child_count - progress.remaining--];
-        const bool placed = place_child(placer, child, scope);
+        const bool placed = mst_place_child(placer, child, scope);
         t->waits = child->waits;
         if (t->waits)
             return;

@@ -42,4 +42,8 @@ static inline bool mst_group_try_failed(const struct mst_group_try *t)
 /* The first child that failed, preferring one with pending pods; NULL if none failed. */
 struct mst_group_try *mst_failed_child(const struct mst_group_try *t);
 
+/* Places one child, and rolls it back unless it succeeds. */
+bool mst_place_child(const struct mst_placer *placer, struct mst_group_try *child,
+                     struct mst_scope scope);
+
 #endif

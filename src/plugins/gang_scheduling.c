@@ -8,6 +8,7 @@
  * Not here: Permit (the cycle counts the quorum once after submission).
  */
 #include "cluster/tree.h"
+#include "config/plugin_args.h"
 #include "plugins/registry.h"
 
 static const struct mst_group_row *group_of(const struct mst_view *view, uint32_t pod)
@@ -131,11 +132,78 @@ static const struct mst_event_registration events[] = {
     { MST_ON_COMPOSITE_POD_GROUP, MST_ACT_UPDATE, group_updated }, /* minGroupCount, from v1beta1 */
 };
 
+/* ---- GangSchedulingArgs, profile muster ---- */
+
+static struct mst_step_budgets read_args(const struct mst_args_reader *r,
+                                         const struct mst_value *args)
+{
+    static const char *const fields[] = { "searchBudget", "attemptBudget", "apiVersion", "kind" };
+    const struct mst_reading rd = mst_args_reading(r);
+    struct mst_step_budgets out = MST_DEFAULT_BUDGETS;
+    if (!args || !r->own_fields || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return out;
+    (void)mst_cfg_int(&rd, args, r->path, fields[0], 32, &out.search);
+    if (out.search < 0)
+        mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, fields[0]), out.search,
+                            "not in valid range [0, inf)");
+    out.attempt = MST_MAX(out.attempt, 2 * out.search);
+    (void)mst_cfg_int(&rd, args, r->path, fields[1], 64, &out.attempt);
+    if (out.attempt < 2 * out.search)
+        mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, fields[1]), out.attempt,
+                            mst_arena_printf(r->arena, "must be at least twice searchBudget (%lld)",
+                                             (long long)out.search)
+                                .p);
+    return out;
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    if (args && !r->own_fields)
+        mst_diag_add(r->diags, MST_DIAG_WARNING, args,
+                     "%.*s: plugin GangScheduling takes no args with --profile upstream, they have "
+                     "no effect",
+                     MST_ARG(r->path));
+    (void)read_args(r, args);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    const struct mst_step_budgets given = read_args(r, args);
+    mst_cfg_put_int(w, "searchBudget", given.search);
+    mst_cfg_put_int(w, "attemptBudget", given.attempt);
+}
+
+static mst_rc init(const struct mst_view *view, const struct mst_value *args, void **ret_instance,
+                   struct mst_err *err)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_args_run run;
+    mst_args_begin(&run, view->syms, view->gates, &arena);
+    run.reader.own_fields = view->behaviour.search_placements;
+    const struct mst_step_budgets given = read_args(&run.reader, args);
+    const mst_rc rc = mst_args_end(&run, err);
+    if (!rc)
+        *ret_instance = memcpy(mst_calloc(1, sizeof(given)), &given, sizeof(given));
+    return rc;
+}
+
+static void budgets(const void *instance, struct mst_step_budgets *out)
+{
+    *out = *(const struct mst_step_budgets *)instance;
+}
+
 const struct mst_plugin mst_plugin_gang_scheduling = {
     .name = "GangScheduling",
     .points = MST_POINT_PERMIT,
     .reads = MST_READS_NODE,
     .gate = "GenericWorkload",
+    .own_args = true,
+    .check_args = check_args,
+    .print_args = print_args,
+    .init = init,
+    .done = mst_free,
+    .budgets = budgets,
     .pre_enqueue = pre_enqueue,
     .placement_feasible = placement_feasible,
     .events = events,

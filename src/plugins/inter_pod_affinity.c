@@ -308,6 +308,7 @@ const struct mst_plugin mst_plugin_inter_pod_affinity = {
     .done = done,
     .pre_filter = pre_filter,
     .filter = filter,
+    .links = mst_ipa_links,
     .explain = explain,
     .pre_score = pre_score,
     .score = score,

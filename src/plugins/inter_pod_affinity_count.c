@@ -329,6 +329,29 @@ static void count_row(const struct mst_view *view, struct ipa_state *state, uint
             state->now[k].affinity = affinity;
 }
 
+static void add_link(const struct ipa_key *key, mst_link_kind kind, struct mst_links *out)
+{
+    mst_vec_push(out, (struct mst_link){ kind, key->index.key, key->alone });
+}
+
+void mst_ipa_links(const struct mst_view *view, void *state_, uint32_t pod, struct mst_links *out)
+{
+    struct ipa_state *state = state_;
+    const struct mst_pod_row *p = &view->cluster->pods.v[pod];
+    const uint32_t required = state->affinity_count + state->anti_count;
+    const uint64_t *bits = required ? matches_of(view, state, p->labels) : NULL;
+    for (uint32_t i = 0; i < required; i++) {
+        const bool attracts = i < state->affinity_count;
+        if (attracts ? matches_all(state, bits) : (bits[i / 64] >> i % 64 & 1))
+            add_link(&state->keys[state->terms[i].key],
+                     attracts ? MST_LINK_ATTRACTS : MST_LINK_REPELS, out);
+    }
+    const struct ipa_effects *effects = p->affinity ? effects_of(view, state, p->affinity) : NULL;
+    for (uint32_t i = 0; effects && i < effects->n; i++)
+        if (effects->v[i].rejects)
+            add_link(&state->keys[effects->v[i].key], MST_LINK_REPELS, out);
+}
+
 /* ---- rows ---- */
 
 /*

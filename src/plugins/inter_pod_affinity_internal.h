@@ -12,6 +12,7 @@
 #define MST_INTER_POD_AFFINITY_INTERNAL_H
 
 #include "cluster/affinity.h"
+#include "framework/links.h"
 #include "framework/plugin.h"
 #include "plugins/domain_index.h"
 #include "plugins/label_answers.h"
@@ -106,6 +107,7 @@ struct ipa_state *mst_ipa_state_new(const struct mst_view *view,
                                     const struct ipa_instance *instance,
                                     const struct mst_class *klass, struct mst_arena *arena);
 bool mst_ipa_row_changed(const struct mst_view *view, struct ipa_state *state, uint32_t row);
+void mst_ipa_links(const struct mst_view *view, void *state_, uint32_t pod, struct mst_links *out);
 /* Brings everything up to date that is not a matter of one row. */
 void mst_ipa_begin(const struct mst_view *view, struct ipa_state *state);
 

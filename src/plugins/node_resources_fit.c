@@ -337,6 +337,15 @@ static int64_t room(const struct mst_view *view, const void *state_, uint32_t ro
     return MST_MAX(room, (int64_t)0);
 }
 
+static int64_t request(const void *state_, uint32_t column)
+{
+    const struct fit_state *state = state_;
+    for (uint32_t i = 0; i < state->n; i++)
+        if (state->v[i].column == column)
+            return state->v[i].amount;
+    return 0;
+}
+
 const struct mst_plugin mst_plugin_node_resources_fit = {
     .name = "NodeResourcesFit",
     .reads = MST_READS_NODE,
@@ -350,6 +359,7 @@ const struct mst_plugin mst_plugin_node_resources_fit = {
     .filter = filter,
     .explain = explain,
     .room = room,
+    .request = request,
     .pre_score = pre_score,
     .score = score,
     .placement_score = placement_score,

@@ -10,6 +10,7 @@
  * Differs: the minimum over the domains is exact in both profiles. Upstream keeps the two smallest
  * counts only, which tells a difference when several domains change at once: with group victims.
  */
+#include "framework/links.h"
 #include "plugins/pod_topology_spread_internal.h"
 #include "plugins/registry.h"
 #include "plugins/vector.h"
@@ -319,6 +320,16 @@ static void explain(const struct mst_view *view, const void *instance, const voi
                             : MST_STR("node(s) didn't match pod topology spread constraints"));
 }
 
+static void links(const struct mst_view *view, void *state_, uint32_t pod, struct mst_links *out)
+{
+    const struct spread_state *state = state_;
+    const struct mst_pod_row *p = &view->cluster->pods.v[pod];
+    for (uint32_t i = 0; p->ns == state->ns && i < state->hard.n; i++)
+        if (mst_spread_matches(view, state->klass, &state->hard.v[i], p->labels))
+            mst_vec_push(out, (struct mst_link){ .kind = MST_LINK_SPREADS,
+                                                 .key = state->hard.v[i].index.key });
+}
+
 /* ---- score ---- */
 
 static void pre_score(const struct mst_view *view, const void *instance,
@@ -390,6 +401,7 @@ const struct mst_plugin mst_plugin_pod_topology_spread = {
     .done = done,
     .pre_filter = pre_filter,
     .filter = filter,
+    .links = links,
     .explain = explain,
     .pre_score = pre_score,
     .score = score,

@@ -8,6 +8,7 @@
  *         pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go
  */
 #include "cluster/volumes.h"
+#include "framework/links.h"
 #include "plugins/registry.h"
 
 enum { DISK_CONFLICT = 1, CLAIM_IN_USE = 2 };
@@ -134,6 +135,19 @@ static uint64_t generation(const struct mst_view *view, const struct mst_class *
         if (volumes->list.v[i].source == MST_VOLUME_PVC)
             in_use = mst_claim_uses(view->cluster, volumes->list.v[i].claim_key) > 0;
     return mst_volumes_generation(view->cluster) << 1 | in_use;
+}
+
+/* A ReadWriteOncePod claim is in use wherever its pod runs. */
+static void links(const struct mst_view *view, void *state_, uint32_t pod, struct mst_links *out)
+{
+    const struct restrictions_state *state = state_;
+    const struct mst_pod_volumes *other =
+        mst_cluster_volumes(view->cluster, view->cluster->pods.v[pod].volumes);
+    for (uint32_t i = 0; other && i < other->list.n; i++)
+        for (uint32_t k = 0; other->list.v[i].source == MST_VOLUME_PVC && k < state->claims.n; k++)
+            if (mst_str_eq(other->list.v[i].claim_key, state->claims.v[k]->claim_key))
+                mst_vec_push(out,
+                             (struct mst_link){ .kind = MST_LINK_REPELS, .key = MST_SYM_NONE });
 }
 
 /* ---- Filter ---- */
@@ -301,6 +315,7 @@ const struct mst_plugin mst_plugin_volume_restrictions = {
     .signs = MST_SIGNS_VOLUMES,
     .pre_filter = pre_filter,
     .filter = filter,
+    .links = links,
     .explain = explain,
     .dry_begin = dry_begin,
     .dry_end = dry_end,

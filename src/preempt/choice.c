@@ -37,6 +37,22 @@ uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_uni
     return violations;
 }
 
+struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_units *units,
+                                const struct mst_unit *victims, uint32_t n)
+{
+    MST_AUTO(mst_map) first_pods = { 0 };
+    const struct mst_choice choice = { .units = units,
+                                       .evicted = MST_NEW_N(x->arena, bool, units->n) };
+    for (uint32_t i = 0; i < n; i++)
+        mst_map_set(&first_pods,
+                    (struct mst_str){ (const char *)victims[i].pods, sizeof(uint32_t) }, 0);
+    for (uint32_t i = 0; i < units->n; i++)
+        choice.evicted[i] =
+            mst_map_has(&first_pods,
+                        (struct mst_str){ (const char *)units->v[i].pods, sizeof(uint32_t) });
+    return choice;
+}
+
 static bool counts(const struct mst_preempt *x, const struct mst_choice *choice, uint32_t unit)
 {
     return choice->evicted[unit] && !mst_unit_leaves(x, &choice->units->v[unit]);

@@ -89,10 +89,7 @@ static void choice_as_upstream(struct mst_seats *seats, const struct mst_units *
     if (units->n)
         memcpy(copy.v, units->v, units->n * sizeof(*copy.v));
     uint32_t n = choose_as_upstream(x, seats, &copy, victims);
-    *out = (struct mst_choice){ .units = units, .evicted = MST_NEW_N(x->arena, bool, units->n) };
-    for (uint32_t i = 0; i < units->n; i++)
-        for (uint32_t k = 0; k < n; k++)
-            out->evicted[i] |= victims[k].pods == units->v[i].pods;
+    *out = mst_choice_of(x, units, victims, n);
     out->violations = mst_choice_violations(x, units, out->evicted);
 }
 
@@ -118,7 +115,7 @@ bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool mo
     mst_units_sort(x, MST_AS_MUSTER, units->v, units->n);
     struct mst_choice best, other;
     bool proven = mst_improve(seats, units, order, movable, steps, &best);
-    if (!proven) {
+    if (!proven && !seats->starved) {
         uint32_t *better_rows = MST_NEW_N(x->arena, uint32_t, seats->n);
         for (uint32_t i = 0; i < seats->n; i++)
             better_rows[i] = seats->v[i].a.node;
@@ -127,6 +124,7 @@ bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool mo
                 mst_seats_take(seats, &units->v[i]);
         mst_seats_move(seats, rows);
         choice_as_upstream(seats, units, &other);
+        seats->starved = false; /* `other` is taken only if it is better all the same */
         if (mst_choice_compare(x, order, &other, &best) < 0)
             best = other;
         else

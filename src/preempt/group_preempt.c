@@ -7,6 +7,7 @@
  * Source:     spec/preemption.md 3, 6; kubernetes v1.37 pkg/scheduler/framework/preemption
  *             (podgrouppreemption.go).
  */
+#include "base/sort.h"
 #include "preempt/preempt_internal.h"
 
 enum { RANKED_SHARE = 4 }; /* of the steps, for the second beginning of a search */
@@ -84,6 +85,7 @@ struct search {
     const struct mst_preempting_group *g;
     struct mst_units units; /* all that may go */
     struct mst_seats seats;
+    int64_t pass_steps; /* of the latest placement of the group */
     struct mst_unit *victims;
     uint32_t victim_count, violations;
     bool proven;
@@ -115,9 +117,30 @@ struct trial {
     uint32_t n;
 };
 
+static int compare_order(const void *a, const void *b, void *ctx)
+{
+    const struct mst_member *x = a, *y = b;
+    (void)ctx;
+    return (x->order > y->order) - (x->order < y->order);
+}
+
+static bool affords_another_pass(const struct search *s)
+{
+    return *s->g->placer->steps > s->pass_steps;
+}
+
+/* Evicting units that were never checked could destroy work for nothing. */
+static bool gives_up(const struct search *s, struct mst_preemption *out)
+{
+    if (s->seats.starved)
+        say(out, MST_UNSCHEDULABLE,
+            MST_STR("attempt budget exhausted while selecting victims; raise attemptBudget of "
+                    "GangScheduling"));
+    return s->seats.starved;
+}
+
 /* Places the group while the units are removed, then takes its pods off again. */
-static void place_group(const struct search *s, const struct mst_ranking *ranking,
-                        struct trial *out)
+static void place_group(struct search *s, const struct mst_ranking *ranking, struct trial *out)
 {
     const struct mst_placer *placer = s->g->placer;
     struct mst_cluster *c = placer->cluster;
@@ -125,9 +148,13 @@ static void place_group(const struct search *s, const struct mst_ranking *rankin
     struct mst_group_try *t = mst_group_try_clone(s->g->attempt, placer->arena);
     const uint32_t savepoint = mst_txn_begin(c);
     mst_nodes_hide_images(&c->nodes, !placer->fw->view.behaviour.preemption_sees_images);
+    const int64_t before = *placer->steps;
     mst_place(placer, t, scope);
+    s->pass_steps = before - *placer->steps;
     mst_nodes_hide_images(&c->nodes, false);
     mst_placer_rollback(placer, scope, savepoint);
+    if (t->search.result == MST_SEARCH_PLACED)
+        mst_sort(t->members, t->member_count, sizeof(*t->members), compare_order, NULL);
     *out = (struct trial){ .code = t->waits ? MST_WAIT : t->code,
                            .attempt = t,
                            .v = MST_NEW_N(placer->arena, struct mst_assignment, t->member_count) };
@@ -146,7 +173,7 @@ static void fail(const struct trial *trial, struct mst_preemption *out)
     out->failed = trial->code == MST_UNSCHEDULABLE ? trial->attempt : NULL;
 }
 
-static void place_ranked(const struct search *s, struct trial *placed)
+static void place_ranked(struct search *s, struct trial *placed)
 {
     place_group(s, mst_ranking_of(s->x, &s->units), placed);
 }
@@ -178,6 +205,8 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
     (void)mst_units_charge(x, manner, &s->units);
     mst_seats_set(&s->seats, placed.v, placed.n);
     s->victim_count = mst_reprieve(&s->seats, &s->units, s->victims);
+    if (gives_up(s, out))
+        return;
     for (uint32_t i = 0; i < s->victim_count; i++)
         s->violations += s->victims[i].violations;
     s->proven = !x->fw->view.behaviour.improve_victims;
@@ -186,36 +215,21 @@ static void search_as_upstream(struct search *s, struct mst_preemption *out)
 
 /* ---- profile muster ---- */
 
-/*
- * Everything that may go, gone: where the group's own algorithm puts it; or, where that fails with
- * members that differ, any way to place them all.
- */
-static bool place_somehow(struct search *s, int64_t *steps, struct mst_preemption *out)
+/* Places the group with all candidates removed, and makes that the seats. */
+static bool place_somehow(struct search *s, struct mst_preemption *out)
 {
-    const struct mst_preempting_group *g = s->g;
     struct trial placed, ranked;
     place_group(s, NULL, &placed);
-    if (placed.code == MST_UNSCHEDULABLE) {
+    if (placed.code == MST_UNSCHEDULABLE &&
+        placed.attempt->search.result != MST_SEARCH_INFEASIBLE && affords_another_pass(s)) {
         place_ranked(s, &ranked);
         placed = ranked.code == MST_SUCCESS ? ranked : placed;
     }
-    if (placed.code == MST_SUCCESS) {
+    if (placed.code == MST_SUCCESS)
         mst_seats_set(&s->seats, placed.v, placed.n);
-        return true;
-    }
-    fail(&placed, out);
-    if (placed.code != MST_UNSCHEDULABLE || g->attempt->child_count ||
-        g->placer->cluster->groups.v[g->attempt->group].topology_keys.n)
-        return false;
-    struct mst_assignment *all =
-        MST_NEW_N(s->x->arena, struct mst_assignment, g->attempt->member_count);
-    for (uint32_t i = 0; i < g->attempt->member_count; i++)
-        all[i].pod = g->attempt->members[i].pod;
-    mst_seats_set(&s->seats, all, g->attempt->member_count);
-    mst_seats_answer answer = mst_seats_find(&s->seats, steps);
-    if (answer == MST_SEATS_FOUND)
-        out->failed = NULL;
-    return answer == MST_SEATS_FOUND;
+    else
+        fail(&placed, out);
+    return placed.code == MST_SUCCESS;
 }
 
 /* What a search from one placement came to. */
@@ -254,12 +268,8 @@ static struct result choose_better(struct search *s, int64_t *steps)
 /* The victims as a choice among all units. */
 static struct mst_choice choice_of(const struct search *s, const struct result *r)
 {
-    struct mst_choice choice = { .units = &s->units,
-                                 .evicted = MST_NEW_N(s->x->arena, bool, s->units.n),
-                                 .violations = r->violations };
-    for (uint32_t i = 0; i < s->units.n; i++)
-        for (uint32_t k = 0; k < r->victim_count; k++)
-            choice.evicted[i] |= r->victims[k].pods == s->units.v[i].pods;
+    struct mst_choice choice = mst_choice_of(s->x, &s->units, r->victims, r->victim_count);
+    choice.violations = r->violations;
     return choice;
 }
 
@@ -305,10 +315,12 @@ static void search_better(struct search *s, struct mst_preemption *out)
         mst_seats_know(&s->seats,
                        s->g->attempt->members[i].pod); /* what skips only on the emptied cluster */
     take_all(s);
-    if (!place_somehow(s, &steps, out))
+    if (!place_somehow(s, out))
         return;
     struct result best = choose_better(s, &steps);
-    if (!best.proven || !s->seats.all_local)
+    if (gives_up(s, out))
+        return;
+    if ((!best.proven || !s->seats.all_local) && affords_another_pass(s))
         try_ranked(s, &best);
     s->victims = best.victims;
     s->victim_count = best.victim_count;

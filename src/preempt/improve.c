@@ -63,16 +63,16 @@ static bool can_stay(struct task *t, const struct mst_unit *unit)
         return true;
     if (!t->movable)
         return false;
-    if (t->moved && move_back(t))
-        return true;
-    if (*t->steps <= 0) {
+    if (*t->steps <= 0 || *t->seats->probe.placer.steps <= 0) {
         t->proven = false;
         return false;
     }
-    mst_seats_answer answer = mst_seats_find(t->seats, t->steps);
-    t->proven &= answer != MST_SEATS_UNKNOWN;
-    t->moved |= answer == MST_SEATS_FOUND;
-    return answer == MST_SEATS_FOUND;
+    if (t->moved && move_back(t))
+        return true;
+    mst_search_result answer = mst_seats_find(t->seats, t->steps);
+    t->proven &= answer != MST_SEARCH_EXHAUSTED;
+    t->moved |= answer == MST_SEARCH_PLACED;
+    return answer == MST_SEARCH_PLACED;
 }
 
 /* ---- greedy, by importance ---- */
@@ -248,6 +248,8 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
         t.first_rows[i] = seats->v[i].a.node;
     *out = (struct mst_choice){ .units = units, .evicted = MST_NEW_N(arena, bool, units->n) };
     greedy(&t, out->evicted);
+    if (seats->starved)
+        return false;
     out->violations = violations_of(&t, out->evicted);
     bool settled = order == MST_ORDER_IMPORTANCE && !out->violations;
     if (!settled && units->n && units->n <= UNITS_MAX && *steps > 0)
@@ -255,5 +257,7 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
     else
         t.proven &= settled;
     spare_leaving(&t, out->evicted);
+    t.proven &= !seats->starved;
+    seats->starved = false; /* the choice is no worse than the complete greedy one */
     return t.proven;
 }

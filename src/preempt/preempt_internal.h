@@ -4,6 +4,7 @@
 #ifndef MST_PREEMPT_INTERNAL_H
 #define MST_PREEMPT_INTERNAL_H
 
+#include "placement/solver.h"
 #include "preempt/preempt.h"
 
 typedef enum { MST_UNIT_POD = 1, MST_UNIT_GROUP = 2, MST_UNIT_COMPOSITE = 3 } mst_unit_rank;
@@ -75,8 +76,8 @@ void mst_unit_give_back(const struct mst_preempt *x, struct mst_eval *eval,
 struct mst_seat {
     struct mst_assignment a;
     struct mst_eval *eval; /* of its class, shared */
-    bool local;            /* its filters read nothing but the node */
-    uint32_t mark;         /* of its transaction, while it is placed and not local */
+    struct mst_probe_class *class;
+    uint32_t next; /* seat on the same row */
 };
 /*
  * Pods that shall run together, and where. They are not on the nodes but while a question is
@@ -84,18 +85,23 @@ struct mst_seat {
  */
 struct mst_seats {
     const struct mst_preempt *x;
-    const struct mst_placer *placer;
+    struct mst_probe probe; /* unused with `lent` */
+    struct mst_eval *lent;
     struct mst_seat *v; /* in scheduling order */
     uint32_t n;
-    MST_VEC(struct mst_eval *) evals; /* one per class; the first `lent` are somebody else's */
-    uint32_t lent;
-    bool all_local;
-    uint32_t *first,
-        *next; /* by row: the first seat there, and the next after each; NULL: n <= 1 */
+    uint32_t *first;         /* [row]: its first seat */
+    bool all_local;          /* no filter of a member reads anything but its node */
+    bool stateful;           /* some member has volumes or devices */
+    bool verified;           /* all filters pass, apart from the unit being reprieved */
+    bool starved;            /* a unit was refused unchecked: the attempt's budget is spent */
+    uint32_t checks;         /* of all members, since they last moved */
+    const uint32_t *refused; /* pods of the unit that the latest check refused */
+    MST_LIST(struct mst_quorum) quorums;
+    struct mst_arena scratch;
 };
 void mst_seats_begin(struct mst_seats *s, const struct mst_preempt *x,
                      const struct mst_placer *placer);
-/* An evaluation of some pods' class, in a dry run, instead of making one. */
+/* For a standalone pod: its cached evaluation, in a dry run, in place of a probe. */
 void mst_seats_lend(struct mst_seats *s, struct mst_eval *eval);
 /* The pod's class is compiled now, whatever changes before mst_seats_set. */
 void mst_seats_know(struct mst_seats *s, uint32_t pod);
@@ -112,14 +118,8 @@ void mst_seats_give_back(struct mst_seats *s, const struct mst_unit *unit);
 /* Do the seats still hold now that the unit is back (NULL: whatever changed)? */
 bool mst_seats_hold(struct mst_seats *s, const struct mst_unit *unit);
 
-typedef enum { MST_SEATS_FOUND, MST_SEATS_NONE, MST_SEATS_UNKNOWN } mst_seats_answer;
-/*
- * Looks for other rows for the same pods on the cluster as it is, all of them or none: exact, by
- * backtracking, as long as *steps lasts (a step is one pod asked about one row). What was found is
- * what the seats are then; otherwise they stay. Filters must be monotone for MST_SEATS_NONE to be a
- * proof.
- */
-mst_seats_answer mst_seats_find(struct mst_seats *s, int64_t *steps);
+/* Moves the seats to other rows of their node sets where they hold, found within *steps. */
+mst_search_result mst_seats_find(struct mst_seats *s, int64_t *steps);
 
 /* ---- where a group should rather go (rank.c), profile muster ---- */
 
@@ -139,6 +139,9 @@ struct mst_choice {
     bool *evicted;       /* [unit] */
     uint32_t violations; /* of budgets, charged on this set alone */
 };
+/* The choice that evicts `victims`, which are copies of some of the units. */
+struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_units *units,
+                                const struct mst_unit *victims, uint32_t n);
 /* <0: a is better. Units that are leaving anyway count nothing. */
 int mst_choice_compare(const struct mst_preempt *x, mst_victim_order order,
                        const struct mst_choice *a, const struct mst_choice *b);

@@ -141,6 +141,10 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     print_head(e, colours, out);
+    if (e->search.searched) {
+        label(out, colours, "search");
+        mst_buf_printf(out, "%.*s\n", MST_ARG(e->search.text));
+    }
     print_tree(e, colours, out);
     for (uint32_t i = 0; i < e->classes.n; i++)
         print_class(e, &e->classes.v[i], colours, out);
@@ -251,6 +255,14 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     key_int(w, "wouldFit", e->would_fit);
     mst_jw_key(w, "feasible");
     mst_jw_bool(w, e->feasible);
+    if (e->search.result != MST_SEARCH_NOT_RUN) {
+        mst_jw_key(w, "search");
+        mst_jw_object_begin(w);
+        key_str(w, "result", mst_str_of(mst_search_result_name(e->search.result)));
+        key_int(w, "steps", e->search.steps);
+        key_str(w, "message", e->search.text);
+        mst_jw_object_end(w);
+    }
     mst_explanation_tree_json(e, w);
     mst_jw_key(w, "classes");
     mst_jw_array_begin(w);

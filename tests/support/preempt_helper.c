@@ -129,7 +129,9 @@ struct mst_preemption world_preempt(struct eviction_world *w, const char *group)
     mst_cluster_dump(&w->cluster, &before);
     if (group) {
         struct mst_reserves reserves = { 0 };
-        const struct mst_placer placer = { .cluster = &w->cluster,
+        int64_t steps = w->fw.budgets.attempt;
+        const struct mst_placer placer = { .steps = &steps,
+                                           .cluster = &w->cluster,
                                            .fw = &w->fw,
                                            .evals = &w->evals,
                                            .reserves = &reserves,

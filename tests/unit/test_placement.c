@@ -107,7 +107,8 @@ static void test_placement_outcomes(struct mst_test *t)
         uint32_t mark = begin(&x, cases[i].min, cases[i].cpus);
         t_int(t, x.t.code, cases[i].code);
         t_int(t, x.t.placed, cases[i].placed);
-        t_int(t, x.h->engine->cluster.nodes.pod_count[0], cases[i].placed);
+        t_int(t, x.h->engine->cluster.nodes.pod_count[0],
+              x.t.code == MST_SUCCESS ? cases[i].placed : 0);
         for (uint32_t k = 0; k < x.t.member_count; k++)
             t_int(t, x.members[k].state, cases[i].states[k]);
         if (cases[i].text)
@@ -149,7 +150,7 @@ static void test_placement_nominations(struct mst_test *t)
 {
     struct host *h = host_new(false);
     host_node(h, "n1", "cpu: 4", NULL);
-    host_gang(h, "g", 2, NULL);
+    host_gang(h, "g", 1, NULL);
     host_add(h, (struct host_pod_spec){
                     .name = "a", .group = "g", .cpu = "2", .status = "nominatedNodeName: n1" });
     struct mst_cluster *c = mst_engine_cluster(h->engine);
@@ -158,7 +159,6 @@ static void test_placement_nominations(struct mst_test *t)
                                .fw = mst_engine_framework(h->engine, 0),
                                .members = &m,
                                .member_count = 1 };
-    c->groups.v[g.group].min_count = 1;
     uint32_t mark = mst_txn_begin(c);
     place(h->engine, &g);
     t_int(t, g.code, MST_SUCCESS);

@@ -1,0 +1,72 @@
+/*
+ * probe.h - runs the filters for one pod on one node while pods are moved on a transaction, and
+ * counts the steps that takes. A step is about one such check.
+ *
+ * Owns:       a compiled state per pod class, outside the verdict cache. Classes that differ only
+ *             in requests, images or volumes share their affinity and spreading counters.
+ * Invariants: every move of a pod is reported; counters catch up when they are next read.
+ */
+#ifndef MST_PROBE_H
+#define MST_PROBE_H
+
+#include "framework/links.h"
+#include "placement/placer.h"
+
+struct mst_probe_class {
+    struct mst_eval *eval;
+    struct mst_probe_class *counters; /* the class that owns the shared counters */
+    uint32_t family;                  /* classes of one family have the same links */
+    uint32_t pod;                     /* any pod of the class */
+    uint32_t seen;                    /* entries of `changes` that its counters reflect */
+    uint64_t shared;                  /* slots of the shared counters */
+    bool stateful;                    /* volumes or devices: Reserve may change later verdicts */
+};
+
+struct mst_probe {
+    struct mst_placer placer; /* without timing hooks */
+    int64_t steps;            /* so far */
+    int64_t limit;            /* searches stop once `steps` reaches it */
+    struct mst_arena arena;
+    MST_VEC(struct mst_probe_class *) by_class;
+    MST_VEC(struct mst_probe_class *) families; /* the first class of each */
+    struct mst_map owners;                      /* peer key -> class id */
+    MST_VEC(uint32_t) changes;                  /* rows */
+    struct mst_links links;
+    uint32_t *index_of_row; /* scratch of the solver, all zero between calls */
+};
+
+void mst_probe_init(struct mst_probe *probe, const struct mst_placer *placer);
+void mst_probe_done(struct mst_probe *probe);
+
+static inline bool mst_probe_exhausted(const struct mst_probe *probe)
+{
+    return probe->steps >= probe->limit;
+}
+
+/* Runs PreFilter the first time that a class is seen. */
+struct mst_probe_class *mst_probe_class(struct mst_probe *probe, uint32_t pod);
+
+/* How `pod` influences the class. Valid until the next call. */
+const struct mst_links *mst_probe_links(struct mst_probe *probe,
+                                        const struct mst_probe_class *class, uint32_t pod);
+
+/* Whether the pod passes all filters on the row, with nominated pods counted. */
+bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
+                    uint32_t row);
+/* The same without inter-pod affinity and spreading. */
+bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
+                            uint32_t row);
+
+/* Reports a move that the caller made. */
+void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
+
+/*
+ * Places the pod and runs Reserve, on a transaction of its own that mst_probe_pop rolls back.
+ * False: Reserve failed, and there is nothing to pop.
+ */
+bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
+                    uint32_t row);
+/* Undoes the latest push, which was to `row`. */
+void mst_probe_pop(struct mst_probe *probe, uint32_t row);
+
+#endif
