@@ -32,8 +32,8 @@ struct world {
 struct plan {
     const char *name;
     struct mst_load_shape shape;
-    uint32_t runs, sample;
-    bool as_time; /* milliseconds for all instead of pods per second */
+    uint32_t runs, sample; /* sample 0: no plain loop, which knows no topology */
+    bool as_time;          /* milliseconds for all instead of pods per second */
 };
 
 static void check(bool ok, const char *what)
@@ -79,6 +79,8 @@ static void feed(void *ctx)
     struct world *w = ctx;
     for (uint32_t i = 0; i < w->load.shape.node_count; i++)
         tell(w, mst_load_node(&w->load, i));
+    for (uint32_t i = 0; w->load.shape.trees && i < mst_load_group_count(&w->load) / 2; i++)
+        tell(w, mst_load_composite(&w->load, i));
     for (uint32_t i = 0; i < mst_load_group_count(&w->load); i++)
         tell(w, mst_load_group(&w->load, i));
     for (uint32_t i = 0; i < w->pods_to_feed; i++)
@@ -139,6 +141,17 @@ static void compare(const struct peer *p, const struct world *w)
     }
 }
 
+/* Node and pod rows are given in order of arrival. */
+static void check_racks(const struct world *w)
+{
+    const struct mst_load_shape *shape = &w->load.shape;
+    const struct mst_pod_row *pods = mst_engine_cluster(w->engine)->pods.v;
+    for (uint32_t i = 0; shape->rack_size && i < shape->pod_count; i++)
+        check(pods[i].node / shape->rack_size ==
+                  pods[i - i % shape->gang_size].node / shape->rack_size,
+              "a gang spans racks");
+}
+
 /* ---- measuring ---- */
 
 struct figures {
@@ -155,7 +168,8 @@ static void one_run(const struct plan *plan, uint32_t run, struct peer *peer, st
     double seconds = mst_bench_time(schedule, &w);
     out->schedule[run] = plan->as_time ? seconds * 1e3 : pods / seconds;
     check(w.bound == plan->shape.pod_count, "not every pod was bound");
-    if (peer) {
+    check_racks(&w);
+    if (peer && plan->sample) {
         seconds = mst_bench_time(peer_run, peer) / peer->pod_count;
         out->peer[run] = plan->as_time ? seconds * pods * 1e3 : 1 / seconds;
         compare(peer, &w);
@@ -170,9 +184,10 @@ static void report(const struct plan *plan, struct figures *f)
         .name = plan->name,
         .unit = plan->as_time ? "ms" : "pods/s",
         .kind = plan->as_time ? MST_BENCH_TIME : MST_BENCH_RATE,
-        .peer = "plain loop",
+        .peer = plan->sample ? "plain loop" : NULL,
     };
-    mst_bench_report(&c, f->schedule, plan->runs, f->peer, plan->runs);
+    mst_bench_report(&c, f->schedule, plan->runs, plan->sample ? f->peer : NULL,
+                     plan->sample ? plan->runs : 0);
     char name[64];
     snprintf(name, sizeof(name), "%s-feed", plan->name);
     c = (struct mst_bench_case){ .name = name, .unit = "objects/s", .kind = MST_BENCH_RATE };
@@ -272,5 +287,52 @@ static void huge(void)
     bench(&plan);
 }
 
+static void racks(const char *name, bool trees)
+{
+    struct plan plan = {
+        .name = name,
+        .shape = { .node_count = 5000,
+                   .pod_count = 9000,
+                   .gang_size = 4,
+                   .class_count = 1,
+                   .rack_size = 100,
+                   .trees = trees },
+        .runs = 11,
+    };
+    if (mst_bench_reduced())
+        plan.shape.node_count = 2000, plan.shape.pod_count = 1000;
+    bench(&plan);
+}
+
+static void rack_gangs(void)
+{
+    racks("rack-gangs-5k", false);
+}
+
+static void rack_trees(void)
+{
+    racks("rack-trees-5k", true);
+}
+
+/* The first attempt of a new engine: it also builds the domains and evaluates every node. */
+static void rack_gang_huge(void)
+{
+    struct plan plan = {
+        .name = "rack-gang-100k",
+        .shape = { .node_count = 100000,
+                   .pod_count = 100,
+                   .gang_size = 100,
+                   .class_count = 1,
+                   .gpu = true,
+                   .rack_size = 100 },
+        .runs = 5,
+        .as_time = true,
+    };
+    if (mst_bench_reduced())
+        plan.shape.node_count = 5000;
+    bench(&plan);
+}
+
 MST_BENCH_MAIN(B("basic-5k", basic), B("gang-small-5k", gang_small), B("gang-big-5k", gang_big),
-               B("distinct-5k", distinct), B("huge-100k", huge))
+               B("distinct-5k", distinct), B("huge-100k", huge), B("rack-gangs-5k", rack_gangs),
+               B("rack-trees-5k", rack_trees), B("rack-gang-100k", rack_gang_huge))

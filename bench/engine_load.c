@@ -7,7 +7,7 @@
  */
 #include "engine_load.h"
 
-enum { ZONES = 16, IMAGES = 12, TEAMS = 8, MIB = 1 << 20 };
+enum { ZONES = 16, IMAGES = 12, TEAMS = 8, RACKS_PER_BLOCK = 10, MIB = 1 << 20 };
 
 static const struct {
     const char *name;
@@ -125,9 +125,17 @@ const struct mst_object *mst_load_node(struct mst_load *load, uint32_t i)
         { sym(load, "topology.kubernetes.io/zone"), numbered_sym(load, "zone-", i / 8 % ZONES) },
         { sym(load, "node.kubernetes.io/instance-type"), sym(load, machines[type].name) },
     };
-    _Static_assert(MST_COUNT(labels) <= MST_LOAD_LISTS, "they fit");
+    _Static_assert(MST_COUNT(labels) + 2 <= MST_LOAD_LISTS, "they fit");
     memcpy(load->labels, labels, sizeof(labels));
     node->meta.labels = (mst_labels){ load->labels, MST_COUNT(labels) };
+    if (load->shape.rack_size) {
+        const uint32_t rack = i / load->shape.rack_size;
+        load->labels[node->meta.labels.n++] =
+            (struct mst_label){ sym(load, "rack"), numbered_sym(load, "rack-", rack) };
+        load->labels[node->meta.labels.n++] =
+            (struct mst_label){ sym(load, "block"),
+                                numbered_sym(load, "block-", rack / RACKS_PER_BLOCK) };
+    }
     struct mst_resource *r = load->resources;
     r[0] = amount(sym(load, "cpu"), machines[type].cpu * 1000 - 120, MILLI);
     r[1] = amount(sym(load, "memory"), (machines[type].memory_gib << 10) - 1500, WHOLE * MIB);
@@ -145,7 +153,7 @@ const struct mst_object *mst_load_node(struct mst_load *load, uint32_t i)
 
 static mst_sym team(struct mst_load *load, uint32_t group)
 {
-    return numbered_sym(load, "team-", group % TEAMS);
+    return numbered_sym(load, "team-", (load->shape.trees ? group / 2 : group) % TEAMS);
 }
 
 const struct mst_object *mst_load_group(struct mst_load *load, uint32_t i)
@@ -159,6 +167,26 @@ const struct mst_object *mst_load_group(struct mst_load *load, uint32_t i)
     group->spec.policy_set = true;
     group->spec.policy = MST_POLICY_GANG;
     group->spec.min_count = load->shape.gang_size;
+    if (load->shape.rack_size) {
+        load->topology_key = sym(load, "rack");
+        group->spec.topology_keys = (mst_sym_list){ &load->topology_key, 1 };
+    }
+    if (load->shape.trees)
+        group->spec.parent = numbered(load->group, "tree-", i / 2, 5);
+    return &load->object;
+}
+
+const struct mst_object *mst_load_composite(struct mst_load *load, uint32_t i)
+{
+    (void)mst_load_group(load, 2 * i);
+    struct mst_pod_group *group = &load->object.u.group;
+    load->object.kind = MST_KIND_COMPOSITE_POD_GROUP;
+    load->topology_key = sym(load, "block");
+    group->composite = true;
+    group->meta.name = group->spec.parent;
+    group->meta.uid = uid(load, 4, i);
+    group->spec.parent = MST_STR_NONE;
+    group->spec.min_count = 2;
     return &load->object;
 }
 

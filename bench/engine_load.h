@@ -19,6 +19,8 @@ struct mst_load_shape {
     uint32_t class_count; /* kinds of pods; members of a gang are of one kind */
     bool distinct;        /* no two pods are alike; class_count does not count */
     bool gpu;             /* every pod asks for one GPU */
+    uint32_t rack_size;   /* not 0: nodes per rack, and every group needs one rack */
+    bool trees;           /* two groups each share a CompositePodGroup that needs one block */
 };
 
 enum { MST_LOAD_TEXT = 64, MST_LOAD_LISTS = 8 };
@@ -34,6 +36,7 @@ struct mst_load {
     struct mst_toleration tolerations[1];
     struct mst_resource resources[MST_LOAD_LISTS];
     struct mst_image images[3];
+    mst_sym topology_key;
     mst_sym image_names[6];
     struct mst_container containers[1];
 };
@@ -44,6 +47,8 @@ void mst_load_init(struct mst_load *load, struct mst_syms *syms,
 /* Each object is good until the next call. */
 const struct mst_object *mst_load_node(struct mst_load *load, uint32_t i);
 const struct mst_object *mst_load_group(struct mst_load *load, uint32_t i);
+/* The parent of groups 2i and 2i + 1. */
+const struct mst_object *mst_load_composite(struct mst_load *load, uint32_t i);
 const struct mst_object *mst_load_pod(struct mst_load *load, uint32_t i);
 static inline uint32_t mst_load_group_count(const struct mst_load *load)
 {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -17,13 +18,14 @@ type seen struct {
 	world *world
 	mu    sync.Mutex
 	bound []time.Time
+	rack  []int // of each bound pod
 	left  int
 	all   chan struct{} // closed when every pod is bound
 }
 
 func newSeen(w *world) *seen {
 	return &seen{world: w, bound: make([]time.Time, w.options.pods), left: w.options.pods,
-		all: make(chan struct{})}
+		rack: make([]int, w.options.pods), all: make(chan struct{})}
 }
 
 // follow lists and watches until the run's time is over.
@@ -60,6 +62,9 @@ func (s *seen) note(p *v1.Pod) {
 	defer s.mu.Unlock()
 	if s.bound[i].IsZero() {
 		s.bound[i] = time.Now()
+		node, err := strconv.Atoi(strings.TrimPrefix(p.Spec.NodeName, "node-"))
+		fail(err)
+		s.rack[i] = node / nodesPerRack
 		if s.left--; s.left == 0 {
 			close(s.all)
 		}
@@ -67,7 +72,8 @@ func (s *seen) note(p *v1.Pod) {
 }
 
 // report adds rates and latencies. The latency of a group counts from its last pod's creation, or from
-// `begin` if that was later, to its last bind; split groups have some but not all pods bound.
+// `begin` if that was later, to its last bind; split groups have some but not all pods bound,
+// or span racks although they are confined to one.
 func (s *seen) report(begin time.Time, result map[string]any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -87,7 +93,9 @@ func (s *seen) report(begin time.Time, result map[string]any) {
 				to = s.bound[i]
 			}
 		}
-		if count > 0 && count < size {
+		racks := s.rack[first : first+size]
+		spansRacks := s.world.options.shape == "racks" && slices.Min(racks) != slices.Max(racks)
+		if count > 0 && (count < size || spansRacks) {
 			split++
 		}
 		if count == size {

@@ -21,6 +21,8 @@ const (
 	victimsPerNode      = 10
 	nodeCPU             = "4"
 	evictLabel          = "load.muster/evict"
+	rackLabel           = "load.muster/rack"
+	nodesPerRack        = 100
 )
 
 // world is the cluster as this run needs it: nodes that stay, and a namespace of its own.
@@ -99,7 +101,7 @@ func (w *world) createNode(i int) error {
 		v1.ResourceMemory: resource.MustParse("32Gi"), v1.ResourcePods: resource.MustParse("110")}
 	node := &v1.Node{ObjectMeta: meta.ObjectMeta{Name: nodeName(i), Labels: map[string]string{
 		v1.LabelHostname: nodeName(i), v1.LabelTopologyZone: fmt.Sprintf("zone-%d", i/1000),
-		evictLabel: fmt.Sprint(i < 100)}}}
+		evictLabel: fmt.Sprint(i < 100), rackLabel: fmt.Sprintf("rack-%d", i/nodesPerRack)}}}
 	node.Status = v1.NodeStatus{Capacity: room, Allocatable: room,
 		Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}}
 	_, err := w.client.CoreV1().Nodes().Create(w.ctx, node, meta.CreateOptions{})
@@ -134,7 +136,7 @@ func (w *world) bind(pod, node string) error {
 // create makes the groups, then the pods, all of one gang near each other in time; `then` follows the
 // creation of each, if it is given.
 func (w *world) create(then func(i int) error) error {
-	if w.options.shape == "gangs" || w.options.shape == "evict" {
+	if w.options.shape != "singles" {
 		if err := w.each(w.options.pods/w.options.size, w.createGroup); err != nil {
 			return err
 		}
@@ -153,6 +155,10 @@ func (w *world) createGroup(i int) error {
 	if w.options.shape == "evict" {
 		group.Spec.PriorityClassName = highClass
 	}
+	if w.options.shape == "racks" {
+		group.Spec.SchedulingConstraints = &scheduling.PodGroupSchedulingConstraints{
+			Topology: []scheduling.TopologyConstraint{{Key: rackLabel}}}
+	}
 	_, err := w.client.SchedulingV1beta1().PodGroups(w.ns).Create(w.ctx, group, meta.CreateOptions{})
 	return err
 }
@@ -169,7 +175,7 @@ func (w *world) createPod(i int) error {
 		p.Spec.PriorityClassName = highClass
 		p.Spec.NodeSelector = map[string]string{evictLabel: "true"}
 		fallthrough
-	case "gangs":
+	case "gangs", "racks":
 		name := gangName(i / w.options.size)
 		p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
 	}
