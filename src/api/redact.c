@@ -13,6 +13,7 @@
 /* An entry that ends in '/' is a prefix. */
 static const char *const kept_annotations[] = {
     "simulate.muster/",
+    "scheduling.muster/",
     "pv.kubernetes.io/bind-completed",
     "pv.kubernetes.io/bound-by-controller",
     "volume.kubernetes.io/selected-node",
