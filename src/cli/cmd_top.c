@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "api/names.h"
 #include "cli/setup.h"
 #include "cli/top.h"
 #include "cli/workload_notes.h"
@@ -43,7 +44,7 @@ static int unknown_column(const struct mst_top *top, const struct mst_args *args
 
 static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)
 {
-    struct mst_top top = { 0 };
+    struct mst_top top = { .key = mst_str_of(mst_args_text(args, "by", "")) };
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     const struct mst_scope scope = mst_scope_of(&setup->live, args);
     mst_run_load(run);
@@ -69,6 +70,11 @@ static int run(const struct mst_args *args)
     const bool scoped = mst_args_has(args, "namespace") || mst_args_has(args, "all-namespaces");
     if (!groups && scoped)
         return mst_usage_error(args->command, "nodes have no namespace; did you mean top groups?");
+    const char *key = mst_args_text(args, "by", NULL);
+    if (key && !mst_name_ok(MST_NAME_LABEL_KEY, mst_str_of(key)))
+        return mst_usage_error(
+            args->command,
+            "flag --by: \"%s\" is not a node label key, such as topology.kubernetes.io/zone", key);
     if (!mst_scope_check(args))
         return MST_EXIT_BAD_INPUT;
     int code =
@@ -91,6 +97,10 @@ static int run(const struct mst_args *args)
 }
 
 static const struct mst_flag flags[] = {
+    { .name = "by",
+      .arg = "KEY",
+      .help = "a node label: sum the nodes of each topology domain, or count the domains\n"
+              "that each group spans" },
     { .name = "sort-by",
       .arg = "NAME|RESOURCE",
       .help = "name (default), pods, cpu, memory, or any resource that has a column: nodes\n"
@@ -124,6 +134,7 @@ const struct mst_command mst_command_top = {
     .words = "nodes|groups",
     .examples = "  muster top\n"
                 "  muster top nodes --sort-by nvidia.com/gpu\n"
+                "  muster top --by topology.kubernetes.io/zone\n"
                 "  muster top groups -A --sort-by cpu\n"
                 "  muster top -f snapshot.yaml -o json\n",
     .plugin = true,

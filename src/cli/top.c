@@ -80,8 +80,8 @@ static void add_block(struct mst_top *top, uint32_t column)
     struct mst_top_block block = { .column = column };
     for (uint32_t i = 0; i < top->rows.n; i++) {
         const struct mst_top_row *row = &top->rows.v[i];
-        const int64_t free = row->amounts[column].of - row->amounts[column].used;
-        if (row->cordoned || free <= 0)
+        const int64_t free = row->amounts[column].free;
+        if (!row->name.n || free <= 0)
             continue;
         block.free = add(block.free, free);
         block.node_count++;
@@ -93,20 +93,55 @@ static void add_block(struct mst_top *top, uint32_t column)
     mst_vec_push(&top->blocks, block);
 }
 
+/* The node's value of top->key. An empty value is no domain, as for placement. */
+static mst_sym domain_of(const struct mst_top *top, const struct mst_nodes *nodes, uint32_t node)
+{
+    const mst_sym value = mst_nodes_label_of(nodes, node, mst_sym_find(nodes->syms, top->key));
+    return value != MST_SYM_NONE && mst_sym_str(nodes->syms, value).n ? value
+                                                                      : (mst_sym)MST_SYM_NONE;
+}
+
+/* Sums neighbouring rows of the same name. */
+static void merge_rows(struct mst_top *top)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < top->rows.n; i++) {
+        const struct mst_top_row *row = &top->rows.v[i];
+        if (!n || !mst_str_eq(top->rows.v[n - 1].name, row->name)) {
+            top->rows.v[n++] = *row;
+            continue;
+        }
+        struct mst_top_row *sum = &top->rows.v[n - 1];
+        sum->nodes++;
+        sum->cordoned &= row->cordoned;
+        for (uint32_t c = 0; c < top->resources.n; c++) {
+            sum->amounts[c].used = add(sum->amounts[c].used, row->amounts[c].used);
+            sum->amounts[c].of = add(sum->amounts[c].of, row->amounts[c].of);
+            sum->amounts[c].free = add(sum->amounts[c].free, row->amounts[c].free);
+        }
+    }
+    top->rows.n = n;
+}
+
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
     add_columns(top, nodes);
     for (uint32_t i = 0; i < nodes->count; i++) {
         struct mst_top_row *row = add_row(top);
-        row->name = mst_sym_str(nodes->syms, nodes->name[i]);
+        const mst_sym name = top->key.n ? domain_of(top, nodes, i) : nodes->name[i];
+        row->name = name == MST_SYM_NONE ? MST_STR("") : mst_sym_str(nodes->syms, name);
+        row->nodes = 1;
         row->cordoned = nodes->unschedulable[i];
         for (uint32_t c = 0; c < top->resources.n; c++) {
             const struct mst_use use = mst_use_of_row(nodes, top->resources.v[c], i);
             row->amounts[c] = (struct mst_top_amount){ .used = use.used, .of = use.of };
+            if (!row->cordoned && use.of > use.used)
+                row->amounts[c].free = use.of - use.used;
         }
     }
     sort_by_name(top);
+    merge_rows(top);
     for (uint32_t c = 0; c < top->resources.n; c++) {
         const uint32_t resource = top->resources.v[c];
         if (resource != MST_TOP_PODS && nodes->resource_extended[resource] &&
@@ -163,6 +198,15 @@ static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
             mst_vec_push(&nodes, pod->node_name);
     }
     row->nodes = count_distinct(nodes.v, nodes.n);
+    uint32_t labelled = 0;
+    for (uint32_t i = 0; top->key.n && i < nodes.n; i++) {
+        const uint32_t node = mst_nodes_row(&cluster->nodes, nodes.v[i]);
+        if (node == MST_ROW_NONE)
+            continue;
+        nodes.v[labelled] = domain_of(top, &cluster->nodes, node);
+        labelled += nodes.v[labelled] != MST_SYM_NONE;
+    }
+    row->domains = count_distinct(nodes.v, labelled);
     mst_vec_done(&nodes);
 }
 

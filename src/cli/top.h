@@ -16,11 +16,13 @@ enum { MST_TOP_PODS = MST_RES_MAX }; /* the column of pods */
 struct mst_top_amount {
     int64_t used; /* nodes: requested by the pods on it; groups: by its members with a node */
     int64_t of;   /* nodes: allocatable; groups: requested by all members */
+    int64_t free; /* nodes: what is left, 0 if cordoned */
 };
 
 struct mst_top_row {
     struct mst_str ns, name;        /* nodes: ns absent */
-    uint32_t nodes;                 /* groups: that its members are on */
+    uint32_t nodes;                 /* groups: that its members are on; domains: in it */
+    uint32_t domains;               /* groups: that its members are in */
     bool cordoned;                  /* nodes: spec.unschedulable */
     struct mst_top_amount *amounts; /* by column */
 };
@@ -35,6 +37,7 @@ struct mst_top_block {
 
 struct mst_top {
     bool groups;
+    struct mst_str key; /* input, may be absent: the node label that defines domains */
     struct mst_arena arena;
     MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_PODS */
     MST_VEC(struct mst_str) names;

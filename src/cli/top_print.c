@@ -48,8 +48,11 @@ static void add_row(struct mst_top *top, const struct mst_top_row *row, struct m
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", row->nodes);
     } else {
         mst_table_addf(table, row->cordoned ? MST_STYLE_DIM : MST_STYLE_PLAIN, "%.*s%s",
-                       MST_ARG(row->name), row->cordoned ? " (cordoned)" : "");
+                       MST_ARG(row->name.n ? row->name : MST_STR("(no label)")),
+                       row->cordoned ? " (cordoned)" : "");
     }
+    if (top->key.n)
+        mst_table_addf(table, MST_STYLE_PLAIN, "%u", top->groups ? row->domains : row->nodes);
     for (uint32_t c = 0; c < top->resources.n; c++)
         add_amount(top, &row->amounts[c], c, table);
 }
@@ -57,7 +60,15 @@ static void add_row(struct mst_top *top, const struct mst_top_row *row, struct m
 /* The sum of all nodes, as the last row. */
 static void add_sum(struct mst_top *top, struct mst_table *table)
 {
-    mst_table_addf(table, MST_STYLE_BOLD, "(all %u)", top->rows.n);
+    uint32_t nodes = 0;
+    for (uint32_t i = 0; i < top->rows.n; i++)
+        nodes += top->rows.v[i].nodes;
+    if (top->key.n) {
+        mst_table_add(table, MST_STYLE_BOLD, MST_STR("(all)"));
+        mst_table_addf(table, MST_STYLE_PLAIN, "%u", nodes);
+    } else {
+        mst_table_addf(table, MST_STYLE_BOLD, "(all %u)", nodes);
+    }
     for (uint32_t c = 0; c < top->resources.n; c++) {
         struct mst_top_amount sum = { .of = top->allocatable.v[c] };
         for (uint32_t i = 0; i < top->rows.n; i++) {
@@ -87,10 +98,12 @@ static void print_blocks(struct mst_top *top, struct mst_buf *out)
         const struct mst_str name = top->names.v[block->column];
         mst_buf_printf(out, "%.*s: ", MST_ARG(name));
         if (!block->node_count) {
-            mst_buf_text(out, "nothing is free\n");
+            mst_buf_text(out, top->key.n ? "nothing is free in any domain\n" : "nothing is free\n");
             continue;
         }
-        mst_buf_printf(out, "%lld free on %u node%s, at most %lld on one (%.*s)\n",
+        mst_buf_printf(out,
+                       top->key.n ? "%lld free in %u domain%s, at most %lld in one (%.*s)\n"
+                                  : "%lld free on %u node%s, at most %lld on one (%.*s)\n",
                        (long long)block->free, block->node_count, block->node_count == 1 ? "" : "s",
                        (long long)block->largest, MST_ARG(block->on_node));
     }
@@ -108,8 +121,10 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
         mst_vec_push(&columns, (struct mst_column){ "NAME", false, 0 });
         mst_vec_push(&columns, (struct mst_column){ "NODES", true, 0 });
     } else {
-        mst_vec_push(&columns, (struct mst_column){ "NODE", false, 0 });
+        mst_vec_push(&columns, (struct mst_column){ top->key.n ? "DOMAIN" : "NODE", false, 0 });
     }
+    if (top->key.n)
+        mst_vec_push(&columns, (struct mst_column){ top->groups ? "DOMAINS" : "NODES", true, 0 });
     for (uint32_t c = 0; c < top->resources.n; c++) {
         mst_vec_push(&columns, (struct mst_column){ title_of(top, c), true, 0 });
         mst_vec_push(&columns, (struct mst_column){ "%", true, 0 });
@@ -174,6 +189,10 @@ static void row_json(const struct mst_top *top, const struct mst_top_row *row,
         mst_jw_key(w, "unschedulable");
         mst_jw_bool(w, row->cordoned);
     }
+    if (top->key.n) {
+        mst_jw_key(w, top->groups ? "domains" : "nodes");
+        mst_jw_int(w, top->groups ? row->domains : row->nodes);
+    }
     amounts_json(top, row, w);
     mst_jw_object_end(w);
 }
@@ -188,7 +207,7 @@ static void blocks_json(const struct mst_top *top, struct mst_json_writer *w)
         key_str(w, "resource", top->names.v[block->column]);
         mst_jw_key(w, "free");
         mst_jw_int(w, block->free);
-        mst_jw_key(w, "nodes");
+        mst_jw_key(w, top->key.n ? "domains" : "nodes");
         mst_jw_int(w, block->node_count);
         mst_jw_key(w, "largest");
         mst_jw_int(w, block->largest);
@@ -203,7 +222,9 @@ void mst_top_json(struct mst_top *top, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
     mst_jw_object_begin(&w);
-    mst_jw_key(&w, top->groups ? "groups" : "nodes");
+    if (top->key.n)
+        key_str(&w, "key", top->key);
+    mst_jw_key(&w, top->groups ? "groups" : top->key.n ? "domains" : "nodes");
     mst_jw_array_begin(&w);
     for (uint32_t i = 0; i < top->rows.n; i++)
         row_json(top, &top->rows.v[i], &w);
