@@ -172,3 +172,47 @@ struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct ms
     mst_placer_sample(placer, MST_PART_PLACEMENT_SCORE, error.p ? MST_ERROR : MST_SUCCESS, NULL);
     return error;
 }
+
+/* ---- under a ranker ---- */
+
+static int by_rank(const void *a, const void *b, void *ctx)
+{
+    const struct mst_ranker *ranker = ctx;
+    return ranker->compare(ranker->ctx, *(const uint32_t *)a, *(const uint32_t *)b);
+}
+
+static int by_worst_nodes(const void *a_, const void *b_, void *ranker)
+{
+    const struct mst_domain_candidate *a = *(struct mst_domain_candidate *const *)a_;
+    const struct mst_domain_candidate *b = *(struct mst_domain_candidate *const *)b_;
+    uint32_t i = a->preferred.n, k = b->preferred.n;
+    while (i && k) {
+        const int order = by_rank(&a->preferred.v[--i], &b->preferred.v[--k], ranker);
+        if (order)
+            return order;
+    }
+    return (i > k) - (i < k);
+}
+
+void mst_domains_follow_ranker(const struct mst_placer *placer,
+                               const struct mst_group_demand *demand,
+                               const struct mst_ranker *ranker, struct mst_domain_candidate **v,
+                               uint32_t n)
+{
+    mst_assert(demand->class_count > 0);
+    struct mst_ranker order = *ranker;
+    const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, demand->classes[0].pod);
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_node_set *set = v[i]->nodes;
+        uint32_t *rows = MST_NEW_N(placer->arena, uint32_t, set->n), feasible = 0, needed = 0;
+        for (uint32_t k = 0; k < set->n; k++)
+            if (eval->verdict[set->rows[k]] == MST_VERDICT_OK)
+                rows[feasible++] = set->rows[k];
+        mst_sort(rows, feasible, sizeof(*rows), by_rank, &order);
+        for (int64_t left = demand->member_count; left > 0 && needed < feasible; needed++)
+            left -= mst_eval_room(eval, rows[needed]);
+        v[i]->preferred.v = rows;
+        v[i]->preferred.n = needed;
+    }
+    mst_sort(v, n, sizeof(struct mst_domain_candidate *), by_worst_nodes, &order);
+}

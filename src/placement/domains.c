@@ -225,6 +225,8 @@ static bool try_whole(struct run *r, struct mst_domain_candidate **order)
             order[n++] = &r->candidates[i];
     if (all && !rank(r, order, n))
         return true;
+    if (all && n > 1 && r->scope.ranker)
+        mst_domains_follow_ranker(r->placer, &r->demand, r->scope.ranker, order, n);
     for (uint32_t i = 0; i < n; i++)
         if (attempt(r, order[i], all))
             return true;
@@ -345,7 +347,8 @@ static void place_constrained(struct run *r)
 void mst_place_group(const struct mst_placer *placer, struct mst_group_try *t,
                      struct mst_scope scope)
 {
-    const struct mst_placements first = generate(placer, t, scope.nodes, 0);
+    const struct mst_placements first =
+        generate(placer, t, scope.nodes, scope.required_only ? MST_TIER_REQUIRED : 0);
     if (first.n == 1 && !first.v[0] && !first.preferred && !first.inner.n)
         place_within(placer, t, scope);
     else

@@ -25,6 +25,7 @@ struct mst_domain_candidate {
     uint32_t placed;  /* by the attempt, if there was one */
     bool tried;
     const struct mst_group_try *result; /* of a successful attempt that was rolled back */
+    MST_LIST(uint32_t) preferred;       /* the nodes that a ranker would fill, best first */
     int64_t score;
     uint64_t tie; /* the lowest wins */
 };
@@ -40,6 +41,11 @@ uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_g
  */
 struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct mst_group_try *t,
                                 struct mst_domain_candidate **v, uint32_t n);
+/* Sorts by the ranks of the nodes that the members would need, the worst of them first. */
+void mst_domains_follow_ranker(const struct mst_placer *placer,
+                               const struct mst_group_demand *demand,
+                               const struct mst_ranker *ranker, struct mst_domain_candidate **v,
+                               uint32_t n);
 
 /* ---- few sub-domains (domain_packing.c) ---- */
 

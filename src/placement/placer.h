@@ -36,6 +36,7 @@ static inline void mst_placer_charge(const struct mst_placer *placer, int64_t st
 struct mst_scope {
     const struct mst_node_set *nodes; /* NULL: all; must outlive the result */
     const struct mst_ranker *ranker;  /* NULL: scores alone decide */
+    bool required_only;               /* skip the preferred topology levels */
     bool keep_going;                  /* try every member even once the group cannot succeed */
 };
 

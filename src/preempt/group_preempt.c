@@ -8,7 +8,7 @@
  *             (podgrouppreemption.go).
  */
 #include "base/sort.h"
-#include "preempt/preempt_internal.h"
+#include "preempt/domain_choice.h"
 
 enum { RANKED_SHARE = 4 }; /* of the steps, for the second beginning of a search */
 
@@ -83,7 +83,9 @@ static bool answer_early(const struct mst_preempt *x, const struct mst_preemptin
 struct search {
     const struct mst_preempt *x;
     const struct mst_preempting_group *g;
-    struct mst_units units; /* all that may go */
+    struct mst_units units;            /* all that may go */
+    const struct mst_node_set *nodes;  /* the chosen domain; NULL: the whole cluster */
+    const struct mst_ranking *ranking; /* shared by the estimates of all domains */
     struct mst_seats seats;
     int64_t pass_steps; /* of the latest placement of the group */
     struct mst_unit *victims;
@@ -144,7 +146,9 @@ static void place_group(struct search *s, const struct mst_ranking *ranking, str
 {
     const struct mst_placer *placer = s->g->placer;
     struct mst_cluster *c = placer->cluster;
-    const struct mst_scope scope = { .ranker = ranking ? mst_ranking_ranker(ranking) : NULL };
+    const struct mst_scope scope = { .nodes = s->nodes,
+                                     .required_only = true,
+                                     .ranker = ranking ? mst_ranking_ranker(ranking) : NULL };
     struct mst_group_try *t = mst_group_try_clone(s->g->attempt, placer->arena);
     const uint32_t savepoint = mst_txn_begin(c);
     mst_nodes_hide_images(&c->nodes, !placer->fw->view.behaviour.preemption_sees_images);
@@ -308,6 +312,14 @@ static void try_ranked(struct search *s, struct result *best)
         *best = other;
 }
 
+static bool any_confined(const struct result *r)
+{
+    for (uint32_t i = 0; i < r->seat_count; i++)
+        if (r->seats[i].nodes)
+            return true;
+    return false;
+}
+
 static void search_better(struct search *s, struct mst_preemption *out)
 {
     int64_t steps = s->x->fw->preemption.search_steps;
@@ -320,7 +332,9 @@ static void search_better(struct search *s, struct mst_preemption *out)
     struct result best = choose_better(s, &steps);
     if (gives_up(s, out))
         return;
-    if ((!best.proven || !s->seats.all_local) && affords_another_pass(s))
+    /* Members move only within their domain, and those of a tree's children are still open. */
+    const bool confined = s->g->attempt->child_count && any_confined(&best);
+    if ((!best.proven || !s->seats.all_local || confined) && affords_another_pass(s))
         try_ranked(s, &best);
     s->victims = best.victims;
     s->victim_count = best.victim_count;
@@ -330,12 +344,58 @@ static void search_better(struct search *s, struct mst_preemption *out)
     found(s, out);
 }
 
+/* An mst_domain_estimator. All units are removed before and after. */
+static void estimate_domain(void *ctx, int64_t steps, struct mst_domain_cost *cost)
+{
+    struct search *s = ctx;
+    struct trial placed;
+    s->nodes = cost->nodes;
+    s->units = cost->units;
+    place_group(s, s->ranking, &placed);
+    cost->code = placed.code;
+    if (placed.code != MST_SUCCESS)
+        return;
+    mst_seats_set(&s->seats, placed.v, placed.n);
+    steps = s->x->fw->preemption.improve ? steps : 0;
+    const struct result r = choose_better(s, &steps);
+    cost->code = s->seats.starved ? MST_UNSCHEDULABLE : MST_SUCCESS;
+    cost->placed = r.seat_count;
+    cost->violations = r.violations;
+    cost->victims = (struct mst_units){ .v = r.victims, .n = r.victim_count };
+    cost->local = s->seats.all_local;
+}
+
+/* Confines the search to the cheapest domain, if there is one. False: extenders must answer. */
+static bool choose_domain(struct search *s)
+{
+    struct mst_cluster *c = s->x->fw->view.cluster;
+    struct search survey = *s;
+    const uint32_t savepoint = mst_txn_begin(c);
+    mst_seats_begin(&survey.seats, s->x, s->g->placer);
+    for (uint32_t i = 0; i < s->g->attempt->member_count; i++)
+        mst_seats_know(&survey.seats, s->g->attempt->members[i].pod);
+    take_all(&survey);
+    survey.ranking = mst_ranking_of(s->x, &s->units);
+    const struct mst_domain_cost best =
+        mst_cheapest_domain(s->x, s->g, &s->units, estimate_domain, &survey);
+    mst_seats_done(&survey.seats);
+    mst_txn_rollback(c, savepoint);
+    s->nodes = best.nodes;
+    if (best.local)
+        s->units = best.units;
+    return best.code != MST_WAIT;
+}
+
 static void search(const struct mst_preempt *x, const struct mst_preempting_group *g,
                    const struct mst_units *units, struct mst_preemption *out)
 {
     struct search s = {
         .x = x, .g = g, .units = *units, .victims = MST_NEW_N(x->arena, struct mst_unit, units->n)
     };
+    if (x->fw->view.behaviour.domain_by_victims && mst_has_domain_choice(g) && !choose_domain(&s)) {
+        out->code = MST_WAIT;
+        return;
+    }
     mst_seats_begin(&s.seats, x, g->placer);
     if (x->fw->view.behaviour.improve_victims && x->fw->preemption.improve)
         search_better(&s, out);

@@ -1,0 +1,123 @@
+/*
+ * domain_choice.c - see domain_choice.h.
+ *
+ * Invariants: an estimate handles only the units of its domain, so one level costs about as much
+ *             as one selection of victims on the whole cluster.
+ */
+#include "preempt/domain_choice.h"
+
+#include "placement/domains.h"
+
+bool mst_has_domain_choice(const struct mst_preempting_group *g)
+{
+    const struct mst_placements first = mst_placements_of(g->placer, g->attempt->group, NULL, 0);
+    return first.n > 1 || first.preferred;
+}
+
+/* ---- units by domain ---- */
+
+/* Stores each unit once in every domain where it has a pod. Without an array, counts the pods. */
+static void distribute(const struct mst_units *units, struct mst_units *const *of_row)
+{
+    for (uint32_t u = 0; u < units->n; u++) {
+        const struct mst_unit *unit = &units->v[u];
+        for (uint32_t i = 0; i < unit->n; i++) {
+            struct mst_units *to = unit->rows[i] == MST_ROW_NONE ? NULL : of_row[unit->rows[i]];
+            if (to && !to->v)
+                to->n++;
+            else if (to && (!to->n || to->v[to->n - 1].pods != unit->pods))
+                to->v[to->n++] = *unit;
+        }
+    }
+}
+
+static struct mst_domain_cost *domains_of(const struct mst_preempt *x,
+                                          const struct mst_placements *placements,
+                                          const struct mst_units *units)
+{
+    const struct mst_nodes *nodes = x->fw->view.nodes;
+    struct mst_domain_cost *costs = MST_NEW_N(x->arena, struct mst_domain_cost, placements->n);
+    struct mst_units **of_row = MST_NEW_N(x->arena, struct mst_units *, nodes->count);
+    for (uint32_t d = 0; d < placements->n; d++) {
+        costs[d].nodes = placements->v[d];
+        for (uint32_t i = 0; i < mst_node_set_size(costs[d].nodes, nodes); i++)
+            of_row[mst_node_set_row(costs[d].nodes, i)] = &costs[d].units;
+    }
+    distribute(units, of_row);
+    for (uint32_t d = 0; d < placements->n; d++)
+        costs[d].units =
+            (struct mst_units){ .v = MST_NEW_N(x->arena, struct mst_unit, costs[d].units.n) };
+    distribute(units, of_row);
+    return costs;
+}
+
+/* ---- the order of costs ---- */
+
+/* Sorts the victims by importance, without those that are terminating anyway. */
+static void normalize(const struct mst_preempt *x, struct mst_units *victims)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < victims->n; i++)
+        if (!mst_unit_leaves(x, &victims->v[i]))
+            victims->v[kept++] = victims->v[i];
+    victims->n = kept;
+    mst_units_sort(x, MST_AS_MUSTER, victims->v, kept);
+}
+
+/* Negative if `a` has fewer pods at the highest priority where the two differ. */
+static int64_t pod_difference(const struct mst_units *a, const struct mst_units *b)
+{
+    int64_t difference = 0;
+    for (uint32_t i = 0, k = 0; !difference && (i < a->n || k < b->n);) {
+        const int32_t priority = MST_MAX(i < a->n ? a->v[i].priority : INT32_MIN,
+                                         k < b->n ? b->v[k].priority : INT32_MIN);
+        for (; i < a->n && a->v[i].priority == priority; i++)
+            difference += a->v[i].n;
+        for (; k < b->n && b->v[k].priority == priority; k++)
+            difference -= b->v[k].n;
+    }
+    return difference;
+}
+
+static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost *a,
+                       const struct mst_domain_cost *b, bool same_tier)
+{
+    if (a->placed != b->placed)
+        return a->placed > b->placed;
+    if (a->violations != b->violations)
+        return a->violations < b->violations;
+    const int64_t difference = pod_difference(&a->victims, &b->victims);
+    if (difference)
+        return difference < 0;
+    return same_tier && a->victims.n &&
+           mst_unit_compare(x, MST_AS_MUSTER, a->victims.v, b->victims.v) > 0;
+}
+
+struct mst_domain_cost mst_cheapest_domain(const struct mst_preempt *x,
+                                           const struct mst_preempting_group *g,
+                                           const struct mst_units *units,
+                                           mst_domain_estimator *estimate, void *ctx)
+{
+    const int64_t *steps = g->placer->steps, reserved = *steps / 2;
+    struct mst_domain_cost best = { .code = MST_UNSCHEDULABLE };
+    struct mst_placements placements = { .preferred = true };
+    for (uint32_t tier = 0, best_tier = 0; placements.preferred; tier++) {
+        placements = mst_placements_of(g->placer, g->attempt->group, NULL, tier);
+        struct mst_domain_cost *costs = domains_of(x, &placements, units);
+        for (uint32_t d = 0; d<placements.n && * steps> reserved; d++) {
+            struct mst_domain_cost *cost = &costs[d];
+            estimate(ctx, x->fw->preemption.search_steps / placements.n, cost);
+            if (cost->code == MST_WAIT)
+                return *cost;
+            if (cost->code != MST_SUCCESS ||
+                (placements.preferred && cost->placed < g->attempt->member_count))
+                continue;
+            normalize(x, &cost->victims);
+            if (is_cheaper(x, cost, &best, tier == best_tier)) {
+                best = *cost;
+                best_tier = tier;
+            }
+        }
+    }
+    return best;
+}

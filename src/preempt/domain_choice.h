@@ -1,0 +1,37 @@
+/*
+ * domain_choice.h - the topology domain in which a group's preemption costs least.
+ *
+ * Source: spec/topology.md 11.
+ */
+#ifndef MST_DOMAIN_CHOICE_H
+#define MST_DOMAIN_CHOICE_H
+
+#include "preempt/preempt_internal.h"
+
+struct mst_domain_cost {
+    const struct mst_node_set *nodes; /* NULL: the whole cluster */
+    struct mst_units units;           /* the candidate victims with a pod there */
+    /* The estimate. */
+    mst_code code;
+    uint32_t placed, violations;
+    struct mst_units victims;
+    bool local; /* no pod outside the domain can keep a member out of it */
+};
+
+/* Selects victims among cost->units for a placement in cost->nodes, in about `steps` steps. */
+typedef void mst_domain_estimator(void *ctx, int64_t steps, struct mst_domain_cost *cost);
+
+/* True if the group has several domains, or levels, to choose from. */
+bool mst_has_domain_choice(const struct mst_preempting_group *g);
+
+/*
+ * The domain with the most members placed, then the fewest budget violations, then the fewest
+ * victims from the highest priority down. A preferred level wins a tie with a wider one. Uses
+ * about half of the attempt's steps. The code is MST_SUCCESS, MST_WAIT or MST_UNSCHEDULABLE.
+ */
+struct mst_domain_cost mst_cheapest_domain(const struct mst_preempt *x,
+                                           const struct mst_preempting_group *g,
+                                           const struct mst_units *units,
+                                           mst_domain_estimator *estimate, void *ctx);
+
+#endif
