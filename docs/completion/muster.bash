@@ -340,6 +340,10 @@ _muster() {
         COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
         return
         ;;
+    top:--by)
+        COMPREPLY=()
+        return
+        ;;
     top:--sort-by)
         COMPREPLY=()
         return
@@ -406,7 +410,7 @@ _muster() {
     simulate) words="--filename -f --nodes --kubeconfig --context --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --record --replay --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --kubeconfig --context --output -o --help" ;;
-    top) words="--sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --output -o nodes groups --help" ;;
+    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --output -o nodes groups --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;

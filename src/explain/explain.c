@@ -347,6 +347,7 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
         out->search = t->attempt.search;
     out->feasible = fits && preview->ready && !t->refusal.p;
     out->would_fit = t->placed;
+    mst_explain_topology(t, out);
     if (t->entity.kind == MST_ENTITY_COMPOSITE)
         mst_explain_tree(t, &savepoint, out);
     for (uint32_t i = 0; i < n; i++) {

@@ -68,6 +68,25 @@ struct mst_branch {
     mst_branch_result result;
 };
 
+struct mst_domain_explanation {
+    struct mst_str name;
+    uint32_t nodes;
+    uint32_t fit; /* of the queued members */
+};
+
+/* A group that the attempt confined to one domain of a key. */
+struct mst_topology_explanation {
+    struct mst_str group, key;
+    uint32_t domain_count, queued;
+    uint32_t unlabelled; /* nodes of the cluster without the key */
+    bool pinned;         /* by running members */
+    bool fits;
+    struct mst_str domain; /* the chosen or the nearest one; absent if there is none */
+    uint32_t missing;      /* members that the nearest domain is short of */
+    struct mst_str lacks;  /* the sum of their requests */
+    MST_LIST(struct mst_domain_explanation) domains; /* after a failure; nearest first */
+};
+
 struct mst_explanation {
     mst_entity_kind kind;
     struct mst_str ns, name;
@@ -87,6 +106,7 @@ struct mst_explanation {
         struct mst_str name, message;
     } failing;
     struct mst_search_outcome search;
+    MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
     MST_LIST(struct mst_fix) fixes; /* smallest first */
 };

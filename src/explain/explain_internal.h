@@ -56,4 +56,7 @@ struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct ms
 /* Amount of a resource as people write it: "1500m", "4Gi", "8". */
 struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int64_t amount);
 
+/* Fills out->topology from the attempt of the whole entity. */
+void mst_explain_topology(const struct mst_trial *t, struct mst_explanation *out);
+
 #endif

@@ -5,7 +5,7 @@
 
 #include "view/table.h"
 
-enum { NAMES_SHOWN = 4 };
+enum { NAMES_SHOWN = 4, DOMAINS_SHOWN = 8 };
 
 static const char *policy_name(mst_policy policy)
 {
@@ -96,6 +96,55 @@ static void print_tree(const struct mst_explanation *e, bool colours, struct mst
                    MST_ARG(e->failing.message));
 }
 
+static void print_domains(const struct mst_topology_explanation *t, bool colours,
+                          struct mst_buf *out)
+{
+    static const struct mst_column columns[] = { { "DOMAIN", false, 0 },
+                                                 { "NODES", true, 0 },
+                                                 { "MEMBERS THAT FIT", true, 0 } };
+    struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
+    for (uint32_t i = 0; i < t->domains.n && i < DOMAINS_SHOWN; i++) {
+        mst_table_add(&table, MST_STYLE_PLAIN, t->domains.v[i].name);
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%u", t->domains.v[i].nodes);
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%u/%u", t->domains.v[i].fit, t->queued);
+    }
+    print_indented(&table, colours, out);
+    if (t->domains.n > DOMAINS_SHOWN) {
+        label(out, colours, "");
+        mst_buf_printf(out, "and %u more (-o json lists all)\n", t->domains.n - DOMAINS_SHOWN);
+    }
+    if (!t->missing)
+        return;
+    label(out, colours, "nearest");
+    mst_buf_printf(out, "%.*s is %u member%s short%s%.*s\n", MST_ARG(t->domain), t->missing,
+                   t->missing == 1 ? "" : "s", t->lacks.n ? ", requesting " : "",
+                   MST_ARG(t->lacks));
+}
+
+static void print_topology(const struct mst_explanation *e,
+                           const struct mst_topology_explanation *t, bool colours,
+                           struct mst_buf *out)
+{
+    label(out, colours, "topology");
+    if (e->kind == MST_ENTITY_COMPOSITE)
+        mst_buf_printf(out, "%.*s ", MST_ARG(t->group));
+    if (t->fits)
+        mst_buf_printf(out, "fits in %.*s %.*s", MST_ARG(t->key), MST_ARG(t->domain));
+    else
+        mst_buf_printf(out, "needs one %.*s: %u candidate%s", MST_ARG(t->key), t->domain_count,
+                       t->domain_count == 1 ? "" : "s");
+    if (t->pinned)
+        mst_buf_text(out, "; running members pin the domain");
+    if (!t->fits && t->unlabelled)
+        mst_buf_printf(out, "; %u %s the label", t->unlabelled,
+                       t->unlabelled == 1 ? "node lacks" : "nodes lack");
+    if (!t->domain_count && !t->pinned)
+        mst_buf_text(out, "; label the nodes or correct the key");
+    mst_buf_char(out, '\n');
+    if (t->domains.n)
+        print_domains(t, colours, out);
+}
+
 static void print_reasons(const struct mst_class_explanation *c, bool colours, struct mst_buf *out)
 {
     static const struct mst_column columns[] = { { "NODES", true, 0 },
@@ -146,6 +195,8 @@ void mst_explanation_print(const struct mst_explanation *e, bool colours, struct
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->search.text));
     }
     print_tree(e, colours, out);
+    for (uint32_t i = 0; i < e->topology.n; i++)
+        print_topology(e, &e->topology.v[i], colours, out);
     for (uint32_t i = 0; i < e->classes.n; i++)
         print_class(e, &e->classes.v[i], colours, out);
     for (uint32_t i = 0; i < e->fixes.n; i++) {
@@ -178,6 +229,34 @@ static void key_strs(struct mst_json_writer *w, const char *key, const mst_strs 
     for (uint32_t i = 0; i < list->n; i++)
         mst_jw_str(w, list->v[i]);
     mst_jw_array_end(w);
+}
+
+static void topology_json(const struct mst_topology_explanation *t, struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    key_str(w, "group", t->group);
+    key_str(w, "key", t->key);
+    key_int(w, "candidates", t->domain_count);
+    key_int(w, "unlabelledNodes", t->unlabelled);
+    mst_jw_key(w, "pinned");
+    mst_jw_bool(w, t->pinned);
+    if (t->domain.p)
+        key_str(w, t->fits ? "chosen" : "nearest", t->domain);
+    if (t->missing) {
+        key_int(w, "missing", t->missing);
+        key_str(w, "lacks", t->lacks);
+    }
+    mst_jw_key(w, "domains");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < t->domains.n; i++) {
+        mst_jw_object_begin(w);
+        key_str(w, "name", t->domains.v[i].name);
+        key_int(w, "nodes", t->domains.v[i].nodes);
+        key_int(w, "wouldFit", t->domains.v[i].fit);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+    mst_jw_object_end(w);
 }
 
 static void class_json(const struct mst_class_explanation *c, struct mst_json_writer *w)
@@ -264,6 +343,13 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
         mst_jw_object_end(w);
     }
     mst_explanation_tree_json(e, w);
+    if (e->topology.n) {
+        mst_jw_key(w, "topology");
+        mst_jw_array_begin(w);
+        for (uint32_t i = 0; i < e->topology.n; i++)
+            topology_json(&e->topology.v[i], w);
+        mst_jw_array_end(w);
+    }
     mst_jw_key(w, "classes");
     mst_jw_array_begin(w);
     for (uint32_t i = 0; i < e->classes.n; i++)

@@ -1,0 +1,50 @@
+#!/bin/sh
+# topology.sh - topology on the command line: explain, top --by, the annotation on pod templates.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/support/expect.sh
+. "$root/tests/support/expect.sh"
+cp "$root"/examples/rack-gang/*.yaml .
+racks=20:cpu=96,nvidia.com/gpu=8,label:example.com/rack=rack/2
+
+expect 3 '"nearest":"rack-a"' explain podgroup/train -f cluster.yaml -f 3-train.yaml -o json
+check "what the rack lacks" grep -qF '"lacks":"cpu 64, nvidia.com/gpu 8"' out
+expect 3 'and 2 more' explain podgroup/train --nodes "$racks" -f 3-train.yaml
+expect 3 '0 candidates; 3 nodes lack the label' explain podgroup/train --nodes 3:cpu=96 -f 3-train.yaml
+absent 'would succeed'
+
+expect 0 '(no label)' top -f cluster.yaml --nodes 1:cpu=8,nvidia.com/gpu=64 --by example.com/block
+check "unlabelled nodes are no domain" grep -qF '96 free in 2 domains, at most 48 in one (east)' out
+expect 0 '"largestOn": "rack-a"' top -f cluster.yaml --by example.com/rack -o json
+expect 2 'is not a node label key' top -f cluster.yaml --by 'a b'
+
+for node in a1 a2 c1; do
+    cat <<YAML
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: on-$node}
+spec: {nodeName: $node, schedulingGroup: {podGroupName: wide}, containers: [{name: c, image: i}]}
+YAML
+done >running.yaml
+expect 0 '"domains": 2' top groups -f cluster.yaml -f running.yaml --by example.com/rack -o json
+
+cat >job.yaml <<'YAML'
+apiVersion: batch/v1
+kind: Job
+metadata: {name: ring}
+spec:
+  completionMode: Indexed
+  completions: 3
+  parallelism: 3
+  scheduling: {schedulingPolicy: {gang: {}}}
+  template:
+    metadata:
+      annotations: {scheduling.muster/topology-preferred: example.com/rack}
+    spec:
+      restartPolicy: Never
+      containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]
+YAML
+expect 0 ' c3 ' simulate -f cluster.yaml -f job.yaml
+absent ' a1 '
+finish
