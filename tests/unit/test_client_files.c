@@ -374,7 +374,7 @@ static void test_files_not_looked_at(struct mst_test *t)
 {
     for (int i = 0; i < 2; i++) {
         struct world w;
-        t_case(t, i ? "not a readable file" : "half a pair");
+        t_case(t, i ? "no files" : "half a pair");
         world_begin(&w, EVERY_REQUEST);
         w.rig.connection.key_file = w.rig.connection.ca_file = MST_STR_NONE;
         if (i)

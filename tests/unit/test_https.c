@@ -520,7 +520,7 @@ static void test_bad_options(struct mst_test *t)
           { .address = "127.0.0.1", .port = mst_https_port(w.server) },
           "Address already" },
         { "no key", { .address = "127.0.0.1", .cert_file = "c" }, "give both" },
-        { "not a readable file",
+        { "no file",
           { .address = "127.0.0.1", .cert_file = "/no/c", .key_file = "/no/k" },
           "/no/c" },
         { "no CA", { .address = "127.0.0.1", .client_ca_file = "/no/ca" }, "/no/ca" },
