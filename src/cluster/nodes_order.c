@@ -30,28 +30,17 @@ const uint32_t *mst_nodes_rank(struct mst_nodes *nodes)
     return nodes->rank;
 }
 
-struct zone_slot {
-    mst_sym region, zone;
-    uint32_t index; /* of the node within its zone */
-    uint32_t zone_i;
-    uint64_t arrival;
-    uint32_t row;
+/* The rows of one zone, linked in order of arrival. */
+struct zone_rows {
+    uint32_t first, last;
 };
+typedef MST_VEC(struct zone_rows) zone_list;
 
 static int compare_arrival(const void *a, const void *b, void *ctx)
 {
-    (void)ctx;
-    uint64_t x = ((const struct zone_slot *)a)->arrival, y = ((const struct zone_slot *)b)->arrival;
+    const uint64_t *arrival = ctx;
+    const uint64_t x = arrival[*(const uint32_t *)a], y = arrival[*(const uint32_t *)b];
     return (x > y) - (x < y);
-}
-
-static int compare_rounds(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    const struct zone_slot *x = a, *y = b;
-    if (x->index != y->index)
-        return x->index < y->index ? -1 : 1;
-    return (x->zone_i > y->zone_i) - (x->zone_i < y->zone_i);
 }
 
 static mst_sym label_or(const struct mst_nodes *nodes, uint32_t row, mst_sym key, mst_sym old_key)
@@ -60,34 +49,51 @@ static mst_sym label_or(const struct mst_nodes *nodes, uint32_t row, mst_sym key
     return value != MST_SYM_NONE ? value : mst_nodes_label_of(nodes, row, old_key);
 }
 
-void mst_nodes_list_order(struct mst_nodes *nodes, uint32_t *out)
+/* The zones in order of their first row in `rows`. Fills next[row] for all but the last of each. */
+static zone_list link_zones(struct mst_nodes *nodes, const uint32_t *rows, uint32_t *next)
 {
     mst_sym region = mst_sym_of_text(nodes->syms, "topology.kubernetes.io/region");
     mst_sym zone = mst_sym_of_text(nodes->syms, "topology.kubernetes.io/zone");
     mst_sym old_region = mst_sym_of_text(nodes->syms, "failure-domain.beta.kubernetes.io/region");
     mst_sym old_zone = mst_sym_of_text(nodes->syms, "failure-domain.beta.kubernetes.io/zone");
-    struct zone_slot *slots = mst_calloc(MST_MAX(1u, nodes->count), sizeof(*slots));
-    for (uint32_t row = 0; row < nodes->count; row++)
-        slots[row] = (struct zone_slot){ .region = label_or(nodes, row, region, old_region),
-                                         .zone = label_or(nodes, row, zone, old_zone),
-                                         .arrival = nodes->arrival[row],
-                                         .row = row };
-    mst_sort(slots, nodes->count, sizeof(*slots), compare_arrival, NULL);
-    struct mst_map zones = { 0 }; /* (region, zone) -> index << 32 | nodes so far */
+    MST_AUTO(mst_map) ids = { 0 };
+    zone_list zones = { 0 };
     for (uint32_t i = 0; i < nodes->count; i++) {
-        mst_sym pair[2] = { slots[i].region, slots[i].zone };
-        struct mst_str key = { (const char *)pair, sizeof(pair) };
-        uint64_t at = (uint64_t)mst_map_count(&zones) << 32;
-        (void)mst_map_get(&zones, key, &at);
-        slots[i].zone_i = (uint32_t)(at >> 32);
-        slots[i].index = (uint32_t)at;
-        mst_map_set(&zones, key, at + 1);
+        const uint32_t row = rows[i];
+        const mst_sym pair[2] = { label_or(nodes, row, region, old_region),
+                                  label_or(nodes, row, zone, old_zone) };
+        const struct mst_str key = { (const char *)pair, sizeof(pair) };
+        uint64_t id;
+        if (zones.n && mst_map_get(&ids, key, &id)) {
+            next[zones.v[id].last] = row;
+            zones.v[id].last = row;
+        } else {
+            mst_map_set(&ids, key, zones.n);
+            mst_vec_push(&zones, (struct zone_rows){ row, row });
+        }
     }
-    mst_map_done(&zones);
-    mst_sort(slots, nodes->count, sizeof(*slots), compare_rounds, NULL);
-    for (uint32_t i = 0; i < nodes->count; i++)
-        out[i] = slots[i].row;
-    mst_free(slots);
+    return zones;
+}
+
+void mst_nodes_list_order(struct mst_nodes *nodes, uint32_t *out)
+{
+    uint32_t *next = mst_calloc(MST_MAX(1u, nodes->count), sizeof(*next));
+    for (uint32_t row = 0; row < nodes->count; row++)
+        out[row] = row;
+    mst_sort(out, nodes->count, sizeof(*out), compare_arrival, nodes->arrival);
+    zone_list zones = link_zones(nodes, out, next);
+    while (zones.n) {
+        uint32_t left = 0;
+        for (uint32_t i = 0; i < zones.n; i++) {
+            const struct zone_rows rest = zones.v[i];
+            *out++ = rest.first;
+            if (rest.first != rest.last)
+                zones.v[left++] = (struct zone_rows){ next[rest.first], rest.last };
+        }
+        zones.n = left;
+    }
+    mst_vec_done(&zones);
+    mst_free(next);
 }
 
 void mst_nodes_order_done(struct mst_nodes *nodes)
