@@ -322,7 +322,25 @@ static void test_gates(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_stopwatches), T(test_labels), T(test_points_have_names),
+/* Profile muster stops at the first domain that holds the gang. */
+static void test_placements(struct mst_test *t)
+{
+    struct world w;
+    start(&w, false, NULL);
+    host_node(w.h, "n1", "cpu: 2", NULL);
+    host_node(w.h, "n2", "cpu: 4", NULL);
+    host_gang(w.h, "g", 1, "schedulingConstraints: {topology: [{key: kubernetes.io/hostname}]}");
+    host_add(w.h, (struct host_pod_spec){ .name = "a", .group = "g" });
+    host_run(w.h);
+    print(&w);
+    want(t, &w, "generated_placements_total{profile=\"default-scheduler\"} 2");
+    want(t, &w, "placement_evaluations_total{profile=\"default-scheduler\",result=\"feasible\"} 1");
+    want(t, &w, POINT("count", "PlacementGenerate", "Success") " 1");
+    want(t, &w, POINT("count", "PlacementScore", "Success") " 1");
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_placements), T(test_stopwatches), T(test_labels), T(test_points_have_names),
               T(test_a_point_of_one_plugin), T(test_reset), T(test_an_attempt),
               T(test_a_bind_that_fails), T(test_the_binder_as_a_plugin),
               T(test_preemption_takes_the_search), T(test_gates))

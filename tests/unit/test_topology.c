@@ -318,6 +318,32 @@ static void test_topology_events_of_other_domains_requeue(struct mst_test *t)
     }
 }
 
+static const char *refuse_a1(struct host *h, const struct mst_effect *e)
+{
+    mst_assert(e->call->nodes.n == 1); /* only the nodes of one rack are sent */
+    const struct mst_str node = e->call->nodes.v[0];
+    return mst_str_is(node, "a1") ? "{\"NodeNames\":[]}"
+                                  : TEXT("{\"NodeNames\":[\"%.*s\"]}", MST_ARG(node));
+}
+
+static void test_topology_extender_rejects_the_best_rack(struct mst_test *t)
+{
+    for (int full = 0; full < 2; full++) {
+        struct host *h = host_with(
+            false,
+            "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
+            "extenders: [{urlPrefix: 'http://x', filterVerb: f, nodeCacheCapable: true}]\n",
+            NULL);
+        h->extend = refuse_a1;
+        add_node(h, (struct node){ "a1", "rack: a", 2, 2 * full, 10 });
+        add_node(h, (struct node){ "b1", "rack: b", 4, 4 * full, 20 });
+        add_gang(h, (struct gang){ .pods = 2, .cpu = 1, .required = "rack" });
+        host_run(h);
+        t_text(t, nodes_of(h, 2), full ? "?b1 ?b1" : "b1 b1");
+        host_free(h);
+    }
+}
+
 /* ---- against a model ---- */
 
 enum { RACKS = 5, NODES = 12 };
@@ -404,7 +430,8 @@ static void test_topology_agrees_with_a_node_selector(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_topology_cases), T(test_topology_preemptor_keeps_its_rack),
+MST_TEST_MAIN(T(test_topology_cases), T(test_topology_extender_rejects_the_best_rack),
+              T(test_topology_preemptor_keeps_its_rack),
               T(test_topology_child_of_a_tree_takes_the_cheaper_rack),
               T(test_topology_replacement_for_a_lost_node),
               T(test_topology_events_of_other_domains_requeue),
