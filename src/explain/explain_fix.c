@@ -107,6 +107,21 @@ static uint32_t shortages(const struct mst_nodes *nodes, const struct mst_usage 
     return n;
 }
 
+/* What pods hold of a resource on the row, apart from those that the trial placed there. */
+static int64_t releasable(const struct mst_cluster *c, uint32_t row, uint32_t resource)
+{
+    int64_t sum = 0;
+    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].node_next) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        const struct mst_usage *u = mst_cluster_usage(c, p->usage);
+        for (uint32_t i = 0; i < u->amounts.n && (p->assigned || p->assumed); i++)
+            if (u->amounts.v[i].resource == resource)
+                sum += u->amounts.v[i].amount;
+    }
+    return sum;
+}
+
 /* The node that lacks the smallest share of one resource and nothing else. */
 static void fix_free(const struct mst_trial *t, const struct mst_member *m,
                      struct mst_explanation *out)
@@ -127,7 +142,8 @@ static void fix_free(const struct mst_trial *t, const struct mst_member *m,
         int64_t amount;
         if (v == MST_VERDICT_OK || v & MST_VERDICT_UNRESOLVABLE || mst_verdict_slot(v) != fit ||
             c->nodes.pods_allowed[row] <= c->nodes.pod_count[row] ||
-            shortages(&c->nodes, u, row, &resource, &amount) != 1)
+            shortages(&c->nodes, u, row, &resource, &amount) != 1 ||
+            releasable(c, row, resource) < amount)
             continue;
         double share = (double)amount / (double)MST_MAX(c->nodes.allocatable[resource][row], 1);
         if (best != MST_ROW_NONE &&
