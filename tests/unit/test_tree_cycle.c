@@ -246,8 +246,95 @@ static void test_preemption_for_a_failed_branch(struct mst_test *t)
     }
 }
 
+static void test_new_leader_finishes_an_eviction(struct mst_test *t)
+{
+    struct host *h = one_node(false, "cpu: 4");
+    COMPOSITE("root", .min = 2, .whole = true);
+    LEAF("a", "root", 1);
+    LEAF("b", "root", 2, 2, .node = "n1");
+    host_add(h, (struct host_pod_spec){
+                    .name = "victim",
+                    .group = "a",
+                    .more = "nodeName: n1",
+                    .status = "conditions: [{type: DisruptionTarget, status: 'True', reason: "
+                              "PreemptionByScheduler, message: 'default-scheduler: preempting', "
+                              "lastTransitionTime: '2023-11-14T22:00:00Z'}]" });
+    host_delete(h, "victim");
+    host_run(h);
+    t_int(t, tree_lines(h, "evict default/b"), 2);
+    host_free(h);
+}
+
+/* C3: the search of profile muster holds the optional pods back. */
+static void test_optional_pods_starve_a_sibling(struct mst_test *t)
+{
+    for (int upstream = 0; upstream < 2; upstream++) {
+        struct host *h = one_node(upstream, "cpu: 4");
+        COMPOSITE("root", .min = 2);
+        LEAF("a", "root", 2, 4);
+        LEAF("b", "root", 2, 2);
+        host_run(h);
+        t_int(t, tree_lines(h, "bind default/a"), upstream ? 0 : 2);
+        t_int(t, tree_lines(h, "bind default/b"), upstream ? 0 : 2);
+        host_free(h);
+    }
+}
+
+/* Nodes x0, x1, y0 and y1: two blocks, which both call their racks r0 and r1. */
+static struct host *two_blocks(bool upstream, const int cpus[4])
+{
+    struct host *h = tree_host(upstream);
+    for (int i = 0; i < 4; i++) {
+        const struct mst_str node =
+            mst_arena_printf(&h->arena,
+                             "apiVersion: v1\nkind: Node\n"
+                             "metadata: {name: %c%d, labels: {block: b%d, rack: r%d}}\n"
+                             "status: {allocatable: {pods: 110, cpu: %d}}\n",
+                             'x' + i / 2, i % 2, i / 2, i % 2, cpus[i]);
+        host_apply(h, node.p);
+    }
+    return h;
+}
+
+/* C1, C8, C9 */
+static void test_nested_topology(struct mst_test *t)
+{
+    for (int i = 0; i < 4; i++) {
+        const bool pinned = i / 2;
+        struct host *h = two_blocks(i % 2, (int[]){ 3, 5, 5, 5 });
+        COMPOSITE("root", .min = 2, .key = "block");
+        LEAF("a", "root", 5, 5, .key = "rack", .node = pinned ? "x1" : NULL);
+        LEAF("b", "root", 5, 5, .key = "rack");
+        host_run(h);
+        t_int(t, tree_lines(h, "bind "), pinned ? 0 : 10);
+        t_bool(t, host_saw(h, "bind default/a-4 y0") && host_saw(h, "bind default/b-4 y1"),
+               !pinned);
+        host_free(h);
+    }
+}
+
+static void test_preemption_takes_the_cheaper_block(struct mst_test *t)
+{
+    struct host *h = two_blocks(false, (int[]){ 2, 2, 2, 2 });
+    LEAF("many", .pods = 2, .node = "x0");
+    LEAF("few", .pods = 1, .node = "y1");
+    COMPOSITE("root", .min = 2, .key = "block", .priority = 9);
+    LEAF("a", "root", 2, 2, .key = "rack", .priority = 9);
+    LEAF("b", "root", 2, 2, .key = "rack", .priority = 9);
+    host_wait(h, 30);
+    t_int(t, tree_lines(h, "bind "), 0);
+    t_ok(t, host_saw(h, "evict default/few-0*"));
+    host_remove(h, MST_KIND_POD, "few-0");
+    host_wait(h, 2);
+    t_int(t, tree_lines(h, "bind "), 4);
+    t_int(t, tree_lines(h, "evict "), 1);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_every_arrival_order), T(test_failure_names_the_child),
               T(test_failed_branch_frees_its_nodes), T(test_quorum_of_the_root),
               T(test_scale_up_and_deletion), T(test_cycle), T(test_depth),
               T(test_groups_must_agree), T(test_gate_off_ignores_parents), T(test_victim_units),
-              T(test_preemption_for_a_failed_branch))
+              T(test_preemption_for_a_failed_branch), T(test_new_leader_finishes_an_eviction),
+              T(test_optional_pods_starve_a_sibling), T(test_nested_topology),
+              T(test_preemption_takes_the_cheaper_block))
