@@ -138,8 +138,8 @@ static void fix_free(const struct mst_trial *t, const struct mst_member *m,
     for (uint32_t i = 0; i < n; i++) {
         const uint32_t row = mst_node_set_row(m->nodes, i);
         mst_verdict v = eval->verdict[row];
-        uint32_t resource;
-        int64_t amount;
+        uint32_t resource = 0;
+        int64_t amount = 0;
         if (v == MST_VERDICT_OK || v & MST_VERDICT_UNRESOLVABLE || mst_verdict_slot(v) != fit ||
             c->nodes.pods_allowed[row] <= c->nodes.pod_count[row] ||
             shortages(&c->nodes, u, row, &resource, &amount) != 1 ||
