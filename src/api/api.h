@@ -26,6 +26,8 @@ struct mst_api {
     bool (*other)(void *ctx, struct mst_str api_version, struct mst_str kind,
                   const struct mst_value *document);
     void *other_ctx;
+    /* For callers that copy each object: it is decoded here, not in the arena. May be NULL. */
+    struct mst_object *slot;
 };
 
 /*

@@ -433,7 +433,8 @@ static void decode_object(struct walk *walk, const struct mst_value *value,
         return;
     }
     uint32_t errors = api->diags->error_count;
-    struct mst_object *object = MST_NEW(api->arena, struct mst_object);
+    struct mst_object *object = api->slot ? memset(api->slot, 0, sizeof(*api->slot))
+                                          : MST_NEW(api->arena, struct mst_object);
     object->kind = found;
     object->api_version = api_version;
     object->source = value;

@@ -133,10 +133,14 @@ static bool on_document(void *ctx, const struct mst_document *document)
     return !load->stopped;
 }
 
-void mst_loader_read(struct mst_loader *loader, const struct mst_file *file, struct mst_api *api,
-                     bool (*each)(void *ctx, struct mst_object *object), void *ctx)
+void mst_loader_read(struct mst_loader *loader, const struct mst_file *file,
+                     const struct mst_api *api, bool (*each)(void *ctx, struct mst_object *object),
+                     void *ctx)
 {
-    struct load load = { .loader = loader, .api = api, .each = each, .ctx = ctx };
+    struct mst_object slot;
+    struct mst_api reusing = *api;
+    reusing.slot = &slot;
+    struct load load = { .loader = loader, .api = &reusing, .each = each, .ctx = ctx };
     const struct mst_documents_options options = {
         .read = read_more,
         .each = on_document,

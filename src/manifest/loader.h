@@ -26,9 +26,10 @@ struct mst_loader {
     struct mst_map volume_source_by_hash;
 };
 
-/* Passes the objects of `file` to `each` as mst_api_decode does; errors go to api->diags. */
-void mst_loader_read(struct mst_loader *loader, const struct mst_file *file, struct mst_api *api,
-                     bool (*each)(void *ctx, struct mst_object *object), void *ctx);
+/* Passes the objects of `file` to `each`, which must copy the struct. Errors go to api->diags. */
+void mst_loader_read(struct mst_loader *loader, const struct mst_file *file,
+                     const struct mst_api *api, bool (*each)(void *ctx, struct mst_object *object),
+                     void *ctx);
 void mst_loader_done(struct mst_loader *loader);
 
 #endif
