@@ -24,7 +24,7 @@ void mst_probe_done(struct mst_probe *probe)
     mst_arena_done(&probe->arena);
 }
 
-/* Sets `shared` and `stateful`. Returns whether the class has links beyond the shared counters. */
+/* Fills in what follows from the filters. True: the class has links beyond the shared counters. */
 static bool read_plugins(struct mst_probe_class *class)
 {
     const struct mst_eval *eval = class->eval;
@@ -35,6 +35,7 @@ static bool read_plugins(struct mst_probe_class *class)
         const struct mst_plugin *plugin = fw->slots[fw->filter[i]].plugin;
         if (eval->skipped & bit)
             continue;
+        class->rejecters |= plugin->room ? bit : 0;
         class->stateful |= plugin->reserve || plugin->generation;
         if (plugin->links && eval->counting & bit)
             class->shared |= bit;
@@ -60,6 +61,9 @@ static struct mst_probe_class *compile(struct mst_probe *probe, uint32_t pod, ui
         .seen = NEVER_SYNCED,
     };
     const bool alone = class->eval->pre_code != MST_SUCCESS || read_plugins(class);
+    class->rejecters |= class->eval->restricting;
+    if (class->eval->pre_slot != MST_ROW_NONE)
+        class->rejecters |= UINT64_C(1) << class->eval->pre_slot;
     mst_eval_dry_begin(class->eval);
     class->eval->skips_now = 0;
     if (owner && !alone && !read_plugins(owner)) {
@@ -141,9 +145,11 @@ static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint3
         sync_counters(probe, class->counters);
     const uint64_t counting = eval->counting;
     eval->counting &= ~ignored;
-    const bool fits = mst_eval_verdict(eval, pod, row) == MST_VERDICT_OK;
+    const mst_verdict verdict = mst_eval_verdict(eval, pod, row);
     eval->counting = counting;
-    return fits;
+    if (verdict != MST_VERDICT_OK)
+        class->rejecters |= UINT64_C(1) << mst_verdict_slot(verdict);
+    return verdict == MST_VERDICT_OK;
 }
 
 bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,

@@ -19,6 +19,7 @@ struct mst_probe_class {
     uint32_t pod;                     /* any pod of the class */
     uint32_t seen;                    /* entries of `changes` that its counters reflect */
     uint64_t shared;                  /* slots of the shared counters */
+    uint64_t rejecters;               /* slots that rejected it, or that bound what fits */
     bool stateful;                    /* volumes or devices: Reserve may change later verdicts */
 };
 

@@ -416,6 +416,16 @@ static const char *greedy_proof(struct search *s, const struct mst_group_try *t)
     return "the pods are identical, so no other order or choice of nodes fits more";
 }
 
+/* The search was blocked by other plugins than the greedy pass, whose events requeue too. */
+static void note_rejecters(struct search *s, struct mst_group_try *t)
+{
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const uint32_t id = s->placer->cluster->pods.v[t->members[i].pod].class_id;
+        if (id < s->probe.by_class.n && s->probe.by_class.v[id])
+            t->members[i].other_slots |= s->probe.by_class.v[id]->rejecters;
+    }
+}
+
 static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
 {
     const struct mst_placer *placer = s->placer;
@@ -467,6 +477,8 @@ void mst_search(const struct mst_placer *placer, struct mst_group_try *t, struct
     else
         outcome = run(&s, t);
     t->search = outcome;
+    if (outcome.searched && outcome.result != MST_SEARCH_PLACED)
+        note_rejecters(&s, t);
     mst_probe_done(&s.probe);
     mst_arena_done(&s.scratch);
 }
