@@ -58,7 +58,8 @@ struct host *host_new(bool upstream)
 
 void host_free(struct host *h)
 {
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
     mst_engine_free(h->engine);
     mst_effects_done(&h->out);
     mst_config_done(&h->config);
@@ -80,7 +81,8 @@ void host_send(struct host *h, mst_event_kind kind, const struct mst_object *obj
 {
     struct mst_event event = { .kind = kind, .object = object };
     mst_engine_event(h->engine, &event, h->now);
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
 }
 
 bool host_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
@@ -224,7 +226,8 @@ void host_answer(struct host *h, uint64_t effect_id, const char *failure)
                                .effect_id = effect_id,
                                .reason = mst_str_of(failure) };
     mst_engine_event(h->engine, &event, h->now);
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
 }
 
 mst_conditions host_conditions(struct host *h, const struct mst_condition *c)
@@ -277,7 +280,8 @@ void host_answer_call(struct host *h, uint64_t effect_id, const char *says)
         event.body = mst_str_of(says);
     }
     mst_engine_event(h->engine, &event, h->now);
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
 }
 
 void host_evict(struct host *h, const struct mst_effect *e)
@@ -295,7 +299,8 @@ void host_evict(struct host *h, const struct mst_effect *e)
         host_send(h, MST_EVENT_SET, object);
     }
     mst_engine_event(h->engine, &event, h->now);
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
 }
 
 void host_call(struct host *h, const struct mst_effect *e)
@@ -342,7 +347,8 @@ void host_carry_out(struct host *h, const struct mst_effect *e)
 bool host_step(struct host *h)
 {
     bool more = mst_engine_step(h->engine, h->now, &h->out);
-    mst_engine_check(h->engine);
+    if (!h->unchecked)
+        mst_engine_check(h->engine);
     for (uint32_t i = 0; i < h->out.list.n; i++)
         host_print(h, &h->out.list.v[i]);
     /* Answers make new effects, but never while this list is read: they come with the next step. */

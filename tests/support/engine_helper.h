@@ -57,6 +57,7 @@ struct host {
     struct mst_effect last_bind; /* texts in arena */
     uint64_t last_eviction;      /* id */
     uint64_t uids;
+    bool unchecked;                /* no mst_engine_check after each event: for large clusters */
     struct mst_stats *stats;       /* for host_start; NULL: the engine counts nothing */
     const struct mst_marks *marks; /* likewise; NULL: it marks nothing */
 };

@@ -1,12 +1,9 @@
 /* Placement, preemption and explanations against brute force. MST_CLUSTERS sets the count. */
 #include <stdlib.h>
 
+#include "gang_loads.h"
 #include "small_cluster.h"
 #include "tap.h"
-
-#define GANG_ARGS(args)                                                                            \
-    "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, "              \
-    "profiles: [{pluginConfig: [{name: GangScheduling, args: {" args "}}]}]}"
 
 static unsigned cluster_count(void)
 {
