@@ -83,7 +83,8 @@ static inline bool sim_lose_success(struct sim *s, int group)
         ours += p->live && p->group == group && p->node != SIM_NONE && !p->deleting &&
                 !p->other_scheduler;
     }
-    if (!g->live || !g->was_true || !ours || bound < (g->gang ? g->min : 1) || sim_chance(w, 50))
+    if (!g->live || !g->was_true || sim_parent(w, group) != SIM_NONE || !ours ||
+        bound < (g->gang ? g->min : 1) || sim_chance(w, 50))
         return false;
     g->cond.set = g->was_true = false;
     return true;
@@ -95,6 +96,9 @@ static inline void sim_tell_all(struct sim *s)
     for (int i = 0; i < SIM_NODES; i++)
         if (w->nodes[i].live)
             sim_send_node(s, i);
+    for (int i = 0; i < SIM_COMPOSITES; i++)
+        if (w->composites[i].live)
+            sim_send(s, MST_EVENT_SET, sim_composite_object(w, i));
     const bool pods_first = sim_chance(w, 50);
     for (int round = 0; round < 2; round++) {
         for (int i = 0; i < SIM_PODS && (round == 0) == pods_first; i++)

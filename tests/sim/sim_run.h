@@ -8,68 +8,9 @@
 #ifndef MST_SIM_RUN_H
 #define MST_SIM_RUN_H
 
-#include <stdarg.h>
-#include <stdio.h>
-
-#include "cycle/engine.h"
+#include "cycle/withdraw.h"
 #include "explain/explain.h"
-#include "plugins/registry.h"
-#include "sim_world.h"
-
-#define SIM_SECOND INT64_C(1000000000)
-
-struct sim_bind {
-    uint64_t effect_id;
-    int pod, node;
-    uint32_t uid, cycle;
-};
-
-/* An eviction of a pod whose group goes as a whole, and what became of it. */
-struct sim_part {
-    int pod, group;
-    uint32_t uid, group_uid, cycle;
-    bool went;
-};
-
-struct sim {
-    struct sim_world world;
-    struct mst_registry registry;
-    struct mst_config config;
-    struct mst_engine *engine;
-    struct mst_effects out;
-    MST_VEC(struct sim_bind) binds;
-    MST_VEC(struct sim_bind) evictions; /* not answered; pod and uid of the victim */
-    MST_VEC(struct sim_part) parts;
-    int preemptor; /* priority of what this step attempted, or INT32_MAX */
-    int64_t now;
-    uint64_t seed;
-    bool random_ties;
-    uint32_t cycles_before;    /* of the engines before this one */
-    uint64_t first_attempt_id; /* of this engine, once there was one */
-    uint64_t hash;             /* of every effect with its time */
-    uint64_t effects;
-    bool prying; /* look, explain, and step in between: none of it may change a decision */
-    bool trace;
-    bool calm; /* no randomness any more: the watch is prompt, every bind works */
-    struct mst_rng pry;
-    struct mst_arena pry_arena;
-    uint32_t scheduled[SIM_GROUPS]; /* of the engine's group rows, before the step */
-    bool failed;
-    char failure[400];
-};
-
-MST_PRINTF(2, 3) static inline void sim_fail(struct sim *s, const char *format, ...)
-{
-    if (s->failed)
-        return;
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(s->failure, sizeof(s->failure), format, args);
-    va_end(args);
-    s->failed = true;
-}
-
-#define sim_trace(s, ...) ((s)->trace ? (void)printf("# " __VA_ARGS__) : (void)0)
+#include "sim_gangs.h"
 
 /* ---- events ---- */
 
@@ -127,16 +68,10 @@ static inline uint32_t sim_pod_row(struct sim *s, int i)
     return row;
 }
 
-static inline uint32_t sim_group_row(struct sim *s, int i)
+static inline struct sim_group *sim_group_of(struct sim *s, const struct mst_effect *e)
 {
-    return mst_cluster_group(mst_engine_cluster(s->engine), sim_sym(&s->world, "default"),
-                             sim_name(&s->world.event, 'g', i));
-}
-
-static inline uint32_t sim_scheduled(struct sim *s, int i)
-{
-    uint32_t row = sim_group_row(s, i);
-    return row == MST_ROW_NONE ? 0 : mst_engine_cluster(s->engine)->groups.v[row].scheduled_count;
+    return &(e->object_kind == MST_KIND_POD_GROUP ? s->world.groups
+                                                  : s->world.composites)[sim_index(e->name)];
 }
 
 /* ---- effects ---- */
@@ -238,7 +173,7 @@ static inline void sim_take_pod_status(struct sim *s, const struct mst_effect *e
 /* Only profile muster says so, and only of groups whose pods go together. */
 static inline void sim_take_disruption(struct sim *s, const struct mst_effect *e)
 {
-    struct sim_group *g = &s->world.groups[sim_index(e->name)];
+    struct sim_group *g = sim_group_of(s, e);
     if (s->config.upstream)
         sim_fail(s, "profile upstream marks %.*s", MST_ARG(e->name));
     if (!g->live || !mst_str_eq(sim_uid(&s->world.event, g->uid), e->uid))
@@ -251,7 +186,7 @@ static inline void sim_take_disruption(struct sim *s, const struct mst_effect *e
 
 static inline void sim_take_group_status(struct sim *s, const struct mst_effect *e)
 {
-    struct sim_group *g = &s->world.groups[sim_index(e->name)];
+    struct sim_group *g = sim_group_of(s, e);
     if (!g->live || !mst_str_eq(sim_uid(&s->world.event, g->uid), e->uid))
         return;
     bool is_true = mst_str_is(e->condition.status, "True");
@@ -294,13 +229,14 @@ static inline void sim_note_attempt(struct sim *s, const struct mst_effect *e, i
     sim_trace(s, "  -> try %.*s #%u\n", MST_ARG(e->name), e->attempt);
     s->first_attempt_id = MST_MIN(s->first_attempt_id, e->id);
     s->preemptor =
-        e->object_kind == MST_KIND_POD ? s->world.pods[i].priority : s->world.groups[i].priority;
+        e->object_kind == MST_KIND_POD ? s->world.pods[i].priority : sim_group_of(s, e)->priority;
 }
 
 static inline void sim_take(struct sim *s, const struct mst_effect *e)
 {
     int i = sim_index(e->name);
     s->effects++;
+    s->moves += e->kind == MST_EFFECT_BIND || e->kind == MST_EFFECT_EVICT || e->nominated_set;
     sim_hash_effect(s, e);
     switch (e->kind) {
     case MST_EFFECT_ATTEMPT: sim_note_attempt(s, e, i); break;
@@ -309,6 +245,7 @@ static inline void sim_take(struct sim *s, const struct mst_effect *e)
         break;
     case MST_EFFECT_BIND:
         sim_trace(s, "  -> bind p%d %.*s\n", i, MST_ARG(e->node));
+        s->bound_now[i] = true;
         sim_check_bind(s, e, i, sim_index(e->node));
         mst_vec_push(&s->binds, (struct sim_bind){ .effect_id = e->id,
                                                    .pod = i,
@@ -336,7 +273,7 @@ static inline void sim_take(struct sim *s, const struct mst_effect *e)
         mst_vec_push(&s->evictions, (struct sim_bind){ .effect_id = e->id,
                                                        .pod = i,
                                                        .node = SIM_NONE,
-                                                       .uid = s->world.pods[i].uid,
+                                                       .uid = (uint32_t)sim_index(e->uid),
                                                        .cycle = s->cycles_before + e->cycle });
         break;
     case MST_EFFECT_EXTENDER: sim_fail(s, "an extender is asked where there are none"); break;
@@ -360,6 +297,18 @@ static inline void sim_bind_happens(struct sim_pod *p, const struct sim_bind *b)
     p->dirty = true;
 }
 
+/* A gang member whose binding failed stays nominated to the node. */
+static inline void sim_check_hold(struct sim *s, const struct sim_bind *b)
+{
+    struct sim_world *w = &s->world;
+    const int group = w->pods[b->pod].group;
+    const struct mst_pod_row *row = &mst_engine_cluster(s->engine)->pods.v[sim_pod_row(s, b->pod)];
+    if (!s->config.upstream && group != SIM_NONE && w->groups[group].live &&
+        w->groups[group].gang && w->nodes[b->node].live && !row->evictions &&
+        row->nominated != sim_node_sym(w, b->node))
+        sim_fail(s, "p%d lost n%d with its failed binding", b->pod, b->node);
+}
+
 static inline void sim_answer(struct sim *s, uint32_t k)
 {
     struct sim_bind b = s->binds.v[k];
@@ -379,6 +328,37 @@ static inline void sim_answer(struct sim *s, uint32_t k)
             sim_send_pod(s, b.pod);
     }
     mst_engine_event(s->engine, &event, s->now);
+    if (fails && !refused)
+        sim_check_hold(s, &b);
+}
+
+/* Every binding to the node must be withdrawn; some are on the wire already and go through. */
+static inline void sim_remove_node(struct sim *s, int node)
+{
+    struct sim_world *w = &s->world;
+    MST_AUTO(mst_arena) arena = { 0 };
+    sim_trace(s, "  remove n%d\n", node);
+    w->nodes[node].live = false;
+    sim_send(s, MST_EVENT_REMOVE, sim_node_object(w, node));
+    const mst_withdrawals list =
+        mst_engine_withdrawals(s->engine, sim_name(&arena, 'n', node), &arena);
+    for (uint32_t k = s->binds.n; k-- > 0;) {
+        const struct sim_bind b = s->binds.v[k];
+        uint32_t i = 0;
+        while (i < list.n && list.v[i].effect_id != b.effect_id)
+            i++;
+        if (i == list.n && b.node == node && !s->config.upstream &&
+            !sim_bind_refused(&w->pods[b.pod], &b))
+            sim_fail(s, "p%d is still to be bound to the deleted n%d", b.pod, node);
+        if (i == list.n || sim_chance(w, 20))
+            continue;
+        sim_trace(s, "  withdraw bind p%d\n", b.pod);
+        s->binds.v[k] = s->binds.v[--s->binds.n];
+        const struct mst_event event = { .kind = MST_EVENT_EFFECT_FAILED,
+                                         .effect_id = b.effect_id,
+                                         .reason = list.v[i].reason };
+        mst_engine_event(s->engine, &event, s->now);
+    }
 }
 
 static inline void sim_remove_pod(struct sim *s, int i)
@@ -478,32 +458,14 @@ static inline void sim_pry(struct sim *s)
     mst_engine_check(s->engine);
 }
 
-/* A gang moves from its quorum or above, or from below it to its quorum at least. */
-static inline void sim_check_gangs(struct sim *s)
-{
-    for (int i = 0; i < SIM_GROUPS; i++) {
-        uint32_t after = sim_scheduled(s, i);
-        if (after == s->scheduled[i])
-            continue;
-        uint32_t row = sim_group_row(s, i);
-        const struct mst_group_row *g = &mst_engine_cluster(s->engine)->groups.v[row];
-        if (after < s->scheduled[i])
-            sim_fail(s, "a step took members of g%d away", i);
-        if (g->known && g->policy == MST_POLICY_GANG && after < g->min_count)
-            sim_fail(s, "g%d has %u of %lld", i, after, (long long)g->min_count);
-    }
-}
-
 static inline bool sim_step(struct sim *s)
 {
-    for (int i = 0; i < SIM_GROUPS; i++)
-        s->scheduled[i] = sim_scheduled(s, i);
     s->preemptor = INT32_MAX;
     bool more = mst_engine_step(s->engine, s->now, &s->out);
     mst_engine_check(s->engine);
-    sim_check_gangs(s);
     for (uint32_t i = 0; i < s->out.list.n; i++)
         sim_take(s, &s->out.list.v[i]);
+    sim_check_gangs(s);
     if (!more && s->out.list.n)
         sim_fail(s, "a step with effects says that nothing happened");
     mst_arena_reset(&s->world.event);

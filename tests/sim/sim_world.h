@@ -17,6 +17,7 @@ enum {
     SIM_PODS = 48,
     SIM_GROUPS = 6,
     SIM_ZONES = 3,
+    SIM_COMPOSITES = 2,
     SIM_NONE = -1,
 };
 
@@ -32,7 +33,7 @@ struct sim_cond {
 };
 
 /* What a pod says about others, all of it hard. */
-enum sim_wish { SIM_NO_WISH, SIM_APART, SIM_SPREAD };
+enum sim_wish { SIM_NO_WISH, SIM_APART, SIM_SPREAD, SIM_NEAR /* its own app, by zone */ };
 enum { SIM_APPS = 3 };
 
 struct sim_pod {
@@ -56,6 +57,7 @@ struct sim_pod {
 struct sim_group {
     bool live, gang, dirty;
     bool whole;    /* its running pods go together or not at all */
+    bool one_zone; /* has a topology constraint */
     bool was_true; /* this life's condition was True */
     uint32_t uid;
     int min, priority;
@@ -76,6 +78,8 @@ struct sim_world {
     uint32_t uids;
     bool domains;  /* pods speak about pods */
     bool restarts; /* the process dies at times */
+    bool topology, trees;
+    struct sim_group composites[SIM_COMPOSITES];
     struct sim_node nodes[SIM_NODES];
     struct sim_pod pods[SIM_PODS];
     struct sim_group groups[SIM_GROUPS];
@@ -89,6 +93,14 @@ static inline int sim_draw(struct sim_world *w, int below)
 static inline bool sim_chance(struct sim_world *w, int percent)
 {
     return sim_draw(w, 100) < percent;
+}
+
+/* The tree is c0(c1(g0, g1), g2). Returns the index of a composite, or SIM_NONE. */
+static inline int sim_parent(const struct sim_world *w, int group)
+{
+    if (!w->trees || group == SIM_NONE || group > 2)
+        return SIM_NONE;
+    return group < 2 ? 1 : 0;
 }
 
 /* ---- names ---- */
@@ -206,7 +218,7 @@ static inline void sim_pod_domains(struct sim_world *w, const struct sim_pod *p,
                                    struct mst_pod *pod)
 {
     pod->meta.labels = sim_selects(w, p->app).match_labels;
-    struct mst_pod_affinity *apart = &pod->spec.pod_anti_affinity;
+    struct mst_pod_affinity *apart = &pod->spec.pod_anti_affinity, *near = &pod->spec.pod_affinity;
     switch (p->wish) {
     case SIM_NO_WISH: break;
     case SIM_APART:
@@ -215,6 +227,13 @@ static inline void sim_pod_domains(struct sim_world *w, const struct sim_pod *p,
         apart->required.n = 1;
         apart->required.v[0].label_selector = sim_selects(w, p->from);
         apart->required.v[0].topology_key = sim_sym(w, p->by_zone ? "zone" : "host");
+        break;
+    case SIM_NEAR:
+        pod->spec.affinity_set = near->set = true;
+        near->required.v = MST_NEW(&w->event, struct mst_pod_affinity_term);
+        near->required.n = 1;
+        near->required.v[0].label_selector = sim_selects(w, p->app);
+        near->required.v[0].topology_key = sim_sym(w, "zone");
         break;
     case SIM_SPREAD:
         pod->spec.spread.v = MST_NEW(&w->event, struct mst_spread_constraint);
@@ -311,13 +330,21 @@ static inline struct mst_object *sim_pod_object(struct sim_world *w, int i)
     return o;
 }
 
-static inline struct mst_object *sim_group_object(struct sim_world *w, int i)
+static inline struct mst_object *sim_any_group_object(struct sim_world *w,
+                                                      const struct sim_group *g,
+                                                      struct mst_str name, int parent)
 {
-    const struct sim_group *g = &w->groups[i];
     struct mst_object *o = MST_NEW(&w->event, struct mst_object);
     o->kind = MST_KIND_POD_GROUP;
     struct mst_pod_group *group = &o->u.group;
-    group->meta.name = sim_name(&w->event, 'g', i);
+    group->meta.name = name;
+    if (parent != SIM_NONE)
+        group->spec.parent = sim_name(&w->event, 'c', parent);
+    if (g->one_zone) {
+        group->spec.constraints_set = true;
+        group->spec.topology_keys = (mst_sym_list){ MST_NEW(&w->event, mst_sym), 1 };
+        group->spec.topology_keys.v[0] = sim_sym(w, "zone");
+    }
     group->meta.uid = sim_uid(&w->event, g->uid);
     group->meta.namespace_ = sim_sym(w, "default");
     group->spec.policy_set = true;
@@ -330,6 +357,20 @@ static inline struct mst_object *sim_group_object(struct sim_world *w, int i)
         group->conditions.v[group->conditions.n++] = g->cond.c;
     if (g->disruption.set)
         group->conditions.v[group->conditions.n++] = g->disruption.c;
+    return o;
+}
+
+static inline struct mst_object *sim_group_object(struct sim_world *w, int i)
+{
+    return sim_any_group_object(w, &w->groups[i], sim_name(&w->event, 'g', i), sim_parent(w, i));
+}
+
+static inline struct mst_object *sim_composite_object(struct sim_world *w, int i)
+{
+    struct mst_object *o =
+        sim_any_group_object(w, &w->composites[i], sim_name(&w->event, 'c', i), i ? 0 : SIM_NONE);
+    o->kind = MST_KIND_COMPOSITE_POD_GROUP;
+    o->u.group.composite = true;
     return o;
 }
 
@@ -388,6 +429,21 @@ static inline bool sim_skewed(const struct sim_world *w, int self, int node, con
     return count[w->nodes[node].zone] + 1 - min > p->skew;
 }
 
+/* True if the pod must join its app, which runs only in other zones. */
+static inline bool sim_far(const struct sim_world *w, int self, int node, const int *at)
+{
+    bool elsewhere = false;
+    for (int i = 0; i < SIM_PODS && w->pods[self].wish == SIM_NEAR; i++) {
+        if (i == self || at[i] == SIM_NONE || !w->nodes[at[i]].live ||
+            w->pods[i].app != w->pods[self].app)
+            continue;
+        if (w->nodes[at[i]].zone == w->nodes[node].zone)
+            return false;
+        elsewhere = true;
+    }
+    return elsewhere;
+}
+
 /* Other pods forbid the node. Nominated ones count as there or not, what is worse. */
 static inline bool sim_forbidden(const struct sim_world *w, int self, int node)
 {
@@ -404,7 +460,7 @@ static inline bool sim_forbidden(const struct sim_world *w, int self, int node)
         }
     }
     return sim_excluded(w, self, node, with) != SIM_NONE || sim_skewed(w, self, node, bound) ||
-           (nominated && w->pods[self].wish == SIM_SPREAD);
+           sim_far(w, self, node, bound) || (nominated && w->pods[self].wish == SIM_SPREAD);
 }
 
 /* How many more pods like `p` (index `self`) the node takes, with every nomination respected. */

@@ -10,6 +10,10 @@
  * time with other symbol numbers and with somebody who looks at everything: the effects must be the
  * same bytes.
  *
+ * Jobs restart, pods terminate slowly and nodes are lost during binding. Some worlds have topology
+ * constraints, a tree of groups, or both. Profile muster runs without the periodic flush, and ends
+ * with single changes to the quiet world that must take effect within seconds.
+ *
  *     test_engine_sim --seed N      one seed, traced
  *     test_engine_sim --seeds N     the first N seeds
  */
@@ -17,10 +21,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "sim_rest.h"
 #include "sim_restart.h"
 #include "tap.h"
 
-enum { SEEDS_DEFAULT = 300, OPS = 120 };
+enum { SEEDS_DEFAULT = 300, OPS = 120, PROBES = 12 };
 
 static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT;
 static bool trace;
@@ -64,9 +69,7 @@ static void node_op(struct sim *s)
     } else if (sim_chance(w, 75)) {
         change_node(s, i);
     } else {
-        sim_trace(s, "  remove n%d\n", i);
-        w->nodes[i].live = false;
-        sim_send(s, MST_EVENT_REMOVE, sim_node_object(w, i));
+        sim_remove_node(s, i);
     }
 }
 
@@ -84,7 +87,7 @@ static void wish(struct sim *s, struct sim_pod *p)
 {
     struct sim_world *w = &s->world;
     p->app = p->group == SIM_NONE ? sim_draw(w, SIM_APPS) : w->groups[p->group].app;
-    p->wish = p->group == SIM_NONE ? (enum sim_wish)sim_draw(w, 3) : w->groups[p->group].wish;
+    p->wish = p->group == SIM_NONE ? (enum sim_wish)sim_draw(w, 4) : w->groups[p->group].wish;
     p->from = sim_draw(w, SIM_APPS);
     p->by_zone = sim_chance(w, 30);
     p->skew = 1 + sim_draw(w, 2);
@@ -96,14 +99,16 @@ static void add_pod(struct sim *s, int i, int group)
 {
     struct sim_world *w = &s->world;
     struct sim_pod *p = &w->pods[i];
+    /* One odd member blocks its whole tree, so trees get fewer. */
+    const bool odd = sim_parent(w, group) == SIM_NONE || sim_chance(w, 15);
     *p = (struct sim_pod){ .live = true,
                            .uid = ++w->uids,
                            .created_s = s->now / SIM_SECOND,
                            .group = group,
                            .node = SIM_NONE,
                            .nominated = SIM_NONE,
-                           .gated = sim_chance(w, 12),
-                           .other_scheduler = sim_chance(w, 5) };
+                           .gated = sim_chance(w, 12) && odd,
+                           .other_scheduler = sim_chance(w, 5) && odd };
     if (group == SIM_NONE) {
         p->cpu = 500 * (1 + sim_draw(w, 6));
         p->memory = 5 * (1 + sim_draw(w, 4));
@@ -117,8 +122,8 @@ static void add_pod(struct sim *s, int i, int group)
         p->memory = g->memory;
         p->zone = g->zone;
         p->tolerates = g->tolerates;
-        p->priority = g->priority + (sim_chance(w, 3) ? 10 : 0);
-        p->never = sim_chance(w, 2);
+        p->priority = g->priority + (odd && sim_chance(w, 3) ? 10 : 0);
+        p->never = odd && sim_chance(w, 2);
     }
     if (w->domains)
         wish(s, p);
@@ -149,10 +154,12 @@ static void dream_group(struct sim *s, int i)
     g->zone = sim_chance(w, 25) ? sim_draw(w, SIM_ZONES) : SIM_NONE;
     g->tolerates = sim_chance(w, 30);
     g->priority = 10 * sim_draw(w, 3);
+    if (sim_parent(w, i) != SIM_NONE)
+        g->priority = w->groups[0].priority;
     if (!w->domains)
         return;
     g->app = sim_draw(w, SIM_APPS);
-    g->wish = sim_chance(w, 70) ? SIM_NO_WISH : (enum sim_wish)sim_draw(w, 3);
+    g->wish = sim_chance(w, 70) ? SIM_NO_WISH : (enum sim_wish)sim_draw(w, 4);
 }
 
 static void new_group(struct sim *s, int i)
@@ -164,8 +171,10 @@ static void new_group(struct sim *s, int i)
     g->gang = sim_chance(w, 75);
     g->min = 1 + sim_draw(w, 5);
     g->whole = sim_chance(w, 30);
+    g->one_zone = w->topology && sim_chance(w, 60);
     g->cond.set = g->disruption.set = g->was_true = false;
-    sim_trace(s, "  new g%d %s %d prio %d\n", i, g->gang ? "gang" : "basic", g->min, g->priority);
+    sim_trace(s, "  new g%d %s %d prio %d%s\n", i, g->gang ? "gang" : "basic", g->min, g->priority,
+              g->one_zone ? " one zone" : "");
     sim_send_group(s, i);
 }
 
@@ -277,6 +286,66 @@ static void service_op(struct sim *s)
     sim_send(s, sim_chance(w, 60) ? MST_EVENT_SET : MST_EVENT_REMOVE, o);
 }
 
+/* All pods of a job start to terminate, and replacements arrive one by one. */
+static void restart_job_op(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    const int group = sim_draw(w, SIM_GROUPS);
+    sim_trace(s, "  g%d restarts\n", group);
+    for (int i = 0; i < SIM_PODS; i++) {
+        struct sim_pod *p = &w->pods[i];
+        if (!p->live || p->group != group)
+            continue;
+        p->deleting = true;
+        if (p->node == SIM_NONE)
+            sim_remove_pod(s, i);
+        else
+            sim_send_pod(s, i);
+    }
+    for (int k = 0; k < w->groups[group].min; k++) {
+        const int pod = free_pod(s);
+        if (pod != SIM_NONE)
+            add_pod(s, pod, group);
+        (void)sim_step(s);
+    }
+}
+
+static void composite_op(struct sim *s, int i)
+{
+    struct sim_world *w = &s->world;
+    struct sim_group *c = &w->composites[i];
+    if (c->live && sim_chance(w, 30)) {
+        sim_trace(s, "  remove c%d\n", i);
+        c->live = false;
+        sim_send(s, MST_EVENT_REMOVE, sim_composite_object(w, i));
+        return;
+    }
+    *c = (struct sim_group){ .live = true, .uid = ++w->uids, .priority = w->groups[0].priority };
+    c->gang = i || sim_chance(w, 75);
+    c->min = 1 + sim_draw(w, 2);
+    c->one_zone = w->topology && sim_chance(w, 40);
+    sim_trace(s, "  new c%d %s %d%s\n", i, c->gang ? "gang" : "basic", c->min,
+              c->one_zone ? " one zone" : "");
+    sim_send(s, MST_EVENT_SET, sim_composite_object(w, i));
+}
+
+/* Two changes in quick succession. Neither a backoff nor a flush may be needed to act on them. */
+static void probe(struct sim *s)
+{
+    static void (*const ops[])(struct sim *) = { node_op, node_op,  pod_op,    pod_op,
+                                                 pod_op,  group_op, pod_add_op };
+    sim_trace(s, "  --- probe ---\n");
+    ops[sim_draw(&s->world, MST_COUNT(ops))](s);
+    sim_wait(s, SIM_SECOND / 3);
+    ops[sim_draw(&s->world, MST_COUNT(ops))](s);
+    /* A binding or an eviction is a change too, which can cost another initial backoff. */
+    for (uint64_t before = UINT64_MAX; before != s->moves && !s->failed;) {
+        before = s->moves;
+        sim_wait(s, 3 * SIM_SECOND);
+    }
+    check_rest(s, true);
+}
+
 static void one_op(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -284,6 +353,12 @@ static void one_op(struct sim *s)
         service_op(s);
     if (w->restarts && sim_chance(w, 3))
         sim_restart(s);
+    if (sim_chance(w, 3))
+        restart_job_op(s);
+    if (s->binds.n && w->nodes[s->binds.v[0].node].live && sim_chance(w, 2))
+        sim_remove_node(s, s->binds.v[0].node);
+    if (w->trees && sim_chance(w, 2))
+        composite_op(s, sim_draw(w, SIM_COMPOSITES));
     int draw = sim_draw(w, 100);
     if (draw < 12)
         node_op(s);
@@ -307,122 +382,6 @@ static void one_op(struct sim *s)
         (void)sim_step(s);
 }
 
-/* ---- what must be true once nothing moves ---- */
-
-static void check_rows(struct sim *s)
-{
-    struct sim_world *w = &s->world;
-    struct mst_cluster *c = mst_engine_cluster(s->engine);
-    uint32_t known = 0;
-    for (int i = 0; i < SIM_PODS; i++) {
-        const struct sim_pod *p = &w->pods[i];
-        uint32_t row = sim_pod_row(s, i);
-        bool wanted = p->live && (p->node != SIM_NONE || !p->other_scheduler);
-        if (wanted != (row != MST_ROW_NONE)) {
-            sim_fail(s, "p%d is %s", i, wanted ? "lost" : "still known");
-            continue;
-        }
-        if (!wanted)
-            continue;
-        known++;
-        const struct mst_pod_row *r = &c->pods.v[row];
-        if (r->assumed || r->assigned != (p->node != SIM_NONE) ||
-            (r->assigned && r->node_name != sim_node_sym(w, p->node)))
-            sim_fail(s, "p%d is somewhere else", i);
-    }
-    if (known != mst_map_count(&c->pod_ids))
-        sim_fail(s, "%u pods are known, not %u", mst_map_count(&c->pod_ids), known);
-    mst_arena_reset(&w->event);
-}
-
-static bool gated(struct sim *s, int pod)
-{
-    bool is_gated;
-    (void)mst_queue_store_of(mst_engine_queue(s->engine), sim_pod_row(s, pod), &is_gated);
-    return is_gated;
-}
-
-static bool waits(const struct sim_pod *p)
-{
-    return p->live && p->node == SIM_NONE && !p->other_scheduler && !p->deleting;
-}
-
-static void check_lone(struct sim *s, int i)
-{
-    const struct sim_pod *p = &s->world.pods[i];
-    if (p->group != SIM_NONE || !waits(p) || p->gated)
-        return;
-    for (int node = 0; node < SIM_NODES; node++)
-        if (sim_room(&s->world, i, node) > 0)
-            sim_fail(s, "p%d fits on n%d and waits", i, node);
-}
-
-struct count {
-    int example, waiting, scheduled;
-    bool valid; /* as the checks before the first pod want it, and nobody is gated */
-};
-
-static struct count count_members(struct sim *s, int group)
-{
-    struct sim_world *w = &s->world;
-    const struct sim_group *g = &w->groups[group];
-    struct count n = { .example = SIM_NONE, .valid = true };
-    int never = 0, all = 0;
-    for (int i = 0; i < SIM_PODS; i++) {
-        const struct sim_pod *p = &w->pods[i];
-        if (!p->live || p->group != group || (p->other_scheduler && p->node == SIM_NONE))
-            continue;
-        const struct sim_pod *first = n.example == SIM_NONE ? p : &w->pods[n.example];
-        n.valid &= p->priority == g->priority && !p->other_scheduler &&
-                   (p->node != SIM_NONE || !p->gated) &&
-                   (p->cpu == first->cpu && p->memory == first->memory && p->zone == first->zone &&
-                    p->tolerates == first->tolerates) &&
-                   (p->app == first->app && p->wish == SIM_NO_WISH);
-        all++;
-        never += p->never;
-        n.scheduled += p->node != SIM_NONE;
-        if (!waits(p))
-            continue;
-        n.example = i;
-        n.waiting++;
-    }
-    n.valid &= never == 0 || never == all;
-    return n;
-}
-
-static void check_group(struct sim *s, int group, bool early)
-{
-    const struct sim_group *g = &s->world.groups[group];
-    struct count n = count_members(s, group);
-    if (!g->live || !n.valid || !n.waiting)
-        return;
-    if (early && s->config.upstream && gated(s, n.example))
-        return; /* upstream leaves it gated until the flush when the gating member goes */
-    int need = g->gang ? MST_MAX(1, g->min - n.scheduled) : 1;
-    int64_t room = 0;
-    for (int node = 0; node < SIM_NODES; node++)
-        room += sim_room(&s->world, n.example, node);
-    if (n.waiting >= need && room >= need)
-        sim_fail(s, "g%d waits: %d scheduled, %d waiting, %d needed, room for %lld", group,
-                 n.scheduled, n.waiting, need, (long long)room);
-}
-
-static void check_rest(struct sim *s, bool early)
-{
-    check_rows(s);
-    /*
-     * Nobody is woken when a node goes or moves to another zone and takes the anti-affinity of its
-     * pods with it, as in upstream: what fits is sure to be found with the flush only.
-     */
-    if (early && s->world.domains)
-        return;
-    for (int i = 0; i < SIM_PODS; i++)
-        check_lone(s, i);
-    for (int i = 0; i < SIM_GROUPS; i++)
-        check_group(s, i, early);
-    mst_arena_reset(&s->world.event);
-}
-
 /* ---- runs ---- */
 
 static void start(struct sim *s, uint64_t seed, bool upstream, bool prying)
@@ -433,6 +392,8 @@ static void start(struct sim *s, uint64_t seed, bool upstream, bool prying)
     mst_rng_init(&s->world.rng, seed);
     s->world.domains = seed % 3 == 1;
     s->world.restarts = seed % 4 == 2;
+    s->world.topology = seed % 7 < 3;
+    s->world.trees = seed % 11 < 4;
     mst_rng_init(&s->pry, ~seed);
     s->registry = mst_plugins_registry();
     s->world.syms = mst_syms_new();
@@ -445,7 +406,12 @@ static void start(struct sim *s, uint64_t seed, bool upstream, bool prying)
     if (seed % 5 == 0)
         s->config.gates.on[MST_GATE_SchedulerAsyncPreemption] = false;
     s->config.gates.on[MST_GATE_GenericWorkload] = true;
+    s->config.gates.on[MST_GATE_TopologyAwareWorkloadScheduling] |=
+        s->world.topology || s->world.trees;
+    s->config.gates.on[MST_GATE_CompositePodGroup] |= s->world.trees;
     mst_config_default(&s->config, &s->registry);
+    if (!upstream)
+        s->config.unschedulable_timeout_s = 1000000;
     s->now = INT64_C(1700000000) * SIM_SECOND + 123456789;
     sim_new_engine(s);
     for (int i = 0; i < SIM_PODS; i++)
@@ -474,6 +440,8 @@ static void run(struct sim *s)
         dream_group(s, i);
     for (int i = 0; i < SIM_NODES / 2; i++)
         add_node(s, i);
+    for (int i = 0; i < SIM_COMPOSITES && s->world.trees; i++)
+        composite_op(s, i);
     for (int i = 0; i < OPS && !s->failed; i++)
         one_op(s);
     sim_trace(s, "  --- the world stands still ---\n");
@@ -486,14 +454,23 @@ static void run(struct sim *s)
     for (int i = 0; i < SIM_PODS; i++) /* victims end */
         if (s->world.pods[i].live && s->world.pods[i].disrupted)
             sim_remove_pod(s, i);
+    for (int i = 0; i < SIM_PODS; i++) { /* a gated member would hide its group from the checks */
+        struct sim_pod *p = &s->world.pods[i];
+        if (p->live && p->gated && sim_chance(&s->world, 90)) {
+            p->gated = false;
+            sim_send_pod(s, i);
+        }
+    }
     sim_wait(s, 60 * SIM_SECOND);
     if (!s->failed)
         check_rest(s, true);
-    sim_wait(s, 360 * SIM_SECOND);
+    sim_wait(s, (s->config.upstream ? 360 : 70) * SIM_SECOND);
     if (!s->failed)
         check_rest(s, false);
     if (!s->config.upstream)
         sim_check_parts(s);
+    for (int i = 0; i < PROBES && !s->config.upstream && !s->failed; i++)
+        probe(s);
 }
 
 static void run_seed(struct mst_test *t, uint64_t seed, bool upstream)
