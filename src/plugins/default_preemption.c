@@ -171,16 +171,16 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
 /*
  * The plugins that rejected the pod say when the victims' going helps. Registered all the same:
  * only for events of its gating plugin is a gated pod looked at again.
+ * That loses the events that arrive while it is gated, so with complete_hints it is always retried.
  */
 static mst_hint victim_gone(const struct mst_view *view, const void *instance, uint32_t pod,
                             const struct mst_class *klass, const struct mst_cluster_event *event)
 {
-    (void)view;
     (void)instance;
     (void)pod;
     (void)klass;
     (void)event;
-    return MST_HINT_SKIP;
+    return view->behaviour.complete_hints ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
 static const struct mst_event_registration events[] = {

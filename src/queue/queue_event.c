@@ -142,6 +142,9 @@ static bool concerns_gate(const struct mst_queue *queue, const struct mst_entity
 {
     if (!e->gated || event->resource == MST_ON_WILDCARD)
         return true;
+    /* A preemptor's gate opens without an event, long before its victims have terminated. */
+    if (e->attempts && queue->o.config->behaviour.complete_hints)
+        return true;
     mst_assert(e->gate_slot < MST_SLOTS_MAX);
     return queue->listening.v[e->gate_profile] >> e->gate_slot & 1;
 }

@@ -410,7 +410,8 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
         best = MST_MAX(best, wildcard ? MST_REQUEUE_AFTER_BACKOFF : how);
     }
     if (e->store == MST_STORE_UNSCHEDULABLE) {
-        if (e->gated && !wildcard && !listens(x, e->gate_profile, e->gate_slot, event))
+        if (e->gated && !wildcard && (upstream || !e->attempts) &&
+            !listens(x, e->gate_profile, e->gate_slot, event))
             return;
         if (best != MST_REQUEUE_SKIP)
             requeue(x, e, best);
