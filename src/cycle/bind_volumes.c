@@ -108,6 +108,8 @@ void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_
                     &engine->frameworks[engine->cluster.pods.v[pod].profile], MST_SUCCESS, NULL);
     const mst_sym node = node_to_hold(engine, pod);
     mst_cluster_forget(&engine->cluster, pod);
+    if (engine->cluster.pods.v[pod].evictions) /* its preemptor was gated until now */
+        mst_engine_assigned_event(engine, pod, MST_ACT_DELETE);
     mst_engine_fail_pod(engine, pod, true,
                         &(struct mst_failure){ .error = true,
                                                .message = message,

@@ -203,6 +203,9 @@ void mst_eviction_send(struct mst_engine *engine, struct mst_eviction *e)
         e->answered++;
         return;
     }
+    /* Its binding failed meanwhile, so its deletion will not be that of an assigned pod. */
+    if (last && !e->sync && engine->config->behaviour.activate_if_victim_gone)
+        e->silent_end |= engine->cluster.pods.v[v->pod].node_name == MST_SYM_NONE;
     struct mst_effect *effect = add_effect(engine, MST_EFFECT_EVICT, v);
     v->effect_id = effect->id;
     set_condition(engine, e, v, effect);

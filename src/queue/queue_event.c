@@ -167,15 +167,19 @@ static bool passes_pre_check(struct mst_queue *queue, uint32_t id,
 static void wake_unschedulable(struct mst_queue *queue, const struct mst_cluster_event *event,
                                int64_t now_ns)
 {
-    for (uint32_t id = queue->unschedulable_head, next; id != MST_Q_NONE; id = next) {
+    uint32_t left = queue->unschedulable_count; /* a group that is gated again goes to the tail */
+    for (uint32_t id = queue->unschedulable_head, next; left > 0; id = next, left--) {
         const struct mst_entity *e = mst_q_entity(queue, id);
         next = e->next;
         if (!passes_pre_check(queue, id, event) || !concerns_gate(queue, e, event))
             continue;
         mst_requeue how = mst_q_is_group(id) ? judge_group(queue, id / 2, event)
                                              : judge_pod(queue, id / 2, event);
-        if (how != MST_REQUEUE_SKIP)
-            mst_q_requeue_as(queue, id, how, now_ns);
+        if (how == MST_REQUEUE_SKIP)
+            continue;
+        mst_q_requeue_as(queue, id, how, now_ns);
+        if (mst_q_is_group(id)) /* else a preemptor would sit out its backoff on empty nodes */
+            mst_queue_group_changed(queue, id / 2, now_ns);
     }
 }
 

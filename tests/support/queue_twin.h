@@ -396,8 +396,10 @@ static mst_requeue judge(const struct twin *x, uint32_t pod, const struct mst_cl
 }
 
 static void twin_event_for(struct twin *x, struct twin_entity *e,
-                           const struct mst_cluster_event *event)
+                           const struct mst_cluster_event *event, mst_store store)
 {
+    if (e->store != store)
+        return;
     bool upstream = x->w->config.upstream, wildcard = event->resource == MST_ON_WILDCARD;
     uint32_t members[PODS];
     uint32_t n = members_of(x, e, members);
@@ -415,6 +417,8 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
             return;
         if (best != MST_REQUEUE_SKIP)
             requeue(x, e, best);
+        if (!upstream && is_group(x, e) && e->store == MST_STORE_ERROR_BACKOFF)
+            help_group(x, e);
     } else if (e->store == MST_STORE_ERROR_BACKOFF && is_group(x, e) && !upstream && !wildcard) {
         bool room = !blamed && e->errors == 0 && event->resource == MST_ON_NODE &&
                     (event->actions & (MST_ACT_ADD | MST_ACT_UPDATE_NODE_LABEL));
@@ -426,9 +430,11 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
 static void twin_event(struct twin *x, const struct mst_cluster_event *event)
 {
     for (uint32_t i = 0; i < PODS; i++)
-        twin_event_for(x, &x->lone[i], event);
-    for (uint32_t i = 0; i < GROUPS; i++)
-        twin_event_for(x, &x->group[i], event);
+        twin_event_for(x, &x->lone[i], event, MST_STORE_UNSCHEDULABLE);
+    for (uint32_t i = 0; i < GROUPS; i++) {
+        twin_event_for(x, &x->group[i], event, MST_STORE_ERROR_BACKOFF);
+        twin_event_for(x, &x->group[i], event, MST_STORE_UNSCHEDULABLE);
+    }
 }
 
 static void twin_pod_updated(struct twin *x, uint32_t pod, const struct mst_cluster_event *events,
@@ -454,8 +460,9 @@ static void tick_entity(struct twin *x, struct twin_entity *e, bool flush, int64
             return;
         e->timed_retry = !e->helped;
         to_active(x, e, !x->w->config.gates.on[MST_GATE_SchedulerPopFromBackoffQ]);
-    } else if (flush && e->store == MST_STORE_UNSCHEDULABLE &&
-               due - MST_MAX(e->since, e->flush) > SEC(300)) {
+    }
+    if (flush && e->store == MST_STORE_UNSCHEDULABLE &&
+        due - MST_MAX(e->since, e->flush) > SEC(300)) {
         e->flush = now;
         requeue(x, e, MST_REQUEUE_AFTER_BACKOFF);
     }
