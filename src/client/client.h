@@ -124,6 +124,8 @@ void mst_client_free(struct mst_client *client);
 struct mst_request_handle *mst_client_send(struct mst_client *client,
                                            const struct mst_request_spec *spec);
 void mst_client_cancel(struct mst_client *client, struct mst_request_handle *handle);
+/* True while the request waits for the rate limit or for credentials: cancelling it is final. */
+bool mst_client_unsent(const struct mst_request_handle *handle);
 
 /* Requests that are sent or wait to be. */
 uint32_t mst_client_pending(const struct mst_client *client);

@@ -107,13 +107,20 @@ static struct mst_work **first_untouched(struct mst_queue *queue)
     return sent ? &queue->first->next : &queue->first;
 }
 
+/* The engine sends this patch once, however often the binding is retried. */
+static bool reports_failed_bind(const struct mst_effect *patch)
+{
+    return patch->nominated.n && mst_str_is(patch->condition.reason, "SchedulerError");
+}
+
 static void drop_patches(struct mst_queue *queue, const struct mst_effect *effect)
 {
     struct mst_work **at = first_untouched(queue);
     queue->last = at == &queue->first ? NULL : queue->first;
     while (*at) {
         struct mst_work *work = *at;
-        if (!mst_work_is_status(work) || !same_uid(work, effect)) {
+        if (!mst_work_is_status(work) || !same_uid(work, effect) ||
+            reports_failed_bind(&work->effect)) {
             queue->last = work;
             at = &work->next;
             continue;
@@ -212,8 +219,8 @@ static void count(struct mst_writer_stats *stats, const struct mst_work *work, b
     }
 }
 
-static void log_failed_patch(const struct mst_writer *writer, const struct mst_work *work,
-                             struct mst_str problem)
+static void log_failure(const struct mst_writer *writer, const struct mst_work *work,
+                        struct mst_str problem)
 {
     const struct mst_log_pair pairs[] = {
         MST_KSTR("kind", mst_str_of(mst_kind_name(work->effect.object_kind))),
@@ -223,7 +230,8 @@ static void log_failed_patch(const struct mst_writer *writer, const struct mst_w
     };
     if (writer->options.log)
         mst_log_line(writer->options.log, MST_LOG_ERROR, __FILE__, __LINE__,
-                     "Failed to patch status", pairs, MST_COUNT(pairs));
+                     mst_work_is_status(work) ? "Failed to patch status" : "Failed to bind pod",
+                     pairs, MST_COUNT(pairs));
 }
 
 void mst_writer_pump(struct mst_writer *writer)
@@ -237,15 +245,27 @@ void mst_writer_pump(struct mst_writer *writer)
                             mst_queues_wait(&writer->queues));
 }
 
+/* Accounts for work that has left its queue, answers it and frees it. */
+static void conclude(struct mst_writer *writer, struct mst_work *work,
+                     const struct mst_work_verdict *verdict)
+{
+    const bool is_done = verdict->fate == MST_WORK_DONE;
+    writer->pending--;
+    writer->status_pending -= mst_work_is_status(work);
+    count(&writer->stats, work, is_done);
+    if (!is_done && (mst_work_is_status(work) || work->effect.kind == MST_EFFECT_BIND))
+        log_failure(writer, work, verdict->problem);
+    if (!mst_work_is_status(work))
+        answer(writer, work, verdict);
+    mst_work_free(work);
+}
+
 /* The queue's first work is over. The queue may be freed. */
 static void finish(struct mst_queue *queue, const struct mst_work_verdict *verdict)
 {
     struct mst_writer *writer = queue->writer;
     struct mst_work *work = queue->first;
-    const bool is_done = verdict->fate == MST_WORK_DONE;
     queue->first = work->next;
-    writer->pending--;
-    writer->status_pending -= mst_work_is_status(work);
     if (queue->first) {
         mst_queues_line_up(&writer->queues, queue);
     } else {
@@ -253,12 +273,7 @@ static void finish(struct mst_queue *queue, const struct mst_work_verdict *verdi
             event_free(queue->timer);
         mst_queues_forget(&writer->queues, queue);
     }
-    count(&writer->stats, work, is_done);
-    if (!mst_work_is_status(work))
-        answer(writer, work, verdict);
-    else if (!is_done)
-        log_failed_patch(writer, work, verdict->problem);
-    mst_work_free(work);
+    conclude(writer, work, verdict);
 }
 
 static void on_timer(evutil_socket_t fd, short what, void *ctx)
@@ -313,7 +328,7 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
         if (!goes_on(writer, work, reply))
             verdict.fate = MST_WORK_FAILED;
         else if (work->tries == writer->options.tries_max)
-            log_failed_patch(writer, work, verdict.problem);
+            log_failure(writer, work, verdict.problem);
     }
     if (verdict.fate != MST_WORK_NEXT)
         mst_queues_came_back(&writer->queues, queue);
@@ -367,6 +382,51 @@ void mst_writer_effect(struct mst_writer *writer, const struct mst_effect *effec
              merge(queue, effect))
         return;
     append(queue, mst_work_new(&writer->options, effect));
+    mst_writer_pump(writer);
+}
+
+/* Stops the queue's first work. False: its request is on the wire. */
+static bool stop_first(struct mst_writer *writer, struct mst_queue *queue)
+{
+    switch (queue->state) {
+    case MST_QUEUE_UNDER_WAY:
+        if (!mst_client_unsent(queue->handle))
+            return false;
+        mst_client_cancel(writer->options.client, queue->handle);
+        queue->handle = NULL;
+        mst_queues_came_back(&writer->queues, queue);
+        break;
+    case MST_QUEUE_READY: mst_queues_leave(&writer->queues, queue); break;
+    case MST_QUEUE_PAUSED: evtimer_del(queue->timer); break;
+    case MST_QUEUE_IDLE: break;
+    }
+    return true;
+}
+
+static void withdraw(struct mst_writer *writer, const struct mst_withdrawal *bind)
+{
+    struct mst_queue *queue = mst_queues_get(&writer->queues, MST_KIND_POD, bind->ns, bind->name);
+    struct mst_work *before = NULL, *work = queue ? queue->first : NULL;
+    for (; work && work->effect.id != bind->effect_id; work = work->next)
+        before = work;
+    if (!work)
+        return; /* an extender binds this pod */
+    const struct mst_work_verdict verdict = { .fate = MST_WORK_FAILED, .problem = bind->reason };
+    if (before) {
+        before->next = work->next;
+        queue->last = queue->last == work ? before : queue->last;
+        conclude(writer, work, &verdict);
+    } else if (stop_first(writer, queue)) {
+        finish(queue, &verdict);
+    } else {
+        work->tries = writer->options.tries_max; /* too late, but it is not repeated */
+    }
+}
+
+void mst_writer_withdraw(struct mst_writer *writer, mst_withdrawals binds)
+{
+    for (uint32_t i = 0; i < binds.n; i++)
+        withdraw(writer, &binds.v[i]);
     mst_writer_pump(writer);
 }
 

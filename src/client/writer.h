@@ -15,7 +15,7 @@
 #define MST_WRITER_H
 
 #include "client/client.h"
-#include "cycle/engine.h"
+#include "cycle/withdraw.h"
 
 struct mst_writer;
 
@@ -58,6 +58,9 @@ void mst_writer_free(struct mst_writer *writer);
  */
 void mst_writer_effect(struct mst_writer *writer, const struct mst_effect *effect,
                        struct mst_str scheduler_name);
+
+/* Answers those of the bindings that are not on the wire as failed, instead of sending them. */
+void mst_writer_withdraw(struct mst_writer *writer, mst_withdrawals binds);
 
 /*
  * The object with the status patches that are not answered yet, since an update of it may be older

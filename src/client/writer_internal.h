@@ -134,6 +134,8 @@ void mst_queues_done(struct mst_queues *queues);
 void mst_queues_line_up(struct mst_queues *queues, struct mst_queue *queue);
 /* The queue whose turn it is, UNDER_WAY now; NULL: none may go. */
 struct mst_queue *mst_queues_take(struct mst_queues *queues);
+/* Takes a READY queue out of its line. */
+void mst_queues_leave(struct mst_queues *queues, struct mst_queue *queue);
 /* The queue's request was answered. */
 void mst_queues_came_back(struct mst_queues *queues, struct mst_queue *queue);
 /* When the first patch may go if nothing else happens; -1: none waits. */

@@ -186,6 +186,13 @@ struct mst_queue *mst_queues_take(struct mst_queues *queues)
     return queue;
 }
 
+void mst_queues_leave(struct mst_queues *queues, struct mst_queue *queue)
+{
+    mst_assert(queue->state == MST_QUEUE_READY);
+    leave_line(queues, queue);
+    queue->state = MST_QUEUE_IDLE;
+}
+
 void mst_queues_came_back(struct mst_queues *queues, struct mst_queue *queue)
 {
     mst_assert(queue->state == MST_QUEUE_UNDER_WAY);

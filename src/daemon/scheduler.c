@@ -123,8 +123,8 @@ static bool step(struct mst_scheduler *s)
         if (recorder)
             mst_recorder_step(recorder, &s->effects, now_ns);
     } else {
-        any = mst_engine_has_left(s->engine);
         mst_engine_flush(s->engine, now_ns, &s->effects);
+        any = s->effects.list.n > 0; /* timers produce effects too */
         if (recorder)
             mst_recorder_flush(recorder, &s->effects, now_ns);
     }
@@ -247,6 +247,11 @@ static void on_gone(void *ctx, const struct mst_object *object)
     if (s->shadow && object->kind == MST_KIND_POD)
         mst_shadow_pod_gone(s->shadow, object->u.meta.uid);
     tell_engine(s, &event);
+    if (s->writer && object->kind == MST_KIND_NODE) {
+        MST_AUTO(mst_arena) arena = { 0 };
+        mst_writer_withdraw(s->writer,
+                            mst_engine_withdrawals(s->engine, object->u.meta.name, &arena));
+    }
 }
 
 static void on_synced(void *ctx)

@@ -73,6 +73,11 @@ void mst_client_cancel(struct mst_client *client, struct mst_request_handle *han
     client->open--;
 }
 
+bool mst_client_unsent(const struct mst_request_handle *handle)
+{
+    return handle->unsent;
+}
+
 void rig_answer(struct rig *r, uint32_t i, const struct mst_reply *reply)
 {
     mst_assert(i < r->client.sent.n);

@@ -16,7 +16,8 @@ struct mst_request_handle {
     struct mst_client *client;
     struct mst_buf text; /* "METHOD PATH", " TYPE" if one is given, " BODY" if there is one */
     struct mst_request_spec spec;
-    bool open; /* neither answered nor cancelled */
+    bool unsent; /* set by a test: it waits for the rate limit */
+    bool open;   /* neither answered nor cancelled */
 };
 
 struct mst_client {

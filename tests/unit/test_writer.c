@@ -387,7 +387,33 @@ static void test_writer_free_cancels(struct mst_test *t)
     mst_writer_free(NULL);
 }
 
-MST_TEST_MAIN(T(test_writer_bind_done), T(test_writer_parallel_fifo), T(test_writer_one_at_a_time),
+static void test_writer_withdraws_unsent_binds(struct mst_test *t)
+{
+    static const char *const names[] = { "paused", "on-wire", "limited", "in-line", "second" };
+    struct mst_withdrawal binds[5];
+    struct rig r;
+    rig_start(&r, (struct mst_writer_options){ .parallel = 2 });
+    for (uint32_t i = 0; i < MST_COUNT(names); i++) {
+        if (i == 4)
+            rig_want(&r, rig_evict(9, names[i], NULL));
+        rig_want(&r, rig_bind(i + 1, names[i], "n"));
+        binds[i] =
+            (struct mst_withdrawal){ i + 1, MST_STR("ns"), mst_str_of(names[i]), MST_STR("x") };
+    }
+    rig_lose(&r, 0, MST_NET_REFUSED);
+    r.client.sent.v[2]->unsent = true;
+    mst_writer_withdraw(r.writer, (mst_withdrawals){ binds, MST_COUNT(binds) });
+    t_answers(t, &r, "failed 1: x\nfailed 3: x\nfailed 4: x\nfailed 5: x\n");
+    t_int(t, mst_writer_pending(r.writer), 2);
+    rig_lose(&r, 1, MST_NET_REFUSED); /* not retried */
+    rig_reply(&r, 3, 200, NULL);
+    t_int(t, mst_writer_pending(r.writer), 0);
+    t_int(t, r.client.sent.n, 4);
+    rig_stop(&r, t);
+}
+
+MST_TEST_MAIN(T(test_writer_withdraws_unsent_binds), T(test_writer_bind_done),
+              T(test_writer_parallel_fifo), T(test_writer_one_at_a_time),
               T(test_writer_patches_merge), T(test_writer_patches_apart),
               T(test_writer_patches_dropped), T(test_writer_bindings_first),
               T(test_writer_status_waits_so_long), T(test_writer_success_yields),
