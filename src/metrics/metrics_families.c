@@ -179,6 +179,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         HISTOGRAM("placement_evaluation_duration_seconds", ALPHA,
                   "Duration of an attempt to place a pod group in one domain.",
                   0.001, 2, 15, "result", "profile"),
+    [MST_FAM_INCOMPLETE_GANGS] =
+        { .name = "muster_gangs_below_min_count", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of gangs that have been partly bound, with members pending, for at "
+                  "least 10 seconds." },
 };
 /* clang-format on */
 

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "cycle/incomplete.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
 
@@ -247,6 +248,9 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
     set(m, MST_FAM_CACHE_SIZE, MST_LABEL_VALUES(MST_STR("assumed_pods")),
         (double)census.assumed_pods);
     set(m, MST_FAM_GOROUTINES, MST_LABEL_VALUES(MST_STR("binding")), (double)census.binding);
+    if (m->index[MST_FAM_INCOMPLETE_GANGS] != UINT32_MAX)
+        set(m, MST_FAM_INCOMPLETE_GANGS, (struct mst_label_values){ 0 },
+            mst_incomplete_count(mst_engine_cluster(engine)));
 }
 
 static void look_at_rejected(struct mst_sched_metrics *m, struct mst_engine *engine)
