@@ -308,6 +308,16 @@ static void try_members(struct mst_engine *engine, struct mst_group_try *t)
         mst_placer_rollback(&placer, everywhere, savepoint);
 }
 
+static void count_search(struct mst_engine *engine, const struct mst_search_outcome *search)
+{
+    if (!engine->stats)
+        return;
+    struct mst_stat_searches *stats = &engine->stats->searches;
+    stats->count[search->result]++;
+    stats->steps[search->result] += (uint64_t)search->steps;
+    stats->budgets_spent += engine->steps <= 0 && engine->config->behaviour.bounded_attempts;
+}
+
 static void submit(struct mst_engine *engine, struct mst_group_try *t,
                    const struct mst_preemption *preemption)
 {
@@ -340,6 +350,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
         return false; /* nothing may have happened yet */
     for (uint32_t i = 0; i < popped->pod_count; i++)
         (void)mst_engine_skip_deleting(engine, popped->pods[i]);
+    count_search(engine, &t.search);
     submit(engine, &t, &preemption);
     return true;
 }

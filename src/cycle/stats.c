@@ -23,6 +23,7 @@ void mst_stats_reset(struct mst_stats *stats)
     mst_queue_stats_reset(&stats->queue);
     stats->pod_cycles = stats->group_cycles = stats->preemption_attempts = 0;
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
+    stats->searches = (struct mst_stat_searches){ 0 };
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }
 

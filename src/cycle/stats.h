@@ -14,6 +14,7 @@
 #include "cycle/engine.h"
 #include "eval/batch.h"
 #include "framework/marks.h"
+#include "placement/search_outcome.h"
 #include "queue/queue_stats.h"
 
 typedef enum {
@@ -69,6 +70,11 @@ struct mst_stat_begun {
     bool plugins; /* single plugins are measured in its attempt */
 };
 
+struct mst_stat_searches {
+    uint64_t count[MST_SEARCH_RESULTS], steps[MST_SEARCH_RESULTS];
+    uint32_t budgets_spent; /* attempts that used up their own budget */
+};
+
 struct mst_stats {
     struct mst_queue_stats queue;
     uint32_t pod_cycles, group_cycles; /* attempts that ended in this step */
@@ -77,6 +83,7 @@ struct mst_stats {
     MST_VEC(struct mst_stat_bound) bound;
     MST_VEC(struct mst_stat_point) points;
     uint32_t preemption_attempts;
+    struct mst_stat_searches searches;
     MST_VEC(mst_code) group_preemptions; /* how each search for a group ended */
     MST_VEC(struct mst_stat_victims) victims;
     MST_VEC(struct mst_stat_eviction) evictions;

@@ -183,6 +183,16 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         { .name = "muster_gangs_below_min_count", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of gangs that have been partly bound, with members pending, for at "
                   "least 10 seconds." },
+    [MST_FAM_SEARCHES] =
+        { .name = "muster_placement_searches_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Pod group attempts whose greedy placement failed, by result of the search: "
+                  "placed, infeasible or budget_exhausted.", .labels = { "result" } },
+    [MST_FAM_SEARCH_STEPS] =
+        { .name = "muster_placement_search_steps_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Steps taken by placement searches, by result.", .labels = { "result" } },
+    [MST_FAM_BUDGETS_SPENT] =
+        { .name = "muster_attempt_budget_exhausted_total", .stability = "ALPHA",
+          .type = MST_COUNTER, .help = "Pod group attempts that used up their attemptBudget." },
 };
 /* clang-format on */
 

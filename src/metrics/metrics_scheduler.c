@@ -166,6 +166,19 @@ static void take_points(struct mst_sched_metrics *m, const struct mst_stats *sta
     }
 }
 
+static void take_searches(struct mst_sched_metrics *m, const struct mst_stat_searches *searches)
+{
+    for (int i = MST_SEARCH_PLACED; i < MST_SEARCH_RESULTS; i++) {
+        if (!searches->count[i])
+            continue;
+        const struct mst_str result = mst_str_of(mst_search_result_name((mst_search_result)i));
+        add(m, MST_FAM_SEARCHES, MST_LABEL_VALUES(result), (double)searches->count[i]);
+        add(m, MST_FAM_SEARCH_STEPS, MST_LABEL_VALUES(result), (double)searches->steps[i]);
+    }
+    if (searches->budgets_spent)
+        add(m, MST_FAM_BUDGETS_SPENT, MST_LABEL_VALUES(MST_STR_NONE), searches->budgets_spent);
+}
+
 static void take_preemptions(struct mst_sched_metrics *m, const struct mst_stats *stats)
 {
     add(m, MST_FAM_PREEMPTION_ATTEMPTS, MST_LABEL_VALUES(MST_STR_NONE), stats->preemption_attempts);
@@ -217,6 +230,7 @@ void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine
     take_bound(m, stats);
     take_points(m, stats);
     take_preemptions(m, stats);
+    take_searches(m, &stats->searches);
     take_queue(m, &stats->queue);
     mst_stats_reset(stats);
 }

@@ -3,6 +3,7 @@
  * printed. tests/engine_helper.h answers binds and evictions at once, so engine time stands still
  * unless a test moves it.
  */
+#include "gang_loads.h"
 #include "metrics_helper.h"
 
 /* The default set without default spread constraints: pods can be signed. */
@@ -243,6 +244,33 @@ static void test_counting_changes_nothing(struct mst_test *t)
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_scheduled_pods), T(test_a_failed_bind_is_an_error), T(test_unschedulable_pods),
-              T(test_gated_pods_and_groups), T(test_preemption), T(test_batching), T(test_reset),
-              T(test_gates), T(test_counting_changes_nothing))
+static void test_search_results(struct mst_test *t)
+{
+    static const struct {
+        const char *config, *cpu, *line;
+    } cases[] = {
+        { NULL, "2", "muster_placement_searches_total{result=\"placed\"} 1\n" },
+        { NULL, "3", "muster_placement_searches_total{result=\"infeasible\"} 1\n" },
+        { GANG_ARGS("searchBudget: 1"), "2", "searches_total{result=\"budget_exhausted\"} 1\n" },
+        { GANG_ARGS("searchBudget: 1, attemptBudget: 2"), "2", "budget_exhausted_total 1\n" },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct world w;
+        t_case(t, cases[i].line);
+        metrics_world_init(&w, false, cases[i].config);
+        host_start(w.h);
+        host_node(w.h, "n1", "cpu: 4", NULL);
+        host_node(w.h, "n2", "cpu: 2", NULL);
+        host_gang(w.h, "g", 2, NULL);
+        host_add(w.h, (struct host_pod_spec){ .name = "a", .group = "g", .cpu = cases[i].cpu });
+        host_add(w.h, (struct host_pod_spec){ .name = "b", .group = "g", .cpu = "4" });
+        host_run(w.h);
+        print(&w);
+        t_ok(t, strstr(w.text.p, cases[i].line) != NULL);
+        stop(&w);
+    }
+}
+
+MST_TEST_MAIN(T(test_search_results), T(test_scheduled_pods), T(test_a_failed_bind_is_an_error),
+              T(test_unschedulable_pods), T(test_gated_pods_and_groups), T(test_preemption),
+              T(test_batching), T(test_reset), T(test_gates), T(test_counting_changes_nothing))
