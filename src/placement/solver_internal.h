@@ -72,9 +72,11 @@ static inline int64_t mst_free_amount(const struct mst_problem *p, uint32_t reso
 {
     const uint32_t column = p->resources.v[resource_i];
     const struct mst_nodes *nodes = &p->cluster->nodes;
-    const mst_nano amount =
-        (mst_nano)nodes->allocatable[column][row] - nodes->requested[column][row];
-    return amount < 0 ? 0 : amount > INT64_MAX ? INT64_MAX : (int64_t)amount;
+    int64_t amount;
+    if (__builtin_sub_overflow(nodes->allocatable[column][row], nodes->requested[column][row],
+                               &amount))
+        return INT64_MAX;
+    return MST_MAX(amount, (int64_t)0);
 }
 
 /* ---- solver_problem.c ---- */

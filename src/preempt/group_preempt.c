@@ -294,6 +294,33 @@ static bool began_there(const struct result *r, const struct trial *placed)
 }
 
 /*
+ * Selects again among the victims of `best` alone, with free nodes ranked first. A subset is better
+ * in every order, while a smaller set of other victims can lose by importance.
+ */
+static void try_subset(struct search *s, struct result *best)
+{
+    struct mst_cluster *c = s->x->fw->view.cluster;
+    const struct mst_units all = s->units;
+    const struct mst_choice choice = choice_of(s, best);
+    const uint32_t savepoint = mst_txn_begin(c);
+    for (uint32_t i = 0; i < all.n; i++)
+        if (!choice.evicted[i])
+            mst_seats_give_back(&s->seats, &all.v[i]);
+    s->units = (struct mst_units){ .v = best->victims, .n = best->victim_count };
+    struct trial placed;
+    place_ranked(s, &placed);
+    if (placed.code == MST_SUCCESS && placed.n >= best->seat_count) {
+        int64_t steps = 0; /* an unfinished search would move members off the free nodes again */
+        mst_seats_set(&s->seats, placed.v, placed.n);
+        *best = choose_better(s, &steps);
+        best->proven = false;
+    }
+    s->units = all;
+    mst_txn_rollback(c, savepoint);
+    mst_seats_follow(&s->seats, &all);
+}
+
+/*
  * A search that ended before its proof, or whose proof may not hold, depends on where it began.
  * From where the group's use condemns the least it may find something better, with a share of the
  * steps.
@@ -336,6 +363,8 @@ static void search_better(struct search *s, struct mst_preemption *out)
     const bool confined = s->g->attempt->child_count && any_confined(&best);
     if ((!best.proven || !s->seats.all_local || confined) && affords_another_pass(s))
         try_ranked(s, &best);
+    if (!best.proven && best.victim_count > 1 && affords_another_pass(s))
+        try_subset(s, &best);
     s->victims = best.victims;
     s->victim_count = best.victim_count;
     s->violations = best.violations;

@@ -277,7 +277,30 @@ static void test_spent_budget_evicts_nothing_unchecked(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_search_needs_no_unrelated_victim),
+/* The scores prefer n2 and n3, whose pods matter least; the ranking prefers n1 and n0. */
+static void test_preemption_without_steps_uses_free_nodes(struct mst_test *t)
+{
+    struct host *h = host_with(
+        false,
+        "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: "
+        "[{pluginConfig: [{name: DefaultPreemption, args: {searchBudget: 0}}]}]}",
+        NULL);
+    gang_on(h, "4455", "44", MEMBER URGENT);
+    add_pod(h, "oldest", "x", 4, "nodeName: n0");
+    host_get(h, MST_KIND_POD, "oldest")->u.pod.status.start_time =
+        (struct mst_time){ .unix_s = 1, .set = true };
+    host_update(h, MST_KIND_POD, "oldest");
+    for (int k = 0; k < 4; k++)
+        add_pod(h, mst_arena_printf(&h->arena, "low%d", k).p, "x", 2,
+                k % 2 ? "nodeName: n2" : "nodeName: n3");
+    host_step(h);
+    t_ok(t, condition_has(h, "preempting 2 victims"));
+    t_int(t, h->engine->cluster.nodes.nominated_count[1], 1);
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_preemption_without_steps_uses_free_nodes),
+              T(test_search_needs_no_unrelated_victim),
               T(test_explain_respects_the_topology_constraint),
               T(test_search_colocates_in_either_order), T(test_search_reports_why),
               T(test_search_is_skipped), T(test_search_rejects_bad_budgets),
