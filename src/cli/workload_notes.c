@@ -48,6 +48,11 @@ static bool note_workload(const struct mst_syms *syms, const struct mst_workload
         add_line(out, label, MST_STR("suspended, so it has no pods; unset suspend to simulate it"));
     else if (plan->finished)
         add_line(out, label, MST_STR("finished; remove its status to simulate it"));
+    if (status->adopted && !status->settled)
+        add_line(out, label,
+                 mst_arena_printf(
+                     &arena, "adopted %u existing pod%s; the template applies to new pods only",
+                     status->adopted, status->adopted == 1 ? "" : "s"));
     if (plan->assumes_gang && !status->settled && !plan->suspended && !plan->finished)
         add_line(out, label,
                  MST_STR("gang scheduling assumed; on a cluster its pods need a PodGroup"));

@@ -149,6 +149,7 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
     if (slot == UINT32_MAX || mst_slot_at(state, slot)->state != MST_SLOT_FREE)
         return place;
     place.slot = slot;
+    r->workloads[state->workload].status.adopted++;
     if (!state->serial)
         state->group = pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
     state->started = true;

@@ -65,6 +65,7 @@ struct mst_workload_status {
     bool settled;
     struct mst_str failure;  /* why it stopped; absent: it did not */
     uint32_t withheld;       /* pods that wait for earlier pods or for a backoff to be created */
+    uint32_t adopted;        /* pods that it did not create */
     uint32_t failed_indexes; /* over backoffLimitPerIndex */
 };
 /* The state of a workload as of its last sync. */

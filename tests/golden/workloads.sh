@@ -36,6 +36,7 @@ round_trip() {
     "$MUSTER" simulate -f in.yaml --nodes 32:cpu=2,memory=8Gi -o yaml >dump.yaml 2>out
     expect 0 "pods: $1 bound, 0 pending" simulate -f in.yaml -f dump.yaml
     has '^attempts: 0$'
+    has "adopted $1 existing"
     absent deleted
 }
 container='{name: c, image: i, resources: {requests: {cpu: 1}}}'
@@ -285,6 +286,9 @@ refused 'spec.template.spec.restartPolicy: Required' object batch/v1 Job 'name: 
 refused 'spec.template.spec.hostNetwork: expected boolean' job '' '' 'hostNetwork: 1,'
 has '^in.yaml:5:[0-9]+: error: Job default/w'
 refused 'does not match template' object apps/v1 Deployment 'name: w' "spec: {selector: {matchLabels: {a: b}}, template: $pod}"
+for kind in Deployment ReplicaSet StatefulSet; do
+    refused 'metadata.name: Required' object apps/v1 "$kind" '' "spec: {template: $pod}"
+done
 refused 'must name an earlier' job_set 'dependsOn: [{name: b}],'
 { job '' && job ''; } >in.yaml
 sim 2 'Duplicate value' 1
