@@ -32,6 +32,16 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses, csinodes, csidrivers, csistoragecapacities, volumeattachments]
   verbs: [get, list, watch]
+# Devices. Claims are created and deleted only for extended resources that a DeviceClass provides.
+- apiGroups: [resource.k8s.io]
+  resources: [deviceclasses, resourceslices, devicetaintrules]
+  verbs: [get, list, watch]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims]
+  verbs: [get, list, watch, patch, create, delete]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims/status, resourceclaims/binding]
+  verbs: [patch]
 # What selects pods, for spreading; budgets, for preemption.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]

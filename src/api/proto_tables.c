@@ -77,9 +77,12 @@ MESSAGE(m_pod_condition, "PodCondition", ONE(1, STRING, "type"), ONE(2, STRING, 
     OMIT(6, STRING, "message"), OMIT(7, INT64, "observedGeneration"))
 MESSAGE(m_container_status, "ContainerStatus", ONE(1, STRING, "name"),
     MAP(10, AMOUNT, "allocatedResources"), SUB(11, m_resource_requirements, "resources"))
+MESSAGE(m_pod_resource_claim_status, "PodResourceClaimStatus", ONE(1, STRING, "name"),
+    ONE(2, STRING, "resourceClaimName"))
 MESSAGE(m_pod_status, "PodStatus", OMIT(1, STRING, "phase"), SUBS(2, m_pod_condition, "conditions"),
     OMIT(7, TIME, "startTime"), SUBS(8, m_container_status, "containerStatuses"),
     SUBS(10, m_container_status, "initContainerStatuses"), OMIT(11, STRING, "nominatedNodeName"),
+    SUBS(15, m_pod_resource_claim_status, "resourceClaimStatuses"),
     MAP(19, AMOUNT, "allocatedResources"), SUB(20, m_resource_requirements, "resources"))
 MESSAGE(m_pod, "Pod", SUB(1, mst_message_object_meta, "metadata"), SUB(2, m_pod_spec, "spec"),
     SUB(3, m_pod_status, "status"))

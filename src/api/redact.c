@@ -7,6 +7,7 @@
  */
 #include "api/redact.h"
 
+#include "api/devices_internal.h"
 #include "api/kinds.h"
 #include "api/schema_fields.h"
 
@@ -45,6 +46,7 @@ static const struct {
     { mst_decode_ephemeral, &ephemeral },
     { mst_decode_restart_rules, &restart_rule },
     { mst_decode_disruption, &mst_schema_disruption },
+    { mst_decode_json, &mst_schema_empty },
 };
 
 /* Rows that the Workload schemas skip because mst_decode_templates reads them. */
@@ -129,7 +131,10 @@ static bool reduce_member(const struct task *task, struct mst_doc *member, tasks
         return member->first != NULL;
     }
     const struct mst_schema *schema = contents_of(field);
-    if (schema)
+    if (field->hook == mst_decode_map)
+        for (struct mst_doc *entry = member->first; entry; entry = entry->next)
+            mst_vec_push(todo, (struct task){ entry, schema });
+    else if (schema)
         mst_vec_push(todo, (struct task){ member, schema });
     return true;
 }

@@ -106,6 +106,7 @@ extern const struct mst_schema mst_schema_pod_group, mst_schema_composite, mst_s
 extern const struct mst_schema mst_schema_node, mst_schema_namespace, mst_schema_priority_class,
     mst_schema_pdb, mst_schema_service, mst_schema_replication_controller, mst_schema_replica_set,
     mst_schema_stateful_set;
+extern const struct mst_schema mst_schema_claim_status;
 /* schema_storage.c */
 extern const struct mst_schema mst_schema_pv, mst_schema_pvc, mst_schema_storage_class,
     mst_schema_csi_node, mst_schema_csi_driver, mst_schema_csi_storage_capacity,

@@ -43,11 +43,11 @@ static const struct mst_field constraints_fields[] = {
 SCHEMA(constraints, mst_group_spec, NULL);
 
 static const struct mst_field group_claim_fields[] = {
-    FIELD(STR, mst_group_claim, name, "name"),
-    FIELD(STR_PTR, mst_group_claim, resource_claim_name, "resourceClaimName"),
-    FIELD(STR_PTR, mst_group_claim, resource_claim_template_name, "resourceClaimTemplateName"),
+    FIELD(STR, mst_pod_claim, name, "name"),
+    FIELD(STR_PTR, mst_pod_claim, resource_claim_name, "resourceClaimName"),
+    FIELD(STR_PTR, mst_pod_claim, resource_claim_template_name, "resourceClaimTemplateName"),
 };
-SCHEMA(group_claim, mst_group_claim, NULL);
+SCHEMA(group_claim, mst_pod_claim, NULL);
 
 static const struct mst_field workload_ref_fields[] = {
     FIELD(STR, mst_group_spec, workload_name, "workloadName"),
@@ -101,10 +101,10 @@ static const struct mst_field claim_status_fields[] = {
     FIELD(STR, mst_group_claim_status, name, "name"),
     FIELD(STR_PTR, mst_group_claim_status, resource_claim_name, "resourceClaimName"),
 };
-SCHEMA(claim_status, mst_group_claim_status, NULL);
+SHARED(claim_status, mst_group_claim_status, NULL);
 static const struct mst_field pod_group_status_fields[] = {
     LIST(mst_pod_group, conditions, mst_schema_condition, "conditions"),
-    LIST(mst_pod_group, claim_statuses, claim_status, "resourceClaimStatuses"),
+    LIST(mst_pod_group, claim_statuses, mst_schema_claim_status, "resourceClaimStatuses"),
 };
 SCHEMA(pod_group_status, mst_pod_group, NULL);
 static const struct mst_field composite_status_fields[] = {

@@ -338,7 +338,7 @@ static const struct mst_field pod_status_fields[] = {
     SKIP("qosClass"),
     SKIP("ephemeralContainerStatuses"),
     SKIP("resize"),
-    SKIP("resourceClaimStatuses"),
+    LIST(mst_pod_status, claim_statuses, mst_schema_claim_status, "resourceClaimStatuses"),
     SKIP("extendedResourceClaimStatus"),
     FIELD_SET(RESOURCES, mst_pod_status, allocated, allocated_set, "allocatedResources"),
     { NAME("resources"), .kind = MST_FIELD_OBJECT, .sub = &resources,

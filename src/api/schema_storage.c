@@ -6,10 +6,12 @@
  */
 #include "api/schema_fields.h"
 
+#include "api/devices_internal.h"
+
 /* ---- amounts outside of a resource list ---- */
 
-static void decode_amount(struct mst_decoder *d, const struct mst_field *field,
-                          const struct mst_path *path, const struct mst_value *value, void *base)
+void mst_decode_quantity(struct mst_decoder *d, const struct mst_field *field,
+                         const struct mst_path *path, const struct mst_value *value, void *base)
 {
     struct mst_opt_quantity *out = (struct mst_opt_quantity *)((char *)base + field->offset);
     if (value->type != MST_STRING && value->type != MST_NUMBER) {
@@ -232,8 +234,8 @@ static const struct mst_field csi_storage_capacity_fields[] = {
     ROOT(mst_csi_storage_capacity),
     SUB(mst_csi_storage_capacity, node_topology, mst_schema_label_selector, "nodeTopology"),
     FIELD(SYM, mst_csi_storage_capacity, class_name, "storageClassName"),
-    HOOK(mst_csi_storage_capacity, capacity, decode_amount, "capacity"),
-    HOOK(mst_csi_storage_capacity, maximum, decode_amount, "maximumVolumeSize"),
+    HOOK(mst_csi_storage_capacity, capacity, mst_decode_quantity, "capacity"),
+    HOOK(mst_csi_storage_capacity, maximum, mst_decode_quantity, "maximumVolumeSize"),
 };
 SHARED(csi_storage_capacity, mst_csi_storage_capacity, NULL);
 

@@ -212,9 +212,15 @@ struct mst_volume {
     bool synthetic;          /* a ConfigMap or a Secret */
 };
 
+/* An entry of resourceClaims, and of resourceClaimStatuses, in a pod or a PodGroup. */
 struct mst_pod_claim {
     struct mst_str name, resource_claim_name, resource_claim_template_name;
 };
+struct mst_group_claim_status {
+    struct mst_str name, resource_claim_name;
+};
+typedef MST_LIST(struct mst_pod_claim) mst_claim_entries;
+typedef MST_LIST(struct mst_group_claim_status) mst_claim_statuses;
 
 struct mst_container_status {
     struct mst_str name;
@@ -246,7 +252,7 @@ struct mst_pod_spec {
     mst_resources overhead;
     MST_LIST(struct mst_spread_constraint) spread;
     mst_strs scheduling_gates;
-    MST_LIST(struct mst_pod_claim) claims;
+    mst_claim_entries claims;
     struct mst_requirements_resources resources; /* pod level */
     bool ephemeral_bind_mount_options; /* some ephemeral container's volumeMount has them */
     bool group_set;                    /* spec.schedulingGroup is present */
@@ -260,6 +266,7 @@ struct mst_pod_status {
     mst_sym nominated_node_name; /* MST_SYM_NONE: none */
     MST_LIST(struct mst_container_status) container_statuses;
     MST_LIST(struct mst_container_status) init_container_statuses;
+    mst_claim_statuses claim_statuses;
     bool allocated_set, resources_set; /* pod level */
     mst_resources allocated;
     struct mst_requirements_resources resources;
@@ -300,10 +307,6 @@ typedef enum {
     MST_DISRUPT_BOTH,
 } mst_disruption;
 
-struct mst_group_claim {
-    struct mst_str name, resource_claim_name, resource_claim_template_name;
-};
-
 /* What PodGroup, CompositePodGroup and the templates of a Workload have in common. */
 struct mst_group_spec {
     struct mst_str template_name; /* templates: `name` */
@@ -315,15 +318,11 @@ struct mst_group_spec {
     int64_t min_count; /* minCount, or minGroupCount of a composite */
     bool constraints_set;
     mst_sym_list topology_keys;
-    MST_LIST(struct mst_group_claim) claims;
+    mst_claim_entries claims;
     mst_disruption disruption;
     struct mst_str priority_class_name;
     struct mst_opt_int priority;
     mst_sym preemption_policy; /* MST_SYM_NONE: nil */
-};
-
-struct mst_group_claim_status {
-    struct mst_str name, resource_claim_name;
 };
 
 /* PodGroup and CompositePodGroup. */
@@ -332,7 +331,7 @@ struct mst_pod_group {
     bool composite;
     struct mst_group_spec spec;
     mst_conditions conditions;
-    MST_LIST(struct mst_group_claim_status) claim_statuses;
+    mst_claim_statuses claim_statuses;
 };
 
 /*
@@ -476,6 +475,63 @@ struct mst_volume_attachment {
     struct mst_str pv_name; /* absent: nil */
 };
 
+/* ---- devices; the nested types are in devices.h ---- */
+
+struct mst_device_id {
+    mst_sym driver, pool, name;
+};
+
+/* The nodes that can use a slice or a device; at most one field is set. */
+struct mst_node_access {
+    mst_sym node_name;
+    bool all_nodes;
+    struct mst_node_selector selector;
+};
+
+struct mst_resource_slice {
+    struct mst_meta meta;
+    mst_sym driver, pool;
+    int64_t generation, slice_count; /* of the pool */
+    struct mst_node_access access;
+    bool per_device; /* perDeviceNodeSelection */
+    MST_LIST(struct mst_device) devices;
+    MST_LIST(struct mst_counter_set) counter_sets;
+};
+
+struct mst_device_class {
+    struct mst_meta meta;
+    mst_strs selectors; /* CEL expressions */
+    MST_LIST(struct mst_device_config) configs;
+    mst_sym extended_resource;
+};
+
+struct mst_device_taint_rule {
+    struct mst_meta meta;
+    bool selects;            /* deviceSelector is present */
+    struct mst_device_id id; /* MST_SYM_NONE matches anything */
+    struct mst_taint taint;
+};
+
+struct mst_claim_spec {
+    MST_LIST(struct mst_device_request) requests;
+    MST_LIST(struct mst_device_constraint) constraints;
+    MST_LIST(struct mst_device_config) configs;
+};
+
+struct mst_claim_status {
+    struct mst_allocation *allocation; /* NULL: not allocated */
+    MST_LIST(struct mst_claim_consumer) consumers;
+    MST_LIST(struct mst_device_status) devices;
+};
+
+/* ResourceClaim, and ResourceClaimTemplate with `meta` and `spec` alone. */
+struct mst_resource_claim {
+    struct mst_meta meta;
+    struct mst_claim_spec spec;
+    struct mst_str spec_json; /* equal for claims made from one template */
+    struct mst_claim_status status;
+};
+
 typedef enum {
     MST_KIND_UNKNOWN,
 #define MST_KIND(id, descriptor) MST_KIND_##id,
@@ -506,6 +562,10 @@ struct mst_object {
         struct mst_csi_storage_capacity csi_storage_capacity;
         struct mst_volume_attachment volume_attachment;
         struct mst_workload_selector selector;
+        struct mst_resource_slice slice;
+        struct mst_device_class device_class;
+        struct mst_device_taint_rule taint_rule;
+        struct mst_resource_claim claim;
     } u;
 };
 

@@ -76,7 +76,7 @@ static void validate_constraints(struct mst_validator *v, const struct mst_path 
                       mst_v_sym(v, spec->topology_keys.v[i]));
 }
 
-static struct mst_str claim_json(struct mst_validator *v, const struct mst_group_claim *claim)
+static struct mst_str claim_json(struct mst_validator *v, const struct mst_pod_claim *claim)
 {
     MST_AUTO(mst_buf) buf = { 0 };
     struct mst_json_writer w = { .out = &buf };
@@ -96,7 +96,7 @@ static struct mst_str claim_json(struct mst_validator *v, const struct mst_group
 }
 
 static void validate_claim(struct mst_validator *v, const struct mst_path *path,
-                           const struct mst_group_claim *claim)
+                           const struct mst_pod_claim *claim)
 {
     bool name = claim->resource_claim_name.p, template = claim->resource_claim_template_name.p;
     if (!name && !template)

@@ -195,7 +195,7 @@ static void put_claims(struct printer *p, const struct mst_group_spec *spec)
     put_key(p, "resourceClaims");
     mst_jw_array_begin(&p->w);
     for (uint32_t i = 0; i < spec->claims.n; i++) {
-        const struct mst_group_claim *claim = &spec->claims.v[i];
+        const struct mst_pod_claim *claim = &spec->claims.v[i];
         mst_jw_object_begin(&p->w);
         put_key(p, "name");
         mst_jw_str(&p->w, claim->name.p ? claim->name : MST_STR(""));

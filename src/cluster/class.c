@@ -5,6 +5,7 @@
  * next pod of the same job finds it, and what is cached about it, again. Invariants: two pods get
  * the same id exactly if their keys are byte-equal.
  */
+#include "api/devices.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
 #include "cluster/volumes.h"
@@ -57,6 +58,11 @@ static void class_key(const struct mst_class *c, struct mst_buf *key)
         mst_put_u32(key, c->images.v[i]);
     put_amounts(key, c->score_amounts.v, c->score_amounts.n);
     put_amounts(key, c->balance_amounts.v, c->balance_amounts.n);
+    if (c->needs & MST_NEEDS_CLAIMS || c->scalar_key) {
+        mst_put_i64(key, (int64_t)c->demand_serial);
+        mst_put_u32(key, c->extended.n);
+        mst_buf_add(key, c->extended.v, c->extended.n * sizeof(*c->extended.v));
+    }
     mst_put_u32(key, c->volumes);
     mst_put_u32(key, c->features);
     mst_class_peer_key(c, key);
@@ -75,6 +81,7 @@ static void own(struct mst_class *c)
                                           c->balance_amounts.n * sizeof(struct mst_amount));
     c->tolerations.v =
         mst_copy_bytes(arena, c->tolerations.v, c->tolerations.n * sizeof(struct mst_toleration));
+    c->extended.v = mst_copy_bytes(arena, c->extended.v, c->extended.n * sizeof(*c->extended.v));
     c->node_selector = mst_copy_labels(arena, c->node_selector);
     c->node_affinity = mst_copy_node_affinity(arena, &c->node_affinity);
     c->spread.v = mst_copy_spread(arena, c->spread.v, c->spread.n);
@@ -176,6 +183,58 @@ static bool has_scalar(struct mst_cluster *cluster, const struct mst_pod *pod)
     return false;
 }
 
+static bool is_extended(const struct mst_cluster *cluster, mst_sym name)
+{
+    const uint32_t column = mst_nodes_resource_find(&cluster->nodes, name);
+    return column >= MST_RES_FIXED && column != MST_RES_NONE &&
+           (cluster->nodes.resource_extended[column] ||
+            mst_str_has_prefix(mst_sym_str(cluster->syms, name), MST_CLASS_RESOURCE_PREFIX));
+}
+
+static uint32_t rank_by_name(const struct mst_cluster *cluster, mst_resources list, uint32_t i)
+{
+    const struct mst_str name = mst_sym_str(cluster->syms, list.v[i].name);
+    uint32_t rank = 0;
+    for (uint32_t k = 0; k < list.n; k++)
+        rank += k != i && mst_str_cmp(mst_sym_str(cluster->syms, list.v[k].name), name) < 0;
+    return rank;
+}
+
+static const struct mst_container *container_at(const struct mst_pod_spec *spec, uint32_t i)
+{
+    const uint32_t inits = spec->init_containers.n;
+    return i < inits ? &spec->init_containers.v[i] : &spec->containers.v[i - inits];
+}
+
+static void take_extended(struct mst_cluster *cluster, const struct mst_pod_spec *spec,
+                          struct mst_class *c)
+{
+    const uint32_t containers = spec->init_containers.n + spec->containers.n;
+    size_t room = 0;
+    for (uint32_t i = 0; i < containers; i++)
+        room += container_at(spec, i)->resources.requests.n;
+    c->extended.v = mst_arena_alloc(&cluster->scratch, room * sizeof(*c->extended.v));
+    for (uint32_t i = 0; i < containers; i++) {
+        const struct mst_container *container = container_at(spec, i);
+        const mst_resources requests = container->resources.requests;
+        for (uint32_t k = 0; k < requests.n; k++) {
+            if (requests.v[k].quantity.nano <= 0 || !is_extended(cluster, requests.v[k].name))
+                continue;
+            const int64_t count = mst_quantity_value(&requests.v[k].quantity);
+            c->extended.v[c->extended.n++] = (struct mst_extended_request){
+                .container = mst_sym_of(cluster->syms, container->name),
+                .resource = requests.v[k].name,
+                .container_i = i,
+                .resource_i = rank_by_name(cluster, requests, k),
+                .count = (int32_t)MST_MIN(count, (int64_t)INT32_MAX),
+                .init_only =
+                    i < spec->init_containers.n &&
+                    !mst_str_is(mst_sym_str(cluster->syms, container->restart_policy), "Always"),
+            };
+        }
+    }
+}
+
 /* What depends on the pods and selectors around: the labels that matter, the default selector. */
 static void take_ties(struct mst_cluster *cluster, const struct mst_pod_ties *ties,
                       struct mst_class *c)
@@ -201,6 +260,8 @@ static void describe(struct mst_cluster *cluster, const struct mst_pod *pod, uin
     c->balance_amounts.n = mst_amounts_of(cluster, pod, MST_REQUEST_STATUS | MST_REQUEST_POD_LEVEL,
                                           &c->balance_amounts.v);
     c->scalar_key = has_scalar(cluster, pod);
+    if (c->scalar_key)
+        take_extended(cluster, spec, c);
     c->profile = profile;
     c->needs = needs_of(cluster, spec);
     c->node_name = spec->node_name;
@@ -271,11 +332,11 @@ uint32_t mst_class_of(struct mst_cluster *cluster, const struct mst_pod *pod, ui
     return intern(cluster, &draft);
 }
 
-void mst_class_renew(struct mst_cluster *cluster, uint32_t pod)
+/* `draft` is a copy of the pod's class. */
+static void replace_class(struct mst_cluster *cluster, uint32_t pod, struct mst_class draft)
 {
     mst_arena_reset(&cluster->scratch);
     uint32_t old = cluster->pods.v[pod].class_id;
-    struct mst_class draft = *cluster->classes.v[old];
     draft.arena = (struct mst_arena){ 0 };
     cluster->usages.v[draft.usage]->refs++;
     mst_affinity_ref(cluster, draft.affinity);
@@ -284,6 +345,24 @@ void mst_class_renew(struct mst_cluster *cluster, uint32_t pod)
     take_ties(cluster, &ties, &draft);
     cluster->pods.v[pod].class_id = intern(cluster, &draft);
     mst_class_unref(cluster, old); /* last: the draft borrows from it */
+}
+
+void mst_class_renew(struct mst_cluster *cluster, uint32_t pod)
+{
+    replace_class(cluster, pod, *cluster->classes.v[cluster->pods.v[pod].class_id]);
+}
+
+void mst_class_set_demand(struct mst_cluster *cluster, uint32_t pod,
+                          const struct mst_demand *demand, uint64_t serial)
+{
+    const uint32_t id = cluster->pods.v[pod].class_id;
+    if (id == UINT32_MAX || cluster->classes.v[id]->demand_serial == serial)
+        return;
+    struct mst_class draft = *cluster->classes.v[id];
+    draft.needs |= demand && !draft.scalar_key ? MST_NEEDS_CLAIMS : 0;
+    draft.demand = demand;
+    draft.demand_serial = serial;
+    replace_class(cluster, pod, draft);
 }
 
 static void drop(struct mst_cluster *cluster, struct mst_class *c)

@@ -41,6 +41,15 @@ enum {
     MST_NEEDS_FEATURES = 1 << 4,     /* declared node features: NodeDeclaredFeatures */
 };
 
+/* A container's request for an extended resource, which a DeviceClass may provide. */
+struct mst_extended_request {
+    mst_sym container, resource;
+    uint32_t container_i; /* init containers first */
+    uint32_t resource_i;  /* among the container's requests, by name */
+    int32_t count;
+    uint32_t init_only; /* the container ends before the next starts; no padding follows */
+};
+
 struct mst_class {
     uint32_t id;
     uint32_t needs; /* MST_NEEDS_* */
@@ -74,6 +83,9 @@ struct mst_class {
     uint32_t volumes;     /* id, volumes.h; 0: none */
     uint32_t features;    /* MST_FEATURE_* that the node must declare */
     uint32_t image_slots; /* init containers + containers + image volumes */
+    MST_LIST(struct mst_extended_request) extended;
+    const struct mst_demand *demand; /* its claims (dra/), or NULL; valid while it has a pod */
+    uint64_t demand_serial;
 };
 
 /* Appends all that inter-pod affinity and spreading read of a class. */

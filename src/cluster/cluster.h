@@ -137,6 +137,14 @@ struct mst_undo {
     uint64_t own_lost_ports, lost_ports;
 };
 
+typedef enum {
+    MST_POD_PLACED,
+    MST_POD_UNPLACED,
+    MST_POD_PLACE_UNDONE,
+    MST_POD_UNPLACE_UNDONE,
+    MST_POD_FORGOTTEN, /* it is no longer assumed */
+} mst_pod_move;
+
 struct mst_cluster {
     struct mst_syms *syms;
     struct mst_nodes nodes;
@@ -206,6 +214,11 @@ struct mst_cluster {
     bool
         pods_matter; /* some pod or object speaks about pods: classes tell labels apart (class.c) */
     struct mst_arena scratch; /* reset by each call that uses it */
+
+    struct mst_devices *devices; /* dra/devices.h; NULL without an engine */
+    /* Keeps devices in step with transactions. NULL until a claim or a DeviceClass is seen. */
+    void (*pod_moved)(struct mst_cluster *cluster, uint32_t pod, mst_pod_move move);
+    uint32_t evaluated_pod; /* whose claims the messages about its class name */
 
     MST_VEC(struct mst_undo) undo;
     MST_VEC(uint32_t) txn_marks; /* of the open transactions, outermost first */
@@ -296,6 +309,9 @@ static inline const struct mst_usage *mst_cluster_usage(const struct mst_cluster
 /* The class of a pod, made when new, with one reference added. */
 uint32_t mst_class_of(struct mst_cluster *cluster, const struct mst_pod *pod, uint32_t profile);
 void mst_class_unref(struct mst_cluster *cluster, uint32_t id);
+/* Moves a pending pod to the class with these claims. Updating the pod resets them. */
+void mst_class_set_demand(struct mst_cluster *cluster, uint32_t pod,
+                          const struct mst_demand *demand, uint64_t serial);
 uint32_t mst_usage_of(struct mst_cluster *cluster, const struct mst_pod *pod,
                       uint32_t request_mode);
 void mst_usage_unref(struct mst_cluster *cluster, uint32_t id);

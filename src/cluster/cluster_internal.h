@@ -5,6 +5,7 @@
 #define MST_CLUSTER_INTERNAL_H
 
 #include "cluster/affinity.h"
+#include "cluster/text.h"
 
 /* class.c, usage.c */
 void mst_classes_done(struct mst_cluster *cluster);
@@ -101,11 +102,7 @@ void mst_list_restore(struct mst_cluster *cluster, mst_pod_list list, uint32_t *
 uint32_t *mst_unknown_head(struct mst_cluster *cluster, mst_sym node);
 uint32_t *mst_nominated_head(struct mst_cluster *cluster, mst_sym node);
 
-/* text.c: heap copies of spans that a row owns. */
-struct mst_str mst_text_copy(struct mst_str s);
-void mst_text_free(struct mst_str *s);
-/* Replaces *to by a copy of s when it differs. */
-void mst_text_set(struct mst_str *to, struct mst_str s);
+/* text.c */
 void mst_cond_set(struct mst_cond *to, const mst_conditions *conditions, const char *type);
 void mst_cond_copy(struct mst_cond *to, const struct mst_cond *from);
 void mst_cond_free(struct mst_cond *cond);

@@ -22,6 +22,12 @@ void mst_cluster_nominee_changed(struct mst_cluster *cluster, uint32_t pod)
         mst_nodes_restamp(&cluster->nodes, row);
 }
 
+static void report_move(struct mst_cluster *cluster, uint32_t pod, mst_pod_move move)
+{
+    if (cluster->pod_moved)
+        cluster->pod_moved(cluster, pod, move);
+}
+
 /* sign +1 or -1. */
 static void account(struct mst_cluster *cluster, uint32_t pod, uint32_t node, int sign)
 {
@@ -138,6 +144,7 @@ void mst_cluster_place(struct mst_cluster *cluster, uint32_t pod, uint32_t node)
     uint64_t lost_ports = ports_came(cluster, pod, node);
     mst_list_push(cluster, MST_PODS_ON_NODE, &cluster->nodes.first_pod[node], pod);
     account(cluster, pod, node, +1);
+    report_move(cluster, pod, MST_POD_PLACED);
     if (cluster->txn_depth)
         mst_vec_push(&cluster->undo, (struct mst_undo){ .kind = MST_UNDO_PLACE,
                                                         .pod = pod,
@@ -154,6 +161,7 @@ void mst_cluster_unplace(struct mst_cluster *cluster, uint32_t pod)
     struct mst_undo undo = { .kind = MST_UNDO_UNPLACE, .pod = pod, .node = node };
     mst_list_remove(cluster, MST_PODS_ON_NODE, &cluster->nodes.first_pod[node], pod, &undo.gap);
     account(cluster, pod, node, -1);
+    report_move(cluster, pod, MST_POD_UNPLACED);
     ports_went(cluster, pod, node, UINT64_MAX);
     p->node = MST_ROW_NONE;
     if (!cluster->txn_depth)
@@ -226,6 +234,7 @@ static void undo_one(struct mst_cluster *cluster, const struct mst_undo *u)
         mst_list_remove(cluster, MST_PODS_ON_NODE, &cluster->nodes.first_pod[u->node], u->pod,
                         NULL);
         account(cluster, u->pod, u->node, -1);
+        report_move(cluster, u->pod, MST_POD_PLACE_UNDONE);
         ports_went(cluster, u->pod, u->node, u->lost_ports);
         p->lost_ports = u->own_lost_ports;
         p->node = MST_ROW_NONE;
@@ -237,6 +246,7 @@ static void undo_one(struct mst_cluster *cluster, const struct mst_undo *u)
         mst_list_restore(cluster, MST_PODS_ON_NODE, &cluster->nodes.first_pod[u->node], u->pod,
                          &u->gap);
         account(cluster, u->pod, u->node, +1);
+        report_move(cluster, u->pod, MST_POD_UNPLACE_UNDONE);
         p->node = u->node;
         break;
     case MST_UNDO_NOMINATE: undo_nominate(cluster, u); break;
@@ -306,4 +316,5 @@ void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod)
     p->assumed = false;
     p->node_name = MST_SYM_NONE;
     mst_group_count(cluster, p, +1);
+    report_move(cluster, pod, MST_POD_FORGOTTEN);
 }

@@ -87,6 +87,8 @@ bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind)
         return gates->on[MST_GATE_GenericWorkload];
     if (kind == MST_KIND_COMPOSITE_POD_GROUP)
         return gates->on[MST_GATE_GenericWorkload] && gates->on[MST_GATE_CompositePodGroup];
+    if (kind == MST_KIND_DEVICE_TAINT_RULE)
+        return gates->on[MST_GATE_DRADeviceTaintRules];
     const mst_kind_fetch fetch = mst_kind_info(kind)->fetch;
     return fetch == MST_FETCH_WATCH || fetch == MST_FETCH_DISCOVERED;
 }

@@ -24,7 +24,8 @@ _Static_assert(MST_COUNT(infos) == MST_GATE_COUNT, "a row for every gate");
 
 static gate_stage stage_of(mst_gate gate)
 {
-    if (infos[gate].locked)
+    if (infos[gate].locked || gate == MST_GATE_DRADeviceTaints ||
+        gate == MST_GATE_DRADeviceTaintRules)
         return STAGE_GA;
     /* These are beta and off; the others follow the rule that beta is on and alpha off. */
     const bool beta_off = gate == MST_GATE_GenericWorkload ||
@@ -67,6 +68,12 @@ static const struct {
     { MST_GATE_InPlacePodLevelResourcesVerticalScaling, 35, false },
     { MST_GATE_DRAExtendedResource, 35, false },
     { MST_GATE_DRAExtendedResource, 36, true },
+    { MST_GATE_DRAConsumableCapacity, 35, false },
+    { MST_GATE_DRADeviceBindingConditions, 35, false },
+    { MST_GATE_DRADeviceTaintRules, 36, false },
+    { MST_GATE_DRADeviceTaints, 35, false },
+    { MST_GATE_DRAFractionalCapacityRange, 36, false },
+    { MST_GATE_DRAPartitionableDevices, 35, false },
     { MST_GATE_WatchListClient, 34, false },
 };
 
@@ -103,6 +110,13 @@ static const struct {
     { MST_GATE_InPlacePodLevelResourcesVerticalScaling, 35, STAGE_ALPHA },
     { MST_GATE_DRAExtendedResource, 35, STAGE_ALPHA },
     { MST_GATE_DRAExtendedResource, 36, STAGE_BETA },
+    { MST_GATE_DRAConsumableCapacity, 35, STAGE_ALPHA },
+    { MST_GATE_DRADeviceBindingConditions, 35, STAGE_ALPHA },
+    { MST_GATE_DRADeviceTaintRules, 35, STAGE_ALPHA },
+    { MST_GATE_DRADeviceTaintRules, 36, STAGE_BETA },
+    { MST_GATE_DRADeviceTaints, 35, STAGE_ALPHA },
+    { MST_GATE_DRADeviceTaints, 36, STAGE_BETA },
+    { MST_GATE_DRAPartitionableDevices, 35, STAGE_ALPHA },
 };
 
 const char *mst_gate_stage(const struct mst_gates *gates, mst_gate gate)

@@ -36,6 +36,13 @@
     X(TaintTolerationComparisonOperators, false, false, false)                                     \
     X(DRAExtendedResource, true, true, true)                                                       \
     X(DRANodeAllocatableResources, false, false, false)                                            \
+    X(DRAConsumableCapacity, true, true, false)                                                    \
+    X(DRADeviceBindingConditions, true, true, false)                                               \
+    X(DRADeviceTaintRules, true, true, false)                                                      \
+    X(DRADeviceTaints, true, true, false)                                                          \
+    X(DRAFractionalCapacityRange, true, true, false)                                               \
+    X(DRAListTypeAttributes, false, true, false)                                                   \
+    X(DRAPartitionableDevices, true, true, false)                                                  \
     X(WatchListClient, true, false, false)
 
 typedef enum {

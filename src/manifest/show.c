@@ -158,6 +158,20 @@ static void show_containers(const struct showing *s, struct mst_doc *spec, const
     }
 }
 
+static void show_claim_statuses(const struct showing *s, struct mst_doc *doc,
+                                mst_claim_statuses statuses)
+{
+    if (!statuses.n)
+        return;
+    struct mst_doc *list = mst_doc_at(s->arena, doc, "status.resourceClaimStatuses", MST_ARRAY);
+    mst_doc_clear(list);
+    for (uint32_t i = 0; i < statuses.n; i++) {
+        struct mst_doc *entry = mst_doc_append(s->arena, list, MST_OBJECT);
+        set_str(s, entry, "name", statuses.v[i].name);
+        set_str(s, entry, "resourceClaimName", statuses.v[i].resource_claim_name);
+    }
+}
+
 static void show_pod(const struct showing *s, struct mst_doc *doc, const struct mst_object *object)
 {
     const struct mst_pod *pod = &object->u.pod;
@@ -182,6 +196,7 @@ static void show_pod(const struct showing *s, struct mst_doc *doc, const struct 
     if (pod->status.nominated_node_name == MST_SYM_NONE)
         mst_doc_remove(status, "nominatedNodeName");
     set_time(s, status, "startTime", pod->status.start_time);
+    show_claim_statuses(s, doc, pod->status.claim_statuses);
 }
 
 static void show_group(const struct showing *s, struct mst_doc *doc,
@@ -197,6 +212,7 @@ static void show_group(const struct showing *s, struct mst_doc *doc,
         make(s, make(s, spec, "disruptionMode", MST_OBJECT), "single", MST_OBJECT);
     if (group->conditions.n)
         show_conditions(s, make(s, doc, "status", MST_OBJECT), &group->conditions, false);
+    show_claim_statuses(s, doc, group->claim_statuses);
 }
 
 static void show_amounts(const struct showing *s, struct mst_doc *map,

@@ -67,7 +67,8 @@ var keep = map[reflect.Type][]string{
 	reflect.TypeOf(corev1.EphemeralContainerCommon{}): {"volumeMounts"},
 	reflect.TypeOf(corev1.ResourceClaim{}):            {"name"},
 	reflect.TypeOf(corev1.PodStatus{}): {"phase", "conditions", "nominatedNodeName", "startTime",
-		"initContainerStatuses", "containerStatuses", "allocatedResources", "resources"},
+		"initContainerStatuses", "containerStatuses", "resourceClaimStatuses",
+		"allocatedResources", "resources"},
 	reflect.TypeOf(corev1.ContainerStatus{}): {"name", "allocatedResources", "resources"},
 
 	reflect.TypeOf(corev1.NodeSpec{}): {"unschedulable", "taints"},

@@ -1,0 +1,152 @@
+/*
+ * capacity.c - consumable capacity: rounding a request by the device's policy, and whether it fits.
+ *
+ * Source: spec/dra.md 6.2.
+ */
+#include "dra/allocator_internal.h"
+
+#define MILLI ((mst_nano)1000000)
+#define UNIT ((mst_nano)1000000000)
+
+static struct mst_str without_driver(const struct mst_devices *d, mst_sym name, mst_sym driver)
+{
+    const struct mst_str text = mst_dra_text(d, name), prefix = mst_dra_text(d, driver);
+    if (!mst_str_has_prefix(text, prefix.p) || text.p[prefix.n] != '/')
+        return text;
+    return (struct mst_str){ text.p + prefix.n + 1, text.n - prefix.n - 1 };
+}
+
+static bool same_name(const struct mst_devices *d, const struct mst_offer *offer, mst_sym a,
+                      mst_sym b)
+{
+    const mst_sym driver = offer->account->id.driver;
+    return a == b || (d->options.fix_device_allocator &&
+                      mst_str_eq(without_driver(d, a, driver), without_driver(d, b, driver)));
+}
+
+static bool is_milli(mst_nano x)
+{
+    return x % MILLI == 0 && x / MILLI <= INT64_MAX;
+}
+
+/* The unit in which a range is computed. */
+static mst_nano unit_of(const struct mst_devices *d, const struct mst_capacity_policy *policy)
+{
+    const bool exact = is_milli(policy->min.value.nano) && is_milli(policy->max.value.nano) &&
+                       is_milli(policy->step.value.nano);
+    return d->options.fractional && exact ? MILLI : UNIT;
+}
+
+static mst_nano divide_up(mst_nano x, mst_nano by)
+{
+    return x / by + (x % by > 0);
+}
+
+/* False if the result cannot be represented. */
+static bool round_to_range(const struct mst_devices *d, const struct mst_capacity_policy *policy,
+                           struct mst_quantity *amount)
+{
+    if (amount->nano < policy->min.value.nano) {
+        *amount = policy->min.value;
+        return true;
+    }
+    if (policy->step.value.nano <= 0)
+        return true;
+    const mst_nano unit = unit_of(d, policy), min = divide_up(policy->min.value.nano, unit);
+    const mst_nano step = divide_up(policy->step.value.nano, unit);
+    const mst_nano rounded = min + divide_up(divide_up(amount->nano, unit) - min, step) * step;
+    if (rounded > INT64_MAX || (unit == MILLI && !is_milli(amount->nano)))
+        return false;
+    *amount = (struct mst_quantity){ .nano = rounded * unit, .format = policy->step.value.format };
+    return true;
+}
+
+const char *mst_capacity_consumed(const struct mst_devices *d, const struct mst_device_pick *pick,
+                                  const struct mst_capacity *capacity, struct mst_quantity *out)
+{
+    static const char negative[] = "capacity value is negative";
+    const struct mst_capacity_policy *policy = capacity->policy;
+    const mst_resources requests = pick->option->spec->capacity;
+    uint32_t found = 0;
+    *out = policy && policy->fallback.set ? policy->fallback.value : capacity->value.value;
+    for (uint32_t i = 0; i < requests.n; i++) {
+        if (!same_name(d, pick->offer, requests.v[i].name, capacity->name))
+            continue;
+        *out = requests.v[i].quantity;
+        found++;
+    }
+    if (found > 1)
+        return "requested both with and without the driver's domain";
+    if (out->nano < 0 && d->options.fix_device_allocator)
+        return negative;
+    if (found && policy && policy->min.set && !round_to_range(d, policy, out))
+        return "capacity request cannot be represented in the device's range arithmetic";
+    for (uint32_t i = 0; found && policy && i < policy->valid_values.n; i++) {
+        if (out->nano <= policy->valid_values.v[i].value.nano) {
+            *out = policy->valid_values.v[i].value;
+            break;
+        }
+    }
+    return out->nano < 0 ? negative : NULL;
+}
+
+/* Rounding has put the amount on a step already. */
+static bool policy_allows(const struct mst_capacity_policy *policy, mst_nano amount)
+{
+    if (!policy || (policy->fallback.set && policy->fallback.value.nano == amount))
+        return true;
+    for (uint32_t i = 0; i < policy->valid_values.n; i++)
+        if (policy->valid_values.v[i].value.nano == amount)
+            return true;
+    return !policy->valid_values.n && (!policy->max.set || amount <= policy->max.value.nano);
+}
+
+/* Adds what allocations and the picks so far consume of the capacity. */
+static void add_consumed(const struct mst_allocator *a, const struct mst_offer *offer,
+                         const struct mst_capacity *capacity, struct mst_quantity *sum)
+{
+    for (uint32_t i = 0; i < offer->account->charges.n; i++) {
+        const mst_resources consumed = offer->account->charges.v[i].result->consumed;
+        for (uint32_t k = 0; k < consumed.n; k++)
+            if (same_name(a->devices, offer, consumed.v[k].name, capacity->name))
+                mst_quantity_add(sum, &consumed.v[k].quantity);
+    }
+    for (uint32_t i = 0; offer->device->allow_multiple && i < a->pick_count; i++) {
+        struct mst_quantity amount;
+        if (a->picks[i].offer == offer &&
+            !mst_capacity_consumed(a->devices, &a->picks[i], capacity, &amount))
+            mst_quantity_add(sum, &amount);
+    }
+}
+
+static bool has_capacity(const struct mst_devices *d, const struct mst_offer *offer, mst_sym name)
+{
+    for (uint32_t i = 0; i < offer->device->capacities.n; i++)
+        if (same_name(d, offer, offer->device->capacities.v[i].name, name))
+            return true;
+    return false;
+}
+
+mst_check mst_check_capacity(struct mst_allocator *a, const struct mst_device_pick *pick,
+                             bool unused)
+{
+    const struct mst_device *device = pick->offer->device;
+    const mst_resources requests = pick->option->spec->capacity;
+    bool fits = true;
+    if (!a->devices->options.consumable)
+        return MST_CHECK_PASSED;
+    for (uint32_t i = 0; i < requests.n; i++)
+        if (!has_capacity(a->devices, pick->offer, requests.v[i].name))
+            return MST_CHECK_CAPACITY;
+    for (uint32_t i = 0; i < device->capacities.n; i++) {
+        const struct mst_capacity *capacity = &device->capacities.v[i];
+        struct mst_quantity amount;
+        if (mst_capacity_consumed(a->devices, pick, capacity, &amount))
+            return mst_allocator_fail(a, MST_FAULT_CAPACITY, pick, i);
+        fits &= policy_allows(capacity->policy, amount.nano);
+        if (!unused)
+            add_consumed(a, pick->offer, capacity, &amount);
+        fits &= amount.nano <= capacity->value.value.nano;
+    }
+    return fits ? MST_CHECK_PASSED : MST_CHECK_CAPACITY;
+}

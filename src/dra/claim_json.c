@@ -1,0 +1,336 @@
+/*
+ * claim_json.c - the JSON bodies of writes to claims.
+ *
+ * Source: spec/dra.md 2, 4.5, 6.3.
+ */
+#include "base/time_text.h"
+#include "dra/allocator_internal.h"
+
+struct printer {
+    const struct mst_devices *devices;
+    struct mst_arena *arena;
+    struct mst_buf text;
+    struct mst_json_writer w;
+};
+
+static void begin(struct printer *p, const struct mst_devices *d, struct mst_arena *arena)
+{
+    *p = (struct printer){ .devices = d, .arena = arena, .w = { .out = &p->text } };
+    mst_jw_object_begin(&p->w);
+}
+
+static struct mst_str finish(struct printer *p)
+{
+    mst_jw_object_end(&p->w);
+    const struct mst_str text = mst_arena_str(p->arena, mst_buf_span(&p->text));
+    mst_buf_done(&p->text);
+    return text;
+}
+
+static void open_object(struct printer *p, const char *key)
+{
+    mst_jw_key(&p->w, key);
+    mst_jw_object_begin(&p->w);
+}
+
+static void open_array(struct printer *p, const char *key)
+{
+    mst_jw_key(&p->w, key);
+    mst_jw_array_begin(&p->w);
+}
+
+static void put_raw(struct printer *p, const char *key, struct mst_str json)
+{
+    mst_jw_key(&p->w, key);
+    mst_jw_raw(&p->w, json);
+}
+
+/* Empty texts and lists are left out. */
+static void put_text(struct printer *p, const char *key, struct mst_str text)
+{
+    if (!text.n)
+        return;
+    mst_jw_key(&p->w, key);
+    mst_jw_str(&p->w, text);
+}
+
+static void put_sym(struct printer *p, const char *key, mst_sym sym)
+{
+    put_text(p, key, mst_dra_text(p->devices, sym));
+}
+
+static void put_texts(struct printer *p, const char *key, mst_strs texts)
+{
+    if (!texts.n)
+        return;
+    open_array(p, key);
+    for (uint32_t i = 0; i < texts.n; i++)
+        mst_jw_str(&p->w, texts.v[i]);
+    mst_jw_array_end(&p->w);
+}
+
+/* ---- allocation ---- */
+
+static void put_tolerations(struct printer *p, const struct mst_exact_request *request)
+{
+    open_array(p, "tolerations");
+    for (uint32_t i = 0; i < request->tolerations.n; i++) {
+        const struct mst_toleration *t = &request->tolerations.v[i];
+        mst_jw_object_begin(&p->w);
+        put_sym(p, "key", t->key);
+        put_text(p, "operator",
+                 t->op == MST_SYM_NONE ? MST_STR("Equal") : mst_dra_text(p->devices, t->op));
+        put_sym(p, "value", t->value);
+        put_sym(p, "effect", t->effect);
+        if (t->seconds.set) {
+            mst_jw_key(&p->w, "tolerationSeconds");
+            mst_jw_int(&p->w, t->seconds.value);
+        }
+        mst_jw_object_end(&p->w);
+    }
+    mst_jw_array_end(&p->w);
+}
+
+static void put_result(struct printer *p, const struct mst_device_result *result,
+                       const struct mst_option *option)
+{
+    mst_jw_object_begin(&p->w);
+    put_text(p, "request", result->request);
+    put_sym(p, "driver", result->id.driver);
+    put_sym(p, "pool", result->id.pool);
+    put_sym(p, "device", result->id.name);
+    if (result->admin_access)
+        put_raw(p, "adminAccess", MST_STR("true"));
+    if (option->spec->tolerations.n)
+        put_tolerations(p, option->spec);
+    put_texts(p, "bindingConditions", result->binding_conditions);
+    put_texts(p, "bindingFailureConditions", result->failure_conditions);
+    put_text(p, "shareID", result->share_id);
+    if (result->consumed.n) {
+        open_object(p, "consumedCapacity");
+        for (uint32_t i = 0; i < result->consumed.n; i++)
+            put_text(p, mst_dra_text(p->devices, result->consumed.v[i].name).p,
+                     mst_quantity_text(&result->consumed.v[i].quantity, p->arena));
+        mst_jw_object_end(&p->w);
+    }
+    mst_jw_object_end(&p->w);
+}
+
+/* The option that was chosen for each request. */
+struct chosen {
+    const struct mst_option *v[MST_CLAIM_DEVICES_MAX];
+    uint32_t n;
+    bool config_open;
+};
+
+/* Skips a configuration for no chosen option; one for all of them lists no requests. */
+static void put_config(struct printer *p, struct chosen *chosen, const char *source,
+                       struct mst_device_config config)
+{
+    uint32_t covered = 0;
+    for (uint32_t i = 0; i < chosen->n; i++)
+        covered += mst_option_listed(chosen->v[i], config.requests);
+    if (!covered && config.requests.n)
+        return;
+    if (!chosen->config_open)
+        open_array(p, "config");
+    chosen->config_open = true;
+    mst_jw_object_begin(&p->w);
+    put_text(p, "source", mst_str_of(source));
+    if (covered < chosen->n)
+        put_texts(p, "requests", config.requests);
+    if (config.opaque.n)
+        put_raw(p, "opaque", config.opaque);
+    mst_jw_object_end(&p->w);
+}
+
+static void put_configs(struct printer *p, const struct mst_plan *plan, struct chosen *chosen)
+{
+    for (uint32_t i = 0; i < chosen->n; i++) {
+        const struct mst_class_row *klass = chosen->v[i]->klass;
+        struct mst_str names[MST_CLAIM_DEVICES_MAX];
+        mst_strs requests = { names, 0 };
+        bool first = true;
+        for (uint32_t k = 0; k < chosen->n; k++) {
+            if (chosen->v[k]->klass != klass)
+                continue;
+            names[requests.n++] = chosen->v[k]->name;
+            first &= k >= i;
+        }
+        for (uint32_t k = 0; first && k < klass->spec->configs.n; k++)
+            put_config(p, chosen, "FromClass",
+                       (struct mst_device_config){ requests, klass->spec->configs.v[k].opaque });
+    }
+    for (uint32_t i = 0; i < plan->spec->configs.n; i++)
+        put_config(p, chosen, "FromClaim", plan->spec->configs.v[i]);
+    if (chosen->config_open)
+        mst_jw_array_end(&p->w);
+}
+
+static void put_requirements(struct printer *p, const char *key, mst_requirements list)
+{
+    if (!list.n)
+        return;
+    open_array(p, key);
+    for (uint32_t i = 0; i < list.n; i++) {
+        const mst_sym_list syms = list.v[i].values;
+        const mst_strs values = { MST_NEW_N(p->arena, struct mst_str, syms.n), syms.n };
+        for (uint32_t k = 0; k < syms.n; k++)
+            values.v[k] = mst_dra_text(p->devices, syms.v[k]);
+        mst_jw_object_begin(&p->w);
+        put_sym(p, "key", list.v[i].key);
+        put_text(p, "operator", list.v[i].op_text);
+        put_texts(p, "values", values);
+        mst_jw_object_end(&p->w);
+    }
+    mst_jw_array_end(&p->w);
+}
+
+static void put_allocation(struct printer *p, const struct mst_plan *plan,
+                           const struct mst_allocation *allocation)
+{
+    struct chosen chosen = { .n = 0 };
+    mst_assert(allocation->results.n <= MST_CLAIM_DEVICES_MAX);
+    open_object(p, "allocation");
+    open_object(p, "devices");
+    open_array(p, "results");
+    for (uint32_t i = 0; i < allocation->results.n; i++) {
+        const struct mst_option *option = mst_plan_option(plan, allocation->results.v[i].request);
+        if (!chosen.n || chosen.v[chosen.n - 1] != option)
+            chosen.v[chosen.n++] = option;
+        put_result(p, &allocation->results.v[i], option);
+    }
+    mst_jw_array_end(&p->w);
+    put_configs(p, plan, &chosen);
+    mst_jw_object_end(&p->w);
+    if (allocation->node_selector.set) {
+        open_object(p, "nodeSelector");
+        open_array(p, "nodeSelectorTerms");
+        mst_jw_object_begin(&p->w);
+        put_requirements(p, "matchExpressions",
+                         allocation->node_selector.terms.v->match_expressions);
+        put_requirements(p, "matchFields", allocation->node_selector.terms.v->match_fields);
+        mst_jw_object_end(&p->w);
+        mst_jw_array_end(&p->w);
+        mst_jw_object_end(&p->w);
+    }
+    if (p->devices->options.binding_conditions) {
+        MST_AUTO(mst_buf) now = { 0 };
+        mst_time_print(*p->devices->options.now_ns / MST_NS_PER_S, 0, &now);
+        put_text(p, "allocationTimestamp", mst_buf_span(&now));
+    }
+    mst_jw_object_end(&p->w);
+}
+
+struct mst_str mst_json_reservation(const struct mst_devices *d, const struct mst_plan *plan,
+                                    const struct mst_allocation *allocation,
+                                    const struct mst_claim_consumer *consumer,
+                                    struct mst_arena *arena)
+{
+    struct printer p;
+    begin(&p, d, arena);
+    if (allocation)
+        put_allocation(&p, plan, allocation);
+    open_array(&p, "reservedFor");
+    mst_jw_object_begin(&p.w);
+    put_text(&p, "apiGroup", consumer->api_group);
+    put_text(&p, "resource", consumer->resource);
+    put_text(&p, "name", consumer->name);
+    put_text(&p, "uid", consumer->uid);
+    mst_jw_object_end(&p.w);
+    mst_jw_array_end(&p.w);
+    return finish(&p);
+}
+
+struct mst_str mst_json_release(const struct mst_claim_consumer *consumers, uint32_t count,
+                                bool deallocate, struct mst_arena *arena)
+{
+    struct printer p;
+    begin(&p, NULL, arena);
+    if (deallocate) {
+        put_raw(&p, "allocation", MST_STR("null"));
+        put_raw(&p, "devices", MST_STR("null"));
+    }
+    if (!count)
+        return finish(&p);
+    open_array(&p, "reservedFor");
+    for (uint32_t i = 0; i < count; i++) {
+        mst_jw_object_begin(&p.w);
+        put_text(&p, "$patch", MST_STR("delete"));
+        put_text(&p, "uid", consumers[i].uid);
+        mst_jw_object_end(&p.w);
+    }
+    mst_jw_array_end(&p.w);
+    return finish(&p);
+}
+
+/* ---- extended resources ---- */
+
+static void put_extended_metadata(struct printer *p, const struct mst_pod_row *pod)
+{
+    open_object(p, "metadata");
+    put_text(p, "name", mst_extended_claim_name(pod, p->arena));
+    put_sym(p, "namespace", pod->ns);
+    put_raw(p, "annotations", MST_STR("{\"" MST_EXTENDED_CLAIM_ANNOTATION "\":\"true\"}"));
+    open_array(p, "ownerReferences");
+    mst_jw_object_begin(&p->w);
+    put_text(p, "apiVersion", MST_STR("v1"));
+    put_text(p, "kind", MST_STR("Pod"));
+    put_text(p, "name", pod->name);
+    put_text(p, "uid", pod->uid);
+    put_raw(p, "controller", MST_STR("true"));
+    mst_jw_object_end(&p->w);
+    mst_jw_array_end(&p->w);
+    mst_jw_object_end(&p->w);
+}
+
+struct mst_str mst_json_extended_claim(const struct mst_devices *d, const struct mst_pod_row *pod,
+                                       const struct mst_extended_claim *claim,
+                                       struct mst_arena *arena)
+{
+    struct printer p;
+    begin(&p, d, arena);
+    put_text(&p, "apiVersion", MST_STR("resource.k8s.io/v1"));
+    put_text(&p, "kind", MST_STR("ResourceClaim"));
+    put_extended_metadata(&p, pod);
+    open_object(&p, "spec");
+    open_object(&p, "devices");
+    open_array(&p, "requests");
+    for (uint32_t i = 0; i < claim->plan.spec->requests.n; i++) {
+        const struct mst_device_request *request = &claim->plan.spec->requests.v[i];
+        mst_jw_object_begin(&p.w);
+        put_text(&p, "name", request->name);
+        open_object(&p, "exactly");
+        put_sym(&p, "deviceClassName", request->exactly->class_name);
+        put_text(&p, "allocationMode", MST_STR("ExactCount"));
+        mst_jw_key(&p.w, "count");
+        mst_jw_int(&p.w, request->exactly->count);
+        mst_jw_object_end(&p.w);
+        mst_jw_object_end(&p.w);
+    }
+    mst_jw_array_end(&p.w);
+    mst_jw_object_end(&p.w);
+    mst_jw_object_end(&p.w);
+    return finish(&p);
+}
+
+struct mst_str mst_json_extended_status(const struct mst_devices *d, const struct mst_pod_row *pod,
+                                        const struct mst_extended_claim *claim,
+                                        struct mst_arena *arena)
+{
+    struct printer p;
+    begin(&p, d, arena);
+    open_object(&p, "extendedResourceClaimStatus");
+    open_array(&p, "requestMappings");
+    for (uint32_t i = 0; i < claim->mappings.n; i++) {
+        mst_jw_object_begin(&p.w);
+        put_sym(&p, "containerName", claim->mappings.v[i].container);
+        put_sym(&p, "resourceName", claim->mappings.v[i].resource);
+        put_text(&p, "requestName", claim->mappings.v[i].request);
+        mst_jw_object_end(&p.w);
+    }
+    mst_jw_array_end(&p.w);
+    put_text(&p, "resourceClaimName", mst_extended_claim_name(pod, arena));
+    mst_jw_object_end(&p.w);
+    return finish(&p);
+}

@@ -1,0 +1,273 @@
+/*
+ * hold.c - devices follow pods as the cluster places them, removes them and rolls back.
+ *
+ * A pending pod that is put on a node, by the cycle, a search or its nomination, holds an assumed
+ * allocation. A running pod that a trial removes is "away", which may free its claims.
+ *
+ * Invariants: `parked` has one entry per pending pod that the open transaction unplaced, so a
+ *             rollback restores the same devices.
+ */
+#include "dra/allocator_internal.h"
+#include "dra/binding.h"
+
+/* ---- from picks to an allocation (dra.md 4.5) ---- */
+
+static bool covers(mst_sym_list set, mst_sym_list values)
+{
+    for (uint32_t i = 0; i < values.n; i++) {
+        uint32_t k = 0;
+        while (k < set.n && set.v[k] != values.v[i])
+            k++;
+        if (k == set.n)
+            return false;
+    }
+    return true;
+}
+
+static void merge(mst_requirements *to, mst_requirements from, struct mst_arena *arena)
+{
+    mst_requirements all = { MST_NEW_N(arena, struct mst_requirement, to->n + from.n), 0 };
+    for (uint32_t i = 0; i < to->n + from.n; i++) {
+        const struct mst_requirement *r = i < to->n ? &to->v[i] : &from.v[i - to->n];
+        bool known = false;
+        for (uint32_t k = 0; k < all.n; k++)
+            known |= all.v[k].key == r->key && all.v[k].op == r->op &&
+                     covers(all.v[k].values, r->values) && covers(r->values, all.v[k].values);
+        if (!known)
+            all.v[all.n++] = *r;
+    }
+    *to = all;
+}
+
+static struct mst_node_selector selector_of(const struct mst_allocator *a,
+                                            const struct mst_wanted *wanted)
+{
+    struct mst_devices *d = a->devices;
+    struct mst_node_selector_term *term = MST_NEW(&d->scratch, struct mst_node_selector_term);
+    for (uint32_t i = 0; i < a->pick_count; i++) {
+        const struct mst_offer *offer = a->picks[i].offer;
+        const struct mst_node_access *access =
+            offer->slice->spec->per_device ? &offer->device->access : &offer->slice->spec->access;
+        if (a->picks[i].wanted != wanted)
+            continue;
+        if (access->node_name != MST_SYM_NONE || offer->device->binds_to_node) {
+            struct mst_requirement *name = MST_NEW(&d->scratch, struct mst_requirement);
+            *name = (struct mst_requirement){ mst_sym_of(d->syms, MST_STR("metadata.name")),
+                                              MST_OP_IN,
+                                              MST_STR("In"),
+                                              { &d->cluster->nodes.name[a->row], 1 } };
+            *term = (struct mst_node_selector_term){ .match_fields = { name, 1 } };
+            break;
+        }
+        if (access->selector.terms.n) {
+            merge(&term->match_fields, access->selector.terms.v->match_fields, &d->scratch);
+            merge(&term->match_expressions, access->selector.terms.v->match_expressions,
+                  &d->scratch);
+        }
+    }
+    const bool set = term->match_fields.n || term->match_expressions.n;
+    return (struct mst_node_selector){ set, { term, set } };
+}
+
+/* A UUID derived from the claim and the request, since the core draws no random numbers. */
+static struct mst_str share_id(const struct mst_claim *claim, const struct mst_option *option,
+                               struct mst_arena *arena)
+{
+    const struct mst_str seed = mst_arena_printf(arena, "%.*s %.*s %.*s", MST_ARG(claim->key),
+                                                 MST_ARG(claim->uid), MST_ARG(option->name));
+    uint64_t h[2];
+    mst_hash_wide(seed.p, seed.n, h);
+    return mst_arena_printf(arena, "%08x-%04x-4%03x-8%03x-%012llx", (unsigned)(h[0] >> 32),
+                            (unsigned)(h[0] >> 16 & 0xffff), (unsigned)(h[0] & 0xfff),
+                            (unsigned)(h[1] & 0xfff), (unsigned long long)(h[1] >> 16));
+}
+
+static struct mst_device_result result_of(struct mst_devices *d, const struct mst_claim *claim,
+                                          const struct mst_device_pick *pick)
+{
+    const struct mst_device *device = pick->offer->device;
+    struct mst_device_result result = {
+        .request = pick->option->name,
+        .id = pick->offer->account->id,
+        .admin_access = pick->option->spec->admin_access,
+        .binding_conditions = device->binding_conditions,
+        .failure_conditions = device->failure_conditions,
+    };
+    if (!mst_offer_shared(d, pick->offer))
+        return result;
+    result.share_id = share_id(claim, pick->option, &d->scratch);
+    result.consumed.v = MST_NEW_N(&d->scratch, struct mst_resource, device->capacities.n);
+    result.consumed.n = device->capacities.n;
+    for (uint32_t i = 0; i < device->capacities.n; i++) {
+        result.consumed.v[i].name = device->capacities.v[i].name;
+        (void)mst_capacity_consumed(d, pick, &device->capacities.v[i],
+                                    &result.consumed.v[i].quantity);
+    }
+    return result;
+}
+
+static struct mst_grant *grant_of(const struct mst_allocator *a, const struct mst_wanted *wanted,
+                                  const struct mst_claim *claim)
+{
+    struct mst_devices *d = a->devices;
+    struct mst_allocation allocation = { .node_selector = selector_of(a, wanted) };
+    allocation.results.v = MST_NEW_N(&d->scratch, struct mst_device_result, a->pick_count);
+    for (uint32_t i = 0; i < a->pick_count; i++)
+        if (a->picks[i].wanted == wanted)
+            allocation.results.v[allocation.results.n++] = result_of(d, claim, &a->picks[i]);
+    return mst_grant_new(d, &allocation);
+}
+
+/*
+ * A nominated pod that does not fit yet keeps every free device it could use, as it keeps all free
+ * CPU. Otherwise other pods would take the devices of its victims one by one.
+ */
+static struct mst_grant *blockade(struct mst_devices *d, const struct mst_allocator *a)
+{
+    MST_VEC(struct mst_device_result) results = { 0 };
+    const struct mst_offer *offer;
+    for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));) {
+        bool useful = false;
+        for (uint32_t i = 0; !offer->account->exclusive && i < a->wanted_count; i++)
+            useful |= mst_plan_may_select(d, a->wanted[i].plan, offer);
+        if (useful)
+            mst_vec_push(&results, (struct mst_device_result){ .id = offer->account->id });
+    }
+    struct mst_grant *grant =
+        mst_grant_new(d, &(struct mst_allocation){ .results = { results.v, results.n } });
+    mst_vec_done(&results);
+    return grant;
+}
+
+/* ---- holds ---- */
+
+static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row)
+{
+    const struct mst_pod_row *p = &d->cluster->pods.v[row];
+    const struct mst_pod_claims *pod = mst_pod_claims_of(d, row);
+    const uint32_t count = pod->uses.n + 1; /* an extended resource claim may be added */
+    struct mst_hold *hold = mst_calloc(1, sizeof(*hold) + count * sizeof(struct mst_grant *));
+    struct mst_allocator a = { 0 };
+    mst_arena_reset(&d->scratch);
+    struct mst_device_query *q =
+        mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
+    if (mst_query_refusal(q).p || mst_query_run(q, p->node, &a) != MST_DEVICES_FIT) {
+        mst_grant_set(d, &hold->blocked, blockade(d, &a));
+        return hold;
+    }
+    hold->count = count;
+    for (uint32_t i = 0; i < q->need_count; i++)
+        mst_grant_set(d, &hold->grants[i], pod->uses.v[i].claim->assumed);
+    for (const struct mst_wanted *w = a.wanted; w < a.wanted + a.wanted_count; w++) {
+        uint32_t use = w->need;
+        if (use == q->need_count)
+            use = mst_pod_use_extended(d, row,
+                                       mst_claim_of(d, p->ns,
+                                                    mst_extended_claim_name(p, &d->scratch)));
+        mst_grant_set(d, &hold->grants[use], grant_of(&a, w, pod->uses.v[use].claim));
+    }
+    return hold;
+}
+
+static void hold_free(struct mst_devices *d, struct mst_hold *hold)
+{
+    if (!hold)
+        return;
+    for (uint32_t i = 0; i < hold->count; i++)
+        mst_grant_set(d, &hold->grants[i], NULL);
+    mst_grant_set(d, &hold->blocked, NULL);
+    mst_free(hold);
+}
+
+static void attach(struct mst_devices *d, uint32_t row, struct mst_hold *hold)
+{
+    struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    if (!hold)
+        return;
+    mst_assert(pod && !pod->hold && !pod->bound);
+    pod->hold = hold;
+    for (uint32_t i = 0; i < hold->count; i++)
+        if (hold->grants[i])
+            mst_grant_set(d, &pod->uses.v[i].claim->assumed, hold->grants[i]);
+    mst_grant_charge(d, hold->blocked, NULL, true);
+    mst_pod_claims_count(d, pod, +1);
+}
+
+static struct mst_hold *detach(struct mst_devices *d, struct mst_pod_claims *pod)
+{
+    struct mst_hold *hold = pod ? pod->hold : NULL;
+    if (!hold)
+        return NULL;
+    mst_grant_charge(d, hold->blocked, NULL, false);
+    mst_pod_claims_count(d, pod, -1);
+    pod->hold = NULL;
+    mst_pod_claims_count(d, pod, +1);
+    return hold;
+}
+
+void mst_hold_release(struct mst_devices *d, struct mst_pod_claims *pod)
+{
+    hold_free(d, detach(d, pod));
+}
+
+void mst_holds_sweep(struct mst_devices *d)
+{
+    mst_assert(!d->cluster->txn_depth);
+    while (d->parked.n)
+        hold_free(d, d->parked.v[--d->parked.n]);
+}
+
+bool mst_devices_reserve(struct mst_devices *d, uint32_t pod)
+{
+    if (!mst_pod_claims_of(d, pod)->hold)
+        attach(d, pod, hold_new(d, pod));
+    return !d->pods.v[pod]->hold->blocked;
+}
+
+/* ---- the cluster's hook ---- */
+
+static void running_pod_moved(struct mst_devices *d, struct mst_pod_claims *pod, mst_pod_move move)
+{
+    const bool away =
+        move == MST_POD_PLACE_UNDONE || (move == MST_POD_UNPLACED && d->cluster->txn_depth);
+    if (!pod || !d->options.preempt_for_devices || pod->away == away)
+        return;
+    mst_pod_claims_count(d, pod, -1);
+    pod->away = away;
+    mst_pod_claims_count(d, pod, +1);
+}
+
+void mst_devices_pod_moved(struct mst_cluster *cluster, uint32_t row, mst_pod_move move)
+{
+    struct mst_devices *d = cluster->devices;
+    const struct mst_pod_row *p = &cluster->pods.v[row];
+    struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    if (p->assigned || p->assumed) {
+        running_pod_moved(d, pod, move);
+        return;
+    }
+    if (move == MST_POD_FORGOTTEN && pod) {
+        mst_hold_release(d, pod);
+        mst_demand_update(d, row);
+    }
+    if (p->class_id == UINT32_MAX ||
+        !mst_devices_needed(d, mst_cluster_class(cluster, p->class_id)))
+        return;
+    switch (move) {
+    case MST_POD_PLACED:
+        if (d->options.preempt_for_devices)
+            (void)mst_devices_reserve(d, row);
+        break;
+    case MST_POD_UNPLACED:
+        mst_vec_push(&d->parked, detach(d, pod));
+        if (!cluster->txn_depth)
+            mst_holds_sweep(d);
+        break;
+    case MST_POD_UNPLACE_UNDONE:
+        mst_assert(d->parked.n > 0);
+        attach(d, row, d->parked.v[--d->parked.n]);
+        break;
+    case MST_POD_PLACE_UNDONE: mst_hold_release(d, pod); break;
+    case MST_POD_FORGOTTEN: break;
+    }
+}

@@ -1,0 +1,161 @@
+/*
+ * selectors.c - CEL selectors, compiled once per text and evaluated once per device.
+ *
+ * Invariants: results are cached on the slice, so they end with the devices they describe.
+ */
+#include "cluster/text.h"
+#include "dra/dra_internal.h"
+
+enum { CACHED_SELECTORS_MAX = 64 }; /* per slice */
+
+static struct mst_selector *selector_ref(struct mst_devices *d, struct mst_str text)
+{
+    struct mst_selector *selector = mst_dra_get(&d->selectors, text);
+    if (!selector) {
+        struct mst_err err;
+        selector = mst_calloc(1, sizeof(*selector));
+        selector->serial = ++d->serial;
+        selector->text = mst_text_copy(text);
+        selector->program = mst_cel_compile(text, &err);
+        if (!selector->program)
+            selector->error = mst_text_copy(mst_str_of(err.text));
+        mst_map_set(&d->selectors, text, (uintptr_t)selector);
+    }
+    selector->refs++;
+    return selector;
+}
+
+mst_selectors mst_selectors_new(struct mst_devices *d, mst_strs texts)
+{
+    mst_selectors list = { texts.n ? mst_calloc(texts.n, sizeof(struct mst_selector *)) : NULL,
+                           texts.n };
+    for (uint32_t i = 0; i < texts.n; i++)
+        list.v[i] = selector_ref(d, texts.v[i].p ? texts.v[i] : MST_STR(""));
+    return list;
+}
+
+void mst_selectors_free(struct mst_devices *d, mst_selectors selectors)
+{
+    for (uint32_t i = 0; i < selectors.n; i++) {
+        struct mst_selector *selector = selectors.v[i];
+        if (--selector->refs)
+            continue;
+        mst_map_delete(&d->selectors, selector->text);
+        mst_cel_free(selector->program);
+        mst_text_free(&selector->text);
+        mst_text_free(&selector->error);
+        mst_free(selector);
+    }
+    mst_free(selectors.v);
+}
+
+static struct mst_cel_attribute cel_attribute(const struct mst_devices *d,
+                                              const struct mst_attribute *from,
+                                              struct mst_arena *arena)
+{
+    static const mst_cel_attribute_type types[] = {
+        [MST_ATTRIBUTE_UNSET] = MST_CEL_UNSET,     [MST_ATTRIBUTE_BOOL] = MST_CEL_BOOL,
+        [MST_ATTRIBUTE_INT] = MST_CEL_INT,         [MST_ATTRIBUTE_STRING] = MST_CEL_STRING,
+        [MST_ATTRIBUTE_VERSION] = MST_CEL_VERSION,
+    };
+    struct mst_cel_scalar *values = MST_NEW_N(arena, struct mst_cel_scalar, from->values.n);
+    for (uint32_t i = 0; i < from->values.n; i++)
+        values[i] = (struct mst_cel_scalar){ from->values.v[i].number, from->values.v[i].text };
+    return (struct mst_cel_attribute){ .name = mst_dra_text(d, from->name),
+                                       .type = types[from->type],
+                                       .list = from->list,
+                                       .values = values,
+                                       .value_count = from->values.n };
+}
+
+static mst_rc evaluate(const struct mst_devices *d, const struct mst_selector *selector,
+                       const struct mst_offer *offer, struct mst_cel_result *out,
+                       struct mst_err *err)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_device *device = offer->device;
+    struct mst_cel_attribute *attributes =
+        MST_NEW_N(&arena, struct mst_cel_attribute, device->attributes.n);
+    struct mst_cel_capacity *capacities =
+        MST_NEW_N(&arena, struct mst_cel_capacity, device->capacities.n);
+    for (uint32_t i = 0; i < device->attributes.n; i++)
+        attributes[i] = cel_attribute(d, &device->attributes.v[i], &arena);
+    for (uint32_t i = 0; i < device->capacities.n; i++) {
+        capacities[i].name = mst_dra_text(d, device->capacities.v[i].name);
+        capacities[i].value = device->capacities.v[i].value.value;
+    }
+    const struct mst_cel_device view = {
+        .driver = mst_dra_text(d, offer->account->id.driver),
+        .allow_multiple_allocations = device->allow_multiple,
+        .attributes = attributes,
+        .attribute_count = device->attributes.n,
+        .capacities = capacities,
+        .capacity_count = device->capacities.n,
+    };
+    return mst_cel_matches(selector->program, &view, out, err);
+}
+
+static mst_match match_uncached(const struct mst_devices *d, const struct mst_selector *selector,
+                                const struct mst_offer *offer)
+{
+    struct mst_cel_result result;
+    struct mst_err err;
+    if (!selector->program || evaluate(d, selector, offer, &result, &err))
+        return MST_MATCH_ERROR;
+    return result.matches ? MST_MATCH_YES : MST_MATCH_NO;
+}
+
+static struct mst_match_cache *cache_of(struct mst_slice *slice, uint64_t serial)
+{
+    for (uint32_t i = 0; i < slice->matches.n; i++)
+        if (slice->matches.v[i].serial == serial)
+            return &slice->matches.v[i];
+    if (slice->matches.n == CACHED_SELECTORS_MAX)
+        slice->matches.n = 0;
+    mst_vec_push(&slice->matches, (struct mst_match_cache){ .serial = serial });
+    return &slice->matches.v[slice->matches.n - 1];
+}
+
+static mst_match match(const struct mst_devices *d, const struct mst_selector *selector,
+                       const struct mst_offer *offer)
+{
+    const size_t index = (size_t)(offer - offer->slice->offers), shift = index % 4 * 2;
+    if (index >= MST_SLICE_DEVICES_MAX)
+        return match_uncached(d, selector, offer);
+    uint8_t *cell = &cache_of(offer->slice, selector->serial)->results[index / 4];
+    if ((*cell >> shift & 3) == MST_MATCH_UNKNOWN)
+        *cell |= (uint8_t)(match_uncached(d, selector, offer) << shift);
+    return (mst_match)(*cell >> shift & 3);
+}
+
+mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selectors,
+                              const struct mst_offer *offer, uint32_t *ret_index)
+{
+    for (uint32_t i = 0; i < selectors.n; i++) {
+        const mst_match result = match(d, selectors.v[i], offer);
+        if (result != MST_MATCH_YES) {
+            *ret_index = i;
+            return result;
+        }
+    }
+    return MST_MATCH_YES;
+}
+
+struct mst_str mst_selector_error(const struct mst_devices *d, const struct mst_selector *selector,
+                                  const struct mst_offer *offer, struct mst_arena *arena)
+{
+    static const char advice[] = ". consider using CEL optional chaining (.? followed by "
+                                 "orValue()) or guarding the check with has() for optional fields";
+    if (!selector->program)
+        return mst_arena_printf(arena, ": CEL compile error: %.*s", MST_ARG(selector->error));
+    struct mst_cel_result result;
+    struct mst_err err;
+    const mst_rc rc = evaluate(d, selector, offer, &result, &err);
+    mst_assert(rc != MST_OK);
+    const char *position = d->options.fix_device_allocator
+                               ? mst_arena_printf(arena, "%u:%u: ", result.line, result.column).p
+                               : "";
+    return mst_arena_printf(arena, " on device %s: CEL runtime error: %s%s%s",
+                            mst_device_text(d, offer->account->id, arena).p, position, err.text,
+                            rc == MST_ENOTFOUND ? advice : "");
+}

@@ -1,0 +1,173 @@
+/*
+ * usage.c - how many devices of a class exist and are used, and which pods hold them.
+ */
+#include "base/sort.h"
+#include "dra/allocator_internal.h"
+#include "dra/report.h"
+
+static int by_text(const void *a, const void *b, void *ctx)
+{
+    return mst_str_cmp(mst_sym_str(ctx, *(const mst_sym *)a),
+                       mst_sym_str(ctx, *(const mst_sym *)b));
+}
+
+mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *arena)
+{
+    mst_sym_list names = { 0 };
+    const struct mst_class_row *klass;
+    if (!d)
+        return names;
+    names.v = MST_NEW_N(arena, mst_sym, mst_map_count(&d->classes));
+    for (uint32_t at = 0; (klass = mst_dra_next(&d->classes, &at));)
+        names.v[names.n++] = klass->name;
+    mst_sort(names.v, names.n, sizeof(*names.v), by_text, d->syms);
+    return names;
+}
+
+struct tally {
+    const struct mst_class_row *klass;
+    bool overlaps;        /* a partition without counters left is used */
+    struct mst_map *seen; /* devices of multi-node pools; NULL: there is one node */
+    struct mst_device_usage usage;
+};
+
+static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
+{
+    const struct mst_node_devices *node = mst_node_devices(d, row);
+    const struct mst_offer *offer;
+    uint32_t index;
+    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));) {
+        struct mst_node_pool *pool = &node->pools.v[at.pool];
+        if (!mst_offer_reaches(d, offer, row) ||
+            mst_selectors_match(d, t->klass->selectors, offer, &index) != MST_MATCH_YES)
+            continue;
+        if (t->seen && pool->pool->node == MST_SYM_NONE &&
+            !mst_map_set(t->seen, MST_KEY(offer->account->id), 0))
+            continue;
+        t->usage.total++;
+        t->usage.used +=
+            offer->account->charges.n || (t->overlaps && !mst_counters_cover(pool, offer->device));
+    }
+}
+
+struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_name, uint32_t row)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    struct tally t = { .klass = mst_dra_get(&d->classes, MST_KEY(class_name)),
+                       .overlaps = true,
+                       .seen = &seen };
+    mst_assert(t.klass);
+    if (row != MST_ROW_NONE)
+        tally_node(d, row, &t);
+    for (uint32_t i = 0; row == MST_ROW_NONE && i < d->cluster->nodes.count; i++)
+        tally_node(d, i, &t);
+    return t.usage;
+}
+
+struct mst_device_usage mst_devices_resource_usage(struct mst_devices *d, mst_sym resource,
+                                                   uint32_t row)
+{
+    struct tally t = { .klass = mst_dra_get(&d->provided, MST_KEY(resource)) };
+    mst_assert(t.klass);
+    tally_node(d, row, &t);
+    return t.usage;
+}
+
+static int64_t devices_of_claim(const struct mst_claim *claim, mst_sym class_name)
+{
+    const struct mst_grant *grant = mst_claim_grant(claim);
+    int64_t count = 0;
+    for (uint32_t i = 0; grant && i < grant->allocation->results.n; i++) {
+        const struct mst_option *option =
+            mst_plan_option(claim->plan, grant->allocation->results.v[i].request);
+        count += option && option->spec->class_name == class_name;
+    }
+    for (uint32_t i = 0; !grant && i < claim->plan->requests.n; i++) {
+        const mst_options options = claim->plan->requests.v[i];
+        if (options.n && options.v->spec->class_name == class_name)
+            count += options.v->all ? 1 : MST_MIN(options.v->count, (int64_t)INT32_MAX);
+    }
+    return count;
+}
+
+int64_t mst_devices_of_pod(const struct mst_devices *d, mst_sym class_name, uint32_t row)
+{
+    const struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    int64_t count = 0;
+    for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
+        const struct mst_claim *claim = pod->uses.v[i].claim;
+        if (claim && claim->plan && claim->users.v[0] == row)
+            count += devices_of_claim(claim, class_name);
+    }
+    return count;
+}
+
+void mst_devices_describe(const struct mst_devices *d, const struct mst_class *klass,
+                          struct mst_buf *out)
+{
+    for (uint32_t n = 0; klass->demand && n < klass->demand->count; n++) {
+        const struct mst_plan *plan = klass->demand->needs[n].plan;
+        for (uint32_t i = 0; i < plan->requests.n; i++) {
+            for (uint32_t k = 0; k < plan->requests.v[i].n; k++) {
+                const struct mst_option *option = &plan->requests.v[i].v[k];
+                mst_buf_printf(out, "%s%s ",
+                               k        ? " or "
+                               : out->n ? ", "
+                                        : "",
+                               mst_dra_text(d, option->spec->class_name).p);
+                if (option->all)
+                    mst_buf_text(out, "all");
+                else
+                    mst_buf_printf(out, "%lld", (long long)option->count);
+            }
+        }
+    }
+}
+
+/* ---- holders on other nodes ---- */
+
+static int by_pod_name(const void *a, const void *b, void *ctx)
+{
+    const struct mst_cluster *c = ctx;
+    const struct mst_pod_row *x = &c->pods.v[*(const uint32_t *)a],
+                             *y = &c->pods.v[*(const uint32_t *)b];
+    return x->ns != y->ns ? by_text(&x->ns, &y->ns, c->syms) : mst_str_cmp(x->name, y->name);
+}
+
+typedef MST_VEC(uint32_t) pod_rows;
+
+static void add_holders(const struct mst_account *account, pod_rows *out)
+{
+    for (uint32_t i = 0; i < account->charges.n; i++) {
+        const struct mst_claim *claim = account->charges.v[i].claim;
+        for (uint32_t k = 0; claim && k < claim->users.n; k++)
+            mst_vec_push(out, claim->users.v[k]);
+    }
+}
+
+void mst_devices_remote_holders(struct mst_devices *d, uint32_t pod, uint32_t row,
+                                void (*visit)(void *ctx, uint32_t holder), void *ctx)
+{
+    const struct mst_class *klass = mst_cluster_class(d->cluster, d->cluster->pods.v[pod].class_id);
+    if (!mst_devices_needed(d, klass) || !d->options.preempt_for_devices)
+        return;
+    mst_arena_reset(&d->scratch);
+    struct mst_device_query *q = mst_device_query(d, klass, &d->scratch);
+    const struct mst_node_devices *node = mst_node_devices(d, row);
+    pod_rows holders = { 0 };
+    for (uint32_t i = 0; i < node->pools.n; i++) {
+        const struct mst_pool *pool = node->pools.v[i].pool;
+        if (!mst_query_may_use(q, pool))
+            continue;
+        for (uint32_t s = 0; s < pool->slices.n; s++)
+            for (uint32_t k = 0; k < pool->slices.v[s]->spec->devices.n; k++)
+                add_holders(pool->slices.v[s]->offers[k].account, &holders);
+    }
+    mst_sort(holders.v, holders.n, sizeof(*holders.v), by_pod_name, d->cluster);
+    for (uint32_t i = 0; i < holders.n; i++) {
+        const uint32_t at = d->cluster->pods.v[holders.v[i]].node;
+        if (at != row && at != MST_ROW_NONE && (!i || holders.v[i] != holders.v[i - 1]))
+            visit(ctx, holders.v[i]);
+    }
+    mst_vec_done(&holders);
+}
