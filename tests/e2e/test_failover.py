@@ -60,7 +60,9 @@ def play_round(env, number, fault, bindings):
         leader(env)
         return len(env.bound(name)) == SIZE
     procs.until(f"gang {name} is completed after a {fault}", 30, complete, every=0.2)
-    code = victim.stop()  # resumes it, with its unsent bindings
+    victim.program.signal(signal.SIGCONT)
+    code = victim.program.wait(30)
+    victim.stop()
     assert fault == "kill" or code in (0, 1), f"the resumed leader exited with {code}"
     env.check_room()
     assert not env.bound("rival"), "part of the rival gang is bound"

@@ -59,8 +59,8 @@ def safety_blocked_engine(env):
                 pass
         env.gang("g", 30)
         time.sleep(5)  # longer than the Lease
-        assert not env.bound(), "the scheduling loop is not blocked"
         assert holder(env) == leader, "the Lease was not renewed"
+        assert not env.bound(), "the scheduling loop is not blocked"
         assert first.get("/livez")[0] == 200
         procs.until("/livez fails", 40, lambda: first.get("/livez")[0] == 500, every=0.5)
         env.wait_bound(30)
