@@ -67,6 +67,12 @@ void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod)
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }
 
+/* Members decide their group's quorum and pin its topology domain; no hint covers that. */
+static void member_changed(struct mst_engine *engine, uint32_t row)
+{
+    mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
+}
+
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
@@ -77,7 +83,9 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
     mst_unreserve(&engine->held, row, true);
     mst_asks_pod_changed(&engine->asks, p->uid);
+    const uint32_t root = mst_pod_root(&engine->cluster, row);
     mst_cluster_pod_retire(&engine->cluster, row);
+    mst_queue_group_changed(engine->queue, root, engine->now_ns);
     if (occupied)
         mst_engine_assigned_event(engine, row, MST_ACT_DELETE);
     else if (nominated)
@@ -96,12 +104,13 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
+        member_changed(engine, row);
         mst_engine_assigned_event(engine, row, MST_ACT_ADD);
         return;
     }
     mst_engine_sign(engine, row, pod);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
-    mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
+    member_changed(engine, row);
     struct mst_cluster_event e =
         pod_event(MST_ON_UNSCHEDULED_POD, MST_ACT_ADD, "UnscheduledPodAdd", row);
     mst_queue_event(engine->queue, &e, engine->now_ns);
@@ -211,6 +220,8 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
         mst_engine_nomination_freed(engine, row);
     mst_cluster_pod_update(&engine->cluster, row, pod);
     mst_engine_assigned_event(engine, row, MST_ACT_ADD);
+    if (queued)
+        member_changed(engine, row);
 }
 
 static uint32_t features_of(const struct mst_engine *engine, uint32_t row)
@@ -271,8 +282,8 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
         mst_engine_sign(engine, row, pod);
     if (!p->assigned && !p->assumed)
         mst_queue_pod_updated(engine->queue, row, events, n, engine->now_ns);
-    if (actions && !p->assigned && !p->assumed)
-        mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
+    if ((actions && !p->assigned && !p->assumed) || p->deleting != old_deleting)
+        member_changed(engine, row);
     if (engine->config->behaviour.complete_hints)
         report_unhinted(engine, row, actions, p->deleting && !old_deleting, &before);
     mst_usage_unref(&engine->cluster, before.usage);

@@ -66,6 +66,36 @@ static inline void sim_check_gang(struct sim *s, const struct sim_group *g, stru
     parent->new_zones |= t.new_zones;
 }
 
+/* True if the pods in `left` can be added to `at` in some order. Recurses once per pod. */
+static inline bool sim_spreads(const struct sim *s, int *at, uint64_t left, struct mst_map *tried)
+{
+    if (!mst_map_set(tried, (struct mst_str){ (const char *)&left, sizeof(left) }, 0))
+        return false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        if (!(left >> i & 1) || sim_skewed(&s->world, i, sim_node_of(s, i), at))
+            continue;
+        at[i] = sim_node_of(s, i);
+        if (sim_spreads(s, at, left & ~(UINT64_C(1) << i), tried))
+            return true;
+        at[i] = SIM_NONE;
+    }
+    return !left;
+}
+
+/* The placement search may order the members differently from their bindings. */
+static inline void sim_check_spread(struct sim *s)
+{
+    MST_AUTO(mst_map) tried = { 0 };
+    int at[SIM_PODS];
+    uint64_t left = 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        at[i] = s->bound_now[i] ? SIM_NONE : sim_node_of(s, i);
+        left |= (uint64_t)s->bound_now[i] << i;
+    }
+    if (!sim_spreads(s, at, left, &tried))
+        sim_fail(s, "the bindings of a step break a spread constraint in every order");
+}
+
 static inline void sim_check_gangs(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -79,6 +109,8 @@ static inline void sim_check_gangs(struct sim *s)
     }
     sim_check_gang(s, &w->composites[1], MST_STR("c1"), composites[1], &composites[0]);
     sim_check_gang(s, &w->composites[0], MST_STR("c0"), composites[0], NULL);
+    if (w->domains && !s->failed)
+        sim_check_spread(s);
     memset(s->bound_now, 0, sizeof(s->bound_now));
 }
 

@@ -131,7 +131,7 @@ static inline void sim_check_domains(struct sim *s, int pod, int node)
     int other = sim_excluded(&s->world, pod, node, at);
     if (other != SIM_NONE)
         sim_fail(s, "p%d on n%d and p%d on n%d exclude each other", pod, node, other, at[other]);
-    if (sim_skewed(&s->world, pod, node, at))
+    if (s->config.upstream && sim_skewed(&s->world, pod, node, at)) /* else sim_check_spread */
         sim_fail(s, "p%d on n%d breaks its spread constraint", pod, node);
 }
 
