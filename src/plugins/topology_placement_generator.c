@@ -99,8 +99,9 @@ static bool pins(const struct mst_view *view, uint32_t pod)
     const struct mst_pod_row *p = &view->cluster->pods.v[pod];
     if (!p->assigned && !p->assumed)
         return false;
+    /* A victim pins until it terminates: its eviction can still fail or be called off. */
     return !view->behaviour.only_live_members_pin ||
-           (mst_member_counts(view->cluster, p) && node_of(view, pod) != MST_ROW_NONE);
+           (!p->deleting && node_of(view, pod) != MST_ROW_NONE);
 }
 
 static int by_pod_name(const void *a, const void *b, void *ctx)
