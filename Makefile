@@ -3,10 +3,11 @@
 BUILD  ?= build
 PREFIX ?= /usr/local
 JOBS   ?= $(shell nproc 2>/dev/null || echo 2)
+SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: run test e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and show it at work (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster tools/tour
@@ -51,6 +52,10 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@tools/build debug $(BUILD)/debug test_cel_vectors
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
+
+seeds: deps-build deps-tests ## the seeded simulation of the engine, on SEEDS random worlds (ten minutes)
+	@tools/build release $(BUILD)/release test_engine_sim
+	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS)
 
 first-run: deps-first-run ## make run and the Debian package in a bare Debian root (as root)
 	@tests/first-run
