@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and show it at work (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster tools/tour
@@ -56,6 +56,10 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 seeds: deps-build deps-tests ## the seeded simulation of the engine, on SEEDS random worlds (ten minutes)
 	@tools/build release $(BUILD)/release test_engine_sim
 	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS)
+
+brute-force: deps-build deps-tests ## compare group placement with brute force (CLUSTERS=2000)
+	@tools/build debug $(BUILD)/debug test_search_random
+	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
 
 first-run: deps-first-run ## make run and the Debian package in a bare Debian root (as root)
 	@tests/first-run
