@@ -5,6 +5,7 @@
 
 #include "api/unmodelled.h"
 #include "codec/doc.h"
+#include "framework/behaviour.h"
 #include "manifest/annotations.h"
 
 /* Built-in kinds that have no effect on placement. */
@@ -266,11 +267,12 @@ static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *opt
 void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gates *gates,
                             struct mst_diags *diags)
 {
+    const struct mst_behaviour behaviour = mst_behaviour_of(scenario->api.upstream);
     struct workload_index index = { 0 };
     struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
                                         .job_groups = gates->on[MST_GATE_WorkloadWithJob],
-                                        .group_owned_jobs = !scenario->api.upstream,
-                                        .group_operator_pods = !scenario->api.upstream,
+                                        .group_owned_jobs = behaviour.group_owned_jobs,
+                                        .group_operator_pods = behaviour.group_operator_pods,
                                         .find_workload = find_workload,
                                         .ctx = &index };
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
