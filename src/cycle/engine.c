@@ -299,7 +299,8 @@ struct mst_rng *mst_engine_ties(struct mst_engine *engine)
 
 bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod)
 {
-    if (!engine->cluster.pods.v[pod].deleting)
+    /* A victim is pending if its binding failed after it was chosen. */
+    if (!engine->cluster.pods.v[pod].deleting && !engine->cluster.pods.v[pod].evictions)
         return false;
     struct mst_str key = mst_engine_pod_key(engine, &engine->arena, pod);
     mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling",
@@ -358,7 +359,7 @@ void mst_engine_check(struct mst_engine *engine)
         bool gated;
         mst_store store = mst_queue_store_of(engine->queue, i, &gated);
         bool placed = p->assigned || p->assumed;
-        mst_assert(placed == (store == MST_STORE_NONE) || p->deleting);
+        mst_assert(placed == (store == MST_STORE_NONE) || p->deleting || p->evictions);
         mst_assert(store != MST_STORE_POPPED);
     }
 }

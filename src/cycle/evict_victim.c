@@ -27,6 +27,11 @@ void mst_victim_unmark(struct mst_engine *engine, struct mst_eviction_victim *v)
         return;
     mst_cluster_count_eviction(c, v->pod, -1);
     mst_cluster_budgets_refund(c, v->pod);
+    const struct mst_pod_row *p = &c->pods.v[v->pod];
+    bool gated;
+    if (!p->evictions && !p->assigned && !p->assumed &&
+        mst_queue_store_of(engine->queue, v->pod, &gated) == MST_STORE_NONE)
+        mst_queue_pod_added(engine->queue, v->pod, engine->now_ns); /* an attempt skipped it */
     /* Its gang may have a quorum again, and no watch event reports that. */
     const uint32_t group = mst_pod_root(c, v->pod);
     if (group != MST_ROW_NONE)

@@ -29,7 +29,8 @@ void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_tr
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < t->member_count; i++)
-        if (!engine->cluster.pods.v[t->members[i].pod].deleting)
+        if (!engine->cluster.pods.v[t->members[i].pod].deleting &&
+            !engine->cluster.pods.v[t->members[i].pod].evictions)
             t->members[kept++] = t->members[i];
     const bool changed = kept < t->member_count;
     t->member_count = kept;

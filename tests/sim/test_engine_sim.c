@@ -523,6 +523,7 @@ int main(int argc, char **argv)
 {
     static const struct mst_test_entry tests[] = { T(test_engine_sim_muster),
                                                    T(test_engine_sim_upstream) };
+    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);
     if (argc == 3 && strncmp(argv[1], "--seed", 6) == 0) {
         unsigned long long n = strtoull(argv[2], NULL, 10);

@@ -49,6 +49,29 @@ static void test_victim_counts_again_when_spared(struct mst_test *t)
     host_free(h);
 }
 
+static void test_victim_whose_binding_fails(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    h->binds = h->evictions = HOST_BINDS_HANG;
+    host_node(h, "n1", "cpu: 2", NULL);
+    host_gang(h, "g", 1, NULL);
+    ADD(h, .name = "a", .group = "g");
+    host_run(h);
+    ADD(h, .name = "urgent", .cpu = "2", .priority = 9);
+    host_run(h);
+    host_answer(h, h->last_bind.id, "denied");
+    host_forget(h);
+    ADD(h, .name = "too-big", .cpu = "5", .group = "g");
+    host_node(h, "n2", "cpu: 1", NULL);
+    host_wait(h, 20);
+    t_ok(t, host_saw(h, "bind default/urgent n1"));
+    t_ok(t, !host_saw(h, "bind default/a *"));
+    host_answer(h, h->last_eviction, "denied");
+    host_run(h);
+    t_ok(t, host_saw(h, "bind default/a n2"));
+    host_free(h);
+}
+
 static void set_budget(struct host *h, int allowed)
 {
     host_apply(h, mst_arena_printf(&h->arena,
@@ -126,4 +149,5 @@ static void test_charge_is_settled(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_restarted_job_needs_a_new_quorum), T(test_victim_counts_again_when_spared),
-              T(test_budget_is_spent_once), T(test_charge_is_settled))
+              T(test_victim_whose_binding_fails), T(test_budget_is_spent_once),
+              T(test_charge_is_settled))
