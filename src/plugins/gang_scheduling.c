@@ -85,12 +85,15 @@ static void placement_feasible(const struct mst_view *view, const void *instance
         return;
     const bool reachable = (int64_t)progress.scheduled + progress.remaining >= min;
     out->code = reachable ? MST_WAIT : MST_UNSCHEDULABLE;
+    if (reachable) { /* once per member, and never final: not worth formatting */
+        out->reason = MST_STR("minCount is not yet satisfied");
+        return;
+    }
     out->reason =
-        mst_arena_printf(arena, "%s (%lld) %s: %u scheduled, %u remaining",
+        mst_arena_printf(arena, "%s (%lld) cannot be satisfied: %u scheduled, %u remaining",
                          row->composite && view->behaviour.name_failed_children ? "minGroupCount"
                                                                                 : "minCount",
-                         (long long)min, reachable ? "is not yet satisfied" : "cannot be satisfied",
-                         progress.scheduled, progress.remaining);
+                         (long long)min, progress.scheduled, progress.remaining);
 }
 
 static mst_hint pod_added(const struct mst_view *view, const void *instance, uint32_t pod,
