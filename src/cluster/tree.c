@@ -6,6 +6,7 @@
  */
 #include "cluster/tree.h"
 
+#include "base/sort.h"
 #include "cluster/cluster_internal.h"
 
 static struct mst_tree_node *node_of(const struct mst_cluster *cluster, uint32_t group)
@@ -61,6 +62,29 @@ uint32_t mst_tree_next_pod(const struct mst_cluster *cluster, uint32_t top, uint
     if (p->group_next != MST_ROW_NONE || p->group == top)
         return p->group_next;
     return first_pod_from(cluster, top, mst_tree_next(cluster, top, p->group));
+}
+
+static int compare_names(const void *a, const void *b, void *ctx)
+{
+    const struct mst_cluster *c = ctx;
+    const struct mst_pod_row *p = &c->pods.v[*(const uint32_t *)a],
+                             *q = &c->pods.v[*(const uint32_t *)b];
+    if (p->group == q->group || node_of(c, p->group)->cyclic)
+        return mst_str_cmp(p->name, q->name);
+    const struct mst_group_row *x = &c->groups.v[p->group], *y = &c->groups.v[q->group];
+    while (x->tree.parent != y->tree.parent) {
+        if (x->tree.depth > y->tree.depth)
+            x = &c->groups.v[x->tree.parent];
+        else
+            y = &c->groups.v[y->tree.parent];
+    }
+    return x->composite != y->composite ? y->composite - x->composite
+                                        : mst_str_cmp(x->name, y->name);
+}
+
+void mst_tree_sort_pods(const struct mst_cluster *cluster, uint32_t *pods, uint32_t n)
+{
+    mst_sort(pods, n, sizeof(*pods), compare_names, (void *)cluster);
 }
 
 bool mst_tree_satisfied(const struct mst_cluster *cluster, uint32_t group, mst_leaf_count *count,

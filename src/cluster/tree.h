@@ -63,6 +63,9 @@ uint32_t mst_tree_first_pod(const struct mst_cluster *cluster, uint32_t top);
 /* The one after `pod`, in tree order and then in order of arrival; MST_ROW_NONE at the end. */
 uint32_t mst_tree_next_pod(const struct mst_cluster *cluster, uint32_t top, uint32_t pod);
 
+/* Sorts pods at or below one group: by branch (composites first, then by name), then by name. */
+void mst_tree_sort_pods(const struct mst_cluster *cluster, uint32_t *pods, uint32_t n);
+
 /* Returns the number of pods of a PodGroup that count towards its minimum. */
 typedef uint32_t mst_leaf_count(const struct mst_cluster *cluster, uint32_t leaf, const void *ctx);
 /*

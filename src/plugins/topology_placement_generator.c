@@ -6,7 +6,6 @@
  * Source: spec/topology.md 7, 8; kubernetes v1.37 pkg/scheduler/framework/plugins/topologyaware.
  */
 #include "api/names.h"
-#include "base/sort.h"
 #include "cluster/tree.h"
 #include "framework/placements.h"
 #include "plugins/registry.h"
@@ -104,12 +103,6 @@ static bool pins(const struct mst_view *view, uint32_t pod)
            (!p->deleting && node_of(view, pod) != MST_ROW_NONE);
 }
 
-static int by_pod_name(const void *a, const void *b, void *ctx)
-{
-    const struct mst_pod_row *pods = ctx;
-    return mst_str_cmp(pods[*(const uint32_t *)a].name, pods[*(const uint32_t *)b].name);
-}
-
 static void find_running(struct generating *g, uint32_t group)
 {
     const struct mst_cluster *c = g->view->cluster;
@@ -121,7 +114,7 @@ static void find_running(struct generating *g, uint32_t group)
     for (uint32_t pod = first; g->running.n < n; pod = mst_tree_next_pod(c, group, pod))
         if (pins(g->view, pod))
             g->running.v[g->running.n++] = pod;
-    mst_sort(g->running.v, n, sizeof(uint32_t), by_pod_name, c->pods.v);
+    mst_tree_sort_pods(c, g->running.v, n);
 }
 
 static bool is_domain(const struct mst_view *view, mst_sym value)

@@ -33,25 +33,6 @@ int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod)
 
 /* ---- finding them ---- */
 
-/* Pods of one unit: by the branches on which they part, composites first, then by name. */
-static int compare_names(const void *a, const void *b, void *ctx)
-{
-    const struct mst_cluster *c = ctx;
-    const struct mst_pod_row *p = &c->pods.v[*(const uint32_t *)a],
-                             *q = &c->pods.v[*(const uint32_t *)b];
-    if (p->group == q->group)
-        return mst_str_cmp(p->name, q->name);
-    const struct mst_group_row *x = &c->groups.v[p->group], *y = &c->groups.v[q->group];
-    while (x->tree.parent != y->tree.parent) {
-        if (x->tree.depth > y->tree.depth)
-            x = &c->groups.v[x->tree.parent];
-        else
-            y = &c->groups.v[y->tree.parent];
-    }
-    return x->composite != y->composite ? y->composite - x->composite
-                                        : mst_str_cmp(x->name, y->name);
-}
-
 static bool is_running(const struct mst_pod_row *p)
 {
     return p->assigned || p->assumed;
@@ -73,7 +54,7 @@ static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_u
         for (; at != MST_ROW_NONE; at = mst_tree_next_pod(c, unit->group, at))
             if (is_running(&c->pods.v[at]))
                 unit->pods[unit->n++] = at;
-        mst_sort(unit->pods, unit->n, sizeof(uint32_t), compare_names, (void *)c);
+        mst_tree_sort_pods(c, unit->pods, unit->n);
     }
     for (uint32_t i = 0; i < unit->n; i++)
         unit->rows[i] = c->pods.v[unit->pods[i]].node;
