@@ -199,6 +199,7 @@ static void answer(const struct mst_writer *writer, const struct mst_work *work,
         .kind = is_done ? MST_EVENT_EFFECT_DONE : MST_EVENT_EFFECT_FAILED,
         .effect_id = work->effect.id,
         .gone = verdict->gone,
+        .body = { work->version.p, work->version.n },
         .reason = is_done ? MST_STR_NONE : verdict->problem,
     };
     writer->options.answer(writer->options.ctx, &event);
@@ -211,8 +212,7 @@ static void count(struct mst_writer_stats *stats, const struct mst_work *work, b
     case MST_EFFECT_EVICT: *(is_done ? &stats->evictions : &stats->eviction_errors) += 1; break;
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS:
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: *(is_done ? &stats->patches : &stats->patch_errors) += 1; break;
+    case MST_EFFECT_WRITE: *(is_done ? &stats->patches : &stats->patch_errors) += 1; break;
     case MST_EFFECT_ATTEMPT:
     case MST_EFFECT_EXTENDER:
     case MST_EFFECT_EVENT: break;
@@ -230,7 +230,8 @@ static void log_failure(const struct mst_writer *writer, const struct mst_work *
     };
     if (writer->options.log)
         mst_log_line(writer->options.log, MST_LOG_ERROR, __FILE__, __LINE__,
-                     mst_work_is_status(work) ? "Failed to patch status" : "Failed to bind pod",
+                     work->effect.kind == MST_EFFECT_BIND ? "Failed to bind pod"
+                                                          : "Failed to patch status",
                      pairs, MST_COUNT(pairs));
 }
 
@@ -303,9 +304,12 @@ static void pause_queue(struct mst_queue *queue, int64_t ms)
 static bool goes_on(const struct mst_writer *writer, const struct mst_work *work,
                     const struct mst_reply *reply)
 {
+    /* Giving up on a write that may have succeeded would free devices that are allocated. */
+    const bool in_doubt = mst_work_is_json(work) && work->lost && work->stage == MST_STAGE_MAIN;
     bool lost;
     return work->tries < writer->options.tries_max ||
-           (work->effect.kind == MST_EFFECT_GROUP_STATUS && mst_reply_is_retriable(reply, &lost));
+           ((work->effect.kind == MST_EFFECT_GROUP_STATUS || in_doubt) &&
+            mst_reply_is_retriable(reply, &lost));
 }
 
 static int64_t pause_ms(struct mst_writer *writer, const struct mst_work *work,

@@ -107,15 +107,17 @@ static bool shows_effect(const struct mst_effect *e, const struct mst_value *obj
         return false;
     if (e->kind == MST_EFFECT_BIND)
         return mst_str_eq(TEXT_AT(object, "spec", "nodeName"), e->node);
-    if (e->kind == MST_EFFECT_PVC_UPDATE)
-        return mst_str_eq(TEXT_AT(object, "metadata", "annotations", SELECTED_NODE), e->node);
-    mst_assert(e->kind == MST_EFFECT_PV_UPDATE);
-    if (e->by_controller && !TEXT_AT(object, "metadata", "annotations", BOUND_BY_CONTROLLER).p)
+    if (e->write.op == MST_WRITE_SELECT_NODE)
+        return mst_str_eq(TEXT_AT(object, "metadata", "annotations", SELECTED_NODE),
+                          e->write.pvc.node);
+    mst_assert(e->write.op == MST_WRITE_BIND_PV);
+    if (e->write.pv.by_controller &&
+        !TEXT_AT(object, "metadata", "annotations", BOUND_BY_CONTROLLER).p)
         return false;
-    return !e->claim_ref ||
-           (mst_str_eq(TEXT_AT(object, "spec", "claimRef", "uid"), e->claim_uid) &&
-            mst_str_eq(TEXT_AT(object, "spec", "claimRef", "name"), e->claim_name) &&
-            mst_str_eq(TEXT_AT(object, "spec", "claimRef", "namespace"), e->claim_ns));
+    return !e->write.pv.claim_ref ||
+           (mst_str_eq(TEXT_AT(object, "spec", "claimRef", "uid"), e->write.pv.claim_uid) &&
+            mst_str_eq(TEXT_AT(object, "spec", "claimRef", "name"), e->write.pv.claim_name) &&
+            mst_str_eq(TEXT_AT(object, "spec", "claimRef", "namespace"), e->write.pv.claim_ns));
 }
 
 static bool body_shows_effect(const struct mst_effect *e, struct mst_str body)
@@ -193,8 +195,39 @@ static struct mst_work_verdict judge_delete(struct mst_work *work, const struct 
     return verdict;
 }
 
+static void note_version(struct mst_work *work, struct mst_str body)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_value *object;
+    struct mst_err err;
+    work->version.n = 0;
+    if (!mst_json_parse(body, NULL, &arena, NULL, &object, &err))
+        mst_buf_str(&work->version, TEXT_AT(object, "metadata", "resourceVersion"));
+}
+
+/* These writes are idempotent, so a lost answer needs no check. */
+static struct mst_work_verdict judge_json(struct mst_work *work, const struct mst_reply *reply)
+{
+    enum { CONFLICTS_MAX = 8 };
+    const mst_write_op op = work->effect.write.op;
+    if (op == MST_WRITE_DELETE_CLAIM)
+        return work->stage == MST_STAGE_MARK ? judge_mark(work, reply) : judge_delete(work, reply);
+    const reply_kind kind = classify(work, reply);
+    if (kind == REPLY_DONE) {
+        note_version(work, reply->body);
+        return work->stage == MST_STAGE_MARK ? go_to(work, MST_STAGE_MAIN) : done(false);
+    }
+    if (kind == REPLY_CONFLICT && op == MST_WRITE_CREATE)
+        return work->lost ? done(false) : failed(reply->problem);
+    if (kind == REPLY_CONFLICT && ++work->conflicts <= CONFLICTS_MAX)
+        return op == MST_WRITE_ALLOCATE_CLAIM ? go_to(work, MST_STAGE_MARK) : again(reply);
+    return kind == REPLY_AGAIN ? again(reply) : failed(reply->problem);
+}
+
 struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_reply *reply)
 {
+    if (mst_work_is_json(work))
+        return judge_json(work, reply);
     switch (work->stage) {
     case MST_STAGE_MARK: return judge_mark(work, reply);
     case MST_STAGE_CHECK: return judge_check(work, reply);
@@ -202,8 +235,7 @@ struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_r
     }
     switch (work->effect.kind) {
     case MST_EFFECT_BIND:
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: return judge_update(work, reply);
+    case MST_EFFECT_WRITE: return judge_update(work, reply);
     case MST_EFFECT_EVICT: return judge_delete(work, reply);
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS: return judge_status(work, reply);

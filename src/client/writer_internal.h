@@ -17,7 +17,7 @@
 
 /* How far the work on one effect is. */
 typedef enum {
-    MST_STAGE_MARK,  /* evictions: the condition */
+    MST_STAGE_MARK,  /* evictions: the condition; ResourceClaims: the finalizer */
     MST_STAGE_MAIN,  /* the request that the effect is about */
     MST_STAGE_CHECK, /* was it an earlier request of ours that a conflict speaks of? */
 } mst_work_stage;
@@ -31,7 +31,15 @@ struct mst_work {
     uint32_t tries;         /* requests of this stage that ended without a decision */
     bool lost;              /* one of them may have been carried out all the same */
     struct mst_buf problem; /* CHECK: what the conflict said */
+    struct mst_buf version; /* ResourceClaims: the resourceVersion of the last reply */
+    uint32_t conflicts;     /* ResourceClaims: returns to MARK */
 };
+
+/* A write to a ResourceClaim, or of the pod status that names one. */
+static inline bool mst_work_is_json(const struct mst_work *work)
+{
+    return work->effect.kind == MST_EFFECT_WRITE && !mst_write_is_volume(&work->effect.write);
+}
 
 /* ---- writer_work.c ---- */
 

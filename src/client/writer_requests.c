@@ -9,6 +9,7 @@
  * Source:     kubernetes v1.37 pkg/scheduler/util (PatchPodStatus, PatchPodGroupStatus),
  *             plugins/defaultbinder, component-helpers storage/volume (GetBindVolumeToClaim).
  */
+#include "api/devices.h"
 #include "api/kinds.h"
 #include "base/time_text.h"
 #include "client/writer_internal.h"
@@ -145,7 +146,8 @@ static void print_delete(const struct mst_effect *e, struct mst_json_writer *w)
     text_member(w, "kind", "DeleteOptions");
     text_member(w, "apiVersion", "v1");
     open(w, "preconditions");
-    member(w, "uid", e->uid);
+    if (e->uid.n || e->kind == MST_EFFECT_EVICT)
+        member(w, "uid", e->uid);
     mst_jw_object_end(w);
     mst_jw_object_end(w);
 }
@@ -174,14 +176,14 @@ static void print_claim_ref(const struct mst_work *work, struct mst_json_writer 
     mst_jw_key(w, "fieldPath");
     mst_jw_null(w);
     text_member(w, "kind", "PersistentVolumeClaim");
-    member(w, "name", e->claim_name);
-    member(w, "namespace", e->claim_ns);
+    member(w, "name", e->write.pv.claim_name);
+    member(w, "namespace", e->write.pv.claim_ns);
     mst_jw_key(w, "resourceVersion");
     if (work->claim_version.n)
         mst_jw_str(w, work->claim_version);
     else
         mst_jw_null(w);
-    member(w, "uid", e->claim_uid);
+    member(w, "uid", e->write.pv.claim_uid);
     mst_jw_object_end(w);
 }
 
@@ -190,11 +192,11 @@ static void print_volume(const struct mst_work *work, struct mst_json_writer *w)
     const struct mst_effect *e = &work->effect;
     mst_jw_object_begin(w);
     open(w, "metadata");
-    if (e->by_controller)
+    if (e->write.pv.by_controller)
         print_annotation(BOUND_BY_CONTROLLER, MST_STR("yes"), w);
     print_precondition(work, w);
     mst_jw_object_end(w);
-    if (e->claim_ref) {
+    if (e->write.pv.claim_ref) {
         open(w, "spec");
         print_claim_ref(work, w);
         mst_jw_object_end(w);
@@ -206,7 +208,7 @@ static void print_claim(const struct mst_work *work, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
     open(w, "metadata");
-    print_annotation(SELECTED_NODE, work->effect.node, w);
+    print_annotation(SELECTED_NODE, work->effect.write.pvc.node, w);
     print_precondition(work, w);
     mst_jw_object_end(w);
     mst_jw_object_end(w);
@@ -236,11 +238,10 @@ static void print_main(const struct mst_work *work, struct mst_writer_request *o
         return;
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS: patch_status(e, out); return;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE:
+    case MST_EFFECT_WRITE:
         out->method = MST_PATCH;
         out->type = MST_TYPE_MERGE;
-        if (e->kind == MST_EFFECT_PV_UPDATE)
+        if (e->write.op == MST_WRITE_BIND_PV)
             print_volume(work, &w);
         else
             print_claim(work, &w);
@@ -255,12 +256,60 @@ static void print_main(const struct mst_work *work, struct mst_writer_request *o
     }
 }
 
+/*
+ * An allocation is conditional on the version that has the finalizer: the claim controller may be
+ * about to remove an old one, and would never release an allocation without it.
+ */
+static void print_json_patch(const struct mst_work *work, struct mst_writer_request *out)
+{
+    const struct mst_effect *e = &work->effect;
+    struct mst_json_writer w = { .out = &out->body };
+    out->method = MST_PATCH;
+    out->type = MST_TYPE_STRATEGIC;
+    mst_jw_object_begin(&w);
+    open(&w, "metadata");
+    print_precondition(work, &w);
+    if (work->stage == MST_STAGE_MARK) {
+        mst_jw_key(&w, e->write.op == MST_WRITE_DELETE_CLAIM ? "$deleteFromPrimitiveList/finalizers"
+                                                             : "finalizers");
+        mst_jw_raw(&w, MST_STR("[\"" MST_CLAIM_FINALIZER "\"]"));
+    } else if (work->version.n) {
+        member(&w, "resourceVersion", mst_buf_span(&work->version));
+    }
+    mst_jw_object_end(&w);
+    if (work->stage == MST_STAGE_MAIN) {
+        mst_buf_text(&out->path, "/status");
+        mst_jw_key(&w, "status");
+        mst_jw_raw(&w, e->write.json.body);
+    }
+    mst_jw_object_end(&w);
+}
+
+static void print_json_write(const struct mst_work *work, struct mst_writer_request *out)
+{
+    const struct mst_effect *e = &work->effect;
+    if (e->write.op == MST_WRITE_CREATE) {
+        out->method = MST_POST;
+        out->path.n -= e->name.n + 1;
+        mst_buf_str(&out->body, e->write.json.body);
+    } else if (e->write.op == MST_WRITE_DELETE_CLAIM && work->stage == MST_STAGE_MAIN) {
+        out->method = MST_DELETE;
+        print_delete(e, &(struct mst_json_writer){ .out = &out->body });
+    } else {
+        print_json_patch(work, out);
+    }
+}
+
 void mst_work_print(const struct mst_work *work, const char *const *versions,
                     struct mst_writer_request *out)
 {
     out->path.n = out->body.n = 0;
     out->type = NULL;
     path_of(&work->effect, versions, &out->path);
+    if (mst_work_is_json(work)) {
+        print_json_write(work, out);
+        return;
+    }
     switch (work->stage) {
     case MST_STAGE_MARK: patch_status(&work->effect, out); break;
     case MST_STAGE_MAIN: print_main(work, out); break;

@@ -10,6 +10,7 @@
 void mst_work_free(struct mst_work *work)
 {
     mst_buf_done(&work->problem);
+    mst_buf_done(&work->version);
     mst_free(work);
 }
 
@@ -26,17 +27,14 @@ static void move_text(struct mst_str *text, char **at)
 
 enum { TEXTS = 14 };
 
-static void texts_of(struct mst_work *work, struct mst_str *ret_texts[TEXTS])
+static size_t texts_of(struct mst_work *work, struct mst_str *ret_texts[TEXTS])
 {
     struct mst_effect *e = &work->effect;
-    struct mst_str *const all[TEXTS] = {
+    struct mst_str *const all[TEXTS - MST_WRITE_TEXTS_MAX] = {
         &e->ns,
         &e->name,
         &e->uid,
         &e->node,
-        &e->claim_ns,
-        &e->claim_name,
-        &e->claim_uid,
         &e->nominated,
         &e->condition.type,
         &e->condition.status,
@@ -46,6 +44,7 @@ static void texts_of(struct mst_work *work, struct mst_str *ret_texts[TEXTS])
         &work->claim_version,
     };
     memcpy(ret_texts, all, sizeof(all));
+    return MST_COUNT(all) + mst_write_texts(&e->write, ret_texts + MST_COUNT(all));
 }
 
 static struct mst_str version_of(const struct mst_writer_options *o, mst_kind kind,
@@ -67,22 +66,26 @@ struct mst_work *mst_work_new(const struct mst_writer_options *options,
     memset(&e->before, 0, sizeof(e->before));
     if (effect->kind == MST_EFFECT_EVICT && effect->condition_set)
         draft.stage = MST_STAGE_MARK;
-    if (effect->kind == MST_EFFECT_PV_UPDATE || effect->kind == MST_EFFECT_PVC_UPDATE)
+    const bool writes = effect->kind == MST_EFFECT_WRITE;
+    if (writes &&
+        (e->write.op == MST_WRITE_ALLOCATE_CLAIM || e->write.op == MST_WRITE_DELETE_CLAIM))
+        draft.stage = MST_STAGE_MARK;
+    if (writes && mst_write_is_volume(&e->write))
         draft.resource_version =
             version_of(options, effect->object_kind, effect->ns, effect->name, effect->uid);
-    if (effect->kind == MST_EFFECT_PV_UPDATE)
-        draft.claim_version = version_of(options, MST_KIND_PVC, effect->claim_ns,
-                                         effect->claim_name, effect->claim_uid);
+    if (writes && e->write.op == MST_WRITE_BIND_PV)
+        draft.claim_version = version_of(options, MST_KIND_PVC, effect->write.pv.claim_ns,
+                                         effect->write.pv.claim_name, effect->write.pv.claim_uid);
     struct mst_str *texts[TEXTS];
-    texts_of(&draft, texts);
+    const size_t count = texts_of(&draft, texts);
     size_t bytes = 0;
-    for (size_t i = 0; i < TEXTS; i++)
+    for (size_t i = 0; i < count; i++)
         bytes += texts[i]->n;
     struct mst_work *work = mst_calloc(1, sizeof(*work) + bytes);
     *work = draft;
     char *at = (char *)(work + 1);
-    texts_of(work, texts);
-    for (size_t i = 0; i < TEXTS; i++)
+    (void)texts_of(work, texts);
+    for (size_t i = 0; i < count; i++)
         move_text(texts[i], &at);
     return work;
 }

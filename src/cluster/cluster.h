@@ -334,6 +334,8 @@ void mst_txn_commit(struct mst_cluster *cluster, uint32_t mark);
  */
 void mst_cluster_place(struct mst_cluster *cluster, uint32_t pod, uint32_t node);
 void mst_cluster_unplace(struct mst_cluster *cluster, uint32_t pod);
+/* Takes back the latest placement, which is that of `pod`, and what was logged since. */
+void mst_cluster_undo_place(struct mst_cluster *cluster, uint32_t pod);
 
 /* ---- checks ---- */
 

@@ -254,6 +254,14 @@ static void undo_one(struct mst_cluster *cluster, const struct mst_undo *u)
     }
 }
 
+void mst_cluster_undo_place(struct mst_cluster *cluster, uint32_t pod)
+{
+    if (!cluster->txn_depth)
+        mst_cluster_unplace(cluster, pod);
+    while (cluster->pods.v[pod].node != MST_ROW_NONE)
+        undo_one(cluster, &cluster->undo.v[--cluster->undo.n]);
+}
+
 uint32_t mst_txn_begin(struct mst_cluster *cluster)
 {
     cluster->txn_depth++;

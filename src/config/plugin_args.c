@@ -171,45 +171,6 @@ void mst_args_put_given(struct mst_json_writer *w, const struct mst_value *args,
     mst_jw_value(w, v);
 }
 
-/* ---- DynamicResourcesArgs: valid configuration although the plugin is not linked in ---- */
-
-#define SECOND ((int64_t)1000000000)
-
-/* The gates of both timeouts are on by default and not among those that can be set here. */
-static void check_dynamic_resources(const struct mst_args_reader *r, const struct mst_value *args)
-{
-    static const char *const fields[] = { "apiVersion", "kind", "filterTimeout", "bindingTimeout" };
-    const struct mst_reading rd = mst_args_reading(r);
-    if (!mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
-        return;
-    int64_t ns;
-    if (mst_cfg_duration(&rd, args, r->path, "filterTimeout", &ns) && ns < 0)
-        mst_cfg_invalid(&rd, args, mst_at_key(&rd, r->path, "filterTimeout"),
-                        mst_cfg_duration_text(&rd, ns), "must be zero or positive");
-    if (mst_cfg_duration(&rd, args, r->path, "bindingTimeout", &ns) && ns < SECOND)
-        mst_cfg_invalid(&rd, args, mst_at_key(&rd, r->path, "bindingTimeout"),
-                        mst_cfg_duration_text(&rd, ns), "must be at least 1 second");
-}
-
-static void print_dynamic_resources(const struct mst_args_reader *r, const struct mst_value *args,
-                                    struct mst_json_writer *w)
-{
-    const struct mst_reading rd = mst_args_reading(r);
-    int64_t filter_ns = 10 * SECOND, binding_ns = 600 * SECOND;
-    if (args) {
-        (void)mst_cfg_duration(&rd, args, r->path, "filterTimeout", &filter_ns);
-        (void)mst_cfg_duration(&rd, args, r->path, "bindingTimeout", &binding_ns);
-    }
-    mst_cfg_put_duration(w, "filterTimeout", filter_ns);
-    mst_cfg_put_duration(w, "bindingTimeout", binding_ns);
-}
-
-static const struct mst_plugin unlinked = {
-    .name = "DynamicResources",
-    .check_args = check_dynamic_resources,
-    .print_args = print_dynamic_resources,
-};
-
 /* ---- by plugin ---- */
 
 const struct mst_plugin *mst_args_plugin(const struct mst_registry *registry, struct mst_str name)
@@ -217,7 +178,7 @@ const struct mst_plugin *mst_args_plugin(const struct mst_registry *registry, st
     for (uint32_t i = 0; i < registry->n; i++)
         if (registry->v[i]->check_args && mst_str_is(name, registry->v[i]->name))
             return registry->v[i];
-    return mst_str_is(name, unlinked.name) ? &unlinked : NULL;
+    return NULL;
 }
 
 /* `kind` and `apiVersion` may be left out; if they are there, they must be right. */

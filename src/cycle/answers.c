@@ -103,8 +103,7 @@ static void api_answered(struct mst_engine *engine, const struct mst_bind *bind,
 void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event)
 {
     struct mst_bind bind;
-    if (event->kind == MST_EVENT_EFFECT_FAILED &&
-        mst_engine_write_failed(engine, event->effect_id, event->reason))
+    if (mst_engine_write_answered(engine, event))
         return;
     if (mst_asks_answer(&engine->asks, event->effect_id, event->kind == MST_EVENT_EFFECT_FAILED,
                         event->kind == MST_EVENT_EFFECT_FAILED ? event->reason : event->body))

@@ -50,7 +50,8 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->dry_cache = mst_dry_cache_new();
     engine->now_ns = INT64_MIN;
     engine->incomplete_check_ns = INT64_MAX;
-    engine->held_poll_ns = INT64_MAX;
+    engine->pre_binds.poll_ns = INT64_MAX;
+    mst_engine_devices_init(engine);
     engine->out = &engine->left;
     if (make_frameworks(engine, err)) {
         mst_engine_free(engine);
@@ -80,13 +81,13 @@ void mst_engine_free(struct mst_engine *engine)
     for (uint32_t i = 0; i < engine->framework_count; i++)
         mst_framework_done(&engine->frameworks[i]);
     mst_free(engine->frameworks);
+    mst_devices_done(&engine->cluster);
     mst_cluster_done(&engine->cluster);
     for (uint32_t i = 0; i < engine->binds.n; i++)
         mst_free((void *)engine->binds.v[i].uid.p);
     mst_vec_done(&engine->binds);
-    for (uint32_t i = 0; i < engine->held.n; i++)
-        mst_free(engine->held.v[i].reservation);
-    mst_vec_done(&engine->held);
+    mst_reserves_done(&engine->held);
+    mst_pre_binds_done(&engine->pre_binds);
     mst_vec_done(&engine->freed);
     mst_evictions_done(engine);
     mst_dry_cache_free(engine->dry_cache);
@@ -109,6 +110,8 @@ static void tell_held(struct mst_engine *engine)
                                   MST_NNN_KEEP, MST_SYM_NONE);
             mst_tree_report_held(engine, held[i].pod);
         }
+        if (n)
+            mst_engine_release_held(engine, held, n);
         mst_arena_reset(&engine->arena);
     } while (n == HELD_BATCH);
 }
@@ -186,6 +189,7 @@ static bool attempt(struct mst_engine *engine)
     if (engine->asks.open || !mst_queue_pop(engine->queue, engine->now_ns, &popped))
         return false;
     engine->cycle++;
+    engine->post_filtered.writes.n = 0;
     emit_attempt(engine, &popped);
     mst_engine_find_ghosts(engine);
     if (engine->evals.asks)
@@ -193,6 +197,8 @@ static bool attempt(struct mst_engine *engine)
     const bool over = mst_ref_is_group(popped.entity) ? mst_engine_group_cycle(engine, &popped)
                                                       : mst_engine_pod_cycle(engine, &popped);
     if (over) {
+        if (engine->post_filtered.writes.n)
+            mst_engine_send_writes(engine, &engine->post_filtered.writes);
         mst_count_cycle(engine, popped.entity.kind);
         mst_asks_end(&engine->asks);
         tell_freed(engine);
@@ -231,7 +237,7 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     engine->begun = true;
     mst_queue_tick(engine->queue, now_ns);
     tell_held(engine);
-    mst_engine_poll_held(engine);
+    mst_pre_bind_poll(engine);
     mst_evictions_retry(engine);
     mst_awaited_poll(engine);
     mst_incomplete_poll(engine);
@@ -253,14 +259,14 @@ void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effe
 
 bool mst_engine_has_left(const struct mst_engine *engine)
 {
-    return engine->left.list.n > 0;
+    return engine->pre_binds.due.n > 0 || engine->left.list.n > 0;
 }
 
 int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    if (engine->left.list.n)
+    if (mst_engine_has_left(engine))
         return now_ns;
-    int64_t deadline_ns = MST_MIN(engine->held_poll_ns, mst_evictions_deadline(engine));
+    int64_t deadline_ns = MST_MIN(engine->pre_binds.poll_ns, mst_evictions_deadline(engine));
     const int64_t awaited_ns = mst_awaited_deadline(engine);
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
     deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);
@@ -351,6 +357,7 @@ void mst_engine_check(struct mst_engine *engine)
 {
     mst_assert(engine->cluster.txn_depth == 0);
     mst_cluster_check(&engine->cluster);
+    mst_devices_check(engine->cluster.devices);
     mst_queue_check(engine->queue);
     for (uint32_t i = 0; i < engine->cluster.pods.n; i++) {
         const struct mst_pod_row *p = &engine->cluster.pods.v[i];

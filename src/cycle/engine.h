@@ -71,11 +71,10 @@ typedef enum {
     MST_EFFECT_POD_STATUS,   /* patch condition and / or nominatedNodeName */
     MST_EFFECT_GROUP_STATUS, /* patch the PodGroup's condition */
     /*
-     * Update of a PersistentVolume (claim_*, by_controller) or a claim (node). Answered with
-     * EFFECT_FAILED when it fails for good; success shows in the object.
+     * A plugin's write (api/write.h). Answered with EFFECT_DONE, whose `body` is the new
+     * resourceVersion of a ResourceClaim, or EFFECT_FAILED. Writes to one object keep their order.
      */
-    MST_EFFECT_PV_UPDATE,
-    MST_EFFECT_PVC_UPDATE,
+    MST_EFFECT_WRITE,
     /*
      * Eviction of a victim: patch the condition if there is one, then DELETE with the UID as
      * precondition. Answered with EFFECT_DONE (also when the pod is gone) or EFFECT_FAILED.
@@ -93,27 +92,18 @@ struct mst_effect {
     uint64_t id;    /* counts from 1 */
     uint32_t cycle; /* number of the attempt it belongs to, 0 before the first */
     mst_effect_kind kind;
-    mst_kind object_kind; /* Pod, PodGroup, PersistentVolume, PersistentVolumeClaim */
+    mst_kind object_kind;
     struct mst_str ns, name, uid;
     /* ATTEMPT */
     uint32_t attempt;
     mst_strs pods; /* "ns/name" of the members in scheduling order; empty for a lone pod */
-    /* BIND, PVC_UPDATE: the selected node */
+    /* BIND */
     struct mst_str node;
     /* EXTENDER, and a BIND that an extender carries out, answered as EXTENDER is; else NULL */
     const struct mst_extender_call *call;
     struct mst_str url;
     bool late; /* what waiting for volumes led to: not part of the cycle it is counted in */
-    /* PV_UPDATE */
-    struct mst_str claim_ns, claim_name, claim_uid;
-    /* What changes of the object; the claim's node is in `node`. */
-    bool claim_ref;     /* claimRef is replaced */
-    bool claim_new;     /* it was empty */
-    bool claim_version; /* its apiVersion was another or missing */
-    bool claim_kind;    /* its kind was another or missing */
-    bool by_controller; /* the annotation pv.kubernetes.io/bound-by-controller is new */
-    bool stale;         /* made from the object as it was before an earlier write: a conflict */
-    bool node_new;      /* the annotation volume.kubernetes.io/selected-node is new or another */
+    struct mst_write_payload write; /* WRITE */
     /* STATUS, EVICT: the condition as it shall be, and as it was (before.type absent: none) */
     bool condition_set;
     struct mst_condition condition,

@@ -5,9 +5,12 @@
 #define MST_ENGINE_INTERNAL_H
 
 #include "cycle/attempt.h"
+#include "cycle/pre_bind.h"
 #include "cycle/stats.h"
+#include "dra/devices.h"
 #include "eval/batch.h"
 #include "eval/extender.h"
+#include "framework/post_filter.h"
 #include "preempt/preempt.h"
 
 /* A bind that was sent; once answered, pod is MST_ROW_NONE. */
@@ -55,9 +58,10 @@ struct mst_engine {
     MST_VEC(struct mst_bind) binds; /* ascending by effect id */
     uint32_t binds_begin;           /* the ones before are answered */
     struct mst_reserves held;
-    int64_t held_poll_ns;                     /* the next time some of them has to be looked at */
-    int64_t incomplete_check_ns;              /* incomplete.c; INT64_MAX: no gang is watched */
-    MST_VEC(struct mst_eviction *) evictions; /* under way, oldest first (evict.c) */
+    struct mst_pre_binds pre_binds;
+    struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
+    int64_t incomplete_check_ns;                 /* incomplete.c; INT64_MAX: no gang is watched */
+    MST_VEC(struct mst_eviction *) evictions;    /* under way, oldest first (evict.c) */
     MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
 };
 
@@ -196,16 +200,19 @@ void mst_engine_bind_by_extender(struct mst_engine *engine, uint32_t pod, uint32
 /* The pod was seen: who cares for it. */
 void mst_engine_find_extenders(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);
 
-/* ---- volumes between placing and binding (bind_volumes.c) ---- */
+/* ---- devices (device_events.c) ---- */
 
-/* Sends the writes that must come before the bind; false when there are none. */
-bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod);
-/* Binds the pods whose writes have come true; gives up those that cannot or whose time is up. */
-void mst_engine_poll_held(struct mst_engine *engine);
-/* A write failed. False: it is none of these. */
-bool mst_engine_write_failed(struct mst_engine *engine, uint64_t effect_id, struct mst_str reason);
-/* An assumed pod will not run: off the node, back to the queue, with these words. */
-void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_str message);
+void mst_engine_devices_init(struct mst_engine *engine);
+void mst_engine_inventory_set(struct mst_engine *engine, const struct mst_object *object);
+void mst_engine_inventory_removed(struct mst_engine *engine, const struct mst_object *object);
+void mst_engine_claim_set(struct mst_engine *engine, const struct mst_object *object);
+void mst_engine_claim_removed(struct mst_engine *engine, const struct mst_object *object);
+/* Wakes the pods that wait for the claim, in PreBind or in the queue. */
+void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_change *change,
+                              uint32_t action);
+/* Releases the devices of members that are not attempted because their group is incomplete. */
+void mst_engine_release_held(struct mst_engine *engine, const struct mst_held *held,
+                             uint32_t count);
 
 /* ---- counting (stats.c); nothing without stats ---- */
 
@@ -259,9 +266,6 @@ void mst_evictions_done(struct mst_engine *engine);
 void mst_evictions_retry(struct mst_engine *engine);
 /* When that is; INT64_MAX: nothing is left. */
 int64_t mst_evictions_deadline(const struct mst_engine *engine);
-/* The pod is placed and waits for volumes: it is given up. False: it does not. */
-bool mst_engine_cancel_bind(struct mst_engine *engine, uint32_t pod, struct mst_str reason);
-bool mst_engine_may_cancel_bind(struct mst_engine *engine, uint32_t pod);
 
 /* Profile muster, before the first attempt: goes on with what another process began. */
 void mst_engine_take_over(struct mst_engine *engine); /* takeover.c */

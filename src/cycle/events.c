@@ -81,7 +81,8 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     mst_engine_handles(engine, occupied ? "AssignedPodDelete" : "UnscheduledPodDelete");
     if (!occupied)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
-    mst_unreserve(&engine->held, row, true);
+    mst_pre_bind_drop(engine, row);
+    mst_devices_pod_remove(engine->cluster.devices, row);
     mst_asks_pod_changed(&engine->asks, p->uid);
     const uint32_t root = mst_pod_root(&engine->cluster, row);
     mst_cluster_pod_retire(&engine->cluster, row);
@@ -94,6 +95,13 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     mst_awaited_changed(engine);
 }
 
+/* Returns whether the names of its claims changed. */
+static bool take_claims(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
+{
+    return (engine->cluster.pod_moved || pod->spec.claims.n) &&
+           mst_devices_pod_set(engine->cluster.devices, row, pod);
+}
+
 static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
 {
     uint32_t profile = profile_of(engine, pod);
@@ -101,6 +109,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     if (!assigned && profile == UINT32_MAX)
         return;
     uint32_t row = mst_cluster_pod_add(&engine->cluster, pod, profile);
+    (void)take_claims(engine, row, pod);
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
@@ -137,7 +146,7 @@ static uint32_t scale_actions(const struct mst_usage *from, const struct mst_usa
     return actions;
 }
 
-enum { POD_UPDATES = 6 };
+enum { POD_UPDATES = 7 };
 static const struct {
     uint32_t action;
     const char *assigned, *target, *unscheduled;
@@ -151,6 +160,7 @@ static const struct {
     UPDATE(MST_ACT_UPDATE_POD_SCALE_UP, "PodScaleUp"),
     UPDATE(MST_ACT_UPDATE_POD_GATES_ELIMINATED, "PodSchedulingGatesEliminated"),
     UPDATE(MST_ACT_UPDATE_POD_TOLERATION, "PodToleration"),
+    UPDATE(MST_ACT_UPDATE_POD_CLAIMS, "PodGeneratedResourceClaim"),
     UPDATE(MST_ACT_UPDATE, ""),
 #undef UPDATE
 };
@@ -219,6 +229,7 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
     if (nominated_elsewhere)
         mst_engine_nomination_freed(engine, row);
     mst_cluster_pod_update(&engine->cluster, row, pod);
+    (void)take_claims(engine, row, pod);
     mst_engine_assigned_event(engine, row, MST_ACT_ADD);
     if (queued)
         member_changed(engine, row);
@@ -262,6 +273,7 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
     engine->cluster.usages.v[before.usage]->refs++;
     mst_labels_ref(&engine->cluster, before.labels);
     mst_cluster_pod_update(&engine->cluster, row, pod);
+    const bool new_claims = take_claims(engine, row, pod);
     mst_engine_find_extenders(engine, row, pod);
     p = &engine->cluster.pods.v[row];
     uint32_t actions =
@@ -272,6 +284,8 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
         actions |= MST_ACT_UPDATE_POD_GATES_ELIMINATED;
     if (toleration_count(engine, row) != old_tolerations)
         actions |= MST_ACT_UPDATE_POD_TOLERATION;
+    if (new_claims)
+        actions |= MST_ACT_UPDATE_POD_CLAIMS;
     struct mst_cluster_event events[POD_UPDATES];
     uint32_t n = split_update(engine, row, actions, &before, events);
     handles_update(engine, p->assigned, actions);
@@ -380,6 +394,8 @@ static void set_node(struct mst_engine *engine, const struct mst_node *node)
     row = mst_cluster_node_set(&engine->cluster, node);
     mst_nodes_facts(nodes, row, new_amounts, &after);
     if (known) {
+        if (before.labels.v != after.labels.v)
+            mst_devices_node_changed(engine->cluster.devices, after.name);
         node_updated(engine, &before, &after);
     } else {
         struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
@@ -401,6 +417,7 @@ static void remove_node(struct mst_engine *engine, struct mst_str name)
     mst_engine_handles(engine, e.label);
     mst_queue_event(engine->queue, &e, engine->now_ns);
     mst_cluster_node_remove(&engine->cluster, sym);
+    mst_devices_node_changed(engine->cluster.devices, sym);
 }
 
 /* ---- dispatch ---- */
@@ -481,6 +498,10 @@ static const struct {
     [MST_KIND_REPLICATION_CONTROLLER] = { on_selector, on_selector_removed },
     [MST_KIND_REPLICA_SET] = { on_selector, on_selector_removed },
     [MST_KIND_STATEFUL_SET] = { on_selector, on_selector_removed },
+    [MST_KIND_DEVICE_CLASS] = { mst_engine_inventory_set, mst_engine_inventory_removed },
+    [MST_KIND_RESOURCE_SLICE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
+    [MST_KIND_DEVICE_TAINT_RULE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
+    [MST_KIND_RESOURCE_CLAIM] = { mst_engine_claim_set, mst_engine_claim_removed },
     [MST_KIND_PV] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_PVC] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_STORAGE_CLASS] = { mst_engine_storage_set, mst_engine_storage_removed },

@@ -250,10 +250,12 @@ static void submit_success(struct mst_engine *engine, const struct mst_group_try
 {
     engine->cluster.groups.v[t->group].tried_again = false;
     mst_count_group(engine, t->fw->profile, MST_RESULT_SCHEDULED);
+    mst_pre_bind_group_begin(engine, t);
     if (t->child_count)
         mst_tree_submit(engine, t);
     else
         bind_members(engine, t);
+    mst_pre_bind_group_end(engine);
     mst_queue_group_done(engine->queue, t->group, MST_GROUP_SUCCESS, engine->now_ns);
 }
 
@@ -277,7 +279,7 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
 {
     const struct mst_preemptor preemptor = { .entity = mst_group_ref(&engine->cluster, t->group),
                                              .fw = t->fw };
-    if (t->post.n) /* somebody looked for victims */
+    if (preemption->message.n) /* preemption ran */
         mst_count_preemption(engine, preemptor.entity.kind, preemption->code);
     mst_count_group(engine, t->fw->profile,
                     t->code == MST_ERROR ? MST_RESULT_ERROR

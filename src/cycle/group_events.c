@@ -36,6 +36,7 @@ void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object
     const bool in_tree = mst_in_tree(&c->groups.v[row]);
     const uint32_t old_root = c->groups.v[row].tree.root;
     mst_engine_handles(engine, EVENTS[c->groups.v[row].composite].deleted);
+    mst_devices_group_set(c->devices, row, NULL);
     mst_cluster_group_remove(c, row);
     mst_awaited_changed(engine);
     if (in_tree)
@@ -71,6 +72,7 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
         mst_engine_group_removed(engine, object);
     const int64_t old_min = known ? gang_minimum(&c->groups.v[row]) : -1;
     row = mst_cluster_group_set(c, group);
+    mst_devices_group_set(c->devices, row, group);
     const struct mst_cluster_event event = {
         .resource = EVENTS[group->composite].resource,
         .actions = known ? MST_ACT_UPDATE : MST_ACT_ADD,

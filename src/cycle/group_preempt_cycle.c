@@ -127,13 +127,22 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
     for (uint32_t i = 0; i < t->member_count; i++) {
         const struct mst_member *m = &t->members[i];
         const bool everywhere = m->state == MST_MEMBER_REJECTED && !m->nodes;
-        pods[i] = (struct mst_failed_pod){ m->pod, everywhere ? m->pick.verdict : NULL };
+        pods[i] = (struct mst_failed_pod){ .pod = m->pod, .rejecters = m->other_slots };
+        if (m->state == MST_MEMBER_UNTRIED)
+            continue;
+        pods[i].verdict = everywhere ? m->pick.verdict : NULL;
+        pods[i].pre_filtered = m->pick.pre_filtered;
+        pods[i].rejecters |= m->pick.slots;
+        pods[i].filtered = pods[i].verdict || !everywhere;
     }
+    engine->post_filtered =
+        (struct mst_post_filter_result){ .writes = { .arena = &engine->arena } };
     struct mst_post_filter in = {
         .group = t->group,
         .pods = pods,
         .pod_count = t->member_count,
         .arena = &engine->arena,
+        .result = &engine->post_filtered,
         .preempt = preempt,
         .ctx = &(struct preempting){ engine, t, out },
     };
@@ -152,6 +161,8 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
             mst_arena_printf(&engine->arena, "error in \"%s\" PodGroupPostFilter plugins: %.*s",
                              plugin, MST_ARG(t->post));
     }
+    for (uint32_t i = 0; engine->post_filtered.keep_nominations && i < t->member_count; i++)
+        t->members[i].nominated = MST_NNN_KEEP;
     t->evicting = out->code == MST_SUCCESS;
     if (t->evicting)
         take_seats(engine, t, out);

@@ -63,11 +63,15 @@ static void post_filter(struct mst_engine *engine, uint32_t pod, const struct ms
                         const struct mst_pick *pick, struct mst_pod_no *out)
 {
     struct mst_failure *failure = &out->failure;
+    engine->post_filtered =
+        (struct mst_post_filter_result){ .writes = { .arena = &engine->arena } };
     struct mst_post_filter in = {
         .group = MST_ROW_NONE,
-        .pods = &(struct mst_failed_pod){ pod, pick->verdict },
+        .pods = &(struct mst_failed_pod){ pod, pick->verdict, pick->pre_filtered, pick->slots,
+                                          pick->verdict != NULL },
         .pod_count = 1,
         .arena = &engine->arena,
+        .result = &engine->post_filtered,
         .preempt = preempt,
         .ctx = &(struct preempting){ engine, fw, pod, pick, out },
     };

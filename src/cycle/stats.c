@@ -163,8 +163,7 @@ void mst_census_of(struct mst_engine *engine, struct mst_census *out)
     mst_queue_depths_of(engine->queue, &out->queue);
     for (uint32_t i = engine->binds_begin; i < engine->binds.n; i++)
         out->binding += engine->binds.v[i].pod != MST_ROW_NONE;
-    for (uint32_t i = 0; i < engine->held.n; i++)
-        out->binding += engine->held.v[i].waits;
+    out->binding += mst_map_count(&engine->pre_binds.waiters);
     for (uint32_t i = 0; i < c->pods.n; i++) {
         const struct mst_pod_row *p = &c->pods.v[i];
         if (!p->live)

@@ -147,9 +147,11 @@ void mst_shadow_effect(struct mst_shadow *shadow, const struct mst_effect *effec
                 MST_KSTR("pod", effect->name));
         fail(shadow, effect->id, MST_STR("dry run: pods are not evicted"));
         break;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE:
-        fail(shadow, effect->id, MST_STR("dry run: volumes are not bound"));
+    case MST_EFFECT_WRITE:
+        if (mst_write_is_volume(&effect->write))
+            fail(shadow, effect->id, MST_STR("dry run: volumes are not bound"));
+        else
+            done(shadow, effect->id); /* so that the engine goes on to the binding */
         break;
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS:

@@ -78,8 +78,6 @@ void mst_devices_group_set(struct mst_devices *devices, uint32_t row,
 bool mst_devices_provide(const struct mst_devices *devices, uint32_t profile, mst_sym resource);
 /* Whether pods of the class have claims, or extended resources that a DeviceClass provides. */
 bool mst_devices_needed(const struct mst_devices *devices, const struct mst_class *klass);
-/* Whether pods on other nodes can change the class's result on a node. */
-bool mst_devices_span_nodes(struct mst_devices *devices, const struct mst_class *klass);
 
 /* Recomputes the counts of every claim and device and asserts that they agree. */
 void mst_devices_check(const struct mst_devices *devices);

@@ -28,14 +28,26 @@ static bool uses_remote_pools(const struct mst_devices *d, const struct mst_clas
     return false;
 }
 
-bool mst_devices_span_nodes(struct mst_devices *d, const struct mst_class *klass)
+bool mst_query_linked(const struct mst_device_query *q, uint32_t row)
 {
-    if (!mst_devices_needed(d, klass))
-        return false;
-    for (uint32_t i = 0; klass->demand && i < klass->demand->count; i++)
-        if (klass->demand->needs[i].claim)
-            return true;
-    return uses_remote_pools(d, klass);
+    const struct mst_devices *d = q->devices;
+    const struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    const struct mst_pod_row *p = &d->cluster->pods.v[row];
+    const bool remote = uses_remote_pools(d, q->klass);
+    for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
+        const struct mst_claim *claim = pod->uses.v[i].claim;
+        const struct mst_grant *grant = claim ? mst_claim_grant(claim) : NULL;
+        for (uint32_t k = 0; claim && k < q->need_count; k++)
+            if (q->needs[k].claim == claim)
+                return true;
+        for (uint32_t k = 0; grant && k < grant->allocation->results.n; k++) {
+            const mst_sym node = grant->accounts[k]->pool->node;
+            if (node == MST_SYM_NONE ? remote : p->assigned && node != p->node_name)
+                return true;
+        }
+    }
+    return remote && p->class_id != UINT32_MAX &&
+           uses_remote_pools(d, mst_cluster_class(d->cluster, p->class_id));
 }
 
 uint64_t mst_devices_generation(struct mst_devices *d, const struct mst_class *klass)

@@ -64,6 +64,7 @@ struct mst_eval {
     uint32_t pre_slot;
     bool pre_score_failed;     /* the error came from PreScore */
     struct mst_str pre_reason; /* reasons of the rejection */
+    uint64_t pre_filtered;     /* slots whose PreFilter ran */
     uint64_t skipped;          /* slots whose Filter is skipped */
     uint64_t restricting;      /* slots that named nodes */
     bool restricted;
@@ -219,6 +220,7 @@ struct mst_pick {
     uint32_t node;            /* row on success */
     uint32_t feasible;        /* nodes that would take it */
     uint64_t slots;           /* plugins that rejected it somewhere */
+    uint64_t pre_filtered;    /* plugins whose PreFilter ran */
     uint64_t skips;           /* plugins that count pods and skipped this pick */
     struct mst_str message;   /* of a failure: upstream's FitError text, in the arena given */
     bool by_extender;         /* extenders rejected the last of the nodes */

@@ -88,6 +88,7 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     const struct mst_cluster *cluster = fw->view.cluster;
     uint32_t class_id = cluster->pods.v[pod].class_id;
     uint64_t serial = mst_cluster_class(cluster, class_id)->serial;
+    fw->view.cluster->evaluated_pod = pod;
     know_class(evals, class_id);
     struct mst_eval *eval = evals->by_class.v[class_id];
     if (!eval && evals->seen.v[class_id] == serial)

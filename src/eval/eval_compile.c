@@ -113,6 +113,7 @@ static bool ask_pre_filter(struct mst_eval *eval, uint32_t slot, const struct ms
     else
         s->plugin->pre_filter(&eval->fw->view, s->instance, class, &eval->arena, &answer);
     mst_mark_plugin(marks, MST_PART_PRE_FILTER, s->plugin->name, answer.code);
+    eval->pre_filtered |= UINT64_C(1) << slot;
     eval->filter_state[slot] = answer.state;
     if (s->plugin->row_changed && answer.state &&
         (answer.code == MST_SUCCESS || answer.code == MST_SKIP))

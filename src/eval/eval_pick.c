@@ -464,6 +464,7 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
     mst_eval_restore(eval, &forced);
     tell_points(evals, eval, extenders != 0, out);
     out->skips = eval->skips_now;
+    out->pre_filtered = eval->pre_filtered;
     out->eval = eval;
     mst_eval_close(eval, &frame);
     eval->also_restricting = 0;

@@ -71,6 +71,8 @@ static mst_rc make_slots(struct mst_framework *fw, const struct mst_cfg_profile 
         if (slot->plugin->init &&
             slot->plugin->init(&fw->view, profile->plugins[i].args, &slot->instance, err))
             return mst_wrap(err, "initializing plugin \"%s\"", slot->plugin->name);
+        if (slot->plugin->reserve)
+            fw->reserving |= UINT64_C(1) << fw->slot_count;
         if (slot->plugin->generation)
             fw->generation[fw->generation_count++] = (uint8_t)fw->slot_count;
         fw->slot_count++;
@@ -130,9 +132,8 @@ static void find_preemption(struct mst_framework *fw, const struct mst_cfg_profi
 }
 
 /*
- * Who signs: every plugin at PreFilter, Filter, PreScore or Score, and each must be able to. Of the
- * plugins that this version lacks DynamicResources signs; it refuses pods with claims. Extenders
- * turn signatures off as well.
+ * Who signs: every plugin at PreFilter, Filter, PreScore or Score, and each must be able to.
+ * Extenders turn signatures off as well.
  */
 static void find_signers(struct mst_framework *fw, const struct mst_config *config,
                          const struct mst_cfg_profile *profile)
@@ -148,8 +149,6 @@ static void find_signers(struct mst_framework *fw, const struct mst_config *conf
                 slot++;
             if (slot < fw->slot_count && fw->slots[slot].plugin->signs)
                 fw->signing |= (uint64_t)1 << slot;
-            else if (slot == fw->slot_count && mst_str_is(name, "DynamicResources"))
-                fw->refuses_claims = true;
             else
                 fw->signs = false;
         }
@@ -178,7 +177,8 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
                   .nodes = &cluster->nodes,
                   .syms = cluster->syms,
                   .gates = &config->gates,
-                  .behaviour = config->behaviour },
+                  .behaviour = config->behaviour,
+                  .profile = profile_i },
         .scheduler_name = profile->scheduler_name,
         .profile = profile_i,
         .missing = profile->missing,
@@ -202,6 +202,9 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
         uint32_t slot = slot_of(fw, profile->points[MST_CFG_SCORE].v[i].plugin);
         fw->slots[slot].weight = profile->points[MST_CFG_SCORE].v[i].weight;
     }
+    if (config->behaviour.replays_version_2 &&
+        mst_framework_slot(fw, "DynamicResources") != MST_ROW_NONE)
+        fw->missing |= MST_NEEDS_CLAIMS; /* that release refused pods with claims */
     find_gang(fw, profile);
     find_placement(fw, profile);
     find_preemption(fw, profile);

@@ -33,13 +33,14 @@ struct mst_framework {
     uint8_t score[MST_SLOTS_MAX], pre_score[MST_SLOTS_MAX];
     uint8_t generation[MST_SLOTS_MAX]; /* slots with that hook */
     uint32_t generation_count;
+    uint64_t reserving; /* slots with that hook */
     uint32_t pre_enqueue_count, pre_filter_count, filter_count, score_count, pre_score_count;
     uint8_t post_filter[MST_SLOTS_MAX], group_post_filter[MST_SLOTS_MAX];
     uint8_t placement_score[MST_SLOTS_MAX];
     uint32_t post_filter_count, group_post_filter_count, placement_score_count;
     uint32_t generator_slot; /* at PlacementGenerate; MST_ROW_NONE: constraints are ignored */
     /* Signatures (signature.h): whether pods can have one, and who is asked. */
-    bool signs, refuses_claims;
+    bool signs;
     uint64_t signing; /* slots */
     bool has_permit;  /* GangScheduling at permit: the barrier of profile upstream */
     /* Who looks for victims for a lone pod, for a group; MST_ROW_NONE: nobody. */

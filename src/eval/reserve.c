@@ -3,39 +3,67 @@
  */
 #include "eval/reserve.h"
 
-struct mst_held_volumes *mst_reserved(struct mst_reserves *reserves, uint32_t pod)
+static void append(struct mst_reserves *reserves, const struct mst_framework *fw, uint32_t pod,
+                   struct mst_reserve_state *state)
 {
-    for (uint32_t i = 0; i < reserves->n; i++)
-        if (reserves->v[i].pod == pod)
-            return &reserves->v[i];
-    return NULL;
+    while (reserves->n <= pod)
+        mst_vec_push(reserves, (struct mst_reserved_pod){ 0 });
+    struct mst_reserve_state **end = &reserves->v[pod].first;
+    while (*end)
+        end = &(*end)->next;
+    *end = state;
+    reserves->v[pod].fw = fw;
 }
 
-void mst_reserve(struct mst_reserves *reserves, const struct mst_framework *fw, uint32_t pod,
-                 struct mst_arena *scratch)
+static struct mst_reserve_state *take_last(struct mst_reserved_pod *pod)
 {
-    for (uint32_t slot = 0; slot < fw->slot_count; slot++) {
+    struct mst_reserve_state **last = &pod->first;
+    while ((*last)->next)
+        last = &(*last)->next;
+    struct mst_reserve_state *state = *last;
+    *last = NULL;
+    return state;
+}
+
+struct mst_status mst_reserve(struct mst_reserves *reserves, const struct mst_framework *fw,
+                              uint32_t pod, struct mst_arena *scratch)
+{
+    struct mst_status status = { .code = MST_SUCCESS, .plugin = MST_ROW_NONE };
+    mst_assert(!mst_reserved(reserves, pod));
+    for (uint64_t left = fw->reserving; left; left &= left - 1) {
+        const uint32_t slot = (uint32_t)__builtin_ctzll(left);
         const struct mst_slot *s = &fw->slots[slot];
-        if (!s->plugin->reserve)
-            continue;
-        struct mst_reservation *reservation =
+        struct mst_reserve_state *state =
             s->plugin->reserve(&fw->view, s->instance, pod, fw->view.cluster->pods.v[pod].node,
-                               scratch);
-        if (reservation)
-            mst_vec_push(reserves,
-                         (struct mst_held_volumes){
-                             .pod = pod, .slot = slot, .fw = fw, .reservation = reservation });
+                               scratch, &status);
+        if (status.code != MST_SUCCESS) {
+            mst_assert(!state);
+            mst_unreserve(reserves, pod, true);
+            status.plugin = slot;
+            break;
+        }
+        if (state) {
+            state->slot = slot;
+            append(reserves, fw, pod, state);
+        }
     }
+    return status;
 }
 
 void mst_unreserve(struct mst_reserves *reserves, uint32_t pod, bool revert)
 {
-    struct mst_held_volumes *held = mst_reserved(reserves, pod);
-    if (!held)
-        return;
-    const struct mst_slot *s = &held->fw->slots[held->slot];
-    s->plugin->unreserve(&held->fw->view, s->instance, held->reservation, revert);
-    const uint32_t at = (uint32_t)(held - reserves->v);
-    reserves->n--;
-    memmove(held, held + 1, (reserves->n - at) * sizeof(*held));
+    while (mst_reserved(reserves, pod)) {
+        const struct mst_framework *fw = reserves->v[pod].fw;
+        struct mst_reserve_state *state = take_last(&reserves->v[pod]);
+        const struct mst_slot *s = &fw->slots[state->slot];
+        s->plugin->unreserve(&fw->view, s->instance, state, revert);
+    }
+}
+
+void mst_reserves_done(struct mst_reserves *reserves)
+{
+    for (uint32_t pod = 0; pod < reserves->n; pod++)
+        while (reserves->v[pod].first)
+            mst_free(take_last(&reserves->v[pod]));
+    mst_vec_done(reserves);
 }

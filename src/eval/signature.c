@@ -7,6 +7,7 @@
 
 #include "base/sort.h"
 #include "cluster/copy.h"
+#include "dra/devices.h"
 
 /* ---- parts that are kept in any order, each made into bytes first ---- */
 
@@ -238,8 +239,6 @@ static void put_features(struct signing *s)
 static uint32_t parts_signed(const struct mst_framework *fw, const struct mst_pod *pod)
 {
     uint32_t signs = MST_SIGNS_NOTHING;
-    if (fw->refuses_claims && pod->spec.claims.n)
-        return 0;
     for (uint32_t slot = 0; slot < fw->slot_count; slot++) {
         if (!(fw->signing >> slot & 1))
             continue;
@@ -257,8 +256,11 @@ struct mst_signature mst_sign_pod(const struct mst_framework *fw, uint32_t row,
 {
     const struct mst_signature none = { 0 };
     uint32_t signs = fw->signs ? parts_signed(fw, pod) : 0;
-    if (!signs)
-        return none;
+    const struct mst_cluster *cluster = fw->view.cluster;
+    if (!signs || (mst_devices_needed(cluster->devices,
+                                      mst_cluster_class(cluster, cluster->pods.v[row].class_id)) &&
+                   !pod->spec.claims.n))
+        return none; /* `sign` sees claims, but not which extended resources are devices */
     MST_AUTO(mst_buf) key = { 0 };
     struct signing s = { .fw = fw, .pod = pod, .row = row, .arena = arena, .key = &key };
     mst_put_u32(&key, fw->profile); /* the scheduler's name */

@@ -24,7 +24,10 @@ typedef enum {
     MST_ON_CSI_STORAGE_CAPACITY,
     MST_ON_VOLUME_ATTACHMENT,
     MST_ON_NAMESPACE, /* its labels changed; not upstream */
-    MST_ON_WILDCARD,  /* `*`: always passes */
+    MST_ON_RESOURCE_CLAIM,
+    MST_ON_RESOURCE_SLICE,
+    MST_ON_DEVICE_CLASS,
+    MST_ON_WILDCARD, /* `*`: always passes */
     MST_ON_COUNT
 } mst_event_resource;
 
@@ -43,9 +46,10 @@ enum {
     MST_ACT_UPDATE_POD_SCALE_UP = 1 << 10,
     MST_ACT_UPDATE_POD_TOLERATION = 1 << 11,
     MST_ACT_UPDATE_POD_GATES_ELIMINATED = 1 << 12,
-    MST_ACT_UPDATE = 1 << 13, /* anything else, and registrations for every update */
-    MST_ACT_ALL = (1 << 14) - 1,
-    MST_ACT_TERMINATING = 1 << 14, /* an assigned pod got a deletionTimestamp; not upstream */
+    MST_ACT_UPDATE_POD_CLAIMS = 1 << 13,
+    MST_ACT_UPDATE = 1 << 14, /* anything else, and registrations for every update */
+    MST_ACT_ALL = (1 << 15) - 1,
+    MST_ACT_TERMINATING = 1 << 15, /* an assigned pod got a deletionTimestamp; not upstream */
 };
 
 struct mst_cluster_event {
@@ -65,7 +69,8 @@ struct mst_cluster_event {
     /* storage kinds: rows of the volume store, what the hint needs to know about the object */
     uint32_t old_features;           /* TargetPod updates: what the pod needed of kubelets before */
     const struct mst_object *object; /* the new version, or the deleted one */
-    const struct mst_object *old_object; /* the version before; NULL: added or deleted */
+    const struct mst_object *old_object;  /* the version before; NULL: added or deleted */
+    const struct mst_claim_change *claim; /* ResourceClaim events */
 };
 
 #endif

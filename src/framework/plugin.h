@@ -10,6 +10,7 @@
 #ifndef MST_PLUGIN_H
 #define MST_PLUGIN_H
 
+#include "api/write.h"
 #include "framework/behaviour.h"
 #include "framework/event.h"
 #include "framework/gates.h"
@@ -85,6 +86,7 @@ struct mst_view {
     struct mst_syms *syms;
     const struct mst_gates *gates;
     struct mst_behaviour behaviour;
+    uint32_t profile; /* index of the scheduler profile */
 };
 
 struct mst_json_writer;
@@ -146,32 +148,28 @@ struct mst_progress {
 
 /* ---- Reserve and PreBind ---- */
 
-/* What has to be written to an object before the pod may be bound. */
-struct mst_write {
-    mst_kind kind; /* PersistentVolume: points to the claim; ...Claim: gets the selected node */
-    struct mst_str key; /* "name" or "ns/name" */
-    mst_sym ns;         /* of the object, MST_SYM_NONE for cluster-scoped kinds */
-    struct mst_str name, uid;
-    mst_sym claim_ns;
-    struct mst_str claim_name, claim_uid;
-    /* What changes of the object: nothing, if it is as wanted already. */
-    bool claim_ref;     /* claimRef is replaced */
-    bool claim_new;     /* it was empty */
-    bool claim_version; /* its apiVersion was another or missing */
-    bool claim_kind;    /* its kind was another or missing */
-    bool by_controller; /* the annotation that says so is new */
-    bool node_new;      /* the selected node is another or new */
-    bool stale;         /* a write before it changes the object: a server refuses this one */
-    mst_sym node;
-};
-
 /*
  * What a plugin set aside for a pod on a node, from Reserve until the pod is bound or given up. One
- * heap block that the plugin makes; whoever holds it ends it with `unreserve`.
+ * heap block that the plugin makes and its `unreserve` frees.
  */
-struct mst_reservation {
-    MST_LIST(struct mst_write) writes;
-    int64_t timeout_ns; /* for the writes to come true */
+struct mst_reserve_state {
+    MST_LIST(struct mst_write) writes; /* those that are known at Reserve already */
+    int64_t timeout_ns;                /* of PreBind */
+    const char *stage;                 /* prefix of PreBind's errors, or NULL */
+    bool prompt;      /* checked when its writes are answered or it is woken, not every second */
+    bool brief;       /* the wait is not worth publishing a nominated node */
+    bool holds_group; /* no member of the pod's gang is bound before this is done */
+
+    /* The framework's; zero at first. */
+    struct mst_reserve_state *next;
+    uint32_t slot, unanswered;
+    bool done;
+};
+
+/* A Normal event about the pod, unless `reason` is NULL. */
+struct mst_pod_notice {
+    const char *reason;
+    struct mst_str note;
 };
 
 /* Points without a function of their own here: they exist so that configuration can name them. */
@@ -312,17 +310,24 @@ struct mst_plugin {
     uint64_t (*generation)(const struct mst_view *view, const struct mst_class *klass);
 
     /*
-     * reserve        the pod has a place on the row: sets aside what else it needs there. NULL:
-     * nothing that anybody would have to wait for. unreserve      frees the reservation; `revert`:
-     * the pod does not run there, what was assumed is taken back. pre_bind_done  whether the writes
-     * have come true: MST_SUCCESS, MST_WAIT (ask again), MST_ERROR.
+     * reserve        sets aside what else the pod needs on the row; NULL: nothing. May fail by
+     *                setting `failure`. A plugin that returns a state has the next three hooks.
+     * unreserve      frees the state; with `revert` the pod does not run there.
+     * pre_bind       adds the writes that must succeed before the pod is bound.
+     * pre_bind_done  MST_SUCCESS, MST_WAIT or MST_ERROR.
+     * pre_bind_undo  optional: adds the writes that take PreBind back after a failure.
      */
-    struct mst_reservation *(*reserve)(const struct mst_view *view, const void *instance,
-                                       uint32_t pod, uint32_t row, struct mst_arena *scratch);
+    struct mst_reserve_state *(*reserve)(const struct mst_view *view, const void *instance,
+                                         uint32_t pod, uint32_t row, struct mst_arena *scratch,
+                                         struct mst_status *failure);
     void (*unreserve)(const struct mst_view *view, const void *instance,
-                      struct mst_reservation *reservation, bool revert);
+                      struct mst_reserve_state *state, bool revert);
+    void (*pre_bind)(const struct mst_view *view, const struct mst_reserve_state *state,
+                     uint32_t pod, struct mst_writes *out, struct mst_pod_notice *notice);
+    void (*pre_bind_undo)(const struct mst_view *view, uint32_t pod, bool bind_sent,
+                          struct mst_writes *out);
     mst_code (*pre_bind_done)(const struct mst_view *view, const void *instance,
-                              const struct mst_reservation *reservation, uint32_t pod,
+                              const struct mst_reserve_state *state, uint32_t pod,
                               struct mst_arena *arena, struct mst_str *ret_reason);
 
     /*

@@ -11,6 +11,15 @@
 struct mst_failed_pod {
     uint32_t pod;
     const mst_verdict *verdict; /* [row]; NULL unless Filter rejected it on the whole cluster */
+    uint64_t pre_filtered;      /* slots whose PreFilter ran for it */
+    uint64_t rejecters;         /* slots that rejected it somewhere */
+    bool filtered;              /* Filter ran for it */
+};
+
+/* What the cycle executes for the plugins. */
+struct mst_post_filter_result {
+    struct mst_writes writes;
+    bool keep_nominations;
 };
 
 struct mst_post_filter {
@@ -19,6 +28,7 @@ struct mst_post_filter {
     uint32_t pod_count;
     uint32_t slot; /* of the plugin that is called, to recognise its own verdicts */
     struct mst_arena *arena;
+    struct mst_post_filter_result *result;
     /* Selects victims. The cycle evicts them if the point succeeds. MST_WAIT: for extenders. */
     void (*preempt)(void *ctx, struct mst_status *out);
     void *ctx;

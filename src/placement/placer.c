@@ -26,11 +26,23 @@ bool mst_placer_assume(const struct mst_placer *placer, uint32_t pod, struct mst
                        struct mst_pick *pick)
 {
     mst_assert(pick->code == MST_SUCCESS);
-    mst_cluster_nominate(placer->cluster, pod, MST_SYM_NONE);
     mst_cluster_place(placer->cluster, pod, pick->node);
     mst_mark_begin(placer->marks, MST_PART_RESERVE);
-    mst_reserve(placer->reserves, placer->fw, pod, placer->arena);
-    mst_placer_sample(placer, MST_PART_RESERVE, MST_SUCCESS, NULL);
+    const struct mst_status status = mst_reserve(placer->reserves, placer->fw, pod, placer->arena);
+    mst_placer_sample(placer, MST_PART_RESERVE, status.code, NULL);
+    if (status.code != MST_SUCCESS) {
+        mst_cluster_undo_place(placer->cluster, pod);
+        *pick = (struct mst_pick){
+            .code = mst_code_rejects(status.code) ? MST_UNSCHEDULABLE : MST_ERROR,
+            .node = MST_ROW_NONE,
+            .slots = mst_code_rejects(status.code) ? UINT64_C(1) << status.plugin : 0,
+            .message = mst_arena_printf(placer->arena, "running Reserve plugin \"%s\": %.*s",
+                                        mst_framework_slot_name(placer->fw, status.plugin),
+                                        MST_ARG(status.reason)),
+        };
+        return false;
+    }
+    mst_cluster_nominate(placer->cluster, pod, MST_SYM_NONE);
     if (scope.ranker)
         scope.ranker->placed(scope.ranker->ctx, pick->node);
     return true;

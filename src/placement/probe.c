@@ -172,9 +172,11 @@ bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class
     mst_cluster_place(placer->cluster, pod, row);
     mst_probe_row_changed(probe, row);
     probe->steps += class->stateful ? RESERVE_STEPS : 1;
-    if (class->stateful)
-        mst_reserve(placer->reserves, placer->fw, pod, placer->arena);
-    return true;
+    if (!class->stateful ||
+        mst_reserve(placer->reserves, placer->fw, pod, placer->arena).code == MST_SUCCESS)
+        return true;
+    mst_probe_pop(probe, row);
+    return false;
 }
 
 void mst_probe_pop(struct mst_probe *probe, uint32_t row)

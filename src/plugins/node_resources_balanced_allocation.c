@@ -96,6 +96,8 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     struct mst_resource_inputs *inputs = MST_NEW(arena, struct mst_resource_inputs);
     mst_resource_inputs_make(view->nodes, instance->args.resources.v, instance->args.resources.n,
                              klass->balance_amounts.v, klass->balance_amounts.n, arena, inputs);
+    if (klass->extended.n)
+        mst_resource_inputs_add_devices(view, inputs, arena);
     *out = (struct mst_pre_score){ .code = MST_SKIP };
     if (!inputs->any_request)
         return;
@@ -175,8 +177,8 @@ struct fraction_sum {
 static double fraction_of(const struct fraction_sum *s, uint32_t k, bool with_pod, bool *ret_counts)
 {
     const struct mst_resource_input *in = &s->inputs->v[k];
-    const int64_t alloc = s->nodes->allocatable[in->column][s->row];
-    const int64_t used = s->nodes->requested[in->column][s->row];
+    const int64_t alloc = mst_input_allocatable(s->nodes, in)[s->row];
+    const int64_t used = mst_input_requested(s->nodes, in)[s->row];
     *ret_counts = alloc != 0;
     if (alloc == 0)
         return 0;
@@ -230,10 +232,10 @@ static void score_two(const struct mst_nodes *nodes, const struct mst_resource_i
                       uint32_t at, uint32_t n, int64_t *raw)
 {
     const struct mst_resource_input *in0 = &inputs->v[0], *in1 = &inputs->v[1];
-    const int64_t *alloc0 = nodes->allocatable[in0->column] + at;
-    const int64_t *alloc1 = nodes->allocatable[in1->column] + at;
-    const int64_t *used0 = nodes->requested[in0->column] + at;
-    const int64_t *used1 = nodes->requested[in1->column] + at;
+    const int64_t *alloc0 = mst_input_allocatable(nodes, in0) + at;
+    const int64_t *alloc1 = mst_input_allocatable(nodes, in1) + at;
+    const int64_t *used0 = mst_input_requested(nodes, in0) + at;
+    const int64_t *used1 = mst_input_requested(nodes, in1) + at;
     const int64_t limit = (int64_t)1 << 52;
     if (mst_resource_block_small(alloc0, used0, in0->request, n, limit) &&
         mst_resource_block_small(alloc1, used1, in1->request, n, limit))
@@ -270,6 +272,7 @@ static void score(const struct mst_view *view, const void *instance, void *state
     (void)instance;
     const struct mst_nodes *nodes = view->nodes;
     const struct mst_resource_inputs *inputs = state;
+    mst_resource_inputs_refresh(view, inputs, begin, end);
     if (inputs->n != 2) {
         general_rows(nodes, inputs, begin, end, raw);
         return;

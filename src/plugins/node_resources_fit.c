@@ -5,11 +5,11 @@
  * pods_allowed.  Requeue on: pod deleted or scaled down, node added, allocatable raised.
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/noderesources/fit.go
  *
- * Not here: devices that stand for extended resources, deferred resizes; both come with the plugins
- *           that own them.
+ * An extended resource that a DeviceClass provides is left to DynamicResources on nodes without it.
  */
 #include "plugins/node_resources_fit.h"
 #include "base/sort.h"
+#include "dra/devices.h"
 #include "plugins/registry.h"
 #include "plugins/vector.h"
 
@@ -32,6 +32,7 @@ struct fit_check {
     mst_sym name;
     int64_t amount; /* > 0 */
     uint32_t bit;
+    bool provided; /* by a DeviceClass */
 };
 
 /* Fixed resources by column, then scalars by name. */
@@ -96,6 +97,17 @@ static bool is_ignored(const struct mst_view *view, const struct fit_instance *i
     return false;
 }
 
+static bool is_provided(const struct mst_view *view, uint32_t column)
+{
+    return column >= MST_RES_FIXED && mst_devices_provide(view->cluster->devices, view->profile,
+                                                          view->nodes->resource_name[column]);
+}
+
+static bool is_delegated(const struct mst_nodes *nodes, const struct fit_check *check, uint32_t row)
+{
+    return check->provided && nodes->allocatable[check->column][row] <= 0;
+}
+
 static void pre_filter(const struct mst_view *view, const void *instance,
                        const struct mst_class *klass, struct mst_arena *arena,
                        struct mst_pre_filter *out)
@@ -111,6 +123,7 @@ static void pre_filter(const struct mst_view *view, const void *instance,
             .column = amount->resource,
             .name = view->nodes->resource_name[amount->resource],
             .amount = amount->amount,
+            .provided = is_provided(view, amount->resource),
         };
     }
     mst_sort(state->v, state->n, sizeof(*state->v), by_name, view->syms);
@@ -206,8 +219,13 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
         check_pods(bits, nodes->pod_count + at, nodes->pods_allowed + at, n);
         for (uint32_t k = 0; k < state->n; k++) {
             const struct fit_check *c = &state->v[k];
-            check_resource(bits, nodes->allocatable[c->column] + at,
-                           nodes->requested[c->column] + at, c->amount, c->bit, n);
+            if (!c->provided)
+                check_resource(bits, nodes->allocatable[c->column] + at,
+                               nodes->requested[c->column] + at, c->amount, c->bit, n);
+            for (uint32_t i = 0; c->provided && i < n; i++)
+                if (!is_delegated(nodes, c, at + i))
+                    check_resource(bits + i, nodes->allocatable[c->column] + at + i,
+                                   nodes->requested[c->column] + at + i, c->amount, c->bit, 1);
         }
         put_verdicts(bits, reject, verdict + at, n);
     }
@@ -222,7 +240,7 @@ static void explain(const struct mst_view *view, const void *instance, const voi
         mst_reason_add(out, MST_STR("Too many pods"));
     for (uint32_t k = 0; k < state->n; k++) {
         const struct fit_check *c = &state->v[k];
-        bool lacks = verdict >> c->bit & 1;
+        bool lacks = verdict >> c->bit & 1 && !is_delegated(view->nodes, c, row);
         if (lacks && c->bit == BIT_MORE) /* one bit for several resources */
             lacks = c->amount > view->nodes->allocatable[c->column][row] -
                                     view->nodes->requested[c->column][row];
@@ -242,6 +260,8 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     struct mst_resource_inputs *inputs = MST_NEW(arena, struct mst_resource_inputs);
     mst_resource_inputs_make(view->nodes, instance->args.resources.v, instance->args.resources.n,
                              klass->score_amounts.v, klass->score_amounts.n, arena, inputs);
+    if (klass->extended.n)
+        mst_resource_inputs_add_devices(view, inputs, arena);
     *out = (struct mst_pre_score){
         .code = MST_SUCCESS,
         .state = inputs,
@@ -253,6 +273,7 @@ static void score(const struct mst_view *view, const void *instance_, void *stat
                   uint32_t end, int64_t *raw)
 {
     const struct fit_instance *instance = instance_;
+    mst_resource_inputs_refresh(view, state, begin, end);
     mst_fit_score(view->nodes, &instance->args, state, begin, end, raw);
 }
 
@@ -310,10 +331,21 @@ static mst_hint node_changed(const struct mst_view *view, const void *instance, 
         if (amount->amount == 0)
             continue;
         const int64_t now = allocatable_of(is, amount->resource);
-        fits &= amount->amount <= now;
-        rose |= was && now > allocatable_of(was, amount->resource);
+        const bool delegated = now <= 0 && is_provided(view, amount->resource);
+        fits &= delegated || amount->amount <= now;
+        rose |= delegated || (was && now > allocatable_of(was, amount->resource));
     }
     return fits && rose ? MST_HINT_QUEUE : MST_HINT_SKIP;
+}
+
+static mst_hint class_changed(const struct mst_view *view, const void *instance, uint32_t pod,
+                              const struct mst_class *klass, const struct mst_cluster_event *event)
+{
+    (void)instance;
+    (void)pod;
+    (void)event;
+    return klass->extended.n && mst_devices_needed(view->cluster->devices, klass) ? MST_HINT_QUEUE
+                                                                                  : MST_HINT_SKIP;
 }
 
 static const struct mst_event_registration events[] = {
@@ -321,6 +353,7 @@ static const struct mst_event_registration events[] = {
     { MST_ON_NODE, MST_ACT_ADD | MST_ACT_UPDATE_NODE_ALLOCATABLE, node_changed },
     { MST_ON_ASSIGNED_POD, MST_ACT_UPDATE_POD_SCALE_DOWN, pod_scaled_down },
     { MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_SCALE_DOWN, NULL },
+    { MST_ON_DEVICE_CLASS, MST_ACT_ADD | MST_ACT_UPDATE, class_changed },
 };
 
 static int64_t room(const struct mst_view *view, const void *state_, uint32_t row)
@@ -332,7 +365,8 @@ static int64_t room(const struct mst_view *view, const void *state_, uint32_t ro
         const struct fit_check *check = &state->v[i];
         int64_t free =
             nodes->allocatable[check->column][row] - nodes->requested[check->column][row];
-        room = MST_MIN(room, free / check->amount);
+        if (!is_delegated(nodes, check, row))
+            room = MST_MIN(room, free / check->amount);
     }
     return MST_MAX(room, (int64_t)0);
 }
@@ -341,7 +375,7 @@ static int64_t request(const void *state_, uint32_t column)
 {
     const struct fit_state *state = state_;
     for (uint32_t i = 0; i < state->n; i++)
-        if (state->v[i].column == column)
+        if (state->v[i].column == column && !state->v[i].provided)
             return state->v[i].amount;
     return 0;
 }

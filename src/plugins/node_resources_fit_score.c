@@ -37,10 +37,10 @@ static struct columns input_columns(const struct mst_nodes *nodes,
 {
     const uint32_t r = input->column;
     return (struct columns){
-        .allocatable = nodes->allocatable[r],
+        .allocatable = mst_input_allocatable(nodes, input),
         .used = r == MST_RES_CPU      ? nodes->nonzero_cpu
                 : r == MST_RES_MEMORY ? nodes->nonzero_memory
-                                      : nodes->requested[r],
+                                      : mst_input_requested(nodes, input),
     };
 }
 

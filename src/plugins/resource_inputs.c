@@ -6,6 +6,7 @@
  * Not here:   the formulas (node_resources_fit.c, node_resources_balanced_allocation.c).
  */
 #include "plugins/resource_inputs.h"
+#include "dra/report.h"
 #include "plugins/vector.h"
 
 void mst_resource_inputs_make(struct mst_nodes *nodes, const struct mst_resource_weight *resources,
@@ -32,6 +33,36 @@ void mst_resource_inputs_make(struct mst_nodes *nodes, const struct mst_resource
             .weight = (int32_t)resources[i].weight,
             .request = request,
         };
+    }
+}
+
+void mst_resource_inputs_add_devices(const struct mst_view *view,
+                                     struct mst_resource_inputs *inputs, struct mst_arena *arena)
+{
+    for (struct mst_resource_input *in = inputs->v; in < inputs->v + inputs->n; in++) {
+        if (!mst_devices_provide(view->cluster->devices, view->profile,
+                                 view->nodes->resource_name[in->column]))
+            continue;
+        in->allocatable = MST_NEW_N(arena, int64_t, view->nodes->count);
+        in->requested = MST_NEW_N(arena, int64_t, view->nodes->count);
+        inputs->devices = true;
+    }
+}
+
+void mst_resource_inputs_count(const struct mst_view *view,
+                               const struct mst_resource_inputs *inputs, uint32_t row)
+{
+    const struct mst_nodes *nodes = view->nodes;
+    for (const struct mst_resource_input *in = inputs->v; in < inputs->v + inputs->n; in++) {
+        if (!in->allocatable)
+            continue;
+        struct mst_device_usage usage = { nodes->allocatable[in->column][row],
+                                          nodes->requested[in->column][row] };
+        if (usage.total <= 0)
+            usage = mst_devices_resource_usage(view->cluster->devices,
+                                               nodes->resource_name[in->column], row);
+        in->allocatable[row] = usage.total;
+        in->requested[row] = usage.used;
     }
 }
 

@@ -285,6 +285,7 @@ const struct mst_plugin mst_plugin_volume_binding = {
     .generation = generation,
     .reserve = mst_binding_reserve,
     .unreserve = mst_binding_unreserve,
+    .pre_bind = mst_binding_pre_bind,
     .pre_bind_done = mst_binding_done,
     .events = mst_binding_events,
     .event_count = MST_BINDING_EVENT_COUNT,

@@ -143,12 +143,15 @@ int64_t mst_binding_score(const struct mst_view *view, const struct mst_binding_
                           const struct mst_node_volumes *found);
 
 /* Reserve and PreBind (volume_binding_reserve.c). */
-struct mst_reservation *mst_binding_reserve(const struct mst_view *view, const void *instance,
-                                            uint32_t pod, uint32_t row, struct mst_arena *scratch);
+struct mst_reserve_state *mst_binding_reserve(const struct mst_view *view, const void *instance,
+                                              uint32_t pod, uint32_t row, struct mst_arena *scratch,
+                                              struct mst_status *failure);
+void mst_binding_pre_bind(const struct mst_view *view, const struct mst_reserve_state *state,
+                          uint32_t pod, struct mst_writes *out, struct mst_pod_notice *notice);
 void mst_binding_unreserve(const struct mst_view *view, const void *instance,
-                           struct mst_reservation *reservation, bool revert);
+                           struct mst_reserve_state *reservation, bool revert);
 mst_code mst_binding_done(const struct mst_view *view, const void *instance,
-                          const struct mst_reservation *reservation, uint32_t pod,
+                          const struct mst_reserve_state *reservation, uint32_t pod,
                           struct mst_arena *arena, struct mst_str *ret_reason);
 
 enum { MST_BINDING_EVENT_COUNT = 7 };

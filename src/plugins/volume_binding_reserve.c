@@ -21,12 +21,8 @@ static struct mst_write pv_write(const struct mst_view *view, const struct mst_s
     const struct mst_meta *pv = &b->pv->object.u.meta, *claim = &b->pvc->object.u.meta;
     const struct mst_claim_ref ref = mst_pv_claim(b->pv);
     const bool prebound = mst_claim_ref_is(&ref, claim);
-    return (struct mst_write){
-        .kind = MST_KIND_PV,
-        .key = b->pv->key,
-        .name = pv->name,
-        .uid = pv->uid,
-        .claim_ns = claim->namespace_,
+    const struct mst_pv_write change = {
+        .claim_ns = mst_sym_str(view->syms, claim->namespace_),
         .claim_name = claim->name,
         .claim_uid = claim->uid,
         .claim_ref = !prebound || !ref.uid.n,
@@ -35,6 +31,13 @@ static struct mst_write pv_write(const struct mst_view *view, const struct mst_s
         .claim_kind = object->claim_kind != mst_sym_of_text(view->syms, "PersistentVolumeClaim"),
         .by_controller = !prebound && !mst_meta_annotation(pv, BY_CONTROLLER).p,
     };
+    return (struct mst_write){
+        .kind = MST_KIND_PV,
+        .key = b->pv->key,
+        .name = pv->name,
+        .uid = pv->uid,
+        .payload = { .op = MST_WRITE_BIND_PV, .pv = change },
+    };
 }
 
 static struct mst_write pvc_write(const struct mst_view *view, const struct mst_stored *pvc,
@@ -42,14 +45,15 @@ static struct mst_write pvc_write(const struct mst_view *view, const struct mst_
 {
     const struct mst_meta *meta = &pvc->object.u.meta;
     const struct mst_str selected = mst_meta_annotation(meta, SELECTED_NODE);
+    const struct mst_str name = mst_sym_str(view->syms, node);
     return (struct mst_write){
         .kind = MST_KIND_PVC,
         .key = pvc->key,
         .ns = meta->namespace_,
         .name = meta->name,
         .uid = meta->uid,
-        .node = node,
-        .node_new = !selected.p || !mst_str_eq(selected, mst_sym_str(view->syms, node)),
+        .payload = { .op = MST_WRITE_SELECT_NODE,
+                     .pvc = { .node = name, .node_new = !mst_str_eq(selected, name) } },
     };
 }
 
@@ -65,14 +69,18 @@ static struct mst_str move_text(char **at, struct mst_str s)
 }
 
 /* One block with the writes and their texts. */
-static struct mst_reservation *make(const struct mst_write *writes, uint32_t n, int64_t timeout_ns)
+static struct mst_reserve_state *make(struct mst_write *writes, uint32_t n, int64_t timeout_ns)
 {
-    size_t bytes = sizeof(struct mst_reservation) + n * sizeof(*writes);
-    for (uint32_t i = 0; i < n; i++)
-        bytes += writes[i].key.n + writes[i].name.n + writes[i].uid.n + writes[i].claim_name.n +
-                 writes[i].claim_uid.n + 5;
-    struct mst_reservation *r = mst_calloc(bytes, 1);
+    size_t bytes = sizeof(struct mst_reserve_state) + n * sizeof(*writes);
+    struct mst_str *texts[MST_WRITE_TEXTS_MAX];
+    for (uint32_t i = 0; i < n; i++) {
+        bytes += writes[i].key.n + writes[i].name.n + writes[i].uid.n + 3;
+        for (uint32_t k = mst_write_texts(&writes[i].payload, texts); k-- > 0;)
+            bytes += texts[k]->n + 1;
+    }
+    struct mst_reserve_state *r = mst_calloc(bytes, 1);
     r->timeout_ns = timeout_ns;
+    r->stage = "binding volumes: ";
     r->writes.v = (struct mst_write *)(r + 1);
     r->writes.n = n;
     char *text = (char *)(r->writes.v + n);
@@ -81,8 +89,8 @@ static struct mst_reservation *make(const struct mst_write *writes, uint32_t n, 
         w.key = move_text(&text, w.key);
         w.name = move_text(&text, w.name);
         w.uid = move_text(&text, w.uid);
-        w.claim_name = move_text(&text, w.claim_name);
-        w.claim_uid = move_text(&text, w.claim_uid);
+        for (uint32_t k = mst_write_texts(&w.payload, texts); k-- > 0;)
+            *texts[k] = move_text(&text, *texts[k]);
         r->writes.v[i] = w;
     }
     return r;
@@ -93,7 +101,7 @@ static void assume(const struct mst_view *view, const struct mst_node_volumes *f
 {
     for (uint32_t i = 0; i < found->bindings.n; i++) {
         const struct mst_static_binding *b = &found->bindings.v[i];
-        mst_volumes_assume_claim(view->cluster, b->pv, b->pvc, writes[i].by_controller);
+        mst_volumes_assume_claim(view->cluster, b->pv, b->pvc, writes[i].payload.pv.by_controller);
     }
     for (uint32_t i = 0; i < found->provisions.n; i++)
         mst_volumes_assume_node(view->cluster, found->provisions.v[i].pvc, node);
@@ -117,9 +125,11 @@ static bool is_provisioned_before(const struct mst_node_volumes *found, uint32_t
     return false;
 }
 
-struct mst_reservation *mst_binding_reserve(const struct mst_view *view, const void *instance,
-                                            uint32_t pod, uint32_t row, struct mst_arena *scratch)
+struct mst_reserve_state *mst_binding_reserve(const struct mst_view *view, const void *instance,
+                                              uint32_t pod, uint32_t row, struct mst_arena *scratch,
+                                              struct mst_status *failure)
 {
+    (void)failure;
     const struct mst_pod_volumes *volumes =
         mst_cluster_volumes(view->cluster, view->cluster->pods.v[pod].volumes);
     if (!volumes || !volumes->claim_count)
@@ -140,15 +150,15 @@ struct mst_reservation *mst_binding_reserve(const struct mst_view *view, const v
         if (stale && view->behaviour.write_claims_once)
             continue;
         writes[count] = pvc_write(view, found->provisions.v[i].pvc, view->nodes->name[row]);
-        writes[count++].stale = stale;
+        writes[count++].payload.pvc.stale = stale;
     }
-    struct mst_reservation *reservation = make(writes, count, timeout_of(instance));
+    struct mst_reserve_state *reservation = make(writes, count, timeout_of(instance));
     assume(view, found, writes, view->nodes->name[row]);
     return reservation;
 }
 
 void mst_binding_unreserve(const struct mst_view *view, const void *instance,
-                           struct mst_reservation *reservation, bool revert)
+                           struct mst_reserve_state *reservation, bool revert)
 {
     (void)instance;
     for (uint32_t i = 0; revert && i < reservation->writes.n; i++) {
@@ -160,6 +170,16 @@ void mst_binding_unreserve(const struct mst_view *view, const void *instance,
 }
 
 /* ---- PreBind ---- */
+
+void mst_binding_pre_bind(const struct mst_view *view, const struct mst_reserve_state *state,
+                          uint32_t pod, struct mst_writes *out, struct mst_pod_notice *notice)
+{
+    (void)view;
+    (void)pod;
+    (void)notice;
+    for (uint32_t i = 0; i < state->writes.n; i++)
+        mst_writes_add(out, state->writes.v[i]);
+}
 
 /* Whether the node of the pod can use the volume. */
 static bool usable(const struct mst_view *view, const struct mst_pv *pv, mst_sym node,
@@ -199,8 +219,8 @@ static mst_code check_pv(const struct mst_view *view, const struct mst_write *w,
 {
     const struct mst_stored *pv = mst_volumes_get(view->cluster, MST_VOL_PV, w->key);
     const struct mst_str claim_key =
-        mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(view->syms, w->claim_ns)),
-                         MST_ARG(w->claim_name));
+        mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(w->payload.pv.claim_ns),
+                         MST_ARG(w->payload.pv.claim_name));
     const struct mst_stored *pvc = mst_volumes_get(view->cluster, MST_VOL_PVC, claim_key);
     if (!pv || !pvc)
         return no(ret_reason,
@@ -246,7 +266,7 @@ static mst_code check_pvc(const struct mst_view *view, const struct mst_write *w
 }
 
 mst_code mst_binding_done(const struct mst_view *view, const void *instance,
-                          const struct mst_reservation *reservation, uint32_t pod,
+                          const struct mst_reserve_state *reservation, uint32_t pod,
                           struct mst_arena *arena, struct mst_str *ret_reason)
 {
     (void)instance;

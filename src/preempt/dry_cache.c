@@ -10,6 +10,7 @@
  *             nothing left open by the budget of steps.
  */
 #include "cluster/budgets.h"
+#include "dra/devices.h"
 #include "preempt/preempt_internal.h"
 
 #define BYTES_MAX ((size_t)64 << 20)
@@ -71,7 +72,8 @@ bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *
                          const struct mst_eval *eval, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    if (eval->counting || mst_cluster_class(c, eval->class_id)->volumes)
+    const struct mst_class *klass = mst_cluster_class(c, eval->class_id);
+    if (eval->counting || klass->volumes || mst_devices_needed(c->devices, klass))
         return false;
     uint64_t budgets = c->budgets ? c->budgets->generation : 0;
     int32_t priority = c->pods.v[pod].priority;

@@ -205,7 +205,7 @@ void mst_dry_run(const struct mst_preempt *x, struct mst_seats *seats, uint32_t 
     *out = (struct mst_dry_run){ .code = MST_SUCCESS,
                                  .proven = true,
                                  .reasons = { .arena = x->arena } };
-    mst_units_find(x, row, c->pods.v[seats->v[0].a.pod].priority, &units);
+    mst_units_find_for(x, seats->v[0].a.pod, row, &units);
     out->lasting = units.lasting;
     if (refuse_unknown(x, units.unknown_node, out))
         return;

@@ -35,6 +35,9 @@ struct mst_units {
  */
 void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below,
                     struct mst_units *out);
+/* For a standalone pod: those on the row, and those elsewhere that hold devices of the row. */
+void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
+                        struct mst_units *out);
 /*
  * How v1.37.2 orders and charges, or how profile muster does: there a lone pod of a group ranks as
  * a pod, the smallest UID breaks ties, and budgets mean what policy/v1 says.

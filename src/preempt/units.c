@@ -10,6 +10,7 @@
 #include "base/sort.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
+#include "dra/report.h"
 #include "preempt/preempt_internal.h"
 
 #define NS_PER_S INT64_C(1000000000)
@@ -132,33 +133,43 @@ static void note_unknown(struct finding *f, const struct mst_unit *unit)
             f->unknown_node = f->x->fw->view.cluster->pods.v[unit->pods[i]].node_name;
 }
 
+static inline void find_pod(void *ctx, uint32_t pod)
+{
+    struct finding *f = ctx;
+    const struct mst_cluster *c = f->x->fw->view.cluster;
+    uint32_t group = mst_pod_victim_unit(c, pod);
+    f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
+    bool low = mst_unit_priority(c, pod) < f->below;
+    if (!is_running(&c->pods.v[pod]) || (group == MST_ROW_NONE && !low))
+        return; /* placed by the transaction at hand, or too important */
+    if (group != MST_ROW_NONE && !meet(f, group))
+        return;
+    struct mst_unit unit = unit_of(f->x, pod);
+    note_unknown(f, &unit);
+    if (low)
+        mst_vec_push(&f->list, unit);
+}
+
 static void find_on_row(struct finding *f, uint32_t row)
 {
     const struct mst_cluster *c = f->x->fw->view.cluster;
     uint32_t pod = c->nodes.first_pod[row];
     while (pod != MST_ROW_NONE && c->pods.v[pod].node_next != MST_ROW_NONE)
         pod = c->pods.v[pod].node_next;
-    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_prev) {
-        uint32_t group = mst_pod_victim_unit(c, pod);
-        f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
-        bool low = mst_unit_priority(c, pod) < f->below;
-        if (!is_running(&c->pods.v[pod]) || (group == MST_ROW_NONE && !low))
-            continue; /* placed by the transaction at hand, or too important */
-        if (group != MST_ROW_NONE && !meet(f, group))
-            continue;
-        struct mst_unit unit = unit_of(f->x, pod);
-        note_unknown(f, &unit);
-        if (low)
-            mst_vec_push(&f->list, unit);
-    }
+    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_prev)
+        find_pod(f, pod);
 }
 
-void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below, struct mst_units *out)
+/* With a preemptor, also the holders of devices that it needs on the row. */
+static void find(const struct mst_preempt *x, uint32_t row, int32_t below, uint32_t preemptor,
+                 struct mst_units *out)
 {
     struct mst_cluster *c = x->fw->view.cluster;
     struct finding f = { .x = x, .below = below, .unknown_node = MST_SYM_NONE, .lasting = true };
     if (row != MST_ROW_NONE) {
         find_on_row(&f, row);
+        if (preemptor != MST_ROW_NONE && c->pod_moved)
+            mst_devices_remote_holders(c->devices, preemptor, row, find_pod, &f);
     } else {
         f.met = mst_arena_zalloc(x->arena, c->groups.n, 1);
         uint32_t *order = mst_arena_alloc(x->arena, c->nodes.count * sizeof(*order));
@@ -174,6 +185,17 @@ void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below, st
     out->lasting = f.lasting;
     mst_vec_done(&f.list);
     mst_vec_done(&f.groups);
+}
+
+void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below, struct mst_units *out)
+{
+    find(x, row, below, MST_ROW_NONE, out);
+}
+
+void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
+                        struct mst_units *out)
+{
+    find(x, row, x->fw->view.cluster->pods.v[pod].priority, pod, out);
 }
 
 /* ---- importance ---- */

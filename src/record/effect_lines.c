@@ -6,6 +6,7 @@
  */
 #include "record/effect_lines.h"
 
+#include "api/devices.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "codec/json.h"
@@ -17,8 +18,12 @@ static const char *op_of(const struct mst_effect *effect)
     case MST_EFFECT_BIND: return "bind";
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS: return "patch";
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: return "update";
+    case MST_EFFECT_WRITE:
+        if (effect->write.op == MST_WRITE_CREATE)
+            return "create";
+        if (effect->write.op == MST_WRITE_DELETE_CLAIM)
+            return "delete";
+        return effect->object_kind == MST_KIND_POD ? "patch" : "update";
     case MST_EFFECT_EVICT: return "evict";
     case MST_EFFECT_EVENT: return "event";
     case MST_EFFECT_EXTENDER: return "call";
@@ -174,27 +179,50 @@ static void print_update(struct mst_json_writer *w, const struct mst_effect *eff
 {
     mst_jw_key(w, "patch");
     mst_jw_object_begin(w);
-    if (effect->node_new)
-        print_annotation(w, "volume.kubernetes.io/selected-node", effect->node);
-    if (effect->by_controller)
+    const bool pv = effect->write.op == MST_WRITE_BIND_PV;
+    if (!pv && effect->write.pvc.node_new)
+        print_annotation(w, "volume.kubernetes.io/selected-node", effect->write.pvc.node);
+    if (pv && effect->write.pv.by_controller)
         print_annotation(w, "pv.kubernetes.io/bound-by-controller", MST_STR("yes"));
-    if (effect->claim_ref) {
+    if (pv && effect->write.pv.claim_ref) {
         mst_jw_key(w, "spec");
         mst_jw_object_begin(w);
         mst_jw_key(w, "claimRef");
         mst_jw_object_begin(w);
-        if (effect->claim_version)
+        if (effect->write.pv.claim_version)
             print_text(w, "apiVersion", MST_STR("v1"));
-        if (effect->claim_kind)
+        if (effect->write.pv.claim_kind)
             print_text(w, "kind", MST_STR("PersistentVolumeClaim"));
-        if (effect->claim_new) {
-            print_text(w, "name", effect->claim_name);
-            print_text(w, "namespace", effect->claim_ns);
+        if (effect->write.pv.claim_new) {
+            print_text(w, "name", effect->write.pv.claim_name);
+            print_text(w, "namespace", effect->write.pv.claim_ns);
         }
         mst_jw_object_end(w);
         mst_jw_object_end(w);
     }
     mst_jw_object_end(w);
+}
+
+static void print_write(struct mst_json_writer *w, const struct mst_effect *effect)
+{
+    switch (effect->write.op) {
+    case MST_WRITE_BIND_PV:
+    case MST_WRITE_SELECT_NODE: print_update(w, effect); break;
+    case MST_WRITE_STATUS:
+    case MST_WRITE_ALLOCATE_CLAIM:
+        print_text(w, "type", MST_STR("status"));
+        mst_jw_key(w, "patch");
+        mst_jw_object_begin(w);
+        mst_jw_key(w, "status");
+        mst_jw_raw(w, effect->write.json.body);
+        mst_jw_object_end(w);
+        break;
+    case MST_WRITE_CREATE:
+        mst_jw_key(w, "patch");
+        mst_jw_raw(w, effect->write.json.body);
+        break;
+    case MST_WRITE_DELETE_CLAIM: break;
+    }
 }
 
 /* The question, as far as it decides what is answered. */
@@ -236,8 +264,7 @@ static void print_details(struct mst_json_writer *w, const struct mst_effect *ef
         print_text(w, "node", effect->node);
         print_optional(w, "extender", effect->url);
         break;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: print_update(w, effect); break;
+    case MST_EFFECT_WRITE: print_write(w, effect); break;
     case MST_EFFECT_EVICT:
         if (!effect->condition_set)
             break;
@@ -291,10 +318,19 @@ void mst_effect_print(const struct mst_effect *effect, int64_t at_ns, struct mst
     print_line(effect, op_of(effect), at_ns, error, with_id, out);
 }
 
-/* An eviction is two calls of the API: the condition and the deletion. */
+/* An allocation is two calls of the API, the finalizer first; so is an eviction. */
 static void print_calls(const struct mst_effect *effect, int64_t at_ns, struct mst_str error,
                         struct mst_buf *out)
 {
+    if (effect->kind == MST_EFFECT_WRITE && effect->write.op == MST_WRITE_ALLOCATE_CLAIM &&
+        effect->write.json.finalizer_new) {
+        struct mst_effect finalizer = *effect;
+        finalizer.write.op = MST_WRITE_CREATE; /* printed as it is */
+        finalizer.write.json.body =
+            MST_STR("{\"metadata\":{\"finalizers\":[\"" MST_CLAIM_FINALIZER "\"]}}");
+        print_line(&finalizer, "update", at_ns, error, false, out);
+        mst_buf_char(out, '\n');
+    }
     if (effect->kind != MST_EFFECT_EVICT) {
         print_line(effect, op_of(effect), at_ns, error, false, out);
         return;

@@ -135,6 +135,20 @@ static void patch(struct mst_apiserver *server, const struct mst_effect *effect,
     mst_apiserver_publish(server, served);
 }
 
+static void write_object(struct mst_apiserver *server, const struct mst_effect *effect,
+                         struct mst_str *ret_error)
+{
+    server->change_count++;
+    *ret_error = mst_write_is_volume(&effect->write) ? mst_apiserver_write_volume(server, effect)
+                                                     : mst_apiserver_write_claim(server, effect);
+    const struct mst_event answer = {
+        .kind = ret_error->n ? MST_EVENT_EFFECT_FAILED : MST_EVENT_EFFECT_DONE,
+        .effect_id = effect->id,
+        .reason = *ret_error,
+    };
+    server->watcher(server->watcher_ctx, &answer);
+}
+
 /* The victim of a preemption: marked, then deleted, unless it is gone or another one by now. */
 static void evict(struct mst_apiserver *server, const struct mst_effect *effect)
 {
@@ -178,8 +192,7 @@ void mst_apiserver_effect(struct mst_apiserver *server, const struct mst_effect 
     case MST_EFFECT_BIND: bind(server, effect, ret_error); break;
     case MST_EFFECT_POD_STATUS:
     case MST_EFFECT_GROUP_STATUS: patch(server, effect, ret_error); break;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: mst_apiserver_volume_effect(server, effect, ret_error); break;
+    case MST_EFFECT_WRITE: write_object(server, effect, ret_error); break;
     case MST_EFFECT_EVICT: evict(server, effect); break;
     case MST_EFFECT_ATTEMPT: note_attempt(server, effect); break;
     case MST_EFFECT_EXTENDER:     /* not the API server's */

@@ -66,14 +66,14 @@ static struct mst_str update_pv(struct mst_apiserver *server, const struct mst_e
     pv->claim_set = true;
     pv->claim_kind = mst_sym_of_text(server->syms, "PersistentVolumeClaim");
     pv->claim_api_version = mst_sym_of_text(server->syms, "v1");
-    pv->claim_ns = mst_sym_of(server->syms, effect->claim_ns);
-    pv->claim_name = mst_arena_str(&server->arena, effect->claim_name);
-    pv->claim_uid = mst_arena_str(&server->arena, effect->claim_uid);
-    if (effect->by_controller)
+    pv->claim_ns = mst_sym_of(server->syms, effect->write.pv.claim_ns);
+    pv->claim_name = mst_arena_str(&server->arena, effect->write.pv.claim_name);
+    pv->claim_uid = mst_arena_str(&server->arena, effect->write.pv.claim_uid);
+    if (effect->write.pv.by_controller)
         annotate(server, &pv->meta, BOUND_BY_CONTROLLER, MST_STR("yes"));
     mst_apiserver_publish(server, served);
-    struct mst_served *pvc =
-        live(server, MST_KIND_PVC, effect->claim_ns, effect->claim_name, effect->claim_uid);
+    struct mst_served *pvc = live(server, MST_KIND_PVC, effect->write.pv.claim_ns,
+                                  effect->write.pv.claim_name, effect->write.pv.claim_uid);
     if (pvc && !mst_str_is(mst_sym_str(server->syms, pv->phase), "Bound"))
         finish(server, served, pvc);
     return MST_STR_NONE;
@@ -124,13 +124,13 @@ static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_
     struct mst_served *served = live(server, MST_KIND_PVC, effect->ns, effect->name, effect->uid);
     if (!served)
         return refused(server, effect, "persistentvolumeclaims");
-    if (effect->stale)
+    if (effect->write.pvc.stale)
         return mst_arena_printf(&server->arena,
                                 "Operation cannot be fulfilled on persistentvolumeclaims "
                                 "\"%.*s\": the object has been modified; please apply your changes "
                                 "to the latest version and try again",
                                 MST_ARG(effect->name));
-    annotate(server, &served->object.u.meta, SELECTED_NODE, effect->node);
+    annotate(server, &served->object.u.meta, SELECTED_NODE, effect->write.pvc.node);
     mst_apiserver_publish(server, served);
     if (served->object.u.pvc.volume_name.n)
         return MST_STR_NONE;
@@ -141,18 +141,9 @@ static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_
     return MST_STR_NONE;
 }
 
-void mst_apiserver_volume_effect(struct mst_apiserver *server, const struct mst_effect *effect,
-                                 struct mst_str *ret_error)
+struct mst_str mst_apiserver_write_volume(struct mst_apiserver *server,
+                                          const struct mst_effect *effect)
 {
-    server->change_count++;
-    *ret_error = effect->kind == MST_EFFECT_PV_UPDATE ? update_pv(server, effect)
-                                                      : update_pvc(server, effect);
-    if (!ret_error->n)
-        return;
-    const struct mst_event answer = {
-        .kind = MST_EVENT_EFFECT_FAILED,
-        .effect_id = effect->id,
-        .reason = *ret_error,
-    };
-    server->watcher(server->watcher_ctx, &answer);
+    return effect->write.op == MST_WRITE_BIND_PV ? update_pv(server, effect)
+                                                 : update_pvc(server, effect);
 }

@@ -27,6 +27,7 @@ void mst_apiserver_publish(struct mst_apiserver *server, struct mst_served *serv
     struct mst_event event = { .kind = MST_EVENT_SET, .object = &served->object };
     server->watcher(server->watcher_ctx, &event);
     mst_apiserver_workloads_notify(server, served);
+    mst_claim_controller_notify(server, served);
 }
 
 static void publish_gone(struct mst_apiserver *server, struct mst_served *served)
@@ -34,6 +35,7 @@ static void publish_gone(struct mst_apiserver *server, struct mst_served *served
     struct mst_event event = { .kind = MST_EVENT_REMOVE, .object = &served->object };
     server->watcher(server->watcher_ctx, &event);
     mst_apiserver_workloads_notify(server, served);
+    mst_claim_controller_notify(server, served);
 }
 
 /* ---- what is due when ---- */
@@ -122,6 +124,8 @@ static void count_member(struct mst_apiserver *server, const struct mst_served *
 
 static bool is_protected(struct mst_apiserver *server, const struct mst_served *served)
 {
+    if (served->object.kind == MST_KIND_RESOURCE_CLAIM)
+        return served->object.u.claim.status.consumers.n > 0;
     if (!is_group(&served->object))
         return false;
     struct mst_str key = mst_object_key(server->syms, &served->object, &server->arena);
@@ -267,6 +271,12 @@ static void keep_from_old(struct mst_object *object, const struct mst_object *ol
             pod->status.nominated_node_name = was->status.nominated_node_name;
         if (!mst_value_get(status, "startTime"))
             pod->status.start_time = was->status.start_time;
+        if (!mst_value_get(status, "resourceClaimStatuses"))
+            pod->status.claim_statuses = was->status.claim_statuses;
+    } else if (object->kind == MST_KIND_RESOURCE_CLAIM && !status) {
+        object->source = old->source; /* the spec is immutable */
+        object->u.claim.status = old->u.claim.status;
+        meta->finalizers = old->u.meta.finalizers;
     } else if (object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) {
         if (!mst_value_get(status, "conditions"))
             object->u.group.conditions = old->u.group.conditions;
@@ -364,6 +374,11 @@ static bool reconciler_busy(const struct mst_apiserver *server)
     return server->reconciler && mst_reconciler_busy(server->reconciler);
 }
 
+static bool claims_busy(const struct mst_apiserver *server)
+{
+    return server->claims.dirty.n || server->claims.departed.n;
+}
+
 static int64_t next_due(const struct mst_apiserver *server)
 {
     if (!server->due_heap.count)
@@ -373,7 +388,7 @@ static int64_t next_due(const struct mst_apiserver *server)
 
 int64_t mst_apiserver_next(const struct mst_apiserver *server)
 {
-    return reconciler_busy(server) ? MST_SIM_START_NS : next_due(server);
+    return reconciler_busy(server) || claims_busy(server) ? MST_SIM_START_NS : next_due(server);
 }
 
 bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
@@ -382,7 +397,10 @@ bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
         return false;
     /* Controllers act when everything due has arrived, so that they adopt existing pods. */
     if (next_due(server) > now_ns) {
-        mst_reconciler_sync(server->reconciler, now_ns);
+        if (claims_busy(server))
+            mst_claim_controller_sync(server);
+        else
+            mst_reconciler_sync(server->reconciler, now_ns);
         return true;
     }
     struct mst_due due = server->dues.v[mst_heap_pop(&server->due_heap)];
@@ -495,6 +513,7 @@ void mst_apiserver_init(struct mst_apiserver *server, struct mst_scenario *scena
 void mst_apiserver_done(struct mst_apiserver *server)
 {
     mst_reconciler_free(server->reconciler);
+    mst_claim_controller_done(&server->claims);
     mst_vec_done(&server->served);
     mst_vec_done(&server->dues);
     mst_map_done(&server->by_key);

@@ -53,6 +53,13 @@ struct mst_due {
     uint32_t life;
 };
 
+/* Work on pods and PodGroups with ResourceClaims. Indices are of `served`. */
+struct mst_claim_controller {
+    MST_VEC(uint32_t) dirty, blocked; /* blocked: a template or a PodGroup is missing */
+    MST_VEC(struct mst_object) departed;
+    struct mst_map extended; /* UID of a pod -> its extended resource claim */
+};
+
 typedef void mst_watcher(void *ctx, const struct mst_event *event);
 
 struct mst_apiserver {
@@ -68,6 +75,7 @@ struct mst_apiserver {
     MST_VEC(struct mst_due) dues;
     struct mst_heap due_heap;
     struct mst_reconciler *reconciler; /* NULL: the scenario has no workloads */
+    struct mst_claim_controller claims;
     uint64_t resource_version;
     bool ends_at_once;     /* deleted pods go without their grace period */
     uint64_t change_count; /* changes that may matter to a decision: all but status patches */

@@ -16,9 +16,19 @@ void mst_apiserver_delete(struct mst_apiserver *server, struct mst_served *serve
 /* A new object that no document of the scenario describes, as if it came with document `doc`. */
 struct mst_served *mst_apiserver_add(struct mst_apiserver *server, const struct mst_object *object,
                                      uint32_t doc);
-/* Updates of volumes and claims, and what the volume controller makes of them. */
-void mst_apiserver_volume_effect(struct mst_apiserver *server, const struct mst_effect *effect,
-                                 struct mst_str *ret_error);
+/* Execute an MST_EFFECT_WRITE, and return why it was refused or an absent span. */
+struct mst_str mst_apiserver_write_volume(struct mst_apiserver *server,
+                                          const struct mst_effect *effect);
+struct mst_str mst_apiserver_write_claim(struct mst_apiserver *server,
+                                         const struct mst_effect *effect);
+/* Removes a consumer of a ResourceClaim; the last takes the scheduler's allocation with it. */
+void mst_apiserver_unreserve(struct mst_apiserver *server, struct mst_served *claim,
+                             struct mst_str uid);
+
+/* Queues a changed or removed object; does the queued work. */
+void mst_claim_controller_notify(struct mst_apiserver *server, const struct mst_served *served);
+void mst_claim_controller_sync(struct mst_apiserver *server);
+void mst_claim_controller_done(struct mst_claim_controller *controller);
 
 /*
  * Admits and publishes a controller's object; a live object of that name is updated. `manifest`

@@ -265,8 +265,7 @@ static inline void sim_take(struct sim *s, const struct mst_effect *e)
         else
             sim_take_group_status(s, e);
         break;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: sim_fail(s, "a volume changes where there are none"); break;
+    case MST_EFFECT_WRITE: sim_fail(s, "a volume changes where there are none"); break;
     case MST_EFFECT_EVICT:
         sim_trace(s, "  -> evict p%d\n", i);
         sim_check_eviction(s, e, i);

@@ -194,8 +194,7 @@ void host_print(struct host *h, const struct mst_effect *e)
                        MST_ARG(e->condition.status), MST_ARG(e->condition.reason),
                        MST_ARG(e->condition.message));
         break;
-    case MST_EFFECT_PV_UPDATE:
-    case MST_EFFECT_PVC_UPDATE: mst_buf_printf(b, "update %.*s", MST_ARG(e->name)); break;
+    case MST_EFFECT_WRITE: mst_buf_printf(b, "update %.*s", MST_ARG(e->name)); break;
     case MST_EFFECT_EVICT:
         mst_buf_printf(b, "evict %.*s/%.*s", MST_ARG(e->ns), MST_ARG(e->name));
         if (e->condition_set)

@@ -121,9 +121,9 @@ static void test_bind_waits_until_provisioned(struct mst_test *t)
     struct bench b;
     begin(&b, NODE CLASS OPEN_CLAIM POD("p"));
     step_at(&b, S);
-    const struct mst_effect *e = effect_of(&b, MST_EFFECT_PVC_UPDATE);
+    const struct mst_effect *e = effect_of(&b, MST_EFFECT_WRITE);
     t_str(t, e->name, "c");
-    t_str(t, e->node, "n1");
+    t_str(t, e->write.pvc.node, "n1");
     t_bool(t, effect_of(&b, MST_EFFECT_BIND) == NULL, true);
     t_str(t, effect_of(&b, MST_EFFECT_POD_STATUS)->nominated, "n1");
     t_int(t, mst_engine_deadline(b.engine, S), 2 * S);
@@ -146,11 +146,11 @@ static void test_bind_points_a_volume_to_the_claim(struct mst_test *t)
     struct bench b;
     begin(&b, NODE CLASS OPEN_CLAIM PV POD("p"));
     step_at(&b, S);
-    const struct mst_effect *e = effect_of(&b, MST_EFFECT_PV_UPDATE);
+    const struct mst_effect *e = effect_of(&b, MST_EFFECT_WRITE);
     t_str(t, e->name, "v");
-    t_str(t, e->claim_name, "c");
-    t_str(t, e->claim_uid, "uc");
-    t_bool(t, e->claim_new && e->by_controller, true);
+    t_str(t, e->write.pv.claim_name, "c");
+    t_str(t, e->write.pv.claim_uid, "uc");
+    t_bool(t, e->write.pv.claim_new && e->write.pv.by_controller, true);
     t_case(t, "the write is refused");
     const struct mst_event refused = { .kind = MST_EVENT_EFFECT_FAILED,
                                        .effect_id = e->id,
@@ -220,7 +220,7 @@ static void test_bind_needs_nothing_for_bound_claims(struct mst_test *t)
                                        "spec: {storageClassName: late, volumeName: v}\n") POD("p"));
     step_at(&b, S);
     t_bool(t, effect_of(&b, MST_EFFECT_BIND) != NULL, true);
-    t_bool(t, effect_of(&b, MST_EFFECT_PV_UPDATE) == NULL, true);
+    t_bool(t, effect_of(&b, MST_EFFECT_WRITE) == NULL, true);
     end(&b);
 }
 

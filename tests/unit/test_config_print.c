@@ -55,6 +55,7 @@ static const struct mst_plugin *const fake_list[] = {
     &mst_plugin_pod_topology_spread,
     &mst_plugin_inter_pod_affinity,
     &mst_plugin_default_preemption,
+    &mst_plugin_dynamic_resources,
     &mst_plugin_node_resources_balanced_allocation,
 };
 

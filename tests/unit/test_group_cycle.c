@@ -138,7 +138,7 @@ static void test_group_cycle_texts(struct mst_test *t)
 
 /*
  * Members that are being deleted count for the quorum of the queue, not for that of the cycle.
- * Upstream looks for victims all the same, although nobody's going can help.
+ * Upstream runs PostFilter all the same, where DynamicResources misses its PreFilter state.
  */
 static void test_group_cycle_refused_before_the_first_pod(struct mst_test *t)
 {
@@ -158,13 +158,13 @@ static void test_group_cycle_refused_before_the_first_pod(struct mst_test *t)
         t_ok(t,
              host_saw(h,
                       "event default/b FailedScheduling: skip schedule deleting pod: default/b"));
-        t_ok(t, saw(h, "pod default/a Unschedulable: ", text));
-        t_ok(t, saw(h, "group default/g False Unschedulable: ",
-                    mst_arena_printf(&h->arena, "%s%s", text,
-                                     upstream ? ", pod group preemption: No preemption victims "
-                                                "found for incoming preemptor"
-                                              : "")
-                        .p));
+        if (upstream) {
+            t_ok(t, saw(h, "group default/g False SchedulerError: ",
+                        "error in \"DynamicResources\" PodGroupPostFilter plugins: not found"));
+        } else {
+            t_ok(t, saw(h, "pod default/a Unschedulable: ", text));
+            t_ok(t, saw(h, "group default/g False Unschedulable: ", text));
+        }
         t_int(t, host_store(h, "b", NULL), MST_STORE_NONE);
         host_free(h);
     }

@@ -78,8 +78,8 @@ static void test_fit_score_broken_line(struct mst_test *t)
     const struct mst_fit_args args = { .strategy = MST_REQUESTED_TO_CAPACITY_RATIO,
                                        .shape = { points, MST_COUNT(points) } };
     for (size_t i = 0; i < MST_COUNT(used); i++) {
-        struct mst_resource_input input = { MST_RES_CPU, 1, used[i] };
-        const struct mst_resource_inputs inputs = { &input, 1, true };
+        struct mst_resource_input input = { MST_RES_CPU, 1, used[i], NULL, NULL };
+        const struct mst_resource_inputs inputs = { .v = &input, .n = 1, .any_request = true };
         int64_t raw = -1;
         mst_fit_score(&f->cluster.nodes, &args, &inputs, 0, 1, &raw);
         t_int(t, raw, want[i]);
@@ -157,10 +157,12 @@ static void test_fit_score_agrees_with_naive_twin(struct mst_test *t)
     mst_rng_init(&rng, 7);
     int64_t raw[ROWS];
     for (uint32_t round = 0; round < 60 * MST_COUNT(bits); round++) {
-        struct mst_resource_input v[3] = { { MST_RES_CPU, 1, 0 },
-                                           { MST_RES_MEMORY, 1, 0 },
-                                           { MST_RES_FIXED, 1, 1 } };
-        const struct mst_resource_inputs in = { v, 1 + (uint32_t)mst_rng_below(&rng, 3), true };
+        struct mst_resource_input v[3] = { { MST_RES_CPU, 1, 0, NULL, NULL },
+                                           { MST_RES_MEMORY, 1, 0, NULL, NULL },
+                                           { MST_RES_FIXED, 1, 1, NULL, NULL } };
+        const struct mst_resource_inputs in = { .v = v,
+                                                .n = 1 + (uint32_t)mst_rng_below(&rng, 3),
+                                                .any_request = true };
         for (uint32_t k = 0; k < 3; k++) {
             v[k].weight = 1 + (int32_t)mst_rng_below(&rng, 100);
             v[k].request = (int64_t)mst_rng_below(&rng, 8);
@@ -196,11 +198,12 @@ static void test_fit_score_of_percents_agrees_with_naive_twin(struct mst_test *t
         const uint32_t size = bits[round % MST_COUNT(bits)];
         const int64_t request[] = { percent_request(&rng, size), percent_request(&rng, size) };
         const int32_t weight = 1 + (int32_t)mst_rng_below(&rng, 3);
-        struct mst_resource_input v[] = { { MST_RES_CPU, weight, request[0] },
-                                          { MST_RES_MEMORY, weight, request[1] } };
+        struct mst_resource_input v[] = { { MST_RES_CPU, weight, request[0], NULL, NULL },
+                                          { MST_RES_MEMORY, weight, request[1], NULL, NULL } };
         if (round & 1)
-            v[0] = v[1], v[1] = (struct mst_resource_input){ MST_RES_CPU, weight, request[0] };
-        const struct mst_resource_inputs in = { v, 2, true };
+            v[0] = v[1],
+            v[1] = (struct mst_resource_input){ MST_RES_CPU, weight, request[0], NULL, NULL };
+        const struct mst_resource_inputs in = { .v = v, .n = 2, .any_request = true };
         percent_rows_fill(nodes, &rng, size, request, odd[round / 7 % MST_COUNT(odd)]);
         const uint32_t begin = (uint32_t)mst_rng_below(&rng, 5);
         mst_fit_score(nodes, &args, &in, begin, ROWS, raw);

@@ -172,15 +172,16 @@ static void test_pod_cycle_bind_failure_frees_the_room(struct mst_test *t)
     host_free(h);
 }
 
-static void test_pod_cycle_unsupported_stays_pending(struct mst_test *t)
+static void test_pod_cycle_missing_claim_gates(struct mst_test *t)
 {
     struct host *h = host_new(false);
     host_node(h, "n1", "cpu: 4", NULL);
     host_add(h, (struct host_pod_spec){
                     .name = "a", .more = "resourceClaims: [{name: d, resourceClaimName: c}]" });
     host_wait(h, 60);
-    t_ok(t, host_saw(h, "pod default/a Unschedulable: 0/1 nodes are available: this version of "
-                        "muster does not support resource claims; the pod stays pending. *"));
+    bool gated = false;
+    (void)host_store(h, "a", &gated);
+    t_ok(t, gated);
     t_bool(t, host_saw(h, "bind *"), false);
     host_free(h);
 }
@@ -237,6 +238,5 @@ MST_TEST_MAIN(T(test_pod_cycle_binds_to_the_best_node), T(test_pod_cycle_says_wh
               T(test_pod_cycle_without_nodes), T(test_pod_cycle_skips_a_deleted_pod),
               T(test_pod_cycle_nominations), T(test_pod_cycle_failure_clears_the_nomination),
               T(test_pod_cycle_bind_failure_is_retried),
-              T(test_pod_cycle_bind_failure_frees_the_room),
-              T(test_pod_cycle_unsupported_stays_pending), T(test_pod_cycle_demands_are_judged),
-              T(test_pod_cycle_soft_wishes_do_not_hold))
+              T(test_pod_cycle_bind_failure_frees_the_room), T(test_pod_cycle_missing_claim_gates),
+              T(test_pod_cycle_demands_are_judged), T(test_pod_cycle_soft_wishes_do_not_hold))

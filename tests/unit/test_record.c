@@ -108,7 +108,7 @@ static void test_replay_of_delayed_binding(struct mst_test *t)
     uint32_t bound = 0;
     for (const char *at = text.p; (at = strstr(at, "\"done\":")) != NULL; at++)
         bound++;
-    t_int(t, bound, 3);
+    t_int(t, bound, 3 + 2); /* bindings, and the two PreBind writes */
     mst_replay_done(&result);
 }
 

@@ -47,19 +47,10 @@ static void test_registry_agrees_with_the_default_set(struct mst_test *t)
 static void test_registry_order_of_filters(struct mst_test *t)
 {
     static const char *const order[] = {
-        "NodeName",
-        "NodeUnschedulable",
-        "TaintToleration",
-        "NodeAffinity",
-        "NodePorts",
-        "NodeResourcesFit",
-        "VolumeRestrictions",
-        "NodeVolumeLimits",
-        "VolumeBinding",
-        "VolumeZone",
-        "PodTopologySpread",
-        "InterPodAffinity",
-        "NodeDeclaredFeatures",
+        "NodeName",         "NodeUnschedulable",    "TaintToleration",    "NodeAffinity",
+        "NodePorts",        "NodeResourcesFit",     "VolumeRestrictions", "NodeVolumeLimits",
+        "VolumeBinding",    "VolumeZone",           "PodTopologySpread",  "InterPodAffinity",
+        "DynamicResources", "NodeDeclaredFeatures",
     };
     const struct mst_registry registry = mst_plugins_registry();
     struct mst_config config = { .upstream = true };

@@ -133,8 +133,8 @@ static void test_writes_nothing(struct mst_test *t)
     struct rig rig;
     rig_init(&rig, 0);
     effect(&rig, MST_EFFECT_EVICT, 1, "v", "");
-    effect(&rig, MST_EFFECT_PV_UPDATE, 2, "", "");
-    effect(&rig, MST_EFFECT_PVC_UPDATE, 3, "", "");
+    effect(&rig, MST_EFFECT_WRITE, 2, "", "");
+    effect(&rig, MST_EFFECT_WRITE, 3, "", "");
     effect(&rig, MST_EFFECT_POD_STATUS, 4, "a", "");
     effect(&rig, MST_EFFECT_EVENT, 5, "a", "");
     check(t, &rig, "failed 1, failed 2, failed 3, ", 0, 0, 0, 0);

@@ -178,17 +178,17 @@ static void test_binding_writes_say_what_changes(struct mst_test *t)
     };
     for (size_t i = 0; i < MST_COUNT(writes); i++) {
         t_case(t, writes[i].pod);
-        struct mst_reservation *r =
+        struct mst_reserve_state *r =
             p.plugin->reserve(&f->view, p.instance, fixture_pod(f, writes[i].pod),
-                              fixture_node(f, writes[i].node), &f->arena);
+                              fixture_node(f, writes[i].node), &f->arena, NULL);
         t_int(t, r->writes.n, 1);
         const struct mst_write *w = r->writes.v;
-        t_bool(t, w->claim_ref, writes[i].claim_ref);
-        t_bool(t, w->claim_new, writes[i].claim_new);
-        t_bool(t, w->claim_version, writes[i].version);
-        t_bool(t, w->claim_kind, writes[i].kind);
-        t_bool(t, w->by_controller, writes[i].by_controller);
-        t_bool(t, w->node_new, writes[i].node_new);
+        t_bool(t, w->kind == MST_KIND_PV && w->payload.pv.claim_ref, writes[i].claim_ref);
+        t_bool(t, w->kind == MST_KIND_PV && w->payload.pv.claim_new, writes[i].claim_new);
+        t_bool(t, w->kind == MST_KIND_PV && w->payload.pv.claim_version, writes[i].version);
+        t_bool(t, w->kind == MST_KIND_PV && w->payload.pv.claim_kind, writes[i].kind);
+        t_bool(t, w->kind == MST_KIND_PV && w->payload.pv.by_controller, writes[i].by_controller);
+        t_bool(t, w->kind == MST_KIND_PVC && w->payload.pvc.node_new, writes[i].node_new);
         p.plugin->unreserve(&f->view, p.instance, r, true);
     }
     fixture_plugin_done(&p);
@@ -202,14 +202,16 @@ static void test_binding_assumes_and_reverts(struct mst_test *t)
     storage_apply(f, cluster);
     const uint32_t a = fixture_node(f, "a");
     t_bool(t,
-           p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "bound"), a, &f->arena) == NULL,
+           p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "bound"), a, &f->arena, NULL) ==
+               NULL,
            true);
-    struct mst_reservation *two =
-        p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "two"), a, &f->arena);
+    struct mst_reserve_state *two =
+        p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "two"), a, &f->arena, NULL);
     t_int(t, two->writes.n, 2);
     t_str(t, two->writes.v[0].name, "small");
     t_str(t, two->writes.v[1].name, "big");
-    t_bool(t, two->writes.v[0].claim_new && two->writes.v[0].by_controller, true);
+    t_bool(t, two->writes.v[0].payload.pv.claim_new && two->writes.v[0].payload.pv.by_controller,
+           true);
     t_case(t, "both volumes are spoken for");
     t_str(t, fixture_verdict(f, &p, "picky", "a"), "UaU: " NO_VOLUME);
     t_str(t, fixture_verdict(f, &p, "open", "a"), "Success"); /* its own */
@@ -220,8 +222,8 @@ static void test_binding_assumes_and_reverts(struct mst_test *t)
           MST_ERROR); /* the pod has no node */
     p.plugin->unreserve(&f->view, p.instance, two, true);
     t_str(t, fixture_verdict(f, &p, "picky", "a"), "Success");
-    struct mst_reservation *made =
-        p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "made"), a, &f->arena);
+    struct mst_reserve_state *made =
+        p.plugin->reserve(&f->view, p.instance, fixture_pod(f, "made"), a, &f->arena, NULL);
     t_int(t, made->writes.n, 1);
     t_int(t, made->writes.v[0].kind, MST_KIND_PVC);
     t_int(t, made->timeout_ns / 1000000000, 600);
@@ -237,7 +239,7 @@ static void test_binding_waits_for_the_claim(struct mst_test *t)
     storage_apply(f, cluster);
     const uint32_t pod = fixture_pod(f, "open"), a = fixture_node(f, "a");
     mst_cluster_place(&f->cluster, pod, a);
-    struct mst_reservation *r = p.plugin->reserve(&f->view, p.instance, pod, a, &f->arena);
+    struct mst_reserve_state *r = p.plugin->reserve(&f->view, p.instance, pod, a, &f->arena, NULL);
     mst_cluster_assume(&f->cluster, pod);
     struct mst_str reason;
 #define DONE() p.plugin->pre_bind_done(&f->view, p.instance, r, pod, &f->arena, &reason)

@@ -24,7 +24,7 @@ struct held {
     struct mst_fixture *f;
     struct fixture_plugin p;
     uint32_t pod;
-    struct mst_reservation *reservation;
+    struct mst_reserve_state *reservation;
     struct mst_str reason;
 };
 
@@ -37,7 +37,7 @@ static struct held hold(const char *pod, const char *node, const char *args)
     h.pod = fixture_pod(h.f, pod);
     const uint32_t row = fixture_node(h.f, node);
     mst_cluster_place(&h.f->cluster, h.pod, row);
-    h.reservation = h.p.plugin->reserve(&h.f->view, h.p.instance, h.pod, row, &h.f->arena);
+    h.reservation = h.p.plugin->reserve(&h.f->view, h.p.instance, h.pod, row, &h.f->arena, NULL);
     mst_cluster_assume(&h.f->cluster, h.pod);
     return h;
 }
@@ -68,15 +68,15 @@ static void test_reserve_writes(struct mst_test *t)
     struct held h = hold("prebound", "b", NULL);
     t_int(t, h.reservation->writes.n, 1);
     t_str(t, h.reservation->writes.v[0].key, "mine");
-    t_str(t, h.reservation->writes.v[0].claim_uid, "c-prebound");
-    t_bool(t, h.reservation->writes.v[0].claim_new, false);
-    t_bool(t, h.reservation->writes.v[0].by_controller, false);
+    t_str(t, h.reservation->writes.v[0].payload.pv.claim_uid, "c-prebound");
+    t_bool(t, h.reservation->writes.v[0].payload.pv.claim_new, false);
+    t_bool(t, h.reservation->writes.v[0].payload.pv.by_controller, false);
     let_go(&h);
     t_case(t, "one claim behind two volumes is written once");
     h = hold("twice", "a", "bindTimeoutSeconds: 9223372036854775807");
     t_int(t, h.reservation->writes.n, 1);
     t_str(t, h.reservation->writes.v[0].key, "default/made");
-    t_str(t, mst_sym_str(h.f->syms, h.reservation->writes.v[0].node), "a");
+    t_str(t, h.reservation->writes.v[0].payload.pvc.node, "a");
     t_int(t, h.reservation->timeout_ns, INT64_MAX);
     let_go(&h);
     t_case(t, "no claims");

@@ -139,20 +139,22 @@ static void test_answers_status(struct mst_test *t)
 
 static void test_answers_volumes(struct mst_test *t)
 {
-    const struct mst_effect pv = { .kind = MST_EFFECT_PV_UPDATE,
+    const struct mst_effect pv = { .kind = MST_EFFECT_WRITE,
+                                   .write.op = MST_WRITE_BIND_PV,
                                    .object_kind = MST_KIND_PV,
                                    .name = MST_STR("v"),
                                    .uid = MST_STR("u"),
-                                   .claim_ns = MST_STR("ns"),
-                                   .claim_name = MST_STR("c"),
-                                   .claim_uid = MST_STR("cu"),
-                                   .claim_ref = true,
-                                   .by_controller = true };
-    const struct mst_effect pvc = { .kind = MST_EFFECT_PVC_UPDATE,
+                                   .write.pv.claim_ns = MST_STR("ns"),
+                                   .write.pv.claim_name = MST_STR("c"),
+                                   .write.pv.claim_uid = MST_STR("cu"),
+                                   .write.pv.claim_ref = true,
+                                   .write.pv.by_controller = true };
+    const struct mst_effect pvc = { .kind = MST_EFFECT_WRITE,
+                                    .write.op = MST_WRITE_SELECT_NODE,
                                     .object_kind = MST_KIND_PVC,
                                     .name = MST_STR("c"),
                                     .uid = MST_STR("u"),
-                                    .node = MST_STR("n1") };
+                                    .write.pvc.node = MST_STR("n1") };
     RUN(t, "volume", pv, "done 1\n", { 200, NULL });
     RUN(t, "claim", pvc, "done 1\n", { 200, NULL });
     RUN(t, "a conflict", pv, "failed 1: modified\n", { 409, "modified" });

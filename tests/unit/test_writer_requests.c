@@ -42,7 +42,7 @@ static void test_requests_bind_bytes(struct mst_test *t)
     struct mst_work *work = mst_work_new(&(struct mst_writer_options){ 0 }, &effect);
     struct mst_writer_request request = { 0 };
     work->stage = MST_STAGE_MAIN;
-    mst_work_print(work, "v1beta1", &request);
+    mst_work_print(work, (const char *[MST_KIND_COUNT]){ 0 }, &request);
     t_ok(t, mst_str_eq(mst_buf_span(&request.body), (struct mst_str){ want, sizeof(want) - 1 }));
     mst_work_free(work);
     mst_buf_done(&request.path);
@@ -107,13 +107,14 @@ static void test_requests_evict(struct mst_test *t)
 static struct mst_effect pv_update(void)
 {
     return (struct mst_effect){ .id = 1,
-                                .kind = MST_EFFECT_PV_UPDATE,
+                                .kind = MST_EFFECT_WRITE,
+                                .write.op = MST_WRITE_BIND_PV,
                                 .object_kind = MST_KIND_PV,
                                 .name = MST_STR("v"),
                                 .uid = MST_STR("u"),
-                                .claim_ns = MST_STR("ns"),
-                                .claim_name = MST_STR("c"),
-                                .claim_uid = MST_STR("cu") };
+                                .write.pv.claim_ns = MST_STR("ns"),
+                                .write.pv.claim_name = MST_STR("c"),
+                                .write.pv.claim_uid = MST_STR("cu") };
 }
 
 static void test_requests_volumes(struct mst_test *t)
@@ -122,28 +123,29 @@ static void test_requests_volumes(struct mst_test *t)
     check(t, "nothing but the precondition", e,
           "PATCH /api/v1/persistentvolumes/v " MERGE
           " {\"metadata\":{\"resourceVersion\":\"17\",\"uid\":\"u\"}}");
-    e.claim_ref = e.by_controller = true;
+    e.write.pv.claim_ref = e.write.pv.by_controller = true;
     check(t, "all of it", e,
           "PATCH /api/v1/persistentvolumes/v " MERGE " {\"metadata\":{\"annotations\":{"
           "\"pv.kubernetes.io/bound-by-controller\":\"yes\"},\"resourceVersion\":\"17\","
           "\"uid\":\"u\"},\"spec\":{\"claimRef\":{\"apiVersion\":\"v1\",\"fieldPath\":null,"
           "\"kind\":\"PersistentVolumeClaim\",\"name\":\"c\",\"namespace\":\"ns\","
           "\"resourceVersion\":\"18\",\"uid\":\"cu\"}}}");
-    e.by_controller = false;
+    e.write.pv.by_controller = false;
     e.uid = MST_STR("another");
-    e.claim_uid = MST_STR("another");
+    e.write.pv.claim_uid = MST_STR("another");
     check(t, "what is known are namesakes", e,
           "PATCH /api/v1/persistentvolumes/v " MERGE " {\"metadata\":{\"uid\":\"another\"},"
           "\"spec\":{\"claimRef\":{\"apiVersion\":\"v1\",\"fieldPath\":null,"
           "\"kind\":\"PersistentVolumeClaim\",\"name\":\"c\",\"namespace\":\"ns\","
           "\"resourceVersion\":null,\"uid\":\"another\"}}}");
     check(t, "a claim",
-          (struct mst_effect){ .kind = MST_EFFECT_PVC_UPDATE,
+          (struct mst_effect){ .kind = MST_EFFECT_WRITE,
+                               .write.op = MST_WRITE_SELECT_NODE,
                                .object_kind = MST_KIND_PVC,
                                .name = MST_STR("c"),
                                .uid = MST_STR("cu"),
-                               .node = MST_STR("n1"),
-                               .node_new = true },
+                               .write.pvc.node = MST_STR("n1"),
+                               .write.pvc.node_new = true },
           "PATCH /api/v1/namespaces/ns/persistentvolumeclaims/c " MERGE
           " {\"metadata\":{\"annotations\":{\"volume.kubernetes.io/selected-node\":\"n1\"},"
           "\"resourceVersion\":\"18\",\"uid\":\"cu\"}}");

@@ -4,13 +4,14 @@
 static struct mst_effect pv_update(void)
 {
     return (struct mst_effect){ .id = 1,
-                                .kind = MST_EFFECT_PV_UPDATE,
+                                .kind = MST_EFFECT_WRITE,
+                                .write.op = MST_WRITE_BIND_PV,
                                 .object_kind = MST_KIND_PV,
                                 .name = MST_STR("v"),
                                 .uid = MST_STR("u"),
-                                .claim_ns = MST_STR("ns"),
-                                .claim_name = MST_STR("c"),
-                                .claim_uid = MST_STR("cu") };
+                                .write.pv.claim_ns = MST_STR("ns"),
+                                .write.pv.claim_name = MST_STR("c"),
+                                .write.pv.claim_uid = MST_STR("cu") };
 }
 
 /* What changes between the decision and the request is a conflict, as with upstream's update. */
