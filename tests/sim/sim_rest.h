@@ -45,11 +45,13 @@ static bool waits(const struct sim_pod *p)
     return p->live && p->node == SIM_NONE && !p->other_scheduler && !p->deleting;
 }
 
-static void check_lone(struct sim *s, int i)
+static void check_lone(struct sim *s, int i, bool early)
 {
     const struct sim_pod *p = &s->world.pods[i];
     if (p->group != SIM_NONE || !waits(p) || p->gated)
         return;
+    if (early && s->config.upstream && gated(s, i))
+        return; /* a preemptor whose last victim failed to bind waits for the flush */
     for (int node = 0; node < SIM_NODES; node++)
         if (sim_room(&s->world, i, node) > 0)
             sim_fail(s, "p%d fits on n%d and waits", i, node);
@@ -160,7 +162,7 @@ static void check_rest(struct sim *s, bool early)
     if (early && s->world.domains && s->config.upstream)
         return;
     for (int i = 0; i < SIM_PODS; i++)
-        check_lone(s, i);
+        check_lone(s, i, early);
     for (int i = 0; i < SIM_GROUPS; i++)
         check_group(s, i, early);
     if (!early && !s->config.upstream && !s->random_ties)
