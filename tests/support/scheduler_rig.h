@@ -121,6 +121,13 @@ const struct mst_object *mst_writer_overlay(struct mst_writer *writer, struct ms
     return room;
 }
 
+/* This writer sends each binding at once, so none can be withdrawn. */
+void mst_writer_withdraw(struct mst_writer *writer, mst_withdrawals binds)
+{
+    (void)writer;
+    (void)binds;
+}
+
 uint32_t mst_writer_pending(const struct mst_writer *writer)
 {
     return writer->pending + writer->other_work + writer->other_pending;

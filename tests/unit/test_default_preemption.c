@@ -88,6 +88,9 @@ static void test_victims_are_listened_for(struct mst_test *t)
     t_int(t, plugin->events[0].resource, MST_ON_ASSIGNED_POD);
     t_int(t, plugin->events[0].actions, MST_ACT_DELETE);
     t_int(t, plugin->events[0].hint(&f->view, NULL, fixture_pod(f, "a"), NULL, &event),
+          MST_HINT_QUEUE);
+    f->view.behaviour = mst_behaviour_of(true);
+    t_int(t, plugin->events[0].hint(&f->view, NULL, fixture_pod(f, "a"), NULL, &event),
           MST_HINT_SKIP);
     fixture_free(f);
 }
