@@ -29,7 +29,7 @@ struct explaining {
     bool running, json, colours;
     struct target target;
     struct mst_workload_target members; /* of target.workload */
-    struct mst_scope scope;             /* without a target */
+    struct mst_ns_scope scope;          /* without a target */
     struct mst_buf out;
     uint32_t shown, pending;
 };
@@ -383,7 +383,7 @@ static int answer(struct explaining *x)
     if (scores && preempts)
         return mst_usage_error(x->args->command, "--scores and --preemption do not go together");
     const struct mst_workload_filter filter = {
-        .scope = x->target.any ? x->scope : (struct mst_scope){ .ns = x->target.ns },
+        .scope = x->target.any ? x->scope : (struct mst_ns_scope){ .ns = x->target.ns },
         .kind = x->target.workload,
         .name = x->target.name,
     };

@@ -36,7 +36,7 @@ static void discard_event(void *ctx, const struct mst_event *event)
 }
 
 /* Adds the objects that controllers create at time zero. Returns as mst_workload_notes. */
-static uint32_t expand(struct mst_scenario *scenario, const struct mst_scope *scope)
+static uint32_t expand(struct mst_scenario *scenario, const struct mst_ns_scope *scope)
 {
     struct mst_clock clock;
     struct mst_apiserver server;
@@ -60,7 +60,7 @@ static int run(const struct mst_args *args)
         mst_setup_read(&setup, &words) ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     if (!code) {
         struct mst_status_list list = { 0 };
-        const struct mst_scope scope = mst_scope_of(&setup.live, args);
+        const struct mst_ns_scope scope = mst_scope_of(&setup.live, args);
         const uint32_t incomplete = expand(&setup.scenario, &scope);
         mst_status_collect(&list, &setup.scenario, &scope);
         code = print(&list, args, mst_setup_now(&setup));

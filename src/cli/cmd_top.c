@@ -46,7 +46,7 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
 {
     struct mst_top top = { .key = mst_str_of(mst_args_text(args, "by", "")) };
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
-    const struct mst_scope scope = mst_scope_of(&setup->live, args);
+    const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
     mst_run_load(run);
     mst_workload_notes(&run->server, &(struct mst_workload_filter){ .scope = scope }, NULL);
     if (args->words.n && strcmp(args->words.v[0], "groups") == 0)

@@ -54,14 +54,14 @@ int mst_live_read(struct mst_live *live, const struct mst_args *args, const stru
 void mst_live_done(struct mst_live *live);
 
 /* Which namespaces a command shows. */
-struct mst_scope {
+struct mst_ns_scope {
     bool all;
     struct mst_str ns; /* when not all */
 };
 /* By MST_NAMESPACE_FLAGS; without one of them the context's, or all when no cluster was read. */
-struct mst_scope mst_scope_of(const struct mst_live *live, const struct mst_args *args);
+struct mst_ns_scope mst_scope_of(const struct mst_live *live, const struct mst_args *args);
 /* False after it was said that -n and -A do not go together. */
 bool mst_scope_check(const struct mst_args *args);
-bool mst_scope_has(const struct mst_scope *scope, struct mst_str ns);
+bool mst_scope_has(const struct mst_ns_scope *scope, struct mst_str ns);
 
 #endif

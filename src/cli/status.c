@@ -10,7 +10,7 @@
 
 struct counting {
     struct mst_status_list *list;
-    const struct mst_scope *scope;
+    const struct mst_ns_scope *scope;
     struct mst_buf key;
     struct mst_map ids; /* key_of -> index of groups */
 };
@@ -242,7 +242,7 @@ static void add_child(struct mst_group_status *parent, const struct mst_group_st
 }
 
 void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
-                        const struct mst_scope *scope)
+                        const struct mst_ns_scope *scope)
 {
     struct counting c = { .list = list, .scope = scope };
     list->syms = scenario->syms;

@@ -39,7 +39,7 @@ struct mst_status_list {
 
 /* Of everything that is there from the start, in the scope. */
 void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
-                        const struct mst_scope *scope);
+                        const struct mst_ns_scope *scope);
 void mst_status_done(struct mst_status_list *list);
 
 /* A table and what is to be said of lone pods. `now_s`: what ages count to. */

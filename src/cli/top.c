@@ -211,7 +211,7 @@ static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
 }
 
 void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
-                    const struct mst_scope *scope)
+                    const struct mst_ns_scope *scope)
 {
     top->groups = true;
     add_columns(top, &cluster->nodes);

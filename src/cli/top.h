@@ -48,7 +48,7 @@ struct mst_top {
 
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster);
 void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
-                    const struct mst_scope *scope);
+                    const struct mst_ns_scope *scope);
 /*
  * By name, or by a column's name: what is fuller first. False when there is no such column.
  */

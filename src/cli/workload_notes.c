@@ -59,8 +59,8 @@ static bool note_workload(const struct mst_syms *syms, const struct mst_workload
     return status->failure.p || status->failed_indexes || status->withheld;
 }
 
-static uint32_t note_documents(const struct mst_scenario *scenario, const struct mst_scope *scope,
-                               struct mst_buf *out)
+static uint32_t note_documents(const struct mst_scenario *scenario,
+                               const struct mst_ns_scope *scope, struct mst_buf *out)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) kinds = { 0 };

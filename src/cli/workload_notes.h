@@ -10,7 +10,7 @@
 
 /* Selects workloads: by namespace and, if `kind` is set, by kind and name. */
 struct mst_workload_filter {
-    struct mst_scope scope;
+    struct mst_ns_scope scope;
     const struct mst_workload_kind *kind;
     struct mst_str name;
 };

@@ -21,7 +21,7 @@
 static void collect(struct fixture *f, struct mst_status_list *list, const char *ns,
                     const char *text)
 {
-    const struct mst_scope scope = { .all = !ns, .ns = mst_str_of(ns ? ns : "") };
+    const struct mst_ns_scope scope = { .all = !ns, .ns = mst_str_of(ns ? ns : "") };
     fixture_init(f, ".yaml", text);
     if (!f->loaded) {
         MST_AUTO(mst_buf) diags = { 0 };

@@ -34,7 +34,7 @@ struct shown {
 
 static void shown_init(struct shown *s, const char *text, bool groups)
 {
-    const struct mst_scope scope = { .all = true };
+    const struct mst_ns_scope scope = { .all = true };
     struct mst_err err;
     *s = (struct shown){ .top = { .groups = groups } };
     fixture_init(&s->f, ".yaml", text);
