@@ -264,7 +264,7 @@ static void test_args_shape_needs_its_gate(struct mst_test *t)
 static void test_args_only_of_plugins_that_have_some(struct mst_test *t)
 {
     t_bool(t, with_args(MST_STR("NodeName")) != NULL, false);
-    t_bool(t, with_args(MST_STR("GangScheduling")) != NULL, false);
+    t_bool(t, with_args(MST_STR("GangScheduling")) != NULL, true);
     t_bool(t, with_args(MST_STR("NodeResourcesFitArgs")) != NULL, false);
 }
 
