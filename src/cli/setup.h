@@ -32,6 +32,8 @@
 
 #define MST_SETUP_FLAGS                                                                            \
     MST_FILENAME_FLAG, MST_NODES_FLAG, MST_LIVE_FLAGS,                                             \
+        { .name = "no-expand",                                                                     \
+          .help = "create no pods for Jobs, Deployments and other workloads" },                    \
         { .name = "config",                                                                        \
           .arg = "FILE",                                                                           \
           .file = true,                                                                            \

@@ -76,6 +76,7 @@ struct mst_scenario {
     uint32_t workload_count;
     uint64_t expanded_pods, expanded_values;
     bool has_stored_pods;
+    bool no_expand; /* set before loading: workloads create no pods */
 };
 
 /*

@@ -284,6 +284,8 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
         else
             take_object(scenario, doc);
     }
+    if (scenario->no_expand)
+        scenario->workloads.n = scenario->unexpanded.n = 0;
     drop_redundant(scenario);
     plan_all(scenario, &options, diags);
     mst_vec_done(&index.objects);

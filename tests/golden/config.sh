@@ -116,7 +116,7 @@ profiles:
 printf 'apiVersion: kubescheduler.config.k8s.io/v1beta3\nkind: KubeSchedulerConfiguration\n' \
     >"$work/c.yaml"
 said 2 'wrong apiVersion' \
-    '1:1: error: no kind "KubeSchedulerConfiguration" is registered for version "kubescheduler.config.k8s.io/v1beta3"'
+    '1:1: error: no kind "KubeSchedulerConfiguration" is registered for version "kubescheduler.config.k8s.io/v1beta3"; write apiVersion: kubescheduler.config.k8s.io/v1'
 printf 'kind: KubeSchedulerConfiguration\n' >"$work/c.yaml"
 said 2 'no apiVersion' "1:1: error: Object 'apiVersion' is missing"
 : >"$work/c.yaml"
