@@ -348,6 +348,14 @@ void mst_cluster_selector_remove(struct mst_cluster *cluster, const struct mst_o
     mst_arena_done(&old.arena);
 }
 
+const struct mst_label_selector *mst_selectors_next(const struct mst_cluster *cluster, uint32_t *at)
+{
+    const struct mst_map_entry *entry;
+    if (!cluster->selectors || !mst_map_next(&cluster->selectors->ids, at, &entry))
+        return NULL;
+    return &cluster->selectors->list.v[entry->value].selector;
+}
+
 void mst_selectors_done(struct mst_cluster *cluster)
 {
     struct mst_selector_store *store = cluster->selectors;

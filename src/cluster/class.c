@@ -29,7 +29,7 @@ static void put_amounts(struct mst_buf *key, const struct mst_amount *v, uint32_
 {
     mst_put_u32(key, n);
     for (uint32_t i = 0; i < n; i++) {
-        mst_put_u32(key, v[i].resource);
+        mst_put_u32(key, v[i].name);
         mst_put_i64(key, v[i].amount);
     }
 }
@@ -395,6 +395,27 @@ void mst_class_unref(struct mst_cluster *cluster, uint32_t id)
         memmove(cluster->idle_classes.v, cluster->idle_classes.v + cluster->idle_begin,
                 cluster->idle_classes.n * sizeof(*cluster->idle_classes.v));
         cluster->idle_begin = 0;
+    }
+}
+
+void mst_classes_drop_idle(struct mst_cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->classes.n; i++)
+        if (cluster->classes.v[i] && !cluster->classes.v[i]->refs)
+            drop(cluster, cluster->classes.v[i]);
+    cluster->idle_classes.n = cluster->idle_begin = 0;
+}
+
+void mst_classes_reindex(struct mst_cluster *cluster)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    mst_map_clear(&cluster->class_ids);
+    for (uint32_t i = 0; i < cluster->classes.n; i++) {
+        if (!cluster->classes.v[i])
+            continue;
+        key.n = 0;
+        class_key(cluster->classes.v[i], &key);
+        mst_map_set(&cluster->class_ids, mst_buf_span(&key), i);
     }
 }
 

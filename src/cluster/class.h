@@ -17,6 +17,7 @@
 
 struct mst_amount {
     uint32_t resource; /* column */
+    mst_sym name;      /* tells apart the resources of the overflow column */
     int64_t amount;    /* > 0 */
 };
 

@@ -89,11 +89,16 @@ uint32_t mst_cluster_node_set(struct mst_cluster *cluster, const struct mst_node
     struct mst_nodes *nodes = &cluster->nodes;
     mst_sym name = mst_sym_of(cluster->syms, node->meta.name);
     uint32_t row = mst_nodes_row(nodes, name);
-    if (row != MST_ROW_NONE) {
+    const bool known = row != MST_ROW_NONE;
+    const uint32_t resources_added = nodes->resources_added;
+    if (known)
         mst_nodes_update(nodes, row, node);
+    else
+        row = mst_nodes_add(nodes, node);
+    if (nodes->resources_added != resources_added)
+        mst_resources_reassign(cluster);
+    if (known)
         return row;
-    }
-    row = mst_nodes_add(nodes, node);
     adopt_unknown(cluster, name, row);
     uint32_t nominated = *mst_nominated_head(cluster, name);
     for (; nominated != MST_ROW_NONE; nominated = cluster->pods.v[nominated].nominated_next)
@@ -415,6 +420,7 @@ void mst_cluster_pod_remove(struct mst_cluster *cluster, uint32_t row)
     struct mst_pod_row *p = &cluster->pods.v[row];
     if (p->class_id != UINT32_MAX)
         mst_class_unref(cluster, p->class_id);
+    mst_resources_note(&cluster->nodes, mst_cluster_usage(cluster, p->usage));
     mst_usage_unref(cluster, p->usage);
     mst_labels_unref(cluster, p->labels);
     mst_affinity_unref(cluster, p->affinity);

@@ -115,7 +115,6 @@ struct mst_awaits;
 struct mst_namespace_row {
     mst_sym name;
     mst_labels labels; /* heap */
-    bool live;
 };
 
 typedef enum {
@@ -200,7 +199,8 @@ struct mst_cluster {
     uint64_t namespace_generation, selector_generation;
     struct mst_selector_store *selectors; /* affinity_selectors.c */
     MST_VEC(uint8_t) label_keys;          /* by symbol: mentioned by some selector (label_keys.c) */
-    MST_VEC(mst_sym) fresh_keys;
+    MST_VEC(mst_sym) fresh_keys, mentioned_keys;
+    uint32_t mentioned_keys_kept; /* by the last reclamation */
     /* volumes.h */
     MST_VEC(struct mst_pod_volumes *) pod_volumes; /* [0] is NULL */
     MST_VEC(uint32_t) free_pod_volumes;

@@ -17,6 +17,19 @@ void mst_usages_done(struct mst_cluster *cluster);
 uint32_t mst_amounts_of(struct mst_cluster *cluster, const struct mst_pod *pod,
                         uint32_t request_mode, struct mst_amount **out);
 
+/* Frees the classes that have no pod. */
+void mst_classes_drop_idle(struct mst_cluster *cluster);
+/* Rebuild the lookup by content, after amounts were reordered. */
+void mst_classes_reindex(struct mst_cluster *cluster);
+void mst_usages_reindex(struct mst_cluster *cluster);
+
+/* resources.c: frees the columns that no node offers and no pod requests. */
+void mst_resources_reclaim(struct mst_cluster *cluster);
+/* Moves amounts out of the overflow column where their resource has or can get a column. */
+void mst_resources_reassign(struct mst_cluster *cluster);
+/* A usage appears or loses a pod: makes reclamation due if it is in the overflow column. */
+void mst_resources_note(struct mst_nodes *nodes, const struct mst_usage *usage);
+
 /* affinity.c: the id of labels, sorted in place; with one reference added. */
 uint32_t mst_labels_intern(struct mst_cluster *cluster, mst_sym ns, mst_labels labels);
 void mst_affinities_done(struct mst_cluster *cluster);
@@ -30,6 +43,8 @@ void mst_keys_of_selector(struct mst_cluster *cluster, const struct mst_label_se
 void mst_cluster_pods_matter(struct mst_cluster *cluster);
 /* The id of those of the labels that some selector mentions, with one reference added. */
 uint32_t mst_labels_mentioned(struct mst_cluster *cluster, mst_sym ns, mst_labels labels);
+/* Forgets the keys that no selector mentions and no class carries. No class changes. */
+void mst_label_keys_reclaim(struct mst_cluster *cluster);
 void mst_label_keys_done(struct mst_cluster *cluster);
 
 /* affinity_selectors.c */
@@ -55,6 +70,9 @@ static inline struct mst_pod_ties mst_pod_ties_of(const struct mst_cluster *clus
         .controller_name = p->controller_name,
     };
 }
+/* Iterates over the stored selectors, from *at = 0 until NULL. */
+const struct mst_label_selector *mst_selectors_next(const struct mst_cluster *cluster,
+                                                    uint32_t *at);
 void mst_selectors_done(struct mst_cluster *cluster);
 
 /* txn.c: what the pod asks for, or whether it counts, is another where it is nominated. */

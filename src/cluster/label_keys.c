@@ -3,12 +3,12 @@
  *
  * Pods of one job differ in labels such as their completion index. As long as no selector in the
  * cluster asks for such a key it decides nothing, so a class keeps only the labels with keys that
- * were mentioned. A key once mentioned stays so; when a new one comes up, the waiting pods that
- * carry it get their classes anew.
+ * were mentioned. When a new one comes up, the waiting pods that carry it get their classes anew.
  *
  * Owns:       the set of keys.
  * Invariants: whenever a class is looked up, every key that a selector of a known pod, Service,
- *             ReplicationController, ReplicaSet or StatefulSet mentions is in the set.
+ *             ReplicationController, ReplicaSet or StatefulSet mentions is in the set. Spread
+ *             constraints count only while their pod has a class.
  */
 #include "cluster/affinity.h"
 #include "cluster/cluster_internal.h"
@@ -23,6 +23,7 @@ static void mention(struct mst_cluster *cluster, mst_sym key)
         return;
     cluster->label_keys.v[key] = FRESH;
     mst_vec_push(&cluster->fresh_keys, key);
+    mst_vec_push(&cluster->mentioned_keys, key);
 }
 
 static void mention_selector(struct mst_cluster *cluster, const struct mst_label_selector *selector)
@@ -57,6 +58,13 @@ static bool carries_fresh(const struct mst_cluster *cluster, uint32_t labels_id)
     return false;
 }
 
+static void accept_fresh(struct mst_cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->fresh_keys.n; i++)
+        cluster->label_keys.v[cluster->fresh_keys.v[i]] = MENTIONED;
+    cluster->fresh_keys.n = 0;
+}
+
 /* Gives the waiting pods that a fresh key tells apart their classes anew. */
 static void settle(struct mst_cluster *cluster)
 {
@@ -68,9 +76,7 @@ static void settle(struct mst_cluster *cluster)
             if (p->live && p->class_id != UINT32_MAX && carries_fresh(cluster, p->labels))
                 mst_class_renew(cluster, i);
         }
-    for (uint32_t i = 0; i < cluster->fresh_keys.n; i++)
-        cluster->label_keys.v[cluster->fresh_keys.v[i]] = MENTIONED;
-    cluster->fresh_keys.n = 0;
+    accept_fresh(cluster);
 }
 
 void mst_cluster_pods_matter(struct mst_cluster *cluster)
@@ -115,8 +121,40 @@ uint32_t mst_labels_mentioned(struct mst_cluster *cluster, mst_sym ns, mst_label
     return mst_labels_intern(cluster, ns, (mst_labels){ v, n });
 }
 
+static void mention_class(struct mst_cluster *cluster, const struct mst_class *c)
+{
+    for (uint32_t i = 0; i < c->spread.n; i++)
+        mention_spread(cluster, &c->spread.v[i]);
+    if (c->labels == UINT32_MAX)
+        return;
+    const struct mst_label_set *set = &cluster->pod_labels.v[c->labels]->set;
+    for (uint32_t i = 0; i < set->n; i++)
+        mention(cluster, set->v[i].key);
+}
+
+void mst_label_keys_reclaim(struct mst_cluster *cluster)
+{
+    while (cluster->mentioned_keys.n)
+        cluster->label_keys.v[cluster->mentioned_keys.v[--cluster->mentioned_keys.n]] = UNHEARD;
+    for (uint32_t i = 0; i < cluster->affinities.n; i++) {
+        if (!cluster->affinities.v[i])
+            continue;
+        mention_affinity(cluster, &cluster->affinities.v[i]->affinity);
+        mention_affinity(cluster, &cluster->affinities.v[i]->anti);
+    }
+    for (uint32_t i = 0; i < cluster->classes.n; i++)
+        if (cluster->classes.v[i])
+            mention_class(cluster, cluster->classes.v[i]);
+    const struct mst_label_selector *selector;
+    for (uint32_t at = 0; (selector = mst_selectors_next(cluster, &at));)
+        mention_selector(cluster, selector);
+    accept_fresh(cluster);
+    cluster->mentioned_keys_kept = cluster->mentioned_keys.n;
+}
+
 void mst_label_keys_done(struct mst_cluster *cluster)
 {
     mst_vec_done(&cluster->label_keys);
     mst_vec_done(&cluster->fresh_keys);
+    mst_vec_done(&cluster->mentioned_keys);
 }

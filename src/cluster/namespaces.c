@@ -1,7 +1,7 @@
 /*
  * namespaces.c - namespaces and their labels, for the namespace selectors of affinity terms.
  *
- * Owns:       the rows and their labels. A row stays with its name: there are few.
+ * Owns:       the rows and their labels.
  */
 #include "cluster/affinity.h"
 #include "cluster/cluster_internal.h"
@@ -36,14 +36,13 @@ void mst_cluster_namespace_set(struct mst_cluster *cluster, const struct mst_nam
 {
     mst_sym name = mst_sym_of(cluster->syms, ns->meta.name);
     struct mst_namespace_row *row = find(cluster, name);
-    if (row && row->live && same_labels(&row->labels, &ns->meta.labels))
+    if (row && same_labels(&row->labels, &ns->meta.labels))
         return;
     if (!row) {
         mst_map_set(&cluster->namespace_labels, key_of(&name), cluster->namespaces.n);
         mst_vec_push(&cluster->namespaces, (struct mst_namespace_row){ .name = name });
         row = &cluster->namespaces.v[cluster->namespaces.n - 1];
     }
-    row->live = true;
     take_labels(row, &ns->meta.labels);
     cluster->namespace_generation++;
 }
@@ -51,10 +50,13 @@ void mst_cluster_namespace_set(struct mst_cluster *cluster, const struct mst_nam
 void mst_cluster_namespace_remove(struct mst_cluster *cluster, mst_sym name)
 {
     struct mst_namespace_row *row = find(cluster, name);
-    if (!row || !row->live)
+    if (!row)
         return;
-    row->live = false;
-    take_labels(row, &(mst_labels){ NULL, 0 });
+    mst_free(row->labels.v);
+    *row = cluster->namespaces.v[--cluster->namespaces.n];
+    mst_map_set(&cluster->namespace_labels, key_of(&row->name),
+                (uint64_t)(row - cluster->namespaces.v));
+    mst_map_delete(&cluster->namespace_labels, key_of(&name));
     cluster->namespace_generation++;
 }
 
@@ -66,8 +68,7 @@ mst_labels mst_cluster_namespace_labels(const struct mst_cluster *cluster, mst_s
 
 bool mst_cluster_namespace_known(const struct mst_cluster *cluster, mst_sym name)
 {
-    const struct mst_namespace_row *row = find(cluster, name);
-    return row && row->live;
+    return find(cluster, name) != NULL;
 }
 
 void mst_namespaces_done(struct mst_cluster *cluster)

@@ -66,13 +66,32 @@ static void grow(struct mst_nodes *nodes)
 
 static uint32_t add_resource(struct mst_nodes *nodes, mst_sym name, bool extended)
 {
-    uint32_t r = nodes->resource_count++;
-    mst_assert(r < MST_RES_MAX);
+    uint32_t r = mst_nodes_resource_find(nodes, MST_SYM_NONE);
+    if (r == MST_RES_NONE) {
+        r = nodes->resource_count++;
+        mst_assert(r < MST_RES_MAX);
+        nodes->allocatable[r] = mst_calloc(MST_MAX(1u, nodes->cap), sizeof(int64_t));
+        nodes->requested[r] = mst_calloc(MST_MAX(1u, nodes->cap), sizeof(int64_t));
+    }
     nodes->resource_name[r] = name;
     nodes->resource_extended[r] = extended;
-    nodes->allocatable[r] = mst_calloc(MST_MAX(1u, nodes->cap), sizeof(int64_t));
-    nodes->requested[r] = mst_calloc(MST_MAX(1u, nodes->cap), sizeof(int64_t));
+    nodes->resources_added++;
     return r;
+}
+
+void mst_nodes_resource_release(struct mst_nodes *nodes, uint32_t column)
+{
+    mst_assert(column >= MST_RES_FIXED && column < nodes->resource_count);
+    nodes->resource_name[column] = MST_SYM_NONE;
+    nodes->resource_extended[column] = false;
+    if (column == nodes->overflow_column)
+        nodes->overflow_column = 0;
+    if (column + 1 < nodes->resource_count)
+        return;
+    mst_free(nodes->allocatable[column]);
+    mst_free(nodes->requested[column]);
+    nodes->allocatable[column] = nodes->requested[column] = NULL;
+    nodes->resource_count--;
 }
 
 void mst_nodes_init(struct mst_nodes *nodes, struct mst_syms *syms)
@@ -127,7 +146,8 @@ uint32_t mst_nodes_resource_find(const struct mst_nodes *nodes, mst_sym name)
     return MST_RES_NONE;
 }
 
-uint32_t mst_nodes_resource(struct mst_nodes *nodes, mst_sym name)
+/* A new resource gets a column if fewer than `limit` have one. */
+static inline uint32_t resource_column(struct mst_nodes *nodes, mst_sym name, uint32_t limit)
 {
     uint32_t r = mst_nodes_resource_find(nodes, name);
     if (r != MST_RES_NONE)
@@ -135,10 +155,27 @@ uint32_t mst_nodes_resource(struct mst_nodes *nodes, mst_sym name)
     mst_resource_class class = mst_resource_classify(mst_sym_str(nodes->syms, name));
     if (class == MST_RESOURCE_DROPPED || class == MST_RESOURCE_PODS)
         return MST_RES_NONE;
-    if (nodes->resource_count == MST_RES_MAX)
-        return MST_RES_MAX - 1;
-    bool overflow = nodes->resource_count == MST_RES_MAX - 1;
-    return add_resource(nodes, overflow ? MST_SYM_EMPTY : name, class == MST_RESOURCE_EXTENDED);
+    uint32_t used = MST_RES_FIXED;
+    for (r = MST_RES_FIXED; r < nodes->resource_count; r++)
+        used += nodes->resource_name[r] != MST_SYM_NONE && r != nodes->overflow_column;
+    if (used < limit)
+        return add_resource(nodes, name, class == MST_RESOURCE_EXTENDED);
+    if (!nodes->overflow_column)
+        nodes->overflow_column =
+            add_resource(nodes, mst_sym_of_text(nodes->syms, "other resources"), false);
+    return nodes->overflow_column;
+}
+
+uint32_t mst_nodes_resource(struct mst_nodes *nodes, mst_sym name)
+{
+    return resource_column(nodes, name, MST_RES_REQUESTED_MAX);
+}
+
+void mst_nodes_invalidate(struct mst_nodes *nodes)
+{
+    nodes->set_generation++;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        mst_nodes_touch(nodes, row);
 }
 
 void mst_nodes_touch(struct mst_nodes *nodes, uint32_t row)
@@ -197,9 +234,13 @@ void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_no
         const struct mst_resource *res = &given->v[i];
         if (mst_str_is(mst_sym_str(nodes->syms, res->name), "pods"))
             nodes->pods_allowed[row] = mst_quantity_value(&res->quantity);
-        uint32_t r = mst_nodes_resource(nodes, res->name);
-        if (r == MST_RES_NONE || r == MST_RES_MAX - 1)
+        uint32_t r = resource_column(nodes, res->name, MST_RES_MAX - 1);
+        if (r == MST_RES_NONE)
             continue;
+        if (nodes->overflow_column && r == nodes->overflow_column) {
+            nodes->overflow_changed = true;
+            continue;
+        }
         nodes->allocatable[r][row] = r == MST_RES_CPU ? mst_quantity_milli(&res->quantity)
                                                       : mst_quantity_value(&res->quantity);
     }

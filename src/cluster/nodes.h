@@ -5,7 +5,7 @@
  * Invariants: rows are dense: deleting a node moves the last row into the gap and bumps
  *             `set_generation`, so a row number is only good while that number stands; sums of
  *             requests equal the sums over the pods on the row's list; ids of taint sets and label
- *             sets are never reused.
+ *             sets, and label columns, are good for as long as row numbers (reclaim.h).
  * Not here:   pods, groups (cluster.h), the order in which nodes win ties (nodes_order.c).
  */
 #ifndef MST_NODES_H
@@ -18,9 +18,13 @@ enum { MST_ROW_NONE = UINT32_MAX };
 
 /* Resource columns: the first three are fixed, scalars follow as they are first seen. */
 enum { MST_RES_CPU, MST_RES_MEMORY, MST_RES_EPHEMERAL, MST_RES_FIXED };
-/* The last column collects what comes after MST_RES_MAX - 1 names: it fits nowhere. */
 enum { MST_PERCENTS = MST_RES_MEMORY + 1 }; /* columns with derived percents: cpu and memory */
 enum { MST_RES_MAX = 1024, MST_RES_NONE = UINT32_MAX };
+/*
+ * With this many columns in use, only a node can add one. Requests for further resources share the
+ * overflow column, which no node offers, until their resource gets a column.
+ */
+enum { MST_RES_REQUESTED_MAX = 768 };
 
 struct mst_taint_set {
     const struct mst_taint *v; /* in the node's order */
@@ -81,7 +85,7 @@ struct mst_image_rows {
 struct mst_nodes {
     struct mst_syms *syms;
     uint32_t count, cap;
-    uint64_t set_generation;   /* a row appeared, vanished or moved */
+    uint64_t set_generation;   /* a row appeared, vanished or moved, or tables were cleaned */
     uint64_t label_generation; /* some node's labels changed */
     uint64_t image_generation; /* some node's images changed */
     bool images_hidden;
@@ -89,7 +93,10 @@ struct mst_nodes {
     mst_sym *name;
     struct mst_str *uid; /* heap */
     uint32_t resource_count;
-    mst_sym resource_name[MST_RES_MAX];
+    uint32_t resources_added;            /* since unused columns were last freed */
+    uint32_t overflow_column;            /* 0: none */
+    bool overflow_changed;               /* freeing columns may help a resource that has none */
+    mst_sym resource_name[MST_RES_MAX];  /* MST_SYM_NONE: a free column, all zero */
     bool resource_extended[MST_RES_MAX]; /* plugins.md 3.1 "extended" */
     int64_t *allocatable[MST_RES_MAX];   /* milli-CPU, bytes, units */
     int64_t *requested[MST_RES_MAX];
@@ -129,7 +136,8 @@ struct mst_nodes {
     struct mst_map taint_set_ids, label_set_ids; /* bytes of the set -> id */
     struct mst_arena set_arena;
     MST_VEC(struct mst_label_column) label_columns;
-    uint32_t *row_of_sym; /* symbol of a name -> row + 1 */
+    uint32_t label_columns_kept; /* by the last reclamation */
+    uint32_t *row_of_sym;        /* symbol of a name -> row + 1 */
     uint32_t row_of_sym_cap;
 
     struct mst_map image_ids; /* symbol of a name -> index into image_states */
@@ -171,7 +179,7 @@ uint32_t mst_nodes_resource(struct mst_nodes *nodes, mst_sym name);
 /* The column if it exists already. */
 uint32_t mst_nodes_resource_find(const struct mst_nodes *nodes, mst_sym name);
 /*
- * The column of a label key, made when new. O(rows) the first time. Stable until nodes are added.
+ * The column of a label key, made when new. O(rows) the first time. Valid for one set_generation.
  */
 const mst_sym *mst_nodes_label(struct mst_nodes *nodes, mst_sym key);
 /* One label of one row without a column. O(log labels). */

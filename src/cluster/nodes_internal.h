@@ -6,11 +6,20 @@
 
 #include "cluster/nodes.h"
 
+/* nodes.c: frees a column that is all zero. */
+void mst_nodes_resource_release(struct mst_nodes *nodes, uint32_t column);
+/* Outdates everything that was derived from rows, columns or set ids. */
+void mst_nodes_invalidate(struct mst_nodes *nodes);
+
 /* nodes_sets.c: the id of a list of taints or labels, made when new. Labels need not be sorted. */
 uint32_t mst_nodes_intern_features(struct mst_nodes *nodes, const mst_sym_list *features);
 uint32_t mst_nodes_intern_taints(struct mst_nodes *nodes, const struct mst_taint *v, uint32_t n);
 /* Gives the row its label set and fills the label columns. */
 void mst_nodes_set_labels(struct mst_nodes *nodes, uint32_t row, const mst_labels *labels);
+/* Drops the sets that no node has, and renumbers the others. */
+void mst_nodes_sets_reclaim(struct mst_nodes *nodes);
+/* Drops the columns of label keys that no node has. */
+void mst_nodes_label_columns_reclaim(struct mst_nodes *nodes);
 void mst_nodes_sets_done(struct mst_nodes *nodes);
 
 /* nodes_images.c: takes over the node's images; forgets a row's. */

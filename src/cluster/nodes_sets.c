@@ -2,11 +2,12 @@
  * nodes_sets.c - taint sets and label sets, each stored once, and label keys as columns.
  *
  * Owns:       set_arena, the two id maps, the label columns.
- * Invariants: a set's id never changes its meaning; a label column has a value for every row.
+ * Invariants: ids change only in mst_nodes_sets_reclaim; a label column has a value for every row.
  */
 #include "cluster/nodes_internal.h"
 
 #include "base/sort.h"
+#include "cluster/copy.h"
 
 /* Both element types are plain symbols without padding, so their bytes are their identity. */
 _Static_assert(sizeof(struct mst_taint) == 3 * sizeof(mst_sym), "taints have padding");
@@ -132,6 +133,49 @@ const mst_sym *mst_nodes_label(struct mst_nodes *nodes, mst_sym key)
         column.value[row] = mst_nodes_label_of(nodes, row, key);
     mst_vec_push(&nodes->label_columns, column);
     return column.value;
+}
+
+void mst_nodes_sets_reclaim(struct mst_nodes *nodes)
+{
+    MST_AUTO(mst_arena) old = nodes->set_arena;
+    const struct mst_label_set *labels =
+        mst_copy_bytes(&old, nodes->label_sets.v, nodes->label_sets.n * sizeof(*labels));
+    const struct mst_taint_set *taints =
+        mst_copy_bytes(&old, nodes->taint_sets.v, nodes->taint_sets.n * sizeof(*taints));
+    const struct mst_feature_set *features =
+        mst_copy_bytes(&old, nodes->feature_sets.v, nodes->feature_sets.n * sizeof(*features));
+    nodes->set_arena = (struct mst_arena){ 0 };
+    nodes->label_sets.n = nodes->taint_sets.n = nodes->feature_sets.n = 0;
+    mst_map_done(&nodes->label_set_ids);
+    mst_map_done(&nodes->taint_set_ids);
+    mst_map_done(&nodes->feature_set_ids);
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const struct mst_label_set l = labels[nodes->label_set[row]];
+        const struct mst_taint_set t = taints[nodes->taint_set[row]];
+        const struct mst_feature_set f = features[nodes->feature_set[row]];
+        nodes->label_set[row] = intern_labels(nodes, &(mst_labels){ (struct mst_label *)l.v, l.n });
+        nodes->taint_set[row] = mst_nodes_intern_taints(nodes, t.v, t.n);
+        nodes->feature_set[row] =
+            mst_nodes_intern_features(nodes, &(mst_sym_list){ (mst_sym *)f.v, f.n });
+    }
+    mst_nodes_invalidate(nodes);
+}
+
+void mst_nodes_label_columns_reclaim(struct mst_nodes *nodes)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < nodes->label_columns.n; i++) {
+        const struct mst_label_column column = nodes->label_columns.v[i];
+        uint32_t row = 0;
+        while (row < nodes->count && column.value[row] == MST_SYM_NONE)
+            row++;
+        if (row < nodes->count)
+            nodes->label_columns.v[kept++] = column;
+        else
+            mst_free(column.value);
+    }
+    nodes->label_columns.n = nodes->label_columns_kept = kept;
+    mst_nodes_invalidate(nodes);
 }
 
 void mst_nodes_sets_done(struct mst_nodes *nodes)

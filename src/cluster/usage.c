@@ -58,7 +58,7 @@ static uint32_t to_amounts(struct mst_cluster *cluster, const mst_requests *requ
         uint32_t at = n++;
         for (; at > 0 && out[at - 1].resource > r; at--)
             out[at] = out[at - 1];
-        out[at] = (struct mst_amount){ r, requests->v[i].amount };
+        out[at] = (struct mst_amount){ r, requests->v[i].name, requests->v[i].amount };
     }
     return n;
 }
@@ -93,7 +93,7 @@ static void usage_key(const struct mst_usage *usage, struct mst_buf *out)
 {
     put(out, &usage->amounts.n, sizeof(usage->amounts.n));
     for (uint32_t i = 0; i < usage->amounts.n; i++) {
-        put(out, &usage->amounts.v[i].resource, sizeof(uint32_t));
+        put(out, &usage->amounts.v[i].name, sizeof(mst_sym));
         put(out, &usage->amounts.v[i].amount, sizeof(int64_t));
     }
     put(out, &usage->nonzero_cpu, sizeof(int64_t));
@@ -128,6 +128,7 @@ uint32_t mst_usage_of(struct mst_cluster *cluster, const struct mst_pod *pod, ui
         return (uint32_t)id;
     }
     usage->refs = 1;
+    mst_resources_note(&cluster->nodes, usage);
     if (cluster->free_usages.n) {
         id = cluster->free_usages.v[--cluster->free_usages.n];
         cluster->usages.v[id] = usage;
@@ -151,6 +152,19 @@ void mst_usage_unref(struct mst_cluster *cluster, uint32_t id)
     mst_free(usage);
     cluster->usages.v[id] = NULL;
     mst_vec_push(&cluster->free_usages, id);
+}
+
+void mst_usages_reindex(struct mst_cluster *cluster)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    mst_map_clear(&cluster->usage_ids);
+    for (uint32_t i = 0; i < cluster->usages.n; i++) {
+        if (!cluster->usages.v[i])
+            continue;
+        key.n = 0;
+        usage_key(cluster->usages.v[i], &key);
+        mst_map_set(&cluster->usage_ids, mst_buf_span(&key), i);
+    }
 }
 
 void mst_usages_done(struct mst_cluster *cluster)

@@ -6,6 +6,7 @@
  *             before, a deleted pod has left its node and group but its row can still be read.
  * Source:     spec/scheduling.md 1.2, 1.7, 2.7; kubernetes v1.37 pkg/scheduler/eventhandlers.go.
  */
+#include "cluster/reclaim.h"
 #include "cycle/engine_internal.h"
 
 #include "api/api.h"
@@ -531,6 +532,7 @@ void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, 
     case MST_EVENT_EFFECT_DONE:
     case MST_EVENT_EFFECT_FAILED: mst_engine_answer(engine, event); break;
     }
+    mst_cluster_reclaim(&engine->cluster);
     if (engine->marks)
         mst_engine_mark_handled(engine);
     mst_arena_reset(&engine->arena);

@@ -30,8 +30,12 @@ static void take_one(struct mst_use *use, const struct mst_nodes *nodes, uint32_
 
 void mst_uses_take(struct mst_uses *uses, const struct mst_nodes *nodes)
 {
-    for (uint32_t i = 0; i < nodes->resource_count; i++)
+    for (uint32_t i = 0; i < nodes->resource_count; i++) {
+        if (uses->name[i] != nodes->resource_name[i])
+            uses->v[i] = (struct mst_use){ 0 };
+        uses->name[i] = nodes->resource_name[i];
         take_one(&uses->v[i], nodes, i);
+    }
     take_one(&uses->v[MST_USE_PODS], nodes, MST_USE_PODS);
 }
 

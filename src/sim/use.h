@@ -20,6 +20,7 @@ struct mst_use {
 /* Zero-initialised is valid. */
 struct mst_uses {
     struct mst_use v[MST_USE_COUNT];
+    mst_sym name[MST_RES_MAX]; /* a column can be freed and given to another resource */
 };
 
 /* One node's share. */

@@ -114,7 +114,7 @@ static void test_nodes_changes_are_logged(struct mst_test *t)
     rows_free(r);
 }
 
-/* Names beyond the table share its last column, which no node offers. */
+/* Names beyond the table share the overflow column, which no node offers. */
 static void test_nodes_too_many_resources(struct mst_test *t)
 {
     struct rows *r = rows_new("");
@@ -122,10 +122,11 @@ static void test_nodes_too_many_resources(struct mst_test *t)
     uint32_t column = 0;
     for (uint32_t i = 0; i < MST_RES_MAX + 10; i++)
         column = mst_nodes_resource(n, rows_sym(r, mst_arena_printf(&r->arena, "e.com/%u", i).p));
-    t_int(t, column, MST_RES_MAX - 1);
-    t_int(t, n->resource_count, MST_RES_MAX);
+    t_int(t, column, n->overflow_column);
+    t_int(t, n->resource_count, MST_RES_REQUESTED_MAX + 1);
     node(r, "a", mst_arena_printf(&r->arena, "e.com/1: 5, e.com/%u: 5", MST_RES_MAX + 9).p);
-    t_int(t, n->allocatable[MST_RES_MAX - 1][0], 0);
+    t_int(t, n->allocatable[column][0], 0);
+    t_int(t, allocatable(r, "a", "e.com/1033"), 5);
     t_int(t, allocatable(r, "a", "e.com/1"), 5);
     t_int(t, mst_nodes_resource(n, rows_sym(r, "pods")), MST_RES_NONE);
     rows_free(r);
