@@ -1,7 +1,7 @@
 /*
  * signature.c - the canonical bytes of a pod as the plugins of a profile see it, and their digest.
  *
- * Names are put as symbols: the digests mean something within one engine only.
+ * Names are put as text: a digest may outlive its symbols, whose ids are then reused.
  */
 #include "eval/signature.h"
 
@@ -61,12 +61,19 @@ struct signing {
     struct mst_buf part; /* scratch */
 };
 
+static void put_text(const struct signing *s, struct mst_buf *out, mst_sym sym)
+{
+    const struct mst_str text = mst_sym_str(s->fw->view.syms, sym);
+    mst_put_u32(out, text.p ? (uint32_t)text.n : UINT32_MAX);
+    mst_buf_str(out, text);
+}
+
 static void put_map(struct signing *s, mst_labels map)
 {
     struct parts parts = parts_of(s->arena, map.n);
     for (uint32_t i = 0; i < map.n; i++) {
-        mst_put_u32(&s->part, map.v[i].key);
-        mst_put_u32(&s->part, map.v[i].value);
+        put_text(s, &s->part, map.v[i].key);
+        put_text(s, &s->part, map.v[i].value);
         add_part(&parts, &s->part);
     }
     put_parts(s->key, &parts, false);
@@ -94,20 +101,13 @@ static void put_tolerations(struct signing *s)
     mst_sort(v, n, sizeof(*v), compare_tolerations, &by);
     mst_put_u32(s->key, n);
     for (uint32_t i = 0; i < n; i++) {
-        mst_put_u32(s->key, v[i].key);
-        mst_put_u32(s->key, v[i].op);
-        mst_put_u32(s->key, v[i].value);
-        mst_put_u32(s->key, v[i].effect);
+        put_text(s, s->key, v[i].key);
+        put_text(s, s->key, v[i].op);
+        put_text(s, s->key, v[i].value);
+        put_text(s, s->key, v[i].effect);
         mst_put_u32(s->key, v[i].seconds.set);
         mst_put_i64(s->key, v[i].seconds.set ? v[i].seconds.value : 0);
     }
-}
-
-static int compare_syms(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    mst_sym x = *(const mst_sym *)a, y = *(const mst_sym *)b;
-    return (x > y) - (x < y);
 }
 
 /* A requirement's values in any order, requirements in any order. */
@@ -117,11 +117,12 @@ static void put_requirements(struct signing *s, mst_requirements list, struct ms
     MST_AUTO(mst_buf) bytes = { 0 };
     for (uint32_t i = 0; i < list.n; i++) {
         const struct mst_requirement *r = &list.v[i];
-        mst_sym_list values = mst_copy_syms(s->arena, r->values);
-        mst_sort(values.v, values.n, sizeof(*values.v), compare_syms, NULL);
-        mst_put_u32(&bytes, r->key);
+        struct parts values = parts_of(s->arena, r->values.n);
+        for (uint32_t k = 0; k < r->values.n; k++)
+            values.v[values.n++] = mst_sym_str(s->fw->view.syms, r->values.v[k]);
+        put_text(s, &bytes, r->key);
         mst_put_u32(&bytes, r->op);
-        mst_put_syms(&bytes, values);
+        put_parts(&bytes, &values, false);
         add_part(&parts, &bytes);
     }
     put_parts(out, &parts, false);
@@ -205,7 +206,7 @@ static void put_resources(struct signing *s)
                      mst_str_is(name, "ephemeral-storage");
         if (field && !requests.v[i].amount)
             continue;
-        mst_put_u32(s->key, requests.v[i].name);
+        put_text(s, s->key, requests.v[i].name);
         mst_put_i64(s->key, requests.v[i].amount);
     }
     mst_put_u32(s->key, UINT32_MAX);
@@ -266,7 +267,7 @@ struct mst_signature mst_sign_pod(const struct mst_framework *fw, uint32_t row,
     mst_put_u32(&key, fw->profile); /* the scheduler's name */
     mst_put_u32(&key, signs);
     if (signs & MST_SIGNS_NODE_NAME)
-        mst_put_u32(&key, pod->spec.node_name);
+        put_text(&s, &key, pod->spec.node_name);
     if (signs & MST_SIGNS_TOLERATIONS)
         put_tolerations(&s);
     if (signs & MST_SIGNS_NODE_AFFINITY)
