@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/mem_observer.h"
+
 #ifdef MST_ASAN
 #include <sanitizer/asan_interface.h>
 #define POISON(p, n) __asan_poison_memory_region((p), (n))
@@ -44,29 +46,50 @@ static _Noreturn void out_of_memory(size_t bytes)
     _Exit(EXIT_FAILURE);
 }
 
+/* tidy: allow global: part of the allocator's state; no decision reads it */
+static _Atomic(const struct mst_mem_observer *) current_observer;
+
+void mst_mem_observe(const struct mst_mem_observer *observer)
+{
+    mst_assert(!current_observer);
+    current_observer = observer;
+}
+
+static inline void *allocated(void *block, size_t bytes)
+{
+    const struct mst_mem_observer *observer = current_observer;
+    if (!block)
+        out_of_memory(bytes);
+    if (observer)
+        observer->allocated(block);
+    return block;
+}
+
+static inline void *releasing(void *block)
+{
+    const struct mst_mem_observer *observer = current_observer;
+    if (observer && block)
+        observer->releasing(block);
+    return block;
+}
+
 void *mst_calloc(size_t count, size_t size)
 {
     size_t bytes = 0;
     mst_assert(!__builtin_mul_overflow(count, size, &bytes));
-    void *p = calloc(bytes ? bytes : 1, 1);
-    if (!p)
-        out_of_memory(bytes);
-    return p;
+    return allocated(calloc(bytes ? bytes : 1, 1), bytes);
 }
 
 void *mst_realloc(void *old, size_t count, size_t size)
 {
     size_t bytes = 0;
     mst_assert(!__builtin_mul_overflow(count, size, &bytes));
-    void *p = realloc(old, bytes ? bytes : 1);
-    if (!p)
-        out_of_memory(bytes);
-    return p;
+    return allocated(realloc(releasing(old), bytes ? bytes : 1), bytes);
 }
 
 void mst_free(void *ptr)
 {
-    free(ptr);
+    free(releasing(ptr));
 }
 
 /* A chunk of `bytes` in all, its free part poisoned where that is checked. */

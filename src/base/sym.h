@@ -1,11 +1,12 @@
 /*
  * sym.h - interned strings: equal text, equal 32-bit id.
  *
- * Owns:       the text of every symbol, until the table is freed. Symbols are never dropped, so
- *             only text from bounded sets belongs here (names of nodes, label keys and values,
- *             resources, namespaces); names and UIDs of pods stay spans.
- * Invariants: ids are dense and count up from MST_SYM_EMPTY in order of first use, so the same
- *             input gives the same ids; the text behind an id never moves.
+ * The scheduler frees symbols whose id and text nothing on the heap refers to, and reuses their ids
+ * (daemon/collector.h). A hash of an id, or an array slot indexed by it, is not a reference: store
+ * the id as well. No decision may depend on the numeric order of ids.
+ *
+ * Owns:       the text of every symbol.
+ * Invariants: a new symbol gets the lowest free id; the text behind an id never moves.
  */
 #ifndef MST_SYM_H
 #define MST_SYM_H
@@ -22,9 +23,9 @@ void mst_syms_free(struct mst_syms *syms);
 /* The id of s, made when new. An absent span gives MST_SYM_NONE. Cost: one hash, one probe. */
 mst_sym mst_sym_of(struct mst_syms *syms, struct mst_str s);
 mst_sym mst_sym_of_text(struct mst_syms *syms, const char *text);
-/* MST_SYM_NONE if s was never interned. */
+/* MST_SYM_NONE if s is not interned. */
 mst_sym mst_sym_find(const struct mst_syms *syms, struct mst_str s);
-/* NUL-terminated; valid for the life of the table. MST_SYM_NONE gives an absent span. */
+/* NUL-terminated; valid while referred to. MST_SYM_NONE and free ids give an absent span. */
 struct mst_str mst_sym_str(const struct mst_syms *syms, mst_sym sym);
 /* Ids are below this. */
 uint32_t mst_syms_count(const struct mst_syms *syms);

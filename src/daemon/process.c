@@ -11,6 +11,7 @@
 #include "api/kinds.h"
 #include "base/rng.h"
 #include "client/clock.h"
+#include "daemon/blocks.h"
 
 enum {
     DRAIN_S = 25,     /* the grace periods in deploy/ cover this and the release of the Lease */
@@ -389,6 +390,7 @@ int mst_process_run(const struct mst_process_options *options)
     struct mst_process p = { .options = options, .loop = event_base_new() };
     struct mst_err err;
     mst_assert(p.loop);
+    mst_blocks_track(); /* the client and the server may hold symbols too */
     if (gethostname(p.hostname, sizeof(p.hostname)) != 0)
         memcpy(p.hostname, "localhost", sizeof("localhost"));
     p.hostname[HOSTNAME_BYTES - 1] = 0;

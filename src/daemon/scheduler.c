@@ -9,6 +9,7 @@
 #include "client/clock.h"
 #include "cluster/volumes.h"
 #include "daemon/calls.h"
+#include "daemon/collector.h"
 #include "daemon/objects.h"
 
 /* Decisions made in one turn of the loop end after this long, so that answers are taken. */
@@ -38,6 +39,8 @@ struct mst_scheduler {
     struct mst_objects objects;
     struct mst_arena overlays; /* see mst_writer_overlay; for one event */
     struct event *turn;        /* the next turn, at once or when the engine wants it */
+    struct mst_collector collector;
+    struct event *collect;
     bool synced, leads, draining, drained_told, relisting;
     const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
 };
@@ -165,6 +168,18 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     tell_drained(s);
 }
 
+/* An event of its own, so that no caller has a symbol on its stack. */
+static void on_collect(evutil_socket_t fd, short what, void *ctx)
+{
+    struct mst_scheduler *s = ctx;
+    (void)fd, (void)what;
+    const int64_t began_ns = mst_mono_now();
+    const struct mst_collection c = mst_collector_run(&s->collector);
+    mst_log(s->options.log, 3, "Collected unused symbols", MST_KINT("freed", c.freed),
+            MST_KINT("kept", c.kept), MST_KINT("scannedBytes", (int64_t)c.scanned_bytes),
+            MST_KINT("elapsedMs", (mst_mono_now() - began_ns) / MST_NS_PER_MS));
+}
+
 /* ---- what comes in ---- */
 
 static void tell_engine(struct mst_scheduler *s, const struct mst_event *event)
@@ -173,6 +188,8 @@ static void tell_engine(struct mst_scheduler *s, const struct mst_event *event)
     if (s->options.recorder)
         mst_recorder_event(s->options.recorder, event, now_ns);
     mst_engine_event(s->engine, event, now_ns);
+    if (mst_collector_due(&s->collector))
+        event_active(s->collect, EV_TIMEOUT, 0);
     wake(s);
 }
 
@@ -373,8 +390,10 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         .stats = options->stats,
         .marks = options->marks,
     };
+    struct mst_collector collector;
+    mst_collector_init(&collector, options->syms); /* first, so that `s` is scanned too */
     struct mst_scheduler *s = mst_calloc(1, sizeof(*s));
-    *s = (struct mst_scheduler){ .options = *options };
+    *s = (struct mst_scheduler){ .options = *options, .collector = collector };
     update_versions(s);
     mst_daemon_clock_init(&s->clock);
     s->engine = mst_engine_new(&engine_options, err);
@@ -393,7 +412,8 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         return rc;
     }
     s->turn = evtimer_new(options->loop, on_turn, s);
-    mst_assert(s->turn);
+    s->collect = evtimer_new(options->loop, on_collect, s);
+    mst_assert(s->turn && s->collect);
     if (options->dry_run)
         make_shadow(s);
     else
@@ -417,6 +437,8 @@ void mst_scheduler_free(struct mst_scheduler *s)
     mst_objects_done(&s->objects);
     if (s->turn)
         event_free(s->turn);
+    if (s->collect)
+        event_free(s->collect);
     mst_effects_done(&s->effects);
     mst_arena_done(&s->overlays);
     mst_engine_free(s->engine);
