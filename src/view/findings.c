@@ -1,0 +1,137 @@
+/*
+ * findings.c - prints findings. The table wraps its last column, which holds whole sentences.
+ */
+#include "view/findings.h"
+
+#include "codec/json.h"
+#include "view/table.h"
+
+enum { LEVEL_WIDTH = 12, COLUMN_GAP = 3, TEXT_WIDTH = 80 };
+
+static const struct {
+    const char *name;
+    mst_style style;
+} levels[MST_FINDING_LEVELS] = {
+    [MST_FINDING_BLOCKER] = { "blocker", MST_STYLE_BAD },
+    [MST_FINDING_WARNING] = { "warning", MST_STYLE_BOLD },
+    [MST_FINDING_UNCHECKED] = { "unchecked", MST_STYLE_DIM },
+    [MST_FINDING_INFO] = { "info", MST_STYLE_PLAIN },
+    [MST_FINDING_OK] = { "ok", MST_STYLE_GOOD },
+};
+
+static struct mst_str copy(struct mst_findings *findings, struct mst_str text)
+{
+    return text.n ? mst_arena_str(&findings->arena, text) : MST_STR("");
+}
+
+void mst_findings_add(struct mst_findings *findings, struct mst_finding finding)
+{
+    mst_assert(finding.remedy.n || finding.level >= MST_FINDING_INFO);
+    finding.object = copy(findings, finding.object);
+    finding.message = copy(findings, finding.message);
+    finding.remedy = copy(findings, finding.remedy);
+    findings->count[finding.level]++;
+    mst_vec_push(&findings->list, finding);
+}
+
+/* Prints "label: text". The first line is already indented. Long words are not split. */
+static void print_wrapped(struct mst_str label, struct mst_str text, int indent,
+                          struct mst_buf *out)
+{
+    mst_styled(out, false, MST_STYLE_PLAIN, label);
+    mst_buf_text(out, label.n ? ":" : "");
+    for (size_t at = 0, column = label.n ? label.n + 1 : 0; at < text.n;) {
+        const char *space = memchr(text.p + at, ' ', text.n - at);
+        const size_t n = (space ? (size_t)(space - text.p) : text.n) - at;
+        if (column && column + 1 + n > TEXT_WIDTH) {
+            mst_buf_printf(out, "\n%*s", indent, "");
+            column = 0;
+        } else if (column) {
+            mst_buf_char(out, ' ');
+            column++;
+        }
+        mst_styled(out, false, MST_STYLE_PLAIN, (struct mst_str){ text.p + at, n });
+        column += n;
+        at += n + 1;
+    }
+    mst_buf_char(out, '\n');
+}
+
+static void print_row(const struct mst_finding *f, int check_width, bool colours,
+                      struct mst_buf *out)
+{
+    const struct mst_str level = mst_str_of(levels[f->level].name);
+    const int indent = LEVEL_WIDTH + check_width;
+    mst_styled(out, colours, levels[f->level].style, level);
+    mst_buf_printf(out, "%*s%-*s", LEVEL_WIDTH - (int)level.n, "", check_width, f->check);
+    print_wrapped(f->object, f->message, indent, out);
+    if (!f->remedy.n)
+        return;
+    mst_buf_printf(out, "%*s", indent, "");
+    print_wrapped(MST_STR("Remedy"), f->remedy, indent, out);
+}
+
+void mst_findings_print(const struct mst_findings *findings, bool colours, struct mst_buf *out)
+{
+    const uint32_t *count = findings->count;
+    size_t longest = strlen("CHECK");
+    for (uint32_t i = 0; i < findings->list.n; i++)
+        longest = MST_MAX(longest, strlen(findings->list.v[i].check));
+    const int width = (int)longest + COLUMN_GAP;
+    if (findings->list.n)
+        mst_buf_printf(out, "%-*s%-*sFINDING\n", LEVEL_WIDTH, "LEVEL", width, "CHECK");
+    for (uint32_t level = 0; level < MST_FINDING_LEVELS; level++)
+        for (uint32_t i = 0; i < findings->list.n; i++)
+            if (findings->list.v[i].level == level)
+                print_row(&findings->list.v[i], width, colours, out);
+    mst_buf_printf(out, "%s%u blocker%s, %u warning%s", findings->list.n ? "\n" : "",
+                   count[MST_FINDING_BLOCKER], count[MST_FINDING_BLOCKER] == 1 ? "" : "s",
+                   count[MST_FINDING_WARNING], count[MST_FINDING_WARNING] == 1 ? "" : "s");
+    if (count[MST_FINDING_UNCHECKED])
+        mst_buf_printf(out, ", %u unchecked", count[MST_FINDING_UNCHECKED]);
+    mst_buf_char(out, '\n');
+}
+
+static void write_finding(const struct mst_finding *f, struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    mst_jw_key(w, "level");
+    mst_jw_text(w, levels[f->level].name);
+    mst_jw_key(w, "check");
+    mst_jw_text(w, f->check);
+    mst_jw_key(w, "object");
+    mst_jw_str(w, f->object);
+    mst_jw_key(w, "message");
+    mst_jw_str(w, f->message);
+    mst_jw_key(w, "remedy");
+    mst_jw_str(w, f->remedy);
+    mst_jw_object_end(w);
+}
+
+void mst_findings_json(const struct mst_findings *findings, struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out, .indent = 2 };
+    mst_jw_object_begin(&w);
+    mst_jw_key(&w, "findings");
+    mst_jw_array_begin(&w);
+    for (uint32_t level = 0; level < MST_FINDING_LEVELS; level++)
+        for (uint32_t i = 0; i < findings->list.n; i++)
+            if (findings->list.v[i].level == level)
+                write_finding(&findings->list.v[i], &w);
+    mst_jw_array_end(&w);
+    mst_jw_key(&w, "summary");
+    mst_jw_object_begin(&w);
+    for (uint32_t level = 0; level < MST_FINDING_LEVELS; level++) {
+        mst_jw_key(&w, levels[level].name);
+        mst_jw_int(&w, findings->count[level]);
+    }
+    mst_jw_object_end(&w);
+    mst_jw_object_end(&w);
+    mst_buf_char(out, '\n');
+}
+
+void mst_findings_done(struct mst_findings *findings)
+{
+    mst_vec_done(&findings->list);
+    mst_arena_done(&findings->arena);
+}
