@@ -124,6 +124,7 @@ bool mst_setup_init(struct mst_setup *setup, const struct mst_args *args)
     const bool ok = mst_setup_read(setup, &words);
     setup->random_ties = mst_args_has(args, "seed");
     setup->seed = seed;
+    setup->scenario.no_expand = mst_args_has(args, "no-expand");
     return ok;
 }
 
@@ -174,7 +175,6 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
             mst_vec_push(&paths, args->given.v[i].value);
     enum { PROGRESS_DELAY_MS = 500 };
     mst_status_line_init(&setup->progress, PROGRESS_DELAY_MS);
-    setup->scenario.no_expand = mst_args_has(args, "no-expand");
     setup->scenario.loader.on_progress = show_progress;
     setup->scenario.loader.progress_ctx = &setup->progress;
     const bool ok = mst_scenario_load(&setup->scenario, setup->syms, &setup->config.gates,
