@@ -141,7 +141,7 @@ static void undo(struct mst_engine *engine, uint32_t pod, bool bind_sent)
     struct mst_writes writes = { .arena = &engine->arena };
     mst_mark_begin(engine->marks, MST_PART_UNRESERVE);
     EACH_STATE (state, engine, pod)
-        if (fw->slots[state->slot].plugin->pre_bind_undo)
+        if (state->started && fw->slots[state->slot].plugin->pre_bind_undo)
             fw->slots[state->slot].plugin->pre_bind_undo(&fw->view, pod, bind_sent, &writes);
     mst_engine_send_writes(engine, &writes);
     mst_unreserve(&engine->held, pod, true);
@@ -205,6 +205,37 @@ bool mst_engine_cancel_bind(struct mst_engine *engine, uint32_t pod, struct mst_
 
 /* ---- waiting ---- */
 
+static void schedule_poll(struct mst_engine *engine, struct waiter *w)
+{
+    w->poll_ns = INT64_MAX;
+    EACH_STATE (state, engine, w->pod) {
+        int64_t at_ns = later(w->since_ns, state->timeout_ns);
+        if (!state->prompt)
+            at_ns = MST_MIN(at_ns, later(engine->now_ns, POLL_NS));
+        if (state->started && (!state->done || (state->prompt && at_ns > engine->now_ns)))
+            w->poll_ns = MST_MIN(w->poll_ns, at_ns);
+    }
+    engine->pre_binds.poll_ns = MST_MIN(engine->pre_binds.poll_ns, w->poll_ns);
+}
+
+static void start_state(struct mst_engine *engine, struct waiter *w,
+                        struct mst_reserve_state *state)
+{
+    const struct mst_framework *fw = framework_of(engine, w->pod);
+    const struct mst_plugin *plugin = fw->slots[state->slot].plugin;
+    struct mst_writes writes = { .arena = &engine->arena };
+    struct mst_pod_notice notice = { 0 };
+    state->started = true;
+    w->since_ns = engine->now_ns;
+    plugin->pre_bind(&fw->view, state, w->pod, &writes, &notice);
+    for (uint32_t i = 0; i < writes.n; i++)
+        send_write(engine, &writes.v[i], w->pod, state);
+    if (notice.reason)
+        mst_effect_event(engine, w->pod, false, notice.reason, "Scheduling", notice.note);
+    if (w->barrier)
+        w->barrier->pending += state->holds_group;
+}
+
 /* Marks the state done, or returns why it failed. */
 static struct mst_str check_state(struct mst_engine *engine, const struct waiter *w,
                                   struct mst_reserve_state *state)
@@ -231,8 +262,14 @@ static struct mst_str check_state(struct mst_engine *engine, const struct waiter
 static void advance(struct mst_engine *engine, struct waiter *w, bool poll)
 {
     const uint32_t pod = w->pod;
-    bool ready = !w->barrier;
+    bool ready = true;
     EACH_STATE (state, engine, pod) {
+        if (!state->started && !ready)
+            continue;
+        if (!state->started) {
+            start_state(engine, w, state);
+            schedule_poll(engine, w);
+        }
         if (state->done && state->prompt) { /* its objects may have changed since */
             state->done = false;
             if (w->barrier)
@@ -246,7 +283,7 @@ static void advance(struct mst_engine *engine, struct waiter *w, bool poll)
         }
         ready &= state->done;
     }
-    if (!ready)
+    if (!ready || w->barrier)
         return;
     end_wait(engine, w, MST_STR_NONE); /* the states are kept until the bind is answered */
     mst_count_pre_bound(engine, pod, MST_SUCCESS,
@@ -259,35 +296,6 @@ void mst_pre_bind_wake(struct mst_engine *engine, uint32_t pod)
     struct waiter *w = waiter_of(engine, pod);
     if (w)
         advance(engine, w, false);
-}
-
-static void schedule_poll(struct mst_engine *engine, struct waiter *w)
-{
-    w->poll_ns = INT64_MAX;
-    EACH_STATE (state, engine, w->pod) {
-        int64_t at_ns = later(w->since_ns, state->timeout_ns);
-        if (!state->prompt)
-            at_ns = MST_MIN(at_ns, later(engine->now_ns, POLL_NS));
-        if (!state->done || (state->prompt && at_ns > engine->now_ns))
-            w->poll_ns = MST_MIN(w->poll_ns, at_ns);
-    }
-    engine->pre_binds.poll_ns = MST_MIN(engine->pre_binds.poll_ns, w->poll_ns);
-}
-
-static void start_state(struct mst_engine *engine, const struct waiter *w,
-                        struct mst_reserve_state *state)
-{
-    const struct mst_framework *fw = framework_of(engine, w->pod);
-    const struct mst_plugin *plugin = fw->slots[state->slot].plugin;
-    struct mst_writes writes = { .arena = &engine->arena };
-    struct mst_pod_notice notice = { 0 };
-    plugin->pre_bind(&fw->view, state, w->pod, &writes, &notice);
-    for (uint32_t i = 0; i < writes.n; i++)
-        send_write(engine, &writes.v[i], w->pod, state);
-    if (notice.reason)
-        mst_effect_event(engine, w->pod, false, notice.reason, "Scheduling", notice.note);
-    if (w->barrier)
-        w->barrier->pending += state->holds_group;
 }
 
 /* PreBindPreFlight: a wait is published as the pod's nominated node. */
@@ -320,8 +328,10 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
     mst_map_set(&all->waiters, KEY(pod), (uintptr_t)w);
     if (w->barrier)
         mst_vec_push(&w->barrier->members, pod);
+    /* Plugins take turns, but a gang must not wait for one member's volumes. */
     EACH_STATE (state, engine, pod)
-        start_state(engine, w, state);
+        if (state == mst_reserved(&engine->held, pod) || state->holds_group)
+            start_state(engine, w, state);
     schedule_poll(engine, w);
     advance(engine, w, false);
     return true;

@@ -69,12 +69,13 @@ static struct mst_node_selector selector_of(const struct mst_allocator *a,
     return (struct mst_node_selector){ set, { term, set } };
 }
 
-/* A UUID derived from the claim and the request, since the core draws no random numbers. */
+/* A UUID derived from the claim and the result, since the core draws no random numbers. */
 static struct mst_str share_id(const struct mst_claim *claim, const struct mst_option *option,
-                               struct mst_arena *arena)
+                               struct mst_str device, struct mst_arena *arena)
 {
-    const struct mst_str seed = mst_arena_printf(arena, "%.*s %.*s %.*s", MST_ARG(claim->key),
-                                                 MST_ARG(claim->uid), MST_ARG(option->name));
+    const struct mst_str seed =
+        mst_arena_printf(arena, "%.*s %.*s %.*s %.*s", MST_ARG(device), MST_ARG(claim->key),
+                         MST_ARG(claim->uid), MST_ARG(option->name));
     uint64_t h[2];
     mst_hash_wide(seed.p, seed.n, h);
     return mst_arena_printf(arena, "%08x-%04x-4%03x-8%03x-%012llx", (unsigned)(h[0] >> 32),
@@ -95,7 +96,8 @@ static struct mst_device_result result_of(struct mst_devices *d, const struct ms
     };
     if (!mst_offer_shared(d, pick->offer))
         return result;
-    result.share_id = share_id(claim, pick->option, &d->scratch);
+    result.share_id =
+        share_id(claim, pick->option, mst_device_text(d, result.id, &d->scratch), &d->scratch);
     result.consumed.v = MST_NEW_N(&d->scratch, struct mst_resource, device->capacities.n);
     result.consumed.n = device->capacities.n;
     for (uint32_t i = 0; i < device->capacities.n; i++) {

@@ -163,7 +163,7 @@ struct mst_reserve_state {
     /* The framework's; zero at first. */
     struct mst_reserve_state *next;
     uint32_t slot, unanswered;
-    bool done;
+    bool started, done;
 };
 
 /* A Normal event about the pod, unless `reason` is NULL. */
