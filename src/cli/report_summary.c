@@ -3,6 +3,8 @@
  */
 #include "cli/report_internal.h"
 
+#include "dra/report.h"
+
 struct mst_str mst_report_amount(struct mst_arena *arena, struct mst_str name, int64_t amount)
 {
     static const struct {
@@ -57,12 +59,32 @@ static void add_resource(struct mst_reporting *r, struct mst_table *table, uint3
     struct mst_str name = resource_name(r, &mst_engine_cluster(r->run->engine)->nodes, resource);
     if (!use->of && !use->used && !use->peak && !use->of_time)
         return;
+    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
+    if (!use->of && resource != MST_USE_PODS &&
+        mst_devices_provide(c->devices, 0, c->nodes.resource_name[resource]))
+        return; /* counted under its DeviceClass */
     mst_table_add(table, MST_STYLE_PLAIN, name);
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->used));
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->of));
     add_share(table, use->used, use->of);
     if (table->column_count > 4)
         add_share(table, use->used_time, use->of_time);
+}
+
+static void add_devices(struct mst_reporting *r, struct mst_table *table)
+{
+    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
+    const mst_sym_list classes = mst_devices_classes(c->devices, &r->arena);
+    for (uint32_t i = 0; i < classes.n; i++) {
+        const struct mst_device_usage use =
+            mst_devices_usage(c->devices, classes.v[i], MST_ROW_NONE);
+        mst_table_add(table, MST_STYLE_PLAIN, mst_sym_str(c->syms, classes.v[i]));
+        mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)use.used);
+        mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)use.total);
+        add_share(table, use.used, use.total);
+        if (table->column_count > 4)
+            add_share(table, 0, 0); /* no mean is kept */
+    }
 }
 
 /* The mean over time is worth a column only where time passed. */
@@ -78,6 +100,7 @@ static void print_resources(struct mst_reporting *r, struct mst_buf *out)
     const struct mst_nodes *nodes = &mst_engine_cluster(r->run->engine)->nodes;
     for (uint32_t i = 0; i < nodes->resource_count; i++)
         add_resource(r, &table, i);
+    add_devices(r, &table);
     add_resource(r, &table, MST_USE_PODS);
     if (table.cells.n) {
         mst_table_print(&table, r->options->colours, out);

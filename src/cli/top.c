@@ -4,6 +4,7 @@
 #include "cli/top.h"
 
 #include "base/sort.h"
+#include "dra/report.h"
 #include "sim/use.h"
 
 _Static_assert((int)MST_TOP_PODS == (int)MST_USE_PODS, "one number for the column of pods");
@@ -27,12 +28,29 @@ static struct mst_str name_of(const struct mst_nodes *nodes, uint32_t resource)
     }
 }
 
-/* CPU, memory and pods always; disk only when somebody asks for it, as few do. */
-static void add_column(struct mst_top *top, const struct mst_nodes *nodes, uint32_t resource)
+static struct mst_use use_of(const struct mst_top *top, const struct mst_cluster *cluster,
+                             uint32_t resource, uint32_t row)
 {
+    if (resource >= MST_TOP_DEVICES) {
+        const struct mst_device_usage devices =
+            mst_devices_usage(cluster->devices, top->device_classes.v[resource - MST_TOP_DEVICES],
+                              row);
+        return (struct mst_use){ .used = devices.used, .of = devices.total };
+    }
+    struct mst_use use = mst_use_of_row(&cluster->nodes, resource, row);
+    if (!use.of && resource != MST_TOP_PODS &&
+        mst_devices_provide(cluster->devices, 0, cluster->nodes.resource_name[resource]))
+        use.used = 0; /* counted in the column of its DeviceClass */
+    return use;
+}
+
+/* CPU, memory and pods always; disk only when somebody asks for it, as few do. */
+static void add_column(struct mst_top *top, const struct mst_cluster *cluster, uint32_t resource)
+{
+    const struct mst_nodes *nodes = &cluster->nodes;
     int64_t used = 0, of = 0;
     for (uint32_t row = 0; row < nodes->count; row++) {
-        const struct mst_use use = mst_use_of_row(nodes, resource, row);
+        const struct mst_use use = use_of(top, cluster, resource, row);
         used = add(used, use.used);
         of = add(of, use.of);
     }
@@ -43,13 +61,25 @@ static void add_column(struct mst_top *top, const struct mst_nodes *nodes, uint3
     mst_vec_push(&top->resources, resource);
     mst_vec_push(&top->names, name_of(nodes, resource));
     mst_vec_push(&top->allocatable, of);
+    mst_vec_push(&top->used, used);
 }
 
-static void add_columns(struct mst_top *top, const struct mst_nodes *nodes)
+static void add_columns(struct mst_top *top, const struct mst_cluster *cluster)
 {
-    add_column(top, nodes, MST_TOP_PODS);
-    for (uint32_t resource = 0; resource < nodes->resource_count; resource++)
-        add_column(top, nodes, resource);
+    add_column(top, cluster, MST_TOP_PODS);
+    for (uint32_t resource = 0; resource < cluster->nodes.resource_count; resource++)
+        add_column(top, cluster, resource);
+    top->device_classes = mst_devices_classes(cluster->devices, &top->arena);
+    for (uint32_t i = 0; i < top->device_classes.n; i++) {
+        const mst_sym name = top->device_classes.v[i];
+        const struct mst_device_usage all = mst_devices_usage(cluster->devices, name, MST_ROW_NONE);
+        if (!all.total)
+            continue;
+        mst_vec_push(&top->resources, MST_TOP_DEVICES + i);
+        mst_vec_push(&top->names, mst_sym_str(cluster->syms, name));
+        mst_vec_push(&top->allocatable, all.total);
+        mst_vec_push(&top->used, all.used);
+    }
 }
 
 static struct mst_top_row *add_row(struct mst_top *top)
@@ -90,6 +120,8 @@ static void add_block(struct mst_top *top, uint32_t column)
         block.largest = free;
         block.on_node = row->name;
     }
+    if (top->resources.v[column] >= MST_TOP_DEVICES) /* nodes can share a device */
+        block.free = MST_MIN(block.free, top->allocatable.v[column] - top->used.v[column]);
     mst_vec_push(&top->blocks, block);
 }
 
@@ -126,7 +158,7 @@ static void merge_rows(struct mst_top *top)
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
-    add_columns(top, nodes);
+    add_columns(top, cluster);
     for (uint32_t i = 0; i < nodes->count; i++) {
         struct mst_top_row *row = add_row(top);
         const mst_sym name = top->key.n ? domain_of(top, nodes, i) : nodes->name[i];
@@ -134,7 +166,7 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
         row->nodes = 1;
         row->cordoned = nodes->unschedulable[i];
         for (uint32_t c = 0; c < top->resources.n; c++) {
-            const struct mst_use use = mst_use_of_row(nodes, top->resources.v[c], i);
+            const struct mst_use use = use_of(top, cluster, top->resources.v[c], i);
             row->amounts[c] = (struct mst_top_amount){ .used = use.used, .of = use.of };
             if (!row->cordoned && use.of > use.used)
                 row->amounts[c].free = use.of - use.used;
@@ -144,8 +176,9 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
     merge_rows(top);
     for (uint32_t c = 0; c < top->resources.n; c++) {
         const uint32_t resource = top->resources.v[c];
-        if (resource != MST_TOP_PODS && nodes->resource_extended[resource] &&
-            top->allocatable.v[c] > 0)
+        if (resource >= MST_TOP_DEVICES ||
+            (resource != MST_TOP_PODS && nodes->resource_extended[resource] &&
+             top->allocatable.v[c] > 0))
             add_block(top, c);
     }
 }
@@ -189,7 +222,12 @@ static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
         const struct mst_pod_row *pod = &cluster->pods.v[p];
         const struct mst_usage *usage = mst_cluster_usage(cluster, pod->usage);
         for (uint32_t c = 0; c < top->resources.n; c++) {
-            const int64_t amount = asks_for(usage, top->resources.v[c]);
+            const uint32_t resource = top->resources.v[c];
+            const int64_t amount =
+                resource < MST_TOP_DEVICES
+                    ? asks_for(usage, resource)
+                    : mst_devices_of_pod(cluster->devices,
+                                         top->device_classes.v[resource - MST_TOP_DEVICES], p);
             row->amounts[c].of = add(row->amounts[c].of, amount);
             if (pod->assigned)
                 row->amounts[c].used = add(row->amounts[c].used, amount);
@@ -214,7 +252,7 @@ void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
                     const struct mst_ns_scope *scope)
 {
     top->groups = true;
-    add_columns(top, &cluster->nodes);
+    add_columns(top, cluster);
     for (uint32_t i = 0; i < cluster->groups.n; i++) {
         const struct mst_group_row *group = &cluster->groups.v[i];
         if (group->live && !group->composite &&
@@ -266,6 +304,7 @@ void mst_top_done(struct mst_top *top)
     mst_vec_done(&top->resources);
     mst_vec_done(&top->names);
     mst_vec_done(&top->allocatable);
+    mst_vec_done(&top->used);
     mst_vec_done(&top->rows);
     mst_vec_done(&top->blocks);
     mst_arena_done(&top->arena);

@@ -11,7 +11,8 @@
 #include "cli/live.h"
 #include "cluster/cluster.h"
 
-enum { MST_TOP_PODS = MST_RES_MAX }; /* the column of pods */
+enum { MST_TOP_PODS = MST_RES_MAX };         /* the column of pods */
+enum { MST_TOP_DEVICES = MST_TOP_PODS + 1 }; /* plus an index into device_classes */
 
 struct mst_top_amount {
     int64_t used; /* nodes: requested by the pods on it; groups: by its members with a node */
@@ -39,9 +40,10 @@ struct mst_top {
     bool groups;
     struct mst_str key; /* input, may be absent: the node label that defines domains */
     struct mst_arena arena;
-    MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_PODS */
+    MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_* */
+    mst_sym_list device_classes;
     MST_VEC(struct mst_str) names;
-    MST_VEC(int64_t) allocatable; /* by column: of all nodes */
+    MST_VEC(int64_t) allocatable, used; /* by column: of all nodes */
     MST_VEC(struct mst_top_row) rows;
     MST_VEC(struct mst_top_block) blocks; /* nodes only */
 };

@@ -70,11 +70,7 @@ static void add_sum(struct mst_top *top, struct mst_table *table)
         mst_table_addf(table, MST_STYLE_BOLD, "(all %u)", nodes);
     }
     for (uint32_t c = 0; c < top->resources.n; c++) {
-        struct mst_top_amount sum = { .of = top->allocatable.v[c] };
-        for (uint32_t i = 0; i < top->rows.n; i++) {
-            const int64_t used = top->rows.v[i].amounts[c].used;
-            sum.used = used > INT64_MAX - sum.used ? INT64_MAX : sum.used + used;
-        }
+        const struct mst_top_amount sum = { .used = top->used.v[c], .of = top->allocatable.v[c] };
         add_amount(top, &sum, c, table);
     }
 }

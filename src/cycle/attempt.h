@@ -66,7 +66,8 @@ struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const str
 /* What becomes of a lone pod that fits nowhere. */
 struct mst_pod_no {
     struct mst_failure failure;
-    bool asked; /* somebody looked for victims */
+    bool asked;                    /* somebody looked for victims */
+    struct mst_status post_filter; /* `plugin` is MST_ROW_NONE if none ran */
     struct mst_preemption preemption;
     mst_preempt_trials *trials; /* see mst_preempt_pod */
 };

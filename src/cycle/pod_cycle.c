@@ -78,6 +78,7 @@ static void post_filter(struct mst_engine *engine, uint32_t pod, const struct ms
     struct mst_status status;
     mst_mark_begin(engine->marks, MST_PART_POST_FILTER);
     mst_framework_post_filter(fw, &in, &status);
+    out->post_filter = status;
     if (status.code == MST_WAIT)
         return;
     mst_engine_mark(engine, MST_PART_POST_FILTER, fw, status.code,
@@ -103,6 +104,7 @@ void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_fra
             .nominated = MST_NNN_CLEAR, /* unless a PostFilter plugin keeps it (4.6) */
         },
         .preemption = { .code = MST_UNSCHEDULABLE },
+        .post_filter = { .plugin = MST_ROW_NONE },
         .trials = trials,
     };
     if (!out->failure.error && pick->eval && fw->post_filter_count)

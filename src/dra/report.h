@@ -23,7 +23,7 @@ struct mst_device_usage mst_devices_resource_usage(struct mst_devices *devices, 
                                                    uint32_t row);
 /* The devices of a class that a pod has or prefers. A shared claim counts for one of its pods. */
 int64_t mst_devices_of_pod(const struct mst_devices *devices, mst_sym class_name, uint32_t pod);
-/* Appends ", CLASS COUNT" for each request in the claims of a pod class. */
+/* Extends a comma-separated list by "CLASS COUNT" for each device request of a pod class. */
 void mst_devices_describe(const struct mst_devices *devices, const struct mst_class *klass,
                           struct mst_buf *out);
 

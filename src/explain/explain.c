@@ -109,7 +109,10 @@ static struct mst_str request_text(const struct mst_trial *t, const struct mst_c
         text = mst_arena_printf(t->arena, "%.*s%s%.*s %.*s", MST_ARG(text), i ? ", " : "",
                                 MST_ARG(name), MST_ARG(amount));
     }
-    return text.n ? text : MST_STR("nothing");
+    MST_AUTO(mst_buf) all = { 0 };
+    mst_buf_str(&all, text);
+    mst_devices_describe(c->devices, class, &all);
+    return all.n ? mst_arena_str(t->arena, mst_buf_span(&all)) : MST_STR("nothing");
 }
 
 /* How many pods of the class the row takes on top of what is there, all filters passed. */
@@ -128,12 +131,14 @@ static uint32_t class_room(const struct mst_trial *t, struct mst_eval *eval)
 {
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_usage *u = mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
+    const bool devices = mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id));
     int64_t room = 0;
     if (eval->pre_code != MST_SUCCESS)
         return 0;
     for (uint32_t row = 0; row < c->nodes.count && room < ROOM_MAX; row++)
         if (eval->verdict[row] == MST_VERDICT_OK)
-            room += row_room(&c->nodes, u, row);
+            room += devices ? MST_MIN(mst_eval_room(eval, row), (int64_t)ROOM_MAX)
+                            : row_room(&c->nodes, u, row);
     return (uint32_t)MST_MIN(room, ROOM_MAX);
 }
 
@@ -204,6 +209,22 @@ static void add_words(const struct mst_trial *t, const struct mst_pick *pick, ui
     mst_sort(ce->reasons.v, ce->reasons.n, sizeof(*ce->reasons.v), compare_reasons, NULL);
 }
 
+static mst_device_findings diagnose_devices(const struct mst_trial *t, const struct mst_eval *eval,
+                                            uint32_t pod, const struct mst_node_set *set)
+{
+    const uint32_t slot = mst_framework_slot(t->placer.fw, "DynamicResources");
+    const struct mst_node_set sorted = mst_nodes_by_name(t, set);
+    uint32_t *rows = MST_NEW_N(t->arena, uint32_t, sorted.n), n = 0;
+    for (uint32_t i = 0; i < sorted.n; i++) {
+        const mst_verdict verdict = eval->verdict[sorted.rows[i]];
+        if (verdict != MST_VERDICT_OK && mst_verdict_slot(verdict) == slot)
+            rows[n++] = sorted.rows[i];
+    }
+    if (!n)
+        return (mst_device_findings){ 0 };
+    return mst_devices_diagnose(t->placer.cluster->devices, pod, rows, n, t->arena);
+}
+
 static void fill_class(const struct mst_trial *t, uint32_t class_id,
                        struct mst_class_explanation *ce)
 {
@@ -219,7 +240,7 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
         const struct mst_member *m = &t->members[i];
         if (c->pods.v[m->pod].class_id != class_id)
             continue;
-        example = m->pod;
+        example = refused ? example : m->pod;
         set = refused ? set : m->nodes;
         ce->pods.v[ce->pods.n++] = mst_engine_pod_key(t->engine, t->arena, m->pod);
         ce->placed += m->state == MST_MEMBER_PLACED;
@@ -235,8 +256,10 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
     ce->node_count = mst_node_set_size(set, &c->nodes);
     for (uint32_t i = 0; i < ce->node_count && eval->pre_code == MST_SUCCESS; i++)
         ce->feasible += eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK;
-    if (ce->message.p && eval->pre_code == MST_SUCCESS)
+    if (ce->message.p && eval->pre_code == MST_SUCCESS) {
         fill_reasons(t, eval, set, max, ce);
+        ce->devices = diagnose_devices(t, eval, example, set);
+    }
     mst_eval_close(eval, &frame);
     if (refused && refused->by_extender) {
         ce->feasible = 0;

@@ -8,6 +8,7 @@
 #define MST_EXPLAIN_H
 
 #include "cycle/engine.h"
+#include "dra/report.h"
 #include "placement/search_outcome.h"
 
 /* One reason and the nodes that give it. A node with two reasons is in both. */
@@ -30,6 +31,7 @@ struct mst_class_explanation {
         message; /* of the first member that found no node; absent when all were placed */
     struct mst_str request; /* "cpu 2, memory 4Gi, nvidia.com/gpu 8" */
     MST_LIST(struct mst_reason_nodes) reasons;
+    mst_device_findings devices; /* why DynamicResources rejected its nodes */
 };
 
 typedef enum {

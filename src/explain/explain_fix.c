@@ -190,14 +190,26 @@ static bool same_shape(const struct mst_nodes *nodes, uint32_t a, uint32_t b, ms
     return true;
 }
 
+static bool same_devices(const struct mst_cluster *c, mst_sym_list classes, uint32_t a, uint32_t b)
+{
+    for (uint32_t i = 0; i < classes.n; i++)
+        if (mst_devices_usage(c->devices, classes.v[i], a).total !=
+            mst_devices_usage(c->devices, classes.v[i], b).total)
+            return false;
+    return true;
+}
+
 /* One row of each shape, lowest names first. */
 static uint32_t find_shapes(struct mst_cluster *c, struct mst_node_set sorted, uint32_t *out)
 {
     mst_sym hostname = mst_sym_of_text(c->syms, "kubernetes.io/hostname");
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_sym_list classes = mst_devices_classes(c->devices, &arena);
     uint32_t n = 0;
     for (uint32_t i = 0; i < sorted.n && n < SHAPES_MAX; i++) {
         uint32_t k = 0;
-        while (k < n && !same_shape(&c->nodes, out[k], sorted.rows[i], hostname))
+        while (k < n && !(same_shape(&c->nodes, out[k], sorted.rows[i], hostname) &&
+                          same_devices(c, classes, out[k], sorted.rows[i])))
             k++;
         if (k == n)
             out[n++] = sorted.rows[i];

@@ -158,12 +158,14 @@ static void fill_post_filter(struct mst_engine *engine, const struct mst_framewo
     if (fw->view.cluster->pods.v[pod].group != MST_ROW_NONE)
         return;
     mst_pod_no_of(engine, pod, fw, pick, NULL, &no);
-    if (no.asked) {
+    if (no.post_filter.plugin != MST_ROW_NONE) {
         out->message = mst_arena_str(arena, no.failure.message);
-        out->post_filter = no.preemption.code;
-        out->post_plugin = mst_str_of(mst_framework_slot_name(fw, fw->preempts_pods));
-        out->post_reason =
-            mst_arena_printf(arena, "preemption: %.*s", MST_ARG(no.preemption.message));
+        out->post_filter = no.post_filter.code;
+        /* When all plugins decline, kube-scheduler names the first. */
+        const uint32_t slot =
+            out->post_filter == MST_UNSCHEDULABLE ? fw->post_filter[0] : no.post_filter.plugin;
+        out->post_plugin = mst_str_of(mst_framework_slot_name(fw, slot));
+        out->post_reason = mst_arena_str(arena, no.post_filter.reason);
         out->nominates = no.failure.nominated != MST_NNN_KEEP;
         if (no.failure.nominated == MST_NNN_SET)
             out->nominated = mst_sym_str(fw->view.cluster->syms, no.failure.node);

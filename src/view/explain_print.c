@@ -164,6 +164,28 @@ static void print_reasons(const struct mst_class_explanation *c, bool colours, s
     print_indented(&table, colours, out);
 }
 
+static void print_finding(const struct mst_device_finding *f, bool colours, struct mst_buf *out)
+{
+    label(out, colours, "devices");
+    mst_buf_printf(out, "claim %.*s%s%.*s: ", MST_ARG(f->claim), f->request.n ? ", request " : "",
+                   MST_ARG(f->request));
+    mst_styled(out, colours, MST_STYLE_BAD, f->text);
+    mst_buf_char(out, '\n');
+    label(out, colours, "");
+    if (f->needed)
+        mst_buf_printf(out, "needs %lld, at most %lld usable ", (long long)f->needed,
+                       (long long)f->usable);
+    mst_buf_text(out, "on ");
+    print_names(out, &f->nodes);
+    mst_buf_char(out, '\n');
+    if (!f->holders.n)
+        return;
+    label(out, colours, "");
+    mst_buf_text(out, "held by ");
+    print_names(out, &f->holders);
+    mst_buf_char(out, '\n');
+}
+
 static void print_class(const struct mst_explanation *e, const struct mst_class_explanation *c,
                         bool colours, struct mst_buf *out)
 {
@@ -185,6 +207,8 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
     else
         mst_buf_printf(out, "%u of %u nodes would take it\n", c->feasible, c->node_count);
     print_reasons(c, colours, out);
+    for (uint32_t i = 0; i < c->devices.n; i++)
+        print_finding(&c->devices.v[i], colours, out);
 }
 
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
@@ -259,6 +283,29 @@ static void topology_json(const struct mst_topology_explanation *t, struct mst_j
     mst_jw_object_end(w);
 }
 
+static void findings_json(mst_device_findings findings, struct mst_json_writer *w)
+{
+    mst_jw_key(w, "devices");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < findings.n; i++) {
+        const struct mst_device_finding *f = &findings.v[i];
+        mst_jw_object_begin(w);
+        key_str(w, "claim", f->claim);
+        if (f->request.n)
+            key_str(w, "request", f->request);
+        key_str(w, "cause", mst_str_of(f->cause));
+        key_str(w, "message", f->text);
+        if (f->needed) {
+            key_int(w, "needed", f->needed);
+            key_int(w, "usable", f->usable);
+        }
+        key_strs(w, "nodes", &f->nodes);
+        key_strs(w, "holders", &f->holders);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 static void class_json(const struct mst_class_explanation *c, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -270,6 +317,8 @@ static void class_json(const struct mst_class_explanation *c, struct mst_json_wr
     key_int(w, "room", c->room);
     if (c->message.n)
         key_str(w, "message", c->message);
+    if (c->devices.n)
+        findings_json(c->devices, w);
     mst_jw_key(w, "reasons");
     mst_jw_array_begin(w);
     for (uint32_t i = 0; i < c->reasons.n; i++) {

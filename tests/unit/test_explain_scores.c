@@ -69,7 +69,7 @@ static void test_explain_scores_of_a_gated_pod(struct mst_test *t)
           "0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: 1 "
           "Preemption is not helpful for scheduling.");
     t_int(t, a.post_filter, MST_UNSCHEDULABLE);
-    t_str(t, a.post_plugin, "DefaultPreemption");
+    t_str(t, a.post_plugin, "DynamicResources");
     t_str(t, a.post_reason,
           "preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.");
     t_ok(t, a.nominates && !a.nominated.n);
