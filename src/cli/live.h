@@ -42,6 +42,7 @@ struct mst_live {
     struct event_base *loop;
     struct mst_client *client;
     struct mst_snapshot *snapshot;
+    struct mst_arena arena; /* what the list in flight borrows */
 };
 
 /*
@@ -51,6 +52,9 @@ struct mst_live {
  * Returns  MST_EXIT_OK, MST_EXIT_FAILED (no answer, not allowed), MST_EXIT_BAD_INPUT (kubeconfig).
  */
 int mst_live_read(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
+/* After mst_live_read: replaces the snapshot by a new list. `done` is called from live->loop. */
+void mst_live_list(struct mst_live *live, const struct mst_args *args,
+                   void (*done)(void *ctx, const struct mst_err *err), void *ctx);
 void mst_live_done(struct mst_live *live);
 
 /* Which namespaces a command shows. */

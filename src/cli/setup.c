@@ -132,7 +132,8 @@ bool mst_setup_init(struct mst_setup *setup, const struct mst_args *args)
 static int read_cluster(struct mst_setup *setup, const struct mst_args *args)
 {
     uint32_t count;
-    const int code = mst_live_read(&setup->live, args, mst_setup_log(setup));
+    const int code =
+        setup->live.read ? MST_EXIT_OK : mst_live_read(&setup->live, args, mst_setup_log(setup));
     if (code)
         return code;
     const struct mst_snapshot_document *documents =
@@ -183,25 +184,32 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
     if (ok && args->command != &mst_command_status) /* status does not look at nodes */
         mst_check_node_capacity(&setup->scenario, &setup->diags);
     const uint32_t errors = setup->diags.error_count;
-    mst_diags_show(&setup->diags);
-    if (errors)
+    for (uint32_t i = 0; setup->messages && i < setup->diags.list.n; i++)
+        mst_diag_print(&setup->diags.list.v[i], setup->messages);
+    if (!setup->messages)
+        mst_diags_show(&setup->diags);
+    if (errors && !setup->messages)
         mst_print_error("muster: %u error%s in the manifests, nothing was done\n", errors,
                         errors == 1 ? "" : "s");
     mst_vec_done(&paths);
     return ok ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }
 
+bool mst_setup_reads_cluster(const struct mst_args *args, bool by_default)
+{
+    return mst_args_has(args, "kubeconfig") || mst_args_has(args, "context") || args->plugin ||
+           (by_default && !mst_args_has(args, "filename"));
+}
+
 int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by_default)
 {
-    const bool files = mst_args_has(args, "filename");
-    const bool named = mst_args_has(args, "kubeconfig") || mst_args_has(args, "context");
     if (add_nodes(setup, args))
         return MST_EXIT_BAD_INPUT;
-    if (named || args->plugin || (!files && by_default)) {
+    if (mst_setup_reads_cluster(args, by_default)) {
         const int code = read_cluster(setup, args);
         if (code)
             return code;
-    } else if (!files) {
+    } else if (!mst_args_has(args, "filename")) {
         return mst_usage_error(args->command,
                                "nothing to read: name the manifests with -f FILE|DIR|-, or a "
                                "cluster with --kubeconfig FILE");

@@ -75,6 +75,7 @@ struct mst_setup {
     struct mst_live live;
     struct mst_scenario scenario;
     struct mst_diags diags;
+    struct mst_buf *messages; /* if set, takes the manifests' diagnostics in place of stderr */
 };
 
 /*
@@ -102,6 +103,8 @@ bool mst_setup_read(struct mst_setup *setup, const struct mst_setup_words *words
  * Returns  an exit code; what is wrong was printed.
  */
 int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by_default);
+/* Whether mst_setup_load uses a cluster. It lists one only if setup->live was not read before. */
+bool mst_setup_reads_cluster(const struct mst_args *args, bool by_default);
 void mst_setup_done(struct mst_setup *setup);
 /* NULL when nothing is logged. */
 const struct mst_log *mst_setup_log(const struct mst_setup *setup);

@@ -241,26 +241,22 @@ static void add_child(struct mst_group_status *parent, const struct mst_group_st
         mst_vec_push(&parent->nodes, child->nodes.v[i]);
 }
 
-void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
-                        const struct mst_ns_scope *scope)
+static void count_object(struct counting *c, const struct mst_object *object)
 {
-    struct counting c = { .list = list, .scope = scope };
-    list->syms = scenario->syms;
-    for (uint32_t i = 0; i < scenario->docs.n; i++) {
-        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
-        const struct mst_str ns = mst_sym_str(list->syms, doc->object.u.meta.namespace_);
-        if (doc->arrive_ns != 0)
-            continue;
-        if (doc->object.kind == MST_KIND_POD)
-            count_pod(&c, &doc->object.u.pod);
-        else if ((doc->object.kind == MST_KIND_POD_GROUP ||
-                  doc->object.kind == MST_KIND_COMPOSITE_POD_GROUP) &&
-                 mst_scope_has(scope, ns))
-            count_group(&c, ns, &doc->object);
-    }
-    arrange(&c);
-    mst_map_done(&c.ids);
-    mst_buf_done(&c.key);
+    const struct mst_str ns = mst_sym_str(c->list->syms, object->u.meta.namespace_);
+    if (object->kind == MST_KIND_POD)
+        count_pod(c, &object->u.pod);
+    else if ((object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
+             mst_scope_has(c->scope, ns))
+        count_group(c, ns, object);
+}
+
+static void finish(struct counting *c)
+{
+    struct mst_status_list *list = c->list;
+    arrange(c);
+    mst_map_done(&c->ids);
+    mst_buf_done(&c->key);
     for (uint32_t i = list->groups.n; i-- > 0;) { /* children first */
         const struct mst_forest_row *row = &list->rows[i];
         struct mst_group_status *group = &list->groups.v[row->item];
@@ -271,6 +267,28 @@ void mst_status_collect(struct mst_status_list *list, const struct mst_scenario 
         if (row->parent != MST_FOREST_NONE)
             add_child(&list->groups.v[row->parent], group);
     }
+}
+
+void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
+                        const struct mst_ns_scope *scope)
+{
+    struct counting c = { .list = list, .scope = scope };
+    list->syms = scenario->syms;
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        if (scenario->docs.v[i].arrive_ns == 0)
+            count_object(&c, &scenario->docs.v[i].object);
+    finish(&c);
+}
+
+void mst_status_collect_served(struct mst_status_list *list, const struct mst_apiserver *server)
+{
+    const struct mst_ns_scope scope = { .all = true };
+    struct counting c = { .list = list, .scope = &scope };
+    list->syms = server->syms;
+    for (uint32_t i = 0; i < server->served.n; i++)
+        if (server->served.v[i].live)
+            count_object(&c, &server->served.v[i].object);
+    finish(&c);
 }
 
 void mst_status_done(struct mst_status_list *list)

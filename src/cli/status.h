@@ -9,7 +9,7 @@
 #define MST_STATUS_H
 
 #include "cli/live.h"
-#include "manifest/scenario.h"
+#include "sim/apiserver.h"
 #include "view/forest.h"
 #include "view/table.h"
 
@@ -40,6 +40,8 @@ struct mst_status_list {
 /* Of everything that is there from the start, in the scope. */
 void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
                         const struct mst_ns_scope *scope);
+/* Of the objects that exist now in a simulation, in all namespaces. */
+void mst_status_collect_served(struct mst_status_list *list, const struct mst_apiserver *server);
 void mst_status_done(struct mst_status_list *list);
 
 /* A table and what is to be said of lone pods. `now_s`: what ages count to. */

@@ -5,7 +5,6 @@
 
 #include "base/sort.h"
 #include "dra/report.h"
-#include "sim/use.h"
 
 _Static_assert((int)MST_TOP_PODS == (int)MST_USE_PODS, "one number for the column of pods");
 
@@ -28,8 +27,8 @@ static struct mst_str name_of(const struct mst_nodes *nodes, uint32_t resource)
     }
 }
 
-static struct mst_use use_of(const struct mst_top *top, const struct mst_cluster *cluster,
-                             uint32_t resource, uint32_t row)
+struct mst_use mst_top_use(const struct mst_top *top, const struct mst_cluster *cluster,
+                           uint32_t resource, uint32_t row)
 {
     if (resource >= MST_TOP_DEVICES) {
         const struct mst_device_usage devices =
@@ -50,7 +49,7 @@ static void add_column(struct mst_top *top, const struct mst_cluster *cluster, u
     const struct mst_nodes *nodes = &cluster->nodes;
     int64_t used = 0, of = 0;
     for (uint32_t row = 0; row < nodes->count; row++) {
-        const struct mst_use use = use_of(top, cluster, resource, row);
+        const struct mst_use use = mst_top_use(top, cluster, resource, row);
         used = add(used, use.used);
         of = add(of, use.of);
     }
@@ -64,7 +63,7 @@ static void add_column(struct mst_top *top, const struct mst_cluster *cluster, u
     mst_vec_push(&top->used, used);
 }
 
-static void add_columns(struct mst_top *top, const struct mst_cluster *cluster)
+void mst_top_columns(struct mst_top *top, const struct mst_cluster *cluster)
 {
     add_column(top, cluster, MST_TOP_PODS);
     for (uint32_t resource = 0; resource < cluster->nodes.resource_count; resource++)
@@ -158,7 +157,7 @@ static void merge_rows(struct mst_top *top)
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
-    add_columns(top, cluster);
+    mst_top_columns(top, cluster);
     for (uint32_t i = 0; i < nodes->count; i++) {
         struct mst_top_row *row = add_row(top);
         const mst_sym name = top->key.n ? domain_of(top, nodes, i) : nodes->name[i];
@@ -166,7 +165,7 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
         row->nodes = 1;
         row->cordoned = nodes->unschedulable[i];
         for (uint32_t c = 0; c < top->resources.n; c++) {
-            const struct mst_use use = use_of(top, cluster, top->resources.v[c], i);
+            const struct mst_use use = mst_top_use(top, cluster, top->resources.v[c], i);
             row->amounts[c] = (struct mst_top_amount){ .used = use.used, .of = use.of };
             if (!row->cordoned && use.of > use.used)
                 row->amounts[c].free = use.of - use.used;
@@ -252,7 +251,7 @@ void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
                     const struct mst_ns_scope *scope)
 {
     top->groups = true;
-    add_columns(top, cluster);
+    mst_top_columns(top, cluster);
     for (uint32_t i = 0; i < cluster->groups.n; i++) {
         const struct mst_group_row *group = &cluster->groups.v[i];
         if (group->live && !group->composite &&

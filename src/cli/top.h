@@ -10,6 +10,7 @@
 
 #include "cli/live.h"
 #include "cluster/cluster.h"
+#include "sim/use.h"
 
 enum { MST_TOP_PODS = MST_RES_MAX };         /* the column of pods */
 enum { MST_TOP_DEVICES = MST_TOP_PODS + 1 }; /* plus an index into device_classes */
@@ -48,6 +49,11 @@ struct mst_top {
     MST_VEC(struct mst_top_block) blocks; /* nodes only */
 };
 
+/* Only the columns and their sums, without rows. */
+void mst_top_columns(struct mst_top *top, const struct mst_cluster *cluster);
+/* One node's amount of an entry of top->resources. */
+struct mst_use mst_top_use(const struct mst_top *top, const struct mst_cluster *cluster,
+                           uint32_t resource, uint32_t row);
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster);
 void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
                     const struct mst_ns_scope *scope);
