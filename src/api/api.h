@@ -163,4 +163,7 @@ bool mst_str_int64(struct mst_str s, int64_t *out);
 /* A number as one would write it: no sign but '-', no leading zeros. */
 bool mst_str_is_decimal(struct mst_str s);
 
+/* False when `text` is no RFC 3339 time. */
+bool mst_time_parse(struct mst_str text, struct mst_time *out);
+
 #endif

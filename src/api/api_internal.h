@@ -109,8 +109,6 @@ void mst_decode_wrong_type(struct mst_decoder *d, const struct mst_path *path, c
                            const struct mst_value *value);
 void mst_decode_report(struct mst_decoder *d, mst_diag_level level, const struct mst_path *path,
                        const struct mst_value *value, struct mst_str text);
-/* False when `text` is no RFC 3339 time. */
-bool mst_time_parse(struct mst_str text, struct mst_time *out);
 
 /* One template of a Workload's list: into a struct mst_group_spec. */
 extern const struct mst_schema mst_schema_pod_group_template, mst_schema_composite_template;

@@ -62,6 +62,7 @@ MESSAGE(m_pod_resource_claim, "PodResourceClaim", ONE(1, STRING, "name"),
 MESSAGE(m_pod_scheduling_group, "PodSchedulingGroup", ONE(1, STRING, "podGroupName"))
 MESSAGE(m_pod_spec, "PodSpec", SUBS(1, m_volume, "volumes"), SUBS(2, m_container, "containers"),
     OMIT(3, STRING, "restartPolicy"), ONE(4, INT64, "terminationGracePeriodSeconds"),
+    ONE(5, INT64, "activeDeadlineSeconds"),
     MAP(7, STRING, "nodeSelector"), OMIT(10, STRING, "nodeName"), OMIT(11, BOOL, "hostNetwork"),
     SUB(18, m_affinity, "affinity"), OMIT(19, STRING, "schedulerName"),
     SUBS(20, m_container, "initContainers"), SUBS(22, m_toleration, "tolerations"),

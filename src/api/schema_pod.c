@@ -260,7 +260,7 @@ static const struct mst_field pod_spec_fields[] = {
     HOOK(mst_pod_spec, ephemeral_bind_mount_options, mst_decode_ephemeral, "ephemeralContainers"),
     FIELD(SYM, mst_pod_spec, restart_policy, "restartPolicy"),
     FIELD(OPT_INT64, mst_pod_spec, termination_grace_s, "terminationGracePeriodSeconds"),
-    SKIP("activeDeadlineSeconds"),
+    FIELD(OPT_INT64, mst_pod_spec, active_deadline_s, "activeDeadlineSeconds"),
     SKIP("dnsPolicy"),
     FIELD_SET(LABELS, mst_pod_spec, node_selector, node_selector_set, "nodeSelector"),
     SKIP("serviceAccountName"),

@@ -234,7 +234,7 @@ struct mst_pod_spec {
     MST_LIST(struct mst_container) containers;
     MST_LIST(struct mst_container) init_containers;
     mst_sym restart_policy;
-    struct mst_opt_int termination_grace_s;
+    struct mst_opt_int termination_grace_s, active_deadline_s;
     bool node_selector_set; /* the map is present, even if empty */
     mst_labels node_selector;
     mst_sym node_name; /* MST_SYM_NONE: not assigned */

@@ -171,6 +171,7 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
     p->generation = pod->meta.generation;
     p->created = pod->meta.created;
     p->start_time = pod->status.start_time;
+    mst_runtime_update(&p->runtime, pod);
     p->status_nominated = pod->status.nominated_node_name;
     mst_text_set(&p->gates, joined_gates(cluster, &pod->spec.scheduling_gates));
     mst_cond_set(&p->scheduled, &pod->status.conditions, "PodScheduled");
@@ -363,6 +364,22 @@ static void become_newest(struct mst_cluster *cluster, uint32_t row)
     mst_list_push(cluster, MST_PODS_ON_NODE, head, row);
 }
 
+/* True if the object brings back our patch of a pending pod, with the same spec and controller. */
+static bool confirms_patch(const struct mst_cluster *cluster, const struct mst_pod_row *p,
+                           const struct mst_pod *pod)
+{
+    struct mst_str controller;
+    if (!p->patched || p->assigned || !p->generation || p->generation != pod->meta.generation ||
+        !plain_status(pod) || mst_cluster_class(cluster, p->class_id)->demand ||
+        mst_controller_of(pod, &controller) != p->controller ||
+        !mst_str_eq(controller, p->controller_name))
+        return false;
+    for (uint32_t i = 0; i < pod->status.conditions.n; i++)
+        if (mst_str_eq(pod->status.conditions.v[i].message, p->scheduled.message))
+            return true;
+    return false;
+}
+
 void mst_cluster_pod_update(struct mst_cluster *cluster, uint32_t row, const struct mst_pod *pod)
 {
     mst_assert(cluster->txn_depth == 0);
@@ -372,10 +389,14 @@ void mst_cluster_pod_update(struct mst_cluster *cluster, uint32_t row, const str
     if (pod->spec.node_name != MST_SYM_NONE &&
         (!p->assigned || p->node_name != pod->spec.node_name))
         become_assigned(cluster, row, pod->spec.node_name);
+    const bool status_only = confirms_patch(cluster, p, pod);
+    const uint32_t old_labels = p->labels;
+    p->patched = false;
     take_properties(cluster, row, pod);
     take_ties(cluster, row, pod);
     take_volumes(cluster, row, pod);
-    take_class(cluster, row, pod);
+    if (!status_only || p->labels != old_labels)
+        take_class(cluster, row, pod);
     become_newest(cluster, row);
     mst_cluster_nominee_changed(cluster, row);
     /* Both empty: a nomination made in memory whose patch is on its way survives. */

@@ -12,6 +12,7 @@
 
 #include "cluster/class.h"
 #include "cluster/nodes.h"
+#include "cluster/runtime.h"
 
 /* A condition of the one type that the scheduler writes. Absent: status has no text. */
 struct mst_cond {
@@ -49,7 +50,10 @@ struct mst_pod_row {
     mst_sym nominated;        /* in memory: the nominator's entry */
     mst_sym status_nominated; /* as in the API, as far as we know */
     uint64_t lost_ports;      /* see ports_as_set; bit i: the usage's port i */
-    bool ghost; /* profile upstream: its nomination counts as an empty pod of priority 0 */
+    bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
+    bool reserving;   /* its nomination stands for a reservation (cycle/reservation.h) */
+    bool placeholder; /* no API object: capacity for a pod to come (cycle/placeholders.h) */
+    bool patched;     /* the next update probably only confirms `scheduled` */
     uint32_t nominated_next, nominated_prev;
     mst_sym scheduler_name;
     mst_sym topology_preferred; /* the annotation (topology.h), or MST_SYM_NONE */
@@ -57,9 +61,12 @@ struct mst_pod_row {
     struct mst_str gates;       /* heap: "a b", absent without scheduling gates */
     int64_t generation;
     struct mst_time created, start_time;
+    struct mst_runtime runtime;
     struct mst_cond scheduled;  /* PodScheduled */
     struct mst_cond disruption; /* DisruptionTarget */
 };
+
+void mst_cond_copy(struct mst_cond *to, const struct mst_cond *from);
 
 /* The pod is on its way out because a scheduler evicted it for somebody else. */
 bool mst_pod_preempted(const struct mst_pod_row *pod);
@@ -101,6 +108,8 @@ struct mst_group_row {
     bool incomplete_reported;
     struct mst_cond initially_scheduled; /* PodGroupInitiallyScheduled */
     struct mst_cond disruption;          /* DisruptionTarget */
+    struct mst_cond reserved;            /* MST_COND_RESERVED */
+    int64_t max_runtime_ns;              /* see mst_runtime_declared */
     bool tried_again; /* at once, because its last attempt found room without a victim */
 };
 
@@ -158,6 +167,7 @@ struct mst_cluster {
     MST_VEC(uint32_t) unknown_head;
     MST_VEC(uint32_t) nominated_head;
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
+    bool reservations_applied;    /* some of them are `reserving` */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
     bool trees_enabled;  /* gate CompositePodGroup, likewise; off: parents are ignored */
     /*
@@ -289,8 +299,6 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
 /* PodGroupInitiallyScheduled, as the API will say once a patch arrives. */
 void mst_cluster_group_condition(struct mst_cluster *cluster, uint32_t row,
                                  const struct mst_cond *condition);
-void mst_cluster_group_disruption(struct mst_cluster *cluster, uint32_t row,
-                                  const struct mst_cond *condition);
 /* Forgets the object; the row stays while members or children do. */
 void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row);
 

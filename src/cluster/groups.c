@@ -70,6 +70,8 @@ static void forget_object(struct mst_group_row *g)
     mst_free(g->topology_keys.v);
     mst_cond_free(&g->initially_scheduled);
     mst_cond_free(&g->disruption);
+    mst_cond_free(&g->reserved);
+    g->max_runtime_ns = 0;
     g->topology_keys = (mst_sym_list){ 0 };
     g->known = false;
     g->policy = MST_POLICY_UNSET;
@@ -128,6 +130,8 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
         mst_cond_set(&g->initially_scheduled, &group->conditions,
                      mst_scheduled_condition_type(g->composite));
     mst_cond_set(&g->disruption, &group->conditions, "DisruptionTarget");
+    mst_cond_set(&g->reserved, &group->conditions, MST_COND_RESERVED);
+    g->max_runtime_ns = mst_runtime_declared(&group->meta);
     set_parent(cluster, row, spec->parent);
     return row;
 }
@@ -136,12 +140,6 @@ void mst_cluster_group_condition(struct mst_cluster *cluster, uint32_t row,
                                  const struct mst_cond *condition)
 {
     mst_cond_copy(&cluster->groups.v[row].initially_scheduled, condition);
-}
-
-void mst_cluster_group_disruption(struct mst_cluster *cluster, uint32_t row,
-                                  const struct mst_cond *condition)
-{
-    mst_cond_copy(&cluster->groups.v[row].disruption, condition);
 }
 
 void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row)

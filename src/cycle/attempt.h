@@ -17,6 +17,7 @@ struct mst_str mst_engine_pod_key(const struct mst_engine *engine, struct mst_ar
 /* Why a pod was not scheduled (scheduling.md 4.3). */
 struct mst_failure {
     bool error;             /* reason SchedulerError instead of Unschedulable */
+    bool own;               /* of a member: no node took this very pod */
     struct mst_str message; /* condition and event */
     uint64_t slots;         /* who rejected it */
     mst_nnn nominated;

@@ -5,6 +5,7 @@
  * taken over into our own rows at once, so the next decision already sees it.
  */
 #include "cluster/tree.h"
+#include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
 
@@ -140,6 +141,7 @@ void mst_effect_pod_status(struct mst_engine *engine, uint32_t pod, const char *
         e->before = mst_effect_condition(engine, "PodScheduled", &p->scheduled);
         e->condition = mst_effect_condition(engine, "PodScheduled", &next);
         mst_cluster_pod_condition(&engine->cluster, pod, &next);
+        p->patched = engine->config->behaviour.report_causes_once;
     }
     e->nominated_set = renominate;
     e->nominated = node == MST_SYM_NONE ? MST_STR("") : mst_sym_str(engine->syms, node);
@@ -172,7 +174,8 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
         .last_transition =
             same_status ? g->initially_scheduled.last_transition : mst_effect_time(engine),
     };
-    if (same_condition(&g->initially_scheduled, &next))
+    if (same_condition(&g->initially_scheduled, &next) ||
+        mst_backlog_group_knows(engine, &g->initially_scheduled, &next))
         return;
     struct mst_effect *e =
         mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
@@ -182,26 +185,30 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
     mst_cluster_group_condition(&engine->cluster, group, &next);
 }
 
-static void patch_disruption(struct mst_engine *engine, uint32_t group, const char *status,
-                             const char *reason, struct mst_str message)
+void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
+                                struct mst_cond *kept, struct mst_cond next)
 {
-    struct mst_group_row *g = &engine->cluster.groups.v[group];
-    bool same_status = mst_str_is(g->disruption.status, status);
-    struct mst_cond next = {
-        .status = mst_str_of(status),
-        .reason = mst_str_of(reason),
-        .message = message,
-        .observed_generation = g->generation,
-        .last_transition = same_status ? g->disruption.last_transition : mst_effect_time(engine),
-    };
-    if (same_condition(&g->disruption, &next))
+    if (same_condition(kept, &next))
         return;
+    next.observed_generation = engine->cluster.groups.v[group].generation;
+    next.last_transition =
+        mst_str_eq(kept->status, next.status) ? kept->last_transition : mst_effect_time(engine);
     struct mst_effect *e =
         mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
     e->condition_set = true;
-    e->before = mst_effect_condition(engine, "DisruptionTarget", &g->disruption);
-    e->condition = mst_effect_condition(engine, "DisruptionTarget", &next);
-    mst_cluster_group_disruption(&engine->cluster, group, &next);
+    e->before = mst_effect_condition(engine, type, kept);
+    e->condition = mst_effect_condition(engine, type, &next);
+    mst_cond_copy(kept, &next);
+}
+
+static void patch_disruption(struct mst_engine *engine, uint32_t group, const char *status,
+                             const char *reason, struct mst_str message)
+{
+    const struct mst_cond next = { .status = mst_str_of(status),
+                                   .reason = mst_str_of(reason),
+                                   .message = message };
+    mst_effect_group_condition(engine, group, "DisruptionTarget",
+                               &engine->cluster.groups.v[group].disruption, next);
 }
 
 void mst_effect_group_disrupted(struct mst_engine *engine, uint32_t group, struct mst_str why)

@@ -5,8 +5,10 @@
  *             transaction is open.
  */
 #include "base/sort.h"
+#include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
+#include "cycle/reservation.h"
 #include "cycle/tree_cycle.h"
 
 enum { HELD_BATCH = 256 };
@@ -74,6 +76,7 @@ void mst_engine_free(struct mst_engine *engine)
 {
     if (!engine)
         return;
+    mst_backlog_free(engine->backlog);
     mst_queue_free(engine->queue);
     mst_evals_done(&engine->evals);
     mst_engine_batches_done(engine);
@@ -194,8 +197,12 @@ static bool attempt(struct mst_engine *engine)
     mst_engine_find_ghosts(engine);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, popped.entity, popped.pod_count, false);
+    if (engine->backlog)
+        mst_reservations_apply(engine, &popped);
     const bool over = mst_ref_is_group(popped.entity) ? mst_engine_group_cycle(engine, &popped)
                                                       : mst_engine_pod_cycle(engine, &popped);
+    if (engine->backlog)
+        mst_backlog_end_attempt(engine);
     if (over) {
         if (engine->post_filtered.writes.n)
             mst_engine_send_writes(engine, &engine->post_filtered.writes);
@@ -234,6 +241,8 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     engine->out = out;
     if (!engine->begun && engine->config->behaviour.repair_on_takeover)
         mst_engine_take_over(engine);
+    if (!engine->begun)
+        mst_reservations_take_over(engine);
     engine->begun = true;
     mst_queue_tick(engine->queue, now_ns);
     tell_held(engine);
@@ -246,6 +255,8 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
 bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
     begin_step(engine, now_ns, out);
+    if (engine->backlog)
+        mst_backlog_poll(engine);
     bool tried = attempt(engine);
     engine->out = &engine->left;
     return tried || out->list.n > 0;
@@ -269,6 +280,7 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     int64_t deadline_ns = MST_MIN(engine->pre_binds.poll_ns, mst_evictions_deadline(engine));
     const int64_t awaited_ns = mst_awaited_deadline(engine);
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
+    deadline_ns = MST_MIN(deadline_ns, mst_backlog_deadline(engine));
     deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);
     return MST_MIN(mst_queue_deadline(engine->queue, now_ns), deadline_ns);
 }
@@ -330,9 +342,11 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
         mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
     else if (failure->nominated == MST_NNN_SET)
         mst_cluster_nominate(&engine->cluster, pod, failure->node);
-    mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", failure->message);
-    mst_effect_pod_status(engine, pod, failure->error ? "SchedulerError" : "Unschedulable",
-                          failure->message, failure->nominated, failure->node);
+    struct mst_str message = failure->message;
+    if (!mst_backlog_member_knows(engine, pod, failure, &message))
+        mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", message);
+    mst_effect_pod_status(engine, pod, failure->error ? "SchedulerError" : "Unschedulable", message,
+                          failure->nominated, failure->node);
 }
 
 /* ---- views ---- */

@@ -42,6 +42,8 @@ struct mst_engine {
     struct mst_queue *queue;
     struct mst_evals evals;
     struct mst_dry_cache *dry_cache;
+    struct mst_backlog *backlog;              /* backlog.h; NULL until a group fails */
+    struct mst_placeholders *placeholders;    /* placeholders.h; NULL: none yet */
     struct mst_batch *batches;                /* by profile index; NULL: no batching (batching.c) */
     MST_VEC(struct mst_signature) signatures; /* by row of the pod */
     struct mst_asks asks;
@@ -132,6 +134,9 @@ struct mst_condition mst_effect_condition(struct mst_engine *engine, const char 
 /* The time of a transition that happens now. */
 struct mst_time mst_effect_time(const struct mst_engine *engine);
 void mst_effect_nominate(struct mst_engine *engine, uint32_t pod, mst_sym node);
+/* Patches the condition that the group's row keeps in `kept`, if the texts of `next` differ. */
+void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
+                                struct mst_cond *kept, struct mst_cond next);
 /* Patches PodGroupInitiallyScheduled; True is never overwritten. */
 void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool scheduled,
                              const char *reason, struct mst_str message);

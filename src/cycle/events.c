@@ -13,6 +13,8 @@
 #include "cluster/affinity.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
+#include "cycle/backlog.h"
+#include "cycle/reservation.h"
 
 /* ---- pods ---- */
 
@@ -49,8 +51,10 @@ void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t
     const char *label = action == MST_ACT_ADD      ? "AssignedPodAdd"
                         : action == MST_ACT_DELETE ? "AssignedPodDelete"
                                                    : "AssignedPodUpdate";
-    if (action == MST_ACT_ADD)
+    if (action == MST_ACT_ADD) {
         mst_cluster_budgets_refund(&engine->cluster, pod);
+        engine->cluster.pods.v[pod].runtime.seen_ns = engine->now_ns;
+    }
     struct mst_cluster_event e = pod_event(MST_ON_ASSIGNED_POD, action, label, pod);
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }
@@ -119,6 +123,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
         return;
     }
     mst_engine_sign(engine, row, pod);
+    mst_reservation_check_runtime(engine, mst_pod_ref(row), 0);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
     member_changed(engine, row);
     struct mst_cluster_event e =
@@ -322,10 +327,16 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
     }
     if (finished(engine, pod))
         return;
-    if (row == MST_ROW_NONE)
+    if (row == MST_ROW_NONE) {
         pod_added(engine, pod);
-    else
-        pod_updated(engine, row, pod);
+        return;
+    }
+    const uint64_t old_key = mst_backlog_member_key(engine, row);
+    const int64_t old_runtime_ns = engine->cluster.pods.v[row].runtime.declared_ns;
+    pod_updated(engine, row, pod);
+    mst_reservation_check_runtime(engine, mst_pod_ref(row), old_runtime_ns);
+    if (old_key && old_key != mst_backlog_member_key(engine, row))
+        member_changed(engine, row);
 }
 
 /* ---- nodes ---- */
@@ -519,6 +530,8 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         event->kind == MST_EVENT_SET ? handlers[kind].set : handlers[kind].remove;
     if (handler)
         handler(engine, event->object);
+    if (kind == MST_KIND_DEVICE_CLASS) /* it may provide an extended resource */
+        mst_backlog_unpark_all(engine);
 }
 
 void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, int64_t now_ns)

@@ -6,6 +6,7 @@
  *             or rolled back whole.
  * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
+#include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/tree_cycle.h"
 
@@ -187,6 +188,7 @@ struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const str
 {
     bool own_error = m->state == MST_MEMBER_REJECTED && m->pick.code == MST_ERROR;
     struct mst_failure failure = {
+        .own = m->state == MST_MEMBER_REJECTED,
         .error = t->code == MST_ERROR || own_error,
         .nominated = m->nominated,
         .node = m->seat,
@@ -339,6 +341,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     bool error;
     struct mst_str text = mst_group_refusal(engine, &t, &error);
     if (text.p) {
+        mst_backlog_note_result(engine, &t, text);
         refuse_all(engine, &t, error, text);
         return true;
     }
@@ -354,6 +357,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     for (uint32_t i = 0; i < popped->pod_count; i++)
         (void)mst_engine_skip_deleting(engine, popped->pods[i]);
     count_search(engine, &t.search);
+    mst_backlog_note_result(engine, &t, MST_STR_NONE);
     submit(engine, &t, &preemption);
     return true;
 }

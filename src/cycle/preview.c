@@ -5,6 +5,7 @@
 
 #include "cluster/tree.h"
 #include "cycle/engine_internal.h"
+#include "cycle/reservation.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
 static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref entity)
@@ -69,6 +70,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     }
     mst_engine_find_ghosts(engine);
     set_ghosts(preview, true);
+    mst_reservations_apply(engine, popped);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, entity, popped->pod_count, true);
 }
@@ -96,6 +98,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
         *batch = preview->saved.batch;
     }
     set_ghosts(preview, false);
+    mst_reservations_lift(engine);
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
     engine->marks = preview->saved.marks;
     engine->stats = preview->saved.stats;

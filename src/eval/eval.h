@@ -304,6 +304,9 @@ mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row);
 mst_verdict mst_eval_row_verdict(struct mst_eval *eval, uint64_t slots, uint32_t row);
 /* The same of one Filter plugin alone; MST_VERDICT_OK of one that skips. Between open and close. */
 mst_verdict mst_eval_plugin_verdict(struct mst_eval *eval, uint32_t slot, uint32_t row);
+#define MST_REASON_RESERVED "node(s) were reserved for a waiting gang"
+/* True if the row is reserved, and rejected only with the nominated pods added. */
+bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row);
 /* Whether the plugin failed instead of answering. */
 bool mst_eval_is_error(const struct mst_eval *eval, mst_verdict verdict);
 /* How many pods of the class the row takes at most, as it is; INT64_MAX: nobody says. */

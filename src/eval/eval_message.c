@@ -76,6 +76,15 @@ static uint32_t run_end(const mst_verdict *verdict, uint32_t row, uint32_t n)
     return row;
 }
 
+/* Of the pick's nodes in [begin, end). */
+static uint32_t count_reserved(struct mst_eval *eval, uint32_t begin, uint32_t end)
+{
+    uint32_t n = 0;
+    for (uint32_t i = begin; eval->fw->view.cluster->reservations_applied && i < end; i++)
+        n += mst_eval_is_reserved(eval, mst_node_set_row(eval->owner->pick.nodes, i));
+    return n;
+}
+
 /* Verdicts are few; each distinct one is put into words once. */
 static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint64_t *slots)
 {
@@ -87,14 +96,19 @@ static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint6
         mst_verdict v = eval->verdict[row];
         bool alone = v & MST_VERDICT_PER_ROW;
         end = alone || set ? i + 1 : run_end(eval->verdict, row, n);
-        if (alone) {
+        const uint32_t reserved = count_reserved(eval, i, end);
+        if (reserved)
+            mst_reason_count(h, MST_STR(MST_REASON_RESERVED), reserved);
+        if (reserved == end - i) {
+            *slots |= (uint64_t)1 << mst_verdict_slot(v);
+        } else if (alone) {
             count_reasons(h, eval, row, v, 1);
             *slots |= (uint64_t)1 << mst_verdict_slot(v);
         } else if (v != MST_VERDICT_OK) {
             struct mst_str key = { (const char *)&v, sizeof(v) };
             uint64_t entry = (uint64_t)row << 32;
             (void)mst_map_get(&distinct, key, &entry);
-            mst_map_set(&distinct, key, entry + (end - i));
+            mst_map_set(&distinct, key, entry + (end - i - reserved));
         }
     }
     const struct mst_map_entry *e;

@@ -90,6 +90,19 @@ mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
     return mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row);
 }
 
+bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row)
+{
+    const struct mst_cluster *c = eval->fw->view.cluster;
+    if (!c->nodes.nominated_count[row] || eval->verdict[row] == MST_VERDICT_OK ||
+        !mst_eval_allows(eval, row))
+        return false;
+    uint32_t pod = mst_cluster_nominated_first(c, row);
+    while (pod != MST_ROW_NONE && !c->pods.v[pod].reserving)
+        pod = c->pods.v[pod].nominated_next;
+    return pod != MST_ROW_NONE && mst_verdict_slot(eval->verdict[row]) != eval->fw->extender_slot &&
+           mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row) == MST_VERDICT_OK;
+}
+
 /* What stands in the end: the node refuses with its promises, or as it is. */
 static mst_verdict final_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {

@@ -86,6 +86,9 @@ static void find_gang(struct mst_framework *fw, const struct mst_cfg_profile *pr
     for (uint32_t i = 0; i < fw->slot_count; i++)
         if (fw->slots[i].plugin->placement_feasible)
             fw->gang_slot = i;
+    for (uint32_t i = 0; i < fw->slot_count; i++)
+        if (fw->slots[i].plugin->reservation)
+            fw->slots[i].plugin->reservation(fw->slots[i].instance, &fw->reservation);
     fw->budgets = MST_DEFAULT_BUDGETS;
     for (uint32_t i = 0; i < fw->slot_count; i++)
         if (fw->slots[i].plugin->budgets)

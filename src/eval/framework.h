@@ -11,6 +11,7 @@
 
 #include "config/config.h"
 #include "config/plugin_args.h"
+#include "config/reservation_args.h"
 #include "framework/marks.h"
 
 struct mst_slot {
@@ -47,6 +48,7 @@ struct mst_framework {
     uint32_t preempts_pods, preempts_groups;
     struct mst_preemption_args preemption;
     struct mst_step_budgets budgets;
+    struct mst_reservation_args reservation;
     bool extenders_choose;  /* some extender filters or prioritizes: one node is not enough */
     uint32_t extender_slot; /* the pseudo plugin (extender.h), MST_ROW_NONE without extenders */
     uint32_t gang_slot; /* who answers PlacementFeasible, MST_ROW_NONE: nobody, all is feasible */

@@ -9,6 +9,7 @@
  */
 #include "cluster/tree.h"
 #include "config/plugin_args.h"
+#include "config/reservation_args.h"
 #include "plugins/registry.h"
 
 static const struct mst_group_row *group_of(const struct mst_view *view, uint32_t pod)
@@ -137,14 +138,19 @@ static const struct mst_event_registration events[] = {
 
 /* ---- GangSchedulingArgs, profile muster ---- */
 
-static struct mst_step_budgets read_args(const struct mst_args_reader *r,
-                                         const struct mst_value *args)
+struct gang_args {
+    struct mst_step_budgets budgets;
+    struct mst_reservation_args reservation;
+};
+
+static struct gang_args read_args(const struct mst_args_reader *r, const struct mst_value *args)
 {
-    static const char *const fields[] = { "searchBudget", "attemptBudget", "apiVersion", "kind" };
+    static const char *const fields[] = { "searchBudget", "attemptBudget", MST_RESERVATION_FIELDS,
+                                          "apiVersion", "kind" };
     const struct mst_reading rd = mst_args_reading(r);
     struct mst_step_budgets out = MST_DEFAULT_BUDGETS;
     if (!args || !r->own_fields || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
-        return out;
+        return (struct gang_args){ out, mst_reservation_args_read(&rd, NULL, r->path) };
     (void)mst_cfg_int(&rd, args, r->path, fields[0], 32, &out.search);
     if (out.search < 0)
         mst_cfg_invalid_int(&rd, args, mst_at_key(&rd, r->path, fields[0]), out.search,
@@ -156,7 +162,7 @@ static struct mst_step_budgets read_args(const struct mst_args_reader *r,
                             mst_arena_printf(r->arena, "must be at least twice searchBudget (%lld)",
                                              (long long)out.search)
                                 .p);
-    return out;
+    return (struct gang_args){ out, mst_reservation_args_read(&rd, args, r->path) };
 }
 
 static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
@@ -172,9 +178,10 @@ static void check_args(const struct mst_args_reader *r, const struct mst_value *
 static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
                        struct mst_json_writer *w)
 {
-    const struct mst_step_budgets given = read_args(r, args);
-    mst_cfg_put_int(w, "searchBudget", given.search);
-    mst_cfg_put_int(w, "attemptBudget", given.attempt);
+    const struct gang_args given = read_args(r, args);
+    mst_cfg_put_int(w, "searchBudget", given.budgets.search);
+    mst_cfg_put_int(w, "attemptBudget", given.budgets.attempt);
+    mst_reservation_args_print(&given.reservation, w);
 }
 
 static mst_rc init(const struct mst_view *view, const struct mst_value *args, void **ret_instance,
@@ -184,7 +191,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     struct mst_args_run run;
     mst_args_begin(&run, view->syms, view->gates, &arena);
     run.reader.own_fields = view->behaviour.search_placements;
-    const struct mst_step_budgets given = read_args(&run.reader, args);
+    const struct gang_args given = read_args(&run.reader, args);
     const mst_rc rc = mst_args_end(&run, err);
     if (!rc)
         *ret_instance = memcpy(mst_calloc(1, sizeof(given)), &given, sizeof(given));
@@ -193,7 +200,12 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
 
 static void budgets(const void *instance, struct mst_step_budgets *out)
 {
-    *out = *(const struct mst_step_budgets *)instance;
+    *out = ((const struct gang_args *)instance)->budgets;
+}
+
+static void reservation(const void *instance, struct mst_reservation_args *out)
+{
+    *out = ((const struct gang_args *)instance)->reservation;
 }
 
 const struct mst_plugin mst_plugin_gang_scheduling = {
@@ -207,6 +219,7 @@ const struct mst_plugin mst_plugin_gang_scheduling = {
     .init = init,
     .done = mst_free,
     .budgets = budgets,
+    .reservation = reservation,
     .pre_enqueue = pre_enqueue,
     .placement_feasible = placement_feasible,
     .events = events,

@@ -95,7 +95,7 @@ static void check_group(const struct mst_queue *queue, uint32_t group)
         return;
     mst_assert(mst_q_resolvable(queue, group));
     mst_assert(g->incomplete.n == 0);
-    mst_assert(g->e.store != MST_STORE_UNSCHEDULABLE || g->e.gated);
+    mst_assert(g->e.store != MST_STORE_UNSCHEDULABLE || g->e.gated != g->e.parked);
     mst_assert(g->e.store != MST_STORE_BACKOFF);
     bool gate_found = g->e.gate_pod == MST_ROW_NONE;
     for (uint32_t i = 0; i < g->members.n; i++) {
@@ -132,7 +132,7 @@ void mst_queue_check(const struct mst_queue *queue)
     for (uint32_t i = 0; i < queue->groups.n; i++) {
         const struct mst_q_group *g = &queue->groups.v[i];
         check_group(queue, i);
-        unschedulable += g->e.store == MST_STORE_UNSCHEDULABLE;
+        unschedulable += g->e.store == MST_STORE_UNSCHEDULABLE && !g->e.parked;
         listed += g->incomplete.n + g->pending.n;
         listed += g->e.store == MST_STORE_POPPED ? 0 : g->members.n;
     }

@@ -219,6 +219,7 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
 
 void mst_queue_group_changed(struct mst_queue *queue, uint32_t group, int64_t now_ns)
 {
+    mst_q_unpark(queue, group);
     if (queue->o.config->behaviour.events_end_group_backoff && group < queue->groups.n &&
         queue->groups.v[group].e.store == MST_STORE_ERROR_BACKOFF)
         end_backoff(queue, mst_q_group_id(group), now_ns);
@@ -276,7 +277,8 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
         return;
     uint32_t id = mst_q_id_of(queue, pod);
     const struct mst_entity *e = mst_q_entity(queue, id);
-    for (uint32_t i = 0; i < event_count && e->store == MST_STORE_UNSCHEDULABLE; i++) {
+    for (uint32_t i = 0; i < event_count && e->store == MST_STORE_UNSCHEDULABLE && !e->parked;
+         i++) {
         (void)find_listeners(queue, &events[i]);
         mst_q_cause(queue, events[i].label);
         const struct mst_entity *own = &queue->pods.v[pod].e;

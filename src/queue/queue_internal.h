@@ -39,6 +39,7 @@ struct mst_entity {
 
     uint8_t store; /* mst_store of the entity */
     bool gated;
+    bool parked, tracked;            /* queue_backlog.h */
     bool keeps_turn;                 /* a group whose since_ns survives failed attempts */
     bool helped;                     /* a group: an event since its last attempt may let it fit */
     bool timed_retry;                /* a group: only the backoff timer caused its last attempt */
@@ -268,6 +269,11 @@ void mst_q_new_group_entity(struct mst_queue *queue, uint32_t group, uint32_t po
 void mst_q_drop_group_entity(struct mst_queue *queue, uint32_t group);
 /* Adds the pod to the members of the entity and to what is known of all of them. */
 void mst_q_join(struct mst_queue *queue, uint32_t group, uint32_t pod);
+
+/* ---- queue_backlog.c ---- */
+
+/* Returns a parked group to its backoff, which may have expired. No effect on any other row. */
+void mst_q_unpark(struct mst_queue *queue, uint32_t group);
 
 /* ---- queue_held.c ---- */
 

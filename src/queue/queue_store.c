@@ -4,7 +4,7 @@
  * Owns:       the heaps and the list of unschedulable entities.
  * Invariants: an entity's `store` says where it is; the list is in order of insertion, and an
  *             entity that is gated again keeps its place; a group in the unschedulable store is
- *             gated; a heap's keys never change while an entity is in it.
+ *             gated or parked; a heap's keys never change while an entity is in it.
  * Not here:   why an entity moves (queue_event.c, queue_cycle.c, queue.c).
  * Source:     spec/scheduling.md 1.3, 1.5; kubernetes v1.37 pkg/scheduler/backend/queue.
  */
@@ -248,8 +248,9 @@ void mst_q_leave(struct mst_queue *queue, uint32_t id)
     struct mst_entity *e = mst_q_entity(queue, id);
     if (in_heap(e))
         (void)mst_heap_remove(heap_of(queue, e->store), id);
-    else if (e->store == MST_STORE_UNSCHEDULABLE)
+    else if (e->store == MST_STORE_UNSCHEDULABLE && !e->parked)
         list_remove(queue, id);
+    e->parked = false;
     e->store = MST_STORE_NONE;
 }
 
@@ -264,7 +265,7 @@ void mst_q_enter_heap(struct mst_queue *queue, uint32_t id, mst_store store)
 static void enter_gated(struct mst_queue *queue, uint32_t id, int64_t now_ns)
 {
     struct mst_entity *e = mst_q_entity(queue, id);
-    if (e->store != MST_STORE_UNSCHEDULABLE) {
+    if (e->store != MST_STORE_UNSCHEDULABLE || e->parked) {
         mst_q_leave(queue, id);
         e->store = MST_STORE_UNSCHEDULABLE;
         list_append(queue, id);
@@ -363,6 +364,7 @@ void mst_q_put_back(struct mst_queue *queue, uint32_t group, uint32_t joined, in
 {
     uint32_t id = mst_q_group_id(group);
     struct mst_entity *e = &queue->groups.v[group].e;
+    mst_q_unpark(queue, group);
     if (e->store == MST_STORE_UNSCHEDULABLE) {
         count_in_place(queue, id);
         /* Upstream leaves a group gated when the member that gated it leaves. */

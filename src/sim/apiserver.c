@@ -155,11 +155,20 @@ void mst_apiserver_remove(struct mst_apiserver *server, struct mst_served *serve
         count_member(server, served, -1);
 }
 
+/* activeDeadlineSeconds, or MST_NEVER. */
+static int64_t deadline_of(const struct mst_served *served)
+{
+    const int64_t s = served->object.u.pod.spec.active_deadline_s.value;
+    return s > 0 && s <= INT32_MAX ? s * MST_NS_PER_S : MST_NEVER;
+}
+
 static void finish(struct mst_apiserver *server, struct mst_served *served)
 {
     if (mst_served_finished(server, served) || served->deleting)
         return;
-    served->object.u.pod.status.phase = mst_sym_of_text(server->syms, "Succeeded");
+    const bool late = deadline_of(served) < server->scenario->docs.v[served->doc].run_ns;
+    served->object.u.pod.status.phase =
+        mst_sym_of_text(server->syms, late ? "Failed" : "Succeeded");
     served->ended_ns = server->clock->now_ns;
     server->change_count++;
     mst_apiserver_publish(server, served);
@@ -212,7 +221,7 @@ static bool has_node(const struct mst_object *object)
 /* The pod has a node from now on: its run begins. */
 void mst_apiserver_started(struct mst_apiserver *server, struct mst_served *served)
 {
-    int64_t run_ns = server->scenario->docs.v[served->doc].run_ns;
+    int64_t run_ns = MST_MIN(server->scenario->docs.v[served->doc].run_ns, deadline_of(served));
     served->bound_ns = server->clock->now_ns;
     if (run_ns != MST_NEVER)
         schedule_for(server, served, MST_DUE_FINISH, served->bound_ns + run_ns);

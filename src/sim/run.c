@@ -2,6 +2,7 @@
  * run.c - a scenario from its first moment to its last: the engine, the API server and the clock.
  */
 #include "cluster/tree.h"
+#include "cycle/reservation.h"
 #include "sim/run_internal.h"
 
 /* A pod that waits for volumes, or a retry that changes nothing, is given up after this long. */
@@ -181,6 +182,8 @@ static int64_t worth_until(struct mst_run *run)
 {
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     int64_t until_ns = INT64_MIN;
+    if (mst_reservation_counts_of(run->engine).active)
+        return MST_NEVER; /* it will lapse, which frees its nodes */
     bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned)
@@ -261,6 +264,7 @@ void mst_run_load(struct mst_run *run)
 {
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
+    mst_reservations_load(run->engine);
 }
 
 /* Lets the clock run to `at_ns`; how full the cluster is meanwhile goes into the means. */

@@ -5,6 +5,7 @@
 #define MST_SIM_REST_H
 
 #include "cluster/tree.h"
+#include "cycle/reservation.h"
 #include "sim_run.h"
 
 static void check_rows(struct sim *s)
@@ -45,6 +46,22 @@ static bool waits(const struct sim_pod *p)
     return p->live && p->node == SIM_NONE && !p->other_scheduler && !p->deleting;
 }
 
+/* The world does not know reservations, so the engine judges an entity that must respect one. */
+static bool kept_out(struct sim *s, int pod)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    const uint32_t row = sim_pod_row(s, pod), root = mst_pod_root(c, row);
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_effects) calls = { 0 };
+    struct mst_preempt_answer answer;
+    if (!mst_reservation_counts_of(s->engine).active)
+        return false;
+    (void)mst_explain_preempt(s->engine,
+                              root == MST_ROW_NONE ? mst_pod_ref(row) : mst_group_ref(c, root),
+                              &arena, &answer, &calls);
+    return answer.result != MST_PREEMPT_SCHEDULED;
+}
+
 static void check_lone(struct sim *s, int i, bool early)
 {
     const struct sim_pod *p = &s->world.pods[i];
@@ -53,7 +70,7 @@ static void check_lone(struct sim *s, int i, bool early)
     if (early && s->config.upstream && gated(s, i))
         return; /* a preemptor whose last victim failed to bind waits for the flush */
     for (int node = 0; node < SIM_NODES; node++)
-        if (sim_room(&s->world, i, node) > 0)
+        if (sim_room(&s->world, i, node) > 0 && !kept_out(s, i))
             sim_fail(s, "p%d fits on n%d and waits", i, node);
 }
 
@@ -150,7 +167,7 @@ static void check_group(struct sim *s, int group, bool early)
         return; /* upstream leaves it gated until the flush when the gating member goes */
     int need = g->gang ? MST_MAX(1, g->min - n.scheduled) : 1;
     const int64_t room = group_room(s, group, n.example);
-    if (n.waiting >= need && room >= need)
+    if (n.waiting >= need && room >= need && !kept_out(s, n.example))
         sim_fail(s, "g%d waits: %d scheduled, %d waiting, %d needed, room for %lld", group,
                  n.scheduled, n.waiting, need, (long long)room);
 }

@@ -17,6 +17,10 @@ static inline void sim_new_engine(struct sim *s)
                                                              .seed = s->seed },
                                &err);
     mst_assert(s->engine);
+    if (s->seed % 8 < 4) /* a world lasts only minutes */
+        ((struct mst_framework *)mst_engine_framework(s->engine, 0))->reservation =
+            (struct mst_reservation_args){ true, 2 * SIM_SECOND, 150 * SIM_SECOND,
+                                           300 * SIM_SECOND };
 }
 
 /* Requests whose answers nobody takes. */

@@ -10,6 +10,7 @@
 
 #include "cycle/withdraw.h"
 #include "explain/explain.h"
+#include "queue/queue_backlog.h"
 #include "sim_gangs.h"
 
 /* ---- events ---- */
@@ -189,6 +190,12 @@ static inline void sim_take_group_status(struct sim *s, const struct mst_effect 
     struct sim_group *g = sim_group_of(s, e);
     if (!g->live || !mst_str_eq(sim_uid(&s->world.event, g->uid), e->uid))
         return;
+    if (mst_str_is(e->condition.type, MST_COND_RESERVED)) {
+        g->reserved = sim_keep_cond(s, &e->condition);
+        g->dirty = true;
+        s->moves++;
+        return;
+    }
     bool is_true = mst_str_is(e->condition.status, "True");
     if (g->was_true && !is_true)
         sim_fail(s, "condition of %.*s goes back from True", MST_ARG(e->name));
@@ -457,6 +464,23 @@ static inline void sim_pry(struct sim *s)
     mst_engine_check(s->engine);
 }
 
+/* Skipped attempts lose nothing: none of them would bind or evict a pod. */
+static inline void sim_check_parked(struct sim *s)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    MST_AUTO(mst_effects) calls = { 0 };
+    for (uint32_t row = 0; row < c->groups.n; row++) {
+        if (!mst_queue_group(mst_engine_queue(s->engine), row).parked)
+            continue;
+        struct mst_preempt_answer answer;
+        mst_arena_reset(&s->pry_arena);
+        (void)mst_explain_preempt(s->engine, mst_group_ref(c, row), &s->pry_arena, &answer, &calls);
+        s->skips_checked++;
+        if (answer.result == MST_PREEMPT_SCHEDULED || answer.result == MST_PREEMPT_PREEMPTING)
+            sim_fail(s, "%.*s is parked, and an attempt would succeed", MST_ARG(answer.name));
+    }
+}
+
 static inline bool sim_step(struct sim *s)
 {
     s->preemptor = INT32_MAX;
@@ -465,6 +489,8 @@ static inline bool sim_step(struct sim *s)
     for (uint32_t i = 0; i < s->out.list.n; i++)
         sim_take(s, &s->out.list.v[i]);
     sim_check_gangs(s);
+    if (!more && s->prying)
+        sim_check_parked(s);
     if (!more && s->out.list.n)
         sim_fail(s, "a step with effects says that nothing happened");
     mst_arena_reset(&s->world.event);

@@ -48,6 +48,7 @@ struct sim {
     bool trace;
     bool calm; /* no randomness any more: the watch is prompt, every bind works */
     struct mst_rng pry;
+    uint64_t skips_checked;
     struct mst_arena pry_arena;
     bool bound_now[SIM_PODS]; /* by the current step */
     bool failed;

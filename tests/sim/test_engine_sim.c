@@ -13,6 +13,7 @@
  * Jobs restart, pods terminate slowly and nodes are lost during binding. Some worlds have topology
  * constraints, a tree of groups, or both. Profile muster runs without the periodic flush, and ends
  * with single changes to the quiet world that must take effect within seconds.
+ * In half of the worlds gangs reserve after seconds. A parked group must fail if it is attempted.
  *
  *     test_engine_sim --seed N      one seed, traced
  *     test_engine_sim --seeds N     the first N seeds
@@ -28,6 +29,7 @@
 enum { SEEDS_DEFAULT = 300, OPS = 120, PROBES = 12 };
 
 static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT;
+static uint64_t skips_checked, reservations_ended;
 static bool trace;
 static volatile unsigned long long running_seed; /* for the signal handler */
 
@@ -172,7 +174,7 @@ static void new_group(struct sim *s, int i)
     g->min = 1 + sim_draw(w, 5);
     g->whole = sim_chance(w, 30);
     g->one_zone = w->topology && sim_chance(w, 60);
-    g->cond.set = g->disruption.set = g->was_true = false;
+    g->cond.set = g->disruption.set = g->reserved.set = g->was_true = false;
     sim_trace(s, "  new g%d %s %d prio %d%s\n", i, g->gang ? "gang" : "basic", g->min, g->priority,
               g->one_zone ? " one zone" : "");
     sim_send_group(s, i);
@@ -493,6 +495,9 @@ static void run_seed(struct mst_test *t, uint64_t seed, bool upstream)
                "(test_engine_sim --seed %llu)",
                (unsigned long long)seed, profile, (unsigned long long)seed);
     t_ok(t, plain.effects > 0);
+    skips_checked += pried.skips_checked;
+    for (int i = 0; i < MST_RESERVATION_ENDS; i++)
+        reservations_ended += mst_reservation_counts_of(plain.engine).ended[i];
     stop(&plain);
     stop(&pried);
 }
@@ -501,6 +506,9 @@ static void test_engine_sim_muster(struct mst_test *t)
 {
     for (uint64_t i = 0; i < seed_count; i++)
         run_seed(t, first_seed + i, false);
+    printf("# %llu skipped attempts checked, %llu reservations\n",
+           (unsigned long long)skips_checked, (unsigned long long)reservations_ended);
+    t_ok(t, seed_count < SEEDS_DEFAULT || (skips_checked && reservations_ended));
 }
 
 static void test_engine_sim_upstream(struct mst_test *t)

@@ -36,6 +36,7 @@ static void test_engine_one_attempt_per_step(struct mst_test *t)
 static void test_engine_deadline_is_the_end_of_the_backoff(struct mst_test *t)
 {
     struct host *h = host_new(false);
+    h->config.behaviour.park_groups = false;
     host_node(h, "n1", "cpu: 1", NULL);
     host_gang(h, "g", 2, NULL);
     host_add(h, (struct host_pod_spec){ .name = "a", .group = "g" });

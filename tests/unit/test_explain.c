@@ -68,7 +68,7 @@ static void test_explain_gang(struct mst_test *t)
     t_int(t, e.queued, 3);
     t_int(t, e.would_fit, 2);
     t_bool(t, e.feasible, false);
-    t_str(t, e.state, "unschedulable, in backoff for another 2s");
+    t_str(t, e.state, "unschedulable until something changes");
     t_int(t, e.classes.n, 1);
     t_int(t, e.classes.v[0].placed, 2);
     t_int(t, e.classes.v[0].pods.n, 3);

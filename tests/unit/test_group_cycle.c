@@ -270,7 +270,7 @@ static void test_group_cycle_basic_group_takes_what_fits(struct mst_test *t)
     t_bool(t, host_saw(h, "group default/g False*"), false); /* never back from True */
     t_ok(t,
          host_saw(h, "pod default/c Unschedulable: 0/1 nodes are available: 1 Insufficient cpu."));
-    t_int(t, host_store(h, "c", NULL), MST_STORE_ERROR_BACKOFF);
+    t_int(t, host_store(h, "c", NULL), MST_STORE_UNSCHEDULABLE);
     host_node(h, "n2", "cpu: 1", NULL);
     host_wait(h, 3);
     t_int(t, bound(h), 3);

@@ -80,7 +80,7 @@ static void test_run_all_or_nothing(struct mst_test *t)
        none);
     t_int(t, o.run.bind_count, 0);
     t_int(t, o.run.attempt_count, 1); /* a second attempt could not end differently */
-    t_int(t, o.run.leftovers.backoff.n, 3);
+    t_int(t, o.run.leftovers.unschedulable.n, 3);
     done(&o);
 }
 
@@ -119,11 +119,11 @@ static void test_run_until(struct mst_test *t)
     done(&o);
 }
 
+/* Without nodes a group is not parked. */
 static void test_run_attempts(struct mst_test *t)
 {
     struct outcome o;
-    static const char *const text =
-        NODE("n1", "1") GANG("g", "2") MEMBER("a", "g", "1") MEMBER("b", "g", "1");
+    static const char *const text = GANG("g", "2") MEMBER("a", "g", "1") MEMBER("b", "g", "1");
     go(&o, text, (struct limits){ .until_s = -1, .attempts = 4, .retry = true });
     t_int(t, o.run.attempt_count, 4);
     t_int(t, o.run.end, MST_RUN_ATTEMPTS);
@@ -134,8 +134,8 @@ static void test_run_attempts(struct mst_test *t)
 static void test_run_soft_attempts_wait_for_the_scenario(struct mst_test *t)
 {
     struct outcome o;
-    static const char *const text = NODE("n1", "1") GANG("g", "2") MEMBER("a", "g", "1")
-        MEMBER("b", "g", "1") POD("late", "simulate.muster/arrive-at: 5m", "", "1");
+    static const char *const text = GANG("g", "2") MEMBER("a", "g", "1") MEMBER("b", "g", "1")
+        POD("late", "simulate.muster/arrive-at: 5m", "", "1");
     go(&o, text, (struct limits){ .until_s = -1, .attempts = 3, .soft = true, .retry = true });
     t_int(t, o.run.bind_count, 1);
     t_ok(t, o.run.attempt_count > 3);

@@ -55,7 +55,7 @@ var keep = map[reflect.Type][]string{
 	reflect.TypeOf(metav1.StatusDetails{}): {"retryAfterSeconds"},
 
 	reflect.TypeOf(corev1.PodSpec{}): {"volumes", "initContainers", "containers",
-		"ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "nodeSelector",
+		"ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "nodeSelector", "activeDeadlineSeconds",
 		"nodeName", "hostNetwork", "affinity", "schedulerName", "tolerations", "priorityClassName",
 		"priority", "preemptionPolicy", "overhead", "topologySpreadConstraints", "hostUsers",
 		"schedulingGates", "resourceClaims", "resources", "schedulingGroup"},

@@ -1,0 +1,63 @@
+/*
+ * runtime.c - see runtime.h.
+ */
+#include "cluster/runtime.h"
+
+#include "base/time_text.h"
+#include "cluster/tree.h"
+#include "cluster/volumes.h"
+
+int64_t mst_runtime_declared(const struct mst_meta *meta)
+{
+    const struct mst_str text = mst_meta_annotation(meta, MST_ANN_MAX_RUNTIME);
+    struct mst_err err;
+    int64_t ns;
+    if (!text.p)
+        return 0;
+    return mst_duration_parse(text, &ns, &err) || !ns ? MST_RUNTIME_INVALID : ns;
+}
+
+void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
+{
+    static const char *const services[] = { "DaemonSet", "ReplicaSet", "StatefulSet",
+                                            "ReplicationController", "Node" };
+    const int64_t deadline_s = pod->spec.active_deadline_s.value;
+    *runtime = (struct mst_runtime){
+        .declared_ns = pod->meta.annotations.n ? mst_runtime_declared(&pod->meta) : 0,
+        .deleted_s = pod->meta.deleted.unix_s,
+        .seen_ns = runtime->seen_ns,
+        .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
+    };
+    for (uint32_t i = 0; i < pod->meta.owners.n; i++) {
+        const struct mst_owner *owner = &pod->meta.owners.v[i];
+        if (!owner->controller.value)
+            continue;
+        runtime->daemon = mst_str_is(owner->kind, "DaemonSet");
+        for (size_t k = 0; k < MST_COUNT(services); k++)
+            runtime->service |= mst_str_is(owner->kind, services[k]);
+    }
+}
+
+int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    int64_t declared_ns = p->runtime.declared_ns;
+    uint32_t group = p->group;
+    for (uint32_t i = 0; i < MST_TREE_DEPTH_MAX && declared_ns <= 0 && group != MST_ROW_NONE; i++) {
+        declared_ns = cluster->groups.v[group].max_runtime_ns;
+        group = cluster->groups.v[group].tree.parent;
+    }
+    const int64_t deadline_ns = p->runtime.deadline_s * MST_NS_PER_S;
+    return declared_ns > 0 && (!deadline_ns || declared_ns < deadline_ns) ? declared_ns
+                                                                          : deadline_ns;
+}
+
+int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64_t now_ns)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    if (p->start_time.set)
+        return mst_clamped_ns(p->start_time.unix_s, now_ns);
+    if (p->scheduled.last_transition.set && mst_str_is(p->scheduled.status, "True"))
+        return mst_clamped_ns(p->scheduled.last_transition.unix_s, now_ns);
+    return p->runtime.seen_ns ? p->runtime.seen_ns : now_ns;
+}

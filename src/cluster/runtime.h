@@ -1,0 +1,42 @@
+/*
+ * runtime.h - what a pod or a group declares about how long it runs.
+ *
+ * Source: spec/reservations.md 3.
+ */
+#ifndef MST_RUNTIME_H
+#define MST_RUNTIME_H
+
+#include "api/types.h"
+
+/* A positive duration, on a pod or a group. Used for planning; never enforced. */
+#define MST_ANN_MAX_RUNTIME "scheduling.muster/max-runtime"
+#define MST_COND_RESERVED "scheduling.muster/Reserved"
+
+enum { MST_RUNTIME_INVALID = -1 };
+
+struct mst_runtime {
+    int64_t declared_ns; /* the annotation; 0: absent */
+    int64_t deleted_s;   /* deletionTimestamp */
+    int64_t seen_ns;     /* when the engine first saw the pod assigned; 0: not yet */
+    int32_t deadline_s;  /* activeDeadlineSeconds; 0: absent */
+    bool service;        /* its controller keeps it running */
+    bool daemon;
+};
+
+struct mst_cluster;
+
+/* The annotation's value: 0 if absent, else positive or MST_RUNTIME_INVALID. */
+int64_t mst_runtime_declared(const struct mst_meta *meta);
+void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod);
+/* The longest that the pod says it runs, its groups' annotations included; 0: unknown. */
+int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod);
+/* When a pod on a node started; never later than `now_ns`. */
+int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64_t now_ns);
+
+/* Seconds from an object as nanoseconds within [0, max_ns]. */
+static inline int64_t mst_clamped_ns(int64_t unix_s, int64_t max_ns)
+{
+    return unix_s > max_ns / MST_NS_PER_S ? max_ns : MST_MAX(unix_s, (int64_t)0) * MST_NS_PER_S;
+}
+
+#endif

@@ -1,0 +1,59 @@
+/*
+ * reservation_args.c - see reservation_args.h.
+ */
+#include "config/reservation_args.h"
+
+#include "base/time_text.h"
+
+#define HOUR_NS (3600 * MST_NS_PER_S)
+#define YEAR_NS (8760 * HOUR_NS) /* keeps every sum of times far from overflow */
+
+/* Returns false for Never, which like zero is valid only if `optional`. */
+static bool read_duration(const struct mst_reading *rd, const struct mst_value *args,
+                          struct mst_str path, const char *key, bool optional, int64_t *ret_ns)
+{
+    struct mst_str text;
+    struct mst_err err;
+    int64_t ns;
+    if (!mst_cfg_str(rd, args, path, key, &text))
+        return true;
+    if (optional && mst_str_is(text, "Never"))
+        return false;
+    if (mst_duration_parse(text, &ns, &err) || ns > YEAR_NS || (!ns && !optional))
+        mst_cfg_invalid(rd, args, mst_at_key(rd, path, key), mst_cfg_quote(rd, text),
+                        optional ? "must be Never or a duration from 0s to 8760h, such as 5m"
+                                 : "must be a positive duration of at most 8760h, such as 2h");
+    else
+        *ret_ns = ns;
+    return true;
+}
+
+struct mst_reservation_args mst_reservation_args_read(const struct mst_reading *rd,
+                                                      const struct mst_value *args,
+                                                      struct mst_str path)
+{
+    struct mst_reservation_args out = { .enabled = true,
+                                        .after_ns = 300 * MST_NS_PER_S,
+                                        .assumed_runtime_ns = HOUR_NS,
+                                        .horizon_ns = 24 * HOUR_NS };
+    if (!args)
+        return out;
+    out.enabled = read_duration(rd, args, path, "reserveAfter", true, &out.after_ns);
+    (void)read_duration(rd, args, path, "assumedRuntime", false, &out.assumed_runtime_ns);
+    (void)read_duration(rd, args, path, "horizon", false, &out.horizon_ns);
+    if (out.assumed_runtime_ns > out.horizon_ns)
+        mst_cfg_invalid(rd, args, mst_at_key(rd, path, "assumedRuntime"),
+                        mst_cfg_duration_text(rd, out.assumed_runtime_ns),
+                        "must not be longer than horizon");
+    return out;
+}
+
+void mst_reservation_args_print(const struct mst_reservation_args *args, struct mst_json_writer *w)
+{
+    if (args->enabled)
+        mst_cfg_put_duration(w, "reserveAfter", args->after_ns);
+    else
+        mst_cfg_put_text(w, "reserveAfter", MST_STR("Never"));
+    mst_cfg_put_duration(w, "assumedRuntime", args->assumed_runtime_ns);
+    mst_cfg_put_duration(w, "horizon", args->horizon_ns);
+}

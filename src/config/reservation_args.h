@@ -1,0 +1,22 @@
+/*
+ * reservation_args.h - the arguments of GangScheduling that tune reservations.
+ */
+#ifndef MST_RESERVATION_ARGS_H
+#define MST_RESERVATION_ARGS_H
+
+#include "config/config_values.h"
+
+#define MST_RESERVATION_FIELDS "reserveAfter", "assumedRuntime", "horizon"
+
+struct mst_reservation_args {
+    bool enabled; /* reserveAfter is not Never */
+    int64_t after_ns, assumed_runtime_ns, horizon_ns;
+};
+
+/* `args` is an object, or NULL for the defaults. */
+struct mst_reservation_args mst_reservation_args_read(const struct mst_reading *rd,
+                                                      const struct mst_value *args,
+                                                      struct mst_str path);
+void mst_reservation_args_print(const struct mst_reservation_args *args, struct mst_json_writer *w);
+
+#endif

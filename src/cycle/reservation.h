@@ -1,0 +1,61 @@
+/*
+ * reservation.h - capacity held for gangs that have waited long, and backfill around it.
+ *
+ * A reservation assigns members to nodes. While an entity that must respect it is attempted, those
+ * members are nominated in memory, so filters, the search and preemption need no rule of their own.
+ *
+ * Source: spec/reservations.md 2-5.
+ */
+#ifndef MST_RESERVATION_H
+#define MST_RESERVATION_H
+
+#include "cycle/attempt.h"
+
+/* Around an attempt or a preview, outside of any transaction. */
+void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped);
+void mst_reservations_lift(struct mst_engine *engine);
+
+/* Lets a waiting root gang reserve at once, whatever its wait or pause. */
+void mst_reservation_expedite(struct mst_engine *engine, uint32_t root);
+
+/* Before the first attempt: takes waiting times and reservations from the groups' conditions. */
+void mst_reservations_take_over(struct mst_engine *engine);
+/* The same for an engine that only explains a snapshot, as of its newest timestamp. */
+void mst_reservations_load(struct mst_engine *engine);
+
+/* Emits a Warning if the max-runtime annotation of the pod or group has become invalid. */
+void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref entity,
+                                   int64_t before_ns);
+
+typedef enum {
+    MST_RESERVATION_STARTED,
+    MST_RESERVATION_WITHDRAWN, /* the gang preempts, is gated, has an error or is deleted */
+    MST_RESERVATION_DISPLACED,
+    MST_RESERVATION_LAPSED,
+} mst_reservation_end;
+enum { MST_RESERVATION_ENDS = MST_RESERVATION_LAPSED + 1 };
+
+/* `active` is a gauge; the others count since the engine began. */
+struct mst_reservation_counts {
+    uint32_t active;
+    uint64_t ended[MST_RESERVATION_ENDS], backfilled_pods;
+};
+struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine *engine);
+/* The amount of a resource column that was reserved and free when the holders last planned. */
+double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource);
+
+struct mst_reservation_view {
+    struct mst_str group; /* "ns/name" of the holder */
+    bool own;             /* it is the entity that was asked about */
+    bool declared;        /* no assumed run time went into the estimate */
+    struct mst_str start; /* estimated, RFC 3339 */
+    int64_t start_in_s;   /* a shorter run time is backfilled */
+    mst_strs nodes, pods; /* reserved nodes, and the pods that must end there; sorted */
+};
+typedef MST_LIST(struct mst_reservation_view) mst_reservation_views;
+/* The entity's own reservation and those that it must respect. */
+mst_reservation_views mst_reservations_for(struct mst_engine *engine,
+                                           const struct mst_popped *popped,
+                                           struct mst_arena *arena);
+
+#endif

@@ -1,0 +1,142 @@
+/*
+ * reservation_apply.c - which entities must respect a reservation, and which are backfilled.
+ *
+ * Source: spec/reservations.md 4.2.
+ */
+#include "cycle/backlog_internal.h"
+
+struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
+                                      const struct mst_popped *popped)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_applicant a = { .entity = popped->entity, .daemon = true };
+    for (uint32_t i = 0; i < popped->pod_count; i++) {
+        const struct mst_runtime *runtime = &c->pods.v[popped->pods[i]].runtime;
+        const int64_t limit_ns = mst_runtime_limit(c, popped->pods[i]);
+        a.runtime_ns = MST_MAX(a.runtime_ns, limit_ns);
+        a.undeclared |= !limit_ns;
+        a.endless |= !limit_ns && runtime->service;
+        a.daemon &= runtime->daemon;
+    }
+    return a;
+}
+
+/* The condition is older than the queue's entry after a restart. */
+static int64_t pod_waits_since(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cond *cond = &engine->cluster.pods.v[pod].scheduled;
+    const int64_t queued_ns = mst_queue_since(engine->queue, pod);
+    if (queued_ns == INT64_MIN)
+        return INT64_MAX;
+    const int64_t since_ns = queued_ns + engine->backlog->skew_ns;
+    if (queued_ns > engine->backlog->takeover_ns || !cond->last_transition.set ||
+        !mst_str_is(cond->reason, "Unschedulable"))
+        return since_ns;
+    return mst_clamped_ns(cond->last_transition.unix_s + 1, since_ns);
+}
+
+static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *holder,
+                     struct mst_ref entity)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (mst_ref_is_group(entity) && mst_queue_group(engine->queue, entity.row).queued)
+        return mst_queue_before(engine->queue, holder->group, entity.row);
+    const int32_t priority = mst_ref_meta(c, entity).priority;
+    if (priority != c->groups.v[holder->group].priority)
+        return priority < c->groups.v[holder->group].priority;
+    return mst_ref_is_group(entity) || mst_queue_group(engine->queue, holder->group).since_ns <=
+                                           pod_waits_since(engine, entity.row);
+}
+
+static bool ends_in_time(const struct mst_engine *engine, const struct mst_start_plan *plan,
+                         const struct mst_applicant *a)
+{
+    const int64_t left_ns = plan->start_ns - mst_backlog_now(engine);
+    return !a->endless && a->runtime_ns < left_ns &&
+           (!a->undeclared || plan->patience_ns < left_ns);
+}
+
+static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_applicant *a,
+                              bool backfilled)
+{
+    const struct mst_backlog *b = engine->backlog;
+    uint32_t holders = 0;
+    for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
+        if (ends_in_time(engine, &b->holders.v[h]->plan, a) == backfilled &&
+            is_ahead(engine, b->holders.v[h], a->entity))
+            holders |= UINT32_C(1) << h;
+    return holders;
+}
+
+uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a)
+{
+    return holders_ahead(engine, a, false);
+}
+
+bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
+                     const struct mst_hold *hold)
+{
+    const struct mst_pod_row *p = &c->pods.v[hold->pod];
+    return p->live && !p->assigned && !p->assumed && !p->deleting && p->nominated == MST_SYM_NONE &&
+           mst_pod_root(c, hold->pod) == w->group && p->priority == c->groups.v[w->group].priority;
+}
+
+void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    struct mst_backlog *b = engine->backlog;
+    struct mst_cluster *c = &engine->cluster;
+    if (!b || !b->holders.n)
+        return;
+    mst_assert(!b->applied.n && !c->txn_depth);
+    const struct mst_applicant a = mst_applicant_of(engine, popped);
+    const uint32_t against = mst_reservations_against(engine, &a);
+    const uint32_t backfilled = holders_ahead(engine, &a, true);
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        struct mst_waiter *w = b->holders.v[h];
+        w->backfilled = backfilled >> h & 1;
+        for (uint32_t i = 0; against >> h & 1 && i < w->plan.holds.n; i++) {
+            const struct mst_hold *hold = &w->plan.holds.v[i];
+            if (!mst_hold_counts(c, w, hold))
+                continue;
+            mst_cluster_nominate(c, hold->pod, hold->node);
+            c->pods.v[hold->pod].reserving = c->reservations_applied = true;
+            mst_vec_push(&b->applied, hold->pod);
+        }
+    }
+    for (uint32_t i = 0; backfilled && i < popped->pod_count; i++)
+        mst_vec_push(&b->backfilling, popped->pods[i]);
+}
+
+void mst_reservations_lift(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (!b)
+        return;
+    while (b->applied.n) {
+        const uint32_t pod = b->applied.v[--b->applied.n];
+        mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
+        engine->cluster.pods.v[pod].reserving = false;
+    }
+    engine->cluster.reservations_applied = false;
+    b->backfilling.n = 0;
+}
+
+static bool is_backfilled_node(const struct mst_backlog *b, mst_sym node)
+{
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        for (uint32_t i = 0; w->backfilled && i < w->plan.holds.n; i++)
+            if (w->plan.holds.v[i].node == node)
+                return true;
+    }
+    return false;
+}
+
+void mst_reservations_count_backfill(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    for (uint32_t i = 0; i < b->backfilling.n; i++) {
+        const struct mst_pod_row *p = &engine->cluster.pods.v[b->backfilling.v[i]];
+        b->counts.backfilled_pods += p->assumed && is_backfilled_node(b, p->node_name);
+    }
+}

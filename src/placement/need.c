@@ -1,0 +1,224 @@
+/*
+ * need.c - see need.h.
+ */
+#include "placement/need.h"
+
+#include "cluster/tree.h"
+#include "placement/probe.h"
+
+struct shape {
+    uint32_t pod; /* an example */
+    int64_t count;
+    mst_sym domain_key;
+    bool rejected;
+};
+
+/* How many pods like `pod` the PodGroup needs even if all its other members are placed. */
+static int64_t needed_like(const struct mst_cluster *c, const struct mst_group_try *t, uint32_t pod)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    const struct mst_class *class = mst_cluster_class(c, c->pods.v[pod].class_id);
+    int64_t count = g->min_count - g->scheduled_count;
+    if (!mst_in_tree(g))
+        count = MST_MAX(count, (int64_t)1); /* an attempt that places nothing fails */
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const struct mst_pod_row *p = &c->pods.v[t->members[i].pod];
+        count -= p->class_id != class->id || p->usage != class->usage;
+    }
+    return count;
+}
+
+/* The first rejected member, else one of the majority class. */
+static const struct mst_member *example_of(const struct mst_cluster *c,
+                                           const struct mst_group_try *t)
+{
+    const struct mst_member *best = t->members;
+    for (uint32_t i = 0, lead = 0; i < t->member_count; i++) {
+        const struct mst_member *m = &t->members[i];
+        if (m->state == MST_MEMBER_REJECTED)
+            return m;
+        best = lead ? best : m;
+        lead = c->pods.v[m->pod].class_id == c->pods.v[best->pod].class_id ? lead + 1 : lead - 1;
+    }
+    return best;
+}
+
+/* Looks at the PodGroups that the root cannot do without. The tree's depth bounds the recursion. */
+static void find_shape(const struct mst_cluster *c, const struct mst_group_try *t, mst_sym key,
+                       struct shape *best)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    if (g->topology_keys.n && t->fw->generator_slot != MST_ROW_NONE &&
+        t->fw->view.gates->on[MST_GATE_TopologyAwareWorkloadScheduling])
+        key = g->topology_keys.v[0];
+    for (uint32_t i = 0; i < t->child_count && g->min_count >= g->tree.child_count; i++)
+        find_shape(c, &t->children[i], key, best);
+    if (g->composite || !t->member_count)
+        return;
+    const struct mst_member *m = example_of(c, t);
+    const struct shape shape = { m->pod, needed_like(c, t, m->pod), key,
+                                 m->state == MST_MEMBER_REJECTED };
+    if (shape.count > 0 && !best->rejected && (shape.rejected || shape.count > best->count))
+        *best = shape;
+}
+
+static void read_requests(struct mst_need *need, const struct mst_eval *eval)
+{
+    const struct mst_framework *fw = eval->fw;
+    const struct mst_cluster *c = fw->view.cluster;
+    const struct mst_usage *usage =
+        mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
+    for (uint32_t i = 0; i < eval->filter_count && !need->request_count; i++) {
+        const uint32_t slot = eval->filters[i];
+        const struct mst_plugin *plugin = fw->slots[slot].plugin;
+        /* Backwards: extended resources are the likeliest to be short. */
+        for (uint32_t k = usage->amounts.n; plugin->request && k-- > 0;) {
+            const uint32_t column = usage->amounts.v[k].resource;
+            const int64_t amount = plugin->request(eval->filter_state[slot], column);
+            if (amount > 0 && need->request_count < MST_NEED_RESOURCES_MAX)
+                need->requests[need->request_count++] =
+                    (struct mst_amount){ .resource = column, .amount = amount };
+        }
+    }
+}
+
+/* True for a rejection that only a change of the node itself can lift. */
+static bool is_static(const struct mst_eval *eval, mst_verdict verdict)
+{
+    if (!(verdict & MST_VERDICT_UNRESOLVABLE) || mst_verdict_slot(verdict) >= MST_SLOTS_MAX)
+        return false;
+    const struct mst_plugin *plugin = eval->fw->slots[mst_verdict_slot(verdict)].plugin;
+    return plugin->reads == MST_READS_NODE && !plugin->generation && !plugin->reserve;
+}
+
+static mst_sym repel_key_of(const struct mst_placer *placer, uint32_t pod)
+{
+    struct mst_probe probe;
+    mst_sym key = MST_SYM_NONE;
+    mst_probe_init(&probe, placer);
+    const struct mst_links *links = mst_probe_links(&probe, mst_probe_class(&probe, pod), pod);
+    for (uint32_t i = 0; i < links->n && key == MST_SYM_NONE; i++)
+        if (links->v[i].kind == MST_LINK_REPELS)
+            key = links->v[i].key;
+    mst_probe_done(&probe);
+    return key;
+}
+
+bool mst_need_init(struct mst_need *need, const struct mst_placer *placer,
+                   const struct mst_group_try *t)
+{
+    const struct mst_cluster *c = placer->cluster;
+    struct shape shape = { 0 };
+    *need = (struct mst_need){ 0 };
+    find_shape(c, t, MST_SYM_NONE, &shape);
+    if (!shape.count || !c->nodes.count || placer->fw->gang_slot == MST_ROW_NONE)
+        return false;
+    const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, shape.pod);
+    if (eval->pre_code == MST_SUCCESS)
+        read_requests(need, eval);
+    if (!need->request_count)
+        return false;
+    need->root = t->group;
+    need->count = shape.count;
+    need->priority = c->groups.v[t->group].priority;
+    need->domain_key = shape.domain_key;
+    need->eligible = mst_calloc(c->nodes.count / 64 + 1, sizeof(*need->eligible));
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        need->eligible[row / 64] |= (uint64_t)!is_static(eval, eval->verdict[row]) << row % 64;
+    if (c->pods.v[shape.pod].affinity)
+        need->repel_key = repel_key_of(placer, shape.pod);
+    return true;
+}
+
+void mst_need_done(struct mst_need *need)
+{
+    mst_free(need->eligible);
+    *need = (struct mst_need){ 0 };
+}
+
+/* Unsigned, because the sums of a node wrap. */
+struct free_capacity {
+    uint64_t amounts[MST_NEED_RESOURCES_MAX];
+    int64_t pods;
+};
+
+static void account(const struct mst_need *need, const struct mst_cluster *c, uint32_t pod,
+                    int64_t sign, struct free_capacity *left)
+{
+    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
+    left->pods += sign;
+    for (uint32_t i = 0; i < usage->amounts.n; i++)
+        for (uint32_t k = 0; k < need->request_count; k++)
+            if (usage->amounts.v[i].resource == need->requests[k].resource)
+                left->amounts[k] += (uint64_t)(sign * usage->amounts.v[i].amount);
+}
+
+static bool fits_one(const struct mst_need *need, const struct free_capacity *left)
+{
+    for (uint32_t k = 0; k < need->request_count; k++)
+        if ((int64_t)left->amounts[k] < need->requests[k].amount)
+            return false;
+    return left->pods > 0;
+}
+
+int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
+                      const uint32_t *extra, uint32_t extra_count)
+{
+    const struct mst_nodes *nodes = &cluster->nodes;
+    const struct mst_pod_row *pods = cluster->pods.v;
+    if (!mst_need_allows(need, row))
+        return 0;
+    struct free_capacity left = { .pods = nodes->pods_allowed[row] - nodes->pod_count[row] };
+    for (uint32_t k = 0; k < need->request_count; k++) {
+        const uint32_t r = need->requests[k].resource;
+        left.amounts[k] = (uint64_t)nodes->allocatable[r][row] - (uint64_t)nodes->requested[r][row];
+    }
+    uint32_t pod = need->preempts ? nodes->first_pod[row] : (uint32_t)MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
+        if (mst_pod_victim_priority(cluster, pod) < need->priority)
+            account(need, cluster, pod, +1, &left);
+    if (!fits_one(need, &left))
+        return 0;
+    pod = mst_cluster_nominated_first(cluster, row);
+    for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
+        if (pods[pod].priority >= need->priority && mst_pod_root(cluster, pod) != need->root)
+            account(need, cluster, pod, -1, &left);
+    for (uint32_t i = 0; i < extra_count; i++)
+        account(need, cluster, extra[i], -1, &left);
+    if (!fits_one(need, &left))
+        return 0;
+    if (need->repel_key != MST_SYM_NONE &&
+        mst_nodes_label_of(nodes, row, need->repel_key) != MST_SYM_NONE)
+        return 1;
+    int64_t room = MST_MIN(left.pods, need->count);
+    for (uint32_t k = 0; k < need->request_count && room > 1; k++)
+        room = MST_MIN(room, (int64_t)left.amounts[k] / need->requests[k].amount);
+    return room;
+}
+
+void mst_domain_tally_reset(struct mst_domain_tally *tally, struct mst_nodes *nodes, mst_sym key)
+{
+    while (tally->used.n)
+        tally->by_value.v[tally->used.v[--tally->used.n]] = 0;
+    tally->values = key == MST_SYM_NONE ? NULL : mst_nodes_label(nodes, key);
+    tally->max = 0;
+}
+
+void mst_domain_tally_add(struct mst_domain_tally *tally, uint32_t row, int64_t count)
+{
+    const mst_sym value = tally->values ? tally->values[row] : (mst_sym)MST_SYM_EMPTY;
+    if (value == MST_SYM_NONE || count <= 0)
+        return;
+    while (tally->by_value.n <= value)
+        mst_vec_push(&tally->by_value, 0);
+    if (!tally->by_value.v[value])
+        mst_vec_push(&tally->used, value);
+    tally->by_value.v[value] += count;
+    tally->max = MST_MAX(tally->max, tally->by_value.v[value]);
+}
+
+void mst_domain_tally_done(struct mst_domain_tally *tally)
+{
+    mst_vec_done(&tally->by_value);
+    mst_vec_done(&tally->used);
+}

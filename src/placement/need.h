@@ -1,0 +1,54 @@
+/*
+ * need.h - a necessary condition for placing a group: so many pods of one shape must fit on
+ * the nodes that its static filters allow, within one topology domain.
+ *
+ * It is much cheaper to evaluate than an attempt, and can be updated node by node.
+ *
+ * Invariants: counts are never too low, so an unmet need proves that an attempt would fail.
+ *             It is valid while the group and the set of nodes are unchanged.
+ */
+#ifndef MST_NEED_H
+#define MST_NEED_H
+
+#include "placement/placement.h"
+
+enum { MST_NEED_RESOURCES_MAX = 8 }; /* further ones are ignored, which only weakens it */
+
+struct mst_need {
+    uint32_t root;
+    int64_t count;
+    int32_t priority;
+    bool preempts;      /* set by the caller: pods of lower priority count as absent */
+    mst_sym domain_key; /* MST_SYM_NONE: the whole cluster */
+    mst_sym repel_key;  /* a node with this label takes one pod at most */
+    uint32_t request_count;
+    struct mst_amount requests[MST_NEED_RESOURCES_MAX];
+    uint64_t *eligible; /* heap; a bit per node */
+};
+
+/* False if none can be derived; `need` is then zeroed. O(nodes + members). */
+bool mst_need_init(struct mst_need *need, const struct mst_placer *placer,
+                   const struct mst_group_try *t);
+void mst_need_done(struct mst_need *need);
+
+static inline bool mst_need_allows(const struct mst_need *need, uint32_t row)
+{
+    return need->eligible[row / 64] >> row % 64 & 1;
+}
+
+/* How many of the pods the node takes at most, beside nominated pods and the `extra` pods. */
+int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
+                      const uint32_t *extra, uint32_t extra_count);
+
+/* Sums per topology domain. Zero-initialised is valid; it is reused to avoid allocations. */
+struct mst_domain_tally {
+    MST_VEC(int64_t) by_value;
+    MST_VEC(mst_sym) used;
+    const mst_sym *values; /* the label column, or NULL */
+    int64_t max;
+};
+void mst_domain_tally_reset(struct mst_domain_tally *tally, struct mst_nodes *nodes, mst_sym key);
+void mst_domain_tally_add(struct mst_domain_tally *tally, uint32_t row, int64_t count);
+void mst_domain_tally_done(struct mst_domain_tally *tally);
+
+#endif

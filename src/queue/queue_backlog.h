@@ -1,0 +1,31 @@
+/*
+ * queue_backlog.h - the queue's side of groups that wait for capacity (cycle/backlog.h).
+ *
+ * A parked group counts as unschedulable, but no cluster event or timer looks at it. It leaves that
+ * state by mst_queue_activate, mst_queue_group_changed, or when a member joins or leaves.
+ */
+#ifndef MST_QUEUE_BACKLOG_H
+#define MST_QUEUE_BACKLOG_H
+
+#include "queue/queue.h"
+
+struct mst_queued_group {
+    bool queued, gated, parked;
+    bool tracked; /* mst_queue_track was called since it entered the queue */
+    int64_t since_ns;
+};
+struct mst_queued_group mst_queue_group(const struct mst_queue *queue, uint32_t group);
+
+/* Marks a queued or popped group until its last member leaves the queue. */
+void mst_queue_track(struct mst_queue *queue, uint32_t group);
+/* Parks a group that is in backoff. False: it is somewhere else, and stays there. */
+bool mst_queue_park(struct mst_queue *queue, uint32_t group);
+/* Sets the time from which a queued group counts as waiting. */
+void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns);
+
+/* The scheduling order of two queued groups. */
+bool mst_queue_before(const struct mst_queue *queue, uint32_t a, uint32_t b);
+/* True if the group, once active, would be popped first. */
+bool mst_queue_would_lead(const struct mst_queue *queue, uint32_t group);
+
+#endif
