@@ -33,7 +33,10 @@ bool mst_query_linked(const struct mst_device_query *q, uint32_t row)
     const struct mst_devices *d = q->devices;
     const struct mst_pod_claims *pod = mst_pod_claims(d, row);
     const struct mst_pod_row *p = &d->cluster->pods.v[row];
-    const bool remote = uses_remote_pools(d, q->klass);
+    /* Even a local device counts: without it, a pod of the class takes one that nodes share. */
+    if (uses_remote_pools(d, q->klass))
+        return pod || (p->class_id != UINT32_MAX &&
+                       mst_devices_needed(d, mst_cluster_class(d->cluster, p->class_id)));
     for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
         const struct mst_claim *claim = pod->uses.v[i].claim;
         const struct mst_grant *grant = claim ? mst_claim_grant(claim) : NULL;
@@ -42,12 +45,11 @@ bool mst_query_linked(const struct mst_device_query *q, uint32_t row)
                 return true;
         for (uint32_t k = 0; grant && k < grant->allocation->results.n; k++) {
             const mst_sym node = grant->accounts[k]->pool->node;
-            if (node == MST_SYM_NONE ? remote : p->assigned && node != p->node_name)
+            if (node != MST_SYM_NONE && p->assigned && node != p->node_name)
                 return true;
         }
     }
-    return remote && p->class_id != UINT32_MAX &&
-           uses_remote_pools(d, mst_cluster_class(d->cluster, p->class_id));
+    return false;
 }
 
 uint64_t mst_devices_generation(struct mst_devices *d, const struct mst_class *klass)
