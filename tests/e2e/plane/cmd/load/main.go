@@ -9,6 +9,7 @@
 //	singles   pods without a group
 //	gangs     PodGroups of -size pods each
 //	racks     the same, each confined to one rack of 100 nodes
+//	claims    gangs whose pods each have a ResourceClaim for one of a node's 8 devices
 //	evict     a gang of -size pods, each of which needs a node whole on which ten others run
 //
 // With -ceiling there is no scheduler: the same pods (not those of evict) are bound round robin, as fast as
@@ -44,7 +45,7 @@ type options struct {
 func parse() options {
 	var o options
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "", "of an administrator")
-	flag.StringVar(&o.shape, "shape", "singles", "singles, gangs, racks or evict")
+	flag.StringVar(&o.shape, "shape", "singles", "singles, gangs, racks, claims or evict")
 	flag.StringVar(&o.scheduler, "scheduler-name", "default-scheduler", "of the pods")
 	flag.StringVar(&o.label, "label", "", "repeated in the result as \"scheduler\"")
 	flag.IntVar(&o.nodes, "nodes", 5000, "made if the cluster has none")
@@ -59,12 +60,12 @@ func parse() options {
 	switch o.shape {
 	case "singles":
 		o.size = 1
-	case "gangs", "racks":
+	case "gangs", "racks", "claims":
 		o.pods -= o.pods % o.size
 	case "evict":
 		o.pods, o.while = o.size, true
 	default:
-		fail(fmt.Errorf("-shape %s: want singles, gangs, racks or evict", o.shape))
+		fail(fmt.Errorf("-shape %s: want singles, gangs, racks, claims or evict", o.shape))
 	}
 	if o.ceiling == (flag.NArg() > 0) {
 		fail(fmt.Errorf("want a scheduler after --, or -ceiling"))

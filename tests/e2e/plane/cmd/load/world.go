@@ -83,6 +83,9 @@ func (w *world) prepare() error {
 		return err
 	}
 	w.made = make([]time.Time, w.options.pods)
+	if w.options.shape == "claims" {
+		return w.publishDevices()
+	}
 	if w.options.shape != "evict" {
 		return nil
 	}
@@ -170,12 +173,17 @@ func (w *world) createPod(i int) error {
 	}
 	p := pod(podName(i), cpu)
 	p.Spec.SchedulerName = w.options.scheduler
+	if w.options.shape == "claims" {
+		if err := w.addClaim(p); err != nil {
+			return err
+		}
+	}
 	switch w.options.shape {
 	case "evict":
 		p.Spec.PriorityClassName = highClass
 		p.Spec.NodeSelector = map[string]string{evictLabel: "true"}
 		fallthrough
-	case "gangs", "racks":
+	case "gangs", "racks", "claims":
 		name := gangName(i / w.options.size)
 		p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
 	}
@@ -212,6 +220,11 @@ func (w *world) clean() error {
 	})
 	if err != nil {
 		return err
+	}
+	if w.options.shape == "claims" {
+		if err := w.cleanDevices(ctx); err != nil {
+			return err
+		}
 	}
 	groups, err := w.client.SchedulingV1beta1().PodGroups(w.ns).List(ctx, meta.ListOptions{})
 	if err != nil {
