@@ -15,7 +15,7 @@ from . import procs
 from .api import Api
 
 GATES = ("GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true,"
-         "WorkloadWithJob=true")
+         "DRAWorkloadResourceClaims=true,WorkloadWithJob=true")
 SCHEDULER_GATES = GATES.rsplit(",", 1)[0]
 
 AUDIT_POLICY = """\

@@ -1,0 +1,142 @@
+/* Reserve and PreBind with ResourceClaims: the gang barrier, failed writes, a lagging watch. */
+#include "engine_helper.h"
+#include "tap.h"
+
+#define DRA(kind, name)                                                                            \
+    "---\napiVersion: resource.k8s.io/v1\nkind: " kind "\nmetadata: {name: " name "}\n"
+#define CLAIM(name)                                                                                \
+    DRA("ResourceClaim", name)                                                                     \
+    "spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}\n"
+#define USES(claim) "resourceClaims: [{name: d, resourceClaimName: " claim "}]"
+#define MOUNTS "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]"
+
+static void add_cluster(struct host *h)
+{
+    host_node(h, "n1", "cpu: 8", NULL);
+    host_apply(h, DRA("DeviceClass", "gpu"));
+    host_apply(h, DRA("ResourceSlice",
+                      "s") "spec: {driver: d.io, nodeName: n1, pool: {name: p, resourceSliceCount: "
+                           "1}, devices: [{name: d0}, {name: d1}]}\n");
+    host_apply(h, CLAIM("a") CLAIM("b") CLAIM("c"));
+    host_apply(h, "kind: StorageClass\napiVersion: storage.k8s.io/v1\nmetadata: {name: late}\n"
+                  "provisioner: d\nvolumeBindingMode: WaitForFirstConsumer\n---\n"
+                  "kind: PersistentVolumeClaim\napiVersion: v1\nmetadata: {name: data}\n"
+                  "spec: {storageClassName: late}\n");
+}
+
+/* Of the latest step; an id of 0 if there is none. */
+static struct mst_effect write_of(const struct host *h, const char *name)
+{
+    for (uint32_t i = 0; i < h->out.list.n; i++)
+        if (h->out.list.v[i].kind == MST_EFFECT_WRITE && mst_str_is(h->out.list.v[i].name, name))
+            return h->out.list.v[i];
+    return (struct mst_effect){ 0 };
+}
+
+/* A gang of the pods a and b, whose claim writes are unanswered. */
+static struct host *gang_in_pre_bind(int min_count, const char *spec_of_b, uint64_t ids[2])
+{
+    struct host *h = host_new(false);
+    add_cluster(h);
+    host_add(h, (struct host_pod_spec){ .name = "a", .group = "g", .more = USES("a") });
+    host_add(h, (struct host_pod_spec){ .name = "b", .group = "g", .more = spec_of_b });
+    host_gang(h, "g", min_count, NULL);
+    (void)host_step(h);
+    ids[0] = write_of(h, "a").id;
+    ids[1] = write_of(h, "b").id;
+    mst_assert(ids[0] && ids[1]);
+    return h;
+}
+
+static void test_gang_waits_for_claims_but_not_volumes(struct mst_test *t)
+{
+    uint64_t ids[2];
+    struct host *h = gang_in_pre_bind(2, USES("b") ", " MOUNTS, ids);
+    t_ok(t, host_saw(h, "update data"));
+    host_answer(h, ids[0], NULL);
+    host_run(h);
+    t_ok(t, !host_saw(h, "bind *"));
+    host_answer(h, ids[1], NULL);
+    host_run(h);
+    t_ok(t, host_saw(h, "bind default/a n1") && !host_saw(h, "bind default/b n1"));
+    host_free(h);
+}
+
+static void test_failed_write_aborts_gang_below_minimum(struct mst_test *t)
+{
+    for (int min_count = 1; min_count <= 2; min_count++) {
+        uint64_t ids[2];
+        struct host *h = gang_in_pre_bind(min_count, USES("b"), ids);
+        host_answer_call(h, ids[0], "7");
+        host_answer(h, ids[1], "refused");
+        (void)host_step(h);
+        t_bool(t, host_saw(h, "bind default/a n1"), min_count == 1);
+        const struct mst_effect release = write_of(h, "a");
+        t_bool(t, release.id && strstr(release.write.json.body.p, "\"allocation\":null"),
+               min_count == 2);
+        t_ok(t, host_saw(h, "pod default/b SchedulerError: running PreBind plugin "
+                            "\"DynamicResources\": refused*"));
+        host_free(h);
+    }
+}
+
+static void test_loss_during_pre_bind_binds_nobody(struct mst_test *t)
+{
+    static const mst_kind kinds[] = { MST_KIND_POD, MST_KIND_RESOURCE_CLAIM, MST_KIND_NODE };
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        uint64_t ids[2];
+        struct host *h = gang_in_pre_bind(2, USES("b"), ids);
+        t_case(t, mst_kind_name(kinds[i]));
+        host_answer(h, ids[1], NULL);
+        host_remove(h, kinds[i], kinds[i] == MST_KIND_NODE ? "n1" : "b");
+        host_answer(h, ids[0], NULL);
+        host_run(h);
+        t_ok(t, !host_saw(h, "bind *"));
+        host_free(h);
+    }
+}
+
+static void test_devices_stay_taken_until_the_watch_catches_up(struct mst_test *t)
+{
+    uint64_t ids[2];
+    struct host *h = gang_in_pre_bind(2, USES("b"), ids);
+    host_answer_call(h, ids[0], "7"); /* the new resourceVersion */
+    host_answer_call(h, ids[1], "8");
+    host_run(h);
+    host_remove(h, MST_KIND_POD, "a");
+    host_add(h, (struct host_pod_spec){ .name = "c", .more = USES("c") });
+    host_apply(h, CLAIM("a, resourceVersion: '6'"));
+    host_wait(h, 20);
+    t_ok(t, !host_saw(h, "update c"));
+    host_apply(h, CLAIM("a, resourceVersion: '9'"));
+    host_wait(h, 20);
+    t_ok(t, host_saw(h, "update c"));
+    host_free(h);
+}
+
+static void test_failing_reserve_releases_earlier_plugins(struct mst_test *t)
+{
+    struct host *h =
+        host_with(false,
+                  "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
+                  "profiles: [{plugins: {filter: {disabled: [{name: DynamicResources}]}}}]\n",
+                  NULL);
+    add_cluster(h);
+    host_apply(
+        h, DRA("ResourceSlice",
+               "s") "spec: {driver: d.io, nodeName: n1, pool: {name: p, resourceSliceCount: 1}}\n");
+    host_add(h, (struct host_pod_spec){ .name = "a", .more = USES("a") ", " MOUNTS });
+    host_run(h);
+    t_ok(t, host_saw(h, "pod default/a Unschedulable: *") && !host_saw(h, "update *"));
+    host_node(h, "n2", "cpu: 32", NULL);
+    host_add(h, (struct host_pod_spec){ .name = "b", .cpu = "16", .more = MOUNTS });
+    host_run(h);
+    t_ok(t, host_saw(h, "pod default/b nominated [n2]")); /* the volume is not tied to n1 */
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_gang_waits_for_claims_but_not_volumes),
+              T(test_failed_write_aborts_gang_below_minimum),
+              T(test_loss_during_pre_bind_binds_nobody),
+              T(test_devices_stay_taken_until_the_watch_catches_up),
+              T(test_failing_reserve_releases_earlier_plugins))
