@@ -240,6 +240,33 @@ static void gang_small(void)
     bench(&plan);
 }
 
+/* The same gangs in two forms, without the plain loop, so that their instructions compare. */
+static void gang_form(const char *name, bool labelled)
+{
+    struct plan plan = {
+        .name = name,
+        .shape = { .node_count = 5000,
+                   .pod_count = 9000,
+                   .gang_size = 3,
+                   .class_count = 4,
+                   .labelled = labelled },
+        .runs = 11,
+    };
+    if (mst_bench_reduced())
+        plan.shape.node_count = 500, plan.shape.pod_count = 3000;
+    bench(&plan);
+}
+
+static void gang_native(void)
+{
+    gang_form("gang-native-5k", false);
+}
+
+static void gang_labels(void)
+{
+    gang_form("gang-labels-5k", true);
+}
+
 static void gang_big(void)
 {
     struct plan plan = {
@@ -333,6 +360,8 @@ static void rack_gang_huge(void)
     bench(&plan);
 }
 
-MST_BENCH_MAIN(B("basic-5k", basic), B("gang-small-5k", gang_small), B("gang-big-5k", gang_big),
-               B("distinct-5k", distinct), B("huge-100k", huge), B("rack-gangs-5k", rack_gangs),
-               B("rack-trees-5k", rack_trees), B("rack-gang-100k", rack_gang_huge))
+MST_BENCH_MAIN(B("basic-5k", basic), B("gang-small-5k", gang_small),
+               B("gang-native-5k", gang_native), B("gang-labels-5k", gang_labels),
+               B("gang-big-5k", gang_big), B("distinct-5k", distinct), B("huge-100k", huge),
+               B("rack-gangs-5k", rack_gangs), B("rack-trees-5k", rack_trees),
+               B("rack-gang-100k", rack_gang_huge))

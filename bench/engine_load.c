@@ -249,7 +249,16 @@ const struct mst_object *mst_load_pod(struct mst_load *load, uint32_t i)
                   load->shape.distinct ? i % MST_COUNT(requests) : group % load->shape.class_count);
     if (load->shape.distinct)
         make_distinct(load, spec, i);
-    if (load->shape.gang_size) {
+    if (load->shape.labelled) {
+        load->labels[1] =
+            (struct mst_label){ sym(load, "pod-group.scheduling.sigs.k8s.io/name"),
+                                mst_sym_of(load->syms, numbered(load->group, "job-", group, 5)) };
+        load->labels[2] =
+            (struct mst_label){ sym(load, "pod-group.scheduling.sigs.k8s.io/min-available"),
+                                mst_sym_of(load->syms,
+                                           numbered(load->group, "", load->shape.gang_size, 1)) };
+        pod->meta.labels.n = 3;
+    } else if (load->shape.gang_size) {
         spec->group_set = true;
         spec->group_name = numbered(load->group, "job-", group, 5);
     }

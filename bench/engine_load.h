@@ -20,6 +20,7 @@ struct mst_load_shape {
     bool distinct;        /* no two pods are alike; class_count does not count */
     bool gpu;             /* every pod asks for one GPU */
     uint32_t rack_size;   /* not 0: nodes per rack, and every group needs one rack */
+    bool labelled;        /* gangs are declared by two pod labels, not by PodGroups */
     bool trees;           /* two groups each share a CompositePodGroup that needs one block */
 };
 
@@ -52,7 +53,9 @@ const struct mst_object *mst_load_composite(struct mst_load *load, uint32_t i);
 const struct mst_object *mst_load_pod(struct mst_load *load, uint32_t i);
 static inline uint32_t mst_load_group_count(const struct mst_load *load)
 {
-    return load->shape.gang_size ? load->shape.pod_count / load->shape.gang_size : 0;
+    return load->shape.gang_size && !load->shape.labelled
+               ? load->shape.pod_count / load->shape.gang_size
+               : 0;
 }
 
 #endif
