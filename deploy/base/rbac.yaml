@@ -21,6 +21,20 @@ rules:
 - apiGroups: [scheduling.k8s.io]
   resources: [podgroups/status, compositepodgroups/status]
   verbs: [patch]
+# Gangs of other systems. A rule for an API group that is not installed has no effect.
+- apiGroups: [scheduling.x-k8s.io, scheduling.run.ai, scheduling.sigs.k8s.io]
+  resources: [podgroups]
+  verbs: [get, list, watch]
+# Patched only by a profile named volcano. This CRD has no status subresource.
+- apiGroups: [scheduling.volcano.sh]
+  resources: [podgroups]
+  verbs: [get, list, watch, patch]
+- apiGroups: [scheduler.grove.io]
+  resources: [podgangs]
+  verbs: [get, list, watch]
+- apiGroups: [scheduling.k8s.io]
+  resources: [priorityclasses]
+  verbs: [get, list, watch]
 # Where pods can go.
 - apiGroups: [""]
   resources: [nodes, namespaces]

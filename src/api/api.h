@@ -144,6 +144,8 @@ mst_resource_class mst_resource_classify(struct mst_str name);
 
 /* ---- matching (api.md 16, plugins.md 3.4, 3.5) ---- */
 
+/* The annotation's value, or an absent span. */
+struct mst_str mst_meta_annotation(const struct mst_meta *meta, const char *key);
 /* The label's value, or MST_SYM_NONE. */
 mst_sym mst_labels_get(mst_labels labels, mst_sym key);
 /* False with *ret_bad set when a requirement is invalid (callers treat that as an error). */

@@ -21,6 +21,7 @@ typedef enum {
     MST_FETCH_SNAPSHOT,   /* listed by snapshot, explain, status and top */
     MST_FETCH_WATCH,      /* also watched by the scheduler, in its first version */
     MST_FETCH_DISCOVERED, /* also watched, if a feature gate and API discovery allow it */
+    MST_FETCH_ADAPTER,    /* also watched, if an adapter reads it and it is served and permitted */
 } mst_kind_fetch;
 
 struct mst_kind_info {

@@ -326,3 +326,13 @@ bool mst_toleration_tolerates(struct mst_syms *syms, const struct mst_toleration
         return compares(syms, toleration, taint, mst_str_is(op, "Lt"));
     return mst_str_is(op, "Exists");
 }
+
+struct mst_str mst_meta_annotation(const struct mst_meta *meta, const char *key)
+{
+    for (uint32_t i = 0; i < meta->annotations.n; i++)
+        if (mst_str_is(meta->annotations.v[i].key, key)) {
+            const struct mst_str value = meta->annotations.v[i].value;
+            return value.p ? value : MST_STR("");
+        }
+    return MST_STR_NONE;
+}

@@ -25,6 +25,21 @@ static const char *const kept_annotations[] = {
     "resource.kubernetes.io/pod-claim-name",
     "resource.kubernetes.io/extended-resource-claim",
     "batch.kubernetes.io/job-completion-index",
+    "scheduling.k8s.io/group-name",
+    "volcano.sh/task-spec",
+    "volcano.sh/preemptable",
+    "pod-group-name",
+    "gpu-fraction",
+    "gpu-memory",
+    "gang.scheduling.koordinator.sh/",
+    "yunikorn.apache.org/app-id",
+    "yunikorn.apache.org/task-group-name",
+    "yunikorn.apache.org/task-groups",
+    "yunikorn.apache.org/schedulingPolicyParameters",
+    "kueue.x-k8s.io/pod-group-name",
+    "kueue.x-k8s.io/pod-group-total-count",
+    "kueue.x-k8s.io/pod-group-serving",
+    "kueue.x-k8s.io/pod-group-fast-admission",
 };
 
 /* Schemas that only select fields; nothing is decoded with them. */

@@ -352,6 +352,14 @@ struct mst_workload {
     MST_LIST(struct mst_group_template) templates; /* parents before their children */
 };
 
+/* The group object of another scheduler. Its adapter reads the spec. */
+struct mst_foreign_group {
+    struct mst_meta meta;
+    const struct mst_value *spec;
+    struct mst_str phase;
+    mst_conditions conditions; /* only those written in a simulation */
+};
+
 /* ---- the rest ---- */
 
 struct mst_priority_class {
@@ -552,6 +560,7 @@ struct mst_object {
         struct mst_namespace ns;
         struct mst_pod_group group;
         struct mst_workload workload;
+        struct mst_foreign_group foreign;
         struct mst_priority_class priority_class;
         struct mst_pdb pdb;
         struct mst_pv pv;

@@ -6,6 +6,7 @@
  */
 #include <stdio.h>
 
+#include "adapters/adapters.h"
 #include "base/sort.h"
 #include "cli/report.h"
 #include "cli/setup.h"
@@ -19,6 +20,7 @@ struct target {
     mst_entity_kind kind;
     const struct mst_workload_kind *workload; /* if set, instead of `kind` */
     struct mst_str ns, name;
+    uint32_t adapter; /* of a foreign kind, else MST_ADAPTER_COUNT */
 };
 
 struct explaining {
@@ -57,7 +59,10 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
     struct mst_str word = mst_str_of(args->words.v[0]);
     const size_t skip = strcspn(word.p, "/") + 1;
     out->workload = mst_workload_kind_named((struct mst_str){ word.p, skip - 1 });
-    bool known = out->workload != NULL;
+    out->adapter = mst_adapter_of_resource((struct mst_str){ word.p, skip - 1 });
+    if (out->adapter < MST_ADAPTER_COUNT)
+        out->kind = MST_ENTITY_GROUP;
+    bool known = out->workload || out->adapter < MST_ADAPTER_COUNT;
     for (size_t i = 0; i < MST_COUNT(kinds) && !known; i++) {
         known = mst_str_has_prefix(word, kinds[i].prefix);
         out->kind = kinds[i].kind;
@@ -149,6 +154,8 @@ static bool in_target(const struct explaining *x, uint32_t group)
     if (x->target.workload)
         return x->members.roots[mst_group_root(c, group)];
     if (x->target.kind == MST_ENTITY_POD || !mst_str_eq(mst_sym_str(c->syms, g->ns), x->target.ns))
+        return false;
+    if (x->target.adapter < MST_ADAPTER_COUNT && !mst_name_is_adapted(g->name))
         return false;
     const uint32_t target = x->target.kind == MST_ENTITY_COMPOSITE
                                 ? mst_cluster_composite(c, g->ns, x->target.name)
@@ -377,6 +384,32 @@ static const char *target_kind(const struct target *target)
     return target->kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(target->kind);
 }
 
+static bool target_group(struct explaining *x, struct mst_str name)
+{
+    const struct mst_cluster *c = mst_engine_cluster(x->run.engine);
+    const mst_sym ns = mst_sym_find(c->syms, x->target.ns);
+    uint32_t row = mst_cluster_group(c, ns, name);
+    if (row == MST_ROW_NONE && mst_name_is_adapted(name))
+        row = mst_cluster_composite(c, ns, name);
+    if (row == MST_ROW_NONE)
+        return false;
+    x->target.kind = mst_group_ref(c, row).kind;
+    x->target.name = c->groups.v[row].name;
+    return true;
+}
+
+/* podgroup/NAME means a foreign gang if no native group has that name. */
+static void resolve_group(struct explaining *x)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const bool any_system = x->target.adapter == MST_ADAPTER_COUNT;
+    bool found = any_system && target_group(x, x->target.name);
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT && !found; i++)
+        found = (any_system || i == x->target.adapter) &&
+                target_group(x, mst_arena_printf(&arena, "%s:%.*s", mst_adapter_name(i),
+                                                 MST_ARG(x->target.name)));
+}
+
 static int answer(struct explaining *x)
 {
     bool scores = mst_args_has(x->args, "scores"), preempts = mst_args_has(x->args, "preemption");
@@ -391,6 +424,8 @@ static int answer(struct explaining *x)
         mst_run_load(&x->run);
     else
         mst_run_go(&x->run);
+    if (!x->target.any && x->target.kind == MST_ENTITY_GROUP)
+        resolve_group(x);
     if (filter.kind)
         mst_workload_target_find(&x->members, &x->run, &filter, !x->json);
     if (scores)

@@ -3,6 +3,7 @@
  */
 #include "cli/name_profiles.h"
 
+#include "adapters/adapters.h"
 #include "codec/doc.h"
 #include "manifest/workloads.h"
 
@@ -37,7 +38,7 @@ static void add_name(struct mst_syms *syms, struct mst_str name, names *out)
         mst_vec_push(out, mst_sym_of(syms, name));
 }
 
-static void collect(const struct mst_scenario *scenario, names *out)
+static void collect(const struct mst_scenario *scenario, bool adapts, names *out)
 {
     bool stored = false;
     for (uint32_t i = 0; i < scenario->docs.n; i++)
@@ -47,7 +48,8 @@ static void collect(const struct mst_scenario *scenario, names *out)
         if (object->kind != MST_KIND_POD || object->u.pod.spec.node_name != MST_SYM_NONE)
             continue;
         const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);
-        if (stored || mst_str_is(name, "muster"))
+        if (stored || mst_str_is(name, "muster") ||
+            (adapts && mst_adapter_of_scheduler(name) < MST_ADAPTER_COUNT))
             add_name(scenario->syms, name, out);
     }
     for (uint32_t i = 0; i < scenario->workloads.n; i++) {
@@ -88,7 +90,7 @@ void mst_name_profiles(struct mst_config *config, const struct mst_registry *reg
                        const struct mst_scenario *scenario, struct mst_buf *ret_text)
 {
     names list = { 0 };
-    collect(scenario, &list);
+    collect(scenario, config->behaviour.adapt_foreign_gangs, &list);
     if (list.n) {
         MST_AUTO(mst_diags) diags = { 0 };
         const bool upstream = config->upstream;

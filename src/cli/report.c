@@ -146,7 +146,9 @@ static void add_pod(struct mst_reporting *r, const struct mst_served *pod, struc
     struct mst_standing standing = mst_report_pod_standing(r, pod);
     struct mst_syms *syms = r->run->server.syms;
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_name(r, &pod->object));
-    mst_table_add(table, MST_STYLE_PLAIN, p->spec.group_set ? p->spec.group_name : MST_STR(""));
+    mst_table_add(table, MST_STYLE_PLAIN,
+                  mst_gang_listing_group(&r->adapted, (uint32_t)(pod - r->run->server.served.v),
+                                         p));
     mst_table_add(table, MST_STYLE_PLAIN, mst_sym_str(syms, p->spec.node_name));
     mst_table_add(table, standing.style, mst_str_of(standing.word));
     if (r->options->wide) {
@@ -206,7 +208,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
     struct mst_apiserver *server = &r->run->server;
     struct mst_cluster *cluster = mst_engine_cluster(r->run->engine);
     for (uint32_t i = 0; i < r->groups.n; i++) {
-        const struct mst_served *group = &server->served.v[r->groups.v[i].served];
+        const struct mst_served *group = r->groups.v[i].group;
         const struct mst_meta *meta = &group->object.u.meta;
         uint32_t row = group->object.u.group.composite
                            ? mst_cluster_composite(cluster, meta->namespace_, meta->name)

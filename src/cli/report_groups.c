@@ -4,6 +4,7 @@
 #include "base/sort.h"
 #include "cli/report_internal.h"
 #include "cluster/tree.h"
+#include "cycle/adapt.h"
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)
 {
@@ -15,8 +16,12 @@ static void count_pod(struct mst_reporting *r, uint32_t served_i)
 {
     struct mst_apiserver *server = &r->run->server;
     const struct mst_served *pod = &server->served.v[served_i];
-    struct mst_str key = mst_served_group(server, pod);
-    struct mst_group_stat *stat = key.n ? stat_of(r, key) : NULL;
+    const struct mst_str name = mst_gang_listing_group(&r->adapted, served_i, &pod->object.u.pod);
+    if (!name.n)
+        return;
+    const struct mst_str ns = mst_sym_str(server->syms, pod->object.u.meta.namespace_);
+    struct mst_group_stat *stat =
+        stat_of(r, mst_arena_printf(&r->arena, "PodGroup/%.*s/%.*s", MST_ARG(ns), MST_ARG(name)));
     bool finished = mst_served_finished(server, pod);
     if (!stat || (!pod->live && !finished))
         return;
@@ -41,7 +46,7 @@ static int by_time(const void *a, const void *b, void *ctx)
 static int64_t min_count_of(const struct mst_served *group)
 {
     const struct mst_group_spec *spec = &group->object.u.group.spec;
-    return spec->policy == MST_POLICY_GANG ? MST_MAX(spec->min_count, (int64_t)1) : 1;
+    return spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
 }
 
 static void arrange(struct mst_reporting *r)
@@ -49,8 +54,7 @@ static void arrange(struct mst_reporting *r)
     struct mst_apiserver *server = &r->run->server;
     uint32_t *parents = MST_NEW_N(&r->arena, uint32_t, r->groups.n);
     for (uint32_t i = 0; i < r->groups.n; i++) {
-        const struct mst_str key =
-            mst_served_group(server, &server->served.v[r->groups.v[i].served]);
+        const struct mst_str key = mst_served_group(server, r->groups.v[i].group);
         const struct mst_group_stat *parent = key.n ? stat_of(r, key) : NULL;
         parents[i] = parent ? (uint32_t)(parent - r->groups.v) : MST_FOREST_NONE;
     }
@@ -69,6 +73,62 @@ static void add_child(struct mst_group_stat *parent, const struct mst_group_stat
         mst_vec_push(&parent->bound_ns, child->quorum_ns);
 }
 
+static void add_group(struct mst_reporting *r, const struct mst_served *group)
+{
+    const struct mst_str key = mst_object_key(r->run->server.syms, &group->object, &r->arena);
+    mst_map_set(&r->group_ids, key, r->groups.n);
+    mst_vec_push(&r->groups, (struct mst_group_stat){ .group = group,
+                                                      .pending_pod = UINT32_MAX,
+                                                      .first_ns = MST_NEVER,
+                                                      .quorum_ns = MST_NEVER });
+}
+
+/* The API server has no such group: its condition is the engine's, its attempts are the run's. */
+static const struct mst_served *as_served(struct mst_reporting *r, const struct mst_object *object)
+{
+    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
+    struct mst_served *served = MST_NEW(&r->arena, struct mst_served);
+    *served = (struct mst_served){ .object = *object, .live = true, .ended_ns = MST_NEVER };
+    struct mst_pod_group *group = &served->object.u.group;
+    uint64_t entity;
+    if (mst_map_get(&r->run->entities, mst_object_key(c->syms, object, &r->arena), &entity))
+        served->attempts = r->run->entity_list.v[entity].attempts;
+    const uint32_t row = group->composite
+                             ? mst_cluster_composite(c, group->meta.namespace_, group->meta.name)
+                             : mst_cluster_group(c, group->meta.namespace_, group->meta.name);
+    if (row == MST_ROW_NONE || !c->groups.v[row].initially_scheduled.status.n)
+        return served;
+    const struct mst_cond *cond = &c->groups.v[row].initially_scheduled;
+    group->conditions = (mst_conditions){ MST_NEW(&r->arena, struct mst_condition), 1 };
+    *group->conditions.v = (struct mst_condition){
+        .type = mst_str_of(mst_scheduled_condition_type(group->composite)),
+        .status = cond->status,
+        .reason = cond->reason,
+        .message = cond->message,
+    };
+    return served;
+}
+
+/* Finished pods are listed as members, so that a finished gang keeps its row. */
+static void add_adapted_groups(struct mst_reporting *r)
+{
+    const struct mst_apiserver *server = &r->run->server;
+    mst_gang_listing_init(&r->adapted, server->syms, &r->arena);
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const struct mst_served *served = &server->served.v[r->order[i]];
+        const struct mst_pod *pod = &served->object.u.pod;
+        if (served->object.kind != MST_KIND_POD)
+            mst_adapters_object(r->adapted.adapters, &served->object, served->live);
+        else if (served->live || mst_served_finished(server, served))
+            (void)mst_adapters_pod_set(r->adapted.adapters, r->order[i], pod,
+                                       mst_engine_adapter_settings(r->run->engine,
+                                                                   pod->spec.scheduler_name));
+    }
+    mst_gang_listing_finish(&r->adapted);
+    for (uint32_t i = 0; i < r->adapted.groups.n; i++)
+        add_group(r, as_served(r, r->adapted.groups.v[i].object));
+}
+
 void mst_report_groups_collect(struct mst_reporting *r)
 {
     struct mst_apiserver *server = &r->run->server;
@@ -77,13 +137,10 @@ void mst_report_groups_collect(struct mst_reporting *r)
         const struct mst_object *object = &server->served.v[i].object;
         if (object->kind != MST_KIND_POD_GROUP && object->kind != MST_KIND_COMPOSITE_POD_GROUP)
             continue;
-        struct mst_str key = mst_object_key(server->syms, object, &r->arena);
-        mst_map_set(&r->group_ids, key, r->groups.n);
-        mst_vec_push(&r->groups, (struct mst_group_stat){ .served = i,
-                                                          .pending_pod = UINT32_MAX,
-                                                          .first_ns = MST_NEVER,
-                                                          .quorum_ns = MST_NEVER });
+        add_group(r, &server->served.v[i]);
     }
+    if (mst_engine_adapters(r->run->engine))
+        add_adapted_groups(r);
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[r->order[i]].object.kind == MST_KIND_POD)
             count_pod(r, r->order[i]);
@@ -91,31 +148,29 @@ void mst_report_groups_collect(struct mst_reporting *r)
     for (uint32_t i = r->groups.n; i-- > 0;) { /* children first */
         const struct mst_forest_row *row = &r->group_rows[i];
         struct mst_group_stat *stat = &r->groups.v[row->item];
-        int64_t min = min_count_of(&server->served.v[stat->served]);
+        int64_t min = min_count_of(stat->group);
         mst_sort(stat->bound_ns.v, stat->bound_ns.n, sizeof(int64_t), by_time, NULL);
         if (stat->bound_ns.n >= min)
-            stat->quorum_ns = stat->bound_ns.v[min - 1];
+            stat->quorum_ns = min > 0 ? stat->bound_ns.v[min - 1] : MST_SIM_START_NS;
         if (row->parent != MST_FOREST_NONE)
             add_child(&r->groups.v[row->parent], stat);
     }
 }
 
-bool mst_report_group_partial(struct mst_reporting *r, const struct mst_group_stat *stat)
+bool mst_report_group_partial(const struct mst_group_stat *stat)
 {
-    return stat->bound_ns.n >= min_count_of(&r->run->server.served.v[stat->served]) &&
-           stat->pending_pod != UINT32_MAX;
+    return stat->bound_ns.n >= min_count_of(stat->group) && stat->pending_pod != UINT32_MAX;
 }
 
-bool mst_report_group_scheduled(struct mst_reporting *r, const struct mst_group_stat *stat)
+bool mst_report_group_scheduled(const struct mst_group_stat *stat)
 {
-    return stat->bound_ns.n >= min_count_of(&r->run->server.served.v[stat->served]) &&
-           stat->pending_pod == UINT32_MAX;
+    return stat->bound_ns.n >= min_count_of(stat->group) && stat->pending_pod == UINT32_MAX;
 }
 
 static struct mst_standing standing_of(struct mst_reporting *r, const struct mst_group_stat *stat)
 {
     const struct mst_apiserver *server = &r->run->server;
-    const struct mst_served *group = &server->served.v[stat->served];
+    const struct mst_served *group = stat->group;
     const struct mst_condition *c =
         mst_report_condition(&group->object.u.group.conditions,
                              mst_scheduled_condition_type(group->object.u.group.composite));
@@ -128,7 +183,7 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         return (struct mst_standing){ "Waiting", MST_STYLE_BAD, MST_STR("no pod belongs to it") };
     if (stat->finished == stat->members)
         return (struct mst_standing){ "Finished", MST_STYLE_DIM, MST_STR_NONE };
-    if (mst_report_group_scheduled(r, stat))
+    if (mst_report_group_scheduled(stat))
         return (struct mst_standing){ "Scheduled", MST_STYLE_GOOD, MST_STR_NONE };
     if (stat->bound_ns.n >= min_count_of(group) || (c && mst_str_is(c->status, "True")))
         return (struct mst_standing){ "Partial", MST_STYLE_BAD, pod_reason };
@@ -156,7 +211,7 @@ static const char *policy_word(const struct mst_served *group)
 static void add_waited(struct mst_reporting *r, const struct mst_group_stat *stat,
                        struct mst_table *table)
 {
-    const struct mst_served *group = &r->run->server.served.v[stat->served];
+    const struct mst_served *group = stat->group;
     int64_t from_ns = MST_MAX(group->arrived_ns, stat->first_ns);
     int64_t to_ns = stat->quorum_ns != MST_NEVER   ? stat->quorum_ns
                     : group->ended_ns != MST_NEVER ? group->ended_ns
@@ -171,7 +226,7 @@ static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
                     struct mst_table *table)
 {
     const struct mst_group_stat *stat = &r->groups.v[row->item];
-    const struct mst_served *group = &r->run->server.served.v[stat->served];
+    const struct mst_served *group = stat->group;
     struct mst_standing standing = standing_of(r, stat);
     const struct mst_str name = mst_report_name(r, &group->object);
     mst_table_addf(table, MST_STYLE_PLAIN, "%.*s%s%.*s", MST_ARG(row->branch),
@@ -216,6 +271,15 @@ void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out)
     mst_table_print(&table, r->options->colours, out);
     mst_buf_char(out, '\n');
     mst_table_done(&table);
+    const size_t before = out->n;
+    for (uint32_t i = 0; i < r->adapted.groups.n; i++) {
+        const struct mst_listed_group *group = &r->adapted.groups.v[i];
+        const struct mst_str name = mst_report_name(r, group->object);
+        if (group->notes.n)
+            mst_buf_printf(out, "%.*s: %.*s\n", MST_ARG(name), MST_ARG(group->notes));
+    }
+    if (out->n > before)
+        mst_buf_char(out, '\n');
 }
 
 void mst_report_groups_done(struct mst_reporting *r)
@@ -224,4 +288,5 @@ void mst_report_groups_done(struct mst_reporting *r)
         mst_vec_done(&r->groups.v[i].bound_ns);
     mst_vec_done(&r->groups);
     mst_map_done(&r->group_ids);
+    mst_gang_listing_done(&r->adapted);
 }

@@ -4,6 +4,7 @@
 #ifndef MST_REPORT_INTERNAL_H
 #define MST_REPORT_INTERNAL_H
 
+#include "adapters/listing.h"
 #include "cli/report.h"
 #include "view/forest.h"
 #include "view/table.h"
@@ -22,14 +23,15 @@ struct mst_reporting {
     const uint32_t *order; /* indices of the server's objects, by document */
     /* groups, in order of first arrival; filled by mst_report_groups_collect */
     MST_VEC(struct mst_group_stat) groups;
+    struct mst_gang_listing adapted;         /* pod ids are indices of the server's objects */
     struct mst_map group_ids;                /* "Kind/ns/name" -> index into groups */
     const struct mst_forest_row *group_rows; /* the groups in tree order */
 };
 
 struct mst_group_stat {
-    uint32_t served;  /* index */
-    uint32_t members; /* that live or have finished */
-    uint32_t bound;   /* that have, or had until they finished, a node */
+    const struct mst_served *group; /* an adapted one is in the report's arena */
+    uint32_t members;               /* that live or have finished */
+    uint32_t bound;                 /* that have, or had until they finished, a node */
     uint32_t finished;
     uint32_t pending_pod; /* served index of the first member without a node, UINT32_MAX: none */
     int64_t first_ns;     /* arrival of the first member */
@@ -54,8 +56,8 @@ void mst_report_groups_collect(struct mst_reporting *r);
 void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out);
 void mst_report_groups_done(struct mst_reporting *r);
 /* Enough members have a node, but others wait. */
-bool mst_report_group_partial(struct mst_reporting *r, const struct mst_group_stat *stat);
-bool mst_report_group_scheduled(struct mst_reporting *r, const struct mst_group_stat *stat);
+bool mst_report_group_partial(const struct mst_group_stat *stat);
+bool mst_report_group_scheduled(const struct mst_group_stat *stat);
 /* The summary and the use of resources; `wide`: also per node. */
 void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out);
 

@@ -195,11 +195,11 @@ void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out)
     if (r->groups.n) {
         uint32_t scheduled = 0, partial = 0, living = 0;
         for (uint32_t i = 0; i < r->groups.n; i++) {
-            if (!run->server.served.v[r->groups.v[i].served].live)
+            if (!r->groups.v[i].group->live)
                 continue;
             living++;
-            scheduled += mst_report_group_scheduled(r, &r->groups.v[i]);
-            partial += mst_report_group_partial(r, &r->groups.v[i]);
+            scheduled += mst_report_group_scheduled(&r->groups.v[i]);
+            partial += mst_report_group_partial(&r->groups.v[i]);
         }
         mst_buf_printf(out, "groups: %u of %u scheduled", scheduled, living);
         if (partial)

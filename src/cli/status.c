@@ -12,7 +12,9 @@ struct counting {
     struct mst_status_list *list;
     const struct mst_ns_scope *scope;
     struct mst_buf key;
-    struct mst_map ids; /* key_of -> index of groups */
+    struct mst_gang_listing adapted;
+    MST_VEC(const struct mst_pod *) pods; /* unfinished ones, by their id in `adapted` */
+    struct mst_map ids;                   /* key_of -> index of groups */
 };
 
 static struct mst_str key_of(struct counting *c, bool composite, struct mst_str ns,
@@ -60,20 +62,21 @@ static void count_lone(struct mst_status_list *list, const struct mst_pod *pod)
         list->lone_untried++;
 }
 
-static void count_pod(struct counting *c, const struct mst_pod *pod)
+static void count_pod(struct counting *c, uint32_t id, const struct mst_pod *pod)
 {
     struct mst_status_list *list = c->list;
     const struct mst_str ns = mst_sym_str(list->syms, pod->meta.namespace_);
     const bool bound = pod->spec.node_name != MST_SYM_NONE && pod->spec.node_name != MST_SYM_EMPTY;
-    if (has_ended(list->syms, pod) || !mst_scope_has(c->scope, ns))
+    if (!mst_scope_has(c->scope, ns))
         return;
     list->pending += !bound;
-    if (!pod->spec.group_set || !pod->spec.group_name.n) {
+    const struct mst_str name = mst_gang_listing_group(&c->adapted, id, pod);
+    if (!name.n) {
         if (!bound)
             count_lone(list, pod);
         return;
     }
-    struct mst_group_status *group = group_of(c, false, ns, pod->spec.group_name);
+    struct mst_group_status *group = group_of(c, false, ns, name);
     group->members++;
     group->quorum_present++;
     group->quorum_bound += bound;
@@ -92,7 +95,7 @@ static void count_pod(struct counting *c, const struct mst_pod *pod)
 static int64_t minimum_of(const struct mst_group_status *group)
 {
     const struct mst_group_spec *spec = &group->object->u.group.spec;
-    return spec->policy == MST_POLICY_GANG ? MST_MAX(spec->min_count, (int64_t)1) : 1;
+    return spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
 }
 
 static void set_state(struct mst_group_status *group, const char *state, mst_style style,
@@ -154,7 +157,11 @@ static void judge(struct mst_status_list *list, struct mst_group_status *group)
         return;
     }
     const int64_t minimum = minimum_of(group);
-    if (group->object->u.meta.deleted.set)
+    if (group->hold.n)
+        set_state(group, "Held", MST_STYLE_BAD, group->hold);
+    else if (!group->members && group->notes.n)
+        set_state(group, "Empty", MST_STYLE_DIM, group->notes);
+    else if (group->object->u.meta.deleted.set)
         set_state(group, "Terminating", MST_STYLE_DIM, MST_STR_NONE);
     else if (!group->members)
         set_state(group, "Empty", MST_STYLE_DIM,
@@ -208,6 +215,27 @@ static void count_group(struct counting *c, struct mst_str ns, const struct mst_
         (void)group_of(c, true, ns, group->spec.parent);
 }
 
+/* Pods are counted last: their groups are known only once the adapters have seen everything. */
+static void count_pods(struct counting *c)
+{
+    mst_gang_listing_finish(&c->adapted);
+    for (uint32_t i = 0; i < c->adapted.groups.n; i++) {
+        const struct mst_listed_group *listed = &c->adapted.groups.v[i];
+        const struct mst_pod_group *group = &listed->object->u.group;
+        const struct mst_str ns = mst_sym_str(c->list->syms, group->meta.namespace_);
+        if (!mst_scope_has(c->scope, ns))
+            continue;
+        count_group(c, ns, listed->object);
+        struct mst_group_status *status = group_of(c, group->composite, ns, group->meta.name);
+        status->hold = listed->hold;
+        status->notes = listed->notes;
+    }
+    for (uint32_t i = 0; i < c->pods.n; i++)
+        count_pod(c, i, c->pods.v[i]);
+    mst_vec_done(&c->pods);
+    mst_gang_listing_done(&c->adapted);
+}
+
 static void arrange(struct counting *c)
 {
     struct mst_status_list *list = c->list;
@@ -244,16 +272,21 @@ static void add_child(struct mst_group_status *parent, const struct mst_group_st
 static void count_object(struct counting *c, const struct mst_object *object)
 {
     const struct mst_str ns = mst_sym_str(c->list->syms, object->u.meta.namespace_);
-    if (object->kind == MST_KIND_POD)
-        count_pod(c, &object->u.pod);
-    else if ((object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
-             mst_scope_has(c->scope, ns))
+    if (object->kind == MST_KIND_POD && !has_ended(c->list->syms, &object->u.pod)) {
+        (void)mst_adapters_pod_set(c->adapted.adapters, c->pods.n, &object->u.pod, NULL);
+        mst_vec_push(&c->pods, &object->u.pod);
+        return;
+    }
+    mst_adapters_object(c->adapted.adapters, object, true);
+    if ((object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
+        mst_scope_has(c->scope, ns))
         count_group(c, ns, object);
 }
 
 static void finish(struct counting *c)
 {
     struct mst_status_list *list = c->list;
+    count_pods(c);
     arrange(c);
     mst_map_done(&c->ids);
     mst_buf_done(&c->key);
@@ -274,6 +307,7 @@ void mst_status_collect(struct mst_status_list *list, const struct mst_scenario 
 {
     struct counting c = { .list = list, .scope = scope };
     list->syms = scenario->syms;
+    mst_gang_listing_init(&c.adapted, list->syms, &list->arena);
     for (uint32_t i = 0; i < scenario->docs.n; i++)
         if (scenario->docs.v[i].arrive_ns == 0)
             count_object(&c, &scenario->docs.v[i].object);
@@ -285,6 +319,7 @@ void mst_status_collect_served(struct mst_status_list *list, const struct mst_ap
     const struct mst_ns_scope scope = { .all = true };
     struct counting c = { .list = list, .scope = &scope };
     list->syms = server->syms;
+    mst_gang_listing_init(&c.adapted, list->syms, &list->arena);
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[i].live)
             count_object(&c, &server->served.v[i].object);

@@ -26,6 +26,7 @@ struct mst_group_status {
     const char *state;
     mst_style style;
     struct mst_str message;
+    struct mst_str hold, notes; /* as in struct mst_adapted_root */
 };
 
 struct mst_status_list {

@@ -134,6 +134,12 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
                       struct mst_buf *out)
 {
     print_groups(list, now_s, wide, colours, out);
+    for (uint32_t i = 0, n = 0; i < list->groups.n && wide; i++) {
+        const struct mst_group_status *group = &list->groups.v[i];
+        if (group->notes.n && group->members)
+            mst_buf_printf(out, "%s%.*s/%.*s: %.*s\n", n++ ? "" : "\n", MST_ARG(group->ns),
+                           MST_ARG(group->name), MST_ARG(group->notes));
+    }
     print_lone(list, out);
 }
 
@@ -175,6 +181,7 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     key_str(w, "name", group->name);
     key_str(w, "state", mst_str_of(group->state));
     key_str(w, "message", group->message);
+    key_str(w, "notes", group->notes);
     key_str(w, "policy", mst_str_of(policy_of(group)));
     if (group->object) {
         spec_json(&group->object->u.group, w);

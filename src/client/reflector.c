@@ -514,6 +514,8 @@ static void failed(struct mst_reflector *r, const struct failure *f, bool opened
     if (f->code == 403) {
         r->forbidden = true;
         r->relisting = false; /* waiting would stop all scheduling until RBAC is fixed */
+        if (r->options.denied)
+            r->options.denied(r->options.ctx);
     }
     switch (r->step) {
     case MST_REFLECT_LIST: list_failed(r, f); break;

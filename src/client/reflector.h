@@ -43,6 +43,8 @@ struct mst_reflector_options {
     void (*gone)(void *ctx, const struct mst_object *object);
     /* The first list is told whole (also: an optional resource is not served). Once. */
     void (*synced)(void *ctx);
+    /* A request was forbidden; it is retried. May be NULL. */
+    void (*denied)(void *ctx);
     void *ctx;
 };
 

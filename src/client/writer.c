@@ -150,6 +150,7 @@ static bool merge(struct mst_queue *queue, const struct mst_effect *effect)
     if (!old || !mst_work_is_status(old) || !same_uid(old, effect))
         return false;
     struct mst_effect both = old->effect;
+    both.phase = effect->phase;
     if (effect->condition_set) {
         if (both.condition_set && !mst_str_eq(both.condition.type, effect->condition.type))
             return false;

@@ -129,6 +129,8 @@ static void print_status(const struct mst_effect *e, struct mst_json_writer *w)
     open(w, "status");
     if (e->condition_set)
         print_condition(&e->condition, pod, w);
+    if (e->phase)
+        text_member(w, "phase", e->phase);
     if (e->nominated_set) {
         mst_jw_key(w, "nominatedNodeName");
         if (e->nominated.n)
@@ -220,8 +222,9 @@ static void patch_status(const struct mst_effect *e, struct mst_writer_request *
 {
     struct mst_json_writer w = { .out = &out->body };
     out->method = MST_PATCH;
-    out->type = MST_TYPE_STRATEGIC;
-    mst_buf_text(&out->path, "/status");
+    out->type = e->phase ? MST_TYPE_MERGE : MST_TYPE_STRATEGIC;
+    if (!e->phase)
+        mst_buf_text(&out->path, "/status");
     print_status(e, &w);
 }
 

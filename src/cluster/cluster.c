@@ -164,9 +164,11 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
         if (p->group != MST_ROW_NONE)
             mst_tree_recount(cluster, p->group);
     }
-    p->never_preempts =
-        mst_str_is(mst_sym_str(cluster->syms, pod->spec.preemption_policy), "Never");
-    p->priority = pod->spec.priority.set ? (int32_t)pod->spec.priority.value : 0;
+    if (!p->adapted) {
+        p->never_preempts =
+            mst_str_is(mst_sym_str(cluster->syms, pod->spec.preemption_policy), "Never");
+        p->priority = pod->spec.priority.set ? (int32_t)pod->spec.priority.value : 0;
+    }
     p->scheduler_name = pod->spec.scheduler_name;
     p->generation = pod->meta.generation;
     p->created = pod->meta.created;

@@ -27,7 +27,9 @@ struct mst_pod_row {
     bool assumed;  /* decided, binding not confirmed */
     bool deleting; /* deletionTimestamp is set */
     bool never_preempts;
-    bool known_profile; /* spec.schedulerName has a profile here */
+    bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
+    bool non_preemptible; /* except by system pods */
+    bool known_profile;   /* spec.schedulerName has a profile here */
     mst_sym ns;
     struct mst_str name, uid; /* heap */
     uint32_t class_id;        /* UINT32_MAX for assigned pods: they need no class */
@@ -95,6 +97,7 @@ struct mst_group_row {
     mst_sym preemption_policy;
     bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
     struct mst_tree_node tree;
+    struct mst_str hold, notes; /* heap; as in struct mst_adapted_root */
     struct mst_str workload;    /* heap: workloadRef.workloadName */
     mst_sym_list topology_keys; /* heap */
     mst_sym topology_preferred; /* the annotation (topology.h), or MST_SYM_NONE */
@@ -299,6 +302,10 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
 /* PodGroupInitiallyScheduled, as the API will say once a patch arrives. */
 void mst_cluster_group_condition(struct mst_cluster *cluster, uint32_t row,
                                  const struct mst_cond *condition);
+/* Moves a pod to the PodGroup of this name, or with an empty name out of its group. */
+void mst_cluster_regroup(struct mst_cluster *cluster, uint32_t pod, struct mst_str name);
+/* Invalidates what was cached from the pod's group, priority or preemptibility. */
+void mst_cluster_rank_changed(struct mst_cluster *cluster, uint32_t pod);
 /* Forgets the object; the row stays while members or children do. */
 void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row);
 

@@ -5,6 +5,7 @@
  * first.
  * Invariants: member_count is the length of the member list; mst_group_count keeps the others.
  */
+#include "adapters/adapters.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/topology.h"
 #include "cluster/tree.h"
@@ -81,13 +82,20 @@ static void forget_object(struct mst_group_row *g)
     g->disrupted_whole = false;
 }
 
+static void free_texts(struct mst_group_row *g)
+{
+    mst_text_free(&g->name);
+    mst_text_free(&g->hold);
+    mst_text_free(&g->notes);
+}
+
 static void drop_if_unused(struct mst_cluster *cluster, uint32_t row)
 {
     struct mst_group_row *g = &cluster->groups.v[row];
     if (g->known || g->first_pod != MST_ROW_NONE || g->tree.child_count)
         return;
     mst_map_delete(ids_of(cluster, g->composite), mst_key_of(cluster, g->ns, g->name));
-    mst_text_free(&g->name);
+    free_texts(g);
     *g = (struct mst_group_row){ 0 };
     mst_vec_push(&cluster->free_groups, row);
 }
@@ -126,11 +134,13 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     g->topology_keys.n = spec->topology_keys.n;
     for (uint32_t i = 0; i < spec->topology_keys.n; i++)
         g->topology_keys.v[i] = spec->topology_keys.v[i];
-    if (!cluster->scheduled_is_final || !mst_str_is(g->initially_scheduled.status, "True"))
-        mst_cond_set(&g->initially_scheduled, &group->conditions,
-                     mst_scheduled_condition_type(g->composite));
-    mst_cond_set(&g->disruption, &group->conditions, "DisruptionTarget");
-    mst_cond_set(&g->reserved, &group->conditions, MST_COND_RESERVED);
+    if (!mst_name_is_adapted(g->name)) { /* else the row is the only record of its conditions */
+        if (!cluster->scheduled_is_final || !mst_str_is(g->initially_scheduled.status, "True"))
+            mst_cond_set(&g->initially_scheduled, &group->conditions,
+                         mst_scheduled_condition_type(g->composite));
+        mst_cond_set(&g->disruption, &group->conditions, "DisruptionTarget");
+        mst_cond_set(&g->reserved, &group->conditions, MST_COND_RESERVED);
+    }
     g->max_runtime_ns = mst_runtime_declared(&group->meta);
     set_parent(cluster, row, spec->parent);
     return row;
@@ -185,6 +195,21 @@ void mst_group_leave(struct mst_cluster *cluster, uint32_t pod)
     drop_if_unused(cluster, row);
 }
 
+void mst_cluster_regroup(struct mst_cluster *cluster, uint32_t pod, struct mst_str name)
+{
+    mst_assert(cluster->txn_depth == 0);
+    mst_group_leave(cluster, pod);
+    if (name.n)
+        mst_group_join(cluster, mst_group_row_of(cluster, cluster->pods.v[pod].ns, name), pod);
+}
+
+void mst_cluster_rank_changed(struct mst_cluster *cluster, uint32_t pod)
+{
+    if (cluster->pods.v[pod].node != MST_ROW_NONE)
+        mst_nodes_restamp(&cluster->nodes, cluster->pods.v[pod].node);
+    mst_cluster_nominee_changed(cluster, pod);
+}
+
 void mst_cluster_count_eviction(struct mst_cluster *cluster, uint32_t pod, int change)
 {
     struct mst_pod_row *p = &cluster->pods.v[pod];
@@ -204,7 +229,7 @@ void mst_groups_done(struct mst_cluster *cluster)
         if (!cluster->groups.v[i].live)
             continue;
         forget_object(&cluster->groups.v[i]);
-        mst_text_free(&cluster->groups.v[i].name);
+        free_texts(&cluster->groups.v[i]);
     }
     mst_vec_done(&cluster->groups);
     mst_vec_done(&cluster->free_groups);

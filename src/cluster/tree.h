@@ -49,6 +49,8 @@ static inline uint32_t mst_pod_victim_unit(const struct mst_cluster *cluster, ui
 static inline int32_t mst_pod_victim_priority(const struct mst_cluster *cluster, uint32_t pod)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
+    if (p->non_preemptible)
+        return MST_MAX(p->priority, 1000000000); /* the highest that a user can define */
     if (p->group == MST_ROW_NONE || !cluster->groups.v[p->group].known)
         return p->priority;
     return cluster->groups.v[cluster->groups.v[p->group].tree.top].priority;

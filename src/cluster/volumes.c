@@ -287,16 +287,6 @@ struct mst_claim_ref mst_pv_claim(const struct mst_stored *pv)
                                    object->claim_uid };
 }
 
-struct mst_str mst_meta_annotation(const struct mst_meta *meta, const char *key)
-{
-    for (uint32_t i = 0; i < meta->annotations.n; i++)
-        if (mst_str_is(meta->annotations.v[i].key, key)) {
-            const struct mst_str value = meta->annotations.v[i].value;
-            return value.p ? value : MST_STR("");
-        }
-    return MST_STR_NONE;
-}
-
 mst_sym mst_pvc_selected_node(const struct mst_cluster *cluster, const struct mst_stored *pvc)
 {
     if (pvc->assumption.on)

@@ -15,6 +15,7 @@
 #ifndef MST_VOLUMES_H
 #define MST_VOLUMES_H
 
+#include "api/api.h"
 #include "cluster/cluster.h"
 
 /* ---- what a pod says ---- */
@@ -131,8 +132,6 @@ struct mst_claim_ref mst_pv_claim(const struct mst_stored *pv);
 /* The node that provisioning was told to use; MST_SYM_NONE: none. */
 mst_sym mst_pvc_selected_node(const struct mst_cluster *cluster, const struct mst_stored *pvc);
 
-/* The value of an annotation, absent when there is none. */
-struct mst_str mst_meta_annotation(const struct mst_meta *meta, const char *key);
 /* The storage class: the beta annotation before the field; MST_SYM_EMPTY: "". */
 mst_sym mst_pvc_class(const struct mst_cluster *cluster, const struct mst_pvc *pvc);
 mst_sym mst_pv_class(const struct mst_cluster *cluster, const struct mst_pv *pv);

@@ -3,6 +3,7 @@
  *
  * Source: spec/controllers.md 3.1-3.5, 4, 8.3.
  */
+#include "adapters/adapters.h"
 #include "api/unmodelled.h"
 #include "controllers/plan_internal.h"
 
@@ -206,15 +207,12 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
                      ignored);
 }
 
-/* Natively, or through the pod metadata of Coscheduling, Volcano or KAI. */
+/* Natively, or through pod metadata that an adapter reads. */
 static bool names_group(const struct mst_draft *draft)
 {
     const struct mst_value *template = draft->set.template;
     return draft->set.assigns_group || mst_value_at(template, "spec.schedulingGroup") ||
-           mst_value_get(mst_value_at(template, "metadata.labels"),
-                         "scheduling.x-k8s.io/pod-group") ||
-           mst_plan_annotation(template, "scheduling.k8s.io/group-name").n ||
-           mst_plan_annotation(template, "pod-group-name").n;
+           mst_template_names_gang(template);
 }
 
 /* The members of a PodGroup must agree on priority and scheduler. */

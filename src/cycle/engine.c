@@ -5,6 +5,7 @@
  *             transaction is open.
  */
 #include "base/sort.h"
+#include "cycle/adapt.h"
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
@@ -60,6 +61,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         return NULL;
     }
     mst_engine_batches_init(engine);
+    mst_adapt_init(engine);
     engine->queue = mst_queue_new(&(struct mst_queue_options){
         .cluster = &engine->cluster,
         .frameworks = engine->frameworks,
@@ -77,6 +79,8 @@ void mst_engine_free(struct mst_engine *engine)
     if (!engine)
         return;
     mst_backlog_free(engine->backlog);
+    mst_adapters_free(engine->adapters);
+    mst_free(engine->adapter_settings);
     mst_queue_free(engine->queue);
     mst_evals_done(&engine->evals);
     mst_engine_batches_done(engine);
@@ -239,6 +243,8 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     advance(engine, now_ns);
     take_left(engine, out);
     engine->out = out;
+    if (engine->adapters)
+        mst_adapt_begin_step(engine);
     if (!engine->begun && engine->config->behaviour.repair_on_takeover)
         mst_engine_take_over(engine);
     if (!engine->begun)
@@ -252,20 +258,27 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     mst_incomplete_poll(engine);
 }
 
+static void end_step(struct mst_engine *engine)
+{
+    if (engine->adapters)
+        mst_adapt_effects(engine, engine->out);
+    engine->out = &engine->left;
+}
+
 bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
     begin_step(engine, now_ns, out);
     if (engine->backlog)
         mst_backlog_poll(engine);
     bool tried = attempt(engine);
-    engine->out = &engine->left;
+    end_step(engine);
     return tried || out->list.n > 0;
 }
 
 void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
     begin_step(engine, now_ns, out);
-    engine->out = &engine->left;
+    end_step(engine);
 }
 
 bool mst_engine_has_left(const struct mst_engine *engine)
@@ -279,6 +292,8 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
         return now_ns;
     int64_t deadline_ns = MST_MIN(engine->pre_binds.poll_ns, mst_evictions_deadline(engine));
     const int64_t awaited_ns = mst_awaited_deadline(engine);
+    const int64_t adapt_ns = engine->adapters ? mst_adapters_deadline(engine->adapters) : INT64_MAX;
+    deadline_ns = MST_MIN(deadline_ns, MST_MAX(adapt_ns, now_ns));
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
     deadline_ns = MST_MIN(deadline_ns, mst_backlog_deadline(engine));
     deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);

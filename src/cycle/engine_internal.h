@@ -40,6 +40,10 @@ struct mst_engine {
     struct mst_framework *frameworks; /* by profile index */
     uint32_t framework_count;
     struct mst_queue *queue;
+    struct mst_adapters *adapters;                 /* adapt.h; NULL: off */
+    struct mst_adapter_settings *adapter_settings; /* by profile index */
+    int64_t adapted_ns;                            /* of the last sync */
+    bool gang_changed;                             /* the one that is being synced */
     struct mst_evals evals;
     struct mst_dry_cache *dry_cache;
     struct mst_backlog *backlog;              /* backlog.h; NULL until a group fails */

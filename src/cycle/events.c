@@ -13,6 +13,7 @@
 #include "cluster/affinity.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
+#include "cycle/adapt.h"
 #include "cycle/backlog.h"
 #include "cycle/reservation.h"
 
@@ -96,6 +97,8 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
         mst_engine_assigned_event(engine, row, MST_ACT_DELETE);
     else if (nominated)
         mst_engine_nomination_freed(engine, row);
+    if (engine->adapters)
+        mst_adapters_pod_remove(engine->adapters, row);
     mst_cluster_pod_remove(&engine->cluster, row);
     mst_awaited_changed(engine);
 }
@@ -114,6 +117,8 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     if (!assigned && profile == UINT32_MAX)
         return;
     uint32_t row = mst_cluster_pod_add(&engine->cluster, pod, profile);
+    if (engine->adapters)
+        mst_adapt_pod(engine, row, pod, true);
     (void)take_claims(engine, row, pod);
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
@@ -334,6 +339,8 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
     const uint64_t old_key = mst_backlog_member_key(engine, row);
     const int64_t old_runtime_ns = engine->cluster.pods.v[row].runtime.declared_ns;
     pod_updated(engine, row, pod);
+    if (engine->adapters)
+        mst_adapt_pod(engine, row, pod, false);
     mst_reservation_check_runtime(engine, mst_pod_ref(row), old_runtime_ns);
     if (old_key && old_key != mst_backlog_member_key(engine, row))
         member_changed(engine, row);
@@ -530,6 +537,8 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         event->kind == MST_EVENT_SET ? handlers[kind].set : handlers[kind].remove;
     if (handler)
         handler(engine, event->object);
+    if (engine->adapters)
+        mst_adapt_event(engine, event);
     if (kind == MST_KIND_DEVICE_CLASS) /* it may provide an extended resource */
         mst_backlog_unpark_all(engine);
 }

@@ -3,6 +3,7 @@
  */
 #include "daemon/feeds.h"
 
+#include "adapters/adapters.h"
 #include "api/kinds.h"
 #include "api/proto.h"
 #include "manifest/scenario.h"
@@ -20,26 +21,50 @@ struct mst_feeds {
     struct mst_api api;
     struct one list[MST_KIND_COUNT];
     uint32_t count, synced_count;
-    bool synced; /* stays true when a kind is discovered later */
+    const char *api_states[MST_ADAPTER_COUNT]; /* as last reported */
+    bool synced;                               /* stays true when a kind is discovered later */
 };
+
+#define INTERNAL_VERSION MST_STR("internal.muster/v1")
+
+/* Only adapters need these kinds, so everything else is scheduled without them. */
+static bool is_dispensable(mst_kind kind)
+{
+    return mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER || kind == MST_KIND_PRIORITY_CLASS ||
+           kind == MST_KIND_SUCCEEDED_POD;
+}
+
+static const struct mst_object *as_fed(const struct one *one, const struct mst_object *object,
+                                       struct mst_object *room)
+{
+    if (one->kind != MST_KIND_SUCCEEDED_POD)
+        return object;
+    *room = (struct mst_object){ .kind = one->kind,
+                                 .api_version = INTERNAL_VERSION,
+                                 .source = object->source,
+                                 .u.foreign.meta = object->u.meta };
+    return room;
+}
 
 static void on_set(void *ctx, const struct mst_object *object)
 {
     const struct one *one = ctx;
-    one->feeds->options.set(one->feeds->options.ctx, object);
+    struct mst_object room;
+    one->feeds->options.set(one->feeds->options.ctx, as_fed(one, object, &room));
 }
 
 static void on_gone(void *ctx, const struct mst_object *object)
 {
     const struct one *one = ctx;
-    one->feeds->options.gone(one->feeds->options.ctx, object);
+    struct mst_object room;
+    one->feeds->options.gone(one->feeds->options.ctx, as_fed(one, object, &room));
 }
 
-static void on_synced(void *ctx)
+static void count_synced(struct one *one)
 {
-    struct one *one = ctx;
     struct mst_feeds *feeds = one->feeds;
-    mst_assert(!one->synced);
+    if (one->synced)
+        return;
     one->synced = true;
     feeds->synced_count++;
     if (feeds->synced || feeds->synced_count < feeds->count)
@@ -48,14 +73,47 @@ static void on_synced(void *ctx)
     feeds->options.synced(feeds->options.ctx);
 }
 
-/* A NULL `version` is the preferred one. */
-static void start(struct mst_feeds *feeds, mst_kind kind, const char *version)
+/* Tells the kind's adapter, if it has one, whether its objects can be read. */
+static void report_api(struct mst_feeds *feeds, mst_kind kind, const char *state)
 {
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++) {
+        if (mst_adapter_kind(i) != kind || !(feeds->options.adapters >> i & 1) ||
+            mst_str_is(mst_str_of(state), feeds->api_states[i]))
+            continue;
+        const struct mst_object object = {
+            .kind = MST_KIND_ADAPTER_API,
+            .api_version = INTERNAL_VERSION,
+            .u.foreign = { .meta.name = mst_str_of(mst_adapter_name(i)),
+                           .phase = mst_str_of(state) },
+        };
+        feeds->api_states[i] = state;
+        feeds->options.set(feeds->options.ctx, &object);
+    }
+}
+
+static void on_synced(void *ctx)
+{
+    struct one *one = ctx;
+    report_api(one->feeds, one->kind, "Served");
+    count_synced(one);
+}
+
+static void on_denied(void *ctx)
+{
+    struct one *one = ctx;
+    report_api(one->feeds, one->kind, "Forbidden");
+    count_synced(one);
+}
+
+/* A NULL `version` is the preferred one. */
+static void start(struct mst_feeds *feeds, mst_kind fed, const char *version)
+{
+    const mst_kind kind = fed == MST_KIND_SUCCEEDED_POD ? MST_KIND_POD : fed;
     const struct mst_kind_info *feed = mst_kind_info(kind);
     mst_assert(feeds->count < MST_KIND_COUNT);
     const struct mst_feeds_options *o = &feeds->options;
     struct one *one = &feeds->list[feeds->count++];
-    *one = (struct one){ .feeds = feeds, .kind = kind };
+    *one = (struct one){ .feeds = feeds, .kind = fed };
     MST_AUTO(mst_buf) api_version = { 0 };
     mst_kind_print_api_version(kind, version, &api_version);
     mst_kind_print_path(kind, version, MST_STR_NONE, &one->path);
@@ -67,7 +125,7 @@ static void start(struct mst_feeds *feeds, mst_kind kind, const char *version)
         .log = o->log,
         .kind = kind,
         .path = one->path.p,
-        .query = feed->query,
+        .query = fed == kind ? feed->query : "fieldSelector=status.phase%3DSucceeded",
         .protobuf =
             !o->whole && mst_proto_knows(mst_buf_span(&api_version), mst_str_of(feed->name)),
         .optional = feed->optional,
@@ -76,6 +134,7 @@ static void start(struct mst_feeds *feeds, mst_kind kind, const char *version)
         .set = on_set,
         .gone = on_gone,
         .synced = on_synced,
+        .denied = is_dispensable(fed) ? on_denied : NULL,
         .ctx = one,
     };
     one->reflector = mst_reflector_new(&options);
@@ -101,6 +160,25 @@ static struct mst_reflector *reflector_of(const struct mst_feeds *feeds, mst_kin
     return NULL;
 }
 
+/* A CRD that disappears counts as served: upgrades delete and recreate them. */
+static void update_adapter_kind(struct mst_feeds *feeds, mst_kind kind)
+{
+    const struct mst_reflector *reflector = reflector_of(feeds, kind);
+    if (!reflector) {
+        report_api(feeds, kind, "NotServed");
+        return;
+    }
+    report_api(feeds, kind, mst_reflector_health_of(reflector).forbidden ? "Forbidden" : "Served");
+    if (!reflector_of(feeds, MST_KIND_PRIORITY_CLASS)) /* group objects name their class */
+        start(feeds, MST_KIND_PRIORITY_CLASS, NULL);
+}
+
+void mst_feeds_watch_succeeded(struct mst_feeds *feeds)
+{
+    if (!reflector_of(feeds, MST_KIND_SUCCEEDED_POD))
+        start(feeds, MST_KIND_SUCCEEDED_POD, NULL);
+}
+
 void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served)
 {
     MST_EACH_KIND (kind)
@@ -108,7 +186,7 @@ void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis 
             start(feeds, kind, served->version[kind]);
     for (uint32_t i = 0; i < feeds->count; i++) {
         const struct one *one = &feeds->list[i];
-        if (!mst_kind_info(one->kind)->optional)
+        if (!mst_kind_info(one->kind)->optional || one->kind == MST_KIND_PRIORITY_CLASS)
             continue;
         const char *version = served->version[one->kind];
         MST_AUTO(mst_buf) path = { 0 };
@@ -116,6 +194,9 @@ void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis 
         mst_buf_char(&path, '\0');
         mst_reflector_discovered(one->reflector, version ? path.p : NULL);
     }
+    MST_EACH_KIND (kind)
+        if (mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER)
+            update_adapter_kind(feeds, kind);
 }
 
 void mst_feeds_relist(struct mst_feeds *feeds)
@@ -173,6 +254,8 @@ void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out)
     for (uint32_t i = 0; i < feeds->count; i++) {
         const struct mst_reflector_health health =
             mst_reflector_health_of(feeds->list[i].reflector);
+        if (feeds->synced && is_dispensable(feeds->list[i].kind))
+            continue;
         if (feeds->list[i].synced && !health.forbidden && !health.relisting)
             continue;
         mst_buf_printf(out, "%s%s", between, mst_kind_name(feeds->list[i].kind));

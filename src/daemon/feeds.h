@@ -21,7 +21,8 @@ struct mst_feeds_options {
     const struct mst_gates *gates;
     bool upstream; /* behaviour profile */
     struct mst_served_apis served;
-    bool whole; /* JSON with every field: somebody else will be shown the objects */
+    uint32_t adapters; /* as mst_config_adapters */
+    bool whole;        /* JSON with every field: somebody else will be shown the objects */
     uint64_t seed;
     void (*set)(void *ctx, const struct mst_object *object);
     void (*gone)(void *ctx, const struct mst_object *object);
@@ -36,6 +37,8 @@ void mst_feeds_free(struct mst_feeds *feeds);
 bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind);
 /* Starts, moves or suspends the reflectors of optional kinds after a discovery round. */
 void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served);
+/* Starts to watch succeeded pods, unless it does already. */
+void mst_feeds_watch_succeeded(struct mst_feeds *feeds);
 /* Lists every kind again. */
 void mst_feeds_relist(struct mst_feeds *feeds);
 /* Lists one kind again, unless its watch is open. */

@@ -11,6 +11,7 @@
 #include "api/kinds.h"
 #include "base/rng.h"
 #include "client/clock.h"
+#include "config/adapter_args.h"
 #include "daemon/blocks.h"
 
 enum {
@@ -407,6 +408,9 @@ int mst_process_run(const struct mst_process_options *options)
         MST_EACH_KIND (kind)
             discovery.wanted[kind] =
                 mst_kind_info(kind)->optional && mst_feeds_wants(&options->config->gates, kind);
+        const uint32_t adapters = mst_config_adapters(options->config, options->syms);
+        for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+            discovery.wanted[mst_adapter_kind(i)] = adapters >> i & 1;
         p.discovery = mst_discovery_new(&discovery);
         mst_control_start(p.control);
         event_base_dispatch(p.loop);

@@ -8,6 +8,8 @@
 #include "api/kinds.h"
 #include "client/clock.h"
 #include "cluster/volumes.h"
+#include "config/adapter_args.h"
+#include "cycle/adapt.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
@@ -145,6 +147,16 @@ static void tell_drained(struct mst_scheduler *s)
         s->options.drained(s->options.ctx);
 }
 
+static void serve_adapters(struct mst_scheduler *s)
+{
+    struct mst_adapters *adapters = mst_engine_adapters(s->engine);
+    const uint32_t needs = adapters ? mst_adapters_take_needs(adapters) : 0;
+    if (needs & MST_NEED_DISCOVERY && s->options.needs_discovery)
+        s->options.needs_discovery(s->options.ctx);
+    if (needs & MST_NEED_SUCCEEDED)
+        mst_feeds_watch_succeeded(s->feeds);
+}
+
 static void on_turn(evutil_socket_t fd, short what, void *ctx)
 {
     struct mst_scheduler *s = ctx;
@@ -155,6 +167,7 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     s->relisting = s->relisting && mst_feeds_relisting(s->feeds);
     while (any && mst_mono_now() - began_ns < TURN_NS)
         any = step(s);
+    serve_adapters(s);
     if (any) {
         wake(s);
     } else if (s->relisting || (s->draining && pending(s))) {
@@ -367,6 +380,7 @@ static void make_feeds(struct mst_scheduler *s)
         .gates = &s->options.config->gates,
         .upstream = s->options.config->upstream,
         .served = s->options.served,
+        .adapters = mst_config_adapters(s->options.config, s->options.syms),
         .whole = s->calls != NULL,
         .seed = s->options.seed,
         .set = on_set,

@@ -293,6 +293,7 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->ns = mst_sym_str(c->syms, g->ns);
         out->name = g->name;
         out->policy = g->policy;
+        out->notes = g->notes;
         mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
         t->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
     } else {

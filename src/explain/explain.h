@@ -101,6 +101,7 @@ struct mst_explanation {
     bool feasible;        /* an attempt now would succeed */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
     struct mst_str message;           /* what the condition says or would say */
+    struct mst_str notes;             /* what an adapter does not honour */
     MST_LIST(struct mst_branch) tree; /* of a composite with queued pods, in tree order */
     /* The group that keeps the tree pending. If it has a name, what follows is about it alone. */
     struct {

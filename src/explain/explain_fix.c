@@ -22,6 +22,13 @@ static struct mst_fix *add(struct mst_explanation *out, struct mst_fix fix)
 static void fix_existence(const struct mst_trial *t, struct mst_explanation *out)
 {
     const struct mst_group_row *g = &t->placer.cluster->groups.v[t->entity.row];
+    if (g->hold.n) {
+        add(out, (struct mst_fix){ .kind = MST_FIX_GATES,
+                                   .text = mst_arena_printf(t->arena,
+                                                            "resolve what holds the group: %.*s",
+                                                            MST_ARG(g->hold)) });
+        return;
+    }
     if (!g->known) {
         add(out,
             (struct mst_fix){ .kind = MST_FIX_GATES,

@@ -280,6 +280,16 @@ static void show_priority_class(const struct showing *s, struct mst_doc *doc,
     set_sym(s, doc, "preemptionPolicy", object->u.priority_class.preemption_policy);
 }
 
+static void show_foreign(const struct showing *s, struct mst_doc *doc,
+                         const struct mst_object *object)
+{
+    if (!object->u.foreign.phase.n)
+        return;
+    struct mst_doc *status = make(s, doc, "status", MST_OBJECT);
+    set_str(s, status, "phase", object->u.foreign.phase);
+    show_conditions(s, status, &object->u.foreign.conditions, false);
+}
+
 typedef void show_hook(const struct showing *s, struct mst_doc *doc,
                        const struct mst_object *object);
 
@@ -289,6 +299,8 @@ static show_hook *const show_hooks[MST_KIND_COUNT] = {
     [MST_KIND_NODE] = show_node,
     [MST_KIND_POD_GROUP] = show_group,
     [MST_KIND_COMPOSITE_POD_GROUP] = show_group,
+    [MST_KIND_VOLCANO_GROUP] = show_foreign,
+    [MST_KIND_ADAPTER_API] = show_foreign,
     [MST_KIND_PV] = show_pv,
     [MST_KIND_PVC] = show_pvc,
     [MST_KIND_PRIORITY_CLASS] = show_priority_class,

@@ -8,6 +8,7 @@
  * Not here: Permit (the cycle counts the quorum once after submission).
  */
 #include "cluster/tree.h"
+#include "config/adapter_args.h"
 #include "config/plugin_args.h"
 #include "config/reservation_args.h"
 #include "plugins/registry.h"
@@ -25,6 +26,8 @@ static const struct mst_group_row *group_of(const struct mst_view *view, uint32_
 static struct mst_str unknown_group_text(const struct mst_view *view,
                                          const struct mst_group_row *group, struct mst_arena *arena)
 {
+    if (group->hold.n)
+        return mst_arena_str(arena, group->hold);
     if (!view->behaviour.name_missing_group && view->gates->on[MST_GATE_CompositePodGroup])
         return mst_arena_printf(arena,
                                 "failed to build hierarchy snapshot: pod group object not found in "
@@ -145,8 +148,9 @@ struct gang_args {
 
 static struct gang_args read_args(const struct mst_args_reader *r, const struct mst_value *args)
 {
-    static const char *const fields[] = { "searchBudget", "attemptBudget", MST_RESERVATION_FIELDS,
-                                          "apiVersion", "kind" };
+    static const char *const fields[] = { "searchBudget", "attemptBudget",  MST_RESERVATION_FIELDS,
+                                          "groups",       "topologyLevels", "apiVersion",
+                                          "kind" };
     const struct mst_reading rd = mst_args_reading(r);
     struct mst_step_budgets out = MST_DEFAULT_BUDGETS;
     if (!args || !r->own_fields || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
@@ -173,6 +177,7 @@ static void check_args(const struct mst_args_reader *r, const struct mst_value *
                      "no effect",
                      MST_ARG(r->path));
     (void)read_args(r, args);
+    (void)mst_adapter_args_read(r, args);
 }
 
 static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
@@ -181,6 +186,7 @@ static void print_args(const struct mst_args_reader *r, const struct mst_value *
     const struct gang_args given = read_args(r, args);
     mst_cfg_put_int(w, "searchBudget", given.budgets.search);
     mst_cfg_put_int(w, "attemptBudget", given.budgets.attempt);
+    mst_adapter_args_print(args, w);
     mst_reservation_args_print(&given.reservation, w);
 }
 

@@ -87,6 +87,8 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
  * The pod is gone, or it got a node: out of every store. Call BEFORE the cluster forgets the row.
  */
 void mst_queue_pod_removed(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
+/* The group of a pod that is not queued has changed. */
+void mst_queue_pod_regrouped(struct mst_queue *queue, uint32_t pod);
 /* The group's object appeared: its incomplete members enter, all at once. */
 void mst_queue_group_added(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*

@@ -78,6 +78,8 @@ static struct mst_str incomplete_text(struct mst_queue *queue, uint32_t pod,
                                       struct mst_arena *arena)
 {
     const struct mst_group_row *row = &queue->o.cluster->groups.v[queue->pods.v[pod].group];
+    if (row->hold.n)
+        return mst_arena_str(arena, row->hold);
     if (row->live && row->known)
         return mst_tree_rootless_text(queue->o.cluster, queue->pods.v[pod].group, arena);
     return mst_arena_printf(arena,

@@ -44,3 +44,15 @@ void mst_queue_tree_changed(struct mst_queue *queue, uint32_t group, uint32_t ol
     if (root != MST_ROW_NONE)
         mst_queue_group_updated(queue, root, now_ns);
 }
+
+void mst_queue_pod_regrouped(struct mst_queue *queue, uint32_t pod)
+{
+    if (pod >= queue->pods.n)
+        return;
+    struct mst_q_pod *p = &queue->pods.v[pod];
+    mst_assert(p->at == MST_AT_NONE);
+    p->group = mst_pod_root(queue->o.cluster, pod);
+    p->e.priority = mst_q_row(queue, pod)->priority;
+    if (p->group != MST_ROW_NONE)
+        mst_q_want_group(queue, p->group);
+}

@@ -109,6 +109,8 @@ static void print_patch(struct mst_json_writer *w, const struct mst_effect *effe
         print_patch_condition(w, effect);
         mst_jw_array_end(w);
     }
+    if (effect->phase)
+        print_text(w, "phase", mst_str_of(effect->phase));
     if (effect->nominated_set) {
         mst_jw_key(w, "nominatedNodeName");
         if (effect->nominated.n)

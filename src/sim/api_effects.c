@@ -127,6 +127,11 @@ static void patch(struct mst_apiserver *server, const struct mst_effect *effect,
     bool is_pod = served->object.kind == MST_KIND_POD;
     mst_conditions *list =
         is_pod ? &served->object.u.pod.status.conditions : &served->object.u.group.conditions;
+    if (effect->phase) {
+        served->object.u.foreign.phase = mst_str_of(effect->phase);
+        list = &served->object.u.foreign.conditions;
+        list->n = 0; /* a merge patch replaces the list */
+    }
     if (effect->condition_set)
         patch_condition(server, list, &effect->condition);
     if (effect->nominated_set && is_pod)

@@ -2,6 +2,7 @@
  * run.c - a scenario from its first moment to its last: the engine, the API server and the clock.
  */
 #include "cluster/tree.h"
+#include "cycle/adapt.h"
 #include "cycle/reservation.h"
 #include "sim/run_internal.h"
 
@@ -184,6 +185,8 @@ static int64_t worth_until(struct mst_run *run)
     int64_t until_ns = INT64_MIN;
     if (mst_reservation_counts_of(run->engine).active)
         return MST_NEVER; /* it will lapse, which frees its nodes */
+    const struct mst_adapters *adapters = mst_engine_adapters(run->engine);
+    const int64_t adapt_ns = adapters ? mst_adapters_deadline(adapters) : INT64_MAX;
     bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned)
@@ -192,7 +195,9 @@ static int64_t worth_until(struct mst_run *run)
         if (may_move(run, row))
             return last + HORIZON_NS;
         if (tells && is_held(run, row))
-            until_ns = run->change_ns + (MST_HELD_S + 1) * MST_NS_PER_S;
+            until_ns = MST_MAX(until_ns, run->change_ns + (MST_HELD_S + 1) * MST_NS_PER_S);
+        if (adapt_ns != INT64_MAX) /* a foreign gang's timeout */
+            until_ns = MST_MAX(until_ns, adapt_ns);
     }
     return until_ns;
 }
@@ -264,6 +269,7 @@ void mst_run_load(struct mst_run *run)
 {
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
+    mst_adapt_sync(run->engine);
     mst_reservations_load(run->engine);
 }
 

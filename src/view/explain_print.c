@@ -58,6 +58,10 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     }
     if (e->kind == MST_ENTITY_POD)
         return;
+    if (e->notes.n) {
+        label(out, colours, "note");
+        mst_buf_printf(out, "%.*s\n", MST_ARG(e->notes));
+    }
     label(out, colours, "members");
     mst_buf_printf(out, "%u known, %u scheduled, %u queued", e->members, e->scheduled, e->queued);
     if (e->queued)
@@ -377,6 +381,8 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     key_str(w, "state", e->state);
     if (e->message.n)
         key_str(w, "message", e->message);
+    if (e->notes.n)
+        key_str(w, "notes", e->notes);
     key_int(w, "members", e->members);
     key_int(w, "scheduled", e->scheduled);
     key_int(w, "queued", e->queued);

@@ -260,7 +260,9 @@ void host_patch(struct host *h, const struct mst_effect *e)
     if (!mst_str_eq(object->u.meta.uid, e->uid))
         return;
     bool is_pod = e->kind == MST_EFFECT_POD_STATUS;
-    if (e->condition_set)
+    if (e->phase)
+        object->u.foreign.phase = mst_str_of(e->phase);
+    else if (e->condition_set)
         *(is_pod ? &object->u.pod.status.conditions : &object->u.group.conditions) =
             host_conditions(h, &e->condition);
     if (e->nominated_set)

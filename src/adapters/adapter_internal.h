@@ -1,0 +1,162 @@
+/*
+ * adapter_internal.h - what one system's adapter implements, and its helpers.
+ *
+ * Adapters have no state: after every change a gang is laid out again from its object and members.
+ */
+#ifndef MST_ADAPTER_INTERNAL_H
+#define MST_ADAPTER_INTERNAL_H
+
+#include "adapters/adapters.h"
+#include "base/map.h"
+#include "codec/doc.h"
+
+#define MST_LABEL_GANG_NAME "pod-group.scheduling.sigs.k8s.io/name"
+#define MST_LABEL_GANG_MIN "pod-group.scheduling.sigs.k8s.io/min-available"
+#define MST_PART_NONE UINT32_MAX
+enum { MST_ALL_CHILDREN = -1, MST_GANG_REFS_MAX = 4 };
+
+struct mst_gang_member {
+    struct mst_meta meta; /* with only the annotations that adapters read */
+    const struct mst_adapter_settings *settings;
+    uint32_t id;
+    int32_t priority;
+    mst_sym scheduler;
+    uint64_t owner; /* identifies the run of a job */
+    bool never_preempts, gated, deleting, bound, succeeded;
+    bool initializer; /* runs alone before the others are created */
+    uint32_t ref_count;
+    struct {
+        struct mst_foreign_gang *gang;
+        uint32_t index;        /* in its members */
+    } refs[MST_GANG_REFS_MAX]; /* by precedence */
+
+    /* Results of a layout. */
+    uint32_t part; /* 0: the root, or in a tree an optional leaf */
+    bool non_preemptible;
+};
+
+/* Whether the member can count towards a minimum. */
+static inline bool mst_gang_member_counts(const struct mst_gang_member *m)
+{
+    return m->succeeded || (!m->gated && !m->deleting && !m->initializer);
+}
+
+/* One group of a layout. A parent precedes its children. */
+struct mst_gang_part {
+    struct mst_str name;
+    uint32_t parent;
+    bool composite;
+    int64_t min;                        /* pods, child groups, or MST_ALL_CHILDREN */
+    struct mst_str required, preferred; /* node label keys */
+
+    /* Set by quorum.c. */
+    uint32_t pods, children;
+    uint32_t present, bound, succeeded; /* `present` counts ready children in a composite */
+    bool surplus, dropped;
+};
+
+struct mst_layout {
+    struct mst_syms *syms;
+    struct mst_arena *arena;
+    mst_sym ns;
+    struct mst_str name;
+    const struct mst_value *object, *spec, *annotations; /* NULL without a group object */
+    struct mst_gang_member *const *members;
+    uint32_t member_count;
+    const struct mst_gang_member *newest; /* unfinished; NULL only if there is an object */
+    int64_t now_ns, seen_ns;              /* seen: the gang's first layout */
+    struct mst_time created;
+
+    MST_LIST(struct mst_gang_part) parts; /* [0] is the root */
+    struct mst_map part_ids;
+    struct mst_str hold, notes, priority_class;
+    MST_LIST(struct mst_expected_pods) expected;
+    mst_disruption disruption;
+    int64_t non_preemptible_from; /* a priority */
+    bool never_preempts, needs_object;
+    bool uses_bindings; /* the layout depends on which members are bound */
+    int64_t wake_ns;
+};
+
+struct mst_adapter {
+    const char *name, *scheduler;
+    mst_kind kind;
+    bool has_phase;
+    const char *label, *annotation; /* either marks a pod as a possible member */
+    const char *reads[2];           /* prefixes of the other annotations it needs */
+    /* The name of the pod's gang, or an empty span. NULL: the value of the label or annotation. */
+    struct mst_str (*gang_of)(struct mst_syms *syms, const struct mst_gang_member *pod,
+                              struct mst_arena *arena);
+    void (*lay_out)(struct mst_layout *l);
+};
+
+extern const struct mst_adapter mst_adapter_labels, mst_adapter_coscheduling, mst_adapter_volcano,
+    mst_adapter_kai, mst_adapter_koordinator, mst_adapter_grove, mst_adapter_yunikorn,
+    mst_adapter_kueue;
+extern const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT];
+
+/* Whether a pod with the two labels also has options that only Koordinator's adapter reads. */
+bool mst_has_koordinator_options(const struct mst_gang_member *pod);
+
+/* A label's value, or an absent span. */
+struct mst_str mst_member_label(const struct mst_syms *syms, const struct mst_gang_member *m,
+                                const char *key);
+/* The label, else the annotation. */
+struct mst_str mst_member_text(const struct mst_syms *syms, const struct mst_gang_member *m,
+                               const char *key);
+/* Removes the text up to the next separator from `rest`, and returns it without outer spaces. */
+struct mst_str mst_next_item(struct mst_str *rest, char separator);
+
+/* Holds the gang; the first reason stays. */
+#define MST_HOLD(l, ...)                                                                           \
+    ((void)((l)->hold = (l)->hold.p ? (l)->hold : mst_arena_printf((l)->arena, __VA_ARGS__)))
+/* Adds to what is reported as not honoured, unless it is there already. */
+void mst_layout_note(struct mst_layout *l, struct mst_str text);
+#define MST_NOTE(l, ...) mst_layout_note((l), mst_arena_printf((l)->arena, __VA_ARGS__))
+/* Notes a queue other than the default one. */
+void mst_layout_queue(struct mst_layout *l, struct mst_str queue);
+/* Notes the listed fields of the spec that are set. `fields` ends with NULL. */
+void mst_layout_ignored(struct mst_layout *l, const char *const *fields);
+/* True before `at_ns`, when the gang is laid out again. */
+bool mst_layout_before(struct mst_layout *l, int64_t at_ns);
+
+/* Adds a leaf, and makes its parent a composite. An empty or repeated name holds the gang. */
+uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str name, int64_t min);
+/* The part of this name, or MST_PART_NONE. */
+uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name);
+/* Puts each member into the leaf that its label or annotation `key` names. */
+void mst_layout_assign(struct mst_layout *l, const char *key);
+/* Constrains a part to a Volcano tier or Koordinator layer. */
+void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level, bool required);
+
+/* ---- readers: a malformed value holds the gang, and reads as absent ---- */
+
+/* Holds the gang with the path and text of `value`, which lies in l->object. */
+void mst_layout_invalid(struct mst_layout *l, const struct mst_value *value, const char *want);
+/* The same for a member's label or annotation. */
+void mst_layout_invalid_key(struct mst_layout *l, const struct mst_gang_member *m, const char *key,
+                            const char *want);
+/* A field of `parent`, which may be NULL. */
+const struct mst_value *mst_layout_get(struct mst_layout *l, const struct mst_value *parent,
+                                       const char *field, mst_value_type type);
+/* Never NULL: an absent list is empty. */
+const struct mst_value *mst_layout_list(struct mst_layout *l, const struct mst_value *parent,
+                                        const char *field);
+/* A string field. */
+struct mst_str mst_layout_text(struct mst_layout *l, const struct mst_value *parent,
+                               const char *field);
+/* A string field that must be empty or a label key. */
+struct mst_str mst_layout_key(struct mst_layout *l, const struct mst_value *parent,
+                              const char *field);
+/* A non-negative 32-bit integer field. */
+int64_t mst_layout_count(struct mst_layout *l, const struct mst_value *parent, const char *field,
+                         int64_t absent);
+/* A member's label or annotation that must be a positive integer. */
+int64_t mst_layout_minimum(struct mst_layout *l, const struct mst_gang_member *m, const char *key);
+/* Parses an annotation, and makes it l->object so that messages name its key. NULL if malformed. */
+const struct mst_value *mst_layout_json(struct mst_layout *l, const char *key, struct mst_str text,
+                                        mst_value_type type);
+/* An annotation of the group object, else of the newest member. */
+struct mst_str mst_layout_annotation(const struct mst_layout *l, const char *key);
+
+#endif

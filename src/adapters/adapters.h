@@ -1,0 +1,125 @@
+/*
+ * adapters.h - converts the gangs of other systems into PodGroups and trees of groups.
+ *
+ * The caller feeds pods and foreign objects; mst_adapters_sync describes each changed gang to a
+ * sink. A root is named SYSTEM:NAME and a group below it SYSTEM:NAME:PART. API names have no colon.
+ *
+ * Owns:   copies of the group objects and of the members' metadata.
+ * Source: spec/adapters.md.
+ */
+#ifndef MST_ADAPTERS_H
+#define MST_ADAPTERS_H
+
+#include "api/kinds.h"
+
+enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
+
+/* Of one scheduler profile. Zero is the default. */
+struct mst_adapter_settings {
+    uint32_t disabled; /* bit i: adapter i */
+    uint32_t level_count;
+    struct mst_label levels[MST_ADAPTER_LEVELS_MAX]; /* tier or layer -> node label key */
+};
+
+/* "labels", "coscheduling", ... in order of precedence. */
+const char *mst_adapter_name(uint32_t adapter);
+/* The kind of its group object, or MST_KIND_UNKNOWN. */
+mst_kind mst_adapter_kind(uint32_t adapter);
+/* The adapter of the system with this schedulerName, or MST_ADAPTER_COUNT. */
+uint32_t mst_adapter_of_scheduler(struct mst_str scheduler_name);
+/* The adapter of a resource such as "podgroup.scheduling.volcano.sh", or MST_ADAPTER_COUNT. */
+uint32_t mst_adapter_of_resource(struct mst_str resource);
+/* Whether a pod template has a label or annotation that names a gang. */
+bool mst_template_names_gang(const struct mst_value *template);
+
+/* Whether a group's name was made by an adapter. */
+static inline bool mst_name_is_adapted(struct mst_str name)
+{
+    return name.n && memchr(name.p, ':', name.n);
+}
+
+struct mst_adapted_pod {
+    struct mst_str group; /* absent: a standalone pod */
+    int32_t priority;
+    bool never_preempts, non_preemptible;
+};
+
+/* Members that are declared but not created yet. */
+struct mst_expected_pods {
+    const struct mst_pod *pod;
+    uint32_t count;
+};
+
+struct mst_adapted_root {
+    mst_sym ns;
+    struct mst_str name;
+    bool composite;
+    struct mst_str hold;  /* why no group was made; the members name it all the same */
+    struct mst_str notes; /* what is not honoured */
+    MST_LIST(struct mst_expected_pods) expected;
+};
+
+/* For each gang: changed groups (parents first), every member, removed groups, then the root. */
+struct mst_adapter_sink {
+    void (*group)(void *ctx, const struct mst_object *group, bool exists);
+    void (*pod)(void *ctx, uint32_t id, const struct mst_adapted_pod *pod);
+    void (*root)(void *ctx, const struct mst_adapted_root *root);
+    void *ctx;
+};
+
+struct mst_adapters_options {
+    struct mst_syms *syms;
+    struct mst_adapter_sink sink;
+    uint32_t replaced;          /* bit i: a profile has the schedulerName of adapter i's system */
+    bool no_trees, no_topology; /* feature gates are off: gangs that need them are held */
+    bool for_display;           /* gated pods stay in their groups */
+};
+
+struct mst_adapters;
+struct mst_adapters *mst_adapters_new(const struct mst_adapters_options *options);
+void mst_adapters_free(struct mst_adapters *a);
+
+/*
+ * Adds or updates an unfinished pod under a dense id. `settings` must outlive it; NULL means that
+ * the scheduler's configuration is unknown. Returns the name of the group that the pod will
+ * probably join, or an absent span. Calls the sink only if the pod stops naming any gang.
+ */
+struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const struct mst_pod *pod,
+                                    const struct mst_adapter_settings *settings);
+void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id);
+/* Takes group objects, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
+void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
+
+/* Brings the sink up to date. O(members of the gangs that changed). */
+void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns);
+/* When a sync is due: INT64_MIN after a change, INT64_MAX if never. */
+int64_t mst_adapters_deadline(const struct mst_adapters *a);
+
+enum {
+    MST_NEED_DISCOVERY = 1, /* a new gang names a kind that was not served at the last discovery */
+    MST_NEED_SUCCEEDED = 2, /* a gang stays short of members, which may have succeeded */
+};
+/* Returns and clears the MST_NEED_* bits. They affect no decision. */
+uint32_t mst_adapters_take_needs(struct mst_adapters *a);
+
+/* Where reports about a gang go. Valid until the next change. */
+struct mst_gang_target {
+    mst_kind kind; /* of its object; without one, of a member */
+    mst_sym ns;
+    struct mst_str name, uid;
+    const char *phase; /* as last written; NULL: the status belongs to another scheduler */
+};
+/* False if no gang has a group of this name. */
+bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str group,
+                         struct mst_gang_target *out);
+
+struct mst_gang_report {
+    struct mst_gang_target target;
+    bool new_phase;
+    const char *reason; /* of an event; NULL: none */
+    struct mst_str note;
+};
+/* Takes the next event or status change. Call it until it returns false. */
+bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *out);
+
+#endif

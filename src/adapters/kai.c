@@ -1,0 +1,114 @@
+/*
+ * kai.c - KAI-Scheduler's PodGroup, with nested subgroups and topology constraints.
+ *
+ * Source: spec/adapters.md 5.
+ */
+#include "adapters/adapter_internal.h"
+#include "base/time_text.h"
+
+#define GROUP_NAME "pod-group-name"
+#define GROUPER_WAIT_NS (10 * MST_NS_PER_S)
+enum { NON_PREEMPTIBLE_PRIORITY = 100, SUBGROUP_DEPTH_MAX = 3 };
+
+/* KAI's podgrouper annotates a pod after its creation. Until then it is in a gang of its own. */
+static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
+                              struct mst_arena *arena)
+{
+    const struct mst_str name = mst_meta_annotation(&pod->meta, GROUP_NAME);
+    if (name.n || pod->bound ||
+        !mst_str_is(mst_sym_str(syms, pod->scheduler), mst_adapter_kai.scheduler))
+        return name;
+    return mst_arena_printf(arena, "+%.*s", MST_ARG(pod->meta.name));
+}
+
+/* After the part's children have been added. */
+static void read_part(struct mst_layout *l, uint32_t part, const struct mst_value *spec)
+{
+    const struct mst_value *topology = mst_layout_get(l, spec, "topologyConstraint", MST_OBJECT);
+    struct mst_gang_part *p = &l->parts.v[part];
+    p->min = p->composite ? mst_layout_count(l, spec, "minSubGroup", MST_ALL_CHILDREN)
+                          : mst_layout_count(l, spec, "minMember", 0);
+    p->required = mst_layout_key(l, topology, "requiredTopologyLevel");
+    p->preferred = mst_layout_key(l, topology, "preferredTopologyLevel");
+}
+
+/* Level by level, since a child may be listed before its parent. */
+static void add_subgroups(struct mst_layout *l, const struct mst_value *list)
+{
+    for (uint32_t depth = 0, begin = 0; depth < SUBGROUP_DEPTH_MAX; depth++) {
+        const uint32_t end = l->parts.n;
+        MST_EACH_ELEMENT (subgroup, list) {
+            const struct mst_str name = mst_layout_text(l, subgroup, "parent");
+            const uint32_t parent = name.n ? mst_layout_find(l, name) : 0;
+            if (parent >= begin && parent < end)
+                (void)mst_layout_add(l, parent, mst_layout_text(l, subgroup, "name"), 0);
+        }
+        begin = end;
+    }
+    MST_EACH_ELEMENT (subgroup, list) {
+        const uint32_t part = mst_layout_find(l, mst_layout_text(l, subgroup, "name"));
+        if (part == MST_PART_NONE)
+            mst_layout_invalid(l, subgroup, "a parent that leads to the root within 3 levels");
+        else
+            read_part(l, part, subgroup);
+    }
+}
+
+static void read_preemption(struct mst_layout *l)
+{
+    const struct mst_str mode = mst_layout_text(l, l->spec, "preemptibility");
+    if (!mode.n)
+        l->non_preemptible_from = NON_PREEMPTIBLE_PRIORITY;
+    else if (mst_str_is(mode, "non-preemptible"))
+        l->non_preemptible_from = INT64_MIN;
+    else if (!mst_str_is(mode, "preemptible"))
+        mst_layout_invalid(l, mst_value_get(l->spec, "preemptibility"),
+                           "preemptible or non-preemptible");
+    const struct mst_value *delay = mst_layout_get(l, l->spec, "preemptionDelay", MST_STRING);
+    int64_t delay_ns;
+    struct mst_err err;
+    if (!delay)
+        return;
+    const int64_t created_s = MST_MIN(MST_MAX(l->created.unix_s, 0), l->seen_ns / MST_NS_PER_S);
+    if (mst_duration_parse(mst_value_str(delay), &delay_ns, &err))
+        mst_layout_invalid(l, delay, "a duration such as 5m");
+    else
+        l->never_preempts = mst_layout_before(l, created_s * MST_NS_PER_S + delay_ns);
+}
+
+static void refuse_gpu_sharing(struct mst_layout *l, const char *key)
+{
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (!l->members[i]->bound && mst_meta_annotation(&l->members[i]->meta, key).n)
+            mst_layout_invalid_key(l, l->members[i], key,
+                                   "no GPU sharing, which needs kai-scheduler's binder");
+}
+
+static void lay_out(struct mst_layout *l)
+{
+    refuse_gpu_sharing(l, "gpu-fraction");
+    refuse_gpu_sharing(l, "gpu-memory");
+    if (!l->object) {
+        l->needs_object = mst_meta_annotation(&l->newest->meta, GROUP_NAME).n > 0;
+        if (!l->needs_object && mst_layout_before(l, l->seen_ns + GROUPER_WAIT_NS))
+            MST_HOLD(l, "waiting for KAI's podgrouper to set the annotation " GROUP_NAME);
+        return;
+    }
+    add_subgroups(l, mst_layout_list(l, l->spec, "subGroups"));
+    read_part(l, 0, l->spec);
+    mst_layout_assign(l, "kai.scheduler/subgroup-name");
+    l->priority_class = mst_layout_text(l, l->spec, "priorityClassName");
+    read_preemption(l);
+    mst_layout_queue(l, mst_layout_text(l, l->spec, "queue"));
+    mst_layout_ignored(l, (const char *const[]){ "stalenessGracePeriod", NULL });
+}
+
+const struct mst_adapter mst_adapter_kai = {
+    .name = "kai",
+    .scheduler = "kai-scheduler",
+    .kind = MST_KIND_KAI_GROUP,
+    .annotation = GROUP_NAME,
+    .reads = { "gpu-fraction", "gpu-memory" },
+    .gang_of = gang_of,
+    .lay_out = lay_out,
+};

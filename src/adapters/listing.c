@@ -1,0 +1,90 @@
+/*
+ * listing.c - see listing.h.
+ */
+#include "adapters/listing.h"
+
+static struct mst_listed_group *entry_of(struct mst_gang_listing *listing, bool composite,
+                                         mst_sym ns, struct mst_str name)
+{
+    const struct mst_str key =
+        mst_arena_printf(listing->arena, "%d/%u/%.*s", composite, ns, MST_ARG(name));
+    uint64_t index = listing->groups.n;
+    if (!mst_map_get(&listing->ids, key, &index)) {
+        struct mst_object *object = MST_NEW(listing->arena, struct mst_object);
+        object->kind = composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP;
+        object->u.group.composite = composite;
+        object->u.meta.namespace_ = ns;
+        object->u.meta.name = mst_arena_str(listing->arena, name);
+        mst_map_set(&listing->ids, key, index);
+        mst_vec_push(&listing->groups, (struct mst_listed_group){ .object = object });
+    }
+    return &listing->groups.v[index];
+}
+
+static void on_group(void *ctx, const struct mst_object *object, bool exists)
+{
+    struct mst_gang_listing *listing = ctx;
+    const struct mst_pod_group *from = &object->u.group;
+    struct mst_listed_group *entry =
+        entry_of(listing, from->composite, from->meta.namespace_, from->meta.name);
+    entry->exists = exists;
+    entry->object->u.meta.created = from->meta.created;
+    entry->object->u.group.spec = (struct mst_group_spec){
+        .parent = mst_arena_str(listing->arena, from->spec.parent),
+        .policy = from->spec.policy,
+        .min_count = from->spec.min_count,
+        .priority = from->spec.priority,
+    };
+}
+
+static void on_pod(void *ctx, uint32_t id, const struct mst_adapted_pod *pod)
+{
+    struct mst_gang_listing *listing = ctx;
+    while (listing->group_names.n <= id)
+        mst_vec_push(&listing->group_names, MST_STR_NONE);
+    listing->group_names.v[id] = mst_arena_str(listing->arena, pod->group);
+}
+
+static void on_root(void *ctx, const struct mst_adapted_root *root)
+{
+    struct mst_gang_listing *listing = ctx;
+    struct mst_listed_group *entry = entry_of(listing, root->composite, root->ns, root->name);
+    entry->hold = mst_arena_str(listing->arena, root->hold);
+    entry->notes = mst_arena_str(listing->arena, root->notes);
+}
+
+void mst_gang_listing_init(struct mst_gang_listing *listing, struct mst_syms *syms,
+                           struct mst_arena *arena)
+{
+    const struct mst_adapters_options options = { .syms = syms,
+                                                  .sink = { on_group, on_pod, on_root, listing },
+                                                  .for_display = true };
+    *listing = (struct mst_gang_listing){ .adapters = mst_adapters_new(&options), .arena = arena };
+}
+
+void mst_gang_listing_finish(struct mst_gang_listing *listing)
+{
+    uint32_t kept = 0;
+    mst_adapters_sync(listing->adapters, 0);
+    for (uint32_t i = 0; i < listing->groups.n; i++)
+        if (listing->groups.v[i].exists || listing->groups.v[i].hold.n)
+            listing->groups.v[kept++] = listing->groups.v[i];
+    listing->groups.n = kept;
+}
+
+struct mst_str mst_gang_listing_group(const struct mst_gang_listing *listing, uint32_t id,
+                                      const struct mst_pod *pod)
+{
+    if (pod->spec.group_set && pod->spec.group_name.n)
+        return pod->spec.group_name;
+    const bool adapted = id < listing->group_names.n && listing->group_names.v[id].n;
+    return adapted ? listing->group_names.v[id] : MST_STR("");
+}
+
+void mst_gang_listing_done(struct mst_gang_listing *listing)
+{
+    mst_adapters_free(listing->adapters);
+    mst_vec_done(&listing->groups);
+    mst_vec_done(&listing->group_names);
+    mst_map_done(&listing->ids);
+}

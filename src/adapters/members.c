@@ -1,0 +1,263 @@
+/*
+ * members.c - which gangs a pod names, and the copy of its metadata that layouts read.
+ *
+ * Cost: a pod without gang markers costs one pass over the keys of its labels and annotations.
+ */
+#include "adapters/store_internal.h"
+
+static bool starts_with(struct mst_str key, const char *prefix)
+{
+    return prefix && key.n && key.p[0] == prefix[0] && mst_str_has_prefix(key, prefix);
+}
+
+/* Bit i: adapter i reads the annotation. */
+static uint32_t readers_of(struct mst_str key)
+{
+    uint32_t readers = 0;
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++) {
+        const struct mst_adapter *adapter = mst_adapter_list[i];
+        if (starts_with(key, adapter->annotation) || starts_with(key, adapter->reads[0]) ||
+            starts_with(key, adapter->reads[1]))
+            readers |= 1u << i;
+    }
+    return readers;
+}
+
+bool mst_adapters_read(struct mst_str annotation)
+{
+    return readers_of(annotation) || starts_with(annotation, "scheduling.muster/") ||
+           mst_str_is(annotation, MST_ANN_JOBSET_EXCLUSIVE) ||
+           mst_str_is(annotation, MST_ANN_LWS_EXCLUSIVE);
+}
+
+/* Bit i: table[i] is `sym`. */
+static uint32_t matches(const mst_sym table[MST_ADAPTER_COUNT], mst_sym sym)
+{
+    uint32_t bits = 0;
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+        bits |= (uint32_t)(table[i] == sym) << i;
+    return sym == MST_SYM_NONE ? 0 : bits;
+}
+
+static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_meta *meta,
+                              uint32_t by_scheduler)
+{
+    uint32_t bits = by_scheduler;
+    for (uint32_t i = 0; i < meta->labels.n; i++)
+        bits |= matches(a->labels, meta->labels.v[i].key);
+    for (uint32_t i = 0; i < meta->annotations.n; i++)
+        bits |= readers_of(meta->annotations.v[i].key);
+    if (bits && meta->annotations.n &&
+        mst_str_is(mst_meta_annotation(meta, "scheduling.muster/ignore-group"), "true"))
+        return 0;
+    return bits;
+}
+
+/* ---- copies ---- */
+
+static struct mst_str append_text(char **at, struct mst_str text)
+{
+    const struct mst_str copy = { *at, text.n };
+    if (text.n)
+        memcpy(*at, text.p, text.n);
+    *at += text.n;
+    return copy;
+}
+
+static void read_origin(const struct mst_adapters *a, const struct mst_meta *meta,
+                        struct mst_gang_member *m)
+{
+    struct mst_str owner = meta->owners.n ? meta->owners.v[0].uid : MST_STR_NONE;
+    for (uint32_t i = 0; i < meta->labels.n; i++) {
+        const struct mst_label label = meta->labels.v[i];
+        if (label.key == a->jobset_uid)
+            owner = mst_sym_str(a->o.syms, label.value);
+        if (label.key != a->jobset_role)
+            continue;
+        const struct mst_str role = mst_sym_str(a->o.syms, label.value);
+        m->initializer =
+            mst_str_is(role, "dataset-initializer") || mst_str_is(role, "model-initializer");
+    }
+    m->owner = owner.n ? mst_hash(owner.p, owner.n) : 0;
+}
+
+/* One block: the member, its annotations, its labels, then text. */
+static struct mst_gang_member *member_new(const struct mst_adapters *a, const struct mst_meta *meta)
+{
+    const size_t label_bytes = meta->labels.n * sizeof(struct mst_label);
+    size_t bytes = label_bytes + meta->name.n + meta->uid.n, kept = 0;
+    for (uint32_t i = 0; i < meta->annotations.n; i++) {
+        if (!mst_adapters_read(meta->annotations.v[i].key))
+            continue;
+        kept++;
+        bytes += meta->annotations.v[i].key.n + meta->annotations.v[i].value.n;
+    }
+    struct mst_gang_member *m =
+        mst_calloc(1, sizeof(*m) + kept * sizeof(struct mst_annotation) + bytes);
+    m->meta.annotations.v = (void *)(m + 1);
+    m->meta.labels = (mst_labels){ (void *)(m->meta.annotations.v + kept), meta->labels.n };
+    char *at = (char *)m->meta.labels.v;
+    (void)append_text(&at, (struct mst_str){ (const char *)meta->labels.v, label_bytes });
+    m->meta.name = append_text(&at, meta->name);
+    m->meta.uid = append_text(&at, meta->uid);
+    m->meta.namespace_ = meta->namespace_;
+    m->meta.created = meta->created;
+    for (uint32_t i = 0; m->meta.annotations.n < kept; i++) {
+        if (!mst_adapters_read(meta->annotations.v[i].key))
+            continue;
+        struct mst_annotation *to = &m->meta.annotations.v[m->meta.annotations.n++];
+        to->key = append_text(&at, meta->annotations.v[i].key);
+        to->value = append_text(&at, meta->annotations.v[i].value);
+    }
+    read_origin(a, meta, m);
+    return m;
+}
+
+static bool same_metadata(const struct mst_meta *kept, const struct mst_meta *meta)
+{
+    if (kept->labels.n != meta->labels.n ||
+        (meta->labels.n &&
+         memcmp(kept->labels.v, meta->labels.v, meta->labels.n * sizeof(struct mst_label)) != 0))
+        return false;
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < meta->annotations.n; i++) {
+        const struct mst_annotation *given = &meta->annotations.v[i];
+        if (n < kept->annotations.n && mst_str_eq(kept->annotations.v[n].key, given->key) &&
+            mst_str_eq(kept->annotations.v[n].value, given->value))
+            n++;
+        else if (mst_adapters_read(given->key))
+            return false;
+    }
+    return n == kept->annotations.n;
+}
+
+/* ---- membership ---- */
+
+static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t adapters)
+{
+    for (; adapters && m->ref_count < MST_GANG_REFS_MAX; adapters &= adapters - 1) {
+        const uint32_t i = (uint32_t)__builtin_ctz(adapters);
+        const struct mst_adapter *adapter = mst_adapter_list[i];
+        const struct mst_str name = adapter->gang_of ? adapter->gang_of(a->o.syms, m, &a->scratch)
+                                    : adapter->label
+                                        ? mst_member_label(a->o.syms, m, adapter->label)
+                                        : mst_meta_annotation(&m->meta, adapter->annotation);
+        if (!name.n)
+            continue;
+        struct mst_foreign_gang *gang = mst_gang_of(a, i, m->meta.namespace_, name);
+        m->refs[m->ref_count].gang = gang;
+        m->refs[m->ref_count++].index = gang->members.n;
+        mst_vec_push(&gang->members, m);
+        mst_gang_touch(a, gang);
+    }
+    if (a->scratch.bytes)
+        mst_arena_reset(&a->scratch);
+}
+
+static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
+{
+    for (uint32_t i = 0; i < m->ref_count; i++) {
+        struct mst_foreign_gang *gang = m->refs[i].gang;
+        const uint32_t index = m->refs[i].index;
+        mst_assert(gang->members.v[index] == m);
+        struct mst_gang_member *last = gang->members.v[--gang->members.n];
+        gang->members.v[index] = last;
+        for (uint32_t k = 0; k < last->ref_count; k++)
+            if (last->refs[k].gang == gang)
+                last->refs[k].index = index;
+        mst_gang_touch(a, gang);
+    }
+    mst_free(m);
+}
+
+void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id)
+{
+    if (id >= a->pods.n || !a->pods.v[id])
+        return;
+    member_free(a, a->pods.v[id]);
+    a->pods.v[id] = NULL;
+}
+
+static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const struct mst_pod *pod)
+{
+    const bool gated = pod->spec.scheduling_gates.n > 0;
+    const bool bound = pod->spec.node_name != MST_SYM_NONE;
+    for (uint32_t i = 0; i < m->ref_count; i++)
+        if (m->gated != gated || m->deleting != pod->meta.deleted.set ||
+            (m->bound != bound && m->refs[i].gang->uses_bindings))
+            mst_gang_touch(a, m->refs[i].gang);
+    m->gated = gated;
+    m->bound = bound;
+    m->deleting = pod->meta.deleted.set;
+    m->priority = (int32_t)pod->spec.priority.value;
+    m->never_preempts = pod->spec.preemption_policy == a->never;
+    m->scheduler = pod->spec.scheduler_name;
+}
+
+/* NULL if the pod names no gang. */
+static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_pod *pod,
+                                       const struct mst_adapter_settings *settings)
+{
+    const uint32_t first = matches(a->schedulers, pod->spec.scheduler_name);
+    const uint32_t all = candidates_of(a, &pod->meta, first) & ~(settings ? settings->disabled : 0);
+    if (!all)
+        return NULL;
+    struct mst_gang_member *m = member_new(a, &pod->meta);
+    m->settings = settings;
+    take_state(a, m, pod);
+    if (all & first)
+        join(a, m, first);
+    join(a, m, all & ~first);
+    if (m->ref_count)
+        return m;
+    mst_free(m);
+    return NULL;
+}
+
+struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const struct mst_pod *pod,
+                                    const struct mst_adapter_settings *settings)
+{
+    struct mst_gang_member *old = id < a->pods.n ? a->pods.v[id] : NULL, *m = old;
+    if (old && same_metadata(&old->meta, &pod->meta)) {
+        take_state(a, old, pod);
+    } else {
+        m = pod->spec.group_set ? NULL : add_pod(a, pod, settings);
+        if (old && !m)
+            a->o.sink.pod(a->o.sink.ctx, id,
+                          &(struct mst_adapted_pod){ .priority = old->priority,
+                                                     .never_preempts = old->never_preempts });
+        mst_adapters_pod_remove(a, id);
+    }
+    if (!m)
+        return MST_STR_NONE;
+    while (a->pods.n <= id)
+        mst_vec_push(&a->pods, NULL);
+    a->pods.v[id] = m;
+    m->id = id;
+    return m->gated ? MST_STR_NONE : mst_gang_owning(m)->root;
+}
+
+void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists)
+{
+    const struct mst_meta *meta = &object->u.meta;
+    if (exists && object->kind == MST_KIND_POD)
+        exists = mst_str_is(mst_sym_str(a->o.syms, object->u.pod.status.phase), "Succeeded");
+    const uint32_t adapters = exists ? candidates_of(a, meta, 0) : 0;
+    if (!adapters && !mst_map_count(&a->succeeded))
+        return;
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t old;
+    mst_buf_char(&key, (char)object->kind);
+    mst_buf_add(&key, &meta->namespace_, sizeof(meta->namespace_));
+    mst_buf_str(&key, meta->name);
+    if (mst_map_get(&a->succeeded, mst_buf_span(&key), &old)) {
+        member_free(a, (struct mst_gang_member *)(uintptr_t)old);
+        mst_map_delete(&a->succeeded, mst_buf_span(&key));
+    }
+    if (!adapters)
+        return;
+    struct mst_gang_member *m = member_new(a, meta);
+    m->succeeded = m->bound = true;
+    join(a, m, adapters);
+    mst_map_set(&a->succeeded, mst_buf_span(&key), (uintptr_t)m);
+}

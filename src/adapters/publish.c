@@ -1,0 +1,195 @@
+/*
+ * publish.c - turns a layout into PodGroups, CompositePodGroups and memberships for the sink.
+ *
+ * Source: spec/adapters.md 1.1, 1.5.
+ */
+#include "adapters/store_internal.h"
+
+#define MAX_RUNTIME "scheduling.muster/max-runtime"
+
+struct publishing {
+    struct mst_adapters *a;
+    struct mst_foreign_gang *gang;
+    struct mst_layout *l;
+    struct mst_str *names;         /* by part */
+    struct mst_adapted_pod common; /* the engine needs one priority and policy in a group */
+    bool has_class;
+    uint32_t hint; /* where the next part is expected in gang->published */
+};
+
+static bool owns(const struct publishing *p, const struct mst_gang_member *m)
+{
+    return !m->succeeded && mst_gang_owning(m) == p->gang;
+}
+
+static void find_priority(struct publishing *p)
+{
+    struct mst_layout *l = p->l;
+    int32_t low = INT32_MAX, high = INT32_MIN;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (!owns(p, m) || (m->deleting && !l->newest->deleting))
+            continue;
+        low = MST_MIN(low, m->priority);
+        high = MST_MAX(high, m->priority);
+        p->common.never_preempts |= m->never_preempts;
+        p->common.non_preemptible |= m->non_preemptible;
+    }
+    uint64_t class = 0;
+    p->has_class = l->priority_class.n && mst_map_get(&p->a->classes, l->priority_class, &class);
+    p->common.priority = p->has_class ? (int32_t)(uint32_t)(class >> 1) : low <= high ? low : 0;
+    l->never_preempts |= class & 1;
+    if (l->priority_class.n && !p->has_class)
+        MST_NOTE(l, "ignored: PriorityClass %.*s (not found)", MST_ARG(l->priority_class));
+    if (p->has_class && low <= high && (low != high || low != p->common.priority))
+        MST_NOTE(l, "scheduled with priority %d, but the kubelet sees the pods' own",
+                 p->common.priority);
+    else if (low < high && p->gang->state == MST_GANG_ACTIVE)
+        MST_NOTE(l, "the members' priorities differ: the lowest, %d, applies", low);
+}
+
+static struct mst_str qualified(const struct publishing *p, struct mst_str root,
+                                struct mst_str part)
+{
+    return part.n ? mst_arena_printf(p->l->arena, "%.*s:%.*s", MST_ARG(root), MST_ARG(part)) : root;
+}
+
+static void begin_object(const struct publishing *p, struct mst_str name, bool composite,
+                         struct mst_object *out)
+{
+    out->kind = composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP;
+    out->api_version = MST_STR_NONE;
+    out->source = NULL;
+    out->u.group = (struct mst_pod_group){ .meta = { .name = name, .namespace_ = p->gang->ns },
+                                           .composite = composite };
+}
+
+static struct mst_published *record_of(struct publishing *p, const struct mst_gang_part *part)
+{
+    struct mst_foreign_gang *gang = p->gang;
+    for (uint32_t i = 0; i < gang->published.n; i++) {
+        struct mst_published *record = &gang->published.v[p->hint++ % gang->published.n];
+        if (record->composite == part->composite &&
+            mst_str_eq(mst_buf_span(&record->part), part->name))
+            return record;
+    }
+    struct mst_published record = { .composite = part->composite };
+    if (part->name.n)
+        mst_buf_str(&record.part, part->name);
+    mst_vec_push(&gang->published, record);
+    return &gang->published.v[gang->published.n - 1];
+}
+
+static uint64_t hash_text(struct mst_str text)
+{
+    return text.n ? mst_hash(text.p, text.n) : 0;
+}
+
+static void publish_part(struct publishing *p, uint32_t index)
+{
+    const struct mst_layout *l = p->l;
+    const struct mst_gang_part *part = &l->parts.v[index];
+    const struct mst_str parent = index ? p->names[part->parent] : MST_STR_NONE;
+    const mst_disruption disruption = l->disruption != MST_DISRUPT_NIL ? l->disruption
+                                      : part->surplus                  ? MST_DISRUPT_SINGLE
+                                                                       : MST_DISRUPT_ALL;
+    const struct mst_str runtime =
+        index || !l->annotations ? MST_STR_NONE
+                                 : mst_value_text(mst_value_get(l->annotations, MAX_RUNTIME), "");
+    const uint64_t facts[] = {
+        hash_text(runtime), (uint64_t)part->min,       (uint64_t)p->common.priority, disruption,
+        hash_text(parent),  hash_text(part->required), hash_text(part->preferred)
+    };
+    const uint64_t hash = mst_hash(facts, sizeof(facts)) | 1;
+    struct mst_published *record = record_of(p, part);
+    p->names[index] = qualified(p, p->gang->root, part->name);
+    record->current = true;
+    if (record->hash == hash)
+        return;
+    record->hash = hash;
+    struct mst_object object;
+    struct mst_pod_group *group = &object.u.group;
+    struct mst_annotation annotations[] = {
+        { MST_STR("scheduling.muster/topology-preferred"), part->preferred },
+        { MST_STR(MAX_RUNTIME), runtime },
+    };
+    mst_sym required = part->required.n ? mst_sym_of(l->syms, part->required) : MST_SYM_NONE;
+    begin_object(p, p->names[index], part->composite, &object);
+    group->meta.uid = qualified(p, p->gang->key, part->name);
+    group->meta.created = l->created;
+    group->meta.created.unix_s += index && !part->min; /* optional groups are placed last */
+    group->meta.annotations.v = annotations;
+    group->meta.annotations.n = runtime.n ? 2 : part->preferred.n > 0;
+    group->spec.parent = parent;
+    /* A child with minimum 0 always counts for its parent; a basic one would need a pod. */
+    group->spec.policy = index || part->min ? MST_POLICY_GANG : MST_POLICY_BASIC;
+    group->spec.min_count = part->min;
+    group->spec.topology_keys = (mst_sym_list){ &required, part->required.n > 0 };
+    group->spec.disruption = disruption;
+    group->spec.priority = (struct mst_opt_int){ p->common.priority, true };
+    p->a->o.sink.group(p->a->o.sink.ctx, &object, true);
+}
+
+static void publish_member(const struct publishing *p, const struct mst_gang_member *m)
+{
+    const bool alone = m->initializer || (m->gated && !p->a->o.for_display);
+    struct mst_adapted_pod pod = { .priority = p->has_class ? p->common.priority : m->priority,
+                                   .never_preempts = m->never_preempts,
+                                   .non_preemptible = m->non_preemptible };
+    if (!alone && p->gang->state == MST_GANG_ACTIVE) {
+        pod = p->common;
+        pod.group = p->names[m->part];
+        mst_assert(pod.group.n);
+    } else if (!alone && p->gang->state == MST_GANG_HELD) {
+        pod.group = p->gang->root;
+    }
+    pod.never_preempts |= p->l->never_preempts;
+    pod.non_preemptible |= pod.priority >= p->l->non_preemptible_from;
+    p->a->o.sink.pod(p->a->o.sink.ctx, m->id, &pod);
+}
+
+static void withdraw_stale(const struct publishing *p)
+{
+    struct mst_foreign_gang *gang = p->gang;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < gang->published.n; i++) {
+        struct mst_published *record = &gang->published.v[i];
+        if (record->current) {
+            record->current = false;
+            gang->published.v[kept++] = *record;
+            continue;
+        }
+        struct mst_object object;
+        begin_object(p, qualified(p, gang->root, mst_buf_span(&record->part)), record->composite,
+                     &object);
+        p->a->o.sink.group(p->a->o.sink.ctx, &object, false);
+        mst_buf_done(&record->part);
+    }
+    gang->published.n = kept;
+}
+
+void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
+                      bool visible)
+{
+    struct publishing p = {
+        .a = a, .gang = gang, .l = l, .names = MST_NEW_N(l->arena, struct mst_str, l->parts.n)
+    };
+    const bool active = gang->state == MST_GANG_ACTIVE;
+    find_priority(&p);
+    for (uint32_t i = 0; i < l->parts.n && active && visible; i++)
+        if (!l->parts.v[i].dropped)
+            publish_part(&p, i);
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (owns(&p, l->members[i]))
+            publish_member(&p, l->members[i]);
+    withdraw_stale(&p);
+    const struct mst_adapted_root root = {
+        .ns = gang->ns,
+        .name = gang->root,
+        .composite = active && l->parts.v[0].composite,
+        .hold = visible && !active ? l->hold : MST_STR_NONE,
+        .notes = l->notes,
+        .expected = { l->expected.v, active ? l->expected.n : 0 },
+    };
+    a->o.sink.root(a->o.sink.ctx, &root);
+}

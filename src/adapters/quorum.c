@@ -1,0 +1,110 @@
+/*
+ * quorum.c - the minimums that the engine is given when a gang has too few unfinished members.
+ *
+ * Succeeded members make up the difference first. If a running gang is still short after a grace
+ * period, the missing members are taken to be gone and the pending ones need not wait for them.
+ *
+ * Source: spec/adapters.md 1.3, 1.5.
+ */
+#include "adapters/store_internal.h"
+
+#define GRACE_NS (10 * MST_NS_PER_S)
+
+/* In a tree, members without a leaf get one that needs none of them. */
+static void adopt_strays(struct mst_layout *l)
+{
+    uint32_t leaf = 0;
+    for (uint32_t i = 0; i < l->member_count && l->parts.v[0].composite; i++) {
+        if (!l->parts.v[l->members[i]->part].composite)
+            continue;
+        if (!leaf) {
+            leaf = mst_layout_add(l, 0, MST_STR("+optional"), 0);
+            l->parts.v[0].min += l->parts.v[0].min != MST_ALL_CHILDREN;
+        }
+        l->members[i]->part = leaf;
+    }
+}
+
+struct totals {
+    uint32_t bound, pending;
+};
+
+static struct totals count_members(const struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    struct totals totals = { 0 };
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        struct mst_gang_part *part = &l->parts.v[m->part];
+        if (m->succeeded) { /* not those of an earlier run under the same name */
+            part->succeeded +=
+                l->newest && (gang->has_owner || m->initializer || m->owner == l->newest->owner);
+        } else if (mst_gang_owning(m) == gang) {
+            part->pods++;
+            if (!mst_gang_member_counts(m))
+                continue;
+            part->present++;
+            part->bound += m->bound;
+            *(m->bound ? &totals.bound : &totals.pending) += 1;
+        }
+    }
+    return totals;
+}
+
+/* Children first. Returns whether the root has enough members. */
+static bool count_parts(struct mst_layout *l)
+{
+    for (uint32_t i = l->parts.n; i-- > 0;) {
+        struct mst_gang_part *p = &l->parts.v[i], *parent = &l->parts.v[p->parent];
+        if (p->min == MST_ALL_CHILDREN)
+            p->min = p->children;
+        p->surplus |= p->bound > p->min;
+        l->uses_bindings |= p->present > p->min;
+        if (p->present < p->min)
+            p->min -= MST_MIN(p->min, (int64_t)p->succeeded);
+        if (!i)
+            break;
+        parent->children++;
+        parent->pods += p->pods;
+        parent->present += p->present >= p->min;
+        parent->bound += p->bound >= p->min;
+        parent->surplus |= p->surplus;
+    }
+    return l->parts.v[0].present >= l->parts.v[0].min;
+}
+
+/* An empty group that needs nothing is satisfied already. */
+static void drop_empty_parts(struct mst_layout *l)
+{
+    for (uint32_t i = 1; i < l->parts.n; i++) {
+        struct mst_gang_part *p = &l->parts.v[i], *parent = &l->parts.v[p->parent];
+        p->dropped = parent->dropped || (!p->pods && p->present >= p->min);
+        parent->min -= p->dropped && parent->min > 0;
+    }
+}
+
+static void note_deadlock(struct mst_layout *l, const char *key)
+{
+    if (mst_meta_annotation(&l->newest->meta, key).n)
+        MST_NOTE(l,
+                 "with %s the other pods are created only after the first has a node: use "
+                 "scheduling.muster/topology-key instead",
+                 key);
+}
+
+void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    adopt_strays(l);
+    const struct totals totals = count_members(gang, l);
+    const bool is_short = !count_parts(l) && totals.pending;
+    gang->short_since_ns = is_short ? MST_MIN(gang->short_since_ns, l->now_ns) : INT64_MAX;
+    l->uses_bindings |= is_short;
+    if (is_short && !mst_layout_before(l, gang->short_since_ns + GRACE_NS)) {
+        a->needs |= MST_NEED_SUCCEEDED;
+        for (uint32_t i = 0; i < l->parts.n && totals.bound; i++)
+            if (l->parts.v[i].present < l->parts.v[i].min)
+                l->parts.v[i].min = 0;
+        note_deadlock(l, MST_ANN_JOBSET_EXCLUSIVE);
+        note_deadlock(l, MST_ANN_LWS_EXCLUSIVE);
+    }
+    drop_empty_parts(l);
+}

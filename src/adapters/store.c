@@ -1,0 +1,269 @@
+/*
+ * store.c - gangs by name, their objects, and the reports that wait to be sent.
+ */
+#include "adapters/store_internal.h"
+
+static struct mst_foreign_gang *gang_at(uint64_t value)
+{
+    return (struct mst_foreign_gang *)(uintptr_t)value;
+}
+
+struct mst_adapters *mst_adapters_new(const struct mst_adapters_options *options)
+{
+    struct mst_adapters *a = mst_calloc(1, sizeof(*a));
+    a->o = *options;
+    a->wake_ns = INT64_MAX;
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++) {
+        a->labels[i] = mst_sym_of(a->o.syms, mst_str_of(mst_adapter_list[i]->label));
+        a->schedulers[i] = mst_sym_of(a->o.syms, mst_str_of(mst_adapter_list[i]->scheduler));
+    }
+    a->jobset_uid = mst_sym_of_text(a->o.syms, "jobset.sigs.k8s.io/jobset-uid");
+    a->jobset_role = mst_sym_of_text(a->o.syms, "jobset.sigs.k8s.io/replicatedjob-name");
+    a->never = mst_sym_of_text(a->o.syms, "Never");
+    return a;
+}
+
+static void release(struct mst_foreign_gang *gang)
+{
+    for (uint32_t i = 0; i < gang->published.n; i++)
+        mst_buf_done(&gang->published.v[i].part);
+    mst_vec_done(&gang->published);
+    mst_vec_done(&gang->members);
+    mst_buf_done(&gang->object);
+    mst_buf_done(&gang->uid);
+    mst_buf_done(&gang->note);
+    mst_free(gang);
+}
+
+void mst_adapters_free(struct mst_adapters *a)
+{
+    const struct mst_map_entry *e;
+    if (!a)
+        return;
+    for (uint32_t i = 0; mst_map_next(&a->gangs, &i, &e);)
+        release(gang_at(e->value));
+    for (uint32_t i = 0; mst_map_next(&a->succeeded, &i, &e);)
+        mst_free((void *)(uintptr_t)e->value);
+    for (uint32_t i = 0; i < a->pods.n; i++)
+        mst_free(a->pods.v[i]);
+    mst_vec_done(&a->pods);
+    mst_vec_done(&a->dirty);
+    mst_map_done(&a->succeeded);
+    mst_map_done(&a->gangs);
+    mst_map_done(&a->timed);
+    mst_map_done(&a->unreported);
+    mst_map_done(&a->classes);
+    mst_buf_done(&a->key);
+    mst_arena_done(&a->scratch);
+    mst_free(a);
+}
+
+/* ---- gangs ---- */
+
+static void begin_key(struct mst_adapters *a, mst_sym ns, struct mst_str system)
+{
+    a->key.n = 0;
+    mst_buf_str(&a->key, mst_sym_str(a->o.syms, ns));
+    mst_buf_char(&a->key, '/');
+    mst_buf_str(&a->key, system);
+    mst_buf_char(&a->key, ':');
+}
+
+struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, mst_sym ns,
+                                     struct mst_str name)
+{
+    struct mst_foreign_gang *gang = a->recent;
+    if (gang && gang->adapter == adapter && gang->ns == ns && mst_str_eq(gang->name, name))
+        return gang;
+    const struct mst_str system = mst_str_of(mst_adapter_name(adapter));
+    begin_key(a, ns, system);
+    const size_t name_at = a->key.n, root_at = name_at - system.n - 1;
+    for (size_t i = 0; i < name.n; i++) { /* an annotation may hold our separators */
+        const unsigned char c = (unsigned char)name.p[i];
+        if (c == ':' || c == '/' || c == '%' || c <= ' ')
+            mst_buf_printf(&a->key, "%%%02X", c);
+        else
+            mst_buf_char(&a->key, name.p[i]);
+    }
+    uint64_t found;
+    if (mst_map_get(&a->gangs, mst_buf_span(&a->key), &found)) {
+        gang = gang_at(found);
+    } else {
+        gang = mst_calloc(1, sizeof(*gang) + a->key.n + 1);
+        gang->adapter = adapter;
+        gang->ns = ns;
+        gang->key = (struct mst_str){ memcpy(gang->text, a->key.p, a->key.n), a->key.n };
+        gang->root = (struct mst_str){ gang->text + root_at, a->key.n - root_at };
+        gang->name = (struct mst_str){ gang->text + name_at, a->key.n - name_at };
+        gang->seen_ns = gang->short_since_ns = gang->wake_ns = INT64_MAX;
+        mst_map_set(&a->gangs, gang->key, (uintptr_t)gang);
+        mst_gang_touch(a, gang);
+    }
+    a->recent = gang->name.n == name.n ? gang : NULL;
+    return gang;
+}
+
+void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang)
+{
+    if (!gang->dirty)
+        mst_vec_push(&a->dirty, gang);
+    gang->dirty = true;
+}
+
+void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang)
+{
+    mst_assert(!gang->members.n && !gang->published.n && !gang->dirty);
+    mst_map_delete(&a->gangs, gang->key);
+    mst_map_delete(&a->timed, gang->key);
+    mst_map_delete(&a->unreported, gang->key);
+    a->recent = NULL;
+    release(gang);
+}
+
+/* ---- objects ---- */
+
+static void touch_all(struct mst_adapters *a)
+{
+    const struct mst_map_entry *e;
+    for (uint32_t i = 0; mst_map_next(&a->gangs, &i, &e);)
+        mst_gang_touch(a, gang_at(e->value));
+}
+
+static void write_object(const struct mst_foreign_group *group, struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out };
+    mst_jw_object_begin(&w);
+    if (group->spec) {
+        mst_jw_key(&w, "spec");
+        mst_jw_value(&w, group->spec);
+    }
+    mst_jw_key(&w, "annotations");
+    mst_jw_object_begin(&w);
+    for (uint32_t i = 0; i < group->meta.annotations.n; i++) {
+        if (!mst_adapters_read(group->meta.annotations.v[i].key))
+            continue;
+        mst_jw_key_str(&w, group->meta.annotations.v[i].key);
+        mst_jw_str(&w, group->meta.annotations.v[i].value);
+    }
+    mst_jw_object_end(&w);
+    mst_jw_object_end(&w);
+}
+
+static void set_group(struct mst_adapters *a, uint32_t adapter,
+                      const struct mst_foreign_group *group, bool exists)
+{
+    struct mst_foreign_gang *gang =
+        mst_gang_of(a, adapter, group->meta.namespace_, group->meta.name);
+    const bool same = gang->object.n && mst_str_eq(mst_buf_span(&gang->uid), group->meta.uid);
+    mst_gang_touch(a, gang);
+    gang->object.n = gang->uid.n = 0;
+    gang->new_phase &= exists && same;
+    if (!exists)
+        return;
+    write_object(group, &gang->object);
+    mst_buf_str(&gang->uid, group->meta.uid);
+    gang->created = group->meta.created;
+    gang->has_owner = group->meta.owners.n > 0;
+    /* An update may predate our patch, so Inqueue does not undo Running. */
+    if (!group->phase.n || mst_str_is(group->phase, "Pending"))
+        gang->phase = MST_PHASE_PENDING;
+    else if (!mst_str_is(group->phase, "Inqueue"))
+        gang->phase = MST_PHASE_RUNNING;
+    else if (!same || gang->phase == MST_PHASE_PENDING)
+        gang->phase = MST_PHASE_INQUEUE;
+}
+
+static void set_class(struct mst_adapters *a, const struct mst_priority_class *class, bool exists)
+{
+    if (exists)
+        mst_map_set(&a->classes, class->meta.name,
+                    (uint64_t)(uint32_t) class->value << 1 |
+                        (class->preemption_policy == a->never));
+    else
+        mst_map_delete(&a->classes, class->meta.name);
+    touch_all(a);
+}
+
+static void set_api(struct mst_adapters *a, const struct mst_foreign_group *api)
+{
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+        if (mst_str_is(api->meta.name, mst_adapter_name(i)))
+            a->apis[i] = mst_str_is(api->phase, "NotServed")   ? MST_API_NOT_SERVED
+                         : mst_str_is(api->phase, "Forbidden") ? MST_API_FORBIDDEN
+                                                               : MST_API_SERVED;
+    touch_all(a);
+}
+
+void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
+{
+    if (object->kind == MST_KIND_POD || object->kind == MST_KIND_SUCCEEDED_POD)
+        mst_adapters_succeeded(a, object, exists);
+    else if (object->kind == MST_KIND_PRIORITY_CLASS)
+        set_class(a, &object->u.priority_class, exists);
+    else if (object->kind == MST_KIND_ADAPTER_API)
+        set_api(a, &object->u.foreign);
+    else if (mst_kind_info(object->kind)->fetch == MST_FETCH_ADAPTER)
+        for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+            if (mst_adapter_kind(i) == object->kind)
+                set_group(a, i, &object->u.foreign, exists);
+}
+
+/* ---- reports ---- */
+
+uint32_t mst_adapters_take_needs(struct mst_adapters *a)
+{
+    const uint32_t needs = a->needs;
+    a->needs = 0;
+    return needs;
+}
+
+static bool target_of(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                      struct mst_gang_target *out)
+{
+    const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
+    *out = (struct mst_gang_target){ adapter->kind, gang->ns, gang->name, mst_buf_span(&gang->uid),
+                                     NULL };
+    if (gang->object.n && adapter->has_phase && a->o.replaced >> gang->adapter & 1)
+        out->phase = gang->phase == MST_PHASE_RUNNING ? "Running" : "Inqueue";
+    for (uint32_t i = 0; i < gang->members.n && !gang->object.n; i++) {
+        const struct mst_gang_member *m = gang->members.v[i];
+        *out = (struct mst_gang_target){ MST_KIND_POD, gang->ns, m->meta.name, m->meta.uid, NULL };
+        if (!m->succeeded)
+            return true;
+    }
+    return gang->object.n > 0;
+}
+
+bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str group,
+                         struct mst_gang_target *out)
+{
+    uint64_t found;
+    begin_key(a, ns, mst_next_item(&group, ':'));
+    mst_buf_str(&a->key, mst_next_item(&group, ':'));
+    if (!mst_map_get(&a->gangs, mst_buf_span(&a->key), &found) ||
+        !target_of(a, gang_at(found), out))
+        return false;
+    if (group.n)
+        out->phase = NULL; /* only the root has a status */
+    return true;
+}
+
+bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *out)
+{
+    const struct mst_map_entry *e;
+    if (!mst_map_count(&a->unreported))
+        return false;
+    while (mst_map_next(&a->unreported, &a->report_at, &e)) {
+        struct mst_foreign_gang *gang = gang_at(e->value);
+        *out = (struct mst_gang_report){ .new_phase = gang->new_phase,
+                                         .reason = gang->reason,
+                                         .note = mst_buf_span(&gang->note) };
+        gang->new_phase = false;
+        gang->reason = NULL;
+        if (target_of(a, gang, &out->target))
+            return true;
+    }
+    mst_map_clear(&a->unreported);
+    a->report_at = 0;
+    return false;
+}

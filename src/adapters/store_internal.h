@@ -1,0 +1,96 @@
+/*
+ * store_internal.h - the gangs that the adapters know.
+ *
+ * Invariants: a member is in the list of every gang it names, and belongs to the first one that is
+ *             not idle, else to the last. A gang's state does not depend on which members belong
+ *             to it, so a sync ends. Only a sync frees a gang.
+ */
+#ifndef MST_ADAPTERS_STORE_INTERNAL_H
+#define MST_ADAPTERS_STORE_INTERNAL_H
+
+#include "adapters/adapter_internal.h"
+
+#define MST_ANN_JOBSET_EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
+#define MST_ANN_LWS_EXCLUSIVE "leaderworkerset.sigs.k8s.io/exclusive-topology"
+
+typedef enum {
+    MST_GANG_HELD,
+    MST_GANG_IDLE, /* it requires nothing of a placement */
+    MST_GANG_ACTIVE,
+} mst_gang_state;
+typedef enum { MST_PHASE_PENDING, MST_PHASE_INQUEUE, MST_PHASE_RUNNING } mst_gang_phase;
+typedef enum { MST_API_SERVED, MST_API_NOT_SERVED, MST_API_FORBIDDEN } mst_api_state;
+
+/* A group as the sink last received it. */
+struct mst_published {
+    struct mst_buf part; /* empty for the root */
+    uint64_t hash;
+    bool composite, current;
+};
+
+struct mst_foreign_gang {
+    uint32_t adapter;
+    mst_sym ns;
+    struct mst_str key, root, name; /* "NS/SYSTEM:NAME" and two of its suffixes */
+    MST_VEC(struct mst_gang_member *) members;
+    MST_VEC(struct mst_published) published;
+
+    struct mst_buf object, uid; /* JSON with spec and annotations; empty without an object */
+    struct mst_time created;
+    bool has_owner;
+    mst_gang_phase phase;
+
+    mst_gang_state state;
+    bool dirty, uses_bindings;
+    int64_t seen_ns, short_since_ns, wake_ns; /* INT64_MAX: none */
+
+    struct mst_buf note; /* of the last event */
+    const char *reason;  /* NULL once that has been reported */
+    bool new_phase;
+    char text[];
+};
+
+struct mst_adapters {
+    struct mst_adapters_options o;
+    mst_sym labels[MST_ADAPTER_COUNT], schedulers[MST_ADAPTER_COUNT];
+    mst_sym jobset_uid, jobset_role, never;
+    mst_api_state apis[MST_ADAPTER_COUNT];
+    MST_VEC(struct mst_gang_member *) pods;  /* by id; NULL: names no gang */
+    struct mst_map succeeded;                /* kind, namespace and name -> member */
+    struct mst_map gangs, timed, unreported; /* key -> gang */
+    struct mst_map classes;                  /* name -> value << 1 | never preempts */
+    MST_VEC(struct mst_foreign_gang *) dirty;
+    struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
+    int64_t wake_ns;                 /* no later than that of any gang */
+    uint32_t needs, report_at;
+    struct mst_buf key;
+    struct mst_arena scratch;
+};
+
+/* Finds or creates a gang. */
+struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, mst_sym ns,
+                                     struct mst_str name);
+/* Queues it for the next sync. */
+void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang);
+void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang);
+/* The gang to which the member belongs. */
+static inline const struct mst_foreign_gang *mst_gang_owning(const struct mst_gang_member *m)
+{
+    uint32_t i = 0;
+    while (i + 1 < m->ref_count && m->refs[i].gang->state == MST_GANG_IDLE)
+        i++;
+    return m->refs[i].gang;
+}
+
+/* Whether any adapter reads this annotation. */
+bool mst_adapters_read(struct mst_str annotation);
+/* Records or forgets a succeeded pod. */
+void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists);
+
+/* Lowers the minimums of an active gang for members that succeeded or are gone (quorum.c). */
+void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Sends the layout to the sink; `visible` false withdraws its groups (publish.c). */
+void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
+                      bool visible);
+
+#endif

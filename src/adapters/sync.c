@@ -1,0 +1,235 @@
+/*
+ * sync.c - lays out the gangs that changed, and applies the rules common to all adapters.
+ *
+ * Source: spec/adapters.md 1.2, 1.4, 1.6, 4.
+ */
+#include "adapters/store_internal.h"
+#include "api/names.h"
+
+/* Time for API discovery to find a CRD that was installed just before the gang's first pod. */
+#define DISCOVERY_WAIT_NS (3 * MST_NS_PER_S)
+#define TOPOLOGY_KEY "scheduling.muster/topology-key"
+#define DISRUPTION_MODE "scheduling.muster/disruption-mode"
+
+static bool is_newer(const struct mst_gang_member *a, const struct mst_gang_member *b)
+{
+    if (a->deleting != b->deleting)
+        return b->deleting;
+    if (a->meta.created.unix_s != b->meta.created.unix_s)
+        return a->meta.created.unix_s > b->meta.created.unix_s;
+    return mst_str_cmp(a->meta.name, b->meta.name) > 0;
+}
+
+static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        struct mst_gang_member *m = l->members[i];
+        m->part = 0;
+        m->non_preemptible = false;
+        if (m->succeeded)
+            continue;
+        if (!l->newest || m->meta.created.unix_s < l->created.unix_s)
+            l->created = m->meta.created;
+        if (!l->newest || is_newer(m, l->newest))
+            l->newest = m;
+    }
+    if (!gang->object.n)
+        return;
+    struct mst_err err;
+    if (mst_json_parse(mst_buf_span(&gang->object), NULL, l->arena, NULL, &l->object, &err))
+        MST_HOLD(l, "spec: %s", err.text);
+    l->created = gang->created;
+    l->spec = mst_layout_get(l, l->object, "spec", MST_OBJECT);
+    l->annotations = mst_value_at(l->object, "annotations");
+}
+
+static void read_own_annotations(struct mst_layout *l)
+{
+    if (!l->annotations && !l->newest->meta.annotations.n)
+        return;
+    const struct mst_str key = mst_layout_annotation(l, TOPOLOGY_KEY);
+    const struct mst_str mode = mst_layout_annotation(l, DISRUPTION_MODE);
+    if (key.p && !mst_name_ok(MST_NAME_LABEL_KEY, key))
+        MST_HOLD(l, TOPOLOGY_KEY ": expected a node label key, got \"%.*s\"", MST_ARG(key));
+    else if (key.p)
+        l->parts.v[0].required = key;
+    if (mst_str_is(mode, "all") || mst_str_is(mode, "single"))
+        l->disruption = mst_str_is(mode, "all") ? MST_DISRUPT_ALL : MST_DISRUPT_SINGLE;
+    else if (mode.p)
+        MST_HOLD(l, DISRUPTION_MODE ": expected all or single, got \"%.*s\"", MST_ARG(mode));
+    if (!l->parts.v[0].preferred.n)
+        l->parts.v[0].preferred = mst_layout_annotation(l, "scheduling.muster/topology-preferred");
+}
+
+static void await_object(struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                         struct mst_layout *l)
+{
+    const struct mst_kind_info *info = mst_kind_info(mst_adapter_kind(gang->adapter));
+    const mst_api_state api = a->apis[gang->adapter];
+    if (api == MST_API_NOT_SERVED && l->now_ns == l->seen_ns)
+        a->needs |= MST_NEED_DISCOVERY;
+    if (api == MST_API_FORBIDDEN)
+        MST_HOLD(l, "the scheduler may not list %s.%s: grant it get, list and watch", info->plural,
+                 info->group);
+    else if (api == MST_API_SERVED || mst_layout_before(l, l->seen_ns + DISCOVERY_WAIT_NS))
+        MST_HOLD(l, "waiting for %.*s.%s/%.*s to be created", (int)strlen(info->plural) - 1,
+                 info->plural, info->group, MST_ARG(gang->name));
+    else
+        MST_NOTE(l, "not scheduled as a gang: the cluster does not serve %s.%s", info->plural,
+                 info->group);
+}
+
+static mst_gang_state lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                              struct mst_layout *l)
+{
+    if (!l->newest && !l->object)
+        return MST_GANG_IDLE;
+    mst_adapter_list[gang->adapter]->lay_out(l);
+    if (l->needs_object)
+        await_object(a, gang, l);
+    else
+        read_own_annotations(l);
+    const struct mst_gang_part *root = &l->parts.v[0];
+    if (root->composite && a->o.no_trees)
+        MST_HOLD(l, "roles and subgroups need muster's feature gate CompositePodGroup");
+    for (uint32_t i = 0; i < l->parts.n && a->o.no_topology; i++)
+        if (l->parts.v[i].required.n)
+            MST_HOLD(l, "topology needs muster's feature gate TopologyAwareWorkloadScheduling");
+    if (l->hold.p)
+        return MST_GANG_HELD;
+    return root->composite || root->min > 1 || root->required.n || root->preferred.n ||
+                   l->expected.n || l->disruption == MST_DISRUPT_ALL
+               ? MST_GANG_ACTIVE
+               : MST_GANG_IDLE;
+}
+
+struct census {
+    uint32_t owned, bound, pending;
+    const struct mst_foreign_gang *rival; /* an active gang that takes one of its members */
+};
+
+/* Also queues the other gangs of its members if the state changes. */
+static struct census set_state(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                               mst_gang_state state)
+{
+    const bool changed = gang->state != state;
+    struct census census = { 0 };
+    gang->state = state;
+    for (uint32_t i = 0; i < gang->members.n; i++) {
+        const struct mst_gang_member *m = gang->members.v[i];
+        *(m->bound ? &census.bound : &census.pending) += 1;
+        if (m->succeeded)
+            continue;
+        const struct mst_foreign_gang *owner = mst_gang_owning(m);
+        census.owned += owner == gang;
+        if (owner != gang && owner->state == MST_GANG_ACTIVE && state == MST_GANG_ACTIVE)
+            census.rival = owner;
+        for (uint32_t k = 0; k < m->ref_count && changed; k++)
+            mst_gang_touch(a, m->refs[k].gang);
+    }
+    return census;
+}
+
+/* Volcano's Job controller and the Training Operator create no pods while the phase is Pending. */
+static void advance_phase(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                          struct mst_layout *l, uint32_t bound)
+{
+    if (!gang->object.n || !mst_adapter_list[gang->adapter]->has_phase)
+        return;
+    if (!(a->o.replaced >> gang->adapter & 1)) {
+        if (gang->phase == MST_PHASE_PENDING && !l->newest)
+            MST_NOTE(l, "phase Pending: waits for Volcano's scheduler or a profile named volcano");
+        return;
+    }
+    const bool runs = bound && bound >= mst_layout_count(l, l->spec, "minMember", 0);
+    const mst_gang_phase phase = runs ? MST_PHASE_RUNNING : MST_PHASE_INQUEUE;
+    gang->new_phase |= phase > gang->phase;
+    gang->phase = MST_MAX(gang->phase, phase);
+    l->uses_bindings |= gang->phase != MST_PHASE_RUNNING;
+}
+
+/* Only while members are pending, so that a restart does not repeat every event. */
+static void queue_report(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                         const struct mst_layout *l, const struct census *census)
+{
+    const struct mst_str note =
+        census->rival ? mst_arena_printf(l->arena, "pods name both %s and %s: the first applies",
+                                         census->rival->root.p, gang->root.p)
+                      : l->notes;
+    if (note.n && census->pending && !mst_str_eq(note, mst_buf_span(&gang->note))) {
+        gang->note.n = 0;
+        mst_buf_str(&gang->note, note);
+        gang->reason = census->rival ? "SeveralGroups" : "GroupPartlySupported";
+    }
+    if (gang->reason || gang->new_phase)
+        mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);
+}
+
+static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int64_t now_ns)
+{
+    struct mst_gang_part root = { 0 };
+    struct mst_layout l = {
+        .syms = a->o.syms,
+        .arena = &a->scratch,
+        .ns = gang->ns,
+        .name = gang->name,
+        .members = gang->members.v,
+        .member_count = gang->members.n,
+        .now_ns = now_ns,
+        .seen_ns = MST_MIN(gang->seen_ns, now_ns),
+        .parts = { &root, 1 },
+        .non_preemptible_from = INT64_MAX,
+        .wake_ns = INT64_MAX,
+    };
+    read_input(gang, &l);
+    gang->seen_ns = l.newest ? l.seen_ns : INT64_MAX;
+    const struct census census = set_state(a, gang, lay_out(a, gang, &l));
+    if (gang->state == MST_GANG_ACTIVE)
+        mst_gang_quorum(a, gang, &l);
+    else
+        gang->short_since_ns = INT64_MAX;
+    advance_phase(a, gang, &l, census.bound);
+    mst_gang_publish(a, gang, &l, census.owned || !l.newest);
+    queue_report(a, gang, &l, &census);
+    gang->uses_bindings = l.uses_bindings;
+    gang->wake_ns = l.wake_ns;
+    a->wake_ns = MST_MIN(a->wake_ns, l.wake_ns);
+    if (l.wake_ns != INT64_MAX)
+        mst_map_set(&a->timed, gang->key, (uintptr_t)gang);
+    if (l.parts.n > 1)
+        mst_map_done(&l.part_ids);
+    mst_arena_reset(&a->scratch);
+    gang->dirty = false;
+    if (!gang->members.n && !gang->object.n)
+        mst_gang_free(a, gang);
+}
+
+static void touch_due(struct mst_adapters *a, int64_t now_ns)
+{
+    const struct mst_map_entry *e;
+    a->wake_ns = INT64_MAX;
+    for (uint32_t i = 0; mst_map_next(&a->timed, &i, &e);) {
+        struct mst_foreign_gang *gang = (struct mst_foreign_gang *)(uintptr_t)e->value;
+        if (gang->wake_ns == INT64_MAX)
+            mst_map_delete(&a->timed, gang->key);
+        else if (gang->wake_ns <= now_ns)
+            mst_gang_touch(a, gang);
+        else
+            a->wake_ns = MST_MIN(a->wake_ns, gang->wake_ns);
+    }
+}
+
+void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
+{
+    mst_assert(a->report_at == 0);
+    if (now_ns >= a->wake_ns)
+        touch_due(a, now_ns);
+    for (uint32_t i = 0; i < a->dirty.n; i++) /* may grow */
+        sync_gang(a, a->dirty.v[i], now_ns);
+    a->dirty.n = 0;
+}
+
+int64_t mst_adapters_deadline(const struct mst_adapters *a)
+{
+    return a->dirty.n ? INT64_MIN : a->wake_ns;
+}

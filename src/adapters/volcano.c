@@ -1,0 +1,233 @@
+/*
+ * volcano.c - Volcano's PodGroup, with roles, subgroups and network topology.
+ *
+ * A tree has no minimum of pods at its root. The part of minMember that roles and subgroups do not
+ * cover becomes the minimum of a leaf with the remaining pods, and then more required subgroups.
+ *
+ * Source: spec/adapters.md 4.
+ */
+#include "adapters/adapter_internal.h"
+#include "api/unmodelled.h"
+
+#define ROLE "volcano.sh/task-spec"
+
+static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_value *owner)
+{
+    const struct mst_value *topology = mst_layout_get(l, owner, "networkTopology", MST_OBJECT);
+    if (!topology || (!part && mst_layout_annotation(l, "scheduling.muster/topology-key").n))
+        return;
+    const struct mst_str mode = mst_layout_text(l, topology, "mode");
+    if (mode.n && !mst_word_in(mode, "hard soft"))
+        mst_layout_invalid(l, mst_value_get(topology, "mode"), "hard or soft");
+    struct mst_str tier = mst_layout_text(l, topology, "highestTierName");
+    if (!tier.n)
+        tier = mst_arena_printf(l->arena, "%lld",
+                                (long long)mst_layout_count(l, topology, "highestTierAllowed", 1));
+    mst_layout_level(l, part, tier, !mst_str_is(mode, "soft"));
+}
+
+/* ---- subgroups ---- */
+
+static int64_t subgroup_size(struct mst_layout *l, const struct mst_value *policy)
+{
+    const int64_t size = mst_layout_count(l, policy, "subGroupSize", 1);
+    return MST_MAX(size, (int64_t)1);
+}
+
+static struct mst_label_selector selector_of(struct mst_layout *l, const struct mst_value *policy)
+{
+    const struct mst_value *given = mst_layout_get(l, policy, "labelSelector", MST_OBJECT);
+    if (!given)
+        return (struct mst_label_selector){ .set = true };
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_api api = { .syms = l->syms, .arena = l->arena, .diags = &diags };
+    struct mst_doc *manifest = mst_doc_new(l->arena, MST_OBJECT);
+    struct mst_workload_selector head = { 0 };
+    mst_doc_put(l->arena, manifest, "spec.selector", given);
+    if (!mst_api_decode_head(&api, mst_doc_tape(manifest, l->arena), true, &head))
+        mst_layout_invalid(l, given, "a label selector");
+    return head.selector;
+}
+
+/* "POLICY+VALUE+VALUE", or an absent span if the pod lacks one of the labels. */
+static struct mst_str subgroup_of(struct mst_layout *l, const struct mst_gang_member *m,
+                                  struct mst_str name, const struct mst_value *keys)
+{
+    MST_EACH_ELEMENT (key, keys) {
+        if (key->type != MST_STRING)
+            mst_layout_invalid(l, key, "a label key");
+        const mst_sym value =
+            mst_labels_get(m->meta.labels, mst_sym_find(l->syms, mst_value_text(key, "")));
+        if (value == MST_SYM_NONE)
+            return MST_STR_NONE;
+        name = mst_arena_printf(l->arena, "%.*s+%s", MST_ARG(name), mst_sym_str(l->syms, value).p);
+    }
+    return keys->n ? name : mst_arena_printf(l->arena, "%.*s+", MST_ARG(name));
+}
+
+struct policy {
+    uint32_t part, subgroups;
+    int64_t size;
+};
+
+static struct policy add_policy(struct mst_layout *l, const struct mst_value *policy)
+{
+    const struct mst_str name = mst_layout_text(l, policy, "name");
+    const struct mst_label_selector selector = selector_of(l, policy);
+    const struct mst_value *keys = mst_layout_list(l, policy, "matchLabelKeys");
+    struct policy out = { .size = subgroup_size(l, policy) };
+    out.part = mst_layout_add(l, 0, name, mst_layout_count(l, policy, "minSubGroups", 0));
+    l->parts.v[out.part].composite = true;
+    for (uint32_t i = 0; i < l->member_count && !l->hold.p; i++) {
+        struct mst_gang_member *m = l->members[i];
+        bool bad = false;
+        const bool matches = mst_label_selector_matches(&selector, m->meta.labels, &bad);
+        if (bad)
+            mst_layout_invalid(l, mst_value_get(policy, "labelSelector"), "a label selector");
+        const struct mst_str leaf = matches ? subgroup_of(l, m, name, keys) : MST_STR_NONE;
+        if (m->part || !leaf.p)
+            continue;
+        m->part = mst_layout_find(l, leaf);
+        if (m->part != MST_PART_NONE)
+            continue;
+        m->part = mst_layout_add(l, out.part, leaf, out.size);
+        read_topology(l, m->part, policy);
+        out.subgroups++;
+    }
+    return out;
+}
+
+/* ---- roles ---- */
+
+static struct mst_str role_of(const struct mst_layout *l, const struct mst_gang_member *m)
+{
+    const struct mst_str role = mst_meta_annotation(&m->meta, ROLE);
+    return role.n ? role : mst_member_label(l->syms, m, ROLE);
+}
+
+static int64_t role_minimum(struct mst_layout *l, const struct mst_value *roles,
+                            const struct mst_value *key)
+{
+    return mst_layout_count(l, roles, mst_arena_str(l->arena, mst_value_str(key)).p, 0);
+}
+
+/* Returns the pods that the new leaf requires. A role that is split into subgroups gets none. */
+static int64_t add_role(struct mst_layout *l, struct mst_str role, int64_t min)
+{
+    uint32_t with_role = 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        if (!mst_str_eq(role_of(l, l->members[i]), role))
+            continue;
+        if (l->members[i]->part)
+            return 0;
+        with_role++;
+    }
+    if (!min || mst_layout_find(l, role) != MST_PART_NONE)
+        return 0;
+    const uint32_t part = mst_layout_add(l, 0, role, min);
+    l->uses_bindings |= with_role > min;
+    /* It takes exactly its minimum: running members first, then pending, then succeeded ones. */
+    for (int64_t pass = 0, taken = 0; pass < 3; pass++) {
+        for (uint32_t i = 0; i < l->member_count && taken < min; i++) {
+            struct mst_gang_member *m = l->members[i];
+            if ((m->succeeded ? 2 : !m->bound) != pass || !mst_str_eq(role_of(l, m), role))
+                continue;
+            m->part = part;
+            taken += mst_gang_member_counts(m);
+        }
+    }
+    return min;
+}
+
+static int64_t add_roles(struct mst_layout *l, int64_t min_member)
+{
+    const struct mst_value *roles = mst_layout_get(l, l->spec, "minTaskMember", MST_OBJECT);
+    int64_t sum = 0, covered = 0;
+    if (!roles)
+        return 0;
+    MST_EACH_MEMBER (key, roles)
+        sum += role_minimum(l, roles, key);
+    if (sum > min_member) /* Volcano ignores the roles too */
+        return 0;
+    bool uniform = roles->n == 1;
+    for (uint32_t i = 0; i < l->member_count && uniform; i++)
+        uniform = mst_str_eq(role_of(l, l->members[i]), mst_value_str(mst_value_first(roles)));
+    if (uniform)
+        return 0;
+    MST_EACH_MEMBER (key, roles)
+        covered += add_role(l, mst_value_str(key), role_minimum(l, roles, key));
+    return covered;
+}
+
+/* Returns how many of `missing` pods the new leaf requires; with `all`, also absent ones. */
+static int64_t add_others(struct mst_layout *l, int64_t missing, bool all)
+{
+    const uint32_t part = mst_layout_add(l, 0, MST_STR("+others"), 0);
+    int64_t count = 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        if (l->members[i]->part)
+            continue;
+        l->members[i]->part = part;
+        count += mst_gang_member_counts(l->members[i]);
+    }
+    return l->parts.v[part].min = all ? missing : MST_MIN(missing, count);
+}
+
+static void add_parts(struct mst_layout *l, int64_t min_member)
+{
+    const struct mst_value *list = mst_layout_list(l, l->spec, "subGroupPolicy");
+    struct policy *policies = MST_NEW_N(l->arena, struct policy, list->n);
+    int64_t missing = min_member;
+    uint32_t n = 0;
+    MST_EACH_ELEMENT (policy, list) {
+        policies[n] = add_policy(l, policy);
+        missing -= MST_MIN(missing, l->parts.v[policies[n].part].min * policies[n].size);
+        n++;
+    }
+    missing -= add_roles(l, min_member);
+    if (l->parts.n > 1 && missing > 0)
+        missing -= add_others(l, missing, n == 0);
+    for (uint32_t i = 0; i < n && missing > 0; i++) {
+        struct mst_gang_part *part = &l->parts.v[policies[i].part];
+        const int64_t spare = MST_MAX(policies[i].subgroups - part->min, (int64_t)0);
+        const int64_t wanted = (missing + policies[i].size - 1) / policies[i].size;
+        const int64_t more = i + 1 < n ? MST_MIN(wanted, spare) : wanted;
+        part->min += more;
+        missing -= more * policies[i].size;
+    }
+}
+
+static void lay_out(struct mst_layout *l)
+{
+    static const char *const ignored[] = {
+        "volcano.sh/sla-waiting-time",     "volcano.sh/jdb-min-available",
+        "volcano.sh/jdb-max-unavailable",  "volcano.sh/revocable-zone",
+        "volcano.sh/numa-topology-policy",
+    };
+    const int64_t min_member = mst_layout_count(l, l->spec, "minMember", 0);
+    l->needs_object = !l->object;
+    l->parts.v[0].min = min_member;
+    l->priority_class = mst_layout_text(l, l->spec, "priorityClassName");
+    read_topology(l, 0, l->spec);
+    add_parts(l, min_member);
+    for (uint32_t i = 0; i < l->member_count; i++)
+        l->members[i]->non_preemptible =
+            mst_str_is(mst_member_text(l->syms, l->members[i], "volcano.sh/preemptable"), "false");
+    mst_layout_queue(l, mst_layout_text(l, l->spec, "queue"));
+    /* Volcano's controller gives every plain pod a "podgroup-UID" with that pod's requests. */
+    if (min_member == 1 && !mst_str_has_prefix(l->name, "podgroup-"))
+        mst_layout_ignored(l, (const char *const[]){ "minResources", NULL });
+    for (size_t i = 0; i < MST_COUNT(ignored); i++)
+        if (mst_layout_annotation(l, ignored[i]).n)
+            MST_NOTE(l, "ignored: %s", ignored[i]);
+}
+
+const struct mst_adapter mst_adapter_volcano = {
+    .name = "volcano",
+    .scheduler = "volcano",
+    .kind = MST_KIND_VOLCANO_GROUP,
+    .has_phase = true,
+    .annotation = "scheduling.k8s.io/group-name",
+    .reads = { "volcano.sh/" },
+    .lay_out = lay_out,
+};
