@@ -10,7 +10,7 @@
 #define HORIZON_NS (20 * 60 * MST_NS_PER_S)
 enum {
     SPINS_MAX = 1000000, /* steps back to back without time moving on: a bug of ours */
-    PROGRESS_EVERY = 256,
+    PROGRESS_EVERY = 16,
 };
 
 /* Everything that the engine is told goes through here, and so into the recording. */
@@ -278,6 +278,8 @@ static void let_pass(struct mst_run *run, int64_t at_ns)
 {
     if (run->uses_change != run->server.change_count)
         mst_uses_take(&run->uses, &mst_engine_cluster(run->engine)->nodes);
+    if (run->uses_change != run->server.change_count && run->options.on_change)
+        run->options.on_change(run->options.ctx, run);
     run->uses_change = run->server.change_count;
     mst_uses_passed(&run->uses, MST_MAX(at_ns - run->clock.now_ns, (int64_t)0));
     mst_clock_advance(&run->clock, at_ns);

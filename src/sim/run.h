@@ -45,6 +45,8 @@ struct mst_run_options {
     void (*on_effect)(void *ctx, const struct mst_effect *effect, int64_t at_ns,
                       struct mst_str error);
     void (*on_progress)(void *ctx, const struct mst_run *run); /* now and then; may be NULL */
+    /* Before time passes, if the cluster changed since the last call; may be NULL. */
+    void (*on_change)(void *ctx, const struct mst_run *run);
     void *ctx;
 };
 
