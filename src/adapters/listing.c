@@ -75,10 +75,9 @@ void mst_gang_listing_finish(struct mst_gang_listing *listing)
 struct mst_str mst_gang_listing_group(const struct mst_gang_listing *listing, uint32_t id,
                                       const struct mst_pod *pod)
 {
-    if (pod->spec.group_set && pod->spec.group_name.n)
-        return pod->spec.group_name;
-    const bool adapted = id < listing->group_names.n && listing->group_names.v[id].n;
-    return adapted ? listing->group_names.v[id] : MST_STR("");
+    if (id < listing->group_names.n && listing->group_names.v[id].n)
+        return listing->group_names.v[id];
+    return pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
 }
 
 void mst_gang_listing_done(struct mst_gang_listing *listing)

@@ -133,6 +133,15 @@ static bool same_metadata(const struct mst_meta *kept, const struct mst_meta *me
 
 /* ---- membership ---- */
 
+static void add_ref(struct mst_adapters *a, struct mst_gang_member *m,
+                    struct mst_foreign_gang *gang)
+{
+    m->refs[m->ref_count].gang = gang;
+    m->refs[m->ref_count++].index = gang->members.n;
+    mst_vec_push(&gang->members, m);
+    mst_gang_touch(a, gang);
+}
+
 static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t adapters)
 {
     for (; adapters && m->ref_count < MST_GANG_REFS_MAX; adapters &= adapters - 1) {
@@ -142,13 +151,8 @@ static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t ada
                                     : adapter->label
                                         ? mst_member_label(a->o.syms, m, adapter->label)
                                         : mst_meta_annotation(&m->meta, adapter->annotation);
-        if (!name.n)
-            continue;
-        struct mst_foreign_gang *gang = mst_gang_of(a, i, m->meta.namespace_, name);
-        m->refs[m->ref_count].gang = gang;
-        m->refs[m->ref_count++].index = gang->members.n;
-        mst_vec_push(&gang->members, m);
-        mst_gang_touch(a, gang);
+        if (name.n)
+            add_ref(a, m, mst_gang_of(a, i, m->meta.namespace_, name));
     }
     if (a->scratch.bytes)
         mst_arena_reset(&a->scratch);
@@ -205,12 +209,15 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_
     struct mst_gang_member *m = member_new(a, &pod->meta);
     m->settings = settings;
     take_state(a, m, pod);
+    const bool native = pod->spec.group_name.n > 0;
+    if (native)
+        add_ref(a, m, mst_gang_of(a, MST_NATIVE, pod->meta.namespace_, pod->spec.group_name));
     if (all & first)
         join(a, m, first);
     join(a, m, all & ~first);
-    if (m->ref_count)
+    if (m->ref_count > (uint32_t)native)
         return m;
-    mst_free(m);
+    member_free(a, m);
     return NULL;
 }
 
@@ -221,10 +228,11 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
     if (old && same_metadata(&old->meta, &pod->meta)) {
         take_state(a, old, pod);
     } else {
-        m = pod->spec.group_set ? NULL : add_pod(a, pod, settings);
+        m = add_pod(a, pod, settings);
         if (old && !m)
             a->o.sink.pod(a->o.sink.ctx, id,
-                          &(struct mst_adapted_pod){ .priority = old->priority,
+                          &(struct mst_adapted_pod){ .group = pod->spec.group_name,
+                                                     .priority = old->priority,
                                                      .never_preempts = old->never_preempts });
         mst_adapters_pod_remove(a, id);
     }
@@ -234,7 +242,7 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
         mst_vec_push(&a->pods, NULL);
     a->pods.v[id] = m;
     m->id = id;
-    return m->gated ? MST_STR_NONE : mst_gang_owning(m)->root;
+    return m->gated || pod->spec.group_name.n ? MST_STR_NONE : mst_gang_owning(m)->root;
 }
 
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists)

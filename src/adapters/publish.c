@@ -130,6 +130,13 @@ static void publish_part(struct publishing *p, uint32_t index)
     p->a->o.sink.group(p->a->o.sink.ctx, &object, true);
 }
 
+void mst_publish_native(const struct mst_adapters *a, const struct mst_gang_member *m)
+{
+    const struct mst_adapted_pod pod = { m->refs[0].gang->name, m->priority, m->never_preempts,
+                                         false };
+    a->o.sink.pod(a->o.sink.ctx, m->id, &pod);
+}
+
 static void publish_member(const struct publishing *p, const struct mst_gang_member *m)
 {
     const bool alone = m->initializer || (m->gated && !p->a->o.for_display);
@@ -142,6 +149,10 @@ static void publish_member(const struct publishing *p, const struct mst_gang_mem
         mst_assert(pod.group.n);
     } else if (!alone && p->gang->state == MST_GANG_HELD) {
         pod.group = p->gang->root;
+    }
+    if (!pod.group.n && m->refs[0].gang->adapter == MST_NATIVE) {
+        mst_publish_native(p->a, m);
+        return;
     }
     pod.never_preempts |= p->l->never_preempts;
     pod.non_preemptible |= pod.priority >= p->l->non_preemptible_from;

@@ -75,7 +75,8 @@ struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, m
     struct mst_foreign_gang *gang = a->recent;
     if (gang && gang->adapter == adapter && gang->ns == ns && mst_str_eq(gang->name, name))
         return gang;
-    const struct mst_str system = mst_str_of(mst_adapter_name(adapter));
+    const struct mst_str system =
+        mst_str_of(adapter == MST_NATIVE ? "native" : mst_adapter_name(adapter));
     begin_key(a, ns, system);
     const size_t name_at = a->key.n, root_at = name_at - system.n - 1;
     for (size_t i = 0; i < name.n; i++) { /* an annotation may hold our separators */
@@ -173,6 +174,19 @@ static void set_group(struct mst_adapters *a, uint32_t adapter,
         gang->phase = MST_PHASE_INQUEUE;
 }
 
+static void set_native(struct mst_adapters *a, const struct mst_pod_group *group, bool exists)
+{
+    const struct mst_group_spec *spec = &group->spec;
+    const bool plain = exists && spec->policy == MST_POLICY_BASIC && !spec->topology_keys.n &&
+                       !spec->claims.n && !spec->parent.n && spec->disruption != MST_DISRUPT_ALL;
+    if (!plain && !mst_map_count(&a->gangs))
+        return;
+    struct mst_foreign_gang *gang =
+        mst_gang_of(a, MST_NATIVE, group->meta.namespace_, group->meta.name);
+    gang->yields = plain;
+    mst_gang_touch(a, gang);
+}
+
 static void set_class(struct mst_adapters *a, const struct mst_priority_class *class, bool exists)
 {
     if (exists)
@@ -198,6 +212,8 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
 {
     if (object->kind == MST_KIND_POD || object->kind == MST_KIND_SUCCEEDED_POD)
         mst_adapters_succeeded(a, object, exists);
+    else if (object->kind == MST_KIND_POD_GROUP)
+        set_native(a, &object->u.group, exists);
     else if (object->kind == MST_KIND_PRIORITY_CLASS)
         set_class(a, &object->u.priority_class, exists);
     else if (object->kind == MST_KIND_ADAPTER_API)
@@ -220,6 +236,8 @@ uint32_t mst_adapters_take_needs(struct mst_adapters *a)
 static bool target_of(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
                       struct mst_gang_target *out)
 {
+    if (gang->adapter == MST_NATIVE)
+        return false;
     const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
     *out = (struct mst_gang_target){ adapter->kind, gang->ns, gang->name, mst_buf_span(&gang->uid),
                                      NULL };

@@ -21,6 +21,12 @@ typedef enum {
 typedef enum { MST_PHASE_PENDING, MST_PHASE_INQUEUE, MST_PHASE_RUNNING } mst_gang_phase;
 typedef enum { MST_API_SERVED, MST_API_NOT_SERVED, MST_API_FORBIDDEN } mst_api_state;
 
+/*
+ * In place of an adapter: the native PodGroup of a pod that also names a foreign gang. It is idle
+ * if it requires nothing, like the one that the Job controller creates for every Job.
+ */
+enum { MST_NATIVE = MST_ADAPTER_COUNT };
+
 /* A group as the sink last received it. */
 struct mst_published {
     struct mst_buf part; /* empty for the root */
@@ -38,6 +44,7 @@ struct mst_foreign_gang {
     struct mst_buf object, uid; /* JSON with spec and annotations; empty without an object */
     struct mst_time created;
     bool has_owner;
+    bool yields; /* MST_NATIVE: the PodGroup exists and requires nothing */
     mst_gang_phase phase;
 
     mst_gang_state state;
@@ -89,6 +96,8 @@ void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *obj
 
 /* Lowers the minimums of an active gang for members that succeeded or are gone (quorum.c). */
 void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Leaves a member in its native group, or returns it there. */
+void mst_publish_native(const struct mst_adapters *a, const struct mst_gang_member *m);
 /* Sends the layout to the sink; `visible` false withdraws its groups (publish.c). */
 void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
                       bool visible);

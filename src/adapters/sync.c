@@ -204,6 +204,16 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         mst_gang_free(a, gang);
 }
 
+static void sync_native(struct mst_adapters *a, struct mst_foreign_gang *gang)
+{
+    (void)set_state(a, gang, gang->yields ? MST_GANG_IDLE : MST_GANG_HELD);
+    for (uint32_t i = 0; i < gang->members.n && !gang->yields; i++)
+        mst_publish_native(a, gang->members.v[i]);
+    gang->dirty = false;
+    if (!gang->members.n && !gang->yields)
+        mst_gang_free(a, gang);
+}
+
 static void touch_due(struct mst_adapters *a, int64_t now_ns)
 {
     const struct mst_map_entry *e;
@@ -225,7 +235,10 @@ void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
     if (now_ns >= a->wake_ns)
         touch_due(a, now_ns);
     for (uint32_t i = 0; i < a->dirty.n; i++) /* may grow */
-        sync_gang(a, a->dirty.v[i], now_ns);
+        if (a->dirty.v[i]->adapter == MST_NATIVE)
+            sync_native(a, a->dirty.v[i]);
+        else
+            sync_gang(a, a->dirty.v[i], now_ns);
     a->dirty.n = 0;
 }
 

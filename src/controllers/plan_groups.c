@@ -185,6 +185,8 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
     /* No valid PodGroup exists for such a Job; it runs on every cluster without the alpha gate. */
     const bool ungroupable = memchr(job->id.name.p, '.', job->id.name.n) ||
                              mst_str_has_prefix(priority_class(p, draft), "system-");
+    /* Its basic PodGroup would stay empty: the adapted gang takes the pods. */
+    const bool adapted = mst_template_names_gang(draft->set.template);
     const char *ignored = NULL;
     if (o->job_groups)
         validate(p, scheduling, draft->set.parallelism);
@@ -196,7 +198,7 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
         plan_delegated(p, job, draft, template);
     else if (job->parent && !(scheduling && o->group_owned_jobs))
         ignored = "Kubernetes v1.37 creates no PodGroup for a Job that has a controller";
-    else if (scheduling || !ungroupable || !o->group_owned_jobs)
+    else if (scheduling || !(ungroupable || adapted) || !o->group_owned_jobs)
         plan_own_workload(p, job, draft, scheduling);
     if (!scheduling || is_repeat(p, draft))
         return;

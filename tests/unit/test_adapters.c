@@ -125,6 +125,20 @@ static void test_two_groups(struct mst_test *t)
     }
 }
 
+static void test_only_a_basic_native_group_yields(struct mst_test *t)
+{
+    for (int min = 0; min <= 1; min++) {
+        struct host *h = cluster(2);
+        pods(h, "abc", LABELS(3), "schedulingGroup: {podGroupName: job}");
+        t_str(t, after(h, 1), "");
+        host_gang(h, "job", min, "");
+        t_str(t, after(h, 30), min ? "ab" : "");
+        node(h, "n1", 1);
+        t_str(t, after(h, 30), "abc");
+        host_free(h);
+    }
+}
+
 static void test_crd_installed_later(struct mst_test *t)
 {
     struct host *h = cluster(2);
@@ -434,8 +448,8 @@ static void change_pod(struct host *h, struct mst_rng *rng)
         KAI_POD,
         TASKS("[{\"name\": \"a\", \"minMember\": 1}, {\"name\": \"b\", \"minMember\": 1}]"),
     };
-    static const char *const specs[] = { "", "", "priorityClassName: p7",
-                                         "schedulingGates: [{name: g}]" };
+    static const char *const specs[] = { "", "schedulingGroup: {podGroupName: job}",
+                                         "priorityClassName: p7", "schedulingGates: [{name: g}]" };
     const char name[] = { (char)('a' + mst_rng_below(rng, 10)), 0 };
     const struct mst_pod_row *p = row_of(h, name[0]);
     const char *meta = PICK(rng, metas);
@@ -485,6 +499,7 @@ static void test_seeded_changes_leave_nothing_behind(struct mst_test *t)
         node(h, "n1", 2);
         group(h, VOLCANO, "{}");
         group(h, KAI, "{}");
+        host_gang(h, "job", 0, "");
         for (int step = 0; step < 80; step++) {
             (mst_rng_below(&rng, 5) ? change_pod : change_group)(h, &rng);
             h->binds = mst_rng_below(&rng, 6) ? HOST_BINDS_WORK : HOST_BINDS_HANG;
@@ -500,16 +515,18 @@ static void test_seeded_changes_leave_nothing_behind(struct mst_test *t)
                 host_remove(h, MST_KIND_POD, TEXT(h, "%c", letter));
         host_remove(h, MST_KIND_VOLCANO_GROUP, "g");
         host_remove(h, MST_KIND_KAI_GROUP, "g");
+        host_remove(h, MST_KIND_POD_GROUP, "job");
         host_run(h);
         t_int(t, c->free_groups.n, c->groups.n);
         host_free(h);
     }
 }
 
-MST_TEST_MAIN(T(test_two_groups), T(test_crd_installed_later), T(test_forbidden),
-              T(test_succeeded_members_count), T(test_an_earlier_run_does_not_count),
-              T(test_initializers_run_first), T(test_restart), T(test_priority_of_the_group),
-              T(test_victims), T(test_kai_delays), T(test_volcano_roles), T(test_volcano_subgroups),
+MST_TEST_MAIN(T(test_two_groups), T(test_only_a_basic_native_group_yields),
+              T(test_crd_installed_later), T(test_forbidden), T(test_succeeded_members_count),
+              T(test_an_earlier_run_does_not_count), T(test_initializers_run_first),
+              T(test_restart), T(test_priority_of_the_group), T(test_victims), T(test_kai_delays),
+              T(test_volcano_roles), T(test_volcano_subgroups),
               T(test_koordinator_gangs_start_together), T(test_yunikorn_timeout),
               T(test_a_gang_per_label_value), T(test_opting_out),
               T(test_malformed_input_holds_only_its_group),

@@ -189,7 +189,7 @@ static void test_snapshot_without_groups(struct mst_test *t)
         uint32_t notes;
     } cases[] = {
         { "not served", "podgroups", 404, 0 },
-        { "not allowed", "/podgroups", 403, 1 },
+        { "not allowed", "/podgroups", 403, 5 }, /* the native kind and four foreign ones */
         { "no priority classes", "priorityclasses", 403, 1 },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {

@@ -1,0 +1,85 @@
+#!/bin/sh
+# adapters.sh - the worked examples of docs/spec/adapters.md, and foreign gangs in each command.
+set -eu
+docs=$(realpath "$(dirname "$0")/../../docs")
+examples=$docs/spec/adapters-examples
+# shellcheck source=tests/support/expect.sh
+. "$(dirname "$0")/../support/expect.sh"
+
+# bound EXAMPLE TIME COUNT
+bound() {
+    "$MUSTER" simulate -f "$examples/$1.yaml" --until "$2" >out 2>&1 || true
+    check "$1: $3 pods bound at $2" grep -q "^pods: $3 bound" out
+}
+# shows PATTERN - a line of the last output matches
+shows() {
+    check "a line matches $1" grep -Eq -- "$1" out
+}
+# without_last EXAMPLE - writes less.yaml, which lacks the example's last node
+without_last() {
+    head -n -5 "$examples/$1.yaml" >less.yaml
+}
+
+bound plain-labels 59s 1
+shows '^labels:render +gang +3 +0/3 +Unschedulable'
+bound plain-labels 61s 4
+expect 3 'pods: 3 bound' simulate -f "$examples/plain-labels.yaml" --until 1s --profile upstream
+absent labels:render
+bound trainer-coscheduling 59s 0
+bound trainer-coscheduling 61s 4
+bound volcano-job-roles 5s 3
+shows '^rec-ps-0 .* Bound'
+bound kuberay-volcano 1s 3
+bound kuberay-volcano 31s 4
+shows '^volcano:ray-tune-pg: ignored: queue research'
+bound lws-volcano 1500ms 0
+bound lws-volcano 1m 2
+shows ' 2/2 +Scheduled'
+bound kueue-pod-group 4s 1
+shows '^kv-0 .* Bound'
+bound kueue-pod-group 6s 4
+bound grove-podgang 1m 3
+shows 'qa-0-decode +gang +2 +2/2'
+without_last grove-podgang
+expect 3 'pods: 0 bound' simulate -f less.yaml
+bound kai-jobset 1s 5
+for replica in 0 1; do
+    nodes=$(awk "/^sim-rank-$replica/ { print \$3 }" out | sort | tr -d '\n')
+    check "replica $replica is in one rack" expr "$nodes" : 'n0n2\|n1n3' >/dev/null
+done
+without_last kai-jobset
+expect 3 'pods: 0 bound' simulate -f less.yaml
+expect 3 'ignored: queue team-a' explain -f less.yaml
+expect 3 'ignored: queue team-a' status -f less.yaml -o wide
+bound spark-yunikorn 1s 1
+
+resnet=$examples/training-operator-volcano.yaml
+expect 0 'phase: Inqueue' simulate -f "$resnet" --until 1s -o yaml
+expect 0 'phase: Running' simulate -f "$resnet" -o yaml --record recording
+check "the recording replays" "$MUSTER" simulate --replay recording >out
+bound training-operator-volcano 3s 3
+printf 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n' >config.yaml
+expect 0 'name: resnet' simulate -f "$resnet" -o yaml --config config.yaml
+absent Inqueue
+expect 0 "phase Pending: waits for Volcano's scheduler" status -f "$resnet"
+
+trainer=$examples/trainer-coscheduling.yaml
+for target in podgroup.scheduling.x-k8s.io/llm-sft pg/llm-sft pg/coscheduling:llm-sft; do
+    expect 3 'coscheduling:llm-sft (gang, minCount 4)' explain -f "$trainer" "$target"
+done
+expect 2 '"llm-sft" in namespace' explain -f "$trainer" podgroup.scheduling.volcano.sh/llm-sft
+expect 3 'coscheduling:llm-sft' explain -f "$trainer" --preemption
+sed 's/minMember: 4/minMember: four/' "$trainer" >bad.yaml
+for command in simulate explain status; do
+    expect 3 'spec.minMember: expected number, got "four"' "$command" -f bad.yaml
+done
+
+# The manifest and the configuration of the manual.
+awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \
+    "$docs/adapters.md"
+expect 0 'pods: 3 bound' simulate -f block1.yaml --nodes 3:cpu=2
+expect 3 'labels:render' explain -f block1.yaml --nodes 2:cpu=2 job/render
+expect 0 'pods: 3 bound' simulate -f "$resnet" --config block2.yaml
+sed 's/labels, volcano/vulcano/' block2.yaml >config.yaml
+expect 2 '"vulcano": must be one of labels, coscheduling' simulate -f "$resnet" --config config.yaml
+finish
