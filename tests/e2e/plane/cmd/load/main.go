@@ -11,6 +11,7 @@
 //	racks     the same, each confined to one rack of 100 nodes
 //	claims    gangs whose pods each have a ResourceClaim for one of a node's 8 devices
 //	evict     a gang of -size pods, each of which needs a node whole on which ten others run
+//	backlog   gangs of whole-node pods wait on a full cluster whose pods end steadily (backlog.go)
 //
 // With -ceiling there is no scheduler: the same pods (not those of evict) are bound round robin, as fast as
 // the API server can; with -while each as soon as it is created.
@@ -45,7 +46,7 @@ type options struct {
 func parse() options {
 	var o options
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "", "of an administrator")
-	flag.StringVar(&o.shape, "shape", "singles", "singles, gangs, racks, claims or evict")
+	flag.StringVar(&o.shape, "shape", "singles", "singles, gangs, racks, claims, evict or backlog")
 	flag.StringVar(&o.scheduler, "scheduler-name", "default-scheduler", "of the pods")
 	flag.StringVar(&o.label, "label", "", "repeated in the result as \"scheduler\"")
 	flag.IntVar(&o.nodes, "nodes", 5000, "made if the cluster has none")
@@ -62,16 +63,18 @@ func parse() options {
 		o.size = 1
 	case "gangs", "racks", "claims":
 		o.pods -= o.pods % o.size
+	case "backlog":
+		o.pods, o.while = o.pods-o.pods%o.size, false
 	case "evict":
 		o.pods, o.while = o.size, true
 	default:
-		fail(fmt.Errorf("-shape %s: want singles, gangs, racks, claims or evict", o.shape))
+		fail(fmt.Errorf("-shape %s: want singles, gangs, racks, claims, evict or backlog", o.shape))
 	}
 	if o.ceiling == (flag.NArg() > 0) {
 		fail(fmt.Errorf("want a scheduler after --, or -ceiling"))
 	}
-	if o.ceiling && o.shape == "evict" {
-		fail(fmt.Errorf("-ceiling: nobody would evict; not with -shape evict"))
+	if o.ceiling && (o.shape == "evict" || o.shape == "backlog") {
+		fail(fmt.Errorf("-ceiling: -shape %s needs a scheduler", o.shape))
 	}
 	if o.ceiling {
 		o.scheduler = "nobody"
@@ -156,6 +159,10 @@ func schedule(w *world, result map[string]any) error {
 	if err := w.collect(); err != nil {
 		return err
 	}
+	backlog, writesBefore := w.options.shape == "backlog", 0.0
+	if backlog {
+		writesBefore = w.writes()
+	}
 	begin := time.Now()
 	command := exec.Command(flag.Arg(0), flag.Args()[1:]...)
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr
@@ -173,7 +180,9 @@ func schedule(w *world, result map[string]any) error {
 		begin = time.Now()
 		failed = w.create(nil)
 	}
-	if failed == nil {
+	if backlog {
+		failed = drainBacklog(w, seen, writesBefore, result)
+	} else if failed == nil {
 		select {
 		case <-seen.all:
 		case <-w.ctx.Done():
@@ -194,7 +203,9 @@ func schedule(w *world, result map[string]any) error {
 	if failed != nil {
 		return failed
 	}
-	seen.report(begin, result)
+	if !backlog {
+		seen.report(begin, result)
+	}
 	if use, ok := command.ProcessState.SysUsage().(*syscall.Rusage); ok {
 		result["cpu_s"] = time.Duration(use.Utime.Nano() + use.Stime.Nano()).Seconds()
 		result["rss_max_mib"] = float64(use.Maxrss) / 1024

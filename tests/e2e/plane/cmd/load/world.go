@@ -86,6 +86,9 @@ func (w *world) prepare() error {
 	if w.options.shape == "claims" {
 		return w.publishDevices()
 	}
+	if w.options.shape == "backlog" {
+		return w.each(w.options.nodes, w.createFiller)
+	}
 	if w.options.shape != "evict" {
 		return nil
 	}
@@ -168,7 +171,7 @@ func (w *world) createGroup(i int) error {
 
 func (w *world) createPod(i int) error {
 	cpu := "100m"
-	if w.options.shape == "evict" {
+	if w.options.shape == "evict" || w.options.shape == "backlog" {
 		cpu = nodeCPU
 	}
 	p := pod(podName(i), cpu)
@@ -183,7 +186,7 @@ func (w *world) createPod(i int) error {
 		p.Spec.PriorityClassName = highClass
 		p.Spec.NodeSelector = map[string]string{evictLabel: "true"}
 		fallthrough
-	case "gangs", "racks", "claims":
+	case "gangs", "racks", "claims", "backlog":
 		name := gangName(i / w.options.size)
 		p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
 	}
