@@ -193,6 +193,20 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_BUDGETS_SPENT] =
         { .name = "muster_attempt_budget_exhausted_total", .stability = "ALPHA",
           .type = MST_COUNTER, .help = "Pod group attempts that used up their attemptBudget." },
+    [MST_FAM_RESERVATIONS] =
+        { .name = "muster_reservations", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of waiting gangs that hold a reservation." },
+    [MST_FAM_RESERVED_IDLE] =
+        { .name = "muster_reserved_idle", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Capacity that is reserved and free, in cores, bytes or units.",
+          .labels = { "resource" } },
+    [MST_FAM_RESERVATIONS_ENDED] =
+        { .name = "muster_reservations_ended_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Reservations that ended, by reason: started, withdrawn, displaced or lapsed.",
+          .labels = { "reason" } },
+    [MST_FAM_BACKFILLED] =
+        { .name = "muster_backfilled_pods_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Pods placed on a reserved node that are due to end before its gang starts." },
 };
 /* clang-format on */
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "cycle/incomplete.h"
+#include "cycle/reservation.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
 
@@ -17,9 +18,11 @@ struct mst_sched_metrics {
     struct mst_metrics *registry;
     struct mst_mark_metrics *marks;
     uint32_t profile_count;
-    struct mst_batch_counts *batches; /* by profile: as last taken over */
-    uint64_t *rejected;               /* [profile * MST_SLOTS_MAX + slot] */
-    bool *rejected_before;            /* there is a series, also when it is 0 now */
+    struct mst_batch_counts *batches;           /* by profile: as last taken over */
+    uint64_t *rejected;                         /* [profile * MST_SLOTS_MAX + slot] */
+    bool *rejected_before;                      /* there is a series, also when it is 0 now */
+    struct mst_reservation_counts reservations; /* as last taken over */
+    struct mst_map idle_resources;              /* those with a series */
 };
 
 struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
@@ -52,6 +55,7 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m)
     mst_metrics_free(m->registry);
     mst_free(m->families);
     mst_free(m->batches);
+    mst_map_done(&m->idle_resources);
     mst_free(m->rejected);
     mst_free(m->rejected_before);
     mst_free(m);
@@ -301,6 +305,37 @@ static void add_more(struct mst_sched_metrics *m, mst_fam family, struct mst_lab
         add(m, family, labels, (double)(now - before));
 }
 
+static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine *engine)
+{
+    static const char *const ends[MST_RESERVATION_ENDS] = { "started", "withdrawn", "displaced",
+                                                            "lapsed" };
+    const struct mst_nodes *nodes = &mst_engine_cluster(engine)->nodes;
+    const struct mst_reservation_counts now = mst_reservation_counts_of(engine);
+    const struct mst_label_values none = { 0 };
+    if (m->index[MST_FAM_RESERVATIONS] == UINT32_MAX)
+        return;
+    set(m, MST_FAM_RESERVATIONS, none, now.active);
+    add_more(m, MST_FAM_BACKFILLED, none, now.backfilled_pods, m->reservations.backfilled_pods);
+    for (uint32_t i = 0; i < MST_RESERVATION_ENDS; i++)
+        add_more(m, MST_FAM_RESERVATIONS_ENDED, MST_LABEL_VALUES(mst_str_of(ends[i])), now.ended[i],
+                 m->reservations.ended[i]);
+    m->reservations = now;
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; mst_map_next(&m->idle_resources, &at, &e);) {
+        const struct mst_str name = { e->key, e->key_n };
+        set(m, MST_FAM_RESERVED_IDLE, MST_LABEL_VALUES(name), 0);
+    }
+    for (uint32_t r = 0; r < nodes->resource_count; r++) {
+        const double idle = mst_reserved_idle(engine, r);
+        if (idle <= 0)
+            continue;
+        const struct mst_str name = mst_sym_str(nodes->syms, nodes->resource_name[r]);
+        mst_map_set(&m->idle_resources, name, 0);
+        set(m, MST_FAM_RESERVED_IDLE, MST_LABEL_VALUES(name),
+            r == MST_RES_CPU ? idle / 1000 : idle);
+    }
+}
+
 static void look_at_batches(struct mst_sched_metrics *m, struct mst_engine *engine)
 {
     for (uint32_t i = 0; i < m->profile_count; i++) {
@@ -328,6 +363,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look(m, engine);
     look_at_rejected(m, engine);
     look_at_batches(m, engine);
+    look_at_reservations(m, engine);
     mst_metrics_print(m->registry, out);
 }
 

@@ -271,6 +271,29 @@ static void test_search_results(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_search_results), T(test_scheduled_pods), T(test_a_failed_bind_is_an_error),
-              T(test_unschedulable_pods), T(test_gated_pods_and_groups), T(test_preemption),
-              T(test_batching), T(test_reset), T(test_gates), T(test_counting_changes_nothing))
+static void test_reservations(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, GANG_ARGS("reserveAfter: 0s"));
+    host_start(w.h);
+    host_node(w.h, "n1", "cpu: 2", NULL);
+    host_add(w.h, (struct host_pod_spec){ .name = "running", .more = "nodeName: n1" });
+    host_gang(w.h, "g", 2, NULL);
+    host_add(w.h, (struct host_pod_spec){ .name = "a", .group = "g" });
+    host_add(w.h, (struct host_pod_spec){ .name = "b", .group = "g" });
+    host_run(w.h);
+    print(&w);
+    t_ok(t, strstr(w.text.p, "muster_reservations 1\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_reserved_idle{resource=\"cpu\"} 1\n") != NULL);
+    host_remove(w.h, MST_KIND_POD, "running");
+    host_run(w.h);
+    print(&w);
+    t_ok(t, strstr(w.text.p, "muster_reserved_idle{resource=\"cpu\"} 0\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_reservations_ended_total{reason=\"started\"} 1\n") != NULL);
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_reservations), T(test_search_results), T(test_scheduled_pods),
+              T(test_a_failed_bind_is_an_error), T(test_unschedulable_pods),
+              T(test_gated_pods_and_groups), T(test_preemption), T(test_batching), T(test_reset),
+              T(test_gates), T(test_counting_changes_nothing))
