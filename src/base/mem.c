@@ -82,6 +82,8 @@ void *mst_calloc(size_t count, size_t size)
 
 void *mst_realloc(void *old, size_t count, size_t size)
 {
+    if (current_observer && !old) /* to a heap scan, leftover bytes look like references */
+        return mst_calloc(count, size);
     size_t bytes = 0;
     mst_assert(!__builtin_mul_overflow(count, size, &bytes));
     return allocated(realloc(releasing(old), bytes ? bytes : 1), bytes);
