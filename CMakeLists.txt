@@ -109,6 +109,11 @@ endforeach()
 set(everything ${below})
 if(TARGET mst_cli)
   target_link_libraries(mst_cli PRIVATE mst_version)
+  file(GLOB web_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/*)
+  add_custom_command(OUTPUT web_assets.c DEPENDS ${web_files} cmake/embed.cmake VERBATIM
+    COMMAND ${CMAKE_COMMAND} -DWEB=${PROJECT_SOURCE_DIR}/web -DOUTPUT=web_assets.c
+            -P ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
+  target_sources(mst_cli PRIVATE ${PROJECT_BINARY_DIR}/web_assets.c)
 endif()
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/src/cli/main.c)

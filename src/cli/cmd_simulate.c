@@ -7,6 +7,8 @@
 
 #include "cli/report.h"
 #include "cli/setup.h"
+#include "cli/web_model.h"
+#include "cli/web_page.h"
 #include "cli/workload_notes.h"
 #include "view/table.h"
 
@@ -16,7 +18,7 @@ enum {
     ATTEMPTS_LIMIT = 1000000000,
 };
 
-typedef enum { OUT_TABLE, OUT_WIDE, OUT_JSON, OUT_YAML, OUT_EFFECTS } output;
+typedef enum { OUT_TABLE, OUT_WIDE, OUT_JSON, OUT_YAML, OUT_EFFECTS, OUT_HTML } output;
 
 struct simulation {
     const struct mst_args *args;
@@ -31,11 +33,13 @@ struct simulation {
     FILE *record;
     struct mst_recorder recorder;
     struct mst_status_line progress;
+    int64_t horizon_ns; /* for progress: --until, or else the last arrival */
+    struct mst_history history;
 };
 
 static output output_of(const struct mst_args *args)
 {
-    static const char *const names[] = { "table", "wide", "json", "yaml", "effects" };
+    static const char *const names[] = { "table", "wide", "json", "yaml", "effects", "html" };
     const char *name = mst_args_text(args, "output", "table");
     for (size_t i = 0; i < MST_COUNT(names); i++)
         if (strcmp(name, names[i]) == 0)
@@ -62,9 +66,29 @@ static void on_progress(void *ctx, const struct mst_run *run)
 {
     struct simulation *s = ctx;
     MST_AUTO(mst_buf) time = { 0 };
-    mst_duration_print_short(run->clock.now_ns - MST_SIM_START_NS, &time);
-    mst_status_line_show(&s->progress, "%.*s virtual, %u attempts, %u pods bound",
+    const int64_t elapsed_ns = run->clock.now_ns - MST_SIM_START_NS;
+    mst_duration_print_short(elapsed_ns - elapsed_ns % MST_NS_PER_S, &time);
+    if (elapsed_ns < s->horizon_ns)
+        mst_buf_printf(&time, " (%d%%%s)", (int)((__int128)elapsed_ns * 100 / s->horizon_ns),
+                       run->options.until_ns == MST_NEVER ? " to last arrival" : "");
+    mst_status_line_show(&s->progress, "simulated %.*s, %u attempts, %u pods bound",
                          MST_ARG(mst_buf_span(&time)), run->attempt_count, run->bind_count);
+}
+
+static int64_t last_arrival(const struct mst_scenario *scenario)
+{
+    int64_t last_ns = 0;
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        if (scenario->docs.v[i].arrive_ns != MST_NEVER)
+            last_ns = MST_MAX(last_ns, scenario->docs.v[i].arrive_ns);
+    return last_ns;
+}
+
+static void on_change(void *ctx, const struct mst_run *run)
+{
+    struct simulation *s = ctx;
+    mst_history_sample(&s->history, mst_engine_cluster(run->engine),
+                       (run->clock.now_ns - MST_SIM_START_NS) / MST_NS_PER_MS);
 }
 
 /* ---- before and after ---- */
@@ -137,6 +161,7 @@ static int run_scenario(struct simulation *s)
         .recorder = s->record ? &s->recorder : NULL,
         .on_effect = effects ? on_effect : NULL,
         .on_progress = isatty(STDERR_FILENO) && !s->setup.logging ? on_progress : NULL,
+        .on_change = s->out_format == OUT_HTML ? on_change : NULL,
         .ctx = s,
     };
     if (mst_run_init(&s->run, &options, &err)) {
@@ -145,10 +170,27 @@ static int run_scenario(struct simulation *s)
     }
     s->running = true;
     s->setup.now_ns = &s->run.clock.now_ns;
+    s->horizon_ns = until_ns != MST_NEVER ? until_ns : last_arrival(&s->setup.scenario);
     mst_status_line_init(&s->progress, PROGRESS_DELAY_MS);
     mst_run_go(&s->run);
     mst_status_line_done(&s->progress);
     return close_record(s) ? MST_EXIT_OK : MST_EXIT_FAILED;
+}
+
+static void print_html(struct simulation *s)
+{
+    MST_AUTO(mst_buf) json = { 0 };
+    const struct mst_web_model model = {
+        .mode = MST_WEB_SIMULATION,
+        .run = &s->run,
+        .history = &s->history,
+        .args = s->args,
+        .server = s->setup.live.connection.server,
+        .now_s = s->run.end_ns / MST_NS_PER_S,
+    };
+    on_change(s, &s->run);
+    mst_web_model_json(&model, &json);
+    mst_web_page(mst_buf_span(&json), &s->out);
 }
 
 static int print_result(struct simulation *s)
@@ -161,6 +203,7 @@ static int print_result(struct simulation *s)
     case OUT_TABLE:
     case OUT_WIDE: mst_report_print(&s->run, &options, &s->out); break;
     case OUT_JSON: mst_report_objects_json(&s->run, &s->out); break;
+    case OUT_HTML: print_html(s); break;
     case OUT_YAML:
         if (mst_report_objects_yaml(&s->run, &s->out, &err)) {
             mst_print_error("muster simulate: %s\n", err.text);
@@ -192,6 +235,7 @@ static void done(struct simulation *s)
     }
     mst_extender_client_free(s->client);
     mst_effect_lines_done(&s->lines);
+    mst_history_done(&s->history);
     mst_buf_done(&s->out);
     mst_setup_done(&s->setup);
 }
@@ -270,8 +314,8 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|yaml|effects",
-      .help = "what to print (default table)" },
+      .values = "table|wide|json|yaml|effects|html",
+      .help = "what to print (default table); html is a report with a timeline" },
     { .name = "explain", .help = "also say why each entity is pending and what would change that" },
     { .name = "record",
       .arg = "FILE",
@@ -310,6 +354,7 @@ const struct mst_command mst_command_simulate = {
         "  muster simulate -f examples/gang-fits\n"
         "  muster simulate -f job.yaml --nodes " MST_NODE_SPEC_EXAMPLE "\n"
         "  muster simulate -f cluster.yaml -f jobs/ --explain\n"
+        "  muster simulate -f cluster.yaml -f jobs/ -o html >report.html\n"
         "  kubectl get nodes,pods,podgroups -A -o yaml | muster simulate -f - -o wide\n"
         "  muster simulate --context prod -f more-nodes.yaml --explain\n"
         "  muster simulate -f jobs/ --record run.jsonl && muster simulate --replay run.jsonl\n",

@@ -34,7 +34,7 @@ expect 0 'kube-scheduler v1.37.2' version
 expect 0 'kube-scheduler v1.37.2' --version
 expect 2 'unknown command "simulat"; did you mean simulate?' simulat
 expect 2 'unknown flag --untill; did you mean --until?' simulate --untill 5s
-expect 2 'flag --output: invalid value "tabel"; allowed: table, wide, json, yaml, effects; did you mean table?' \
+expect 2 'flag --output: invalid value "tabel"; allowed: table, wide, json, yaml, effects, html; did you mean table?' \
     simulate -o tabel
 expect 2 'flag --profile: invalid value "up"; allowed: muster, upstream; did you mean upstream?' \
     simulate --profile up

@@ -1,0 +1,186 @@
+/*
+ * cmd_ui.c - muster ui: serves the web view on loopback.
+ *
+ * The token keeps out other users of the machine, the Host check pages that rebind a DNS name.
+ */
+#include <event2/event.h>
+#include <openssl/crypto.h>
+#include <openssl/rand.h>
+#include <signal.h>
+
+#include "cli/setup.h"
+#include "cli/web_page.h"
+#include "cli/web_source.h"
+#include "server/https.h"
+
+enum { TOKEN_BYTES = 16, REFRESH_S = 5, REFRESH_S_MAX = 86400 };
+
+struct ui {
+    struct mst_web_source source;
+    struct mst_buf token, policy;
+};
+
+/* Any port is accepted, for `ssh -L`. */
+static bool is_loopback(struct mst_str host)
+{
+    size_t n = host.n;
+    while (n && host.p[n - 1] >= '0' && host.p[n - 1] <= '9')
+        n--;
+    if (n && host.p[n - 1] == ':')
+        host.n = n - 1;
+    return mst_str_is(host, "127.0.0.1") || mst_str_is(host, "localhost") ||
+           mst_str_is(host, "[::1]");
+}
+
+static void refuse(struct mst_https_request *request, int status, const char *text)
+{
+    mst_https_answer(request, status, "text/plain; charset=utf-8", mst_str_of(text));
+}
+
+static void explain(struct ui *ui, struct mst_https_request *request)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    const struct mst_str kind = mst_https_query(request, "kind");
+    const struct mst_str ns = mst_https_query(request, "namespace");
+    const struct mst_str name = mst_https_query(request, "name");
+    const bool composite = mst_str_is(kind, "CompositePodGroup");
+    if (!ns.n || !name.n || (!composite && !mst_str_is(kind, "PodGroup")))
+        refuse(request, 400, "Give kind (PodGroup or CompositePodGroup), namespace and name.\n");
+    else if (!mst_web_source_explain(&ui->source, composite, ns, name, &out))
+        refuse(request, 404, "The scheduler does not know this group.\n");
+    else
+        mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
+}
+
+static void handle(void *ctx, struct mst_https_request *request)
+{
+    struct ui *ui = ctx;
+    MST_AUTO(mst_buf) out = { 0 };
+    const struct mst_str method = mst_https_method(request), path = mst_https_path(request);
+    const struct mst_str token = mst_https_query(request, "token");
+    mst_https_add_header(request, "Content-Security-Policy", ui->policy.p);
+    mst_https_add_header(request, "Cache-Control", "no-store");
+    mst_https_add_header(request, "Referrer-Policy", "no-referrer");
+    mst_https_add_header(request, "X-Content-Type-Options", "nosniff");
+    if (!is_loopback(mst_https_header(request, "Host"))) {
+        refuse(request, 403, "The host must be 127.0.0.1 or localhost.\n");
+    } else if (token.n != ui->token.n || CRYPTO_memcmp(token.p, ui->token.p, token.n) != 0) {
+        refuse(request, 403, "Wrong or missing token. Open the address that muster ui printed.\n");
+    } else if (!mst_str_is(method, "GET") && !mst_str_is(method, "HEAD")) {
+        mst_https_add_header(request, "Allow", "GET, HEAD");
+        refuse(request, 405, "muster ui is read-only.\n");
+    } else if (mst_str_is(path, "/")) {
+        mst_web_page(MST_STR_NONE, &out);
+        mst_https_answer(request, 200, "text/html; charset=utf-8", mst_buf_span(&out));
+    } else if (mst_str_is(path, "/state")) {
+        mst_web_source_poll(&ui->source, mst_https_query(request, "version"), &out);
+        mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
+    } else if (mst_str_is(path, "/explain")) {
+        explain(ui, request);
+    } else {
+        refuse(request, 404, "No such page.\n");
+    }
+}
+
+static void on_signal(evutil_socket_t number, short what, void *loop)
+{
+    (void)number;
+    (void)what;
+    event_base_loopbreak(loop);
+}
+
+static mst_rc make_token(struct mst_buf *out, struct mst_err *err)
+{
+    unsigned char bytes[TOKEN_BYTES];
+    if (RAND_bytes(bytes, sizeof(bytes)) != 1)
+        return mst_fail(err, MST_EIO, "the system provides no random numbers for the token");
+    for (size_t i = 0; i < sizeof(bytes); i++)
+        mst_buf_printf(out, "%02x", bytes[i]);
+    return MST_OK;
+}
+
+static int serve(struct ui *ui, int port)
+{
+    struct event_base *loop = ui->source.live.loop;
+    const struct mst_https_options options = {
+        .loop = loop,
+        .address = "127.0.0.1",
+        .port = port,
+        .plain = true,
+        .handle = handle,
+        .ctx = ui,
+    };
+    struct mst_https *server;
+    struct mst_err err;
+    if (make_token(&ui->token, &err) || mst_https_new(&options, &server, &err)) {
+        mst_print_error("muster ui: %s\n", err.text);
+        return MST_EXIT_FAILED;
+    }
+    mst_web_policy(true, &ui->policy);
+    mst_buf_char(&ui->policy, '\0');
+    struct event *interrupt = evsignal_new(loop, SIGINT, on_signal, loop);
+    struct event *terminate = evsignal_new(loop, SIGTERM, on_signal, loop);
+    mst_assert(interrupt && terminate);
+    evsignal_add(interrupt, NULL);
+    evsignal_add(terminate, NULL);
+    MST_AUTO(mst_buf) url = { 0 };
+    mst_buf_printf(&url, "http://127.0.0.1:%d/?token=%.*s\n", mst_https_port(server),
+                   MST_ARG(mst_buf_span(&ui->token)));
+    mst_print_error("Open this address in a browser; Ctrl-C stops the server.\n");
+    const int code = mst_print(&url);
+    if (!code)
+        event_base_dispatch(loop);
+    event_free(interrupt);
+    event_free(terminate);
+    mst_https_free(server);
+    return code;
+}
+
+static int run(const struct mst_args *args)
+{
+    struct ui ui = { 0 };
+    int64_t port = 0, refresh_ns = REFRESH_S * MST_NS_PER_S;
+    if (!mst_args_number(args, "port", 0, UINT16_MAX, &port) ||
+        !mst_args_duration(args, "refresh", &refresh_ns))
+        return MST_EXIT_BAD_INPUT;
+    if (refresh_ns < MST_NS_PER_S || refresh_ns > REFRESH_S_MAX * MST_NS_PER_S)
+        return mst_usage_error(args->command, "flag --refresh: must be between 1s and 24h");
+    int code = mst_web_source_init(&ui.source, args, refresh_ns);
+    if (!code)
+        code = serve(&ui, (int)port);
+    mst_web_source_done(&ui.source);
+    mst_buf_done(&ui.token);
+    mst_buf_done(&ui.policy);
+    return code;
+}
+
+static const struct mst_flag flags[] = {
+    MST_SETUP_FLAGS,
+    { .name = "port", .arg = "PORT", .help = "port on 127.0.0.1 (default: any free one)" },
+    { .name = "refresh",
+      .arg = "DURATION",
+      .help = "shortest pause between two reads of the cluster or the files (default 5s)" },
+};
+
+const struct mst_command mst_command_ui = {
+    .name = "ui",
+    .summary = "show nodes, gangs and explanations in a browser",
+    .usage = "[-f FILE|DIR|- ...] [flags]",
+    .about = "Serves a read-only page on 127.0.0.1 and prints its address, which contains an\n"
+             "access token. The page shows nodes by topology and GPU use, the gangs of all\n"
+             "namespaces, and why a gang is pending. It updates while it is visible.\n"
+             "\n"
+             "Shows the cluster of the kubeconfig, whichever scheduler runs there. With -f, it\n"
+             "shows the files after one scheduling pass, and reloads them when they change.\n"
+             "muster simulate -o html writes the same view to a file, with a timeline.\n"
+             "\n"
+             "Exit code 0: stopped by a signal. 1: the cluster or the port is unavailable.\n"
+             "2: bad input.",
+    .flags = flags,
+    .flag_count = MST_COUNT(flags),
+    .examples = "  muster ui\n"
+                "  muster ui --context prod --port 8080 --refresh 1m\n"
+                "  muster ui -f examples/rack-gang\n",
+    .plugin = true,
+    .run = run,
+};

@@ -1,0 +1,251 @@
+/*
+ * web_source.c - loads and reloads the state of `muster ui`.
+ */
+#include "cli/web_source.h"
+
+#include <event2/event.h>
+#include <sys/stat.h>
+
+#include "cli/setup.h"
+#include "cli/web_model.h"
+#include "client/clock.h"
+#include "cluster/tree.h"
+
+/* The pause after a load lasts at least this many times as long, to spare large API servers. */
+enum { PAUSE_FACTOR = 5 };
+
+struct mst_web_state {
+    struct mst_setup setup;
+    struct mst_extender_client *extenders;
+    struct mst_run run;
+    bool attempted;
+    struct mst_buf messages, model;
+};
+
+static void state_free(struct mst_web_state *state)
+{
+    if (!state)
+        return;
+    if (state->run.engine)
+        mst_run_done(&state->run);
+    mst_extender_client_free(state->extenders);
+    mst_setup_done(&state->setup);
+    mst_buf_done(&state->messages);
+    mst_buf_done(&state->model);
+    mst_free(state);
+}
+
+/* Takes over the snapshot of `live`, if there is one. */
+static bool state_read(struct mst_web_state *state, const struct mst_args *args,
+                       struct mst_live *live)
+{
+    struct mst_setup *setup = &state->setup;
+    struct mst_err err;
+    if (!mst_setup_init(setup, args))
+        return false;
+    setup->messages = &state->messages;
+    if (live->snapshot) {
+        uint32_t count;
+        const struct mst_str *notes = mst_snapshot_notes(live->snapshot, &count);
+        for (uint32_t i = 0; i < count; i++)
+            mst_buf_printf(&state->messages, "%.*s\n", MST_ARG(notes[i]));
+        setup->live = (struct mst_live){ .read = true, .snapshot = live->snapshot };
+        live->snapshot = NULL;
+    }
+    if (mst_setup_load(setup, args, true))
+        return false;
+    const mst_rc rc = mst_extender_client_new(&setup->config, &state->extenders, &err);
+    const struct mst_run_options options = {
+        .scenario = &setup->scenario,
+        .config = &setup->config,
+        .registry = &setup->registry,
+        .log = mst_setup_log(setup),
+        .random_ties = setup->random_ties,
+        .seed = (uint64_t)setup->seed,
+        .send = mst_setup_send,
+        .send_ctx = state->extenders,
+    };
+    if (!rc && mst_run_init(&state->run, &options, &err) == MST_OK)
+        return true;
+    mst_buf_printf(&state->messages, "%s\n", err.text);
+    return false;
+}
+
+static void state_attempt(struct mst_web_state *state)
+{
+    if (!state->attempted)
+        mst_run_go(&state->run);
+    state->attempted = true;
+}
+
+static void state_describe(struct mst_web_state *state, const struct mst_web_source *s)
+{
+    MST_AUTO(mst_history) history = { 0 };
+    if (mst_args_has(s->args, "filename") || mst_args_has(s->args, "nodes"))
+        state_attempt(state);
+    else
+        mst_run_load(&state->run);
+    mst_history_sample(&history, mst_engine_cluster(state->run.engine), 0);
+    const struct mst_web_model model = {
+        .mode = state->attempted ? MST_WEB_FILES : MST_WEB_CLUSTER,
+        .run = &state->run,
+        .history = &history,
+        .args = s->args,
+        .server = s->live.connection.server,
+        .notes = mst_buf_span(&state->messages),
+        .now_s = mst_setup_now(&state->setup),
+    };
+    mst_web_model_json(&model, &state->model);
+}
+
+/* ---- reloading ---- */
+
+static void load(struct mst_web_source *s)
+{
+    struct mst_web_state *state = mst_calloc(1, sizeof(*state));
+    s->problem.n = 0;
+    if (state_read(state, s->args, &s->live)) {
+        state_describe(state, s);
+        state_free(s->state);
+        s->state = state;
+        s->version++;
+        s->loaded_ns = mst_mono_now();
+    } else {
+        if (s->state)
+            mst_buf_printf(&s->problem, "The input has errors%s\n",
+                           state->messages.n ? ":" : "; see the terminal.");
+        mst_buf_str(&s->problem, mst_buf_span(&state->messages));
+        state_free(state);
+    }
+    const int64_t now_ns = mst_mono_now();
+    s->due_ns = now_ns + MST_MAX(s->refresh_ns, (now_ns - s->began_ns) * PAUSE_FACTOR);
+}
+
+static void on_load(evutil_socket_t fd, short what, void *ctx)
+{
+    struct mst_web_source *s = ctx;
+    (void)fd;
+    (void)what;
+    s->listing = false;
+    load(s);
+}
+
+static void on_listed(void *ctx, const struct mst_err *err)
+{
+    struct mst_web_source *s = ctx;
+    if (!err) { /* deferred: a failed load frees the snapshot, which is calling */
+        const int rc = event_base_once(s->live.loop, -1, EV_TIMEOUT, on_load, s, NULL);
+        mst_assert(rc == 0);
+        return;
+    }
+    s->listing = false;
+    s->problem.n = 0;
+    mst_buf_printf(&s->problem, "Lost the connection to the cluster: %s", err->text);
+    s->due_ns = mst_mono_now() + s->refresh_ns;
+}
+
+static uint64_t hash_files(const struct mst_args *args)
+{
+    MST_AUTO(mst_files) files = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 }; /* the load reports them */
+    for (uint32_t i = 0; i < args->given.n; i++) {
+        const struct mst_given *given = &args->given.v[i];
+        if (strcmp(given->flag->name, "filename") == 0 || strcmp(given->flag->name, "config") == 0)
+            mst_files_add(&files, given->value, &diags);
+    }
+    uint64_t hash = 0;
+    for (uint32_t i = 0; i < files.list.n; i++) {
+        const struct mst_str path = mst_arena_str(&files.arena, files.list.v[i].path);
+        struct stat st = { 0 };
+        if (mst_str_is(path, "-") || (stat(path.p, &st) == 0 && !S_ISREG(st.st_mode)))
+            return 0;
+        const int64_t facts[] = { st.st_size, st.st_ctim.tv_sec, st.st_ctim.tv_nsec };
+        hash = mst_hash_mix(hash, mst_hash(path.p, path.n) ^ mst_hash(facts, sizeof(facts)));
+    }
+    return hash | 1;
+}
+
+static void refresh(struct mst_web_source *s)
+{
+    if (!s->files_hash || s->listing || mst_mono_now() < s->due_ns)
+        return;
+    s->began_ns = mst_mono_now();
+    if (s->live.client) {
+        s->listing = true;
+        mst_live_list(&s->live, s->args, on_listed, s);
+        return;
+    }
+    const uint64_t before = s->files_hash;
+    s->files_hash = hash_files(s->args);
+    if (s->files_hash != before)
+        load(s);
+    else if (!s->problem.n)
+        s->loaded_ns = s->began_ns;
+}
+
+int mst_web_source_init(struct mst_web_source *s, const struct mst_args *args, int64_t refresh_ns)
+{
+    *s = (struct mst_web_source){ .args = args,
+                                  .refresh_ns = refresh_ns,
+                                  .files_hash = hash_files(args),
+                                  .began_ns = mst_mono_now() };
+    if (mst_setup_reads_cluster(args, true)) {
+        const int code = mst_live_read(&s->live, args, NULL);
+        if (code)
+            return code;
+    } else {
+        s->live.loop = event_base_new();
+        mst_assert(s->live.loop);
+    }
+    load(s);
+    if (s->problem.n)
+        mst_print_error("%.*s", MST_ARG(mst_buf_span(&s->problem)));
+    return s->state ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+}
+
+void mst_web_source_done(struct mst_web_source *s)
+{
+    state_free(s->state);
+    mst_live_done(&s->live);
+    mst_buf_done(&s->problem);
+}
+
+/* ---- queries ---- */
+
+void mst_web_source_poll(struct mst_web_source *s, struct mst_str known, struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out };
+    MST_AUTO(mst_buf) version = { 0 };
+    refresh(s);
+    mst_buf_printf(&version, "%llu", (unsigned long long)s->version);
+    mst_jw_object_begin(&w);
+    mst_jw_key(&w, "version");
+    mst_jw_str(&w, mst_buf_span(&version));
+    mst_jw_key(&w, "age");
+    mst_jw_int(&w, (mst_mono_now() - s->loaded_ns) / MST_NS_PER_MS);
+    mst_jw_key(&w, "listing");
+    mst_jw_int(&w, s->listing ? (mst_mono_now() - s->began_ns) / MST_NS_PER_MS : 0);
+    mst_jw_key(&w, "problem");
+    mst_jw_str(&w, mst_buf_span(&s->problem));
+    if (!mst_str_eq(known, mst_buf_span(&version))) {
+        mst_jw_key(&w, "model");
+        mst_jw_raw(&w, mst_buf_span(&s->state->model));
+    }
+    mst_jw_object_end(&w);
+}
+
+bool mst_web_source_explain(struct mst_web_source *s, bool composite, struct mst_str ns,
+                            struct mst_str name, struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out };
+    state_attempt(s->state); /* as `muster explain` does */
+    const struct mst_cluster *c = mst_engine_cluster(s->state->run.engine);
+    const mst_sym ns_sym = mst_sym_find(c->syms, ns);
+    if (ns_sym == MST_SYM_NONE)
+        return false;
+    const uint32_t row =
+        composite ? mst_cluster_composite(c, ns_sym, name) : mst_cluster_group(c, ns_sym, name);
+    if (row != MST_ROW_NONE)
+        mst_web_explanation_json(&s->state->run, row, &w);
+    return row != MST_ROW_NONE;
+}

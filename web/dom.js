@@ -1,0 +1,92 @@
+// Elements and formatting. Text reaches the document only as text nodes.
+"use strict";
+
+/**
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {string} className
+ * @param {...(Node | string)} children
+ */
+function el(tag, className, ...children) {
+  const element = document.createElement(tag);
+  if (className) element.className = className;
+  element.append(...children);
+  return element;
+}
+
+/** @param {string} id */
+function byId(id) {
+  const element = document.getElementById(id);
+  if (!element) throw new Error(`no element #${id}`);
+  return element;
+}
+
+/** @param {string} id */
+function control(id) {
+  return /** @type {HTMLInputElement | HTMLSelectElement} */ (byId(id));
+}
+
+/**
+ * Leaves equal content alone, so that an update keeps focus and selected text.
+ * @param {HTMLElement} parent
+ * @param {Node[]} children
+ */
+function update(parent, children) {
+  const old = parent.childNodes;
+  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
+    parent.replaceChildren(...children);
+  }
+}
+
+/**
+ * Fills a menu, keeping the user's choice while it exists. The empty value reads `emptyLabel`.
+ * @param {string} id
+ * @param {string[]} values
+ * @param {string} initial
+ */
+function setOptions(id, values, initial, emptyLabel = "") {
+  const select = control(id);
+  const value = select.dataset.chosen && values.includes(select.value) ? select.value : initial;
+  update(select, values.map((each) => new Option(each || emptyLabel, each)));
+  if (select.value !== value) select.value = value;
+}
+
+/**
+ * @template Item, Key
+ * @param {Item[]} items
+ * @param {(item: Item) => Key} keyOf
+ */
+function groupBy(items, keyOf) {
+  /** @type {Map<Key, Item[]>} */
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+}
+
+const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+const formatNumber = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format;
+
+/** The two largest units: "1h 5m". @param {number} ms */
+function formatDuration(ms) {
+  const s = Math.round(ms / 1000);
+  const parts = [s / 86400, (s / 3600) % 24, (s / 60) % 60, s % 60].map(Math.floor);
+  const first = parts.findIndex((part) => part > 0);
+  if (first < 0) return "0s";
+  return [first, first + 1].filter((i) => parts[i]).map((i) => parts[i] + "dhms"[i]).join(" ");
+}
+
+/**
+ * @param {string} resource
+ * @param {number} used
+ * @param {number} capacity
+ */
+function formatUse(resource, used, capacity) {
+  const bytes = /^(memory$|ephemeral-storage$|hugepages-)/.test(resource);
+  const unit = bytes ? 2 ** 30 : resource === "cpu" ? 1000 : 1;
+  return `${formatNumber(used / unit)}/${formatNumber(capacity / unit)}${bytes ? " GiB" : ""}`;
+}

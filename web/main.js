@@ -1,0 +1,234 @@
+// The page's state, its events, and polling.
+
+/**
+ * @typedef {object} Poll
+ * @property {string} version
+ * @property {number} age of the model
+ * @property {number} listing how long the cluster has taken to answer so far
+ * @property {string} problem
+ * @property {Model} [model] absent if the version is known
+ */
+
+const PAGE_ROWS = 200;
+const POLL_MS = 1000;
+const SLOW_MS = 15000;
+const TIMEOUT_MS = 60000;
+const SLIDER_STEPS = 1000;
+
+/** @type {View} */
+let view;
+/** @type {Explanation | string} */
+let explanation = "";
+let rowLimit = PAGE_ROWS;
+let selectedId = new URLSearchParams(location.hash.slice(1)).get("gang") ?? "";
+
+/** @param {string} path @param {Record<string, string>} parameters @returns {Promise<unknown>} */
+async function request(path, parameters) {
+  const token = new URLSearchParams(location.search).get("token") ?? "";
+  const url = `${path}?${new URLSearchParams({ ...parameters, token })}`;
+  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => {
+    throw new Error("Lost the connection to muster ui. Is it still running?");
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+/** @param {unknown} error */
+function messageOf(error) {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** @param {Gang} gang @returns {Promise<Explanation | string>} */
+async function explain({ kind, namespace, name, rootId }) {
+  const { explanations, explanationsMax } = view.model;
+  if (!explanations) return /** @type {Explanation} */ (await request("explain", { kind, namespace, name }));
+  const ids = [rootId, gangId(kind, { namespace, name })];
+  return explanations.find(({ data }) => ids.includes(gangId(data.kind, data))) ??
+    (explanations.length === explanationsMax
+      ? `A report explains the first ${explanationsMax} pending gangs; muster simulate --explain covers all.`
+      : "The scheduler did not attempt it. See its status message and its pods' schedulerName.");
+}
+
+function renderSummary() {
+  const { model, gangs } = view;
+  const { name, total } = chosenResource(model);
+  const { used, capacity } = useAt(total, model.end);
+  const roots = gangs.filter(({ depth }) => !depth);
+  update(byId("summary"), [
+    ["Nodes", formatNumber(model.nodes.length)],
+    hasTimeline() ? [`${name}, mean`, `${Math.round(100 * meanShare(total, model.end))}%`]
+      : [`${name} requested`, formatUse(name, used, capacity)],
+    ["Gangs", formatNumber(roots.length)],
+    ["Pending gangs", formatNumber(roots.filter(isPending).length)],
+    ["Pending pods", formatNumber(model.status.pending)],
+  ].map(([term, value]) => el("div", "", el("dt", "", term), el("dd", "", value))));
+  if (hasTimeline()) renderUtilisation(model);
+}
+
+function hasTimeline() {
+  return view.model.end >= 1000;
+}
+
+function renderGangs() {
+  const matching = filterGangs(view.gangs);
+  renderRows(view, matching, rowLimit);
+  if (hasTimeline()) {
+    renderTimeline(matching.slice(0, rowLimit), view.model.end);
+    renderWaits(matching);
+  }
+  markSelected(view.selected);
+}
+
+/** @param {number} time */
+function setTime(time) {
+  const { end } = view.model;
+  const text = formatDuration(time) + (time === end ? " (end)" : "");
+  view.time = time;
+  control("time").value = String(end && (SLIDER_STEPS * time) / end);
+  byId("time").setAttribute("aria-valuetext", text);
+  byId("time-text").textContent = text;
+  paintMap(view);
+  renderDetail(view, explanation);
+}
+
+/** A time at which the map shows the gang's nodes, or the state that keeps it pending. @param {Gang} gang */
+function timeFor(gang) {
+  if (isPending(gang)) return view.model.end;
+  return nodesAt(gang, view.time).size ? view.time : gang.spans.find(({ running }) => running)?.from ?? view.time;
+}
+
+async function renderSelection() {
+  const gang = view.gangs.find(({ id }) => id === selectedId);
+  const pending = gang && isPending(gang);
+  view.selected = gang;
+  explanation = pending ? explanation || "Explaining\u2026" : "";
+  markSelected(gang);
+  setTime(gang ? timeFor(gang) : view.time);
+  if (!pending) return;
+  const answer = await explain(gang).catch(messageOf);
+  if (view.selected?.id !== gang.id || !isPending(view.selected)) return;
+  explanation = answer;
+  renderDetail(view, explanation);
+}
+
+/** @param {string} id empty: none */
+function select(id) {
+  if (!id) rowButton(selectedId)?.focus({ preventScroll: true });
+  selectedId = id;
+  explanation = "";
+  renderSelection();
+  revealMembers();
+  history.replaceState(null, "", `#${id ? new URLSearchParams({ gang: id }) : ""}`);
+}
+
+/** @param {Model} model */
+function show(model) {
+  const sources = model.sources.join(", ");
+  fillNodeMenus(model);
+  // A cluster that ends empty is shown at its peak.
+  const { total } = chosenResource(model);
+  const peak = total.reduce((best, point) => (point[1] > best[1] ? point : best), [model.end, 0, 0]);
+  view = { model, gangs: gangsOf(model), time: useAt(total, model.end).used ? model.end : peak[0] };
+  document.title = `muster: ${sources}`;
+  byId("source").textContent = {
+    cluster: sources,
+    files: `${sources}, after one scheduling pass`,
+    simulation: `Simulation of ${sources}, ${formatDuration(model.end)} of virtual time`,
+  }[model.mode];
+  byId("gangs-title").textContent = hasTimeline() ? "Gangs at the end" : "Gangs";
+  byId("notes").hidden = !model.notes;
+  update(byId("notes-text"), [new Text(model.notes)]);
+  byId("clock").hidden = byId("history").hidden = !hasTimeline();
+  byId("main").hidden = false;
+  const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);
+  setOptions("namespace", ["", ...namespaces], "", "All namespaces");
+  buildMap(model);
+  renderSummary();
+  renderGangs();
+  renderSelection();
+}
+
+function filterChanged() {
+  rowLimit = PAGE_ROWS;
+  renderGangs();
+}
+
+/** @param {MouseEvent} event */
+function onMapPointer({ type, target }) {
+  if (!(target instanceof HTMLElement) || !target.dataset.node) return;
+  const node = Number(target.dataset.node);
+  target.title = describeNode(view, node);
+  if (type !== "click") return;
+  control("search").value = view.model.nodes[node].name;
+  filterChanged();
+}
+
+/** @param {KeyboardEvent} event */
+function onKey(event) {
+  if (!view || event.target === byId("search") || event.ctrlKey || event.metaKey) return;
+  if (event.key === "Escape") select("");
+  if (event.key === "/") {
+    event.preventDefault();
+    byId("search").focus();
+  }
+}
+
+function listen() {
+  const menus = { level: () => buildMap(view.model), resource: renderSummary, namespace: filterChanged };
+  for (const [id, render] of Object.entries(menus)) {
+    byId(id).addEventListener("change", () => {
+      byId(id).dataset.chosen = "true";
+      render();
+      paintMap(view);
+    });
+  }
+  byId("search").addEventListener("input", filterChanged);
+  byId("search").addEventListener("keydown", moveInRows);
+  byId("rows").addEventListener("keydown", moveInRows);
+  byId("time").addEventListener("input", () => setTime((Number(control("time").value) / SLIDER_STEPS) * view.model.end));
+  byId("map").addEventListener("mouseover", onMapPointer);
+  byId("map").addEventListener("click", onMapPointer);
+  byId("more").addEventListener("click", () => {
+    rowLimit += PAGE_ROWS;
+    renderGangs();
+  });
+  document.addEventListener("keydown", onKey);
+  document.addEventListener("click", ({ target }) => {
+    const id = gangIdAt(target);
+    if (typeof id === "string") select(id);
+  });
+}
+
+/** @param {string} problem @param {number} age */
+function showConnection(problem, age) {
+  byId("problem").hidden = !problem;
+  update(byId("problem"), [new Text(problem)]);
+  byId("freshness").className = problem ? "bad" : "";
+  byId("freshness").textContent = `${problem ? "Stale: last updated" : "Updated"} ${formatDuration(age)} ago`;
+}
+
+/** A hidden tab does not poll, so the cluster is not read for it. */
+async function pollForever() {
+  let version = "";
+  let loadedAt = Date.now();
+  for (;;) {
+    try {
+      if (!version || !document.hidden) {
+        const poll = /** @type {Poll} */ (await request("state", { version }));
+        if (poll.model) show(poll.model);
+        version = poll.version;
+        loadedAt = Date.now() - poll.age;
+        const slow = poll.listing > SLOW_MS ? "The cluster is slow to answer, or unreachable." : "";
+        showConnection(poll.problem || slow, poll.age);
+      }
+    } catch (error) {
+      showConnection(messageOf(error), Date.now() - loadedAt);
+    }
+    await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+  }
+}
+
+listen();
+const embedded = byId("model").textContent;
+if (embedded) show(JSON.parse(embedded));
+else pollForever();

@@ -1,0 +1,169 @@
+// The model that src/cli/web_model.c writes, and what is derived from it. Times are milliseconds.
+
+/**
+ * @typedef {[at: number, used: number, capacity: number][]} Series
+ * @typedef {{name: string, total: Series, byNode: Series[]}} Resource
+ * @typedef {{key: string, required: boolean, values: string[], byNode: number[]}} Level
+ * @typedef {{at: number, minCount: number, members: number, nodes: string[]}} Phase
+ * @typedef {{namespace: string, name: string, parent?: string}} Named
+ * @typedef {Named & {phases: Phase[]}} Track
+ *
+ * @typedef {Named & {
+ *   state: string, members: number, bound: number, message?: string, minCount?: number,
+ *   minGroupCount?: number, priority?: number, notes?: string, ageSeconds?: number,
+ *   health?: string, healthMessage?: string, estimatedStart?: string,
+ * }} Status A group of `muster status -o json`.
+ *
+ * @typedef {{kind: string, text: string, tried?: boolean, commands?: string[], manifest?: string}} Fix
+ * @typedef {{text: string, data: Named & {
+ *   kind: string, state: string, queued: number, cause?: string, message?: string, fixes: Fix[],
+ * }}} Explanation `data` is a line of `muster explain -o json`.
+ *
+ * @typedef {object} Model
+ * @property {"cluster" | "files" | "simulation"} mode
+ * @property {string[]} sources
+ * @property {string} notes
+ * @property {number} now Unix time of the state
+ * @property {number} end length of the simulation
+ * @property {{name: string, cordoned: boolean}[]} nodes
+ * @property {Level[]} levels
+ * @property {Resource[]} resources
+ * @property {{groups: Status[], compositeGroups: Status[], pending: number}} status
+ * @property {Record<string, Record<string, string>>} annotations by gang id
+ * @property {Track[]} tracks
+ * @property {Explanation[]} [explanations]
+ * @property {number} [explanationsMax]
+ *
+ * @typedef {{from: number, to: number, running: boolean}} Span
+ * @typedef {Status & {
+ *   id: string, kind: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
+ *   wait?: number,
+ * }} Gang A PodGroup or a CompositePodGroup; `tracks` are those of all PodGroups in it.
+ *
+ * @typedef {object} View
+ * @property {Model} model
+ * @property {Gang[]} gangs in tree order
+ * @property {Gang} [selected]
+ * @property {number} time
+ */
+
+const COMPOSITE = "CompositePodGroup";
+
+/** @param {string} kind @param {Named} object */
+function gangId(kind, object) {
+  return `${kind}/${object.namespace}/${object.name}`;
+}
+
+/** @param {Gang} gang */
+function isPending(gang) {
+  return gang.bound < gang.members;
+}
+
+/** @param {Gang} gang */
+function isUnhealthy(gang) {
+  return gang.health === "Broken" || gang.health === "NotReady";
+}
+
+/** @param {Series | undefined} series @param {number} time */
+function useAt(series, time) {
+  const [, used, capacity] = series?.findLast(([at]) => at <= time) ?? [0, 0, 0];
+  return { used, capacity };
+}
+
+/** @param {Gang | undefined} gang @param {number} time */
+function nodesAt(gang, time) {
+  return new Set(gang?.tracks.flatMap(({ phases }) => phases.findLast(({ at }) => at <= time)?.nodes ?? []));
+}
+
+/** A PodGroup waits while pods are pending and fewer than minCount are bound. @param {Phase} phase */
+function isRunning(phase) {
+  return phase.nodes.length >= Math.min(phase.minCount, phase.members);
+}
+
+/** A tree runs while any of its PodGroups does. @param {Track[]} tracks @param {number} end */
+function spansOf(tracks, end) {
+  const changes = tracks.flatMap((track) => track.phases.map((phase) => ({ track, phase })));
+  changes.sort((a, b) => a.phase.at - b.phase.at);
+  const present = new Set();
+  const started = new Set();
+  /** @type {Span[]} */
+  const spans = [];
+  changes.forEach(({ track, phase }, i) => {
+    present[phase.members ? "add" : "delete"](track);
+    started[phase.members && isRunning(phase) ? "add" : "delete"](track);
+    const next = changes[i + 1]?.phase.at;
+    if (!present.size || next === phase.at) return;
+    const span = { from: phase.at, to: next ?? end, running: started.size > 0 };
+    const last = spans.at(-1);
+    if (last?.to === span.from && last.running === span.running) last.to = span.to;
+    else spans.push(span);
+  });
+  return spans;
+}
+
+/** Fills in what follows from the gang's tracks. @param {Gang} gang @param {Model} model */
+function completeGang(gang, model) {
+  gang.spans = spansOf(gang.tracks, model.end);
+  if (!gang.state) { // deleted, or not backed by a PodGroup object
+    for (const phase of gang.tracks.flatMap(({ phases }) => phases.slice(-1))) {
+      gang.members += phase.members;
+      gang.bound += phase.nodes.length;
+    }
+    gang.state = !isPending(gang) ? "Scheduled" : gang.bound ? "Partial" : "Pending";
+  }
+  if (!gang.members && gang.spans.length) {
+    gang.state = "Ended";
+    gang.message = gang.health = gang.healthMessage = undefined;
+  }
+  if (model.mode === "simulation") {
+    gang.wait = gang.spans.reduce((sum, span) => sum + (span.running ? 0 : span.to - span.from), 0);
+  } else if (gang.members && !gang.bound && gang.ageSeconds !== undefined) {
+    gang.wait = gang.ageSeconds * 1000;
+  }
+}
+
+/** Joins status and tracks. @param {Model} model */
+function collectGangs(model) {
+  /** @type {Map<string, Gang>} */
+  const gangs = new Map();
+  /** @param {string} kind @param {Named} object */
+  const add = (kind, object) => {
+    const id = gangId(kind, object);
+    const gang = gangs.get(id) ??
+      { state: "", members: 0, bound: 0, ...object, id, kind, rootId: id, depth: 0, tracks: [], spans: [] };
+    gangs.set(id, gang);
+    return gang;
+  };
+  for (const status of model.status.compositeGroups) add(COMPOSITE, status);
+  for (const status of model.status.groups) add("PodGroup", status);
+  for (const track of model.tracks) {
+    let gang = add("PodGroup", track);
+    while (gang.tracks.at(-1) !== track) { // ends at the root, or once around a cycle
+      gang.tracks.push(track);
+      if (gang.parent) gang = add(COMPOSITE, { namespace: gang.namespace, name: gang.parent });
+    }
+  }
+  return [...gangs.values()];
+}
+
+/** Unhealthy trees first, then pending ones by wait. @param {Model} model */
+function gangsOf(model) {
+  const gangs = collectGangs(model);
+  for (const gang of gangs) completeGang(gang, model);
+  /** @param {Gang} gang */
+  const rank = (gang) => (isUnhealthy(gang) ? 0 : isPending(gang) ? 1 : gang.members ? 2 : 3);
+  gangs.sort((a, b) => rank(a) - rank(b) || (b.wait ?? 0) - (a.wait ?? 0) || compareNames(a.name, b.name));
+  const children = groupBy(gangs, ({ namespace, parent }) =>
+    (parent ? gangId(COMPOSITE, { namespace, name: parent }) : ""));
+  /** @type {Set<Gang>} */
+  const ordered = new Set();
+  for (const root of [...children.get("") ?? [], ...gangs]) { // cycles have no root
+    const stack = [{ gang: root, depth: 0 }];
+    for (let top = stack.pop(); top; top = stack.pop()) {
+      if (ordered.has(top.gang)) continue;
+      ordered.add(Object.assign(top.gang, { depth: top.depth, rootId: root.id }));
+      for (const gang of children.get(top.gang.id)?.toReversed() ?? []) stack.push({ gang, depth: top.depth + 1 });
+    }
+  }
+  return [...ordered];
+}

@@ -1,0 +1,107 @@
+// The map of nodes: built for a model and a level, repainted for a time, a resource or a gang.
+
+const DENSE_FROM_NODES = 300;
+/** Label keys that usually name topology levels, narrowest first. */
+const LEVEL_NAMES = [/rack|clique|leaf/i, /block|spine/i, /zone$/i, /topology/i, /pool|nodegroup/i];
+
+/** @type {{use: HTMLElement, cells: {node: number, element: HTMLElement}[]}[]} */
+let domains = [];
+
+/** Topology levels, the most useful first. @param {Model} model */
+function topologyLevels(model) {
+  const levels = model.levels.filter(({ values }) => values.length < model.nodes.length);
+  return [
+    ...levels.filter(({ required }) => required).sort((a, b) => b.values.length - a.values.length),
+    ...LEVEL_NAMES.flatMap((pattern) => levels.filter(({ key }) => pattern.test(key))),
+  ];
+}
+
+/** A topology level that contains each domain of `inner` whole. @param {Model} model @param {Level} inner */
+function outerLevel(model, inner) {
+  return topologyLevels(model).find((outer) => {
+    const parents = new Map(inner.byNode.map((value, node) => [value, outer.byNode[node]]));
+    return outer.values.length < inner.values.length &&
+      inner.byNode.every((value, node) => !inner.values[value] || parents.get(value) === outer.byNode[node]);
+  });
+}
+
+/** @param {Model} model */
+function chosenResource(model) {
+  return model.resources.find(({ name }) => name === control("resource").value) ?? model.resources[0];
+}
+
+/** @param {Model} model */
+function fillNodeMenus(model) {
+  const names = model.resources.map(({ name }) => name);
+  const preferred = [/\/gpu$|^gpu\./, /gpu|tpu|neuron|gaudi/, /^cpu$/].flatMap((p) => names.filter((n) => p.test(n)));
+  setOptions("resource", names, preferred[0]);
+  const keys = model.levels.map(({ key }) => key).sort(compareNames);
+  setOptions("level", ["", ...keys], topologyLevels(model)[0]?.key ?? "", "nothing");
+}
+
+/** @param {number[]} nodes @param {Level | undefined} level */
+function splitNodes(nodes, level) {
+  const parts = groupBy(nodes, (node) => (level ? level.values[level.byNode[node]] || "(no label)" : "all nodes"));
+  return [...parts].sort(([a], [b]) => compareNames(a, b));
+}
+
+/** @param {[string, number[]]} domain */
+function domainBox([name, nodes]) {
+  const use = el("span", "dim");
+  const grid = el("div", "cells");
+  const cells = nodes.map((node) => {
+    const element = grid.appendChild(el("i", ""));
+    element.dataset.node = String(node);
+    return { node, element };
+  });
+  domains.push({ use, cells });
+  return el("div", "domain", el("div", "caption", el("span", "", name), use), grid);
+}
+
+/** @param {Model} model */
+function buildMap(model) {
+  const level = model.levels.find(({ key }) => key === control("level").value);
+  const outer = level && outerLevel(model, level);
+  const all = [...model.nodes.keys()].sort((a, b) => compareNames(model.nodes[a].name, model.nodes[b].name));
+  domains = [];
+  const boxes = splitNodes(all, outer).map(([name, nodes]) => el("div", "",
+    outer ? el("b", "caption", name) : "",
+    el("div", "domains", ...splitNodes(nodes, level).map(domainBox))));
+  byId("map").classList.toggle("dense", all.length >= DENSE_FROM_NODES);
+  byId("map").replaceChildren(...boxes, all.length ? "" : el("p", "dim", "No nodes."));
+}
+
+/** @param {View} view */
+function paintMap({ model, selected, time }) {
+  const resource = chosenResource(model);
+  const members = nodesAt(selected, time);
+  for (const { use, cells } of domains) {
+    const sum = { used: 0, capacity: 0 };
+    for (const { node, element } of cells) {
+      const { used, capacity } = useAt(resource.byNode[node], time);
+      const { name, cordoned } = model.nodes[node];
+      const shade = !capacity ? "absent" : `use${used >= capacity ? 4 : Math.ceil((3 * used) / capacity)}`;
+      const className = shade + (cordoned ? " cordoned" : "") + (members.has(name) ? " member" : "");
+      if (element.className !== className) element.className = className;
+      sum.used += used;
+      sum.capacity += capacity;
+    }
+    update(use, [new Text(formatUse(resource.name, sum.used, sum.capacity))]);
+  }
+}
+
+/** @param {View} view @param {number} node */
+function describeNode({ model, time }, node) {
+  const lines = model.resources.flatMap(({ name, byNode }) => {
+    const { used, capacity } = useAt(byNode[node], time);
+    return capacity ? [`${name} ${formatUse(name, used, capacity)}`] : [];
+  });
+  return [model.nodes[node].name, ...lines].join("\n");
+}
+
+/** Scrolls the map, but not the page, to the selected gang. */
+function revealMembers() {
+  const map = byId("map");
+  const first = map.querySelector(".member");
+  if (first instanceof HTMLElement) map.scrollTop = first.offsetTop - map.clientHeight / 2;
+}
