@@ -7,10 +7,10 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and show it at work (the default)
-	@MUSTER=$(abspath $(BUILD))/release/muster tools/tour
+	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
 
 release: deps-build
 	@tools/build release $(BUILD)/release muster
@@ -25,6 +25,9 @@ e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it
 
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
+
+ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and headless Chromium
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/ui/run
 
 alerts: deps-tests ## test the Prometheus alert rules with promtool
 	@tests/alerts/run
@@ -73,7 +76,7 @@ install: release ## install to $(DESTDIR)$(PREFIX)
 clean: ## remove everything that was built
 	@rm -rf $(BUILD)
 
-deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run: deps-%:
+deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-ui: deps-%:
 	@tools/deps --install $*
 
 help: ## this list

@@ -1,0 +1,68 @@
+"""The model in HTML reports and from `muster ui`, compared with the other commands."""
+import json
+import os
+import re
+import subprocess
+import unittest
+import urllib.request
+from pathlib import Path
+
+MUSTER = os.environ["MUSTER"]
+EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
+
+
+def muster(*args, text=None):
+    done = subprocess.run([MUSTER, *args], input=text, capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 3), done.stderr
+    return done.stdout
+
+
+def model_of(*args, text=None):
+    page = muster("simulate", "-o", "html", *args, text=text)
+    return json.loads(re.search(r'id="model">([^<]*)</script>', page)[1])
+
+
+class ModelTest(unittest.TestCase):
+    def test_history_ends_with_the_pods_that_simulate_lists(self):
+        for example in sorted(path for path in EXAMPLES.iterdir() if path.is_dir()):
+            with self.subTest(example.name):
+                args = ["-f", example, "--nodes", "8:name=extra,cpu=1,nvidia.com/gpu=8"]
+                items = json.loads(muster("simulate", "-o", "json", *args))["items"]
+                placed = [item["spec"].get("nodeName") for item in items if item["kind"] == "Pod"
+                          and item["status"]["phase"] not in ("Succeeded", "Failed")]
+                model = model_of(*args)
+                pods = next(r for r in model["resources"] if r["name"] == "pods")
+                self.assertEqual([series[-1][1] for series in pods["byNode"]],
+                                 [placed.count(node["name"]) for node in model["nodes"]])
+
+    def test_a_deleted_node_keeps_its_history(self):
+        def node(name, cpu, event):
+            return json.dumps({
+                "apiVersion": "v1", "kind": "Node",
+                "metadata": {"name": name, "annotations": {f"simulate.muster/{event}-at": "1m"}},
+                "status": {"allocatable": {"cpu": cpu, "memory": "1Gi", "pods": "10"}}})
+        model = model_of("-f", "-", text=node("a", "1", "delete") + node("b", "2", "arrive"))
+        cpu = next(r for r in model["resources"] if r["name"] == "cpu")
+        self.assertEqual(cpu["byNode"], [[[0, 0, 1000], [60000, 0, 0]], [[60000, 0, 2000]]])
+
+    def test_the_server_agrees_with_explain(self):
+        args = ["-f", EXAMPLES / "rack-gang"]
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with subprocess.Popen([MUSTER, "ui", *args], stdout=subprocess.PIPE, text=True) as server:
+            try:
+                base, token = server.stdout.readline().strip().split("?")
+
+                def get(path):
+                    with opener.open(f"{base}{path}&{token}") as response:
+                        return json.load(response)
+                state = get("state?version=")
+                self.assertEqual(state["model"]["status"]["pending"], 5)
+                self.assertNotIn("model", get(f"state?version={state['version']}"))
+                self.assertEqual(get("explain?kind=PodGroup&namespace=default&name=train")["text"],
+                                 muster("explain", *args, "pg/train"))
+            finally:
+                server.terminate()
+        self.assertEqual(server.returncode, 0)
+
+
+unittest.main()

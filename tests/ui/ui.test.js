@@ -1,0 +1,242 @@
+// The web view in headless Chromium. Started by tests/ui/run.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { request } from "node:http";
+import { join } from "node:path";
+import { test } from "node:test";
+import {
+  count, directory, gang, manifest, muster, node, open, pick, report, screenshot, see, serve, start, texts,
+} from "./support.js";
+
+const RACKS = ["-f", "examples/rack-gang"];
+const SHARED = ["-f", "examples/shared-cluster", "--until", "3h", "--nodes",
+  "48:nvidia.com/gpu=8,cpu=96,memory=1Ti,label:example.com/rack=rack/8,label:example.com/block=block/24"];
+const MARKUP = "</script><script>alert(1)</script><!-- <img src=x onerror=alert(2)> \u202e\u009b\u007f\u{e0001}";
+
+test("a click on a pending gang shows the remedies of muster explain", async (t) => {
+  const { fixes } = JSON.parse(muster("explain", ...RACKS, "pg/train", "-o", "json").stdout);
+  assert.ok(fixes.length);
+  for (const url of [report(...RACKS), (await serve(t, ...RACKS)).url]) {
+    const page = await open(t, url);
+    await pick(page, "train");
+    for (const text of fixes.flatMap((fix) => [fix.text, ...fix.commands ?? []])) await see(page, "#detail li", text);
+    await page.reload();
+    await see(page, "#detail li", fixes[0].text);
+  }
+});
+
+test("nodes are grouped by topology, and a gang highlights its own", async (t) => {
+  const page = await open(t, report(...RACKS));
+  assert.deepEqual(await texts(page, "#map b"), ["east", "west"]);
+  assert.equal(await count(page, ".domain"), 4);
+  await pick(page, "tune");
+  assert.equal(await count(page, "#map .member.use4"), 2);
+  assert.equal(await count(page, ".domain:has(.member)"), 1);
+  await page.selectOption("#level", "example.com/block");
+  assert.equal(await count(page, ".domain"), 2);
+  await page.locator("#map .member").first().click();
+  assert.deepEqual(await texts(page, "#rows button"), ["tune"]);
+});
+
+test("a tree lists its children and highlights all their nodes", async (t) => {
+  const page = await open(t, report("-f", "examples/prefill-decode",
+    "--nodes", "16:nvidia.com/gpu=8,label:example.com/rack=rack/4,label:example.com/block=block/8"));
+  const sizes = [];
+  for (const button of await page.locator("#rows button").all()) {
+    await button.click();
+    sizes.push(await count(page, "#map .member"));
+  }
+  await screenshot(page, "tree");
+  assert.equal(await count(page, "#rows .child"), 2);
+  assert.ok(sizes[1] > 0 && sizes[2] > 0);
+  assert.equal(sizes[0], sizes[1] + sizes[2]);
+});
+
+test("timeline, utilisation and waits match the scenario", async (t) => {
+  const late = { runFor: "30m", namespace: "other", annotations: { "simulate.muster/arrive-at": "10m" } };
+  const page = await open(t, report("-f",
+    manifest(node("a"), node("b"), gang("first", 2, { runFor: "30m" }), gang("second", 1, late))));
+  assert.deepEqual(await page.locator("#timeline i").evaluateAll((bars) => bars.map((bar) => bar.title)),
+    ["running from 0s to 30m", "waiting from 10m to 30m", "running from 30m to 1h"]);
+  assert.deepEqual(await texts(page, "#summary dd"), ["2", "75%", "2", "0", "0"]);
+  assert.deepEqual(await texts(page, "#waits tr:first-child .number"), ["1", "0", "20m", "20m", "20m"]);
+  for (const [position, full] of [["250", 2], ["750", 1], ["1000", 0]]) {
+    await page.fill("#time", position);
+    assert.equal(await count(page, "#map .use4"), full);
+  }
+  await page.locator("#timeline").getByText("first").click();
+  assert.equal(await count(page, "#map .member"), 2);
+  await page.selectOption("#namespace", "other");
+  assert.deepEqual(await texts(page, "#rows button"), ["second"]);
+  await page.fill("#search", "first");
+  await see(page, "#count", "No gang matches");
+});
+
+test("markup in an annotation and a message stays text", async (t) => {
+  const objects = gang("odd", 1, { annotations: { note: MARKUP }, spec: { schedulerName: "other" } });
+  objects[1].status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: MARKUP }] };
+  const input = ["-f", manifest(node("a"), objects), "--config", "tests/ui/one-profile.yaml"];
+  for (const url of [report(...input), (await serve(t, ...input)).url]) {
+    const page = await open(t, url);
+    await pick(page, "odd");
+    assert.deepEqual(await texts(page, "#message p, #annotations dd"), [MARKUP, MARKUP]);
+    assert.equal(await count(page, "script, img"), 2);
+  }
+});
+
+test("the keyboard reaches search, gangs and the explanation", async (t) => {
+  const page = await open(t, report(...RACKS));
+  const press = async (...keys) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  await press("/", "ArrowDown", "End", "Enter");
+  await see(page, "#detail h2", "default/tune");
+  await press("/", ..."pend", "Tab", "Tab", "Enter");
+  assert.deepEqual(await texts(page, "#rows button"), ["train"]);
+  await press("Tab", "Tab", "Enter");
+  await see(page, "#full pre", "example.com/rack");
+  await press("Escape");
+  assert.equal(await count(page, "#detail h2"), 0);
+  assert.deepEqual(await texts(page, ":focus"), ["train"]);
+});
+
+/** WCAG's relative luminance of "rgb(r, g, b)". */
+function luminance(colour) {
+  const [r, g, b] = colour.match(/\d+/g).map((v) => (v <= 10 ? v / 3294.6 : ((v / 255 + 0.055) / 1.055) ** 2.4));
+  return 0.2126 * r + 0.7152 * g + 0.0722 * b;
+}
+
+test("light and dark both have a text contrast of 4.5", async (t) => {
+  const page = await open(t, report(...SHARED));
+  for (const [colorScheme, name] of [["light", "pretrain"], ["dark", "finetune-large"]]) {
+    await page.emulateMedia({ colorScheme });
+    await pick(page, name);
+    const card = luminance(await page.locator("#gangs").evaluate((e) => getComputedStyle(e).backgroundColor));
+    assert.equal(card > 0.5, colorScheme === "light");
+    const colours = await page.locator("#gangs table *").evaluateAll((all) => all.map((e) => getComputedStyle(e).color));
+    for (const text of colours.map(luminance)) {
+      assert.ok((Math.max(text, card) + 0.05) / (Math.min(text, card) + 0.05) >= 4.5);
+    }
+    await screenshot(page, colorScheme);
+  }
+});
+
+test("a phone needs no sideways scrolling and shows the selected gang", async (t) => {
+  const page = await open(t, report(...SHARED), { viewport: { width: 360, height: 740 } });
+  await screenshot(page, "phone");
+  await pick(page, "pretrain");
+  await screenshot(page, "phone-selected", false);
+  const overflow = await page.locator("html, .scroll, #detail").evaluateAll((all) => all.map((e) => e.scrollWidth - e.clientWidth));
+  assert.deepEqual(overflow, [0, 0, 0, 0]);
+  const { y } = await page.locator(".cause").boundingBox();
+  assert.ok(y > 0 && y < 740);
+  await page.getByText("Close").click();
+  assert.ok(await page.locator("#detail").isHidden());
+});
+
+test("changed files, broken files and a stopped server are shown", async (t) => {
+  const ui = await serve(t, "-f", manifest(node("a"), gang("train", 2)));
+  const page = await open(t, ui.url);
+  await pick(page, "train");
+  manifest(node("Not a name"));
+  await see(page, "#problem", "metadata.name");
+  await see(page, "#rows", "0/2");
+  manifest(node("a"), node("b"), gang("train", 2));
+  await see(page, "#detail", "2 of 2 bound");
+  assert.deepEqual(await texts(page, ":focus"), ["train"]);
+  assert.ok(await page.locator("#problem").isHidden());
+  assert.equal(await ui.stop(), 0);
+  await see(page, "#problem", "Lost the connection to muster ui");
+});
+
+test("the server checks token, host, method and flags", async (t) => {
+  const { origin, port, search } = new URL((await serve(t, ...RACKS)).url);
+  const other = new URL((await serve(t, ...RACKS)).url).search;
+  for (const [path, options, status] of [
+    [`/${search}`, {}, 200],
+    [`/state${search}`, { headers: { host: "localhost:8080" } }, 200],
+    ["/", {}, 403],
+    ["/state?token=", {}, 403],
+    [`/state${other}`, {}, 403],
+    [`/state${search}`, { headers: { host: `localhost.example.com:${port}` } }, 403],
+    [`/state${search}`, { method: "POST" }, 405],
+    [`/explain${search}`, {}, 400],
+    [`/explain${search}&kind=PodGroup&namespace=default&name=absent`, {}, 404],
+    [`/absent${search}`, {}, 404],
+  ]) {
+    const [response] = await once(request(origin + path, options).end(), "response");
+    response.resume();
+    assert.equal(response.statusCode, status, path);
+    assert.match(response.headers["content-security-policy"], /^default-src 'none'(?!.*unsafe)/);
+  }
+  for (const [args, status, message] of [
+    [["--port", port], 1, /in use/], [["--refresh", "0s"], 2, /--refresh/], [["-f", "absent.yaml"], 2, /absent.yaml/],
+  ]) {
+    const result = muster("ui", ...RACKS, ...args);
+    assert.equal(result.status, status);
+    assert.match(result.stderr, message);
+  }
+});
+
+test("5,000 nodes and 2,000 gangs keep the document small", async (t) => {
+  const gangs = Array.from({ length: 2000 }, (_, i) => gang(`job-${i}`, 1 + (i % 4),
+    { runFor: `${20 + (i % 7)}m`, annotations: { "simulate.muster/arrive-at": `${i % 30}m` } }));
+  const page = await open(t, report("-f", manifest(...gangs),
+    "--nodes", "5000:cpu=8,memory=8Gi,nvidia.com/gpu=8,label:example.com/rack=rack/18"));
+  assert.equal(await count(page, "#map i"), 5000);
+  assert.equal(await count(page, "#rows tr"), 200);
+  assert.ok(await count(page, "*") < 12000);
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  const cpuMs = async () => {
+    await page.evaluate(() => new Promise((resolve) => { requestAnimationFrame(() => setTimeout(resolve)); }));
+    return 1000 * (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration").value;
+  };
+  for (const [name, action] of Object.entries({
+    "move the time": () => page.fill("#time", "600"),
+    search: () => page.fill("#search", "job-1999"),
+    select: () => pick(page, "job-1999"),
+    "clear the search": () => page.fill("#search", ""),
+    "show more": () => page.click("#more"),
+  })) {
+    const before = await cpuMs();
+    await action();
+    t.diagnostic(`${name}: ${Math.round(await cpuMs() - before)} ms of main-thread CPU`);
+  }
+  assert.equal(await count(page, "#map .member"), 4);
+  assert.equal(await count(page, "#rows tr"), 400);
+  await screenshot(page, "large");
+});
+
+test("a real API server: empty, then updated, lost and back", async (t) => {
+  const binaries = process.env.PLANE_BINARIES;
+  const plane = start(t, "python3", ["tests/ui/api_server.py", binaries, join(directory, "plane")]);
+  const kubeconfig = ["--kubeconfig", await plane.line()];
+  const create = (...objects) =>
+    execFileSync(join(binaries, "kubectl"), [...kubeconfig, "create", "--validate=false", "-f", manifest(...objects)]);
+  const ui = await serve(t, ...kubeconfig);
+  const page = await open(t, ui.url);
+  await see(page, "#map", "No nodes");
+  await see(page, "#count", "No gangs");
+  await screenshot(page, "empty");
+
+  create(node("a"), node("b"), gang("old", 1, { spec: { nodeName: "a" } }), gang("train", 2));
+  await pick(page, "train");
+  await see(page, "#detail li", "node");
+  create(node("c"));
+  await see(page, ".cause", "would schedule it now");
+  await see(page, "#summary", "8/24");
+
+  plane.stdin.write("stop\n");
+  await plane.line();
+  await see(page, "#problem", "Lost the connection to the cluster");
+  await see(page, "#rows", "train");
+  await screenshot(page, "lost");
+  plane.stdin.write("start\n");
+  await plane.line();
+  create(node("d"));
+  await see(page, "#summary", "8/32");
+  assert.ok(await page.locator("#problem").isHidden());
+  assert.equal(await ui.stop(), 0);
+});
