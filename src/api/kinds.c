@@ -45,7 +45,6 @@ static const char *const ignored[] = {
     "MutatingAdmissionPolicy",
     "MutatingWebhookConfiguration",
     "NetworkPolicy",
-    "PodTemplate",
     "PriorityLevelConfiguration",
     "ResourceQuota",
     "Role",

@@ -540,6 +540,12 @@ struct mst_resource_claim {
     struct mst_claim_status status;
 };
 
+struct mst_provisioning_request {
+    struct mst_meta meta;
+    MST_LIST(int64_t) pod_sets; /* their counts */
+    mst_conditions conditions;
+};
+
 typedef enum {
     MST_KIND_UNKNOWN,
 #define MST_KIND(id, descriptor) MST_KIND_##id,
@@ -575,6 +581,7 @@ struct mst_object {
         struct mst_device_class device_class;
         struct mst_device_taint_rule taint_rule;
         struct mst_resource_claim claim;
+        struct mst_provisioning_request provisioning;
     } u;
 };
 

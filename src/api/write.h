@@ -13,6 +13,7 @@ typedef enum {
     MST_WRITE_ALLOCATE_CLAIM, /* json: the same, after adding the ResourceClaim's finalizer */
     MST_WRITE_CREATE,         /* json: the whole object */
     MST_WRITE_DELETE_CLAIM,   /* after removing the ResourceClaim's finalizer */
+    MST_WRITE_DELETE,
 } mst_write_op;
 
 /* The flags record what changes; none is set if the volume is already as wanted. */
@@ -68,6 +69,11 @@ enum { MST_WRITE_TEXTS_MAX = 3 };
 /* The payload's texts, for callers that copy them. Returns how many there are. */
 uint32_t mst_write_texts(struct mst_write_payload *payload,
                          struct mst_str *out[MST_WRITE_TEXTS_MAX]);
+
+static inline bool mst_write_deletes(const struct mst_write_payload *payload)
+{
+    return payload->op == MST_WRITE_DELETE || payload->op == MST_WRITE_DELETE_CLAIM;
+}
 
 static inline bool mst_write_is_volume(const struct mst_write_payload *payload)
 {

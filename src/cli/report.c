@@ -5,6 +5,7 @@
  */
 #include "cli/report.h"
 
+#include "api/conditions.h"
 #include "cli/report_internal.h"
 #include "cluster/tree.h"
 #include "manifest/show.h"
@@ -23,10 +24,7 @@ struct mst_str mst_report_name(struct mst_reporting *r, const struct mst_object 
 
 const struct mst_condition *mst_report_condition(const mst_conditions *list, const char *type)
 {
-    for (uint32_t i = 0; i < list->n; i++)
-        if (mst_str_is(list->v[i].type, type))
-            return &list->v[i];
-    return NULL;
+    return mst_condition_find(list, type);
 }
 
 void mst_report_span(int64_t ns, struct mst_buf *out)

@@ -5,6 +5,7 @@
 #include "cli/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
+#include "cycle/health.h"
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)
 {
@@ -179,14 +180,25 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         pod_reason = mst_report_pod_standing(r, &server->served.v[stat->pending_pod]).reason;
     if (!group->live)
         return (struct mst_standing){ "Deleted", MST_STYLE_DIM, MST_STR_NONE };
+    const mst_conditions *conditions = &group->object.u.group.conditions;
+    const struct mst_condition *target = mst_report_condition(conditions, "DisruptionTarget");
+    const struct mst_condition *health = mst_report_condition(conditions, MST_COND_HEALTHY);
+    if (!stat->members && target && mst_str_is(target->reason, "GangBroken"))
+        return (struct mst_standing){ "Released", MST_STYLE_BAD, target->message };
+    if (health && mst_str_is(health->reason, "Broken") && stat->bound > stat->finished &&
+        stat->bound_ns.n < min_count_of(group))
+        return (struct mst_standing){ "Broken", MST_STYLE_BAD, health->message };
     if (!stat->members)
         return (struct mst_standing){ "Waiting", MST_STYLE_BAD, MST_STR("no pod belongs to it") };
     if (stat->finished == stat->members)
         return (struct mst_standing){ "Finished", MST_STYLE_DIM, MST_STR_NONE };
     if (mst_report_group_scheduled(stat))
         return (struct mst_standing){ "Scheduled", MST_STYLE_GOOD, MST_STR_NONE };
-    if (stat->bound_ns.n >= min_count_of(group) || (c && mst_str_is(c->status, "True")))
+    const bool started = c && mst_str_is(c->status, "True");
+    if (stat->bound_ns.n >= min_count_of(group) || (started && stat->bound > stat->finished))
         return (struct mst_standing){ "Partial", MST_STYLE_BAD, pod_reason };
+    if (started && stat->pending_pod != UINT32_MAX) /* restarted: the condition stays True */
+        return mst_report_pod_standing(r, &server->served.v[stat->pending_pod]);
     if (c && mst_str_is(c->reason, "SchedulerError"))
         return (struct mst_standing){ "Error", MST_STYLE_BAD, c->message };
     if (c && mst_str_is(c->reason, "Invalid"))
@@ -216,6 +228,8 @@ static void add_waited(struct mst_reporting *r, const struct mst_group_stat *sta
     int64_t to_ns = stat->quorum_ns != MST_NEVER   ? stat->quorum_ns
                     : group->ended_ns != MST_NEVER ? group->ended_ns
                                                    : r->run->end_ns;
+    if (stat->quorum_ns == MST_NEVER && stat->bound_ns.n && stat->pending_pod == UINT32_MAX)
+        to_ns = stat->bound_ns.v[stat->bound_ns.n - 1]; /* it lost members, and none waits */
     MST_AUTO(mst_buf) text = { 0 };
     if (stat->first_ns != MST_NEVER)
         mst_report_span(MST_MAX(to_ns - from_ns, (int64_t)0), &text);

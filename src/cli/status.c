@@ -7,6 +7,7 @@
 #include "base/sort.h"
 #include "cli/report_internal.h"
 #include "cluster/tree.h"
+#include "cycle/health.h"
 
 struct counting {
     struct mst_status_list *list;
@@ -179,6 +180,31 @@ static void judge(struct mst_status_list *list, struct mst_group_status *group)
         set_state(group, "Scheduled", MST_STYLE_GOOD, MST_STR_NONE);
 }
 
+/* A gang without the condition was never unhealthy. */
+static void judge_health(struct mst_group_status *group)
+{
+    const struct mst_pod_group *object = group->object ? &group->object->u.group : NULL;
+    if (!object || object->spec.policy != MST_POLICY_GANG)
+        return;
+    const struct mst_condition *c = mst_report_condition(&object->conditions, MST_COND_HEALTHY);
+    if (!c) {
+        if (group->quorum_bound >= minimum_of(group))
+            group->health = mst_health_name(MST_HEALTH_RUNNING);
+        return;
+    }
+    for (int i = 0; i < MST_HEALTH_STATES; i++)
+        if (mst_str_is(c->reason, mst_health_name((mst_health_state)i)))
+            group->health = mst_health_name((mst_health_state)i);
+    group->health_message = c->message;
+    if (!group->health || !group->bound || object->meta.deleted.set)
+        return;
+    if (mst_str_is(c->status, "False"))
+        set_state(group, group->health, MST_STYLE_BAD,
+                  group->pending && group->message.n ? group->message : c->message);
+    else if (mst_str_is(c->reason, "Completing") && !group->pending)
+        set_state(group, group->health, MST_STYLE_GOOD, MST_STR_NONE);
+}
+
 /* ---- all of them ---- */
 
 static int by_name(const void *a, const void *b, void *ctx)
@@ -295,6 +321,7 @@ static void finish(struct counting *c)
         struct mst_group_status *group = &list->groups.v[row->item];
         sort_nodes(list, group);
         judge(list, group);
+        judge_health(group);
         if (row->cycle)
             set_state(group, "Invalid", MST_STYLE_BAD, MST_STR("it is its own ancestor"));
         if (row->parent != MST_FOREST_NONE)

@@ -23,6 +23,8 @@ struct mst_group_status {
     uint32_t quorum_present, quorum_bound;
     MST_VEC(mst_sym) nodes;       /* of its members, each once, by name */
     const struct mst_pod *waiter; /* its first member without a node */
+    const char *health;           /* of a gang that has started, else NULL */
+    struct mst_str health_message;
     const char *state;
     mst_style style;
     struct mst_str message;

@@ -181,6 +181,10 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     key_str(w, "name", group->name);
     key_str(w, "state", mst_str_of(group->state));
     key_str(w, "message", group->message);
+    if (group->health) {
+        key_str(w, "health", mst_str_of(group->health));
+        key_str(w, "healthMessage", group->health_message);
+    }
     key_str(w, "notes", group->notes);
     key_str(w, "policy", mst_str_of(policy_of(group)));
     if (group->object) {

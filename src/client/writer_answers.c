@@ -210,7 +210,7 @@ static struct mst_work_verdict judge_json(struct mst_work *work, const struct ms
 {
     enum { CONFLICTS_MAX = 8 };
     const mst_write_op op = work->effect.write.op;
-    if (op == MST_WRITE_DELETE_CLAIM)
+    if (mst_write_deletes(&work->effect.write))
         return work->stage == MST_STAGE_MARK ? judge_mark(work, reply) : judge_delete(work, reply);
     const reply_kind kind = classify(work, reply);
     if (kind == REPLY_DONE) {

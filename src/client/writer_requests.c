@@ -295,7 +295,7 @@ static void print_json_write(const struct mst_work *work, struct mst_writer_requ
         out->method = MST_POST;
         out->path.n -= e->name.n + 1;
         mst_buf_str(&out->body, e->write.json.body);
-    } else if (e->write.op == MST_WRITE_DELETE_CLAIM && work->stage == MST_STAGE_MAIN) {
+    } else if (mst_write_deletes(&e->write) && work->stage == MST_STAGE_MAIN) {
         out->method = MST_DELETE;
         print_delete(e, &(struct mst_json_writer){ .out = &out->body });
     } else {

@@ -5,6 +5,7 @@
  * Source: spec/scheduling.md 2.7; kubernetes v1.37 pkg/scheduler/schedule_one.go (bindingCycle).
  */
 #include "cycle/engine_internal.h"
+#include "cycle/provision.h"
 
 /* Ids grow, so the list is sorted; answers come mostly in order, so the front is taken off at
  * times. */
@@ -103,8 +104,10 @@ static void api_answered(struct mst_engine *engine, const struct mst_bind *bind,
 void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event)
 {
     struct mst_bind bind;
-    if (mst_engine_write_answered(engine, event))
+    if (mst_engine_write_answered(engine, event)) {
+        mst_provision_answered(engine, event);
         return;
+    }
     if (mst_asks_answer(&engine->asks, event->effect_id, event->kind == MST_EVENT_EFFECT_FAILED,
                         event->kind == MST_EVENT_EFFECT_FAILED ? event->reason : event->body))
         return;

@@ -185,6 +185,17 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
     mst_cluster_group_condition(&engine->cluster, group, &next);
 }
 
+void mst_effect_group_patch(struct mst_engine *engine, uint32_t group, const char *type,
+                            const struct mst_cond *before, struct mst_cond next)
+{
+    next.observed_generation = engine->cluster.groups.v[group].generation;
+    struct mst_effect *e =
+        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
+    e->condition_set = true;
+    e->before = mst_effect_condition(engine, type, before);
+    e->condition = mst_effect_condition(engine, type, &next);
+}
+
 void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
                                 struct mst_cond *kept, struct mst_cond next)
 {
@@ -193,11 +204,7 @@ void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const
     next.observed_generation = engine->cluster.groups.v[group].generation;
     next.last_transition =
         mst_str_eq(kept->status, next.status) ? kept->last_transition : mst_effect_time(engine);
-    struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
-    e->condition_set = true;
-    e->before = mst_effect_condition(engine, type, kept);
-    e->condition = mst_effect_condition(engine, type, &next);
+    mst_effect_group_patch(engine, group, type, kept, next);
     mst_cond_copy(kept, &next);
 }
 
@@ -217,6 +224,12 @@ void mst_effect_group_disrupted(struct mst_engine *engine, uint32_t group, struc
         return;
     for (uint32_t at = group; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, group, at))
         patch_disruption(engine, at, "True", "PreemptionByScheduler", why);
+}
+
+void mst_effect_group_released(struct mst_engine *engine, uint32_t group, struct mst_str why)
+{
+    for (uint32_t at = group; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, group, at))
+        patch_disruption(engine, at, "True", "GangBroken", why);
 }
 
 void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group)

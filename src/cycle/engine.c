@@ -9,6 +9,7 @@
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
+#include "cycle/provision.h"
 #include "cycle/reservation.h"
 #include "cycle/tree_cycle.h"
 
@@ -17,11 +18,13 @@ enum { HELD_BATCH = 256 };
 static mst_rc make_frameworks(struct mst_engine *engine, struct mst_err *err)
 {
     engine->frameworks = mst_calloc(engine->config->profiles.n, sizeof(*engine->frameworks));
+    engine->gang_options = mst_calloc(engine->config->profiles.n, sizeof(*engine->gang_options));
     for (uint32_t i = 0; i < engine->config->profiles.n; i++) {
         mst_rc rc =
             mst_framework_init(&engine->frameworks[i], &engine->cluster, engine->config, i, err);
         if (rc)
             return rc;
+        engine->gang_options[i] = mst_gang_options_of(engine->config, i);
         engine->framework_count++;
     }
     return MST_OK;
@@ -61,6 +64,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         return NULL;
     }
     mst_engine_batches_init(engine);
+    engine->provisioner = mst_provisioner_new(engine->config);
     mst_adapt_init(engine);
     engine->queue = mst_queue_new(&(struct mst_queue_options){
         .cluster = &engine->cluster,
@@ -88,6 +92,9 @@ void mst_engine_free(struct mst_engine *engine)
     for (uint32_t i = 0; i < engine->framework_count; i++)
         mst_framework_done(&engine->frameworks[i]);
     mst_free(engine->frameworks);
+    mst_free(engine->gang_options);
+    mst_health_done(&engine->health);
+    mst_provisioner_free(engine->provisioner);
     mst_devices_done(&engine->cluster);
     mst_cluster_done(&engine->cluster);
     for (uint32_t i = 0; i < engine->binds.n; i++)
@@ -253,6 +260,10 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     mst_queue_tick(engine->queue, now_ns);
     tell_held(engine);
     mst_pre_bind_poll(engine);
+    if (engine->health.watched.n)
+        mst_health_poll(engine);
+    if (engine->provisioner)
+        mst_provision_poll(engine);
     mst_evictions_retry(engine);
     mst_awaited_poll(engine);
     mst_incomplete_poll(engine);
@@ -295,6 +306,8 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     const int64_t adapt_ns = engine->adapters ? mst_adapters_deadline(engine->adapters) : INT64_MAX;
     deadline_ns = MST_MIN(deadline_ns, MST_MAX(adapt_ns, now_ns));
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
+    deadline_ns = MST_MIN(deadline_ns, mst_health_deadline(&engine->health));
+    deadline_ns = MST_MIN(deadline_ns, mst_provision_deadline(engine));
     deadline_ns = MST_MIN(deadline_ns, mst_backlog_deadline(engine));
     deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);
     return MST_MIN(mst_queue_deadline(engine->queue, now_ns), deadline_ns);
@@ -360,8 +373,9 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
     struct mst_str message = failure->message;
     if (!mst_backlog_member_knows(engine, pod, failure, &message))
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", message);
-    mst_effect_pod_status(engine, pod, failure->error ? "SchedulerError" : "Unschedulable", message,
-                          failure->nominated, failure->node);
+    mst_effect_pod_status(engine, pod,
+                          failure->error ? "SchedulerError" : mst_provision_reason(engine, pod),
+                          message, failure->nominated, failure->node);
 }
 
 /* ---- views ---- */

@@ -44,6 +44,9 @@ typedef enum {
     MST_EVENT_REMOVE,        /* `object` is gone: its kind, namespace and name count */
     MST_EVENT_EFFECT_DONE,   /* effect_id succeeded; `gone`: its object was not there */
     MST_EVENT_EFFECT_FAILED, /* effect_id failed for good; `reason` says why */
+    /* From a separate watch, in no order with SET and REMOVE: the pod `object` has succeeded. */
+    MST_EVENT_SUCCEEDED,
+    MST_EVENT_SUCCESS_WATCH, /* that watch is up to date or, with `gone`, is not */
 } mst_event_kind;
 
 struct mst_event {

@@ -4,7 +4,9 @@
 #ifndef MST_ENGINE_INTERNAL_H
 #define MST_ENGINE_INTERNAL_H
 
+#include "config/gang_options.h"
 #include "cycle/attempt.h"
+#include "cycle/health.h"
 #include "cycle/pre_bind.h"
 #include "cycle/stats.h"
 #include "dra/devices.h"
@@ -55,14 +57,17 @@ struct mst_engine {
     bool random_ties;
     int64_t steps; /* left of the current group attempt's budget */
     int64_t now_ns;
-    bool begun;                     /* there was a step */
-    uint32_t cycle;                 /* attempts so far */
-    uint64_t effect_count;          /* ids given */
-    struct mst_effects left;        /* made by events, handed out with the next step */
-    struct mst_effects *out;        /* where effects go now: `left`, or the step's */
-    struct mst_arena arena;         /* reset when a cycle ends */
-    MST_VEC(struct mst_bind) binds; /* ascending by effect id */
-    uint32_t binds_begin;           /* the ones before are answered */
+    bool begun;                            /* there was a step */
+    uint32_t cycle;                        /* attempts so far */
+    uint64_t effect_count;                 /* ids given */
+    struct mst_effects left;               /* made by events, handed out with the next step */
+    struct mst_effects *out;               /* where effects go now: `left`, or the step's */
+    struct mst_arena arena;                /* reset when a cycle ends */
+    MST_VEC(struct mst_bind) binds;        /* ascending by effect id */
+    uint32_t binds_begin;                  /* the ones before are answered */
+    struct mst_gang_options *gang_options; /* by profile index */
+    struct mst_health health;
+    struct mst_provisioner *provisioner; /* NULL: off */
     struct mst_reserves held;
     struct mst_pre_binds pre_binds;
     struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
@@ -141,6 +146,9 @@ void mst_effect_nominate(struct mst_engine *engine, uint32_t pod, mst_sym node);
 /* Patches the condition that the group's row keeps in `kept`, if the texts of `next` differ. */
 void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
                                 struct mst_cond *kept, struct mst_cond next);
+/* Emits a patch of one condition, with the transition time that `next` has. */
+void mst_effect_group_patch(struct mst_engine *engine, uint32_t group, const char *type,
+                            const struct mst_cond *before, struct mst_cond next);
 /* Patches PodGroupInitiallyScheduled; True is never overwritten. */
 void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool scheduled,
                              const char *reason, struct mst_str message);
@@ -149,6 +157,7 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
  * again, no longer.
  */
 void mst_effect_group_disrupted(struct mst_engine *engine, uint32_t group, struct mst_str why);
+void mst_effect_group_released(struct mst_engine *engine, uint32_t group, struct mst_str why);
 void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group);
 /* Starts the binding of a placed pod: assumes it and emits the bind. */
 void mst_engine_bind(struct mst_engine *engine, uint32_t pod);

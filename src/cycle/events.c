@@ -15,6 +15,7 @@
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
 #include "cycle/backlog.h"
+#include "cycle/provision.h"
 #include "cycle/reservation.h"
 
 /* ---- pods ---- */
@@ -88,6 +89,8 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     if (!occupied)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
     mst_pre_bind_drop(engine, row);
+    mst_health_pod_removed(engine, row);
+    mst_provision_pod_removed(engine, row);
     mst_devices_pod_remove(engine->cluster.devices, row);
     mst_asks_pod_changed(&engine->asks, p->uid);
     const uint32_t root = mst_pod_root(&engine->cluster, row);
@@ -120,6 +123,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     if (engine->adapters)
         mst_adapt_pod(engine, row, pod, true);
     (void)take_claims(engine, row, pod);
+    mst_health_pod_set(engine, row, pod);
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
@@ -330,8 +334,10 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
         pod_removed(engine, row);
         row = MST_ROW_NONE;
     }
-    if (finished(engine, pod))
+    if (finished(engine, pod)) {
+        mst_health_pod_finished(engine, pod);
         return;
+    }
     if (row == MST_ROW_NONE) {
         pod_added(engine, pod);
         return;
@@ -339,6 +345,7 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
     const uint64_t old_key = mst_backlog_member_key(engine, row);
     const int64_t old_runtime_ns = engine->cluster.pods.v[row].runtime.declared_ns;
     pod_updated(engine, row, pod);
+    mst_health_pod_set(engine, row, pod);
     if (engine->adapters)
         mst_adapt_pod(engine, row, pod, false);
     mst_reservation_check_runtime(engine, mst_pod_ref(row), old_runtime_ns);
@@ -418,6 +425,7 @@ static void set_node(struct mst_engine *engine, const struct mst_node *node)
         node_updated(engine, &before, &after);
     } else {
         struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
+        mst_health_node_changed(engine, row);
         mst_engine_handles(engine, e.label);
         mst_queue_event(engine->queue, &e, engine->now_ns);
     }
@@ -435,6 +443,7 @@ static void remove_node(struct mst_engine *engine, struct mst_str name)
     struct mst_cluster_event e = node_event(MST_ACT_DELETE, "NodeDelete", &before, NULL);
     mst_engine_handles(engine, e.label);
     mst_queue_event(engine->queue, &e, engine->now_ns);
+    mst_health_node_changed(engine, row);
     mst_cluster_node_remove(&engine->cluster, sym);
     mst_devices_node_changed(engine->cluster.devices, sym);
 }
@@ -444,6 +453,12 @@ static void remove_node(struct mst_engine *engine, struct mst_str name)
 static void on_pod(struct mst_engine *engine, const struct mst_object *object)
 {
     set_pod(engine, &object->u.pod);
+    if (!engine->provisioner)
+        return;
+    const uint32_t row =
+        mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
+    if (row != MST_ROW_NONE)
+        mst_provision_pod_set(engine, row, object);
 }
 
 static void on_pod_removed(struct mst_engine *engine, const struct mst_object *object)
@@ -521,6 +536,7 @@ static const struct {
     [MST_KIND_RESOURCE_SLICE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
     [MST_KIND_DEVICE_TAINT_RULE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
     [MST_KIND_RESOURCE_CLAIM] = { mst_engine_claim_set, mst_engine_claim_removed },
+    [MST_KIND_PROVISIONING_REQUEST] = { mst_provision_request_set, mst_provision_request_removed },
     [MST_KIND_PV] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_PVC] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_STORAGE_CLASS] = { mst_engine_storage_set, mst_engine_storage_removed },
@@ -551,6 +567,8 @@ void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, 
     switch (event->kind) {
     case MST_EVENT_SET:
     case MST_EVENT_REMOVE: dispatch(engine, event); break;
+    case MST_EVENT_SUCCEEDED: mst_health_pod_finished(engine, &event->object->u.pod); break;
+    case MST_EVENT_SUCCESS_WATCH: mst_health_successes_stale(engine, event->gone); break;
     case MST_EVENT_EFFECT_DONE:
     case MST_EVENT_EFFECT_FAILED: mst_engine_answer(engine, event); break;
     }

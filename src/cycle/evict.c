@@ -149,8 +149,8 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
 {
     struct mst_effect *event = add_effect(engine, MST_EFFECT_EVENT, v);
     event->type = MST_STR("Normal");
-    event->reason = MST_STR("Preempted");
-    event->action = MST_STR("Preempting");
+    event->reason = mst_str_of(e->release ? "GangReleased" : "Preempted");
+    event->action = mst_str_of(e->release ? "Releasing" : "Preempting");
     event->note = in_memory ? mst_arena_printf(&engine->out->arena,
                                                "%.*s (in kube-scheduler memory).", MST_ARG(e->note))
                             : keep(engine, e->note);
@@ -165,7 +165,7 @@ static void set_condition(struct mst_engine *engine, const struct mst_eviction *
     const struct mst_pod_row *p = &engine->cluster.pods.v[v->pod];
     const struct mst_cond next = {
         .status = MST_STR("True"),
-        .reason = MST_STR("PreemptionByScheduler"),
+        .reason = mst_str_of(e->release ? "GangBroken" : "PreemptionByScheduler"),
         .message = e->why,
         .observed_generation = p->generation,
         .last_transition = mst_str_is(p->disruption.status, "True") ? p->disruption.last_transition

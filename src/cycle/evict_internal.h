@@ -41,6 +41,7 @@ struct mst_eviction {
     mst_sym nominated_before; /* where it was nominated to before, */
     struct mst_str error;     /* and what the first failure said */
     bool rest;                /* of units that are half gone (evict_rest.c) */
+    bool release;             /* of a broken gang (release.c); also `rest` */
     int64_t retry_ns, pause_ns;
 };
 

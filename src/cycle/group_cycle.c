@@ -8,6 +8,8 @@
  */
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
+#include "cycle/partial_success.h"
+#include "cycle/provision.h"
 #include "cycle/tree_cycle.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
@@ -252,6 +254,7 @@ static void submit_success(struct mst_engine *engine, const struct mst_group_try
 {
     engine->cluster.groups.v[t->group].tried_again = false;
     mst_count_group(engine, t->fw->profile, MST_RESULT_SCHEDULED);
+    mst_provision_scheduled(engine, t->group);
     mst_pre_bind_group_begin(engine, t);
     if (t->child_count)
         mst_tree_submit(engine, t);
@@ -289,6 +292,7 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                                          : MST_RESULT_UNSCHEDULABLE);
     if (t->evicting)
         mst_engine_evict_begin(engine, &preemptor, preemption);
+    mst_provision_rejected(engine, t);
     mst_tree_submit(engine, t);
     bool error = t->code == MST_ERROR;
     /* An error of the hook comes after the queue has made up its mind. */
@@ -347,11 +351,13 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     }
     mst_group_leave_out_deleting(engine, &t);
     struct mst_preemption preemption = { .code = MST_UNSCHEDULABLE };
-    if (t.member_count)
-        try_members(engine, &t);
-    mst_group_nominations(engine, &t);
-    if (!t.waits && t.member_count && t.code == MST_UNSCHEDULABLE)
-        mst_group_look_for_victims(engine, &t, &preemption);
+    if (!mst_group_preempts_first(engine, &t, &preemption)) {
+        if (t.member_count)
+            try_members(engine, &t);
+        mst_group_nominations(engine, &t);
+        if (!t.waits && t.member_count && t.code == MST_UNSCHEDULABLE)
+            mst_group_look_for_victims(engine, &t, &preemption);
+    }
     if (t.waits)
         return false; /* nothing may have happened yet */
     for (uint32_t i = 0; i < popped->pod_count; i++)

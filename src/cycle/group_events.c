@@ -6,6 +6,7 @@
 #include "cluster/tree.h"
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
+#include "cycle/provision.h"
 #include "cycle/reservation.h"
 
 /* By mst_pod_group.composite. */
@@ -40,6 +41,8 @@ void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object
     mst_engine_handles(engine, EVENTS[c->groups.v[row].composite].deleted);
     mst_devices_group_set(c->devices, row, NULL);
     mst_backlog_invalidate(engine, row);
+    mst_health_group_removed(engine, row);
+    mst_provision_group_changed(engine, row, NULL);
     mst_cluster_group_remove(c, row);
     mst_awaited_changed(engine);
     if (in_tree)
@@ -79,6 +82,8 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
     row = mst_cluster_group_set(c, group);
     mst_reservation_check_runtime(engine, mst_group_ref(c, row), old_runtime_ns);
     mst_devices_group_set(c->devices, row, group);
+    mst_health_group_set(engine, row, group, !known);
+    mst_provision_group_changed(engine, row, object);
     const struct mst_cluster_event event = {
         .resource = EVENTS[group->composite].resource,
         .actions = known ? MST_ACT_UPDATE : MST_ACT_ADD,

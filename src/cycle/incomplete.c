@@ -20,6 +20,12 @@ static bool is_bound(const struct mst_pod_row *p)
     return p->assigned || (p->assumed && !mst_str_is(p->scheduled.reason, "SchedulerError"));
 }
 
+bool mst_member_is_live(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    return p->node != MST_ROW_NONE && mst_member_counts(cluster, p) && is_bound(p);
+}
+
 static uint32_t bound_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
 {
     (void)ctx;
@@ -65,6 +71,8 @@ void mst_incomplete_watch(struct mst_engine *engine, uint32_t pod)
         return;
     struct mst_group_row *g = &engine->cluster.groups.v[root];
     const bool suspect = g->composite || (g->scheduled_count && g->scheduled_count < g->min_count);
+    if (suspect)
+        mst_health_touch(engine, engine->cluster.pods.v[pod].group);
     if (g->incomplete_check_ns || !suspect)
         return;
     g->incomplete_check_ns = engine->now_ns + GRACE_NS;

@@ -13,7 +13,7 @@ struct one {
     struct mst_reflector *reflector;
     mst_kind kind;
     struct mst_buf path;
-    bool synced;
+    bool synced, listed; /* a forbidden kind can be synced without a list */
 };
 
 struct mst_feeds {
@@ -50,6 +50,8 @@ static void on_set(void *ctx, const struct mst_object *object)
 {
     const struct one *one = ctx;
     struct mst_object room;
+    if (one->kind == MST_KIND_SUCCEEDED_POD && object->u.pod.spec.group_set)
+        one->feeds->options.succeeded(one->feeds->options.ctx, object);
     one->feeds->options.set(one->feeds->options.ctx, as_fed(one, object, &room));
 }
 
@@ -94,6 +96,7 @@ static void report_api(struct mst_feeds *feeds, mst_kind kind, const char *state
 static void on_synced(void *ctx)
 {
     struct one *one = ctx;
+    one->listed = true;
     report_api(one->feeds, one->kind, "Served");
     count_synced(one);
 }
@@ -177,6 +180,18 @@ void mst_feeds_watch_succeeded(struct mst_feeds *feeds)
 {
     if (!reflector_of(feeds, MST_KIND_SUCCEEDED_POD))
         start(feeds, MST_KIND_SUCCEEDED_POD, NULL);
+}
+
+bool mst_feeds_know_succeeded(const struct mst_feeds *feeds)
+{
+    for (uint32_t i = feeds->count; i-- > 0;) {
+        const struct one *one = &feeds->list[i];
+        if (one->kind != MST_KIND_SUCCEEDED_POD)
+            continue;
+        const struct mst_reflector_health health = mst_reflector_health_of(one->reflector);
+        return one->listed && health.watching && !health.relisting && !health.forbidden;
+    }
+    return false;
 }
 
 void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served)

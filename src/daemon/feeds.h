@@ -26,6 +26,7 @@ struct mst_feeds_options {
     uint64_t seed;
     void (*set)(void *ctx, const struct mst_object *object);
     void (*gone)(void *ctx, const struct mst_object *object);
+    void (*succeeded)(void *ctx, const struct mst_object *pod); /* of a native group */
     void (*synced)(void *ctx);
     void *ctx;
 };
@@ -39,6 +40,8 @@ bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind);
 void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served);
 /* Starts to watch succeeded pods, unless it does already. */
 void mst_feeds_watch_succeeded(struct mst_feeds *feeds);
+/* Whether that watch is open and up to date. */
+bool mst_feeds_know_succeeded(const struct mst_feeds *feeds);
 /* Lists every kind again. */
 void mst_feeds_relist(struct mst_feeds *feeds);
 /* Lists one kind again, unless its watch is open. */

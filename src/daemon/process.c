@@ -12,6 +12,7 @@
 #include "base/rng.h"
 #include "client/clock.h"
 #include "config/adapter_args.h"
+#include "config/gang_options.h"
 #include "daemon/blocks.h"
 
 enum {
@@ -411,6 +412,7 @@ int mst_process_run(const struct mst_process_options *options)
         const uint32_t adapters = mst_config_adapters(options->config, options->syms);
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             discovery.wanted[mst_adapter_kind(i)] = adapters >> i & 1;
+        discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(options->config);
         p.discovery = mst_discovery_new(&discovery);
         mst_control_start(p.control);
         event_base_dispatch(p.loop);

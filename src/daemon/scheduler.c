@@ -9,6 +9,7 @@
 #include "client/clock.h"
 #include "cluster/volumes.h"
 #include "config/adapter_args.h"
+#include "config/gang_options.h"
 #include "cycle/adapt.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
@@ -43,7 +44,7 @@ struct mst_scheduler {
     struct event *turn;        /* the next turn, at once or when the engine wants it */
     struct mst_collector collector;
     struct event *collect;
-    bool synced, leads, draining, drained_told, relisting;
+    bool synced, leads, draining, drained_told, relisting, successes_stale;
     const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
 };
 
@@ -157,6 +158,20 @@ static void serve_adapters(struct mst_scheduler *s)
         mst_feeds_watch_succeeded(s->feeds);
 }
 
+static void tell_engine(struct mst_scheduler *s, const struct mst_event *event);
+
+/* Gang health needs the succeeded pods, which the pod watch hides. */
+static void watch_successes(struct mst_scheduler *s)
+{
+    if (!s->options.config->behaviour.gang_health || !mst_engine_cluster(s->engine)->groups.n)
+        return;
+    mst_feeds_watch_succeeded(s->feeds);
+    const bool stale = !mst_feeds_know_succeeded(s->feeds);
+    if (stale != s->successes_stale)
+        tell_engine(s, &(struct mst_event){ .kind = MST_EVENT_SUCCESS_WATCH, .gone = stale });
+    s->successes_stale = stale;
+}
+
 static void on_turn(evutil_socket_t fd, short what, void *ctx)
 {
     struct mst_scheduler *s = ctx;
@@ -165,6 +180,8 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     (void)fd;
     (void)what;
     s->relisting = s->relisting && mst_feeds_relisting(s->feeds);
+    if (any)
+        watch_successes(s);
     while (any && mst_mono_now() - began_ns < TURN_NS)
         any = step(s);
     serve_adapters(s);
@@ -284,6 +301,11 @@ static void on_gone(void *ctx, const struct mst_object *object)
     }
 }
 
+static void on_succeeded(void *ctx, const struct mst_object *pod)
+{
+    tell_engine(ctx, &(struct mst_event){ .kind = MST_EVENT_SUCCEEDED, .object = pod });
+}
+
 static void on_synced(void *ctx)
 {
     struct mst_scheduler *s = ctx;
@@ -381,10 +403,11 @@ static void make_feeds(struct mst_scheduler *s)
         .upstream = s->options.config->upstream,
         .served = s->options.served,
         .adapters = mst_config_adapters(s->options.config, s->options.syms),
-        .whole = s->calls != NULL,
+        .whole = s->calls != NULL || mst_config_provisions(s->options.config),
         .seed = s->options.seed,
         .set = on_set,
         .gone = on_gone,
+        .succeeded = on_succeeded,
         .synced = on_synced,
         .ctx = s,
     };

@@ -10,6 +10,7 @@
 #include "explain/explain.h"
 
 #include "base/sort.h"
+#include "cycle/partial_success.h"
 
 struct look {
     struct mst_engine *engine;
@@ -286,9 +287,11 @@ static void look_for_group(struct look *l, const struct mst_popped *popped)
     if (!t.member_count)
         return;
     struct mst_preemption p = { .code = MST_UNSCHEDULABLE };
-    try_group(l, &t);
-    if (t.code == MST_UNSCHEDULABLE && !t.waits)
-        mst_group_look_for_victims(engine, &t, &p);
+    if (!mst_group_preempts_first(engine, &t, &p)) {
+        try_group(l, &t);
+        if (t.code == MST_UNSCHEDULABLE && !t.waits)
+            mst_group_look_for_victims(engine, &t, &p);
+    }
     if (t.waits)
         return;
     fill_members(l, &t);

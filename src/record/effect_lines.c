@@ -21,7 +21,7 @@ static const char *op_of(const struct mst_effect *effect)
     case MST_EFFECT_WRITE:
         if (effect->write.op == MST_WRITE_CREATE)
             return "create";
-        if (effect->write.op == MST_WRITE_DELETE_CLAIM)
+        if (mst_write_deletes(&effect->write))
             return "delete";
         return effect->object_kind == MST_KIND_POD ? "patch" : "update";
     case MST_EFFECT_EVICT: return "evict";
@@ -223,6 +223,7 @@ static void print_write(struct mst_json_writer *w, const struct mst_effect *effe
         mst_jw_key(w, "patch");
         mst_jw_raw(w, effect->write.json.body);
         break;
+    case MST_WRITE_DELETE:
     case MST_WRITE_DELETE_CLAIM: break;
     }
 }

@@ -15,7 +15,13 @@ uint64_t mst_effect_hash_step(struct mst_effect_hash *hash, const struct mst_eff
     hash->scratch.n = 0;
     for (uint32_t i = 0; i < effects->list.n; i++) {
         const struct mst_effect *effect = &effects->list.v[i];
-        mst_effect_print(effect, now_ns, MST_STR_NONE, true, &hash->scratch);
+        /* These bodies quote pods as they were written; a recording has them with defaults. */
+        if (effect->object_kind == MST_KIND_POD_TEMPLATE ||
+            effect->object_kind == MST_KIND_PROVISIONING_REQUEST)
+            mst_buf_printf(&hash->scratch, "%d %.*s", mst_write_deletes(&effect->write),
+                           MST_ARG(effect->name));
+        else
+            mst_effect_print(effect, now_ns, MST_STR_NONE, true, &hash->scratch);
         mst_buf_printf(&hash->scratch, " %lld.%d\n",
                        (long long)effect->condition.last_transition.unix_s,
                        (int)effect->condition.last_transition.nanos);
@@ -102,8 +108,13 @@ void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *e
     mst_jw_object_begin(&w);
     key_int(&w, "at", now_ns);
     switch (event->kind) {
+    case MST_EVENT_SUCCESS_WATCH:
+        mst_jw_key(&w, event->gone ? "successesStale" : "successesCurrent");
+        mst_jw_bool(&w, true);
+        break;
+    case MST_EVENT_SUCCEEDED:
     case MST_EVENT_SET:
-        mst_jw_key(&w, "set");
+        mst_jw_key(&w, event->kind == MST_EVENT_SET ? "set" : "succeeded");
         mst_doc_write(mst_show_object(recorder->syms, event->object, &recorder->arena), &w);
         mst_arena_reset(&recorder->arena);
         break;

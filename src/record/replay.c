@@ -7,6 +7,7 @@
 #include "record/record.h"
 
 struct replaying {
+    bool succeeded; /* the current line comes from the watch of successes */
     struct mst_replay *out;
     const struct mst_registry *registry;
     const struct mst_log *log;
@@ -74,7 +75,10 @@ static bool take_object(void *ctx, struct mst_object *object)
     mst_api_default(&t->api, object);
     if (!mst_api_admit(&t->api, object, find_class, t->r))
         return false;
-    struct mst_event event = { .kind = MST_EVENT_SET, .object = object };
+    struct mst_event event = { .kind = t->r->succeeded && object->kind == MST_KIND_POD
+                                           ? MST_EVENT_SUCCEEDED
+                                           : MST_EVENT_SET,
+                               .object = object };
     mst_engine_event(t->r->engine, &event, t->at_ns);
     t->taken = true;
     return true;
@@ -189,7 +193,14 @@ static mst_rc feed_line(struct replaying *r, const struct mst_value *line, struc
         return MST_OK;
     }
     r->out->events++;
-    if ((v = mst_value_get(line, "set")) != NULL)
+    const bool stale = mst_value_get(line, "successesStale") != NULL;
+    if (stale || mst_value_get(line, "successesCurrent")) {
+        const struct mst_event event = { .kind = MST_EVENT_SUCCESS_WATCH, .gone = stale };
+        mst_engine_event(r->engine, &event, at_ns);
+        return MST_OK;
+    }
+    r->succeeded = mst_value_get(line, "succeeded") != NULL;
+    if ((v = mst_value_get(line, r->succeeded ? "succeeded" : "set")) != NULL)
         return feed_set(r, v, at_ns, err);
     if ((v = mst_value_get(line, "remove")) != NULL)
         return feed_removed(r, v, at_ns, err);

@@ -161,7 +161,7 @@ struct mst_str mst_apiserver_write_claim(struct mst_apiserver *server,
                         (!effect->uid.n || mst_str_eq(effect->uid, served->object.u.meta.uid));
     struct mst_str error = MST_STR_NONE;
     const char *problem = NULL;
-    if (effect->write.op == MST_WRITE_DELETE_CLAIM) {
+    if (mst_write_deletes(&effect->write)) {
         if (exists)
             mst_apiserver_remove(server, served);
     } else if (effect->write.op == MST_WRITE_CREATE) {

@@ -1,0 +1,19 @@
+/*
+ * conditions.h - look-up in an object's status conditions.
+ */
+#ifndef MST_CONDITIONS_H
+#define MST_CONDITIONS_H
+
+#include "api/types.h"
+
+/* NULL if there is none of this type. */
+static inline const struct mst_condition *mst_condition_find(const mst_conditions *list,
+                                                             const char *type)
+{
+    for (uint32_t i = 0; i < list->n; i++)
+        if (mst_str_is(list->v[i].type, type))
+            return &list->v[i];
+    return NULL;
+}
+
+#endif

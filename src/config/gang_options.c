@@ -1,0 +1,78 @@
+/*
+ * gang_options.c - see gang_options.h.
+ */
+#include "config/gang_options.h"
+
+#include "api/names.h"
+#include "base/time_text.h"
+#include "config/plugin_args.h"
+
+bool mst_release_delay_parse(struct mst_str text, int64_t *ret_ns)
+{
+    struct mst_err err;
+    *ret_ns = INT64_MAX;
+    return mst_str_is(text, "Never") || mst_duration_parse(text, ret_ns, &err) == MST_OK;
+}
+
+static void invalid(const struct mst_args_reader *r, const struct mst_value *args, const char *key,
+                    const char *detail)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    const struct mst_value *value = mst_value_get(args, key);
+    mst_cfg_invalid(&rd, value, mst_at_key(&rd, r->path, key),
+                    mst_cfg_quote(&rd, mst_value_str(value)), detail);
+}
+
+struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
+                                              const struct mst_value *args)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    struct mst_gang_options out = { MST_STR(""), INT64_MAX, false };
+    struct mst_str delay;
+    if (!args || args->type != MST_OBJECT || !r->own_fields)
+        return out;
+    if (mst_cfg_str(&rd, args, r->path, "provisioningClassName", &out.provisioning_class) &&
+        out.provisioning_class.n && !mst_name_ok(MST_NAME_SUBDOMAIN, out.provisioning_class))
+        invalid(r, args, "provisioningClassName",
+                "must be a DNS subdomain such as best-effort-atomic-scale-up.autoscaling.x-k8s.io");
+    if (mst_cfg_str(&rd, args, r->path, "releaseBrokenAfter", &delay) &&
+        !mst_release_delay_parse(delay, &out.release_after_ns))
+        invalid(r, args, "releaseBrokenAfter", "must be Never or a duration such as 5m");
+    (void)mst_cfg_bool(&rd, args, r->path, "partialSuccess", &out.partial_success);
+    return out;
+}
+
+void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_value *args,
+                            struct mst_json_writer *w)
+{
+    const struct mst_gang_options given = mst_gang_options_read(r, args);
+    mst_cfg_put_text(w, "provisioningClassName", given.provisioning_class);
+    if (given.release_after_ns == INT64_MAX)
+        mst_cfg_put_text(w, "releaseBrokenAfter", MST_STR("Never"));
+    else
+        mst_cfg_put_duration(w, "releaseBrokenAfter", given.release_after_ns);
+    mst_cfg_put_bool(w, "partialSuccess", given.partial_success);
+}
+
+struct mst_gang_options mst_gang_options_of(const struct mst_config *config, uint32_t profile)
+{
+    const struct mst_cfg_profile *p = &config->profiles.v[profile];
+    const struct mst_value *args = NULL;
+    for (uint32_t i = 0; i < p->plugin_count; i++)
+        if (p->plugins[i].plugin->placement_feasible)
+            args = p->plugins[i].args;
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    const struct mst_args_reader reader = { .arena = &arena,
+                                            .diags = &diags,
+                                            .own_fields = config->behaviour.gang_options };
+    return mst_gang_options_read(&reader, args);
+}
+
+bool mst_config_provisions(const struct mst_config *config)
+{
+    for (uint32_t i = 0; i < config->profiles.n; i++)
+        if (mst_gang_options_of(config, i).provisioning_class.n)
+            return true;
+    return false;
+}

@@ -1,0 +1,33 @@
+/*
+ * gang_options.h - the GangScheduling arguments that delete pods or request nodes.
+ *
+ * Source: spec/reservations.md 2.
+ */
+#ifndef MST_GANG_OPTIONS_H
+#define MST_GANG_OPTIONS_H
+
+#include "config/config.h"
+
+#define MST_GANG_OPTION_FIELDS "provisioningClassName", "releaseBrokenAfter", "partialSuccess"
+
+struct mst_args_reader;
+
+struct mst_gang_options {
+    struct mst_str provisioning_class; /* borrowed from the configuration; empty: off */
+    int64_t release_after_ns;          /* INT64_MAX: never */
+    bool partial_success;
+};
+
+/* Errors go to the reader's diagnostics. `args` may be NULL. */
+struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
+                                              const struct mst_value *args);
+void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_value *args,
+                            struct mst_json_writer *w);
+/* The options of one scheduler profile of a valid configuration. */
+struct mst_gang_options mst_gang_options_of(const struct mst_config *config, uint32_t profile);
+/* Whether any scheduler profile creates ProvisioningRequests. */
+bool mst_config_provisions(const struct mst_config *config);
+/* A duration, or INT64_MAX for "Never". False for any other text. */
+bool mst_release_delay_parse(struct mst_str text, int64_t *ret_ns);
+
+#endif

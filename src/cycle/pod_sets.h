@@ -1,0 +1,48 @@
+/*
+ * pod_sets.h - the members that a gang lacks for its minimum, as templates for a node autoscaler.
+ *
+ * Invariants: a template has only fields that affect placement: no command, environment or secret.
+ * Source:     spec/reservations.md 6.
+ */
+#ifndef MST_POD_SETS_H
+#define MST_POD_SETS_H
+
+#include "cluster/cluster.h"
+#include "codec/doc.h"
+
+enum { MST_POD_SETS_MAX = 32 }; /* the limit of the ProvisioningRequest API */
+
+/* What is kept of a pending member. The texts are JSON, on the heap. */
+struct mst_pod_shape {
+    struct mst_str spec, labels;
+    bool consumes; /* it belongs to another controller's ProvisioningRequest */
+};
+typedef MST_VEC(struct mst_pod_shape) mst_pod_shapes; /* by pod row */
+
+void mst_pod_shape_set(mst_pod_shapes *shapes, uint32_t row, const struct mst_object *pod,
+                       struct mst_arena *scratch);
+void mst_pod_shape_clear(mst_pod_shapes *shapes, uint32_t row);
+
+struct mst_pod_set {
+    const struct mst_pod_shape *shape; /* of its first member */
+    struct mst_str domains;            /* JSON: the node labels that running members pin */
+    uint32_t count;
+};
+
+struct mst_pod_sets {
+    struct mst_pod_set v[MST_POD_SETS_MAX];
+    uint32_t n; /* 0: the gang has its minimum, has too few pods, or has a foreign request */
+    bool too_many;
+    uint64_t hash; /* independent of the members' names and order */
+};
+
+/* Valid until the shapes change. */
+void mst_pod_sets_of(const struct mst_cluster *cluster, const mst_pod_shapes *shapes, uint32_t root,
+                     struct mst_arena *arena, struct mst_pod_sets *out);
+/* Sets the member `template` of a PodTemplate. */
+void mst_pod_set_template(const struct mst_pod_set *set, struct mst_arena *arena,
+                          struct mst_doc *object);
+/* Compact JSON in the arena. */
+struct mst_str mst_pod_set_json(const struct mst_doc *doc, struct mst_arena *arena);
+
+#endif

@@ -1,0 +1,39 @@
+/*
+ * provision.h - one ProvisioningRequest for each gang that does not fit.
+ *
+ * Invariants: a gang has at most one request, which is created after its templates; only a failed
+ *             attempt creates one.
+ * Source:     spec/reservations.md 6.
+ */
+#ifndef MST_PROVISION_H
+#define MST_PROVISION_H
+
+#include "cycle/attempt.h"
+
+/* NULL if no scheduler profile has a provisioningClassName. All functions here accept that. */
+struct mst_provisioner *mst_provisioner_new(const struct mst_config *config);
+void mst_provisioner_free(struct mst_provisioner *provisioner);
+
+/* Inputs: `_set` after the cluster has changed, `_removed` before. */
+void mst_provision_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod);
+void mst_provision_pod_removed(struct mst_engine *engine, uint32_t row);
+/* `group` is NULL if the group is about to be removed. */
+void mst_provision_group_changed(struct mst_engine *engine, uint32_t row,
+                                 const struct mst_object *group);
+void mst_provision_request_set(struct mst_engine *engine, const struct mst_object *object);
+void mst_provision_request_removed(struct mst_engine *engine, const struct mst_object *object);
+/* The answer to any write. */
+void mst_provision_answered(struct mst_engine *engine, const struct mst_event *event);
+/* After a failed attempt, before the members get their conditions. */
+void mst_provision_rejected(struct mst_engine *engine, const struct mst_group_try *t);
+/* After a successful attempt, likewise. */
+void mst_provision_scheduled(struct mst_engine *engine, uint32_t root);
+
+/* The reason of PodScheduled=False for a pod that does not fit. */
+const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod);
+
+/* Acts on the requests that are due; when the next one is (INT64_MAX: never). */
+void mst_provision_poll(struct mst_engine *engine);
+int64_t mst_provision_deadline(const struct mst_engine *engine);
+
+#endif

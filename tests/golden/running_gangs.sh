@@ -1,0 +1,221 @@
+#!/bin/sh
+# running_gangs.sh - health, release, partialSuccess and ProvisioningRequests in the simulator.
+# Examples 7 to 9 are those of docs/spec/reservations.md 9.
+# shellcheck source=tests/support/expect.sh
+. "$(dirname "$0")/../support/expect.sh"
+
+AT=simulate.muster/arrive-at DELETE=simulate.muster/delete-at RUN=simulate.muster/run-for
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {%s}, %s}\n' "$@"; }
+# node NAME [ANNOTATIONS]
+node() {
+    object v1 Node "name: $1, labels: {rack: r-$1}, annotations: {${2-}}" \
+        'status: {allocatable: {cpu: "1", pods: "9"}}'
+}
+nodes() { for i in $(seq "$1"); do node "n$i"; done; }
+# gang NAME MINIMUM [ANNOTATIONS] [SPEC]
+gang() {
+    object scheduling.k8s.io/v1beta1 PodGroup "name: $1, uid: $1, annotations: {${3-}}" \
+        "spec: {schedulingPolicy: {gang: {minCount: $2}}, ${4-}}"
+}
+# pod NAME [ANNOTATIONS] [SPEC] [STATUS]; "g-1" is a member of g
+pod() {
+    case $1 in *-*) group="schedulingGroup: {podGroupName: ${1%-*}}," ;; *) group= ;; esac
+    object v1 Pod "name: $1, annotations: {${2-}}" "spec: {$group containers: [{name: c, image: i,
+  env: [{name: TOKEN, value: $1}], resources: {requests: {cpu: 1}}}], ${3-}}, status: {${4-}}"
+}
+pods() { for name; do pod "$name"; done; }
+# tree MINIMUM - a root t over the gangs g and h of two members each
+tree() {
+    ref='workloadRef: {workloadName: w, templateName: t}'
+    object scheduling.k8s.io/v1alpha3 CompositePodGroup 'name: t, uid: t' \
+        "spec: {schedulingPolicy: {gang: {minGroupCount: $1}}, $ref}"
+    for name in g h; do gang $name 2 '' "parentCompositePodGroupName: t, $ref"; done
+}
+args() {
+    echo "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+  profiles: [{pluginConfig: [{name: GangScheduling, args: {$1}}]}]}" >config.yaml
+}
+# run NAME - simulates in.yaml for 30 minutes and replays that; the effects are in "out"
+run() {
+    scenario=$1
+    node end "$AT: 30m" >end.yaml
+    "$MUSTER" simulate -f in.yaml -f end.yaml --config config.yaml --until 29m -o effects \
+        --record run.jsonl >out 2>&1
+    check "$1: runs" grep -q '"attempt"' out
+    check "$1: replays" replays
+}
+replays() { "$MUSTER" simulate --replay run.jsonl >/dev/null; }
+# saw PATTERN SECONDS - the times of all matching effects
+saw() {
+    got=$(grep -E -- "$1" out | sed -n 's/.*"at":"\([0-9]*\).*/\1/p' | xargs)
+    check "$scenario: $1 at [$got], want [$2]" [ "$got" = "$2" ]
+}
+BROKEN='"reason":"Broken"' EVICT='"op":"delete".*"Pod"'
+
+# ---- health and release ----
+
+# four ANNOTATIONS_OF_ONE_MEMBER [ANNOTATIONS_OF_THE_GANG]
+four() { { nodes 4; gang g 4 "${2-}"; pods g-1 g-2 g-3; pod g-4 "$1"; } >in.yaml; }
+
+args 'releaseBrokenAfter: 5m'
+four "$DELETE: 10m"
+run 'example 7'
+saw "$BROKEN.*3 of 4 required members are live" 630
+saw "$EVICT" '930 930 930'
+saw '"patch".*GangBroken' '930 930 930 930'
+expect 0 Released simulate -f in.yaml --config config.yaml
+four "$RUN: 10m"
+run 'example 7, with a success'
+saw Completing 600
+saw "$EVICT|$BROKEN" ''
+
+four "$DELETE: 10m"
+pod g-4 "$AT: 605s" '' 'phase: Succeeded' >>in.yaml
+run 'exit code 0 on SIGTERM'
+saw "$EVICT" '930 930 930'
+
+four "$RUN: 1m"
+pod g-5 "$AT: 2m, $DELETE: 10m" >>in.yaml
+run 'a success before the gang was whole again'
+saw "$BROKEN" 630
+
+four "$DELETE: 10m"
+pod g-5 "$AT: 12m" >>in.yaml
+run 'a replacement'
+saw 'Healthy' '630 721'
+saw "$EVICT" ''
+
+for value in Never never; do
+    four "$DELETE: 10m" "scheduling.muster/release-broken-after: $value"
+    run "annotation $value"
+    saw "$EVICT" ''
+done
+saw InvalidAnnotation 0
+
+four "$DELETE: 10m"
+object policy/v1 PodDisruptionBudget "name: b, annotations: {$DELETE: 1199s}" \
+    'spec: {selector: {}}, status: {disruptionsAllowed: 2}' >>in.yaml
+run 'a budget'
+saw 'PodDisruptionBudget b allows 2 of 3' 930
+saw "$EVICT" '1200 1200 1200'
+
+four 'simulate.muster/fail-bind: "1000"'
+pod other "$AT: 1m" >>in.yaml
+run 'a binding that is refused for good'
+saw "$EVICT" '330 330 330'
+saw '"bind".*other' 330
+
+{ node n1; node n2 "$DELETE: 10m"; gang g 2; pods g-1 g-2; } >in.yaml
+run 'a lost node'
+saw "$EVICT" 930
+
+four ''
+pod g-4 "$AT: 1m" '' 'conditions: [{type: Ready, status: "False"}]' >>in.yaml
+run 'an unready member'
+saw '"patch".*3 of 4 required members are ready' 660
+saw "$EVICT" ''
+
+{ nodes 4; tree 2; pods g-1 g-2 h-1; pod h-2 "$DELETE: 10m"; } >in.yaml
+run 'a tree that needs its branch'
+saw "$BROKEN.*1 of 2 required child groups" 630
+saw "$EVICT" '930 930 930'
+{ nodes 4; tree 1; pods g-1 g-2 h-1; pod h-2 "$DELETE: 10m"; } >in.yaml
+run 'a tree that can lose its branch'
+saw "$EVICT" 930
+
+args ''
+four "$DELETE: 10m"
+run 'release is off'
+saw "$EVICT|Healthy" 630
+"$MUSTER" simulate -f in.yaml -f end.yaml -o yaml >state.yaml
+expect 0 '"health": "Broken"' status -f state.yaml -o json
+four "$DELETE: 10m" 'scheduling.muster/release-broken-after: 1m'
+run 'release by annotation'
+saw "$EVICT" '690 690 690'
+four "$RUN: 10m"
+run 'a healthy gang'
+saw Healthy ''
+
+{ nodes 2; gang g 2; pod g-1; pod g-2 "$DELETE: 1m"; pod a "$AT: 10s, $RUN: 2m"
+  gang h 1 "$AT: 20s"; pod h-1 "$AT: 20s"; pod g-3 "$AT: 2m"; } >in.yaml
+run 'a replacement overtakes a younger gang'
+saw '"bind".*g-3' 210
+
+{ node n1; node n2 "$DELETE: 2m"; gang g 2; pod g-1 "$DELETE: 1m"; pod g-2 "$DELETE: 1m"
+  pod g-3 "$AT: 3m"; pod g-4 "$AT: 3m"; } >in.yaml
+expect 3 0/2 simulate -f in.yaml
+check 'a restarted gang without nodes is not Partial' grep -q '0/2  *Unschedulable' out
+
+# ---- partialSuccess ----
+
+# growing PRIORITY_OF_THE_OTHER_POD
+growing() {
+    { nodes 4; object scheduling.k8s.io/v1 PriorityClass 'name: other' "value: $1"
+      pod other '' 'priorityClassName: other'
+      gang g 2; pods g-1 g-2; pod g-3 "$AT: 5m"; pod g-4 "$AT: 5m"; } >in.yaml
+}
+growing -1
+run 'example 8'
+saw '"bind".*g-[34]' '300 330'
+args 'partialSuccess: true'
+run 'example 8, partialSuccess'
+saw '"bind".*g-[34]' '330 330'
+saw "$EVICT" 300
+growing 1
+run 'partialSuccess without victims'
+saw '"bind".*g-[34]' 300
+
+# ---- ProvisioningRequests ----
+
+# answer TRY TIME CONDITION
+answer() {
+    object autoscaling.x-k8s.io/v1 ProvisioningRequest "name: muster-g-$1, annotations: {$AT: $2}" \
+        "status: {conditions: [{type: $3, status: \"True\", message: why}]}"
+}
+short() { nodes 2; gang g 4; pods g-1 g-2 g-3; pod g-4 "${1-}" "${2-}"; }
+REQUEST='"create".*podSets' TEMPLATE='"create".*containers'
+
+args 'provisioningClassName: atomic.example.com'
+{ short; node n3 "$AT: 3m"; node n4 "$AT: 3m"; answer 1 3m Provisioned; } >in.yaml
+run 'example 9'
+saw "$TEMPLATE" 0
+saw "$REQUEST.*\"count\":4" 0
+saw WaitingForCapacity '0 0 0 0'
+saw '"bind"' '180 180 180 180'
+saw '"delete"' '180 180'
+absent TOKEN
+
+{ short; answer 1 1m Failed; answer 2 3m BookingExpired; answer 3 6m CapacityRevoked; } >in.yaml
+run 'failed requests'
+saw ProvisioningFailed '60 180 360'
+saw "$REQUEST" '0 120 300 600'
+
+short "$DELETE: 1m" 'nodeSelector: {a: b}' >in.yaml
+run 'two templates, and a member that leaves'
+saw "$TEMPLATE" '0 0'
+saw '"delete"' '61 61 61'
+
+short 'autoscaling.x-k8s.io/consume-provisioning-request: theirs' >in.yaml
+run "another controller's request"
+saw '"create"|WaitingForCapacity' ''
+
+{ nodes 1; gang g 33; for i in $(seq 33); do pod "g-$i" '' "nodeSelector: {a: b$i}"; done; } >in.yaml
+run 'too many templates'
+saw '"create"|WaitingForCapacity' ''
+saw ProvisioningUnavailable 0
+
+{ nodes 2; gang g 2 '' 'schedulingConstraints: {topology: [{key: rack}]}'
+  pod g-1 '' 'nodeName: n2'; pod g-2; } >in.yaml
+run 'a pinned domain'
+saw "$TEMPLATE.*\"rack\":\"r-n2\"" 0
+saw "$REQUEST.*\"count\":1" 0
+
+{ nodes 1; tree 1; pods g-1 g-2 h-1 h-2; } >in.yaml
+run 'the minimum of a tree'
+saw "$REQUEST.*\"count\":2" 0
+
+args 'releaseBrokenAfter: -1m'
+expect 2 'must be Never or a duration' simulate -f in.yaml --config config.yaml
+args 'provisioningClassName: A_B'
+expect 2 'must be a DNS subdomain' simulate -f in.yaml --config config.yaml
+finish
