@@ -183,6 +183,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         { .name = "muster_gangs_below_min_count", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of gangs that have been partly bound, with members pending, for at "
                   "least 10 seconds." },
+    [MST_FAM_GANGS] =
+        { .name = "muster_gangs", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of gangs that have started, by health: Running, Completing, NotReady, "
+                  "Broken or NoMembers.", .labels = { "health" } },
     [MST_FAM_SEARCHES] =
         { .name = "muster_placement_searches_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Pod group attempts whose greedy placement failed, by result of the search: "

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "cycle/health.h"
 #include "cycle/incomplete.h"
 #include "cycle/reservation.h"
 #include "metrics/metrics_families.h"
@@ -269,6 +270,11 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
     if (m->index[MST_FAM_INCOMPLETE_GANGS] != UINT32_MAX)
         set(m, MST_FAM_INCOMPLETE_GANGS, (struct mst_label_values){ 0 },
             mst_incomplete_count(mst_engine_cluster(engine)));
+    uint32_t gangs[MST_HEALTH_STATES];
+    mst_health_count(engine, gangs);
+    for (int i = 0; i < MST_HEALTH_STATES && m->index[MST_FAM_GANGS] != UINT32_MAX; i++)
+        set(m, MST_FAM_GANGS, MST_LABEL_VALUES(mst_str_of(mst_health_name((mst_health_state)i))),
+            gangs[i]);
 }
 
 static void look_at_rejected(struct mst_sched_metrics *m, struct mst_engine *engine)

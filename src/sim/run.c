@@ -3,6 +3,7 @@
  */
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
+#include "cycle/health.h"
 #include "cycle/reservation.h"
 #include "sim/run_internal.h"
 
@@ -187,6 +188,8 @@ static int64_t worth_until(struct mst_run *run)
         return MST_NEVER; /* it will lapse, which frees its nodes */
     const struct mst_adapters *adapters = mst_engine_adapters(run->engine);
     const int64_t adapt_ns = adapters ? mst_adapters_deadline(adapters) : INT64_MAX;
+    if (mst_health_may_release(run->engine))
+        return MST_NEVER;
     bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned)

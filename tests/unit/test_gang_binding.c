@@ -43,7 +43,7 @@ static void test_failed_member_keeps_its_capacity(struct mst_test *t)
     host_forget(h);
     host_remove(h, MST_KIND_POD, "a"); /* a job that finishes is not reported */
     host_wait(h, 400);
-    t_ok(t, !host_saw(h, "event default/g *"));
+    t_ok(t, !host_saw(h, "event default/g GangIncomplete*"));
     host_free(h);
 }
 

@@ -50,6 +50,15 @@ spec:
       annotations:
         summary: A gang holds nodes with fewer than minCount members
         description: Find it with `kubectl muster status`, and check the events of its PodGroup.
+    - alert: MusterGangUnhealthy
+      expr: >-
+        sum(muster_gangs{job="muster-metrics", health=~"Broken|NotReady"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: A running gang has too few live or ready members
+        description: Find it with `kubectl muster status -A`. Replace its lost members, or delete the job to free its nodes.
     - alert: MusterGangsPending
       expr: >-
         sum(scheduler_queued_entities{job="muster-metrics", type="podgroup", queue=~"active|backoff|unschedulable"}
