@@ -164,6 +164,8 @@ bool mst_toleration_tolerates(struct mst_syms *syms, const struct mst_toleration
 bool mst_str_int64(struct mst_str s, int64_t *out);
 /* A number as one would write it: no sign but '-', no leading zeros. */
 bool mst_str_is_decimal(struct mst_str s);
+/* Distance in insertions, deletions, replacements and swaps of neighbours; above `max`: max + 1. */
+uint32_t mst_edit_distance(struct mst_str a, struct mst_str b, uint32_t max);
 
 /* False when `text` is no RFC 3339 time. */
 bool mst_time_parse(struct mst_str text, struct mst_time *out);

@@ -31,9 +31,6 @@ struct mst_str mst_go_quote(struct mst_arena *arena, struct mst_str text);
 /* Sets the object that diagnostics are about to "Kind ns/name"; keeps one that a host has set. */
 void mst_api_name_object(struct mst_api *api, const struct mst_object *object);
 
-/* Distance in insertions, deletions, replacements and swaps of neighbours; above `max`: max + 1. */
-uint32_t mst_edit_distance(struct mst_str a, struct mst_str b, uint32_t max);
-
 /* ---- schemas: how JSON becomes a struct ---- */
 
 typedef enum {

@@ -9,7 +9,7 @@
 #include "adapters/adapters.h"
 #include "base/sort.h"
 #include "cli/report.h"
-#include "cli/setup.h"
+#include "cli/snapshot_run.h"
 #include "cli/workload_target.h"
 #include "cluster/tree.h"
 #include "view/explain_print.h"
@@ -90,7 +90,6 @@ static bool read_target(const struct mst_args *args, struct mst_str context_ns, 
 /* Returns an exit code. */
 static int load(struct explaining *x)
 {
-    struct mst_err err;
     if (mst_args_has(x->args, "all-plugins") && !mst_args_has(x->args, "scores"))
         return mst_usage_error(x->args->command, "--all-plugins needs --scores");
     if (!mst_scope_check(x->args))
@@ -105,28 +104,9 @@ static int load(struct explaining *x)
     if (loaded || !read_target(x->args, x->setup.live.connection.namespace_, &x->target))
         return loaded ? loaded : MST_EXIT_BAD_INPUT;
     x->scope = mst_scope_of(&x->setup.live, x->args);
-    if (mst_extender_client_new(&x->setup.config, &x->client, &err)) {
-        fprintf(stderr, "muster explain: %s\n", err.text);
-        return MST_EXIT_BAD_INPUT;
-    }
-    struct mst_run_options options = {
-        .scenario = &x->setup.scenario,
-        .config = &x->setup.config,
-        .registry = &x->setup.registry,
-        .log = mst_setup_log(&x->setup),
-        .random_ties = x->setup.random_ties,
-        .seed = (uint64_t)x->setup.seed,
-        .until_ns = 0,
-        .send = mst_setup_send,
-        .send_ctx = x->client,
-    };
-    if (mst_run_init(&x->run, &options, &err)) {
-        fprintf(stderr, "muster explain: %s\n", err.text);
-        return MST_EXIT_BAD_INPUT;
-    }
-    x->running = true;
-    x->setup.now_ns = &x->run.clock.now_ns;
-    return MST_EXIT_OK;
+    const int code = mst_snapshot_run_init(&x->run, &x->setup, x->args, &x->client);
+    x->running = !code;
+    return code;
 }
 
 /* ---- explanations ---- */
@@ -467,18 +447,18 @@ static const struct mst_flag flags[] = {
     MST_SETUP_FLAGS,
     MST_NAMESPACE_FLAGS,
     { .name = "scores",
-      .help = "what every plugin says of each pending pod on every node of the snapshot as it\n"
-              "is; nothing is attempted before" },
+      .help = "each plugin's verdict and score for each pending pod on each node, without\n"
+              "scheduling anything first" },
     { .name = "all-plugins",
-      .help = "with --scores: every plugin that refuses a node, not only the first" },
+      .help = "with --scores: every plugin that rejects a node, not only the first" },
     { .name = "preemption",
-      .help = "who would have to go for each pending pod or group, where, and why not fewer\n"
-              "or others; each is judged alone against the snapshot as it is" },
+      .help = "the victims that each pending pod or group would need, without scheduling\n"
+              "anything first" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
       .values = "text|json",
-      .help = "what to print (default text); json is one line per object" },
+      .help = "output format (default text); json is one line per object" },
 };
 
 const struct mst_command mst_command_explain = {
@@ -486,20 +466,18 @@ const struct mst_command mst_command_explain = {
     .summary = "why a pod or a group is pending, and what would change that",
     .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
     .about =
-        "Reads the cluster of the kubeconfig, or with -f manifests and snapshots instead, or with\n"
-        "-f and --kubeconfig or --context both: what if? Nothing is written to the cluster.\n"
+        "Prints the cause, then remedies, least disruptive first, then the reason of each node.\n"
+        "Each remedy is verified by a trial placement. Nothing is written to the cluster.\n"
         "\n"
-        "Attempts everything that is there once at time zero, and then explains what is\n"
-        "still pending against what is really free: which nodes refuse for which reason, how\n"
-        "many members fit, and the smallest change that would make it fit. Without a target\n"
-        "everything that is pending is explained: in the context's namespace, or -A in all of\n"
-        "them. NAME may be NAMESPACE/NAME. Any group of a tree (cpg is CompositePodGroup)\n"
-        "stands for the whole tree; the output names the child that fails.\n"
+        "Reads the kubeconfig's cluster, or the files of -f, or both if -f is combined with\n"
+        "--kubeconfig or --context. Everything is attempted once, in queue order; what remains\n"
+        "pending is explained, unless a target is given. NAME may be NAMESPACE/NAME. Any group\n"
+        "of a tree (cpg is CompositePodGroup) stands for the whole tree.\n"
         "A workload stands for its pods: job, cronjob, deployment, replicaset, statefulset,\n"
         "daemonset, jobset, lws, raycluster, rayjob, pytorchjob, mpijob.\n"
         "\n"
-        "Exit code 0: nothing (of it) is pending. 3: something is. 2: bad input. 1: the cluster\n"
-        "does not answer, or does not allow it.",
+        "Exit code 0: nothing is pending. 3: something is. 2: invalid input. 1: the cluster\n"
+        "is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,

@@ -170,6 +170,10 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
         p->priority = pod->spec.priority.set ? (int32_t)pod->spec.priority.value : 0;
     }
     p->scheduler_name = pod->spec.scheduler_name;
+    p->per_node = pod->meta.owners.n && (mst_str_is(pod->meta.owners.v->kind, "DaemonSet") ||
+                                         mst_str_is(pod->meta.owners.v->kind, "Node"));
+    p->constrained = pod->spec.node_selector.n || pod->spec.affinity_set || pod->spec.spread.n ||
+                     pod->spec.claims.n;
     p->generation = pod->meta.generation;
     p->created = pod->meta.created;
     p->start_time = pod->status.start_time;

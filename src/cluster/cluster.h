@@ -30,6 +30,8 @@ struct mst_pod_row {
     bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
     bool non_preemptible; /* except by system pods */
     bool known_profile;   /* spec.schedulerName has a profile here */
+    bool per_node;        /* of a DaemonSet, or a static pod */
+    bool constrained;     /* by a node selector, affinity, spreading or device claims */
     mst_sym ns;
     struct mst_str name, uid; /* heap */
     uint32_t class_id;        /* UINT32_MAX for assigned pods: they need no class */

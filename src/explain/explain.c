@@ -32,16 +32,22 @@ static void collect(struct mst_trial *t, const struct mst_popped *popped)
     t->member_count = t->attempt.member_count;
 }
 
-static bool place_pod(struct mst_trial *t)
+bool mst_explain_place_pod(const struct mst_placer *placer, struct mst_member *m)
 {
     const struct mst_scope everywhere = { 0 };
-    struct mst_member *m = t->members;
-    mst_placer_pick(&t->placer, m->pod, everywhere, &m->pick);
+    mst_placer_pick(placer, m->pod, everywhere, &m->pick);
     if (m->pick.code == MST_WAIT)
         return false;
-    t->placed =
-        m->pick.code == MST_SUCCESS && mst_placer_assume(&t->placer, m->pod, everywhere, &m->pick);
-    m->state = t->placed ? MST_MEMBER_PLACED : MST_MEMBER_REJECTED;
+    const bool placed =
+        m->pick.code == MST_SUCCESS && mst_placer_assume(placer, m->pod, everywhere, &m->pick);
+    m->state = placed ? MST_MEMBER_PLACED : MST_MEMBER_REJECTED;
+    return placed;
+}
+
+static bool place_pod(struct mst_trial *t)
+{
+    t->placed = mst_explain_place_pod(&t->placer, t->members);
+    t->attempt.waits = t->members->pick.code == MST_WAIT;
     return t->placed;
 }
 
@@ -295,19 +301,15 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->policy = g->policy;
         out->notes = g->notes;
         mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
-        t->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
+        out->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
     } else {
         const struct mst_pod_row *p = &c->pods.v[t->entity.row];
         out->ns = mst_sym_str(c->syms, p->ns);
         out->name = p->name;
         out->members = 1;
         out->scheduled = p->assigned || p->assumed;
-        t->min_count = 1;
+        out->min_count = 1;
     }
-    out->min_count = t->min_count;
-    if (t->entity.kind == MST_ENTITY_COMPOSITE)
-        t->min_count = 1; /* its minimum counts groups */
-    t->scheduled = out->scheduled;
     out->queued = t->member_count;
 }
 
@@ -381,31 +383,47 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
         fill_class(t, class_id, &out->classes.v[out->classes.n]);
         out->classes.v[out->classes.n++].room = room[i];
     }
-    mst_explain_fixes(t, out);
     mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, savepoint);
 }
 
-bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
-                 struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
+/* `t` holds the question: engine, entity, arena and remedies. */
+static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
+                    struct mst_effects *calls)
 {
-    const struct mst_cluster *c = mst_engine_cluster(engine);
-    if (mst_ref_is_group(entity))
-        entity = mst_group_ref(c, mst_group_root(c, entity.row));
+    const struct mst_cluster *c = mst_engine_cluster(t.engine);
+    if (mst_ref_is_group(t.entity))
+        t.entity = mst_group_ref(c, mst_group_root(c, t.entity.row));
     struct mst_preview preview;
-    mst_preview_begin(&preview, engine, entity);
-    struct mst_trial t = {
-        .engine = engine, .placer = preview.placer, .entity = entity, .arena = arena
-    };
-    t.placer.arena = arena;
+    mst_preview_begin(&preview, t.engine, t.entity);
+    t.placer = preview.placer;
+    t.placer.arena = t.arena;
     t.placer.batch.now_ns = now_ns;
     collect(&t, &preview.popped);
     begin(&t, out);
     const struct mst_trial whole = t;
     if (t.member_count)
         run_trial(&t, &preview, out);
-    else
-        mst_explain_fixes(&t, out);
+    mst_explain_fixes(&t, &preview, out);
     out->state = state_text(&whole, out, now_ns);
+    if (!out->cause.n)
+        out->cause = out->short_cause = out->feasible ? MST_STR("fits now") : out->state;
     out->message = message_text(&whole, out);
     return mst_preview_end(&preview, calls);
+}
+
+bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+                 struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
+{
+    const struct mst_trial t = {
+        .engine = engine, .entity = entity, .arena = arena, .remedies = true
+    };
+    return explain(t, now_ns, out, calls);
+}
+
+bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+                       struct mst_arena *arena, struct mst_explanation *out,
+                       struct mst_effects *calls)
+{
+    const struct mst_trial t = { .engine = engine, .entity = entity, .arena = arena };
+    return explain(t, now_ns, out, calls);
 }

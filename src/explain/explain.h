@@ -9,6 +9,7 @@
 
 #include "cycle/engine.h"
 #include "dra/report.h"
+#include "explain/remedy.h"
 #include "placement/search_outcome.h"
 
 /* One reason and the nodes that give it. A node with two reasons is in both. */
@@ -32,24 +33,6 @@ struct mst_class_explanation {
     struct mst_str request; /* "cpu 2, memory 4Gi, nvidia.com/gpu 8" */
     MST_LIST(struct mst_reason_nodes) reasons;
     mst_device_findings devices; /* why DynamicResources rejected its nodes */
-};
-
-typedef enum {
-    MST_FIX_NOTHING_NEEDED,
-    MST_FIX_MIN_COUNT, /* lower minCount to `count` */
-    MST_FIX_NODES,     /* add `count` empty nodes like `node` */
-    MST_FIX_FREE,      /* free `amount` of `resource` on `node` */
-    MST_FIX_MEMBERS,   /* `count` members do not exist yet */
-    MST_FIX_GATES,     /* scheduling gates, a missing PodGroup: see text */
-} mst_fix_kind;
-
-struct mst_fix {
-    mst_fix_kind kind;
-    uint32_t count;
-    struct mst_str node; /* a node of that shape */
-    struct mst_str resource;
-    int64_t amount;      /* milli for cpu */
-    struct mst_str text; /* the sentence for people */
 };
 
 typedef enum {
@@ -100,9 +83,10 @@ struct mst_explanation {
     uint32_t would_fit;   /* of the queued ones, tried in order */
     bool feasible;        /* an attempt now would succeed */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
-    struct mst_str message;           /* what the condition says or would say */
-    struct mst_str notes;             /* what an adapter does not honour */
-    MST_LIST(struct mst_branch) tree; /* of a composite with queued pods, in tree order */
+    struct mst_str cause, short_cause; /* one sentence, and a few words; `state` if none is known */
+    struct mst_str message;            /* what the condition says or would say */
+    struct mst_str notes;              /* what an adapter does not honour */
+    MST_LIST(struct mst_branch) tree;  /* of a composite with queued pods, in tree order */
     /* The group that keeps the tree pending. If it has a name, what follows is about it alone. */
     struct {
         mst_entity_kind kind;
@@ -111,7 +95,7 @@ struct mst_explanation {
     struct mst_search_outcome search;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
-    MST_LIST(struct mst_fix) fixes; /* smallest first */
+    MST_LIST(struct mst_fix) fixes; /* alternatives, least disruptive first */
 };
 
 /*
@@ -122,6 +106,17 @@ struct mst_explanation {
  */
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls);
+/* The same without the search for remedies, which takes most of the time. */
+bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+                       struct mst_arena *arena, struct mst_explanation *out,
+                       struct mst_effects *calls);
+
+/* True for a live pod that an attempt would try to place. */
+static inline bool mst_explain_is_pending(const struct mst_pod_row *p)
+{
+    return !p->assigned && !p->assumed && !p->deleting && !p->evictions && !p->placeholder &&
+           p->class_id != UINT32_MAX;
+}
 
 /* ---- scores, for `--scores` and comparison with the oracle ---- */
 

@@ -1,316 +1,330 @@
 /*
- * explain_fix.c - the smallest change that would let a pending group or pod run.
+ * explain_fix.c - drives the search for causes and remedies (remedy_internal.h).
  *
- * Tried on the transaction of the trial: a node like an existing one is that very node with its
- * pods taken off, so every plugin judges it as it would judge the real new node (its host name
- * aside).
+ * The required edits form the base. Each round tries every generator on top of it; if none
+ * succeeds, the cheapest way to unblock nodes joins the base. A budget of steps bounds all trials.
  */
-#include "explain/explain_internal.h"
+#include "base/sort.h"
+#include "explain/remedy_internal.h"
 
-enum { FIXES_MAX = 8, SHAPES_MAX = 32, NEW_NODES_MAX = 100000 };
+enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, FIXES_MAX = 6, PRUNED_MAX = 8 };
 
-static struct mst_fix *add(struct mst_explanation *out, struct mst_fix fix)
+/* ---- offers ---- */
+
+/* Lowers *count, a field of the fitting draft, as far as the draft still fits. */
+static void lower(struct mst_advisor *a, struct mst_draft *d, uint32_t *count)
 {
-    if (out->fixes.n == FIXES_MAX)
-        return NULL;
-    out->fixes.v[out->fixes.n] = fix;
-    return &out->fixes.v[out->fixes.n++];
+    uint32_t fails = 0, fits = *count;
+    for (bool first = true; fails + 1 < fits; first = false) {
+        *count = first ? fits - 1 : (fails + fits) / 2; /* estimates are mostly exact */
+        *(mst_draft_fits(a, d) ? &fits : &fails) = *count;
+    }
+    *count = fits;
 }
 
-/* ---- things that have to exist or go first ---- */
+/* Keeps a prefix of a list in the fitting draft, and of a short prefix only what is needed. */
+static void prune(struct mst_advisor *a, struct mst_draft *d, mst_row_list *list)
+{
+    lower(a, d, &list->n);
+    for (uint32_t i = list->n - 1; list->n <= PRUNED_MAX && i-- > 0;) {
+        const mst_row_list before = *list;
+        *list = (mst_row_list){ MST_NEW_N(&a->arena, uint32_t, before.n), 0 };
+        for (uint32_t k = 0; k < before.n; k++)
+            if (k != i)
+                list->v[list->n++] = before.v[k];
+        if (!mst_draft_fits(a, d))
+            *list = before;
+    }
+}
 
-static void fix_existence(const struct mst_trial *t, struct mst_explanation *out)
+static bool has_edit(const struct mst_draft *d, const struct mst_edit *e)
+{
+    for (uint32_t i = 0; i < d->n; i++)
+        if (d->v[i].kind == e->kind && d->v[i].key == e->key && d->v[i].value == e->value)
+            return true;
+    return false;
+}
+
+/* Apart from their order and amounts. */
+static bool same_edits(const struct mst_draft *x, const struct mst_draft *y)
+{
+    for (uint32_t i = 0; i < x->n; i++)
+        if (!has_edit(y, &x->v[i]))
+            return false;
+    return x->n == y->n;
+}
+
+void mst_advisor_offer(struct mst_advisor *a, const struct mst_draft *d)
+{
+    struct mst_draft best = *d;
+    for (uint32_t i = best.n; i-- > 0 && best.n > 1;) {
+        struct mst_draft without = best;
+        memmove(&without.v[i], &without.v[i + 1], (--without.n - i) * sizeof(*without.v));
+        /* The queue enforces the earlier kinds, so a trial cannot show that they are needed. */
+        if (best.v[i].kind >= MST_FIX_MEMBERS && mst_draft_fits(a, &without))
+            best = without;
+    }
+    for (struct mst_edit *e = best.v; e < best.v + best.n; e++)
+        if (e->kind == MST_FIX_NODES)
+            lower(a, &best, &e->count);
+        else if (e->kind == MST_FIX_UNCORDON || e->kind == MST_FIX_RECOVER)
+            prune(a, &best, &e->nodes);
+        else if (e->kind == MST_FIX_WAIT)
+            prune(a, &best, &e->pods);
+    for (uint32_t i = 0; i < a->offer_count; i++)
+        if (same_edits(&a->offers[i], &best)) {
+            if (best.v[best.n - 1].kind == MST_FIX_REQUEST &&
+                best.v[best.n - 1].amount > a->offers[i].v[best.n - 1].amount)
+                a->offers[i] = best;
+            return;
+        }
+    if (a->offer_count < MST_OFFERS_MAX)
+        a->offers[a->offer_count++] = best;
+}
+
+bool mst_advisor_try(struct mst_advisor *a, const struct mst_draft *base, struct mst_edit edit)
+{
+    struct mst_draft d = *base;
+    mst_draft_add(&d, edit);
+    const bool fits = mst_draft_fits(a, &d);
+    if (fits)
+        mst_advisor_offer(a, &d);
+    return fits;
+}
+
+static uint32_t disruption(const struct mst_draft *d)
+{
+    uint32_t kinds = 0;
+    for (uint32_t i = 0; i < d->n; i++)
+        kinds |= UINT32_C(1) << d->v[i].kind;
+    return kinds;
+}
+
+static int least_disruptive_first(const void *a, const void *b, void *ctx)
+{
+    (void)ctx;
+    return (disruption(a) > disruption(b)) - (disruption(a) < disruption(b));
+}
+
+/* ---- the search ---- */
+
+static void generate(struct mst_advisor *a, const struct mst_draft *base,
+                     const struct mst_shortfall *s)
+{
+    /* New nodes come last: they invalidate the domains of `s`. */
+    static mst_remedy_generator *const generators[] = {
+        mst_remedy_min_count, mst_remedy_relax, mst_remedy_backfill,
+        mst_remedy_shrink,    mst_remedy_evict, mst_remedy_add_nodes
+    };
+    for (size_t i = 0; i < MST_COUNT(generators) && a->steps > 0; i++) {
+        mst_draft_load(a, base);
+        if (s->eligible || generators[i] == mst_remedy_min_count ||
+            generators[i] == mst_remedy_relax)
+            generators[i](a, base, s);
+    }
+}
+
+/* `base` is loaded, and fails as `s` describes. */
+static void search(struct mst_advisor *a, struct mst_draft base, struct mst_shortfall *s)
+{
+    const uint32_t before = a->offer_count;
+    for (uint32_t round = 0; round < ROUNDS_MAX && a->steps > 0; round++) {
+        struct mst_draft drafts[UNBLOCKS_MAX];
+        const uint32_t n = s->member ? mst_remedy_unblock(a, &base, s, drafts, UNBLOCKS_MAX) : 0;
+        bool cheapest_fits = false;
+        for (uint32_t i = 0; i < n; i++)
+            if (mst_draft_fits(a, &drafts[i])) {
+                cheapest_fits |= i == 0;
+                mst_advisor_offer(a, &drafts[i]);
+            }
+        generate(a, &base, s);
+        if (!n || cheapest_fits || (s->eligible && a->offer_count > before))
+            return;
+        base = drafts[0];
+        mst_draft_diagnose(a, &base, s);
+    }
+}
+
+/* `e` NULL: the causes are known already. */
+static void advise(struct mst_advisor *a, const struct mst_draft *base,
+                   const struct mst_explanation *e, bool remedies)
+{
+    const struct mst_str refusal = mst_advisor_refusal(a);
+    if (refusal.p) {
+        if (e)
+            mst_advisor_cause(a, "invalid group", refusal);
+        return;
+    }
+    if (mst_draft_fits(a, base)) {
+        if (base->n && remedies)
+            mst_advisor_offer(a, base);
+        return;
+    }
+    if (a->terminating.n &&
+        mst_advisor_try(a, base, (struct mst_edit){ MST_FIX_WAIT, .pods = a->terminating })) {
+        if (e)
+            mst_advisor_cause(a, "waiting for terminating pods",
+                              MST_STR("terminating pods still hold the capacity it needs"));
+        return;
+    }
+    struct mst_shortfall s;
+    mst_draft_diagnose(a, base, &s);
+    if (e)
+        mst_remedy_cause(a, &s, e);
+    if (remedies && a->node_count)
+        search(a, *base, &s);
+}
+
+/* ---- setting up ---- */
+
+static void scan_running(struct mst_advisor *a)
+{
+    const struct mst_cluster *c = a->cluster;
+    a->daemons = MST_NEW_N(&a->arena, int64_t *, c->nodes.resource_count);
+    a->terminating.v = mst_arena_alloc(&a->arena, c->pods.n * sizeof(uint32_t));
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || !(p->per_node || p->deleting) || p->node == MST_ROW_NONE)
+            continue;
+        if (!p->per_node) {
+            a->terminating.v[a->terminating.n++] = pod;
+            continue;
+        }
+        const struct mst_usage *u = mst_cluster_usage(c, p->usage);
+        for (uint32_t i = 0; i < u->amounts.n; i++) {
+            int64_t **column = &a->daemons[u->amounts.v[i].resource];
+            if (!*column)
+                *column = MST_NEW_N(&a->arena, int64_t, a->node_count);
+            (*column)[p->node] += MST_MIN(u->amounts.v[i].amount, INT64_MAX - (*column)[p->node]);
+        }
+    }
+}
+
+/* In the queue's order, then those that it does not hold. */
+static void collect_pending(struct mst_advisor *a)
+{
+    const struct mst_cluster *c = a->cluster;
+    const struct mst_popped *popped = &a->preview->popped;
+    const uint32_t root = a->subject.row;
+    bool *seen = MST_NEW_N(&a->arena, bool, c->pods.n);
+    for (uint32_t i = 0; i < popped->pod_count; i++)
+        mst_vec_push(&a->pods, popped->pods[i]);
+    uint32_t pod =
+        mst_ref_is_group(a->subject) ? mst_tree_first_pod(c, root) : (uint32_t)MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
+        mst_vec_push(&a->pods, pod);
+    a->pending.v = MST_NEW_N(&a->arena, uint32_t, a->pods.n);
+    for (uint32_t i = 0; i < a->pods.n; i++) {
+        pod = a->pods.v[i];
+        if (seen[pod] || !mst_explain_is_pending(&c->pods.v[pod]))
+            continue;
+        seen[pod] = true;
+        a->pending.v[a->pending.n++] = pod;
+        a->approximate |= c->pods.v[pod].extenders && a->placer.fw->extenders_choose;
+    }
+}
+
+static void run_advisor(struct mst_advisor *a, bool remedies, const struct mst_explanation *e)
+{
+    /* Extenders know nothing of the edits, and a batch's signatures are those of the real pods. */
+    struct mst_asks *asks = a->placer.evals->asks;
+    const uint32_t evaluated_pod = a->cluster->evaluated_pod;
+    a->placer.evals->asks = NULL;
+    a->placer.batch.batch = NULL;
+    scan_running(a);
+    struct mst_draft base;
+    const bool has_alternative = mst_remedy_required(a, false, &base);
+    advise(a, &base, e, remedies);
+    if (has_alternative && remedies && a->steps > 0) {
+        (void)mst_remedy_required(a, true, &base);
+        advise(a, &base, NULL, true);
+    }
+    mst_draft_load(a, NULL);
+    a->placer.evals->asks = asks;
+    a->cluster->evaluated_pod = evaluated_pod;
+}
+
+static void find_remedies(const struct mst_trial *t, struct mst_preview *preview,
+                          struct mst_ref subject, struct mst_explanation *out)
+{
+    struct mst_cluster *c = t->placer.cluster;
+    struct mst_advisor a = { .preview = preview,
+                             .cluster = c,
+                             .placer = t->placer,
+                             .subject = subject,
+                             .steps = STEPS_MAX,
+                             .node_count = c->nodes.count,
+                             .whatif.cluster = c };
+    a.placer.arena = &a.arena;
+    collect_pending(&a);
+    if (a.pending.n)
+        run_advisor(&a, t->remedies, out);
+    mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, NULL);
+    for (uint32_t i = 0; t->remedies && i < a.offer_count && i < FIXES_MAX; i++)
+        out->fixes.v[out->fixes.n++] = mst_draft_describe(&a, &a.offers[i], t->arena);
+    out->cause = mst_arena_str(t->arena, mst_buf_span(&a.cause));
+    out->short_cause = mst_arena_str(t->arena, a.short_cause);
+    mst_whatif_done(&a.whatif);
+    mst_vec_done(&a.pods);
+    mst_buf_done(&a.cause);
+    mst_arena_done(&a.trial_arena);
+    mst_arena_done(&a.arena);
+}
+
+/* Objects are missing that nothing here can stand in for, so no trial is possible. */
+static struct mst_fix structural_fix(const struct mst_trial *t)
 {
     const struct mst_group_row *g = &t->placer.cluster->groups.v[t->entity.row];
-    if (g->hold.n) {
-        add(out, (struct mst_fix){ .kind = MST_FIX_GATES,
-                                   .text = mst_arena_printf(t->arena,
-                                                            "resolve what holds the group: %.*s",
-                                                            MST_ARG(g->hold)) });
-        return;
+    struct mst_fix fix = { .kind = MST_FIX_TREE };
+    if (g->hold.n)
+        fix.text = mst_arena_printf(t->arena, "resolve what holds the group: %s", g->hold.p);
+    else if (g->known)
+        fix = mst_explain_tree_fix(t);
+    else if (g->composite)
+        fix.text = mst_arena_printf(t->arena, "create the CompositePodGroup %s/%s",
+                                    mst_sym_str(t->placer.cluster->syms, g->ns).p, g->name.p);
+    if (!fix.text.p && !g->composite && !t->member_count && g->all_count < g->min_count) {
+        fix.kind = MST_FIX_MEMBERS;
+        fix.count = (uint32_t)(g->min_count - g->all_count);
+        fix.text = mst_arena_printf(t->arena, "create %u more pod%s of %s (it has %u of %lld)",
+                                    fix.count, fix.count == 1 ? "" : "s", g->name.p, g->all_count,
+                                    (long long)g->min_count);
     }
-    if (!g->known) {
-        add(out,
-            (struct mst_fix){ .kind = MST_FIX_GATES,
-                              .text = mst_arena_printf(t->arena, "create the %s %.*s/%.*s",
-                                                       mst_entity_kind_name(t->entity.kind),
-                                                       MST_ARG(out->ns), MST_ARG(out->name)) });
-        return;
-    }
-    const struct mst_fix tree = mst_explain_tree_fix(t);
-    if (tree.text.p)
-        add(out, tree);
-    if (!g->composite && g->all_count < t->min_count) {
-        uint32_t missing = (uint32_t)(t->min_count - g->all_count);
-        add(out, (struct mst_fix){
-                     .kind = MST_FIX_MEMBERS,
-                     .count = missing,
-                     .text = mst_arena_printf(
-                         t->arena, "create %u more pod%s of the group (it has %u of %lld)", missing,
-                         missing == 1 ? "" : "s", g->all_count, (long long)t->min_count) });
-    }
+    return fix;
 }
 
-static void fix_gates(const struct mst_trial *t, struct mst_explanation *out)
+void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
+                       struct mst_explanation *out)
 {
     const struct mst_cluster *c = t->placer.cluster;
-    uint32_t gated = 0, example = MST_ROW_NONE;
-    for (uint32_t i = 0; i < t->member_count; i++)
-        if (c->pods.v[t->members[i].pod].gates.n) {
-            example = gated++ ? example : t->members[i].pod;
-        }
-    if (!gated)
-        return;
-    struct mst_str key = mst_engine_pod_key(t->engine, t->arena, example);
-    struct mst_str gates = c->pods.v[example].gates;
-    struct mst_str text =
-        gated == 1
-            ? mst_arena_printf(t->arena, "remove the scheduling gates of %.*s: %.*s", MST_ARG(key),
-                               MST_ARG(gates))
-            : mst_arena_printf(t->arena, "remove the scheduling gates of %u pods (%.*s: %.*s, ...)",
-                               gated, MST_ARG(key), MST_ARG(gates));
-    add(out, (struct mst_fix){ .kind = MST_FIX_GATES, .count = gated, .text = text });
-}
-
-static void fix_rules(const struct mst_trial *t, struct mst_explanation *out)
-{
-    add(out, (struct mst_fix){ .kind = MST_FIX_GATES,
-                               .text = mst_arena_printf(t->arena, "%s: %.*s",
-                                                        t->entity.kind == MST_ENTITY_COMPOSITE
-                                                            ? "correct the tree"
-                                                            : "make the members agree",
-                                                        MST_ARG(t->refusal)) });
-}
-
-static void fix_min_count(const struct mst_trial *t, struct mst_explanation *out)
-{
-    uint32_t could = t->scheduled + t->placed;
-    if (t->entity.kind != MST_ENTITY_GROUP || !t->placed || could >= t->min_count ||
-        t->placer.cluster->groups.v[t->entity.row].all_count < t->min_count)
-        return;
-    add(out, (struct mst_fix){ .kind = MST_FIX_MIN_COUNT,
-                               .count = could,
-                               .text = mst_arena_printf(t->arena, "lower minCount from %lld to %u",
-                                                        (long long)t->min_count, could) });
-}
-
-/* ---- free a resource ---- */
-
-/* What one more pod of this usage lacks on the row; 0 resources: something else is wrong. */
-static uint32_t shortages(const struct mst_nodes *nodes, const struct mst_usage *u, uint32_t row,
-                          uint32_t *ret_resource, int64_t *ret_amount)
-{
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < u->amounts.n; i++) {
-        uint32_t r = u->amounts.v[i].resource;
-        int64_t lack =
-            u->amounts.v[i].amount - (nodes->allocatable[r][row] - nodes->requested[r][row]);
-        if (lack <= 0)
-            continue;
-        n++;
-        *ret_resource = r;
-        *ret_amount = lack;
-    }
-    return n;
-}
-
-/* What pods hold of a resource on the row, apart from those that the trial placed there. */
-static int64_t releasable(const struct mst_cluster *c, uint32_t row, uint32_t resource)
-{
-    int64_t sum = 0;
-    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].node_next) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        const struct mst_usage *u = mst_cluster_usage(c, p->usage);
-        for (uint32_t i = 0; i < u->amounts.n && (p->assigned || p->assumed); i++)
-            if (u->amounts.v[i].resource == resource)
-                sum += u->amounts.v[i].amount;
-    }
-    return sum;
-}
-
-/* The node that lacks the smallest share of one resource and nothing else. */
-static void fix_free(const struct mst_trial *t, const struct mst_member *m,
-                     struct mst_explanation *out)
-{
-    struct mst_cluster *c = t->placer.cluster;
-    struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, m->pod);
-    const struct mst_usage *u = mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
-    uint32_t fit = mst_framework_slot(t->placer.fw, "NodeResourcesFit");
-    const uint32_t *rank = mst_nodes_rank(&c->nodes);
-    uint32_t best = MST_ROW_NONE, best_resource = 0;
-    int64_t best_amount = 0;
-    double best_share = 0;
-    const uint32_t n = eval->pre_code == MST_SUCCESS ? mst_node_set_size(m->nodes, &c->nodes) : 0;
-    for (uint32_t i = 0; i < n; i++) {
-        const uint32_t row = mst_node_set_row(m->nodes, i);
-        mst_verdict v = eval->verdict[row];
-        uint32_t resource = 0;
-        int64_t amount = 0;
-        if (v == MST_VERDICT_OK || v & MST_VERDICT_UNRESOLVABLE || mst_verdict_slot(v) != fit ||
-            c->nodes.pods_allowed[row] <= c->nodes.pod_count[row] ||
-            shortages(&c->nodes, u, row, &resource, &amount) != 1 ||
-            releasable(c, row, resource) < amount)
-            continue;
-        double share = (double)amount / (double)MST_MAX(c->nodes.allocatable[resource][row], 1);
-        if (best != MST_ROW_NONE &&
-            (share > best_share || (share == best_share && rank[row] > rank[best])))
-            continue;
-        best = row;
-        best_resource = resource;
-        best_amount = amount;
-        best_share = share;
-    }
-    if (best == MST_ROW_NONE)
-        return;
-    struct mst_str name = mst_sym_str(c->syms, c->nodes.resource_name[best_resource]);
-    struct mst_str node = mst_sym_str(c->syms, c->nodes.name[best]);
-    struct mst_str amount = mst_amount_text(t, best_resource, best_amount);
-    add(out, (struct mst_fix){ .kind = MST_FIX_FREE,
-                               .count = 1,
-                               .node = node,
-                               .resource = name,
-                               .amount = best_amount,
-                               .text = mst_arena_printf(t->arena, "free %.*s %.*s on node %.*s",
-                                                        MST_ARG(amount), MST_ARG(name),
-                                                        MST_ARG(node)) });
-}
-
-/* ---- add nodes ---- */
-
-static bool same_shape(const struct mst_nodes *nodes, uint32_t a, uint32_t b, mst_sym hostname)
-{
-    if (nodes->taint_set[a] != nodes->taint_set[b] ||
-        nodes->unschedulable[a] != nodes->unschedulable[b] ||
-        nodes->pods_allowed[a] != nodes->pods_allowed[b])
-        return false;
-    for (uint32_t r = 0; r < nodes->resource_count; r++)
-        if (nodes->allocatable[r][a] != nodes->allocatable[r][b])
-            return false;
-    struct mst_label_set x = nodes->label_sets.v[nodes->label_set[a]];
-    struct mst_label_set y = nodes->label_sets.v[nodes->label_set[b]];
-    if (x.n != y.n)
-        return false;
-    for (uint32_t i = 0; i < x.n; i++)
-        if (x.v[i].key != y.v[i].key || (x.v[i].value != y.v[i].value && x.v[i].key != hostname))
-            return false;
-    return true;
-}
-
-static bool same_devices(const struct mst_cluster *c, mst_sym_list classes, uint32_t a, uint32_t b)
-{
-    for (uint32_t i = 0; i < classes.n; i++)
-        if (mst_devices_usage(c->devices, classes.v[i], a).total !=
-            mst_devices_usage(c->devices, classes.v[i], b).total)
-            return false;
-    return true;
-}
-
-/* One row of each shape, lowest names first. */
-static uint32_t find_shapes(struct mst_cluster *c, struct mst_node_set sorted, uint32_t *out)
-{
-    mst_sym hostname = mst_sym_of_text(c->syms, "kubernetes.io/hostname");
-    MST_AUTO(mst_arena) arena = { 0 };
-    const mst_sym_list classes = mst_devices_classes(c->devices, &arena);
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < sorted.n && n < SHAPES_MAX; i++) {
-        uint32_t k = 0;
-        while (k < n && !(same_shape(&c->nodes, out[k], sorted.rows[i], hostname) &&
-                          same_devices(c, classes, out[k], sorted.rows[i])))
-            k++;
-        if (k == n)
-            out[n++] = sorted.rows[i];
-    }
-    return n;
-}
-
-static void empty_row(struct mst_cluster *c, uint32_t row)
-{
-    while (c->nodes.first_pod[row] != MST_ROW_NONE)
-        mst_cluster_unplace(c, c->nodes.first_pod[row]);
-}
-
-static bool takes(const struct mst_trial *t, uint32_t pod, uint32_t row)
-{
-    struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, pod);
-    return eval->pre_code == MST_SUCCESS && mst_eval_allows(eval, row) &&
-           mst_eval_verdict(eval, pod, row) == MST_VERDICT_OK;
-}
-
-/* How many empty nodes like `row` the missing members need; 0: none of them would do. */
-static uint32_t nodes_needed(const struct mst_trial *t, uint32_t row, uint32_t missing)
-{
-    struct mst_cluster *c = t->placer.cluster;
-    uint32_t nodes = 1, placed = 0;
-    uint32_t mark = mst_txn_begin(c);
-    empty_row(c, row);
-    for (uint32_t i = 0; i < t->member_count && placed < missing; i++) {
-        if (t->members[i].state != MST_MEMBER_REJECTED)
-            continue;
-        uint32_t pod = t->members[i].pod;
-        if (!takes(t, pod, row)) {
-            if (c->nodes.first_pod[row] == MST_ROW_NONE || nodes == NEW_NODES_MAX)
-                continue; /* not even an empty one takes it */
-            empty_row(c, row);
-            nodes++;
-            if (!takes(t, pod, row))
-                continue;
-        }
-        struct mst_pick pick = { .code = MST_SUCCESS, .node = row };
-        placed += mst_placer_assume(&t->placer, pod, (struct mst_scope){ 0 }, &pick);
-    }
-    mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, mark);
-    return placed >= missing ? nodes : 0;
-}
-
-static void fix_nodes(const struct mst_trial *t, const struct mst_node_set *set, uint32_t missing,
-                      struct mst_explanation *out)
-{
-    struct mst_cluster *c = t->placer.cluster;
-    uint32_t shapes[SHAPES_MAX];
-    uint32_t n = find_shapes(c, mst_nodes_by_name(t, set), shapes);
-    uint32_t best = MST_ROW_NONE, best_count = 0;
-    for (uint32_t i = 0; i < n; i++) {
-        uint32_t count = nodes_needed(t, shapes[i], missing);
-        if (count && (best == MST_ROW_NONE || count < best_count)) {
-            best = shapes[i];
-            best_count = count;
-        }
-    }
-    if (best == MST_ROW_NONE)
-        return;
-    struct mst_str node = mst_sym_str(c->syms, c->nodes.name[best]);
-    add(out,
-        (struct mst_fix){ .kind = MST_FIX_NODES,
-                          .count = best_count,
-                          .node = node,
-                          .text = mst_arena_printf(t->arena, "add %u node%s like %.*s", best_count,
-                                                   best_count == 1 ? "" : "s", MST_ARG(node)) });
-}
-
-void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out)
-{
+    struct mst_trial of_group = *t;
+    if (!mst_ref_is_group(t->entity) && t->member_count &&
+        c->pods.v[t->entity.row].group != MST_ROW_NONE)
+        of_group.entity = mst_group_ref(c, mst_pod_root(c, t->entity.row));
+    struct mst_ref subject = of_group.entity;
     out->fixes.v = MST_NEW_N(t->arena, struct mst_fix, FIXES_MAX);
-    if (mst_ref_is_group(t->entity))
-        fix_existence(t, out);
-    if (t->refusal_is_error)
-        fix_rules(t, out);
-    if (t->refusal.p)
-        return;
-    fix_gates(t, out);
-    uint32_t missing = mst_trial_missing(t);
-    const struct mst_member *refused = NULL;
-    for (uint32_t i = 0; i < t->member_count && !refused; i++)
-        if (t->members[i].state == MST_MEMBER_REJECTED)
-            refused = &t->members[i];
-    /* What an extender would say of a changed cluster nobody knows. */
-    if (missing && refused && !refused->pick.by_extender) {
-        if (missing == 1)
-            fix_free(t, refused, out);
-        fix_min_count(t, out);
-        fix_nodes(t, refused->nodes, missing, out);
+    if (mst_ref_is_group(subject)) {
+        out->fixes.v[0] = structural_fix(&of_group);
+        out->fixes.n = out->fixes.v[0].text.n > 0;
+        subject = mst_group_ref(c, mst_group_root(c, subject.row));
     }
-    if (!out->fixes.n && out->feasible)
-        add(out, (struct mst_fix){ .kind = MST_FIX_NOTHING_NEEDED,
-                                   .text = MST_STR("nothing: the next attempt would succeed") });
+    for (uint32_t i = 0; i < t->member_count && !out->feasible; i++)
+        if (t->members[i].state == MST_MEMBER_REJECTED && t->members[i].pick.by_extender) {
+            out->cause = out->short_cause = MST_STR("rejected by an extender");
+            return;
+        }
+    const bool settled = out->feasible && of_group.entity.kind == t->entity.kind;
+    if (!out->fixes.n && out->queued && !settled && !t->attempt.waits)
+        find_remedies(t, preview, subject, out);
+    if (!out->fixes.n && t->refusal_is_error)
+        out->fixes.v[out->fixes.n++] = (struct mst_fix){
+            MST_FIX_TREE,
+            .text = mst_arena_printf(t->arena, "correct the %s: %.*s",
+                                     subject.kind == MST_ENTITY_COMPOSITE ? "tree" : "group",
+                                     MST_ARG(t->refusal))
+        };
+    if (!out->fixes.n && !out->cause.n && out->feasible)
+        out->fixes.v[out->fixes.n++] =
+            (struct mst_fix){ MST_FIX_NOTHING_NEEDED, .tried = true,
+                              .text = MST_STR("none needed: the next attempt would succeed") };
 }

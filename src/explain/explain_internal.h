@@ -15,29 +15,20 @@ struct mst_trial {
     struct mst_group_try attempt; /* of a group */
     struct mst_str refusal;       /* why the group is not tried at all; absent if it is */
     bool refusal_is_error;
+    bool remedies; /* search for them */
     struct mst_ref entity;
     struct mst_member *members;
     uint32_t member_count;
     uint32_t placed;
-    int64_t min_count;  /* pods that must run together; 1 for a lone pod */
-    uint32_t scheduled; /* of the group, before */
     struct mst_arena *arena;
 };
 
-/* How many more members must find a node. */
-static inline uint32_t mst_trial_missing(const struct mst_trial *t)
-{
-    int64_t missing = t->min_count - t->scheduled - t->placed;
-    if (missing <= 0 && t->placed == 0 && t->member_count)
-        return 1; /* the quorum stands, yet nobody new would run */
-    return missing > 0 ? (uint32_t)missing : 0;
-}
+/* Fills in the cause and the remedies. No transaction may be open. */
+void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
+                       struct mst_explanation *out);
 
-/*
- * Appends what would help to out->fixes, cheapest first. The trial's placements must be on the open
- * transaction.
- */
-void mst_explain_fixes(const struct mst_trial *t, struct mst_explanation *out);
+/* The attempt of a standalone pod; it is left assumed. */
+bool mst_explain_place_pod(const struct mst_placer *placer, struct mst_member *m);
 
 /* The pods at or below a group. */
 void mst_explain_count_pods(const struct mst_cluster *c, uint32_t group, uint32_t *ret_members,

@@ -100,8 +100,6 @@ void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_expla
     t->members = g->members;
     t->member_count = g->member_count;
     t->placed = g->placed;
-    t->min_count = row->composite ? 1 : row->min_count;
-    t->scheduled = row->scheduled_count;
     out->failing.kind = t->entity.kind;
     out->failing.name = row->name;
     out->failing.message = mst_group_try_failed(g) ? g->text : MST_STR_NONE;
@@ -111,7 +109,7 @@ struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)
 {
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_group_row *g = &c->groups.v[t->entity.row];
-    struct mst_fix fix = { .kind = MST_FIX_GATES };
+    struct mst_fix fix = { .kind = MST_FIX_TREE };
     if (g->tree.cyclic) {
         fix.text = MST_STR("recreate one CompositePodGroup of the cycle without its parent");
     } else if (g->tree.root == MST_ROW_NONE) {
@@ -122,9 +120,10 @@ struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)
     } else if (g->composite && g->tree.child_count < g->min_count) {
         fix.kind = MST_FIX_MEMBERS;
         fix.count = (uint32_t)(g->min_count - g->tree.child_count);
-        fix.text = mst_arena_printf(t->arena, "create %u more child group%s (it has %u of %lld)",
-                                    fix.count, fix.count == 1 ? "" : "s", g->tree.child_count,
-                                    (long long)g->min_count);
+        fix.text =
+            mst_arena_printf(t->arena, "create %u more child group%s of %s (it has %u of %lld)",
+                             fix.count, fix.count == 1 ? "" : "s", g->name.p, g->tree.child_count,
+                             (long long)g->min_count);
     }
     return fix;
 }

@@ -28,12 +28,21 @@ static void print_names(struct mst_buf *out, const mst_strs *names)
         mst_buf_printf(out, " and %u more", names->n - shown);
 }
 
-static void label(struct mst_buf *out, bool colours, const char *text)
+void mst_explain_label(struct mst_buf *out, bool colours, const char *text)
 {
     enum { WIDTH = 9 };
     mst_buf_text(out, "  ");
     mst_styled(out, colours, MST_STYLE_DIM, mst_str_of(text));
     mst_buf_printf(out, "%*s", (int)(WIDTH - strlen(text)), "");
+}
+
+static void print_line(const char *name, struct mst_str text, bool colours, struct mst_buf *out)
+{
+    if (!text.n)
+        return;
+    mst_explain_label(out, colours, name);
+    mst_styled(out, false, MST_STYLE_PLAIN, text);
+    mst_buf_char(out, '\n');
 }
 
 static const char *minimum_name(const struct mst_explanation *e)
@@ -49,20 +58,19 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     mst_styled(out, colours, MST_STYLE_BOLD, mst_buf_span(&title));
     if (e->kind != MST_ENTITY_POD && e->policy == MST_POLICY_GANG)
         mst_buf_printf(out, " (gang, %s %lld)", minimum_name(e), (long long)e->min_count);
-    else if (e->kind != MST_ENTITY_POD)
+    else if (e->policy == MST_POLICY_BASIC)
         mst_buf_printf(out, " (%s)", policy_name(e->policy));
-    mst_buf_printf(out, ": %.*s\n", MST_ARG(e->state));
-    if (e->message.n) {
-        label(out, colours, "why");
-        mst_buf_printf(out, "%.*s\n", MST_ARG(e->message));
-    }
+    mst_buf_text(out, ": ");
+    mst_styled(out, colours, MST_STYLE_PLAIN, e->cause);
+    mst_buf_char(out, '\n');
+    mst_remedies_print(e, colours, out);
     if (e->kind == MST_ENTITY_POD)
         return;
     if (e->notes.n) {
-        label(out, colours, "note");
+        mst_explain_label(out, colours, "note");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->notes));
     }
-    label(out, colours, "members");
+    mst_explain_label(out, colours, "members");
     mst_buf_printf(out, "%u known, %u scheduled, %u queued", e->members, e->scheduled, e->queued);
     if (e->queued)
         mst_buf_printf(out, "; %u of the queued would fit now", e->would_fit);
@@ -94,7 +102,7 @@ static void print_tree(const struct mst_explanation *e, bool colours, struct mst
     print_indented(&table, colours, out);
     if (!e->failing.name.n)
         return;
-    label(out, colours, "child");
+    mst_explain_label(out, colours, "child");
     mst_buf_printf(out, "%s %.*s fails%s%.*s\n", mst_entity_kind_name(e->failing.kind),
                    MST_ARG(e->failing.name), e->failing.message.n ? ": " : "",
                    MST_ARG(e->failing.message));
@@ -114,12 +122,12 @@ static void print_domains(const struct mst_topology_explanation *t, bool colours
     }
     print_indented(&table, colours, out);
     if (t->domains.n > DOMAINS_SHOWN) {
-        label(out, colours, "");
+        mst_explain_label(out, colours, "");
         mst_buf_printf(out, "and %u more (-o json lists all)\n", t->domains.n - DOMAINS_SHOWN);
     }
     if (!t->missing)
         return;
-    label(out, colours, "nearest");
+    mst_explain_label(out, colours, "nearest");
     mst_buf_printf(out, "%.*s is %u member%s short%s%.*s\n", MST_ARG(t->domain), t->missing,
                    t->missing == 1 ? "" : "s", t->lacks.n ? ", requesting " : "",
                    MST_ARG(t->lacks));
@@ -129,7 +137,7 @@ static void print_topology(const struct mst_explanation *e,
                            const struct mst_topology_explanation *t, bool colours,
                            struct mst_buf *out)
 {
-    label(out, colours, "topology");
+    mst_explain_label(out, colours, "topology");
     if (e->kind == MST_ENTITY_COMPOSITE)
         mst_buf_printf(out, "%.*s ", MST_ARG(t->group));
     if (t->fits)
@@ -153,7 +161,7 @@ static void print_reasons(const struct mst_class_explanation *c, bool colours, s
 {
     static const struct mst_column columns[] = { { "NODES", true, 0 },
                                                  { "REASON", false, 0 },
-                                                 { "WHICH", false, 0 } };
+                                                 { "NAMES", false, 0 } };
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     if (!c->reasons.n)
         return;
@@ -170,12 +178,12 @@ static void print_reasons(const struct mst_class_explanation *c, bool colours, s
 
 static void print_finding(const struct mst_device_finding *f, bool colours, struct mst_buf *out)
 {
-    label(out, colours, "devices");
+    mst_explain_label(out, colours, "devices");
     mst_buf_printf(out, "claim %.*s%s%.*s: ", MST_ARG(f->claim), f->request.n ? ", request " : "",
                    MST_ARG(f->request));
     mst_styled(out, colours, MST_STYLE_BAD, f->text);
     mst_buf_char(out, '\n');
-    label(out, colours, "");
+    mst_explain_label(out, colours, "");
     if (f->needed)
         mst_buf_printf(out, "needs %lld, at most %lld usable ", (long long)f->needed,
                        (long long)f->usable);
@@ -184,7 +192,7 @@ static void print_finding(const struct mst_device_finding *f, bool colours, stru
     mst_buf_char(out, '\n');
     if (!f->holders.n)
         return;
-    label(out, colours, "");
+    mst_explain_label(out, colours, "");
     mst_buf_text(out, "held by ");
     print_names(out, &f->holders);
     mst_buf_char(out, '\n');
@@ -193,7 +201,7 @@ static void print_finding(const struct mst_device_finding *f, bool colours, stru
 static void print_class(const struct mst_explanation *e, const struct mst_class_explanation *c,
                         bool colours, struct mst_buf *out)
 {
-    label(out, colours, "pods");
+    mst_explain_label(out, colours, "pods");
     if (e->kind != MST_ENTITY_POD) {
         mst_buf_printf(out, "%u x ", c->pods.n);
         mst_buf_printf(out, "%.*s: ", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
@@ -202,14 +210,12 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
     } else {
         mst_buf_printf(out, "%.*s\n", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
     }
-    label(out, colours, "room");
+    mst_explain_label(out, colours, "nodes");
     if (e->kind != MST_ENTITY_POD)
-        mst_buf_printf(out,
-                       "%u of %u placed; %u of %u nodes would take the next one; alone, %u "
-                       "of them fit\n",
-                       c->placed, c->pods.n, c->feasible, c->node_count, c->room);
+        mst_buf_printf(out, "%u of %u pods placed; %u of %u nodes are feasible for the next\n",
+                       c->placed, c->pods.n, c->feasible, c->node_count);
     else
-        mst_buf_printf(out, "%u of %u nodes would take it\n", c->feasible, c->node_count);
+        mst_buf_printf(out, "%u of %u are feasible\n", c->feasible, c->node_count);
     print_reasons(c, colours, out);
     for (uint32_t i = 0; i < c->devices.n; i++)
         print_finding(&c->devices.v[i], colours, out);
@@ -219,7 +225,7 @@ void mst_explanation_print(const struct mst_explanation *e, bool colours, struct
 {
     print_head(e, colours, out);
     if (e->search.searched) {
-        label(out, colours, "search");
+        mst_explain_label(out, colours, "search");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->search.text));
     }
     print_tree(e, colours, out);
@@ -227,13 +233,9 @@ void mst_explanation_print(const struct mst_explanation *e, bool colours, struct
         print_topology(e, &e->topology.v[i], colours, out);
     for (uint32_t i = 0; i < e->classes.n; i++)
         print_class(e, &e->classes.v[i], colours, out);
-    for (uint32_t i = 0; i < e->fixes.n; i++) {
-        label(out, colours, i ? "or" : "helps");
-        if (e->failing.name.n)
-            mst_buf_printf(out, "for %.*s: ", MST_ARG(e->failing.name));
-        mst_styled(out, colours, MST_STYLE_GOOD, e->fixes.v[i].text);
-        mst_buf_char(out, '\n');
-    }
+    if (!mst_str_eq(e->state, e->cause))
+        print_line("state", e->state, colours, out);
+    print_line("message", e->message, colours, out);
 }
 
 /* ---- JSON ---- */
@@ -339,35 +341,6 @@ static void class_json(const struct mst_class_explanation *c, struct mst_json_wr
     mst_jw_object_end(w);
 }
 
-static const char *fix_name(mst_fix_kind kind)
-{
-    switch (kind) {
-    case MST_FIX_NOTHING_NEEDED: return "nothingNeeded";
-    case MST_FIX_MIN_COUNT: return "lowerMinCount";
-    case MST_FIX_NODES: return "addNodes";
-    case MST_FIX_FREE: return "freeResource";
-    case MST_FIX_MEMBERS: return "createMembers";
-    case MST_FIX_GATES: return "openGates";
-    }
-    return "";
-}
-
-static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
-{
-    mst_jw_object_begin(w);
-    key_str(w, "kind", mst_str_of(fix_name(fix->kind)));
-    if (fix->count)
-        key_int(w, "count", fix->count);
-    if (fix->node.n)
-        key_str(w, "node", fix->node);
-    if (fix->resource.n) {
-        key_str(w, "resource", fix->resource);
-        key_int(w, "amount", fix->amount);
-    }
-    key_str(w, "text", fix->text);
-    mst_jw_object_end(w);
-}
-
 void mst_explanation_json(const struct mst_explanation *e, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -410,10 +383,6 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     for (uint32_t i = 0; i < e->classes.n; i++)
         class_json(&e->classes.v[i], w);
     mst_jw_array_end(w);
-    mst_jw_key(w, "fixes");
-    mst_jw_array_begin(w);
-    for (uint32_t i = 0; i < e->fixes.n; i++)
-        fix_json(&e->fixes.v[i], w);
-    mst_jw_array_end(w);
+    mst_remedies_json(e, w);
     mst_jw_object_end(w);
 }

@@ -112,14 +112,6 @@ void mst_preempt_json(const struct mst_preempt_answer *a, struct mst_buf *out)
 
 /* ---- text ---- */
 
-static void label(struct mst_buf *out, bool colours, const char *text)
-{
-    enum { WIDTH = 9 };
-    mst_buf_text(out, "  ");
-    mst_styled(out, colours, MST_STYLE_DIM, mst_str_of(text));
-    mst_buf_printf(out, "%*s", (int)(WIDTH - strlen(text)), "");
-}
-
 static const char *pods_word(uint32_t n)
 {
     return n == 1 ? "pod" : "pods";
@@ -132,14 +124,14 @@ static void print_head(const struct mst_preempt_answer *a, bool colours, struct 
     mst_styled(out, colours, MST_STYLE_BOLD, mst_buf_span(&title));
     mst_buf_printf(out, " (priority %d): ", a->priority);
     switch (a->result) {
-    case MST_PREEMPT_SCHEDULED: mst_buf_text(out, "fits as it is, nobody has to go\n"); break;
-    case MST_PREEMPT_GATED: mst_buf_text(out, "held back\n"); break;
+    case MST_PREEMPT_SCHEDULED: mst_buf_text(out, "schedulable without preemption\n"); break;
+    case MST_PREEMPT_GATED: mst_buf_text(out, "gated\n"); break;
     case MST_PREEMPT_UNSCHEDULABLE:
         mst_buf_text(out, a->never ? "does not fit, and its preemptionPolicy is Never\n"
-                                   : "does not fit, and nobody would be evicted\n");
+                                   : "does not fit, and preemption does not help\n");
         break;
     case MST_PREEMPT_PREEMPTING:
-        mst_buf_printf(out, "%u %s would have to go\n", a->chosen.pods.n,
+        mst_buf_printf(out, "%u %s would be evicted\n", a->chosen.pods.n,
                        pods_word(a->chosen.pods.n));
         break;
     }
@@ -154,7 +146,7 @@ static void print_evictee(const struct mst_evictee *e, bool with_node, struct ms
     if (e->unit.n)
         mst_buf_printf(out, ", with all of PodGroup %.*s", MST_ARG(e->unit));
     if (e->leaving)
-        mst_buf_text(out, ", leaving already");
+        mst_buf_text(out, ", already terminating");
     mst_buf_char(out, ')');
 }
 
@@ -170,7 +162,7 @@ static void print_plan(const struct mst_eviction_plan *plan, struct mst_buf *out
     if (shown < plan->pods.n)
         mst_buf_printf(out, " and %u more", plan->pods.n - shown);
     if (!plan->pods.n)
-        mst_buf_text(out, "nobody: there is room once it is looked for in another order");
+        mst_buf_text(out, "none: the pods fit in a different order");
     if (plan->violations)
         mst_buf_printf(out, "; %u beyond what a PodDisruptionBudget allows", plan->violations);
     mst_buf_char(out, '\n');
@@ -181,7 +173,7 @@ static void print_seats(const mst_seats *seats, bool colours, const char *what, 
     if (!seats->n)
         return;
     uint32_t shown = seats->n <= NAMES_SHOWN + 1 ? seats->n : NAMES_SHOWN;
-    label(out, colours, what);
+    mst_explain_label(out, colours, what);
     for (uint32_t i = 0; i < shown; i++)
         mst_buf_printf(out, "%s%.*s on %.*s", i ? ", " : "", MST_ARG(seats->v[i].pod),
                        MST_ARG(seats->v[i].node));
@@ -198,12 +190,12 @@ static void print_others(const struct mst_preempt_answer *a, bool colours, struc
         const struct mst_eviction_plan *plan = &a->candidates.v[i];
         if (mst_str_eq(plan->node, a->chosen.node) || ++others > PLANS_SHOWN)
             continue;
-        label(out, colours, shown++ ? "" : "instead");
+        mst_explain_label(out, colours, shown++ ? "" : "instead");
         mst_buf_printf(out, "on %.*s: ", MST_ARG(plan->node));
         print_plan(plan, out);
     }
     if (others > shown) {
-        label(out, colours, "");
+        mst_explain_label(out, colours, "");
         mst_buf_printf(out, "and on %u more nodes\n", others - shown);
     }
 }
@@ -242,16 +234,16 @@ static void add_refusals(const mst_preempt_refusals *list, const char *when,
 static void print_refusals(const struct mst_preempt_answer *a, bool colours, struct mst_buf *out)
 {
     static const struct mst_column columns[] = {
-        { "NODES", true, 0 }, { "WHEN", false, 0 }, { "REASON", false, 0 }, { "WHICH", false, 0 }
+        { "NODES", true, 0 }, { "WHEN", false, 0 }, { "REASON", false, 0 }, { "NAMES", false, 0 }
     };
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     bool everywhere = a->rejected.n == 1 && mst_str_is(a->rejected.v[0].node, "*");
     if ((!a->rejected.n && !a->hopeless.n) || everywhere)
         return;
-    label(out, colours, "no help");
-    mst_buf_text(out, "evictions do not make room here:\n");
-    add_refusals(&a->rejected, "with all lower pods gone", &table);
-    add_refusals(&a->hopeless, "whoever goes", &table);
+    mst_explain_label(out, colours, "rejected");
+    mst_buf_text(out, "preemption does not help on these nodes:\n");
+    add_refusals(&a->rejected, "without lower-priority pods", &table);
+    add_refusals(&a->hopeless, "with any victims", &table);
     MST_AUTO(mst_buf) text = { 0 };
     mst_table_print(&table, colours, &text);
     struct mst_str rest = mst_buf_span(&text);
@@ -269,9 +261,9 @@ static void print_what_if(const struct mst_preempt_answer *a, bool colours, stru
 {
     if (!a->never)
         return;
-    label(out, colours, "else");
+    mst_explain_label(out, colours, "else");
     if (!a->what_if) {
-        mst_buf_text(out, "another preemptionPolicy would not help: no evictions make room\n");
+        mst_buf_text(out, "another preemptionPolicy would not help: no set of victims is enough\n");
         return;
     }
     mst_buf_printf(out, "with preemptionPolicy PreemptLowerPriority, from %.*s: ",
@@ -282,24 +274,24 @@ static void print_what_if(const struct mst_preempt_answer *a, bool colours, stru
 void mst_preempt_print(const struct mst_preempt_answer *a, bool colours, struct mst_buf *out)
 {
     print_head(a, colours, out);
-    if (a->message.n) {
-        label(out, colours, "why");
-        mst_buf_printf(out, "%.*s\n", MST_ARG(a->message));
-    }
     print_seats(&a->binds, colours, "binds", out);
     if (a->result == MST_PREEMPT_PREEMPTING) {
-        label(out, colours, "goes");
+        mst_explain_label(out, colours, "victims");
         if (a->kind == MST_ENTITY_POD)
             mst_buf_printf(out, "on %.*s: ", MST_ARG(a->chosen.node));
         print_plan(&a->chosen, out);
         if (a->chosen.pods.n) {
-            label(out, colours, "fewer");
-            mst_buf_printf(out, "no: with any of these back, %s does not fit where it is placed\n",
+            mst_explain_label(out, colours, "minimal");
+            mst_buf_printf(out, "if any of them is reprieved, %s does not fit where it is placed\n",
                            a->kind != MST_ENTITY_POD ? "the group" : "the pod");
         }
         print_others(a, colours, out);
     }
-    print_seats(&a->nominated, colours, "seats", out);
+    print_seats(&a->nominated, colours, "nominees", out);
     print_what_if(a, colours, out);
     print_refusals(a, colours, out);
+    if (a->message.n) {
+        mst_explain_label(out, colours, "message");
+        mst_buf_printf(out, "%.*s\n", MST_ARG(a->message));
+    }
 }

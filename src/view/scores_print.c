@@ -195,7 +195,7 @@ void mst_scores_print(struct mst_str pod, const struct mst_pod_answer *answer, b
     else
         mst_buf_printf(out, ": %.*s\n", MST_ARG(answer->message));
     for (uint32_t i = 0; i < answer->pre_enqueue_count; i++)
-        mst_buf_printf(out, "held back by %.*s: %.*s\n", MST_ARG(answer->pre_enqueue_plugin[i]),
+        mst_buf_printf(out, "gated by %.*s: %.*s\n", MST_ARG(answer->pre_enqueue_plugin[i]),
                        MST_ARG(answer->pre_enqueue[i].reason));
     for (uint32_t i = 0; i < answer->nodes.n; i++)
         add_node(&table, &answer->nodes.v[i]);

@@ -51,7 +51,7 @@ expect 0 '"childrenScheduled": 2' status -f bound.yaml -o json
 for target in cpg/root compositepodgroup/default/mid podgroup/a; do
     expect 3 'PodGroup b fails' explain -f tree.yaml --nodes 3:cpu=1 "$target"
 done
-expect 3 'for b: add 2 nodes like' explain -f tree.yaml --nodes 3:cpu=1
+expect 3 'add 2 nodes like' explain -f tree.yaml --nodes 3:cpu=1
 check 'a tree is explained once' [ "$(grep -c '^[A-Z]' out)" -eq 1 ]
 expect 3 '"failingChild":{"kind":"PodGroup","name":"b"' explain -f tree.yaml --nodes 3:cpu=1 -o json
 expect 3 'child mid/b' explain -f tree.yaml --nodes 3:cpu=1 --preemption podgroup/a
@@ -62,9 +62,9 @@ expect 3 'create the CompositePodGroup default/root' explain -f below.yaml --nod
 expect 3 'there is no CompositePodGroup of this name' status -f below.yaml
 
 { composite root '' 3 && cat below.yaml; } >short.yaml
-expect 3 'create 1 more child group (it has 2 of 3)' explain -f short.yaml --nodes 9:cpu=1
+expect 3 'create 1 more child group of root (it has 2 of 3)' explain -f short.yaml --nodes 9:cpu=1
 leaf c root 2 1 >>short.yaml
-expect 3 'for c: create 1 more pod' explain -f short.yaml --nodes 9:cpu=1
+expect 3 'create 1 more pod like default/c-1' explain -f short.yaml --nodes 9:cpu=1
 expect 3 '2 of at least 3 child groups are complete' status -f short.yaml
 
 { composite root mid 2 && cat below.yaml; } >cycle.yaml

@@ -138,7 +138,7 @@ static void test_explain_unsupported(struct mst_test *t)
     t_bool(t, e.feasible, false);
     t_int(t, e.classes.v[0].feasible, 0);
     t_int(t, e.classes.v[0].reasons.n, 0);
-    t_int(t, e.fixes.n, 0); /* no change of the cluster helps */
+    t_int(t, e.fixes.v[0].kind, MST_FIX_CLAIM);
     host_free(h);
 }
 

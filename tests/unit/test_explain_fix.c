@@ -52,8 +52,9 @@ static void test_explain_fix_free(struct mst_test *t)
     if (fix) {
         t_str(t, fix->node, "n2");
         t_str(t, fix->resource, "cpu");
-        t_int(t, fix->amount, 1000);
-        t_str(t, fix->text, "free 1 cpu on node n2");
+        t_int(t, fix->amount, 3000);
+        t_str(t, fix->text, "free 3 cpu on n2: wait for or delete default/x");
+        t_str(t, fix->commands.v[0], "kubectl delete -n default pod/x");
     }
     fix = find(&e, MST_FIX_NODES);
     t_ok(t, fix && fix->count == 1);
@@ -107,19 +108,17 @@ static void test_explain_fix_existence_and_gates(struct mst_test *t)
                     .name = "a", .group = "g", .more = "schedulingGates: [{name: x}]" });
     explain(h, NULL, "g", &e);
     t_str(t, texts(h, &e),
-          "create the PodGroup default/g\nremove the scheduling gates of default/a: x\n");
+          "create the PodGroup default/g, and remove the scheduling gates of default/a: x\n");
     host_gang(h, "g", 3, NULL);
     explain(h, NULL, "g", &e);
     t_str(t, texts(h, &e),
-          "create 2 more pods of the group (it has 1 of 3)\n"
-          "remove the scheduling gates of default/a: x\n");
+          "remove the scheduling gates of default/a: x, and create 2 more pods like default/a\n"
+          "remove the scheduling gates of default/a: x, and lower minCount from 3 to 1\n");
     t_int(t, find(&e, MST_FIX_MEMBERS)->count, 2);
     host_add(h, (struct host_pod_spec){
                     .name = "b", .group = "g", .more = "schedulingGates: [{name: z}]" });
     explain(h, NULL, "g", &e);
-    t_str(t, texts(h, &e),
-          "create 1 more pod of the group (it has 2 of 3)\n"
-          "remove the scheduling gates of 2 pods (default/a: x, ...)\n");
+    t_str(t, e.cause, "scheduling gates hold 2 pods; it has only 2 of its 3 required pods");
     host_free(h);
 }
 
@@ -151,6 +150,90 @@ static void test_explain_fix_without_nodes(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_explain_fix_free), T(test_explain_fix_gang),
+static void test_two_causes(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    struct mst_explanation e;
+    host_node(h, "n1", "cpu: 4", "taints: [{key: k, effect: NoSchedule}]");
+    host_add(h, (struct host_pod_spec){ .name = "p", .cpu = "5" });
+    explain(h, "p", NULL, &e);
+    t_str(t, e.cause,
+          "the taint k:NoSchedule is not tolerated; "
+          "a pod requests 5 cpu, but the largest suitable node has 4");
+    t_str(t, texts(h, &e), "tolerate k:NoSchedule, and request at most 4 cpu per pod\n");
+    host_free(h);
+}
+
+static void test_only_needed_nodes_are_uncordoned(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    struct mst_explanation e;
+    host_node(h, "n1", "cpu: 2", "unschedulable: true");
+    host_node(h, "n2", "cpu: 4", "unschedulable: true");
+    gang(h, 2, 2, "2");
+    explain(h, NULL, "g", &e);
+    t_str(t, texts(h, &e), "uncordon n2\n");
+    host_free(h);
+}
+
+static void test_trials_leave_no_trace(struct mst_test *t)
+{
+    for (int upstream = 0; upstream < 2; upstream++) {
+        struct host *h = host_new(upstream);
+        struct mst_explanation e;
+        MST_AUTO(mst_buf) before = { 0 };
+        MST_AUTO(mst_buf) after = { 0 };
+        host_node(h, "n1", "cpu: 6", NULL);
+        host_node(h, "n2", "cpu: 8", "unschedulable: true");
+        host_node(h, "n3", "cpu: 8", "taints: [{key: k, effect: NoSchedule}]");
+        host_add(h, (struct host_pod_spec){ .name = "x", .cpu = "3", .more = "nodeName: n1" });
+        gang(h, 40, 3, "2");
+        host_run(h);
+        mst_cluster_dump(mst_engine_cluster(h->engine), &before);
+        explain(h, NULL, "g", &e);
+        mst_cluster_dump(mst_engine_cluster(h->engine), &after);
+        t_ok(t, e.fixes.n >= 5);
+        t_ok(t, mst_str_eq(mst_buf_span(&before), mst_buf_span(&after)));
+        const struct mst_str first = texts(h, &e);
+        explain(h, NULL, "g", &e);
+        t_str(t, texts(h, &e), first.p);
+        host_free(h);
+    }
+}
+
+static void test_backfill(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    struct mst_explanation e;
+    host_node(h, "n1", "cpu: 4", NULL);
+    host_add(h, (struct host_pod_spec){
+                    .name = "x", .cpu = "2", .more = "nodeName: n1, activeDeadlineSeconds: 7230" });
+    gang(h, 2, 2, "2");
+    host_wait(h, 3600);
+    host_add(h, (struct host_pod_spec){
+                    .name = "p", .cpu = "2", .more = "activeDeadlineSeconds: 9000" });
+    host_run(h);
+    explain(h, "p", NULL, &e);
+    t_str(t, e.short_cause, "capacity reserved");
+    t_str(t, e.fixes.v[0].manifest, "annotations: {scheduling.muster/max-runtime: 60m}\n");
+    host_add(h, (struct host_pod_spec){
+                    .name = "q", .cpu = "2", .more = "activeDeadlineSeconds: 3600" });
+    host_run(h);
+    t_ok(t, host_saw(h, "bind default/q n1"));
+    host_free(h);
+}
+
+static void test_shell_words(struct mst_test *t)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    mst_shell_word(&out, MST_STR("pod/a-1.b"));
+    mst_shell_word(&out, MST_STR("a'; $(b)"));
+    mst_shell_word(&out, MST_STR(""));
+    t_str(t, mst_buf_span(&out), " pod/a-1.b 'a'\\''; $(b)' ''");
+}
+
+MST_TEST_MAIN(T(test_two_causes), T(test_only_needed_nodes_are_uncordoned),
+              T(test_trials_leave_no_trace), T(test_backfill), T(test_shell_words),
+              T(test_explain_fix_free), T(test_explain_fix_gang),
               T(test_explain_fix_no_shape_helps), T(test_explain_fix_existence_and_gates),
               T(test_explain_fix_nothing_helps), T(test_explain_fix_without_nodes))

@@ -20,6 +20,7 @@ static void fill(struct mst_explanation *e, struct mst_class_explanation *c,
                                          .reasons = { r, 1 } };
     *fix = (struct mst_fix){ .kind = MST_FIX_MIN_COUNT,
                              .count = 2,
+                             .tried = true,
                              .text = MST_STR("lower minCount from 5 to 2") };
     *e = (struct mst_explanation){ .kind = MST_ENTITY_GROUP,
                                    .ns = MST_STR("default"),
@@ -29,6 +30,7 @@ static void fill(struct mst_explanation *e, struct mst_class_explanation *c,
                                    .members = 5,
                                    .queued = 5,
                                    .would_fit = 2,
+                                   .cause = MST_STR("not enough cpu"),
                                    .state = MST_STR("unschedulable"),
                                    .message = MST_STR("no room"),
                                    .classes = { c, 1 },
@@ -46,14 +48,15 @@ static void test_explanation_text(struct mst_test *t)
     fill(&e, &c, &r, names, &fix);
     mst_explanation_print(&e, false, &out);
     t_str(t, mst_buf_span(&out),
-          "PodGroup default/g (gang, minCount 5): unschedulable\n"
-          "  why      no room\n"
+          "PodGroup default/g (gang, minCount 5): not enough cpu\n"
+          "  remedy   lower minCount from 5 to 2\n"
           "  members  5 known, 0 scheduled, 5 queued; 2 of the queued would fit now\n"
           "  pods     5 x cpu 2: a, b, c, d, e\n"
-          "  room     2 of 5 placed; 0 of 7 nodes would take the next one; alone, 3 of them fit\n"
-          "           NODES   REASON             WHICH\n"
+          "  nodes    2 of 5 pods placed; 0 of 7 nodes are feasible for the next\n"
+          "           NODES   REASON             NAMES\n"
           "               7   Insufficient cpu   a, b, c, d and 3 more\n"
-          "  helps    lower minCount from 5 to 2\n");
+          "  state    unschedulable\n"
+          "  message  no room\n");
 }
 
 static void test_explanation_json(struct mst_test *t)
@@ -74,8 +77,9 @@ static void test_explanation_json(struct mst_test *t)
           "\"scheduled\":0,\"queued\":5,\"wouldFit\":2,\"feasible\":false,\"classes\":[{\"pods\":["
           "\"a\"],\"request\":\"cpu 2\",\"placed\":2,\"nodes\":7,\"feasible\":0,\"room\":3,"
           "\"reasons\":[{\"reason\":\"Insufficient cpu\",\"plugin\":\"NodeResourcesFit\","
-          "\"unresolvable\":false,\"nodes\":[\"a\"]}]}],\"fixes\":[{\"kind\":\"lowerMinCount\","
-          "\"count\":2,\"text\":\"lower minCount from 5 to 2\"}]}");
+          "\"unresolvable\":false,\"nodes\":[\"a\"]}]}],\"cause\":\"not enough cpu\","
+          "\"fixes\":[{\"kind\":\"lowerMinCount\","
+          "\"count\":2,\"text\":\"lower minCount from 5 to 2\",\"tried\":true,\"changes\":[]}]}");
 }
 
 static void test_scores_json_lines(struct mst_test *t)

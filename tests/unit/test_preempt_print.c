@@ -53,18 +53,18 @@ static void test_a_lone_pod(struct mst_test *t)
            "\"victims\":[\"d/b\"],\"pdbViolations\":2}],\"rejected\":{\"n3\":\"No room\",\"n4\":"
            "\"Other\",\"n5\":\"No room\"},\"chosen\":{\"node\":\"n1\",\"victims\":[\"d/a\"],"
            "\"pdbViolations\":0},\"nominated\":{\"d/p\":\"n1\"},\"message\":\"m\"}\n",
-           "Pod d/p (priority 9): 1 pod would have to go\n"
-           "  why      m\n"
-           "  goes     on n1: d/a (priority 5)\n"
-           "  fewer    no: with any of these back, the pod does not fit where it is placed\n"
-           "  instead  on n2: d/b (priority 1, with all of PodGroup d/job, leaving already); 2 "
+           "Pod d/p (priority 9): 1 pod would be evicted\n"
+           "  victims  on n1: d/a (priority 5)\n"
+           "  minimal  if any of them is reprieved, the pod does not fit where it is placed\n"
+           "  instead  on n2: d/b (priority 1, with all of PodGroup d/job, already terminating); 2 "
            "beyond what a PodDisruptionBudget allows\n"
-           "  seats    d/p on n1\n"
-           "  no help  evictions do not make room here:\n"
-           "           NODES   WHEN                       REASON     WHICH\n"
-           "               2   with all lower pods gone   No room    n3, n5\n"
-           "               1   with all lower pods gone   Other      n4\n"
-           "               1   whoever goes               Cordoned   n6\n");
+           "  nominees d/p on n1\n"
+           "  rejected preemption does not help on these nodes:\n"
+           "           NODES   WHEN                          REASON     NAMES\n"
+           "               2   without lower-priority pods   No room    n3, n5\n"
+           "               1   without lower-priority pods   Other      n4\n"
+           "               1   with any victims              Cordoned   n6\n"
+           "  message  m\n");
 }
 
 static void test_a_group(struct mst_test *t)
@@ -81,11 +81,11 @@ static void test_a_group(struct mst_test *t)
            "{\"entity\":\"PodGroup d/g\",\"priority\":0,\"result\":\"preempting\",\"chosen\":{"
            "\"node\":\"cluster\",\"victims\":[\"d/a\",\"d/b\"],\"pdbViolations\":0,"
            "\"podGroupDisruptions\":1},\"nominated\":{\"d/p\":\"n1\"}}\n",
-           "PodGroup d/g (priority 0): 2 pods would have to go\n"
-           "  goes     d/a (priority 5, on n1), d/b (priority 1, on n2, with all of PodGroup "
-           "d/job, leaving already)\n"
-           "  fewer    no: with any of these back, the group does not fit where it is placed\n"
-           "  seats    d/p on n1\n");
+           "PodGroup d/g (priority 0): 2 pods would be evicted\n"
+           "  victims  d/a (priority 5, on n1), d/b (priority 1, on n2, with all of PodGroup "
+           "d/job, already terminating)\n"
+           "  minimal  if any of them is reprieved, the group does not fit where it is placed\n"
+           "  nominees d/p on n1\n");
 }
 
 static void test_other_results(struct mst_test *t)
@@ -98,20 +98,20 @@ static void test_other_results(struct mst_test *t)
     expect(t, &a,
            "{\"entity\":\"Pod d/p\",\"priority\":0,\"result\":\"scheduled\",\"binds\":{\"d/p\":"
            "\"n1\"}}\n",
-           "Pod d/p (priority 0): fits as it is, nobody has to go\n"
+           "Pod d/p (priority 0): schedulable without preemption\n"
            "  binds    d/p on n1\n");
     a.binds.n = 0;
     a.result = MST_PREEMPT_GATED;
     a.message = MST_STR("waiting");
     expect(t, &a, "{\"entity\":\"Pod d/p\",\"priority\":0,\"result\":\"gated\"}\n",
-           "Pod d/p (priority 0): held back\n"
-           "  why      waiting\n");
+           "Pod d/p (priority 0): gated\n"
+           "  message  waiting\n");
     a.result = MST_PREEMPT_UNSCHEDULABLE;
     expect(t, &a,
            "{\"entity\":\"Pod d/p\",\"priority\":0,\"result\":\"unschedulable\",\"message\":"
            "\"waiting\"}\n",
-           "Pod d/p (priority 0): does not fit, and nobody would be evicted\n"
-           "  why      waiting\n");
+           "Pod d/p (priority 0): does not fit, and preemption does not help\n"
+           "  message  waiting\n");
     a.message = MST_STR("");
     a.never = true;
     a.rejected.v = &never;
@@ -120,7 +120,7 @@ static void test_other_results(struct mst_test *t)
            "{\"entity\":\"Pod d/p\",\"priority\":0,\"result\":\"unschedulable\",\"rejected\":{"
            "\"*\":\"Never.\"}}\n",
            "Pod d/p (priority 0): does not fit, and its preemptionPolicy is Never\n"
-           "  else     another preemptionPolicy would not help: no evictions make room\n");
+           "  else     another preemptionPolicy would not help: no set of victims is enough\n");
     a.what_if = true;
     a.allowed = (struct mst_eviction_plan){ .node = MST_STR("n1"), .pods = { gone, 1 } };
     expect(t, &a,

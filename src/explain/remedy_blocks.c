@@ -1,0 +1,225 @@
+/*
+ * remedy_blocks.c - what keeps a pod off a node however empty it is, and the edits that lift it.
+ */
+#include "base/sort.h"
+#include "explain/remedy_internal.h"
+
+enum { MEBIBYTE = 1 << 20 };
+
+uint32_t mst_advisor_filter(const struct mst_advisor *a, const char *plugin)
+{
+    const struct mst_framework *fw = a->placer.fw;
+    const uint32_t slot = mst_framework_slot(fw, plugin);
+    return slot != MST_ROW_NONE && memchr(fw->filter, (int)slot, fw->filter_count)
+               ? slot
+               : (uint32_t)MST_ROW_NONE;
+}
+
+bool mst_advisor_counts(const struct mst_advisor *a, uint32_t pod, const struct mst_amount *want)
+{
+    const uint32_t slot = mst_advisor_filter(a, "NodeResourcesFit");
+    if (slot == MST_ROW_NONE)
+        return false;
+    const struct mst_eval *eval = mst_eval_of(a->placer.evals, a->placer.fw, pod);
+    return eval->pre_code == MST_SUCCESS && !(eval->skipped >> slot & 1) &&
+           a->placer.fw->slots[slot].plugin->request(eval->filter_state[slot], want->resource) > 0;
+}
+
+uint8_t mst_taint_block(const struct mst_advisor *a, const struct mst_taint *taint)
+{
+    const struct mst_str key = mst_sym_str(a->cluster->syms, taint->key);
+    if (mst_str_is(key, "node.kubernetes.io/unschedulable"))
+        return MST_BLOCK_CORDON;
+    if (mst_str_has_prefix(key, "node.kubernetes.io/") ||
+        mst_str_has_prefix(key, "node.cloudprovider.kubernetes.io/"))
+        return MST_BLOCK_CONDITION;
+    if (mst_str_is(key, "node-role.kubernetes.io/control-plane") ||
+        mst_str_is(key, "node-role.kubernetes.io/master") ||
+        mst_str_is(key, "ToBeDeletedByClusterAutoscaler"))
+        return MST_BLOCK_FINAL;
+    return MST_BLOCK_TAINT;
+}
+
+static uint8_t repels(const struct mst_advisor *a, const struct mst_class *k,
+                      const struct mst_taint *taint)
+{
+    const bool comparison =
+        a->placer.fw->view.gates->on[MST_GATE_TaintTolerationComparisonOperators];
+    if (strcmp(mst_advisor_text(a, taint->effect), "PreferNoSchedule") == 0)
+        return 0;
+    for (uint32_t i = 0; i < k->tolerations.n; i++)
+        if (mst_toleration_tolerates(a->cluster->syms, &k->tolerations.v[i], taint, comparison))
+            return 0;
+    return mst_taint_block(a, taint);
+}
+
+static bool rejects(struct mst_eval *eval, uint32_t slot, uint32_t row)
+{
+    return slot != MST_ROW_NONE && mst_eval_plugin_verdict(eval, slot, row) != MST_VERDICT_OK;
+}
+
+void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    const struct mst_class *k = mst_advisor_class(a, s->member->pod);
+    const uint32_t cordon = mst_advisor_filter(a, "NodeUnschedulable");
+    const uint32_t selector = mst_advisor_filter(a, "NodeAffinity");
+    const bool taints = mst_advisor_filter(a, "TaintToleration") != MST_ROW_NONE;
+    uint8_t *of_set = MST_NEW_N(&a->arena, uint8_t, nodes->taint_sets.n);
+    for (uint32_t set = 0; taints && set < nodes->taint_sets.n; set++)
+        for (uint32_t i = 0; i < nodes->taint_sets.v[set].n; i++)
+            of_set[set] |= repels(a, k, &nodes->taint_sets.v[set].v[i]);
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        uint8_t blocks = of_set[nodes->taint_set[row]];
+        if (nodes->unschedulable[row] && rejects(eval, cordon, row))
+            blocks |= MST_BLOCK_CORDON;
+        if (rejects(eval, selector, row))
+            blocks |= MST_BLOCK_SELECTOR;
+        for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
+            const int64_t usable = mst_advisor_usable(a, s->usage.amounts.v[i].resource, row);
+            if (usable < s->usage.amounts.v[i].amount)
+                blocks |= usable > 0 ? MST_BLOCK_SIZE : MST_BLOCK_FINAL;
+        }
+        s->blocks[row] = blocks;
+        s->eligible += !blocks;
+    }
+}
+
+/* ---- edits ---- */
+
+static void drop_unmatched(struct mst_advisor *a, const struct mst_class *k, uint32_t row,
+                           struct mst_draft *d)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[row]];
+    const mst_labels labels = { (struct mst_label *)set.v, set.n };
+    for (uint32_t i = 0; i < k->node_selector.n; i++) {
+        const struct mst_label want = k->node_selector.v[i];
+        if (mst_labels_get(labels, want.key) != want.value)
+            mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR, .key = want.key,
+                                                .value = want.value });
+    }
+    const struct mst_node_selector *required = &k->node_affinity.required;
+    for (uint32_t i = 0; i < required->terms.n; i++)
+        if (mst_node_term_matches(nodes->syms, &required->terms.v[i], labels, nodes->name[row]))
+            return;
+    if (!required->terms.n)
+        return;
+    const struct mst_node_selector_term *term = required->terms.v;
+    for (uint32_t i = 0; i < term->match_expressions.n; i++) {
+        const struct mst_node_selector_term one = { .match_expressions = {
+                                                        &term->match_expressions.v[i], 1 } };
+        if (!mst_node_term_matches(nodes->syms, &one, labels, nodes->name[row]))
+            mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR,
+                                                .key = one.match_expressions.v->key });
+    }
+    const struct mst_node_selector_term fields = { .match_fields = term->match_fields };
+    if (fields.match_fields.n &&
+        !mst_node_term_matches(nodes->syms, &fields, labels, nodes->name[row]))
+        mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR,
+                                            .key = fields.match_fields.v->key });
+}
+
+/* `rows` have the same blocks and taints; the first is the best. */
+static void unblock(struct mst_advisor *a, const struct mst_shortfall *s, mst_row_list rows,
+                    struct mst_draft *d)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    const struct mst_class *k = mst_advisor_class(a, s->member->pod);
+    const uint32_t row = rows.v[0];
+    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    mst_sym condition = MST_SYM_NONE;
+    if (s->blocks[row] & MST_BLOCK_CORDON)
+        mst_draft_add(d, (struct mst_edit){ MST_FIX_UNCORDON, .nodes = rows });
+    for (uint32_t i = 0; i < taints.n; i++) {
+        const struct mst_taint *t = &taints.v[i];
+        const uint8_t block = repels(a, k, t) & s->blocks[row];
+        if (block == MST_BLOCK_CONDITION)
+            condition = t->key;
+        if (block == MST_BLOCK_TAINT)
+            mst_draft_add(d, (struct mst_edit){ MST_FIX_TOLERATE, .key = t->key, .value = t->value,
+                                                .effect = t->effect });
+    }
+    if (condition != MST_SYM_NONE)
+        mst_draft_add(d, (struct mst_edit){ MST_FIX_RECOVER, .key = condition, .nodes = rows });
+    if (s->blocks[row] & MST_BLOCK_SELECTOR)
+        drop_unmatched(a, k, row, d);
+    for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
+        const struct mst_amount *want = &s->usage.amounts.v[i];
+        const int64_t usable = mst_advisor_usable(a, want->resource, row);
+        if (usable < want->amount)
+            mst_draft_add(d,
+                          (struct mst_edit){ MST_FIX_REQUEST, .key = want->name,
+                                             .amount = mst_round_request(want->resource, usable) });
+    }
+}
+
+int64_t mst_round_request(uint32_t resource, int64_t amount)
+{
+    const bool bytes = resource == MST_RES_MEMORY || resource == MST_RES_EPHEMERAL;
+    return bytes && amount > MEBIBYTE ? amount - amount % MEBIBYTE : amount;
+}
+
+struct blocked {
+    uint32_t row, rank, cost;
+    double share; /* of the pod's request that the node can give */
+};
+
+static int cheapest_first(const void *a, const void *b, void *ctx)
+{
+    const struct blocked *x = a, *y = b;
+    (void)ctx;
+    if (x->cost != y->cost)
+        return x->cost < y->cost ? -1 : 1;
+    if (x->share != y->share)
+        return x->share > y->share ? -1 : 1;
+    return x->rank < y->rank ? -1 : 1;
+}
+
+static struct blocked rate(const struct mst_advisor *a, const struct mst_shortfall *s, uint32_t row)
+{
+    const uint32_t blocks = s->blocks[row];
+    /* A selector states the user's intent better than a request does. */
+    const uint32_t weight =
+        (uint32_t)__builtin_popcount(blocks) + (blocks & MST_BLOCK_SELECTOR ? 1 : 0);
+    struct blocked b = { row, mst_nodes_rank(&a->cluster->nodes)[row], weight << 8 | blocks,
+                         s->missing };
+    for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
+        const struct mst_amount *want = &s->usage.amounts.v[i];
+        const int64_t has = blocks & MST_BLOCK_SIZE ? mst_advisor_usable(a, want->resource, row)
+                                                    : mst_advisor_free(a, want->resource, row);
+        b.share = MST_MIN(b.share, (double)has / (double)want->amount);
+    }
+    return b;
+}
+
+uint32_t mst_remedy_unblock(struct mst_advisor *a, const struct mst_draft *base,
+                            const struct mst_shortfall *s, struct mst_draft *out, uint32_t max)
+{
+    const uint32_t *taint_set = a->cluster->nodes.taint_set;
+    struct blocked *v = MST_NEW_N(&a->arena, struct blocked, a->node_count);
+    uint32_t n = 0, count = 0;
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        if (!s->blocks[row] || s->blocks[row] & MST_BLOCK_FINAL)
+            continue;
+        v[n] = rate(a, s, row);
+        n += !s->eligible || !(s->blocks[row] & MST_BLOCK_SIZE) || v[n].share >= 0.5;
+    }
+    mst_sort(v, n, sizeof(*v), cheapest_first, NULL);
+    for (; n && count < max; count++) {
+        const uint32_t first = v[0].row;
+        const bool by_taints = s->blocks[first] & (MST_BLOCK_TAINT | MST_BLOCK_CONDITION);
+        mst_row_list rows = { MST_NEW_N(&a->arena, uint32_t, n), 0 };
+        uint32_t rest = 0;
+        for (uint32_t i = 0; i < n; i++)
+            if (s->blocks[v[i].row] == s->blocks[first] &&
+                (!by_taints || taint_set[v[i].row] == taint_set[first]))
+                rows.v[rows.n++] = v[i].row;
+            else
+                v[rest++] = v[i];
+        n = rest;
+        out[count] = *base;
+        unblock(a, s, rows, &out[count]);
+    }
+    return count;
+}

@@ -1,0 +1,320 @@
+/*
+ * remedy_edit.c - applies the edits of a draft to the cluster, reversibly.
+ */
+#include "cluster/copy.h"
+#include "dra/node_copy.h"
+#include "explain/remedy_internal.h"
+
+/* ---- pod specs ---- */
+
+static void tolerate(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    struct mst_toleration *v =
+        MST_NEW_N(&a->whatif.arena, struct mst_toleration, k->tolerations.n + 1);
+    for (uint32_t i = 0; i < k->tolerations.n; i++)
+        v[i] = k->tolerations.v[i];
+    v[k->tolerations.n++] = (struct mst_toleration){
+        .key = e->key, .op = MST_SYM_EMPTY, .value = e->value, .effect = e->effect
+    };
+    k->tolerations.v = v;
+}
+
+/* Returns whether a requirement was dropped. */
+static bool edit_requirements(const struct mst_edit *e, mst_requirements *list)
+{
+    const uint32_t before = list->n;
+    list->n = 0;
+    for (uint32_t i = 0; i < before; i++) {
+        struct mst_requirement r = list->v[i];
+        if (r.key == e->key && e->kind == MST_FIX_DROP_SELECTOR)
+            continue;
+        for (uint32_t k = 0; list->v[i].key == e->key && k < r.values.n; k++)
+            if (r.values.v[k] == e->value) {
+                r.key = e->new_key;
+                r.values.v[k] = e->new_value;
+            }
+        list->v[list->n++] = r;
+    }
+    return list->n < before;
+}
+
+static void edit_selector(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    const mst_labels old = k->node_selector;
+    k->node_selector = (mst_labels){ MST_NEW_N(&a->whatif.arena, struct mst_label, old.n), 0 };
+    for (uint32_t i = 0; i < old.n; i++) {
+        struct mst_label label = old.v[i];
+        if (label.key == e->key && e->kind == MST_FIX_DROP_SELECTOR)
+            continue;
+        if (label.key == e->key && label.value == e->value)
+            label = (struct mst_label){ e->new_key, e->new_value };
+        k->node_selector.v[k->node_selector.n++] = label;
+    }
+    k->node_affinity = mst_copy_node_affinity(&a->whatif.arena, &k->node_affinity);
+    struct mst_node_selector *required = &k->node_affinity.required;
+    for (uint32_t i = 0; i < required->terms.n; i++) {
+        struct mst_node_selector_term *term = &required->terms.v[i];
+        bool dropped = edit_requirements(e, &term->match_expressions);
+        dropped |= edit_requirements(e, &term->match_fields);
+        if (dropped && !term->match_expressions.n && !term->match_fields.n)
+            *required = (struct mst_node_selector){ 0 };
+    }
+}
+
+/* Replaces *v by an edited copy, ascending by column, and returns its length. */
+static uint32_t edit_amounts(struct mst_advisor *a, const struct mst_edit *e, struct mst_amount **v,
+                             uint32_t n)
+{
+    struct mst_amount *out = MST_NEW_N(&a->whatif.arena, struct mst_amount, n);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        struct mst_amount x = (*v)[i];
+        if (x.name == e->key && e->kind == MST_FIX_REQUEST) {
+            x.amount = MST_MIN(x.amount, e->amount);
+        } else if (x.name == e->key) {
+            x.name = e->new_key;
+            x.resource = mst_nodes_resource_find(&a->cluster->nodes, e->new_key);
+        }
+        if (!x.amount)
+            continue;
+        uint32_t at = kept++;
+        for (; at && out[at - 1].resource > x.resource; at--)
+            out[at] = out[at - 1];
+        out[at] = x;
+    }
+    *v = out;
+    return kept;
+}
+
+static void edit_request(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    struct mst_usage u = *mst_cluster_usage(a->cluster, k->usage);
+    u.amounts.n = edit_amounts(a, e, &u.amounts.v, u.amounts.n);
+    k->score_amounts.n = edit_amounts(a, e, &k->score_amounts.v, k->score_amounts.n);
+    k->balance_amounts.n = edit_amounts(a, e, &k->balance_amounts.v, k->balance_amounts.n);
+    if (e->key == a->cluster->nodes.resource_name[MST_RES_CPU])
+        u.nonzero_cpu = MST_MIN(u.nonzero_cpu, e->amount);
+    if (e->key == a->cluster->nodes.resource_name[MST_RES_MEMORY])
+        u.nonzero_memory = MST_MIN(u.nonzero_memory, e->amount);
+    k->usage = mst_whatif_usage(&a->whatif, &u);
+}
+
+/* A claim that is yet to be provided counts as reachable from every node. */
+static void edit_claim(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    const struct mst_pod_volumes *old = mst_cluster_volumes(a->cluster, k->volumes);
+    if (!old)
+        return;
+    struct mst_pod_volumes copy = *old;
+    copy.list.v = MST_NEW_N(&a->whatif.arena, struct mst_pod_volume, old->list.n);
+    copy.list.n = 0;
+    for (uint32_t i = 0; i < old->list.n; i++) {
+        struct mst_pod_volume v = old->list.v[i];
+        if (v.source == MST_VOLUME_PVC && v.id == e->value) {
+            if (e->kind == MST_FIX_CLAIM) {
+                copy.claim_count--;
+                continue;
+            }
+            v.id = e->new_value;
+            v.claim_name = mst_sym_str(a->cluster->syms, v.id);
+            v.claim_key = mst_arena_printf(&a->whatif.arena, "%s/%s", mst_advisor_text(a, copy.ns),
+                                           v.claim_name.p);
+        }
+        copy.list.v[copy.list.n++] = v;
+    }
+    k->volumes = copy.list.n ? mst_whatif_volumes(&a->whatif, &copy) : 0;
+    if (!k->volumes)
+        k->needs &= ~(uint32_t)MST_NEEDS_VOLUMES;
+}
+
+static void soften_spread(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    (void)e;
+    k->spread.v = mst_copy_spread(&a->whatif.arena, k->spread.v, k->spread.n);
+    for (uint32_t i = 0; i < k->spread.n; i++)
+        k->spread.v[i].when_unsatisfiable = mst_sym_of_text(a->cluster->syms, "ScheduleAnyway");
+    k->needs &= ~(uint32_t)MST_NEEDS_SPREAD;
+}
+
+static void drop_affinity(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    (void)a;
+    (void)e;
+    k->affinity = 0;
+    k->needs &= ~(uint32_t)MST_NEEDS_POD_AFFINITY;
+}
+
+static void edit_classes(struct mst_advisor *a, const struct mst_edit *e,
+                         void (*edit)(struct mst_advisor *, const struct mst_edit *,
+                                      struct mst_class *))
+{
+    uint32_t *edited = MST_NEW_N(&a->whatif.arena, uint32_t, a->cluster->classes.n);
+    for (uint32_t i = 0; i < a->pods.n; i++) {
+        struct mst_pod_row *p = mst_whatif_pod(&a->whatif, a->pods.v[i]);
+        if (!edited[p->class_id]) {
+            struct mst_class draft = *mst_cluster_class(a->cluster, p->class_id);
+            edit(a, e, &draft);
+            edited[p->class_id] = mst_whatif_class(&a->whatif, &draft);
+        }
+        const struct mst_class *k = mst_cluster_class(a->cluster, edited[p->class_id]);
+        p->class_id = k->id;
+        p->usage = k->usage;
+        p->volumes = k->volumes;
+        p->affinity = k->affinity;
+    }
+}
+
+/* ---- groups ---- */
+
+static void create_group(struct mst_advisor *a, const struct mst_edit *e)
+{
+    struct mst_group_row *g = mst_whatif_group(&a->whatif, e->group);
+    const struct mst_pod_row *first = &a->cluster->pods.v[a->pods.v[0]];
+    g->known = true;
+    g->policy = MST_POLICY_GANG;
+    g->priority = first->priority;
+    if (first->never_preempts)
+        g->preemption_policy = mst_sym_of_text(a->cluster->syms, "Never");
+    mst_whatif_quorum(&a->whatif, e->group, e->count, 0);
+}
+
+static void join_group(struct mst_advisor *a, uint32_t group)
+{
+    const struct mst_cluster *c = a->cluster;
+    for (uint32_t i = 0; i < a->pods.n; i++)
+        mst_whatif_pod(&a->whatif, a->pods.v[i])->group = group;
+    mst_whatif_quorum(&a->whatif, group, c->groups.v[group].min_count, a->pods.n);
+    const uint32_t root = mst_group_root(c, group);
+    a->entity = mst_group_ref(c, root);
+    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod))
+        if (mst_explain_is_pending(&c->pods.v[pod]))
+            mst_vec_push(&a->pods, pod);
+}
+
+static void add_members(struct mst_advisor *a, const struct mst_edit *e)
+{
+    const uint32_t first = mst_whatif_copy_pod(&a->whatif, e->pods.v[0], e->count);
+    for (uint32_t i = 0; i < e->count; i++)
+        mst_vec_push(&a->pods, first + i);
+    mst_whatif_quorum(&a->whatif, e->group, a->cluster->groups.v[e->group].min_count, e->count);
+}
+
+static void agree(struct mst_advisor *a, const struct mst_edit *e)
+{
+    const struct mst_cluster *c = a->cluster;
+    const uint32_t root = a->entity.row;
+    const struct mst_group_row *g = &c->groups.v[root];
+    const bool never = mst_group_policy_applies(a->preview->engine, g)
+                           ? strcmp(mst_advisor_text(a, g->preemption_policy), "Never") == 0
+                           : c->pods.v[a->pods.v[0]].never_preempts;
+    for (uint32_t i = 0; i < e->pods.n; i++) {
+        struct mst_pod_row *p = mst_whatif_pod(&a->whatif, e->pods.v[i]);
+        p->priority = (int32_t)e->amount;
+        p->scheduler_name = e->value;
+        p->never_preempts = never;
+    }
+}
+
+static void set_topology(struct mst_advisor *a, const struct mst_edit *e)
+{
+    mst_sym *key = mst_copy_bytes(&a->whatif.arena, &e->new_key, sizeof(*key));
+    mst_whatif_group(&a->whatif, e->group)->topology_keys =
+        (mst_sym_list){ key, *key != MST_SYM_NONE };
+}
+
+/* ---- nodes ---- */
+
+static void clear_taints(struct mst_advisor *a, const struct mst_edit *e, uint8_t block)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    for (uint32_t i = 0; i < e->nodes.n; i++) {
+        const uint32_t row = e->nodes.v[i];
+        const struct mst_taint_set old = nodes->taint_sets.v[nodes->taint_set[row]];
+        struct mst_taint *kept = MST_NEW_N(&a->whatif.arena, struct mst_taint, old.n);
+        uint32_t n = 0;
+        for (uint32_t k = 0; k < old.n; k++)
+            if (mst_taint_block(a, &old.v[k]) != block)
+                kept[n++] = old.v[k];
+        mst_whatif_taints(&a->whatif, row, (struct mst_taint_set){ kept, n },
+                          block != MST_BLOCK_CORDON && nodes->unschedulable[row]);
+    }
+}
+
+static void add_nodes(struct mst_advisor *a, const struct mst_edit *e)
+{
+    const struct mst_cluster *c = a->cluster;
+    for (uint32_t i = 0; i < e->count; i++) {
+        const uint32_t row = mst_whatif_copy_node(&a->whatif, e->nodes.v[0]);
+        mst_devices_copy_node(c->devices, c->nodes.name[e->nodes.v[0]], c->nodes.name[row]);
+    }
+}
+
+static void apply(struct mst_advisor *a, const struct mst_edit *e)
+{
+    switch (e->kind) {
+    case MST_FIX_GROUP_NAME: join_group(a, e->group); break;
+    case MST_FIX_CREATE_GROUP: create_group(a, e); break;
+    case MST_FIX_RUNTIME:
+        for (uint32_t i = 0; i < a->pods.n; i++)
+            mst_whatif_pod(&a->whatif, a->pods.v[i])->runtime.declared_ns =
+                e->amount * MST_NS_PER_S;
+        break;
+    case MST_FIX_AGREE: agree(a, e); break;
+    case MST_FIX_MEMBERS: add_members(a, e); break;
+    case MST_FIX_MIN_COUNT: mst_whatif_quorum(&a->whatif, e->group, e->count, 0); break;
+    case MST_FIX_TOPOLOGY: set_topology(a, e); break;
+    case MST_FIX_CLAIM_NAME:
+    case MST_FIX_CLAIM: edit_classes(a, e, edit_claim); break;
+    case MST_FIX_SELECTOR:
+    case MST_FIX_DROP_SELECTOR: edit_classes(a, e, edit_selector); break;
+    case MST_FIX_RESOURCE_NAME:
+    case MST_FIX_REQUEST: edit_classes(a, e, edit_request); break;
+    case MST_FIX_TOLERATE: edit_classes(a, e, tolerate); break;
+    case MST_FIX_DROP_SPREAD: edit_classes(a, e, soften_spread); break;
+    case MST_FIX_DROP_AFFINITY: edit_classes(a, e, drop_affinity); break;
+    case MST_FIX_UNCORDON: clear_taints(a, e, MST_BLOCK_CORDON); break;
+    case MST_FIX_RECOVER: clear_taints(a, e, MST_BLOCK_CONDITION); break;
+    case MST_FIX_NODES: add_nodes(a, e); break;
+    case MST_FIX_WAIT: /* these four run in the trial's transaction */
+    case MST_FIX_MOVE:
+    case MST_FIX_FREE:
+    case MST_FIX_PRIORITY:
+    case MST_FIX_GATES: /* placement does not read gates */
+    case MST_FIX_TREE:
+    case MST_FIX_NOTHING_NEEDED: break;
+    }
+}
+
+static void unload(struct mst_advisor *a)
+{
+    const struct mst_cluster *c = a->cluster;
+    for (uint32_t row = a->node_count; row < c->nodes.count; row++)
+        mst_devices_drop_node(c->devices, c->nodes.name[row]);
+    if (a->backfills)
+        mst_reservations_lift(a->preview->engine);
+    mst_whatif_undo(&a->whatif);
+    if (a->backfills)
+        mst_reservations_apply(a->preview->engine, &a->preview->popped);
+    a->backfills = false;
+    mst_assert(c->nodes.count == a->node_count);
+    a->entity = a->subject;
+    a->pods.n = 0;
+    for (uint32_t i = 0; i < a->pending.n; i++)
+        mst_vec_push(&a->pods, a->pending.v[i]);
+}
+
+void mst_draft_load(struct mst_advisor *a, const struct mst_draft *d)
+{
+    unload(a);
+    if (!d)
+        return;
+    for (uint32_t i = 0; i < d->n; i++)
+        a->backfills |= d->v[i].kind == MST_FIX_RUNTIME;
+    if (a->backfills)
+        mst_reservations_lift(a->preview->engine);
+    for (uint32_t i = 0; i < d->n; i++)
+        apply(a, &d->v[i]);
+    if (a->backfills)
+        mst_reservations_apply(a->preview->engine, &a->preview->popped);
+}

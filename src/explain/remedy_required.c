@@ -1,0 +1,365 @@
+/*
+ * remedy_required.c - faults that no capacity makes up for: missing objects, misspelt names, gates
+ * and members that disagree.
+ */
+#include "adapters/adapters.h"
+#include "explain/remedy_internal.h"
+
+enum { NEW_MEMBERS_MAX = 10000, CLASSES_MAX = 32 };
+
+struct checking {
+    struct mst_advisor *a;
+    struct mst_draft *draft;
+    bool alternative, had_choice;
+};
+
+#define TEXT(x, ...) mst_arena_printf(&(x)->a->arena, __VA_ARGS__)
+
+static void require(struct checking *x, struct mst_edit edit, const char *label,
+                    struct mst_str cause)
+{
+    if (!x->alternative)
+        mst_advisor_cause(x->a, label, cause);
+    mst_draft_add(x->draft, edit);
+    mst_draft_load(x->a, x->draft);
+}
+
+/* ---- similar names ---- */
+
+struct nearest {
+    struct mst_str given, best;
+    uint32_t distance;
+};
+
+static struct mst_str without_prefix(struct mst_str name)
+{
+    const char *slash = name.n ? memchr(name.p, '/', name.n) : NULL;
+    return slash ? (struct mst_str){ slash + 1, name.n - (size_t)(slash + 1 - name.p) } : name;
+}
+
+static bool equal_but_for_case(struct mst_str a, struct mst_str b)
+{
+    size_t i = 0;
+    while (a.n == b.n && i < a.n && (a.p[i] | ' ') == (b.p[i] | ' '))
+        i++;
+    return a.n == b.n && i == a.n;
+}
+
+/* True if the candidate is similar, and the best so far. */
+static bool consider(struct nearest *n, struct mst_str candidate)
+{
+    if (!candidate.n || candidate.p == n->best.p)
+        return false;
+    const uint32_t max = (uint32_t)MST_MIN(without_prefix(n->given).n / 3, (size_t)2);
+    const uint32_t distance = mst_edit_distance(n->given, candidate, max);
+    if (distance > max && !equal_but_for_case(without_prefix(n->given), without_prefix(candidate)))
+        return false;
+    if (n->best.p &&
+        (distance != n->distance ? distance > n->distance : mst_str_cmp(candidate, n->best) >= 0))
+        return false;
+    n->best = candidate;
+    n->distance = distance;
+    return true;
+}
+
+uint32_t mst_similar_group(const struct mst_cluster *c, uint32_t missing)
+{
+    const struct mst_group_row *want = &c->groups.v[missing];
+    struct nearest n = { .given = want->name };
+    uint32_t best = MST_ROW_NONE;
+    for (uint32_t row = 0; row < c->groups.n; row++) {
+        const struct mst_group_row *g = &c->groups.v[row];
+        if (g->live && g->known && !mst_name_is_adapted(g->name) && g->ns == want->ns &&
+            g->composite == want->composite && !g->tree.ready && g->tree.root != MST_ROW_NONE &&
+            consider(&n, g->name))
+            best = row;
+    }
+    return best;
+}
+
+/* The key itself if a node has it; MST_SYM_NONE if no key is similar. */
+static mst_sym similar_key(struct mst_advisor *a, mst_sym key)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        if (mst_nodes_label_of(nodes, row, key) != MST_SYM_NONE)
+            return key;
+    struct nearest n = { .given = mst_sym_str(nodes->syms, key) };
+    bool *seen = MST_NEW_N(&a->arena, bool, mst_syms_count(nodes->syms));
+    mst_sym best = MST_SYM_NONE;
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[row]];
+        for (uint32_t i = 0; i < set.n; i++) {
+            if (!seen[set.v[i].key] && consider(&n, mst_sym_str(nodes->syms, set.v[i].key)))
+                best = set.v[i].key;
+            seen[set.v[i].key] = true;
+        }
+    }
+    return best;
+}
+
+/* ---- groups ---- */
+
+static void check_existence(struct checking *x)
+{
+    const struct mst_cluster *c = x->a->cluster;
+    const uint32_t row = x->a->entity.row;
+    const struct mst_group_row *g = &c->groups.v[row];
+    if (g->known)
+        return;
+    const uint32_t similar = mst_similar_group(c, row);
+    struct mst_edit edit = { MST_FIX_CREATE_GROUP, .group = row, .count = g->all_count };
+    struct mst_str cause = TEXT(x, "the PodGroup %s does not exist", g->name.p);
+    if (similar != MST_ROW_NONE) {
+        x->had_choice = true;
+        cause = TEXT(x, "%s (%s does, and lacks pods)", cause.p, c->groups.v[similar].name.p);
+        if (!x->alternative)
+            edit = (struct mst_edit){ MST_FIX_GROUP_NAME, .group = similar };
+    }
+    require(x, edit, "missing PodGroup", cause);
+}
+
+static void check_gates(struct checking *x)
+{
+    struct mst_advisor *a = x->a;
+    mst_row_list gated = { MST_NEW_N(&a->arena, uint32_t, a->pods.n), 0 };
+    for (uint32_t i = 0; i < a->pods.n; i++)
+        if (a->cluster->pods.v[a->pods.v[i]].gates.n)
+            gated.v[gated.n++] = a->pods.v[i];
+    if (gated.n)
+        require(x, (struct mst_edit){ MST_FIX_GATES, .count = gated.n, .pods = gated },
+                "scheduling gates",
+                TEXT(x, "scheduling gates hold %u pod%s", gated.n, gated.n == 1 ? "" : "s"));
+}
+
+static void check_agreement(struct checking *x)
+{
+    struct mst_advisor *a = x->a;
+    const struct mst_cluster *c = a->cluster;
+    const uint32_t root = a->entity.row;
+    if (!mst_str_has_prefix(mst_advisor_refusal(a), "all pods in"))
+        return;
+    uint32_t members, scheduled;
+    mst_explain_count_pods(c, root, &members, &scheduled);
+    struct mst_edit e = { MST_FIX_AGREE, .amount = c->groups.v[root].priority,
+                          .value = c->pods.v[a->pods.v[0]].scheduler_name,
+                          .pods.v = MST_NEW_N(&a->arena, uint32_t, a->pods.n + scheduled) };
+    for (uint32_t i = 0; i < a->pods.n; i++)
+        e.pods.v[e.pods.n++] = a->pods.v[i];
+    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod))
+        if (c->pods.v[pod].assigned && mst_member_counts(c, &c->pods.v[pod]))
+            e.pods.v[e.pods.n++] = pod;
+    const char *field = "preemptionPolicy";
+    for (uint32_t i = 0; i < e.pods.n; i++)
+        if (c->pods.v[e.pods.v[i]].scheduler_name != e.value)
+            field = "schedulerName";
+        else if (c->pods.v[e.pods.v[i]].priority != e.amount)
+            field = "priority";
+    require(x, e, TEXT(x, "mixed %s", field).p,
+            TEXT(x, "the %s is not the same throughout the group", field));
+}
+
+static void check_quorum(struct checking *x, uint32_t group)
+{
+    struct mst_advisor *a = x->a;
+    const struct mst_group_row *g = &a->cluster->groups.v[group];
+    if (g->composite || g->all_count >= g->min_count ||
+        a->cluster->groups.v[a->entity.row].tree.ready)
+        return;
+    mst_row_list model = { MST_NEW(&a->arena, uint32_t), 0 };
+    for (uint32_t i = 0; i < a->pods.n; i++)
+        if (a->cluster->pods.v[a->pods.v[i]].group == group) {
+            model.v[0] = a->pods.v[i];
+            model.n = 1;
+        }
+    if (!model.n)
+        return;
+    const int64_t missing = g->min_count - g->all_count;
+    struct mst_edit edit = { MST_FIX_MIN_COUNT, .group = group, .count = g->all_count };
+    /* A copy of a pod would have no device claims of its own. */
+    if (missing <= NEW_MEMBERS_MAX &&
+        !mst_devices_needed(a->cluster->devices, mst_advisor_class(a, model.v[0]))) {
+        x->had_choice = true;
+        if (!x->alternative)
+            edit = (struct mst_edit){ MST_FIX_MEMBERS, .group = group, .count = (uint32_t)missing,
+                                      .pods = model };
+    }
+    require(x, edit, "too few pods",
+            TEXT(x, "%s has only %u of its %lld required pods", mst_in_tree(g) ? g->name.p : "it",
+                 g->all_count, (long long)g->min_count));
+}
+
+static void check_topology_key(struct checking *x, uint32_t group)
+{
+    const mst_sym_list keys = x->a->cluster->groups.v[group].topology_keys;
+    if (!keys.n || !x->a->node_count || x->a->placer.fw->generator_slot == MST_ROW_NONE)
+        return;
+    const struct mst_edit edit = { MST_FIX_TOPOLOGY, .group = group, .key = keys.v[0],
+                                   .new_key = similar_key(x->a, keys.v[0]) };
+    if (edit.new_key != edit.key)
+        require(x, edit, "unknown topology key",
+                TEXT(x, "no node has the topology label %s", mst_advisor_text(x->a, edit.key)));
+}
+
+/* ---- pod specs; each returns true after an edit, which replaces the class ---- */
+
+static bool check_label(struct checking *x, mst_sym key, mst_sym_list values)
+{
+    struct mst_advisor *a = x->a;
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        for (uint32_t i = 0; i < values.n; i++)
+            if (mst_nodes_label_of(nodes, row, key) == values.v[i])
+                return false;
+    struct mst_edit e = { MST_FIX_SELECTOR, .key = key, .value = values.v[0],
+                          .new_key = similar_key(a, key) };
+    struct nearest n = { .given = mst_sym_str(nodes->syms, e.value) };
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const mst_sym value = mst_nodes_label_of(nodes, row, e.new_key);
+        if (consider(&n, mst_sym_str(nodes->syms, value)))
+            e.new_value = value;
+    }
+    struct mst_str cause = TEXT(x, "no node has the label %s", mst_edit_pair(a, &e));
+    if (n.best.p)
+        cause = TEXT(x, "%s (there is %s=%s)", cause.p, mst_advisor_text(a, e.new_key), n.best.p);
+    else
+        e = (struct mst_edit){ MST_FIX_DROP_SELECTOR, .key = key, .value = e.value };
+    require(x, e, "selector matches no node", cause);
+    return true;
+}
+
+static bool check_selector(struct checking *x, const struct mst_class *k)
+{
+    if (mst_advisor_filter(x->a, "NodeAffinity") == MST_ROW_NONE)
+        return false;
+    for (uint32_t i = 0; i < k->node_selector.n; i++)
+        if (check_label(x, k->node_selector.v[i].key,
+                        (mst_sym_list){ &k->node_selector.v[i].value, 1 }))
+            return true;
+    if (k->node_affinity.required.terms.n != 1)
+        return false;
+    const mst_requirements all = k->node_affinity.required.terms.v->match_expressions;
+    for (uint32_t i = 0; i < all.n; i++)
+        if (all.v[i].op == MST_OP_IN && all.v[i].values.n &&
+            check_label(x, all.v[i].key, all.v[i].values))
+            return true;
+    return false;
+}
+
+static bool is_offered(const struct mst_nodes *nodes, uint32_t resource)
+{
+    for (uint32_t row = 0; row < nodes->count; row++)
+        if (nodes->allocatable[resource][row] > 0)
+            return true;
+    return false;
+}
+
+static bool check_resources(struct checking *x, uint32_t pod)
+{
+    const struct mst_nodes *nodes = &x->a->cluster->nodes;
+    const struct mst_usage *u =
+        mst_cluster_usage(x->a->cluster, mst_advisor_class(x->a, pod)->usage);
+    for (uint32_t i = 0; i < u->amounts.n; i++) {
+        const struct mst_amount *want = &u->amounts.v[i];
+        if (is_offered(nodes, want->resource) || !mst_advisor_counts(x->a, pod, want))
+            continue;
+        struct mst_edit e = { MST_FIX_REQUEST, .key = want->name };
+        struct nearest n = { .given = mst_sym_str(nodes->syms, want->name) };
+        for (uint32_t r = MST_RES_FIXED;
+             want->resource >= MST_RES_FIXED && r < nodes->resource_count; r++)
+            if (is_offered(nodes, r) && !mst_usage_amount(u, r) &&
+                consider(&n, mst_sym_str(nodes->syms, nodes->resource_name[r])))
+                e = (struct mst_edit){ MST_FIX_RESOURCE_NAME, .key = want->name,
+                                       .new_key = nodes->resource_name[r], .amount = want->amount };
+        const struct mst_str cause = TEXT(x, "no node has the resource %s", n.given.p);
+        require(x, e, "unknown resource",
+                n.best.p ? TEXT(x, "%s (there is %s)", cause.p, n.best.p) : cause);
+        return true;
+    }
+    return false;
+}
+
+static bool awaits_binding(const struct mst_cluster *c, const struct mst_pvc *pvc)
+{
+    const struct mst_storage_class *class = mst_volumes_class(c, mst_pvc_class(c, pvc));
+    return !mst_pvc_fully_bound(pvc) &&
+           !(class &&
+             mst_str_is(mst_sym_str(c->syms, class->binding_mode), "WaitForFirstConsumer"));
+}
+
+/* None for a numbered claim: data-0 beside a missing data-1 belongs to another pod. */
+static struct mst_str similar_claim(const struct mst_advisor *a, mst_sym ns, struct mst_str name)
+{
+    const struct mst_cluster *c = a->cluster;
+    struct nearest n = { .given = name };
+    for (uint32_t i = 0; i < mst_volumes_count(c, MST_VOL_PVC); i++) {
+        const struct mst_meta *meta = &mst_volumes_at(c, MST_VOL_PVC, i)->object.u.meta;
+        if (meta->namespace_ == ns)
+            (void)consider(&n, meta->name);
+    }
+    const bool numbered = name.n && name.p[name.n - 1] >= '0' && name.p[name.n - 1] <= '9';
+    return numbered ? MST_STR_NONE : n.best;
+}
+
+static bool check_claims(struct checking *x, const struct mst_class *k)
+{
+    const struct mst_cluster *c = x->a->cluster;
+    const struct mst_pod_volumes *volumes = mst_cluster_volumes(c, k->volumes);
+    for (uint32_t i = 0; volumes && i < volumes->list.n; i++) {
+        const struct mst_pod_volume *v = &volumes->list.v[i];
+        if (v->source != MST_VOLUME_PVC)
+            continue;
+        const struct mst_stored *pvc = mst_volumes_get(c, MST_VOL_PVC, v->claim_key);
+        if (pvc && !awaits_binding(c, &pvc->object.u.pvc))
+            continue;
+        struct mst_edit e = { MST_FIX_CLAIM, .value = v->id };
+        const struct mst_str similar =
+            pvc ? MST_STR_NONE : similar_claim(x->a, volumes->ns, v->claim_name);
+        x->had_choice |= similar.n > 0;
+        if (similar.n && !x->alternative)
+            e = (struct mst_edit){ MST_FIX_CLAIM_NAME, .value = v->id,
+                                   .new_value = mst_sym_of(c->syms, similar) };
+        require(x, e, pvc ? "unbound claim" : "missing claim",
+                TEXT(x, "the PersistentVolumeClaim %.*s %s", MST_ARG(v->claim_name),
+                     pvc ? "is not bound" : "does not exist"));
+        return true;
+    }
+    return false;
+}
+
+static void check_specs(struct checking *x)
+{
+    struct mst_advisor *a = x->a;
+    uint32_t checked = 0;
+    for (uint32_t i = 0; i < a->pods.n && checked < CLASSES_MAX; i++) {
+        if (i && mst_advisor_class(a, a->pods.v[i]) == mst_advisor_class(a, a->pods.v[i - 1]))
+            continue;
+        checked++;
+        for (bool edited = true; edited && x->draft->n < MST_EDITS_MAX;) {
+            const struct mst_class *k = mst_advisor_class(a, a->pods.v[i]);
+            edited = check_claims(x, k) ||
+                     (a->node_count && (check_selector(x, k) || check_resources(x, a->pods.v[i])));
+        }
+    }
+}
+
+bool mst_remedy_required(struct mst_advisor *a, bool alternative, struct mst_draft *out)
+{
+    struct checking x = { .a = a, .draft = out, .alternative = alternative };
+    out->n = 0;
+    mst_draft_load(a, out);
+    if (mst_ref_is_group(a->entity))
+        check_existence(&x);
+    check_gates(&x);
+    if (mst_ref_is_group(a->entity)) {
+        check_agreement(&x);
+        for (uint32_t g = a->entity.row; g != MST_ROW_NONE && out->n < MST_EDITS_MAX;
+             g = mst_tree_next(a->cluster, a->entity.row, g)) {
+            check_quorum(&x, g);
+            check_topology_key(&x, g);
+        }
+    }
+    check_specs(&x);
+    return x.had_choice;
+}

@@ -1,0 +1,225 @@
+/*
+ * remedy_trial.c - runs the real placement on a draft, and describes a failure.
+ *
+ * Invariants: every transaction is rolled back before a function returns.
+ */
+#include "explain/remedy_internal.h"
+
+enum {
+    TRIAL_STEPS = 100000, /* a fraction of a real attempt's budget */
+    TRIAL_OVERHEAD = 2000,
+};
+
+static struct mst_group_try attempt_of(struct mst_advisor *a)
+{
+    const struct mst_popped popped = { .entity = a->entity,
+                                       .pods = a->pods.v,
+                                       .pod_count = a->pods.n };
+    return mst_group_try_of(a->preview->engine, &popped);
+}
+
+struct mst_str mst_advisor_refusal(struct mst_advisor *a)
+{
+    if (!mst_ref_is_group(a->entity))
+        return MST_STR_NONE;
+    const struct mst_group_try t = attempt_of(a);
+    bool error;
+    return mst_group_refusal(a->preview->engine, &t, &error);
+}
+
+static struct mst_group_try place(struct mst_advisor *a, const struct mst_placer *placer,
+                                  struct mst_scope scope)
+{
+    struct mst_group_try t = attempt_of(a);
+    mst_preview_rewind(a->preview);
+    const int64_t budget = *placer->steps = MST_MIN(*placer->steps, (int64_t)TRIAL_STEPS);
+    if (mst_ref_is_group(a->entity)) {
+        mst_place(placer, &t, scope);
+    } else {
+        t.placed = mst_explain_place_pod(placer, t.members);
+        t.code = t.placed ? MST_SUCCESS : MST_UNSCHEDULABLE;
+    }
+    a->steps -= budget - *placer->steps + TRIAL_OVERHEAD + a->node_count;
+    return t;
+}
+
+static void evict(struct mst_cluster *c, const struct mst_edit *e)
+{
+    if (e->kind != MST_FIX_WAIT && e->kind != MST_FIX_MOVE && e->kind != MST_FIX_FREE &&
+        e->kind != MST_FIX_PRIORITY)
+        return;
+    for (uint32_t i = 0; i < e->pods.n; i++) {
+        mst_cluster_unplace(c, e->pods.v[i]);
+        if (e->kind == MST_FIX_MOVE)
+            mst_cluster_place(c, e->pods.v[i], e->nodes.v[i]);
+    }
+}
+
+bool mst_draft_fits(struct mst_advisor *a, const struct mst_draft *d)
+{
+    if (a->steps <= 0)
+        return false;
+    mst_draft_load(a, d);
+    if (mst_advisor_refusal(a).p)
+        return false;
+    struct mst_placer placer = a->placer;
+    placer.arena = &a->trial_arena;
+    const uint32_t savepoint = mst_txn_begin(a->cluster);
+    for (uint32_t i = 0; i < d->n; i++)
+        evict(a->cluster, &d->v[i]);
+    const bool fits = place(a, &placer, (struct mst_scope){ 0 }).code == MST_SUCCESS;
+    mst_placer_rollback(&placer, (struct mst_scope){ 0 }, savepoint);
+    mst_arena_reset(&a->trial_arena);
+    return fits;
+}
+
+uint32_t mst_advisor_needed(const struct mst_advisor *a, uint32_t pod)
+{
+    if (!mst_ref_is_group(a->entity))
+        return 1;
+    const struct mst_group_row *g = &a->cluster->groups.v[a->cluster->pods.v[pod].group];
+    return (uint32_t)MST_MAX(g->min_count - g->scheduled_count, !mst_in_tree(g));
+}
+
+/* The members of one PodGroup are adjacent. */
+static void count_missing(const struct mst_advisor *a, struct mst_shortfall *s)
+{
+    const struct mst_pod_row *pods = a->cluster->pods.v;
+    const struct mst_member *m = s->attempt.members, *end = m + s->attempt.member_count;
+    const struct mst_member *surplus = NULL;
+    while (m < end) {
+        const uint32_t group = pods[m->pod].group, needed = mst_advisor_needed(a, m->pod);
+        const struct mst_member *rejected = NULL;
+        uint32_t fitted = 0;
+        for (; m < end && pods[m->pod].group == group; m++) {
+            fitted += mst_member_fitted(m);
+            if (!rejected && m->state == MST_MEMBER_REJECTED)
+                rejected = m;
+        }
+        s->placed += MST_MIN(fitted, needed);
+        s->missing += needed - MST_MIN(fitted, needed);
+        surplus = surplus ? surplus : rejected;
+        if (!s->member && fitted < needed)
+            s->member = rejected;
+    }
+    s->member = s->member ? s->member : surplus;
+    s->missing = MST_MAX(s->missing, 1u);
+}
+
+/* The requests that node columns decide, copied out of the loaded draft. */
+static struct mst_usage node_requests(struct mst_advisor *a, uint32_t pod)
+{
+    const struct mst_usage *all = mst_cluster_usage(a->cluster, mst_advisor_class(a, pod)->usage);
+    struct mst_usage u = *all;
+    u.amounts.v = MST_NEW_N(&a->arena, struct mst_amount, all->amounts.n);
+    u.amounts.n = 0;
+    for (uint32_t i = 0; i < all->amounts.n; i++)
+        if (mst_advisor_counts(a, pod, &all->amounts.v[i]))
+            u.amounts.v[u.amounts.n++] = all->amounts.v[i];
+    return u;
+}
+
+static void find_scarce(const struct mst_advisor *a, struct mst_shortfall *s)
+{
+    const struct mst_node_set *set = s->member->nodes;
+    uint32_t most = 0;
+    for (uint32_t k = 0; k < s->usage.amounts.n; k++) {
+        const struct mst_amount *want = &s->usage.amounts.v[k];
+        uint32_t lacking = 0;
+        int64_t sum = 0, largest = 0;
+        for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes); i++) {
+            const uint32_t row = mst_node_set_row(set, i);
+            if (row >= a->node_count || s->blocks[row])
+                continue;
+            const int64_t free = mst_advisor_free(a, want->resource, row);
+            lacking += free < want->amount;
+            sum += MST_MIN(free, INT64_MAX - sum);
+            largest = MST_MAX(largest, free);
+        }
+        if (!lacking || lacking < most)
+            continue;
+        most = lacking;
+        s->resource = want->resource;
+        s->free = sum;
+        s->largest = largest;
+    }
+}
+
+/* A rejection by a node that has the capacity explains more than one by a full node. */
+static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, struct mst_shortfall *s)
+{
+    const uint32_t fit = mst_framework_slot(a->placer.fw, "NodeResourcesFit");
+    const struct mst_node_set *set = s->member->nodes;
+    for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes) && !s->reason.n; i++) {
+        const uint32_t row = mst_node_set_row(set, i);
+        const mst_verdict v = eval->verdict[row];
+        if (row >= a->node_count || s->blocks[row] ||
+            (mst_verdict_slot(v) == fit && s->resource != MST_RES_NONE))
+            continue;
+        struct mst_reasons reasons = { .arena = &a->arena };
+        if (v != MST_VERDICT_OK) {
+            mst_eval_reasons(eval, row, v, &reasons);
+            s->reason = mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
+        } else if (a->cluster->nodes.nominated_count[row]) {
+            s->reason = a->cluster->pods.v[mst_cluster_nominated_first(a->cluster, row)].reserving
+                            ? MST_STR("the free capacity is reserved for a gang ahead of it")
+                            : MST_STR("the free capacity is held for nominated pods");
+        }
+    }
+}
+
+static void find_objections(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s)
+{
+    static const char *const by_labels[] = { "PodTopologySpread", "InterPodAffinity",
+                                             "VolumeBinding", "VolumeZone",
+                                             "NodeDeclaredFeatures" };
+    for (size_t i = 0; i < MST_COUNT(by_labels); i++) {
+        const uint32_t slot = mst_advisor_filter(a, by_labels[i]);
+        for (uint32_t row = 0; slot != MST_ROW_NONE && row < a->node_count; row++)
+            s->objections[row] +=
+                !s->blocks[row] && mst_eval_plugin_verdict(eval, slot, row) != MST_VERDICT_OK;
+    }
+}
+
+static void inspect(struct mst_advisor *a, struct mst_shortfall *s)
+{
+    s->usage = node_requests(a, s->member->pod);
+    struct mst_eval *eval = mst_eval_of(a->placer.evals, a->placer.fw, s->member->pod);
+    struct mst_frame frame;
+    s->blocks = MST_NEW_N(&a->arena, uint8_t, a->node_count);
+    s->objections = MST_NEW_N(&a->arena, uint8_t, a->node_count);
+    mst_eval_open(eval, &frame);
+    s->everywhere = eval->pre_code != MST_SUCCESS;
+    if (s->everywhere) {
+        s->reason = mst_arena_str(&a->arena, eval->pre_reason);
+    } else {
+        mst_remedy_find_blocks(a, eval, s);
+        find_scarce(a, s);
+        find_reason(a, eval, s);
+        find_objections(a, eval, s);
+    }
+    mst_eval_close(eval, &frame);
+}
+
+void mst_draft_diagnose(struct mst_advisor *a, const struct mst_draft *d, struct mst_shortfall *out)
+{
+    const struct mst_scope scope = { .keep_going = true, .required_only = true };
+    mst_draft_load(a, d);
+    uint32_t savepoint = mst_txn_begin(a->cluster);
+    *out =
+        (struct mst_shortfall){ .attempt = place(a, &a->placer, scope), .resource = MST_RES_NONE };
+    mst_placer_rollback(&a->placer, scope, savepoint);
+    count_missing(a, out);
+    if (!out->member)
+        return;
+    savepoint = mst_txn_begin(a->cluster);
+    const uint32_t group = a->cluster->pods.v[out->member->pod].group;
+    for (uint32_t i = 0; i < out->attempt.member_count; i++) {
+        const struct mst_member *m = &out->attempt.members[i];
+        struct mst_pick pick = m->pick;
+        if (mst_member_fitted(m) && (m < out->member || a->cluster->pods.v[m->pod].group == group))
+            (void)mst_placer_assume(&a->placer, m->pod, scope, &pick);
+    }
+    inspect(a, out);
+    mst_placer_rollback(&a->placer, scope, savepoint);
+}

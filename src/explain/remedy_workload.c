@@ -1,0 +1,184 @@
+/*
+ * remedy_workload.c - remedies in which the workload asks for less: looser constraints, smaller
+ * requests, less time, fewer pods.
+ */
+#include "base/sort.h"
+#include "explain/remedy_internal.h"
+
+enum { LEVELS_MAX = 8, SPLITS_MAX = 3, MIN_COUNT_ROUNDS = 4 };
+
+/* ---- constraints ---- */
+
+struct level {
+    mst_sym key;
+    uint32_t domains;
+};
+
+static int narrowest_first(const void *a, const void *b, void *ctx)
+{
+    const struct level *x = a, *y = b;
+    if (x->domains != y->domains)
+        return x->domains > y->domains ? -1 : 1;
+    return strcmp(mst_advisor_text(ctx, x->key), mst_advisor_text(ctx, y->key));
+}
+
+/* Nothing marks a label as a topology level, so its name has to. */
+static bool names_level(const char *key)
+{
+    static const char *const words[] = { "topology", "rack", "block",  "zone",   "region",
+                                         "spine",    "leaf", "switch", "clique", "datacenter" };
+    for (size_t i = 0; i < MST_COUNT(words); i++)
+        if (strstr(key, words[i]))
+            return true;
+    return false;
+}
+
+/* The levels of the node that have fewer domains than `key`, but more than one. */
+static uint32_t wider_levels(struct mst_advisor *a, uint32_t row, mst_sym key, struct level *out)
+{
+    struct mst_cluster *c = a->cluster;
+    const struct mst_label_set labels = c->nodes.label_sets.v[c->nodes.label_set[row]];
+    const uint32_t current = mst_topology_split(c, NULL, key)->n;
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < labels.n && n < LEVELS_MAX; i++) {
+        if (!names_level(mst_advisor_text(a, labels.v[i].key)))
+            continue;
+        out[n] = (struct level){ labels.v[i].key, mst_topology_split(c, NULL, labels.v[i].key)->n };
+        n += out[n].domains > 1 && out[n].domains < current;
+    }
+    mst_sort(out, n, sizeof(*out), narrowest_first, a);
+    return n;
+}
+
+static void widen(struct mst_advisor *a, const struct mst_draft *base, uint32_t group,
+                  const struct mst_node_set *domain)
+{
+    const mst_sym_list keys = a->cluster->groups.v[group].topology_keys;
+    if (!keys.n)
+        return;
+    struct mst_edit e = { MST_FIX_TOPOLOGY, .group = group, .key = keys.v[0] };
+    struct mst_draft unconstrained = *base;
+    mst_draft_add(&unconstrained, e);
+    if (!mst_draft_fits(a, &unconstrained))
+        return;
+    struct level levels[LEVELS_MAX];
+    const uint32_t n = wider_levels(a, domain && domain->n ? domain->rows[0] : 0, e.key, levels);
+    for (uint32_t i = 0; i < n; i++) {
+        e.new_key = levels[i].key;
+        if (mst_advisor_try(a, base, e))
+            return;
+    }
+    mst_advisor_offer(a, &unconstrained);
+}
+
+void mst_remedy_relax(struct mst_advisor *a, const struct mst_draft *base,
+                      const struct mst_shortfall *s)
+{
+    const struct mst_member *m = s->member ? s->member : s->attempt.members;
+    const uint32_t needs = mst_advisor_class(a, m->pod)->needs;
+    uint32_t group = a->cluster->pods.v[m->pod].group;
+    for (; group != MST_ROW_NONE; group = a->cluster->groups.v[group].tree.parent) {
+        mst_draft_load(a, NULL);
+        widen(a, base, group, m->nodes);
+    }
+    if (needs & MST_NEEDS_SPREAD)
+        (void)mst_advisor_try(a, base, (struct mst_edit){ .kind = MST_FIX_DROP_SPREAD });
+    if (needs & MST_NEEDS_POD_AFFINITY)
+        (void)mst_advisor_try(a, base, (struct mst_edit){ .kind = MST_FIX_DROP_AFFINITY });
+}
+
+/* ---- requests ---- */
+
+static int ascending(const void *a, const void *b, void *ctx)
+{
+    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+    (void)ctx;
+    return (x > y) - (x < y);
+}
+
+/* The requests, down to half the present one, at which some node takes one more pod. */
+static uint32_t request_steps(struct mst_advisor *a, const struct mst_shortfall *s, int64_t *out)
+{
+    const int64_t request = mst_usage_amount(&s->usage, s->resource);
+    uint32_t n = 0, distinct = 0;
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        const int64_t free =
+            s->blocks[row] & ~MST_BLOCK_SIZE ? 0 : mst_advisor_free(a, s->resource, row);
+        for (int64_t more = 1; more <= SPLITS_MAX && request > 1; more++) {
+            out[n] = mst_round_request(s->resource, free / (free / request + more));
+            n += out[n] >= request - request / 2 && (!n || out[n] != out[n - 1]);
+        }
+    }
+    mst_sort(out, n, sizeof(*out), ascending, NULL);
+    for (uint32_t i = 0; i < n; i++)
+        if (!distinct || out[i] != out[distinct - 1])
+            out[distinct++] = out[i];
+    return distinct;
+}
+
+void mst_remedy_shrink(struct mst_advisor *a, const struct mst_draft *base,
+                       const struct mst_shortfall *s)
+{
+    if (s->resource == MST_RES_NONE)
+        return;
+    int64_t *steps = MST_NEW_N(&a->arena, int64_t, (size_t)a->node_count * SPLITS_MAX);
+    uint32_t fits = 0, fails = request_steps(a, s, steps);
+    struct mst_draft d = *base;
+    mst_draft_add(&d, (struct mst_edit){ MST_FIX_REQUEST,
+                                         .key = a->cluster->nodes.resource_name[s->resource],
+                                         .amount = steps[0] });
+    if (!fails || !mst_draft_fits(a, &d))
+        return;
+    while (fits + 1 < fails) {
+        const uint32_t middle = (fits + fails) / 2;
+        d.v[d.n - 1].amount = steps[middle];
+        *(mst_draft_fits(a, &d) ? &fits : &fails) = middle;
+    }
+    d.v[d.n - 1].amount = steps[fits];
+    mst_advisor_offer(a, &d);
+}
+
+/* ---- run time ---- */
+
+void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
+                         const struct mst_shortfall *s)
+{
+    (void)s;
+    if (!a->cluster->reservations_applied)
+        return;
+    const mst_reservation_views all =
+        mst_reservations_for(a->preview->engine, &a->preview->popped, &a->arena);
+    int64_t *minutes = MST_NEW_N(&a->arena, int64_t, all.n);
+    for (uint32_t i = 0; i < all.n; i++)
+        minutes[i] = all.v[i].own ? 0 : (all.v[i].start_in_s - 1) / 60;
+    mst_sort(minutes, all.n, sizeof(*minutes), ascending, NULL);
+    for (uint32_t i = all.n; i-- > 0 && minutes[i] > 0;)
+        if (mst_advisor_try(a, base,
+                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes[i] * 60 }))
+            return;
+}
+
+/* ---- minCount ---- */
+
+void mst_remedy_min_count(struct mst_advisor *a, const struct mst_draft *base,
+                          const struct mst_shortfall *s)
+{
+    const struct mst_cluster *c = a->cluster;
+    struct mst_draft d = *base;
+    struct mst_shortfall now = *s;
+    for (uint32_t round = 0; round < MIN_COUNT_ROUNDS && now.member && mst_ref_is_group(a->entity);
+         round++) {
+        const uint32_t group = c->pods.v[now.member->pod].group;
+        uint32_t count = c->groups.v[group].scheduled_count;
+        for (uint32_t i = 0; i < now.attempt.member_count; i++)
+            count += mst_member_fitted(&now.attempt.members[i]) &&
+                     c->pods.v[now.attempt.members[i].pod].group == group;
+        if (!count || count >= c->groups.v[group].min_count)
+            return;
+        const struct mst_edit e = { MST_FIX_MIN_COUNT, .group = group, .count = count };
+        if (mst_advisor_try(a, &d, e))
+            return;
+        mst_draft_add(&d, e);
+        mst_draft_diagnose(a, &d, &now); /* the next child of a tree */
+    }
+}
