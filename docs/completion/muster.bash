@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command=${COMP_WORDS[1]} words
     if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate explain status top ui snapshot config version completion help" -- "$cur"))
+        COMPREPLY=($(compgen -W "scheduler simulate explain doctor status top ui snapshot config version completion help" -- "$cur"))
         return
     fi
     case $command:$prev in
@@ -320,6 +320,54 @@ _muster() {
         COMPREPLY=($(compgen -W "text json" -- "$cur"))
         return
         ;;
+    doctor:--filename | doctor:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--context)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    doctor:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--seed)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--verbosity | doctor:-v)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--log-format)
+        COMPREPLY=($(compgen -W "text json" -- "$cur"))
+        return
+        ;;
+    doctor:--namespace | doctor:-n)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--output | doctor:-o)
+        COMPREPLY=($(compgen -W "table json" -- "$cur"))
+        return
+        ;;
     status:--namespace | status:-n)
         COMPREPLY=()
         return
@@ -457,6 +505,7 @@ _muster() {
     scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --record --replay --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --output -o --help" ;;
+    doctor) words="--filename -f --nodes --kubeconfig --context --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --kubeconfig --context --output -o --help" ;;
     top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --output -o nodes groups --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
@@ -464,7 +513,7 @@ _muster() {
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="scheduler simulate explain status top ui snapshot config version completion help --help" ;;
+    help) words="scheduler simulate explain doctor status top ui snapshot config version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }

@@ -38,6 +38,7 @@
 struct mst_live {
     bool read;                                /* a cluster was */
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
+    bool history;                             /* likewise: finished pods, FailedScheduling events */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

@@ -515,6 +515,7 @@ void mst_scenario_done(struct mst_scenario *scenario)
     mst_map_done(&scenario->ignored);
     mst_vec_done(&scenario->workloads);
     mst_vec_done(&scenario->unexpanded);
+    mst_vec_done(&scenario->failures);
     mst_admission_done(&scenario->admission);
     mst_loader_done(&scenario->loader);
     mst_files_done(&scenario->files);

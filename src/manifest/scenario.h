@@ -26,6 +26,7 @@
 #include "controllers/admission.h"
 #include "controllers/plan.h"
 #include "framework/gates.h"
+#include "manifest/failure_events.h"
 #include "manifest/loader.h"
 
 /* Every run begins on 2026-06-01T00:00:00Z, so that two runs of one scenario are the same bytes. */
@@ -72,6 +73,7 @@ struct mst_scenario {
     /* See workloads.h. */
     MST_VEC(struct mst_workload_doc) workloads;
     MST_VEC(struct mst_unexpanded) unexpanded;
+    MST_VEC(struct mst_failure_event) failures;
     struct mst_map ignored; /* kind -> number of documents */
     uint32_t workload_count;
     uint64_t expanded_pods, expanded_values;

@@ -102,6 +102,10 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
         name = MST_STR("(unnamed)");
     const bool creates_pods = !mst_word_in(doc->kind, passive) &&
                               (mst_word_in(doc->kind, active) || has_pod_spec(doc->source));
+    struct mst_failure_event event;
+    if (mst_str_is(doc->kind, "Event") &&
+        mst_failure_event_read(doc->source, api->syms, &scenario->arena, &event))
+        mst_vec_push(&scenario->failures, event);
     bool taken = true;
     api->diags->object =
         mst_arena_printf(&api->diags->arena, "%.*s %.*s", MST_ARG(doc->kind), MST_ARG(name));

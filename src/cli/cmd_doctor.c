@@ -1,0 +1,106 @@
+/*
+ * cmd_doctor.c - muster doctor: finds mistakes in the groups and pods of a cluster or of manifests.
+ */
+#include "cli/doctor.h"
+#include "cli/snapshot_run.h"
+#include "view/table.h"
+
+static int examine(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)
+{
+    MST_AUTO(mst_findings) findings = { 0 };
+    MST_AUTO(mst_buf) out = { 0 };
+    struct mst_doctor_options options = { .scope = mst_scope_of(&setup->live, args),
+                                          .now_s = setup->live.read ? mst_setup_now(setup) : 0 };
+    if (args->words.n)
+        options.name = mst_str_of(args->words.v[0]);
+    const uint32_t selected = mst_doctor_check(run, &options, &findings);
+    const char *where = options.scope.all
+                            ? ""
+                            : mst_arena_printf(&findings.arena, " in namespace %.*s; -A checks all",
+                                               MST_ARG(options.scope.ns))
+                                  .p;
+    if (!selected && options.name.p) {
+        mst_print_error("muster doctor: no group, pod or workload \"%s\"%s\n", options.name.p,
+                        where);
+        return MST_EXIT_BAD_INPUT;
+    }
+    if (!selected)
+        mst_findings_add(&findings,
+                         (struct mst_finding){
+                             MST_FINDING_INFO, "members",
+                             .message =
+                                 mst_arena_printf(&findings.arena, "no groups or pods%s", where) });
+    if (strcmp(mst_args_text(args, "output", "table"), "json") == 0)
+        mst_findings_json(&findings, &out);
+    else
+        mst_findings_print(&findings, mst_colours_wanted(), &out);
+    const int code = mst_print(&out);
+    return code ? code : findings.count[MST_FINDING_BLOCKER] ? MST_EXIT_PENDING : MST_EXIT_OK;
+}
+
+static int start(struct mst_setup *setup, const struct mst_args *args)
+{
+    struct mst_extender_client *client = NULL;
+    struct mst_run run;
+    int code = mst_snapshot_run_init(&run, setup, args, &client);
+    if (!code) {
+        code = examine(setup, &run, args);
+        mst_run_done(&run);
+        setup->now_ns = NULL;
+    }
+    mst_extender_client_free(client);
+    return code;
+}
+
+static int run_doctor(const struct mst_args *args)
+{
+    struct mst_setup setup;
+    if (!mst_scope_check(args))
+        return MST_EXIT_BAD_INPUT;
+    if (args->words.n && strchr(args->words.v[0], '/'))
+        return mst_usage_error(args->command,
+                               "give NAME without a kind, and its namespace with -n");
+    int code = MST_EXIT_BAD_INPUT;
+    if (mst_setup_init(&setup, args)) {
+        setup.live.workload = mst_workload_kind_named(MST_STR("job"));
+        setup.live.history = true;
+        code = mst_setup_load(&setup, args, true);
+    }
+    if (!code)
+        code = start(&setup, args);
+    mst_setup_done(&setup);
+    return code;
+}
+
+static const struct mst_flag flags[] = {
+    MST_SETUP_FLAGS,
+    MST_NAMESPACE_FLAGS,
+    { .name = "output",
+      .letter = 'o',
+      .arg = "FORMAT",
+      .values = "table|json",
+      .help = "output format (default table)" },
+};
+
+const struct mst_command mst_command_doctor = {
+    .name = "doctor",
+    .summary = "find mistakes in the groups and pods of a cluster or of manifests",
+    .usage = "[NAME] [-n NAMESPACE|-A] [-f FILE|DIR|- ...] [flags]",
+    .about =
+        "Lists problems, worst first and each with a remedy: missing or misspelt groups, mixed\n"
+        "priorities or scheduler names, a minCount that the controller cannot reach, broken\n"
+        "gangs that hold resources, pods that do not fit, stale nominations and recent\n"
+        "FailedScheduling events. NAME selects one group, pod or workload. Manifests need no\n"
+        "nodes, so the command can lint them in CI. Nothing is written to the cluster.\n"
+        "\n"
+        "Exit code 0: no blocker. 3: at least one. 2: invalid input. 1: the cluster is\n"
+        "unreachable or denies access.",
+    .flags = flags,
+    .flag_count = MST_COUNT(flags),
+    .positional_max = 1,
+    .examples = "  muster doctor -A\n"
+                "  muster doctor train -n team-a\n"
+                "  muster doctor -f manifests/ -o json\n",
+    .plugin = true,
+    .run = run_doctor,
+};

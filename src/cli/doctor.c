@@ -1,0 +1,530 @@
+/*
+ * doctor.c - see doctor.h.
+ *
+ * The objects are checked as they are. Then everything is attempted once, and what stays pending
+ * without a blocker so far is explained.
+ */
+#include "cli/doctor.h"
+
+#include "cluster/tree.h"
+#include "codec/doc.h"
+#include "manifest/workloads.h"
+#include "placement/solver.h"
+#include "view/output.h"
+
+enum { RECENT_S = 3600, EXPLAINED_MAX = 200, REMEDIES_SHOWN = 3 };
+enum { PENDING, RUNNING, SUCCEEDED, FAILED, PHASES };
+
+/* A group or a standalone pod. */
+struct subject {
+    struct mst_ref ref;
+    struct mst_str uid;
+    bool selected, blocked; /* of a tree, on its root */
+    uint32_t phases[PHASES];
+    uint32_t workload;                   /* the controller of its pods + 1; 0: none */
+    const struct mst_pod *first, *other; /* on a root: pods that name different schedulers */
+    bool unseen;                         /* it has pending pods that no scheduler profile takes */
+    uint32_t events;
+    const struct mst_failure_event *event; /* the newest */
+};
+
+struct doctor {
+    struct mst_run *run;
+    struct mst_cluster *cluster;
+    const struct mst_doctor_options *options;
+    struct mst_findings *out;
+    struct subject *subjects; /* by row: groups, then pods */
+    uint32_t group_count, count, unseen_count;
+    const struct mst_pod *unseen; /* the first pod that no scheduler profile takes */
+};
+
+#define TEXT(d, ...) mst_arena_printf(&(d)->out->arena, __VA_ARGS__)
+
+static const char *text_of(const struct doctor *d, mst_sym sym)
+{
+    return sym == MST_SYM_NONE ? "" : mst_sym_str(d->cluster->syms, sym).p;
+}
+
+static struct subject *root_of(const struct doctor *d, struct subject *s)
+{
+    return mst_ref_is_group(s->ref) ? &d->subjects[mst_group_root(d->cluster, s->ref.row)] : s;
+}
+
+static struct subject *subject_of(const struct doctor *d, uint32_t pod)
+{
+    const uint32_t group = d->cluster->pods.v[pod].group;
+    return &d->subjects[group == MST_ROW_NONE ? d->group_count + pod : group];
+}
+
+static void report(struct doctor *d, struct subject *s, struct mst_finding f)
+{
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, s->ref);
+    f.object =
+        TEXT(d, "%s %s/%s", mst_entity_kind_name(s->ref.kind), text_of(d, meta.ns), meta.name.p);
+    root_of(d, s)->blocked |= f.level == MST_FINDING_BLOCKER;
+    mst_findings_add(d->out, f);
+}
+
+static void blocker(struct doctor *d, struct subject *s, const char *check, struct mst_str message,
+                    struct mst_str remedy)
+{
+    report(d, s,
+           (struct mst_finding){ MST_FINDING_BLOCKER, check, .message = message,
+                                 .remedy = remedy });
+}
+
+static void warning(struct doctor *d, struct subject *s, const char *check, struct mst_str message,
+                    struct mst_str remedy)
+{
+    report(d, s,
+           (struct mst_finding){ MST_FINDING_WARNING, check, .message = message,
+                                 .remedy = remedy });
+}
+
+static const char *explain_command(const struct doctor *d, const struct subject *s)
+{
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, s->ref);
+    MST_AUTO(mst_buf) word = { 0 };
+    mst_shell_word(&word, TEXT(d, "%s/%s/%s", mst_entity_label(s->ref.kind), text_of(d, meta.ns),
+                               meta.name.p));
+    return TEXT(d, "muster explain%.*s", MST_ARG(word)).p;
+}
+
+/* ---- collecting ---- */
+
+static bool is_named(const struct doctor *d, mst_sym ns, struct mst_str name)
+{
+    return mst_scope_has(&d->options->scope, mst_sym_str(d->cluster->syms, ns)) &&
+           (!d->options->name.p || mst_str_eq(name, d->options->name));
+}
+
+static void count_pod(struct doctor *d, uint32_t index)
+{
+    static const char *const names[PHASES] = { "Pending", "Running", "Succeeded", "Failed" };
+    const struct mst_apiserver *server = &d->run->server;
+    const struct mst_pod *pod = &server->served.v[index].object.u.pod;
+    const mst_sym ns = pod->meta.namespace_;
+    const uint32_t row = mst_cluster_pod(d->cluster, ns, pod->meta.name);
+    const uint32_t group = pod->spec.group_name.n
+                               ? mst_cluster_group(d->cluster, ns, pod->spec.group_name)
+                               : (uint32_t)MST_ROW_NONE;
+    const bool unseen =
+        row == MST_ROW_NONE && !mst_served_finished(server, &server->served.v[index]);
+    if (unseen && is_named(d, ns, pod->meta.name) && !d->unseen_count++)
+        d->unseen = pod;
+    if (row == MST_ROW_NONE && group == MST_ROW_NONE)
+        return;
+    struct subject *s = row == MST_ROW_NONE ? &d->subjects[group] : subject_of(d, row);
+    uint32_t phase = FAILED;
+    while (phase != PENDING && strcmp(text_of(d, pod->status.phase), names[phase]) != 0)
+        phase--;
+    s->phases[phase]++;
+    bool named = is_named(d, ns, pod->meta.name) ||
+                 (pod->meta.owners.n && is_named(d, ns, pod->meta.owners.v->name));
+    const uint32_t workload =
+        server->reconciler ? mst_reconciler_owner(server->reconciler, index) : MST_WORKLOAD_NONE;
+    const struct mst_plan *plan = workload == MST_WORKLOAD_NONE
+                                      ? NULL
+                                      : mst_reconciler_status(server->reconciler, workload).plan;
+    if (plan) {
+        s->workload = workload + 1;
+        named |= is_named(d, ns, plan->head.meta.name);
+    }
+    s->unseen |= unseen;
+    s = root_of(d, s);
+    s->selected |= named;
+    if (phase < SUCCEEDED && !s->first)
+        s->first = pod;
+    else if (phase < SUCCEEDED && pod->spec.scheduler_name != s->first->spec.scheduler_name)
+        s->other = pod;
+}
+
+static void collect(struct doctor *d)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_apiserver *server = &d->run->server;
+    d->group_count = c->groups.n;
+    d->count = c->groups.n + c->pods.n;
+    d->subjects = MST_NEW_N(&d->out->arena, struct subject, d->count);
+    for (uint32_t i = 0; i < d->count; i++)
+        d->subjects[i].ref = i < c->groups.n ? mst_group_ref(c, i) : mst_pod_ref(i - c->groups.n);
+    for (uint32_t i = 0; i < c->groups.n; i++)
+        if (c->groups.v[i].live)
+            root_of(d, &d->subjects[i])->selected |=
+                is_named(d, c->groups.v[i].ns, c->groups.v[i].name);
+    for (uint32_t i = 0; i < server->served.n; i++)
+        if (server->served.v[i].live && server->served.v[i].object.kind == MST_KIND_POD)
+            count_pod(d, i);
+}
+
+/* ---- groups ---- */
+
+static void check_missing(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    const struct mst_cluster *c = d->cluster;
+    const uint32_t similar = mst_similar_group(c, s->ref.row);
+    const uint32_t n = g->composite ? g->tree.child_count : g->member_count;
+    const char *field =
+        g->composite ? "parentCompositePodGroupName" : "schedulingGroup.podGroupName";
+    struct mst_str remedy = TEXT(d, "create it, or remove spec.%s", field);
+    for (uint32_t row = 0; row < c->groups.n; row++)
+        if (c->groups.v[row].known && c->groups.v[row].composite == g->composite &&
+            mst_str_eq(c->groups.v[row].name, g->name))
+            remedy = TEXT(d, "create it in this namespace; the one in %s does not count",
+                          text_of(d, c->groups.v[row].ns));
+    if (similar != MST_ROW_NONE)
+        remedy = TEXT(d, "did you mean %s? Correct spec.%s, or create the group",
+                      c->groups.v[similar].name.p, field);
+    blocker(d, s, "missing-group",
+            TEXT(d, "does not exist, but %u %s%s it", n, g->composite ? "group" : "pod",
+                 n == 1 ? " names" : "s name"),
+            remedy);
+}
+
+static void check_agreement(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_pod_row *priority = NULL;
+    for (uint32_t pod = mst_tree_first_pod(c, s->ref.row); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, s->ref.row, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!priority && p->priority != g->priority)
+            priority = p;
+    }
+    if (priority)
+        blocker(d, s, "mixed-priority",
+                TEXT(d, "has priority %d, but its pod %s has %d", g->priority, priority->name.p,
+                     priority->priority),
+                MST_STR("give the group and all of its pods the same priorityClassName"));
+    if (s->other)
+        blocker(d, s, "mixed-scheduler",
+                TEXT(d, "pod %.*s names the scheduler %s, but %.*s names %s",
+                     MST_ARG(s->first->meta.name), text_of(d, s->first->spec.scheduler_name),
+                     MST_ARG(s->other->meta.name), text_of(d, s->other->spec.scheduler_name)),
+                MST_STR("give all of its pods the same schedulerName"));
+}
+
+/* The extended resources and devices of the members on nodes; without any, their cpu. */
+static const char *held_by(const struct doctor *d, const struct mst_group_row *g)
+{
+    const struct mst_cluster *c = d->cluster;
+    const mst_sym_list classes = mst_devices_classes(c->devices, &d->out->arena);
+    const uint32_t columns = c->nodes.resource_count;
+    int64_t *sums = MST_NEW_N(&d->out->arena, int64_t, columns + classes.n);
+    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+        const struct mst_usage *u = mst_cluster_usage(c, c->pods.v[pod].usage);
+        if (!c->pods.v[pod].assigned)
+            continue;
+        for (uint32_t i = 0; i < u->amounts.n; i++) {
+            int64_t *sum = &sums[u->amounts.v[i].resource];
+            *sum += MST_MIN(u->amounts.v[i].amount, INT64_MAX - *sum);
+        }
+        for (uint32_t i = 0; i < classes.n; i++)
+            sums[columns + i] += mst_devices_of_pod(c->devices, classes.v[i], pod);
+    }
+    const char *text = "";
+    for (uint32_t r = MST_RES_FIXED; r < columns + classes.n; r++)
+        if (sums[r])
+            text =
+                TEXT(d, "%s%s%lld %s", text, *text ? ", " : "", (long long)sums[r],
+                     text_of(d, r < columns ? c->nodes.resource_name[r] : classes.v[r - columns]))
+                    .p;
+    const struct mst_str cpu = mst_resource_text(MST_RES_CPU, sums[MST_RES_CPU], &d->out->arena);
+    return *text ? text : TEXT(d, "%.*s cpu", MST_ARG(cpu)).p;
+}
+
+/* How many pods a workload of a cluster runs at once; INT64_MAX if its kind has no such field. */
+static int64_t declared_pods(const struct mst_plan *plan)
+{
+    static const char *const fields[] = { "spec.parallelism", "spec.completions", "spec.replicas" };
+    int64_t least = INT64_MAX;
+    for (size_t i = 0; i < MST_COUNT(fields) && plan->sets.n == 1; i++) {
+        const struct mst_value *v = mst_value_at(plan->source, fields[i]);
+        int64_t n;
+        if (v && mst_value_int(v, &n))
+            least = MST_MIN(least, n);
+    }
+    return least;
+}
+
+static void check_min_count(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    const long long min = g->min_count;
+    struct mst_workload_status w = { 0 };
+    if (s->workload)
+        w = mst_reconciler_status(d->run->server.reconciler, s->workload - 1);
+    const char *owner =
+        w.plan ? mst_workload_label(d->cluster->syms, w.plan, &d->out->arena).p : NULL;
+    const long long limit = w.plan && w.settled ? declared_pods(w.plan) : g->all_count;
+    if (owner && w.withheld)
+        blocker(d, s, "min-count",
+                TEXT(d, "minCount is %lld, but %s creates more than %u only once those run", min,
+                     owner, g->all_count),
+                MST_STR(
+                    "let it create all pods at once (StatefulSet: podManagementPolicy: Parallel)"));
+    else if (owner && limit < min)
+        blocker(d, s, "min-count",
+                TEXT(d, "minCount is %lld, but %s creates only %lld at a time", min, owner, limit),
+                TEXT(d,
+                     "lower minCount to %lld, or raise its parallelism and completions, or its "
+                     "replicas, to %lld",
+                     limit, min));
+    else
+        blocker(d, s, "min-count",
+                TEXT(d, "has only %u of its %lld required pods", g->all_count, min),
+                TEXT(d,
+                     "create the others (a ResourceQuota or webhook may be refusing them), or "
+                     "lower minCount to %u",
+                     g->all_count));
+}
+
+static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    const uint32_t *n = s->phases;
+    if (!(n[PENDING] + n[RUNNING] + n[SUCCEEDED] + n[FAILED])) {
+        warning(d, s, "empty-group", MST_STR("no pod names it"),
+                MST_STR("set spec.schedulingGroup.podGroupName in the pod template, unless the "
+                        "workload is suspended"));
+        return;
+    }
+    if (g->scheduled_count && g->scheduled_count + n[SUCCEEDED] < g->min_count)
+        blocker(d, s, "broken-gang",
+                TEXT(d, "only %u of its %lld required pods %s a node, holding %s",
+                     g->scheduled_count, (long long)g->min_count,
+                     g->scheduled_count == 1 ? "has" : "have", held_by(d, g)),
+                TEXT(d, "delete its pods so that they restart together, or complete it: %s",
+                     explain_command(d, s)));
+    else if (!s->unseen && g->all_count > g->scheduled_count && g->all_count < g->min_count &&
+             !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
+        check_min_count(d, s, g);
+    report(d, s,
+           (struct mst_finding){ MST_FINDING_INFO, "members",
+                                 .message =
+                                     TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed",
+                                          n[PENDING], n[RUNNING], n[SUCCEEDED], n[FAILED]) });
+}
+
+static void check_group(struct doctor *d, struct subject *s)
+{
+    const struct mst_group_row *g = &d->cluster->groups.v[s->ref.row];
+    if (g->hold.n) {
+        blocker(d, s, "held-group", g->hold,
+                MST_STR("correct the object or the annotations that define the gang"));
+        return;
+    }
+    if (!g->known) {
+        check_missing(d, s, g);
+        return;
+    }
+    if (g->tree.cyclic)
+        blocker(d, s, "parent-cycle", MST_STR("its ancestors form a cycle"),
+                MST_STR("recreate one CompositePodGroup of the cycle without its parent"));
+    if (g->tree.root == s->ref.row)
+        check_agreement(d, s, g);
+    if (!g->composite)
+        check_members(d, s, g);
+    else if (g->tree.child_count < g->min_count)
+        blocker(d, s, "min-count",
+                TEXT(d, "has only %u of its %lld required child groups", g->tree.child_count,
+                     (long long)g->min_count),
+                MST_STR("create the others, or lower minGroupCount"));
+}
+
+/* ---- nominations and events ---- */
+
+/* Why the nomination cannot come true, or NULL. */
+static const char *staleness(const struct mst_cluster *c, const struct mst_pod_row *p)
+{
+    const uint32_t row = mst_nodes_row(&c->nodes, p->status_nominated);
+    if (row == MST_ROW_NONE)
+        return "does not exist";
+    if (c->nodes.unschedulable[row])
+        return "is cordoned";
+    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].node_next)
+        if (c->pods.v[pod].deleting)
+            return NULL;
+    const struct mst_usage *u = mst_cluster_usage(c, p->usage);
+    for (uint32_t i = 0; i < u->amounts.n; i++) {
+        const uint32_t r = u->amounts.v[i].resource;
+        const int64_t all = c->nodes.allocatable[r][row];
+        if (all > 0 && all - u->amounts.v[i].amount < c->nodes.requested[r][row])
+            return "is full and has no terminating pod";
+    }
+    const bool incomplete = p->group != MST_ROW_NONE && !c->groups.v[p->group].tree.ready;
+    return incomplete ? "it cannot use while the group is incomplete" : NULL;
+}
+
+static void check_nominations(struct doctor *d)
+{
+    const struct mst_cluster *c = d->cluster;
+    for (uint32_t pod = 0; pod < c->pods.n && c->nodes.count; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || p->assigned || p->status_nominated == MST_SYM_NONE ||
+            !root_of(d, subject_of(d, pod))->selected)
+            continue;
+        const char *why = staleness(c, p);
+        if (why)
+            warning(d, &d->subjects[d->group_count + pod], "stale-nomination",
+                    TEXT(d, "is nominated to node %s, which %s", text_of(d, p->status_nominated),
+                         why),
+                    MST_STR("clear status.nominatedNodeName or recreate the pod; the nomination "
+                            "keeps lower-priority pods off the node"));
+    }
+}
+
+static void check_events(struct doctor *d)
+{
+    const struct mst_scenario *scenario = d->run->server.scenario;
+    const struct mst_cluster *c = d->cluster;
+    int64_t now_s = d->options->now_s;
+    for (uint32_t i = 0; i < scenario->failures.n && !d->options->now_s; i++)
+        now_s = MST_MAX(now_s, scenario->failures.v[i].at_s);
+    for (uint32_t i = 0; i < scenario->failures.n; i++) {
+        const struct mst_failure_event *e = &scenario->failures.v[i];
+        const uint32_t pod = mst_cluster_pod(c, e->ns, e->pod);
+        if (pod == MST_ROW_NONE || c->pods.v[pod].assigned || now_s - e->at_s > RECENT_S ||
+            (e->uid.n && !mst_str_eq(e->uid, c->pods.v[pod].uid)))
+            continue;
+        struct subject *s = root_of(d, subject_of(d, pod));
+        s->events++;
+        if (!s->event || e->at_s > s->event->at_s)
+            s->event = e;
+    }
+    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++) {
+        MST_AUTO(mst_buf) age = { 0 };
+        if (!s->event || !s->selected)
+            continue;
+        mst_output_age(now_s - s->event->at_s, &age);
+        warning(d, s, "failed-scheduling",
+                TEXT(d, "%u FailedScheduling event%s, the last %.*s ago: %.*s", s->events,
+                     s->events == 1 ? "" : "s", MST_ARG(age), MST_ARG(s->event->message)),
+                TEXT(d, "run %s", explain_command(d, s)));
+    }
+}
+
+/* ---- placement ---- */
+
+static bool is_pending(const struct mst_cluster *c, struct mst_ref ref)
+{
+    if (!mst_ref_is_group(ref))
+        return c->pods.v[ref.row].live && mst_explain_is_pending(&c->pods.v[ref.row]);
+    if (!c->groups.v[ref.row].known || c->groups.v[ref.row].tree.root != ref.row)
+        return false;
+    for (uint32_t pod = mst_tree_first_pod(c, ref.row); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, ref.row, pod))
+        if (mst_explain_is_pending(&c->pods.v[pod]))
+            return true;
+    return false;
+}
+
+static void check_placement(struct doctor *d, struct subject *s)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_explanation e;
+    mst_run_explain(d->run, s->ref, &arena, &e);
+    if (e.feasible)
+        return;
+    struct mst_str remedy =
+        e.fixes.n ? e.fixes.v[0].text : TEXT(d, "run %s", explain_command(d, s));
+    for (uint32_t i = 1; i < e.fixes.n && i < REMEDIES_SHOWN; i++)
+        remedy = TEXT(d, "%s; or %s", remedy.p, e.fixes.v[i].text.p);
+    if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
+        (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_GATES))
+        warning(d, s, "waiting", e.cause, remedy);
+    else
+        blocker(d, s, "unschedulable", e.cause, remedy);
+}
+
+static void check_placements(struct doctor *d)
+{
+    uint32_t pending = 0;
+    if (!d->cluster->nodes.count) {
+        mst_findings_add(
+            d->out, (struct mst_finding){
+                        MST_FINDING_UNCHECKED, "unschedulable",
+                        .message = MST_STR("the input has no nodes"),
+                        .remedy = MST_STR(
+                            "add --nodes, a snapshot or --context to check that the pods fit") });
+        return;
+    }
+    mst_run_go(d->run);
+    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++)
+        if (s->selected && !s->blocked && mst_ref_exists(d->cluster, s->ref, s->uid) &&
+            is_pending(d->cluster, s->ref) && ++pending <= EXPLAINED_MAX)
+            check_placement(d, s);
+    if (pending > EXPLAINED_MAX)
+        mst_findings_add(d->out, (struct mst_finding){
+                                     MST_FINDING_UNCHECKED, "unschedulable",
+                                     .message = TEXT(d, "%u more groups and pods are pending",
+                                                     pending - EXPLAINED_MAX),
+                                     .remedy = MST_STR("select a namespace or a name") });
+}
+
+/* Workloads whose pods are absent from the other checks. Returns how many were selected. */
+static uint32_t check_workloads(struct doctor *d)
+{
+    const struct mst_apiserver *server = &d->run->server;
+    uint32_t selected = 0;
+    for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
+        const struct mst_workload_status w = mst_reconciler_status(server->reconciler, i);
+        if (!w.plan || !is_named(d, w.plan->head.meta.namespace_, w.plan->head.meta.name))
+            continue;
+        selected++;
+        const struct mst_str label = mst_workload_label(server->syms, w.plan, &d->out->arena);
+        if (w.failure.n && !w.settled)
+            mst_findings_add(d->out, (struct mst_finding){ MST_FINDING_BLOCKER, "workload", label,
+                                                           w.failure,
+                                                           MST_STR("correct the pod template") });
+        else if (w.plan->suspended && !w.settled)
+            mst_findings_add(d->out,
+                             (struct mst_finding){ MST_FINDING_UNCHECKED, "workload", label,
+                                                   MST_STR("is suspended, so it has no pods"),
+                                                   MST_STR("unset suspend to check them") });
+    }
+    for (uint32_t i = 0; i < server->scenario->unexpanded.n; i++) {
+        const struct mst_unexpanded *u = &server->scenario->unexpanded.v[i];
+        if (u->stored || !is_named(d, mst_sym_of(server->syms, u->ns), u->name))
+            continue;
+        selected++;
+        mst_findings_add(d->out, (struct mst_finding){ MST_FINDING_UNCHECKED, "workload",
+                                                       TEXT(d, "%.*s %.*s/%.*s", MST_ARG(u->kind),
+                                                            MST_ARG(u->ns), MST_ARG(u->name)),
+                                                       MST_STR("muster cannot expand this kind"),
+                                                       MST_STR("supply its pods") });
+    }
+    return selected;
+}
+
+uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *options,
+                          struct mst_findings *out)
+{
+    struct doctor d = {
+        .run = run, .cluster = mst_engine_cluster(run->engine), .options = options, .out = out
+    };
+    mst_run_load(run);
+    collect(&d);
+    if (d.unseen)
+        mst_findings_add(
+            out, (struct mst_finding){
+                     MST_FINDING_UNCHECKED, "other-scheduler",
+                     .message = TEXT(&d, "no scheduler profile takes %u of the pods; %.*s names %s",
+                                     d.unseen_count, MST_ARG(d.unseen->meta.name),
+                                     text_of(&d, d.unseen->spec.scheduler_name)),
+                     .remedy = MST_STR(
+                         "correct the schedulerName, or pass a --config with that profile") });
+    uint32_t selected = check_workloads(&d) + d.unseen_count;
+    for (uint32_t i = 0; i < d.count; i++) {
+        struct subject *s = &d.subjects[i];
+        selected += s->selected;
+        if (s->selected)
+            s->uid = mst_arena_str(&out->arena, mst_ref_meta(d.cluster, s->ref).uid);
+        if (i < d.group_count && d.cluster->groups.v[i].live && root_of(&d, s)->selected)
+            check_group(&d, s);
+    }
+    check_nominations(&d);
+    check_events(&d);
+    if (selected)
+        check_placements(&d);
+    return selected;
+}

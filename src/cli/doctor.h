@@ -1,0 +1,21 @@
+/*
+ * doctor.h - the checks of `muster doctor`.
+ */
+#ifndef MST_DOCTOR_H
+#define MST_DOCTOR_H
+
+#include "cli/live.h"
+#include "sim/run.h"
+#include "view/findings.h"
+
+struct mst_doctor_options {
+    struct mst_ns_scope scope;
+    struct mst_str name; /* of a group, a pod or a controller; absent: everything in the scope */
+    int64_t now_s;       /* 0: the time of the newest event */
+};
+
+/* Checks a run that has not started. Returns how many objects were selected. */
+uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *options,
+                          struct mst_findings *out);
+
+#endif

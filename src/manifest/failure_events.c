@@ -1,0 +1,34 @@
+/*
+ * failure_events.c - see failure_events.h.
+ */
+#include "manifest/failure_events.h"
+
+#include "codec/doc.h"
+
+bool mst_failure_event_read(const struct mst_value *event, struct mst_syms *syms,
+                            struct mst_arena *arena, struct mst_failure_event *out)
+{
+    static const char *const times[] = { "series.lastObservedTime", "lastTimestamp",
+                                         "deprecatedLastTimestamp", "eventTime",
+                                         "metadata.creationTimestamp" };
+    const bool core = mst_value_at(event, "involvedObject") != NULL;
+    const struct mst_value *pod = mst_value_at(event, core ? "involvedObject" : "regarding");
+    if (!pod || !mst_str_is(mst_value_text(event, "reason"), "FailedScheduling") ||
+        !mst_str_is(mst_value_text(pod, "kind"), "Pod") || !mst_value_text(pod, "name").n)
+        return false;
+    const struct mst_str ns = mst_value_text(pod, "namespace");
+    const struct mst_str message = mst_value_text(event, core ? "message" : "note");
+    *out = (struct mst_failure_event){
+        .ns = mst_sym_of(syms, ns.n ? ns : MST_STR("default")),
+        .pod = mst_arena_str(arena, mst_value_text(pod, "name")),
+        .uid = mst_arena_str(arena, mst_value_text(pod, "uid")),
+        .message = message.n ? mst_arena_str(arena, message) : MST_STR("no message"),
+    };
+    for (size_t i = 0; i < MST_COUNT(times); i++) {
+        const struct mst_str text = mst_value_text(event, times[i]);
+        struct mst_time time;
+        if (text.n && mst_time_parse(text, &time))
+            out->at_s = MST_MAX(out->at_s, time.unix_s);
+    }
+    return true;
+}
