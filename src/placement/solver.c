@@ -118,8 +118,8 @@ static mst_search_result run_stages(struct mst_problem *p, struct mst_shortage *
     mst_search_result result = mst_pack(p);
     if (result == MST_SEARCH_EXHAUSTED)
         result = descend(p, true);
-    return result == MST_SEARCH_INFEASIBLE && allocation_order_matters(p) ? MST_SEARCH_EXHAUSTED
-                                                                          : result;
+    p->incomplete = result == MST_SEARCH_INFEASIBLE && allocation_order_matters(p);
+    return p->incomplete ? MST_SEARCH_EXHAUSTED : result;
 }
 
 void mst_solve(struct mst_probe *probe, const struct mst_quorum *quorums, uint32_t n,
@@ -129,6 +129,13 @@ void mst_solve(struct mst_probe *probe, const struct mst_quorum *quorums, uint32
     mst_problem_init(&p, probe, quorums, n, arena);
     *out = (struct mst_solution){ 0 };
     out->result = run_stages(&p, &out->shortage);
+    if (p.incomplete) {
+        mst_problem_done(&p);
+        mst_problem_init(&p, probe, quorums, n, arena);
+        p.reversed = true;
+        if (run_stages(&p, &out->shortage) == MST_SEARCH_PLACED)
+            out->result = MST_SEARCH_PLACED;
+    }
     if (out->result == MST_SEARCH_PLACED) {
         mst_assert(p.missing_total == 0);
         uint32_t *taken = MST_NEW_N(arena, uint32_t, p.demands.n);

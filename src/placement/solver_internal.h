@@ -55,6 +55,8 @@ struct mst_problem {
     } * path; /* the current partial solution */
     uint32_t depth;
     bool reserved;   /* some move made Reserve assume something */
+    bool reversed;   /* the demands are in the opposite order */
+    bool incomplete; /* no solution in this order of demands; another order may have one */
     uint32_t *order; /* [demand], scratch */
     int64_t *open;   /* [quorum], scratch */
     struct mst_arena scratch;

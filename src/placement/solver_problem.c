@@ -194,7 +194,19 @@ static int compare_demands(const void *a, const void *b, void *ctx)
 {
     const struct mst_demand *x = a, *y = b;
     const int ordered = mst_family_of(ctx, y)->ordered - mst_family_of(ctx, x)->ordered;
-    return ordered ? ordered : (x->size < y->size) - (x->size > y->size);
+    const int smaller = (x->size < y->size) - (x->size > y->size);
+    if (ordered)
+        return ordered;
+    return ((const struct mst_problem *)ctx)->reversed ? -smaller : smaller;
+}
+
+static void reverse(struct mst_demand *v, uint32_t n)
+{
+    for (uint32_t i = 0; i < n / 2; i++) {
+        const struct mst_demand first = v[i];
+        v[i] = v[n - 1 - i];
+        v[n - 1 - i] = first;
+    }
 }
 
 bool mst_problem_link(struct mst_problem *p)
@@ -214,6 +226,8 @@ bool mst_problem_link(struct mst_problem *p)
                 link_pair(p, target, probe->families.v[source]);
         probe->steps += n / 2;
     }
+    if (p->reversed)
+        reverse(p->demands.v, p->demands.n); /* for those of equal size */
     mst_sort(p->demands.v, p->demands.n, sizeof(*p->demands.v), compare_demands, p);
     uint32_t *later = MST_NEW_N(p->arena, uint32_t, p->quorum_count);
     for (uint32_t i = p->demands.n; i-- > 0;) {
