@@ -10,6 +10,7 @@
 
 #include "api/devices.h"
 #include "bench.h"
+#include "codec/json.h"
 #include "engine_helper.h"
 #include "engine_load.h"
 
@@ -68,12 +69,19 @@ static void send_slice(struct host *h, uint32_t node)
 static void send_claim(struct host *h, struct mst_str ns, struct mst_str name,
                        struct mst_str status)
 {
-    send_text(h, mst_arena_printf(
-                     &h->arena,
-                     HEAD("ResourceClaim") "{namespace: %.*s, name: %.*s, uid: uid-of-claim-%.*s}, "
-                                           "spec: {devices: {requests: [{name: gpu, exactly: "
-                                           "{deviceClassName: gpu}}]}}, status: %.*s}",
-                     MST_ARG(ns), MST_ARG(name), MST_ARG(name), MST_ARG(status)));
+    const struct mst_str text = mst_arena_printf(
+        &h->arena,
+        "{\"apiVersion\":\"resource.k8s.io/v1\",\"kind\":\"ResourceClaim\",\"metadata\":{"
+        "\"namespace\":\"%.*s\",\"name\":\"%.*s\",\"uid\":\"uid-of-claim-%.*s\"},"
+        "\"spec\":{\"devices\":{\"requests\":[{\"name\":\"gpu\","
+        "\"exactly\":{\"deviceClassName\":\"gpu\"}}]}},\"status\":%.*s}",
+        MST_ARG(ns), MST_ARG(name), MST_ARG(name), MST_ARG(status));
+    const struct mst_value *doc;
+    struct mst_err err;
+    if (mst_json_parse(text, &(struct mst_json_options){ 0 }, &h->arena, &h->diags, &doc, &err))
+        host_die(h, err.text);
+    (void)mst_api_decode(&h->api, doc, send_object, h);
+    mst_arena_reset(&h->arena);
 }
 
 static void send_pod(struct run *r, uint32_t number, struct mst_str node)

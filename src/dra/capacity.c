@@ -133,7 +133,9 @@ mst_check mst_check_capacity(struct mst_allocator *a, const struct mst_device_pi
     const struct mst_device *device = pick->offer->device;
     const mst_resources requests = pick->option->spec->capacity;
     bool fits = true;
-    if (!a->devices->options.consumable)
+    if (!a->devices->options.consumable ||
+        (!requests.n && !mst_offer_shared(a->devices, pick->offer) &&
+         !pick->offer->account->charges.n))
         return MST_CHECK_PASSED;
     for (uint32_t i = 0; i < requests.n; i++)
         if (!has_capacity(a->devices, pick->offer, requests.v[i].name))
