@@ -1,0 +1,155 @@
+"""Gangs on kube-apiserver v1.34, which has no PodGroups, with the RBAC rules of deploy/base."""
+import contextlib
+import os
+import shutil
+
+from harness import procs
+from harness.env import Env, condition
+from harness.tap import Skip, test
+
+MINOR = "1.34"
+LABEL = "pod-group.scheduling.sigs.k8s.io/"
+COSCHEDULING = ("scheduling.x-k8s.io", "v1alpha1")
+VOLCANO = ("scheduling.volcano.sh", "v1beta1")
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+
+
+def old_apiserver(env):
+    prefix = os.path.join(os.path.dirname(env.binaries), f"k8s-{MINOR}")
+    program = os.path.join(prefix, "bin", "kube-apiserver")
+    if not os.path.exists(program):
+        if not shutil.which("micromamba"):
+            raise Skip(f"micromamba is needed to install kube-apiserver v{MINOR}")
+        procs.run(["micromamba", "create", "-y", "-q", "-p", prefix, "--override-channels",
+                   "-c", "conda-forge", f"kubernetes-server={MINOR}"], timeout=600)
+    return program
+
+
+@contextlib.contextmanager
+def old_cluster(outer):
+    """A second control plane, without controllers or feature gates."""
+    program = old_apiserver(outer)
+    env = Env(outer.binaries, outer.plane.path("old"), outer.command, outer.root)
+    argv = env.plane.apiserver.argv
+    argv[0] = program
+    for flag in ("--feature-gates", "--runtime-config"):
+        del argv[argv.index(flag):argv.index(flag) + 2]
+    env.schedulers = outer.schedulers
+    try:
+        env.plane.start(controllers=False)
+        outer.note(env.api.get("/version")["gitVersion"])
+        env.deploy("second-scheduler")
+        env.configuration = env.configuration.replace(
+            "profiles:\n", "profiles:\n- schedulerName: volcano\n")
+        env.namespace()
+        yield env
+    finally:
+        for scheduler in env.schedulers:
+            scheduler.stop()
+        env.plane.stop()
+
+
+def install(env, group, version):
+    """Returns the path of the new PodGroups. Like Volcano's, the CRD has no /status."""
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    env.api.create(CRDS, {"metadata": {"name": f"podgroups.{group}"}, "spec": {
+        "group": group, "scope": "Namespaced", "names": {"plural": "podgroups", "kind": "PodGroup"},
+        "versions": [{"name": version, "served": True, "storage": True, "schema": schema}]}})
+    path = f"/apis/{group}/{version}/namespaces/{env.ns}/podgroups"
+    procs.until("the CRD is served", 30, lambda: env.api.raw("GET", path)[0] == 200)
+    return path
+
+
+def pod_group(api, name, **spec):
+    return {"apiVersion": "/".join(api), "kind": "PodGroup", "metadata": {"name": name},
+            "spec": spec}
+
+
+def add_node(env, gang, index):
+    env.api.create("/api/v1/nodes", {
+        "metadata": {"name": f"{gang}-{index}", "labels": {"pool": gang}},
+        "status": {"allocatable": {"cpu": "2", "pods": "9"}}})
+
+
+def add_pod(env, gang, index, metadata, scheduler="muster"):
+    env.api.create(f"/api/v1/namespaces/{env.ns}/pods", {
+        "metadata": {"name": f"{gang}-{index}", **metadata},
+        "spec": {"schedulerName": scheduler, "nodeSelector": {"pool": gang}, "containers": [
+            {"name": "c", "image": "pause", "resources": {"requests": {"cpu": "1"}}}]}})
+
+
+def two_of_three_fit(env, gang, metadata, scheduler="muster"):
+    add_node(env, gang, 0)
+    for i in range(3):
+        add_pod(env, gang, i, metadata, scheduler)
+    procs.until(f"{gang} is unschedulable", 30,
+                lambda: env.pod_condition(f"{gang}-2")[1] == "Unschedulable")
+    assert not env.bound(gang)
+
+
+def all_fit(env, gang):
+    add_node(env, gang, 1)
+    env.wait_bound(3, gang)
+
+
+def check_volcano(env, path):
+    def phase():
+        return env.api.get(f"{path}/vc").get("status", {}).get("phase")
+    env.api.create(path, pod_group(VOLCANO, "vc", minMember=3, queue="research"))
+    procs.until("the phase is Inqueue", 30, lambda: phase() == "Inqueue")
+    two_of_three_fit(env, "vc", {"annotations": {"scheduling.k8s.io/group-name": "vc"}}, "volcano")
+    procs.until("the group is Unschedulable", 30,
+                lambda: condition(env.api.get(f"{path}/vc"), "Unschedulable")[0] == "True")
+    all_fit(env, "vc")
+    procs.until("the phase is Running", 30, lambda: phase() == "Running")
+    procs.until("the queue is reported", 30, lambda: env.events("GroupPartlySupported"))
+    [event] = env.events("GroupPartlySupported")
+    assert event["note"] == "ignored: queue research", event
+    assert event["regarding"]["apiVersion"] == "/".join(VOLCANO), event
+
+
+def check_commands(env):
+    live = ["--kubeconfig", env.plane.kubeconfig]
+    snapshot = procs.run([env.command[0], "snapshot", "--redact", *live])
+    for source in (live, ["-f", "-"]):
+        table = procs.run([env.command[0], "status", "-A", *source], input=snapshot)
+        for name in ("coscheduling:co", "volcano:vc"):
+            assert f"{name} gang 3 3 3" in " ".join(table.split()), table
+
+
+def check_without_permission(env):
+    """The role of an earlier release lacks the foreign kinds."""
+    role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/muster"
+    env.api.patch(role, {"rules": [
+        rule for rule in env.api.get(role)["rules"]
+        if not {"podgroups", "priorityclasses"} & set(rule.get("resources", []))]})
+    with env.scheduler():
+        add_pod(env, "co", 3, {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
+        add_pod(env, "vc", "plain", {})
+        env.wait_bound(1, "vc-plain")
+        procs.until("the pod names the missing permission", 30, lambda:
+                    "list podgroups.scheduling.x-k8s.io" in env.pod_condition("co-3")[2])
+
+
+@test(f"on v{MINOR}, label, Volcano and Coscheduling gangs are all or nothing; a new CRD is found")
+def adapters_on_an_older_server(outer):
+    labels = {"labels": {LABEL + "name": "lab", LABEL + "min-available": "3"}}
+    with old_cluster(outer) as env:
+        volcano = install(env, *VOLCANO)
+        recording = env.plane.path("recording")
+        with env.scheduler(flags=["--record", recording]):
+            two_of_three_fit(env, "lab", labels)
+            all_fit(env, "lab")
+            for i, phase in enumerate(("Succeeded", "Succeeded", "Failed")):
+                env.api.patch(f"/api/v1/namespaces/{env.ns}/pods/lab-{i}/status",
+                              {"status": {"phase": phase}})
+            add_pod(env, "lab", "replacement", labels)
+            check_volcano(env, volcano)
+            env.api.create(install(env, *COSCHEDULING), pod_group(COSCHEDULING, "co", minMember=3))
+            two_of_three_fit(env, "co", {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
+            all_fit(env, "co")
+            env.wait_bound(1, "lab-replacement")
+        env.check_permissions()
+        procs.run([env.command[0], "simulate", "--replay", recording])
+        check_commands(env)
+        check_without_permission(env)
