@@ -483,6 +483,7 @@ const struct mst_command mst_command_explain = {
     .positional_max = 1,
     .examples = "  muster explain podgroup/train -n team-a\n"
                 "  muster explain job/train\n"
+                "  muster explain podgroup.scheduling.volcano.sh/train\n"
                 "  muster explain -A\n"
                 "  muster explain --context prod -f more-nodes.yaml podgroup/train\n"
                 "  muster explain -f examples/gang-too-big\n"
