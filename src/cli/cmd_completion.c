@@ -142,7 +142,7 @@ static void zsh_command(struct mst_buf *out, const struct mst_command *command)
     mst_buf_printf(out, "    %s)\n        _arguments -s \\\n", command->name);
     for (uint32_t i = 0; i < command->flag_count; i++)
         zsh_flag(out, &command->flags[i]);
-    mst_buf_text(out, "            '(- *)--help[this text]'");
+    mst_buf_text(out, "            '(- *)--help[show this help]'");
     if (command->words) {
         mst_buf_text(out, " \\\n            '1:word:(");
         add_words(out, command->words);
@@ -194,7 +194,7 @@ static int run(const struct mst_args *args)
 {
     MST_AUTO(mst_buf) out = { 0 };
     if (!args->words.n)
-        return mst_usage_error(args->command, "which shell? allowed: bash, zsh");
+        return mst_usage_error(args->command, "missing shell; allowed: bash, zsh");
     if (strcmp(args->words.v[0], "bash") == 0)
         print_bash(&out);
     else
@@ -204,7 +204,7 @@ static int run(const struct mst_args *args)
 
 const struct mst_command mst_command_completion = {
     .name = "completion",
-    .summary = "a script that completes muster's commands and flags",
+    .summary = "print a shell completion script",
     .usage = "bash|zsh",
     .positional_max = 1,
     .words = "bash|zsh",

@@ -239,13 +239,13 @@ static int run(const struct mst_args *args)
     const char *allowed = checks ? "text|json" : "yaml|json|table";
     const char *output = mst_args_text(args, "output", checks ? "text" : "yaml");
     if (!args->words.n)
-        return mst_usage_error(args->command, "what is to be done? allowed: check, show");
+        return mst_usage_error(args->command, "missing subcommand; allowed: check, show");
     if (!mst_is_alternative(allowed, output))
         return mst_usage_error(args->command, "flag --output: %s takes %s, not %s",
                                args->words.v[0], checks ? "text or json" : "yaml, json or table",
                                output);
     if (checks && mst_args_has(args, "config"))
-        return mst_usage_error(args->command, "flag --config: check takes the file as its word");
+        return mst_usage_error(args->command, "flag --config: check takes the file as an argument");
     if (checks && !file)
         return mst_usage_error(args->command, "nothing to check: name a file, or - for standard"
                                               " input");
@@ -264,36 +264,36 @@ static const struct mst_flag flags[] = {
     { .name = "config",
       .arg = "FILE",
       .file = true,
-      .help = "show: the KubeSchedulerConfiguration, - for standard input; without it,\n"
-              "the default one" },
+      .help = "show: the KubeSchedulerConfiguration, - for standard input\n"
+              "(default: the built-in configuration)" },
     { .name = "profile",
       .arg = "NAME",
       .values = "muster|upstream",
-      .help = "behaviour: muster (default), or upstream = as kube-scheduler v1.37.2" },
+      .help = "behaviour: muster (default), or upstream to match kube-scheduler v1.37.2" },
     { .name = "feature-gates",
       .arg = "A=true,B=false",
-      .help = "feature gates that the configuration is read under" },
+      .help = "feature gates to apply to the configuration" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
       .values = "text|json|yaml|table",
-      .help = "check: text (default) or json, a list of what is wrong;\n"
+      .help = "check: text (default) or json, a list of errors and warnings;\n"
               "show: yaml (default), json, or table, a row per plugin" },
 };
 
 const struct mst_command mst_command_config = {
     .name = "config",
-    .summary = "check a KubeSchedulerConfiguration, or show what it comes to",
+    .summary = "validate a KubeSchedulerConfiguration, or print it with defaults",
     .usage = "check FILE|- [flags]\n       muster config show [--config FILE|-] [flags]",
     .about =
-        "check reads a KubeSchedulerConfiguration and says everything that is wrong with it at\n"
-        "once, with file, line and column and in kube-scheduler's words, feature gates included.\n"
+        "check validates a KubeSchedulerConfiguration and the feature gates. It reports all\n"
+        "errors at once, with file, line, column and kube-scheduler's message.\n"
         "\n"
-        "show prints the effective configuration: every default filled in, the plugins point by\n"
-        "point, the args of every plugin that has some. The document can be read again, under\n"
-        "the same profile and feature gates, and means the same.\n"
+        "show prints the effective configuration: all defaults, the plugins of each extension\n"
+        "point, and their args. The output is an equivalent configuration under the same\n"
+        "--profile and feature gates.\n"
         "\n"
-        "Exit code 0: valid. 2: it is not, or the command line is bad.",
+        "Exit code 0: valid. 2: invalid configuration or flags.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 2,

@@ -18,7 +18,7 @@ static int run(const struct mst_args *args)
 
 const struct mst_command mst_command_help = {
     .name = "help",
-    .summary = "the commands, or one of them in full",
+    .summary = "list the commands, or describe one",
     .usage = "[COMMAND]",
     .positional_max = 1,
     .examples = "  muster help\n  muster help simulate\n",

@@ -41,7 +41,7 @@ static bool whole_seconds(const struct starting *x, const char *flag, int64_t *r
     *ret_s = ns / MST_NS_PER_S;
     if (ns > 0 && ns % MST_NS_PER_S == 0)
         return true;
-    mst_usage_error(x->args->command, "flag --%s: a duration of whole seconds above zero is needed",
+    mst_usage_error(x->args->command, "flag --%s: must be a positive duration in whole seconds",
                     flag);
     return false;
 }
@@ -256,17 +256,17 @@ const struct mst_command mst_command_scheduler = {
     .summary = "schedule the pods of a cluster, in kube-scheduler's place or beside it",
     .usage = "[flags]",
     .about =
-        "Follows a kube-apiserver and schedules the pods that name one of its profiles. The flags\n"
-        "and the configuration are kube-scheduler's: `muster --kubeconfig=...` without a\n"
-        "subcommand, and this program under the name kube-scheduler, do the same.\n"
+        "Watches a kube-apiserver and schedules the pods whose schedulerName matches one of its\n"
+        "profiles. Flags and configuration are those of kube-scheduler. Running muster with flags\n"
+        "but no subcommand, or under the name kube-scheduler, is equivalent.\n"
         "\n"
         "With --dry-run nothing is written: decisions are logged and compared with those of\n"
-        "the scheduler that runs.\n"
+        "the active scheduler.\n"
         "\n"
-        "SIGTERM: no new decision, what was decided is carried out, the lease is given back.\n"
+        "On SIGTERM it stops scheduling, finishes pending writes and releases the Lease.\n"
         "\n"
-        "Exit code 0: ended by a signal. 1: the lease was lost, or there is no connection to\n"
-        "be had. 2: bad flags or configuration.",
+        "Exit code 0: shut down by a signal. 1: the Lease was lost, the scheduling loop stalled,\n"
+        "or the client or server could not be set up. 2: invalid flags or configuration.",
     .flags = mst_scheduler_flags,
     .flag_count = MST_SCHEDULER_FLAG_COUNT,
     .examples = "  muster scheduler --kubeconfig ~/.kube/config --leader-elect=false\n"

@@ -304,27 +304,27 @@ static const struct mst_flag flags[] = {
     { .name = "until", .arg = "DURATION", .help = "stop at this virtual time (90s, 1h30m)" },
     { .name = "max-attempts",
       .arg = "N",
-      .help = "stop when one pod or group was attempted N times; without it the run ends\n"
-              "when nothing more can change (-o effects: then at 6 attempts)" },
+      .help = "stop after N attempts of any one pod or group (default: when nothing more\n"
+              "can change; with -o effects, 6 attempts after the scenario's last step)" },
     { .name = "deletions",
       .arg = "HOW",
       .values = "graceful|instant",
-      .help = "how deleted and evicted pods go: after their grace period (graceful, the\n"
-              "default) or at once (instant)" },
+      .help = "remove deleted and evicted pods after their grace period (graceful, the\n"
+              "default) or immediately (instant)" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json|yaml|effects|html",
-      .help = "what to print (default table); html is a report with a timeline" },
-    { .name = "explain", .help = "also say why each entity is pending and what would change that" },
+      .help = "output format (default table); html is a report with a timeline" },
+    { .name = "explain", .help = "also explain each pending pod or group and suggest remedies" },
     { .name = "record",
       .arg = "FILE",
       .file = true,
-      .help = "write every input of the scheduler to FILE" },
+      .help = "record the scheduler's input to FILE, for --replay" },
     { .name = "replay",
       .arg = "FILE",
       .file = true,
-      .help = "feed a recording to a new scheduler and compare what it does" },
+      .help = "replay a recording and check that the decisions are the same" },
 };
 
 const struct mst_command mst_command_simulate = {
@@ -332,21 +332,21 @@ const struct mst_command mst_command_simulate = {
     .summary = "run manifests against the scheduler on a virtual clock",
     .usage = "-f FILE|DIR|- ...|--kubeconfig FILE [flags]",
     .about =
-        "Reads nodes, pods, PodGroups and what belongs to them, lets the scheduler work on a\n"
-        "virtual clock that starts at 2026-06-01T00:00:00Z, and shows what became of them.\n"
-        "With --kubeconfig or --context it begins with what a cluster has; nothing is written\n"
-        "there. Manifests given as well are added, or replace the object of their name.\n"
+        "Reads nodes, pods, PodGroups and related objects, runs the scheduler on a virtual\n"
+        "clock that starts at 2026-06-01T00:00:00Z, and prints the result.\n"
+        "With --kubeconfig or --context it starts from a read-only snapshot of that cluster.\n"
+        "Manifests are added to the snapshot and replace objects of the same name.\n"
         "Jobs, Deployments, StatefulSets, JobSets and other workloads are expanded to pods.\n"
         "\n"
-        "Annotations on the manifests make them a scenario:\n"
-        "  simulate.muster/arrive-at: 10s   created then (a later document of the same object is\n"
-        "                                   an update at its time)\n"
-        "  simulate.muster/delete-at: 5m    deleted then; pods with a node get their grace period\n"
-        "  simulate.muster/run-for: 30m     pods: Succeeded that long after they got a node\n"
+        "Annotations add a timeline:\n"
+        "  simulate.muster/arrive-at: 10s   creation time (a later document for the same object\n"
+        "                                   is an update)\n"
+        "  simulate.muster/delete-at: 5m    deletion time; bound pods get their grace period\n"
+        "  simulate.muster/run-for: 30m     pods: time from binding to Succeeded\n"
         "  simulate.muster/fail-bind: \"2\"   pods: the first two bindings fail\n"
         "On a workload, run-for and fail-bind apply to each of its pods.\n"
         "\n"
-        "Exit code 0: everything that may run has a node. 3: something stays unschedulable.\n"
+        "Exit code 0: all eligible pods were bound. 3: a pod or workload stays unschedulable.\n"
         "2: bad input. 1: a file could not be written, or a replay differs.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),

@@ -171,7 +171,7 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "yaml|json",
-      .help = "what to print (default yaml); json has one object a line" },
+      .help = "output format (default yaml); json has one object per line" },
     { .name = "redact",
       .help = "keep only the fields and annotations that scheduling reads\n"
               "(names, labels, images and volume identifiers are among them)" },
@@ -179,15 +179,15 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_snapshot = {
     .name = "snapshot",
-    .summary = "print what scheduling depends on in a cluster, for later or for a bug report",
+    .summary = "export a cluster's scheduling state for offline use or a bug report",
     .usage = "[--redact] [flags]",
     .about =
-        "Lists nodes, namespaces, pods that have not ended, PodGroups, priority classes, budgets,\n"
-        "workloads' selectors and storage, and prints them as one List that simulate, explain,\n"
-        "status and top read with -f. Secrets and ConfigMaps are never read, but pods may hold\n"
-        "secrets in their commands and environments: --redact leaves those out.\n"
+        "Lists nodes, namespaces, unfinished pods, PodGroups and the other objects that affect\n"
+        "scheduling, and prints them as one List that simulate, explain, status and top read\n"
+        "with -f. Secrets and ConfigMaps are never read, but pods may have secrets in their\n"
+        "commands and environment variables; --redact removes those fields.\n"
         "\n"
-        "Exit code 0. 1: the cluster does not answer, or does not allow it. 2: bad input.",
+        "Exit code 0: success. 1: the cluster is unreachable or denies access. 2: bad input.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .examples = "  muster snapshot --redact > snapshot.yaml\n"

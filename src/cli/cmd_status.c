@@ -80,33 +80,34 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json|yaml",
-      .help = "what to print (default table); wide adds priority, workload and nodes" },
+      .help = "output format (default table); wide adds priority, workload and nodes" },
 };
 
 const struct mst_command mst_command_status = {
     .name = "status",
-    .summary = "how the PodGroups of a cluster stand, and which pods wait",
+    .summary = "show the state of PodGroups and pending pods",
     .usage = "[-n NAMESPACE|-A] [flags]",
-    .about =
-        "One line per PodGroup: how many members it has, how many have a node and run, and in\n"
-        "one word how it stands. Then the pods without a group that wait for a node. What\n"
-        "the objects say is counted; nothing is attempted (see muster explain).\n"
-        "\n"
-        "  Running        every member runs\n"
-        "  Scheduled      every member has a node\n"
-        "  Partial        enough members have a node, others wait\n"
-        "  Degraded       some members have a node, but fewer than minCount\n"
-        "  Unschedulable  the scheduler found no place\n"
-        "  Error          the scheduler's attempt failed\n"
-        "  Incomplete     fewer than minCount members are there\n"
-        "  Gated          scheduling gates hold every member that waits\n"
-        "  Pending        not attempted yet\n"
-        "  Empty          no pod names the group\n"
-        "  Missing        pods name the group, but it is not there\n"
-        "  Terminating    it is being deleted\n"
-        "\n"
-        "Exit code 0: nothing waits for a node. 3: something does. 2: bad input. 1: the\n"
-        "cluster does not answer, or does not allow it.",
+    .about = "Prints one line per PodGroup with its member counts and state, then the pending\n"
+             "standalone pods. The state comes from the API objects; to run a scheduling attempt,\n"
+             "use muster explain.\n"
+             "\n"
+             "  Running        all members are running\n"
+             "  Scheduled      all members are bound\n"
+             "  Partial        enough members are bound, others are pending\n"
+             "  Degraded       some members are bound, but fewer than minCount\n"
+             "  Unschedulable  the scheduler found no placement\n"
+             "  Error          the scheduler's attempt failed\n"
+             "  Incomplete     fewer than minCount members exist\n"
+             "  Gated          all pending members have scheduling gates\n"
+             "  Held           a gang of another system is malformed or lacks its group object\n"
+             "  Invalid        the tree of groups is malformed\n"
+             "  Pending        not attempted yet\n"
+             "  Empty          no pod references the group\n"
+             "  Missing        pods reference a group that does not exist\n"
+             "  Terminating    the group is being deleted\n"
+             "\n"
+             "Exit code 0: no pod is pending. 3: pods are pending. 2: bad input. 1: the\n"
+             "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .examples = "  muster status\n"

@@ -103,8 +103,8 @@ static const struct mst_flag flags[] = {
               "that each group spans" },
     { .name = "sort-by",
       .arg = "NAME|RESOURCE",
-      .help = "name (default), pods, cpu, memory, or any resource that has a column: nodes\n"
-              "that are fuller first, groups that have more first" },
+      .help = "name (default), pods, cpu, memory, or any resource that has a column;\n"
+              "the fullest nodes or largest groups come first" },
     MST_NAMESPACE_FLAGS,
     MST_FILENAME_FLAG,
     MST_NODES_FLAG,
@@ -113,21 +113,21 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|json|yaml",
-      .help = "what to print (default table)" },
+      .help = "output format (default table)" },
 };
 
 const struct mst_command mst_command_top = {
     .name = "top",
-    .summary = "what is requested of the nodes, by node or by PodGroup",
+    .summary = "show resource requests by node or by PodGroup",
     .usage = "[nodes|groups] [flags]",
-    .about =
-        "Requests, not use: what the scheduler counts. For nodes (the default) each resource is\n"
-        "shown as requested/allocatable with the share, and for extended resources such as\n"
-        "GPUs how much of what is free is on one node. For groups it is what members with a\n"
-        "node request/what all members request, with the share of the cluster that the former\n"
-        "have.\n"
-        "\n"
-        "Exit code 0. 2: bad input. 1: the cluster does not answer, or does not allow it.",
+    .about = "Shows resource requests, which the scheduler counts, rather than actual usage.\n"
+             "\n"
+             "  nodes (default)  requested/allocatable and its percentage; for extended resources\n"
+             "                   such as GPUs, also the largest free amount on one node\n"
+             "  groups           requests of bound members/of all members, and the bound members'\n"
+             "                   share of the cluster\n"
+             "\n"
+             "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,

@@ -14,7 +14,7 @@ static int run(const struct mst_args *args)
 
 const struct mst_command mst_command_version = {
     .name = "version",
-    .summary = "which muster this is, and which kube-scheduler it is measured by",
+    .summary = "print the version of muster and of the kube-scheduler it matches",
     .usage = "",
     .examples = "  muster version\n",
     .plugin = true,

@@ -76,7 +76,7 @@ int mst_usage_error(const struct mst_command *command, const char *format, ...)
     va_start(args, format);
     print_error(format, args);
     va_end(args);
-    fprintf(stderr, "\nmuster %s --help says more\n", command->name);
+    fprintf(stderr, "\nSee 'muster %s --help'.\n", command->name);
     return MST_EXIT_BAD_INPUT;
 }
 
@@ -90,7 +90,7 @@ int mst_usage_errors(const struct mst_command *command, struct mst_str lines)
         lines.p += n;
         lines.n -= n;
     }
-    fprintf(stderr, "muster %s --help says more\n", command->name);
+    fprintf(stderr, "See 'muster %s --help'.\n", command->name);
     return MST_EXIT_BAD_INPUT;
 }
 
@@ -128,28 +128,38 @@ static void print_flag(struct mst_buf *out, const struct mst_flag *flag)
 
 void mst_help_plugin(struct mst_buf *out)
 {
-    mst_buf_text(out, "muster says how groups of pods stand in a cluster, and why they wait.\n\n"
-                      "usage: kubectl muster COMMAND [FLAG...]\n\ncommands:\n");
+    mst_buf_text(
+        out, "muster shows the state of a cluster's pod groups and explains why they are pending.\n"
+             "\n"
+             "usage: kubectl muster COMMAND [FLAG...]\n"
+             "\n"
+             "commands:\n");
     for (size_t i = 0; i < MST_COUNT(commands); i++)
         if (commands[i]->plugin)
             mst_buf_printf(out, "  %-12s %s\n", commands[i]->name, commands[i]->summary);
-    mst_buf_text(out,
-                 "\n`kubectl muster COMMAND --help` describes one of them. They read the cluster "
-                 "of the\nkubeconfig; -f FILE adds manifests to it: what if? `muster` has more "
-                 "commands.\n"
-                 "\nexit codes: 0 fine; 1 the system failed; 2 bad input; 3 something stays "
-                 "unschedulable\n");
+    mst_buf_text(
+        out,
+        "\n"
+        "`kubectl muster COMMAND --help` describes one of them. They read the cluster of the\n"
+        "kubeconfig; -f FILE adds manifests for a what-if analysis. `muster` has more commands.\n"
+        "\n"
+        "exit codes: 0 success; 1 runtime error; 2 bad input; 3 pods stay unschedulable\n");
 }
 
 static void print_overview(struct mst_buf *out)
 {
-    mst_buf_text(out, "muster places groups of pods on nodes: all aboard or none.\n\n"
-                      "usage: muster COMMAND [FLAG...]\n\ncommands:\n");
+    mst_buf_text(out, "muster is a workload-aware scheduler for Kubernetes.\n"
+                      "\n"
+                      "usage: muster COMMAND [FLAG...]\n"
+                      "\n"
+                      "commands:\n");
     for (size_t i = 0; i < MST_COUNT(commands); i++)
         mst_buf_printf(out, "  %-12s %s\n", commands[i]->name, commands[i]->summary);
-    mst_buf_text(out, "\n`muster help COMMAND` or `muster COMMAND --help` describes one of them.\n"
-                      "\nexit codes: 0 fine; 1 the system failed; 2 bad input; 3 something stays "
-                      "unschedulable\n");
+    mst_buf_text(
+        out, "\n"
+             "`muster help COMMAND` or `muster COMMAND --help` describes one of them.\n"
+             "\n"
+             "exit codes: 0 success; 1 runtime error; 2 bad input; 3 pods stay unschedulable\n");
 }
 
 void mst_help_print(const struct mst_command *command, struct mst_buf *out)
@@ -165,7 +175,7 @@ void mst_help_print(const struct mst_command *command, struct mst_buf *out)
     mst_buf_text(out, "\nflags:\n");
     for (uint32_t i = 0; i < command->flag_count; i++)
         print_flag(out, &command->flags[i]);
-    static const struct mst_flag help = { .name = "help", .letter = 'h', .help = "this text" };
+    static const struct mst_flag help = { .name = "help", .letter = 'h', .help = "show this help" };
     print_flag(out, &help);
     if (command->examples)
         mst_buf_printf(out, "\nexamples:\n%s", command->examples);

@@ -17,7 +17,7 @@
     { .name = "kubeconfig",                                                                        \
       .arg = "FILE",                                                                               \
       .file = true,                                                                                \
-      .help = "how to reach the cluster; default: $KUBECONFIG, ~/.kube/config, or, in a pod,\n"    \
+      .help = "kubeconfig file; default: $KUBECONFIG, ~/.kube/config, or, in a pod,\n"             \
               "its service account" },                                                             \
     {                                                                                              \
         .name = "context", .arg = "NAME",                                                          \
@@ -29,7 +29,7 @@
     { .name = "namespace",                                                                         \
       .letter = 'n',                                                                               \
       .arg = "NAMESPACE",                                                                          \
-      .help = "only this one; default: the context's of a cluster, all of manifests" },            \
+      .help = "namespace to show (default: the context's; all when only files are read)" },        \
     {                                                                                              \
         .name = "all-namespaces", .letter = 'A', .help = "all namespaces"                          \
     }

@@ -45,7 +45,7 @@ static mst_strs list(struct reading *r, const char *flag, const char *otherwise)
         while (part.n && part.p[part.n - 1] == ' ')
             part.n--;
         if (part.n && n == LIST_MAX) {
-            complain(r, flag, "too many values, from", part);
+            complain(r, flag, "too many values, starting at", part);
             break;
         }
         if (part.n)
@@ -83,7 +83,7 @@ static void read_certificates(struct reading *r)
     f->cert_file = text(r, "tls-cert-file");
     f->key_file = text(r, "tls-private-key-file");
     if (!f->cert_file != !f->key_file)
-        complain(r, f->cert_file ? "tls-private-key-file" : "tls-cert-file", "is needed beside",
+        complain(r, f->cert_file ? "tls-private-key-file" : "tls-cert-file", "is required with",
                  mst_str_of(f->cert_file ? f->cert_file : f->key_file));
     if (!f->cert_file && !f->key_file) {
         f->cert_file = in_cert_dir(r, "kube-scheduler.crt");
@@ -136,7 +136,7 @@ static void read_reviews(struct reading *r)
     const char *may = text(r, "authorization-kubeconfig");
     if (who && may && strcmp(who, may) != 0)
         complain(r, "authorization-kubeconfig",
-                 "must be the one of --authentication-kubeconfig, not", mst_str_of(may));
+                 "must be the same file as --authentication-kubeconfig, not", mst_str_of(may));
     const struct mst_connection_options options = { .kubeconfig = who ? who : may };
     if (r->failed || !options.kubeconfig)
         return;

@@ -38,26 +38,25 @@
           .arg = "FILE",                                                                           \
           .file = true,                                                                            \
           .help = "KubeSchedulerConfiguration; without it, the default profile\n"                  \
-                  "(objects of a cluster: under every schedulerName that waiting pods have)" },    \
+                  "(for a cluster or snapshot: one per schedulerName of the pending pods)" },      \
         { .name = "profile",                                                                       \
           .arg = "NAME",                                                                           \
           .values = "muster|upstream",                                                             \
-          .help = "behaviour: muster (default), or upstream = as kube-scheduler v1.37.2" },        \
+          .help = "behaviour: muster (default), or upstream to match kube-scheduler v1.37.2" },    \
         { .name = "feature-gates",                                                                 \
           .arg = "A=true,B=false",                                                                 \
-          .help = "switch feature gates; group scheduling is off by default in profile\n"          \
+          .help = "set feature gates; group scheduling is off by default in profile\n"             \
                   "upstream: GenericWorkload=true" },                                              \
         { .name = "seed",                                                                          \
           .arg = "N",                                                                              \
-          .help = "draw ties between equal nodes from a generator; without it the lowest\n"        \
+          .help = "break ties between nodes randomly, with this seed; by default the lowest\n"     \
                   "name wins" },                                                                   \
         { .name = "verbosity",                                                                     \
           .letter = 'v',                                                                           \
           .arg = "LEVEL",                                                                          \
-          .help = "log lines up to this level on standard error (0 to 10)" },                      \
+          .help = "verbosity of the log on standard error (0 to 10)" },                            \
     {                                                                                              \
-        .name = "log-format", .arg = "FORMAT", .values = "text|json",                              \
-        .help = "form of the log lines"                                                            \
+        .name = "log-format", .arg = "FORMAT", .values = "text|json", .help = "log format"         \
     }
 
 struct mst_setup {

@@ -169,7 +169,8 @@ mst_rc mst_exec_read(struct mst_str text, struct mst_str api_version, struct mst
     if (!rc)
         rc = member(status, "expirationTimestamp", arena, &expires, err);
     if (!rc && expires.n && !parse_time(expires, &read.expires_unix_s))
-        rc = mst_fail(err, MST_EINVAL, "status.expirationTimestamp: \"%.*s\" is no RFC 3339 time",
+        rc = mst_fail(err, MST_EINVAL,
+                      "status.expirationTimestamp: \"%.*s\" is not an RFC 3339 time",
                       MST_ARG(expires));
     if (!rc)
         rc = check(&read, err);

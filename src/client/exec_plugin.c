@@ -195,7 +195,7 @@ static mst_rc judge(const struct mst_exec *e, struct mst_arena *arena,
         return err->rc;
     }
     if (e->too_long)
-        return mst_fail(err, MST_EIO, "did not end in time and was killed");
+        return mst_fail(err, MST_EIO, "timed out and was killed");
     if (WIFSIGNALED(e->status))
         return mst_fail(err, MST_EIO, "was killed by signal %d", WTERMSIG(e->status));
     if (WEXITSTATUS(e->status) != 0)

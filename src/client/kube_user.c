@@ -29,7 +29,8 @@ static mst_rc read_env(const struct mst_kube_entry *exec, mst_strs *out, struct 
                                  "exec.env[%u]: name and value must be strings; put them in quotes",
                                  n);
         if (!name.n || memchr(name.p, '=', name.n))
-            return mst_kube_fail(exec, element, err, "exec.env[%u].name: \"%.*s\" is no name", n,
+            return mst_kube_fail(exec, element, err,
+                                 "exec.env[%u].name: \"%.*s\" is not a valid name", n,
                                  MST_ARG(name));
         list[n++] = mst_arena_printf(exec->arena, "%.*s=%.*s", MST_ARG(name), MST_ARG(value));
     }
@@ -75,8 +76,8 @@ static mst_rc check_exec(const struct mst_kube_entry *exec, const struct mst_exe
                              "exec.interactiveMode: not given; want Never or IfAvailable");
     if (mst_str_is(mode, "Always"))
         return mst_kube_fail(exec, exec->value, err,
-                             "exec.interactiveMode: Always needs a person at a terminal; use Never "
-                             "or IfAvailable, or another user");
+                             "exec.interactiveMode: Always requires an interactive terminal; use "
+                             "Never or IfAvailable, or another user");
     if (mode.n && !mst_str_is(mode, "Never") && !mst_str_is(mode, "IfAvailable"))
         return mst_kube_fail(exec, exec->value, err,
                              "exec.interactiveMode: \"%.*s\" is none of Never, IfAvailable, Always",
@@ -192,9 +193,9 @@ static mst_rc check_methods(const struct mst_kube_entry *user, const struct mst_
                             struct mst_err *err)
 {
     if ((c->token.n || c->token_file.n) && (c->username.n || c->password.n))
-        return mst_kube_fail(user, user->value, err,
-                             "more than one way to say who we are: token and username/password; "
-                             "remove one");
+        return mst_kube_fail(
+            user, user->value, err,
+            "more than one authentication method: token and username/password; remove one");
     if (c->cert_pem.n && !c->key_pem.n)
         return mst_kube_fail(user, user->value, err,
                              "client-certificate without client-key; give client-key or "

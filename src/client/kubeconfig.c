@@ -47,7 +47,7 @@ static void list_names(const struct load *load, const char *lists, char *text, s
             if (!name || name->type != MST_STRING)
                 continue;
             const int n = snprintf(text + at, size - at, "%s%.*s",
-                                   at ? ", " : "; there are: ", MST_ARG(mst_value_str(name)));
+                                   at ? ", " : "; available: ", MST_ARG(mst_value_str(name)));
             if (n < 0 || (size_t)n >= size - at)
                 return;
             at += (size_t)n;
@@ -124,7 +124,7 @@ mst_rc mst_kube_server(const struct mst_kube_entry *from, struct mst_str server,
                              MST_ARG(server));
     for (size_t i = 0; i < server.n; i++)
         if ((unsigned char)server.p[i] <= ' ' || server.p[i] == '\x7f')
-            return mst_kube_fail(from, NULL, err, "%s: \"%.*s\" has a blank in it", field,
+            return mst_kube_fail(from, NULL, err, "%s: \"%.*s\" contains whitespace", field,
                                  MST_ARG(server));
     const char *end = memchr(server.p, '?', server.n);
     if (!end)
@@ -143,16 +143,16 @@ static mst_rc check_cluster(const struct mst_kube_entry *cluster, const struct m
 {
     static const char *const schemes[] = { "http://", "https://", "socks5://", "socks5h://" };
     if (c->insecure && c->ca_pem.n)
-        return mst_kube_fail(cluster, cluster->value, err,
-                             "insecure-skip-tls-verify together with a certificate-authority; "
-                             "remove one: the authority if the server shall not be checked");
+        return mst_kube_fail(
+            cluster, cluster->value, err,
+            "insecure-skip-tls-verify together with a certificate-authority; remove one of them");
     bool known = !c->proxy_url.n;
     for (size_t i = 0; i < MST_COUNT(schemes); i++)
         known = known || (mst_str_has_prefix(c->proxy_url, schemes[i]) &&
                           c->proxy_url.n > strlen(schemes[i]));
     if (!known)
         return mst_kube_fail(cluster, mst_value_get(cluster->value, "proxy-url"), err,
-                             "proxy-url: \"%.*s\" is no http://, https:// or socks5:// URL",
+                             "proxy-url: \"%.*s\" is not an http://, https:// or socks5:// URL",
                              MST_ARG(c->proxy_url));
     return MST_OK;
 }
@@ -251,10 +251,10 @@ static mst_rc check_kind(const struct mst_kube_entry *file, struct mst_err *err)
     if (rc)
         return rc;
     if ((kind.n && !mst_str_is(kind, "Config")) || (version.n && !mst_str_is(version, "v1")))
-        return mst_kube_fail(file, file->value, err,
-                             "is no kubeconfig: kind \"%.*s\", apiVersion \"%.*s\"; want Config, "
-                             "v1",
-                             MST_ARG(kind), MST_ARG(version));
+        return mst_kube_fail(
+            file, file->value, err,
+            "is not a kubeconfig: kind \"%.*s\", apiVersion \"%.*s\"; want Config, v1",
+            MST_ARG(kind), MST_ARG(version));
     return MST_OK;
 }
 
@@ -274,7 +274,7 @@ static mst_rc parse(struct mst_str path, struct mst_str text, struct mst_arena *
         rc = mst_fail(err, rc, "%.*s:%u:%u: %.*s", MST_ARG(path), d ? d->line : 0, d ? d->col : 0,
                       d ? (int)d->text.n : 0, d ? d->text.p : "");
     } else if (!rc && (*out)->type != MST_OBJECT) {
-        rc = mst_fail(err, MST_EDECODE, "%.*s: is no kubeconfig: want an object, got %s",
+        rc = mst_fail(err, MST_EDECODE, "%.*s: is not a kubeconfig: want an object, got %s",
                       MST_ARG(path), mst_value_type_name(*out));
     }
     mst_diags_done(&diags);

@@ -99,16 +99,16 @@ static void explain(const struct list *list, const struct mst_reply *reply, stru
     const struct mst_str why = reply->problem;
     if (reply->net == MST_NET_OK && reply->status == 401)
         mst_fail(err, MST_EIO,
-                 "list %s: 401 Unauthorized: %.*s; the server does not know who this is: look at "
-                 "the user of the kubeconfig's context",
+                 "list %s: 401 Unauthorized: %.*s; check the credentials of the user in the "
+                 "kubeconfig's context",
                  f->plural, MST_ARG(why));
     else if (reply->net == MST_NET_OK && reply->status == 403)
         mst_fail(err, MST_EIO,
-                 "list %s: 403 Forbidden: %.*s; a ClusterRole that allows it has the rule "
-                 "apiGroups: [\"%s\"], resources: [\"%s\"], verbs: [\"list\"]",
+                 "list %s: 403 Forbidden: %.*s; grant access with the ClusterRole rule apiGroups: "
+                 "[\"%s\"], resources: [\"%s\"], verbs: [\"list\"]",
                  f->plural, MST_ARG(why), f->group, f->plural);
     else if (reply->net == MST_NET_OK)
-        mst_fail(err, MST_EIO, "list %s: the server answers %d: %.*s", f->plural, reply->status,
+        mst_fail(err, MST_EIO, "list %s: the server returned %d: %.*s", f->plural, reply->status,
                  MST_ARG(why));
     else
         mst_fail(err, MST_EIO, "list %s: %.*s", f->plural, MST_ARG(why));
@@ -118,12 +118,13 @@ static void note_refusal(struct list *list)
 {
     struct mst_snapshot *s = list->snapshot;
     const struct mst_kind_info *f = info_of(list);
-    mst_vec_push(&s->notes,
-                 mst_arena_printf(&s->arena,
-                                  "%s may not be listed (403 Forbidden) and count as absent; a "
-                                  "ClusterRole that allows it has the rule apiGroups: [\"%s\"], "
-                                  "resources: [\"%s\"], verbs: [\"list\"]",
-                                  f->plural, f->group, f->plural));
+    mst_vec_push(
+        &s->notes,
+        mst_arena_printf(
+            &s->arena,
+            "%s cannot be listed (403 Forbidden) and are treated as absent; grant access with the "
+            "ClusterRole rule apiGroups: [\"%s\"], resources: [\"%s\"], verbs: [\"list\"]",
+            f->plural, f->group, f->plural));
 }
 
 /* ---- pages ---- */
@@ -227,7 +228,7 @@ static void take_page(struct list *list, struct mst_str body)
     if (!good) {
         struct mst_err err;
         mst_fail(&err, MST_EDECODE,
-                 "list %s: the answer is no list in JSON; is this a Kubernetes API server?",
+                 "list %s: the response is not a JSON list; is this a Kubernetes API server?",
                  info_of(list)->plural);
         end(s, &err);
         return;

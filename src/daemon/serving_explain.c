@@ -24,7 +24,8 @@ static int explain_row(struct mst_engine *engine, int64_t now_ns, struct mst_ref
     struct mst_explanation e = { 0 };
     const bool told = mst_explain(engine, entity, now_ns, &arena, &e, &calls);
     if (!told) {
-        mst_buf_text(out, "extenders would have to be asked, which this page does not do\n");
+        mst_buf_text(
+            out, "this explanation requires extender calls, which /debug/explain does not make\n");
     } else if (json) {
         struct mst_json_writer w = { .out = out };
         mst_explanation_json(&e, &w);

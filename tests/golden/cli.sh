@@ -81,8 +81,8 @@ expect 2 'flag --leader-elect-resource-lock: must be leases' scheduler --leader-
 expect 2 'flag --kube-api-qps: invalid value "fast"' scheduler --kube-api-qps=fast
 expect 2 'flag --secure-port: invalid value "65536"' scheduler --secure-port=65536
 expect 2 'flag --tls-cipher-suites: unknown suite "TLS_NOPE"' scheduler --tls-cipher-suites=TLS_NOPE
-expect 2 'flag --tls-private-key-file: is needed beside' scheduler --tls-cert-file=x
-expect 2 'whole seconds above zero' scheduler --pod-max-in-unschedulable-pods-duration=1500ms
+expect 2 'flag --tls-private-key-file: is required with' scheduler --tls-cert-file=x
+expect 2 'positive duration in whole seconds' scheduler --pod-max-in-unschedulable-pods-duration=1500ms
 expect 2 'flag --v: invalid value "x"' scheduler -v=x
 expect 1 'warning: flag --profiling has no effect' --profiling=true --kubeconfig="$work/absent"
 expect 1 'KUBERNETES_SERVICE_HOST' scheduler

@@ -139,10 +139,10 @@ done
 # Groups of another version, none, or out of reach.
 expect 3 'team-a      serve     basic' status -A --context old
 expect 3 'Missing' status -A --context plain
-expect 3 'warning: podgroups may not be listed (403 Forbidden)' status --context guest
+expect 3 'warning: podgroups cannot be listed (403 Forbidden)' status --context guest
 
 # What goes wrong is said with what helps.
-expect 1 'list nodes: 403 Forbidden: nodes is forbidden: User "bob" cannot list it; a ClusterRole that' \
+expect 1 'list nodes: 403 Forbidden: nodes is forbidden: User "bob" cannot list it; grant access with' \
     status --context denied
 expect 1 'is this a Kubernetes API server?' top --context html
 expect 1 'http://127.0.0.1:1: list ' snapshot --context gone
@@ -150,7 +150,7 @@ expect 2 'no context "nope"' status --context nope
 expect 2 "$work/absent: No such file or directory" status --kubeconfig "$work/absent"
 expect 2 'nodes have no namespace' top -A
 expect 2 'flag --sort-by: invalid value "x"; allowed: name, pods, cpu, memory, nvidia.com/gpu' top --sort-by x
-expect 2 'do not go together' status -A -n x
+expect 2 'mutually exclusive' status -A -n x
 expect 2 'has no meaning with a target' explain -A pod/x
 
 # Several kubeconfigs, and one from a pipe.

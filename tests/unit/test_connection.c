@@ -183,7 +183,7 @@ static void test_connection_contexts(struct mst_test *t)
     t_str(t, c.token, "t");
     mst_connection_done(&c);
     t_int(t, load(&w, "three", NULL, &c, &err), MST_EINVAL);
-    t_ok(t, strstr(err.text, "no context \"three\"; there are: one, two"));
+    t_ok(t, strstr(err.text, "no context \"three\"; available: one, two"));
     world_end(&w);
 }
 
@@ -218,7 +218,7 @@ static const struct {
     { "{}", "{}", "cluster \"c\": server: not given" },
     { "{server: 6443}", "{}", "server: want a string, got number" },
     { "{server: 'ftp://x'}", "{}", "server: \"ftp://x\" is neither https:// nor http://" },
-    { "{server: 'https://a b'}", "{}", "has a blank in it" },
+    { "{server: 'https://a b'}", "{}", "contains whitespace" },
     { "[]", "{}", "cluster \"c\": has no \"cluster:\" with its fields" },
     { "{" SERVER ", certificate-authority: nope}", "{}",
       "certificate-authority: cannot read /tmp/" },
@@ -232,12 +232,12 @@ static const struct {
       "insecure-skip-tls-verify together with a certificate-authority" },
     { "{" SERVER ", insecure-skip-tls-verify: 'yes'}", "{}",
       "insecure-skip-tls-verify: want true or false, got string" },
-    { "{" SERVER ", proxy-url: 'ftp://p'}", "{}", "proxy-url: \"ftp://p\" is no http://" },
-    { "{" SERVER ", proxy-url: 'http://'}", "{}", "proxy-url: \"http://\" is no http://" },
+    { "{" SERVER ", proxy-url: 'ftp://p'}", "{}", "proxy-url: \"ftp://p\" is not an http://" },
+    { "{" SERVER ", proxy-url: 'http://'}", "{}", "proxy-url: \"http://\" is not an http://" },
     { "{" SERVER "}", "{client-certificate: user.crt}", "client-certificate without client-key" },
     { "{" SERVER "}", "{client-key: user.key}", "client-key without client-certificate" },
     { "{" SERVER "}", "{client-key-data: '==='}", "client-key-data: not base64" },
-    { "{" SERVER "}", "{token: t, username: a}", "more than one way to say who we are" },
+    { "{" SERVER "}", "{token: t, username: a}", "more than one authentication method" },
     { "{" SERVER "}", "{token: 1}", "user \"u\": token: want a string, got number" },
     { "{" SERVER "}", "{token: \"a\\0b\"}", "token: has a NUL character" },
     { "{" SERVER "}", "{auth-provider: {name: gcp}}", "auth-provider: Kubernetes 1.26 removed" },
@@ -253,14 +253,14 @@ static const struct {
     { "{" SERVER "}", "{exec: {command: p, apiVersion: client.authentication.k8s.io/v1alpha1}}",
       "v1alpha1\" is not supported; use client.authentication.k8s.io/v1 or v1beta1" },
     { "{" SERVER "}", EXEC(""), "exec.interactiveMode: not given" },
-    { "{" SERVER "}", EXEC("interactiveMode: Always"), "Always needs a person" },
+    { "{" SERVER "}", EXEC("interactiveMode: Always"), "Always requires an interactive terminal" },
     { "{" SERVER "}", EXEC("interactiveMode: Maybe"), "\"Maybe\" is none of" },
     { "{" SERVER "}", EXEC("interactiveMode: Never, args: x"), "args: want a list of strings" },
     { "{" SERVER "}", EXEC("interactiveMode: Never, env: x"), "exec.env: want a list" },
     { "{" SERVER "}", EXEC("interactiveMode: Never, env: [{value: x}]"),
-      "exec.env[0].name: \"\" is no name" },
+      "exec.env[0].name: \"\" is not a valid name" },
     { "{" SERVER "}", EXEC("interactiveMode: Never, env: [{name: 'a=b'}]"),
-      "exec.env[0].name: \"a=b\" is no name" },
+      "exec.env[0].name: \"a=b\" is not a valid name" },
     { "{" SERVER "}", EXEC("interactiveMode: Never, env: [{name: a, value: 1}]"),
       "user \"u\": exec.env[0]: name and value must be strings" },
 };
@@ -297,13 +297,13 @@ static void test_connection_bad_files(struct mst_test *t)
     } cases[] = {
         { "", "is empty", MST_EDECODE },
         { "# nothing\n", "is empty", MST_EDECODE },
-        { "[]", "is no kubeconfig: want an object, got array", MST_EDECODE },
+        { "[]", "is not a kubeconfig: want an object, got array", MST_EDECODE },
         { "a: [", "config:1:", MST_EDECODE },
         { "a: 1\nb: {\n", "config:", MST_EDECODE },
-        { "kind: Pod\napiVersion: v1\n", "is no kubeconfig: kind \"Pod\"", MST_EINVAL },
+        { "kind: Pod\napiVersion: v1\n", "is not a kubeconfig: kind \"Pod\"", MST_EINVAL },
         { "kind: Config\napiVersion: v2\n", "apiVersion \"v2\"", MST_EINVAL },
         { "kind: Config\n", "current-context: not given; set it with", MST_EINVAL },
-        { "contexts: [{name: a}, {name: b}, 3]\n", "there are: a, b", MST_EINVAL },
+        { "contexts: [{name: a}, {name: b}, 3]\n", "available: a, b", MST_EINVAL },
         { "current-context: x\n", "no context \"x\"", MST_EINVAL },
         { "current-context: x\ncontexts: {}\n", "contexts: want a list, got object", MST_EINVAL },
         { "current-context: x\ncontexts: [{name: x}]\n", "has no \"context:\"", MST_EINVAL },
@@ -426,7 +426,7 @@ static void test_connection_list(struct mst_test *t)
         { "context users", NULL, NULL, "/users: no cluster \"two\"" },
         { "context clusters a", "https://c", "a", NULL },
         { "a bad", NULL, NULL, "/bad:1:" },
-        { "a pod", NULL, NULL, "/pod:1: is no kubeconfig: kind \"Pod\"" },
+        { "a pod", NULL, NULL, "/pod:1: is not a kubeconfig: kind \"Pod\"" },
         { "context clusters twice a", NULL, NULL, "/twice:1: users: the name \"u\" is used twice" },
         { "a twice", "https://a", "a", NULL }, /* nobody looks at what has lost */
     };

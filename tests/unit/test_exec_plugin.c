@@ -46,14 +46,14 @@ static void test_exec_answers(struct mst_test *t)
         { ANSWER(",\"status\":{\"clientCertificateData\":\"x\",\"clientKeyData\":\"x\"}"),
           "client-certificate: no certificate", 0 },
         { ANSWER(",\"status\":{\"token\":\"a\",\"expirationTimestamp\":\"tomorrow\"}"),
-          "\"tomorrow\" is no RFC 3339 time", 0 },
+          "\"tomorrow\" is not an RFC 3339 time", 0 },
         { ANSWER(",\"status\":{\"token\":\"a\",\"expirationTimestamp\":\"2026-13-02T03:04:05Z\"}"),
-          "is no RFC 3339 time", 0 },
+          "is not an RFC 3339 time", 0 },
         { ANSWER(",\"status\":{\"token\":\"a\",\"expirationTimestamp\":\"2026-01-02T03:04:05\"}"),
-          "is no RFC 3339 time", 0 },
+          "is not an RFC 3339 time", 0 },
         { ANSWER(",\"status\":{\"token\":\"a\",\"expirationTimestamp\":"
                  "\"2026-01-02T03:04:05+1:00x\"}"),
-          "is no RFC 3339 time", 0 },
+          "is not an RFC 3339 time", 0 },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct mst_arena arena = { 0 };
@@ -209,7 +209,7 @@ static void test_exec_hangs(struct mst_test *t)
     mst_exec_start(run.loop, &run.connection, 50, on_done, &run);
     event_base_dispatch(run.loop);
     t_bool(t, run.ok, false);
-    t_str(t, mst_buf_span(&run.problem), "exec plug-in \"sh\": did not end in time and was killed");
+    t_str(t, mst_buf_span(&run.problem), "exec plug-in \"sh\": timed out and was killed");
     t_text(t, run.end.status, "plugin_execution_error");
     t_int(t, run.end.code, -1);
     t_int(t, waitpid(-1, NULL, WNOHANG), -1);

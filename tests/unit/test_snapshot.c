@@ -177,7 +177,7 @@ static void test_snapshot_410_has_an_end(struct mst_test *t)
     rig_init(&rig);
     answer_all(&rig, "/api/v1/nodes", 410, "too old");
     t_bool(t, rig.failed, true);
-    t_ok(t, strstr(rig.err.text, "list nodes: the server answers 410: too old"));
+    t_ok(t, strstr(rig.err.text, "list nodes: the server returned 410: too old"));
     rig_done(&rig);
 }
 
@@ -230,15 +230,17 @@ static void test_snapshot_refusals(struct mst_test *t)
         const char *body, *want;
     } cases[] = {
         { "forbidden", 403, "nodes is forbidden",
-          "list nodes: 403 Forbidden: nodes is forbidden; a ClusterRole that allows it has the "
-          "rule apiGroups: [\"\"], resources: [\"nodes\"], verbs: [\"list\"]" },
-        { "unauthorized", 401, "who?", "look at the user of the kubeconfig's context" },
-        { "no such kind", 404, "nothing here", "list nodes: the server answers 404: nothing here" },
+          "list nodes: 403 Forbidden: nodes is forbidden; grant access with the ClusterRole rule "
+          "apiGroups: [\"\"], resources: [\"nodes\"], verbs: [\"list\"]" },
+        { "unauthorized", 401, "who?",
+          "check the credentials of the user in the kubeconfig's context" },
+        { "no such kind", 404, "nothing here",
+          "list nodes: the server returned 404: nothing here" },
         { "no list", 200, "<html>", "is this a Kubernetes API server?" },
         { "a list without items", 200, "{\"metadata\":{}}", "is this a Kubernetes API server?" },
         { "items of another type", 200, "{\"items\":[1]}", "is this a Kubernetes API server?" },
         { "cut off", 200, "{\"items\":[{\"a\":1}", "is this a Kubernetes API server?" },
-        { "unwell", 503, "etcd is gone", "the server answers 503: etcd is gone" },
+        { "unwell", 503, "etcd is gone", "the server returned 503: etcd is gone" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct rig rig;
