@@ -32,18 +32,32 @@ void mst_report_span(int64_t ns, struct mst_buf *out)
     mst_duration_print_short((ns + 500000) / 1000000 * 1000000, out);
 }
 
+static const char *find_text(struct mst_str text, const char *part)
+{
+    return text.n ? memmem(text.p, text.n, part, strlen(part)) : NULL;
+}
+
+/* The text after `mark`, or all of it. */
+static struct mst_str after(struct mst_str text, const char *mark)
+{
+    const char *at = find_text(text, mark);
+    const size_t skip = at ? (size_t)(at - text.p) + strlen(mark) : 0;
+    return at ? (struct mst_str){ text.p + skip, text.n - skip } : text;
+}
+
 struct mst_str mst_report_short(struct mst_str reason)
 {
-    static const char mark[] = "first placement status: ", child_mark[] = "; child ";
-    const char *child =
-        reason.n ? memmem(reason.p, reason.n, child_mark, sizeof(child_mark) - 1) : NULL;
+    static const char *const tails[] = { ", pod group preemption:", " preemption: ",
+                                         " no new claims to deallocate", "; proven infeasible" };
+    const char *child = find_text(reason, "; child ");
     if (child)
         return (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
-    const char *at = reason.n ? memmem(reason.p, reason.n, mark, sizeof(mark) - 1) : NULL;
-    if (!at)
-        return reason;
-    size_t skip = (size_t)(at - reason.p) + sizeof(mark) - 1;
-    return (struct mst_str){ reason.p + skip, reason.n - skip };
+    for (size_t i = 0; i < MST_COUNT(tails); i++) {
+        const char *tail = find_text(reason, tails[i]);
+        reason.n = tail ? (size_t)(tail - reason.p) : reason.n;
+    }
+    reason = after(after(reason, "pod group is unschedulable, "), "first placement status: ");
+    return reason.n > MST_REASON_COLUMNS ? after(reason, " nodes are available: ") : reason;
 }
 
 static uint32_t row_of(struct mst_reporting *r, const struct mst_served *pod)

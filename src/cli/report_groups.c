@@ -208,6 +208,28 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
     return (struct mst_standing){ "Waiting", MST_STYLE_BAD, pod_reason };
 }
 
+/* Each cause costs a trial placement, so a long table falls back to the conditions. */
+static void add_cause(struct mst_reporting *r, const struct mst_pod_group *group,
+                      const struct mst_standing *standing, struct mst_table *table)
+{
+    enum { CAUSES_MAX = 200 };
+    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
+    const uint32_t row = mst_cluster_group(c, group->meta.namespace_, group->meta.name);
+    struct mst_str text = mst_report_short(standing->reason);
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_effects) calls = { 0 };
+    struct mst_explanation e;
+    if (strcmp(standing->word, "Unschedulable") == 0 && !group->composite && row != MST_ROW_NONE &&
+        !mst_in_tree(&c->groups.v[row]) && !mst_str_is(c->groups.v[row].reserved.status, "True") &&
+        mst_engine_framework(r->run->engine, 0)->extender_slot == MST_ROW_NONE &&
+        r->causes++ < CAUSES_MAX &&
+        mst_explain_cause(r->run->engine, mst_group_ref(c, row), r->run->clock.now_ns, &arena, &e,
+                          &calls) &&
+        !e.feasible)
+        text = e.cause.n <= MST_REASON_COLUMNS ? e.cause : e.short_cause;
+    mst_table_add(table, MST_STYLE_PLAIN, text);
+}
+
 static const char *policy_word(const struct mst_served *group)
 {
     switch (group->object.u.group.spec.policy) {
@@ -256,7 +278,7 @@ static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
         add_waited(r, stat, table);
         mst_table_add(table, MST_STYLE_PLAIN, standing.reason);
     } else {
-        mst_table_add(table, MST_STYLE_PLAIN, mst_report_short(standing.reason));
+        add_cause(r, &group->object.u.group, &standing, table);
         add_waited(r, stat, table);
     }
 }
@@ -265,7 +287,7 @@ void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out)
 {
     static const struct mst_column narrow[] = {
         { "NAME", false, 0 },  { "POLICY", false, 0 }, { "MIN", true, 0 },
-        { "BOUND", true, 0 },  { "STATUS", false, 0 }, { "REASON", false, 72 },
+        { "BOUND", true, 0 },  { "STATUS", false, 0 }, { "REASON", false, MST_REASON_COLUMNS },
         { "WAITED", true, 0 },
     };
     static const struct mst_column wide[] = {

@@ -16,7 +16,10 @@ struct mst_standing {
     struct mst_str reason; /* absent when there is nothing to say */
 };
 
+enum { MST_REASON_COLUMNS = 72 }; /* of the narrowest table */
+
 struct mst_reporting {
+    uint32_t causes; /* computed for the table of groups */
     struct mst_run *run;
     const struct mst_report_options *options;
     struct mst_arena arena;

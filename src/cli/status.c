@@ -89,6 +89,9 @@ static void count_pod(struct counting *c, uint32_t id, const struct mst_pod *pod
         mst_vec_push(&group->nodes, pod->spec.node_name);
     else if (!group->waiter)
         group->waiter = pod;
+    const struct mst_condition *refusal = bound ? NULL : refusal_of(pod);
+    if (refusal && !group->node_reasons.n && mst_str_has_prefix(refusal->message, "0/"))
+        group->node_reasons = refusal->message;
 }
 
 /* ---- one word ---- */

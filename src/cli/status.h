@@ -28,7 +28,8 @@ struct mst_group_status {
     const char *state;
     mst_style style;
     struct mst_str message;
-    struct mst_str hold, notes; /* as in struct mst_adapted_root */
+    struct mst_str node_reasons; /* the message of a member that every node rejected */
+    struct mst_str hold, notes;  /* as in struct mst_adapted_root */
 };
 
 struct mst_status_list {

@@ -77,7 +77,10 @@ static void add_group(struct mst_status_list *list, const struct mst_forest_row 
     add_age(table, group, now_s);
     if (wide)
         add_wide(list, group, table);
-    mst_table_add(table, MST_STYLE_PLAIN, wide ? group->message : mst_report_short(group->message));
+    struct mst_str cause = mst_report_short(group->message);
+    if (group->node_reasons.n && mst_str_has_prefix(cause, "minCount ("))
+        cause = mst_report_short(group->node_reasons);
+    mst_table_add(table, MST_STYLE_PLAIN, wide ? group->message : cause);
 }
 
 static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide, bool colours,

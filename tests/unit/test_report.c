@@ -57,7 +57,7 @@ static void test_report_explains_what_waits(struct mst_test *t)
                         MEMBER("m-0", "g", "1") MEMBER("m-1", "g", "1") MEMBER("m-2", "g", "1"));
     report_print(&r, false, true);
     mst_buf_char(&r.out, 0);
-    t_ok(t, strstr(r.out.p, "PodGroup default/g (gang, minCount 3): unschedulable") != NULL);
+    t_ok(t, strstr(r.out.p, "PodGroup default/g (gang, minCount 3): ") != NULL);
     t_ok(t, strstr(r.out.p, "lower minCount from 3 to 2") != NULL);
     t_ok(t, strstr(r.out.p, "Pod default/big: ") != NULL);
     t_ok(t, strstr(r.out.p, "Pod default/m-0: ") == NULL); /* its group speaks for it */
@@ -91,7 +91,7 @@ static void test_report_short_reason(struct mst_test *t)
                 NODE("node-a", "1") GANG("g", "2") MEMBER("m-0", "g", "1") MEMBER("m-1", "g", "1"));
     report_print(&r, false, false);
     struct mst_str line = report_line(&r, "g");
-    t_ok(t, memmem(line.p, line.n, "   minCount (2) cannot be satisfied", 34) != NULL);
+    t_ok(t, memmem(line.p, line.n, "1 of 2 required pods fit: not enough free cpu", 45) != NULL);
     report_print(&r, true, false);
     line = report_line(&r, "g");
     t_ok(t, memmem(line.p, line.n, "first placement status: minCount", 32) != NULL);
