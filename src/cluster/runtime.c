@@ -57,7 +57,7 @@ int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     if (p->start_time.set)
         return mst_clamped_ns(p->start_time.unix_s, now_ns);
-    if (p->scheduled.last_transition.set && mst_str_is(p->scheduled.status, "True"))
+    if (p->scheduled.last_transition.set && !p->scheduled.reason.n) /* only False has one */
         return mst_clamped_ns(p->scheduled.last_transition.unix_s, now_ns);
     return p->runtime.seen_ns ? p->runtime.seen_ns : now_ns;
 }

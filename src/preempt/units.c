@@ -140,7 +140,9 @@ static inline void find_pod(void *ctx, uint32_t pod)
     uint32_t group = mst_pod_victim_unit(c, pod);
     f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
     bool low = mst_unit_priority(c, pod) < f->below;
-    if (!is_running(&c->pods.v[pod]) || (group == MST_ROW_NONE && !low))
+    /* A group that is no victim matters only if a member on an unknown node is an error. */
+    const bool may_err = group != MST_ROW_NONE && !f->x->fw->view.behaviour.evict_on_unknown_nodes;
+    if (!is_running(&c->pods.v[pod]) || (!low && !may_err))
         return; /* placed by the transaction at hand, or too important */
     if (group != MST_ROW_NONE && !meet(f, group))
         return;
