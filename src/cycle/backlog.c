@@ -115,8 +115,9 @@ int64_t mst_backlog_deadline(const struct mst_engine *engine)
     const struct mst_backlog *b = engine->backlog;
     if (!b || !b->waiters.n || engine->asks.open)
         return INT64_MAX;
-    return b->changed && b->holders.n ? b->earliest_round_ns
-                                      : MST_MAX(b->round_ns, b->earliest_round_ns);
+    const int64_t due_ns = b->changed && b->holders.n ? b->earliest_round_ns
+                                                      : MST_MAX(b->round_ns, b->earliest_round_ns);
+    return due_ns == INT64_MAX ? due_ns : due_ns - b->skew_ns;
 }
 
 /* ---- causes ---- */

@@ -118,7 +118,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
     const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
     struct mst_waiter *w = mst_waiter_of(engine, root, &engine->frameworks[profile]);
     w->expedited = engine->backlog->unsorted = true;
-    engine->backlog->round_ns = w->plan_ns = engine->now_ns;
+    engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
     if (mst_queue_group(engine->queue, root).parked) /* it may have overtaken a holder */
         mst_queue_group_changed(engine->queue, root, engine->now_ns);
 }
@@ -284,6 +284,6 @@ void mst_reservations_poll(struct mst_engine *engine)
             b->changed = true;
         }
     }
-    if (mst_backlog_deadline(engine) <= mst_backlog_now(engine))
+    if (mst_backlog_deadline(engine) <= engine->now_ns)
         run_round(engine);
 }

@@ -20,7 +20,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root);
 
 /* Before the first attempt: takes waiting times and reservations from the groups' conditions. */
 void mst_reservations_take_over(struct mst_engine *engine);
-/* The same for an engine that only explains a snapshot, as of its newest timestamp. */
+/* The same for an engine on a snapshot: as of its newest timestamp, and publishing nothing. */
 void mst_reservations_load(struct mst_engine *engine);
 
 /* Emits a Warning if the max-runtime annotation of the pod or group has become invalid. */
@@ -43,6 +43,9 @@ struct mst_reservation_counts {
 struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine *engine);
 /* The amount of a resource column that was reserved and free when the holders last planned. */
 double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource);
+
+/* The estimated start within the message of MST_COND_RESERVED, or an absent span. */
+struct mst_str mst_reservation_estimate(struct mst_str message);
 
 struct mst_reservation_view {
     struct mst_str group; /* "ns/name" of the holder */

@@ -9,6 +9,7 @@
 #include "base/time_text.h"
 #include "cycle/backlog_internal.h"
 
+#define ESTIMATE "estimated start "
 #define HELD_UNTIL "held until "
 #define NOT_BEFORE "next not before "
 
@@ -51,12 +52,13 @@ void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *
         free_count += w->plan.holds.v[i].free;
     mst_reservation_publish(
         engine, w, "Waiting",
-        mst_arena_printf(
-            &engine->arena,
-            "estimated start %s (%s run times); capacity for %u of %u pods is free; " HELD_UNTIL
-            "%s at most",
-            time_text(w->plan.start_ns, &engine->arena).p, w->plan.assumed ? "assumed" : "declared",
-            free_count, w->plan.holds.n, time_text(w->limit_ns, &engine->arena).p));
+        mst_arena_printf(&engine->arena,
+                         ESTIMATE
+                         "%s (%s run times); capacity for %u of %u pods is free; " HELD_UNTIL
+                         "%s at most",
+                         time_text(w->plan.start_ns, &engine->arena).p,
+                         w->plan.assumed ? "assumed" : "declared", free_count, w->plan.holds.n,
+                         time_text(w->limit_ns, &engine->arena).p));
 }
 
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w)
@@ -84,17 +86,28 @@ void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref ent
 
 /* ---- restart ---- */
 
+static struct mst_str word_after(struct mst_str message, const char *label)
+{
+    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
+    if (!at)
+        return MST_STR_NONE;
+    at += strlen(label);
+    const size_t rest = message.n - (size_t)(at - message.p);
+    const char *end = memchr(at, ' ', rest);
+    return (struct mst_str){ at, end ? (size_t)(end - at) : rest };
+}
+
 /* The time after `label` in a message, at most `max_ns`; 0 if there is none. */
 static int64_t time_after(struct mst_str message, const char *label, int64_t max_ns)
 {
-    const char *at = message.n ? strstr(message.p, label) : NULL;
+    const struct mst_str word = word_after(message, label);
     struct mst_time time;
-    if (!at)
-        return 0;
-    at += strlen(label);
-    return mst_time_parse((struct mst_str){ at, strcspn(at, " ;") }, &time)
-               ? mst_clamped_ns(time.unix_s, max_ns)
-               : 0;
+    return word.n && mst_time_parse(word, &time) ? mst_clamped_ns(time.unix_s, max_ns) : 0;
+}
+
+struct mst_str mst_reservation_estimate(struct mst_str message)
+{
+    return time_after(message, ESTIMATE, INT64_MAX) ? word_after(message, ESTIMATE) : MST_STR_NONE;
 }
 
 static int64_t failed_since(const struct mst_cond *cond, int64_t max_ns)

@@ -191,7 +191,10 @@ static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval,
         if (v == MST_VERDICT_OK)
             continue;
         struct mst_reasons reasons = { .arena = t->arena };
-        mst_eval_reasons(eval, row, v, &reasons);
+        if (mst_eval_is_reserved(eval, row))
+            mst_reason_add(&reasons, MST_STR(MST_REASON_RESERVED));
+        else
+            mst_eval_reasons(eval, row, v, &reasons);
         for (uint32_t k = 0; k < reasons.n; k++) {
             struct mst_reason_nodes *r =
                 reason_entry(ce, reasons.v[k], mst_eval_rejecter(eval, v), max, t->arena);
@@ -259,6 +262,9 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
     struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, example);
     struct mst_frame frame;
     mst_eval_open(eval, &frame);
+    mst_forced_rows forced = { 0 };
+    if (c->reservations_applied && eval->pre_code == MST_SUCCESS)
+        mst_eval_apply_nominated(eval, example, &forced);
     ce->node_count = mst_node_set_size(set, &c->nodes);
     for (uint32_t i = 0; i < ce->node_count && eval->pre_code == MST_SUCCESS; i++)
         ce->feasible += eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK;
@@ -266,6 +272,7 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
         fill_reasons(t, eval, set, max, ce);
         ce->devices = diagnose_devices(t, eval, example, set);
     }
+    mst_eval_restore(eval, &forced);
     mst_eval_close(eval, &frame);
     if (refused && refused->by_extender) {
         ce->feasible = 0;
@@ -400,6 +407,7 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
     t.placer.batch.now_ns = now_ns;
     collect(&t, &preview.popped);
     begin(&t, out);
+    out->reservations = mst_reservations_for(t.engine, &preview.popped, t.arena);
     const struct mst_trial whole = t;
     if (t.member_count)
         run_trial(&t, &preview, out);

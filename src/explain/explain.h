@@ -8,6 +8,7 @@
 #define MST_EXPLAIN_H
 
 #include "cycle/engine.h"
+#include "cycle/reservation.h"
 #include "dra/report.h"
 #include "explain/remedy.h"
 #include "placement/search_outcome.h"
@@ -93,6 +94,7 @@ struct mst_explanation {
         struct mst_str name, message;
     } failing;
     struct mst_search_outcome search;
+    mst_reservation_views reservations;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
     MST_LIST(struct mst_fix) fixes; /* alternatives, least disruptive first */

@@ -184,7 +184,7 @@ static int64_t worth_until(struct mst_run *run)
 {
     const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     int64_t until_ns = INT64_MIN;
-    if (mst_reservation_counts_of(run->engine).active)
+    if (mst_reservation_counts_of(run->engine).active && !run->snapshot)
         return MST_NEVER; /* it will lapse, which frees its nodes */
     const struct mst_adapters *adapters = mst_engine_adapters(run->engine);
     const int64_t adapt_ns = adapters ? mst_adapters_deadline(adapters) : INT64_MAX;
@@ -192,7 +192,8 @@ static int64_t worth_until(struct mst_run *run)
         return MST_NEVER;
     bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
-        if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned)
+        if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned ||
+            cluster->pods.v[row].placeholder)
             continue;
         int64_t last = run->options.retry_unchanged ? run->attempt_ns : run->change_ns;
         if (may_move(run, row))
@@ -294,6 +295,7 @@ static bool wait_for_next(struct mst_run *run)
     int64_t due_ns = mst_apiserver_next(&run->server);
     int64_t next_ns = mst_engine_deadline(run->engine, run->clock.now_ns);
     run->end = MST_RUN_SETTLED;
+    run->snapshot &= due_ns == MST_NEVER;
     if (due_ns == MST_NEVER &&
         (next_ns == MST_NEVER || (next_ns > worth_until(run) && !flush_would_help(run))))
         return false;
@@ -323,6 +325,11 @@ void mst_run_go(struct mst_run *run)
     for (;;) {
         int64_t before_ns = run->clock.now_ns;
         bool any = world(run);
+        if (!run->step_count && mst_apiserver_next(&run->server) == MST_NEVER) {
+            run->snapshot = true;
+            if (!run->options.recorder) /* a replay could not repeat it */
+                mst_reservations_load(run->engine);
+        }
         any |= work(run);
         if (run->attempts_reached) {
             run->end = MST_RUN_ATTEMPTS;

@@ -71,6 +71,7 @@ struct mst_run {
     uint64_t change_seen;           /* change_count when change_ns was taken */
     int64_t change_ns;              /* when the world last changed */
     bool attempts_reached;          /* an entity has had its last attempt */
+    bool snapshot;                  /* the input has no later arrivals, ends or deletions */
     uint32_t cycle;                 /* of the last attempt */
     struct mst_leftovers leftovers; /* when the run was over */
     int64_t end_ns;

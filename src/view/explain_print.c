@@ -3,6 +3,7 @@
  */
 #include "view/explain_print.h"
 
+#include "base/time_text.h"
 #include "view/table.h"
 
 enum { NAMES_SHOWN = 4, DOMAINS_SHOWN = 8 };
@@ -221,9 +222,29 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
         print_finding(&c->devices.v[i], colours, out);
 }
 
+static void print_reservation(const struct mst_reservation_view *r, bool colours,
+                              struct mst_buf *out)
+{
+    mst_explain_label(out, colours, "reserved");
+    print_names(out, &r->nodes);
+    mst_buf_printf(out, " for %.*s\n", MST_ARG(r->own ? MST_STR("this gang") : r->group));
+    mst_explain_label(out, colours, r->own ? "start" : "");
+    mst_buf_printf(out, "%s %.*s (in ", r->own ? "estimated" : "backfill must end before",
+                   MST_ARG(r->start));
+    mst_duration_print_short(r->start_in_s * MST_NS_PER_S, out);
+    mst_buf_printf(out, ", by %s run times)", r->declared ? "declared" : "assumed");
+    if (r->own && r->pods.n) {
+        mst_buf_text(out, ", after ");
+        print_names(out, &r->pods);
+    }
+    mst_buf_char(out, '\n');
+}
+
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     print_head(e, colours, out);
+    for (uint32_t i = 0; i < e->reservations.n; i++)
+        print_reservation(&e->reservations.v[i], colours, out);
     if (e->search.searched) {
         mst_explain_label(out, colours, "search");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->search.text));
@@ -341,6 +362,29 @@ static void class_json(const struct mst_class_explanation *c, struct mst_json_wr
     mst_jw_object_end(w);
 }
 
+static void reservations_json(const mst_reservation_views *all, struct mst_json_writer *w)
+{
+    if (!all->n)
+        return;
+    for (uint32_t i = 0; i < all->n; i++)
+        if (all->v[i].own)
+            key_str(w, "estimatedStart", all->v[i].start);
+    mst_jw_key(w, "reservations");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < all->n; i++) {
+        const struct mst_reservation_view *r = &all->v[i];
+        mst_jw_object_begin(w);
+        key_str(w, "group", r->group);
+        key_str(w, "estimatedStart", r->start);
+        key_int(w, "startsInSeconds", r->start_in_s);
+        key_str(w, "runTimes", mst_str_of(r->declared ? "declared" : "assumed"));
+        key_strs(w, "nodes", &r->nodes);
+        key_strs(w, "waitsFor", &r->pods);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 void mst_explanation_json(const struct mst_explanation *e, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -370,6 +414,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
         key_str(w, "message", e->search.text);
         mst_jw_object_end(w);
     }
+    reservations_json(&e->reservations, w);
     mst_explanation_tree_json(e, w);
     if (e->topology.n) {
         mst_jw_key(w, "topology");
