@@ -2,7 +2,7 @@
  * yunikorn.c - YuniKorn's task groups, declared in an annotation of the application's first pod.
  *
  * A task group without pods does not hold the others, because they may be what creates it. Its
- * members are reported as expected instead.
+ * members are reported as expected instead, and their placeholders count towards the minimum.
  *
  * Source: spec/adapters.md 7.
  */
@@ -13,7 +13,7 @@
 #define TASK_GROUP PREFIX "task-group-name"
 #define TASK_GROUPS PREFIX "task-groups"
 #define PARAMETERS PREFIX "schedulingPolicyParameters"
-enum { DEFAULT_TIMEOUT_S = 900 };
+enum { DEFAULT_TIMEOUT_S = 900, EXPECTED_MAX = 10000 };
 
 static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
                               struct mst_arena *arena)
@@ -111,8 +111,11 @@ static bool count_task_group(struct mst_layout *l, const struct mst_value *entry
     for (uint32_t i = 0; i < l->member_count; i++)
         count += mst_gang_member_counts(l->members[i]) &&
                  mst_str_eq(mst_meta_annotation(&l->members[i]->meta, TASK_GROUP), name);
-    l->parts.v[0].min += count && !app->started ? min : MST_MIN(count, min);
-    const bool expects = count < min && !(app->expired && app->started);
+    const bool expects = count < min && (app->started ? !app->expired : !count);
+    l->parts.v[0].min += expects || !app->started ? min : MST_MIN(count, min);
+    if (expects && l->parts.v[0].min > l->member_count + EXPECTED_MAX)
+        MST_HOLD(l, TASK_GROUPS ": minMember declares more than %d pods that do not exist",
+                 EXPECTED_MAX);
     const struct mst_pod *pod = expects ? template_of(l, entry, app->first) : NULL;
     if (pod)
         l->expected.v[l->expected.n++] = (struct mst_expected_pods){ pod, (uint32_t)(min - count) };

@@ -9,6 +9,7 @@
 #include "cluster/tree.h"
 #include "config/adapter_args.h"
 #include "cycle/engine_internal.h"
+#include "cycle/placeholders.h"
 
 static const struct mst_adapter_settings *settings_of(const struct mst_engine *engine,
                                                       uint32_t profile)
@@ -99,6 +100,9 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     }
     if (changed && g->known)
         mst_queue_activate(engine->queue, mst_group_ref(c, row), engine->now_ns);
+    const uint32_t flat = row_of(c, false, root->ns, root->name); /* it may have become a tree */
+    if (flat != MST_ROW_NONE)
+        mst_placeholders_set(engine, flat, root->expected.v, root->expected.n);
 }
 
 void mst_adapt_init(struct mst_engine *engine)
@@ -236,6 +240,9 @@ void mst_adapt_effects(struct mst_engine *engine, struct mst_effects *effects)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < effects->list.n; i++) {
         struct mst_effect *e = &effects->list.v[i];
+        if (engine->placeholders_made && e->object_kind == MST_KIND_POD &&
+            mst_name_is_adapted(e->name))
+            continue; /* a placeholder has no object */
         if ((e->object_kind == MST_KIND_POD || translate(engine, e, &effects->arena)) && kept++ < i)
             effects->list.v[kept - 1] = *e;
     }

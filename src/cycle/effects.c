@@ -244,7 +244,7 @@ void mst_engine_bind(struct mst_engine *engine, uint32_t pod)
     mst_count_placed(engine, pod);
     mst_queue_pod_scheduled(engine->queue, pod);
     mst_awaited_changed(engine);
-    if (!mst_engine_pre_bind(engine, pod))
+    if (!engine->cluster.pods.v[pod].placeholder && !mst_engine_pre_bind(engine, pod))
         (void)mst_engine_send_bind(engine, pod);
 }
 

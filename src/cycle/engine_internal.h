@@ -49,7 +49,7 @@ struct mst_engine {
     struct mst_evals evals;
     struct mst_dry_cache *dry_cache;
     struct mst_backlog *backlog;              /* backlog.h; NULL until a group fails */
-    struct mst_placeholders *placeholders;    /* placeholders.h; NULL: none yet */
+    uint64_t placeholders_made;               /* placeholders.h */
     struct mst_batch *batches;                /* by profile index; NULL: no batching (batching.c) */
     MST_VEC(struct mst_signature) signatures; /* by row of the pod */
     struct mst_asks asks;
@@ -191,6 +191,7 @@ void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_grou
  */
 void mst_engine_find_ghosts(struct mst_engine *engine);
 void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod);
+void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row);
 /* An event about an assigned pod, with the label of its action. */
 void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t action);
 /* True if the pod's object is being deleted: says so, and the pod is done (2.1 step 2). */

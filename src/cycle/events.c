@@ -80,7 +80,7 @@ static void member_changed(struct mst_engine *engine, uint32_t row)
     mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
 }
 
-static void pod_removed(struct mst_engine *engine, uint32_t row)
+void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
     bool occupied = p->assigned || p->assumed;
@@ -331,7 +331,7 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
     mst_asks_pod_changed(&engine->asks, pod->meta.uid);
     if (row != MST_ROW_NONE &&
         (finished(engine, pod) || !mst_str_eq(engine->cluster.pods.v[row].uid, pod->meta.uid))) {
-        pod_removed(engine, row);
+        mst_engine_pod_removed(engine, row);
         row = MST_ROW_NONE;
     }
     if (finished(engine, pod)) {
@@ -466,7 +466,7 @@ static void on_pod_removed(struct mst_engine *engine, const struct mst_object *o
     uint32_t row =
         mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
     if (row != MST_ROW_NONE)
-        pod_removed(engine, row);
+        mst_engine_pod_removed(engine, row);
 }
 
 static void on_node(struct mst_engine *engine, const struct mst_object *object)

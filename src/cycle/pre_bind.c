@@ -192,11 +192,16 @@ static void give_up(struct mst_engine *engine, uint32_t pod, const struct mst_re
 
 bool mst_engine_may_cancel_bind(const struct mst_engine *engine, uint32_t pod)
 {
-    return waiter_of(engine, pod) != NULL;
+    return waiter_of(engine, pod) != NULL || engine->cluster.pods.v[pod].placeholder;
 }
 
 bool mst_engine_cancel_bind(struct mst_engine *engine, uint32_t pod, struct mst_str reason)
 {
+    if (engine->cluster.pods.v[pod].placeholder) {
+        if (engine->cluster.pods.v[pod].assumed)
+            mst_engine_bind_failed(engine, pod, reason);
+        return true;
+    }
     if (!waiter_of(engine, pod))
         return false;
     give_up(engine, pod, mst_reserved(&engine->held, pod), reason);

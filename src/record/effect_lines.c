@@ -435,7 +435,8 @@ void mst_leftovers_collect(struct mst_engine *engine, struct mst_leftovers *out)
 {
     const struct mst_cluster *cluster = mst_engine_cluster(engine);
     for (uint32_t row = 0; row < cluster->pods.n; row++)
-        if (cluster->pods.v[row].live && !cluster->pods.v[row].assigned)
+        if (cluster->pods.v[row].live && !cluster->pods.v[row].assigned &&
+            !cluster->pods.v[row].placeholder)
             collect_pod(engine, row, out);
     mst_sort(out->gated.v, out->gated.n, sizeof(*out->gated.v), by_text, NULL);
     mst_sort(out->unschedulable.v, out->unschedulable.n, sizeof(*out->unschedulable.v), by_text,
