@@ -172,6 +172,32 @@ static void check_group(struct sim *s, int group, bool early)
                  n.scheduled, n.waiting, need, (long long)room);
 }
 
+/* A started gang is Broken exactly when the world has some live members, but too few. */
+static void check_health(struct sim *s, int group)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_group *g = &w->groups[group];
+    int live = 0;
+    uint32_t row = MST_ROW_NONE;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (!p->live || p->group != group || !sim_counts(s, i))
+            continue;
+        live += w->nodes[p->node].live;
+        if (!p->other_scheduler)
+            row = mst_engine_cluster(s->engine)->pods.v[sim_pod_row(s, i)].group;
+    }
+    if (!g->live || !g->gang || !g->was_true || row == MST_ROW_NONE ||
+        sim_parent(w, group) != SIM_NONE)
+        return;
+    const mst_health_state state = mst_health_of(s->engine, row);
+    const bool below = state == MST_HEALTH_BROKEN || state == MST_HEALTH_COMPLETING;
+    const bool broken = g->health.set && mst_str_is(g->health.c.reason, "Broken");
+    if (below != (live && live < g->min) || broken != (state == MST_HEALTH_BROKEN))
+        sim_fail(s, "g%d is %s with %d of %d live; condition Broken: %d", group,
+                 mst_health_name(state), live, g->min, broken);
+}
+
 static void check_rest(struct sim *s, bool early)
 {
     check_rows(s);
@@ -182,6 +208,8 @@ static void check_rest(struct sim *s, bool early)
         check_lone(s, i, early);
     for (int i = 0; i < SIM_GROUPS; i++)
         check_group(s, i, early);
+    for (int i = 0; i < SIM_GROUPS && !early && !s->config.upstream; i++)
+        check_health(s, i);
     if (!early && !s->config.upstream && !s->random_ties)
         check_preview(s);
     mst_arena_reset(&s->world.event);

@@ -8,6 +8,7 @@
 #ifndef MST_SIM_RUN_H
 #define MST_SIM_RUN_H
 
+#include "cycle/health.h"
 #include "cycle/withdraw.h"
 #include "explain/explain.h"
 #include "queue/queue_backlog.h"
@@ -194,6 +195,11 @@ static inline void sim_take_group_status(struct sim *s, const struct mst_effect 
         g->reserved = sim_keep_cond(s, &e->condition);
         g->dirty = true;
         s->moves++;
+        return;
+    }
+    if (mst_str_is(e->condition.type, MST_COND_HEALTHY)) {
+        g->health = sim_keep_cond(s, &e->condition);
+        g->dirty = true;
         return;
     }
     bool is_true = mst_str_is(e->condition.status, "True");

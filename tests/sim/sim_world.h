@@ -67,7 +67,7 @@ struct sim_group {
     int64_t cpu, memory;
     enum sim_wish wish;
     int app;
-    struct sim_cond cond, disruption, reserved;
+    struct sim_cond cond, disruption, reserved, health;
 };
 
 struct sim_world {
@@ -352,11 +352,13 @@ static inline struct mst_object *sim_any_group_object(struct sim_world *w,
     group->spec.min_count = g->min;
     group->spec.priority = (struct mst_opt_int){ g->priority, true };
     group->spec.disruption = g->whole ? MST_DISRUPT_ALL : MST_DISRUPT_SINGLE;
-    group->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 3);
+    group->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 4);
     if (g->cond.set)
         group->conditions.v[group->conditions.n++] = g->cond.c;
     if (g->disruption.set)
         group->conditions.v[group->conditions.n++] = g->disruption.c;
+    if (g->health.set)
+        group->conditions.v[group->conditions.n++] = g->health.c;
     if (g->reserved.set)
         group->conditions.v[group->conditions.n++] = g->reserved.c;
     return o;

@@ -174,7 +174,7 @@ static void new_group(struct sim *s, int i)
     g->min = 1 + sim_draw(w, 5);
     g->whole = sim_chance(w, 30);
     g->one_zone = w->topology && sim_chance(w, 60);
-    g->cond.set = g->disruption.set = g->reserved.set = g->was_true = false;
+    g->cond.set = g->disruption.set = g->reserved.set = g->health.set = g->was_true = false;
     sim_trace(s, "  new g%d %s %d prio %d%s\n", i, g->gang ? "gang" : "basic", g->min, g->priority,
               g->one_zone ? " one zone" : "");
     sim_send_group(s, i);
