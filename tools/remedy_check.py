@@ -76,6 +76,7 @@ def node_with_pods(rng: random.Random, index: int, faults: list[str], share: flo
                         priorityClassName=rng.choice(["", "high"])))
         if "terminating" in faults and rng.random() < share:
             docs[-1]["metadata"]["deletionTimestamp"] = "2026-06-01T00:00:30Z"
+            docs[-1]["metadata"]["annotations"] = {"simulate.muster/delete-at": "1s"}
     if "devices" in faults and index % 3 != 2:
         docs.append(doc("resource.k8s.io/v1", "ResourceSlice", f"nics-{index}", spec={
             "driver": "example.com", "nodeName": name, "devices": [{"name": "a"}],
