@@ -9,7 +9,7 @@ export JOBS
 
 .PHONY: ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
-run: release ## build muster and show it at work (the default)
+run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
 
 release: deps-build
@@ -32,19 +32,19 @@ ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and hea
 alerts: deps-tests ## test the Prometheus alert rules with promtool
 	@tests/alerts/run
 
-package: release deps-package ## make the Debian package
+package: release deps-package ## build the Debian package
 	@cd $(BUILD)/release && cpack -G DEB
 
-coverage: deps-build deps-tests ## which lines and branches the tests execute
+coverage: deps-build deps-tests ## report line and branch coverage of the tests
 	@tools/coverage --build $(BUILD)/cov --jobs $(JOBS) --min src/plugins=95
 
-bench: deps-tests release ## measure; one JSON line per benchmark
+bench: deps-tests release ## run the benchmarks; prints one JSON line each
 	@bench/run
 
-compare: release deps-e2e ## muster and kube-scheduler, end to end, on one API server (an hour; --quick: bench/compare)
+compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (an hour; shorter: bench/compare --quick)
 	@MUSTER=$(abspath $(BUILD))/release/muster bench/compare
 
-lint: deps-build deps-tests deps-lint ## formatting and static checks of C, Python, shell and Go
+lint: deps-build deps-tests deps-lint ## check formatting and run static analysis on C, Python, shell and Go
 	@tools/lint
 
 conformance: release ## compare with the real kube-scheduler, and run its own tests (tools/conformance, tools/upstream-suite)
@@ -56,7 +56,7 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
 
-seeds: deps-build deps-tests ## the seeded simulation of the engine, on SEEDS random worlds (ten minutes)
+seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random scenarios (ten minutes)
 	@tools/build release $(BUILD)/release test_engine_sim
 	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS)
 
@@ -64,7 +64,7 @@ brute-force: deps-build deps-tests ## compare group placement with brute force (
 	@tools/build debug $(BUILD)/debug test_search_random
 	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
 
-first-run: deps-first-run ## make run and the Debian package in a bare Debian root (as root)
+first-run: deps-first-run ## test `make run` and the Debian package in a minimal Debian root (as root)
 	@tests/first-run
 
 fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, for FUZZ_SECONDS each
@@ -79,5 +79,5 @@ clean: ## remove everything that was built
 deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-ui: deps-%:
 	@tools/deps --install $*
 
-help: ## this list
+help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{ printf "  make %-18s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))

@@ -2,7 +2,7 @@
  * batching.c - which pods take part in opportunistic batching.
  *
  * Profile upstream only: a hint never gives a better node than a look at all of them does, and that
- * look costs next to nothing here (docs/deviations.md).
+ * look costs next to nothing here (docs/compatibility.md).
  *
  * Source: spec/scheduling.md 3.7, plugins.md 5.
  */

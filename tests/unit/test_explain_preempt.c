@@ -252,7 +252,7 @@ static void test_what_is_held(struct mst_test *t)
     host_free(h);
 }
 
-/* ---- where the profiles differ (docs/deviations.md) ---- */
+/* ---- where the profiles differ (docs/compatibility.md) ---- */
 
 /* One of two pods goes from n1; returns which, for a preemptor that needs one CPU. */
 static struct mst_str who_goes(struct host *h, struct mst_preempt_answer *a)

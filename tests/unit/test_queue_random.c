@@ -1,5 +1,5 @@
 /*
- * test_queue_random.c - the queue beside its naive twin (tests/queue_twin.h), on random events.
+ * test_queue_random.c - the queue beside its naive twin (queue_twin.h), on random events.
  *
  * Both see the same cluster and the same calls; after each call the place of every pod, its gating,
  * attempts and times, and the order of pops must be the same.
