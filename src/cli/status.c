@@ -8,6 +8,7 @@
 #include "cli/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/health.h"
+#include "cycle/reservation.h"
 
 struct counting {
     struct mst_status_list *list;
@@ -130,7 +131,13 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
 {
     const int64_t minimum = minimum_of(group);
     const struct mst_condition *said = said_of(group);
-    const struct mst_str message = said ? said->message : MST_STR_NONE;
+    const struct mst_condition *reserved =
+        mst_report_condition(&group->object->u.group.conditions, MST_COND_RESERVED);
+    struct mst_str message = said ? said->message : MST_STR_NONE;
+    if (reserved && mst_str_is(reserved->status, "True") && group->quorum_bound < minimum) {
+        message = reserved->message;
+        group->estimated_start = mst_reservation_estimate(message);
+    }
     if (group->quorum_bound >= minimum)
         set_state(group, "Partial", MST_STYLE_BAD, message);
     else if (group->bound)

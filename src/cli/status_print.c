@@ -184,6 +184,8 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     key_str(w, "name", group->name);
     key_str(w, "state", mst_str_of(group->state));
     key_str(w, "message", group->message);
+    if (group->estimated_start.n)
+        key_str(w, "estimatedStart", group->estimated_start);
     if (group->health) {
         key_str(w, "health", mst_str_of(group->health));
         key_str(w, "healthMessage", group->health_message);

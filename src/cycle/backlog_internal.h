@@ -50,6 +50,7 @@ struct mst_waiter {
     struct mst_need need;
     struct mst_applicant applicant;
     bool may_preempt;
+    bool met_reservation;   /* one has kept it off a node with room */
     MST_VEC(uint32_t) rows; /* includes every node with room; may have duplicates */
     int64_t room;           /* no domain has more */
     uint64_t seen;          /* position in the log of changed nodes */

@@ -197,6 +197,8 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
         w->room += room;
         if (room)
             mst_vec_push(&w->rows, row);
+        else if (b->extra.n && !w->met_reservation)
+            w->met_reservation = room_on(engine, w, 0, row) > 0;
     }
     w->seen = log_end(b);
     if (w->room >= w->need.count)
@@ -241,7 +243,9 @@ void mst_backlog_wake_first(struct mst_engine *engine)
             continue;
         if (!mst_queue_would_lead(engine->queue, w->group))
             return;
-        if (may_fit(engine, w, w->seen < b->log_first))
+        /* One attempt lets its message name the reservation, or the free node would look lost. */
+        const bool met_before = w->met_reservation;
+        if (may_fit(engine, w, w->seen < b->log_first) || w->met_reservation != met_before)
             mst_queue_activate(engine->queue, w->applicant.entity, engine->now_ns);
     }
     b->scanned = log_end(b);

@@ -195,6 +195,10 @@ static const struct example examples[] = {
       2,
       { TWO_RUNNING, GANG(2, 20), { "h", 2, 10, 0, 30, 2, NULL }, TWO_LATER(40, 40) },
       .logged = "default/h False Queued" },
+    { "parked behind",
+      2,
+      { TWO_RUNNING, GANG(2, 20), { "h", 7, 10, 0, 30, 1, NULL } },
+      .logged = MST_REASON_RESERVED },
     { "invalid limit", 1, { POD("a", 0, 10, -1, 0) }, .logged = "InvalidMaxRuntime" },
 };
 
