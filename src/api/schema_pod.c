@@ -297,6 +297,7 @@ static const struct mst_field pod_spec_fields[] = {
     SKIP("hostnameOverride"),
     INLINE_SET(mst_pod_spec, group_set, scheduling_group, "schedulingGroup"),
     SKIP("evictionResponders"),
+    SKIP("podNetwork"), /* v1.38 */
 };
 SCHEMA(pod_spec, mst_pod_spec, NULL);
 
@@ -346,6 +347,7 @@ static const struct mst_field pod_status_fields[] = {
       .flag = offsetof(struct mst_pod_status, resources_set), .flag_op = MST_FLAG_BOOL },
     SKIP("nodeAllocatableResourceClaimStatuses"),
     SKIP("volumeHealth"),
+    SKIP("extraNodeAllocatableResources"), /* v1.38 */
 };
 SCHEMA(pod_status, mst_pod_status, NULL);
 

@@ -13,7 +13,7 @@
 
 #include "cluster/entity.h"
 
-enum { MST_TREE_DEPTH_MAX = 4 }; /* levels that the API allows, the PodGroups included */
+enum { MST_TREE_DEPTH_MAX = 5 }; /* levels that v1.38 allows, the PodGroups included */
 
 /* The row of a CompositePodGroup, known or only named as a parent; else MST_ROW_NONE. */
 uint32_t mst_cluster_composite(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name);

@@ -113,7 +113,7 @@ static void read_set(const struct reader *r, const struct mst_value *v, struct m
 static void read_plugins(const struct reader *r, const struct mst_value *v, struct mst_str path,
                          struct mst_cfg_raw *out)
 {
-    const char *fields[MST_CFG_SET_COUNT];
+    const char *fields[MST_CFG_SET_COUNT + 1] = { [MST_CFG_SET_COUNT] = "placementFeasible" };
     for (uint32_t i = 0; i < MST_CFG_SET_COUNT; i++)
         fields[i] = mst_cfg_set_key(i);
     if (!mst_cfg_object(&r->rd, v, path, fields, MST_COUNT(fields)))
@@ -125,6 +125,11 @@ static void read_plugins(const struct reader *r, const struct mst_value *v, stru
         read_set(r, mst_value_get(v, fields[i]), mst_at_key(&r->rd, path, fields[i]), !late,
                  &out->sets[i]);
     }
+    struct mst_cfg_set feasible = { 0 };
+    const struct mst_str at = mst_at_key(&r->rd, path, "placementFeasible");
+    read_set(r, mst_value_get(v, "placementFeasible"), at, false, &feasible);
+    mst_cfg_placement_feasible(&r->rd, &feasible, at);
+    mst_cfg_drop_built_in(out);
 }
 
 /* ---- pluginConfig ---- */
@@ -190,23 +195,18 @@ static void read_args(const struct reader *r, const struct mst_value *list, stru
 
 /* ---- profiles ---- */
 
-static bool read_percentage(const struct reader *r, const struct mst_value *v, struct mst_str path,
-                            struct mst_opt_int *out)
+static void read_percentages(const struct reader *r, const struct mst_value *v, struct mst_str path,
+                             struct mst_opt_int *out)
 {
-    static const char key[] = "percentageOfNodesToScore";
-    out->set = mst_cfg_int(&r->rd, v, path, key, 32, &out->value);
-    if (!out->set || (out->value >= 0 && out->value <= 100))
-        return true;
-    mst_cfg_invalid_int(&r->rd, mst_value_get(v, key), mst_at_key(&r->rd, path, key), out->value,
-                        "not in valid range [0-100]");
-    return false;
+    out->set = mst_cfg_percentage(&r->rd, v, path, "percentageOfNodesToScore", &out->value);
+    mst_cfg_placement_percentage(&r->rd, v, path);
 }
 
 static void read_profile(const struct reader *r, const struct mst_value *v, uint32_t i,
                          struct mst_cfg_raw *out)
 {
     static const char *const fields[] = { "schedulerName", "percentageOfNodesToScore", "plugins",
-                                          "pluginConfig" };
+                                          "pluginConfig", "percentageOfPlacementsToScore" };
     *out = (struct mst_cfg_raw){
         .path = mst_at_index(&r->rd, MST_STR("profiles"), i),
         .at = v,
@@ -214,7 +214,7 @@ static void read_profile(const struct reader *r, const struct mst_value *v, uint
     if (!mst_cfg_object(&r->rd, v, out->path, fields, MST_COUNT(fields)))
         return;
     out->name_set = mst_cfg_str(&r->rd, v, out->path, "schedulerName", &out->name);
-    (void)read_percentage(r, v, out->path, &out->percentage);
+    read_percentages(r, v, out->path, &out->percentage);
     read_plugins(r, mst_value_get(v, "plugins"), mst_at_key(&r->rd, out->path, "plugins"), out);
     read_args(r, mst_cfg_list(&r->rd, v, out->path, "pluginConfig"),
               mst_at_key(&r->rd, out->path, "pluginConfig"), out);
@@ -457,6 +457,7 @@ static const char *const root_fields[] = {
     "enableProfiling",
     "enableContentionProfiling",
     "percentageOfNodesToScore",
+    "percentageOfPlacementsToScore",
     "podInitialBackoffSeconds",
     "podMaxBackoffSeconds",
     "profiles",
@@ -484,7 +485,7 @@ static void read_root(const struct reader *r, const struct mst_value *root)
     (void)mst_cfg_bool(&r->rd, root, top, "delayCacheUntilActive",
                        &config->delay_cache_until_active);
     const struct mst_cfg_raw *raws = read_profiles(r, root);
-    (void)read_percentage(r, root, top, &r->config->percentage_of_nodes);
+    read_percentages(r, root, top, &r->config->percentage_of_nodes);
     read_backoff(r, root);
     const struct mst_value *extenders = mst_cfg_list(&r->rd, root, top, "extenders");
     if (extenders)

@@ -71,4 +71,16 @@ bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str na
 /* Removed from Kubernetes: refused with words of its own. */
 bool mst_cfg_plugin_removed(struct mst_str name);
 
+/* ---- settings of kube-scheduler v1.38 (config_newer.c) ---- */
+
+/* Reads a number and checks that it is in [0, 100]. False if it is absent. */
+bool mst_cfg_percentage(const struct mst_reading *rd, const struct mst_value *v,
+                        struct mst_str path, const char *key, int64_t *out);
+void mst_cfg_placement_percentage(const struct mst_reading *rd, const struct mst_value *v,
+                                  struct mst_str path);
+void mst_cfg_placement_feasible(const struct mst_reading *rd, const struct mst_cfg_set *set,
+                                struct mst_str path);
+/* Removes entries that v1.38 needs at reserve and bind for work that the engine does itself. */
+void mst_cfg_drop_built_in(struct mst_cfg_raw *raw);
+
 #endif

@@ -30,6 +30,7 @@ void mst_stats_reset(struct mst_stats *stats)
 void mst_count_cycle(struct mst_engine *engine, mst_entity_kind kind)
 {
     if (engine->stats) {
+        engine->stats->attempted = kind;
         engine->stats->pod_cycles += kind == MST_ENTITY_POD;
         engine->stats->group_cycles += kind != MST_ENTITY_POD;
     }

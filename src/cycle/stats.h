@@ -78,6 +78,7 @@ struct mst_stat_searches {
 struct mst_stats {
     struct mst_queue_stats queue;
     uint32_t pod_cycles, group_cycles; /* attempts that ended in this step */
+    mst_entity_kind attempted;         /* the kind of the last of them */
     MST_VEC(struct mst_stat_attempt) pods;
     MST_VEC(struct mst_stat_attempt) groups;
     MST_VEC(struct mst_stat_bound) bound;

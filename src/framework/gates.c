@@ -8,6 +8,8 @@
  */
 #include "framework/gates.h"
 
+#include "framework/gate_history.h"
+
 typedef enum { STAGE_ALPHA, STAGE_BETA, STAGE_GA } gate_stage;
 
 struct gate_info {
@@ -136,6 +138,7 @@ void mst_gates_default(struct mst_gates *gates, bool upstream)
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
         gates->on[i] = upstream ? infos[i].upstream : infos[i].muster;
     gates->minor = 0;
+    gates->resize_by_kubelet = !upstream;
 }
 
 void mst_gates_emulate(struct mst_gates *gates, bool upstream, uint32_t minor)
@@ -143,6 +146,7 @@ void mst_gates_emulate(struct mst_gates *gates, bool upstream, uint32_t minor)
     mst_assert(minor >= MST_GATES_OLDEST_MINOR && minor <= MST_GATES_MINOR);
     mst_gates_default(gates, upstream);
     gates->minor = minor == MST_GATES_MINOR ? 0 : minor;
+    gates->resize_by_kubelet &= !gates->minor;
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++) {
         const bool *then = earlier_default(gates, (mst_gate)i);
         if (then)
@@ -179,6 +183,8 @@ static bool set_stage(struct mst_gates *gates, struct mst_str name, bool value)
     if (!mst_str_is(name, "AllAlpha") && !mst_str_is(name, "AllBeta"))
         return false;
     const gate_stage stage = mst_str_is(name, "AllAlpha") ? STAGE_ALPHA : STAGE_BETA;
+    if (stage == STAGE_BETA && !value)
+        gates->resize_by_kubelet = false;
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
         if (stage_of((mst_gate)i) == stage)
             gates->on[i] = value;
@@ -198,6 +204,8 @@ static bool set_one(struct mst_gates *gates, struct mst_str name, bool value, bo
             return false;
         }
         gates->on[i] = value;
+        if (i == MST_GATE_InPlacePodVerticalScalingSchedulerPreemption)
+            gates->resize_by_kubelet = false;
         return true;
     }
     if (value && mst_str_is(name, "CoordinatedLeaderElection")) {
@@ -207,6 +215,13 @@ static bool set_one(struct mst_gates *gates, struct mst_str name, bool value, bo
     }
     if (mst_gate_is_of_others(name))
         return true;
+    const struct mst_gate_history *history = mst_gate_history_of(name);
+    if (history && history->added > MST_GATES_MINOR) {
+        if (value)
+            mst_buf_printf(warnings, "feature gate %s of Kubernetes v1.%u has no effect\n",
+                           history->name, history->added);
+        return true;
+    }
     mst_buf_printf(upstream ? errors : warnings, "unrecognized feature gate: %.*s\n",
                    MST_ARG(name));
     return !upstream;

@@ -55,6 +55,8 @@ typedef enum {
 struct mst_gates {
     bool on[MST_GATE_COUNT];
     uint32_t minor; /* of the version 1.x that is emulated; 0: this one, 1.37 */
+    /* InPlacePodVerticalScalingSchedulerPreemption is unset: on for kubelets from v1.38. */
+    bool resize_by_kubelet;
 };
 
 enum { MST_GATES_MINOR = 37, MST_GATES_OLDEST_MINOR = 34 };

@@ -423,6 +423,13 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
     if (object->kind == MST_KIND_POD)
         complete_bound_pod(scenario, &object->u.pod);
     (void)mst_api_validate(api, object);
+    if (!api->upstream &&
+        (object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
+        object->u.group.spec.policy == MST_POLICY_BASIC &&
+        object->u.group.spec.disruption == MST_DISRUPT_ALL)
+        mst_diag_add(api->diags, MST_DIAG_WARNING,
+                     mst_value_at(object->source, "spec.disruptionMode"),
+                     "spec.disruptionMode: from Kubernetes v1.38, `all` requires the gang policy");
     return true;
 }
 

@@ -26,6 +26,28 @@ struct mst_sched_metrics {
     struct mst_map idle_resources;              /* those with a series */
 };
 
+/*
+ * Labels of kube-scheduler v1.38, which profile muster appends. Their values are always passed;
+ * a family without the label does not read them.
+ */
+static const char *const NEWER_LABELS[MST_FAM_COUNT] = {
+    [MST_FAM_QUEUED_ENTITIES] = "entity",  [MST_FAM_INCOMING_ENTITIES] = "entity",
+    [MST_FAM_GROUP_ATTEMPTS] = "entity",   [MST_FAM_GROUP_DURATION] = "entity",
+    [MST_FAM_GROUP_ALGORITHM] = "entity",  [MST_FAM_GROUP_PREEMPTIONS] = "preemptor",
+    [MST_FAM_GROUP_VICTIMS] = "preemptor",
+};
+
+static struct mst_metric_family family_of(uint32_t i, const struct mst_config *config)
+{
+    struct mst_metric_family family = mst_families[i];
+    uint32_t n = 0;
+    while (family.labels[n])
+        n++;
+    if (config->behaviour.newer_metric_labels)
+        family.labels[n] = NEWER_LABELS[i];
+    return family;
+}
+
 struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
 {
     struct mst_sched_metrics *m = mst_calloc(1, sizeof(*m));
@@ -36,7 +58,7 @@ struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
         const bool there = gate == MST_GATE_COUNT || config->gates.on[gate];
         m->index[i] = there ? n : UINT32_MAX;
         if (there)
-            m->families[n++] = mst_families[i];
+            m->families[n++] = family_of(i, config);
     }
     m->registry = mst_metrics_new(m->families, n);
     m->marks = mst_mark_metrics_new(m->registry, m->index, config);
@@ -134,13 +156,14 @@ static void take_attempts(struct mst_sched_metrics *m, const struct mst_engine *
     for (uint32_t i = 0; i < stats->groups.n; i++) {
         const struct mst_stat_attempt *a = &stats->groups.v[i];
         const struct mst_label_values labels =
-            MST_LABEL_VALUES(result_name(a->result), profile_name(engine, a->profile));
+            MST_LABEL_VALUES(result_name(a->result), profile_name(engine, a->profile),
+                             preemptor_name(stats->attempted));
         add(m, MST_FAM_GROUP_ATTEMPTS, labels, 1);
         observe(m, MST_FAM_GROUP_DURATION, labels, step_s, 1);
     }
     observe(m, MST_FAM_ALGORITHM_DURATION, MST_LABEL_VALUES(MST_STR_NONE), step_s,
             stats->pod_cycles);
-    observe(m, MST_FAM_GROUP_ALGORITHM, MST_LABEL_VALUES(MST_STR_NONE), step_s,
+    observe(m, MST_FAM_GROUP_ALGORITHM, MST_LABEL_VALUES(preemptor_name(stats->attempted)), step_s,
             stats->group_cycles);
 }
 
@@ -189,12 +212,14 @@ static void take_preemptions(struct mst_sched_metrics *m, const struct mst_stats
     add(m, MST_FAM_PREEMPTION_ATTEMPTS, MST_LABEL_VALUES(MST_STR_NONE), stats->preemption_attempts);
     for (uint32_t i = 0; i < stats->group_preemptions.n; i++)
         add(m, MST_FAM_GROUP_PREEMPTIONS,
-            MST_LABEL_VALUES(mst_str_of(mst_code_name(stats->group_preemptions.v[i]))), 1);
+            MST_LABEL_VALUES(mst_str_of(mst_code_name(stats->group_preemptions.v[i])),
+                             preemptor_name(stats->attempted)),
+            1);
     for (uint32_t i = 0; i < stats->victims.n; i++) {
         const struct mst_stat_victims *v = &stats->victims.v[i];
         const struct mst_label_values preemptor = MST_LABEL_VALUES(preemptor_name(v->kind));
         observe(m, v->kind != MST_ENTITY_POD ? MST_FAM_GROUP_VICTIMS : MST_FAM_PREEMPTION_VICTIMS,
-                MST_LABEL_VALUES(MST_STR_NONE), v->victims, 1);
+                preemptor, v->victims, 1);
         observe(m, MST_FAM_GROUP_DISRUPTIONS, preemptor, v->group_disruptions,
                 v->group_disruptions > 0);
         if (v->violations)
@@ -223,7 +248,8 @@ static void take_queue(struct mst_sched_metrics *m, const struct mst_queue_stats
         for (int kind = 0; kind < MST_ENTITY_KINDS; kind++)
             if (in->entities[kind])
                 add(m, MST_FAM_INCOMING_ENTITIES,
-                    MST_LABEL_VALUES(queue, event, preemptor_name((mst_entity_kind)kind)),
+                    MST_LABEL_VALUES(queue, event, preemptor_name((mst_entity_kind)kind),
+                                     preemptor_name((mst_entity_kind)kind)),
                     (double)in->entities[kind]);
     }
 }
@@ -259,7 +285,8 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
         set(m, MST_FAM_PENDING_PODS, MST_LABEL_VALUES(DEPTHS[i]), (double)census.queue.pods[i]);
         for (int kind = 0; kind < MST_ENTITY_KINDS && i < MST_DEPTH_INCOMPLETE; kind++)
             set(m, MST_FAM_QUEUED_ENTITIES,
-                MST_LABEL_VALUES(DEPTHS[i], preemptor_name((mst_entity_kind)kind)),
+                MST_LABEL_VALUES(DEPTHS[i], preemptor_name((mst_entity_kind)kind),
+                                 preemptor_name((mst_entity_kind)kind)),
                 (double)census.queue.entities[i][kind]);
     }
     set(m, MST_FAM_CACHE_SIZE, MST_LABEL_VALUES(MST_STR("nodes")), (double)census.nodes);

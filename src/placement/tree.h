@@ -11,8 +11,8 @@
 #include "cluster/tree.h"
 #include "placement/placement.h"
 
-/* kube-scheduler schedules trees one level deeper than the API allows. */
-enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX + 1 };
+/* kube-scheduler v1.37 also schedules five levels, one more than its API allows. */
+enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX };
 
 /*
  * Sorts the members of a root composite into tree order and builds its children. The pods of one

@@ -399,8 +399,8 @@ static const struct {
       "strict decoding error: unknown field \"foo\"\n"
       "strict decoding error: unknown field \"profiles[0].bar\"\n"
       "strict decoding error: unknown field \"profiles[0].plugins.filter.baz\"\n" },
-    { "no point of that name", HEAD "profiles: [{plugins: {placementFeasible: {}}}]\n",
-      "strict decoding error: unknown field \"profiles[0].plugins.placementFeasible\"\n" },
+    { "no point of that name", HEAD "profiles: [{plugins: {placementFilter: {}}}]\n",
+      "strict decoding error: unknown field \"profiles[0].plugins.placementFilter\"\n" },
     { "wrong types", HEAD "parallelism: many\nprofiles: 3\nenableProfiling: 1\n",
       "parallelism: expected integer, got string\n"
       "enableProfiling: expected boolean, got number\n"

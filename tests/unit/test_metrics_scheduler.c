@@ -52,9 +52,10 @@ static void test_scheduled_pods(struct mst_test *t)
     want(t, &w, "pod_scheduling_attempts_sum 1");
     want(t, &w, "pod_scheduling_sli_duration_seconds_sum{attempts=\"1\"} 2");
     want(t, &w, "queue_incoming_pods_total{event=\"UnscheduledPodAdd\",queue=\"active\"} 1");
-    want(t, &w,
-         "queue_incoming_entities_total{event=\"UnscheduledPodAdd\",queue=\"active\","
-         "type=\"pod\"} 1");
+    want(
+        t, &w,
+        "queue_incoming_entities_total{entity=\"pod\",event=\"UnscheduledPodAdd\",queue=\"active\","
+        "type=\"pod\"} 1");
     want(t, &w, "cache_size{type=\"nodes\"} 1");
     want(t, &w, "cache_size{type=\"pods\"} 1");
     want(t, &w, "pending_pods{queue=\"active\"} 0");
@@ -99,7 +100,7 @@ static void test_unschedulable_pods(struct mst_test *t)
          "result=\"unschedulable\"} 0.003");
     want(t, &w, "unschedulable_pods{plugin=\"NodeResourcesFit\",profile=\"default-scheduler\"} 1");
     want(t, &w, "pending_pods{queue=\"unschedulable\"} 1");
-    want(t, &w, "queued_entities{queue=\"unschedulable\",type=\"pod\"} 1");
+    want(t, &w, "queued_entities{entity=\"pod\",queue=\"unschedulable\",type=\"pod\"} 1");
     want(t, &w,
          "queue_incoming_pods_total{event=\"ScheduleAttemptFailure\",queue=\"unschedulable\"} 1");
     want_none(t, &w, "event=\"ScheduleAttemptFailure\",queue=\"unschedulable\",type");
@@ -109,7 +110,9 @@ static void test_unschedulable_pods(struct mst_test *t)
     host_run(w.h);
     print(&w);
     want(t, &w, "queue_incoming_pods_total{event=\"NodeAdd\",queue=\"active\"} 1");
-    want(t, &w, "queue_incoming_entities_total{event=\"NodeAdd\",queue=\"active\",type=\"pod\"} 1");
+    want(t, &w,
+         "queue_incoming_entities_total{entity=\"pod\",event=\"NodeAdd\",queue=\"active\",type="
+         "\"pod\"} 1");
     want(t, &w, "pod_scheduling_attempts_sum 2");
     want(t, &w, "pod_scheduling_sli_duration_seconds_count{attempts=\"2\"} 1");
     want(t, &w, "unschedulable_pods{plugin=\"NodeResourcesFit\",profile=\"default-scheduler\"} 0");
@@ -130,13 +133,14 @@ static void test_gated_pods_and_groups(struct mst_test *t)
     print(&w);
     want(t, &w, "pending_pods{queue=\"incomplete\"} 1");
     want(t, &w, "pending_pods{queue=\"gated\"} 2");
-    want(t, &w, "queued_entities{queue=\"gated\",type=\"podgroup\"} 1");
+    want(t, &w, "queued_entities{entity=\"podgroup\",queue=\"gated\",type=\"podgroup\"} 1");
     host_add(w.h, (struct host_pod_spec){ .name = "c", .group = "g", .cpu = "1" });
     host_run(w.h);
     print(&w);
     want(t, &w,
-         "podgroup_schedule_attempts_total{profile=\"default-scheduler\",result=\"scheduled\"} 1");
-    want(t, &w, "podgroup_scheduling_algorithm_duration_seconds_count 1");
+         "podgroup_schedule_attempts_total{entity=\"podgroup\",profile=\"default-scheduler\","
+         "result=\"scheduled\"} 1");
+    want(t, &w, "podgroup_scheduling_algorithm_duration_seconds_count{entity=\"podgroup\"} 1");
     want(t, &w, "schedule_attempts_total{profile=\"default-scheduler\",result=\"scheduled\"} 3");
     want(t, &w, "pending_pods{queue=\"gated\"} 0");
     want(t, &w, "pod_scheduling_attempts_count 3");
@@ -165,9 +169,10 @@ static void test_preemption(struct mst_test *t)
     host_add(w.h, (struct host_pod_spec){ .name = "m2", .cpu = "3", .group = "g", .priority = 20 });
     host_run(w.h);
     print(&w);
-    want(t, &w, "workload_preemption_attempts_total{result=\"Unschedulable\"} 1");
     want(t, &w,
-         "podgroup_schedule_attempts_total{profile=\"default-scheduler\","
+         "workload_preemption_attempts_total{preemptor=\"podgroup\",result=\"Unschedulable\"} 1");
+    want(t, &w,
+         "podgroup_schedule_attempts_total{entity=\"podgroup\",profile=\"default-scheduler\","
          "result=\"unschedulable\"} 1");
     stop(&w);
 }

@@ -161,11 +161,11 @@ static void test_depth(struct mst_test *t)
         }
         LEAF("a", parent, 1, 1);
         host_run(h);
-        t_int(t, tree_lines(h, "bind "), composites[i / 2] <= 3 + upstream);
+        t_int(t, tree_lines(h, "bind "), composites[i / 2] <= 4);
         t_bool(t,
                host_saw(h, "group default/c1 False Invalid: hierarchy depth exceeds maximum "
-                           "allowed depth 4 at \"compositepodgroup/default/c4\""),
-               !upstream && composites[i / 2] > 3);
+                           "allowed depth 5 at \"compositepodgroup/default/c5\""),
+               !upstream && composites[i / 2] > 4);
         host_free(h);
     }
 }

@@ -1,0 +1,21 @@
+/*
+ * gate_history.h - feature gates that Kubernetes added or removed around v1.37.
+ */
+#ifndef MST_GATE_HISTORY_H
+#define MST_GATE_HISTORY_H
+
+#include "base/base.h"
+
+/* Minor versions; 0: before the recorded range, or not yet. */
+struct mst_gate_history {
+    const char *name;
+    uint32_t added, removed;
+    const char *successor; /* of a removed gate; NULL if nothing needs to be enabled instead */
+};
+
+/* NULL for any other name. */
+const struct mst_gate_history *mst_gate_history_of(struct mst_str name);
+/* N of "1.N", "v1.N.2" or "v1.N.2-vendor"; 0 for any other text. */
+uint32_t mst_kubernetes_minor(struct mst_str version);
+
+#endif
