@@ -97,6 +97,7 @@ typedef enum {
     MST_REQUEST_STATUS = 1,    /* max of spec, allocated, actuated */
     MST_REQUEST_POD_LEVEL = 2, /* honour spec.resources */
     MST_REQUEST_DEFAULTS = 4,  /* 100m CPU and 200Mi for containers that name none (scoring) */
+    MST_REQUEST_GRANTED = 8,   /* with STATUS: max of allocated and actuated only */
 } mst_request_mode;
 
 /*

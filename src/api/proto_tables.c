@@ -62,12 +62,11 @@ MESSAGE(m_pod_resource_claim, "PodResourceClaim", ONE(1, STRING, "name"),
 MESSAGE(m_pod_scheduling_group, "PodSchedulingGroup", ONE(1, STRING, "podGroupName"))
 MESSAGE(m_pod_spec, "PodSpec", SUBS(1, m_volume, "volumes"), SUBS(2, m_container, "containers"),
     OMIT(3, STRING, "restartPolicy"), ONE(4, INT64, "terminationGracePeriodSeconds"),
-    ONE(5, INT64, "activeDeadlineSeconds"),
-    MAP(7, STRING, "nodeSelector"), OMIT(10, STRING, "nodeName"), OMIT(11, BOOL, "hostNetwork"),
-    SUB(18, m_affinity, "affinity"), OMIT(19, STRING, "schedulerName"),
-    SUBS(20, m_container, "initContainers"), SUBS(22, m_toleration, "tolerations"),
-    OMIT(24, STRING, "priorityClassName"), ONE(25, INT32, "priority"),
-    ONE(31, STRING, "preemptionPolicy"), MAP(32, AMOUNT, "overhead"),
+    ONE(5, INT64, "activeDeadlineSeconds"), MAP(7, STRING, "nodeSelector"),
+    OMIT(10, STRING, "nodeName"), OMIT(11, BOOL, "hostNetwork"), SUB(18, m_affinity, "affinity"),
+    OMIT(19, STRING, "schedulerName"), SUBS(20, m_container, "initContainers"),
+    SUBS(22, m_toleration, "tolerations"), OMIT(24, STRING, "priorityClassName"),
+    ONE(25, INT32, "priority"), ONE(31, STRING, "preemptionPolicy"), MAP(32, AMOUNT, "overhead"),
     SUBS(33, m_topology_spread_constraint, "topologySpreadConstraints"),
     SUBS(34, m_ephemeral_container, "ephemeralContainers"), ONE(37, BOOL, "hostUsers"),
     SUBS(38, m_pod_scheduling_gate, "schedulingGates"),
@@ -89,13 +88,17 @@ MESSAGE(m_pod, "Pod", SUB(1, mst_message_object_meta, "metadata"), SUB(2, m_pod_
     SUB(3, m_pod_status, "status"))
 MESSAGE(m_taint, "Taint", ONE(1, STRING, "key"), OMIT(2, STRING, "value"), ONE(3, STRING, "effect"),
     OMIT(4, TIME, "timeAdded"))
-MESSAGE(m_node_spec, "NodeSpec", OMIT(4, BOOL, "unschedulable"), SUBS(5, m_taint, "taints"))
+MESSAGE(m_node_pod_preemption_policy, "NodePodPreemptionPolicy",
+    LIST(1, STRING, "disableResizePreemption"))
+MESSAGE(m_node_spec, "NodeSpec", OMIT(4, BOOL, "unschedulable"), SUBS(5, m_taint, "taints"),
+    SUB(8, m_node_pod_preemption_policy, "podPreemptionPolicy"))
 MESSAGE(m_node_condition, "NodeCondition", ONE(1, STRING, "type"), ONE(2, STRING, "status"),
     OMIT(4, TIME, "lastTransitionTime"), OMIT(5, STRING, "reason"), OMIT(6, STRING, "message"))
+MESSAGE(m_node_system_info, "NodeSystemInfo", ONE(7, STRING, "kubeletVersion"))
 MESSAGE(m_container_image, "ContainerImage", LIST(1, STRING, "names"), OMIT(2, INT64, "sizeBytes"))
 MESSAGE(m_node_status, "NodeStatus", MAP(1, AMOUNT, "capacity"), MAP(2, AMOUNT, "allocatable"),
-    SUBS(4, m_node_condition, "conditions"), SUBS(8, m_container_image, "images"),
-    LIST(14, STRING, "declaredFeatures"))
+    SUBS(4, m_node_condition, "conditions"), SUB(7, m_node_system_info, "nodeInfo"),
+    SUBS(8, m_container_image, "images"), LIST(14, STRING, "declaredFeatures"))
 MESSAGE(m_node, "Node", SUB(1, mst_message_object_meta, "metadata"), SUB(2, m_node_spec, "spec"),
     SUB(3, m_node_status, "status"))
 MESSAGE(m_namespace, "Namespace", SUB(1, mst_message_object_meta, "metadata"))

@@ -252,7 +252,7 @@ static bool is_resize_infeasible(const struct mst_pod *pod)
 static struct amounts exact_requests(struct mst_syms *syms, struct context *c, bool pod_level)
 {
     mst_sym always = mst_sym_find(syms, MST_STR("Always"));
-    c->infeasible = c->with_status && is_resize_infeasible(c->pod);
+    c->infeasible |= c->with_status && is_resize_infeasible(c->pod);
     struct amounts list =
         c->with_status ? aggregate_status(c, always) : aggregate(c, FROM_SPEC, always);
     if (pod_level && has_pod_level_requests(syms, c->pod))
@@ -312,6 +312,7 @@ void mst_pod_requests(struct mst_syms *syms, const struct mst_pod *pod, uint32_t
 {
     struct context c = context_of(syms, pod, arena);
     c.with_status = (mode & MST_REQUEST_STATUS) != 0;
+    c.infeasible = (mode & MST_REQUEST_GRANTED) != 0;
     c.cpu_default = c.memory_default = (mode & MST_REQUEST_DEFAULTS) != 0;
     struct amounts exact = exact_requests(syms, &c, (mode & MST_REQUEST_POD_LEVEL) != 0);
     mst_requests list = { MST_NEW_N(arena, struct mst_request, exact.n), 0 };

@@ -27,6 +27,27 @@ static const struct mst_field image_fields[] = {
 };
 SCHEMA(image, mst_image, NULL);
 
+static const struct mst_field node_preemption_fields[] = {
+    FIELD(STRS, mst_node, resize_disablers, "disableResizePreemption"),
+};
+SCHEMA(node_preemption, mst_node, NULL);
+
+static const struct mst_field node_info_fields[] = {
+    SKIP("machineID"),
+    SKIP("systemUUID"),
+    SKIP("bootID"),
+    SKIP("kernelVersion"),
+    SKIP("osImage"),
+    SKIP("containerRuntimeVersion"),
+    FIELD(STR, mst_node, kubelet_version, "kubeletVersion"),
+    SKIP("kubeProxyVersion"),
+    SKIP("operatingSystem"),
+    SKIP("architecture"),
+    SKIP("swap"),
+    SKIP("runningInUserNamespace"),
+};
+SCHEMA(node_info, mst_node, NULL);
+
 static const struct mst_field node_spec_fields[] = {
     SKIP("podCIDR"),
     SKIP("podCIDRs"),
@@ -35,7 +56,7 @@ static const struct mst_field node_spec_fields[] = {
     LIST(mst_node, taints, taint, "taints"),
     SKIP("configSource"),
     SKIP("externalID"),
-    SKIP("podPreemptionPolicy"),
+    INLINE(node_preemption, "podPreemptionPolicy"),
 };
 SCHEMA(node_spec, mst_node, NULL);
 
@@ -46,7 +67,7 @@ static const struct mst_field node_status_fields[] = {
     LIST(mst_node, conditions, mst_schema_condition, "conditions"),
     SKIP("addresses"),
     SKIP("daemonEndpoints"),
-    SKIP("nodeInfo"),
+    INLINE(node_info, "nodeInfo"),
     LIST(mst_node, images, image, "images"),
     SKIP("volumesInUse"),
     SKIP("volumesAttached"),

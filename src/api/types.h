@@ -294,6 +294,8 @@ struct mst_node {
     mst_conditions conditions;
     MST_LIST(struct mst_image) images;
     mst_sym_list declared_features;
+    mst_strs resize_disablers; /* spec.podPreemptionPolicy.disableResizePreemption */
+    struct mst_str kubelet_version;
 };
 
 /* ---- groups ---- */

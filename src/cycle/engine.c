@@ -104,6 +104,7 @@ void mst_engine_free(struct mst_engine *engine)
     mst_pre_binds_done(&engine->pre_binds);
     mst_vec_done(&engine->freed);
     mst_evictions_done(engine);
+    mst_resizes_done(&engine->resizes);
     mst_dry_cache_free(engine->dry_cache);
     mst_effects_done(&engine->left);
     mst_arena_done(&engine->arena);
@@ -281,6 +282,10 @@ bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effec
     begin_step(engine, now_ns, out);
     if (engine->backlog)
         mst_backlog_poll(engine);
+    if (engine->resizes.pods.n) {
+        mst_resizes_poll(engine);
+        tell_freed(engine);
+    }
     bool tried = attempt(engine);
     end_step(engine);
     return tried || out->list.n > 0;
@@ -306,6 +311,8 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     const int64_t adapt_ns = engine->adapters ? mst_adapters_deadline(engine->adapters) : INT64_MAX;
     deadline_ns = MST_MIN(deadline_ns, MST_MAX(adapt_ns, now_ns));
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
+    const int64_t resize_ns = mst_resizes_deadline(engine, now_ns);
+    deadline_ns = MST_MIN(deadline_ns, resize_ns);
     deadline_ns = MST_MIN(deadline_ns, mst_health_deadline(&engine->health));
     deadline_ns = MST_MIN(deadline_ns, mst_provision_deadline(engine));
     deadline_ns = MST_MIN(deadline_ns, mst_backlog_deadline(engine));

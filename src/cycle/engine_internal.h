@@ -8,6 +8,7 @@
 #include "cycle/attempt.h"
 #include "cycle/health.h"
 #include "cycle/pre_bind.h"
+#include "cycle/resizes.h"
 #include "cycle/stats.h"
 #include "dra/devices.h"
 #include "eval/batch.h"
@@ -70,6 +71,7 @@ struct mst_engine {
     struct mst_provisioner *provisioner; /* NULL: off */
     struct mst_reserves held;
     struct mst_pre_binds pre_binds;
+    struct mst_resizes resizes;
     struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
     int64_t incomplete_check_ns;                 /* incomplete.c; INT64_MAX: no gang is watched */
     MST_VEC(struct mst_eviction *) evictions;    /* under way, oldest first (evict.c) */

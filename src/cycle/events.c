@@ -89,6 +89,7 @@ void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row)
     if (!occupied)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
     mst_pre_bind_drop(engine, row);
+    mst_resizes_pod_removed(engine, row);
     mst_health_pod_removed(engine, row);
     mst_provision_pod_removed(engine, row);
     mst_devices_pod_remove(engine->cluster.devices, row);
@@ -127,6 +128,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
+        mst_resizes_pod_set(engine, row, pod);
         member_changed(engine, row);
         mst_engine_assigned_event(engine, row, MST_ACT_ADD);
         return;
@@ -245,6 +247,7 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
         mst_engine_nomination_freed(engine, row);
     mst_cluster_pod_update(&engine->cluster, row, pod);
     (void)take_claims(engine, row, pod);
+    mst_resizes_pod_set(engine, row, pod);
     mst_engine_assigned_event(engine, row, MST_ACT_ADD);
     if (queued)
         member_changed(engine, row);
@@ -304,6 +307,8 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
     struct mst_cluster_event events[POD_UPDATES];
     uint32_t n = split_update(engine, row, actions, &before, events);
     handles_update(engine, p->assigned, actions);
+    if (p->assigned)
+        mst_resizes_pod_set(engine, row, pod);
     if (p->assigned)
         for (uint32_t i = 0; i < n; i++)
             mst_queue_event(engine->queue, &events[i], engine->now_ns);
@@ -418,6 +423,7 @@ static void set_node(struct mst_engine *engine, const struct mst_node *node)
     if (known)
         mst_nodes_facts(nodes, row, old_amounts, &before);
     row = mst_cluster_node_set(&engine->cluster, node);
+    mst_resizes_node_set(engine, node);
     mst_nodes_facts(nodes, row, new_amounts, &after);
     if (known) {
         if (before.labels.v != after.labels.v)
@@ -445,6 +451,7 @@ static void remove_node(struct mst_engine *engine, struct mst_str name)
     mst_queue_event(engine->queue, &e, engine->now_ns);
     mst_health_node_changed(engine, row);
     mst_cluster_node_remove(&engine->cluster, sym);
+    mst_resizes_node_removed(engine, name);
     mst_devices_node_changed(engine->cluster.devices, sym);
 }
 

@@ -37,7 +37,9 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
                             const struct mst_preemption *preemption)
 {
     bool any = live_count(engine, &preemption->victims) > 0;
-    mst_eviction_await(engine, p, preemption);
+    /* A pod that is being resized has its volumes already. */
+    if (mst_ref_is_group(p->entity) || !engine->cluster.pods.v[p->entity.row].assigned)
+        mst_eviction_await(engine, p, preemption);
     if (is_async(engine) && any)
         mst_preemptor_begin(&engine->cluster, uid_of(engine, p));
     if (is_async(engine))

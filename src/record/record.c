@@ -78,8 +78,10 @@ void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *p
     key_str(&w, "profile", head->upstream ? MST_STR("upstream") : MST_STR("muster"));
     MST_AUTO(mst_buf) gates = { 0 };
     for (int i = 0; i < MST_GATE_COUNT; i++)
-        mst_buf_printf(&gates, "%s%s=%s", i ? "," : "", mst_gate_name((mst_gate)i),
-                       head->gates->on[i] ? "true" : "false");
+        if (i != MST_GATE_InPlacePodVerticalScalingSchedulerPreemption || head->gates->on[i] ||
+            !head->gates->resize_by_kubelet)
+            mst_buf_printf(&gates, "%s%s=%s", i ? "," : "", mst_gate_name((mst_gate)i),
+                           head->gates->on[i] ? "true" : "false");
     key_str(&w, "gates", mst_buf_span(&gates));
     if (head->config.p)
         key_str(&w, "config", head->config);

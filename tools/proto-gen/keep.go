@@ -71,9 +71,10 @@ var keep = map[reflect.Type][]string{
 		"allocatedResources", "resources"},
 	reflect.TypeOf(corev1.ContainerStatus{}): {"name", "allocatedResources", "resources"},
 
-	reflect.TypeOf(corev1.NodeSpec{}): {"unschedulable", "taints"},
+	reflect.TypeOf(corev1.NodeSpec{}): {"unschedulable", "taints", "podPreemptionPolicy"},
 	reflect.TypeOf(corev1.NodeStatus{}): {"capacity", "allocatable", "conditions", "images",
-		"declaredFeatures"},
+		"declaredFeatures", "nodeInfo"},
+	reflect.TypeOf(corev1.NodeSystemInfo{}): {"kubeletVersion"},
 	reflect.TypeOf(corev1.NodeCondition{}): {"type", "status", "lastTransitionTime", "reason",
 		"message"},
 	reflect.TypeOf(corev1.Namespace{}): {"metadata"},
