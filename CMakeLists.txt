@@ -109,6 +109,7 @@ endforeach()
 set(everything ${below})
 if(TARGET mst_cli)
   target_link_libraries(mst_cli PRIVATE mst_version)
+  include(cmake/rbac.cmake)
   file(GLOB web_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/*)
   add_custom_command(OUTPUT web_assets.c DEPENDS ${web_files} cmake/embed.cmake VERBATIM
     COMMAND ${CMAKE_COMMAND} -DWEB=${PROJECT_SOURCE_DIR}/web -DOUTPUT=web_assets.c

@@ -56,6 +56,8 @@ int mst_live_read(struct mst_live *live, const struct mst_args *args, const stru
 /* After mst_live_read: replaces the snapshot by a new list. `done` is called from live->loop. */
 void mst_live_list(struct mst_live *live, const struct mst_args *args,
                    void (*done)(void *ctx, const struct mst_err *err), void *ctx);
+/* Only the first step of mst_live_read: the loop and the client, without any request. */
+int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
 void mst_live_done(struct mst_live *live);
 
 /* Which namespaces a command shows. */

@@ -1,0 +1,76 @@
+/*
+ * preflight.h - the checks of muster preflight. Objects are inspected one at a time, as untyped
+ * documents, because the interesting ones have versions that the decoder rejects.
+ */
+#ifndef MST_PREFLIGHT_H
+#define MST_PREFLIGHT_H
+
+#include "base/map.h"
+#include "client/client.h"
+#include "codec/doc.h"
+#include "codec/documents.h"
+#include "view/findings.h"
+
+enum { MST_SERVER_OLDEST = 29, MST_SERVER_NEWEST = 38 };
+#define MST_ACCOUNT_PREFIX "system:serviceaccount:"
+
+/* One verb on one resource, from deploy/base/rbac.yaml. */
+struct mst_permission {
+    struct mst_str group, resource, verb;
+    struct mst_str name; /* of the only object; may be empty */
+    bool namespaced, missing;
+};
+
+/* A running scheduler other than muster. */
+struct mst_other_scheduler {
+    struct mst_str object, ns;
+    struct mst_str config_map; /* that holds its --config; may be empty */
+    bool configured;           /* its names are in a --config file */
+    bool same_name;
+};
+
+/* Texts live in findings.arena. The maps are sets unless noted. */
+struct mst_preflight {
+    bool live;
+    uint32_t from, to; /* minor versions; 0: unknown */
+    struct mst_str scheduler_name, user, ns;
+    struct mst_str file; /* being read; names documents without metadata */
+    struct mst_findings findings;
+    struct mst_map served;         /* "group/version/plural" and "group/plural" */
+    struct mst_map config_maps;    /* "ns/name" of a scheduler configuration -> it has our name */
+    struct mst_map node_users;     /* node -> which schedulers have pods there */
+    struct mst_str shared_example; /* the first node that has both */
+    uint32_t own_pods, shared_nodes;
+    uint32_t components, monitors, pods, groups; /* how many of each were inspected */
+    bool installed, discovery_failed;
+    MST_VEC(struct mst_other_scheduler) schedulers;
+    MST_VEC(struct mst_permission) permissions;
+    MST_VEC(const struct mst_value *) rbac; /* roles and bindings from files */
+};
+
+#define MST_PREFLIGHT_TEXT(p, ...) mst_arena_printf(&(p)->findings.arena, __VA_ARGS__)
+/* Arguments in the order of struct mst_finding. */
+#define MST_PREFLIGHT_ADD(p, level, ...)                                                           \
+    mst_findings_add(&(p)->findings, (struct mst_finding){ MST_FINDING_##level, __VA_ARGS__ })
+
+/* The array at a path, or an empty one. */
+const struct mst_value *mst_preflight_list(const struct mst_value *v, const char *path);
+void mst_preflight_serve(struct mst_preflight *p, struct mst_str group, struct mst_str version,
+                         struct mst_str plural);
+void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *document);
+
+extern const unsigned char mst_rbac_manifest[]; /* NUL-terminated; see cmake/rbac.cmake */
+/* Fills p->permissions. */
+void mst_preflight_need_permissions(struct mst_preflight *p);
+struct mst_str mst_preflight_lease_namespace(const struct mst_preflight *p);
+void mst_preflight_report_permissions(struct mst_preflight *p);
+/* Checks and reports the permissions against p->rbac. */
+void mst_preflight_check_roles(struct mst_preflight *p);
+
+/* Fails only if the server's version cannot be read; other failures become findings. */
+mst_rc mst_preflight_read_cluster(struct mst_preflight *p, struct event_base *loop,
+                                  struct mst_client *client, struct mst_err *err) MST_WARN_UNUSED;
+/* Adds the findings that depend on all of the input. */
+void mst_preflight_conclude(struct mst_preflight *p);
+
+#endif
