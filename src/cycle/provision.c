@@ -298,7 +298,9 @@ static void created(struct mst_engine *engine, struct request *r, uint32_t root,
     const bool was_refused = r->refused;
     r->unanswered--;
     if (event->kind == MST_EVENT_EFFECT_FAILED) {
-        refuse(engine, r, root, event->reason);
+        refuse(engine, r, root,
+               mst_arena_printf(&engine->arena, "%.*s (check the CRD and the RBAC permissions)",
+                                MST_ARG(event->reason)));
         (void)back_off(engine, r);
     } else if (!r->body.p) {
         r->refused = false;

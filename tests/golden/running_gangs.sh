@@ -67,6 +67,10 @@ expect 0 Released simulate -f in.yaml --config config.yaml
 four "$RUN: 10m"
 run 'example 7, with a success'
 saw Completing 600
+# The daemon learns of a success from its second watch.
+sed -i '/"phase":"Succeeded"/s/"set":/"succeeded":/' run.jsonl
+check 'the success is rewritten' grep -q '"succeeded":' run.jsonl
+check 'a success from the second watch replays' replays
 saw "$EVICT|$BROKEN" ''
 
 four "$DELETE: 10m"
