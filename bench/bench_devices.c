@@ -1,8 +1,8 @@
 /*
  * bench_devices.c - gangs of 8 pods with one ResourceClaim each, on 5,000 nodes with 8 devices.
  *
- * Measures CPU time from the first claim to the last binding, including the decoding of claims and
- * the watch events that follow each write. Memory is the peak beyond the same run without DRA.
+ * Measures CPU time from the first claim to the last binding, with the watch events after each
+ * write. As in bench_engine, decoding does not count. Memory is the peak beyond a run without DRA.
  */
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -23,6 +23,7 @@ struct run {
     struct mst_load load;
     bool devices;
     uint32_t bound;
+    clock_t decoding;
 };
 
 static bool send_object(void *host, struct mst_object *object)
@@ -65,10 +66,18 @@ static void send_slice(struct host *h, uint32_t node)
     send_text(h, mst_buf_span(&text));
 }
 
-/* A claim has the name of its pod. */
-static void send_claim(struct host *h, struct mst_str ns, struct mst_str name,
-                       struct mst_str status)
+static bool keep_object(void *kept, struct mst_object *object)
 {
+    *(struct mst_object *)kept = *object;
+    return true;
+}
+
+/* A claim has the name of its pod. */
+static void send_claim(struct run *r, struct mst_str ns, struct mst_str name, struct mst_str status)
+{
+    struct host *h = r->host;
+    struct mst_object claim = { 0 };
+    const clock_t start = clock();
     const struct mst_str text = mst_arena_printf(
         &h->arena,
         "{\"apiVersion\":\"resource.k8s.io/v1\",\"kind\":\"ResourceClaim\",\"metadata\":{"
@@ -80,7 +89,9 @@ static void send_claim(struct host *h, struct mst_str ns, struct mst_str name,
     struct mst_err err;
     if (mst_json_parse(text, &(struct mst_json_options){ 0 }, &h->arena, &h->diags, &doc, &err))
         host_die(h, err.text);
-    (void)mst_api_decode(&h->api, doc, send_object, h);
+    (void)mst_api_decode(&h->api, doc, keep_object, &claim);
+    r->decoding += clock() - start;
+    (void)send_object(h, &claim);
     mst_arena_reset(&h->arena);
 }
 
@@ -94,7 +105,7 @@ static void send_pod(struct run *r, uint32_t number, struct mst_str node)
     if (node.n)
         pod->spec.node_name = mst_sym_of(r->host->syms, node);
     else if (r->devices)
-        send_claim(r->host, mst_sym_str(r->host->syms, pod->meta.namespace_), pod->meta.name,
+        send_claim(r, mst_sym_str(r->host->syms, pod->meta.namespace_), pod->meta.name,
                    MST_STR("{}"));
     host_send(r->host, MST_EVENT_SET, &object);
 }
@@ -102,7 +113,7 @@ static void send_pod(struct run *r, uint32_t number, struct mst_str node)
 static void carry_out(struct run *r, const struct mst_effect *e)
 {
     if (e->kind == MST_EFFECT_WRITE) {
-        send_claim(r->host, e->ns, e->name, e->write.json.body);
+        send_claim(r, e->ns, e->name, e->write.json.body);
         host_answer(r->host, e->id, NULL);
     } else if (e->kind == MST_EFFECT_BIND) {
         host_answer(r->host, e->id, NULL);
@@ -148,7 +159,7 @@ static double pods_per_second(bool devices)
     }
     const clock_t start = clock();
     (void)mst_bench_time(schedule, &r);
-    const double seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
+    const double seconds = (double)(clock() - start - r.decoding) / CLOCKS_PER_SEC;
     if (r.bound != shape.pod_count)
         host_die(h, "not all pods were bound");
     host_free(h);
