@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: device-brute-force ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -63,6 +63,9 @@ seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS rand
 brute-force: deps-build deps-tests ## compare group placement with brute force (CLUSTERS=2000)
 	@tools/build debug $(BUILD)/debug test_search_random
 	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
+
+device-brute-force: release ## compare preemption for devices with brute force (CLUSTERS=1000)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices_brute_force.py $(or $(CLUSTERS),1000)
 
 first-run: deps-first-run ## test `make run` and the Debian package in a minimal Debian root (as root)
 	@tests/first-run
