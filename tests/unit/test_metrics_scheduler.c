@@ -1,6 +1,6 @@
 /*
  * kube-scheduler's metrics: what an engine that is driven through a scenario counts, as it is
- * printed. tests/engine_helper.h answers binds and evictions at once, so engine time stands still
+ * printed. engine_helper.h answers binds and evictions at once, so engine time stands still
  * unless a test moves it.
  */
 #include "gang_loads.h"
