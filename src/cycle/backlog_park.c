@@ -79,6 +79,15 @@ void mst_backlog_unpark_all(struct mst_engine *engine)
     unpark(engine, MST_ROW_NONE);
 }
 
+void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generation)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (!b || b->set_generation != set_generation)
+        return;
+    mst_assert(b->nodes.n == engine->cluster.nodes.count);
+    b->set_generation = engine->cluster.nodes.set_generation;
+}
+
 /* Rows have new numbers, or anti-affinity terms select other namespaces. */
 static void start_over(struct mst_engine *engine)
 {

@@ -4,6 +4,7 @@
 #include "cycle/preview.h"
 
 #include "cluster/tree.h"
+#include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/reservation.h"
 
@@ -45,6 +46,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
         .engine = engine,
         .entity = entity,
         .saved = { .rng = engine->rng,
+                   .set_generation = c->nodes.set_generation,
                    .next_start = engine->evals.next_start,
                    .assumes_for_good = c->assumes_for_good,
                    .marks = engine->marks,
@@ -99,6 +101,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
     }
     set_ghosts(preview, false);
     mst_reservations_lift(engine);
+    mst_backlog_nodes_restored(engine, preview->saved.set_generation);
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
     engine->marks = preview->saved.marks;
     engine->stats = preview->saved.stats;

@@ -19,6 +19,7 @@ struct mst_preview {
     struct {
         struct mst_rng rng;
         struct mst_batch batch;
+        uint64_t set_generation;
         uint32_t next_start;
         bool assumes_for_good;
         const struct mst_marks *marks;
