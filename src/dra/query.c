@@ -102,13 +102,23 @@ static struct mst_str check_plan(const struct mst_device_query *q, const struct 
     return MST_STR_NONE;
 }
 
+/* Its allocation is being written, or belongs to a pod that still waits for its volumes. */
+static bool is_in_flight(const struct mst_devices *d, const struct mst_claim *claim)
+{
+    for (uint32_t i = 0; !claim->allocation_sent && i < claim->users.n; i++)
+        if (d->cluster->pods.v[claim->users.v[i]].assumed)
+            return true;
+    return claim->writes_out > 0;
+}
+
 struct mst_str mst_query_refusal(const struct mst_device_query *q)
 {
     struct mst_str refusal = mst_arena_str(q->arena, mst_devices_refusal(q->klass));
     for (uint32_t i = 0; i < q->need_count && !refusal.p; i++) {
         const struct mst_claim *claim = q->needs[i].claim;
-        if (claim && (claim->releasing || (claim->assumed && claim->writes_out &&
-                                           !q->devices->options.share_pending_claims)))
+        if (claim &&
+            (claim->releasing || (claim->assumed && !q->devices->options.share_pending_claims &&
+                                  is_in_flight(q->devices, claim))))
             refusal = mst_arena_printf(q->arena,
                                        "resource claim %.*s is in the process of being %sallocated",
                                        MST_ARG(claim->key), claim->releasing ? "de" : "");
