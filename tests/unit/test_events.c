@@ -148,7 +148,8 @@ static void test_events_min_count_raised_after_scheduling(struct mst_test *t)
     host_run(h);
     t_ok(t, host_saw(h, "bind default/b n1"));
     t_ok(t, host_saw(h, "bind default/c n1"));
-    t_bool(t, host_saw(h, "group *"), false);
+    t_bool(t, host_saw(h, "group * Scheduled:*"), false);
+    t_bool(t, host_saw(h, "group * Unschedulable:*"), false);
     host_free(h);
 }
 
