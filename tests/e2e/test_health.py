@@ -1,0 +1,125 @@
+"""Gang health and release, and ProvisioningRequests with the test standing in for an autoscaler."""
+import contextlib
+import os
+
+from harness import hollow, procs
+from harness.api import GROUPS
+from harness.env import condition
+from harness.tap import test
+
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+CLASS = "best-effort-atomic-scale-up.autoscaling.x-k8s.io"
+POOL = {"pool": "autoscaled"}
+
+
+@contextlib.contextmanager
+def gang_args(env, args):
+    configuration = env.configuration
+    env.configuration += f"  pluginConfig: [{{name: GangScheduling, args: {{{args}}}}}]\n"
+    try:
+        yield
+    finally:
+        env.configuration = configuration
+
+
+def health(env, name):
+    group = env.api.get(f"{GROUPS}/namespaces/{env.ns}/podgroups/{name}")
+    return condition(group, "scheduling.muster/Healthy")[1] or None
+
+
+@test("a gang that lost a member is released; one whose member succeeded survives a restart")
+def gang_release(env):
+    env.namespace()
+    pods = f"/api/v1/namespaces/{env.ns}/pods"
+    with gang_args(env, "releaseBrokenAfter: 3s"):
+        with env.scheduler():
+            for name in ("lost", "done", "fine"):
+                env.gang(name, 3, cpu="100m")
+            procs.until("all run", 30,
+                        lambda: all(p["status"]["phase"] == "Running" for p in env.pods()))
+            hollow.report(env.api, env.pods("done-0")[0], "Succeeded", False)
+            procs.until("Completing", 20, lambda: health(env, "done") == "Completing")
+        env.api.delete(f"{pods}/done-0", grace=0)
+        env.api.delete(f"{pods}/lost-0", grace=0)
+        with env.scheduler() as scheduler:
+            procs.until("the release", 60, lambda: health(env, "lost") == "NoMembers", every=1)
+            procs.until("its pods are gone", 20, lambda: not env.pods("lost"))
+            events = procs.until("the event", 10, lambda: env.events("GangBroken"))
+            assert [e["note"] for e in events] == ["2 of 3 required members are live"], events
+            assert (len(env.bound("done")), health(env, "done")) == (2, "Completing")
+            assert (len(env.bound("fine")), health(env, "fine")) == (3, None)
+            gauges = scheduler.gauges("muster_gangs")
+            assert [n for labels, n in gauges.items() if "Completing" in labels] == [1], gauges
+
+
+def grant(env):
+    env.plane.kubectl("apply", "-f",
+                      os.path.join(env.root, "deploy/components/provisioning/rbac.yaml"))
+
+
+@contextlib.contextmanager
+def request_api(env):
+    name = "provisioningrequests.autoscaling.x-k8s.io"
+    path = f"/apis/autoscaling.x-k8s.io/v1/namespaces/{env.ns}/provisioningrequests"
+    schema = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
+    env.api.create(CRDS, {"metadata": {"name": name}, "spec": {
+        "group": "autoscaling.x-k8s.io", "scope": "Namespaced",
+        "names": {"kind": "ProvisioningRequest", "plural": "provisioningrequests"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
+                      "schema": {"openAPIV3Schema": schema}}]}})
+    try:
+        procs.until("the API is served", 30, lambda: env.api.raw("GET", path)[0] == 200)
+        yield path
+    finally:
+        env.api.delete(f"{CRDS}/{name}")
+        for node in [n for n in env.hollow.nodes if n.startswith(f"{env.ns}-")]:
+            env.hollow.nodes.remove(node)
+            env.api.delete(f"/api/v1/nodes/{node}")
+
+
+def wait_reason(env, reason):
+    procs.until(f"all members are {reason}", 30, lambda: all(
+        condition(pod, "PodScheduled")[1] == reason for pod in env.pods()))
+
+
+@test("without the ProvisioningRequest API, members are Unschedulable and no template stays")
+def provisioning_not_served(env):
+    env.namespace()
+    grant(env)
+    with gang_args(env, f"provisioningClassName: {CLASS}"), env.scheduler():
+        env.gang("g", 2, nodeSelector=POOL)
+        events = procs.until("the warning", 30, lambda: env.events("ProvisioningUnavailable"))
+        env.note(events[0]["note"])
+        wait_reason(env, "Unschedulable")
+        procs.until("no template", 10,
+                    lambda: not env.api.items(f"/api/v1/namespaces/{env.ns}/podtemplates"))
+
+
+@test("one request covers the gang, is adopted after a restart, and goes when the gang starts")
+def provisioning_whole_gang(env):
+    env.namespace()
+    grant(env)
+    templates = f"/api/v1/namespaces/{env.ns}/podtemplates"
+    with request_api(env) as requests, gang_args(env, f"provisioningClassName: {CLASS}"):
+        env.hollow.add_nodes(2, prefix=f"{env.ns}-old", labels=POOL)
+        with env.scheduler():
+            env.gang("g", 4, cpu="4", nodeSelector=POOL)
+            request, = procs.until("a request", 30, lambda: env.api.items(requests))
+            wait_reason(env, "WaitingForCapacity")
+        template, = env.api.items(templates)
+        assert request["spec"] == {"provisioningClassName": CLASS, "podSets": [
+            {"count": 4, "podTemplateRef": {"name": template["metadata"]["name"]}}]}, request
+        spec = template["template"]["spec"]
+        assert spec["containers"][0]["resources"]["requests"]["cpu"] == "4", spec
+        with env.scheduler():
+            env.api.patch(f"{requests}/{request['metadata']['name']}/status", {"status": {
+                "conditions": [{"type": "Provisioned", "status": "True", "reason": "Done",
+                                "message": "", "lastTransitionTime": hollow.now()}]}})
+            procs.until("muster sees the answer", 30, lambda: env.events("Provisioned"))
+            uids = [r["metadata"]["uid"] for r in env.api.items(requests)]
+            assert uids == [request["metadata"]["uid"]] and not env.bound()
+            env.hollow.add_nodes(2, prefix=f"{env.ns}-new", labels=spec["nodeSelector"])
+            env.wait_bound(4)
+            procs.until("the objects are deleted", 20,
+                        lambda: not env.api.items(requests) + env.api.items(templates))
+            env.check_binds()
