@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command=${COMP_WORDS[1]} words
     if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate explain doctor status top ui snapshot config version completion help" -- "$cur"))
+        COMPREPLY=($(compgen -W "scheduler simulate explain doctor status top ui snapshot preflight config version completion help" -- "$cur"))
         return
     fi
     case $command:$prev in
@@ -480,6 +480,34 @@ _muster() {
         COMPREPLY=($(compgen -W "yaml json" -- "$cur"))
         return
         ;;
+    preflight:--to)
+        COMPREPLY=()
+        return
+        ;;
+    preflight:--scheduler-name)
+        COMPREPLY=()
+        return
+        ;;
+    preflight:--identity)
+        COMPREPLY=()
+        return
+        ;;
+    preflight:--filename | preflight:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    preflight:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    preflight:--context)
+        COMPREPLY=()
+        return
+        ;;
+    preflight:--output | preflight:-o)
+        COMPREPLY=($(compgen -W "table json" -- "$cur"))
+        return
+        ;;
     config:--config)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
@@ -510,10 +538,11 @@ _muster() {
     top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --output -o nodes groups --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --help" ;;
+    preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="scheduler simulate explain doctor status top ui snapshot config version completion help --help" ;;
+    help) words="scheduler simulate explain doctor status top ui snapshot preflight config version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }
