@@ -1,0 +1,71 @@
+{{/* Prints an object with the release's labels. Arguments: root, object, namespace. */}}
+{{- define "muster.object" -}}
+{{- $root := index . 0 }}
+{{- $object := index . 1 }}
+{{- $labels := dict "app.kubernetes.io/name" "muster" "app.kubernetes.io/instance" $root.Release.Name
+      "app.kubernetes.io/version" $root.Chart.AppVersion "app.kubernetes.io/managed-by" $root.Release.Service }}
+{{- $_ := merge $object.metadata (dict "labels" $labels) }}
+{{- if not (hasPrefix "Cluster" $object.kind) }}
+  {{- $_ := set $object.metadata "namespace" (index . 2) }}
+{{- end }}
+---
+{{ toYaml $object }}
+{{- end }}
+
+{{- define "muster.lease" -}}
+{{- if eq .Values.mode "replace-kube-scheduler" -}}
+{resourceNamespace: kube-system, resourceName: kube-scheduler}
+{{- else -}}
+{resourceNamespace: {{ quote .Release.Namespace }}, resourceName: muster}
+{{- end }}
+{{- end }}
+
+{{- define "muster.schedulerNames" -}}
+{{- if and (has "default-scheduler" .Values.extraSchedulerNames) (ne .Values.mode "replace-kube-scheduler") }}
+  {{- fail "extraSchedulerNames: to serve default-scheduler, set mode=replace-kube-scheduler" }}
+{{- end }}
+{{- $replaced := get (dict "replace-kube-scheduler" "default-scheduler" "replace-volcano" "volcano") .Values.mode }}
+{{- concat (list $replaced "muster") .Values.extraSchedulerNames | compact | uniq | join " " }}
+{{- end }}
+
+{{/* Values.pluginConfig, plus the node affinity for dedicatedNodes. */}}
+{{- define "muster.pluginConfig" -}}
+{{- range .Values.pluginConfig }}
+  {{- if and $.Values.dedicatedNodes (eq .name "NodeAffinity") }}
+    {{- fail "dedicatedNodes and a pluginConfig for NodeAffinity exclude each other; use one" }}
+  {{- end }}
+- {{ toJson . }}
+{{- end }}
+{{- with .Values.dedicatedNodes }}
+- name: NodeAffinity
+  args:
+    addedAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms:
+        - matchExpressions:
+          {{- range $key, $value := . }}
+          - {key: {{ quote $key }}, operator: In, values: [{{ quote $value }}]}
+          {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "muster.config" -}}
+{{- $election := .Values.config.leaderElection | default dict }}
+{{- if or .Values.config.profiles (pick $election "leaderElect" "resourceName" "resourceNamespace") }}
+  {{- fail "config: the chart sets the profiles and the Lease; use mode, extraSchedulerNames, plugins and pluginConfig" }}
+{{- end -}}
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+{{- $lease := set (include "muster.lease" . | fromYaml) "leaderElect" true }}
+{{ merge (dict "leaderElection" $lease) (omit .Values.config "apiVersion" "kind" "profiles") | toYaml }}
+profiles:
+{{- range include "muster.schedulerNames" . | splitList " " }}
+- schedulerName: {{ quote . }}
+  {{- with $.Values.plugins }}
+  plugins: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with include "muster.pluginConfig" $ }}
+  pluginConfig: {{- trim . | nindent 2 }}
+  {{- end }}
+{{- end }}
+{{ end }}

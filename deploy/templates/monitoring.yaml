@@ -1,0 +1,18 @@
+{{- /* The objects of components/monitoring. */}}
+{{- if .Values.monitoring.enabled }}
+  {{- range list "service" "rbac" "servicemonitor" "prometheusrule" }}
+    {{- $text := $.Files.Get (printf "components/monitoring/%s.yaml" .) }}
+    {{- range replace "muster in kube-system" (print "muster in " $.Release.Namespace) $text | splitList "\n---" }}
+      {{- $object := fromYaml . }}
+      {{- $_ := merge $object.metadata (dict "labels" (deepCopy $.Values.monitoring.labels)) }}
+      {{- range $object.subjects }}
+        {{- $_ := mergeOverwrite . $.Values.monitoring.serviceAccount }}
+      {{- end }}
+      {{- include "muster.object" (list $ $object $.Release.Namespace) }}
+    {{- end }}
+  {{- end }}
+  {{- $dashboard := dict "apiVersion" "v1" "kind" "ConfigMap"
+        "metadata" (dict "name" "muster-dashboard" "labels" (dict "grafana_dashboard" "1"))
+        "data" ((.Files.Glob "components/monitoring/*.json").AsConfig | fromYaml) }}
+  {{- include "muster.object" (list . $dashboard .Release.Namespace) }}
+{{- end }}

@@ -1,0 +1,10 @@
+{{- /* The objects of components/provisioning. */}}
+{{- if .Values.provisioningRBAC }}
+  {{- range .Files.Get "components/provisioning/rbac.yaml" | splitList "\n---" }}
+    {{- $object := fromYaml . }}
+    {{- range $object.subjects }}
+      {{- $_ := set . "namespace" $.Release.Namespace }}
+    {{- end }}
+    {{- include "muster.object" (list $ $object $.Release.Namespace) }}
+  {{- end }}
+{{- end }}

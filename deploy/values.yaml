@@ -1,0 +1,51 @@
+# second-scheduler         schedules pods with schedulerName: muster
+# replace-kube-scheduler   also default-scheduler; competes for kube-scheduler's Lease
+# replace-volcano          also volcano; scale volcano-scheduler to zero first
+mode: second-scheduler
+# More values of schedulerName to serve, such as scheduler-plugins-scheduler.
+extraSchedulerNames: []
+# Node labels. If set, muster places pods only on nodes that have all of them.
+dedicatedNodes: {}
+
+image:
+  # Required. README.md shows how to build and push the image.
+  repository: ""
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# muster, or upstream for the decisions of kube-scheduler v1.37.2.
+profile: muster
+featureGates: {}
+verbosity: 2
+extraArgs: []
+# The fields of these names in every scheduler profile.
+plugins: {}
+pluginConfig: []
+# Grants the permissions for ProvisioningRequests; docs/autoscalers.md shows how to enable them.
+provisioningRBAC: false
+# Other top-level fields of the KubeSchedulerConfiguration.
+config:
+  clientConnection: {qps: 1000, burst: 2000}
+
+# muster's own pods: one leads, the others stand by.
+replicas: 2
+priorityClassName: system-cluster-critical
+resources:
+  requests: {cpu: 250m, memory: 256Mi}
+  limits: {memory: 4Gi}
+nodeSelector: {}
+# Added to the toleration for control plane nodes.
+tolerations: []
+# Default: prefer different nodes.
+affinity: {}
+podAnnotations: {}
+
+# Service, ServiceMonitor, alerts and Grafana dashboard. Needs the Prometheus operator.
+monitoring:
+  enabled: false
+  # Labels by which your Prometheus selects ServiceMonitors and rules.
+  labels: {}
+  # The account that may read /metrics.
+  serviceAccount: {namespace: monitoring, name: prometheus-k8s}

@@ -1,0 +1,83 @@
+"""The Helm chart, with the helm of $HELM or PATH."""
+import json
+import os
+import shutil
+
+from harness import procs
+from harness.process_pods import PodProcess
+from harness.tap import Skip, test
+from test_deploy import add_crd
+
+NAMESPACE = "scheduling"
+
+
+def helm(env, *arguments, **options):
+    program = os.environ.get("HELM") or shutil.which("helm")
+    if not program:
+        raise Skip("helm is not installed; put it on PATH or set HELM")
+    return procs.run([program, "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
+
+
+def chart(env, *values):
+    return [os.path.join(env.root, "deploy"), "--set=image.repository=example.com/muster",
+            *(f"--set={value}" for value in values)]
+
+
+@test("the chart passes helm lint and rejects wrong values by name")
+def helm_values(env):
+    helm(env, "lint", "--strict", *chart(env, "monitoring.enabled=true"))
+    for value, message in {
+        "mode=first": "mode", "replica=1": "replica", "featureGates.A=on": "featureGates",
+        "image.repository=": "set image.repository",
+        "config.leaderElection.leaderElect=false": "the chart sets",
+        "extraSchedulerNames={default-scheduler}": "mode=replace-kube-scheduler",
+        "dedicatedNodes.a=b,pluginConfig[0].name=NodeAffinity": "exclude each other",
+    }.items():
+        output = helm(env, "template", *chart(env, value), check=False)
+        assert "Error" in output and message in output, f"{value}: {output[:500]}"
+
+
+def schedules_as(env, name):
+    """Runs a pod of the installed Deployment as a process, and has it bind a gang."""
+    deployment = env.api.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/muster")
+    pod = {"metadata": {"name": name, "namespace": NAMESPACE}, "spec": deployment["spec"]["template"]["spec"]}
+    program = PodProcess(env.plane, env.command, env.plane.path("helm"), pod).program.start()
+    try:
+        env.gang(name, 2, cpu="100m", schedulerName=name)
+        procs.until("the gang is bound", 40, lambda: len(env.bound(name)) == 2 or not program.alive)
+        assert program.alive, program.tail()
+    finally:
+        program.stop()
+    assert {p["spec"]["nodeName"] for p in env.bound(name)} == {"node-3"}
+    report = json.loads(procs.run([env.command[0], "preflight", "--kubeconfig", env.plane.kubeconfig, "-o", "json",
+                                   "--identity", f"{NAMESPACE}/muster", "--scheduler-name", name]))
+    assert [f["level"] for f in report["findings"] if f["check"] == "rbac"] == ["ok"], report
+
+
+@test("helm installs, upgrades through every mode and uninstalls; each mode schedules")
+def helm_modes(env):
+    if env.stand_in:
+        raise Skip("the chart passes muster's own flags")
+    env.note("helm " + helm(env, "version", "--short").strip())
+    env.namespace()
+    role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/muster"
+    rules = env.api.get(role)["rules"]
+    for kind in ("ServiceMonitor", "PrometheusRule"):
+        add_crd(env, kind)
+    env.plane.kubectl("wait", "--for=condition=Established", "crd", "--all")
+    env.plane.kubectl("delete", "-k", os.path.join(env.root, "deploy", "overlays", "second-scheduler"))
+    env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
+    try:
+        for mode, name in (("second-scheduler", "muster"), ("replace-volcano", "volcano"),
+                           ("replace-kube-scheduler", "default-scheduler")):
+            helm(env, "upgrade", "--install", "--create-namespace", "muster",
+                 *chart(env, f"mode={mode}", "replicas=0", "monitoring.enabled=true", "provisioningRBAC=true",
+                        "featureGates.WatchListClient=true", r"dedicatedNodes.kubernetes\.io/hostname=node-3"))
+            assert env.api.get(role)["rules"] == rules
+            schedules_as(env, name)
+        assert env.api.items(f"/apis/monitoring.coreos.com/v1/namespaces/{NAMESPACE}/prometheusrules")
+    finally:
+        helm(env, "uninstall", "--ignore-not-found", "muster")
+        status = env.api.raw("GET", role)[0]
+        env.deploy("second-scheduler")
+    assert status == 404
