@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: device-brute-force ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: cluster kueue device-brute-force ui-test deps-ui brute-force run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -22,6 +22,12 @@ test: deps-build deps-tests ## build with every assertion on, run all tests
 
 e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run
+
+cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs Go 1.26)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/playground $(ARGS)
+
+kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
 
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
