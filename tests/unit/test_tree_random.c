@@ -6,6 +6,8 @@
  * attempt; with ample capacity, every pod whose groups are complete is bound in the end.
  */
 #include "base/rng.h"
+#include "cycle/backlog.h"
+#include "cycle/engine_internal.h"
 #include "tap.h"
 #include "tree_helper.h"
 
@@ -139,6 +141,8 @@ static bool step(struct model *m)
     struct host *h = m->h;
     struct mst_ref *ready;
     mst_queue_tick(mst_engine_queue(h->engine), h->now);
+    if (h->engine->backlog) /* the step may activate a parked group */
+        mst_backlog_poll(h->engine);
     const bool any = mst_queue_ready(mst_engine_queue(h->engine), &h->arena, &ready) > 0;
     const bool feasible = any && explain(m, ready[0]);
     host_forget(h);
