@@ -6,12 +6,15 @@
 #include <event2/event.h>
 #include <sys/stat.h>
 
-#include "cli/setup.h"
+#include "cli/snapshot_run.h"
 #include "cli/web_model.h"
 #include "client/clock.h"
 #include "cluster/tree.h"
 
-/* The pause after a load lasts at least this many times as long, to spare large API servers. */
+/*
+ * The pause lasts at least this many times as long as a load, to spare large API servers. The
+ * faster of the last two loads counts: one that waited for a restart says nothing about size.
+ */
 enum { PAUSE_FACTOR = 5 };
 
 struct mst_web_state {
@@ -40,7 +43,6 @@ static bool state_read(struct mst_web_state *state, const struct mst_args *args,
                        struct mst_live *live)
 {
     struct mst_setup *setup = &state->setup;
-    struct mst_err err;
     if (!mst_setup_init(setup, args))
         return false;
     setup->messages = &state->messages;
@@ -52,23 +54,8 @@ static bool state_read(struct mst_web_state *state, const struct mst_args *args,
         setup->live = (struct mst_live){ .read = true, .snapshot = live->snapshot };
         live->snapshot = NULL;
     }
-    if (mst_setup_load(setup, args, true))
-        return false;
-    const mst_rc rc = mst_extender_client_new(&setup->config, &state->extenders, &err);
-    const struct mst_run_options options = {
-        .scenario = &setup->scenario,
-        .config = &setup->config,
-        .registry = &setup->registry,
-        .log = mst_setup_log(setup),
-        .random_ties = setup->random_ties,
-        .seed = (uint64_t)setup->seed,
-        .send = mst_setup_send,
-        .send_ctx = state->extenders,
-    };
-    if (!rc && mst_run_init(&state->run, &options, &err) == MST_OK)
-        return true;
-    mst_buf_printf(&state->messages, "%s\n", err.text);
-    return false;
+    return mst_setup_load(setup, args, true) == MST_EXIT_OK &&
+           mst_snapshot_run_init(&state->run, setup, args, &state->extenders) == MST_EXIT_OK;
 }
 
 static void state_attempt(struct mst_web_state *state)
@@ -117,8 +104,10 @@ static void load(struct mst_web_source *s)
         mst_buf_str(&s->problem, mst_buf_span(&state->messages));
         state_free(state);
     }
-    const int64_t now_ns = mst_mono_now();
-    s->due_ns = now_ns + MST_MAX(s->refresh_ns, (now_ns - s->began_ns) * PAUSE_FACTOR);
+    const int64_t now_ns = mst_mono_now(), took_ns = now_ns - s->began_ns;
+    const int64_t pause_ns = MST_MIN(took_ns, s->took_ns) * PAUSE_FACTOR;
+    s->due_ns = now_ns + MST_MAX(s->refresh_ns, pause_ns);
+    s->took_ns = took_ns;
 }
 
 static void on_load(evutil_socket_t fd, short what, void *ctx)

@@ -19,6 +19,7 @@ struct mst_web_source {
     uint64_t version;                    /* of `state` */
     uint64_t files_hash;                 /* names, sizes and times; 0: they can be read only once */
     int64_t began_ns, loaded_ns, due_ns; /* monotonic */
+    int64_t took_ns;                     /* the last load */
     bool listing;
     struct mst_buf problem;
 };
