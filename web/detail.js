@@ -24,7 +24,7 @@ function remedyItem(fix) {
 
 /** @param {Gang} gang @param {Explanation} explanation */
 function explanationParts(gang, { text, data }) {
-  const fits = isPending(gang) && data.state === "scheduled" && !data.queued;
+  const fits = data.state === "scheduled" && data.scheduled > gang.bound && !data.queued;
   const cause = fits ? "It fits: muster would schedule it now. If it stays pending, check that its scheduler runs."
     : data.cause ?? data.message ?? data.state;
   const fixes = data.fixes.filter(({ kind }) => kind !== "nothingNeeded");
@@ -53,7 +53,7 @@ function gangFacts({ model, time }, gang) {
     ["Priority", gang.priority],
     ["Notes", gang.notes],
     ["Started at", start && formatDuration(start.from)],
-    ["Estimated start", gang.estimatedStart],
+    ["Estimated start", formatStart(gang, model)],
     ["Nodes", nodes.length ? nodes.slice(0, NODES_NAMED).join(", ") + others : undefined],
   ]);
 }

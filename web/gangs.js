@@ -69,7 +69,7 @@ function renderRows({ model, gangs }, matching, limit) {
   rowButton(focused)?.focus({ preventScroll: true });
   byId("more").hidden = shown.length === matching.length;
   let count = `Showing ${formatNumber(shown.length)} of ${formatNumber(matching.length)}`;
-  if (!matching.length) count = gangs.length ? "No gang matches." : "No gangs. Pods form one through a PodGroup.";
+  if (!matching.length) count = gangs.length ? "No gang matches." : "No gangs. Pods without a group are not listed.";
   update(byId("count"), [new Text(count)]);
 }
 

@@ -16,7 +16,7 @@
  *
  * @typedef {{kind: string, text: string, tried?: boolean, commands?: string[], manifest?: string}} Fix
  * @typedef {{text: string, data: Named & {
- *   kind: string, state: string, queued: number, cause?: string, message?: string, fixes: Fix[],
+ *   kind: string, state: string, scheduled: number, queued: number, cause?: string, message?: string, fixes: Fix[],
  * }}} Explanation `data` is a line of `muster explain -o json`.
  *
  * @typedef {object} Model

@@ -1,6 +1,8 @@
 // The map of nodes: built for a model and a level, repainted for a time, a resource or a gang.
 
 const DENSE_FROM_NODES = 300;
+/** With more domains, their captions give way to an overview. */
+const CAPTIONS_MAX = 60;
 /** Label keys that usually name topology levels, narrowest first. */
 const LEVEL_NAMES = [/rack|clique|leaf/i, /block|spine/i, /zone$/i, /topology/i, /pool|nodegroup/i];
 
@@ -28,6 +30,11 @@ function outerLevel(model, inner) {
 /** @param {Model} model */
 function chosenResource(model) {
   return model.resources.find(({ name }) => name === control("resource").value) ?? model.resources[0];
+}
+
+/** @param {Model} model */
+function chosenLevel(model) {
+  return model.levels.find(({ key }) => key === control("level").value);
 }
 
 /** @param {Model} model */
@@ -60,7 +67,7 @@ function domainBox([name, nodes]) {
 
 /** @param {Model} model */
 function buildMap(model) {
-  const level = model.levels.find(({ key }) => key === control("level").value);
+  const level = chosenLevel(model);
   const outer = level && outerLevel(model, level);
   const all = [...model.nodes.keys()].sort((a, b) => compareNames(model.nodes[a].name, model.nodes[b].name));
   domains = [];
@@ -68,6 +75,7 @@ function buildMap(model) {
     outer ? el("b", "caption", name) : "",
     el("div", "domains", ...splitNodes(nodes, level).map(domainBox))));
   byId("map").classList.toggle("dense", all.length >= DENSE_FROM_NODES);
+  byId("map").classList.toggle("overview", domains.length > CAPTIONS_MAX);
   byId("map").replaceChildren(...boxes, all.length ? "" : el("p", "dim", "No nodes."));
 }
 
@@ -96,7 +104,9 @@ function describeNode({ model, time }, node) {
     const { used, capacity } = useAt(byNode[node], time);
     return capacity ? [`${name} ${formatUse(name, used, capacity)}`] : [];
   });
-  return [model.nodes[node].name, ...lines].join("\n");
+  const level = chosenLevel(model);
+  const domain = level?.values[level.byNode[node]];
+  return [model.nodes[node].name + (domain ? ` in ${domain}` : ""), ...lines].join("\n");
 }
 
 /** Scrolls the map, but not the page, to the selected gang. */

@@ -17,6 +17,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: embed}
       restartPolicy: Never
+      activeDeadlineSeconds: 3600
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
 ---
@@ -40,6 +41,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: distill}
       restartPolicy: Never
+      activeDeadlineSeconds: 6000
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
 ---
@@ -62,6 +64,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: sweep}
       restartPolicy: Never
+      activeDeadlineSeconds: 4800
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "4"}}}
 ---
@@ -84,6 +87,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: finetune-large}
       restartPolicy: Never
+      activeDeadlineSeconds: 15000
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
 ---
@@ -106,6 +110,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: rerank}
       restartPolicy: Never
+      activeDeadlineSeconds: 3300
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
 ---
@@ -129,6 +134,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: segment}
       restartPolicy: Never
+      activeDeadlineSeconds: 11400
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
 ---
@@ -151,6 +157,7 @@ spec:
     spec:
       schedulingGroup: {podGroupName: evaluate}
       restartPolicy: Never
+      activeDeadlineSeconds: 7800
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "2"}}}
 ---
@@ -173,5 +180,6 @@ spec:
     spec:
       schedulingGroup: {podGroupName: pretrain}
       restartPolicy: Never
+      activeDeadlineSeconds: 29400
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}

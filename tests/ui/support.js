@@ -88,7 +88,7 @@ export async function serve(t, ...args) {
 
 /** Script errors, dialogs, CSP violations and requests to other origins fail the test. */
 export async function open(t, url, options = {}) {
-  const page = await browser.newPage({ viewport: { width: 1200, height: 800 }, ...options });
+  const page = await browser.newPage({ viewport: { width: 1200, height: 835 }, ...options });
   const faults = [];
   page.setDefaultTimeout(30000);
   page.on("pageerror", (error) => faults.push(error.stack));

@@ -73,6 +73,16 @@ test("timeline, utilisation and waits match the scenario", async (t) => {
   await see(page, "#count", "No gang matches");
 });
 
+test("health and the estimated start are shown", async (t) => {
+  const broken = gang("broken", 2, { runFor: "50m", spec: { activeDeadlineSeconds: 3600 } });
+  broken[2].metadata.annotations["simulate.muster/delete-at"] = "1m";
+  const next = gang("next", 2, { annotations: { "simulate.muster/arrive-at": "2m" } });
+  const page = await open(t, report("-f", manifest(node("a"), node("b"), broken, next), "--until", "20m"));
+  const [first, second] = await texts(page, "#rows tr");
+  assert.match(first, /^broken.*Broken1\/1/);
+  assert.match(second, /^next.*18min 4\dm/);
+});
+
 test("markup in an annotation and a message stays text", async (t) => {
   const objects = gang("odd", 1, { annotations: { note: MARKUP }, spec: { schedulerName: "other" } });
   objects[1].status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: MARKUP }] };
@@ -119,6 +129,7 @@ test("light and dark both have a text contrast of 4.5", async (t) => {
       assert.ok((Math.max(text, card) + 0.05) / (Math.min(text, card) + 0.05) >= 4.5);
     }
     await screenshot(page, colorScheme);
+    await screenshot(page, `${colorScheme}-top`, false);
   }
 });
 
