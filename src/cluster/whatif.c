@@ -5,9 +5,15 @@
 
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
-#include "cluster/nodes_internal.h"
 
-typedef enum { UNDO_BYTES, UNDO_RECOUNT, UNDO_NOMINEE, UNDO_TAINTS, UNDO_NODE } undo_kind;
+typedef enum {
+    UNDO_BYTES,
+    UNDO_RECOUNT,
+    UNDO_NOMINEE,
+    UNDO_TAINTS,
+    UNDO_TAINT_SET,
+    UNDO_NODE
+} undo_kind;
 
 struct mst_whatif_entry {
     undo_kind kind;
@@ -105,6 +111,20 @@ static void set_taints(struct mst_nodes *nodes, uint32_t row, uint32_t set, bool
     mst_nodes_touch(nodes, row);
 }
 
+/* Not interned: growth of the tables would change when they are reclaimed. */
+static uint32_t taint_set_of(struct mst_whatif *w, struct mst_taint_set taints)
+{
+    struct mst_nodes *nodes = &w->cluster->nodes;
+    for (uint32_t id = 0; id < nodes->taint_sets.n; id++) {
+        const struct mst_taint_set set = nodes->taint_sets.v[id];
+        if (set.n == taints.n && (!set.n || memcmp(set.v, taints.v, set.n * sizeof(*set.v)) == 0))
+            return id;
+    }
+    record(w, (struct mst_whatif_entry){ .kind = UNDO_TAINT_SET });
+    mst_vec_push(&nodes->taint_sets, taints);
+    return nodes->taint_sets.n - 1;
+}
+
 void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set taints,
                        bool unschedulable)
 {
@@ -112,7 +132,7 @@ void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set 
     record(w,
            (struct mst_whatif_entry){ UNDO_TAINTS, .row = row, .taint_set = nodes->taint_set[row],
                                       .unschedulable = nodes->unschedulable[row] });
-    set_taints(nodes, row, mst_nodes_intern_taints(nodes, taints.v, taints.n), unschedulable);
+    set_taints(nodes, row, taint_set_of(w, taints), unschedulable);
 }
 
 static void charge_daemons(struct mst_cluster *c, uint32_t model, uint32_t row)
@@ -145,26 +165,44 @@ static mst_sym unused_name(struct mst_whatif *w)
     }
 }
 
-uint32_t mst_whatif_copy_node(struct mst_whatif *w, uint32_t model)
+/* Gives a copy its own value of each label that identifies the model. */
+static void relabel(struct mst_whatif *w, uint32_t model, uint32_t row)
 {
-    struct mst_cluster *c = w->cluster;
-    struct mst_nodes *nodes = &c->nodes;
-    const mst_sym name = unused_name(w);
-    const mst_sym hostname = mst_sym_find(c->syms, MST_STR("kubernetes.io/hostname"));
+    struct mst_nodes *nodes = &w->cluster->nodes;
+    const mst_sym hostname = mst_sym_find(nodes->syms, MST_STR("kubernetes.io/hostname"));
     const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[model]];
     struct mst_label *labels = mst_copy_bytes(&w->arena, set.v, set.n * sizeof(*labels));
     for (uint32_t i = 0; i < set.n; i++)
         if (labels[i].key == hostname || labels[i].value == nodes->name[model])
-            labels[i].value = name;
-    const struct mst_node node = { .meta = { .name = mst_sym_str(c->syms, name),
-                                             .labels = { labels, set.n } } };
+            labels[i].value = nodes->name[row];
+    SAVE(w, nodes->label_sets.n);
+    nodes->label_set[row] = nodes->label_sets.n;
+    mst_vec_push(&nodes->label_sets, (struct mst_label_set){ labels, set.n });
+    for (uint32_t i = 0; i < nodes->label_columns.n; i++)
+        nodes->label_columns.v[i].value[row] =
+            mst_nodes_label_of(nodes, row, nodes->label_columns.v[i].key);
+}
+
+uint32_t mst_whatif_copy_node(struct mst_whatif *w, uint32_t model)
+{
+    struct mst_cluster *c = w->cluster;
+    struct mst_nodes *nodes = &c->nodes;
+    const struct mst_label_set labels = nodes->label_sets.v[nodes->label_set[model]];
+    const struct mst_feature_set features = nodes->feature_sets.v[nodes->feature_set[model]];
+    const struct mst_taint_set interned = nodes->taint_sets.v[0]; /* the model's may not be */
+    const struct mst_node node = {
+        .meta = { .name = mst_sym_str(c->syms, unused_name(w)),
+                  .labels = { (struct mst_label *)labels.v, labels.n } },
+        .taints = { (struct mst_taint *)interned.v, interned.n },
+        .declared_features = { (mst_sym *)features.v, features.n },
+    };
     SAVE(w, nodes->arrivals);
     const uint32_t row = mst_nodes_add(nodes, &node);
     record(w, (struct mst_whatif_entry){ UNDO_NODE, .row = row });
     for (uint32_t r = 0; r < nodes->resource_count; r++)
         nodes->allocatable[r][row] = nodes->allocatable[r][model];
     nodes->pods_allowed[row] = nodes->pods_allowed[model];
-    nodes->feature_set[row] = nodes->feature_set[model];
+    relabel(w, model, row);
     charge_daemons(c, model, row);
     set_taints(nodes, row, nodes->taint_set[model], false);
     const struct mst_csi_node *csi = mst_volumes_csi_node(c, nodes->name[model]);
@@ -198,6 +236,10 @@ void mst_whatif_undo(struct mst_whatif *w)
         case UNDO_RECOUNT: mst_tree_recount(c, e->row); break;
         case UNDO_NOMINEE: mst_cluster_nominee_changed(c, e->row); break;
         case UNDO_TAINTS: set_taints(&c->nodes, e->row, e->taint_set, e->unschedulable); break;
+        case UNDO_TAINT_SET:
+            c->nodes.taint_sets.n--;
+            c->nodes.image_generation++; /* the id is reused: recompile classes, but keep domains */
+            break;
         case UNDO_NODE: remove_node(c, e->row); break;
         }
     }

@@ -37,7 +37,7 @@ uint32_t mst_whatif_class(struct mst_whatif *w, const struct mst_class *draft);
 uint32_t mst_whatif_usage(struct mst_whatif *w, const struct mst_usage *draft);
 uint32_t mst_whatif_volumes(struct mst_whatif *w, const struct mst_pod_volumes *draft);
 
-/* Replaces a node's taints and spec.unschedulable. */
+/* Replaces a node's spec.unschedulable and taints, which must last until the undo. */
 void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set taints,
                        bool unschedulable);
 /*

@@ -190,9 +190,11 @@ static void test_trials_leave_no_trace(struct mst_test *t)
         gang(h, 40, 3, "2");
         host_run(h);
         mst_cluster_dump(mst_engine_cluster(h->engine), &before);
+        const uint32_t label_sets = mst_engine_cluster(h->engine)->nodes.label_sets.n;
         explain(h, NULL, "g", &e);
         mst_cluster_dump(mst_engine_cluster(h->engine), &after);
         t_ok(t, e.fixes.n >= 5);
+        t_int(t, mst_engine_cluster(h->engine)->nodes.label_sets.n, label_sets);
         t_ok(t, mst_str_eq(mst_buf_span(&before), mst_buf_span(&after)));
         const struct mst_str first = texts(h, &e);
         explain(h, NULL, "g", &e);
