@@ -46,6 +46,7 @@ struct mst_scheduler {
     struct event *collect;
     bool synced, leads, draining, drained_told, relisting, successes_stale;
     const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
+    struct mst_buf instance;              /* reportingInstance; borrowed by the writer */
 };
 
 int64_t mst_scheduler_now(const struct mst_scheduler *s)
@@ -362,16 +363,15 @@ static void update_versions(struct mst_scheduler *s)
 
 static void make_writer(struct mst_scheduler *s)
 {
-    MST_AUTO(mst_buf) instance = { 0 };
-    mst_buf_printf(&instance, "%.*s-%s", MST_ARG(s->options.config->profiles.v[0].scheduler_name),
-                   s->options.hostname);
-    mst_buf_char(&instance, 0);
+    mst_buf_printf(&s->instance, "%.*s-%s",
+                   MST_ARG(s->options.config->profiles.v[0].scheduler_name), s->options.hostname);
+    mst_buf_char(&s->instance, 0);
     const struct mst_writer_options options = {
         .loop = s->options.loop,
         .client = s->options.client,
         .log = s->options.log,
         .events_qps = s->options.events_qps,
-        .instance = instance.p,
+        .instance = s->instance.p,
         .versions = s->versions,
         .seed = s->options.seed,
         .now_unix_ns = wall_now,
@@ -468,6 +468,7 @@ void mst_scheduler_free(struct mst_scheduler *s)
         return;
     mst_feeds_free(s->feeds);
     mst_writer_free(s->writer);
+    mst_buf_done(&s->instance);
     mst_shadow_free(s->shadow);
     mst_pod_amounts_free(s->amounts);
     mst_calls_free(s->calls);

@@ -22,6 +22,14 @@ static void test_follows_what_is_served(struct mst_test *t)
     rig_done(&rig);
 }
 
+static void test_reporting_instance_outlives_startup(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, NULL, false);
+    t_text(t, the_writer->options.instance, "default-scheduler-here");
+    rig_done(&rig);
+}
+
 /* Pods and nodes as streams, if the gate says so; never what there are few of. */
 static void test_streams_by_gate(struct mst_test *t)
 {
@@ -289,9 +297,10 @@ static void test_group_version_changes(struct mst_test *t)
     rig_done(&rig);
 }
 
-MST_TEST_MAIN(T(test_no_attempt_on_stale_caches), T(test_drain_ends_after_a_status_patch),
-              T(test_group_version_changes), T(test_follows_what_is_served),
-              T(test_streams_by_gate), T(test_waits_for_lists_and_lead),
-              T(test_missing_lists_are_named), T(test_events_name_the_profile), T(test_backlog),
-              T(test_drains), T(test_drains_at_once), T(test_dry_run_writes_nothing),
-              T(test_looks_up_volumes), T(test_overlays), T(test_amounts))
+MST_TEST_MAIN(T(test_reporting_instance_outlives_startup), T(test_no_attempt_on_stale_caches),
+              T(test_drain_ends_after_a_status_patch), T(test_group_version_changes),
+              T(test_follows_what_is_served), T(test_streams_by_gate),
+              T(test_waits_for_lists_and_lead), T(test_missing_lists_are_named),
+              T(test_events_name_the_profile), T(test_backlog), T(test_drains),
+              T(test_drains_at_once), T(test_dry_run_writes_nothing), T(test_looks_up_volumes),
+              T(test_overlays), T(test_amounts))
