@@ -1,11 +1,9 @@
 """Gangs on kube-apiserver v1.34, which has no PodGroups, with the RBAC rules of deploy/base."""
 import contextlib
-import os
-import shutil
 
-from harness import procs
+from harness import conda, procs
 from harness.env import Env, condition
-from harness.tap import Skip, test
+from harness.tap import test
 
 MINOR = "1.34"
 LABEL = "pod-group.scheduling.sigs.k8s.io/"
@@ -14,21 +12,10 @@ VOLCANO = ("scheduling.volcano.sh", "v1beta1")
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 
 
-def old_apiserver(env):
-    prefix = os.path.join(os.path.dirname(env.binaries), f"k8s-{MINOR}")
-    program = os.path.join(prefix, "bin", "kube-apiserver")
-    if not os.path.exists(program):
-        if not shutil.which("micromamba"):
-            raise Skip(f"micromamba is needed to install kube-apiserver v{MINOR}")
-        procs.run(["micromamba", "create", "-y", "-q", "-p", prefix, "--override-channels",
-                   "-c", "conda-forge", f"kubernetes-server={MINOR}"], timeout=600)
-    return program
-
-
 @contextlib.contextmanager
 def old_cluster(outer):
     """A second control plane, without controllers or feature gates."""
-    program = old_apiserver(outer)
+    program = conda.program(outer, "kube-apiserver", f"kubernetes-server={MINOR}", f"k8s-{MINOR}")
     env = Env(outer.binaries, outer.plane.path("old"), outer.command, outer.root)
     argv = env.plane.apiserver.argv
     argv[0] = program

@@ -1,9 +1,9 @@
-"""The Helm chart, with the helm of $HELM or PATH."""
+"""The Helm chart, with the helm of $HELM, PATH or conda-forge."""
 import json
 import os
 import shutil
 
-from harness import procs
+from harness import conda, procs
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 from test_deploy import add_crd
@@ -12,9 +12,7 @@ NAMESPACE = "scheduling"
 
 
 def helm(env, *arguments, **options):
-    program = os.environ.get("HELM") or shutil.which("helm")
-    if not program:
-        raise Skip("helm is not installed; put it on PATH or set HELM")
+    program = os.environ.get("HELM") or shutil.which("helm") or conda.program(env, "helm", "kubernetes-helm", "helm")
     return procs.run([program, "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
 
 
