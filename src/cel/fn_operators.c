@@ -13,7 +13,7 @@ static struct cel_value arithmetic(struct cel_run *run, const struct cel_value *
                                           : x / y);
     }
     __int128 x = cel_integer(args[0]), y = cel_integer(args[1]);
-    if (y == 0 && (symbol == '/' || symbol == '%'))
+    if (y == 0 && symbol != '+' && symbol != '-' && symbol != '*')
         return mst_cel_error(run, "%s by zero", symbol == '/' ? "division" : "modulus");
     __int128 exact;
     if (symbol == '*')

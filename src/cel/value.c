@@ -122,7 +122,7 @@ struct cel_value *mst_cel_find(struct cel_run *run, struct cel_value in, struct 
     for (size_t i = 0; i < in.n && cel_charge(run, 0); i += in.kind == CEL_MAP ? 2 : 1) {
         struct cel_value equal = mst_cel_equal(run, wanted, in.v[i]);
         if (equal.kind == CEL_BOOL && equal.i)
-            return &in.v[i];
+            return in.v + i;
     }
     return NULL;
 }

@@ -46,10 +46,12 @@ static bool advance(struct mst_problem *p, struct frame *f, struct mst_map *visi
             if (has_earlier_twin(p, node) || (ordered && mst_map_has(visited, key)) ||
                 !mst_problem_push(p, f->demand, node))
                 continue;
-            if (ordered)
+            if (ordered) {
                 mst_map_set(visited, key, 0);
-            f[1] = ordered ? (struct frame){ .state = state }
-                           : (struct frame){ .demand = f->demand, .node = node };
+                f[1] = (struct frame){ .state = state };
+            } else {
+                f[1] = (struct frame){ .demand = f->demand, .node = node };
+            }
             return true;
         }
         if (!may_pass_over(p, f->demand))

@@ -100,7 +100,7 @@ static inline void sim_check_gangs(struct sim *s)
 {
     struct sim_world *w = &s->world;
     struct sim_tally composites[SIM_COMPOSITES] = { 0 };
-    if (!memchr(s->bound_now, true, sizeof(s->bound_now)))
+    if (!memchr(s->bound_now, 1, sizeof(s->bound_now)))
         return;
     for (int i = 0; i < SIM_GROUPS; i++) {
         const int parent = sim_parent(w, i);

@@ -92,7 +92,7 @@ static void test_gang_placement_feasible(struct mst_test *t)
 static void test_gang_hints(struct mst_test *t)
 {
     struct mst_fixture *f = fixture_new(cluster);
-    const struct fixture_plugin p = fixture_plugin(f, &mst_plugin_gang_scheduling, NULL);
+    struct fixture_plugin p = fixture_plugin(f, &mst_plugin_gang_scheduling, NULL);
     struct mst_cluster_event e = { .resource = MST_ON_UNSCHEDULED_POD, .actions = MST_ACT_ADD };
     e.pod = fixture_pod(f, "g2");
     t_int(t, fixture_hint(f, &p, "g1", &e), MST_HINT_QUEUE);
@@ -105,6 +105,7 @@ static void test_gang_hints(struct mst_test *t)
     e.group = fixture_group(f, "gang");
     t_int(t, fixture_hint(f, &p, "g1", &e), MST_HINT_QUEUE);
     t_int(t, fixture_hint(f, &p, "b1", &e), MST_HINT_SKIP);
+    fixture_plugin_done(&p);
     fixture_free(f);
 }
 
@@ -118,7 +119,7 @@ static void test_gang_hint_when_min_count_falls(struct mst_test *t)
         { 3, -1, MST_HINT_SKIP }, { -1, 1, MST_HINT_SKIP },
     };
     struct mst_fixture *f = fixture_new(cluster);
-    const struct fixture_plugin p = fixture_plugin(f, &mst_plugin_gang_scheduling, NULL);
+    struct fixture_plugin p = fixture_plugin(f, &mst_plugin_gang_scheduling, NULL);
     struct mst_cluster_event e = { .resource = MST_ON_POD_GROUP, .actions = MST_ACT_UPDATE };
     e.group = fixture_group(f, "gang");
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
@@ -127,6 +128,7 @@ static void test_gang_hint_when_min_count_falls(struct mst_test *t)
         t_int(t, fixture_hint(f, &p, "g1", &e), cases[i].hint);
         t_int(t, fixture_hint(f, &p, "b1", &e), MST_HINT_SKIP);
     }
+    fixture_plugin_done(&p);
     fixture_free(f);
 }
 

@@ -228,7 +228,7 @@ static const struct {
 static void test_topology_cases(struct mst_test *t)
 {
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        for (int upstream = 0; upstream <= (cases[i].upstream != NULL); upstream++) {
+        for (int upstream = 0; upstream < (cases[i].upstream ? 2 : 1); upstream++) {
             struct host *h = host_with(upstream, NULL,
                                        "GenericWorkload=true,TopologyAwareWorkloadScheduling=true");
             t_case(t, cases[i].name);
