@@ -87,7 +87,7 @@ static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     const mst_sym resource = a->cluster->nodes.resource_name[s->resource];
     const char *name = mst_advisor_text(a, resource);
     const int64_t request = mst_usage_amount(&s->usage, s->resource);
-    if (s->largest < request && s->free / request >= s->missing)
+    if (request > 0 && s->largest < request && s->free / request >= s->missing)
         mst_advisor_cause(a, TEXT(a, "%s fragmented", name).p,
                           TEXT(a, "%s%s %s remain free, but no node has %s", progress(a, s),
                                mst_advisor_amount(a, resource, s->free), name,

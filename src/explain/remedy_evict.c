@@ -158,7 +158,7 @@ static bool place_members(struct clearing *x)
     const struct mst_group_try *t = &x->s->attempt;
     uint32_t *placed = MST_NEW_N(&a->arena, uint32_t, a->cluster->groups.n + 1);
     for (uint32_t i = 0; i < 2 * t->member_count; i++) {
-        const struct mst_member *m = &t->members[i % t->member_count];
+        const struct mst_member *m = &t->members[i < t->member_count ? i : i - t->member_count];
         uint32_t *count = &placed[MST_MIN(a->cluster->pods.v[m->pod].group, a->cluster->groups.n)];
         if (mst_member_fitted(m) != (i < t->member_count) ||
             *count >= mst_advisor_needed(a, m->pod))

@@ -54,6 +54,7 @@ struct packing {
 static bool is_dominated(struct mst_problem *p, const uint32_t *count, const struct mst_buf *list)
 {
     const uint32_t n = p->demands.n;
+    mst_assert(n > 0);
     const uint32_t *patterns = (const void *)mst_buf_span(list).p;
     for (size_t i = list->n / sizeof(*count) / n; i-- > 0;) {
         uint32_t d = 0;
