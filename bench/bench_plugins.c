@@ -95,8 +95,8 @@ static struct scan *scan_new(const struct mst_plugin *only)
     s->syms = mst_syms_new();
     mst_cluster_init(&s->cluster, s->syms);
     mst_gates_default(&s->gates, false);
-    s->view = (struct mst_view){ &s->cluster, &s->cluster.nodes, s->syms, &s->gates,
-                                 mst_behaviour_of(false), 0 };
+    s->view = (struct mst_view){ &s->cluster, &s->cluster.nodes,       s->syms,
+                                 &s->gates,   mst_behaviour_of(false), 0 };
     for (uint32_t i = 0; i < NODES; i++)
         add_node(s, &rng, i);
     add_pod(s);

@@ -249,12 +249,12 @@ static void choose(struct mst_evals *evals, struct mst_eval *eval, struct mst_rn
 {
     const struct mst_framework *fw = eval->fw;
     uint32_t count = mst_pick_size(eval);
-    mst_assert(count > 0);
     bool all = !eval->restricted && mst_pick_wanted(fw, count) >= count;
     out->feasible = eval->feasible_count;
     if (all) { /* a whole turn of the rotation */
         if (out->feasible)
             choose_of_all(evals, eval, rng, out);
+        mst_assert(count > 0);
         evals->next_start %= count;
         return;
     }

@@ -20,6 +20,9 @@
  */
 static bool find_listeners(struct mst_queue *queue, const struct mst_cluster_event *event)
 {
+    if (queue->listened.known && queue->listened.resource == event->resource &&
+        queue->listened.actions == event->actions)
+        return queue->listened.any;
     bool any = event->resource == MST_ON_WILDCARD;
     for (uint32_t profile = 0; profile < queue->o.framework_count; profile++) {
         const struct mst_framework *fw = &queue->o.frameworks[profile];
@@ -30,6 +33,7 @@ static bool find_listeners(struct mst_queue *queue, const struct mst_cluster_eve
         queue->listening.v[profile] = mask;
         any |= mask != 0;
     }
+    queue->listened = (__typeof__(queue->listened)){ true, any, event->resource, event->actions };
     return any;
 }
 

@@ -121,6 +121,11 @@ struct mst_queue {
     uint32_t again_i;
     MST_VEC(uint32_t) scratch_ids;
     MST_VEC(uint64_t) listening; /* by profile: the slots that registered for the event at hand */
+    struct {
+        bool known, any;
+        mst_event_resource resource;
+        uint32_t actions;
+    } listened; /* the event type that `listening` was computed for; types come in runs */
     struct mst_arena scratch;
 };
 
