@@ -48,6 +48,15 @@ static struct mst_metric_family family_of(uint32_t i, const struct mst_config *c
     return family;
 }
 
+/* A family whose only label is a newer one starts at zero, as it does without the label. */
+static void export_zeros(struct mst_sched_metrics *m)
+{
+    const struct mst_str group = mst_str_of(mst_entity_label(MST_ENTITY_GROUP));
+    for (uint32_t i = 0; i < MST_FAM_COUNT; i++)
+        if (NEWER_LABELS[i] && !mst_families[i].labels[0] && m->index[i] != UINT32_MAX)
+            (void)mst_metrics_series(m->registry, m->index[i], &group);
+}
+
 struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
 {
     struct mst_sched_metrics *m = mst_calloc(1, sizeof(*m));
@@ -61,6 +70,7 @@ struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
             m->families[n++] = family_of(i, config);
     }
     m->registry = mst_metrics_new(m->families, n);
+    export_zeros(m);
     m->marks = mst_mark_metrics_new(m->registry, m->index, config);
     m->profile_count = config->profiles.n;
     m->batches = mst_calloc(m->profile_count + 1, sizeof(*m->batches));
@@ -403,6 +413,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
 void mst_sched_metrics_reset(struct mst_sched_metrics *m)
 {
     mst_metrics_reset(m->registry);
+    export_zeros(m);
     mst_mark_metrics_forget(m->marks);
     memset(m->rejected_before, 0, m->profile_count * MST_SLOTS_MAX * sizeof(*m->rejected_before));
 }
