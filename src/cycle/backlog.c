@@ -108,6 +108,8 @@ void mst_backlog_poll(struct mst_engine *engine)
     mst_backlog_sync(engine);
     mst_reservations_poll(engine);
     mst_backlog_wake_first(engine);
+    if (engine->backlog->unsorted) /* it met a group that has left the queue */
+        mst_backlog_tidy(engine);
 }
 
 int64_t mst_backlog_deadline(const struct mst_engine *engine)

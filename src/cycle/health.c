@@ -26,10 +26,11 @@ struct mst_member_health {
 struct mst_gang_health {
     mst_health_state state;
     bool watched;
-    bool below;     /* under its minimum at the last check */
-    bool succeeded; /* a member has, since the gang last reached its minimum */
-    bool published; /* the object has the condition */
-    bool blocked;   /* its release is due and has to wait */
+    bool overcounted; /* scheduled_count may include members on lost nodes */
+    bool below;       /* under its minimum at the last check */
+    bool succeeded;   /* a member has, since the gang last reached its minimum */
+    bool published;   /* the object has the condition */
+    bool blocked;     /* its release is due and has to wait */
     bool annotated, annotation_invalid;
     uint32_t live; /* as in the condition's message */
     int64_t annotated_ns, due_ns, earliest_check_ns, broken_at_ns;
@@ -146,7 +147,7 @@ static bool is_settled(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     const struct mst_gang_health *h = gang_at(&engine->health, group);
-    return !mst_in_tree(g) && g->scheduled_count >= g->min_count && !h->below &&
+    return !mst_in_tree(g) && g->scheduled_count >= g->min_count && !h->below && !h->overcounted &&
            h->state == MST_HEALTH_RUNNING;
 }
 
@@ -263,7 +264,8 @@ void mst_health_group_set(struct mst_engine *engine, uint32_t row,
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_gang_health *h = gang_at(&engine->health, row);
-    *h = (struct mst_gang_health){ .watched = h->watched, .due_ns = h->due_ns };
+    *h =
+        (struct mst_gang_health){ .watched = h->watched, .overcounted = true, .due_ns = h->due_ns };
     mst_health_touch(engine, parent_of(&engine->cluster, row));
 }
 
@@ -448,11 +450,13 @@ static void check(struct mst_engine *engine, uint32_t group)
 {
     struct mst_gang_health *h = &engine->health.gangs.v[group];
     h->due_ns = INT64_MAX;
+    h->overcounted = true;
     if (!is_monitored(&engine->cluster, group))
         return;
     h->earliest_check_ns = engine->now_ns + MST_NS_PER_S;
     uint32_t live;
     const mst_health_state state = assess(engine, group, &live);
+    h->overcounted = live < engine->cluster.groups.v[group].scheduled_count;
     publish(engine, group, state, live);
     if (state == MST_HEALTH_BROKEN && engine->cluster.groups.v[group].tree.root == group)
         expedite(engine, group);

@@ -506,6 +506,10 @@ static void test_engine_sim_muster(struct mst_test *t)
 {
     for (uint64_t i = 0; i < seed_count; i++)
         run_seed(t, first_seed + i, false);
+    /* A Reserved condition that ended late; minCount raised with members on a lost node. */
+    static const uint64_t regressions[] = { 336, 657 };
+    for (size_t i = 0; i < MST_COUNT(regressions) && !trace; i++)
+        run_seed(t, regressions[i], false);
     printf("# %llu skipped attempts checked, %llu reservations\n",
            (unsigned long long)skips_checked, (unsigned long long)reservations_ended);
     t_ok(t, seed_count < SEEDS_DEFAULT || (skips_checked && reservations_ended));
