@@ -179,6 +179,9 @@ foreach(script IN LISTS scripts)
   register_test(golden_${name} golden sh ${script})
 endforeach()
 
+# The longest tests start first, and take minutes under sanitizers.
+set_tests_properties(test_engine_sim golden_oracle PROPERTIES COST 100 TIMEOUT 1500)
+
 file(GLOB fuzz_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/fuzz/fuzz_*.c)
 foreach(source IN LISTS fuzz_sources)
   cmake_path(GET source STEM name)

@@ -64,6 +64,7 @@ def helm_modes(env):
         add_crd(env, kind)
     env.plane.kubectl("wait", "--for=condition=Established", "crd", "--all")
     env.plane.kubectl("delete", "-k", os.path.join(env.root, "deploy", "overlays", "second-scheduler"))
+    env.plane.kubectl("delete", "clusterrole,clusterrolebinding", "muster-provisioning", "--ignore-not-found")
     env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
     try:
         for mode, name in (("second-scheduler", "muster"), ("replace-volcano", "volcano"),
