@@ -267,6 +267,7 @@ struct mst_preemptor {
     struct mst_ref entity;
     const struct mst_framework *fw;
     struct mst_str fit_text; /* of a lone pod: why it fits nowhere */
+    bool same_nodes;         /* of a group: no member is nominated to a new node */
 };
 /*
  * Carries out what was decided, after the preemptor was handed back to the queue. Lower nominations

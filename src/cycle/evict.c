@@ -344,6 +344,8 @@ void mst_eviction_clear_lower(struct mst_engine *engine, const struct mst_preemp
     }
     if (!engine->config->behaviour.clear_lower_nominations)
         return; /* it looks for them on a node named "cluster" */
+    if (p->same_nodes)
+        return; /* the lower ones were made beside these, and would only be made again */
     for (uint32_t i = 0; i < preemption->nomination_count; i++)
         if (preemption->nominations[i].node != MST_ROW_NONE)
             clear_lower(engine, preemption->nominations[i].node,

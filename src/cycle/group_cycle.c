@@ -279,11 +279,22 @@ static void try_again(struct mst_engine *engine, const struct mst_group_try *t,
                            engine->now_ns);
 }
 
+static bool keeps_its_nodes(const struct mst_engine *engine, const struct mst_group_try *t)
+{
+    for (uint32_t i = 0; i < t->member_count; i++) {
+        const struct mst_member *m = &t->members[i];
+        if (m->nominated == MST_NNN_SET && m->seat != engine->cluster.pods.v[m->pod].nominated)
+            return false;
+    }
+    return true;
+}
+
 static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                            const struct mst_preemption *preemption)
 {
     const struct mst_preemptor preemptor = { .entity = mst_group_ref(&engine->cluster, t->group),
-                                             .fw = t->fw };
+                                             .fw = t->fw,
+                                             .same_nodes = keeps_its_nodes(engine, t) };
     if (preemption->message.n) /* preemption ran */
         mst_count_preemption(engine, preemptor.entity.kind, preemption->code);
     mst_count_group(engine, t->fw->profile,

@@ -228,7 +228,7 @@ static void evaluate(struct mst_engine *engine, struct mst_resize *r)
     report_failure(engine, r, text);
     if (preemption.code != MST_SUCCESS)
         return;
-    const struct mst_preemptor preemptor = { mst_pod_ref(r->pod), fw, text };
+    const struct mst_preemptor preemptor = { mst_pod_ref(r->pod), fw, text, false };
     mst_count_preemption(engine, MST_ENTITY_POD, MST_SUCCESS);
     mst_engine_evict_begin(engine, &preemptor, &preemption);
     mst_engine_evict(engine, &preemptor, &preemption);

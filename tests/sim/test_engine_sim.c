@@ -341,7 +341,9 @@ static void probe(struct sim *s)
     sim_wait(s, SIM_SECOND / 3);
     ops[sim_draw(&s->world, MST_COUNT(ops))](s);
     /* A binding or an eviction is a change too, which can cost another initial backoff. */
-    for (uint64_t before = UINT64_MAX; before != s->moves && !s->failed;) {
+    for (uint64_t before = UINT64_MAX, n = 0; before != s->moves && !s->failed; n++) {
+        if (n == SIM_STEPS_MAX)
+            sim_fail(s, "bindings, evictions or nominations never stop");
         before = s->moves;
         sim_wait(s, 3 * SIM_SECOND);
     }
@@ -506,8 +508,8 @@ static void test_engine_sim_muster(struct mst_test *t)
 {
     for (uint64_t i = 0; i < seed_count; i++)
         run_seed(t, first_seed + i, false);
-    /* A Reserved condition that ended late; minCount raised with members on a lost node. */
-    static const uint64_t regressions[] = { 336, 657 };
+    /* A late Reserved condition; members on a lost node; a nomination cleared again and again. */
+    static const uint64_t regressions[] = { 336, 657, 6660 };
     for (size_t i = 0; i < MST_COUNT(regressions) && !trace; i++)
         run_seed(t, regressions[i], false);
     printf("# %llu skipped attempts checked, %llu reservations\n",
@@ -537,6 +539,10 @@ int main(int argc, char **argv)
                                                    T(test_engine_sim_upstream) };
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);
+    if (argc == 5 && strcmp(argv[3], "--from") == 0) {
+        first_seed = strtoull(argv[4], NULL, 10);
+        argc = 3;
+    }
     if (argc == 3 && strncmp(argv[1], "--seed", 6) == 0) {
         unsigned long long n = strtoull(argv[2], NULL, 10);
         trace = strcmp(argv[1], "--seed") == 0;
