@@ -190,6 +190,8 @@ static void check_health(struct sim *s, int group)
     if (!g->live || !g->gang || !g->was_true || row == MST_ROW_NONE ||
         sim_parent(w, group) != SIM_NONE)
         return;
+    if (s->now - s->last_eviction_ns <= 31 * SIM_SECOND)
+        return; /* a gang is Broken only after 30 s below its minimum */
     const mst_health_state state = mst_health_of(s->engine, row);
     const bool below = state == MST_HEALTH_BROKEN || state == MST_HEALTH_COMPLETING;
     const bool broken = g->health.set && mst_str_is(g->health.c.reason, "Broken");

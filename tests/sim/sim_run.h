@@ -249,6 +249,8 @@ static inline void sim_take(struct sim *s, const struct mst_effect *e)
 {
     int i = sim_index(e->name);
     s->effects++;
+    if (e->kind == MST_EFFECT_EVICT)
+        s->last_eviction_ns = s->now;
     s->moves += e->kind == MST_EFFECT_BIND || e->kind == MST_EFFECT_EVICT || e->nominated_set;
     sim_hash_effect(s, e);
     switch (e->kind) {

@@ -43,6 +43,7 @@ struct sim {
     uint64_t first_attempt_id; /* of this engine, once there was one */
     uint64_t hash;             /* of every effect with its time */
     uint64_t effects;
+    int64_t last_eviction_ns;
     uint64_t moves; /* effects that bind, evict or change a nomination */
     bool prying;    /* look, explain, and step in between: none of it may change a decision */
     bool trace;
