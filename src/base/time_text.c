@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out)
+struct mst_date mst_date_of(int64_t unix_s)
 {
     /* Days to a civil date by eras of 400 years that begin on the first of March. */
     int64_t days = unix_s / 86400, second = unix_s % 86400;
@@ -26,9 +26,23 @@ void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out)
     month += month < 10 ? 3 : -9;
     if (month <= 2)
         year++;
-    mst_buf_printf(out, "%04lld-%02lld-%02lldT%02lld:%02lld:%02lld", (long long)year,
-                   (long long)month, (long long)day, (long long)(second / 3600),
-                   (long long)(second / 60 % 60), (long long)(second % 60));
+    const bool leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+    return (struct mst_date){ .year = year,
+                              .month = month,
+                              .day = day,
+                              .day_of_year = month <= 2 ? of_year - 306 : of_year + 59 + leap,
+                              .day_of_week = (days % 7 + 11) % 7, /* day 0 was a Thursday */
+                              .hour = second / 3600,
+                              .minute = second / 60 % 60,
+                              .second = second % 60 };
+}
+
+void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out)
+{
+    const struct mst_date d = mst_date_of(unix_s);
+    mst_buf_printf(out, "%04lld-%02lld-%02lldT%02lld:%02lld:%02lld", (long long)d.year,
+                   (long long)d.month, (long long)d.day, (long long)d.hour, (long long)d.minute,
+                   (long long)d.second);
     if (nanos) {
         char digits[16];
         int n = snprintf(digits, sizeof(digits), "%09d", (int)nanos);
@@ -72,13 +86,13 @@ static mst_rc bad(struct mst_str text, const char *why, struct mst_err *err)
     return mst_fail(err, MST_EINVAL, "\"%.*s\": %s", shown, text.p ? text.p : "", why);
 }
 
-/* One number with its unit at *at; the sum stays below twice the maximum, so nothing overflows. */
-static const char *term(struct mst_str text, size_t *at, int64_t *sum)
+/* Adds one number with its unit at *at. The sum stops growing beyond 64 bits. */
+static const char *term(struct mst_str text, size_t *at, __int128 *sum)
 {
     size_t i = *at, begin = i;
     __int128 whole = 0, fraction = 0, scale = 1;
     for (; i < text.n && is_digit(text.p[i]); i++)
-        if (whole <= MST_DURATION_MAX_NS)
+        if (whole <= UINT64_MAX)
             whole = whole * 10 + (text.p[i] - '0');
     size_t digits = i - begin;
     if (i < text.n && text.p[i] == '.') {
@@ -99,32 +113,47 @@ static const char *term(struct mst_str text, size_t *at, int64_t *sum)
     int64_t ns = unit_of((struct mst_str){ text.p + unit, i - unit });
     if (!ns)
         return "unknown unit: the units are ns, us, ms, s, m and h";
-    __int128 value = whole * ns + fraction * ns / scale;
-    if (value > MST_DURATION_MAX_NS || *sum + value > MST_DURATION_MAX_NS)
-        return "too long: at most a hundred years";
-    *sum += (int64_t)value;
+    if (*sum <= UINT64_MAX)
+        *sum += whole * ns + fraction * ns / scale;
     *at = i;
     return NULL;
 }
 
+/* Returns the reason for a failure, or NULL. */
+static const char *sum_terms(struct mst_str text, __int128 *sum)
+{
+    size_t at = text.n && (text.p[0] == '+' || text.p[0] == '-');
+    *sum = 0;
+    if (text.n == at + 1 && text.p[at] == '0')
+        return NULL;
+    const char *why;
+    do
+        why = term(text, &at, sum);
+    while (!why && at < text.n);
+    if (mst_str_has_prefix(text, "-"))
+        *sum = -*sum;
+    return why;
+}
+
 mst_rc mst_duration_parse(struct mst_str text, int64_t *ret_ns, struct mst_err *err)
 {
-    if (mst_str_is(text, "0")) {
-        *ret_ns = 0;
-        return MST_OK;
-    }
-    size_t at = text.n && text.p[0] == '+' ? 1 : 0;
     if (text.n && text.p[0] == '-')
         return bad(text, "must not be negative", err);
-    if (at == text.n)
-        return bad(text, "not a duration: write it like 90s, 1h30m or 1.5s", err);
-    int64_t sum = 0;
-    while (at < text.n) {
-        const char *why = term(text, &at, &sum);
-        if (why)
-            return bad(text, why, err);
-    }
-    *ret_ns = sum;
+    __int128 sum;
+    const char *why = sum_terms(text, &sum);
+    if (why || sum > MST_DURATION_MAX_NS)
+        return bad(text, why ? why : "too long: at most a hundred years", err);
+    *ret_ns = (int64_t)sum;
+    return MST_OK;
+}
+
+mst_rc mst_duration_parse_signed(struct mst_str text, int64_t *ret_ns, struct mst_err *err)
+{
+    __int128 sum;
+    const char *why = sum_terms(text, &sum);
+    if (why || sum != (int64_t)sum)
+        return bad(text, why ? why : "too long: at most 292 years", err);
+    *ret_ns = (int64_t)sum;
     return MST_OK;
 }
 

@@ -2,7 +2,7 @@
  * cel_internal.h - values, types and syntax trees of CEL.
  *
  * A type is a string in prefix notation, one letter per kind: "Ls" is list(string), "MsLi" is
- * map(string, list(int)). "*" is dyn, and "_" is the open element type of an empty literal.
+ * map(string, list(int)). "*" is dyn, and "_" is a type not yet inferred, as in an empty literal.
  */
 #ifndef MST_CEL_INTERNAL_H
 #define MST_CEL_INTERNAL_H
@@ -16,6 +16,8 @@ enum {
     CEL_DOUBLE = 'd',
     CEL_STRING = 's',
     CEL_BYTES = 'y',
+    CEL_TIMESTAMP = 't',
+    CEL_DURATION = 'p',
     CEL_NULL = 'n',
     CEL_LIST = 'L',
     CEL_MAP = 'M',
@@ -26,8 +28,12 @@ enum {
     CEL_DEVICE = 'D',
     CEL_DYN = '*',
     CEL_OPEN = '_',
+    CEL_USED = '?', /* open, but Kubernetes may have inferred it from an earlier use */
     CEL_ERROR = 'E',
 };
+
+#define CEL_ORDERED_KINDS "iudbsytp"
+#define CEL_YEAR_1_UNIX_S INT64_C(-62135596800) /* the earliest timestamp */
 
 /* ---- values (value.c) ---- */
 
@@ -36,11 +42,12 @@ struct cel_semver;
 
 struct cel_value {
     char kind;
-    bool open;   /* a map in which every missing key has an empty map */
-    bool sum;    /* a result of add() or sub(): Kubernetes fails on it to the right of == */
-    uint32_t at; /* an error's offset in the expression */
+    bool open;      /* a map in which every missing key has an empty map */
+    bool sum;       /* a result of add() or sub(): Kubernetes fails on it to the right of == */
+    bool of_device; /* a map that the expression did not build */
+    uint32_t at;    /* an error's offset in the expression */
     union {
-        int64_t i; /* int, bool, and the kind that a type value names */
+        int64_t i; /* int, bool, duration in ns, and the kind that a type value names */
         uint64_t u;
         double d;
         struct mst_str s; /* string, bytes, error */
@@ -48,6 +55,10 @@ struct cel_value {
             struct cel_value *v;
             size_t n;
         };
+        struct {
+            int64_t unix_s;
+            int32_t nanos, offset_s; /* only string() shows the offset */
+        } time;
         const struct cel_quantity *quantity;
         const struct cel_semver *semver;
     };
@@ -61,6 +72,8 @@ struct cel_run {
     struct cel_value *variables; /* by slot; 0 is `device` */
     const struct cel_node *node; /* being evaluated */
     uint64_t cost;
+    struct cel_value fatal; /* an error that && and || cannot absorb; kind 0: none */
+    const void *graphic;    /* the pattern of mst_cel_is_graphic, once compiled */
 };
 
 #define CEL_NO_KEY "no such key: "
@@ -90,10 +103,21 @@ static inline bool cel_is_number(char kind)
     return kind == CEL_INT || kind == CEL_UINT || kind == CEL_DOUBLE;
 }
 
+static inline bool cel_is_dynamic(char kind)
+{
+    return kind == CEL_DYN || kind == CEL_OPEN || kind == CEL_USED;
+}
+
 /* The value of an int, a uint or a bool. */
 static inline __int128 cel_integer(struct cel_value a)
 {
     return a.kind == CEL_UINT ? (__int128)a.u : (__int128)a.i;
+}
+
+/* The length of a duration, or a timestamp's distance from 1970. */
+static inline __int128 cel_nanoseconds(struct cel_value a)
+{
+    return a.kind == CEL_DURATION ? a.i : (__int128)a.time.unix_s * MST_NS_PER_S + a.time.nanos;
 }
 
 /* Counts steps. False once the limit is exceeded; the result is then discarded. */
@@ -129,6 +153,7 @@ typedef struct cel_value cel_function(struct cel_run *run, const struct cel_valu
 /*
  * A method's name starts with "." and its receiver is the first parameter. Type variables: A and B
  * stand for any type, N for one numeric type, C for one ordered type. "#" accepts any number.
+ * An operator without a result type is hidden from the checker: only dyn operands reach it.
  */
 struct cel_overload {
     const char *name, *parameters, *result;
@@ -140,13 +165,24 @@ enum { CEL_ARGUMENTS_MAX = 4 }; /* unused ones are passed with kind 0 */
 
 /* Each table ends with an entry without a name. */
 extern const struct cel_overload mst_cel_operators[], mst_cel_conversions[], mst_cel_strings[],
-    mst_cel_lists[], mst_cel_quantities[], mst_cel_semvers[], mst_cel_regexes[];
+    mst_cel_lists[], mst_cel_quantities[], mst_cel_semvers[], mst_cel_regexes[], mst_cel_times[],
+    mst_cel_formats[];
 
 /* Constructors and orders of the two Kubernetes types. */
 struct cel_value mst_cel_quantity(struct cel_run *run, struct mst_str text);
 int mst_cel_quantity_order(const struct cel_quantity *a, const struct cel_quantity *b);
 struct cel_value mst_cel_semver(struct cel_run *run, struct mst_str text);
 int mst_cel_semver_order(const struct cel_semver *a, const struct cel_semver *b);
+/* A timestamp from an int or a string; a duration; string() of a timestamp (fn_time.c). */
+struct cel_value mst_cel_timestamp(struct cel_run *run, struct cel_value from);
+struct cel_value mst_cel_duration(struct cel_run *run, struct mst_str text);
+void mst_cel_timestamp_print(struct cel_value a, struct mst_buf *out);
+/* A duration in units, rounded as in Go. */
+double mst_cel_duration_in(int64_t ns, int64_t unit_ns);
+/* The number of code points (fn_strings.c). */
+int64_t mst_cel_point_count(struct mst_str s);
+/* Whether a code point is a letter, mark, number, punctuation or symbol (fn_regex.c). */
+bool mst_cel_is_graphic(struct cel_run *run, struct mst_str point);
 /* string(x), int(x) and so on, for a scalar. */
 struct cel_value mst_cel_convert(struct cel_run *run, const struct cel_value *args, int kind);
 /* A compiled pattern in the arena; NULL on failure. */
@@ -202,6 +238,7 @@ struct cel_node {
     uint32_t slot, variable_count;
     const struct cel_overload *overloads[CEL_OVERLOADS_MAX];
     uint32_t overload_count;
+    char chosen;       /* the kind that N or C must have at run time, or CEL_DYN */
     const void *regex; /* a literal pattern, compiled */
 };
 
@@ -230,6 +267,8 @@ struct cel_token mst_cel_lex(struct cel_compiler *compiler, uint32_t at);
 struct cel_node *mst_cel_parse(struct cel_compiler *compiler);
 /* Resolves macros, variables and overloads. The type, or NULL after a failure (check.c). */
 const char *mst_cel_check(struct cel_compiler *compiler, struct cel_node *root);
+/* Checks a format() of a literal string and list. False after a failure (fn_format.c). */
+bool mst_cel_check_format(struct cel_compiler *compiler, const struct cel_node *call);
 /* Evaluates a checked tree (eval.c, macros.c). */
 struct cel_value mst_cel_eval(struct cel_run *run, const struct cel_node *node);
 struct cel_value mst_cel_eval_macro(struct cel_run *run, const struct cel_node *node);
@@ -247,8 +286,11 @@ const char *mst_cel_kind_name(char kind);
 const char *mst_cel_type_join(struct mst_arena *arena, const char *a, const char *b, bool strict);
 /* The result type if the overload accepts the call's argument types, or NULL. */
 const char *mst_cel_overload_type(struct mst_arena *arena, const struct cel_overload *overload,
-                                  const struct cel_node *call);
+                                  const struct cel_node *call, char *ret_chosen);
+/* The number of its parameters. */
+uint32_t mst_cel_overload_arity(const struct cel_overload *overload);
 /* Whether it accepts these values. */
-bool mst_cel_overload_accepts(const struct cel_overload *overload, const struct cel_value *args);
+bool mst_cel_overload_accepts(const struct cel_overload *overload, const struct cel_value *args,
+                              char chosen);
 
 #endif

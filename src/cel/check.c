@@ -3,6 +3,8 @@
  */
 #include "cel/cel_internal.h"
 
+#include "api/unmodelled.h"
+
 enum { TYPE_LENGTH_MAX = 1024 };
 
 struct variable {
@@ -50,7 +52,7 @@ static const char *check(struct checker *c, struct cel_node *node);
 
 static bool is_dynamic(const char *type)
 {
-    return *type == CEL_DYN || *type == CEL_OPEN;
+    return cel_is_dynamic(*type);
 }
 
 /* The element type of a list or optional, or the key type of a map. */
@@ -104,6 +106,32 @@ static const char *check_as(struct checker *c, struct cel_node *node, const char
     return type ? type : mismatch(c, node, *wanted, *node->type);
 }
 
+/* If `name` is that of a type, turns the node into its literal. */
+static bool names_type(struct cel_node *node, struct mst_str name)
+{
+    for (const char *kind = CEL_ORDERED_KINDS "nLMOT"; *kind; kind++) {
+        if (mst_str_is(name, mst_cel_kind_name(*kind))) {
+            node->operation = CEL_LITERAL;
+            node->literal = (struct cel_value){ .kind = CEL_TYPE, .i = *kind };
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The same for a selection such as google.protobuf.Duration. */
+static bool selects_type(struct checker *c, struct cel_node *node)
+{
+    const struct cel_node *package = node->children[0];
+    if (node->optional || package->optional || package->operation != CEL_SELECT ||
+        package->children[0]->operation != CEL_VARIABLE)
+        return false;
+    return names_type(node, mst_arena_printf(c->compiler->arena, "%.*s.%.*s.%.*s",
+                                             MST_ARG(package->children[0]->name),
+                                             MST_ARG(package->children[1]->name),
+                                             MST_ARG(node->children[1]->name)));
+}
+
 static const char *check_variable(struct checker *c, struct cel_node *node)
 {
     for (const struct variable *v = c->scope; v; v = v->outer) {
@@ -112,13 +140,8 @@ static const char *check_variable(struct checker *c, struct cel_node *node)
             return v->type;
         }
     }
-    for (const char *kind = "biudsynLMOT"; *kind; kind++) {
-        if (mst_str_is(node->name, mst_cel_kind_name(*kind))) {
-            node->operation = CEL_LITERAL;
-            node->literal = (struct cel_value){ .kind = CEL_TYPE, .i = *kind };
-            return "T";
-        }
-    }
+    if (names_type(node, node->name))
+        return "T";
     return mst_cel_reject(c->compiler, node->at, "undeclared reference to '%.*s'",
                           MST_ARG(node->name));
 }
@@ -191,7 +214,7 @@ static const char *check_macro_body(struct checker *c, struct cel_node *node)
     case CEL_EXISTS_ONE: return check_kind(c, body, "b") ? "b" : NULL;
     case CEL_FILTER:
     case CEL_SORT_BY:
-        return check_kind(c, body, node->macro == CEL_FILTER ? "b" : "iudbsy")
+        return check_kind(c, body, node->macro == CEL_FILTER ? "b" : CEL_ORDERED_KINDS)
                    ? compose(c, CEL_LIST, first_parameter(range), NULL)
                    : NULL;
     case CEL_TO_LIST: return check(c, body) ? compose(c, CEL_LIST, body->type, NULL) : NULL;
@@ -260,10 +283,12 @@ static const char *no_overload(struct checker *c, const struct cel_node *node, b
                           MST_ARG(name), MST_ARG(mst_buf_span(&types)));
 }
 
-/* Literal patterns are compiled and literal conversions done now, so they can fail now. */
+/* Literal patterns, formats and conversions are processed now, so they can fail now. */
 static const char *precompute(struct checker *c, struct cel_node *node,
                               const struct cel_overload *table, const char *type)
 {
+    if (mst_str_is(node->name, ".format"))
+        return mst_cel_check_format(c->compiler, node) ? type : NULL;
     if (table == mst_cel_regexes && node->children[1]->literal.kind == CEL_STRING) {
         struct mst_err err;
         node->regex = mst_cel_regex_compile(c->compiler->arena, node->children[1]->literal.s, &err);
@@ -278,27 +303,83 @@ static const char *precompute(struct checker *c, struct cel_node *node,
     return type;
 }
 
-static const char *resolve(struct checker *c, struct cel_node *node)
+/* Lists the overloads with the call's name and arity. Returns a table with that name, or NULL. */
+static const struct cel_overload *list_overloads(struct cel_node *node)
 {
-    static const struct cel_overload *const tables[] = { mst_cel_operators,  mst_cel_conversions,
-                                                         mst_cel_strings,    mst_cel_lists,
-                                                         mst_cel_quantities, mst_cel_semvers,
-                                                         mst_cel_regexes };
+    static const struct cel_overload *const tables[] = {
+        mst_cel_operators, mst_cel_conversions, mst_cel_strings, mst_cel_lists,  mst_cel_quantities,
+        mst_cel_semvers,   mst_cel_regexes,     mst_cel_times,   mst_cel_formats
+    };
     const struct cel_overload *table = NULL;
-    const char *result = NULL;
     for (size_t i = 0; i < MST_COUNT(tables); i++) {
         for (const struct cel_overload *o = tables[i]; o->name; o++) {
             if (!mst_str_is(node->name, o->name))
                 continue;
             table = tables[i];
-            const char *type = mst_cel_overload_type(c->compiler->arena, o, node);
-            if (!type)
+            if (mst_cel_overload_arity(o) != node->count)
                 continue;
             mst_assert(node->overload_count < CEL_OVERLOADS_MAX);
             node->overloads[node->overload_count++] = o;
-            result = !result || strcmp(result, type) == 0 ? type : "*";
         }
     }
+    return table;
+}
+
+/* The call's type, or NULL. `narrow`: at run time, the arguments must have their declared kinds. */
+static const char *match_overloads(struct checker *c, struct cel_node *node, bool narrow)
+{
+    const char *result = NULL;
+    uint32_t kept = 0;
+    char chosen = CEL_DYN;
+    for (uint32_t i = 0; i < node->overload_count; i++) {
+        const char *type =
+            mst_cel_overload_type(c->compiler->arena, node->overloads[i], node, &chosen);
+        if (type)
+            result = !result || strcmp(result, type) == 0 ? type : "*";
+        if (type || !narrow)
+            node->overloads[kept++] = node->overloads[i];
+    }
+    node->overload_count = kept;
+    node->chosen = narrow && kept == 1 ? chosen : (char)CEL_DYN;
+    return result;
+}
+
+/*
+ * Kubernetes gives an open operand of arithmetic the type of the first overload that fits, in the
+ * order below. Open types are in the arena, and that of a macro's variable points into the type of
+ * its range, so writing the kind in place settles the range too.
+ */
+static void settle_operand(struct checker *c, struct cel_node *node, const char *type)
+{
+    if (*type != CEL_OPEN)
+        return;
+    char *open = (char *)(uintptr_t)type;
+    for (const char *kind = "ydptisu"; *kind; kind++) {
+        *open = *kind;
+        if (match_overloads(c, node, false))
+            return;
+    }
+    *open = CEL_OPEN;
+}
+
+/* Keeps later arithmetic from settling a type that has had another use. */
+static void mark_used(const char *type)
+{
+    char *kinds = (char *)(uintptr_t)type;
+    for (int i = type ? mst_cel_type_length(type) : 0; i-- > 0;)
+        if (kinds[i] == CEL_OPEN)
+            kinds[i] = CEL_USED;
+}
+
+static const char *resolve(struct checker *c, struct cel_node *node)
+{
+    const struct cel_overload *table = list_overloads(node);
+    const bool arithmetic = strchr("+-*/%", node->name.p[0]) != NULL;
+    for (uint32_t i = 0; arithmetic && i < node->count; i++)
+        settle_operand(c, node, node->children[i]->type);
+    /* Kubernetes has one implementation of each of these for all types. */
+    const bool generic = arithmetic || mst_word_in(node->name, "< <= > >= size .size .sort");
+    const char *result = match_overloads(c, node, !generic);
     return result ? precompute(c, node, table, result) : no_overload(c, node, table != NULL);
 }
 
@@ -321,7 +402,9 @@ static const char *check_or_else(struct checker *c, struct cel_node *node)
     const char *type = check_kind(c, node->children[0], "O");
     if (!type)
         return NULL;
-    return check_as(c, node->children[1], (is_dynamic(type) ? "O_" : type) + !node->optional);
+    const char *joined =
+        check_as(c, node->children[1], (is_dynamic(type) ? "O_" : type) + !node->optional);
+    return joined && node->optional && is_dynamic(joined) ? type : joined;
 }
 
 static const char *check_call(struct checker *c, struct cel_node *node)
@@ -347,7 +430,7 @@ static const char *infer(struct checker *c, struct cel_node *node)
     switch (node->operation) {
     case CEL_LITERAL: return &node->literal.kind;
     case CEL_VARIABLE: return check_variable(c, node);
-    case CEL_SELECT:
+    case CEL_SELECT: return selects_type(c, node) ? "T" : check_access(c, node);
     case CEL_INDEX: return check_access(c, node);
     case CEL_CALL: return check_call(c, node);
     case CEL_NEW_LIST:
@@ -373,6 +456,8 @@ static const char *infer(struct checker *c, struct cel_node *node)
 static const char *check(struct checker *c, struct cel_node *node)
 {
     node->type = infer(c, node);
+    for (uint32_t i = 0; node->type && i < node->count; i++)
+        mark_used(node->children[i]->type);
     if (node->type && mst_cel_type_length(node->type) > TYPE_LENGTH_MAX)
         return mst_cel_reject(c->compiler, node->at, "the type is nested too deeply");
     return node->type;

@@ -19,7 +19,7 @@ struct domains {
 static struct domains domains_new(struct cel_run *run, struct mst_str driver, size_t count)
 {
     struct domains domains = { mst_cel_collection(run, CEL_MAP, 2 * count), driver, 2 * count };
-    domains.map.open = true;
+    domains.map.open = domains.map.of_device = true;
     return domains;
 }
 
@@ -36,6 +36,7 @@ static void domains_put(struct cel_run *run, struct domains *domains, struct mst
     struct cel_value *ids =
         key ? key + 1
             : put(&domains->map, domain, mst_cel_collection(run, CEL_MAP, domains->capacity));
+    ids->of_device = true;
     (void)put(ids, name, value);
 }
 

@@ -65,7 +65,7 @@ static struct cel_value eval_call(struct cel_run *run, const struct cel_node *no
             return mst_cel_over_limit(run);
     }
     for (uint32_t i = 0; i < node->overload_count; i++)
-        if (mst_cel_overload_accepts(node->overloads[i], args))
+        if (mst_cel_overload_accepts(node->overloads[i], args, node->chosen))
             return node->overloads[i]->call(run, args, node->overloads[i]->variant);
     return mst_cel_no_overload(run);
 }

@@ -43,8 +43,8 @@ static struct cel_value from_string(struct cel_run *run, struct mst_str s, char 
     return overflow || end != text + s.n ? failed(run, CEL_STRING, kind) : out;
 }
 
-/* Go's %g: the shortest digits that read back as the same number. */
-static struct mst_str double_text(struct mst_arena *arena, double d)
+/* Go's %g or, if `fixed`, %f: the shortest digits that read back as the same number. */
+static struct mst_str double_text(struct mst_arena *arena, double d, bool fixed)
 {
     if (!isfinite(d))
         return mst_str_of(isnan(d) ? "NaN" : d > 0 ? "+Inf" : "-Inf");
@@ -54,7 +54,7 @@ static struct mst_str double_text(struct mst_arena *arena, double d)
         (void)snprintf(text, sizeof(text), "%.*e", ++decimals, d);
     while (decimals < 16 && strtod(text, NULL) != d);
     int exponent = (int)strtol(strchr(text, 'e') + 1, NULL, 10);
-    if (exponent < -4 || exponent >= 6)
+    if (!fixed && (exponent < -4 || exponent >= 6))
         return mst_arena_str(arena, mst_str_of(text));
     return mst_arena_printf(arena, "%.*f", MST_MAX(decimals - exponent, 0), d);
 }
@@ -66,7 +66,12 @@ static struct cel_value to_string(struct cel_run *run, struct cel_value a)
     case CEL_BOOL: mst_buf_text(&text, a.i ? "true" : "false"); break;
     case CEL_INT: mst_buf_printf(&text, "%" PRId64, a.i); break;
     case CEL_UINT: mst_buf_printf(&text, "%" PRIu64, a.u); break;
-    case CEL_DOUBLE: mst_buf_str(&text, double_text(run->arena, a.d)); break;
+    case CEL_DOUBLE: mst_buf_str(&text, double_text(run->arena, a.d, false)); break;
+    case CEL_TIMESTAMP: mst_cel_timestamp_print(a, &text); break;
+    case CEL_DURATION:
+        mst_buf_str(&text, double_text(run->arena, mst_cel_duration_in(a.i, MST_NS_PER_S), true));
+        mst_buf_char(&text, 's');
+        break;
     case CEL_BYTES:
         mst_utf8_clean(a.s, &text);
         if (!mst_str_eq(a.s, mst_buf_span(&text)))
@@ -86,6 +91,12 @@ struct cel_value mst_cel_convert(struct cel_run *run, const struct cel_value *ar
         return a;
     if (kind == CEL_STRING)
         return to_string(run, a);
+    if (kind == CEL_TIMESTAMP)
+        return mst_cel_timestamp(run, a);
+    if (kind == CEL_DURATION)
+        return mst_cel_duration(run, a.s);
+    if (a.kind == CEL_TIMESTAMP || a.kind == CEL_DURATION)
+        return cel_int(a.kind == CEL_TIMESTAMP ? a.time.unix_s : a.i);
     if (a.kind == CEL_STRING)
         return from_string(run, a.s, out.kind);
     if (kind == CEL_DOUBLE)
@@ -102,6 +113,8 @@ struct cel_value mst_cel_convert(struct cel_run *run, const struct cel_value *ar
 const struct cel_overload mst_cel_conversions[] = {
     { "int", "#", "i", mst_cel_convert, CEL_INT },
     { "int", "s", "i", mst_cel_convert, CEL_INT },
+    { "int", "t", "i", mst_cel_convert, CEL_INT },
+    { "int", "p", "i", mst_cel_convert, CEL_INT },
     { "uint", "#", "u", mst_cel_convert, CEL_UINT },
     { "uint", "s", "u", mst_cel_convert, CEL_UINT },
     { "double", "#", "d", mst_cel_convert, CEL_DOUBLE },
@@ -111,6 +124,11 @@ const struct cel_overload mst_cel_conversions[] = {
     { "bytes", "y", "y", mst_cel_convert, CEL_BYTES },
     { "bytes", "s", "y", mst_cel_convert, CEL_BYTES },
     { "string", "C", "s", mst_cel_convert, CEL_STRING },
+    { "timestamp", "s", "t", mst_cel_convert, CEL_TIMESTAMP },
+    { "timestamp", "i", "t", mst_cel_convert, CEL_TIMESTAMP },
+    { "timestamp", "t", "t", mst_cel_convert, CEL_TIMESTAMP },
+    { "duration", "s", "p", mst_cel_convert, CEL_DURATION },
+    { "duration", "p", "p", mst_cel_convert, CEL_DURATION },
     { "dyn", "A", "*", mst_cel_convert, CEL_DYN },
     { "type", "A", "T", mst_cel_convert, CEL_TYPE },
     { 0 },

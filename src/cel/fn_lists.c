@@ -21,9 +21,12 @@ static bool ordered_as(struct cel_run *run, struct cel_value a, struct cel_value
 static struct cel_value is_sorted(struct cel_run *run, const struct cel_value *args,
                                   int wrong_order)
 {
-    for (size_t i = 1; i < args[0].n; i++)
+    for (size_t i = 1; i < args[0].n; i++) {
+        if (!strchr(CEL_ORDERED_KINDS, args[0].v[i].kind))
+            return mst_cel_no_overload(run);
         if (ordered_as(run, args[0].v[i - 1], args[0].v[i], wrong_order))
             return cel_bool(false);
+    }
     return cel_bool(true);
 }
 
@@ -32,9 +35,12 @@ static struct cel_value extreme(struct cel_run *run, const struct cel_value *arg
     if (!args[0].n)
         return mst_cel_error(run, "%s called on empty list", order < 0 ? "min" : "max");
     struct cel_value best = args[0].v[0];
-    for (size_t i = 1; i < args[0].n; i++)
+    for (size_t i = 1; i < args[0].n; i++) {
+        if (!strchr(CEL_ORDERED_KINDS, args[0].v[i].kind))
+            return mst_cel_no_overload(run);
         if (ordered_as(run, args[0].v[i], best, order))
             best = args[0].v[i];
+    }
     return best;
 }
 
@@ -132,7 +138,7 @@ struct cel_value mst_cel_sort_by(struct cel_run *run, struct cel_value list, str
         return mst_cel_over_limit(run);
     struct keyed *pairs = MST_NEW_N(run->arena, struct keyed, list.n);
     for (size_t i = 0; i < list.n; i++) {
-        if (keys.v[i].kind != keys.v[0].kind || !strchr("iudbsy", keys.v[i].kind))
+        if (keys.v[i].kind != keys.v[0].kind || !strchr(CEL_ORDERED_KINDS, keys.v[i].kind))
             return mst_cel_error(run, "list elements must be comparable and of one type");
         pairs[i] = (struct keyed){ keys.v[i], list.v[i] };
     }

@@ -30,8 +30,8 @@ static struct cel_value arithmetic(struct cel_run *run, const struct cel_value *
 
 static struct cel_value negate(struct cel_run *run, const struct cel_value *args, int kind)
 {
-    if (kind == CEL_INT)
-        return arithmetic(run, (struct cel_value[]){ cel_int(0), args[0] }, '-');
+    if (kind == CEL_INT || kind == CEL_DURATION)
+        return arithmetic(run, (struct cel_value[]){ { .kind = (char)kind }, args[0] }, '-');
     return kind == CEL_BOOL ? cel_bool(!args[0].i) : cel_double(-args[0].d);
 }
 
@@ -39,7 +39,7 @@ static struct cel_value sum(struct cel_run *run, const struct cel_value *args, i
 {
     /* An empty list sums to the zero of its declared element type. */
     char declared = *run->node->type;
-    struct cel_value total = { .kind = cel_is_number(declared) ? declared : CEL_INT };
+    struct cel_value total = { .kind = declared != CEL_DYN ? declared : CEL_INT };
     if (args[0].n)
         total.kind = args[0].v[0].kind;
     for (size_t i = 0; i < args[0].n && total.kind != CEL_ERROR; i++) {
@@ -80,10 +80,29 @@ static struct cel_value relation(struct cel_run *run, const struct cel_value *ar
     return order.kind == CEL_ERROR ? order : cel_bool(accepted & (1 << (order.i + 1)));
 }
 
+/* Whether Kubernetes keeps the right operand of `in` in a hash table. */
+static bool is_hashed(const struct cel_node *node, struct cel_value in)
+{
+    if (in.kind == CEL_MAP)
+        return in.n && !in.of_device;
+    bool constant = node->operation == CEL_NEW_LIST && in.n;
+    for (uint32_t i = 0; constant && i < node->count; i++)
+        constant = node->children[i]->operation == CEL_LITERAL &&
+                   strchr("biuds", node->children[i]->literal.kind);
+    return constant;
+}
+
 /* `container` is the index of the list or map among the arguments. */
 static struct cel_value contains(struct cel_run *run, const struct cel_value *args, int container)
 {
     struct cel_value in = args[container];
+    /* Kubernetes cannot hash these kinds, and abandons the whole evaluation. */
+    if (container == 1 && (args[0].kind == CEL_SEMVER || args[0].kind == CEL_BYTES) &&
+        is_hashed(run->node->children[1], in)) {
+        run->fatal = mst_cel_error(run, "'in' cannot look up type '%s' in this %s",
+                                   mst_cel_kind_name(args[0].kind), mst_cel_kind_name(in.kind));
+        return run->fatal;
+    }
     if (container == 0 && in.kind != CEL_LIST)
         in = mst_cel_some(run, in);
     return cel_bool(mst_cel_find(run, in, args[1 - container]) != NULL);
@@ -94,7 +113,9 @@ static bool is_zero(struct cel_value a)
     switch (a.kind) {
     case CEL_BOOL:
     case CEL_INT:
-    case CEL_UINT: return a.i == 0;
+    case CEL_UINT:
+    case CEL_DURATION: return a.i == 0;
+    case CEL_TIMESTAMP: return a.time.unix_s == CEL_YEAR_1_UNIX_S && !a.time.nanos;
     case CEL_DOUBLE: return a.d == 0;
     case CEL_STRING:
     case CEL_BYTES: return a.s.n == 0;
@@ -128,11 +149,13 @@ const struct cel_overload mst_cel_operators[] = {
     { "%", "ii", "i", arithmetic, '%' },
     { "%", "uu", "u", arithmetic, '%' },
     { ".sum", "LN", "N", sum, '+' },
+    { ".sum", "Lp", "p", sum, '+' },
     { "+", "ss", "s", concatenate, CEL_STRING },
     { "+", "yy", "y", concatenate, CEL_BYTES },
     { "+", "LALA", "LA", concatenate, CEL_LIST },
     { "-", "i", "i", negate, CEL_INT },
     { "-", "d", "d", negate, CEL_DOUBLE },
+    { "-", "p", NULL, negate, CEL_DURATION },
     { "!", "b", "b", negate, CEL_BOOL },
     { "==", "AA", "b", equal, false },
     { "!=", "AA", "b", equal, true },

@@ -125,6 +125,16 @@ static struct cel_value find_matches(struct cel_run *run, const pcre2_code *code
     return found;
 }
 
+bool mst_cel_is_graphic(struct cel_run *run, struct mst_str point)
+{
+    struct mst_err err;
+    if (!run->graphic)
+        run->graphic = mst_cel_regex_compile(run->arena, MST_STR("[^\\pC\\pZ]"), &err);
+    mst_assert(run->graphic);
+    const struct cel_value found = find_matches(run, run->graphic, point, 1);
+    return found.kind == CEL_LIST && found.n;
+}
+
 static struct cel_value search(struct cel_run *run, const struct cel_value *args, int result_kind)
 {
     struct mst_err err;

@@ -14,7 +14,7 @@ static size_t next_point(struct mst_str s, size_t at)
     return at;
 }
 
-static int64_t point_count(struct mst_str s)
+int64_t mst_cel_point_count(struct mst_str s)
 {
     int64_t count = 0;
     for (size_t at = 0; at < s.n; at = next_point(s, at))
@@ -41,7 +41,7 @@ static size_t search(struct mst_str s, size_t from, struct mst_str part)
 static struct cel_value size(struct cel_run *run, const struct cel_value *args, int kind)
 {
     (void)run;
-    return cel_int(kind == CEL_STRING ? point_count(args[0].s) : (int64_t)args[0].s.n);
+    return cel_int(kind == CEL_STRING ? mst_cel_point_count(args[0].s) : (int64_t)args[0].s.n);
 }
 
 enum { ANYWHERE, AT_START, AT_END };
@@ -71,7 +71,7 @@ static struct cel_value substring(struct cel_run *run, const struct cel_value *a
 static struct cel_value index_of(struct cel_run *run, const struct cel_value *args, int last)
 {
     struct mst_str s = args[0].s, part = args[1].s;
-    int64_t count = point_count(s), position = args[2].kind ? args[2].i : last ? count : 0;
+    int64_t count = mst_cel_point_count(s), position = args[2].kind ? args[2].i : last ? count : 0;
     if (position < 0)
         return mst_cel_error(run, "index out of range: %" PRId64, position);
     if (!part.n)
@@ -82,7 +82,7 @@ static struct cel_value index_of(struct cel_run *run, const struct cel_value *ar
     for (size_t at = search(s, 0, part); last && at <= limit && cel_charge(run, 1 + part.n / 10);
          at = search(s, at + 1, part))
         found = at;
-    return cel_int(found > s.n ? -1 : point_count((struct mst_str){ s.p, found }));
+    return cel_int(found > s.n ? -1 : mst_cel_point_count((struct mst_str){ s.p, found }));
 }
 
 static struct cel_value change_case(struct cel_run *run, const struct cel_value *args,
@@ -137,7 +137,8 @@ static struct cel_value split(struct cel_run *run, const struct cel_value *args,
     int64_t limit = limited ? args[2].i : -1;
     bool points = args[1].s.n == 0;
     if (points)
-        limit = limit < 0 ? point_count(args[0].s) : MST_MIN(limit, point_count(args[0].s));
+        limit = limit < 0 ? mst_cel_point_count(args[0].s)
+                          : MST_MIN(limit, mst_cel_point_count(args[0].s));
     if (limit == 0)
         return mst_cel_collection(run, CEL_LIST, 0);
     struct cel_value parts =
@@ -172,59 +173,6 @@ static struct cel_value replace(struct cel_run *run, const struct cel_value *arg
                                    : join(run, (struct cel_value[]){ parts, args[2] }, true);
 }
 
-static struct cel_value quote(struct cel_run *run, const struct cel_value *args, int mark)
-{
-    static const char special[] = "\a\b\f\n\r\t\v\\\"", letters[] = "abfnrtv\\\"";
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_buf_char(&text, (char)mark);
-    for (size_t i = 0; i < args[0].s.n; i++) {
-        const char *found = memchr(special, args[0].s.p[i], sizeof(special) - 1);
-        if (found)
-            mst_buf_char(&text, '\\');
-        mst_buf_char(&text, found ? letters[found - special] : args[0].s.p[i]);
-    }
-    mst_buf_char(&text, (char)mark);
-    return mst_cel_string_copy(run, mst_buf_span(&text));
-}
-
-static struct cel_value format_clause(struct cel_run *run, char verb, struct cel_value a)
-{
-    bool integer = a.kind == CEL_INT || a.kind == CEL_UINT;
-    if ((verb == 's' && strchr("iudbsy", a.kind)) || (verb == 'd' && integer))
-        return mst_cel_convert(run, &a, CEL_STRING);
-    unsigned radix = verb == 'b' ? 2 : verb == 'o' ? 8 : verb == 'x' || verb == 'X' ? 16 : 0;
-    if (!integer || !radix)
-        return mst_cel_error(run, "unsupported formatting clause for type '%s'",
-                             mst_cel_kind_name(a.kind));
-    char text[65], *end = text + sizeof(text), *p = end;
-    for (uint64_t rest = cel_integer(a) < 0 ? -a.u : a.u; rest || p == end; rest /= radix)
-        *--p = (verb == 'X' ? "0123456789ABCDEF" : "0123456789abcdef")[rest % radix];
-    if (cel_integer(a) < 0)
-        *--p = '-';
-    return mst_cel_string_copy(run, (struct mst_str){ p, (size_t)(end - p) });
-}
-
-static struct cel_value format(struct cel_run *run, const struct cel_value *args, int escape)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    struct mst_str s = args[0].s;
-    for (size_t i = 0, used = 0; i < s.n; i++) {
-        if (s.p[i] != escape || (++i < s.n && s.p[i] == escape)) {
-            mst_buf_char(&text, s.p[i]);
-            continue;
-        }
-        if (i == s.n || used == args[1].n)
-            return mst_cel_error(run, "a formatting clause is incomplete or has no argument");
-        struct cel_value clause = format_clause(run, s.p[i], args[1].v[used++]);
-        if (clause.kind == CEL_ERROR)
-            return clause;
-        if (!cel_charge(run, clause.s.n / 10))
-            return mst_cel_over_limit(run);
-        mst_buf_str(&text, clause.s);
-    }
-    return mst_cel_string_copy(run, mst_buf_span(&text));
-}
-
 const struct cel_overload mst_cel_strings[] = {
     { "size", "s", "i", size, CEL_STRING },
     { ".size", "s", "i", size, CEL_STRING },
@@ -249,7 +197,5 @@ const struct cel_overload mst_cel_strings[] = {
     { ".join", "Lss", "s", join, true },
     { ".replace", "sss", "s", replace, false },
     { ".replace", "sssi", "s", replace, true },
-    { "strings.quote", "s", "s", quote, '"' },
-    { ".format", "sL*", "s", format, '%' },
     { 0 },
 };

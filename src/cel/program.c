@@ -54,7 +54,7 @@ static struct cel_node *compile(struct cel_compiler *compiler, struct mst_str ex
     const char *type = root ? mst_cel_check(compiler, root) : NULL;
     if (!type)
         return NULL;
-    if (*type != CEL_BOOL && *type != CEL_DYN && *type != CEL_OPEN)
+    if (*type != CEL_BOOL && !cel_is_dynamic(*type))
         return mst_cel_reject(compiler, root->at,
                               "must evaluate to bool or the unknown type, not %s",
                               mst_cel_kind_name(*type));
@@ -112,6 +112,8 @@ mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_dev
     run.variables[0] = mst_cel_device_value(&run, device);
     run.cost = 0;
     struct cel_value value = mst_cel_eval(&run, program->root);
+    if (run.fatal.kind)
+        value = run.fatal;
     mst_rc rc = conclude(&run, value, err);
     *out = (struct mst_cel_result){ .matches = !rc && value.i,
                                     .cost = (uint32_t)MST_MIN(run.cost, MST_CEL_COST_MAX) };

@@ -23,6 +23,8 @@ const char *mst_cel_kind_name(char kind)
     case CEL_DOUBLE: return "double";
     case CEL_STRING: return "string";
     case CEL_BYTES: return "bytes";
+    case CEL_TIMESTAMP: return "google.protobuf.Timestamp";
+    case CEL_DURATION: return "google.protobuf.Duration";
     case CEL_NULL: return "null_type";
     case CEL_LIST: return "list";
     case CEL_MAP: return "map";
@@ -38,7 +40,8 @@ const char *mst_cel_kind_name(char kind)
 /* Whether the join of two types of different kinds is the first. */
 static bool absorbs(char a, char b, bool strict)
 {
-    return b == CEL_OPEN || (!strict && (a == CEL_DYN || (b == CEL_NULL && strchr("OqvD", a))));
+    return b == CEL_OPEN || (b == CEL_USED && a != CEL_OPEN) ||
+           (!strict && (a == CEL_DYN || (b == CEL_NULL && strchr("OqvDtp", a))));
 }
 
 const char *mst_cel_type_join(struct mst_arena *arena, const char *a, const char *b, bool strict)
@@ -70,7 +73,7 @@ static bool letter_accepts(char letter, char kind, char *chosen)
         return letter == kind || strchr("AB*", letter);
     if (*chosen == CEL_DYN)
         *chosen = kind;
-    return *chosen == kind && strchr(letter == 'N' ? "iud" : "iudbsy", kind);
+    return *chosen == kind && strchr(letter == 'N' ? "iud" : CEL_ORDERED_KINDS, kind);
 }
 
 struct bindings {
@@ -92,8 +95,7 @@ static bool bind_parameter(struct mst_arena *arena, struct bindings *b, const ch
             *bound = mst_cel_type_join(arena, *bound, type, false);
             if (!*bound)
                 return false;
-        } else if (*type != CEL_DYN && *type != CEL_OPEN &&
-                   !letter_accepts(*parameter, *type, &b->chosen)) {
+        } else if (!cel_is_dynamic(*type) && !letter_accepts(*parameter, *type, &b->chosen)) {
             return false;
         }
         parameter += mst_cel_type_length(parameter);
@@ -103,7 +105,7 @@ static bool bind_parameter(struct mst_arena *arena, struct bindings *b, const ch
 }
 
 const char *mst_cel_overload_type(struct mst_arena *arena, const struct cel_overload *overload,
-                                  const struct cel_node *call)
+                                  const struct cel_node *call, char *ret_chosen)
 {
     struct bindings b = { { "_", "_" }, CEL_DYN };
     const char *parameter = overload->parameters;
@@ -112,8 +114,9 @@ const char *mst_cel_overload_type(struct mst_arena *arena, const struct cel_over
             return NULL;
         parameter += mst_cel_type_length(parameter);
     }
-    if (*parameter)
+    if (*parameter || !overload->result)
         return NULL;
+    *ret_chosen = b.chosen;
     MST_AUTO(mst_buf) result = { 0 };
     for (const char *p = overload->result; *p; p++) {
         if (*p == 'A' || *p == 'B')
@@ -124,9 +127,17 @@ const char *mst_cel_overload_type(struct mst_arena *arena, const struct cel_over
     return mst_arena_str(arena, mst_buf_span(&result)).p;
 }
 
-bool mst_cel_overload_accepts(const struct cel_overload *overload, const struct cel_value *args)
+uint32_t mst_cel_overload_arity(const struct cel_overload *overload)
 {
-    char chosen = CEL_DYN;
+    uint32_t arity = 0;
+    for (const char *p = overload->parameters; *p; p += mst_cel_type_length(p))
+        arity++;
+    return arity;
+}
+
+bool mst_cel_overload_accepts(const struct cel_overload *overload, const struct cel_value *args,
+                              char chosen)
+{
     for (const char *p = overload->parameters; *p; p += mst_cel_type_length(p), args++) {
         if (!letter_accepts(*p, args->kind, &chosen))
             return false;

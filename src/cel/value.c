@@ -71,6 +71,10 @@ struct cel_value mst_cel_compare(struct cel_run *run, struct cel_value a, struct
     }
     if (numbers || (a.kind == CEL_BOOL && b.kind == CEL_BOOL))
         return cel_int((cel_integer(a) > cel_integer(b)) - (cel_integer(a) < cel_integer(b)));
+    if (a.kind == b.kind && (a.kind == CEL_TIMESTAMP || a.kind == CEL_DURATION)) {
+        __int128 x = cel_nanoseconds(a), y = cel_nanoseconds(b);
+        return cel_int((x > y) - (x < y));
+    }
     if (a.kind != b.kind || (a.kind != CEL_STRING && a.kind != CEL_BYTES))
         return mst_cel_no_overload(run);
     if (!cel_charge(run, MST_MIN(a.s.n, b.s.n) / 10))

@@ -46,30 +46,56 @@ func expand(rng *rand.Rand, kind byte, depth int) string {
 	return hole.ReplaceAllStringFunc(strings.TrimSpace(list[rng.Intn(len(list))]), func(h string) string {
 		wanted := h[1]
 		if grammar[wanted].inner != "" && rng.Intn(40) == 0 {
-			const kinds = "biudsqvISoaaa"
+			const kinds = "biudsqvISotpaaa"
 			wanted = kinds[rng.Intn(len(kinds))]
 		}
 		return expand(rng, wanted, depth-1)
 	})
 }
 
-func result(expression string) (outcome string) {
+func evaluate(expression string) (matches bool, err error) {
 	// cel-go panics while it compiles an optional entry of dynamic type, as in [?dyn(1)].
 	defer func() {
-		if recover() != nil {
-			outcome = "error"
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v", cause)
 		}
 	}()
 	compiler := cel.GetCompiler(cel.Features{EnableConsumableCapacity: true})
 	compiled := compiler.CompileCELExpression(expression, cel.Options{DisableCostEstimation: true})
 	if compiled.Error != nil {
-		return "error"
+		return false, compiled.Error
 	}
-	matches, _, err := compiled.DeviceMatches(context.Background(), device)
+	matches, _, err = compiled.DeviceMatches(context.Background(), device)
+	return matches, err
+}
+
+func result(expression string) string {
+	matches, err := evaluate(expression)
 	if err != nil {
 		return "error"
 	}
 	return strconv.FormatBool(matches)
+}
+
+var missingKey = regexp.MustCompile(`(?s)^no such key: <(.*)>`)
+
+// pin compares a string expression with its value. A selector returns only a bool, so the value is
+// taken from the error of a failed lookup.
+func pin(expression string) string {
+	_, err := evaluate(`{"": true}["<" + ` + expression + ` + ">"]`)
+	value := ""
+	if found := missingKey.FindStringSubmatch(fmt.Sprint(err)); found != nil {
+		value = found[1]
+	}
+	return expression + " == " + strconv.Quote(value)
+}
+
+func generate(rng *rand.Rand) string {
+	depth := 1 + rng.Intn(3)
+	if rng.Intn(4) == 0 {
+		return pin(expand(rng, 'f', depth))
+	}
+	return expand(rng, 'b', depth)
 }
 
 func main() {
@@ -78,7 +104,7 @@ func main() {
 	flag.Parse()
 	rng := rand.New(rand.NewSource(*seed))
 	for seen := map[string]bool{}; len(seen) < *count; {
-		if expression := expand(rng, 'b', 1+rng.Intn(3)); !seen[expression] {
+		if expression := generate(rng); !seen[expression] {
 			seen[expression] = true
 			fmt.Printf("%s\t%s\n", result(expression), expression)
 		}
