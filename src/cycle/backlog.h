@@ -36,7 +36,5 @@ uint64_t mst_backlog_group_key(const struct mst_engine *engine, uint32_t group);
 void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group);
 /* A preview has removed the nodes that it added: the rows are those of `set_generation` again. */
 void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generation);
-/* The meaning of a resource has changed. */
-void mst_backlog_unpark_all(struct mst_engine *engine);
 
 #endif

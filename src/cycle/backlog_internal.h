@@ -87,7 +87,7 @@ struct mst_backlog {
     /* backlog_park.c */
     MST_VEC(struct mst_watched_node) nodes;
     MST_VEC(uint64_t) stamps;
-    uint64_t stamps_given, set_generation, namespace_generation;
+    uint64_t stamps_given, set_generation, namespace_generation, inventory_version;
     MST_VEC(uint32_t) log; /* changed nodes; log.v[0] has position log_first */
     uint64_t log_first, scanned, visits;
     int32_t priority_min; /* no running pod has a lower one */

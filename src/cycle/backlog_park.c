@@ -6,6 +6,7 @@
  * its attempt, when the capacity is usually gone.
  */
 #include "cycle/backlog_internal.h"
+#include "dra/supply.h"
 
 enum { LOG_MIN = 1024 };
 
@@ -38,7 +39,7 @@ static uint64_t pod_hash(const struct mst_cluster *c, uint32_t pod, int32_t prio
 
 static uint64_t pods_hash(struct mst_backlog *b, const struct mst_cluster *c, uint32_t row)
 {
-    uint64_t sum = 0;
+    uint64_t sum = c->pod_moved ? mst_devices_node_hash(c->devices, row) : 0;
     uint32_t pod = c->nodes.first_pod[row];
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
         const int32_t priority = mst_pod_victim_priority(c, pod);
@@ -66,17 +67,12 @@ static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
 static void unpark(struct mst_engine *engine, uint32_t row)
 {
     const struct mst_backlog *b = engine->backlog;
-    for (uint32_t i = 0; b && i < b->waiters.n; i++) {
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
         const struct mst_waiter *w = b->waiters.v[i];
         if (mst_queue_group(engine->queue, w->group).parked &&
             (row == MST_ROW_NONE || !mst_need_allows(&w->need, row)))
             mst_queue_group_changed(engine->queue, w->group, engine->now_ns);
     }
-}
-
-void mst_backlog_unpark_all(struct mst_engine *engine)
-{
-    unpark(engine, MST_ROW_NONE);
 }
 
 void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generation)
@@ -88,14 +84,15 @@ void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generati
     b->set_generation = engine->cluster.nodes.set_generation;
 }
 
-/* Rows have new numbers, or anti-affinity terms select other namespaces. */
+/* Rows have new numbers, or selectors match other namespaces or devices. */
 static void start_over(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     const struct mst_cluster *c = &engine->cluster;
-    mst_backlog_unpark_all(engine);
+    unpark(engine, MST_ROW_NONE);
     b->set_generation = c->nodes.set_generation;
     b->namespace_generation = c->namespace_generation;
+    b->inventory_version = mst_devices_inventory_version(c->devices);
     b->log_first = log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
     b->priority_min = INT32_MAX;
@@ -115,7 +112,8 @@ void mst_backlog_sync(struct mst_engine *engine)
     const struct mst_nodes *nodes = &c->nodes;
     mst_assert(!b->applied.n && !c->txn_depth);
     if (b->set_generation != nodes->set_generation ||
-        b->namespace_generation != c->namespace_generation)
+        b->namespace_generation != c->namespace_generation ||
+        b->inventory_version != mst_devices_inventory_version(c->devices))
         start_over(engine);
     if (b->stamps_given == nodes->stamps)
         return;

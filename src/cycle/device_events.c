@@ -3,6 +3,7 @@
  *
  * Source: spec/dra.md 5.
  */
+#include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "dra/binding.h"
 
@@ -69,7 +70,10 @@ void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_
     bool concerns_queue = change->freed;
     for (uint32_t i = 0; i < change->user_count; i++) {
         const struct mst_pod_row *user = &engine->cluster.pods.v[change->users[i]];
-        concerns_queue |= change->modified && !user->assigned && !user->assumed;
+        const bool affected = change->modified && !user->assigned && !user->assumed;
+        concerns_queue |= affected;
+        if (affected && user->group != MST_ROW_NONE)
+            mst_backlog_invalidate(engine, user->group);
         if (user->assumed)
             mst_pre_bind_wake(engine, change->users[i]);
     }

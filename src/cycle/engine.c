@@ -12,6 +12,7 @@
 #include "cycle/provision.h"
 #include "cycle/reservation.h"
 #include "cycle/tree_cycle.h"
+#include "dra/nominees.h"
 
 enum { HELD_BATCH = 256 };
 
@@ -211,8 +212,12 @@ static bool attempt(struct mst_engine *engine)
         mst_engine_begin_asks(engine, popped.entity, popped.pod_count, false);
     if (engine->backlog)
         mst_reservations_apply(engine, &popped);
+    if (engine->cluster.pod_moved)
+        mst_devices_hold_for_nominees(engine->cluster.devices, popped.pods, popped.pod_count);
     const bool over = mst_ref_is_group(popped.entity) ? mst_engine_group_cycle(engine, &popped)
                                                       : mst_engine_pod_cycle(engine, &popped);
+    if (engine->cluster.pod_moved)
+        mst_devices_release_nominees(engine->cluster.devices);
     if (engine->backlog)
         mst_backlog_end_attempt(engine);
     if (over) {

@@ -562,8 +562,6 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         handler(engine, event->object);
     if (engine->adapters)
         mst_adapt_event(engine, event);
-    if (kind == MST_KIND_DEVICE_CLASS) /* it may provide an extended resource */
-        mst_backlog_unpark_all(engine);
 }
 
 void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, int64_t now_ns)

@@ -7,6 +7,7 @@
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/reservation.h"
+#include "dra/nominees.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
 static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref entity)
@@ -73,6 +74,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     mst_engine_find_ghosts(engine);
     set_ghosts(preview, true);
     mst_reservations_apply(engine, popped);
+    mst_devices_hold_for_nominees(c->devices, popped->pods, popped->pod_count);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, entity, popped->pod_count, true);
 }
@@ -100,6 +102,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
         *batch = preview->saved.batch;
     }
     set_ghosts(preview, false);
+    mst_devices_release_nominees(engine->cluster.devices);
     mst_reservations_lift(engine);
     mst_backlog_nodes_restored(engine, preview->saved.set_generation);
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;

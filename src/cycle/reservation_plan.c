@@ -8,6 +8,7 @@
  * Source:     spec/reservations.md 3, 4.1.
  */
 #include "cycle/backlog_internal.h"
+#include "dra/binding.h"
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
 
@@ -58,7 +59,8 @@ struct planner {
     struct mst_heap rest; /* sorted on demand: most plans need a short prefix */
     uint32_t *order;
     uint32_t sorted;
-    uint32_t removed; /* the prefix that is off its nodes */
+    uint32_t removed;   /* the prefix that is off its nodes */
+    bool awaits_claims; /* of pods that have ended */
     const struct mst_group_try *failed, *placed;
 };
 
@@ -210,14 +212,15 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
     for (uint32_t i = 0; i < out->holds.n; i++) {
         struct mst_hold *hold = &out->holds.v[i];
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
-        const bool claims = mst_cluster_class(c, c->pods.v[hold->pod].class_id)->demand;
+        const bool claims =
+            mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[hold->pod].class_id));
         held[row] = true;
         hold->free = !vacated[row] || (!claims && has_resources(c, hold->pod, row));
         if (hold->free)
             mst_cluster_place(c, hold->pod, row);
     }
     mst_txn_rollback(c, savepoint);
-    out->immediate = !prefix;
+    out->immediate = !prefix && !p->awaits_claims;
     for (uint32_t i = 0; i < prefix; i++) {
         const struct mst_leaving *l = nth(p, i);
         if (!held[l->row] && i + 1 < prefix)
@@ -276,11 +279,13 @@ struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter
     struct mst_asks *asks = engine->evals.asks;
     const uint32_t next_start = engine->evals.next_start, savepoint = mst_txn_begin(c);
     engine->evals.asks = NULL;
+    p.awaits_claims = mst_devices_anticipate(c->devices, true);
     if (!alone)
         nominate_holders_ahead(engine, w->group);
     collect(&p, &outlook);
     const uint32_t prefix = shortest_prefix(&p);
     mst_txn_rollback(c, savepoint);
+    (void)mst_devices_anticipate(c->devices, false);
     engine->evals.asks = asks;
     engine->evals.next_start = next_start;
     if (p.placed) {

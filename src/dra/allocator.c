@@ -107,7 +107,8 @@ static bool may_suffice(struct mst_allocator *a, struct mst_device_pick pick,
 }
 
 /* How many devices the requests could take of this one; negative if a check can raise an error. */
-static int64_t supply_of(struct mst_allocator *a, struct mst_device_pick pick)
+static int64_t supply_of(struct mst_allocator *a, struct mst_device_pick pick,
+                         const struct mst_class_row *klass)
 {
     int64_t exclusive = 0, shares = 0;
     for (pick.wanted = a->wanted; pick.wanted < a->wanted + a->wanted_count; pick.wanted++) {
@@ -115,6 +116,8 @@ static int64_t supply_of(struct mst_allocator *a, struct mst_device_pick pick)
         for (uint32_t i = 0; i < plan->requests.n; i++) {
             for (uint32_t k = 0; k < plan->requests.v[i].n; k++) {
                 pick.option = &plan->requests.v[i].v[k];
+                if (klass && pick.option->klass != klass)
+                    continue;
                 const mst_check check = mst_check_device(a, &pick);
                 if (check == MST_CHECK_ERROR || (pick.option->all && plan->constraints.n))
                     return -1;
@@ -128,30 +131,65 @@ static int64_t supply_of(struct mst_allocator *a, struct mst_device_pick pick)
     return exclusive + shares;
 }
 
-/* A request cannot be met by itself, or all together need more devices than there are. */
-static bool is_infeasible(struct mst_allocator *a)
+/* Otherwise a hopeless claim is searched again for each allocation of the claims before it. */
+static bool some_claim_fails_alone(const struct mst_allocator *a)
+{
+    for (uint32_t i = 1; i < a->wanted_count; i++) {
+        struct mst_allocator alone = *a;
+        alone.wanted += i;
+        alone.wanted_count = 1;
+        alone.steps /= a->wanted_count;
+        if (search_request(&alone, (struct level){ 0 }) == SEARCH_NONE)
+            return true;
+    }
+    return false;
+}
+
+/* Supply less the smallest demand, for one DeviceClass or all. INT64_MAX: an error may arise. */
+static int64_t spare_devices(struct mst_allocator *a, const struct mst_class_row *klass)
 {
     struct mst_device_pick pick = { 0 };
     int64_t spare = 0;
     for (struct mst_cursor at = { 0 }; mst_pick_next(a, &at, &pick);) {
-        const int64_t supply = supply_of(a, pick);
+        const int64_t supply = supply_of(a, pick, klass);
         if (supply < 0)
-            return false;
+            return INT64_MAX;
         spare += supply;
     }
+    for (uint32_t w = 0; w < a->wanted_count; w++) {
+        for (uint32_t i = 0; i < a->wanted[w].plan->requests.n; i++) {
+            const mst_options options = a->wanted[w].plan->requests.v[i];
+            bool confined = true;
+            for (uint32_t k = 0; klass && k < options.n; k++)
+                confined &= options.v[k].klass == klass;
+            spare -= confined ? smallest(options)->count : 0;
+        }
+    }
+    return spare;
+}
+
+/* A request or claim cannot be met by itself, or together they need more devices than exist. */
+static bool is_infeasible(struct mst_allocator *a)
+{
+    MST_AUTO(mst_map) classes = { 0 };
+    struct mst_device_pick pick = { 0 };
+    const int64_t spare = spare_devices(a, NULL);
+    if (spare < 0 || spare == INT64_MAX)
+        return spare < 0;
     for (pick.wanted = a->wanted; pick.wanted < a->wanted + a->wanted_count; pick.wanted++) {
         for (uint32_t i = 0; i < pick.wanted->plan->requests.n; i++) {
             const mst_options options = pick.wanted->plan->requests.v[i];
+            const struct mst_class_row *klass = options.v->klass;
             bool possible = false;
             for (pick.option = options.v; pick.option < options.v + options.n; pick.option++)
                 possible |= pick.option->count &&
                             may_suffice(a, pick, (struct mst_cursor){ 0 }, pick.option->count);
-            if (!possible)
+            if (!possible ||
+                (mst_map_set(&classes, MST_KEY(klass->name), 0) && spare_devices(a, klass) < 0))
                 return true;
-            spare -= smallest(options)->count;
         }
     }
-    return spare < 0;
+    return some_claim_fails_alone(a);
 }
 
 /* ---- the search ---- */
@@ -169,6 +207,8 @@ static search_result search_devices(struct mst_allocator *a, struct level at);
 static search_result take(struct mst_allocator *a, struct level at,
                           const struct mst_device_pick *pick)
 {
+    if (a->visitor && !a->visitor->tries(a, pick))
+        return SEARCH_NONE;
     a->picks[a->pick_count++] = *pick;
     if (pick->counted)
         (void)mst_counters_add(pick->pool, pick->offer->device, -1);
@@ -219,7 +259,8 @@ static search_result search_request(struct mst_allocator *a, struct level at)
     while (at.wanted < a->wanted_count && at.request == a->wanted[at.wanted].plan->requests.n)
         at = (struct level){ .wanted = at.wanted + 1, .first_pick = a->pick_count };
     if (at.wanted == a->wanted_count)
-        return SEARCH_FOUND;
+        return a->visitor && a->visitor->accepts && !a->visitor->accepts(a) ? SEARCH_NONE
+                                                                            : SEARCH_FOUND;
     const mst_options options = a->wanted[at.wanted].plan->requests.v[at.request];
     search_result result = SEARCH_NONE;
     at.from = (struct mst_cursor){ 0 };
@@ -232,18 +273,52 @@ static search_result search_request(struct mst_allocator *a, struct level at)
     return result;
 }
 
+/*
+ * False if the rest of the search was run before, and failed. Which request took an exclusive
+ * device does not matter to it, except to the constraints and admin access of the current claim.
+ */
+static bool is_new_state(struct mst_allocator *a, const struct mst_device_pick *pick)
+{
+    const struct mst_plan *plan = pick->wanted->plan;
+    uint64_t state = 0;
+    for (uint32_t i = 0; i <= a->pick_count; i++) {
+        const struct mst_device_pick *p = i < a->pick_count ? &a->picks[i] : pick;
+        const struct mst_exact_request *spec = p->option->spec;
+        const bool current = p->wanted == pick->wanted;
+        uint64_t role = (uint64_t)p->counted << 2 | (uint64_t)spec->admin_access << 1 | current;
+        if ((current && (plan->constraints.n || p->option == pick->option)) ||
+            (spec->capacity.n && mst_offer_shared(a->devices, p->offer)))
+            role = mst_hash_mix(mst_hash(p->option->name.p, p->option->name.n) + role,
+                                (uint64_t)(p->wanted - a->wanted));
+        state += mst_hash_mix(mst_offer_hash(p->offer), role);
+    }
+    return mst_map_set(a->visitor->ctx, MST_KEY(state), 0);
+}
+
+static search_result search_thoroughly(struct mst_allocator *a)
+{
+    MST_AUTO(mst_map) visited = { 0 };
+    const struct mst_allocation_visitor visitor = { .tries = is_new_state, .ctx = &visited };
+    if (is_infeasible(a))
+        return SEARCH_NONE;
+    a->visitor = &visitor;
+    const search_result result = search_request(a, (struct level){ 0 });
+    a->visitor = NULL;
+    return result;
+}
+
 mst_device_outcome mst_allocate(struct mst_allocator *a)
 {
     for (uint32_t i = 0; i < a->wanted_count; i++)
         if (prepare_claim(a, &a->wanted[i]) == MST_CHECK_ERROR)
             return MST_DEVICES_ERROR;
     const int64_t budget = a->steps;
-    a->steps = MST_MIN(budget, (int64_t)QUICK_STEPS);
+    a->steps = a->visitor ? budget : MST_MIN(budget, (int64_t)QUICK_STEPS);
     a->pick_count = 0;
     search_result result = search_request(a, (struct level){ 0 });
-    if (result == SEARCH_STOPPED && a->fault.kind == MST_FAULT_BUDGET) {
+    if (result == SEARCH_STOPPED && a->fault.kind == MST_FAULT_BUDGET && !a->visitor) {
         a->steps = budget;
-        result = is_infeasible(a) ? SEARCH_NONE : search_request(a, (struct level){ 0 });
+        result = search_thoroughly(a);
     }
     if (result != SEARCH_NONE)
         return result == SEARCH_FOUND ? MST_DEVICES_FIT : MST_DEVICES_ERROR;

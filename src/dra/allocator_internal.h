@@ -7,8 +7,8 @@
 #define MST_ALLOCATOR_INTERNAL_H
 
 #include "api/write.h"
+#include "dra/choices.h"
 #include "dra/dra_internal.h"
-#include "dra/query.h"
 
 /* A claim to allocate. */
 struct mst_wanted {
@@ -66,6 +66,15 @@ struct mst_fault {
     uint32_t index; /* of the selector or capacity; TOO_MANY: the devices before */
 };
 
+struct mst_allocator;
+
+/* Steers the search away from the first fit. */
+struct mst_allocation_visitor {
+    bool (*tries)(struct mst_allocator *a, const struct mst_device_pick *pick);
+    bool (*accepts)(struct mst_allocator *a); /* false: search on; NULL: always */
+    void *ctx;
+};
+
 struct mst_allocator {
     struct mst_devices *devices;
     uint32_t row;
@@ -77,6 +86,7 @@ struct mst_allocator {
     int64_t steps;
     uint32_t failed_index; /* of the selector or constraint that the last check failed */
     struct mst_fault fault;
+    const struct mst_allocation_visitor *visitor; /* may be NULL */
 };
 
 /* The requests for extended resources that a node has no device plugin for. */
@@ -117,6 +127,9 @@ mst_check mst_check_capacity(struct mst_allocator *a, const struct mst_device_pi
 
 /* constraints.c */
 mst_check mst_check_constraints(struct mst_allocator *a, const struct mst_device_pick *pick);
+/* Appends all that the constraint sees of the device. */
+void mst_constraint_key(const struct mst_constraint *constraint, const struct mst_offer *offer,
+                        struct mst_buf *key);
 
 /* checks.c: the node, the class and the selectors; all checks; the first untolerated taint. */
 mst_check mst_check_selection(struct mst_allocator *a, const struct mst_device_pick *pick);
@@ -135,6 +148,11 @@ static inline bool mst_offer_shared(const struct mst_devices *d, const struct ms
     return d->options.consumable && offer->device->allow_multiple;
 }
 
+static inline uint64_t mst_offer_hash(const struct mst_offer *offer)
+{
+    return mst_hash(&offer->account->id, sizeof(offer->account->id));
+}
+
 /* Moves `pick` to the node's next device; false at the end. */
 static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_cursor *at,
                                  struct mst_device_pick *pick)
@@ -146,6 +164,8 @@ static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_curso
 
 /* allocator.c: FIT, LACKING, INVALID_POOL or ERROR. The ledger is left unchanged. */
 mst_device_outcome mst_allocate(struct mst_allocator *a);
+/* choices.c: the same for exactly these devices. */
+bool mst_allocate_choice(struct mst_allocator *a, const struct mst_device_choice *choice);
 
 /* query.c: an allocator for the claims that are unallocated; the same, run. */
 struct mst_allocator mst_query_allocator(struct mst_device_query *q, uint32_t row);
@@ -156,6 +176,8 @@ struct mst_str mst_query_claim_name(const struct mst_device_query *q, uint32_t p
                                     struct mst_arena *arena);
 /* Whether the pool has a device that the class's unallocated claims may select. */
 bool mst_query_may_use(struct mst_device_query *q, const struct mst_pool *pool);
+/* Whether a device of a multi-node pool may match a claim of the class. */
+bool mst_uses_remote_pools(const struct mst_devices *d, const struct mst_class *klass);
 /* Whether the allocated claim can be used on the row: it is reachable and can bind. */
 bool mst_claim_available(const struct mst_devices *d, const struct mst_claim *claim,
                          uint32_t profile, uint32_t row);

@@ -54,5 +54,7 @@ struct mst_str mst_devices_awaited(struct mst_devices *devices, mst_unplaced_pod
                                    struct mst_writes *out);
 /* Whether there is such a claim to release. */
 bool mst_devices_have_orphans(const struct mst_devices *devices);
+/* While on, claims that only await deallocation hold no devices. Returns whether there are any. */
+bool mst_devices_anticipate(struct mst_devices *devices, bool on);
 
 #endif

@@ -3,6 +3,7 @@
  *
  * Source: spec/dra.md 4.4.
  */
+#include "cluster/copy.h"
 #include "dra/allocator_internal.h"
 
 static const struct mst_attribute *attribute_of(const struct mst_offer *offer,
@@ -74,4 +75,17 @@ mst_check mst_check_constraints(struct mst_allocator *a, const struct mst_device
         }
     }
     return MST_CHECK_PASSED;
+}
+
+void mst_constraint_key(const struct mst_constraint *constraint, const struct mst_offer *offer,
+                        struct mst_buf *key)
+{
+    const struct mst_attribute *attribute = attribute_of(offer, constraint);
+    mst_put_u32(key, attribute ? attribute->values.n : 0);
+    for (uint32_t i = 0; attribute && i < attribute->values.n; i++) {
+        mst_put_u32(key, (uint32_t)attribute->type << 1 | attribute->list);
+        mst_put_i64(key, attribute->values.v[i].number);
+        mst_put_i64(key, (int64_t)attribute->values.v[i].text.n);
+        mst_buf_str(key, attribute->values.v[i].text);
+    }
 }

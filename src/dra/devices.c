@@ -39,6 +39,7 @@ void mst_devices_done(struct mst_cluster *cluster)
     mst_vec_done(&d->pods);
     mst_vec_done(&d->groups);
     mst_vec_done(&d->parked);
+    mst_vec_done(&d->nominees);
     mst_arena_done(&d->scratch);
     mst_free(d->picks);
     mst_free(d);

@@ -83,6 +83,7 @@ struct mst_match_cache {
 };
 
 struct mst_slice {
+    uint64_t serial;
     struct mst_str name;
     struct mst_resource_slice *spec;
     struct mst_pool *pool;
@@ -232,6 +233,7 @@ struct mst_pod_claims {
     struct mst_demand *demand;
     struct mst_hold *hold;
     bool bound, away;
+    bool nominee; /* its hold stays wherever the pod is put (nominees.c) */
 };
 
 /* One claim of a demand. An unallocated claim that one pod uses is known by its plan alone. */
@@ -280,6 +282,8 @@ struct mst_devices {
     MST_VEC(struct mst_pod_claims *) pods; /* by row */
     MST_VEC(struct mst_group_claims) groups;
     MST_VEC(struct mst_hold *) parked; /* of pods that the open transaction unplaced */
+    MST_VEC(uint32_t) nominees;
+    bool anticipates; /* see mst_devices_anticipate */
     /* Kept alive so that the next pod of a workload finds its class in the verdict cache. */
     struct mst_demand *recent[MST_RECENT_DEMANDS];
     uint32_t recent_next;
@@ -404,8 +408,18 @@ void mst_demand_unref(struct mst_devices *d, struct mst_demand *demand);
 
 /* hold.c */
 void mst_devices_pod_moved(struct mst_cluster *cluster, uint32_t pod, mst_pod_move move);
+/* Gives the pod the first devices that fit on the row. */
+void mst_hold_on(struct mst_devices *d, uint32_t pod, uint32_t row);
 void mst_hold_release(struct mst_devices *d, struct mst_pod_claims *pod);
 /* Frees what committed transactions left for a rollback. */
 void mst_holds_sweep(struct mst_devices *d);
+
+/* nominees.c: the row's nominees that precede `pod` take their devices, until they are popped. */
+void mst_nominees_push(struct mst_devices *d, uint32_t pod, uint32_t row, bool remote_only);
+void mst_nominees_pop(struct mst_devices *d, uint32_t kept);
+
+/* release.c: who will deallocate an idle claim; the claim controller, or only this scheduler. */
+bool mst_claim_is_leaving(const struct mst_devices *d, const struct mst_claim *claim);
+bool mst_claim_is_orphan(const struct mst_devices *d, const struct mst_claim *claim);
 
 #endif

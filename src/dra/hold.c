@@ -120,17 +120,31 @@ static struct mst_grant *grant_of(const struct mst_allocator *a, const struct ms
     return mst_grant_new(d, &allocation);
 }
 
+static bool held_by_victim(const struct mst_cluster *c, const struct mst_account *account)
+{
+    const struct mst_claim *claim = account->charges.v[0].claim;
+    for (uint32_t i = 0; claim && i < claim->users.n; i++) {
+        const struct mst_pod_row *user = &c->pods.v[claim->users.v[i]];
+        if (user->evictions || mst_pod_preempted(user))
+            return true;
+    }
+    return false;
+}
+
 /*
  * A nominated pod that does not fit yet keeps every free device it could use, as it keeps all free
- * CPU. Otherwise other pods would take the devices of its victims one by one.
+ * CPU. Otherwise other pods would take the devices of its victims one by one. The victims' devices
+ * are included, because a later preemption may remove those pods while this hold lasts.
  */
 static struct mst_grant *blockade(struct mst_devices *d, const struct mst_allocator *a)
 {
     MST_VEC(struct mst_device_result) results = { 0 };
     const struct mst_offer *offer;
     for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));) {
+        const bool obtainable =
+            !offer->account->exclusive || held_by_victim(d->cluster, offer->account);
         bool useful = false;
-        for (uint32_t i = 0; !offer->account->exclusive && i < a->wanted_count; i++)
+        for (uint32_t i = 0; obtainable && i < a->wanted_count; i++)
             useful |= mst_plan_may_select(d, a->wanted[i].plan, offer);
         if (useful)
             mst_vec_push(&results, (struct mst_device_result){ .id = offer->account->id });
@@ -143,7 +157,19 @@ static struct mst_grant *blockade(struct mst_devices *d, const struct mst_alloca
 
 /* ---- holds ---- */
 
-static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row)
+static bool allocate(struct mst_device_query *q, uint32_t node,
+                     const struct mst_device_choice *choice, struct mst_allocator *out)
+{
+    if (mst_query_refusal(q).p || mst_query_run(q, node, out) != MST_DEVICES_FIT)
+        return false;
+    if (!choice)
+        return true;
+    *out = mst_query_allocator(q, node);
+    return mst_allocate_choice(out, choice) || mst_query_run(q, node, out) == MST_DEVICES_FIT;
+}
+
+static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t node,
+                                 const struct mst_device_choice *choice)
 {
     const struct mst_pod_row *p = &d->cluster->pods.v[row];
     const struct mst_pod_claims *pod = mst_pod_claims_of(d, row);
@@ -153,7 +179,7 @@ static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row)
     mst_arena_reset(&d->scratch);
     struct mst_device_query *q =
         mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
-    if (mst_query_refusal(q).p || mst_query_run(q, p->node, &a) != MST_DEVICES_FIT) {
+    if (!allocate(q, node, choice, &a)) {
         mst_grant_set(d, &hold->blocked, blockade(d, &a));
         return hold;
     }
@@ -219,10 +245,37 @@ void mst_holds_sweep(struct mst_devices *d)
         hold_free(d, d->parked.v[--d->parked.n]);
 }
 
+void mst_hold_on(struct mst_devices *d, uint32_t pod, uint32_t row)
+{
+    attach(d, pod, hold_new(d, pod, row, NULL));
+}
+
+/* Filter admitted the pod because of the devices that the nominees leave, so it takes those. */
+static void hold_beside_nominees(struct mst_devices *d, uint32_t pod,
+                                 const struct mst_device_choice *choice)
+{
+    const uint32_t row = d->cluster->pods.v[pod].node, kept = d->nominees.n;
+    if (d->options.preempt_for_devices)
+        mst_nominees_push(d, pod, row, false);
+    const bool yielded = d->nominees.n > kept;
+    attach(d, pod, hold_new(d, pod, row, choice));
+    mst_nominees_pop(d, kept);
+    if (yielded && d->pods.v[pod]->hold->blocked) { /* it is one of several nominees itself */
+        mst_hold_release(d, d->pods.v[pod]);
+        mst_hold_on(d, pod, row);
+    }
+}
+
+void mst_devices_choose(struct mst_devices *d, uint32_t pod, const struct mst_device_choice *choice)
+{
+    mst_hold_release(d, mst_pod_claims(d, pod));
+    hold_beside_nominees(d, pod, choice);
+}
+
 bool mst_devices_reserve(struct mst_devices *d, uint32_t pod)
 {
     if (!mst_pod_claims_of(d, pod)->hold)
-        attach(d, pod, hold_new(d, pod));
+        hold_beside_nominees(d, pod, NULL);
     return !d->pods.v[pod]->hold->blocked;
 }
 
@@ -252,7 +305,7 @@ void mst_devices_pod_moved(struct mst_cluster *cluster, uint32_t row, mst_pod_mo
         mst_hold_release(d, pod);
         mst_demand_update(d, row);
     }
-    if (p->class_id == UINT32_MAX ||
+    if (p->class_id == UINT32_MAX || (pod && pod->nominee) ||
         !mst_devices_needed(d, mst_cluster_class(cluster, p->class_id)))
         return;
     switch (move) {

@@ -113,6 +113,7 @@ static void add_slice(struct mst_devices *d, const struct mst_resource_slice *ob
     struct mst_pool *pool = pool_ref(d, id);
     struct mst_slice *slice = mst_calloc(1, sizeof(*slice));
     *slice = (struct mst_slice){
+        .serial = ++d->serial,
         .name = mst_text_copy(object->meta.name),
         .spec = mst_slice_clone(object),
         .pool = pool,

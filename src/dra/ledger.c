@@ -130,7 +130,9 @@ void mst_claim_refresh(struct mst_devices *d, struct mst_claim *claim)
     }
     const bool vacated =
         claim->away && claim->away == claim->present && !mst_claim_is_retained(d, claim);
-    struct mst_grant *due = vacated ? NULL : mst_claim_grant(claim);
+    const bool released = d->anticipates && claim->observed && !claim->present &&
+                          (mst_claim_is_leaving(d, claim) || mst_claim_is_orphan(d, claim));
+    struct mst_grant *due = vacated || released ? NULL : mst_claim_grant(claim);
     const bool full = (int64_t)mst_claim_consumer_count(claim) + claim->unlisted - claim->away >=
                       MST_CLAIM_CONSUMERS_MAX;
     if (due != claim->charged || full != claim->full)

@@ -12,7 +12,7 @@ static const struct mst_grant *grant_of(const struct mst_need *need)
 
 /* ---- per class ---- */
 
-static bool uses_remote_pools(const struct mst_devices *d, const struct mst_class *klass)
+bool mst_uses_remote_pools(const struct mst_devices *d, const struct mst_class *klass)
 {
     if (!mst_map_count(&d->remote_pools))
         return false;
@@ -34,7 +34,7 @@ bool mst_query_linked(const struct mst_device_query *q, uint32_t row)
     const struct mst_pod_claims *pod = mst_pod_claims(d, row);
     const struct mst_pod_row *p = &d->cluster->pods.v[row];
     /* Even a local device counts: without it, a pod of the class takes one that nodes share. */
-    if (uses_remote_pools(d, q->klass))
+    if (mst_uses_remote_pools(d, q->klass))
         return pod || (p->class_id != UINT32_MAX &&
                        mst_devices_needed(d, mst_cluster_class(d->cluster, p->class_id)));
     for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
@@ -57,7 +57,7 @@ uint64_t mst_devices_generation(struct mst_devices *d, const struct mst_class *k
     if (!mst_devices_needed(d, klass))
         return 0;
     uint64_t generation =
-        mst_hash_mix(d->inventory_version, uses_remote_pools(d, klass) ? d->remote_version : 0);
+        mst_hash_mix(d->inventory_version, mst_uses_remote_pools(d, klass) ? d->remote_version : 0);
     for (uint32_t i = 0; klass->demand && i < klass->demand->count; i++) {
         const struct mst_claim *claim = klass->demand->needs[i].claim;
         if (claim)

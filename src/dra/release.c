@@ -155,15 +155,42 @@ static bool controller_releases(const struct mst_claim *claim)
     return claim->has_finalizer && mst_claim_consumer_count(claim);
 }
 
-static bool is_orphan(const struct mst_devices *d, const struct mst_claim *claim)
+bool mst_claim_is_leaving(const struct mst_devices *d, const struct mst_claim *claim)
 {
-    return claim->user_preempted && !controller_releases(claim) && !mst_claim_is_retained(d, claim);
+    return controller_releases(claim) && !mst_claim_is_retained(d, claim);
+}
+
+/* Unlike `user_preempted`, the PodGroup's condition survives a restart. */
+static bool group_was_evicted(struct mst_cluster *c, const struct mst_claim *claim)
+{
+    if (mst_claim_consumer_count(claim) != 1 || !mst_consumer_is_group(claim->status->consumers.v))
+        return false;
+    mst_arena_reset(&c->scratch);
+    const uint32_t group = mst_cluster_group(c, claim->ns, claim->status->consumers.v->name);
+    return group != MST_ROW_NONE && mst_str_is(c->groups.v[group].disruption.status, "True");
+}
+
+bool mst_claim_is_orphan(const struct mst_devices *d, const struct mst_claim *claim)
+{
+    return (claim->user_preempted || group_was_evicted(d->cluster, claim)) &&
+           !controller_releases(claim) && !mst_claim_is_retained(d, claim);
+}
+
+bool mst_devices_anticipate(struct mst_devices *d, bool on)
+{
+    bool any = false;
+    d->anticipates = on;
+    for (uint32_t i = 0; i < d->idle.n; i++) {
+        mst_claim_refresh(d, d->idle.v[i]);
+        any |= !d->idle.v[i]->charged;
+    }
+    return any;
 }
 
 bool mst_devices_have_orphans(const struct mst_devices *d)
 {
     for (uint32_t i = 0; i < d->idle.n; i++)
-        if (is_orphan(d, d->idle.v[i]))
+        if (mst_claim_is_orphan(d, d->idle.v[i]))
             return true;
     return false;
 }
@@ -193,9 +220,9 @@ struct mst_str mst_devices_awaited(struct mst_devices *d, mst_unplaced_pods pods
         struct mst_device_query *q = mst_device_query(d, klass, out->arena);
         for (uint32_t k = 0; k < d->idle.n; k++) {
             struct mst_claim *claim = d->idle.v[k];
-            const bool orphan = is_orphan(d, claim);
-            const bool leaving = !awaited.p && (nominated || claim->user_exited) &&
-                                 controller_releases(claim) && !mst_claim_is_retained(d, claim);
+            const bool orphan = mst_claim_is_orphan(d, claim);
+            const bool leaving =
+                !awaited.p && (nominated || claim->user_exited) && mst_claim_is_leaving(d, claim);
             if ((!orphan && !leaving) || !is_useful(q, claim, p->status_nominated))
                 continue;
             awaited = claim->key;

@@ -229,6 +229,7 @@ struct mst_pick {
     const mst_verdict *verdict;
     /* Good until the evals are asked again; NULL where nobody looked at the nodes. */
     struct mst_eval *eval;
+    const struct mst_device_choice *devices; /* set by the search; NULL: the first that fit */
 };
 
 /*

@@ -10,18 +10,6 @@
 #include "cluster/tree.h"
 #include "eval/eval_internal.h"
 
-/* Does a nominated pod count against this one on its node (plugins.md 2.2)? */
-static bool counts_against(const struct mst_view *view, uint32_t nominated, uint32_t pod)
-{
-    const struct mst_pod_row *n = &view->cluster->pods.v[nominated];
-    const struct mst_pod_row *p = &view->cluster->pods.v[pod];
-    /* Members of one group are placed together: their seats of before do not matter. */
-    if (view->behaviour.ignore_sibling_nominations && p->group != MST_ROW_NONE &&
-        mst_pod_root(view->cluster, nominated) == mst_pod_root(view->cluster, pod))
-        return false;
-    return nominated != pod && n->node == MST_ROW_NONE && n->priority >= p->priority;
-}
-
 /* Puts them on the row. Returns how many; *ret_ghosts: how many more only count as a pod. */
 static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint32_t row,
                                 uint32_t *ret_ghosts)
@@ -32,7 +20,8 @@ static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint3
     for (; i != MST_ROW_NONE; i = cluster->pods.v[i].nominated_next) {
         if (cluster->pods.v[i].ghost) {
             ghosts += i != pod && cluster->pods.v[pod].priority <= 0;
-        } else if (counts_against(view, i, pod)) {
+        } else if (mst_nominee_precedes(cluster, i, pod,
+                                        view->behaviour.ignore_sibling_nominations)) {
             mst_cluster_place(cluster, i, row);
             placed++;
         }

@@ -4,6 +4,7 @@
 #include "placement/need.h"
 
 #include "cluster/tree.h"
+#include "dra/supply.h"
 #include "placement/probe.h"
 
 struct shape {
@@ -114,10 +115,15 @@ bool mst_need_init(struct mst_need *need, const struct mst_placer *placer,
     if (!shape.count || !c->nodes.count || placer->fw->gang_slot == MST_ROW_NONE)
         return false;
     const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, shape.pod);
-    if (eval->pre_code == MST_SUCCESS)
-        read_requests(need, eval);
-    if (!need->request_count)
+    const struct mst_class *class = mst_cluster_class(c, eval->class_id);
+    if (eval->pre_code != MST_SUCCESS)
         return false;
+    read_requests(need, eval);
+    if (mst_devices_needed(c->devices, class))
+        need->device_class = class->serial + 1;
+    if (!need->request_count && !need->device_class)
+        return false;
+    need->pod = shape.pod;
     need->root = t->group;
     need->count = shape.count;
     need->priority = c->groups.v[t->group].priority;
@@ -161,8 +167,8 @@ static bool fits_one(const struct mst_need *need, const struct free_capacity *le
     return left->pods > 0;
 }
 
-int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
-                      const uint32_t *extra, uint32_t extra_count)
+static int64_t resource_room(const struct mst_need *need, const struct mst_cluster *cluster,
+                             uint32_t row, const uint32_t *extra, uint32_t extra_count)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
     const struct mst_pod_row *pods = cluster->pods.v;
@@ -194,6 +200,22 @@ int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *clu
     for (uint32_t k = 0; k < need->request_count && room > 1; k++)
         room = MST_MIN(room, (int64_t)left.amounts[k] / need->requests[k].amount);
     return room;
+}
+
+int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
+                      const uint32_t *extra, uint32_t extra_count)
+{
+    const int64_t room = resource_room(need, cluster, row, extra, extra_count);
+    if (!room || !need->device_class)
+        return room;
+    const struct mst_pod_row *example = &cluster->pods.v[need->pod];
+    if (!example->live || example->assigned ||
+        mst_cluster_class(cluster, example->class_id)->serial + 1 != need->device_class)
+        return room;
+    const struct mst_supply_question question = { need->pod, row, need->preempts, extra,
+                                                  extra_count };
+    const int64_t by_devices = mst_devices_room(cluster->devices, &question);
+    return MST_MIN(room, by_devices);
 }
 
 void mst_domain_tally_reset(struct mst_domain_tally *tally, struct mst_nodes *nodes, mst_sym key)

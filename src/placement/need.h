@@ -18,9 +18,11 @@ struct mst_need {
     uint32_t root;
     int64_t count;
     int32_t priority;
-    bool preempts;      /* set by the caller: pods of lower priority count as absent */
-    mst_sym domain_key; /* MST_SYM_NONE: the whole cluster */
-    mst_sym repel_key;  /* a node with this label takes one pod at most */
+    bool preempts;         /* set by the caller: pods of lower priority count as absent */
+    mst_sym domain_key;    /* MST_SYM_NONE: the whole cluster */
+    mst_sym repel_key;     /* a node with this label takes one pod at most */
+    uint32_t pod;          /* an example, for its devices */
+    uint64_t device_class; /* serial + 1 of its class; 0: it needs no devices */
     uint32_t request_count;
     struct mst_amount requests[MST_NEED_RESOURCES_MAX];
     uint64_t *eligible; /* heap; a bit per node */

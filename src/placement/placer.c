@@ -27,6 +27,8 @@ bool mst_placer_assume(const struct mst_placer *placer, uint32_t pod, struct mst
 {
     mst_assert(pick->code == MST_SUCCESS);
     mst_cluster_place(placer->cluster, pod, pick->node);
+    if (pick->devices)
+        mst_devices_choose(placer->cluster->devices, pod, pick->devices);
     mst_mark_begin(placer->marks, MST_PART_RESERVE);
     const struct mst_status status = mst_reserve(placer->reserves, placer->fw, pod, placer->arena);
     mst_placer_sample(placer, MST_PART_RESERVE, status.code, NULL);

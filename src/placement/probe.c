@@ -165,11 +165,13 @@ bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *cla
 }
 
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
-                    uint32_t row)
+                    uint32_t row, const struct mst_device_choice *devices)
 {
     const struct mst_placer *placer = &probe->placer;
     (void)mst_txn_begin(placer->cluster);
     mst_cluster_place(placer->cluster, pod, row);
+    if (devices)
+        mst_devices_choose(placer->cluster->devices, pod, devices);
     mst_probe_row_changed(probe, row);
     probe->steps += class->stateful ? RESERVE_STEPS : 1;
     if (!class->stateful ||

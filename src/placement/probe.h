@@ -63,10 +63,10 @@ void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
 
 /*
  * Places the pod and runs Reserve, on a transaction of its own that mst_probe_pop rolls back.
- * False: Reserve failed, and there is nothing to pop.
+ * False: Reserve failed, and there is nothing to pop. `devices` may be NULL: first fit.
  */
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
-                    uint32_t row);
+                    uint32_t row, const struct mst_device_choice *devices);
 /* Undoes the latest push, which was to `row`. */
 void mst_probe_pop(struct mst_probe *probe, uint32_t row);
 

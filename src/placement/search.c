@@ -320,6 +320,7 @@ static void assume_solution(const struct search *s)
         const struct mst_quorum *quorum = &s->quorums.v[move->quorum];
         struct mst_member *m = &root->t->members[quorum->pods - root->pods + move->member];
         m->pick = (struct mst_pick){ .code = MST_SUCCESS, .node = move->node, .feasible = 1 };
+        m->pick.devices = mst_device_choice_copy(move->devices, s->placer->arena);
         m->state = MST_MEMBER_PLACED;
         m->order = i;
         const bool reserved = mst_placer_assume(s->placer, m->pod, s->scope, &m->pick);

@@ -4,13 +4,17 @@
  * Pods whose order can matter (required affinity, spreading) are placed first, in every order, and
  * a set of assignments is visited once. The others follow in a fixed order: equal pods take nodes
  * in ascending order, and of the unused nodes of one type only the first is tried.
+ *
+ * If first-fit volumes or devices may be to blame for a failure, a second pass takes the demands in
+ * the opposite order and tries every choice of devices.
  */
 #include "placement/solver_internal.h"
 
 /* The next move to try after a partial solution. */
 struct frame {
     uint32_t demand, node;
-    uint64_t state; /* hash of the set of assignments */
+    uint64_t state;                    /* hash of the set of assignments */
+    struct mst_device_choices choices; /* left to try on the previous node */
     bool bounded;
 };
 
@@ -31,6 +35,24 @@ static bool may_pass_over(const struct mst_problem *p, uint32_t demand)
     return true;
 }
 
+/* Puts the frame's demand on the node before `f->node`, unless that state was visited. */
+static bool try_move(struct mst_problem *p, struct frame *f,
+                     const struct mst_device_choice *devices, struct mst_map *visited)
+{
+    const uint32_t node = f->node - 1;
+    const bool ordered = f->demand < p->ordered_count, tracked = ordered || p->queries.n;
+    const uint64_t state = tracked ? f->state + mst_move_hash(f->demand, node, devices) : 0;
+    const struct mst_str key = { (const char *)&state, sizeof(state) };
+    if ((tracked && mst_map_has(visited, key)) || !mst_problem_push(p, f->demand, node, devices))
+        return false;
+    if (tracked)
+        mst_map_set(visited, key, 0);
+    f[1] = (struct frame){ .demand = ordered ? 0 : f->demand,
+                           .node = ordered ? 0 : node,
+                           .state = state };
+    return true;
+}
+
 /* Makes the frame's next possible move and starts the frame after it. False: there is none. */
 static bool advance(struct mst_problem *p, struct frame *f, struct mst_map *visited)
 {
@@ -38,21 +60,20 @@ static bool advance(struct mst_problem *p, struct frame *f, struct mst_map *visi
         const struct mst_demand *d = &p->demands.v[f->demand];
         const bool ordered = f->demand < p->ordered_count;
         const bool useful = d->left && (ordered || p->missing[d->quorum] > 0);
-        while (useful && f->node < p->nodes.n && !mst_probe_exhausted(p->probe)) {
-            const uint32_t node = f->node++, move[] = { f->demand, node };
-            const uint64_t state = ordered ? f->state + mst_hash(move, sizeof(move)) : 0;
-            const struct mst_str key = { (const char *)&state, sizeof(state) };
-            p->probe->steps += ordered || node % MST_CHEAP_PER_STEP == 0;
-            if (has_earlier_twin(p, node) || (ordered && mst_map_has(visited, key)) ||
-                !mst_problem_push(p, f->demand, node))
+        while (useful && (f->choices.n || f->node < p->nodes.n) && !mst_probe_exhausted(p->probe)) {
+            if (f->choices.n) {
+                if (try_move(p, f, mst_choices_take(&f->choices), visited))
+                    return true;
                 continue;
-            if (ordered) {
-                mst_map_set(visited, key, 0);
-                f[1] = (struct frame){ .state = state };
-            } else {
-                f[1] = (struct frame){ .demand = f->demand, .node = node };
             }
-            return true;
+            const uint32_t node = f->node++;
+            p->probe->steps += ordered || node % MST_CHEAP_PER_STEP == 0;
+            if (has_earlier_twin(p, node))
+                continue;
+            if (!d->devices && try_move(p, f, NULL, visited))
+                return true;
+            if (d->devices && mst_problem_fits(p, f->demand, node))
+                f->choices = mst_problem_choices(p, f->demand, p->nodes.v[node].row);
         }
         if (!may_pass_over(p, f->demand))
             break;
@@ -89,18 +110,14 @@ static mst_search_result descend(struct mst_problem *p, bool backtracks)
     return MST_SEARCH_PLACED;
 }
 
-/* Plugins take the first volumes or devices that match, and only one order of classes was tried. */
-static bool allocation_order_matters(const struct mst_problem *p)
+/* Pods take the first volumes that match, and in the first pass the first devices. */
+static bool allocation_matters(const struct mst_problem *p)
 {
     uint32_t stateful = 0;
-    bool allocates = p->reserved;
-    for (uint32_t d = 0; d < p->demands.n; d++) {
-        const struct mst_probe_class *class = p->demands.v[d].class;
-        stateful += class->stateful;
-        allocates |=
-            (mst_cluster_class(p->cluster, class->eval->class_id)->needs & MST_NEEDS_CLAIMS) != 0;
-    }
-    return allocates && stateful > 1;
+    for (uint32_t d = 0; d < p->demands.n; d++)
+        stateful += p->demands.v[d].class->stateful;
+    return (p->reserved && stateful > 1) ||
+           (p->queries.n ? p->choices_omitted : mst_problem_has_devices(p));
 }
 
 static mst_search_result run_stages(struct mst_problem *p, struct mst_shortage *shortage)
@@ -120,7 +137,7 @@ static mst_search_result run_stages(struct mst_problem *p, struct mst_shortage *
     mst_search_result result = mst_pack(p);
     if (result == MST_SEARCH_EXHAUSTED)
         result = descend(p, true);
-    p->incomplete = result == MST_SEARCH_INFEASIBLE && allocation_order_matters(p);
+    p->incomplete = result == MST_SEARCH_INFEASIBLE && allocation_matters(p);
     return p->incomplete ? MST_SEARCH_EXHAUSTED : result;
 }
 
@@ -132,11 +149,13 @@ void mst_solve(struct mst_probe *probe, const struct mst_quorum *quorums, uint32
     *out = (struct mst_solution){ 0 };
     out->result = run_stages(&p, &out->shortage);
     if (p.incomplete) {
+        const bool reserved = p.reserved;
         mst_problem_done(&p);
         mst_problem_init(&p, probe, quorums, n, arena);
         p.reversed = true;
-        if (run_stages(&p, &out->shortage) == MST_SEARCH_PLACED)
-            out->result = MST_SEARCH_PLACED;
+        p.reserved = reserved;
+        mst_problem_vary_devices(&p);
+        out->result = run_stages(&p, &out->shortage);
     }
     if (out->result == MST_SEARCH_PLACED) {
         mst_assert(p.missing_total == 0);
@@ -147,7 +166,7 @@ void mst_solve(struct mst_probe *probe, const struct mst_quorum *quorums, uint32
         for (uint32_t i = 0; i < p.depth; i++) {
             const struct mst_demand *d = &p.demands.v[p.path[i].demand];
             out->moves[i] = (struct mst_move){ d->quorum, d->members[taken[p.path[i].demand]++],
-                                               p.nodes.v[p.path[i].node].row };
+                                               p.nodes.v[p.path[i].node].row, p.path[i].devices };
             out->order_matters |= d->class->stateful;
         }
     }

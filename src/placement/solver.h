@@ -18,6 +18,7 @@ struct mst_quorum {
 struct mst_move {
     uint32_t quorum, member; /* indices: quorums[quorum].pods[member] */
     uint32_t node;
+    const struct mst_device_choice *devices; /* NULL: the first that fit */
 };
 
 typedef enum {

@@ -152,7 +152,7 @@ static bool covers_classes(struct mst_problem *p, const struct supply *s, struct
             *out = (struct mst_shortage){ .kind = MST_SHORT_FOR_CLASS,
                                           .needed = needed,
                                           .available = s->pods[i],
-                                          .pod = p->quorums[d->quorum].pods[d->members[0]] };
+                                          .pod = mst_demand_pod(p, d, 0) };
             return false;
         }
         spare[d->quorum] -= MST_MAX(s->left[i] - s->pods[i], (int64_t)0);

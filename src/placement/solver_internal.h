@@ -15,6 +15,7 @@ struct mst_demand {
     int64_t *request; /* [resource of the problem], as far as a filter enforces it */
     int64_t size;     /* its largest share of a free resource */
     uint32_t later;   /* pods of its quorum in later demands that are not ordered */
+    struct mst_device_query *devices; /* NULL unless its choice of devices is searched */
 };
 
 /* What the links among the problem's pods mean for one family of classes. */
@@ -52,13 +53,16 @@ struct mst_problem {
     struct mst_links repulsions; /* heap; the distinct ones among the pods */
     struct {
         uint32_t demand, node;
+        const struct mst_device_choice *devices;
     } * path; /* the current partial solution */
     uint32_t depth;
     bool reserved;   /* some move made Reserve assume something */
     bool reversed;   /* the demands are in the opposite order */
-    bool incomplete; /* no solution in this order of demands; another order may have one */
-    uint32_t *order; /* [demand], scratch */
-    int64_t *open;   /* [quorum], scratch */
+    bool incomplete; /* another order of demands or other devices may give a solution */
+    bool choices_omitted;
+    mst_device_queries queries; /* of the demands */
+    uint32_t *order;            /* [demand], scratch */
+    int64_t *open;              /* [quorum], scratch */
     struct mst_arena scratch;
 };
 
@@ -66,6 +70,12 @@ static inline struct mst_family *mst_family_of(const struct mst_problem *p,
                                                const struct mst_demand *d)
 {
     return &p->families[d->class->family];
+}
+
+static inline uint32_t mst_demand_pod(const struct mst_problem *p, const struct mst_demand *d,
+                                      uint32_t nth)
+{
+    return p->quorums[d->quorum].pods[d->members[nth]];
 }
 
 /* Zero on an overcommitted node. */
@@ -97,9 +107,37 @@ bool mst_problem_may_fit(struct mst_problem *p, const struct mst_demand *d, uint
 /* An upper bound on the remaining pods of the demand that the node takes. */
 uint32_t mst_problem_capacity(struct mst_problem *p, uint32_t demand,
                               const struct mst_candidate_node *node);
-/* Extends the path if the demand's next pod fits on the node. */
-bool mst_problem_push(struct mst_problem *p, uint32_t demand, uint32_t node);
+/* Whether the demand's next pod fits on the node. */
+bool mst_problem_fits(struct mst_problem *p, uint32_t demand, uint32_t node);
+/* Extends the path if it does. `devices` may be NULL. */
+bool mst_problem_push(struct mst_problem *p, uint32_t demand, uint32_t node,
+                      const struct mst_device_choice *devices);
 void mst_problem_pop(struct mst_problem *p);
+
+/* ---- solver_devices.c ---- */
+
+bool mst_problem_has_devices(const struct mst_problem *p);
+/* From now on, moves try every choice of devices. */
+void mst_problem_vary_devices(struct mst_problem *p);
+/* For a demand with `devices` whose next pod fits on the row. */
+struct mst_device_choices mst_problem_choices(struct mst_problem *p, uint32_t demand, uint32_t row);
+
+/* Removes the first of the choices and returns it; NULL if there is none. */
+static inline const struct mst_device_choice *mst_choices_take(struct mst_device_choices *choices)
+{
+    if (!choices->n)
+        return NULL;
+    choices->n--;
+    return *choices->v++;
+}
+
+/* Sums of these identify sets of moves. */
+static inline uint64_t mst_move_hash(uint32_t demand, uint32_t node,
+                                     const struct mst_device_choice *devices)
+{
+    const uint64_t move[] = { (uint64_t)demand << 32 | node, devices ? devices->hash : 0 };
+    return mst_hash(move, sizeof(move));
+}
 
 /* ---- solver_bounds.c: false, with the proof, if the path cannot be completed ---- */
 
@@ -110,6 +148,16 @@ bool mst_bound_capacities(struct mst_problem *p, uint32_t first, struct mst_shor
 /* The least weight of pods, out of left[demand], that completes every quorum. Fills `take`. */
 mst_nano mst_cheapest_pods(struct mst_problem *p, const int64_t *missing, const uint32_t *left,
                            const int64_t *weight, uint32_t *take);
+
+/* ---- solver_patterns.c ---- */
+
+enum { MST_PACKED_DEMANDS_MAX = 32 };
+
+/* Writes the node's patterns, a count per demand each. False: too many, or out of steps. */
+bool mst_list_patterns(struct mst_problem *p, const struct mst_candidate_node *node,
+                       struct mst_buf *out);
+/* Extends the path by all of left[demand] on the node, backtracking over devices, or by none. */
+bool mst_push_pattern(struct mst_problem *p, uint32_t node, uint32_t *left);
 
 /* ---- solver_packing.c ---- */
 

@@ -14,8 +14,6 @@
 #include "placement/solver_internal.h"
 
 enum {
-    DEMANDS_MAX = 32,
-    PATTERNS_MAX = 4096, /* of one node */
     WEIGHT_MAX = 1 << 20,
     WEIGHT_MIN = 1 << 8,
     ROUNDS_ROOT = 300,
@@ -48,65 +46,7 @@ struct packing {
     struct mst_map visited;        /* level and `left` */
 };
 
-/* ---- patterns ---- */
-
-/* Compared with the list, not by trying one more pod: the relaxed filters depend on the order. */
-static bool is_dominated(struct mst_problem *p, const uint32_t *count, const struct mst_buf *list)
-{
-    const uint32_t n = p->demands.n;
-    mst_assert(n > 0);
-    const uint32_t *patterns = (const void *)mst_buf_span(list).p;
-    for (size_t i = list->n / sizeof(*count) / n; i-- > 0;) {
-        uint32_t d = 0;
-        while (d < n && count[d] <= patterns[i * n + d])
-            d++;
-        if (d == n)
-            return true;
-        p->probe->steps += (i + 1) % MST_CHEAP_PER_STEP == 0;
-    }
-    return false;
-}
-
-static bool add_pod(struct mst_problem *p, const struct mst_candidate_node *node, uint32_t *count,
-                    uint32_t d)
-{
-    const struct mst_demand *demand = &p->demands.v[d];
-    if (count[d] >= node->capacity[d] || count[d] >= p->missing[demand->quorum] ||
-        !mst_problem_may_fit(p, demand, count[d], node->row))
-        return false;
-    const uint32_t pod = p->quorums[demand->quorum].pods[demand->members[count[d]]];
-    const uint32_t logged = p->cluster->undo.n;
-    if (!mst_probe_push(p->probe, demand->class, pod, node->row))
-        return false;
-    p->reserved |= p->cluster->undo.n > logged + 1;
-    count[d]++;
-    return true;
-}
-
-/* Counts down like an odometer, filling the node again after each step. False: too many. */
-static bool list_patterns(struct mst_problem *p, const struct mst_candidate_node *node,
-                          struct mst_buf *out)
-{
-    const uint32_t n = p->demands.n;
-    uint32_t count[DEMANDS_MAX] = { 0 }, from = 0, found = 0;
-    bool complete = true;
-    out->n = 0;
-    for (;;) {
-        complete &= found < PATTERNS_MAX && !mst_probe_exhausted(p->probe);
-        for (uint32_t d = from; d < n && complete;)
-            d += !add_pod(p, node, count, d);
-        if (complete && !is_dominated(p, count, out)) {
-            mst_buf_add(out, count, n * sizeof(*count));
-            found++;
-        }
-        for (from = n; from > 0 && !count[from - 1];)
-            from--;
-        if (!from)
-            return complete;
-        count[from - 1]--;
-        mst_probe_pop(p->probe, node->row);
-    }
-}
+/* ---- shapes ---- */
 
 static int compare_levels(const void *a, const void *b, void *ctx)
 {
@@ -127,7 +67,7 @@ static bool find_shapes(struct packing *k)
     k->levels.v = MST_NEW_N(p->arena, struct level, p->nodes.n + 1);
     for (uint32_t i = 0; i < p->nodes.n; i++) {
         const bool new_type = i == 0 || p->nodes.v[i].type != p->nodes.v[i - 1].type;
-        if (new_type && !list_patterns(p, &p->nodes.v[i], &patterns))
+        if (new_type && !mst_list_patterns(p, &p->nodes.v[i], &patterns))
             return false;
         const struct mst_str bytes = mst_buf_span(&patterns);
         if (new_type && !mst_map_get(&known, bytes, &shape)) {
@@ -230,8 +170,8 @@ static bool refute(struct packing *k, uint32_t at, uint32_t rounds)
     const uint32_t n = k->p->demands.n;
     (void)count_missing(k, l);
     for (uint32_t round = 0; round < rounds && !mst_probe_exhausted(k->p->probe); round++) {
-        int64_t pods[DEMANDS_MAX] = { 0 };
-        uint32_t take[DEMANDS_MAX];
+        int64_t pods[MST_PACKED_DEMANDS_MAX] = { 0 };
+        uint32_t take[MST_PACKED_DEMANDS_MAX];
         const uint32_t best = heaviest(k, at, pods);
         mst_nano supply = 0;
         for (uint32_t d = 0; d < n; d++)
@@ -295,6 +235,8 @@ static bool realise(struct packing *k, uint32_t count)
         const uint32_t *pattern = pattern_of(k, &k->shapes.v[l->shape], l->pattern);
         for (uint32_t d = 0; d < p->demands.n; d++)
             l->left[d] = MST_MIN(l->left[d], pattern[d]);
+        if (p->queries.n)
+            (void)mst_push_pattern(p, l->node, l->left);
     }
     uint32_t before;
     do {
@@ -302,7 +244,7 @@ static bool realise(struct packing *k, uint32_t count)
         for (struct level *l = k->levels.v; l < k->levels.v + count; l++)
             for (uint32_t d = 0; d < p->demands.n; d++)
                 while (l->left[d] && p->missing[p->demands.v[d].quorum] > 0 &&
-                       mst_problem_push(p, d, l->node))
+                       mst_problem_push(p, d, l->node, NULL))
                     l->left[d]--;
     } while (p->missing_total && p->depth > before && !mst_probe_exhausted(p->probe));
     const bool complete = !p->missing_total;
@@ -344,7 +286,7 @@ static mst_search_result search(struct packing *k)
 mst_search_result mst_pack(struct mst_problem *p)
 {
     mst_assert(p->depth == 0 && p->nodes.n > 0);
-    if (p->demands.n > DEMANDS_MAX)
+    if (p->demands.n > MST_PACKED_DEMANDS_MAX)
         return MST_SEARCH_EXHAUSTED;
     struct mst_probe *probe = p->probe;
     struct packing k = { .p = p, .missing = MST_NEW_N(p->arena, int64_t, p->quorum_count) };

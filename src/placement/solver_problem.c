@@ -257,7 +257,7 @@ bool mst_problem_may_fit(struct mst_problem *p, const struct mst_demand *d, uint
                          uint32_t row)
 {
     const struct mst_family *family = mst_family_of(p, d);
-    const uint32_t pod = p->quorums[d->quorum].pods[d->members[nth]];
+    const uint32_t pod = mst_demand_pod(p, d, nth);
     for (uint32_t i = 0; i < family->enablers.n; i++)
         if (p->families[family->enablers.v[i]].left)
             return mst_probe_fits_locally(p->probe, d->class, pod, row);
@@ -282,15 +282,24 @@ uint32_t mst_problem_capacity(struct mst_problem *p, uint32_t demand,
     return room < 1 ? 1 : (uint32_t)MST_MIN(room, (int64_t)d->left);
 }
 
-bool mst_problem_push(struct mst_problem *p, uint32_t demand, uint32_t node)
+bool mst_problem_fits(struct mst_problem *p, uint32_t demand, uint32_t node)
+{
+    const struct mst_demand *d = &p->demands.v[demand];
+    return is_candidate(p, demand, &p->nodes.v[node]) &&
+           mst_probe_fits(p->probe, d->class, mst_demand_pod(p, d, d->count - d->left),
+                          p->nodes.v[node].row);
+}
+
+bool mst_problem_push(struct mst_problem *p, uint32_t demand, uint32_t node,
+                      const struct mst_device_choice *devices)
 {
     struct mst_demand *d = &p->demands.v[demand];
     struct mst_candidate_node *n = &p->nodes.v[node];
     mst_assert(d->left > 0);
-    const uint32_t pod = p->quorums[d->quorum].pods[d->members[d->count - d->left]];
+    const uint32_t pod = mst_demand_pod(p, d, d->count - d->left);
     const uint32_t logged = p->cluster->undo.n;
-    if (!is_candidate(p, demand, n) || !mst_probe_fits(p->probe, d->class, pod, n->row) ||
-        !mst_probe_push(p->probe, d->class, pod, n->row))
+    if (!mst_problem_fits(p, demand, node) ||
+        !mst_probe_push(p->probe, d->class, pod, n->row, devices))
         return false;
     p->reserved |= p->cluster->undo.n > logged + 1;
     d->left--;
@@ -298,6 +307,7 @@ bool mst_problem_push(struct mst_problem *p, uint32_t demand, uint32_t node)
     n->used++;
     p->missing_total -= p->missing[d->quorum]-- > 0;
     p->path[p->depth].demand = demand;
+    p->path[p->depth].devices = devices;
     p->path[p->depth++].node = node;
     return true;
 }

@@ -166,8 +166,8 @@ static void place_group(struct search *s, const struct mst_ranking *ranking, str
         const struct mst_member *m = &t->members[i];
         if (m->state == MST_MEMBER_PLACED ||
             (mst_member_fitted(m) && !placer->fw->view.behaviour.no_victims_for_failed_branches))
-            out->v[out->n++] =
-                (struct mst_assignment){ m->pod, m->pick.node, m->pick.skips, m->nodes };
+            out->v[out->n++] = (struct mst_assignment){ m->pod, m->pick.node, m->pick.skips,
+                                                        m->nodes, m->pick.devices };
     }
 }
 

@@ -84,8 +84,9 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
 /* Where the group's members went in a trial, in the order of scheduling. */
 struct mst_assignment {
     uint32_t pod, node;
-    uint64_t skips;                   /* mst_pick.skips */
-    const struct mst_node_set *nodes; /* where it may be moved */
+    uint64_t skips;                          /* mst_pick.skips */
+    const struct mst_node_set *nodes;        /* where it may be moved */
+    const struct mst_device_choice *devices; /* mst_pick.devices */
 };
 
 struct mst_preempting_group {

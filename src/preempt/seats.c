@@ -7,6 +7,7 @@
  * Invariants: between calls none of the pods is on a node.
  * Source:     spec/preemption.md 6 (G7), 12.
  */
+#include "cluster/copy.h"
 #include "placement/solver.h"
 #include "preempt/preempt_internal.h"
 
@@ -183,7 +184,8 @@ static bool all_fit(struct mst_seats *s)
         seat->eval->skips_now = skips_of(s, seat);
         fit = mst_probe_fits(&s->probe, seat->class, seat->a.pod, seat->a.node);
         if (fit && i + 1 < s->n) {
-            fit = mst_probe_push(&s->probe, seat->class, seat->a.pod, seat->a.node);
+            fit =
+                mst_probe_push(&s->probe, seat->class, seat->a.pod, seat->a.node, seat->a.devices);
             placed += fit;
         }
     }
@@ -200,7 +202,7 @@ static bool row_fits(struct mst_seats *s, uint32_t row)
         const struct mst_seat *seat = &s->v[i];
         fit = mst_probe_fits_locally(&s->probe, seat->class, seat->a.pod, row);
         if (fit && seat->next != MST_ROW_NONE) {
-            fit = mst_probe_push(&s->probe, seat->class, seat->a.pod, row);
+            fit = mst_probe_push(&s->probe, seat->class, seat->a.pod, row, seat->a.devices);
             placed += fit;
         }
     }
@@ -274,19 +276,24 @@ static void make_quorums(struct mst_seats *s)
 /* False: the solution holds only in another order than that of the seats. */
 static bool adopt(struct mst_seats *s, const struct mst_solution *solution)
 {
-    uint32_t *before = MST_NEW_N(&s->scratch, uint32_t, s->n);
-    uint32_t *rows = MST_NEW_N(&s->scratch, uint32_t, s->n);
+    struct mst_seat *before = mst_copy_bytes(&s->scratch, s->v, s->n * sizeof(*s->v));
     mst_assert(solution->move_count == s->n);
+    unthread_rows(s);
     for (uint32_t i = 0; i < s->n; i++) {
         const struct mst_move *move = &solution->moves[i];
-        before[i] = s->v[i].a.node;
-        rows[s->quorums.v[move->quorum].pods - s->quorums.v[0].pods + move->member] = move->node;
+        struct mst_assignment *a =
+            &s->v[s->quorums.v[move->quorum].pods - s->quorums.v[0].pods + move->member].a;
+        a->node = move->node;
+        a->devices = mst_device_choice_copy(move->devices, s->x->arena);
     }
-    mst_seats_move(s, rows);
+    thread_rows(s);
     s->refused = NULL;
     s->verified = !solution->order_matters || all_fit(s);
-    if (!s->verified)
-        mst_seats_move(s, before);
+    if (!s->verified) {
+        unthread_rows(s);
+        memcpy(s->v, before, s->n * sizeof(*s->v));
+        thread_rows(s);
+    }
     return s->verified;
 }
 

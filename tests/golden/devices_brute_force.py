@@ -4,9 +4,7 @@
 usage: MUSTER=PROGRAM devices_brute_force.py COUNT [FIRST_SEED]
 
 A pod or a gang must be bound exactly if some set of lower-priority victims makes room for it. With
-MUSTER_ORACLE set, also counts the clusters in which kube-scheduler leaves it pending. A gang
-that needs other devices than the first that fit is a known limit: it is counted, and fails the run
-only if muster claims a proof.
+MUSTER_ORACLE set, also counts the clusters in which kube-scheduler leaves it pending.
 """
 import collections
 import itertools
@@ -17,7 +15,6 @@ import subprocess
 import sys
 
 DRIVER, CPU, CORES, PRIORITY = "gpu.example.com", 4, 4, 100
-UNDECIDED = "missed, and reported as undecided"
 Device = collections.namedtuple("Device", "pool name numa cores")
 Holder = collections.namedtuple("Holder", "name node cpu priority device")
 Member = collections.namedtuple("Member", "name cpu count match")
@@ -143,8 +140,6 @@ def problem(cluster, feasible):
         return "devices are overcommitted"
     if any(not bound or h.priority >= PRIORITY for h in victims):
         return "wrong victims"
-    if feasible and not bound and any(x in str(items) for x in ("not proven", "search incomplete")):
-        return UNDECIDED
     if bound != feasible * len(cluster.members):
         return f"{bound} of {len(cluster.members)} pods are bound"
     return "needless preemption" if victims and cluster.fits_beside(cluster.holders) else None
@@ -163,7 +158,7 @@ def main(count, first=0):
             effects = run(cluster, oracle, "cycle", "-max-attempts", "2")
             tally["missed by kube-scheduler"] += '"op":"bind"' not in effects
         if text := problem(cluster, feasible):
-            tally["missed by muster" if text == UNDECIDED else "failed"] += 1
+            tally["failed"] += 1
             print(f"seed {seed}: {text}")
     print(", ".join(f"{n} {what}" for what, n in sorted(tally.items())))
     return tally["failed"] > 0

@@ -330,6 +330,8 @@ void host_carry_out(struct host *h, const struct mst_effect *e)
     }
     if (e->kind == MST_EFFECT_POD_STATUS || e->kind == MST_EFFECT_GROUP_STATUS)
         host_patch(h, e);
+    if (e->kind == MST_EFFECT_WRITE && h->write)
+        h->write(h, e);
     if (e->kind != MST_EFFECT_BIND)
         return;
     h->last_bind = (struct mst_effect){ .id = e->id,
@@ -376,6 +378,24 @@ void host_wait(struct host *h, int64_t seconds)
         h->now = MST_MIN(deadline, end);
         host_run(h);
     }
+}
+
+void host_restart(struct host *h)
+{
+    const struct mst_map_entry *e;
+    mst_engine_free(h->engine);
+    host_start(h);
+    for (uint32_t at = 0; mst_map_next(&h->objects, &at, &e);)
+        host_send(h, MST_EVENT_SET, (const struct mst_object *)(uintptr_t)e->value);
+}
+
+int host_count(struct host *h, const char *text)
+{
+    int n = 0;
+    const char *at = mst_arena_printf(&h->arena, "%.*s", MST_ARG(host_log(h))).p;
+    for (; (at = strstr(at, text)); at++)
+        n++;
+    return n;
 }
 
 void host_forget(struct host *h)

@@ -53,9 +53,10 @@ struct host {
      */
     const char *(*extend)(struct host *h, const struct mst_effect *e);
     void *extend_ctx;
-    struct mst_buf log;          /* what was seen since host_forget */
-    struct mst_effect last_bind; /* texts in arena */
-    uint64_t last_eviction;      /* id */
+    void (*write)(struct host *h, const struct mst_effect *e); /* NULL: writes get no answer */
+    struct mst_buf log;                                        /* what was seen since host_forget */
+    struct mst_effect last_bind;                               /* texts in arena */
+    uint64_t last_eviction;                                    /* id */
     uint64_t uids;
     bool unchecked;                /* no mst_engine_check after each event: for large clusters */
     struct mst_stats *stats;       /* for host_start; NULL: the engine counts nothing */
@@ -135,6 +136,12 @@ void host_run(struct host *h);
 
 /* Lets time pass, stopping wherever the engine wants to be called. */
 void host_wait(struct host *h, int64_t seconds);
+
+/* A new engine that lists all objects. */
+void host_restart(struct host *h);
+
+/* How often the text occurs in the log. */
+int host_count(struct host *h, const char *text);
 
 void host_forget(struct host *h);
 

@@ -74,24 +74,6 @@ static struct host *cluster_of(int nodes, const char *args)
     return h;
 }
 
-static void restart(struct host *h)
-{
-    const struct mst_map_entry *e;
-    mst_engine_free(h->engine);
-    host_start(h);
-    for (uint32_t at = 0; mst_map_next(&h->objects, &at, &e);)
-        host_send(h, MST_EVENT_SET, (const struct mst_object *)(uintptr_t)e->value);
-}
-
-static int count_logged(struct host *h, const char *text)
-{
-    int n = 0;
-    const char *at = mst_arena_printf(&h->arena, "%.*s", MST_ARG(host_log(h))).p;
-    for (; (at = strstr(at, text)); at++)
-        n++;
-    return n;
-}
-
 static void run_example(struct mst_test *t, const struct example *e)
 {
     struct host *h = cluster_of(e->nodes, e->args);
@@ -100,7 +82,7 @@ static void run_example(struct mst_test *t, const struct example *e)
         started[j] = NEVER;
     for (int minute = 0; minute < 130; minute++) {
         if (minute && minute == e->restart)
-            restart(h);
+            host_restart(h);
         for (int j = 0; e->jobs[j].name; j++) {
             const struct job *job = &e->jobs[j];
             const bool ends = started[j] != NEVER && started[j] + job->runs == minute;
@@ -121,7 +103,7 @@ static void run_example(struct mst_test *t, const struct example *e)
         if (started[j] != e->jobs[j].starts)
             t_fail(t, "%s: %s starts at %d, want %d", e->name, e->jobs[j].name, started[j],
                    e->jobs[j].starts);
-    if (e->logged && !count_logged(h, e->logged))
+    if (e->logged && !host_count(h, e->logged))
         t_fail(t, "%s: missing \"%s\"", e->name, e->logged);
     t_int(t, mst_reservation_counts_of(h->engine).backfilled_pods, e->backfilled);
     t_int(t, mst_reservation_counts_of(h->engine).active, 0);
@@ -237,10 +219,10 @@ static void test_parked_gang_is_attempted_when_it_fits(struct mst_test *t)
         host_remove(h, MST_KIND_POD, pod_name(h, &running, i));
     }
     host_run(h);
-    t_int(t, count_logged(h, "bind default/g"), 4);
-    t_int(t, count_logged(h, "try default/g"), 2);
-    t_int(t, count_logged(h, "try default/h"), 1);
-    t_int(t, count_logged(h, "pod default/g"), 4);
+    t_int(t, host_count(h, "bind default/g"), 4);
+    t_int(t, host_count(h, "try default/g"), 2);
+    t_int(t, host_count(h, "try default/h"), 1);
+    t_int(t, host_count(h, "pod default/g"), 4);
     host_free(h);
 }
 
@@ -254,13 +236,13 @@ static void test_repeated_failure_is_reported_on_the_group(struct mst_test *t)
         host_node(h, mst_arena_printf(&h->arena, "tiny%d", i).p, "cpu: 1m", NULL);
         host_wait(h, 5);
     }
-    t_int(t, count_logged(h, "try default/g"), 3);
-    t_int(t, count_logged(h, "pod default/") + count_logged(h, "group default/"), 0);
-    t_int(t, count_logged(h, "event default/"), 1);
+    t_int(t, host_count(h, "try default/g"), 3);
+    t_int(t, host_count(h, "pod default/") + host_count(h, "group default/"), 0);
+    t_int(t, host_count(h, "event default/"), 1);
     t_ok(t, host_saw(h, "event default/g FailedScheduling*"));
     host_node(h, "cordoned", "cpu: 1", "unschedulable: true");
     host_wait(h, 5);
-    t_ok(t, count_logged(h, "pod default/g1 Unschedulable: 0/5 nodes"));
+    t_ok(t, host_count(h, "pod default/g1 Unschedulable: 0/5 nodes"));
     host_free(h);
 }
 

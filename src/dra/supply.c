@@ -1,0 +1,159 @@
+/*
+ * supply.c - see supply.h.
+ */
+#include "dra/supply.h"
+
+#include "cluster/tree.h"
+#include "dra/allocator_internal.h"
+
+enum { UNBOUNDED = INT32_MAX };
+
+/* Without claims to allocate if no node can fit the pod. */
+static struct mst_allocator allocator_of(struct mst_devices *d, uint32_t pod, uint32_t row)
+{
+    const struct mst_class *klass = mst_cluster_class(d->cluster, d->cluster->pods.v[pod].class_id);
+    struct mst_device_query *q = mst_device_query(d, klass, &d->scratch);
+    if (mst_query_refusal(q).p)
+        return (struct mst_allocator){ 0 };
+    struct mst_allocator a = mst_query_allocator(q, row);
+    uint32_t own = 0; /* a shared claim is allocated once for any number of pods */
+    for (uint32_t i = 0; i < a.wanted_count; i++)
+        if (q->wanted[i].need == q->need_count || !q->needs[q->wanted[i].need].claim)
+            q->wanted[own++] = q->wanted[i];
+    a.wanted_count = own;
+    return a;
+}
+
+/* Whether an attempt can free the claim's devices, by eviction or by deallocating it. */
+static bool may_free(const struct mst_devices *d, const struct mst_claim *claim,
+                     const struct mst_supply_question *question)
+{
+    const struct mst_cluster *c = d->cluster;
+    if (!claim || !claim->present)
+        return !claim || (claim->observed && mst_claim_is_orphan(d, claim));
+    for (uint32_t i = 0; question->preempts && i < claim->users.n; i++)
+        if (c->pods.v[claim->users.v[i]].node == question->row &&
+            mst_pod_victim_priority(c, claim->users.v[i]) >= c->pods.v[question->pod].priority)
+            return false;
+    return question->preempts;
+}
+
+static int64_t count_free(struct mst_allocator *a, struct mst_device_pick pick,
+                          const struct mst_supply_question *question)
+{
+    int64_t unallocated = 0, overlapped = 0;
+    bool frees = false;
+    for (struct mst_cursor at = { 0 }; mst_pick_next(a, &at, &pick);) {
+        const struct mst_account *account = pick.offer->account;
+        const bool countable =
+            account->pool->node != MST_SYM_NONE && !mst_offer_shared(a->devices, pick.offer);
+        bool freed = false;
+        for (uint32_t i = 0; i < account->charges.n && !freed; i++)
+            freed = may_free(a->devices, account->charges.v[i].claim, question);
+        frees |= freed;
+        if ((countable && account->charges.n && !freed) ||
+            mst_check_selection(a, &pick) != MST_CHECK_PASSED ||
+            mst_blocking_taint(a->devices, pick.offer, pick.option->spec))
+            continue;
+        if (!countable)
+            return UNBOUNDED;
+        unallocated++;
+        overlapped += !mst_counters_cover(pick.pool, pick.offer->device);
+    }
+    return frees ? unallocated : unallocated - overlapped;
+}
+
+/* Whether `theirs` takes only devices that `mine` counts, and blocks them all if it lacks one. */
+static bool competes(const struct mst_option *theirs, const struct mst_option *mine)
+{
+    bool same = theirs->klass == mine->klass && theirs->selectors.n == mine->selectors.n &&
+                !theirs->spec->admin_access && !theirs->spec->tolerations.n;
+    for (uint32_t i = 0; same && i < mine->selectors.n; i++)
+        same = theirs->selectors.v[i] == mine->selectors.v[i];
+    return same;
+}
+
+static int64_t least_count(const struct mst_option *option)
+{
+    return option->all ? 1 : MST_MIN(option->count, (int64_t)MST_CLAIM_DEVICES_MAX);
+}
+
+static int64_t taken_by(struct mst_devices *d, uint32_t pod, uint32_t row,
+                        const struct mst_option *mine)
+{
+    const struct mst_allocator a = allocator_of(d, pod, row);
+    int64_t taken = 0;
+    for (uint32_t w = 0; w < a.wanted_count; w++)
+        for (uint32_t i = 0; i < a.wanted[w].plan->requests.n; i++) {
+            const mst_options options = a.wanted[w].plan->requests.v[i];
+            if (options.n == 1 && competes(options.v, mine))
+                taken += least_count(options.v);
+        }
+    return taken;
+}
+
+static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick pick,
+                               const struct mst_supply_question *question)
+{
+    const struct mst_cluster *c = a->devices->cluster;
+    const int64_t count = least_count(pick.option);
+    int64_t left = pick.option->spec->admin_access ? UNBOUNDED : count_free(a, pick, question);
+    if (left == UNBOUNDED)
+        return left;
+    uint32_t pod = mst_cluster_nominated_first(c, a->row);
+    for (; pod != MST_ROW_NONE && left >= count; pod = c->pods.v[pod].nominated_next)
+        if (mst_nominee_precedes(c, pod, question->pod, true))
+            left -= taken_by(a->devices, pod, a->row, pick.option);
+    for (uint32_t i = 0; i < question->extra_count && left >= count; i++)
+        left -= taken_by(a->devices, question->extra[i], a->row, pick.option);
+    mst_assert(count > 0);
+    return left < count ? 0 : left / count;
+}
+
+int64_t mst_devices_room(struct mst_devices *d, const struct mst_supply_question *question)
+{
+    mst_arena_reset(&d->scratch);
+    struct mst_allocator a = allocator_of(d, question->pod, question->row);
+    int64_t room = UNBOUNDED;
+    for (uint32_t w = 0; w < a.wanted_count; w++)
+        for (uint32_t i = 0; room && i < a.wanted[w].plan->requests.n; i++) {
+            const mst_options options = a.wanted[w].plan->requests.v[i];
+            struct mst_device_pick pick = { .wanted = &a.wanted[w] };
+            int64_t sum = 0;
+            for (pick.option = options.v; pick.option < options.v + options.n; pick.option++)
+                sum += room_for_option(&a, pick, question);
+            room = MST_MIN(room, sum);
+        }
+    return room;
+}
+
+static uint64_t slice_hash(const struct mst_devices *d, const struct mst_slice *slice)
+{
+    uint64_t hash = mst_hash_mix(1, slice->serial);
+    for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
+        const struct mst_account *account = slice->offers[i].account;
+        uint64_t holders = 0;
+        for (uint32_t k = 0; k < account->charges.n; k++) {
+            const struct mst_claim *claim = account->charges.v[k].claim;
+            holders += mst_hash_mix(1, claim->present ? 2 : mst_claim_is_orphan(d, claim));
+        }
+        hash = mst_hash_mix(hash, holders);
+    }
+    return hash;
+}
+
+uint64_t mst_devices_node_hash(const struct mst_devices *d, uint32_t row)
+{
+    const struct mst_node_devices *node =
+        mst_dra_get(&d->nodes, MST_KEY(d->cluster->nodes.name[row]));
+    uint64_t sum = 0;
+    for (uint32_t i = 0; node && i < node->local.n; i++)
+        for (uint32_t k = 0; k < node->local.v[i]->slices.n; k++)
+            sum += slice_hash(d, node->local.v[i]->slices.v[k]);
+    return sum;
+}
+
+uint64_t mst_devices_inventory_version(const struct mst_devices *d)
+{
+    return d->inventory_version;
+}

@@ -1,0 +1,27 @@
+/*
+ * supply.h - counts the node-local devices that are left for a waiting gang (placement/need.h).
+ *
+ * Invariants: counts are never too low. They can rise only if the node's pods, its nominations,
+ *             mst_devices_node_hash or mst_devices_inventory_version change.
+ */
+#ifndef MST_DRA_SUPPLY_H
+#define MST_DRA_SUPPLY_H
+
+#include "dra/devices.h"
+
+struct mst_supply_question {
+    uint32_t pod, row;
+    bool preempts;         /* devices of pods with lower priority count as free */
+    const uint32_t *extra; /* pods that count like nominees of the row */
+    uint32_t extra_count;
+};
+
+/* How many pods of the pod's class can get their devices on the row, at most. */
+int64_t mst_devices_room(struct mst_devices *devices, const struct mst_supply_question *question);
+
+/* Of the node's own devices and their allocations. */
+uint64_t mst_devices_node_hash(const struct mst_devices *devices, uint32_t row);
+/* Changes with DeviceClasses, DeviceTaintRules and pools that several nodes share. */
+uint64_t mst_devices_inventory_version(const struct mst_devices *devices);
+
+#endif
