@@ -24,34 +24,75 @@ static void keep_phase(struct mst_decoder *d, const struct mst_field *field,
         ((struct mst_foreign_group *)base)->phase = mst_value_str(phase);
 }
 
-/* What snapshot --redact keeps of the status. */
-static const struct mst_field status_fields[] = { FIELD(STR, mst_foreign_group, phase, "phase") };
-SCHEMA(status, mst_foreign_group, NULL);
+/* ---- the fields that adapters read, for snapshot --redact; nothing is decoded with these ---- */
 
-static const struct mst_field foreign_fields[] = {
-    ROOT(mst_foreign_group),
-    HOOK(mst_foreign_group, spec, keep_spec, "spec"),
-    { NAME("status"), .kind = MST_FIELD_HOOK, .hook = keep_phase, .sub = &status },
-};
-SCHEMA(foreign, mst_foreign_group, NULL);
+#define KEEP(json) BARE(STR, json)
+#define PRESENCE(json) INLINE(mst_schema_empty, json)
+#define SELECT(name, ...)                                                                          \
+    static const struct mst_field name##_fields[] = { __VA_ARGS__ };                               \
+    SCHEMA_OF(name, char, NULL)
 
-#define FOREIGN(group_, version, name_, plural_)                                                   \
+SELECT(status, KEEP("phase"));
+SELECT(coscheduling_spec, KEEP("minMember"), PRESENCE("minResources"));
+
+SELECT(volcano_topology, KEEP("mode"), KEEP("highestTierAllowed"), KEEP("highestTierName"));
+SELECT(volcano_policy, KEEP("name"), KEEP("subGroupSize"), KEEP("minSubGroups"),
+       KEEP("matchLabelKeys"), INLINE(mst_schema_label_selector, "labelSelector"),
+       INLINE(volcano_topology, "networkTopology"));
+SELECT(volcano_spec, KEEP("minMember"), KEEP("minTaskMember"), KEEP("queue"),
+       KEEP("priorityClassName"), PRESENCE("minResources"),
+       INLINE(volcano_topology, "networkTopology"), INLINE(volcano_policy, "subGroupPolicy"));
+
+SELECT(kai_topology, KEEP("requiredTopologyLevel"), KEEP("preferredTopologyLevel"));
+SELECT(kai_subgroup, KEEP("name"), KEEP("parent"), KEEP("minMember"), KEEP("minSubGroup"),
+       INLINE(kai_topology, "topologyConstraint"));
+SELECT(kai_spec, KEEP("minMember"), KEEP("minSubGroup"), KEEP("queue"), KEEP("priorityClassName"),
+       KEEP("preemptibility"), KEEP("preemptionDelay"), KEEP("stalenessGracePeriod"),
+       INLINE(kai_topology, "topologyConstraint"), INLINE(kai_subgroup, "subGroups"));
+
+SELECT(grove_pack, KEEP("required"), KEEP("preferred"));
+SELECT(grove_topology, INLINE(grove_pack, "packConstraint"));
+SELECT(grove_clique, KEEP("name"), KEEP("minReplicas"),
+       INLINE(grove_topology, "topologyConstraint"));
+SELECT(grove_set, KEEP("name"), KEEP("podGroupNames"),
+       INLINE(grove_topology, "topologyConstraint"));
+SELECT(grove_spec, KEEP("priorityClassName"), PRESENCE("reuseReservationRef"),
+       INLINE(grove_topology, "topologyConstraint"), INLINE(grove_clique, "podgroups"),
+       INLINE(grove_set, "topologyConstraintGroupConfigs"));
+
+/* ---- descriptors ---- */
+
+#define OBJECT(name, spec)                                                                         \
+    static const struct mst_field name##_fields[] = {                                              \
+        ROOT(mst_foreign_group),                                                                   \
+        { NAME("spec"), .kind = MST_FIELD_HOOK, .hook = keep_spec, .sub = &(spec) },               \
+        { NAME("status"), .kind = MST_FIELD_HOOK, .hook = keep_phase, .sub = &status },            \
+    };                                                                                             \
+    SCHEMA(name, mst_foreign_group, NULL)
+
+OBJECT(coscheduling, coscheduling_spec);
+OBJECT(volcano, volcano_spec);
+OBJECT(kai, kai_spec);
+OBJECT(grove, grove_spec);
+OBJECT(internal, mst_schema_empty);
+
+#define FOREIGN(group_, version, name_, plural_, schema_)                                          \
     {                                                                                              \
         .group = (group_), .name = (name_), .qualified_name = name_ "." group_,                    \
         .plural = (plural_), .versions = { (version) }, .namespaced = true,                        \
-        .fetch = MST_FETCH_ADAPTER, .optional = true, .schema = &foreign                           \
+        .fetch = MST_FETCH_ADAPTER, .optional = true, .schema = &(schema_)                         \
     }
 
 const struct mst_kind_info mst_kind_coscheduling_group =
-    FOREIGN("scheduling.x-k8s.io", "v1alpha1", "PodGroup", "podgroups");
+    FOREIGN("scheduling.x-k8s.io", "v1alpha1", "PodGroup", "podgroups", coscheduling);
 const struct mst_kind_info mst_kind_volcano_group =
-    FOREIGN("scheduling.volcano.sh", "v1beta1", "PodGroup", "podgroups");
+    FOREIGN("scheduling.volcano.sh", "v1beta1", "PodGroup", "podgroups", volcano);
 const struct mst_kind_info mst_kind_kai_group =
-    FOREIGN("scheduling.run.ai", "v2alpha2", "PodGroup", "podgroups");
+    FOREIGN("scheduling.run.ai", "v2alpha2", "PodGroup", "podgroups", kai);
 const struct mst_kind_info mst_kind_koordinator_group =
-    FOREIGN("scheduling.sigs.k8s.io", "v1alpha1", "PodGroup", "podgroups");
+    FOREIGN("scheduling.sigs.k8s.io", "v1alpha1", "PodGroup", "podgroups", coscheduling);
 const struct mst_kind_info mst_kind_grove_gang =
-    FOREIGN("scheduler.grove.io", "v1alpha1", "PodGang", "podgangs");
+    FOREIGN("scheduler.grove.io", "v1alpha1", "PodGang", "podgangs", grove);
 
 /* Named after an adapter; the phase is Served, NotServed or Forbidden. */
 const struct mst_kind_info mst_kind_adapter_api = {
@@ -59,7 +100,7 @@ const struct mst_kind_info mst_kind_adapter_api = {
     .name = "AdapterAPI",
     .plural = "adapterapis",
     .versions = { "v1" },
-    .schema = &foreign,
+    .schema = &internal,
 };
 
 /* A pod's metadata from the watch of succeeded pods, which is not ordered with the main watch. */
@@ -69,5 +110,5 @@ const struct mst_kind_info mst_kind_succeeded_pod = {
     .plural = "succeededpods",
     .versions = { "v1" },
     .namespaced = true,
-    .schema = &foreign,
+    .schema = &internal,
 };

@@ -118,7 +118,8 @@ static bool is_free_text(const struct task *task, struct mst_str key)
     if (!type || !type->text.n)
         return true;
     return !memmem(type->text.p, type->text.n, "Scheduled", strlen("Scheduled")) &&
-           !mst_str_is(type->text, "DisruptionTarget");
+           !mst_str_is(type->text, "DisruptionTarget") &&
+           !mst_str_has_prefix(type->text, "scheduling.muster/");
 }
 
 /* The schema for the contents of a field that is kept; NULL keeps all of them. */

@@ -54,6 +54,48 @@ static const struct {
     { "scheduling.k8s.io/v1beta1", "Workload",
       "spec: {compositePodGroupTemplates: [{podGroupTemplates: [{name: a, future: S}]}]}",
       "spec: {compositePodGroupTemplates: [{podGroupTemplates: [{name: a}]}]}" },
+    { "v1", "Pod", "status: {conditions: [{message: m, type: scheduling.muster/Reserved}]}",
+      "status: {conditions: [{message: m, type: scheduling.muster/Reserved}]}" },
+    { "scheduling.x-k8s.io/v1alpha1", "PodGroup",
+      "{spec: {minMember: 2, minResources: {S: 1}, future: S}, status: {occupiedBy: S}}",
+      "{spec: {minMember: 2, minResources: {}}, status: {}}" },
+    { "scheduling.volcano.sh/v1beta1", "PodGroup",
+      "spec: {minTaskMember: {a: 1}, networkTopology: {mode: soft, future: S}, subGroupPolicy: "
+      "[{labelSelector: {matchLabels: {a: b}}, future: S}]}",
+      "spec: {minTaskMember: {a: 1}, networkTopology: {mode: soft}, subGroupPolicy: "
+      "[{labelSelector: {matchLabels: {a: b}}}]}" },
+    { "scheduling.run.ai/v2alpha2", "PodGroup",
+      "spec: {subGroups: [{name: a, topologyConstraint: {requiredTopologyLevel: r, topology: S}}]}",
+      "spec: {subGroups: [{name: a, topologyConstraint: {requiredTopologyLevel: r}}]}" },
+    { "scheduler.grove.io/v1alpha1", "PodGang",
+      "spec: {podgroups: [{minReplicas: 1, podReferences: [S]}], reuseReservationRef: {name: S}}",
+      "spec: {podgroups: [{minReplicas: 1}], reuseReservationRef: {}}" },
+    { "autoscaling.x-k8s.io/v1", "ProvisioningRequest",
+      "{spec: {podSets: [{count: 2}], parameters: {k: S}}, status: {provisioningClassDetails: {k: "
+      "S}}}",
+      "{spec: {podSets: [{count: 2}]}, status: {}}" },
+    { "resource.k8s.io/v1", "DeviceClass",
+      "spec: {selectors: [{cel: {expression: e}}], config: [{opaque: {driver: S, parameters: {k: "
+      "S}}}]}",
+      "spec: {selectors: [{cel: {expression: e}}], config: [{opaque: {}}]}" },
+    { "resource.k8s.io/v1", "ResourceClaim",
+      "spec: {devices: {config: [{requests: [r], opaque: {parameters: S}}]}}",
+      "spec: {devices: {config: [{requests: [r], opaque: {}}]}}" },
+    { "resource.k8s.io/v1", "ResourceClaim",
+      "status: {allocation: {devices: {results: [{device: d}], config: [{opaque: {parameters: "
+      "S}}]}}}",
+      "status: {allocation: {devices: {results: [{device: d}]}}}" },
+    { "resource.k8s.io/v1", "ResourceClaim",
+      "status: {devices: [{device: d, data: {k: S}, networkData: {ips: [S]}, conditions: [{type: "
+      "Ready, message: S}]}]}",
+      "status: {devices: [{device: d, conditions: [{type: Ready}]}]}" },
+    { "resource.k8s.io/v1", "ResourceClaimTemplate",
+      "spec: {metadata: {annotations: {k: S}}, spec: {devices: {config: [{opaque: {parameters: "
+      "S}}]}}}",
+      "spec: {spec: {devices: {config: [{opaque: {}}]}}}" },
+    { "resource.k8s.io/v1", "ResourceSlice",
+      "spec: {devices: [{name: d, attributes: {model: {string: m, future: S}}, future: S}]}",
+      "spec: {devices: [{name: d, attributes: {model: {string: m}}}]}" },
     { "example.com/v1", "Pod", "{metadata: {name: a}, spec: {nodeName: S}}",
       "metadata: {name: a}" },
 };
