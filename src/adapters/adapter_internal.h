@@ -23,7 +23,8 @@ struct mst_gang_member {
     mst_sym scheduler;
     uint64_t owner; /* identifies the run of a job */
     bool never_preempts, gated, deleting, bound, succeeded;
-    bool initializer; /* runs alone before the others are created */
+    bool initializer;                                 /* runs alone before the others are created */
+    struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     uint32_t ref_count;
     struct {
         struct mst_foreign_gang *gang;
@@ -52,6 +53,7 @@ struct mst_gang_part {
     /* Set by quorum.c. */
     uint32_t pods, children;
     uint32_t present, bound, succeeded; /* `present` counts ready children in a composite */
+    uint32_t initializers;              /* among `succeeded` */
     bool surplus, dropped;
 };
 
@@ -71,6 +73,8 @@ struct mst_layout {
     struct mst_map part_ids;
     struct mst_str hold, notes, priority_class;
     MST_LIST(struct mst_expected_pods) expected;
+    struct mst_gang_progress progress;
+    mst_conditions conditions;
     mst_disruption disruption;
     int64_t non_preemptible_from; /* a priority */
     bool never_preempts, needs_object;

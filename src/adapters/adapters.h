@@ -12,6 +12,8 @@
 
 #include "api/kinds.h"
 
+#define MST_ANN_RELEASE_AFTER "scheduling.muster/release-broken-after"
+
 enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
 
 /* Of one scheduler profile. Zero is the default. */
@@ -46,8 +48,17 @@ struct mst_adapted_pod {
 
 /* Members that are declared but not created yet. */
 struct mst_expected_pods {
-    const struct mst_pod *pod;
+    const struct mst_object *pod;
     uint32_t count;
+};
+
+/* What the published minimums hide. Counts are pods, or children of a composite root. */
+struct mst_gang_progress {
+    int64_t required;
+    uint32_t present;
+    bool started;    /* a member is bound */
+    bool completing; /* it is short of members because some have succeeded */
+    bool waived;     /* it is short of members, and the pending ones need not wait for them */
 };
 
 struct mst_adapted_root {
@@ -57,6 +68,9 @@ struct mst_adapted_root {
     struct mst_str hold;  /* why no group was made; the members name it all the same */
     struct mst_str notes; /* what is not honoured */
     MST_LIST(struct mst_expected_pods) expected;
+    struct mst_gang_progress progress;
+    struct mst_str release_after; /* the annotation, or absent */
+    mst_conditions conditions;    /* see mst_adapters_carry */
 };
 
 /* For each gang: changed groups (parents first), every member, removed groups, then the root. */
@@ -87,6 +101,10 @@ void mst_adapters_free(struct mst_adapters *a);
 struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const struct mst_pod *pod,
                                     const struct mst_adapter_settings *settings);
 void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id);
+/* Whether the pod names a gang, even one that it does not belong to at present. */
+bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
+/* The root of a finished pod's gang, valid until the next sync; else an absent span. */
+struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod);
 /* Takes group objects, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
 
@@ -113,11 +131,24 @@ struct mst_gang_target {
 bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str group,
                          struct mst_gang_target *out);
 
+/*
+ * Records a root's condition Healthy or Reserved, which one member's status carries in place of a
+ * PodGroup's. True: patch the pod `out` now. If that pod leaves, a report names its successor.
+ */
+bool mst_adapters_carry(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                        const struct mst_condition *condition, struct mst_gang_target *out);
+
+enum { MST_CARRIED_HEALTHY, MST_CARRIED_RESERVED, MST_CARRIED_COUNT };
+
 struct mst_gang_report {
     struct mst_gang_target target;
     bool new_phase;
     const char *reason; /* of an event; NULL: none */
     struct mst_str note;
+    struct {
+        const struct mst_condition *condition; /* NULL: it stays where it is */
+        struct mst_gang_target pod;
+    } moves[MST_CARRIED_COUNT];
 };
 /* Takes the next event or status change. Call it until it returns false. */
 bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *out);

@@ -51,6 +51,18 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     struct mst_listed_group *entry = entry_of(listing, root->composite, root->ns, root->name);
     entry->hold = mst_arena_str(listing->arena, root->hold);
     entry->notes = mst_arena_str(listing->arena, root->notes);
+    mst_conditions *conditions = &entry->object->u.group.conditions;
+    conditions->n = root->conditions.n;
+    conditions->v = MST_NEW_N(listing->arena, struct mst_condition, conditions->n);
+    for (uint32_t i = 0; i < conditions->n; i++) {
+        const struct mst_condition *c = &root->conditions.v[i];
+        conditions->v[i] = (struct mst_condition){
+            .type = mst_arena_str(listing->arena, c->type),
+            .status = mst_arena_str(listing->arena, c->status),
+            .reason = mst_arena_str(listing->arena, c->reason),
+            .message = mst_arena_str(listing->arena, c->message),
+        };
+    }
 }
 
 void mst_gang_listing_init(struct mst_gang_listing *listing, struct mst_syms *syms,

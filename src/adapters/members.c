@@ -55,15 +55,6 @@ static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_met
 
 /* ---- copies ---- */
 
-static struct mst_str append_text(char **at, struct mst_str text)
-{
-    const struct mst_str copy = { *at, text.n };
-    if (text.n)
-        memcpy(*at, text.p, text.n);
-    *at += text.n;
-    return copy;
-}
-
 static void read_origin(const struct mst_adapters *a, const struct mst_meta *meta,
                         struct mst_gang_member *m)
 {
@@ -97,17 +88,17 @@ static struct mst_gang_member *member_new(const struct mst_adapters *a, const st
     m->meta.annotations.v = (void *)(m + 1);
     m->meta.labels = (mst_labels){ (void *)(m->meta.annotations.v + kept), meta->labels.n };
     char *at = (char *)m->meta.labels.v;
-    (void)append_text(&at, (struct mst_str){ (const char *)meta->labels.v, label_bytes });
-    m->meta.name = append_text(&at, meta->name);
-    m->meta.uid = append_text(&at, meta->uid);
+    (void)mst_append_text(&at, (struct mst_str){ (const char *)meta->labels.v, label_bytes });
+    m->meta.name = mst_append_text(&at, meta->name);
+    m->meta.uid = mst_append_text(&at, meta->uid);
     m->meta.namespace_ = meta->namespace_;
     m->meta.created = meta->created;
     for (uint32_t i = 0; m->meta.annotations.n < kept; i++) {
         if (!mst_adapters_read(meta->annotations.v[i].key))
             continue;
         struct mst_annotation *to = &m->meta.annotations.v[m->meta.annotations.n++];
-        to->key = append_text(&at, meta->annotations.v[i].key);
-        to->value = append_text(&at, meta->annotations.v[i].value);
+        to->key = mst_append_text(&at, meta->annotations.v[i].key);
+        to->value = mst_append_text(&at, meta->annotations.v[i].value);
     }
     read_origin(a, meta, m);
     return m;
@@ -158,6 +149,13 @@ static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t ada
         mst_arena_reset(&a->scratch);
 }
 
+void mst_gang_member_free(struct mst_gang_member *m)
+{
+    for (int type = 0; m && type < MST_CARRIED_COUNT; type++)
+        mst_free(m->carried[type]);
+    mst_free(m);
+}
+
 static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
 {
     for (uint32_t i = 0; i < m->ref_count; i++) {
@@ -171,12 +169,17 @@ static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
                 last->refs[k].index = index;
         mst_gang_touch(a, gang);
     }
-    mst_free(m);
+    mst_gang_member_free(m);
+}
+
+bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id)
+{
+    return id < a->pods.n && a->pods.v[id];
 }
 
 void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id)
 {
-    if (id >= a->pods.n || !a->pods.v[id])
+    if (!mst_adapters_has_pod(a, id))
         return;
     member_free(a, a->pods.v[id]);
     a->pods.v[id] = NULL;
@@ -186,8 +189,9 @@ static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const 
 {
     const bool gated = pod->spec.scheduling_gates.n > 0;
     const bool bound = pod->spec.node_name != MST_SYM_NONE;
+    const bool inherits = mst_carrier_read(m, &pod->status.conditions) && !a->leading;
     for (uint32_t i = 0; i < m->ref_count; i++)
-        if (m->gated != gated || m->deleting != pod->meta.deleted.set ||
+        if (inherits || m->gated != gated || m->deleting != pod->meta.deleted.set ||
             (m->bound != bound && m->refs[i].gang->uses_bindings))
             mst_gang_touch(a, m->refs[i].gang);
     m->gated = gated;
@@ -229,6 +233,9 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
         take_state(a, old, pod);
     } else {
         m = add_pod(a, pod, settings);
+        for (int type = 0; old && m && type < MST_CARRIED_COUNT; type++)
+            if (old->carried[type] && !m->carried[type])
+                (void)mst_carrier_read(m, &(mst_conditions){ old->carried[type], 1 });
         if (old && !m)
             a->o.sink.pod(a->o.sink.ctx, id,
                           &(struct mst_adapted_pod){ .group = pod->spec.group_name,
@@ -245,12 +252,29 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
     return m->gated || pod->spec.group_name.n ? MST_STR_NONE : mst_gang_owning(m)->root;
 }
 
+struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod)
+{
+    const uint32_t adapters = candidates_of(a, pod, 0);
+    struct mst_str root = MST_STR_NONE;
+    if (!adapters)
+        return root;
+    struct mst_gang_member *m = member_new(a, pod);
+    m->bound = true;
+    join(a, m, adapters);
+    for (uint32_t i = 0; i < m->ref_count && !m->initializer && !root.n; i++)
+        if (m->refs[i].gang->published.n)
+            root = m->refs[i].gang->root;
+    member_free(a, m);
+    return root;
+}
+
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists)
 {
     const struct mst_meta *meta = &object->u.meta;
     if (exists && object->kind == MST_KIND_POD)
         exists = mst_str_is(mst_sym_str(a->o.syms, object->u.pod.status.phase), "Succeeded");
-    const uint32_t adapters = exists ? candidates_of(a, meta, 0) : 0;
+    /* A pod that exits with 0 on SIGTERM has not done its work. */
+    const uint32_t adapters = exists && !meta->deleted.set ? candidates_of(a, meta, 0) : 0;
     if (!adapters && !mst_map_count(&a->succeeded))
         return;
     MST_AUTO(mst_buf) key = { 0 };

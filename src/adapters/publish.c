@@ -201,6 +201,9 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .hold = visible && !active ? l->hold : MST_STR_NONE,
         .notes = l->notes,
         .expected = { l->expected.v, active ? l->expected.n : 0 },
+        .progress = l->progress,
+        .release_after = mst_layout_annotation(l, MST_ANN_RELEASE_AFTER),
+        .conditions = l->conditions,
     };
     a->o.sink.root(a->o.sink.ctx, &root);
 }

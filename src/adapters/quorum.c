@@ -26,7 +26,7 @@ static void adopt_strays(struct mst_layout *l)
 }
 
 struct totals {
-    uint32_t bound, pending;
+    uint32_t bound, pending, initializers;
 };
 
 static struct totals count_members(const struct mst_foreign_gang *gang, struct mst_layout *l)
@@ -38,6 +38,8 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
         if (m->succeeded) { /* not those of an earlier run under the same name */
             part->succeeded +=
                 l->newest && (gang->has_owner || m->initializer || m->owner == l->newest->owner);
+            part->initializers += m->initializer;
+            totals.initializers += m->initializer;
         } else if (mst_gang_owning(m) == gang) {
             part->pods++;
             if (!mst_gang_member_counts(m))
@@ -59,6 +61,8 @@ static bool count_parts(struct mst_layout *l)
             p->min = p->children;
         p->surplus |= p->bound > p->min;
         l->uses_bindings |= p->present > p->min;
+        l->progress.completing |=
+            p->present + p->initializers < p->min && p->succeeded > p->initializers;
         if (p->present < p->min)
             p->min -= MST_MIN(p->min, (int64_t)p->succeeded);
         if (!i)
@@ -95,11 +99,19 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
 {
     adopt_strays(l);
     const struct totals totals = count_members(gang, l);
-    const bool is_short = !count_parts(l) && totals.pending;
+    const struct mst_gang_part *root = &l->parts.v[0];
+    const int64_t declared = root->min - totals.initializers;
+    const bool enough = count_parts(l), is_short = !enough && totals.pending;
+    gang->initializers = l->newest ? MST_MAX(gang->initializers, totals.initializers) : 0;
+    l->progress.completing |= !enough && totals.initializers < gang->initializers;
+    l->progress.required = root->composite ? root->min : declared;
+    l->progress.present = root->present;
+    l->progress.started = totals.bound > 0;
     gang->short_since_ns = is_short ? MST_MIN(gang->short_since_ns, l->now_ns) : INT64_MAX;
     l->uses_bindings |= is_short;
     if (is_short && !mst_layout_before(l, gang->short_since_ns + GRACE_NS)) {
         a->needs |= MST_NEED_SUCCEEDED;
+        l->progress.waived = totals.bound > 0;
         for (uint32_t i = 0; i < l->parts.n && totals.bound; i++)
             if (l->parts.v[i].present < l->parts.v[i].min)
                 l->parts.v[i].min = 0;

@@ -32,6 +32,8 @@ static void release(struct mst_foreign_gang *gang)
     mst_buf_done(&gang->object);
     mst_buf_done(&gang->uid);
     mst_buf_done(&gang->note);
+    for (int type = 0; type < MST_CARRIED_COUNT; type++)
+        mst_free(gang->carried[type].condition);
     mst_free(gang);
 }
 
@@ -45,7 +47,7 @@ void mst_adapters_free(struct mst_adapters *a)
     for (uint32_t i = 0; mst_map_next(&a->succeeded, &i, &e);)
         mst_free((void *)(uintptr_t)e->value);
     for (uint32_t i = 0; i < a->pods.n; i++)
-        mst_free(a->pods.v[i]);
+        mst_gang_member_free(a->pods.v[i]);
     mst_vec_done(&a->pods);
     mst_vec_done(&a->dirty);
     mst_map_done(&a->succeeded);
@@ -102,6 +104,14 @@ struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, m
     }
     a->recent = gang->name.n == name.n ? gang : NULL;
     return gang;
+}
+
+struct mst_foreign_gang *mst_gang_named(struct mst_adapters *a, mst_sym ns, struct mst_str group)
+{
+    uint64_t found;
+    begin_key(a, ns, mst_next_item(&group, ':'));
+    mst_buf_str(&a->key, mst_next_item(&group, ':'));
+    return mst_map_get(&a->gangs, mst_buf_span(&a->key), &found) ? gang_at(found) : NULL;
 }
 
 void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang)
@@ -245,23 +255,22 @@ static bool target_of(const struct mst_adapters *a, const struct mst_foreign_gan
         out->phase = gang->phase == MST_PHASE_RUNNING ? "Running" : "Inqueue";
     for (uint32_t i = 0; i < gang->members.n && !gang->object.n; i++) {
         const struct mst_gang_member *m = gang->members.v[i];
+        if (m->succeeded)
+            continue;
         *out = (struct mst_gang_target){ MST_KIND_POD, gang->ns, m->meta.name, m->meta.uid, NULL };
-        if (!m->succeeded)
-            return true;
+        if (!m->deleting)
+            break;
     }
-    return gang->object.n > 0;
+    return gang->object.n || out->kind == MST_KIND_POD;
 }
 
 bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str group,
                          struct mst_gang_target *out)
 {
-    uint64_t found;
-    begin_key(a, ns, mst_next_item(&group, ':'));
-    mst_buf_str(&a->key, mst_next_item(&group, ':'));
-    if (!mst_map_get(&a->gangs, mst_buf_span(&a->key), &found) ||
-        !target_of(a, gang_at(found), out))
+    const struct mst_foreign_gang *gang = mst_gang_named(a, ns, group);
+    if (!gang || !target_of(a, gang, out))
         return false;
-    if (group.n)
+    if (group.n != gang->root.n)
         out->phase = NULL; /* only the root has a status */
     return true;
 }
@@ -269,6 +278,7 @@ bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str grou
 bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *out)
 {
     const struct mst_map_entry *e;
+    a->leading = true;
     if (!mst_map_count(&a->unreported))
         return false;
     while (mst_map_next(&a->unreported, &a->report_at, &e)) {
@@ -278,6 +288,7 @@ bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *ou
                                          .note = mst_buf_span(&gang->note) };
         gang->new_phase = false;
         gang->reason = NULL;
+        mst_carrier_report(gang, out);
         if (target_of(a, gang, &out->target))
             return true;
     }

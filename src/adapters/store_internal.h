@@ -34,6 +34,12 @@ struct mst_published {
     bool composite, current;
 };
 
+struct mst_carried {
+    struct mst_condition *condition; /* heap; NULL: none */
+    bool orphaned, move_due;         /* no member has it; one should get it now */
+    int64_t move_ns;                 /* while orphaned */
+};
+
 struct mst_foreign_gang {
     uint32_t adapter;
     mst_sym ns;
@@ -50,6 +56,9 @@ struct mst_foreign_gang {
     mst_gang_state state;
     bool dirty, uses_bindings;
     int64_t seen_ns, short_since_ns, wake_ns; /* INT64_MAX: none */
+
+    uint32_t initializers; /* the most that had succeeded, while it had members */
+    struct mst_carried carried[MST_CARRIED_COUNT];
 
     struct mst_buf note; /* of the last event */
     const char *reason;  /* NULL once that has been reported */
@@ -70,6 +79,7 @@ struct mst_adapters {
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
+    bool leading; /* reports are being taken */
     struct mst_buf key;
     struct mst_arena scratch;
 };
@@ -77,6 +87,8 @@ struct mst_adapters {
 /* Finds or creates a gang. */
 struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, mst_sym ns,
                                      struct mst_str name);
+/* The gang that has a group of this name, or NULL. */
+struct mst_foreign_gang *mst_gang_named(struct mst_adapters *a, mst_sym ns, struct mst_str group);
 /* Queues it for the next sync. */
 void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang);
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang);
@@ -89,10 +101,30 @@ static inline const struct mst_foreign_gang *mst_gang_owning(const struct mst_ga
     return m->refs[i].gang;
 }
 
+/* Copies the text to *at, and advances that. */
+static inline struct mst_str mst_append_text(char **at, struct mst_str text)
+{
+    const struct mst_str copy = { *at, text.n };
+    if (text.n)
+        memcpy(*at, text.p, text.n);
+    *at += text.n;
+    return copy;
+}
+
 /* Whether any adapter reads this annotation. */
 bool mst_adapters_read(struct mst_str annotation);
 /* Records or forgets a succeeded pod. */
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists);
+
+/* Frees a member without removing it from its gangs. */
+void mst_gang_member_free(struct mst_gang_member *m);
+
+/* Copies the gang's conditions from a pod's status; returns whether it has any (carrier.c). */
+bool mst_carrier_read(struct mst_gang_member *m, const mst_conditions *conditions);
+/* Sets l->conditions, and queues a report if one of them has to move. */
+void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Fills in report->moves. */
+void mst_carrier_report(struct mst_foreign_gang *gang, struct mst_gang_report *report);
 
 /* Lowers the minimums of an active gang for members that succeeded or are gone (quorum.c). */
 void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);

@@ -189,6 +189,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     else
         gang->short_since_ns = INT64_MAX;
     advance_phase(a, gang, &l, census.bound);
+    mst_carrier_sync(a, gang, &l);
     mst_gang_publish(a, gang, &l, census.owned || !l.newest);
     queue_report(a, gang, &l, &census);
     gang->uses_bindings = l.uses_bindings;

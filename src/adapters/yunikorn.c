@@ -56,8 +56,8 @@ static struct parameters parameters_of(struct mst_layout *l, const struct mst_ga
 }
 
 /* The pod that an entry describes. NULL if the entry is malformed. */
-static const struct mst_pod *template_of(struct mst_layout *l, const struct mst_value *entry,
-                                         const struct mst_gang_member *first)
+static const struct mst_object *template_of(struct mst_layout *l, const struct mst_value *entry,
+                                            const struct mst_gang_member *first)
 {
     static const char *const copied[] = { "nodeSelector", "tolerations", "affinity",
                                           "topologySpreadConstraints" };
@@ -75,6 +75,7 @@ static const struct mst_pod *template_of(struct mst_layout *l, const struct mst_
     mst_doc_set_str(arena, container, "name", MST_STR("expected"));
     mst_doc_set_str(arena, container, "image", MST_STR("expected"));
     mst_doc_put(arena, container, "resources.limits", mst_value_get(entry, "minResource"));
+    mst_doc_put(arena, container, "resources.requests", mst_value_get(entry, "minResource"));
     MST_AUTO(mst_diags) diags = { 0 };
     struct mst_api api = { .syms = l->syms, .arena = arena, .diags = &diags };
     struct mst_object *object = mst_api_decode_one(&api, mst_doc_tape(doc, arena));
@@ -91,7 +92,7 @@ static const struct mst_pod *template_of(struct mst_layout *l, const struct mst_
     object->u.meta.name = mst_value_text(entry, "name");
     object->u.pod.spec.scheduler_name = first->scheduler;
     object->u.pod.spec.priority = (struct mst_opt_int){ first->priority, true };
-    return &object->u.pod;
+    return object;
 }
 
 struct application {
@@ -116,7 +117,7 @@ static bool count_task_group(struct mst_layout *l, const struct mst_value *entry
     if (expects && l->parts.v[0].min > l->member_count + EXPECTED_MAX)
         MST_HOLD(l, TASK_GROUPS ": minMember declares more than %d pods that do not exist",
                  EXPECTED_MAX);
-    const struct mst_pod *pod = expects ? template_of(l, entry, app->first) : NULL;
+    const struct mst_object *pod = expects ? template_of(l, entry, app->first) : NULL;
     if (pod)
         l->expected.v[l->expected.n++] = (struct mst_expected_pods){ pod, (uint32_t)(min - count) };
     return count > min;

@@ -6,6 +6,9 @@
 
 #include "api/types.h"
 
+#define MST_COND_HEALTHY "scheduling.muster/Healthy"
+#define MST_COND_RESERVED "scheduling.muster/Reserved"
+
 /* NULL if there is none of this type. */
 static inline const struct mst_condition *mst_condition_find(const mst_conditions *list,
                                                              const char *type)

@@ -1,7 +1,7 @@
 /*
  * kinds_autoscaling.c - descriptors of ProvisioningRequest and PodTemplate.
  *
- * Neither is fetched by default: the scheduler watches requests only if it creates them.
+ * The scheduler watches requests only if it creates them.
  *
  * Source: spec/reservations.md 6.
  */
@@ -33,6 +33,7 @@ const struct mst_kind_info mst_kind_provisioning_request = {
     .plural = "provisioningrequests",
     .versions = { "v1" },
     .namespaced = true,
+    .fetch = MST_FETCH_SNAPSHOT,
     .optional = true,
     .schema = &request,
 };

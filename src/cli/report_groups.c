@@ -84,6 +84,22 @@ static void add_group(struct mst_reporting *r, const struct mst_served *group)
                                                       .quorum_ns = MST_NEVER });
 }
 
+static void add_condition(struct mst_reporting *r, struct mst_pod_group *group, const char *type,
+                          const struct mst_cond *cond)
+{
+    const uint32_t n = group->conditions.n;
+    if (!cond->status.n)
+        return;
+    struct mst_condition *all = MST_NEW_N(&r->arena, struct mst_condition, n + 1);
+    for (uint32_t i = 0; i < n; i++)
+        all[i] = group->conditions.v[i];
+    all[n] = (struct mst_condition){ .type = mst_str_of(type),
+                                     .status = cond->status,
+                                     .reason = cond->reason,
+                                     .message = cond->message };
+    group->conditions = (mst_conditions){ all, n + 1 };
+}
+
 /* The API server has no such group: its condition is the engine's, its attempts are the run's. */
 static const struct mst_served *as_served(struct mst_reporting *r, const struct mst_object *object)
 {
@@ -97,21 +113,16 @@ static const struct mst_served *as_served(struct mst_reporting *r, const struct 
     const uint32_t row = group->composite
                              ? mst_cluster_composite(c, group->meta.namespace_, group->meta.name)
                              : mst_cluster_group(c, group->meta.namespace_, group->meta.name);
-    if (row == MST_ROW_NONE || !c->groups.v[row].initially_scheduled.status.n)
+    if (row == MST_ROW_NONE)
         return served;
-    const struct mst_cond *cond = &c->groups.v[row].initially_scheduled;
-    group->conditions = (mst_conditions){ MST_NEW(&r->arena, struct mst_condition), 1 };
-    *group->conditions.v = (struct mst_condition){
-        .type = mst_str_of(mst_scheduled_condition_type(group->composite)),
-        .status = cond->status,
-        .reason = cond->reason,
-        .message = cond->message,
-    };
+    add_condition(r, group, mst_scheduled_condition_type(group->composite),
+                  &c->groups.v[row].initially_scheduled);
+    add_condition(r, group, "DisruptionTarget", &c->groups.v[row].disruption);
     return served;
 }
 
 /* Finished pods are listed as members, so that a finished gang keeps its row. */
-static void add_adapted_groups(struct mst_reporting *r)
+static void list_adapted_groups(struct mst_reporting *r)
 {
     const struct mst_apiserver *server = &r->run->server;
     mst_gang_listing_init(&r->adapted, server->syms, &r->arena);
@@ -126,22 +137,45 @@ static void add_adapted_groups(struct mst_reporting *r)
                                                                    pod->spec.scheduler_name));
     }
     mst_gang_listing_finish(&r->adapted);
-    for (uint32_t i = 0; i < r->adapted.groups.n; i++)
-        add_group(r, as_served(r, r->adapted.groups.v[i].object));
+}
+
+/* Counts, for each native group that pods name, those that no adapted gang takes from it. */
+static void count_native_members(struct mst_reporting *r, struct mst_map *out)
+{
+    struct mst_apiserver *server = &r->run->server;
+    for (uint32_t i = 0; i < server->served.n && r->adapted.groups.n; i++) {
+        const struct mst_served *served = &server->served.v[i];
+        const struct mst_pod *pod = &served->object.u.pod;
+        if (served->object.kind != MST_KIND_POD || !pod->spec.group_name.n ||
+            (!served->live && !mst_served_finished(server, served)))
+            continue;
+        const struct mst_str key = mst_served_group(server, served);
+        uint64_t n = 0;
+        (void)mst_map_get(out, key, &n);
+        mst_map_set(out, key,
+                    n + !mst_name_is_adapted(mst_gang_listing_group(&r->adapted, i, pod)));
+    }
 }
 
 void mst_report_groups_collect(struct mst_reporting *r)
 {
     struct mst_apiserver *server = &r->run->server;
+    MST_AUTO(mst_map) members = { 0 };
+    if (mst_engine_adapters(r->run->engine))
+        list_adapted_groups(r);
+    count_native_members(r, &members);
     for (uint32_t n = 0; n < server->served.n; n++) {
         uint32_t i = r->order[n];
         const struct mst_object *object = &server->served.v[i].object;
         if (object->kind != MST_KIND_POD_GROUP && object->kind != MST_KIND_COMPOSITE_POD_GROUP)
             continue;
-        add_group(r, &server->served.v[i]);
+        uint64_t count;
+        if (!mst_map_get(&members, mst_object_key(server->syms, object, &r->arena), &count) ||
+            count)
+            add_group(r, &server->served.v[i]);
     }
-    if (mst_engine_adapters(r->run->engine))
-        add_adapted_groups(r);
+    for (uint32_t i = 0; i < r->adapted.groups.n; i++)
+        add_group(r, as_served(r, r->adapted.groups.v[i].object));
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[r->order[i]].object.kind == MST_KIND_POD)
             count_pod(r, r->order[i]);

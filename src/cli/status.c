@@ -78,6 +78,8 @@ static void count_pod(struct counting *c, uint32_t id, const struct mst_pod *pod
             count_lone(list, pod);
         return;
     }
+    if (pod->spec.group_name.n && !mst_str_eq(name, pod->spec.group_name))
+        group_of(c, false, ns, pod->spec.group_name)->yielded = true;
     struct mst_group_status *group = group_of(c, false, ns, name);
     group->members++;
     group->quorum_present++;
@@ -272,6 +274,16 @@ static void count_pods(struct counting *c)
     mst_gang_listing_done(&c->adapted);
 }
 
+/* With gate WorkloadWithJob, the Job of a label gang also has a basic PodGroup. */
+static void drop_yielded(struct mst_status_list *list)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < list->groups.n; i++)
+        if (!list->groups.v[i].yielded || list->groups.v[i].members)
+            list->groups.v[kept++] = list->groups.v[i];
+    list->groups.n = kept;
+}
+
 static void arrange(struct counting *c)
 {
     struct mst_status_list *list = c->list;
@@ -323,6 +335,7 @@ static void finish(struct counting *c)
 {
     struct mst_status_list *list = c->list;
     count_pods(c);
+    drop_yielded(list);
     arrange(c);
     mst_map_done(&c->ids);
     mst_buf_done(&c->key);

@@ -17,6 +17,7 @@ struct mst_group_status {
     const struct mst_object *object; /* NULL: pods or groups name it, but it is not there */
     struct mst_str ns, name;
     bool composite;
+    bool yielded; /* a pod that names it belongs to an adapted gang instead */
     uint32_t members, bound, running, pending, gated; /* pods, at any depth */
     uint32_t children;
     /* What counts towards its minimum: pods, or child groups that reach their own. */

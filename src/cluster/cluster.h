@@ -71,6 +71,8 @@ struct mst_pod_row {
 };
 
 void mst_cond_copy(struct mst_cond *to, const struct mst_cond *from);
+/* Copies the condition of this type, or clears `to`. */
+void mst_cond_set(struct mst_cond *to, const mst_conditions *conditions, const char *type);
 
 /* The pod is on its way out because a scheduler evicted it for somebody else. */
 bool mst_pod_preempted(const struct mst_pod_row *pod);

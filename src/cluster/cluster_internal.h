@@ -121,7 +121,6 @@ uint32_t *mst_unknown_head(struct mst_cluster *cluster, mst_sym node);
 uint32_t *mst_nominated_head(struct mst_cluster *cluster, mst_sym node);
 
 /* text.c */
-void mst_cond_set(struct mst_cond *to, const mst_conditions *conditions, const char *type);
 void mst_cond_free(struct mst_cond *cond);
 /* "ns/name" in cluster->scratch. */
 struct mst_str mst_key_of(struct mst_cluster *cluster, mst_sym ns, struct mst_str name);

@@ -6,11 +6,11 @@
 #ifndef MST_RUNTIME_H
 #define MST_RUNTIME_H
 
+#include "api/conditions.h"
 #include "api/types.h"
 
 /* A positive duration, on a pod or a group. Used for planning; never enforced. */
 #define MST_ANN_MAX_RUNTIME "scheduling.muster/max-runtime"
-#define MST_COND_RESERVED "scheduling.muster/Reserved"
 
 enum { MST_RUNTIME_INVALID = -1 };
 

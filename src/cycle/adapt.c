@@ -10,6 +10,7 @@
 #include "config/adapter_args.h"
 #include "cycle/engine_internal.h"
 #include "cycle/placeholders.h"
+#include "cycle/provision.h"
 
 static const struct mst_adapter_settings *settings_of(const struct mst_engine *engine,
                                                       uint32_t profile)
@@ -37,6 +38,12 @@ const struct mst_adapter_settings *mst_engine_adapter_settings(const struct mst_
 static uint32_t row_of(const struct mst_cluster *c, bool composite, mst_sym ns, struct mst_str name)
 {
     return composite ? mst_cluster_composite(c, ns, name) : mst_cluster_group(c, ns, name);
+}
+
+uint32_t mst_adapted_root_row(const struct mst_cluster *c, mst_sym ns, struct mst_str name)
+{
+    const uint32_t row = mst_cluster_composite(c, ns, name);
+    return row != MST_ROW_NONE ? row : mst_cluster_group(c, ns, name);
 }
 
 static void on_group(void *ctx, const struct mst_object *object, bool exists)
@@ -82,6 +89,14 @@ static void on_pod(void *ctx, uint32_t row, const struct mst_adapted_pod *to)
     engine->gang_changed = true;
 }
 
+/* A leader's row is ahead of the members' status. */
+static void restore_reservation(const struct mst_engine *engine, struct mst_group_row *g,
+                                const mst_conditions *conditions)
+{
+    if (!engine->begun || (conditions->n && !g->reserved.status.n))
+        mst_cond_set(&g->reserved, conditions, MST_COND_RESERVED);
+}
+
 static void on_root(void *ctx, const struct mst_adapted_root *root)
 {
     struct mst_engine *engine = ctx;
@@ -97,6 +112,11 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     if (!mst_str_eq(g->hold, root->hold)) {
         mst_text_set(&g->hold, root->hold);
         mst_queue_group_updated(engine->queue, row, engine->now_ns);
+    }
+    if (g->known) {
+        restore_reservation(engine, g, &root->conditions);
+        mst_health_adapted(engine, row, root);
+        mst_provision_group_changed(engine, row, NULL);
     }
     if (changed && g->known)
         mst_queue_activate(engine->queue, mst_group_ref(c, row), engine->now_ns);
@@ -193,11 +213,25 @@ static void emit_phase(struct mst_engine *engine, const struct mst_gang_target *
     emit(engine, target, e);
 }
 
+static void emit_move(struct mst_engine *engine, const struct mst_gang_target *pod,
+                      const struct mst_condition *c)
+{
+    const struct mst_cond cond = { c->status, c->reason, c->message, 0, c->last_transition };
+    const char *type = mst_arena_str(&engine->out->arena, c->type).p;
+    emit(engine, pod,
+         (struct mst_effect){ .kind = MST_EFFECT_GROUP_STATUS,
+                              .condition_set = true,
+                              .condition = mst_effect_condition(engine, type, &cond) });
+}
+
 void mst_adapt_begin_step(struct mst_engine *engine)
 {
     struct mst_gang_report report;
     mst_adapt_sync(engine);
     while (mst_adapters_next_report(engine->adapters, &report)) {
+        for (int i = 0; i < MST_CARRIED_COUNT; i++)
+            if (report.moves[i].condition)
+                emit_move(engine, &report.moves[i].pod, report.moves[i].condition);
         if (report.new_phase)
             emit_phase(engine, &report.target);
         if (report.reason)
@@ -221,14 +255,18 @@ static bool translate(struct mst_engine *engine, struct mst_effect *e, struct ms
                          mst_str_is(e->condition.status, "False") &&
                          mst_str_is(e->condition.type, mst_scheduled_condition_type(composite));
     struct mst_gang_target target;
-    if ((!failure && e->kind != MST_EFFECT_EVENT) ||
-        !mst_adapters_target(engine->adapters, mst_sym_find(engine->syms, e->ns), e->name, &target))
+    const mst_sym ns = mst_sym_find(engine->syms, e->ns);
+    const bool found =
+        failure || e->kind == MST_EFFECT_EVENT
+            ? mst_adapters_target(engine->adapters, ns, e->name, &target)
+            : mst_adapters_carry(engine->adapters, ns, e->name, &e->condition, &target);
+    if (!found)
         return false;
+    e->before = (struct mst_condition){ 0 };
     retarget(e, &target, arena);
     if (!failure)
         return true;
     e->phase = target.phase;
-    e->before = (struct mst_condition){ 0 };
     e->condition.type = MST_STR("Unschedulable");
     e->condition.status = MST_STR("True");
     e->condition.reason = MST_STR("NotEnoughResources");

@@ -72,7 +72,7 @@ typedef enum {
     MST_EFFECT_ATTEMPT,      /* an entity was popped: for people, nothing to carry out */
     MST_EFFECT_BIND,         /* POST binding; answer with EFFECT_DONE or EFFECT_FAILED */
     MST_EFFECT_POD_STATUS,   /* patch condition and / or nominatedNodeName */
-    MST_EFFECT_GROUP_STATUS, /* patch the PodGroup's condition */
+    MST_EFFECT_GROUP_STATUS, /* patch a group's condition, on its object or on a member */
     /*
      * A plugin's write (api/write.h). Answered with EFFECT_DONE, whose `body` is the new
      * resourceVersion of a ResourceClaim, or EFFECT_FAILED. Writes to one object keep their order.

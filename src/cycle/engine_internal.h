@@ -8,6 +8,7 @@
 #include "cycle/attempt.h"
 #include "cycle/health.h"
 #include "cycle/pre_bind.h"
+#include "cycle/request_index.h"
 #include "cycle/resizes.h"
 #include "cycle/stats.h"
 #include "dra/devices.h"
@@ -69,6 +70,7 @@ struct mst_engine {
     struct mst_gang_options *gang_options; /* by profile index */
     struct mst_health health;
     struct mst_provisioner *provisioner; /* NULL: off */
+    struct mst_request_index requests;
     struct mst_reserves held;
     struct mst_pre_binds pre_binds;
     struct mst_resizes resizes;

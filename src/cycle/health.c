@@ -5,9 +5,9 @@
  */
 #include "cycle/health.h"
 
-#include "adapters/adapters.h"
 #include "api/conditions.h"
 #include "cluster/tree.h"
+#include "cycle/adapt.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
 #include "cycle/release.h"
@@ -35,6 +35,7 @@ struct mst_gang_health {
     uint32_t live; /* as in the condition's message */
     int64_t annotated_ns, due_ns, earliest_check_ns, broken_at_ns;
     struct mst_time since;
+    struct mst_gang_progress progress; /* of an adapted root, else zero */
 };
 
 static const struct {
@@ -90,11 +91,15 @@ static uint32_t parent_of(const struct mst_cluster *c, uint32_t group)
     return node->cyclic ? (uint32_t)MST_ROW_NONE : node->parent;
 }
 
-/* An adapted gang has no object that could carry the condition. */
-static bool has_started(const struct mst_group_row *g)
+static bool has_started(const struct mst_engine *engine, uint32_t group)
 {
-    return g->known && g->policy == MST_POLICY_GANG && g->tree.root != MST_ROW_NONE &&
-           mst_str_is(g->initially_scheduled.status, "True") && !mst_name_is_adapted(g->name);
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    if (!g->known || g->tree.root == MST_ROW_NONE)
+        return false;
+    const bool scheduled = mst_str_is(g->initially_scheduled.status, "True");
+    if (group < engine->health.gangs.n && engine->health.gangs.v[group].progress.required > 0)
+        return scheduled || engine->health.gangs.v[group].progress.started;
+    return g->policy == MST_POLICY_GANG && scheduled && !mst_name_is_adapted(g->name);
 }
 
 /* MST_ROW_NONE: no member belongs to this scheduler. */
@@ -107,9 +112,10 @@ static uint32_t profile_of(const struct mst_cluster *c, uint32_t group)
     return MST_ROW_NONE;
 }
 
-static bool is_monitored(const struct mst_cluster *c, uint32_t group)
+static bool is_monitored(const struct mst_engine *engine, uint32_t group)
 {
-    return has_started(&c->groups.v[group]) &&
+    const struct mst_cluster *c = &engine->cluster;
+    return has_started(engine, group) &&
            (profile_of(c, group) != MST_ROW_NONE || mst_tree_first_pod(c, group) == MST_ROW_NONE);
 }
 
@@ -154,8 +160,7 @@ static bool is_settled(struct mst_engine *engine, uint32_t group)
 void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (p->group == MST_ROW_NONE ||
-        (!p->assigned && !has_started(&engine->cluster.groups.v[p->group])))
+    if (p->group == MST_ROW_NONE || (!p->assigned && !has_started(engine, p->group)))
         return;
     const struct mst_condition *ready = mst_condition_find(&pod->status.conditions, "Ready");
     const bool unready = ready && mst_str_is(ready->status, "False");
@@ -189,13 +194,26 @@ static bool has_completed(const struct mst_engine *engine, const struct mst_pod 
            !pod->meta.deleted.set && !(target && mst_str_is(target->status, "True"));
 }
 
+static uint32_t group_of_finished(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const mst_sym ns = pod->meta.namespace_;
+    const struct mst_str root =
+        engine->adapters ? mst_adapters_root_of(engine->adapters, &pod->meta) : MST_STR_NONE;
+    const uint32_t native = pod->spec.group_name.n ? mst_cluster_group(c, ns, pod->spec.group_name)
+                                                   : (uint32_t)MST_ROW_NONE;
+    if (!root.n || (native != MST_ROW_NONE && c->groups.v[native].policy == MST_POLICY_GANG))
+        return native;
+    return mst_adapted_root_row(c, ns, root);
+}
+
 void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
     struct mst_cluster *c = &engine->cluster;
-    if (!pod->spec.group_name.n || !has_completed(engine, pod))
+    if (!has_completed(engine, pod))
         return;
     mst_arena_reset(&c->scratch);
-    const uint32_t group = mst_cluster_group(c, pod->meta.namespace_, pod->spec.group_name);
+    const uint32_t group = group_of_finished(engine, pod);
     if (group == MST_ROW_NONE || !c->groups.v[group].known)
         return;
     const struct mst_condition *ended = mst_condition_find(&pod->status.conditions, "Ready");
@@ -235,19 +253,20 @@ static void read_annotation(struct mst_engine *engine, uint32_t row, struct mst_
     h->annotation_invalid = text.p && !mst_release_delay_parse(text, &h->annotated_ns);
     if (!h->annotation_invalid)
         return;
+    const bool leads = engine->begun || engine->out != &engine->left;
     h->annotated_ns = INT64_MAX; /* a misspelt "Never" must not evict */
-    if (!reported && engine->begun)
+    if (!reported && leads)
         mst_effect_group_event(engine, row, true, "InvalidAnnotation", "Scheduling",
                                MST_STR(MST_ANN_RELEASE_AFTER " must be Never or a duration such as "
                                                              "5m; the gang will not be released"));
-    h->annotation_invalid = engine->begun; /* a standby emits nothing */
+    h->annotation_invalid = leads; /* a standby emits nothing */
 }
 
 void mst_health_group_set(struct mst_engine *engine, uint32_t row,
                           const struct mst_pod_group *group, bool added)
 {
     const struct mst_cluster *c = &engine->cluster;
-    if (!engine->config->behaviour.gang_health)
+    if (!engine->config->behaviour.gang_health || mst_name_is_adapted(group->meta.name))
         return;
     const struct mst_condition *condition =
         mst_condition_find(&group->conditions, MST_COND_HEALTHY);
@@ -257,8 +276,28 @@ void mst_health_group_set(struct mst_engine *engine, uint32_t row,
     if (c->groups.v[row].tree.root == MST_ROW_NONE || (!added && is_settled(engine, row)))
         return;
     for (uint32_t g = row; g != MST_ROW_NONE; g = mst_tree_next(c, row, g))
-        if (has_started(&c->groups.v[g]))
+        if (has_started(engine, g))
             mst_health_touch(engine, g);
+}
+
+void mst_health_adapted(struct mst_engine *engine, uint32_t row,
+                        const struct mst_adapted_root *root)
+{
+    if (!engine->config->behaviour.gang_health)
+        return;
+    struct mst_gang_health *h = gang_at(&engine->health, row);
+    const struct mst_condition *condition = mst_condition_find(&root->conditions, MST_COND_HEALTHY);
+    if (condition && (!engine->begun || !h->published))
+        restore(engine, h, condition);
+    else if (!engine->begun && h->state != MST_HEALTH_COMPLETING) /* the carrier has left */
+        *h = (struct mst_gang_health){ .watched = h->watched, .due_ns = h->due_ns };
+    const bool started = h->progress.started;
+    h->progress = root->progress;
+    h->progress.started |= started;
+    h->succeeded |= root->progress.completing;
+    read_annotation(engine, row, root->release_after);
+    if (has_started(engine, row))
+        mst_health_touch(engine, row);
 }
 
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
@@ -288,6 +327,7 @@ void mst_health_successes_stale(struct mst_engine *engine, bool stale)
 struct counting {
     const struct mst_engine *engine;
     int64_t *next_unready_ns; /* not NULL: leave out members that have long been unready */
+    bool real;                /* leave out placeholders */
 };
 
 static uint32_t count_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
@@ -297,7 +337,8 @@ static uint32_t count_members(const struct mst_cluster *c, uint32_t top, const v
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, top, pod)) {
         const struct mst_member_health member = member_of(&how->engine->health, pod);
-        if (!mst_member_is_live(c, pod) || member.succeeded)
+        if (!mst_member_is_live(c, pod) || member.succeeded ||
+            (how->real && c->pods.v[pod].placeholder))
             continue;
         if (how->next_unready_ns && member.unready_since.set) {
             const int64_t at_s = member.unready_since.unix_s + NOT_READY_AFTER_S;
@@ -323,6 +364,14 @@ static uint32_t count_quorum(const struct counting *how, uint32_t group)
     return n;
 }
 
+/* An adapter lowers the minimum of a gang that is short of members. */
+static int64_t minimum_of(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_gang_progress *progress = &engine->health.gangs.v[group].progress;
+    return progress->waived || progress->completing ? progress->required
+                                                    : engine->cluster.groups.v[group].min_count;
+}
+
 static bool knows_successes(const struct mst_engine *engine)
 {
     return engine->now_ns >= engine->health.successes_known_ns;
@@ -332,11 +381,13 @@ static bool knows_successes(const struct mst_engine *engine)
 static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32_t *ret_count)
 {
     struct mst_gang_health *h = &engine->health.gangs.v[group];
-    const int64_t minimum = engine->cluster.groups.v[group].min_count;
-    const struct counting live = { engine, NULL }, ready = { engine, &h->due_ns };
+    const int64_t minimum = minimum_of(engine, group);
+    const struct counting live = { engine, NULL, false }, ready = { engine, &h->due_ns, false };
     const bool was_below = h->below;
     *ret_count = count_quorum(&live, group);
-    h->below = *ret_count < minimum;
+    if (h->progress.waived && engine->cluster.groups.v[group].composite)
+        *ret_count = MST_MIN(*ret_count, h->progress.present);
+    h->below = *ret_count < minimum || h->progress.completing;
     if (!h->below) {
         h->succeeded = h->succeeded && !was_below;
         const uint32_t ready_count = count_quorum(&ready, group);
@@ -345,7 +396,7 @@ static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32
         *ret_count = ready_count;
         return MST_HEALTH_NOT_READY;
     }
-    if (!*ret_count && !count_members(&engine->cluster, group, &live))
+    if (!count_members(&engine->cluster, group, &(struct counting){ engine, NULL, true }))
         return MST_HEALTH_NO_MEMBERS;
     if (h->succeeded)
         return MST_HEALTH_COMPLETING;
@@ -366,7 +417,8 @@ static struct mst_str message_of(struct mst_engine *engine, uint32_t group)
     const struct mst_gang_health *h = &engine->health.gangs.v[group];
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     return mst_arena_printf(&engine->arena, "%u of %lld required %s are %s", h->live,
-                            (long long)g->min_count, g->composite ? "child groups" : "members",
+                            (long long)minimum_of(engine, group),
+                            g->composite ? "child groups" : "members",
                             h->state == MST_HEALTH_NOT_READY ? "ready" : "live");
 }
 
@@ -451,7 +503,7 @@ static void check(struct mst_engine *engine, uint32_t group)
     struct mst_gang_health *h = &engine->health.gangs.v[group];
     h->due_ns = INT64_MAX;
     h->overcounted = true;
-    if (!is_monitored(&engine->cluster, group))
+    if (!is_monitored(engine, group))
         return;
     h->earliest_check_ns = engine->now_ns + MST_NS_PER_S;
     uint32_t live;
@@ -492,7 +544,7 @@ void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_S
 {
     memset(out, 0, MST_HEALTH_STATES * sizeof(*out));
     for (uint32_t group = 0; group < engine->cluster.groups.n; group++)
-        if (engine->config->behaviour.gang_health && is_monitored(&engine->cluster, group))
+        if (engine->config->behaviour.gang_health && is_monitored(engine, group))
             out[mst_health_of(engine, group)]++;
 }
 
@@ -500,8 +552,8 @@ bool mst_health_may_release(const struct mst_engine *engine)
 {
     for (uint32_t i = 0; i < engine->health.watched.n; i++) {
         const uint32_t group = engine->health.watched.v[i];
-        if (has_started(&engine->cluster.groups.v[group]) &&
-            !engine->health.gangs.v[group].blocked && release_delay(engine, group) != INT64_MAX)
+        if (has_started(engine, group) && !engine->health.gangs.v[group].blocked &&
+            release_delay(engine, group) != INT64_MAX)
             return true;
     }
     return false;

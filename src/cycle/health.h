@@ -8,10 +8,8 @@
 #ifndef MST_HEALTH_H
 #define MST_HEALTH_H
 
+#include "adapters/adapters.h"
 #include "cycle/engine.h"
-
-#define MST_COND_HEALTHY "scheduling.muster/Healthy"
-#define MST_ANN_RELEASE_AFTER "scheduling.muster/release-broken-after"
 
 typedef enum {
     MST_HEALTH_RUNNING,
@@ -48,6 +46,9 @@ void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *po
 void mst_health_group_set(struct mst_engine *engine, uint32_t row,
                           const struct mst_pod_group *group, bool added);
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row);
+/* After every change of an adapted gang. It is monitored as a whole, at its root. */
+void mst_health_adapted(struct mst_engine *engine, uint32_t row,
+                        const struct mst_adapted_root *root);
 /* The node was added, or is about to be removed. */
 void mst_health_node_changed(struct mst_engine *engine, uint32_t node);
 void mst_health_successes_stale(struct mst_engine *engine, bool stale);

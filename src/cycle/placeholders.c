@@ -4,11 +4,13 @@
 #include "cycle/placeholders.h"
 
 #include "cycle/engine_internal.h"
+#include "cycle/provision.h"
 
-static void add(struct mst_engine *engine, uint32_t group, struct mst_pod pod, struct mst_str name,
-                uint32_t profile)
+static void add(struct mst_engine *engine, uint32_t group, const struct mst_object *model,
+                struct mst_str name, uint32_t profile)
 {
     struct mst_cluster *c = &engine->cluster;
+    struct mst_pod pod = model->u.pod;
     pod.meta.name = name;
     pod.meta.uid = mst_arena_printf(&engine->arena, "placeholder-%llu",
                                     (unsigned long long)++engine->placeholders_made);
@@ -17,6 +19,7 @@ static void add(struct mst_engine *engine, uint32_t group, struct mst_pod pod, s
     const uint32_t row = mst_cluster_pod_add(c, &pod, profile);
     c->pods.v[row].placeholder = true;
     mst_cluster_regroup(c, row, c->groups.v[group].name);
+    mst_provision_pod_set(engine, row, model);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
 }
 
@@ -69,7 +72,7 @@ void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
             mst_map_set(&missing,
                         mst_arena_printf(&engine->arena, "%.*s:%.*s:placeholder-%u",
                                          MST_ARG(c->groups.v[group].name),
-                                         MST_ARG(expected[i].pod->meta.name), k),
+                                         MST_ARG(expected[i].pod->u.meta.name), k),
                         i);
     for (uint32_t pod = c->groups.v[group].first_pod, next; pod != MST_ROW_NONE; pod = next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
@@ -86,7 +89,7 @@ void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
     for (uint32_t at = 0; mst_map_next(&missing, &at, &e);) {
         const struct mst_str name = { e->key, e->key_n };
         if (mst_cluster_pod(c, c->groups.v[group].ns, name) == MST_ROW_NONE)
-            add(engine, group, *expected[e->value].pod, name, c->pods.v[model].profile);
+            add(engine, group, expected[e->value].pod, name, c->pods.v[model].profile);
     }
     for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].group_next)

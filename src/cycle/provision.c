@@ -5,25 +5,25 @@
  */
 #include "cycle/provision.h"
 
-#include "adapters/adapters.h"
 #include "api/kinds.h"
 #include "cluster/text.h"
 #include "cluster/tree.h"
+#include "cycle/adapt.h"
 #include "cycle/engine_internal.h"
 #include "cycle/pod_sets.h"
 #include "cycle/reservation.h"
 
-#define PREFIX "muster-"
+#define ANN_GANG "scheduling.muster/gang" /* the root of an adapted gang, which is not the owner */
 #define ANN_SCHEDULER "scheduling.muster/scheduler-name"
 #define ANN_HASH "scheduling.muster/pod-sets-hash"
 #define KEY(id) ((struct mst_str){ (const char *)&(id), sizeof(id) })
-enum { PAUSE_MAX_MIN = 30, TRY_MAX = 100000000 };
+enum { PAUSE_MAX_MIN = 30 };
 
 /* The requests of one gang. Texts are on the heap. */
 struct request {
     mst_sym ns;
     bool composite;
-    struct mst_str root_name, root_uid;
+    struct mst_str root_name, root_id;
     uint32_t number;         /* of the latest try, from 1 */
     uint32_t template_count; /* 0: the try has no objects */
     struct mst_str hash;
@@ -38,7 +38,7 @@ struct request {
 };
 
 struct mst_provisioner {
-    struct mst_map requests; /* UID of the root -> struct request * */
+    struct mst_map requests; /* mst_request_id_of the root -> struct request * */
     struct mst_map creating; /* effect ids */
     mst_pod_shapes shapes;
     struct mst_str owner_versions[2]; /* apiVersion as served, by `composite` */
@@ -60,11 +60,11 @@ static struct request *next_request(const struct mst_provisioner *p, uint32_t *a
     return mst_map_next(&p->requests, at, &entry) ? (void *)(uintptr_t)entry->value : NULL;
 }
 
-static struct request *find(const struct mst_provisioner *p, struct mst_str root_uid)
+static struct request *find(const struct mst_provisioner *p, struct mst_str root_id)
 {
     uint64_t value;
-    return root_uid.n && mst_map_get(&p->requests, root_uid, &value) ? (void *)(uintptr_t)value
-                                                                     : NULL;
+    return root_id.n && mst_map_get(&p->requests, root_id, &value) ? (void *)(uintptr_t)value
+                                                                   : NULL;
 }
 
 static struct request *add(struct mst_provisioner *p, mst_sym ns, bool composite,
@@ -74,7 +74,7 @@ static struct request *add(struct mst_provisioner *p, mst_sym ns, bool composite
     *r = (struct request){ .ns = ns,
                            .composite = composite,
                            .root_name = mst_text_copy(name),
-                           .root_uid = mst_text_copy(uid),
+                           .root_id = mst_text_copy(uid),
                            .due_ns = INT64_MAX };
     mst_map_set(&p->requests, uid, (uintptr_t)r);
     return r;
@@ -82,9 +82,8 @@ static struct request *add(struct mst_provisioner *p, mst_sym ns, bool composite
 
 static void forget(struct mst_provisioner *p, struct request *r)
 {
-    mst_map_delete(&p->requests, r->root_uid);
-    struct mst_str *const texts[] = { &r->root_name, &r->root_uid, &r->hash, &r->body,
-                                      &r->failure };
+    mst_map_delete(&p->requests, r->root_id);
+    struct mst_str *const texts[] = { &r->root_name, &r->root_id, &r->hash, &r->body, &r->failure };
     for (size_t i = 0; i < MST_COUNT(texts); i++)
         mst_text_free(texts[i]);
     mst_free(r);
@@ -115,10 +114,13 @@ static void check_at(struct mst_engine *engine, struct request *r, int64_t at_ns
 
 static uint32_t root_of(const struct mst_cluster *c, const struct request *r)
 {
-    const uint32_t row = r->composite ? mst_cluster_composite(c, r->ns, r->root_name)
-                                      : mst_cluster_group(c, r->ns, r->root_name);
+    struct mst_request_id id;
+    const uint32_t row = mst_name_is_adapted(r->root_name)
+                             ? mst_adapted_root_row(c, r->ns, r->root_name)
+                         : r->composite ? mst_cluster_composite(c, r->ns, r->root_name)
+                                        : mst_cluster_group(c, r->ns, r->root_name);
     const bool same = row != MST_ROW_NONE && c->groups.v[row].tree.root == row &&
-                      mst_str_eq(c->groups.v[row].uid, r->root_uid);
+                      mst_str_eq(mst_request_id_of(&c->groups.v[row], &id), r->root_id);
     return same ? row : (uint32_t)MST_ROW_NONE;
 }
 
@@ -131,7 +133,8 @@ static void activate(struct mst_engine *engine, uint32_t root)
 
 static struct mst_str request_name(struct mst_engine *engine, const struct request *r)
 {
-    return mst_arena_printf(&engine->arena, PREFIX "%.*s-%u", MST_ARG(r->root_uid), r->number);
+    return mst_arena_printf(&engine->arena, MST_REQUEST_PREFIX "%.*s-%u", MST_ARG(r->root_id),
+                            r->number);
 }
 
 static struct mst_str template_name(struct mst_engine *engine, const struct request *r, uint32_t i)
@@ -177,25 +180,44 @@ static void delete_objects(struct mst_engine *engine, struct request *r)
     mst_text_set(&r->failure, MST_STR_NONE);
 }
 
+static void set_type(struct mst_arena *arena, struct mst_doc *doc, mst_kind kind)
+{
+    MST_AUTO(mst_buf) version = { 0 };
+    mst_kind_print_api_version(kind, NULL, &version);
+    mst_doc_set_str(arena, doc, "apiVersion", mst_arena_str(arena, mst_buf_span(&version)));
+    mst_doc_set_str(arena, doc, "kind", mst_str_of(mst_kind_info(kind)->name));
+}
+
+/* The root group; for an adapted gang its object, or else a member. */
+static void set_owner(struct mst_engine *engine, const struct request *r, struct mst_doc *owner)
+{
+    struct mst_arena *arena = &engine->arena;
+    struct mst_gang_target target = { .kind = r->composite ? MST_KIND_COMPOSITE_POD_GROUP
+                                                           : MST_KIND_POD_GROUP,
+                                      .name = r->root_name,
+                                      .uid = r->root_id };
+    const bool adapted = mst_name_is_adapted(r->root_name) &&
+                         mst_adapters_target(engine->adapters, r->ns, r->root_name, &target);
+    set_type(arena, owner, target.kind);
+    if (!adapted)
+        mst_doc_set_str(arena, owner, "apiVersion",
+                        engine->provisioner->owner_versions[r->composite]);
+    mst_doc_set_str(arena, owner, "name", target.name);
+    mst_doc_set_str(arena, owner, "uid", target.uid);
+}
+
 static struct mst_doc *new_object(struct mst_engine *engine, const struct request *r, mst_kind kind,
                                   struct mst_str name)
 {
     struct mst_arena *arena = &engine->arena;
     struct mst_doc *doc = mst_doc_new(arena, MST_OBJECT);
-    MST_AUTO(mst_buf) version = { 0 };
-    mst_kind_print_api_version(kind, NULL, &version);
-    mst_doc_set_str(arena, doc, "apiVersion", mst_arena_str(arena, mst_buf_span(&version)));
-    mst_doc_set_str(arena, doc, "kind", mst_str_of(mst_kind_name(kind)));
+    set_type(arena, doc, kind);
     struct mst_doc *meta = mst_doc_at(arena, doc, "metadata", MST_OBJECT);
     mst_doc_set_str(arena, meta, "name", name);
     mst_doc_set_str(arena, meta, "namespace", mst_sym_str(engine->syms, r->ns));
     struct mst_doc *owner =
         mst_doc_append(arena, mst_doc_at(arena, meta, "ownerReferences", MST_ARRAY), MST_OBJECT);
-    mst_doc_set_str(arena, owner, "apiVersion", engine->provisioner->owner_versions[r->composite]);
-    mst_doc_set_str(arena, owner, "kind",
-                    mst_str_of(r->composite ? "CompositePodGroup" : "PodGroup"));
-    mst_doc_set_str(arena, owner, "name", r->root_name);
-    mst_doc_set_str(arena, owner, "uid", r->root_uid);
+    set_owner(engine, r, owner);
     return doc;
 }
 
@@ -214,6 +236,8 @@ static void begin_try(struct mst_engine *engine, struct request *r, const struct
     struct mst_doc *annotations = mst_doc_at(arena, doc, "metadata.annotations", MST_OBJECT);
     mst_doc_set_str(arena, annotations, ANN_SCHEDULER, fw->scheduler_name);
     mst_doc_set_str(arena, annotations, ANN_HASH, r->hash);
+    if (mst_name_is_adapted(r->root_name))
+        mst_doc_set_str(arena, annotations, ANN_GANG, r->root_name);
     mst_doc_set_str(arena, mst_doc_at(arena, doc, "spec", MST_OBJECT), "provisioningClassName",
                     engine->gang_options[fw->profile].provisioning_class);
     for (uint32_t i = 0; i < sets->n; i++) {
@@ -276,16 +300,18 @@ void mst_provision_rejected(struct mst_engine *engine, const struct mst_group_tr
     struct mst_provisioner *p = engine->provisioner;
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
     if (!engine->gang_options[t->fw->profile].provisioning_class.n || t->evicting ||
-        t->code == MST_ERROR || g->policy != MST_POLICY_GANG || mst_name_is_adapted(g->name))
+        t->code == MST_ERROR || g->policy != MST_POLICY_GANG)
         return;
-    struct request *r = find(p, g->uid);
+    struct mst_request_id buffer;
+    const struct mst_str id = mst_request_id_of(g, &buffer);
+    struct request *r = find(p, id);
     if (r && (r->active || engine->now_ns < r->retry_ns))
         return;
     struct mst_pod_sets sets;
     mst_pod_sets_of(&engine->cluster, &p->shapes, t->group, &engine->arena, &sets);
     if (!sets.n)
         return;
-    r = r ? r : add(p, g->ns, g->composite, g->name, g->uid);
+    r = r ? r : add(p, g->ns, g->composite, g->name, id);
     if (sets.too_many)
         refuse(engine, r, t->group, MST_STR("the members need more than 32 pod templates"));
     else
@@ -387,7 +413,9 @@ static struct request *request_of_group(const struct mst_engine *engine, uint32_
     const struct mst_cluster *c = &engine->cluster;
     if (!engine->provisioner || group == MST_ROW_NONE)
         return NULL;
-    return find(engine->provisioner, c->groups.v[mst_group_root(c, group)].uid);
+    struct mst_request_id id;
+    return find(engine->provisioner,
+                mst_request_id_of(&c->groups.v[mst_group_root(c, group)], &id));
 }
 
 const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod)
@@ -418,7 +446,9 @@ void mst_provision_scheduled(struct mst_engine *engine, uint32_t root)
 void mst_provision_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!engine->provisioner || p->group == MST_ROW_NONE)
+    if (!engine->provisioner ||
+        (p->group == MST_ROW_NONE &&
+         !(engine->adapters && mst_adapters_has_pod(engine->adapters, row))))
         return;
     if (p->assigned)
         mst_pod_shape_clear(&engine->provisioner->shapes, row);
@@ -438,36 +468,21 @@ void mst_provision_pod_removed(struct mst_engine *engine, uint32_t row)
 void mst_provision_group_changed(struct mst_engine *engine, uint32_t row,
                                  const struct mst_object *group)
 {
-    if (engine->provisioner && group)
+    if (engine->provisioner && group && !mst_name_is_adapted(group->u.meta.name))
         mst_text_set(&engine->provisioner->owner_versions[group->u.group.composite],
                      group->api_version);
     touch(engine, row);
 }
 
-/* The try of a name "muster-<UID>-<try>"; 0 for any other name. */
-static uint32_t parse_name(struct mst_str name, struct mst_str *ret_uid)
-{
-    const size_t prefix = strlen(PREFIX);
-    uint32_t number = 0;
-    size_t end = name.n;
-    if (!mst_str_has_prefix(name, PREFIX))
-        return 0;
-    for (uint32_t unit = 1; unit < TRY_MAX && name.p[end - 1] >= '0' && name.p[end - 1] <= '9';
-         unit *= 10)
-        number += unit * (uint32_t)(name.p[--end] - '0');
-    if (end <= prefix + 1 || name.p[end - 1] != '-')
-        return 0;
-    *ret_uid = (struct mst_str){ name.p + prefix, end - 1 - prefix };
-    return number;
-}
-
 static bool is_ours(const struct mst_engine *engine, const struct mst_meta *meta,
-                    struct mst_str root_uid)
+                    struct mst_str root_id)
 {
     const struct mst_str scheduler = mst_meta_annotation(meta, ANN_SCHEDULER);
     for (uint32_t i = 0; i < engine->framework_count; i++)
         if (mst_str_eq(engine->frameworks[i].scheduler_name, scheduler))
-            return meta->owners.n == 1 && mst_str_eq(meta->owners.v[0].uid, root_uid);
+            return meta->owners.n == 1 &&
+                   (mst_str_eq(meta->owners.v[0].uid, root_id) ||
+                    mst_name_is_adapted(mst_meta_annotation(meta, ANN_GANG)));
     return false;
 }
 
@@ -478,8 +493,7 @@ static void read_status(struct mst_engine *engine, struct request *r, const mst_
         if (!mst_str_is(c->status, "True"))
             continue;
         r->provisioned |= mst_str_is(c->type, "Provisioned");
-        if (mst_str_is(c->type, "Failed") || mst_str_is(c->type, "BookingExpired") ||
-            mst_str_is(c->type, "CapacityRevoked"))
+        if (mst_request_has_failed(c))
             mst_text_set(&r->failure, mst_arena_printf(&engine->arena, "%.*s: %.*s",
                                                        MST_ARG(c->type), MST_ARG(c->message)));
     }
@@ -491,7 +505,8 @@ void mst_provision_request_set(struct mst_engine *engine, const struct mst_objec
     struct mst_provisioner *p = engine->provisioner;
     const struct mst_meta *meta = &object->u.meta;
     struct mst_str uid = MST_STR_NONE;
-    const uint32_t number = parse_name(meta->name, &uid);
+    const uint32_t number = mst_request_parse_name(meta->name, &uid);
+    mst_request_index_update(&engine->requests, &object->u.provisioning, true);
     if (!p || !number)
         return;
     struct request *r = find(p, uid);
@@ -499,12 +514,13 @@ void mst_provision_request_set(struct mst_engine *engine, const struct mst_objec
         return;
     if ((!r || number > r->number) && is_ours(engine, meta, uid)) { /* another leader's */
         const struct mst_owner *owner = &meta->owners.v[0];
+        const struct mst_str gang = mst_meta_annotation(meta, ANN_GANG);
         if (r && engine->begun)
             delete_objects(engine, r);
         if (r)
             forget(p, r);
-        r = add(p, meta->namespace_, mst_str_is(owner->kind, "CompositePodGroup"), owner->name,
-                uid);
+        r = add(p, meta->namespace_, mst_str_is(owner->kind, "CompositePodGroup"),
+                gang.n ? gang : owner->name, uid);
         r->number = number;
         r->active = true;
         r->template_count = object->u.provisioning.pod_sets.n;
@@ -517,8 +533,9 @@ void mst_provision_request_set(struct mst_engine *engine, const struct mst_objec
 void mst_provision_request_removed(struct mst_engine *engine, const struct mst_object *object)
 {
     struct mst_str uid = MST_STR_NONE;
-    const uint32_t number = parse_name(object->u.meta.name, &uid);
+    const uint32_t number = mst_request_parse_name(object->u.meta.name, &uid);
     struct request *r = engine->provisioner ? find(engine->provisioner, uid) : NULL;
+    mst_request_index_update(&engine->requests, &object->u.provisioning, false);
     if (!r || !r->active || r->unanswered || r->number != number ||
         r->ns != object->u.meta.namespace_)
         return;

@@ -17,7 +17,7 @@ void mst_provisioner_free(struct mst_provisioner *provisioner);
 /* Inputs: `_set` after the cluster has changed, `_removed` before. */
 void mst_provision_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod);
 void mst_provision_pod_removed(struct mst_engine *engine, uint32_t row);
-/* `group` is NULL if the group is about to be removed. */
+/* `group` is NULL if the group is about to be removed, or only its members have changed. */
 void mst_provision_group_changed(struct mst_engine *engine, uint32_t row,
                                  const struct mst_object *group);
 void mst_provision_request_set(struct mst_engine *engine, const struct mst_object *object);

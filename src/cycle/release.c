@@ -8,6 +8,11 @@
 #include "cycle/evict_internal.h"
 #include "cycle/incomplete.h"
 
+static bool is_victim(const struct mst_cluster *c, uint32_t pod)
+{
+    return mst_member_is_live(c, pod) && !c->pods.v[pod].placeholder;
+}
+
 /* The live members; with a budget, only those that it covers. */
 static uint32_t count_victims(const struct mst_cluster *c, uint32_t group,
                               const struct mst_budget *budget)
@@ -15,7 +20,7 @@ static uint32_t count_victims(const struct mst_cluster *c, uint32_t group,
     uint32_t n = 0;
     for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod))
-        n += mst_member_is_live(c, pod) && (!budget || mst_budget_covers(c, budget, pod, true));
+        n += is_victim(c, pod) && (!budget || mst_budget_covers(c, budget, pod, true));
     return n;
 }
 
@@ -59,7 +64,7 @@ void mst_release(struct mst_engine *engine, uint32_t group, uint32_t profile, st
     e->note = e->why;
     for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod)) {
-        if (mst_member_is_live(c, pod)) {
+        if (is_victim(c, pod)) {
             e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
         } else if (c->pods.v[pod].nominated != MST_SYM_NONE) {
             mst_cluster_nominate(c, pod, MST_SYM_NONE);

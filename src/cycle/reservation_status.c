@@ -112,7 +112,9 @@ struct mst_str mst_reservation_estimate(struct mst_str message)
 
 static int64_t failed_since(const struct mst_cond *cond, int64_t max_ns)
 {
-    const bool failed = mst_str_is(cond->reason, "Unschedulable") && cond->last_transition.set;
+    const bool failed = (mst_str_is(cond->reason, "Unschedulable") ||
+                         mst_str_is(cond->reason, "WaitingForCapacity")) &&
+                        cond->last_transition.set;
     return failed ? mst_clamped_ns(cond->last_transition.unix_s, max_ns) : max_ns;
 }
 

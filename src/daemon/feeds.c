@@ -27,11 +27,11 @@ struct mst_feeds {
 
 #define INTERNAL_VERSION MST_STR("internal.muster/v1")
 
-/* Only adapters need these kinds, so everything else is scheduled without them. */
+/* Only optional features need these kinds, so everything else is scheduled without them. */
 static bool is_dispensable(mst_kind kind)
 {
     return mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER || kind == MST_KIND_PRIORITY_CLASS ||
-           kind == MST_KIND_SUCCEEDED_POD;
+           kind == MST_KIND_SUCCEEDED_POD || kind == MST_KIND_PROVISIONING_REQUEST;
 }
 
 static const struct mst_object *as_fed(const struct one *one, const struct mst_object *object,
@@ -50,7 +50,8 @@ static void on_set(void *ctx, const struct mst_object *object)
 {
     const struct one *one = ctx;
     struct mst_object room;
-    if (one->kind == MST_KIND_SUCCEEDED_POD && object->u.pod.spec.group_set)
+    if (one->kind == MST_KIND_SUCCEEDED_POD &&
+        (object->u.pod.spec.group_set || one->feeds->options.adapters))
         one->feeds->options.succeeded(one->feeds->options.ctx, object);
     one->feeds->options.set(one->feeds->options.ctx, as_fed(one, object, &room));
 }

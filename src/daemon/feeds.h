@@ -26,7 +26,7 @@ struct mst_feeds_options {
     uint64_t seed;
     void (*set)(void *ctx, const struct mst_object *object);
     void (*gone)(void *ctx, const struct mst_object *object);
-    void (*succeeded)(void *ctx, const struct mst_object *pod); /* of a native group */
+    void (*succeeded)(void *ctx, const struct mst_object *pod); /* that may be in a group */
     void (*synced)(void *ctx);
     void *ctx;
 };

@@ -307,6 +307,7 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->name = g->name;
         out->policy = g->policy;
         out->notes = g->notes;
+        out->request = mst_request_of(t->engine, t->entity.row, t->arena);
         mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
         out->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
     } else {

@@ -8,6 +8,7 @@
 #define MST_EXPLAIN_H
 
 #include "cycle/engine.h"
+#include "cycle/request_index.h"
 #include "cycle/reservation.h"
 #include "dra/report.h"
 #include "explain/remedy.h"
@@ -95,6 +96,7 @@ struct mst_explanation {
     } failing;
     struct mst_search_outcome search;
     mst_reservation_views reservations;
+    struct mst_request_view request;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
     MST_LIST(struct mst_fix) fixes; /* alternatives, least disruptive first */

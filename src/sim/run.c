@@ -327,8 +327,10 @@ void mst_run_go(struct mst_run *run)
         bool any = world(run);
         if (!run->step_count && mst_apiserver_next(&run->server) == MST_NEVER) {
             run->snapshot = true;
-            if (!run->options.recorder) /* a replay could not repeat it */
+            if (!run->options.recorder) { /* a replay could not repeat it */
+                mst_adapt_sync(run->engine);
                 mst_reservations_load(run->engine);
+            }
         }
         any |= work(run);
         if (run->attempts_reached) {

@@ -240,11 +240,23 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
     mst_buf_char(out, '\n');
 }
 
+static void print_request(const struct mst_request_view *r, bool colours, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_printf(&text, "ProvisioningRequest %.*s for %lld pod%s: %.*s", MST_ARG(r->name),
+                   (long long)r->pods, r->pods == 1 ? "" : "s", MST_ARG(r->state));
+    if (r->message.n)
+        mst_buf_printf(&text, " (%.*s)", MST_ARG(r->message));
+    print_line("scale-up", mst_buf_span(&text), colours, out);
+}
+
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     print_head(e, colours, out);
     for (uint32_t i = 0; i < e->reservations.n; i++)
         print_reservation(&e->reservations.v[i], colours, out);
+    if (e->request.name.n)
+        print_request(&e->request, colours, out);
     if (e->search.searched) {
         mst_explain_label(out, colours, "search");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->search.text));
@@ -385,6 +397,18 @@ static void reservations_json(const mst_reservation_views *all, struct mst_json_
     mst_jw_array_end(w);
 }
 
+static void request_json(const struct mst_request_view *r, struct mst_json_writer *w)
+{
+    mst_jw_key(w, "provisioningRequest");
+    mst_jw_object_begin(w);
+    key_str(w, "name", r->name);
+    key_int(w, "pods", r->pods);
+    key_str(w, "state", r->state);
+    if (r->message.n)
+        key_str(w, "message", r->message);
+    mst_jw_object_end(w);
+}
+
 void mst_explanation_json(const struct mst_explanation *e, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -415,6 +439,8 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
         mst_jw_object_end(w);
     }
     reservations_json(&e->reservations, w);
+    if (e->request.name.n)
+        request_json(&e->request, w);
     mst_explanation_tree_json(e, w);
     if (e->topology.n) {
         mst_jw_key(w, "topology");

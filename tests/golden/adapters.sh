@@ -51,7 +51,18 @@ without_last kai-jobset
 expect 3 'pods: 0 bound' simulate -f less.yaml
 expect 3 'ignored: queue team-a' explain -f less.yaml
 expect 3 'ignored: queue team-a' status -f less.yaml -o wide
-bound spark-yunikorn 1s 1
+bound spark-yunikorn 19s 1
+shows '^other .* Unschedulable'
+bound spark-yunikorn 21s 3
+bound spark-yunikorn 10m 3
+shows '^etl-exec-1 .* Bound'
+shows '^etl-exec-2 .* Bound'
+shows '^other .* Unschedulable'
+# With one CPU less, the driver waits for the timeout and creates no executors meanwhile.
+without_last spark-yunikorn
+sed -i 's/arrive-at: [12]0s/arrive-at: 1h/' less.yaml
+expect 3 'pods: 0 bound' simulate -f less.yaml --until 119s
+expect 0 'pods: 1 bound' simulate -f less.yaml --until 121s
 
 resnet=$examples/training-operator-volcano.yaml
 expect 0 'phase: Inqueue' simulate -f "$resnet" --until 1s -o yaml
@@ -78,6 +89,12 @@ done
 awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \
     "$docs/adapters.md"
 expect 0 'pods: 3 bound' simulate -f block1.yaml --nodes 3:cpu=2
+sed 's/^  parallelism:/  scheduling: {schedulingPolicy: {basic: {}}}\n&/' block1.yaml >basic.yaml
+"$MUSTER" simulate -f basic.yaml --nodes 3:cpu=2 -o yaml >state.yaml
+check "the Job has a basic PodGroup" grep -q 'kind: PodGroup' state.yaml
+expect 0 'groups: 1 of 1' simulate -f state.yaml
+expect 0 labels:render status -f state.yaml
+absent Empty
 expect 3 'labels:render' explain -f block1.yaml --nodes 2:cpu=2 job/render
 expect 0 'pods: 3 bound' simulate -f "$resnet" --config block2.yaml
 sed 's/labels, volcano/vulcano/' block2.yaml >config.yaml

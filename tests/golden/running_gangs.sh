@@ -45,6 +45,11 @@ run() {
     check "$1: replays" replays
 }
 replays() { "$MUSTER" simulate --replay run.jsonl >/dev/null; }
+# state TIME - the objects at that time go to state.yaml, without their future
+state() {
+    "$MUSTER" simulate -f in.yaml -f end.yaml --config config.yaml --until "$1" -o yaml |
+        sed 's|simulate.muster/|past/|' >state.yaml
+}
 # saw PATTERN SECONDS - the times of all matching effects
 saw() {
     got=$(grep -E -- "$1" out | sed -n 's/.*"at":"\([0-9]*\).*/\1/p' | xargs)
@@ -217,6 +222,101 @@ saw "$REQUEST.*\"count\":1" 0
 { nodes 1; tree 1; pods g-1 g-2 h-1 h-2; } >in.yaml
 run 'the minimum of a tree'
 saw "$REQUEST.*\"count\":2" 0
+
+{ short; answer 1 1m Accepted; } >in.yaml
+state 2m
+expect 3 'ProvisioningRequest muster-g-1' explain -f state.yaml
+check 'with its state' grep -q ': Accepted (why)' out
+
+# ---- gangs without a native PodGroup ----
+
+# member NAME [ANNOTATIONS] [SPEC] - of a gang of three, in the format $form
+member() {
+    labels='' annotations=''
+    case $form in
+    labels) labels="$LABEL/name: g, $LABEL/min-available: '3'" ;;
+    coscheduling) labels='scheduling.x-k8s.io/pod-group: g' ;;
+    volcano) annotations="scheduling.k8s.io/group-name: g, volcano.sh/task-spec: ${1%?}," ;;
+    esac
+    pod "$1" "$annotations ${2-}" "${3-}" | sed "s|metadata: {|&labels: {$labels}, |"
+}
+# trio NODES [ANNOTATIONS_OF_THE_LAST_MEMBER] [ANNOTATIONS_OF_THE_FIRST]
+trio() {
+    nodes "$1"
+    case $form in
+    coscheduling) object scheduling.x-k8s.io/v1alpha1 PodGroup 'name: g' 'spec: {minMember: 3}' ;;
+    volcano) object scheduling.volcano.sh/v1beta1 PodGroup 'name: g' \
+        'spec: {minMember: 3, minTaskMember: {a: 1, b: 2}}' ;;
+    esac
+    member a1 "${3-}"; member b1; member b2 "${2-}"
+}
+LABEL=pod-group.scheduling.sigs.k8s.io
+for form in labels coscheduling volcano; do
+    args 'releaseBrokenAfter: 5m'
+    trio 3 "$DELETE: 10m" >in.yaml
+    run "$form: a lost member"
+    saw Healthy 630
+    saw "$EVICT" '930 930'
+    state 11m
+    expect 0 '"health": "Broken"' status -f state.yaml -o json
+    member b3 "$AT: 12m" >>in.yaml
+    run "$form: a replacement"
+    saw Healthy '630 721'
+    saw "$EVICT" ''
+
+    { trio 3 "$DELETE: 10m" "$DELETE: 11m"; member b3 "$AT: 12m" 'nodeSelector: {a: b}'; } >in.yaml
+    run "$form: the carrier leaves, and the only replacement does not fit"
+    check "$scenario: the condition moves" grep -q "default/b1.*$BROKEN" out
+    saw "$EVICT" 930
+
+    trio 3 "$RUN: 5m, $DELETE: 6m" >in.yaml
+    run "$form: a member succeeds and is deleted"
+    saw Completing 300
+    saw "$EVICT|$BROKEN" ''
+    state 7m
+    mv state.yaml in.yaml
+    pod other >>in.yaml
+    run "$form: a restart after that"
+    saw "$EVICT|$BROKEN" ''
+
+    args ''
+    trio 3 "$RUN: 5m" >in.yaml
+    run "$form: a healthy gang"
+    saw Healthy ''
+    trio 3 'scheduling.muster/release-broken-after: 1m' "$DELETE: 10m" >in.yaml
+    run "$form: release by annotation"
+    saw "$EVICT" '690 690'
+
+    { pod other "$RUN: 20m" 'nodeName: n1, activeDeadlineSeconds: 1200'; trio 3 '' "$DELETE: 8m"
+      member a2 "$AT: 8m"; } >in.yaml
+    run "$form: a reservation whose carrier is replaced"
+    saw 'muster/Reserved' '300 485 1200'
+    state 10m
+    expect 3 estimatedStart status -f state.yaml -o json
+    expect 3 'for this gang' explain -f state.yaml
+
+    args 'provisioningClassName: atomic.example.com'
+    { trio 2; node n3 "$AT: 3m"; } >in.yaml
+    run "$form: a request"
+    saw "$REQUEST.*\"count\":3" 0
+    saw WaitingForCapacity '0 0 0'
+    saw '"delete"' '180 180'
+    state 1m
+    expect 3 'for 3 pods: Pending' explain -f state.yaml
+    expect 3 provisioningRequest explain -f state.yaml -o json
+done
+
+# Placeholders are requested, but never evicted.
+TASKS="yunikorn.apache.org/app-id: g, yunikorn.apache.org/task-group-name: a,
+  yunikorn.apache.org/task-groups: '[{\"name\": \"a\", \"minMember\": 1},
+  {\"name\": \"b\", \"minMember\": 2, \"minResource\": {\"cpu\": 1}}]'"
+{ nodes 1; pod driver "$TASKS"; } >in.yaml
+run 'a request for placeholders'
+saw "$REQUEST.*\"count\":2" 0
+args 'releaseBrokenAfter: 1m'
+{ nodes 2; node n3 "$DELETE: 1m"; pod driver "$TASKS"; } >in.yaml
+run 'a placeholder loses its node'
+saw "$EVICT" 150
 
 args 'releaseBrokenAfter: -1m'
 expect 2 'must be Never or a duration' simulate -f in.yaml --config config.yaml

@@ -1,0 +1,130 @@
+/*
+ * carrier.c - a gang's conditions, kept in the status of one of its members.
+ *
+ * Not every gang has an object, and the status of a foreign one belongs to its own controllers.
+ * Healthy counts only on a bound pod and Reserved only on a pending one, until the pod terminates.
+ * No pod returns to these states, so a copy that is left behind needs no removal.
+ *
+ * Source: spec/adapters.md 1.8.
+ */
+#include "adapters/store_internal.h"
+#include "api/conditions.h"
+#include "api/unmodelled.h"
+
+/* So that the deletion of a whole gang does not pass the condition from member to member. */
+#define MOVE_DELAY_NS (5 * MST_NS_PER_S)
+
+static const char *const TYPES[MST_CARRIED_COUNT] = {
+    [MST_CARRIED_HEALTHY] = MST_COND_HEALTHY,
+    [MST_CARRIED_RESERVED] = MST_COND_RESERVED,
+};
+
+/* Replaces *to by a copy in one block, or by NULL. */
+static void assign(struct mst_condition **to, const struct mst_condition *from)
+{
+    mst_free(*to);
+    *to = NULL;
+    if (!from)
+        return;
+    struct mst_condition *copy = mst_calloc(1, sizeof(*from) + from->type.n + from->status.n +
+                                                   from->reason.n + from->message.n);
+    char *at = (char *)(copy + 1);
+    *copy = *from;
+    copy->type = mst_append_text(&at, from->type);
+    copy->status = mst_append_text(&at, from->status);
+    copy->reason = mst_append_text(&at, from->reason);
+    copy->message = mst_append_text(&at, from->message);
+    *to = copy;
+}
+
+bool mst_carrier_read(struct mst_gang_member *m, const mst_conditions *conditions)
+{
+    bool any = false;
+    for (int type = 0; type < MST_CARRIED_COUNT; type++) {
+        const struct mst_condition *found = mst_condition_find(conditions, TYPES[type]);
+        if (found) /* an update without it may predate our patch */
+            assign(&m->carried[type], found);
+        any |= m->carried[type] != NULL;
+    }
+    return any;
+}
+
+/* The absence of the condition means the same. */
+static bool is_default(const struct mst_condition *condition)
+{
+    return mst_word_in(condition->reason, "Running NoMembers Ended");
+}
+
+/* The first eligible member by name among those that carry the condition, or that do not. */
+static struct mst_gang_member *find(const struct mst_foreign_gang *gang, int type, bool carrying)
+{
+    struct mst_gang_member *first = NULL;
+    for (uint32_t i = 0; i < gang->members.n; i++) {
+        struct mst_gang_member *m = gang->members.v[i];
+        if ((m->carried[type] != NULL) != carrying || m->succeeded || !mst_gang_member_counts(m) ||
+            m->bound != (type == MST_CARRIED_HEALTHY) || mst_gang_owning(m) != gang)
+            continue;
+        if (!first || mst_str_cmp(m->meta.name, first->meta.name) < 0)
+            first = m;
+    }
+    return first;
+}
+
+static bool place(struct mst_foreign_gang *gang, int type, struct mst_gang_target *out)
+{
+    struct mst_carried *carried = &gang->carried[type];
+    struct mst_gang_member *m = find(gang, type, true);
+    if (!m && !is_default(carried->condition))
+        m = find(gang, type, false);
+    carried->orphaned = carried->move_due = false;
+    if (!m)
+        return false;
+    assign(&m->carried[type], carried->condition);
+    *out = (struct mst_gang_target){ MST_KIND_POD, gang->ns, m->meta.name, m->meta.uid, NULL };
+    return true;
+}
+
+bool mst_adapters_carry(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                        const struct mst_condition *condition, struct mst_gang_target *out)
+{
+    for (int type = 0; type < MST_CARRIED_COUNT; type++) {
+        struct mst_foreign_gang *gang =
+            mst_str_is(condition->type, TYPES[type]) ? mst_gang_named(a, ns, root) : NULL;
+        if (!gang)
+            continue;
+        assign(&gang->carried[type].condition, condition);
+        gang->uses_bindings |= !is_default(condition);
+        return place(gang, type, out);
+    }
+    return false;
+}
+
+void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    for (int type = 0; type < MST_CARRIED_COUNT; type++) {
+        struct mst_carried *carried = &gang->carried[type];
+        const struct mst_gang_member *carrier = find(gang, type, true);
+        if (!a->leading || !l->newest || (carrier && !carried->condition))
+            assign(&carried->condition, carrier ? carrier->carried[type] : NULL);
+        if (!carried->orphaned)
+            carried->move_ns = l->now_ns + MOVE_DELAY_NS;
+        const bool needed = carried->condition && !is_default(carried->condition);
+        carried->orphaned = needed && !carrier && gang->state == MST_GANG_ACTIVE;
+        carried->move_due = carried->orphaned && !mst_layout_before(l, carried->move_ns);
+        if (carried->move_due)
+            mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);
+        l->uses_bindings |= needed;
+        if (!carried->condition)
+            continue;
+        if (!l->conditions.v)
+            l->conditions.v = MST_NEW_N(l->arena, struct mst_condition, MST_CARRIED_COUNT);
+        l->conditions.v[l->conditions.n++] = *carried->condition;
+    }
+}
+
+void mst_carrier_report(struct mst_foreign_gang *gang, struct mst_gang_report *report)
+{
+    for (int type = 0; type < MST_CARRIED_COUNT; type++)
+        if (gang->carried[type].move_due && place(gang, type, &report->moves[type].pod))
+            report->moves[type].condition = gang->carried[type].condition;
+}
