@@ -1,39 +1,55 @@
-"""Gangs on kube-apiserver v1.34, which has no PodGroups, with the RBAC rules of deploy/base."""
+"""Gangs on kube-apiserver v1.34, which has no PodGroups, with muster as the Helm chart installs it."""
 import contextlib
+import json
 
 from harness import conda, procs
+from harness.autoscaling import CLASS, CRDS, install_request_api
+from harness.charts import NAMESPACE, chart, helm
 from harness.env import Env, condition
+from harness.process_pods import PodProcess
 from harness.tap import test
 
 MINOR = "1.34"
 LABEL = "pod-group.scheduling.sigs.k8s.io/"
 COSCHEDULING = ("scheduling.x-k8s.io", "v1alpha1")
 VOLCANO = ("scheduling.volcano.sh", "v1beta1")
-CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 
 
 @contextlib.contextmanager
-def old_cluster(outer):
+def old_cluster(outer, name):
     """A second control plane, without controllers or feature gates."""
     program = conda.program(outer, "kube-apiserver", f"kubernetes-server={MINOR}", f"k8s-{MINOR}")
-    env = Env(outer.binaries, outer.plane.path("old"), outer.command, outer.root)
+    env = Env(outer.binaries, outer.plane.path(name), outer.command, outer.root)
     argv = env.plane.apiserver.argv
     argv[0] = program
     for flag in ("--feature-gates", "--runtime-config"):
         del argv[argv.index(flag):argv.index(flag) + 2]
-    env.schedulers = outer.schedulers
     try:
         env.plane.start(controllers=False)
         outer.note(env.api.get("/version")["gitVersion"])
-        env.deploy("second-scheduler")
-        env.configuration = env.configuration.replace(
-            "profiles:\n", "profiles:\n- schedulerName: volcano\n")
         env.namespace()
         yield env
     finally:
-        for scheduler in env.schedulers:
-            scheduler.stop()
         env.plane.stop()
+
+
+def install_chart(env, *values):
+    helm(env, "upgrade", "--install", "--create-namespace", "muster", *chart(env, "mode=replace-volcano", *values))
+
+
+@contextlib.contextmanager
+def chart_scheduler(env, name, *flags):
+    """A pod of the installed Deployment as a process, with its service account and ConfigMap."""
+    spec = env.api.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/muster")["spec"]["template"]["spec"]
+    spec["containers"][0]["args"] += flags
+    pod = {"metadata": {"name": name, "namespace": NAMESPACE}, "spec": spec}
+    program = PodProcess(env.plane, env.command, env.plane.path("helm"), pod).program.start()
+    try:
+        yield program
+    except Exception as error:
+        raise AssertionError(f"{error!r}\n{program.tail()}") from error
+    finally:
+        program.stop()
 
 
 def install(env, group, version):
@@ -110,7 +126,7 @@ def check_without_permission(env):
     env.api.patch(role, {"rules": [
         rule for rule in env.api.get(role)["rules"]
         if not {"podgroups", "priorityclasses"} & set(rule.get("resources", []))]})
-    with env.scheduler():
+    with chart_scheduler(env, "restricted"):
         add_pod(env, "co", 3, {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
         add_pod(env, "vc", "plain", {})
         env.wait_bound(1, "vc-plain")
@@ -121,10 +137,11 @@ def check_without_permission(env):
 @test(f"on v{MINOR}, label, Volcano and Coscheduling gangs are all or nothing; a new CRD is found")
 def adapters_on_an_older_server(outer):
     labels = {"labels": {LABEL + "name": "lab", LABEL + "min-available": "3"}}
-    with old_cluster(outer) as env:
+    with old_cluster(outer, "old") as env:
         volcano = install(env, *VOLCANO)
         recording = env.plane.path("recording")
-        with env.scheduler(flags=["--record", recording]):
+        install_chart(env)
+        with chart_scheduler(env, "first", "--record", recording) as scheduler:
             two_of_three_fit(env, "lab", labels)
             all_fit(env, "lab")
             for i, phase in enumerate(("Succeeded", "Succeeded", "Failed")):
@@ -136,7 +153,69 @@ def adapters_on_an_older_server(outer):
             two_of_three_fit(env, "co", {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
             all_fit(env, "co")
             env.wait_bound(1, "lab-replacement")
-        env.check_permissions()
+        with open(scheduler.log) as log:
+            assert "forbidden" not in log.read().lower()
         procs.run([env.command[0], "simulate", "--replay", recording])
         check_commands(env)
         check_without_permission(env)
+
+
+def ask(env, *arguments):
+    return procs.run([env.command[0], *arguments, "-n", env.ns, "--kubeconfig", env.plane.kubeconfig], check=False)
+
+
+def carried(env, gang, kind):
+    """The reasons of a gang's condition, on all members that have it."""
+    return [reason for pod in env.pods(gang) if (reason := condition(pod, f"scheduling.muster/{kind}")[1])]
+
+
+def add_gang(env, gang, nodes):
+    for i in range(nodes):
+        add_node(env, gang, i)
+    for i in range(3):
+        add_pod(env, gang, i, {"labels": {LABEL + "name": gang, LABEL + "min-available": "3"}})
+
+
+@test(f"on v{MINOR}, label gangs keep their reservation, request and health across restarts")
+def gang_state_on_an_older_server(outer):
+    args = ["pluginConfig[0].name=GangScheduling", *(f"pluginConfig[0].args.{arg}" for arg in (
+        "reserveAfter=1s", "releaseBrokenAfter=2s", f"provisioningClassName={CLASS}"))]
+    with old_cluster(outer, "old-state") as env:
+        pods, requests = f"/api/v1/namespaces/{env.ns}/pods", install_request_api(env)
+        install_chart(env, *args)
+        with chart_scheduler(env, "requests-forbidden"):
+            add_node(env, "big", 0)
+            add_node(env, "big", 1)
+            for name in ("x1", "x2"):
+                add_pod(env, "big", name, {})
+            for gang in ("lost", "done"):
+                add_gang(env, gang, 2)
+            env.wait_bound(8)
+            add_gang(env, "big", 0)
+            procs.until("the fallback", 20, lambda: env.events("ProvisioningUnavailable"))
+            procs.until("the reservation", 20, lambda: carried(env, "big", "Reserved") == ["Waiting"])
+            env.api.patch(f"{pods}/done-0/status", {"status": {"phase": "Succeeded"}})
+            procs.until("Completing", 20, lambda: carried(env, "done", "Healthy") == ["Completing"])
+        install_chart(env, *args, "provisioningRBAC=true")
+        with chart_scheduler(env, "requests-allowed"):
+            [request] = procs.until("a request", 20, lambda: env.api.items(requests))
+        assert request["metadata"]["ownerReferences"][0]["kind"] == "Pod", request
+        explanation = ask(env, "explain", "pg/big")
+        outer.note(explanation)
+        assert "for this gang" in explanation and request["metadata"]["name"] in explanation, explanation
+        assert "estimatedStart" in json.loads(ask(env, "status", "-o", "json"))["groups"][0]
+        for name in ("lost-0", "done-0"):
+            env.api.delete(f"{pods}/{name}", grace=0)
+        add_pod(env, "big", "late", {})
+        recording = env.plane.path("recording")
+        with chart_scheduler(env, "restarted", "--record", recording):
+            procs.until("a later pod is kept out", 20, lambda: "reserved" in env.pod_condition("big-late")[2])
+            assert env.api.items(requests) == [request]
+            env.api.delete(f"{pods}/big-x1", grace=0)
+            procs.until("the gang starts", 20, lambda: carried(env, "big", "Reserved") == ["Ended"])
+            procs.until("the request is deleted", 20, lambda: not env.api.items(requests))
+            procs.until("the release", 50, lambda: all(
+                "deletionTimestamp" in pod["metadata"] for pod in env.pods("lost")), every=1)
+        assert not any("deletionTimestamp" in pod["metadata"] for pod in env.pods("done"))
+        outer.note(ask(env, "status"))
+        procs.run([env.command[0], "simulate", "--replay", recording])

@@ -4,11 +4,10 @@ import os
 
 from harness import hollow, procs
 from harness.api import GROUPS
+from harness.autoscaling import CLASS, CRDS, REQUESTS, install_request_api
 from harness.env import condition
 from harness.tap import test
 
-CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-CLASS = "best-effort-atomic-scale-up.autoscaling.x-k8s.io"
 POOL = {"pool": "autoscaled"}
 
 
@@ -59,19 +58,11 @@ def grant(env):
 
 @contextlib.contextmanager
 def request_api(env):
-    name = "provisioningrequests.autoscaling.x-k8s.io"
-    path = f"/apis/autoscaling.x-k8s.io/v1/namespaces/{env.ns}/provisioningrequests"
-    schema = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
-    env.api.create(CRDS, {"metadata": {"name": name}, "spec": {
-        "group": "autoscaling.x-k8s.io", "scope": "Namespaced",
-        "names": {"kind": "ProvisioningRequest", "plural": "provisioningrequests"},
-        "versions": [{"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
-                      "schema": {"openAPIV3Schema": schema}}]}})
+    path = install_request_api(env)
     try:
-        procs.until("the API is served", 30, lambda: env.api.raw("GET", path)[0] == 200)
         yield path
     finally:
-        env.api.delete(f"{CRDS}/{name}")
+        env.api.delete(f"{CRDS}/{REQUESTS}")
         for node in [n for n in env.hollow.nodes if n.startswith(f"{env.ns}-")]:
             env.hollow.nodes.remove(node)
             env.api.delete(f"/api/v1/nodes/{node}")

@@ -1,24 +1,12 @@
 """The Helm chart, with the helm of $HELM, PATH or conda-forge."""
 import json
 import os
-import shutil
 
-from harness import conda, procs
+from harness import procs
+from harness.charts import NAMESPACE, chart, helm
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 from test_deploy import add_crd
-
-NAMESPACE = "scheduling"
-
-
-def helm(env, *arguments, **options):
-    program = os.environ.get("HELM") or shutil.which("helm") or conda.program(env, "helm", "kubernetes-helm", "helm")
-    return procs.run([program, "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
-
-
-def chart(env, *values):
-    return [os.path.join(env.root, "deploy"), "--set=image.repository=example.com/muster",
-            *(f"--set={value}" for value in values)]
 
 
 @test("the chart passes helm lint and rejects wrong values by name")
