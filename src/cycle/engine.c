@@ -95,6 +95,7 @@ void mst_engine_free(struct mst_engine *engine)
     mst_free(engine->frameworks);
     mst_free(engine->gang_options);
     mst_health_done(&engine->health);
+    mst_request_index_done(&engine->requests);
     mst_provisioner_free(engine->provisioner);
     mst_devices_done(&engine->cluster);
     mst_cluster_done(&engine->cluster);

@@ -1,7 +1,7 @@
 /*
  * request_index.h - the names of muster's ProvisioningRequests, and the state of those that exist.
  *
- * It needs no provisioningClassName, so that explain finds them without the scheduler's configuration.
+ * It needs no provisioningClassName, so explain finds them without the configuration file.
  */
 #ifndef MST_REQUEST_INDEX_H
 #define MST_REQUEST_INDEX_H

@@ -259,7 +259,7 @@ void host_patch(struct host *h, const struct mst_effect *e)
     struct mst_object *object = (struct mst_object *)(uintptr_t)known;
     if (!mst_str_eq(object->u.meta.uid, e->uid))
         return;
-    bool is_pod = e->kind == MST_EFFECT_POD_STATUS;
+    bool is_pod = e->object_kind == MST_KIND_POD;
     if (e->phase)
         object->u.foreign.phase = mst_str_of(e->phase);
     else if (e->condition_set)
