@@ -115,10 +115,21 @@ static mst_requeue judge_members(struct mst_queue *queue, const struct mst_q_gro
     return best;
 }
 
+/* Whether some member has rejectors or, if not `rejected`, whether some member has none. */
+static bool has_member(const struct mst_queue *queue, const struct mst_q_group *group,
+                       bool rejected)
+{
+    for (uint32_t i = rejected ? 0 : group->marked; i < group->members.n; i++) {
+        const struct mst_entity *e = &queue->pods.v[mst_q_member(&group->members, i)].e;
+        if ((e->unschedulable || e->pending) == rejected)
+            return true;
+    }
+    return false;
+}
+
 /*
  * Steps 4 and 5 for a gated group. Upstream lets a member without rejectors wake the group, 1.38
- * and profile muster do not; it makes no difference while the gating member is there, for then
- * PreEnqueue only says no again. Without it upstream's group goes on with the next matching event.
+ * and profile muster do not.
  */
 static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
                                const struct mst_cluster_event *event)
@@ -130,10 +141,12 @@ static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
         return ours ? MST_REQUEUE_AFTER_BACKOFF : MST_REQUEUE_SKIP;
     }
     mst_requeue best = MST_REQUEUE_SKIP;
-    if (g->e.gate_pod == MST_ROW_NONE)
-        best = MST_REQUEUE_AFTER_BACKOFF;
-    else
+    if (g->e.gate_pod != MST_ROW_NONE)
         best = ask_hints(queue, g->e.gate_pod, event);
+    if (best == MST_REQUEUE_SKIP &&
+        (mst_q_asks_every_member(queue) ? has_member(queue, g, false)
+                                        : g->e.gate_pod == MST_ROW_NONE))
+        best = MST_REQUEUE_AFTER_BACKOFF;
     if (best == MST_REQUEUE_NOW || (best == MST_REQUEUE_AFTER_BACKOFF && !g->any_pending))
         return best;
     mst_requeue members = judge_members(queue, g, event);
@@ -233,8 +246,9 @@ static bool wakes_group(struct mst_queue *queue, uint32_t group,
                         const struct mst_cluster_event *event)
 {
     const struct mst_q_group *g = &queue->groups.v[group];
-    if (g->any_unschedulable == 0 && g->any_pending == 0)
-        return g->e.errors_count == 0 && may_make_placements(event);
+    /* any_unschedulable cannot tell: it keeps the rejectors of members that have left. */
+    if (g->e.errors_count == 0 && may_make_placements(event) && !has_member(queue, g, true))
+        return true;
     return judge_members(queue, g, event) != MST_REQUEUE_SKIP;
 }
 

@@ -228,7 +228,44 @@ static void test_late_ticks(struct mst_test *t)
     world_done(&w);
 }
 
+/* Its gate is a rejector of the first member, so a label change is no reason to requeue. */
+static void test_upstream_marks_every_gated_member(struct mst_test *t)
+{
+    for (int version = 2; version <= 3; version++) {
+        struct world w;
+        world_init(&w, true);
+        w.config.behaviour.replays_version_2 = version == 2;
+        uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g" });
+        (void)add(&w, (struct pod_spec){ .name = "b", .group = "g" });
+        (void)add_group(&w, (struct group_spec){ .name = "g", .min_count = 3 });
+        (void)cluster_group(&w, (struct group_spec){ .name = "g", .min_count = 2 });
+        struct mst_cluster_event label = pod_event(MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_LABEL, a);
+        mst_queue_pod_updated(w.queue, a, &label, 1, w.now);
+        t_bool(t, gated(&w, a), version != 2);
+        world_done(&w);
+    }
+}
+
+static void test_rejectors_leave_with_their_member(struct mst_test *t)
+{
+    struct world w;
+    world_init(&w, false);
+    uint32_t group = add_group(&w, (struct group_spec){ .name = "g", .min_count = 1 });
+    uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g" });
+    (void)pop(&w);
+    mst_queue_member_failed(w.queue, a, BIT(SLOT_TAINT), 0, w.now);
+    mst_queue_group_done(w.queue, group, MST_GROUP_REJECTED, w.now);
+    uint32_t b = add(&w, (struct pod_spec){ .name = "b", .group = "g" });
+    remove_pod(&w, a);
+    tick_at(&w, T0 + SEC(1));
+    t_int(t, store(&w, b), MST_STORE_ERROR_BACKOFF);
+    send(&w, event_of(MST_ON_NODE, MST_ACT_ADD));
+    t_int(t, store(&w, b), MST_STORE_ACTIVE);
+    world_done(&w);
+}
+
 MST_TEST_MAIN(T(test_hints_of_a_lone_pod), T(test_wildcard_for_one_pod),
               T(test_profiles_have_slots_of_their_own), T(test_group_in_backoff),
               T(test_gated_group_listens_to_its_gate_only), T(test_own_update_wakes_the_pod),
-              T(test_unschedulable_timeout), T(test_late_ticks))
+              T(test_unschedulable_timeout), T(test_late_ticks),
+              T(test_upstream_marks_every_gated_member), T(test_rejectors_leave_with_their_member))

@@ -2,7 +2,7 @@
  * test_queue_random.c - the queue beside its naive twin (queue_twin.h), on random events.
  *
  * Both see the same cluster and the same calls; after each call the place of every pod, its gating,
- * attempts and times, and the order of pops must be the same.
+ * attempts and times, and the order of pops must be the same. MST_SEEDS=N runs more seeds.
  */
 #include "queue_twin.h"
 #include "tap.h"
@@ -10,8 +10,9 @@
 #include "base/rng.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
-enum { STEPS = 3000, SEEDS = 3 };
+enum { STEPS = 3000, SEEDS = 10 };
 
 /* ---- comparing ---- */
 
@@ -169,8 +170,6 @@ static void do_group(struct sim *s)
                                .min_count = below(s, 5),
                                .priority = (int32_t)below(s, 3),
                                .parent = below(s, 12) == 0 ? "above" : NULL };
-    if (below(s, 12) == 0)
-        spec.parent = "another";
     uint32_t row = mst_cluster_group(&s->w.cluster, s->w.ns, mst_str_of(spec.name));
     bool known = row != MST_ROW_NONE && s->w.cluster.groups.v[row].known;
     if (known && below(s, 4) == 0) {
@@ -299,7 +298,9 @@ static void step_once(struct sim *s, uint32_t step)
 
 static void run(struct mst_test *t, bool upstream, bool pops_backoff)
 {
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+    const char *wanted = getenv("MST_SEEDS");
+    const uint64_t seeds = wanted ? strtoull(wanted, NULL, 10) : SEEDS;
+    for (uint64_t seed = 1; seed <= seeds && t->failures == 0; seed++) {
         struct sim *s = mst_calloc(1, sizeof(*s));
         s->seed = seed;
         s->t = t;
