@@ -73,7 +73,11 @@ struct mst_pod_set {
     const struct mst_value *objects[2];
     const struct mst_pod *daemon; /* MST_PODS_PER_NODE: `pod`, decoded */
     mst_pod_identity identity;
-    const char *pod_labels; /* pattern with {index} and {pod}; may be NULL */
+    const char *pod_labels;       /* pattern with {index}, {next} and {pod}; may be NULL */
+    const char *first_pod_labels; /* replaces it for the first pod; may be NULL */
+    /* If not 0, so many pods form a replica, which adds {replica}, {replica-name} and {host}. */
+    uint32_t hosts;
+    struct mst_str replica_prefix;
     uint32_t first_index;
     uint32_t total;       /* replicas or completions */
     uint32_t parallelism; /* at most this many at once */

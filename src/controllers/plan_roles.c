@@ -1,7 +1,7 @@
 /*
  * plan_roles.c - operators whose workloads have one pod template per role: Ray, PyTorch, MPI.
  *
- * Source: spec/controllers.md 8.
+ * Source: spec/controllers.md 8; KubeRay v1.8.0, training-operator v1.9.4, mpi-operator v0.8.2.
  */
 #include "api/unmodelled.h"
 #include "controllers/plan_internal.h"
@@ -23,7 +23,12 @@ struct role {
 #define REPLICA_INDEX KF "replica-index={index}"
 #define RAY                                                                                        \
     "ray.io/cluster={name},ray.io/group={role},ray.io/identifier={id},ray.io/is-ray-node=yes,"     \
-    "app.kubernetes.io/created-by=kuberay-operator,ray.io/node-type="
+    "app.kubernetes.io/created-by=kuberay-operator,app.kubernetes.io/name=kuberay,"                \
+    "ray.io/node-type="
+#define RAY_REPLICA "ray.io/worker-group-replica-index={replica}"
+#define RAY_HOST "ray.io/worker-group-replica-name={replica-name},ray.io/replica-host-index={host}"
+
+enum { RAY_NAME_BASE_MAX = 50, RAY_SUBMITTER_RETRIES = 2 };
 
 enum { PYTORCH_MASTER, PYTORCH_WORKER, MPI_WORKER, MPI_LAUNCHER, RAY_HEAD, RAY_WORKER };
 
@@ -96,8 +101,10 @@ void mst_plan_pytorch_job(struct mst_planner *p)
 {
     mst_api_check_fields(p->api, p->plan->source, mst_value_get(p->spec, "pytorchReplicaSpecs"),
                          "Master Worker");
-    add_replica_spec(p, &roles[PYTORCH_MASTER]);
-    add_replica_spec(p, &roles[PYTORCH_WORKER]);
+    const struct mst_draft *master = add_replica_spec(p, &roles[PYTORCH_MASTER]);
+    struct mst_draft *workers = add_replica_spec(p, &roles[PYTORCH_WORKER]);
+    if (workers && !master)
+        workers->set.first_pod_labels = REPLICA_INDEX "," KF "job-role=master";
     if (!p->drafts.n)
         mst_plan_fail(p, p->spec, "pytorchReplicaSpecs",
                       MST_STR("Required value: Master, Worker or both"));
@@ -111,13 +118,18 @@ void mst_plan_mpi_job(struct mst_planner *p)
         mst_plan_either(p, p->spec, "launcherCreationPolicy", "AtStartup", "WaitForWorkersReady");
     mst_api_check_fields(p->api, p->plan->source, mst_value_get(p->spec, "mpiReplicaSpecs"),
                          "Launcher Worker");
-    add_replica_spec(p, &roles[MPI_WORKER]);
+    struct mst_draft *workers = add_replica_spec(p, &roles[MPI_WORKER]);
     if (workers_first)
         mst_plan_gang(p, gang);
     struct mst_draft *launcher = add_replica_spec(p, &roles[MPI_LAUNCHER]);
     if (!launcher) {
         mst_plan_fail(p, p->spec, roles[MPI_LAUNCHER].path, MST_STR("Required value"));
         return;
+    }
+    if (mst_plan_flag(p, p->spec, "runLauncherAsWorker")) {
+        mst_plan_label(p, launcher, KF "replica-index=0", NULL);
+        if (workers)
+            workers->set.pod_labels = KF "replica-index={next}";
     }
     launcher->set.backoff_limit =
         mst_plan_count(p, p->spec, "runPolicy.backoffLimit", launcher->set.backoff_limit);
@@ -141,6 +153,34 @@ static void add_autoscaler(struct mst_planner *p, const struct mst_value *spec,
     mst_doc_put(a, sidecar, "resources", mst_value_at(spec, "autoscalerOptions.resources"));
 }
 
+/* The user's labels override KubeRay's, except the three by which it finds its pods. */
+static void override_labels(struct mst_planner *p, struct mst_draft *draft,
+                            const struct mst_value *given)
+{
+    struct mst_arena *a = &p->scratch;
+    struct mst_doc *labels = mst_doc_at(a, draft->pod, "metadata.labels", MST_OBJECT);
+    for (const struct mst_doc *l = given ? mst_doc_of(a, given)->first : NULL; l; l = l->next)
+        if (!mst_word_in(l->key, "ray.io/cluster ray.io/group ray.io/node-type"))
+            mst_doc_assign(a, mst_doc_make(a, labels, l->key, l->type),
+                           mst_value_member(given, l->key));
+}
+
+static struct mst_draft *add_ray_role(struct mst_planner *p, const struct role *role,
+                                      struct role_use use)
+{
+    struct mst_draft *draft = add_role(p, role, use);
+    override_labels(p, draft, mst_plan_get(p, use.block, "template.metadata.labels", MST_OBJECT));
+    override_labels(p, draft, mst_plan_get(p, use.block, "labels", MST_OBJECT));
+    struct mst_str base = use.owner->name;
+    if (role == &roles[RAY_WORKER])
+        base = mst_arena_printf(&p->scratch, "%.*s-%.*s", MST_ARG(base), MST_ARG(use.name));
+    base.n = MST_MIN(base.n, (size_t)RAY_NAME_BASE_MAX);
+    draft->set.prefix =
+        mst_name_lower(mst_arena_printf(&p->scratch, "%.*s-%s", MST_ARG(base), role->suffix),
+                       p->arena);
+    return draft;
+}
+
 static void add_worker_group(struct mst_planner *p, const struct mst_value *group,
                              const struct mst_owner *cluster)
 {
@@ -148,17 +188,19 @@ static void add_worker_group(struct mst_planner *p, const struct mst_value *grou
     const uint32_t least = mst_plan_count(p, group, "minReplicas", 0);
     const uint32_t most = mst_plan_count(p, group, "maxReplicas", INT32_MAX);
     const uint32_t replicas = mst_plan_count(p, group, "replicas", 0);
+    const uint32_t hosts = mst_plan_count(p, group, "numOfHosts", 1);
     uint64_t pods = MST_MIN(MST_MAX(replicas, least), most);
-    pods *= mst_plan_flag(p, group, "suspend") ? 0 : mst_plan_count(p, group, "numOfHosts", 1);
+    pods *= mst_plan_flag(p, group, "suspend") ? 0 : hosts;
     if (!name.n)
         mst_plan_fail(p, group, "groupName", MST_STR("Required value"));
     if (!mst_plan_within_limit(p, group, pods))
         return;
     struct mst_draft *draft =
-        add_role(p, &roles[RAY_WORKER], (struct role_use){ group, cluster, name, (uint32_t)pods });
-    draft->set.prefix = mst_name_lower(mst_arena_printf(&p->scratch, "%.*s-%.*s-worker",
-                                                        MST_ARG(cluster->name), MST_ARG(name)),
-                                       p->arena);
+        add_ray_role(p, &roles[RAY_WORKER],
+                     (struct role_use){ group, cluster, name, (uint32_t)pods });
+    draft->set.hosts = MST_MAX(hosts, 1U);
+    draft->set.replica_prefix = mst_arena_printf(p->arena, "%.*s-", MST_ARG(name));
+    draft->set.pod_labels = hosts > 1 ? RAY_REPLICA "," RAY_HOST : RAY_REPLICA;
 }
 
 static void add_ray_cluster(struct mst_planner *p, const struct mst_value *spec,
@@ -169,7 +211,8 @@ static void add_ray_cluster(struct mst_planner *p, const struct mst_value *spec,
     const struct mst_str opt_in =
         mst_label_text(p->api->syms, &p->plan->head.meta, "ray.io/gang-scheduling-enabled");
     struct mst_draft *head =
-        add_role(p, &roles[RAY_HEAD], (struct role_use){ block, cluster, MST_STR("headgroup"), 1 });
+        add_ray_role(p, &roles[RAY_HEAD],
+                     (struct role_use){ block, cluster, MST_STR("headgroup"), 1 });
     p->plan->suspended = mst_plan_flag(p, p->spec, "suspend");
     if (groups) {
         MST_EACH_ELEMENT (group, groups)
@@ -214,5 +257,7 @@ void mst_plan_ray_job(struct mst_planner *p)
     struct mst_draft *submitter =
         mst_plan_add(p, template ? template : mst_plan_literal(p, default_submitter), &job, 1);
     mst_plan_as_job(p, submitter, &job);
+    submitter->set.backoff_limit =
+        mst_plan_count(p, p->spec, "submitterConfig.backoffLimit", RAY_SUBMITTER_RETRIES);
     mst_plan_after(p, submitter, 0, p->drafts.n - 1);
 }

@@ -132,6 +132,33 @@ static void pin_to_node(struct mst_arena *arena, struct mst_doc *pod, struct mst
     mst_doc_append(arena, mst_doc_at(arena, field, "values", MST_ARRAY), MST_STRING)->text = node;
 }
 
+/* The document is in `scratch`, the texts of the labels in `arena`. */
+static void label_pod(struct mst_arena *scratch, struct mst_doc *pod, const struct mst_pod_set *set,
+                      const struct mst_pod_request *request, struct mst_arena *arena)
+{
+    const char *pattern =
+        !request->index && set->first_pod_labels ? set->first_pod_labels : set->pod_labels;
+    const uint32_t index = set->first_index + request->index;
+    struct mst_var vars[7] = {
+        { "index", mst_arena_printf(arena, "%u", index) },
+        { "next", mst_arena_printf(arena, "%u", index + 1) },
+        { "pod", request->name },
+    };
+    if (set->hosts) {
+        const uint32_t replica = index / set->hosts;
+        const uint64_t seed = mst_hash_mix(mst_hash(set->key.p, set->key.n), replica);
+        vars[3] = (struct mst_var){ "replica", mst_arena_printf(arena, "%u", replica) };
+        vars[4] =
+            (struct mst_var){ "replica-name", mst_name_generate(set->replica_prefix, seed, arena) };
+        vars[5] = (struct mst_var){ "host", mst_arena_printf(arena, "%u", index % set->hosts) };
+    }
+    mst_pattern_apply(scratch, mst_doc_at(scratch, pod, "metadata.labels", MST_OBJECT), pattern,
+                      vars);
+    if (set->identity == MST_PODS_INDEXED)
+        mst_pattern_apply(scratch, mst_doc_at(scratch, pod, "metadata.annotations", MST_OBJECT),
+                          pattern, vars);
+}
+
 const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
                                         const struct mst_pod_request *request,
                                         struct mst_arena *arena)
@@ -139,19 +166,8 @@ const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
     MST_AUTO(mst_arena) scratch = { 0 };
     struct mst_doc *pod = mst_doc_of(&scratch, set->pod);
     mst_doc_at(&scratch, pod, "metadata.name", MST_STRING)->text = request->name;
-    if (set->pod_labels) {
-        const struct mst_var vars[] = {
-            { "index", mst_arena_printf(arena, "%u", set->first_index + request->index) },
-            { "pod", request->name },
-            { 0 },
-        };
-        mst_pattern_apply(&scratch, mst_doc_at(&scratch, pod, "metadata.labels", MST_OBJECT),
-                          set->pod_labels, vars);
-        if (set->identity == MST_PODS_INDEXED)
-            mst_pattern_apply(&scratch,
-                              mst_doc_at(&scratch, pod, "metadata.annotations", MST_OBJECT),
-                              set->pod_labels, vars);
-    }
+    if (set->pod_labels)
+        label_pod(&scratch, pod, set, request, arena);
     if (request->node.n)
         pin_to_node(&scratch, pod, request->node);
     if (request->group.n)

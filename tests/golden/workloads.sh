@@ -222,6 +222,29 @@ object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {runPolicy: {schedulingPolic
 sim 3 'pods: 2 bound, 1 pending' 2
 round_trip 3
 
+# labelled COUNT KEY VALUE - in the YAML of the last run
+labelled() { check "$1 with $2=$3" test "$(grep -cE " $2: \"?$3\"?\$" out)" = "$1"; }
+object ray.io/v1 RayCluster 'name: w' "spec: {$ray}" >in.yaml
+sim 0 'name: w-a-worker-' 12 -o yaml
+labelled 12 app.kubernetes.io/name kuberay
+labelled 5 ray.io/worker-group-replica-index 1
+labelled 2 ray.io/replica-host-index 3
+labelled 4 ray.io/worker-group-replica-name "$(grep -om1 'A-.....$' out)"
+fifty=$(printf 'w%049d' 0)
+object ray.io/v1 RayCluster "name: ${fifty}cut" "spec: {headGroupSpec: {labels: {app: group, ray.io/group: other},
+  template: {metadata: {labels: {app: w, app.kubernetes.io/name: own}}, spec: {containers: [$container]}}}}" >in.yaml
+sim 0 "name: $fifty-head-" 1 -o yaml
+labelled 1 app group
+labelled 1 app.kubernetes.io/name own
+labelled 1 ray.io/group headgroup
+object kubeflow.org/v1 PyTorchJob 'name: w' "spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, template: $pod}}}" >in.yaml
+sim 0 'name: w-worker-0' 2 -o yaml
+labelled 1 training.kubeflow.org/job-role master
+object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {runLauncherAsWorker: true,
+  mpiReplicaSpecs: {Launcher: {template: $pod}, Worker: {replicas: 2, template: $pod}}}" >in.yaml
+sim 0 'name: w-worker-0' 3 -o yaml
+for index in 0 1 2; do labelled 1 training.kubeflow.org/replica-index $index; done
+
 # ---- other kinds ----
 
 { object v1 ConfigMap 'name: a' '' && object v1 ConfigMap 'name: b' '' && object rbac.authorization.k8s.io/v1 Role 'name: a' ''; } >in.yaml
