@@ -188,6 +188,8 @@ static void delete_object(struct mst_apiserver *server, struct mst_served *serve
     if (served->object.kind == MST_KIND_POD && served->bound_ns != MST_NEVER &&
         !server->ends_at_once && !mst_served_finished(server, served)) {
         struct mst_opt_int grace = served->object.u.pod.spec.termination_grace_s;
+        if (server->ends_terminating && meta->deleted.set && meta->deletion_grace_s.set)
+            grace = meta->deletion_grace_s;
         grace_s = grace.set ? MST_MAX(grace.value, (int64_t)0) : 30;
         grace_s = MST_MIN(grace_s, MST_DURATION_MAX_NS / MST_NS_PER_S);
     }
@@ -208,6 +210,30 @@ static void delete_object(struct mst_apiserver *server, struct mst_served *serve
 void mst_apiserver_delete(struct mst_apiserver *server, struct mst_served *served)
 {
     delete_object(server, served, server->clock->now_ns);
+}
+
+static void resume_deletion(struct mst_apiserver *server, const struct mst_served *served)
+{
+    if (server->ends_terminating && served->object.kind == MST_KIND_POD &&
+        served->object.u.meta.deleted.set)
+        schedule_for(server, served, MST_DUE_DELETE,
+                     MST_SIM_START_NS + server->scenario->docs.v[served->doc].arrive_ns);
+}
+
+void mst_apiserver_end_terminating(struct mst_apiserver *server)
+{
+    server->ends_terminating = true;
+    for (uint32_t i = 0; i < server->served.n; i++)
+        resume_deletion(server, &server->served.v[i]);
+}
+
+bool mst_apiserver_next_ends_terminating(const struct mst_apiserver *server)
+{
+    if (!server->due_heap.count)
+        return false;
+    const struct mst_due *due = &server->dues.v[mst_heap_top(&server->due_heap)];
+    return due->kind == MST_DUE_GONE &&
+           server->scenario->docs.v[server->served.v[due->subject].doc].object.u.meta.deleted.set;
 }
 
 /* ---- the beginning of things ---- */
@@ -249,6 +275,7 @@ static void create(struct mst_apiserver *server, struct mst_served *served, uint
         served->ended_ns = server->clock->now_ns;
     else
         count_member(server, served, 1);
+    resume_deletion(server, served);
 }
 
 /* What an update leaves alone: identity, and a status that the new document does not speak of. */

@@ -78,12 +78,21 @@ struct mst_apiserver {
     struct mst_claim_controller claims;
     uint64_t resource_version;
     bool ends_at_once;     /* deleted pods go without their grace period */
+    bool ends_terminating; /* see mst_apiserver_end_terminating */
     uint64_t change_count; /* changes that may matter to a decision: all but status patches */
 };
 
 void mst_apiserver_init(struct mst_apiserver *server, struct mst_scenario *scenario,
                         struct mst_clock *clock, mst_watcher *watcher, void *watcher_ctx);
 void mst_apiserver_done(struct mst_apiserver *server);
+
+/*
+ * Pods that came, or will come, with a deletionTimestamp end one grace period after their arrival.
+ * The timestamp itself is of no use: it is from another clock.
+ */
+void mst_apiserver_end_terminating(struct mst_apiserver *server);
+/* Whether the next thing due is the end of such a pod. */
+bool mst_apiserver_next_ends_terminating(const struct mst_apiserver *server);
 
 /* When something happens next by itself; MST_NEVER: nothing will. */
 int64_t mst_apiserver_next(const struct mst_apiserver *server);

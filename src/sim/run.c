@@ -295,7 +295,7 @@ static bool wait_for_next(struct mst_run *run)
     int64_t due_ns = mst_apiserver_next(&run->server);
     int64_t next_ns = mst_engine_deadline(run->engine, run->clock.now_ns);
     run->end = MST_RUN_SETTLED;
-    run->snapshot &= due_ns == MST_NEVER;
+    run->snapshot &= due_ns == MST_NEVER || mst_apiserver_next_ends_terminating(&run->server);
     if (due_ns == MST_NEVER &&
         (next_ns == MST_NEVER || (next_ns > worth_until(run) && !flush_would_help(run))))
         return false;
@@ -331,6 +331,12 @@ void mst_run_go(struct mst_run *run)
                 mst_adapt_sync(run->engine);
                 mst_reservations_load(run->engine);
             }
+        }
+        /* Only now, so that terminating pods do not turn a snapshot into a timeline. */
+        if (!run->server.ends_terminating && run->options.until_ns > 0 &&
+            run->options.config->behaviour.end_terminating_pods) {
+            mst_apiserver_end_terminating(&run->server);
+            any |= world(run);
         }
         any |= work(run);
         if (run->attempts_reached) {

@@ -13,6 +13,15 @@ expect 3 'estimated 2026-06-01T00:40:00Z' explain -f snapshot.yaml podgroup/trai
 expect 3 'for default/train' explain -f snapshot.yaml job/sweep
 expect 3 '"waitsFor"' explain -f snapshot.yaml podgroup/train -o json
 
+# A terminating pod does not make the snapshot a timeline, in which the reservation would lapse.
+cat >leaving.yaml <<END
+apiVersion: v1
+kind: Pod
+metadata: {name: leaving, deletionTimestamp: "2026-06-01T00:26:00Z"}
+spec: {$(grep -om1 'nodeName: .*' snapshot.yaml), containers: [{name: c, image: i}]}
+END
+expect 3 'for default/train' simulate -f snapshot.yaml -f leaving.yaml --explain
+
 # refused ARGS TEXT
 refused() {
     cat >config.yaml <<END
