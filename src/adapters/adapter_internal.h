@@ -21,7 +21,8 @@ struct mst_gang_member {
     uint32_t id;
     int32_t priority;
     mst_sym scheduler;
-    uint64_t owner; /* identifies the run of a job */
+    mst_sym shared_device; /* a resource that only Koordinator can assign, or MST_SYM_NONE */
+    uint64_t owner;        /* identifies the run of a job */
     bool never_preempts, gated, deleting, bound, succeeded;
     bool initializer;                                 /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
@@ -57,7 +58,10 @@ struct mst_gang_part {
     bool surplus, dropped;
 };
 
+struct mst_network;
+
 struct mst_layout {
+    const struct mst_network *network;
     struct mst_syms *syms;
     struct mst_arena *arena;
     mst_sym ns;
@@ -72,6 +76,7 @@ struct mst_layout {
     MST_LIST(struct mst_gang_part) parts; /* [0] is the root */
     struct mst_map part_ids;
     struct mst_str hold, notes, priority_class;
+    struct mst_str hint; /* shown with the notes, but not worth an event */
     MST_LIST(struct mst_expected_pods) expected;
     struct mst_gang_progress progress;
     mst_conditions conditions;
@@ -84,7 +89,7 @@ struct mst_layout {
 
 struct mst_adapter {
     const char *name, *scheduler;
-    mst_kind kind;
+    mst_kind kind, topology_kind;
     bool has_phase;
     const char *label, *annotation; /* either marks a pod as a possible member */
     const char *reads[2];           /* prefixes of the other annotations it needs */
@@ -101,6 +106,9 @@ extern const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT];
 
 /* Whether a pod with the two labels also has options that only Koordinator's adapter reads. */
 bool mst_has_koordinator_options(const struct mst_gang_member *pod);
+
+/* The first resource of the pod that needs Koordinator's device assignment, or MST_SYM_NONE. */
+mst_sym mst_koordinator_device(const struct mst_syms *syms, const struct mst_pod *pod);
 
 /* A label's value, or an absent span. */
 struct mst_str mst_member_label(const struct mst_syms *syms, const struct mst_gang_member *m,
@@ -130,8 +138,9 @@ uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str na
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name);
 /* Puts each member into the leaf that its label or annotation `key` names. */
 void mst_layout_assign(struct mst_layout *l, const char *key);
-/* Constrains a part to a Volcano tier or Koordinator layer. */
-void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level, bool required);
+/* Constrains a part to a Volcano tier or Koordinator layer. `known`: its key by l->network. */
+void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level,
+                      struct mst_str known, bool required);
 
 /* ---- readers: a malformed value holds the gang, and reads as absent ---- */
 
@@ -152,6 +161,9 @@ struct mst_str mst_layout_text(struct mst_layout *l, const struct mst_value *par
 /* A string field that must be empty or a label key. */
 struct mst_str mst_layout_key(struct mst_layout *l, const struct mst_value *parent,
                               const char *field);
+/* A label selector field; an absent one matches everything. */
+struct mst_label_selector mst_layout_selector(struct mst_layout *l, const struct mst_value *parent,
+                                              const char *field);
 /* A non-negative 32-bit integer field. */
 int64_t mst_layout_count(struct mst_layout *l, const struct mst_value *parent, const char *field,
                          int64_t absent);

@@ -27,6 +27,8 @@ struct mst_adapter_settings {
 const char *mst_adapter_name(uint32_t adapter);
 /* The kind of its group object, or MST_KIND_UNKNOWN. */
 mst_kind mst_adapter_kind(uint32_t adapter);
+/* The kind that describes its network topology, or MST_KIND_UNKNOWN. */
+mst_kind mst_adapter_topology_kind(uint32_t adapter);
 /* The adapter of the system with this schedulerName, or MST_ADAPTER_COUNT. */
 uint32_t mst_adapter_of_scheduler(struct mst_str scheduler_name);
 /* The adapter of a resource such as "podgroup.scheduling.volcano.sh", or MST_ADAPTER_COUNT. */
@@ -79,6 +81,7 @@ struct mst_adapter_sink {
     void (*pod)(void *ctx, uint32_t id, const struct mst_adapted_pod *pod);
     void (*root)(void *ctx, const struct mst_adapted_root *root);
     void *ctx;
+    void (*relabel)(void *ctx); /* mst_adapters_node_labels has changed; may be NULL */
 };
 
 struct mst_adapters_options {
@@ -105,8 +108,14 @@ void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id);
 bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
 /* The root of a finished pod's gang, valid until the next sync; else an absent span. */
 struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod);
-/* Takes group objects, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
+/* Takes foreign kinds, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
+
+/* A node's labels, with one for each tier of its HyperNodes. They are replaced if present. */
+mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str node,
+                                    mst_labels labels, struct mst_arena *arena);
+/* Until then, leaves the status of this adapter's objects to the system's own scheduler. */
+void mst_adapters_yield(struct mst_adapters *a, uint32_t adapter, int64_t now_ns, int64_t until_ns);
 
 /* Brings the sink up to date. O(members of the gangs that changed). */
 void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns);

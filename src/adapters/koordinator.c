@@ -5,7 +5,7 @@
  *
  * Source: spec/adapters.md 6.
  */
-#include "adapters/adapter_internal.h"
+#include "adapters/network.h"
 #include "api/unmodelled.h"
 
 #define OBJECT_LABEL "pod-group.scheduling.sigs.k8s.io"
@@ -18,6 +18,17 @@ bool mst_has_koordinator_options(const struct mst_gang_member *pod)
     return mst_meta_annotation(&pod->meta, GROUPS).n ||
            mst_meta_annotation(&pod->meta, TOPOLOGY).n ||
            mst_meta_annotation(&pod->meta, PREFIX "min-available").n;
+}
+
+mst_sym mst_koordinator_device(const struct mst_syms *syms, const struct mst_pod *pod)
+{
+    for (uint32_t i = 0; i < pod->spec.containers.n; i++) {
+        const mst_resources *requests = &pod->spec.containers.v[i].resources.requests;
+        for (uint32_t k = 0; k < requests->n; k++)
+            if (mst_str_has_prefix(mst_sym_str(syms, requests->v[k].name), "koordinator.sh/gpu"))
+                return requests->v[k].name;
+    }
+    return MST_SYM_NONE;
 }
 
 static struct mst_str declared_name(const struct mst_syms *syms, const struct mst_gang_member *pod)
@@ -92,7 +103,8 @@ static void read_topology(struct mst_layout *l, const struct mst_value *spec)
         if (!layer.n || !mst_word_in(strategy, "MustGather PreferGather"))
             mst_layout_invalid(l, rule, "a layer with strategy MustGather or PreferGather");
         else
-            mst_layout_level(l, 0, layer, mst_str_is(strategy, "MustGather"));
+            mst_layout_level(l, 0, layer, mst_network_layer_key(l, layer),
+                             mst_str_is(strategy, "MustGather"));
         if (mst_layout_count(l, rule, "podCountMultiple", 1) > 1)
             MST_NOTE(l, "ignored: podCountMultiple");
     }
@@ -122,6 +134,7 @@ const struct mst_adapter mst_adapter_koordinator = {
     .name = "koordinator",
     .scheduler = "koord-scheduler",
     .kind = MST_KIND_KOORDINATOR_GROUP,
+    .topology_kind = MST_KIND_NETWORK_TOPOLOGY,
     .label = OBJECT_LABEL,
     .annotation = PREFIX "name",
     .reads = { PREFIX },

@@ -3,6 +3,7 @@
  */
 #include "adapters/adapter_internal.h"
 #include "api/names.h"
+#include "api/unmodelled.h"
 
 enum { SHOWN_MAX = 100, NOTES_MAX = 800 };
 
@@ -135,7 +136,8 @@ void mst_layout_assign(struct mst_layout *l, const char *key)
     }
 }
 
-static struct mst_str key_of_level(const struct mst_layout *l, struct mst_str level)
+static struct mst_str key_of_level(const struct mst_layout *l, struct mst_str level,
+                                   struct mst_str known)
 {
     const struct mst_adapter_settings *settings = l->newest ? l->newest->settings : NULL;
     if (!settings)
@@ -144,17 +146,18 @@ static struct mst_str key_of_level(const struct mst_layout *l, struct mst_str le
         if (mst_str_eq(mst_sym_str(l->syms, settings->levels[i].key), level))
             return mst_sym_str(l->syms, settings->levels[i].value);
     const bool is_key = mst_name_ok(MST_NAME_LABEL_KEY, level) && memchr(level.p, '/', level.n);
-    return is_key ? level : MST_STR_NONE;
+    return is_key && !known.n ? level : known;
 }
 
-void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level, bool required)
+void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level,
+                      struct mst_str known, bool required)
 {
     struct mst_gang_part *p = &l->parts.v[part];
-    const struct mst_str key = key_of_level(l, level);
+    const struct mst_str key = key_of_level(l, level, known);
     if (!key.n && required)
         MST_HOLD(l,
-                 "topology level %s has no node label: add it to topologyLevels in the arguments "
-                 "of GangScheduling",
+                 "topology level %s has no node label, HyperNode or ClusterNetworkTopology: add it "
+                 "to topologyLevels in the arguments of GangScheduling",
                  quoted(l, level));
     else if (!key.n || (!required && p->preferred.n))
         MST_NOTE(l, "ignored: preferred topology level %s", quoted(l, level));
@@ -202,6 +205,22 @@ struct mst_str mst_layout_key(struct mst_layout *l, const struct mst_value *pare
         return key;
     mst_layout_invalid(l, mst_value_get(parent, field), "a node label key");
     return MST_STR_NONE;
+}
+
+struct mst_label_selector mst_layout_selector(struct mst_layout *l, const struct mst_value *parent,
+                                              const char *field)
+{
+    const struct mst_value *given = mst_layout_get(l, parent, field, MST_OBJECT);
+    if (!given)
+        return (struct mst_label_selector){ .set = true };
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_api api = { .syms = l->syms, .arena = l->arena, .diags = &diags };
+    struct mst_doc *manifest = mst_doc_new(l->arena, MST_OBJECT);
+    struct mst_workload_selector head = { 0 };
+    mst_doc_put(l->arena, manifest, "spec.selector", given);
+    if (!mst_api_decode_head(&api, mst_doc_tape(manifest, l->arena), true, &head))
+        mst_layout_invalid(l, given, "a label selector");
+    return head.selector;
 }
 
 int64_t mst_layout_count(struct mst_layout *l, const struct mst_value *parent, const char *field,

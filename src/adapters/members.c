@@ -26,7 +26,9 @@ static uint32_t readers_of(struct mst_str key)
 bool mst_adapters_read(struct mst_str annotation)
 {
     return readers_of(annotation) || starts_with(annotation, "scheduling.muster/") ||
+           starts_with(annotation, MST_ANN_KUEUE_PODSET) ||
            mst_str_is(annotation, MST_ANN_JOBSET_EXCLUSIVE) ||
+           mst_str_is(annotation, MST_ANN_JOBSET_SELECTOR) ||
            mst_str_is(annotation, MST_ANN_LWS_EXCLUSIVE);
 }
 
@@ -212,6 +214,7 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_
         return NULL;
     struct mst_gang_member *m = member_new(a, &pod->meta);
     m->settings = settings;
+    m->shared_device = mst_koordinator_device(a->o.syms, pod);
     take_state(a, m, pod);
     const bool native = pod->spec.group_name.n > 0;
     if (native)

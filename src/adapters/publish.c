@@ -179,6 +179,13 @@ static void withdraw_stale(const struct publishing *p)
     gang->published.n = kept;
 }
 
+static struct mst_str notes_with_hint(const struct mst_layout *l)
+{
+    if (l->notes.n && l->hint.n)
+        return mst_arena_printf(l->arena, "%.*s; %.*s", MST_ARG(l->notes), MST_ARG(l->hint));
+    return l->hint.n ? l->hint : l->notes;
+}
+
 void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
                       bool visible)
 {
@@ -199,7 +206,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .name = gang->root,
         .composite = active && l->parts.v[0].composite,
         .hold = visible && !active ? l->hold : MST_STR_NONE,
-        .notes = l->notes,
+        .notes = notes_with_hint(l),
         .expected = { l->expected.v, active ? l->expected.n : 0 },
         .progress = l->progress,
         .release_after = mst_layout_annotation(l, MST_ANN_RELEASE_AFTER),

@@ -86,15 +86,6 @@ static void drop_empty_parts(struct mst_layout *l)
     }
 }
 
-static void note_deadlock(struct mst_layout *l, const char *key)
-{
-    if (mst_meta_annotation(&l->newest->meta, key).n)
-        MST_NOTE(l,
-                 "with %s the other pods are created only after the first has a node: use "
-                 "scheduling.muster/topology-key instead",
-                 key);
-}
-
 void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     adopt_strays(l);
@@ -115,8 +106,8 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
         for (uint32_t i = 0; i < l->parts.n && totals.bound; i++)
             if (l->parts.v[i].present < l->parts.v[i].min)
                 l->parts.v[i].min = 0;
-        note_deadlock(l, MST_ANN_JOBSET_EXCLUSIVE);
-        note_deadlock(l, MST_ANN_LWS_EXCLUSIVE);
     }
+    if (totals.pending && !totals.bound)
+        mst_gang_hint(l, is_short && !l->expected.n);
     drop_empty_parts(l);
 }

@@ -22,6 +22,12 @@ mst_kind mst_adapter_kind(uint32_t adapter)
     return mst_adapter_list[adapter]->kind;
 }
 
+mst_kind mst_adapter_topology_kind(uint32_t adapter)
+{
+    mst_assert(adapter < MST_ADAPTER_COUNT);
+    return mst_adapter_list[adapter]->topology_kind;
+}
+
 uint32_t mst_adapter_of_scheduler(struct mst_str scheduler_name)
 {
     for (uint32_t i = 0; i < MST_ADAPTER_COUNT && scheduler_name.n; i++)

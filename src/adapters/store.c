@@ -55,6 +55,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
+    mst_network_done(&a->network);
     mst_buf_done(&a->key);
     mst_arena_done(&a->scratch);
     mst_free(a);
@@ -133,7 +134,7 @@ void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang)
 
 /* ---- objects ---- */
 
-static void touch_all(struct mst_adapters *a)
+void mst_gangs_touch_all(struct mst_adapters *a)
 {
     const struct mst_map_entry *e;
     for (uint32_t i = 0; mst_map_next(&a->gangs, &i, &e);)
@@ -205,7 +206,7 @@ static void set_class(struct mst_adapters *a, const struct mst_priority_class *c
                         (class->preemption_policy == a->never));
     else
         mst_map_delete(&a->classes, class->meta.name);
-    touch_all(a);
+    mst_gangs_touch_all(a);
 }
 
 static void set_api(struct mst_adapters *a, const struct mst_foreign_group *api)
@@ -215,7 +216,7 @@ static void set_api(struct mst_adapters *a, const struct mst_foreign_group *api)
             a->apis[i] = mst_str_is(api->phase, "NotServed")   ? MST_API_NOT_SERVED
                          : mst_str_is(api->phase, "Forbidden") ? MST_API_FORBIDDEN
                                                                : MST_API_SERVED;
-    touch_all(a);
+    mst_gangs_touch_all(a);
 }
 
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
@@ -228,13 +229,29 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
         set_class(a, &object->u.priority_class, exists);
     else if (object->kind == MST_KIND_ADAPTER_API)
         set_api(a, &object->u.foreign);
+    else if (object->kind == MST_KIND_HYPER_NODE || object->kind == MST_KIND_NETWORK_TOPOLOGY)
+        mst_network_object(&a->network, object, exists);
     else if (mst_kind_info(object->kind)->fetch == MST_FETCH_ADAPTER)
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             if (mst_adapter_kind(i) == object->kind)
                 set_group(a, i, &object->u.foreign, exists);
 }
 
+mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str node,
+                                    mst_labels labels, struct mst_arena *arena)
+{
+    return mst_network_labels(&a->network, a->o.syms, node, labels, arena);
+}
+
 /* ---- reports ---- */
+
+void mst_adapters_yield(struct mst_adapters *a, uint32_t adapter, int64_t now_ns, int64_t until_ns)
+{
+    mst_assert(adapter < MST_ADAPTER_COUNT);
+    if (a->yields_until_ns[adapter] <= now_ns)
+        mst_gangs_touch_all(a);
+    a->yields_until_ns[adapter] = until_ns;
+}
 
 uint32_t mst_adapters_take_needs(struct mst_adapters *a)
 {
@@ -243,15 +260,14 @@ uint32_t mst_adapters_take_needs(struct mst_adapters *a)
     return needs;
 }
 
-static bool target_of(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
-                      struct mst_gang_target *out)
+static bool target_of(const struct mst_foreign_gang *gang, struct mst_gang_target *out)
 {
     if (gang->adapter == MST_NATIVE)
         return false;
     const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
     *out = (struct mst_gang_target){ adapter->kind, gang->ns, gang->name, mst_buf_span(&gang->uid),
                                      NULL };
-    if (gang->object.n && adapter->has_phase && a->o.replaced >> gang->adapter & 1)
+    if (gang->object.n && gang->writes_phase)
         out->phase = gang->phase == MST_PHASE_RUNNING ? "Running" : "Inqueue";
     for (uint32_t i = 0; i < gang->members.n && !gang->object.n; i++) {
         const struct mst_gang_member *m = gang->members.v[i];
@@ -268,7 +284,7 @@ bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str grou
                          struct mst_gang_target *out)
 {
     const struct mst_foreign_gang *gang = mst_gang_named(a, ns, group);
-    if (!gang || !target_of(a, gang, out))
+    if (!gang || !target_of(gang, out))
         return false;
     if (group.n != gang->root.n)
         out->phase = NULL; /* only the root has a status */
@@ -289,7 +305,7 @@ bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *ou
         gang->new_phase = false;
         gang->reason = NULL;
         mst_carrier_report(gang, out);
-        if (target_of(a, gang, &out->target))
+        if (target_of(gang, &out->target))
             return true;
     }
     mst_map_clear(&a->unreported);

@@ -8,9 +8,11 @@
 #ifndef MST_ADAPTERS_STORE_INTERNAL_H
 #define MST_ADAPTERS_STORE_INTERNAL_H
 
-#include "adapters/adapter_internal.h"
+#include "adapters/network.h"
 
 #define MST_ANN_JOBSET_EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
+#define MST_ANN_JOBSET_SELECTOR "alpha.jobset.sigs.k8s.io/node-selector"
+#define MST_ANN_KUEUE_PODSET "kueue.x-k8s.io/podset-"
 #define MST_ANN_LWS_EXCLUSIVE "leaderworkerset.sigs.k8s.io/exclusive-topology"
 
 typedef enum {
@@ -52,6 +54,7 @@ struct mst_foreign_gang {
     bool has_owner;
     bool yields; /* MST_NATIVE: the PodGroup exists and requires nothing */
     mst_gang_phase phase;
+    bool writes_phase;
 
     mst_gang_state state;
     bool dirty, uses_bindings;
@@ -71,6 +74,8 @@ struct mst_adapters {
     mst_sym labels[MST_ADAPTER_COUNT], schedulers[MST_ADAPTER_COUNT];
     mst_sym jobset_uid, jobset_role, never;
     mst_api_state apis[MST_ADAPTER_COUNT];
+    int64_t yields_until_ns[MST_ADAPTER_COUNT];
+    struct mst_network network;
     MST_VEC(struct mst_gang_member *) pods;  /* by id; NULL: names no gang */
     struct mst_map succeeded;                /* kind, namespace and name -> member */
     struct mst_map gangs, timed, unreported; /* key -> gang */
@@ -91,6 +96,7 @@ struct mst_foreign_gang *mst_gang_of(struct mst_adapters *a, uint32_t adapter, m
 struct mst_foreign_gang *mst_gang_named(struct mst_adapters *a, mst_sym ns, struct mst_str group);
 /* Queues it for the next sync. */
 void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang);
+void mst_gangs_touch_all(struct mst_adapters *a);
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang);
 /* The gang to which the member belongs. */
 static inline const struct mst_foreign_gang *mst_gang_owning(const struct mst_gang_member *m)
@@ -128,6 +134,8 @@ void mst_carrier_report(struct mst_foreign_gang *gang, struct mst_gang_report *r
 
 /* Lowers the minimums of an active gang for members that succeeded or are gone (quorum.c). */
 void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Sets l->hint for a gang with pending members; `is_short`: others are missing (hints.c). */
+void mst_gang_hint(struct mst_layout *l, bool is_short);
 /* Leaves a member in its native group, or returns it there. */
 void mst_publish_native(const struct mst_adapters *a, const struct mst_gang_member *m);
 /* Sends the layout to the sink; `visible` false withdraws its groups (publish.c). */

@@ -28,6 +28,9 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
         m->non_preemptible = false;
         if (m->succeeded)
             continue;
+        if (m->shared_device != MST_SYM_NONE && !m->bound)
+            MST_HOLD(l, "%s needs koord-scheduler's device assignment (pod %.*s)",
+                     mst_sym_str(l->syms, m->shared_device).p, MST_ARG(m->meta.name));
         if (!l->newest || m->meta.created.unix_s < l->created.unix_s)
             l->created = m->meta.created;
         if (!l->newest || is_newer(m, l->newest))
@@ -141,6 +144,10 @@ static void advance_phase(struct mst_adapters *a, struct mst_foreign_gang *gang,
             MST_NOTE(l, "phase Pending: waits for Volcano's scheduler or a profile named volcano");
         return;
     }
+    gang->writes_phase = !mst_layout_before(l, a->yields_until_ns[gang->adapter]);
+    gang->new_phase &= gang->writes_phase;
+    if (!gang->writes_phase)
+        return;
     const bool runs = bound && bound >= mst_layout_count(l, l->spec, "minMember", 0);
     const mst_gang_phase phase = runs ? MST_PHASE_RUNNING : MST_PHASE_INQUEUE;
     gang->new_phase |= phase > gang->phase;
@@ -169,6 +176,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
 {
     struct mst_gang_part root = { 0 };
     struct mst_layout l = {
+        .network = &a->network,
         .syms = a->o.syms,
         .arena = &a->scratch,
         .ns = gang->ns,
@@ -233,6 +241,12 @@ static void touch_due(struct mst_adapters *a, int64_t now_ns)
 void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
 {
     mst_assert(a->report_at == 0);
+    if (a->network.stale) {
+        mst_network_build(&a->network, a->o.syms);
+        mst_gangs_touch_all(a);
+        if (a->o.sink.relabel)
+            a->o.sink.relabel(a->o.sink.ctx);
+    }
     if (now_ns >= a->wake_ns)
         touch_due(a, now_ns);
     for (uint32_t i = 0; i < a->dirty.n; i++) /* may grow */
@@ -245,5 +259,5 @@ void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
 
 int64_t mst_adapters_deadline(const struct mst_adapters *a)
 {
-    return a->dirty.n ? INT64_MIN : a->wake_ns;
+    return a->dirty.n || a->network.stale ? INT64_MIN : a->wake_ns;
 }

@@ -6,7 +6,7 @@
  *
  * Source: spec/adapters.md 4.
  */
-#include "adapters/adapter_internal.h"
+#include "adapters/network.h"
 #include "api/unmodelled.h"
 
 #define ROLE "volcano.sh/task-spec"
@@ -23,7 +23,7 @@ static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_
     if (!tier.n)
         tier = mst_arena_printf(l->arena, "%lld",
                                 (long long)mst_layout_count(l, topology, "highestTierAllowed", 1));
-    mst_layout_level(l, part, tier, !mst_str_is(mode, "soft"));
+    mst_layout_level(l, part, tier, mst_network_tier_key(l, tier), !mst_str_is(mode, "soft"));
 }
 
 /* ---- subgroups ---- */
@@ -32,21 +32,6 @@ static int64_t subgroup_size(struct mst_layout *l, const struct mst_value *polic
 {
     const int64_t size = mst_layout_count(l, policy, "subGroupSize", 1);
     return MST_MAX(size, (int64_t)1);
-}
-
-static struct mst_label_selector selector_of(struct mst_layout *l, const struct mst_value *policy)
-{
-    const struct mst_value *given = mst_layout_get(l, policy, "labelSelector", MST_OBJECT);
-    if (!given)
-        return (struct mst_label_selector){ .set = true };
-    MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_api api = { .syms = l->syms, .arena = l->arena, .diags = &diags };
-    struct mst_doc *manifest = mst_doc_new(l->arena, MST_OBJECT);
-    struct mst_workload_selector head = { 0 };
-    mst_doc_put(l->arena, manifest, "spec.selector", given);
-    if (!mst_api_decode_head(&api, mst_doc_tape(manifest, l->arena), true, &head))
-        mst_layout_invalid(l, given, "a label selector");
-    return head.selector;
 }
 
 /* "POLICY+VALUE+VALUE", or an absent span if the pod lacks one of the labels. */
@@ -73,7 +58,7 @@ struct policy {
 static struct policy add_policy(struct mst_layout *l, const struct mst_value *policy)
 {
     const struct mst_str name = mst_layout_text(l, policy, "name");
-    const struct mst_label_selector selector = selector_of(l, policy);
+    const struct mst_label_selector selector = mst_layout_selector(l, policy, "labelSelector");
     const struct mst_value *keys = mst_layout_list(l, policy, "matchLabelKeys");
     struct policy out = { .size = subgroup_size(l, policy) };
     out.part = mst_layout_add(l, 0, name, mst_layout_count(l, policy, "minSubGroups", 0));
@@ -226,6 +211,7 @@ const struct mst_adapter mst_adapter_volcano = {
     .name = "volcano",
     .scheduler = "volcano",
     .kind = MST_KIND_VOLCANO_GROUP,
+    .topology_kind = MST_KIND_HYPER_NODE,
     .has_phase = true,
     .annotation = "scheduling.k8s.io/group-name",
     .reads = { "volcano.sh/" },

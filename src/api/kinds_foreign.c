@@ -1,5 +1,5 @@
 /*
- * kinds_foreign.c - descriptors of other schedulers' group objects, and of the two internal kinds
+ * kinds_foreign.c - descriptors of other schedulers' objects, and of the two internal kinds
  * through which the daemon informs the adapters.
  *
  * Invariants: `spec` and `status` are not checked here. A malformed object must reach its adapter,
@@ -60,6 +60,15 @@ SELECT(grove_spec, KEEP("priorityClassName"), PRESENCE("reuseReservationRef"),
        INLINE(grove_topology, "topologyConstraint"), INLINE(grove_clique, "podgroups"),
        INLINE(grove_set, "topologyConstraintGroupConfigs"));
 
+SELECT(name_match, KEEP("name"), KEEP("pattern"));
+SELECT(member_selector, INLINE(name_match, "exactMatch"), INLINE(name_match, "regexMatch"),
+       INLINE(mst_schema_label_selector, "labelMatch"));
+SELECT(hyper_node_member, KEEP("type"), INLINE(member_selector, "selector"));
+SELECT(hyper_node_spec, KEEP("tier"), KEEP("tierName"), INLINE(hyper_node_member, "members"));
+
+SELECT(network_layer, KEEP("topologyLayer"), KEEP("labelKey"));
+SELECT(network_spec, INLINE(network_layer, "networkTopologySpec"));
+
 /* ---- descriptors ---- */
 
 #define OBJECT(name, spec)                                                                         \
@@ -74,6 +83,8 @@ OBJECT(coscheduling, coscheduling_spec);
 OBJECT(volcano, volcano_spec);
 OBJECT(kai, kai_spec);
 OBJECT(grove, grove_spec);
+OBJECT(hyper_node, hyper_node_spec);
+OBJECT(network, network_spec);
 OBJECT(internal, mst_schema_empty);
 
 #define FOREIGN(group_, version, name_, plural_, schema_)                                          \
@@ -93,6 +104,26 @@ const struct mst_kind_info mst_kind_koordinator_group =
     FOREIGN("scheduling.sigs.k8s.io", "v1alpha1", "PodGroup", "podgroups", coscheduling);
 const struct mst_kind_info mst_kind_grove_gang =
     FOREIGN("scheduler.grove.io", "v1alpha1", "PodGang", "podgangs", grove);
+
+const struct mst_kind_info mst_kind_hyper_node = {
+    .group = "topology.volcano.sh",
+    .name = "HyperNode",
+    .plural = "hypernodes",
+    .versions = { "v1alpha1" },
+    .fetch = MST_FETCH_ADAPTER,
+    .optional = true,
+    .schema = &hyper_node,
+};
+
+const struct mst_kind_info mst_kind_network_topology = {
+    .group = "scheduling.koordinator.sh",
+    .name = "ClusterNetworkTopology",
+    .plural = "clusternetworktopologies",
+    .versions = { "v1alpha1" },
+    .fetch = MST_FETCH_ADAPTER,
+    .optional = true,
+    .schema = &network,
+};
 
 /* Named after an adapter; the phase is Served, NotServed or Forbidden. */
 const struct mst_kind_info mst_kind_adapter_api = {

@@ -78,4 +78,10 @@ struct mst_cel_result {
 mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_device *device,
                        struct mst_cel_result *out, struct mst_err *err) MST_WARN_UNUSED;
 
+/* A compiled pattern (RE2 syntax) in the arena; NULL on failure. */
+const void *mst_cel_regex_compile(struct mst_arena *arena, struct mst_str pattern,
+                                  struct mst_err *err);
+/* Whether it matches any part of `s`; false if that takes too many steps to decide. */
+bool mst_cel_regex_matches(const void *regex, struct mst_str s);
+
 #endif

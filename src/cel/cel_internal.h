@@ -185,9 +185,6 @@ int64_t mst_cel_point_count(struct mst_str s);
 bool mst_cel_is_graphic(struct cel_run *run, struct mst_str point);
 /* string(x), int(x) and so on, for a scalar. */
 struct cel_value mst_cel_convert(struct cel_run *run, const struct cel_value *args, int kind);
-/* A compiled pattern in the arena; NULL on failure. */
-const void *mst_cel_regex_compile(struct mst_arena *arena, struct mst_str pattern,
-                                  struct mst_err *err);
 
 /* ---- syntax trees ---- */
 

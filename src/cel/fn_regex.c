@@ -87,6 +87,19 @@ const void *mst_cel_regex_compile(struct mst_arena *arena, struct mst_str patter
     return code;
 }
 
+bool mst_cel_regex_matches(const void *regex, struct mst_str s)
+{
+    enum { STEPS_MAX = 10000 };
+    pcre2_match_data *data = pcre2_match_data_create(1, NULL);
+    pcre2_match_context *context = pcre2_match_context_create(NULL);
+    mst_assert(data && context);
+    (void)pcre2_set_match_limit(context, STEPS_MAX);
+    const int rc = pcre2_match(regex, (PCRE2_SPTR)s.p, s.n, 0, 0, data, context);
+    pcre2_match_context_free(context);
+    pcre2_match_data_free(data);
+    return rc >= 0;
+}
+
 /* One step can scan the rest of the subject. */
 static int on_step(pcre2_callout_block *block, void *run)
 {

@@ -224,6 +224,12 @@ void mst_nodes_forget_changes(struct mst_nodes *nodes, uint64_t mark)
         nodes->changes.n = (uint32_t)(mark - nodes->change_first);
 }
 
+void mst_nodes_relabel(struct mst_nodes *nodes, uint32_t row, const mst_labels *labels)
+{
+    mst_nodes_set_labels(nodes, row, labels);
+    mst_nodes_touch(nodes, row);
+}
+
 void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_node *node)
 {
     const mst_resources *given = node->allocatable_set ? &node->allocatable : &node->capacity;

@@ -189,6 +189,8 @@ mst_sym mst_nodes_label_of(const struct mst_nodes *nodes, uint32_t row, mst_sym 
 uint32_t mst_nodes_add(struct mst_nodes *nodes, const struct mst_node *node);
 /* Takes the object's new properties; usage stays. */
 void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_node *node);
+/* Replaces only the labels. */
+void mst_nodes_relabel(struct mst_nodes *nodes, uint32_t row, const mst_labels *labels);
 /*
  * Removes a row that has no pods. The last row takes its place; returns that row's old number, or
  * MST_ROW_NONE if the removed one was last. The caller renumbers what points at it.

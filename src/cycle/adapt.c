@@ -125,12 +125,17 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
         mst_placeholders_set(engine, flat, root->expected.v, root->expected.n);
 }
 
+static void on_relabel(void *ctx)
+{
+    mst_engine_relabel_nodes(ctx);
+}
+
 void mst_adapt_init(struct mst_engine *engine)
 {
     const struct mst_config *config = engine->config;
     struct mst_adapters_options options = {
         .syms = engine->syms,
-        .sink = { on_group, on_pod, on_root, engine },
+        .sink = { on_group, on_pod, on_root, engine, on_relabel },
         .no_trees = !engine->cluster.trees_enabled,
         .no_topology = !config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling],
     };
@@ -227,6 +232,8 @@ static void emit_move(struct mst_engine *engine, const struct mst_gang_target *p
 void mst_adapt_begin_step(struct mst_engine *engine)
 {
     struct mst_gang_report report;
+    if (!engine->begun)
+        engine->rivals.began_ns = engine->now_ns;
     mst_adapt_sync(engine);
     while (mst_adapters_next_report(engine->adapters, &report)) {
         for (int i = 0; i < MST_CARRIED_COUNT; i++)

@@ -10,6 +10,7 @@
 #include "cycle/pre_bind.h"
 #include "cycle/request_index.h"
 #include "cycle/resizes.h"
+#include "cycle/rivals.h"
 #include "cycle/stats.h"
 #include "dra/devices.h"
 #include "eval/batch.h"
@@ -71,6 +72,7 @@ struct mst_engine {
     struct mst_health health;
     struct mst_provisioner *provisioner; /* NULL: off */
     struct mst_request_index requests;
+    struct mst_rivals rivals;
     struct mst_reserves held;
     struct mst_pre_binds pre_binds;
     struct mst_resizes resizes;
@@ -127,6 +129,13 @@ void mst_engine_mark_preemption(const struct mst_engine *engine, mst_entity_kind
                                 mst_code code);
 /* What was told of the event at hand since its stopwatch began: its samples. */
 void mst_engine_mark_handled(struct mst_engine *engine);
+
+/* ---- nodes (node_events.c) ---- */
+
+void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *object);
+void mst_engine_node_removed(struct mst_engine *engine, const struct mst_object *object);
+/* Applies mst_adapters_node_labels to every node again. */
+void mst_engine_relabel_nodes(struct mst_engine *engine);
 
 /* ---- effects (effects.c) ---- */
 

@@ -235,6 +235,8 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     bool queued = !p->assumed;
+    if (engine->adapters && (queued || p->node_name != pod->spec.node_name))
+        mst_rivals_pod_bound(engine, row);
     /* Assuming a pod clears its nomination in memory without an event. */
     const mst_sym nominated =
         p->assumed && engine->config->behaviour.complete_hints ? p->status_nominated : p->nominated;
@@ -358,103 +360,6 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
         member_changed(engine, row);
 }
 
-/* ---- nodes ---- */
-
-/* Not zeroed: mst_nodes_facts fills as many as there are columns. */
-static int64_t *room_for_amounts(struct mst_engine *engine)
-{
-    return mst_arena_alloc(&engine->arena, MST_RES_MAX * sizeof(int64_t));
-}
-
-static struct mst_cluster_event node_event(uint32_t action, const char *label,
-                                           const struct mst_node_facts *before,
-                                           const struct mst_node_facts *after)
-{
-    return (struct mst_cluster_event){
-        .resource = MST_ON_NODE,
-        .actions = action,
-        .label = label,
-        .pod = MST_ROW_NONE,
-        .group = MST_ROW_NONE,
-        .old_node = before,
-        .new_node = after,
-    };
-}
-
-static bool same_allocatable(const struct mst_node_facts *a, const struct mst_node_facts *b)
-{
-    if (a->pods_allowed != b->pods_allowed)
-        return false;
-    for (uint32_t r = 0; r < b->resource_count; r++)
-        if ((r < a->resource_count ? a->allocatable[r] : 0) != b->allocatable[r])
-            return false;
-    return true;
-}
-
-static void node_updated(struct mst_engine *engine, const struct mst_node_facts *before,
-                         const struct mst_node_facts *after)
-{
-    struct mst_cluster_event events[4];
-    uint32_t n = 0;
-    if (!same_allocatable(before, after))
-        events[n++] =
-            node_event(MST_ACT_UPDATE_NODE_ALLOCATABLE, "NodeUpdateNodeAllocatable", before, after);
-    if (before->labels.v != after->labels.v)
-        events[n++] = node_event(MST_ACT_UPDATE_NODE_LABEL, "NodeUpdateNodeLabel", before, after);
-    if (before->taints.v != after->taints.v || (before->unschedulable && !after->unschedulable))
-        events[n++] = node_event(MST_ACT_UPDATE_NODE_TAINT, "NodeUpdateNodeTaint", before, after);
-    if (before->features.v != after->features.v || before->features.n != after->features.n)
-        events[n++] = node_event(MST_ACT_UPDATE_NODE_DECLARED_FEATURE,
-                                 "NodeUpdateNodeDeclaredFeature", before, after);
-    for (uint32_t i = 0; i < n; i++) {
-        mst_engine_handles(engine, events[i].label);
-        mst_queue_event(engine->queue, &events[i], engine->now_ns);
-    }
-}
-
-static void set_node(struct mst_engine *engine, const struct mst_node *node)
-{
-    struct mst_nodes *nodes = &engine->cluster.nodes;
-    struct mst_node_facts before, after;
-    int64_t *old_amounts = room_for_amounts(engine);
-    int64_t *new_amounts = room_for_amounts(engine);
-    uint32_t row = mst_nodes_row(nodes, mst_sym_of(engine->syms, node->meta.name));
-    bool known = row != MST_ROW_NONE;
-    if (known)
-        mst_nodes_facts(nodes, row, old_amounts, &before);
-    row = mst_cluster_node_set(&engine->cluster, node);
-    mst_resizes_node_set(engine, node);
-    mst_nodes_facts(nodes, row, new_amounts, &after);
-    if (known) {
-        if (before.labels.v != after.labels.v)
-            mst_devices_node_changed(engine->cluster.devices, after.name);
-        node_updated(engine, &before, &after);
-    } else {
-        struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
-        mst_health_node_changed(engine, row);
-        mst_engine_handles(engine, e.label);
-        mst_queue_event(engine->queue, &e, engine->now_ns);
-    }
-}
-
-static void remove_node(struct mst_engine *engine, struct mst_str name)
-{
-    struct mst_nodes *nodes = &engine->cluster.nodes;
-    mst_sym sym = mst_sym_of(engine->syms, name);
-    uint32_t row = mst_nodes_row(nodes, sym);
-    if (row == MST_ROW_NONE)
-        return;
-    struct mst_node_facts before;
-    mst_nodes_facts(nodes, row, room_for_amounts(engine), &before);
-    struct mst_cluster_event e = node_event(MST_ACT_DELETE, "NodeDelete", &before, NULL);
-    mst_engine_handles(engine, e.label);
-    mst_queue_event(engine->queue, &e, engine->now_ns);
-    mst_health_node_changed(engine, row);
-    mst_cluster_node_remove(&engine->cluster, sym);
-    mst_resizes_node_removed(engine, name);
-    mst_devices_node_changed(engine->cluster.devices, sym);
-}
-
 /* ---- dispatch ---- */
 
 static void on_pod(struct mst_engine *engine, const struct mst_object *object)
@@ -474,16 +379,6 @@ static void on_pod_removed(struct mst_engine *engine, const struct mst_object *o
         mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
     if (row != MST_ROW_NONE)
         mst_engine_pod_removed(engine, row);
-}
-
-static void on_node(struct mst_engine *engine, const struct mst_object *object)
-{
-    set_node(engine, &object->u.node);
-}
-
-static void on_node_removed(struct mst_engine *engine, const struct mst_object *object)
-{
-    remove_node(engine, object->u.meta.name);
 }
 
 static void on_namespace(struct mst_engine *engine, const struct mst_object *object)
@@ -530,7 +425,7 @@ static const struct {
     object_handler *set, *remove;
 } handlers[MST_KIND_COUNT] = {
     [MST_KIND_POD] = { on_pod, on_pod_removed },
-    [MST_KIND_NODE] = { on_node, on_node_removed },
+    [MST_KIND_NODE] = { mst_engine_node_set, mst_engine_node_removed },
     [MST_KIND_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
     [MST_KIND_COMPOSITE_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
     [MST_KIND_NAMESPACE] = { on_namespace, on_namespace_removed },

@@ -411,7 +411,8 @@ int mst_process_run(const struct mst_process_options *options)
                 mst_kind_info(kind)->optional && mst_feeds_wants(&options->config->gates, kind);
         const uint32_t adapters = mst_config_adapters(options->config, options->syms);
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
-            discovery.wanted[mst_adapter_kind(i)] = adapters >> i & 1;
+            discovery.wanted[mst_adapter_kind(i)] = discovery.wanted[mst_adapter_topology_kind(i)] =
+                adapters >> i & 1;
         discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(options->config);
         p.discovery = mst_discovery_new(&discovery);
         mst_control_start(p.control);

@@ -11,6 +11,7 @@
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
 #include "cycle/adapt.h"
+#include "cycle/rivals.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
@@ -103,6 +104,10 @@ static void take_effect(struct mst_scheduler *s, const struct mst_effect *e)
 {
     if (e->kind == MST_EFFECT_ATTEMPT)
         return;
+    if (!s->shadow && mst_str_is(e->reason, MST_REASON_RIVAL))
+        mst_log(s->options.log, 0, "Another scheduler binds pods with our schedulerName",
+                MST_KSTR("schedulerName", scheduler_name_of(s, e)), MST_KSTR("namespace", e->ns),
+                MST_KSTR("pod", e->name));
     if (s->shadow && e->kind != MST_EFFECT_EXTENDER)
         mst_shadow_effect(s->shadow, e);
     else if (e->call)

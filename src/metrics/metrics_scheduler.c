@@ -8,6 +8,7 @@
 #include "cycle/health.h"
 #include "cycle/incomplete.h"
 #include "cycle/reservation.h"
+#include "cycle/rivals.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
 
@@ -23,6 +24,7 @@ struct mst_sched_metrics {
     uint64_t *rejected;                         /* [profile * MST_SLOTS_MAX + slot] */
     bool *rejected_before;                      /* there is a series, also when it is 0 now */
     struct mst_reservation_counts reservations; /* as last taken over */
+    uint64_t foreign_bindings;                  /* likewise */
     struct mst_map idle_resources;              /* those with a series */
 };
 
@@ -348,6 +350,15 @@ static void add_more(struct mst_sched_metrics *m, mst_fam family, struct mst_lab
         add(m, family, labels, (double)(now - before));
 }
 
+static void look_at_rivals(struct mst_sched_metrics *m, const struct mst_engine *engine)
+{
+    const uint64_t now = mst_rivals_bindings(engine);
+    if (m->index[MST_FAM_FOREIGN_BINDINGS] != UINT32_MAX)
+        add_more(m, MST_FAM_FOREIGN_BINDINGS, (struct mst_label_values){ 0 }, now,
+                 m->foreign_bindings);
+    m->foreign_bindings = now;
+}
+
 static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine *engine)
 {
     static const char *const ends[MST_RESERVATION_ENDS] = { "started", "withdrawn", "displaced",
@@ -407,6 +418,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look_at_rejected(m, engine);
     look_at_batches(m, engine);
     look_at_reservations(m, engine);
+    look_at_rivals(m, engine);
     mst_metrics_print(m->registry, out);
 }
 

@@ -85,6 +85,75 @@ for command in simulate explain status; do
     expect 3 'spec.minMember: expected number, got "four"' "$command" -f bad.yaml
 done
 
+# ---- network topology and hints ----
+
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {%s}, %s}\n' "$@"; }
+# members COUNT METADATA [LIMITS] - and six nodes for one pod each; n4 to n6 are in block b1
+members() {
+    for i in $(seq "$1"); do
+        object v1 Pod "name: p$i, $2" "spec: {containers: [{name: c, image: i, resources: {limits: {${3-}}}}]}"
+    done
+    for i in $(seq 6); do
+        object v1 Node "name: n$i, labels: {block: b$((i / 4))}" 'status: {allocatable: {pods: 1}}'
+    done
+}
+# hyper NAME SPEC MEMBERS [ANNOTATIONS]
+hyper() { object topology.volcano.sh/v1alpha1 HyperNode "name: $1, annotations: {${4-}}" "spec: {$2, members: [$3]}"; }
+exact() { echo "{type: $1, selector: {exactMatch: {name: $2}}}"; }
+# tiered COUNT TOPOLOGY - leaves of one, two and three nodes, and a spine over the first and the last
+tiered() {
+    members "$1" 'annotations: {scheduling.k8s.io/group-name: g}'
+    object scheduling.volcano.sh/v1beta1 PodGroup 'name: g' "spec: {minMember: $1, networkTopology: {$2}}"
+    hyper one 'tier: 1' "$(exact Node n1)"
+    hyper two 'tier: 1' "{type: Node, selector: {regexMatch: {pattern: '^n[23]'}}}"
+    hyper three 'tier: 1' '{type: Node, selector: {labelMatch: {matchLabels: {block: b1}}}}'
+    hyper spine 'tier: 2, tierName: spine' "$(exact HyperNode one), $(exact HyperNode three)"
+}
+# placed NODES - the pods of in.yaml get exactly these
+placed() {
+    "$MUSTER" simulate -f in.yaml --record recording >out 2>&1 || true
+    check "on nodes [$1]" [ "$(awk '/^p[0-9].* Bound/ { print $3 }' out | sort | xargs)" = "$1" ]
+    check "that replays" "$MUSTER" simulate --replay recording >/dev/null
+}
+tiered 2 'highestTierAllowed: 1' >in.yaml
+placed 'n2 n3'
+tiered 3 'mode: soft' >in.yaml
+placed 'n4 n5 n6'
+for topology in 'highestTierAllowed: 2' 'highestTierAllowed: 9' 'highestTierName: spine'; do
+    tiered 4 "$topology" >in.yaml
+    placed 'n1 n4 n5 n6'
+done
+tiered 4 'highestTierAllowed: 1' >in.yaml
+placed ''
+hyper bad 'tier: 1' "{type: Node, selector: {regexMatch: {pattern: '('}}}, $(exact HyperNode bad)" >>in.yaml
+expect 3 'HyperNode bad: members[0].selector.regexMatch.pattern: expected a regular expression' explain -f in.yaml
+hyper late 'tier: 1' "{type: Node, selector: {regexMatch: {pattern: '[2-5]'}}}" 'simulate.muster/arrive-at: 1m' >>in.yaml
+placed 'n2 n3 n4 n5'
+shows 'Scheduled .* 1m'
+
+KOORD=gang.scheduling.koordinator.sh
+members 3 "annotations: {$KOORD/name: g, $KOORD/min-available: '3', $KOORD/network-topology-spec:
+  '{\"gatherStrategy\": [{\"layer\": \"Block\", \"strategy\": \"MustGather\"}]}'}" | grep -v 'name: n2' >in.yaml
+expect 3 'topology level "Block" has no node label' explain -f in.yaml
+object scheduling.koordinator.sh/v1alpha1 ClusterNetworkTopology 'name: default' \
+    'spec: {networkTopologySpec: [{topologyLayer: Block, labelKey: [block]}]}' >>in.yaml
+placed 'n4 n5 n6'
+
+# hint TEXT COUNT [LABELS] [ANNOTATIONS] [LIMITS] - for a gang that needs seven members
+hint() {
+    members "$2" "annotations: {${4-}}, labels: {pod-group.scheduling.sigs.k8s.io/name: g,
+      pod-group.scheduling.sigs.k8s.io/min-available: '7', ${3-}}" "${5-}" >in.yaml
+    expect 3 "$1" explain -f in.yaml
+}
+hint WaitForWorkersReady 6 'training.kubeflow.org/operator-name: mpi-operator, training.kubeflow.org/job-role: worker'
+hint 'tasks have dependsOn' 2 'volcano.sh/job-name: j'
+hint InOrder 2 'jobset.sigs.k8s.io/jobset-name: j'
+hint 'only after the first has a node' 1 '' 'alpha.jobset.sigs.k8s.io/exclusive-topology: block'
+hint ResourceQuota 2
+hint 'set by Kueue' 7 '' 'kueue.x-k8s.io/podset-required-topology: block'
+absent ResourceQuota
+hint "needs koord-scheduler's device assignment" 7 '' '' 'koordinator.sh/gpu-core: 50'
+
 # The manifest and the configuration of the manual.
 awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \
     "$docs/adapters.md"

@@ -4,6 +4,7 @@
  */
 #include "base/rng.h"
 #include "cluster/tree.h"
+#include "cycle/rivals.h"
 #include "engine_helper.h"
 #include "tap.h"
 
@@ -522,8 +523,52 @@ static void test_seeded_changes_leave_nothing_behind(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_two_groups), T(test_only_a_basic_native_group_yields),
-              T(test_crd_installed_later), T(test_forbidden), T(test_succeeded_members_count),
+static void test_second_scheduler(struct mst_test *t)
+{
+    struct host *h = cluster(1);
+    (void)after(h, 20);
+    pods(h, "abcdefghijk", "", "schedulerName: volcano");
+    t_str(t, after(h, 1), "a");
+    for (int letter = 'b'; letter <= 'k'; letter++)
+        host_bind(h, TEXT(h, "%c", letter), "n0");
+    group(h, VOLCANO, "{minMember: 2}");
+    (void)after(h, 60);
+    t_int(t, mst_rivals_bindings(h->engine), 10);
+    t_int(t, logged(h, "another scheduler answers to schedulerName volcano"), 1);
+    t_int(t, host_get(h, MST_KIND_VOLCANO_GROUP, "g")->u.foreign.phase.n, 0);
+    (void)after(h, 61);
+    t_str(t, host_get(h, MST_KIND_VOLCANO_GROUP, "g")->u.foreign.phase, "Inqueue");
+    host_free(h);
+}
+
+static void test_restart_continues_a_release(struct mst_test *t)
+{
+    struct host *h = cluster(3);
+    pods(h, "abc", LABELS(3) ", annotations: {" MST_ANN_RELEASE_AFTER ": 1m}", "");
+    t_str(t, after(h, 5), "abc");
+    host_remove(h, MST_KIND_POD, "c");
+    t_str(t, after(h, 70), "ab");
+    host_restart(h);
+    t_str(t, after(h, 18), "ab");
+    t_str(t, after(h, 4), "");
+    host_free(h);
+}
+
+static void test_success_under_another_owner_is_no_loss(struct mst_test *t)
+{
+    struct host *h = cluster(2);
+    pods(h, "a", LABELS(2) ", ownerReferences: [{kind: Job, name: a, uid: a}]", "");
+    pods(h, "b", LABELS(2) ", annotations: {" MST_ANN_RELEASE_AFTER ": 1s}", "");
+    t_str(t, after(h, 5), "ab");
+    succeed(h, "a");
+    t_str(t, after(h, 100), "b");
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_second_scheduler), T(test_restart_continues_a_release),
+              T(test_success_under_another_owner_is_no_loss), T(test_two_groups),
+              T(test_only_a_basic_native_group_yields), T(test_crd_installed_later),
+              T(test_forbidden), T(test_succeeded_members_count),
               T(test_an_earlier_run_does_not_count), T(test_initializers_run_first),
               T(test_restart), T(test_priority_of_the_group), T(test_victims), T(test_kai_delays),
               T(test_volcano_roles), T(test_volcano_subgroups),

@@ -96,6 +96,9 @@ static const struct {
     { "resource.k8s.io/v1", "ResourceSlice",
       "spec: {devices: [{name: d, attributes: {model: {string: m, future: S}}, future: S}]}",
       "spec: {devices: [{name: d, attributes: {model: {string: m}}}]}" },
+    { "topology.volcano.sh/v1alpha1", "HyperNode",
+      "spec: {tier: 1, members: [{selector: {regexMatch: {pattern: p}}, future: S}]}",
+      "spec: {tier: 1, members: [{selector: {regexMatch: {pattern: p}}}]}" },
     { "example.com/v1", "Pod", "{metadata: {name: a}, spec: {nodeName: S}}",
       "metadata: {name: a}" },
 };

@@ -1,0 +1,65 @@
+/*
+ * hints.c - the likely reason why a gang has not started, from the marks of its controller.
+ *
+ * Source: spec/adapters.md 1.4, 8.
+ */
+#include "adapters/store_internal.h"
+
+static bool has_mark(const struct mst_layout *l, const char *key)
+{
+    return mst_member_text(l->syms, l->newest, key).n > 0;
+}
+
+/* Certain, unlike the others, so it is also an event. */
+static bool note_deadlock(struct mst_layout *l, const char *key)
+{
+    if (!has_mark(l, key))
+        return false;
+    MST_NOTE(l,
+             "with %s the other pods are created only after the first has a node: use "
+             "scheduling.muster/topology-key instead",
+             key);
+    return true;
+}
+
+static bool lacks_launcher(const struct mst_layout *l)
+{
+    if (!mst_str_is(mst_member_label(l->syms, l->newest, "training.kubeflow.org/operator-name"),
+                    "mpi-operator"))
+        return false;
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (!mst_str_is(mst_member_label(l->syms, l->members[i], "training.kubeflow.org/job-role"),
+                        "worker"))
+            return false;
+    return l->progress.present + 1 == l->progress.required;
+}
+
+#define QUOTA "a ResourceQuota may be refusing the missing pods"
+
+static const char *why_short(struct mst_layout *l)
+{
+    if ((!has_mark(l, MST_ANN_JOBSET_SELECTOR) && note_deadlock(l, MST_ANN_JOBSET_EXCLUSIVE)) ||
+        note_deadlock(l, MST_ANN_LWS_EXCLUSIVE))
+        return NULL;
+    if (lacks_launcher(l))
+        return "the launcher is missing: with launcherCreationPolicy WaitForWorkersReady, set "
+               "runPolicy.schedulingPolicy.minAvailable to the number of workers";
+    if (has_mark(l, "volcano.sh/job-name"))
+        return "if tasks have dependsOn, set minAvailable to that of the first task; "
+               "otherwise " QUOTA;
+    if (has_mark(l, "jobset.sigs.k8s.io/jobset-name"))
+        return "if the JobSet has dependsOn or starts InOrder, count only its first jobs in the "
+               "minimum; otherwise " QUOTA;
+    return QUOTA ": see the events of their controller";
+}
+
+void mst_gang_hint(struct mst_layout *l, bool is_short)
+{
+    if (is_short)
+        l->hint = mst_str_of(why_short(l));
+    else if (l->newest->meta.annotations.n &&
+             (has_mark(l, MST_ANN_KUEUE_PODSET "required-topology") ||
+              has_mark(l, MST_ANN_KUEUE_PODSET "preferred-topology") ||
+              has_mark(l, MST_ANN_KUEUE_PODSET "unconstrained-topology")))
+        l->hint = MST_STR("its node selector was set by Kueue");
+}
