@@ -1,11 +1,14 @@
 """Dynamic Resource Allocation with the real API server and ResourceClaim controller."""
 import collections
 import contextlib
+import itertools
 
 from harness import procs
 from harness.env import PODS, SCHEDULER
+from harness.proxy import FaultProxy
 from harness.tap import test
 from test_failover import SHORT
+from test_faults import through
 from test_safety import ACQUIRED, begin, priority_class
 
 RESOURCE = "/apis/resource.k8s.io/v1"
@@ -133,3 +136,29 @@ def devices_binding_conditions(env):
             "conditions": [{"type": "Attached", "status": "True", "reason": "Done", "message": "",
                             "lastTransitionTime": "2026-01-01T00:00:00Z"}]}]}})
         env.wait_bound(1, seconds=30)
+
+
+@test("claim writes are refused or lose their answers: every device is allocated once")
+def devices_flaky_network(env):
+    faults = itertools.cycle([{"lose": True}, None, {"status": 500}, None, None])
+    proxy = FaultProxy(env.plane, lambda method, path:
+                       next(faults) if method != "GET" and "/resourceclaims/" in path else None)
+    with devices(env, 4), env.scheduler(server=through(env, proxy)):
+        for name in "abc":
+            env.gang(name, 4, "100m", resourceClaims=GPU)
+        env.wait_bound(8, seconds=60)
+        procs.until("the third gang holds nothing", 30, lambda: len(allocated(env)) == 8)
+        assert sorted(len(env.bound(name)) for name in "abc") == [0, 4, 4]
+    assert proxy.counts.get("lost") and proxy.counts.get(500), proxy.counts
+
+
+@test("a dry run decides on pods with claims and writes no claim")
+def devices_dry_run(env):
+    with devices(env, 1):
+        shadow = env.add_scheduler(flags=("--dry-run", "-v", "2"))
+        gang_with_fabric(env, "g", 2)
+        shadow.wait_logged("Dry run: would bind the pod")
+        assert not allocated(env)
+        with env.scheduler():
+            env.wait_bound(2, seconds=30)
+            shadow.wait_logged("Dry run: both schedulers chose the same node")
