@@ -120,5 +120,39 @@ static void unequal_1000(void)
     preempt("preempt-unequal-1000", 5000, mst_bench_reduced() ? 20 : 1000);
 }
 
+/* A gang of 1,000 whole nodes reserves among 50,000 pods with different limits. */
+static void plan_1000(void)
+{
+    enum { PODS_PER_NODE = 10 };
+    const unsigned nodes = mst_bench_reduced() ? 250 : 5000, members = nodes / 5;
+    const uint32_t runs = mst_bench_reduced() ? 1 : RUNS;
+    double ms[RUNS] = { 0 };
+    struct host *h = host_new(false);
+    h->unchecked = true;
+    for (unsigned i = 0; i < nodes; i++)
+        host_node(h, mst_arena_printf(&h->arena, "n%u", i).p, "cpu: 10", "");
+    for (unsigned i = 0; i < nodes * PODS_PER_NODE; i++) {
+        const struct mst_str spec =
+            mst_arena_printf(&h->arena, "nodeName: n%u, activeDeadlineSeconds: %u", i % nodes,
+                             3600 + (unsigned)(mst_hash_mix(0, i) % 36000));
+        host_add(h, (struct host_pod_spec){ .name = mst_arena_printf(&h->arena, "p%u", i).p,
+                                            .more = spec.p });
+    }
+    host_gang(h, "g", (int)members, NULL);
+    for (unsigned i = 0; i < members; i++)
+        host_add(h, (struct host_pod_spec){ .name = mst_arena_printf(&h->arena, "g%u", i).p,
+                                            .cpu = "10",
+                                            .group = "g" });
+    host_run(h);
+    for (uint32_t run = 0; run < runs; run++) {
+        h->now += 301 * HOST_SECOND; /* each step is due to plan */
+        ms[run] = timed_step(h);
+        if (!mst_str_is(gang_of(h)->reserved.status, "True"))
+            host_die(h, "the gang has no reservation");
+    }
+    host_free(h);
+    report("reservation-plan-1000", "", "ms", ms, runs);
+}
+
 MST_BENCH_MAIN(B("search-64", search_64), B("preempt-unequal-200", unequal_200),
-               B("preempt-unequal-1000", unequal_1000))
+               B("preempt-unequal-1000", unequal_1000), B("reservation-plan-1000", plan_1000))

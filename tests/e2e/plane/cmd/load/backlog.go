@@ -58,10 +58,29 @@ func (w *world) awaitConditions() error {
 			reported += min(1, len(list.Items[i].Status.Conditions))
 		}
 		if reported == w.options.pods {
-			time.Sleep(w.options.settle) // events lag behind conditions
-			return nil
+			return w.awaitEvents()
 		}
 	}
+}
+
+// awaitEvents returns once every pending pod has an event, or after drainLimit: events lag behind
+// conditions, and a scheduler may drop some.
+func (w *world) awaitEvents() error {
+	for end := time.Now().Add(drainLimit); time.Now().Before(end); time.Sleep(w.options.settle) {
+		list, err := w.client.CoreV1().Events(w.ns).List(w.ctx,
+			meta.ListOptions{FieldSelector: "involvedObject.kind=Pod"})
+		if err != nil {
+			return err
+		}
+		pods := map[string]bool{}
+		for i := range list.Items {
+			pods[list.Items[i].InvolvedObject.Name] = true
+		}
+		if len(pods) >= w.options.pods {
+			break
+		}
+	}
+	return nil
 }
 
 // gangStarts returns when each fully bound gang got its last binding, earliest first.
