@@ -129,6 +129,7 @@ static void read_plugins(const struct reader *r, const struct mst_value *v, stru
     const struct mst_str at = mst_at_key(&r->rd, path, "placementFeasible");
     read_set(r, mst_value_get(v, "placementFeasible"), at, false, &feasible);
     mst_cfg_placement_feasible(&r->rd, &feasible, at);
+    mst_cfg_check_permit(&r->rd, &out->sets[MST_CFG_PERMIT], path);
     mst_cfg_drop_built_in(out);
 }
 

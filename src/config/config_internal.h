@@ -80,6 +80,9 @@ void mst_cfg_placement_percentage(const struct mst_reading *rd, const struct mst
                                   struct mst_str path);
 void mst_cfg_placement_feasible(const struct mst_reading *rd, const struct mst_cfg_set *set,
                                 struct mst_str path);
+/* Warns of GangScheduling under `permit`; `path` is that of `plugins`. */
+void mst_cfg_check_permit(const struct mst_reading *rd, const struct mst_cfg_set *permit,
+                          struct mst_str path);
 /* Removes entries that v1.38 needs at reserve and bind for work that the engine does itself. */
 void mst_cfg_drop_built_in(struct mst_cfg_raw *raw);
 

@@ -46,6 +46,17 @@ void mst_cfg_placement_feasible(const struct mst_reading *rd, const struct mst_c
                      MST_ARG(path));
 }
 
+void mst_cfg_check_permit(const struct mst_reading *rd, const struct mst_cfg_set *permit,
+                          struct mst_str path)
+{
+    for (uint32_t i = 0; i < permit->enabled.n; i++)
+        if (mst_str_is(permit->enabled.v[i].name, "GangScheduling"))
+            mst_diag_add(rd->diags, MST_DIAG_WARNING, permit->enabled.v[i].at,
+                         "%.*s.permit: kube-scheduler v1.38 refuses GangScheduling here: enable it "
+                         "under multiPoint",
+                         MST_ARG(path));
+}
+
 static void drop(struct mst_cfg_set *set, const char *name)
 {
     uint32_t n = 0;

@@ -45,6 +45,8 @@ for profile in muster upstream; do
     expect 0 'DRAPreemption of Kubernetes v1.38 has no effect' \
         simulate -f cluster.yaml --feature-gates DRAPreemption=true --profile $profile
 done
+sed 's/placementFeasible/permit/' config.yaml >permit.yaml
+expect 0 'v1.38 refuses GangScheduling here' simulate -f cluster.yaml --config permit.yaml
 sed -i 's/: 30/: 101/; s/GangScheduling/NodeName/' config.yaml
 expect 2 'not in valid range' simulate -f cluster.yaml --config config.yaml
 expect 2 'only GangScheduling extends' simulate -f cluster.yaml --config config.yaml
