@@ -25,6 +25,10 @@ rules:
 - apiGroups: [scheduling.koordinator.sh]
   resources: [clusternetworktopologies]
   verbs: [get, list, watch]
+# Read only with kueueWorkloads.
+- apiGroups: [kueue.x-k8s.io]
+  resources: [workloads]
+  verbs: [get, list, watch]
 - apiGroups: [scheduler.grove.io]
   resources: [podgangs]
   verbs: [get, list, watch]

@@ -72,6 +72,7 @@ struct mst_layout {
     const struct mst_gang_member *newest; /* unfinished; NULL only if there is an object */
     int64_t now_ns, seen_ns;              /* seen: the gang's first layout */
     struct mst_time created;
+    int64_t admitted; /* pods of its Kueue pod set; 0: none */
 
     MST_LIST(struct mst_gang_part) parts; /* [0] is the root */
     struct mst_map part_ids;
@@ -103,6 +104,7 @@ extern const struct mst_adapter mst_adapter_labels, mst_adapter_coscheduling, ms
     mst_adapter_kai, mst_adapter_koordinator, mst_adapter_grove, mst_adapter_yunikorn,
     mst_adapter_kueue;
 extern const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT];
+enum { MST_KUEUE = MST_ADAPTER_COUNT - 1 }; /* its index there */
 
 /* Whether a pod with the two labels also has options that only Koordinator's adapter reads. */
 bool mst_has_koordinator_options(const struct mst_gang_member *pod);

@@ -18,7 +18,8 @@ enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
 
 /* Of one scheduler profile. Zero is the default. */
 struct mst_adapter_settings {
-    uint32_t disabled; /* bit i: adapter i */
+    uint32_t disabled;    /* bit i: adapter i */
+    bool kueue_workloads; /* each admitted pod set is a gang */
     uint32_t level_count;
     struct mst_label levels[MST_ADAPTER_LEVELS_MAX]; /* tier or layer -> node label key */
 };

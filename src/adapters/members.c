@@ -262,7 +262,7 @@ struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_met
     if (!adapters)
         return root;
     struct mst_gang_member *m = member_new(a, pod);
-    m->bound = true;
+    m->succeeded = m->bound = true;
     join(a, m, adapters);
     for (uint32_t i = 0; i < m->ref_count && !m->initializer && !root.n; i++)
         if (m->refs[i].gang->published.n)

@@ -243,6 +243,20 @@ struct mst_str mst_network_tier_key(struct mst_layout *l, struct mst_str tier)
     return MST_STR_NONE;
 }
 
+void mst_network_prefer_low_tiers(struct mst_layout *l, struct mst_gang_part *part)
+{
+    enum { PREFERRED_MAX = 4 };
+    const struct mst_network *n = l->network;
+    if (!mst_str_has_prefix(part->required.n ? part->required : part->preferred, TIER_KEY))
+        return;
+    for (uint32_t i = 0; i < n->tiers.n && i < PREFERRED_MAX; i++) {
+        const struct mst_str key = mst_sym_str(l->syms, n->tiers.v[i].key);
+        if (mst_str_eq(key, part->required))
+            break;
+        part->preferred = i ? mst_arena_printf(l->arena, "%s,%s", part->preferred.p, key.p) : key;
+    }
+}
+
 struct mst_str mst_network_layer_key(const struct mst_layout *l, struct mst_str layer)
 {
     const struct mst_value *list = l->network->layer_list;

@@ -38,6 +38,8 @@ mst_labels mst_network_labels(const struct mst_network *n, const struct mst_syms
                               struct mst_str node, mst_labels labels, struct mst_arena *arena);
 /* The key of a tier, given by number or name; else an absent span. */
 struct mst_str mst_network_tier_key(struct mst_layout *l, struct mst_str tier);
+/* If the part has the key of a tier, makes it prefer the lowest tier that fits. */
+void mst_network_prefer_low_tiers(struct mst_layout *l, struct mst_gang_part *part);
 /* The key of a Koordinator layer, or an absent span. */
 struct mst_str mst_network_layer_key(const struct mst_layout *l, struct mst_str layer);
 

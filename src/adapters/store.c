@@ -55,6 +55,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
+    mst_map_done(&a->pod_sets);
     mst_network_done(&a->network);
     mst_buf_done(&a->key);
     mst_arena_done(&a->scratch);
@@ -231,6 +232,8 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
         set_api(a, &object->u.foreign);
     else if (object->kind == MST_KIND_HYPER_NODE || object->kind == MST_KIND_NETWORK_TOPOLOGY)
         mst_network_object(&a->network, object, exists);
+    else if (object->kind == MST_KIND_KUEUE_WORKLOAD)
+        mst_kueue_workload(a, &object->u.foreign, exists);
     else if (mst_kind_info(object->kind)->fetch == MST_FETCH_ADAPTER)
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             if (mst_adapter_kind(i) == object->kind)

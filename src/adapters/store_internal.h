@@ -51,6 +51,7 @@ struct mst_foreign_gang {
 
     struct mst_buf object, uid; /* JSON with spec and annotations; empty without an object */
     struct mst_time created;
+    int64_t admitted; /* as in the layout; it keeps the gang as an object does */
     bool has_owner;
     bool yields; /* MST_NATIVE: the PodGroup exists and requires nothing */
     mst_gang_phase phase;
@@ -80,6 +81,7 @@ struct mst_adapters {
     struct mst_map succeeded;                /* kind, namespace and name -> member */
     struct mst_map gangs, timed, unreported; /* key -> gang */
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
+    struct mst_map pod_sets; /* namespace, Kueue Workload and index -> admitted gang */
     MST_VEC(struct mst_foreign_gang *) dirty;
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
     int64_t wake_ns;                 /* no later than that of any gang */
@@ -119,6 +121,9 @@ static inline struct mst_str mst_append_text(char **at, struct mst_str text)
 
 /* Whether any adapter reads this annotation. */
 bool mst_adapters_read(struct mst_str annotation);
+/* Sets `admitted` in the gangs of a Workload (kueue.c). */
+void mst_kueue_workload(struct mst_adapters *a, const struct mst_foreign_group *workload,
+                        bool exists);
 /* Records or forgets a succeeded pod. */
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists);
 

@@ -181,6 +181,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         .arena = &a->scratch,
         .ns = gang->ns,
         .name = gang->name,
+        .admitted = gang->admitted,
         .members = gang->members.v,
         .member_count = gang->members.n,
         .now_ns = now_ns,
@@ -209,7 +210,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         mst_map_done(&l.part_ids);
     mst_arena_reset(&a->scratch);
     gang->dirty = false;
-    if (!gang->members.n && !gang->object.n)
+    if (!gang->members.n && !gang->object.n && !gang->admitted)
         mst_gang_free(a, gang);
 }
 

@@ -24,6 +24,8 @@ static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_
         tier = mst_arena_printf(l->arena, "%lld",
                                 (long long)mst_layout_count(l, topology, "highestTierAllowed", 1));
     mst_layout_level(l, part, tier, mst_network_tier_key(l, tier), !mst_str_is(mode, "soft"));
+    if (!mst_layout_annotation(l, "scheduling.muster/topology-preferred").n)
+        mst_network_prefer_low_tiers(l, &l->parts.v[part]);
 }
 
 /* ---- subgroups ---- */

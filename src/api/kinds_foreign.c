@@ -69,6 +69,10 @@ SELECT(hyper_node_spec, KEEP("tier"), KEEP("tierName"), INLINE(hyper_node_member
 SELECT(network_layer, KEEP("topologyLayer"), KEEP("labelKey"));
 SELECT(network_spec, INLINE(network_layer, "networkTopologySpec"));
 
+SELECT(kueue_pod_set, KEEP("name"), KEEP("count"));
+SELECT(kueue_admission, INLINE(kueue_pod_set, "podSetAssignments"));
+SELECT(kueue_status, INLINE(kueue_admission, "admission"));
+
 /* ---- descriptors ---- */
 
 #define OBJECT(name, spec)                                                                         \
@@ -123,6 +127,26 @@ const struct mst_kind_info mst_kind_network_topology = {
     .fetch = MST_FETCH_ADAPTER,
     .optional = true,
     .schema = &network,
+};
+
+/* What it requires of the scheduler is in its status, which takes the place of `spec`. */
+static const struct mst_field kueue_fields[] = {
+    ROOT(mst_foreign_group),
+    SKIP("spec"),
+    { NAME("status"), .kind = MST_FIELD_HOOK, .hook = keep_spec, .sub = &kueue_status },
+};
+SCHEMA(kueue, mst_foreign_group, NULL);
+
+const struct mst_kind_info mst_kind_kueue_workload = {
+    .group = "kueue.x-k8s.io",
+    .name = "Workload",
+    .qualified_name = "Workload.kueue.x-k8s.io",
+    .plural = "workloads",
+    .versions = { "v1beta2", "v1beta1" },
+    .namespaced = true,
+    .fetch = MST_FETCH_ADAPTER,
+    .optional = true,
+    .schema = &kueue,
 };
 
 /* Named after an adapter; the phase is Served, NotServed or Forbidden. */

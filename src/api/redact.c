@@ -36,6 +36,7 @@ static const char *const kept_annotations[] = {
     "yunikorn.apache.org/task-group-name",
     "yunikorn.apache.org/task-groups",
     "yunikorn.apache.org/schedulingPolicyParameters",
+    "kueue.x-k8s.io/workload",
     "kueue.x-k8s.io/pod-group-name",
     "kueue.x-k8s.io/pod-group-total-count",
     "kueue.x-k8s.io/pod-group-serving",

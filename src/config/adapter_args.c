@@ -39,6 +39,7 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
     const struct mst_value *groups = mst_cfg_list(&rd, args, r->path, "groups");
     if (groups)
         out.disabled = ~read_groups(&rd, groups, mst_at_key(&rd, r->path, "groups"));
+    (void)mst_cfg_bool(&rd, args, r->path, "kueueWorkloads", &out.kueue_workloads);
     const struct mst_value *levels = mst_value_at(args, "topologyLevels");
     const struct mst_str path = mst_at_key(&rd, r->path, "topologyLevels");
     if (!levels)
@@ -62,7 +63,7 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
 
 void mst_adapter_args_print(const struct mst_value *args, struct mst_json_writer *w)
 {
-    static const char *const fields[] = { "groups", "topologyLevels" };
+    static const char *const fields[] = { "groups", "topologyLevels", "kueueWorkloads" };
     for (size_t i = 0; i < MST_COUNT(fields); i++) {
         const struct mst_value *value = mst_value_at(args, fields[i]);
         if (!value)

@@ -1,5 +1,5 @@
 /*
- * adapter_args.h - `groups` and `topologyLevels` in the arguments of GangScheduling.
+ * adapter_args.h - the adapters' settings in the arguments of GangScheduling.
  */
 #ifndef MST_ADAPTER_ARGS_H
 #define MST_ADAPTER_ARGS_H

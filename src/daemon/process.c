@@ -413,6 +413,9 @@ int mst_process_run(const struct mst_process_options *options)
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             discovery.wanted[mst_adapter_kind(i)] = discovery.wanted[mst_adapter_topology_kind(i)] =
                 adapters >> i & 1;
+        for (uint32_t i = 0; adapters && i < options->config->profiles.n; i++)
+            discovery.wanted[MST_KIND_KUEUE_WORKLOAD] |=
+                mst_profile_adapters(options->config, i, options->syms).kueue_workloads;
         discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(options->config);
         p.discovery = mst_discovery_new(&discovery);
         mst_control_start(p.control);

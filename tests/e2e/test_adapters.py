@@ -52,13 +52,14 @@ def chart_scheduler(env, name, *flags):
         program.stop()
 
 
-def install(env, group, version):
-    """Returns the path of the new PodGroups. Like Volcano's, the CRD has no /status."""
+def install(env, group, version, kind="PodGroup", scope="Namespaced"):
+    """Returns the path of the new objects. Like Volcano's, the CRD has no /status."""
+    plural = f"{kind.lower()}s"
     schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-    env.api.create(CRDS, {"metadata": {"name": f"podgroups.{group}"}, "spec": {
-        "group": group, "scope": "Namespaced", "names": {"plural": "podgroups", "kind": "PodGroup"},
+    env.api.create(CRDS, {"metadata": {"name": f"{plural}.{group}"}, "spec": {
+        "group": group, "scope": scope, "names": {"plural": plural, "kind": kind},
         "versions": [{"name": version, "served": True, "storage": True, "schema": schema}]}})
-    path = f"/apis/{group}/{version}/namespaces/{env.ns}/podgroups"
+    path = f"/apis/{group}/{version}/" + (plural if scope == "Cluster" else f"namespaces/{env.ns}/{plural}")
     procs.until("the CRD is served", 30, lambda: env.api.raw("GET", path)[0] == 200)
     return path
 
@@ -98,7 +99,7 @@ def all_fit(env, gang):
 def check_volcano(env, path):
     def phase():
         return env.api.get(f"{path}/vc").get("status", {}).get("phase")
-    env.api.create(path, pod_group(VOLCANO, "vc", minMember=3, queue="research"))
+    env.api.create(path, pod_group(VOLCANO, "vc", minMember=3, queue="research", networkTopology={"mode": "hard"}))
     procs.until("the phase is Inqueue", 30, lambda: phase() == "Inqueue")
     two_of_three_fit(env, "vc", {"annotations": {"scheduling.k8s.io/group-name": "vc"}}, "volcano")
     procs.until("the group is Unschedulable", 30,
@@ -109,6 +110,15 @@ def check_volcano(env, path):
     [event] = env.events("GroupPartlySupported")
     assert event["note"] == "ignored: queue research", event
     assert event["regarding"]["apiVersion"] == "/".join(VOLCANO), event
+
+
+def add_hypernode_and_workload(env):
+    env.api.create(install(env, "topology.volcano.sh", "v1alpha1", "HyperNode", "Cluster"), {
+        "apiVersion": "topology.volcano.sh/v1alpha1", "kind": "HyperNode", "metadata": {"name": "leaf"},
+        "spec": {"tier": 1, "members": [{"type": "Node", "selector": {"regexMatch": {"pattern": "^vc-"}}}]}})
+    env.api.create(install(env, "kueue.x-k8s.io", "v1beta1", "Workload"), {
+        "apiVersion": "kueue.x-k8s.io/v1beta1", "kind": "Workload", "metadata": {"name": "w"},
+        "status": {"admission": {"podSetAssignments": [{"name": "main", "count": 3}]}}})
 
 
 def check_commands(env):
@@ -125,7 +135,7 @@ def check_without_permission(env):
     role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/muster"
     env.api.patch(role, {"rules": [
         rule for rule in env.api.get(role)["rules"]
-        if not {"podgroups", "priorityclasses"} & set(rule.get("resources", []))]})
+        if not {"podgroups", "priorityclasses", "hypernodes", "workloads"} & set(rule.get("resources", []))]})
     with chart_scheduler(env, "restricted"):
         add_pod(env, "co", 3, {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
         add_pod(env, "vc", "plain", {})
@@ -140,7 +150,8 @@ def adapters_on_an_older_server(outer):
     with old_cluster(outer, "old") as env:
         volcano = install(env, *VOLCANO)
         recording = env.plane.path("recording")
-        install_chart(env)
+        add_hypernode_and_workload(env)
+        install_chart(env, "pluginConfig[0].name=GangScheduling", "pluginConfig[0].args.kueueWorkloads=true")
         with chart_scheduler(env, "first", "--record", recording) as scheduler:
             two_of_three_fit(env, "lab", labels)
             all_fit(env, "lab")
@@ -149,6 +160,9 @@ def adapters_on_an_older_server(outer):
                               {"status": {"phase": phase}})
             add_pod(env, "lab", "replacement", labels)
             check_volcano(env, volcano)
+            two_of_three_fit(env, "kq", {"annotations": {"kueue.x-k8s.io/workload": "w"},
+                                         "labels": {"kueue.x-k8s.io/podset": "main"}})
+            all_fit(env, "kq")
             env.api.create(install(env, *COSCHEDULING), pod_group(COSCHEDULING, "co", minMember=3))
             two_of_three_fit(env, "co", {"labels": {"scheduling.x-k8s.io/pod-group": "co"}})
             all_fit(env, "co")

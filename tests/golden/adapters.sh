@@ -117,9 +117,9 @@ placed() {
 }
 tiered 2 'highestTierAllowed: 1' >in.yaml
 placed 'n2 n3'
-tiered 3 'mode: soft' >in.yaml
+tiered 3 'highestTierAllowed: 2' >in.yaml
 placed 'n4 n5 n6'
-for topology in 'highestTierAllowed: 2' 'highestTierAllowed: 9' 'highestTierName: spine'; do
+for topology in 'highestTierAllowed: 2' 'highestTierAllowed: 9' 'highestTierName: spine' 'mode: soft'; do
     tiered 4 "$topology" >in.yaml
     placed 'n1 n4 n5 n6'
 done
@@ -153,6 +153,23 @@ hint ResourceQuota 2
 hint 'set by Kueue' 7 '' 'kueue.x-k8s.io/podset-required-topology: block'
 absent ResourceQuota
 hint "needs koord-scheduler's device assignment" 7 '' '' 'koordinator.sh/gpu-core: 50'
+
+# ---- Kueue's Workloads ----
+
+# admitted COUNT [ANNOTATIONS]
+admitted() {
+    members "$1" 'annotations: {kueue.x-k8s.io/workload: w}, labels: {kueue.x-k8s.io/podset: main}'
+    object kueue.x-k8s.io/v1beta2 Workload "name: w, annotations: {${2-}}" \
+        "status: {admission: {podSetAssignments: [{name: submitter, count: 1}, {name: main, count: $1}]}}"
+}
+echo 'profiles: [{pluginConfig: [{name: GangScheduling, args: {kueueWorkloads: true}}]}]' >>config.yaml
+admitted 7 >in.yaml
+expect 3 'pods: 6 bound' simulate -f in.yaml
+expect 3 'pods: 0 bound' simulate -f in.yaml --config config.yaml
+expect 3 'kueue:w+main (gang, minCount 7)' explain -f in.yaml --config config.yaml
+admitted 6 'simulate.muster/arrive-at: 1m, simulate.muster/delete-at: 2m' >in.yaml
+expect 3 'waiting for workload.kueue.x-k8s.io/w' simulate -f in.yaml --config config.yaml --until 30s
+expect 0 'pods: 6 bound' simulate -f in.yaml --config config.yaml
 
 # The manifest and the configuration of the manual.
 awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \

@@ -523,6 +523,42 @@ static void test_seeded_changes_leave_nothing_behind(struct mst_test *t)
     }
 }
 
+/* Release, reservations and requests, whose writes must all name real objects. */
+static void test_seeded_lifecycles(struct mst_test *t)
+{
+    int released = 0, reserved = 0;
+    for (uint64_t seed = 1; seed <= 60; seed++) {
+        struct mst_rng rng;
+        struct host *h =
+            host_with(false,
+                      CONFIG
+                      "profiles: [{pluginConfig: [{name: GangScheduling, args: {reserveAfter: 1s, "
+                      "releaseBrokenAfter: 1s, provisioningClassName: c}}]}]",
+                      NULL);
+        mst_rng_init(&rng, seed);
+        node(h, "n0", 6);
+        group(h, VOLCANO, "{}");
+        group(h, KAI, "{}");
+        host_gang(h, "job", 0, "");
+        for (int step = 0; step < 80; step++) {
+            (mst_rng_below(&rng, 5) ? change_pod : change_group)(h, &rng);
+            if (!mst_rng_below(&rng, 20))
+                host_restart(h);
+            if (!mst_rng_below(&rng, 3))
+                (void)after(h, (int)mst_rng_below(&rng, 40));
+        }
+        released += logged(h, "GangReleased");
+        reserved += logged(h, "Reserved:");
+        for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+            t_int(t,
+                  logged(h, TEXT(h, "\ngroup default/%s:", mst_adapter_name(i))) +
+                      logged(h, TEXT(h, "\nevict default/%s:", mst_adapter_name(i))),
+                  0);
+        host_free(h);
+    }
+    t_ok(t, released > 0 && reserved > 0);
+}
+
 static void test_second_scheduler(struct mst_test *t)
 {
     struct host *h = cluster(1);
@@ -565,10 +601,10 @@ static void test_success_under_another_owner_is_no_loss(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_second_scheduler), T(test_restart_continues_a_release),
-              T(test_success_under_another_owner_is_no_loss), T(test_two_groups),
-              T(test_only_a_basic_native_group_yields), T(test_crd_installed_later),
-              T(test_forbidden), T(test_succeeded_members_count),
+MST_TEST_MAIN(T(test_seeded_lifecycles), T(test_second_scheduler),
+              T(test_restart_continues_a_release), T(test_success_under_another_owner_is_no_loss),
+              T(test_two_groups), T(test_only_a_basic_native_group_yields),
+              T(test_crd_installed_later), T(test_forbidden), T(test_succeeded_members_count),
               T(test_an_earlier_run_does_not_count), T(test_initializers_run_first),
               T(test_restart), T(test_priority_of_the_group), T(test_victims), T(test_kai_delays),
               T(test_volcano_roles), T(test_volcano_subgroups),

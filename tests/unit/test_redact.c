@@ -99,6 +99,9 @@ static const struct {
     { "topology.volcano.sh/v1alpha1", "HyperNode",
       "spec: {tier: 1, members: [{selector: {regexMatch: {pattern: p}}, future: S}]}",
       "spec: {tier: 1, members: [{selector: {regexMatch: {pattern: p}}}]}" },
+    { "kueue.x-k8s.io/v1beta2", "Workload",
+      "{spec: S, status: {admission: {podSetAssignments: [{count: 2, flavors: S}]}}}",
+      "status: {admission: {podSetAssignments: [{count: 2}]}}" },
     { "example.com/v1", "Pod", "{metadata: {name: a}, spec: {nodeName: S}}",
       "metadata: {name: a}" },
 };
