@@ -62,4 +62,5 @@ void mst_gang_hint(struct mst_layout *l, bool is_short)
               has_mark(l, MST_ANN_KUEUE_PODSET "preferred-topology") ||
               has_mark(l, MST_ANN_KUEUE_PODSET "unconstrained-topology")))
         l->hint = MST_STR("its node selector was set by Kueue");
+    l->uses_bindings |= l->hint.n > 0; /* it ends with the first one */
 }
