@@ -4,6 +4,7 @@
  * Invariants: exchanging two free devices of one signature maps each allocation of the gang to
  *             another, so only the first of them is tried at each position.
  */
+#include "base/sort.h"
 #include "cluster/copy.h"
 #include "dra/allocator_internal.h"
 
@@ -96,11 +97,22 @@ static bool record(struct mst_allocator *a)
     struct mst_device_choice *choice = mst_arena_alloc(l->arena, size_of(a->pick_count));
     choice->hash = picks_hash(a);
     choice->count = a->pick_count;
-    for (uint32_t i = 0; i < a->pick_count; i++)
+    choice->counter_share = 0;
+    for (uint32_t i = 0; i < a->pick_count; i++) {
+        choice->counter_share += mst_counters_share(a->picks[i].pool, a->picks[i].offer->device);
         choice->devices[i] =
             (struct mst_chosen_device){ a->picks[i].offer, a->picks[i].option->score };
+    }
     mst_vec_push(&l->found, choice);
     return l->found.n == CHOICES_MAX;
+}
+
+static int by_share(const void *a, const void *b, void *ctx)
+{
+    const struct mst_device_choice *const *x = a, *const *y = b;
+    (void)ctx;
+    return ((*x)->counter_share > (*y)->counter_share) -
+           ((*x)->counter_share < (*y)->counter_share);
 }
 
 static void add_plans(struct lister *l, struct mst_device_query *q)
@@ -130,6 +142,7 @@ struct mst_device_choices mst_query_choices(struct mst_device_query *query, uint
     a.steps = CHECKS_MAX;
     const mst_device_outcome outcome = mst_allocate(&a);
     mst_nominees_pop(query->devices, kept);
+    mst_sort(l.found.v, l.found.n, sizeof(struct mst_device_choice *), by_share, NULL);
     const struct mst_device_choices choices = {
         .v = mst_copy_bytes(arena, l.found.v, l.found.n * sizeof(struct mst_device_choice *)),
         .n = l.found.n,

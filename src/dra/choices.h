@@ -12,6 +12,7 @@
 /* Valid until the inventory changes. */
 struct mst_device_choice {
     uint64_t hash;
+    int64_t counter_share;
     uint32_t count;
     struct mst_chosen_device {
         const struct mst_offer *offer;
@@ -20,7 +21,7 @@ struct mst_device_choice {
 };
 
 struct mst_device_choices {
-    const struct mst_device_choice **v; /* v[0] is the first fit */
+    const struct mst_device_choice **v; /* the smallest partitions first */
     uint32_t n;
     int64_t checks; /* of single devices */
     bool complete;

@@ -353,6 +353,17 @@ bool mst_offer_reaches(const struct mst_devices *d, const struct mst_offer *offe
 /* Adds `sign` times the device's consumption. False if one of its counters is negative then. */
 bool mst_counters_add(struct mst_node_pool *pool, const struct mst_device *device, int sign);
 bool mst_counters_cover(struct mst_node_pool *pool, const struct mst_device *device);
+/* The sum of the fractions that the device takes of each counter, in fixed point. */
+int64_t mst_counters_share(const struct mst_node_pool *pool, const struct mst_device *device);
+/* Free devices, and how many of them the node's counters cover at once, at most. */
+struct mst_overlap {
+    const struct mst_counter_balance *balance; /* of the latest run of devices */
+    int64_t devices, least_share;              /* in that run */
+    int64_t before;                            /* the bound for the earlier runs */
+};
+void mst_overlap_add(struct mst_overlap *overlap, const struct mst_node_pool *pool,
+                     const struct mst_device *device);
+int64_t mst_overlap_max(const struct mst_overlap *overlap);
 
 /* plan.c */
 struct mst_plan *mst_plan_ref(struct mst_devices *d, const struct mst_resource_claim *claim);

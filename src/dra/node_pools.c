@@ -94,6 +94,56 @@ bool mst_counters_cover(struct mst_node_pool *pool, const struct mst_device *dev
     return covered && !(pool->overdrawn && device->consumes.n);
 }
 
+static int64_t share_of(mst_nano amount, const struct mst_counter *counter)
+{
+    enum { WHOLE = 1 << 20 };
+    const mst_nano total = amount_of(counter);
+    return total > 0 && amount > 0 ? (int64_t)(MST_MIN(amount, total) * WHOLE / total) : 0;
+}
+
+static int64_t share_in(const struct mst_counter_balance *balance,
+                        const struct mst_counter_set *consumed)
+{
+    int64_t share = 0;
+    for (uint32_t i = 0; balance && i < consumed->counters.n; i++) {
+        const mst_nano *left = counter_of(balance, consumed->counters.v[i].name);
+        if (left)
+            share += share_of(amount_of(&consumed->counters.v[i]),
+                              &balance->set->counters.v[left - balance->left]);
+    }
+    return share;
+}
+
+int64_t mst_counters_share(const struct mst_node_pool *pool, const struct mst_device *device)
+{
+    int64_t share = 0;
+    for (uint32_t i = 0; i < device->consumes.n; i++)
+        share += share_in(balance_of(pool, device->consumes.v[i].name), &device->consumes.v[i]);
+    return share;
+}
+
+void mst_overlap_add(struct mst_overlap *overlap, const struct mst_node_pool *pool,
+                     const struct mst_device *device)
+{
+    const struct mst_counter_balance *balance =
+        device->consumes.n ? balance_of(pool, device->consumes.v->name) : NULL;
+    const int64_t share = share_in(balance, device->consumes.v);
+    if (balance != overlap->balance)
+        *overlap = (struct mst_overlap){ .before = mst_overlap_max(overlap), .balance = balance };
+    overlap->least_share = overlap->devices++ ? MST_MIN(overlap->least_share, share) : share;
+}
+
+int64_t mst_overlap_max(const struct mst_overlap *overlap)
+{
+    const struct mst_counter_balance *balance = overlap->balance;
+    int64_t left = 0;
+    if (!balance || !overlap->least_share)
+        return overlap->before + overlap->devices;
+    for (uint32_t i = 0; i < balance->set->counters.n; i++)
+        left += share_of(balance->left[i], &balance->set->counters.v[i]);
+    return overlap->before + MST_MIN(overlap->devices, left / overlap->least_share);
+}
+
 static void rebalance(struct mst_node_pool *view)
 {
     for (uint32_t i = 0; i < view->balances.n; i++)

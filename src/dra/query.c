@@ -296,14 +296,15 @@ struct mst_str mst_query_reason(struct mst_device_query *q, uint32_t row,
 /* How many times the option can be met, at most. */
 static int64_t room_for(struct mst_allocator *a, struct mst_device_pick pick)
 {
-    int64_t free = 0;
+    struct mst_overlap usable = { 0 };
     for (struct mst_cursor at = { 0 }; mst_pick_next(a, &at, &pick);) {
         if (mst_check_device(a, &pick) != MST_CHECK_PASSED)
             continue;
         if (pick.option->spec->admin_access || mst_offer_shared(a->devices, pick.offer))
             return INT32_MAX;
-        free++;
+        mst_overlap_add(&usable, pick.pool, pick.offer->device);
     }
+    const int64_t free = mst_overlap_max(&usable);
     return pick.option->all ? free > 0 : free / pick.option->count;
 }
 

@@ -41,7 +41,8 @@ static bool may_free(const struct mst_devices *d, const struct mst_claim *claim,
 static int64_t count_free(struct mst_allocator *a, struct mst_device_pick pick,
                           const struct mst_supply_question *question)
 {
-    int64_t unallocated = 0, overlapped = 0;
+    int64_t unallocated = 0;
+    struct mst_overlap usable = { 0 };
     bool frees = false;
     for (struct mst_cursor at = { 0 }; mst_pick_next(a, &at, &pick);) {
         const struct mst_account *account = pick.offer->account;
@@ -58,9 +59,10 @@ static int64_t count_free(struct mst_allocator *a, struct mst_device_pick pick,
         if (!countable)
             return UNBOUNDED;
         unallocated++;
-        overlapped += !mst_counters_cover(pick.pool, pick.offer->device);
+        if (mst_counters_cover(pick.pool, pick.offer->device))
+            mst_overlap_add(&usable, pick.pool, pick.offer->device);
     }
-    return frees ? unallocated : unallocated - overlapped;
+    return frees ? unallocated : mst_overlap_max(&usable);
 }
 
 /* Whether `theirs` takes only devices that `mine` counts, and blocks them all if it lacks one. */

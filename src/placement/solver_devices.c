@@ -3,8 +3,6 @@
  */
 #include "placement/solver_internal.h"
 
-enum { CHECKS_PER_STEP = 4 };
-
 static const struct mst_class *class_of(const struct mst_problem *p, const struct mst_demand *d)
 {
     return mst_cluster_class(p->cluster, d->class->eval->class_id);
@@ -35,7 +33,7 @@ struct mst_device_choices mst_problem_choices(struct mst_problem *p, uint32_t de
     mst_assert(d->devices);
     const struct mst_device_choices choices =
         mst_query_choices(d->devices, mst_demand_pod(p, d, 0), row, p->queries, p->arena);
-    p->probe->steps += 1 + choices.checks / CHECKS_PER_STEP;
+    p->probe->steps += 1 + choices.checks;
     p->choices_omitted |= !choices.complete;
     return choices;
 }

@@ -49,8 +49,8 @@ class Cluster:
     def __init__(self, rng):
         self.nodes = [f"n{i}" for i in range(rng.randint(1, 3))]
         self.pools = self.nodes + ["shared"] * (rng.random() < 0.3)
-        partitioned = rng.random() < 0.3
-        self.devices = [Device(pool, f"d{i}", rng.randint(0, 1), rng.randint(1, 3) * partitioned)
+        partitioned = rng.random() < 0.5
+        self.devices = [Device(pool, f"d{i}", rng.randint(0, 1), rng.randint(1, CORES) * partitioned)
                         for pool in self.pools for i in range(rng.randint(2, 4))]
         self.members = [Member(f"new-{i}", rng.randint(0, 2), rng.randint(1, 2), rng.random() < 0.3)
                         for i in range(rng.choice([1, 1, 2, 3]))]

@@ -27,7 +27,8 @@ static void add_gang(struct host *h, const char *name, uint32_t size, const char
 {
     host_gang(h, name, (int)size, NULL);
     for (uint32_t i = 0; i < size; i++)
-        device_host_pod(h, POD(.name = numbered(h, name, i), .group = name), request);
+        device_host_pod(h, POD(.name = numbered(h, name, i), .group = name, .cpu = "100m"),
+                        request);
 }
 
 static void test_search_passes_over_the_first_partition(struct mst_test *t)
@@ -42,6 +43,25 @@ static void test_search_passes_over_the_first_partition(struct mst_test *t)
         host_run(h);
         t_int(t, host_count(h, "bind "), surplus ? 0 : 2 * NODES);
         t_bool(t, host_count(h, "proven infeasible") > 0, surplus);
+        host_free(h);
+    }
+}
+
+/* Too many combinations to enumerate: the order of choices and the counter bound must decide. */
+static void test_search_decides_on_many_partitions(struct mst_test *t)
+{
+    enum { GPUS = 16 };
+    for (uint32_t surplus = 0; surplus <= 1; surplus++) {
+        struct host *h = device_host_new();
+        device_host_node(h, "n1", "a", "");
+        for (uint32_t i = 0; i < GPUS; i++)
+            device_host_pool(h, numbered(h, "gpu", i), "nodeName: n1",
+                             PART("whole", "4") PART("left", "2") PART("right", "2"));
+        add_gang(h, "g", 2 * GPUS + surplus, "");
+        host_wait(h, 60);
+        t_int(t, host_count(h, "bind "), surplus ? 0 : 2 * GPUS);
+        t_bool(t, host_count(h, "proven infeasible") > 0, surplus);
+        t_int(t, host_count(h, "try "), 1);
         host_free(h);
     }
 }
@@ -277,6 +297,7 @@ int main(int argc, char **argv)
 {
     static const struct mst_test_entry tests[] = {
         T(test_search_passes_over_the_first_partition),
+        T(test_search_decides_on_many_partitions),
         T(test_search_chooses_the_device_of_a_group_claim),
         T(test_nominee_keeps_its_device),
         T(test_victims_group_claim_is_released_after_a_restart),
