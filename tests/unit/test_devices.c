@@ -293,17 +293,9 @@ static void test_parked_gangs_would_fail(struct mst_test *t)
     t_ok(t, checked > SEEDS * CHANGES);
 }
 
-int main(int argc, char **argv)
-{
-    static const struct mst_test_entry tests[] = {
-        T(test_search_passes_over_the_first_partition),
-        T(test_search_decides_on_many_partitions),
-        T(test_search_chooses_the_device_of_a_group_claim),
-        T(test_nominee_keeps_its_device),
-        T(test_victims_group_claim_is_released_after_a_restart),
-        T(test_gang_waits_for_devices_without_attempts),
-        T(test_hopeless_claims_do_not_exhaust_the_budget),
-        T(test_parked_gangs_would_fail),
-    };
-    return mst_test_main(argc, argv, tests, MST_COUNT(tests));
-}
+MST_TEST_MAIN(T(test_search_passes_over_the_first_partition),
+              T(test_search_decides_on_many_partitions),
+              T(test_search_chooses_the_device_of_a_group_claim), T(test_nominee_keeps_its_device),
+              T(test_victims_group_claim_is_released_after_a_restart),
+              T(test_gang_waits_for_devices_without_attempts),
+              T(test_hopeless_claims_do_not_exhaust_the_budget), T(test_parked_gangs_would_fail))
