@@ -14,7 +14,7 @@
 /* ---- DynamicResourcesArgs ---- */
 
 /* The core has no clock, so filterTimeout is converted into steps of the search. */
-enum { NS_PER_STEP = 50000, STEPS_MIN = 1000, STEPS_MAX = 100000000 };
+enum { NS_PER_STEP = 2000, NS_PER_STEP_SHORT = 50000, STEPS_MIN = 1000, STEPS_MAX = 100000000 };
 
 struct timeouts {
     int64_t filter_ns, binding_ns;
@@ -60,7 +60,8 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     const mst_rc rc = mst_args_end(&run, err);
     if (rc)
         return rc;
-    const int64_t steps = t.filter_ns ? t.filter_ns / NS_PER_STEP : STEPS_MAX;
+    const int64_t step_ns = view->behaviour.short_device_search ? NS_PER_STEP_SHORT : NS_PER_STEP;
+    const int64_t steps = t.filter_ns ? t.filter_ns / step_ns : STEPS_MAX;
     struct mst_device_profile *settings = mst_calloc(1, sizeof(*settings));
     *settings = (struct mst_device_profile){
         .enabled = !view->behaviour.replays_version_2,

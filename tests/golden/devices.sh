@@ -98,5 +98,15 @@ on 3 'default/missing' explain pod/p
 { node n1 '{name: a}'; claim c 'selectors: [{cel: {expression: "device.driver =="}}]'; pod p c; } >in.yaml
 on 3 'CEL compile error' explain pod/p
 
+# Ten devices with distinct values, of nine values: only a long search rules that out.
+{
+    node n1 "$(for i in $(seq 27); do printf '{name: d%d, attributes: {k: {int: %d}}},' "$i" $((i % 9)); done)"
+    dra ResourceClaim c 'spec: {devices: {constraints: [{distinctAttribute: d.io/k}],
+        requests: [{name: r, exactly: {deviceClassName: gpu, count: 10}}]}}'
+    pod p c
+} >in.yaml
+on 0 'raise filterTimeout' explain --scores -o json
+on 0 'cannot allocate all claims' explain --scores -o json --profile upstream
+
 check 'preemption agrees with brute force' env -u MUSTER_ORACLE "$here/devices_brute_force.py" 100
 finish
