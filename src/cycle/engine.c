@@ -267,11 +267,11 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     mst_queue_tick(engine->queue, now_ns);
     tell_held(engine);
     mst_pre_bind_poll(engine);
+    mst_evictions_retry(engine); /* abandoning one makes a health check due */
     if (engine->health.watched.n)
         mst_health_poll(engine);
     if (engine->provisioner)
         mst_provision_poll(engine);
-    mst_evictions_retry(engine);
     mst_awaited_poll(engine);
     mst_incomplete_poll(engine);
 }

@@ -508,8 +508,8 @@ static void test_engine_sim_muster(struct mst_test *t)
 {
     for (uint64_t i = 0; i < seed_count; i++)
         run_seed(t, first_seed + i, false);
-    /* A late Reserved condition, a lost node, a nomination loop, an abandoned eviction. */
-    static const uint64_t regressions[] = { 336, 657, 6660, 14325 };
+    /* A late Reserved condition, a lost node, a nomination loop, two abandoned evictions. */
+    static const uint64_t regressions[] = { 336, 657, 6660, 14325, 786 };
     for (size_t i = 0; i < MST_COUNT(regressions) && !trace; i++)
         run_seed(t, regressions[i], false);
     printf("# %llu skipped attempts checked, %llu reservations\n",
