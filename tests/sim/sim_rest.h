@@ -69,9 +69,12 @@ static void check_lone(struct sim *s, int i, bool early)
         return;
     if (early && s->config.upstream && gated(s, i))
         return; /* a preemptor whose last victim failed to bind waits for the flush */
-    for (int node = 0; node < SIM_NODES; node++)
+    for (int node = 0; node < SIM_NODES; node++) {
+        if (early && s->config.upstream && s->forsaken[node])
+            continue; /* kube-scheduler requeues nobody when a nominee is bound */
         if (sim_room(&s->world, i, node) > 0 && !kept_out(s, i))
             sim_fail(s, "p%d fits on n%d and waits", i, node);
+    }
 }
 
 struct count {

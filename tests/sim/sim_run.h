@@ -261,6 +261,9 @@ static inline void sim_take(struct sim *s, const struct mst_effect *e)
     case MST_EFFECT_BIND:
         sim_trace(s, "  -> bind p%d %.*s\n", i, MST_ARG(e->node));
         s->bound_now[i] = true;
+        if (s->world.pods[i].nominated != SIM_NONE)
+            s->forsaken[s->world.pods[i].nominated] |=
+                s->world.pods[i].nominated != sim_index(e->node);
         sim_check_bind(s, e, i, sim_index(e->node));
         mst_vec_push(&s->binds, (struct sim_bind){ .effect_id = e->id,
                                                    .pod = i,

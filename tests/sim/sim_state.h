@@ -50,6 +50,7 @@ struct sim {
     bool calm; /* no randomness any more: the watch is prompt, every bind works */
     struct mst_rng pry;
     uint64_t skips_checked;
+    bool forsaken[SIM_NODES]; /* a pod that was nominated here was bound elsewhere */
     struct mst_arena pry_arena;
     bool bound_now[SIM_PODS]; /* by the current step */
     bool failed;

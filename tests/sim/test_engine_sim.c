@@ -468,7 +468,11 @@ static void run(struct sim *s)
     sim_wait(s, 60 * SIM_SECOND);
     if (!s->failed)
         check_rest(s, true);
+    const uint64_t moves = s->moves;
     sim_wait(s, (s->config.upstream ? 360 : 70) * SIM_SECOND);
+    /* kube-scheduler can leave a group that preempts after one flush gated until the next. */
+    if (s->config.upstream && s->moves != moves)
+        sim_wait(s, 360 * SIM_SECOND);
     if (!s->failed)
         check_rest(s, false);
     if (!s->config.upstream)
@@ -521,6 +525,9 @@ static void test_engine_sim_upstream(struct mst_test *t)
 {
     for (uint64_t i = 0; i < seed_count; i++)
         run_seed(t, first_seed + i, true);
+    static const uint64_t waits_for_flush[] = { 3981, 5539, 19861 };
+    for (size_t i = 0; i < MST_COUNT(waits_for_flush) && !trace; i++)
+        run_seed(t, waits_for_flush[i], true);
 }
 
 /* An assertion ends the program; the seed must not be lost with it. */
