@@ -295,16 +295,20 @@ static bool is_new_state(struct mst_allocator *a, const struct mst_device_pick *
     return mst_map_set(a->visitor->ctx, MST_KEY(state), 0);
 }
 
+static search_result search_with(struct mst_allocator *a,
+                                 const struct mst_allocation_visitor *visitor)
+{
+    a->visitor = visitor;
+    const search_result result = search_request(a, (struct level){ 0 });
+    a->visitor = NULL;
+    return result;
+}
+
 static search_result search_thoroughly(struct mst_allocator *a)
 {
     MST_AUTO(mst_map) visited = { 0 };
     const struct mst_allocation_visitor visitor = { .tries = is_new_state, .ctx = &visited };
-    if (is_infeasible(a))
-        return SEARCH_NONE;
-    a->visitor = &visitor;
-    const search_result result = search_request(a, (struct level){ 0 });
-    a->visitor = NULL;
-    return result;
+    return is_infeasible(a) ? SEARCH_NONE : search_with(a, &visitor);
 }
 
 mst_device_outcome mst_allocate(struct mst_allocator *a)
