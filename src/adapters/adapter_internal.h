@@ -84,6 +84,9 @@ struct mst_layout {
     mst_disruption disruption;
     int64_t non_preemptible_from; /* a priority */
     bool never_preempts, needs_object;
+    mst_kind lacks;     /* it is held for want of an object of this kind */
+    bool lacks_level;   /* it is held for want of a topology level */
+    bool unreadable;    /* it is held because a list cannot be read */
     bool uses_bindings; /* the layout depends on which members are bound */
     int64_t wake_ns;
 };

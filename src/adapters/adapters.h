@@ -69,6 +69,7 @@ struct mst_adapted_root {
     struct mst_str name;
     bool composite;
     struct mst_str hold;  /* why no group was made; the members name it all the same */
+    bool unreadable;      /* the reason is a list that cannot be read */
     struct mst_str notes; /* what is not honoured */
     MST_LIST(struct mst_expected_pods) expected;
     struct mst_gang_progress progress;

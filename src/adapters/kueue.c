@@ -73,15 +73,15 @@ static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_membe
 
 static void lay_out(struct mst_layout *l)
 {
-    if (mst_member_text(l->syms, l->newest, PREFIX "name").n)
+    if (mst_member_text(l->syms, l->newest, PREFIX "name").n) {
         l->parts.v[0].min = mst_layout_minimum(l, l->newest, PREFIX "total-count");
-    else if (l->admitted)
+    } else if (l->admitted) {
         l->parts.v[0].min = l->admitted;
-    else
-        MST_HOLD(l,
-                 "waiting for workload.kueue.x-k8s.io/%.*s to be admitted with this pod set (the "
-                 "scheduler must be allowed to list it)",
+    } else {
+        l->lacks = MST_KIND_KUEUE_WORKLOAD;
+        MST_HOLD(l, "waiting for workload.kueue.x-k8s.io/%.*s to be admitted with this pod set",
                  MST_ARG(mst_meta_annotation(&l->newest->meta, WORKLOAD)));
+    }
 }
 
 const struct mst_adapter mst_adapter_kueue = {

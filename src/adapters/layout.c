@@ -154,6 +154,7 @@ void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level,
 {
     struct mst_gang_part *p = &l->parts.v[part];
     const struct mst_str key = key_of_level(l, level, known);
+    l->lacks_level |= !key.n && required;
     if (!key.n && required)
         MST_HOLD(l,
                  "topology level %s has no node label, HyperNode or ClusterNetworkTopology: add it "

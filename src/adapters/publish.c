@@ -206,6 +206,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .name = gang->root,
         .composite = active && l->parts.v[0].composite,
         .hold = visible && !active ? l->hold : MST_STR_NONE,
+        .unreadable = l->unreadable,
         .notes = notes_with_hint(l),
         .expected = { l->expected.v, active ? l->expected.n : 0 },
         .progress = l->progress,

@@ -9,6 +9,7 @@
 #define MST_ADAPTERS_STORE_INTERNAL_H
 
 #include "adapters/network.h"
+#include "api/availability.h"
 
 #define MST_ANN_JOBSET_EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
 #define MST_ANN_JOBSET_SELECTOR "alpha.jobset.sigs.k8s.io/node-selector"
@@ -21,7 +22,6 @@ typedef enum {
     MST_GANG_ACTIVE,
 } mst_gang_state;
 typedef enum { MST_PHASE_PENDING, MST_PHASE_INQUEUE, MST_PHASE_RUNNING } mst_gang_phase;
-typedef enum { MST_API_SERVED, MST_API_NOT_SERVED, MST_API_FORBIDDEN } mst_api_state;
 
 /*
  * In place of an adapter: the native PodGroup of a pod that also names a foreign gang. It is idle
@@ -74,7 +74,7 @@ struct mst_adapters {
     struct mst_adapters_options o;
     mst_sym labels[MST_ADAPTER_COUNT], schedulers[MST_ADAPTER_COUNT];
     mst_sym jobset_uid, jobset_role, never;
-    mst_api_state apis[MST_ADAPTER_COUNT];
+    struct mst_apis apis;
     int64_t yields_until_ns[MST_ADAPTER_COUNT];
     struct mst_network network;
     MST_VEC(struct mst_gang_member *) pods;  /* by id; NULL: names no gang */

@@ -64,17 +64,24 @@ static void read_own_annotations(struct mst_layout *l)
         l->parts.v[0].preferred = mst_layout_annotation(l, "scheduling.muster/topology-preferred");
 }
 
+/* Holds the gang if `kind`, which it depends on, cannot be read. */
+static void need_list(const struct mst_adapters *a, mst_kind kind, struct mst_layout *l)
+{
+    if (!mst_apis_unreadable(&a->apis, kind))
+        return;
+    l->hold = mst_apis_reason(&a->apis, MST_KIND_BIT(kind), l->arena);
+    l->unreadable = true;
+}
+
 static void await_object(struct mst_adapters *a, const struct mst_foreign_gang *gang,
                          struct mst_layout *l)
 {
     const struct mst_kind_info *info = mst_kind_info(mst_adapter_kind(gang->adapter));
-    const mst_api_state api = a->apis[gang->adapter];
+    const mst_api_state api = a->apis.state[mst_adapter_kind(gang->adapter)];
     if (api == MST_API_NOT_SERVED && l->now_ns == l->seen_ns)
         a->needs |= MST_NEED_DISCOVERY;
-    if (api == MST_API_FORBIDDEN)
-        MST_HOLD(l, "the scheduler may not list %s.%s: grant it get, list and watch", info->plural,
-                 info->group);
-    else if (api == MST_API_SERVED || mst_layout_before(l, l->seen_ns + DISCOVERY_WAIT_NS))
+    need_list(a, mst_adapter_kind(gang->adapter), l);
+    if (api != MST_API_NOT_SERVED || mst_layout_before(l, l->seen_ns + DISCOVERY_WAIT_NS))
         MST_HOLD(l, "waiting for %.*s.%s/%.*s to be created", (int)strlen(info->plural) - 1,
                  info->plural, info->group, MST_ARG(gang->name));
     else
@@ -92,6 +99,12 @@ static mst_gang_state lay_out(struct mst_adapters *a, const struct mst_foreign_g
         await_object(a, gang, l);
     else
         read_own_annotations(l);
+    if (l->priority_class.n && !mst_map_has(&a->classes, l->priority_class))
+        need_list(a, MST_KIND_PRIORITY_CLASS, l);
+    if (l->lacks != MST_KIND_UNKNOWN)
+        need_list(a, l->lacks, l);
+    if (l->lacks_level)
+        need_list(a, mst_adapter_topology_kind(gang->adapter), l);
     const struct mst_gang_part *root = &l->parts.v[0];
     if (root->composite && a->o.no_trees)
         MST_HOLD(l, "roles and subgroups need muster's feature gate CompositePodGroup");

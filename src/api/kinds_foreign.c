@@ -1,6 +1,6 @@
 /*
- * kinds_foreign.c - descriptors of other schedulers' objects, and of the two internal kinds
- * through which the daemon informs the adapters.
+ * kinds_foreign.c - descriptors of other schedulers' objects, and of the internal kinds through
+ * which a driver informs the engine.
  *
  * Invariants: `spec` and `status` are not checked here. A malformed object must reach its adapter,
  *             which holds the group and reports the field.
@@ -149,7 +149,16 @@ const struct mst_kind_info mst_kind_kueue_workload = {
     .schema = &kueue,
 };
 
-/* Named after an adapter; the phase is Served, NotServed or Forbidden. */
+/* Named after a resource; the phase is the name of an mst_api_state (availability.h). */
+const struct mst_kind_info mst_kind_api_availability = {
+    .group = "internal.muster",
+    .name = "APIAvailability",
+    .plural = "apiavailabilities",
+    .versions = { "v1" },
+    .schema = &internal,
+};
+
+/* The same in older recordings: named after an adapter; Served, NotServed or Forbidden. */
 const struct mst_kind_info mst_kind_adapter_api = {
     .group = "internal.muster",
     .name = "AdapterAPI",

@@ -7,6 +7,7 @@
 #include "cli/doctor.h"
 
 #include "cluster/tree.h"
+#include "cluster/unreadable.h"
 #include "codec/doc.h"
 #include "manifest/workloads.h"
 #include "placement/solver.h"
@@ -310,6 +311,14 @@ static void check_group(struct doctor *d, struct subject *s)
     if (g->hold.n) {
         blocker(d, s, "held-group", g->hold,
                 MST_STR("correct the object or the annotations that define the gang"));
+        return;
+    }
+    const struct mst_str unavailable =
+        mst_group_unavailable(d->cluster, s->ref.row, &d->out->arena);
+    if (!g->known && unavailable.p) {
+        report(d, s,
+               (struct mst_finding){ MST_FINDING_UNCHECKED, "missing-group",
+                                     .message = unavailable });
         return;
     }
     if (!g->known) {

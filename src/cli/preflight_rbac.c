@@ -3,6 +3,7 @@
  *
  * The build embeds deploy/base/rbac.yaml, so the check cannot drift from the manifests.
  */
+#include "api/availability.h"
 #include "cli/preflight.h"
 
 struct manifest {
@@ -67,13 +68,34 @@ struct mst_str mst_preflight_lease_namespace(const struct mst_preflight *p)
     return mst_str_is(p->scheduler_name, "default-scheduler") ? MST_STR("kube-system") : p->ns;
 }
 
-void mst_preflight_report_permissions(struct mst_preflight *p)
+/* What is lost without the permission; NULL if the scheduler cannot run without it. */
+static const char *consequence_of(const struct mst_permission *need)
+{
+    const struct mst_str plural = { need->resource.p, strcspn(need->resource.p, "/") };
+    const bool lists = mst_str_is(need->verb, "list") || mst_str_is(need->verb, "watch");
+    MST_EACH_KIND (kind) {
+        const struct mst_kind_info *info = mst_kind_info(kind);
+        if (mst_kind_is_essential(kind) || !mst_str_is(need->group, info->group) ||
+            !mst_str_is(plural, info->plural))
+            continue;
+        return lists ? mst_kind_consequence(kind) : "the requests that need them fail";
+    }
+    return NULL;
+}
+
+static bool same_consequence(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+/* One finding for the missing permissions with this consequence, which are then marked. */
+static void report_missing(struct mst_preflight *p, const char *consequence, bool *reported)
 {
     MST_AUTO(mst_buf) text = { 0 };
     const struct mst_permission *last = NULL;
     for (uint32_t i = 0; i < p->permissions.n; i++) {
         const struct mst_permission *need = &p->permissions.v[i];
-        if (!need->missing)
+        if (!need->missing || !same_consequence(consequence_of(need), consequence))
             continue;
         if (last && mst_str_eq(last->resource, need->resource) &&
             mst_str_eq(last->group, need->group))
@@ -83,14 +105,30 @@ void mst_preflight_report_permissions(struct mst_preflight *p)
                            MST_ARG(need->resource), need->group.n ? " in " : "",
                            MST_ARG(need->group));
         mst_buf_str(&text, need->verb);
+        reported[i] = true;
         last = need;
     }
     mst_buf_char(&text, ')');
-    if (last)
-        MST_PREFLIGHT_ADD(
-            p, BLOCKER, "rbac", p->user, mst_buf_span(&text),
-            MST_STR("apply this release's RBAC rules with helm upgrade or kubectl apply -k"));
-    else
+    if (consequence)
+        mst_buf_printf(&text, ", so %s", consequence);
+    mst_findings_add(
+        &p->findings,
+        (struct mst_finding){
+            consequence ? MST_FINDING_WARNING : MST_FINDING_BLOCKER, "rbac", p->user,
+            mst_buf_span(&text),
+            MST_STR("apply this release's RBAC rules with helm upgrade or kubectl apply -k") });
+}
+
+void mst_preflight_report_permissions(struct mst_preflight *p)
+{
+    bool *reported = MST_NEW_N(&p->findings.arena, bool, p->permissions.n);
+    bool any = false;
+    for (uint32_t i = 0; i < p->permissions.n; i++) {
+        if (p->permissions.v[i].missing && !reported[i])
+            report_missing(p, consequence_of(&p->permissions.v[i]), reported);
+        any |= p->permissions.v[i].missing;
+    }
+    if (!any)
         MST_PREFLIGHT_ADD(p, OK, "rbac", p->user, MST_STR("has the required permissions"),
                           MST_STR_NONE);
 }

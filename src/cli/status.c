@@ -163,6 +163,12 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
 
 static void judge(struct mst_status_list *list, struct mst_group_status *group)
 {
+    const mst_kind kind = group->composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP;
+    if (!group->object && mst_apis_unreadable(&list->apis, kind)) {
+        set_state(group, "Unknown", MST_STYLE_BAD,
+                  mst_apis_reason(&list->apis, MST_KIND_BIT(kind), &list->arena));
+        return;
+    }
     if (!group->object) {
         set_state(group, "Missing", MST_STYLE_BAD,
                   group->composite ? MST_STR("there is no CompositePodGroup of this name")
@@ -326,6 +332,8 @@ static void count_object(struct counting *c, const struct mst_object *object)
         return;
     }
     mst_adapters_object(c->adapted.adapters, object, true);
+    if (object->kind == MST_KIND_API_AVAILABILITY)
+        (void)mst_apis_take(&c->list->apis, object, true);
     if ((object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
         mst_scope_has(c->scope, ns))
         count_group(c, ns, object);

@@ -8,6 +8,7 @@
 #ifndef MST_STATUS_H
 #define MST_STATUS_H
 
+#include "api/availability.h"
 #include "cli/live.h"
 #include "sim/apiserver.h"
 #include "view/forest.h"
@@ -37,6 +38,7 @@ struct mst_group_status {
 struct mst_status_list {
     struct mst_syms *syms;
     struct mst_arena arena;
+    struct mst_apis apis;
     MST_VEC(struct mst_group_status) groups;
     const struct mst_forest_row *rows;                     /* the groups in tree order */
     uint32_t lone_unschedulable, lone_gated, lone_untried; /* pods without group and node */

@@ -31,6 +31,7 @@ enum {
     STREAM_IDLE_MS = 60000,
     SHORT_WATCH_MS = 1000,
     RETRY_AFTER_MAX_S = 300,
+    SERVER_ERRORS_MAX = 3, /* of a first list, before the others stop waiting for it */
 };
 
 static void on_timer(evutil_socket_t fd, short what, void *ctx);
@@ -514,9 +515,12 @@ static void failed(struct mst_reflector *r, const struct failure *f, bool opened
     if (f->code == 403) {
         r->forbidden = true;
         r->relisting = false; /* waiting would stop all scheduling until RBAC is fixed */
-        if (r->options.denied)
-            r->options.denied(r->options.ctx);
+        mst_reflector_report(r, MST_API_FORBIDDEN);
     }
+    /* Such as a conversion webhook that is down. */
+    if (f->code >= 500 && r->step == MST_REFLECT_LIST && !r->served &&
+        ++r->server_errors >= SERVER_ERRORS_MAX)
+        mst_reflector_report(r, MST_API_NOT_LISTED);
     switch (r->step) {
     case MST_REFLECT_LIST: list_failed(r, f); break;
     case MST_REFLECT_STREAM: stream_failed(r, f); break;

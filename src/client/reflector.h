@@ -15,6 +15,7 @@
 #define MST_REFLECTOR_H
 
 #include "api/api.h"
+#include "api/availability.h"
 #include "client/client.h"
 
 struct mst_reflector;
@@ -43,8 +44,11 @@ struct mst_reflector_options {
     void (*gone)(void *ctx, const struct mst_object *object);
     /* The first list is told whole (also: an optional resource is not served). Once. */
     void (*synced)(void *ctx);
-    /* A request was forbidden; it is retried. May be NULL. */
-    void (*denied)(void *ctx);
+    /*
+     * What a request has shown, before `synced` and perhaps repeatedly: a complete list, an absent
+     * resource, a 403, or a first list that keeps failing. Requests go on. May be NULL.
+     */
+    void (*availability)(void *ctx, mst_api_state state);
     void *ctx;
 };
 

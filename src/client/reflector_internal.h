@@ -50,6 +50,7 @@ struct mst_reflector {
     struct mst_err problem;
 
     struct mst_buf scratch;
+    uint32_t server_errors; /* of lists, since the last complete one */
     bool synced, served, forbidden, relisting;
     struct mst_reflector_stats stats;
 };
@@ -60,6 +61,7 @@ bool mst_reflector_item(void *ctx, const struct mst_item *item);
 void mst_reflector_complete(struct mst_reflector *r, struct mst_str version);
 /* The resource is not served. Known objects stay: another API server may still serve them. */
 void mst_reflector_absent(struct mst_reflector *r);
+void mst_reflector_report(const struct mst_reflector *r, mst_api_state state);
 /* A line about the resource; `more` goes between its path and what is wrong. */
 void mst_reflector_log(const struct mst_reflector *r, mst_severity severity, const char *message,
                        const char *problem);

@@ -158,6 +158,12 @@ bool mst_reflector_item(void *ctx, const struct mst_item *item)
 
 /* ---- states ---- */
 
+void mst_reflector_report(const struct mst_reflector *r, mst_api_state state)
+{
+    if (r->options.availability)
+        r->options.availability(r->options.ctx, state);
+}
+
 static void tell_synced(struct mst_reflector *r)
 {
     if (r->synced)
@@ -173,12 +179,13 @@ void mst_reflector_complete(struct mst_reflector *r, struct mst_str version)
     r->complete_ms = mst_monotonic_ms();
     r->stream_refused = r->whole = false;
     r->next_page.n = 0;
-    r->absent_ms = 0;
+    r->absent_ms = r->server_errors = 0;
     r->served = true;
     r->forbidden = r->relisting = false;
     set_version(r, version);
     mst_log(r->options.log, 2, "Caches populated", MST_KSTR("path", mst_buf_span(&r->path)),
             MST_KINT("objects", mst_known_count(&r->known)), MST_KSTR("resourceVersion", version));
+    mst_reflector_report(r, MST_API_AVAILABLE);
     tell_synced(r);
 }
 
@@ -187,5 +194,6 @@ void mst_reflector_absent(struct mst_reflector *r)
     r->forbidden = r->relisting = false;
     r->version.n = 0;
     r->version_lost = r->served = false;
+    mst_reflector_report(r, MST_API_NOT_SERVED);
     tell_synced(r);
 }

@@ -3,12 +3,13 @@
  *
  * Every kind is a list of its own, some at a time, page by page. A list whose continuation expired
  * (410) begins again. What the server refuses for good, or does not answer after some tries, ends
- * everything; optional kinds that are not served or not allowed count as empty.
+ * everything; an optional kind that is forbidden gets an APIAvailability object instead.
  */
 #include "client/snapshot.h"
 
 #include <event2/event.h>
 
+#include "api/availability.h"
 #include "api/kinds.h"
 #include "codec/json.h"
 
@@ -27,6 +28,8 @@ typedef enum { LIST_WAITS, LIST_ASKS, LIST_SLEEPS, LIST_DONE } list_state;
 struct list {
     struct mst_snapshot *snapshot;
     const struct mst_kind_info *info;
+    mst_kind kind; /* MST_KIND_UNKNOWN: one of options.extra */
+    mst_api_state availability;
     uint32_t version_i; /* the first version that is served counts */
     list_state state;
     uint32_t tries, restarts;
@@ -75,6 +78,48 @@ static void end(struct mst_snapshot *s, const struct mst_err *err)
     s->options.done(s->options.ctx, err);
 }
 
+static bool some_pod_has_claims(const struct mst_snapshot *s)
+{
+    static const char key[] = "\"resourceClaims\"";
+    for (uint32_t i = 0; i < s->lists.n; i++) {
+        const struct list *list = &s->lists.v[i];
+        for (uint32_t k = 0; list->kind == MST_KIND_POD && k < list->pages.n; k++)
+            if (memmem(list->pages.v[k].p, list->pages.v[k].n, key, sizeof(key) - 1))
+                return true;
+    }
+    return false;
+}
+
+/* Most clusters lack some optional API. That is reported only if pods show that it is in use. */
+static bool is_reported(const struct list *list)
+{
+    if (list->availability == MST_API_NOT_SERVED)
+        return list->kind == MST_KIND_RESOURCE_CLAIM && some_pod_has_claims(list->snapshot);
+    return list->availability == MST_API_FORBIDDEN && list->kind != MST_KIND_UNKNOWN;
+}
+
+static void add_reports(struct mst_snapshot *s)
+{
+    MST_AUTO(mst_buf) items = { 0 };
+    for (uint32_t i = 0; i < s->lists.n; i++) {
+        const struct list *list = &s->lists.v[i];
+        if (is_reported(list))
+            mst_buf_printf(&items,
+                           "%s{\"metadata\":{\"name\":\"%s\"},\"status\":{\"phase\":\"%s\"}}",
+                           items.n ? "," : "", mst_kind_resource(list->kind, &s->arena).p,
+                           mst_api_state_name(list->availability));
+    }
+    if (!items.n)
+        return;
+    const struct mst_str text =
+        mst_arena_printf(&s->arena,
+                         "{\"apiVersion\":\"" MST_INTERNAL_VERSION
+                         "\",\"kind\":\"APIAvailabilityList\",\"items\":[%.*s]}",
+                         MST_ARG(mst_buf_span(&items)));
+    mst_vec_push(&s->documents,
+                 (struct mst_snapshot_document){ MST_STR("cluster/apiavailabilities"), text });
+}
+
 static void hand_out(struct mst_snapshot *s)
 {
     for (uint32_t i = 0; i < s->lists.n; i++) {
@@ -87,6 +132,7 @@ static void hand_out(struct mst_snapshot *s)
                          (struct mst_snapshot_document){ label, mst_buf_span(&list->pages.v[k]) });
         }
     }
+    add_reports(s);
     end(s, NULL);
 }
 
@@ -118,13 +164,14 @@ static void note_refusal(struct list *list)
 {
     struct mst_snapshot *s = list->snapshot;
     const struct mst_kind_info *f = info_of(list);
-    mst_vec_push(
-        &s->notes,
-        mst_arena_printf(
-            &s->arena,
-            "%s cannot be listed (403 Forbidden) and are treated as absent; grant access with the "
-            "ClusterRole rule apiGroups: [\"%s\"], resources: [\"%s\"], verbs: [\"list\"]",
-            f->plural, f->group, f->plural));
+    const char *consequence =
+        list->kind == MST_KIND_UNKNOWN ? "they are left out" : mst_kind_consequence(list->kind);
+    mst_vec_push(&s->notes,
+                 mst_arena_printf(&s->arena,
+                                  "%s cannot be listed (403 Forbidden), so %s; grant access with "
+                                  "the ClusterRole rule apiGroups: [\"%s\"], resources: [\"%s\"], "
+                                  "verbs: [\"list\"]",
+                                  f->plural, consequence, f->group, f->plural));
 }
 
 /* ---- pages ---- */
@@ -292,6 +339,7 @@ static void refused(struct list *list, const struct mst_reply *reply)
         ask(list);
         return;
     }
+    list->availability = denied ? MST_API_FORBIDDEN : MST_API_NOT_SERVED;
     if (denied)
         note_refusal(list);
     list_is_done(list);
@@ -387,7 +435,8 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
     s->options = *options;
     MST_EACH_KIND (kind)
         if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER)
-            mst_vec_push(&s->lists, (struct list){ .snapshot = s, .info = mst_kind_info(kind) });
+            mst_vec_push(&s->lists,
+                         (struct list){ .snapshot = s, .info = mst_kind_info(kind), .kind = kind });
     for (uint32_t i = 0; i < options->extra_count; i++)
         mst_vec_push(&s->lists, (struct list){ .snapshot = s, .info = &options->extra[i] });
     /* Lists are borrowed by timers and requests: the vector does not grow from here on. */

@@ -224,8 +224,9 @@ static bool term_means(const struct mst_cluster *cluster, const struct mst_pod_a
     bool selected =
         mst_label_selector_matches(spaces, mst_cluster_namespace_labels(cluster, labels->ns),
                                    &bad_spaces);
-    bool everywhere = !spaces->match_labels.n && !spaces->match_expressions.n;
-    if (listed_only && !everywhere)
+    /* A namespace that cannot be read must not pass for one without labels. */
+    if (mst_term_reads_namespaces(term) &&
+        (listed_only || mst_apis_unreadable(&cluster->apis, MST_KIND_NAMESPACE)))
         selected = selected && mst_cluster_namespace_known(cluster, labels->ns);
     if (ret_bad)
         *ret_bad = bad_labels || bad_spaces;

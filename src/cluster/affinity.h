@@ -67,6 +67,11 @@ bool mst_term_means(const struct mst_cluster *cluster, const struct mst_pod_affi
  */
 bool mst_own_term_means(const struct mst_cluster *cluster, const struct mst_pod_affinity_term *term,
                         mst_sym owner_ns, uint32_t labels_id, bool *ret_bad);
+/* Whether the term's meaning depends on the labels of namespaces. */
+static inline bool mst_term_reads_namespaces(const struct mst_pod_affinity_term *term)
+{
+    return term->namespace_selector.match_labels.n || term->namespace_selector.match_expressions.n;
+}
 /* True if the selector matches the labels (namespace not considered). */
 bool mst_selector_means(const struct mst_cluster *cluster,
                         const struct mst_label_selector *selector, uint32_t labels_id);

@@ -10,6 +10,7 @@
 #ifndef MST_CLUSTER_H
 #define MST_CLUSTER_H
 
+#include "api/availability.h"
 #include "cluster/class.h"
 #include "cluster/nodes.h"
 #include "cluster/runtime.h"
@@ -102,6 +103,7 @@ struct mst_group_row {
     bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
     struct mst_tree_node tree;
     struct mst_str hold, notes; /* heap; as in struct mst_adapted_root */
+    bool unreadable;            /* likewise */
     struct mst_str workload;    /* heap: workloadRef.workloadName */
     mst_sym_list topology_keys; /* heap */
     mst_sym topology_preferred; /* the annotation (topology.h), or MST_SYM_NONE */
@@ -163,6 +165,7 @@ typedef enum {
 struct mst_cluster {
     struct mst_syms *syms;
     struct mst_nodes nodes;
+    struct mst_apis apis;
     MST_VEC(struct mst_pod_row) pods;
     MST_VEC(uint32_t) free_pods;
     struct mst_map pod_ids; /* "ns/name" -> row */

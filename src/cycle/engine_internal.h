@@ -318,6 +318,10 @@ int64_t mst_awaited_deadline(const struct mst_engine *engine);
 void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *object);
 void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object *object);
 
+/* availability_events.c */
+void mst_engine_availability_set(struct mst_engine *engine, const struct mst_object *report);
+void mst_engine_availability_removed(struct mst_engine *engine, const struct mst_object *report);
+
 /* storage_events.c */
 void mst_engine_storage_set(struct mst_engine *engine, const struct mst_object *object);
 void mst_engine_storage_removed(struct mst_engine *engine, const struct mst_object *object);

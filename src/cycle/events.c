@@ -429,6 +429,7 @@ static const struct {
     [MST_KIND_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
     [MST_KIND_COMPOSITE_POD_GROUP] = { mst_engine_group_set, mst_engine_group_removed },
     [MST_KIND_NAMESPACE] = { on_namespace, on_namespace_removed },
+    [MST_KIND_API_AVAILABILITY] = { mst_engine_availability_set, mst_engine_availability_removed },
     [MST_KIND_PDB] = { on_budget, on_budget_removed },
     [MST_KIND_SERVICE] = { on_selector, on_selector_removed },
     [MST_KIND_REPLICATION_CONTROLLER] = { on_selector, on_selector_removed },

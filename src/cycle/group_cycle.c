@@ -303,7 +303,8 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                                          : MST_RESULT_UNSCHEDULABLE);
     if (t->evicting)
         mst_engine_evict_begin(engine, &preemptor, preemption);
-    mst_provision_rejected(engine, t);
+    if (!mst_members_lack(t->fw, t->members, t->member_count)) /* new nodes would not help */
+        mst_provision_rejected(engine, t);
     mst_tree_submit(engine, t);
     bool error = t->code == MST_ERROR;
     /* An error of the hook comes after the queue has made up its mind. */

@@ -27,6 +27,8 @@ static uint32_t count_victims(const struct mst_cluster *c, uint32_t group,
 struct mst_str mst_release_obstacle(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;
+    if (mst_apis_unreadable(&c->apis, MST_KIND_PDB))
+        return mst_apis_reason(&c->apis, MST_KIND_BIT(MST_KIND_PDB), &engine->arena);
     const bool enough_pods = c->groups.v[group].tree.ready;
     for (uint32_t pod = mst_tree_first_pod(c, group); enough_pods && pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod)) {

@@ -80,6 +80,12 @@ static void refresh(struct mst_engine *engine, mst_sym node)
     }
 }
 
+void mst_resizes_retry(struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->resizes.pods.n; i++)
+        engine->resizes.pods.v[i]->stale = true;
+}
+
 void mst_resizes_node_set(struct mst_engine *engine, const struct mst_node *node)
 {
     const bool handshake = engine->config->behaviour.newer_resize_rules &&

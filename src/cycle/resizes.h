@@ -24,6 +24,8 @@ void mst_resizes_pod_set(struct mst_engine *engine, uint32_t row, const struct m
 void mst_resizes_pod_removed(struct mst_engine *engine, uint32_t row);
 void mst_resizes_node_set(struct mst_engine *engine, const struct mst_node *node);
 void mst_resizes_node_removed(struct mst_engine *engine, struct mst_str name);
+/* Makes every resize due. */
+void mst_resizes_retry(struct mst_engine *engine);
 /* Evaluates the resizes that are due. O(deferred pods) when none is. */
 void mst_resizes_poll(struct mst_engine *engine);
 /* When the next one is due, at least `now_ns`; INT64_MAX: none. */

@@ -21,17 +21,27 @@ struct mst_feeds {
     struct mst_api api;
     struct one list[MST_KIND_COUNT];
     uint32_t count, synced_count;
-    const char *api_states[MST_ADAPTER_COUNT]; /* as last reported */
-    bool synced;                               /* stays true when a kind is discovered later */
+    struct mst_apis apis; /* as last reported */
+    bool synced;          /* stays true when a kind is discovered later */
 };
 
-#define INTERNAL_VERSION MST_STR("internal.muster/v1")
-
-/* Only optional features need these kinds, so everything else is scheduled without them. */
-static bool is_dispensable(mst_kind kind)
+static void report(struct mst_feeds *feeds, mst_kind kind, mst_api_state state)
 {
-    return mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER || kind == MST_KIND_PRIORITY_CLASS ||
-           kind == MST_KIND_SUCCEEDED_POD || kind == MST_KIND_PROVISIONING_REQUEST;
+    if (mst_kind_is_essential(kind) || kind == MST_KIND_SUCCEEDED_POD)
+        return;
+    const bool was_unreadable = mst_apis_unreadable(&feeds->apis, kind);
+    if (!mst_apis_set(&feeds->apis, kind, state))
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_object object = mst_api_report(kind, state, &arena);
+    const struct mst_log_pair resource = MST_KSTR("resource", object.u.meta.name);
+    if (mst_apis_unreadable(&feeds->apis, kind))
+        mst_log(feeds->options.log, 0, "Scheduling without a resource", resource,
+                MST_KSTR("reason", object.u.foreign.phase),
+                MST_KSTR("consequence", mst_str_of(mst_kind_consequence(kind))));
+    else if (was_unreadable && state == MST_API_AVAILABLE)
+        mst_log(feeds->options.log, 0, "Resource is readable now", resource);
+    feeds->options.set(feeds->options.ctx, &object);
 }
 
 static const struct mst_object *as_fed(const struct one *one, const struct mst_object *object,
@@ -40,7 +50,7 @@ static const struct mst_object *as_fed(const struct one *one, const struct mst_o
     if (one->kind != MST_KIND_SUCCEEDED_POD)
         return object;
     *room = (struct mst_object){ .kind = one->kind,
-                                 .api_version = INTERNAL_VERSION,
+                                 .api_version = MST_STR(MST_INTERNAL_VERSION),
                                  .source = object->source,
                                  .u.foreign.meta = object->u.meta };
     return room;
@@ -50,6 +60,8 @@ static void on_set(void *ctx, const struct mst_object *object)
 {
     const struct one *one = ctx;
     struct mst_object room;
+    if (one->feeds->apis.state[one->kind] == MST_API_NOT_SERVED)
+        report(one->feeds, one->kind, MST_API_NOT_LISTED); /* it is back, and this is a part */
     if (one->kind == MST_KIND_SUCCEEDED_POD &&
         (object->u.pod.spec.group_set || one->feeds->options.adapters))
         one->feeds->options.succeeded(one->feeds->options.ctx, object);
@@ -76,37 +88,22 @@ static void count_synced(struct one *one)
     feeds->options.synced(feeds->options.ctx);
 }
 
-/* Tells the kind's adapter, if it has one, whether its objects can be read. */
-static void report_api(struct mst_feeds *feeds, mst_kind kind, const char *state)
-{
-    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++) {
-        if (mst_adapter_kind(i) != kind || !(feeds->options.adapters >> i & 1) ||
-            mst_str_is(mst_str_of(state), feeds->api_states[i]))
-            continue;
-        const struct mst_object object = {
-            .kind = MST_KIND_ADAPTER_API,
-            .api_version = INTERNAL_VERSION,
-            .u.foreign = { .meta.name = mst_str_of(mst_adapter_name(i)),
-                           .phase = mst_str_of(state) },
-        };
-        feeds->api_states[i] = state;
-        feeds->options.set(feeds->options.ctx, &object);
-    }
-}
-
 static void on_synced(void *ctx)
 {
     struct one *one = ctx;
     one->listed = true;
-    report_api(one->feeds, one->kind, "Served");
     count_synced(one);
 }
 
-static void on_denied(void *ctx)
+static void on_availability(void *ctx, mst_api_state state)
 {
     struct one *one = ctx;
-    report_api(one->feeds, one->kind, "Forbidden");
-    count_synced(one);
+    /* A CRD that disappears counts as served: upgrades delete and recreate them. */
+    if (state == MST_API_NOT_SERVED && mst_kind_info(one->kind)->fetch == MST_FETCH_ADAPTER)
+        state = MST_API_AVAILABLE;
+    report(one->feeds, one->kind, state);
+    if (!mst_kind_is_essential(one->kind))
+        count_synced(one);
 }
 
 /* A NULL `version` is the preferred one. */
@@ -132,16 +129,20 @@ static void start(struct mst_feeds *feeds, mst_kind fed, const char *version)
         .query = fed == kind ? feed->query : "fieldSelector=status.phase%3DSucceeded",
         .protobuf =
             !o->whole && mst_proto_knows(mst_buf_span(&api_version), mst_str_of(feed->name)),
-        .optional = feed->optional,
+        .optional = !mst_kind_is_essential(kind),
         .watch_list = feed->numerous && o->gates->on[MST_GATE_WatchListClient],
         .seed = o->seed + feeds->count,
         .set = on_set,
         .gone = on_gone,
         .synced = on_synced,
-        .denied = is_dispensable(fed) ? on_denied : NULL,
+        .availability = on_availability,
         .ctx = one,
     };
     one->reflector = mst_reflector_new(&options);
+    if (feeds->synced)
+        report(feeds, fed, MST_API_NOT_LISTED);
+    else /* nothing is decided before its first answer */
+        report(feeds, fed, MST_API_AVAILABLE);
 }
 
 bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind)
@@ -164,17 +165,15 @@ static struct mst_reflector *reflector_of(const struct mst_feeds *feeds, mst_kin
     return NULL;
 }
 
-/* A CRD that disappears counts as served: upgrades delete and recreate them. */
-static void update_adapter_kind(struct mst_feeds *feeds, mst_kind kind)
+/* Whether pods can refer to objects of the kind, which is then worth reporting as not served. */
+static bool is_referred_to(const struct mst_feeds *feeds, mst_kind kind)
 {
-    const struct mst_reflector *reflector = reflector_of(feeds, kind);
-    if (!reflector) {
-        report_api(feeds, kind, "NotServed");
-        return;
-    }
-    report_api(feeds, kind, mst_reflector_health_of(reflector).forbidden ? "Forbidden" : "Served");
-    if (!reflector_of(feeds, MST_KIND_PRIORITY_CLASS)) /* group objects name their class */
-        start(feeds, MST_KIND_PRIORITY_CLASS, NULL);
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+        if (mst_adapter_kind(i) == kind)
+            return feeds->options.adapters >> i & 1;
+    return (kind == MST_KIND_RESOURCE_CLAIM || kind == MST_KIND_POD_GROUP ||
+            kind == MST_KIND_COMPOSITE_POD_GROUP) &&
+           mst_feeds_wants(feeds->options.gates, kind);
 }
 
 void mst_feeds_watch_succeeded(struct mst_feeds *feeds)
@@ -210,9 +209,14 @@ void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis 
         mst_buf_char(&path, '\0');
         mst_reflector_discovered(one->reflector, version ? path.p : NULL);
     }
-    MST_EACH_KIND (kind)
-        if (mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER)
-            update_adapter_kind(feeds, kind);
+    MST_EACH_KIND (kind) {
+        const bool watched = reflector_of(feeds, kind) != NULL;
+        if (!watched && is_referred_to(feeds, kind))
+            report(feeds, kind, MST_API_NOT_SERVED);
+        if (watched && mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER &&
+            !reflector_of(feeds, MST_KIND_PRIORITY_CLASS)) /* group objects name their class */
+            start(feeds, MST_KIND_PRIORITY_CLASS, NULL);
+    }
 }
 
 void mst_feeds_relist(struct mst_feeds *feeds)
@@ -270,9 +274,9 @@ void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out)
     for (uint32_t i = 0; i < feeds->count; i++) {
         const struct mst_reflector_health health =
             mst_reflector_health_of(feeds->list[i].reflector);
-        if (feeds->synced && is_dispensable(feeds->list[i].kind))
-            continue;
-        if (feeds->list[i].synced && !health.forbidden && !health.relisting)
+        const bool essential = mst_kind_is_essential(feeds->list[i].kind);
+        const bool complete = feeds->list[i].synced || feeds->synced;
+        if (complete && !health.relisting && !(essential && health.forbidden))
             continue;
         mst_buf_printf(out, "%s%s", between, mst_kind_name(feeds->list[i].kind));
         if (health.forbidden)

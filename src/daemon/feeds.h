@@ -2,7 +2,8 @@
  * feeds.h - everything that the engine follows at the API server: one reflector per kind.
  *
  * Owns:       the reflectors. Borrows client, loop, log.
- * Invariants: `synced` is told once, when the first list of every kind was told whole.
+ * Invariants: `synced` is told once, when every kind was listed or, unless it is essential, was
+ *             reported to `set` as unavailable (api/availability.h).
  */
 #ifndef MST_FEEDS_H
 #define MST_FEEDS_H
@@ -50,7 +51,7 @@ bool mst_feeds_relisting(const struct mst_feeds *feeds);
 
 /* `synced` was told. */
 bool mst_feeds_synced(const struct mst_feeds *feeds);
-/* The kinds that are not listed yet, forbidden or being listed again: "Pod, Node". */
+/* The kinds that are awaited, being listed again, or essential and forbidden: "Pod, Node". */
 void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out);
 /* Over all kinds: objects known now, bytes read since the start. */
 struct mst_feeds_size {

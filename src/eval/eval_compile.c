@@ -99,6 +99,17 @@ static bool refuse_missing(struct mst_eval *eval, const struct mst_class *class)
     return true;
 }
 
+/* A list that cannot be read is not an empty list. */
+static bool refuse_unavailable(struct mst_eval *eval, const struct mst_class *class)
+{
+    uint32_t slot;
+    const mst_kinds kinds = mst_framework_lacks(eval->fw, class, &slot);
+    if (kinds)
+        reject_all(eval, MST_UNRESOLVABLE, slot,
+                   mst_apis_reason(&eval->fw->view.cluster->apis, kinds, &eval->arena));
+    return kinds != 0;
+}
+
 /* One plugin's PreFilter. True: stop asking. */
 static bool ask_pre_filter(struct mst_eval *eval, uint32_t slot, const struct mst_class *class)
 {
@@ -143,7 +154,7 @@ static bool ask_pre_filter(struct mst_eval *eval, uint32_t slot, const struct ms
 
 static void run_pre_filters(struct mst_eval *eval, const struct mst_class *class)
 {
-    if (refuse_missing(eval, class))
+    if (refuse_missing(eval, class) || refuse_unavailable(eval, class))
         return;
     for (uint32_t i = 0; i < eval->fw->pre_filter_count; i++)
         if (ask_pre_filter(eval, eval->fw->pre_filter[i], class))
@@ -228,7 +239,11 @@ static bool pre_score_enabled(const struct mst_framework *fw, uint32_t slot)
 
 uint64_t mst_eval_generation(const struct mst_framework *fw, const struct mst_class *class)
 {
-    uint64_t mixed = 0;
+    const struct mst_apis *apis = &fw->view.cluster->apis;
+    uint64_t mixed = apis->generation;
+    uint32_t slot;
+    if (apis->unreadable)
+        mixed = mst_hash_mix(mixed, mst_framework_lacks(fw, class, &slot));
     for (uint32_t i = 0; i < fw->generation_count; i++)
         mixed =
             mst_hash_mix(mixed, fw->slots[fw->generation[i]].plugin->generation(&fw->view, class));

@@ -238,6 +238,22 @@ const char *mst_framework_slot_name(const struct mst_framework *fw, uint32_t slo
     return fw->slots[slot].plugin->name;
 }
 
+mst_kinds mst_framework_lacks(const struct mst_framework *fw, const struct mst_class *klass,
+                              uint32_t *ret_slot)
+{
+    const mst_kinds unavailable = fw->view.cluster->apis.unavailable;
+    for (uint32_t i = 0; unavailable && i < fw->filter_count; i++) {
+        const struct mst_slot *s = &fw->slots[fw->filter[i]];
+        if (!s->plugin->needs_lists)
+            continue;
+        const mst_kinds kinds = s->plugin->needs_lists(&fw->view, s->instance, klass) & unavailable;
+        *ret_slot = fw->filter[i];
+        if (kinds)
+            return kinds;
+    }
+    return 0;
+}
+
 static bool gated_by(const struct mst_framework *fw, uint32_t slot, uint32_t pod,
                      const struct mst_marks *marks, struct mst_arena *arena, struct mst_status *out)
 {

@@ -58,6 +58,9 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
                           const struct mst_config *config, uint32_t profile, struct mst_err *err)
     MST_WARN_UNUSED;
 void mst_framework_done(struct mst_framework *fw);
+/* The unavailable kinds that the first such plugin needs for the class, and its slot; or 0. */
+mst_kinds mst_framework_lacks(const struct mst_framework *fw, const struct mst_class *klass,
+                              uint32_t *ret_slot);
 
 /* The slot of a plugin by name, or MST_ROW_NONE. */
 uint32_t mst_framework_slot(const struct mst_framework *fw, const char *name);

@@ -5,6 +5,7 @@
  * succeeds, the cheapest way to unblock nodes joins the base. A budget of steps bounds all trials.
  */
 #include "base/sort.h"
+#include "cluster/unreadable.h"
 #include "explain/remedy_internal.h"
 
 enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, FIXES_MAX = 6, PRUNED_MAX = 8 };
@@ -276,8 +277,10 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
 {
     const struct mst_group_row *g = &t->placer.cluster->groups.v[t->entity.row];
     struct mst_fix fix = { .kind = MST_FIX_TREE };
-    if (g->hold.n)
-        fix.text = mst_arena_printf(t->arena, "resolve what holds the group: %s", g->hold.p);
+    const struct mst_str hold =
+        g->hold.n ? g->hold : mst_group_unavailable(t->placer.cluster, t->entity.row, t->arena);
+    if (hold.n)
+        fix.text = mst_arena_printf(t->arena, "resolve what holds the group: %s", hold.p);
     else if (g->known)
         fix = mst_explain_tree_fix(t);
     else if (g->composite)
@@ -313,6 +316,12 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
             out->cause = out->short_cause = MST_STR("rejected by an extender");
             return;
         }
+    const mst_kinds lacking = mst_members_lack(t->placer.fw, t->members, t->member_count);
+    if (lacking && !out->feasible) { /* no edit of the pods or nodes helps */
+        out->cause = mst_apis_reason(&c->apis, lacking, t->arena);
+        out->short_cause = MST_STR("unavailable API");
+        return;
+    }
     const bool settled = out->feasible && of_group.entity.kind == t->entity.kind;
     if (!out->fixes.n && out->queued && !settled && !t->attempt.waits)
         find_remedies(t, preview, subject, out);

@@ -232,6 +232,13 @@ struct mst_plugin {
     void (*pre_enqueue)(const struct mst_view *view, const void *instance, uint32_t pod,
                         struct mst_arena *arena, struct mst_status *out);
 
+    /*
+     * The kinds whose lists its answers for the class depend on. While one of them is unavailable
+     * the class is rejected with that reason. Called only while some kind is. NULL: none.
+     */
+    mst_kinds (*needs_lists)(const struct mst_view *view, const void *instance,
+                             const struct mst_class *klass);
+
     void (*pre_filter)(const struct mst_view *view, const void *instance,
                        const struct mst_class *klass, struct mst_arena *arena,
                        struct mst_pre_filter *out);

@@ -123,6 +123,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         HISTOGRAM("store_schedule_results_duration_seconds", ALPHA,
                   "Time spent caching a node ranking.",
                   0.00001, 2, 12, "profile"),
+    [MST_FAM_API_UNAVAILABLE] =
+        { .name = "muster_resource_unavailable", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "1 while a resource cannot be listed, by reason: Forbidden, NotServed or "
+                  "NotListed.", .labels = { "resource", "reason" } },
     [MST_FAM_EVICTIONS] =
         COUNTER("preemption_goroutines_execution_total", ALPHA,
                 "Number of executed preemptions, by whether all evictions succeeded.",

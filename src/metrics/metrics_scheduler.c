@@ -15,6 +15,7 @@
 enum { ATTEMPTS_LABEL_MAX = 15 };
 
 struct mst_sched_metrics {
+    struct mst_apis apis;               /* as last exported */
     struct mst_metric_family *families; /* those that are there */
     uint32_t index[MST_FAM_COUNT];      /* among them; UINT32_MAX: not there */
     struct mst_metrics *registry;
@@ -411,6 +412,23 @@ static void look_at_batches(struct mst_sched_metrics *m, struct mst_engine *engi
     }
 }
 
+/* A series that has been 1 stays, with the value 0. */
+static void look_at_apis(struct mst_sched_metrics *m, struct mst_engine *engine)
+{
+    const struct mst_apis *apis = &mst_engine_cluster(engine)->apis;
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_EACH_KIND (kind) {
+        const mst_api_state states[] = { m->apis.state[kind], apis->state[kind] };
+        for (uint32_t now = 0; now < 2; now++)
+            if (states[now] != MST_API_AVAILABLE)
+                set(m, MST_FAM_API_UNAVAILABLE,
+                    MST_LABEL_VALUES(mst_kind_resource(kind, &arena),
+                                     mst_str_of(mst_api_state_name(states[now]))),
+                    now);
+    }
+    m->apis = *apis;
+}
+
 void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *engine,
                              struct mst_buf *out)
 {
@@ -419,6 +437,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look_at_batches(m, engine);
     look_at_reservations(m, engine);
     look_at_rivals(m, engine);
+    look_at_apis(m, engine);
     mst_metrics_print(m->registry, out);
 }
 

@@ -174,3 +174,15 @@ struct mst_group_try *mst_group_try_clone(const struct mst_group_try *t, struct 
     *clone = clone_onto(t, members, arena);
     return clone;
 }
+
+mst_kinds mst_members_lack(const struct mst_framework *fw, const struct mst_member *members,
+                           uint32_t count)
+{
+    const struct mst_cluster *c = fw->view.cluster;
+    mst_kinds kinds = 0;
+    uint32_t slot;
+    for (uint32_t i = 0; c->apis.unavailable && !kinds && i < count; i++)
+        kinds = mst_framework_lacks(fw, mst_cluster_class(c, c->pods.v[members[i].pod].class_id),
+                                    &slot);
+    return kinds;
+}

@@ -86,6 +86,10 @@ struct mst_group_try {
 /* The whole algorithm for a root group. It fails if it places no new pod. */
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope);
 
+/* The unavailable kinds that the first such member needs (mst_framework_lacks), or 0. */
+mst_kinds mst_members_lack(const struct mst_framework *fw, const struct mst_member *members,
+                           uint32_t count);
+
 /* Places one group of a tree, or a standalone PodGroup, in its best domain (domains.c). */
 void mst_place_group(const struct mst_placer *placer, struct mst_group_try *t,
                      struct mst_scope scope);

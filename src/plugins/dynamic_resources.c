@@ -93,7 +93,8 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
     (void)instance;
     const struct mst_str refusal = mst_devices_refusal(class_of(view, pod));
     *out = (struct mst_status){ .code = MST_SUCCESS, .plugin = MST_ROW_NONE };
-    if (!refusal.p)
+    /* A gated pod gets no condition, so an unavailable API is left for PreFilter to report. */
+    if (!refusal.p || view->cluster->apis.unavailable & MST_KIND_BIT(MST_KIND_RESOURCE_CLAIM))
         return;
     out->code = MST_UNRESOLVABLE;
     out->reason = mst_arena_str(arena, refusal);
@@ -102,6 +103,34 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
 static uint64_t generation(const struct mst_view *view, const struct mst_class *klass)
 {
     return view->cluster->pod_moved ? mst_devices_generation(view->cluster->devices, klass) : 0;
+}
+
+static bool is_advertised(const struct mst_nodes *nodes, uint32_t column)
+{
+    for (uint32_t row = 0; column != MST_RES_NONE && row < nodes->count; row++)
+        if (nodes->allocatable[column][row] > 0)
+            return true;
+    return false;
+}
+
+/* Without DeviceClasses, an extended resource is still placed on the nodes that advertise it. */
+static mst_kinds needs_lists(const struct mst_view *view, const void *instance,
+                             const struct mst_class *klass)
+{
+    const mst_kinds unreadable = view->cluster->apis.unreadable;
+    (void)instance;
+    if (mst_devices_needed(view->cluster->devices, klass))
+        return MST_KIND_BIT(MST_KIND_DEVICE_CLASS) | MST_KIND_BIT(MST_KIND_RESOURCE_SLICE) |
+               MST_KIND_BIT(MST_KIND_RESOURCE_CLAIM) |
+               (unreadable & MST_KIND_BIT(MST_KIND_DEVICE_TAINT_RULE));
+    if (!(unreadable & MST_KIND_BIT(MST_KIND_DEVICE_CLASS)) ||
+        !view->gates->on[MST_GATE_DRAExtendedResource])
+        return 0;
+    for (uint32_t i = 0; i < klass->extended.n; i++)
+        if (!is_advertised(view->nodes,
+                           mst_nodes_resource_find(view->nodes, klass->extended.v[i].resource)))
+            return MST_KIND_BIT(MST_KIND_DEVICE_CLASS);
+    return 0;
 }
 
 static void pre_filter(const struct mst_view *view, const void *instance,
@@ -315,6 +344,7 @@ const struct mst_plugin mst_plugin_dynamic_resources = {
     .done = mst_free,
     .pre_enqueue = pre_enqueue,
     .generation = generation,
+    .needs_lists = needs_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .explain = explain,

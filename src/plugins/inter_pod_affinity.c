@@ -15,6 +15,7 @@
 #include "plugins/score_range.h"
 #include "plugins/vector.h"
 
+#include "cluster/unreadable.h"
 #include "config/plugin_args.h"
 
 enum { AFFINITY = 1, ANTI = 2, EXISTING = 3 };
@@ -102,6 +103,15 @@ static const char *bad_terms(const struct mst_affinity *own)
         if (bad_selector(&own->anti.preferred.v[i].term))
             return "preferredAntiAffinityTerms";
     return NULL;
+}
+
+static mst_kinds needs_lists(const struct mst_view *view, const void *instance,
+                             const struct mst_class *klass)
+{
+    (void)instance;
+    const bool needed = mst_apis_unreadable(&view->cluster->apis, MST_KIND_NAMESPACE) &&
+                        mst_class_needs_namespaces(view->cluster, klass);
+    return needed ? MST_KIND_BIT(MST_KIND_NAMESPACE) : 0;
 }
 
 static void pre_filter(const struct mst_view *view, const void *instance,
@@ -306,6 +316,7 @@ const struct mst_plugin mst_plugin_inter_pod_affinity = {
     .print_args = print_args,
     .init = init,
     .done = done,
+    .needs_lists = needs_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .links = mst_ipa_links,

@@ -14,6 +14,7 @@
 #include "plugins/attachables.h"
 #include "plugins/csi_translate.h"
 #include "plugins/registry.h"
+#include "plugins/volume_lists.h"
 
 enum { CLAIM_MISSING = 1, DRIVER_MISSING = 2, TOO_MANY = 3, DETAIL_BITS = 2 };
 
@@ -395,6 +396,7 @@ const struct mst_plugin mst_plugin_node_volume_limits = {
     .errs = true,
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_VOLUMES,
+    .needs_lists = mst_volume_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .explain = explain,

@@ -216,6 +216,19 @@ static bool bad_selector(const struct mst_view *view, const struct mst_class *kl
     return false;
 }
 
+static mst_kinds needs_lists(const struct mst_view *view, const void *instance,
+                             const struct mst_class *klass)
+{
+    const struct spread_instance *spread = instance;
+    if (klass->spread.n || !(view->cluster->apis.unreadable & MST_SPREAD_OWNER_KINDS))
+        return 0;
+    const mst_sym hard = mst_sym_of_text(view->syms, "DoNotSchedule");
+    for (uint32_t i = 0; i < spread->defaults.n; i++)
+        if (spread->defaults.v[i].when_unsatisfiable == hard)
+            return MST_SPREAD_OWNER_KINDS;
+    return 0;
+}
+
 static void pre_filter(const struct mst_view *view, const void *instance,
                        const struct mst_class *klass, struct mst_arena *arena,
                        struct mst_pre_filter *out)
@@ -399,6 +412,7 @@ const struct mst_plugin mst_plugin_pod_topology_spread = {
     .print_args = print_args,
     .init = init,
     .done = done,
+    .needs_lists = needs_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .links = links,

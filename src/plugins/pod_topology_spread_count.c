@@ -74,7 +74,8 @@ uint32_t mst_spread_constraints(const struct mst_view *view, const struct spread
     const bool own = klass->spread.n > 0;
     if (klass->labels == UINT32_MAX)
         return 0;
-    if (!own && (!klass->default_selector.set || is_empty(&klass->default_selector)))
+    if (!own && (!klass->default_selector.set || is_empty(&klass->default_selector) ||
+                 view->cluster->apis.unreadable & MST_SPREAD_OWNER_KINDS))
         return 0;
     const struct mst_spread_constraint *from = own ? klass->spread.v : instance->defaults.v;
     const uint32_t from_n = own ? klass->spread.n : instance->defaults.n;

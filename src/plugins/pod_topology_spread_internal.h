@@ -17,6 +17,11 @@
 #include "plugins/label_answers.h"
 #include "plugins/node_selector.h"
 
+/* The objects whose selectors the default constraints use. */
+#define MST_SPREAD_OWNER_KINDS                                                                     \
+    (MST_KIND_BIT(MST_KIND_SERVICE) | MST_KIND_BIT(MST_KIND_REPLICATION_CONTROLLER) |              \
+     MST_KIND_BIT(MST_KIND_REPLICA_SET) | MST_KIND_BIT(MST_KIND_STATEFUL_SET))
+
 struct spread_instance {
     struct mst_arena arena;
     MST_LIST(struct mst_spread_constraint) defaults;

@@ -9,6 +9,7 @@
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/volumebinding/volume_binding.go
  */
 #include "plugins/volume_binding_internal.h"
+#include "plugins/volume_lists.h"
 
 /* ---- arguments ---- */
 
@@ -277,6 +278,7 @@ const struct mst_plugin mst_plugin_volume_binding = {
     .print_args = print_args,
     .init = init,
     .done = done,
+    .needs_lists = mst_volume_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .explain = explain,

@@ -10,6 +10,7 @@
 #include "cluster/volumes.h"
 #include "framework/links.h"
 #include "plugins/registry.h"
+#include "plugins/volume_lists.h"
 
 enum { DISK_CONFLICT = 1, CLAIM_IN_USE = 2 };
 
@@ -313,6 +314,7 @@ const struct mst_plugin mst_plugin_volume_restrictions = {
     .name = "VolumeRestrictions",
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_VOLUMES,
+    .needs_lists = mst_volume_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .links = links,

@@ -7,6 +7,7 @@
  */
 #include "cluster/volumes.h"
 #include "plugins/registry.h"
+#include "plugins/volume_lists.h"
 
 enum { ZONE_KEYS = 4 };
 
@@ -266,6 +267,7 @@ const struct mst_plugin mst_plugin_volume_zone = {
     .name = "VolumeZone",
     .reads = MST_READS_NODE,
     .signs = MST_SIGNS_VOLUMES,
+    .needs_lists = mst_volume_lists,
     .pre_filter = pre_filter,
     .filter = filter,
     .explain = explain,

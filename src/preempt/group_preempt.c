@@ -73,9 +73,13 @@ static bool answer_early(const struct mst_preempt *x, const struct mst_preemptin
         keep_seats(x, g, out);
         return true;
     }
-    if (g->never)
-        say(out, MST_UNSCHEDULABLE, MST_STR("not eligible due to preemptionPolicy=Never."));
-    return g->never;
+    struct mst_str why =
+        g->never ? MST_STR("not eligible due to preemptionPolicy=Never.") : MST_STR_NONE;
+    for (uint32_t i = 0; !why.p && i < g->attempt->member_count; i++)
+        why = mst_preempt_suspended(x, g->attempt->members[i].pod);
+    if (why.p)
+        say(out, MST_UNSCHEDULABLE, why);
+    return why.p != NULL;
 }
 
 /* ---- the search ---- */

@@ -33,6 +33,16 @@ static bool volumes_are_leaving(const struct mst_preempt *x, uint32_t pod,
            mst_awaits_volumes(view, view->cluster->pods.v[pod].uid, view->nodes->name[row]);
 }
 
+struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    (void)pod;
+    if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))
+        return MST_STR_NONE;
+    return mst_arena_printf(x->arena, "not eligible because %s.",
+                            mst_apis_reason(&c->apis, MST_KIND_BIT(MST_KIND_PDB), x->arena).p);
+}
+
 bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick,
                           struct mst_str *ret_why)
 {
@@ -40,6 +50,11 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
     const struct mst_pod_row *p = &c->pods.v[pod];
     if (p->never_preempts) {
         *ret_why = MST_STR("not eligible due to preemptionPolicy=Never.");
+        return false;
+    }
+    const struct mst_str suspended = mst_preempt_suspended(x, pod);
+    if (suspended.p) {
+        *ret_why = suspended;
         return false;
     }
     uint32_t row = p->status_nominated == MST_SYM_NONE

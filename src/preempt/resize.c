@@ -126,10 +126,13 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE };
     if (mst_resize_fits(lack))
         return lack;
+    const struct mst_str suspended = mst_preempt_suspended(x, request->pod);
     if (x->fw->preempts_pods == MST_ROW_NONE)
         out->message = MST_STR("disabled in the scheduler profile.");
     else if (p->never_preempts)
         out->message = MST_STR("not eligible due to preemptionPolicy=Never.");
+    else if (suspended.p)
+        out->message = suspended;
     else if (victims_leaving)
         out->message = MST_STR("waiting for terminating pods.");
     else

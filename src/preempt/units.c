@@ -10,6 +10,7 @@
 #include "base/sort.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
+#include "cluster/unreadable.h"
 #include "dra/report.h"
 #include "preempt/preempt_internal.h"
 
@@ -139,7 +140,8 @@ static inline void find_pod(void *ctx, uint32_t pod)
     const struct mst_cluster *c = f->x->fw->view.cluster;
     uint32_t group = mst_pod_victim_unit(c, pod);
     f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
-    bool low = mst_unit_priority(c, pod) < f->below;
+    bool low = mst_unit_priority(c, pod) < f->below &&
+               !(c->apis.unreadable && mst_pod_group_unreadable(c, pod));
     /* A group that is no victim matters only if a member on an unknown node is an error. */
     const bool may_err = group != MST_ROW_NONE && !f->x->fw->view.behaviour.evict_on_unknown_nodes;
     if (!is_running(&c->pods.v[pod]) || (!low && !may_err))

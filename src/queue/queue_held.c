@@ -11,6 +11,7 @@
  * Source:     spec/scheduling.md 1.3; K-5501.
  */
 #include "cluster/tree.h"
+#include "cluster/unreadable.h"
 #include "queue/queue_internal.h"
 
 #define HELD_NS ((int64_t)MST_HELD_S * MST_Q_SECOND)
@@ -80,6 +81,10 @@ static struct mst_str incomplete_text(struct mst_queue *queue, uint32_t pod,
     const struct mst_group_row *row = &queue->o.cluster->groups.v[queue->pods.v[pod].group];
     if (row->hold.n)
         return mst_arena_str(arena, row->hold);
+    const struct mst_str unavailable =
+        mst_group_unavailable(queue->o.cluster, queue->pods.v[pod].group, arena);
+    if (unavailable.p)
+        return unavailable;
     if (row->live && row->known)
         return mst_tree_rootless_text(queue->o.cluster, queue->pods.v[pod].group, arena);
     return mst_arena_printf(arena,

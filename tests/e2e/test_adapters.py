@@ -16,9 +16,9 @@ VOLCANO = ("scheduling.volcano.sh", "v1beta1")
 
 
 @contextlib.contextmanager
-def old_cluster(outer, name):
+def old_cluster(outer, name, minor=MINOR):
     """A second control plane, without controllers or feature gates."""
-    program = conda.program(outer, "kube-apiserver", f"kubernetes-server={MINOR}", f"k8s-{MINOR}")
+    program = conda.program(outer, "kube-apiserver", f"kubernetes-server={minor}", f"k8s-{minor}")
     env = Env(outer.binaries, outer.plane.path(name), outer.command, outer.root)
     argv = env.plane.apiserver.argv
     argv[0] = program

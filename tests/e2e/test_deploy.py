@@ -175,7 +175,8 @@ def alert_series(env):
     with open(os.path.join(env.root, "tests", "alerts", "series.json")) as f:
         wanted = set(json.load(f).values())
     proxy = FaultProxy(env.plane, lambda method, path:
-                       {"status": 403} if path.endswith("/denied/binding") else None)
+                       {"status": 403} if path.endswith("/denied/binding") or path.startswith("/api/v1/services")
+                       else None)
     env.proxies.append(proxy)
     with env.scheduler(server=f"https://127.0.0.1:{proxy.port}") as scheduler:
         env.gang("fits", 2)

@@ -21,9 +21,10 @@ def claims_path(env):
 
 
 @contextlib.contextmanager
-def devices(env, nodes, **fields):
+def devices(env, nodes, fresh=True, **fields):
     """Two GPUs on each of the first nodes, and one fabric device that all nodes reach."""
-    begin(env)
+    if fresh:
+        begin(env)
     pools = [("gpu", node, 2, {"nodeName": node}) for node in env.hollow.nodes[:nodes]]
     try:
         for name in ("gpu", "fabric"):

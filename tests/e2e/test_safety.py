@@ -150,11 +150,11 @@ def safety_draining_leader_is_fenced(env):
     assert code == 1, f"exit code {code}"
 
 
-@test("an instance that cannot list a resource stays out of the election")
+@test("an instance that cannot list nodes stays out of the election")
 def safety_no_lease_before_sync(env):
     begin(env)
     env.pod("p")
-    with forbidden(env, "volumeattachments"):
+    with forbidden(env, "nodes"):
         one = env.add_scheduler(wait=False, supervised=False)
         one.wait_logged("(RBAC)")
         time.sleep(1)
@@ -165,7 +165,7 @@ def safety_no_lease_before_sync(env):
     env.wait_bound(1)
 
 
-@test("forbidden PodGroups are an error, and no gang is evicted in part")
+@test("while PodGroups are forbidden, plain pods are bound and no gang is evicted in part")
 def safety_forbidden_groups(env):
     begin(env)
     high = priority_class(env, "safety-high")
@@ -174,12 +174,12 @@ def safety_forbidden_groups(env):
         env.pod(f"g-{i}", group="g", nodeName="node-0")
     env.pod("high", nodeSelector={"kubernetes.io/hostname": "node-0"}, **high)
     with forbidden(env, "podgroups"):
-        one = env.add_scheduler(wait=False, supervised=False, flags=("-v", "0"))
+        one = env.add_scheduler(supervised=False, flags=("-v", "0"))
         one.wait_logged("(RBAC)", 10)
-        time.sleep(1)
+        env.pod("plain")
+        env.wait_bound(1, "plain")
+        procs.until("no victim is found", 20, lambda: "No preemption victims" in env.pod_condition("high")[2])
         assert len(env.pods("g-")) == 4
-        status, text = one.get("/readyz/sched-handler-sync", token=env.plane.token)
-        assert status == 500 and "PodGroup (forbidden)" in text, text
     env.wait_bound(1, "high")
     procs.until("the whole gang is evicted", 20, lambda: not env.pods("g-"))
 

@@ -140,6 +140,10 @@ done
 expect 3 'team-a      serve     basic' status -A --context old
 expect 3 'Missing' status -A --context plain
 expect 3 'warning: podgroups cannot be listed (403 Forbidden)' status --context guest
+expect 3 'Unknown' status -A --context guest
+expect 3 'may not list podgroups.scheduling.k8s.io' explain pod/train-0 --context guest
+"$MUSTER" snapshot --redact --context guest >"$work/guest.json" 2>/dev/null
+expect 3 'may not list podgroups.scheduling.k8s.io' status -A -f "$work/guest.json"
 
 # What goes wrong is said with what helps.
 expect 1 'list nodes: 403 Forbidden: nodes is forbidden: User "bob" cannot list it; grant access with' \

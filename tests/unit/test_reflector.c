@@ -507,6 +507,31 @@ static void test_reflector_optional(struct mst_test *t)
     }
 }
 
+static void on_availability(void *ctx, mst_api_state state)
+{
+    struct rig *rig = ctx;
+    mst_buf_printf(&rig->told, "%s ", mst_api_state_name(state));
+}
+
+static void test_reflector_reports_availability(struct mst_test *t)
+{
+    static const int statuses[] = { 500, 500, 500, 403, 404 };
+    static const char *const reports[] = { "", "", "NotListed ", "Forbidden ", "NotServed . " };
+    struct rig rig;
+    rig_init(&rig);
+    struct mst_reflector_options options = plain(&rig);
+    options.optional = true;
+    options.availability = on_availability;
+    rig.reflector = mst_reflector_new(&options);
+    for (size_t i = 0; i < MST_COUNT(statuses); i++) {
+        fake_answer(next(t, &rig, "/api/v1/nodes?limit"), statuses[i], "no");
+        told(t, &rig, reports[i]);
+    }
+    fake_body(next(t, &rig, "/api/v1/nodes?limit"), NODE_LIST("10", "", NODE("a", "u1", "3")));
+    told(t, &rig, "+a@3 Available ");
+    rig_done(&rig);
+}
+
 /* ---- objects that cannot be read ---- */
 
 #define BAD_NODE(uid, version)                                                                     \
@@ -617,6 +642,6 @@ MST_TEST_MAIN(T(test_reflector_lists_consistently), T(test_reflector_list_and_wa
               T(test_reflector_version_is_lost), T(test_reflector_watch_failures),
               T(test_reflector_list_failures), T(test_reflector_expiry_after_failures),
               T(test_reflector_retry_after), T(test_reflector_cut_frame),
-              T(test_reflector_optional), T(test_reflector_bad_object_in_a_list),
-              T(test_reflector_bad_object_that_was_good), T(test_reflector_odd_events),
-              T(test_reflector_free))
+              T(test_reflector_optional), T(test_reflector_reports_availability),
+              T(test_reflector_bad_object_in_a_list), T(test_reflector_bad_object_that_was_good),
+              T(test_reflector_odd_events), T(test_reflector_free))

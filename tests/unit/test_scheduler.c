@@ -30,6 +30,11 @@ static void test_reporting_instance_outlives_startup(struct mst_test *t)
     rig_done(&rig);
 }
 
+static void ignore(void *ctx, const struct mst_object *object)
+{
+    (void)ctx, (void)object;
+}
+
 /* Pods and nodes as streams, if the gate says so; never what there are few of. */
 static void test_streams_by_gate(struct mst_test *t)
 {
@@ -41,9 +46,9 @@ static void test_streams_by_gate(struct mst_test *t)
         struct mst_gates gates = rig.config.gates;
         gates.on[MST_GATE_WatchListClient] = on;
         feeds.n = 0;
-        const struct mst_feeds_options options = { .loop = rig.loop,
-                                                   .syms = rig.syms,
-                                                   .gates = &gates };
+        const struct mst_feeds_options options = {
+            .loop = rig.loop, .syms = rig.syms, .gates = &gates, .set = ignore
+        };
         struct mst_feeds *others = mst_feeds_new(&options);
         t_bool(t, feed_of(MST_KIND_POD)->options.watch_list, on);
         t_bool(t, feed_of(MST_KIND_NODE)->options.watch_list, on);
@@ -96,6 +101,38 @@ static void test_missing_lists_are_named(struct mst_test *t)
     mst_feeds_missing(mst_scheduler_feeds(rig.scheduler), &missing);
     t_str(t, mst_buf_span(&missing), "Node, PodDisruptionBudget");
     t_bool(t, mst_scheduler_synced(rig.scheduler), false);
+    rig_done(&rig);
+}
+
+static void test_only_nodes_and_pods_are_essential(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, NULL, false);
+    apply(&rig, NODE POD("a"));
+    mst_scheduler_lead(rig.scheduler);
+    for (uint32_t i = 0; i < feeds.n; i++)
+        feeds.list[i]->options.availability(feeds.list[i]->options.ctx, MST_API_FORBIDDEN);
+    feed_of(MST_KIND_NODE)->options.synced(feed_of(MST_KIND_NODE)->options.ctx);
+    t_bool(t, mst_scheduler_synced(rig.scheduler), false);
+    feed_of(MST_KIND_POD)->options.synced(feed_of(MST_KIND_POD)->options.ctx);
+    turn(&rig);
+    t_str(t, mst_buf_span(&the_writer->seen), "bind default/a n1\n");
+    rig_done(&rig);
+}
+
+static void test_kind_served_later_is_unreadable_until_listed(struct mst_test *t)
+{
+    const struct mst_served_apis served = { .version[MST_KIND_RESOURCE_CLAIM] = "v1" };
+    struct rig rig;
+    rig_init(&rig, NULL, false);
+    const struct mst_apis *apis = &mst_engine_cluster(mst_scheduler_engine(rig.scheduler))->apis;
+    sync_all();
+    t_int(t, apis->state[MST_KIND_RESOURCE_CLAIM], MST_API_NOT_SERVED);
+    mst_scheduler_discovered(rig.scheduler, &served);
+    t_int(t, apis->state[MST_KIND_RESOURCE_CLAIM], MST_API_NOT_LISTED);
+    const struct mst_reflector *claims = feed_of(MST_KIND_RESOURCE_CLAIM);
+    claims->options.availability(claims->options.ctx, MST_API_AVAILABLE);
+    t_int(t, apis->unreadable, 0);
     rig_done(&rig);
 }
 
@@ -303,4 +340,5 @@ MST_TEST_MAIN(T(test_reporting_instance_outlives_startup), T(test_no_attempt_on_
               T(test_waits_for_lists_and_lead), T(test_missing_lists_are_named),
               T(test_events_name_the_profile), T(test_backlog), T(test_drains),
               T(test_drains_at_once), T(test_dry_run_writes_nothing), T(test_looks_up_volumes),
-              T(test_overlays), T(test_amounts))
+              T(test_overlays), T(test_only_nodes_and_pods_are_essential),
+              T(test_kind_served_later_is_unreadable_until_listed), T(test_amounts))

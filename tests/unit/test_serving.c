@@ -128,12 +128,20 @@ static void test_with_the_scheduler(struct mst_test *t)
     mst_serving_show(p.serving, p.rig.scheduler);
     ask(t, &p, "GET", "/readyz", " 500 ", "[-]sched-handler-sync failed");
     sync_all();
-    feed_of(MST_KIND_POD_GROUP)->health.forbidden = true;
+    feed_of(MST_KIND_NODE)->health.forbidden = true;
     mst_serving_show(p.serving, p.rig.scheduler);
-    ask(t, &p, "GET", "/readyz/sched-handler-sync", " 500 ", "sync: PodGroup (forbidden)");
-    feed_of(MST_KIND_POD_GROUP)->health.forbidden = false;
+    ask(t, &p, "GET", "/readyz/sched-handler-sync", " 500 ", "sync: Node (forbidden)");
+    feed_of(MST_KIND_NODE)->health.forbidden = false;
+    struct mst_reflector *groups = feed_of(MST_KIND_POD_GROUP);
+    groups->health.forbidden = true;
+    groups->options.availability(groups->options.ctx, MST_API_FORBIDDEN);
     mst_serving_show(p.serving, p.rig.scheduler);
     ask(t, &p, "GET", "/readyz", " 200 ", "ok");
+    ask(t, &p, "GET", "/metrics", " 200 ",
+        "unavailable{reason=\"Forbidden\",resource=\"podgroups.scheduling.k8s.io\"} 1\n");
+    groups->options.availability(groups->options.ctx, MST_API_AVAILABLE);
+    ask(t, &p, "GET", "/metrics", " 200 ",
+        "unavailable{reason=\"Forbidden\",resource=\"podgroups.scheduling.k8s.io\"} 0\n");
     ask(t, &p, "GET", "/metrics", " 200 ", "scheduler_pending_pods{queue=\"active\"} 0");
     apply(&p.rig, "{kind: Pod, apiVersion: v1, metadata: {name: r, namespace: default, uid: r}, "
                   "spec: {containers: "

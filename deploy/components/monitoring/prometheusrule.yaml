@@ -41,6 +41,13 @@ spec:
       annotations:
         summary: Over 5% of scheduling attempts end in an error
         description: The log and the PodScheduled conditions with reason SchedulerError give the cause.
+    - alert: MusterResourceUnreadable
+      expr: max by (resource) (muster_resource_unavailable{job="muster-metrics", reason!="NotServed"}) > 0
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: muster cannot list a resource, and holds the pods that need it
+        description: Run `muster preflight`, and apply the RBAC rules of this release.
     - alert: MusterGangPartiallyBound
       expr: >-
         sum(muster_gangs_below_min_count{job="muster-metrics"}

@@ -66,9 +66,10 @@ class Plane:
         self.binaries, self.directory = binaries, os.path.abspath(directory)
         self.port, self.etcd_port = procs.free_port(), procs.free_port()
         self.server = f"https://127.0.0.1:{self.port}"
-        self.token = secrets.token_hex(16)
+        self.token, self.scheduler_token = secrets.token_hex(16), secrets.token_hex(16)
         make_certificates(self.directory)
-        self._write("tokens.csv", f"{self.token},admin,admin,system:masters\n")
+        self._write("tokens.csv", f"{self.token},admin,admin,system:masters\n"
+                                  f"{self.scheduler_token},system:kube-scheduler,scheduler\n")
         audit = ["--audit-policy-file", self._write("audit.yaml", AUDIT_POLICY),
                  "--audit-log-path", self.path("audit.log"), "--audit-log-mode", "blocking"]
         self.kubeconfig = self.write_kubeconfig("kubeconfig", f'token: "{self.token}"')

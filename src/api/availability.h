@@ -1,0 +1,63 @@
+/*
+ * availability.h - whether the list of each kind can be trusted, and what depends on it.
+ *
+ * A driver reports a change as an object of the internal kind APIAvailability, so it is part of
+ * recordings and snapshots. Without a report, a kind is available.
+ */
+#ifndef MST_AVAILABILITY_H
+#define MST_AVAILABILITY_H
+
+#include "api/kinds.h"
+
+#define MST_INTERNAL_VERSION "internal.muster/v1"
+
+typedef enum {
+    MST_API_AVAILABLE,
+    MST_API_NOT_SERVED, /* in any version that muster reads */
+    MST_API_FORBIDDEN,
+    MST_API_NOT_LISTED, /* its first list is incomplete, or keeps failing */
+} mst_api_state;
+enum { MST_API_STATES = MST_API_NOT_LISTED + 1 };
+
+/* A set of kinds. */
+typedef uint64_t mst_kinds;
+_Static_assert(MST_KIND_COUNT <= 64, "a kind is a bit of mst_kinds");
+#define MST_KIND_BIT(kind) (UINT64_C(1) << (kind))
+
+/* Zero-initialised: every kind is available. */
+struct mst_apis {
+    mst_api_state state[MST_KIND_COUNT];
+    /* Kinds that may have unknown objects. An optional API that is not served has none. */
+    mst_kinds unreadable;
+    mst_kinds unavailable; /* those, and optional APIs that are not served */
+    uint64_t generation;
+};
+
+/* Returns whether the state changed. */
+bool mst_apis_set(struct mst_apis *apis, mst_kind kind, mst_api_state state);
+/* Applies an APIAvailability object, or its removal. Returns whether a state changed. */
+bool mst_apis_take(struct mst_apis *apis, const struct mst_object *report, bool exists);
+static inline bool mst_apis_unreadable(const struct mst_apis *apis, mst_kind kind)
+{
+    return apis->unreadable & MST_KIND_BIT(kind);
+}
+/* The cause and its remedy, for the first of `kinds` that is unavailable; else an absent span. */
+struct mst_str mst_apis_reason(const struct mst_apis *apis, mst_kinds kinds,
+                               struct mst_arena *arena);
+
+/* "Available", "NotServed", "Forbidden" or "NotListed". */
+const char *mst_api_state_name(mst_api_state state);
+/* As kubectl names it: "pods", "resourceclaims.resource.k8s.io". */
+struct mst_str mst_kind_resource(mst_kind kind, struct mst_arena *arena);
+/* The report of a state; its name is in `arena`. */
+struct mst_object mst_api_report(mst_kind kind, mst_api_state state, struct mst_arena *arena);
+
+/* Without these nothing can be scheduled. */
+static inline bool mst_kind_is_essential(mst_kind kind)
+{
+    return kind == MST_KIND_NODE || kind == MST_KIND_POD;
+}
+/* What happens while a kind that is not essential cannot be read: "preemption is disabled". */
+const char *mst_kind_consequence(mst_kind kind);
+
+#endif

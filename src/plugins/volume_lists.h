@@ -1,0 +1,12 @@
+/*
+ * volume_lists.h - the `needs_lists` hook that the four volume plugins share.
+ */
+#ifndef MST_VOLUME_LISTS_H
+#define MST_VOLUME_LISTS_H
+
+#include "framework/plugin.h"
+
+mst_kinds mst_volume_lists(const struct mst_view *view, const void *instance,
+                           const struct mst_class *klass);
+
+#endif
