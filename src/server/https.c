@@ -61,8 +61,22 @@ static void peer_gone(void *ssl, void *ptr, CRYPTO_EX_DATA *data, int index, lon
     if (peer->next)
         peer->next->prev = peer->prev;
     mst_free(peer);
-    if (server->peer_count-- == MST_HTTPS_CONNECTIONS_MAX && server->listener)
+    if (server->peer_count-- == server->options.connections_max && server->listener)
         evconnlistener_enable(server->listener);
+}
+
+/* At the limit, closes the longest idle connection other than `spared`; peer_gone then accepts. */
+static void make_room(const struct mst_https *server, const struct mst_https_peer *spared)
+{
+    const struct mst_https_peer *oldest = NULL;
+    if (server->peer_count < server->options.connections_max)
+        return;
+    for (const struct mst_https_peer *peer = server->peers; peer; peer = peer->next)
+        if (peer != spared && peer->deadline_ms != INT64_MAX &&
+            (!oldest || peer->idle_order < oldest->idle_order))
+            oldest = peer;
+    if (oldest)
+        shutdown(bufferevent_getfd(oldest->bev), SHUT_RDWR);
 }
 
 static struct bufferevent *new_connection(struct event_base *loop, void *ctx)
@@ -86,14 +100,16 @@ static struct bufferevent *new_connection(struct event_base *loop, void *ctx)
                                      .next = server->peers,
                                      .bev = bev,
                                      .ssl = ssl,
+                                     .idle_order = ++server->idle_count,
                                      .deadline_ms = now_ms() + server->options.request_ms };
     if (peer->next)
         peer->next->prev = peer;
     server->peers = peer;
     const int ok = SSL_set_ex_data(ssl, server->ssl_index, peer);
     mst_assert(ok);
-    if (++server->peer_count == MST_HTTPS_CONNECTIONS_MAX)
+    if (++server->peer_count == server->options.connections_max)
         evconnlistener_disable(server->listener);
+    make_room(server, peer);
     return bev;
 }
 
@@ -105,6 +121,7 @@ static void sweep(evutil_socket_t fd, short events, void *ctx)
     for (struct mst_https_peer *peer = server->peers; peer; peer = peer->next)
         if (peer->deadline_ms <= now)
             shutdown(bufferevent_getfd(peer->bev), SHUT_RDWR);
+    make_room(server, NULL); /* none may have been idle when the limit was reached */
 }
 
 /* ---- requests ---- */
@@ -199,9 +216,11 @@ static void send_answer(struct mst_https_request *request, int status, const cha
     evhttp_add_header(headers, "Content-Length", count);
     if (!request->head)
         evbuffer_add(bytes, body.n ? body.p : "", body.n);
-    if (request->peer)
+    if (request->peer) {
         request->peer->deadline_ms =
             now_ms() + request->server->options.idle_ms + request->server->options.request_ms;
+        request->peer->idle_order = ++request->server->idle_count;
+    }
     evhttp_send_reply(request->http, status, NULL, bytes);
     evbuffer_free(bytes);
 }
@@ -358,6 +377,7 @@ mst_rc mst_https_new(const struct mst_https_options *options, struct mst_https *
     *o = *options;
     o->request_ms = o->request_ms > 0 ? o->request_ms : REQUEST_MS;
     o->idle_ms = o->idle_ms > 0 ? o->idle_ms : IDLE_MS;
+    o->connections_max = o->connections_max ? o->connections_max : MST_HTTPS_CONNECTIONS_MAX;
     mst_rc rc = options->plain ? MST_OK : mst_tls_new(options, &server->tls, err);
     if (!rc)
         rc = bind_address(server, err);

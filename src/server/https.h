@@ -6,7 +6,8 @@
  *             API server in between), also when its peer or the server is gone by then. A bad
  *             request costs its connection at most. A peer that is slow to say what it wants, or to
  *             take its answer, loses its connection (with TLS: at most idle_ms + request_ms after
- *             the last request was answered); more than MST_HTTPS_CONNECTIONS_MAX wait outside.
+ *             the last request was answered). At the limit of TLS connections, the one that has
+ *             been idle longest is closed.
  * Not here:   what the paths mean (daemon/endpoints.c), who may ask (daemon/authn.c).
  */
 #ifndef MST_HTTPS_H
@@ -40,6 +41,7 @@ struct mst_https_options {
     bool plain;                /* no TLS: tests; slow peers are told from idle ones less well */
     int64_t request_ms;        /* for a handshake and a whole request; 0: 32 s */
     int64_t idle_ms;           /* between two requests; 0: 90 s */
+    uint32_t connections_max;  /* 0: MST_HTTPS_CONNECTIONS_MAX */
     const char *proxy_ca_file; /* signs front proxies; NULL: none */
     /* Called for every request; answers now or later with mst_https_answer. */
     void (*handle)(void *ctx, struct mst_https_request *request);

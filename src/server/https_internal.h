@@ -23,6 +23,7 @@ struct mst_https_peer {
     struct bufferevent *bev;
     SSL *ssl;
     int64_t deadline_ms; /* for the request that comes; INT64_MAX: we have to answer one */
+    uint64_t idle_order; /* of its acceptance or last answer, among all peers */
 };
 
 struct mst_https_pair {
@@ -56,6 +57,7 @@ struct mst_https {
     int ssl_index;                   /* where an SSL object keeps its peer */
     struct mst_https_peer *peers;
     uint32_t peer_count;
+    uint64_t idle_count;                /* the latest idle_order */
     struct mst_https_request *requests; /* not answered */
     struct event *sweep, *reload;
 };

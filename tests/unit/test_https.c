@@ -273,6 +273,31 @@ static void test_idle_peers(struct mst_test *t)
     stop(&w);
 }
 
+/* No deadline passes during the test, so only the limit can close a connection. */
+static void test_idle_peers_make_room(struct mst_test *t)
+{
+    enum { LIMIT = 4, IDLE = 7 };
+    struct world w;
+    start(t, &w,
+          (struct mst_https_options){
+              .request_ms = 600000, .idle_ms = 600000, .connections_max = LIMIT });
+    struct test_client c = { .send = MST_STR(GET("/livez")),
+                             .answers = 1,
+                             .port = mst_https_port(w.server) };
+    int idle[IDLE];
+    for (int i = 0; i < IDLE; i++)
+        idle[i] = test_connect(&c);
+    ask(&w, &c);
+    t_ok(t, test_got(&c, "200 OK"));
+    for (int i = 0; i < IDLE; i++) { /* the request and one free slot leave two */
+        char byte;
+        t_bool(t, recv(idle[i], &byte, 1, MSG_DONTWAIT) < 0, i >= IDLE - (LIMIT - 2));
+        close(idle[i]);
+    }
+    mst_buf_done(&c.got);
+    stop(&w);
+}
+
 static void answer_later(evutil_socket_t fd, short events, void *ctx)
 {
     struct world *w = ctx;
@@ -557,7 +582,7 @@ static void test_version_13_only(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_tls_keep_alive), T(test_parts_of_a_request), T(test_head_has_no_body),
               T(test_bad_requests), T(test_limits), T(test_garbage_instead_of_tls),
-              T(test_slow_peers), T(test_idle_peers), T(test_later_answer),
-              T(test_answer_to_nobody), T(test_client_certificates), T(test_cas_of_the_cluster),
-              T(test_files_are_read_again), T(test_address_of_version_6), T(test_bad_options),
-              T(test_version_13_only))
+              T(test_slow_peers), T(test_idle_peers), T(test_idle_peers_make_room),
+              T(test_later_answer), T(test_answer_to_nobody), T(test_client_certificates),
+              T(test_cas_of_the_cluster), T(test_files_are_read_again),
+              T(test_address_of_version_6), T(test_bad_options), T(test_version_13_only))
