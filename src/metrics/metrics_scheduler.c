@@ -307,9 +307,11 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
     set(m, MST_FAM_CACHE_SIZE, MST_LABEL_VALUES(MST_STR("assumed_pods")),
         (double)census.assumed_pods);
     set(m, MST_FAM_GOROUTINES, MST_LABEL_VALUES(MST_STR("binding")), (double)census.binding);
-    if (m->index[MST_FAM_INCOMPLETE_GANGS] != UINT32_MAX)
-        set(m, MST_FAM_INCOMPLETE_GANGS, (struct mst_label_values){ 0 },
-            mst_incomplete_count(mst_engine_cluster(engine)));
+    if (m->index[MST_FAM_INCOMPLETE_GANGS] != UINT32_MAX) {
+        const double incomplete = mst_incomplete_count(mst_engine_cluster(engine));
+        set(m, MST_FAM_INCOMPLETE_GANGS, (struct mst_label_values){ 0 }, incomplete);
+        set(m, MST_FAM_INCOMPLETE_GANGS_DEPRECATED, (struct mst_label_values){ 0 }, incomplete);
+    }
     uint32_t gangs[MST_HEALTH_STATES];
     mst_health_count(engine, gangs);
     for (int i = 0; i < MST_HEALTH_STATES && m->index[MST_FAM_GANGS] != UINT32_MAX; i++)

@@ -50,7 +50,7 @@ spec:
         description: Run `muster preflight`, and apply the RBAC rules of this release.
     - alert: MusterGangPartiallyBound
       expr: >-
-        sum(muster_gangs_below_min_count{job="muster-metrics"}
+        sum(muster_gangs_partly_bound{job="muster-metrics"}
         unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
       for: 5m
       labels: {severity: warning}
