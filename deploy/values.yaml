@@ -1,3 +1,5 @@
+# For the `condition` of a parent chart. With false, nothing is installed.
+enabled: true
 # second-scheduler         schedules pods with schedulerName: muster
 # replace-kube-scheduler   also default-scheduler; competes for kube-scheduler's Lease
 # replace-volcano          also volcano; scale volcano-scheduler to zero first
@@ -12,6 +14,8 @@ image:
   repository: ""
   # Default: the chart's appVersion.
   tag: ""
+  # sha256:HEX. Pins the image, whatever the tag.
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 

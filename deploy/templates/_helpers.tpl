@@ -2,6 +2,7 @@
 {{- define "muster.object" -}}
 {{- $root := index . 0 }}
 {{- $object := index . 1 }}
+{{- if include "muster.enabled" $root }}
 {{- $labels := dict "app.kubernetes.io/name" "muster" "app.kubernetes.io/instance" $root.Release.Name
       "app.kubernetes.io/version" $root.Chart.AppVersion "app.kubernetes.io/managed-by" $root.Release.Service }}
 {{- $_ := merge $object.metadata (dict "labels" $labels) }}
@@ -10,6 +11,29 @@
 {{- end }}
 ---
 {{ toYaml $object }}
+{{- end }}
+{{- end }}
+
+{{/* A map of labels with every value as text: --set makes booleans and integers, a file makes floats. */}}
+{{- define "muster.strings" -}}
+{{- $out := dict }}
+{{- range $key, $value := . }}
+  {{- $_ := set $out $key (kindIs "float64" $value | ternary (int64 $value) $value | toString) }}
+{{- end }}
+{{- toJson $out }}
+{{- end }}
+
+{{- define "muster.image" -}}
+{{- $image := required "set image.repository to where you pushed the image; see deploy/README.md" .repository }}
+{{- if regexMatch "@.*:" $image }}
+  {{- fail "image.repository: move the digest to image.digest" }}
+{{- end }}
+{{- list (printf "%s:%s" $image .tag) .digest | compact | join "@" }}
+{{- end }}
+
+{{/* Empty only for false: an upgrade with --reuse-values can lack the key. */}}
+{{- define "muster.enabled" -}}
+{{- if ne (toString .Values.enabled) "false" }}true{{ end }}
 {{- end }}
 
 {{- define "muster.lease" -}}
@@ -43,7 +67,7 @@
       requiredDuringSchedulingIgnoredDuringExecution:
         nodeSelectorTerms:
         - matchExpressions:
-          {{- range $key, $value := . }}
+          {{- range $key, $value := include "muster.strings" . | fromJson }}
           - {key: {{ quote $key }}, operator: In, values: [{{ quote $value }}]}
           {{- end }}
 {{- end }}

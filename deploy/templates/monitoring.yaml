@@ -4,7 +4,7 @@
     {{- $text := $.Files.Get (printf "components/monitoring/%s.yaml" .) }}
     {{- range replace "muster in kube-system" (print "muster in " $.Release.Namespace) $text | splitList "\n---" }}
       {{- $object := fromYaml . }}
-      {{- $_ := merge $object.metadata (dict "labels" (deepCopy $.Values.monitoring.labels)) }}
+      {{- $_ := merge $object.metadata (dict "labels" (include "muster.strings" $.Values.monitoring.labels | fromJson)) }}
       {{- range $object.subjects }}
         {{- $_ := mergeOverwrite . $.Values.monitoring.serviceAccount }}
       {{- end }}

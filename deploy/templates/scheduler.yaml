@@ -1,4 +1,5 @@
 {{- /* base/deployment.yaml with the values applied, its configuration and its disruption budget. */}}
+{{- if include "muster.enabled" . }}
 {{- $config := include "muster.config" . }}
 {{- $deployment := .Files.Get "base/deployment.yaml" | fromYaml }}
 {{- $pod := $deployment.spec.template }}
@@ -13,16 +14,15 @@
   {{- $args = append $args (printf "--feature-gates=%s" (join "," .)) }}
 {{- end }}
 {{- $_ := set $container "args" (concat (without $container.args "-v=2") $args .Values.extraArgs) }}
-{{- $repository := required "set image.repository to where you pushed the image; see deploy/README.md" .Values.image.repository }}
-{{- $_ = set $container "image" (printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion)) }}
+{{- $_ = set $container "image" (include "muster.image" (merge (deepCopy .Values.image) (dict "tag" .Chart.AppVersion))) }}
 {{- $_ = set $container "imagePullPolicy" .Values.image.pullPolicy }}
 {{- $_ = set $container "resources" .Values.resources }}
 
 {{- $_ = set $deployment.spec "replicas" .Values.replicas }}
-{{- $_ = set $pod.metadata "annotations" (merge (dict "checksum/config" (sha256sum $config)) .Values.podAnnotations) }}
+{{- $_ = set $pod.metadata "annotations" (merge (dict "checksum/config" (sha256sum $config)) (include "muster.strings" .Values.podAnnotations | fromJson)) }}
 {{- $_ = set $pod.spec "priorityClassName" .Values.priorityClassName }}
 {{- $_ = set $pod.spec "tolerations" (concat $pod.spec.tolerations .Values.tolerations) }}
-{{- range $key, $value := pick .Values "affinity" "imagePullSecrets" "nodeSelector" }}
+{{- range $key, $value := set (pick .Values "affinity" "imagePullSecrets") "nodeSelector" (include "muster.strings" .Values.nodeSelector | fromJson) }}
   {{- if $value }}
     {{- $_ := set $pod.spec $key $value }}
   {{- end }}
@@ -32,4 +32,5 @@
       "data" (dict "scheduler.yaml" $config) }}
 {{- range list $configMap $deployment (.Files.Get "base/pdb.yaml" | fromYaml) }}
   {{- include "muster.object" (list $ . $.Release.Namespace) }}
+{{- end }}
 {{- end }}

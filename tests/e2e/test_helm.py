@@ -8,6 +8,8 @@ from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 from test_deploy import add_crd
 
+DIGEST = "sha256:" + "0" * 64
+
 
 @test("the chart passes helm lint and rejects wrong values by name")
 def helm_values(env):
@@ -15,12 +17,27 @@ def helm_values(env):
     for value, message in {
         "mode=first": "mode", "replica=1": "replica", "featureGates.A=on": "featureGates",
         "image.repository=": "set image.repository",
+        "image.digest=latest": "digest", f"image.repository=example.com/muster@{DIGEST}": "image.digest",
         "config.leaderElection.leaderElect=false": "the chart sets",
         "extraSchedulerNames={default-scheduler}": "mode=replace-kube-scheduler",
         "dedicatedNodes.a=b,pluginConfig[0].name=NodeAffinity": "exclude each other",
     }.items():
         output = helm(env, "template", *chart(env, value), check=False)
         assert "Error" in output and message in output, f"{value}: {output[:500]}"
+
+
+@test("the chart takes a digest, a subchart's switch, and labels that --set does not make strings")
+def helm_renders(env):
+    for value, text in {
+        f"image.tag=1.2.3,image.digest={DIGEST}": f"image: example.com/muster:1.2.3@{DIGEST}\n",
+        f"image.repository=example.com/muster@sha256,image.tag=f{DIGEST[8:]}": "image: example.com/muster@sha256:f0",
+        "enabled=true": "kind: Deployment", "enabled=null": "kind: Deployment",
+        "dedicatedNodes.gpu=true": 'values: ["true"]', "dedicatedNodes.id=12345678": 'values: ["12345678"]',
+        "nodeSelector.gpu=true": 'gpu: "true"', "podAnnotations.port=10259": 'port: "10259"',
+        "monitoring.enabled=true,monitoring.labels.scrape=true": 'scrape: "true"',
+    }.items():
+        assert text in helm(env, "template", *chart(env, value)), value
+    assert "kind:" not in helm(env, "template", *chart(env, "enabled=false,image.repository=,provisioningRBAC=true"))
 
 
 def schedules_as(env, name):
