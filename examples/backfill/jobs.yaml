@@ -5,9 +5,8 @@ metadata:
   annotations: {simulate.muster/arrive-at: 0m, simulate.muster/run-for: 10m}
 spec:
   template:
-    metadata:
-      annotations: {scheduling.muster/max-runtime: 11m}
     spec:
+      activeDeadlineSeconds: 660
       restartPolicy: Never
       containers:
         - {name: main, image: example.com/job:1, resources: {limits: {nvidia.com/gpu: "8"}}}
@@ -19,9 +18,8 @@ metadata:
   annotations: {simulate.muster/arrive-at: 0m, simulate.muster/run-for: 38m}
 spec:
   template:
-    metadata:
-      annotations: {scheduling.muster/max-runtime: 40m}
     spec:
+      activeDeadlineSeconds: 2400
       restartPolicy: Never
       containers:
         - {name: main, image: example.com/job:1, resources: {limits: {nvidia.com/gpu: "8"}}}
@@ -68,9 +66,8 @@ metadata:
   annotations: {simulate.muster/arrive-at: 9m, simulate.muster/run-for: 15m}
 spec:
   template:
-    metadata:
-      annotations: {scheduling.muster/max-runtime: 20m}
     spec:
+      activeDeadlineSeconds: 1200
       restartPolicy: Never
       containers:
         - {name: main, image: example.com/job:1, resources: {limits: {nvidia.com/gpu: "8"}}}

@@ -22,11 +22,14 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
     static const char *const services[] = { "DaemonSet", "ReplicaSet", "StatefulSet",
                                             "ReplicationController", "Node" };
     const int64_t deadline_s = pod->spec.active_deadline_s.value;
+    const int64_t grace_s = MST_MIN(pod->spec.termination_grace_s.value, (int64_t)INT32_MAX);
     *runtime = (struct mst_runtime){
         .declared_ns = pod->meta.annotations.n ? mst_runtime_declared(&pod->meta) : 0,
         .deleted_s = pod->meta.deleted.unix_s,
         .seen_ns = runtime->seen_ns,
         .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
+        .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,
+        .overran = runtime->overran,
     };
     for (uint32_t i = 0; i < pod->meta.owners.n; i++) {
         const struct mst_owner *owner = &pod->meta.owners.v[i];
@@ -38,16 +41,18 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
     }
 }
 
-int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod)
+int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
+    const int64_t deadline_ns = p->runtime.deadline_s * MST_NS_PER_S;
+    if (!trusted)
+        return deadline_ns ? deadline_ns + p->runtime.long_grace_s * MST_NS_PER_S : 0;
     int64_t declared_ns = p->runtime.declared_ns;
     uint32_t group = p->group;
     for (uint32_t i = 0; i < MST_TREE_DEPTH_MAX && declared_ns <= 0 && group != MST_ROW_NONE; i++) {
         declared_ns = cluster->groups.v[group].max_runtime_ns;
         group = cluster->groups.v[group].tree.parent;
     }
-    const int64_t deadline_ns = p->runtime.deadline_s * MST_NS_PER_S;
     return declared_ns > 0 && (!deadline_ns || declared_ns < deadline_ns) ? declared_ns
                                                                           : deadline_ns;
 }

@@ -9,17 +9,19 @@
 #include "api/conditions.h"
 #include "api/types.h"
 
-/* A positive duration, on a pod or a group. Used for planning; never enforced. */
+/* A positive duration, on a pod or a group. Never enforced, so it counts only if trusted. */
 #define MST_ANN_MAX_RUNTIME "scheduling.muster/max-runtime"
 
-enum { MST_RUNTIME_INVALID = -1 };
+enum { MST_RUNTIME_INVALID = -1, MST_USUAL_GRACE_S = 30 };
 
 struct mst_runtime {
-    int64_t declared_ns; /* the annotation; 0: absent */
-    int64_t deleted_s;   /* deletionTimestamp */
-    int64_t seen_ns;     /* when the engine first saw the pod assigned; 0: not yet */
-    int32_t deadline_s;  /* activeDeadlineSeconds; 0: absent */
-    bool service;        /* its controller keeps it running */
+    int64_t declared_ns;  /* the annotation; 0: absent */
+    int64_t deleted_s;    /* deletionTimestamp */
+    int64_t seen_ns;      /* when the engine first saw the pod assigned; 0: not yet */
+    int32_t deadline_s;   /* activeDeadlineSeconds; 0: absent */
+    int32_t long_grace_s; /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
+    bool overran;         /* an Event has reported it */
+    bool service;         /* its controller keeps it running */
     bool daemon;
 };
 
@@ -28,8 +30,11 @@ struct mst_cluster;
 /* The annotation's value: 0 if absent, else positive or MST_RUNTIME_INVALID. */
 int64_t mst_runtime_declared(const struct mst_meta *meta);
 void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod);
-/* The longest that the pod says it runs, its groups' annotations included; 0: unknown. */
-int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod);
+/*
+ * The longest that the pod runs; 0: unknown. If `trusted`, what it or its groups say; otherwise what
+ * the kubelet enforces, to within MST_USUAL_GRACE_S.
+ */
+int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted);
 /* When a pod on a node started; never later than `now_ns`. */
 int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64_t now_ns);
 

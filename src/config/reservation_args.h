@@ -6,11 +6,12 @@
 
 #include "config/config_values.h"
 
-#define MST_RESERVATION_FIELDS "reserveAfter", "assumedRuntime", "horizon"
+#define MST_RESERVATION_FIELDS "reserveAfter", "assumedRuntime", "horizon", "trustRuntimes"
 
 struct mst_reservation_args {
     bool enabled; /* reserveAfter is not Never */
     int64_t after_ns, assumed_runtime_ns, horizon_ns;
+    bool trusts_runtimes; /* those that nothing enforces: annotated and assumed ones */
 };
 
 /* `args` is an object, or NULL for the defaults. */

@@ -244,9 +244,11 @@ uint64_t mst_backlog_member_key(const struct mst_engine *engine, uint32_t pod)
     if (!engine->backlog || p->group == MST_ROW_NONE || p->assigned ||
         !mst_queue_group(engine->queue, mst_pod_root(&engine->cluster, pod)).parked)
         return 0;
-    const int64_t parts[] = { p->class_id,           p->usage,           p->priority,
-                              p->never_preempts,     p->nominated,       p->runtime.declared_ns,
-                              p->runtime.deadline_s, p->runtime.service, p->runtime.daemon };
+    const int64_t parts[] = { p->class_id,           p->usage,
+                              p->priority,           p->never_preempts,
+                              p->nominated,          p->runtime.declared_ns,
+                              p->runtime.deadline_s, p->runtime.service,
+                              p->runtime.daemon,     p->runtime.long_grace_s };
     return mst_hash(parts, sizeof(parts));
 }
 

@@ -17,9 +17,10 @@ enum { MST_RESERVATIONS_MAX = 8 };
 /* What decides whether an entity must respect a reservation. */
 struct mst_applicant {
     struct mst_ref entity;
-    int64_t runtime_ns; /* the longest declared one */
-    bool undeclared;    /* some pod declares none */
-    bool endless;       /* and is a service */
+    int64_t runtime_ns;  /* the longest declared one */
+    int64_t enforced_ns; /* the longest that the kubelet allows; INT64_MAX: some pod has no limit */
+    bool undeclared;     /* some pod declares none */
+    bool endless;        /* and is a service */
     bool daemon;
 };
 
@@ -148,6 +149,20 @@ void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, b
 void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
                               mst_reservation_end why);
 
+/* ---- reservation_share.c ---- */
+
+/* Who goes without a reservation if `w` wants one: `w`, a holder, or NULL if there are enough. */
+struct mst_waiter *mst_reservation_loser(const struct mst_engine *engine, struct mst_waiter *w);
+
+/* The namespaces of the plans of a round that gave no reservation. Zero-initialised is valid. */
+enum { MST_FAILED_PLANS_MAX = 16 };
+struct mst_failed_plans {
+    mst_sym ns[2 * MST_FAILED_PLANS_MAX];
+    uint32_t n;
+};
+/* False: a candidate of that namespace plans in a later round. */
+bool mst_failed_plans_admit(const struct mst_failed_plans *failed, mst_sym ns);
+
 /* ---- reservation_apply.c ---- */
 
 struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
@@ -189,5 +204,7 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
                              struct mst_str message);
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w);
+/* One Warning for each pod that outlives its declared run time on a node that the holder awaits. */
+void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w);
 
 #endif

@@ -9,10 +9,7 @@
  */
 #include "cycle/backlog_internal.h"
 
-enum {
-    FAILED_PLANS_MAX = 16, /* per round; the other candidates plan in the next */
-    PAUSE_PER_STEP_NS = 100000,
-};
+enum { PAUSE_PER_STEP_NS = 100000 };
 
 /* Lets the entities that the plan kept off its nodes try again. */
 static void wake_others(struct mst_engine *engine, const struct mst_waiter *w)
@@ -184,12 +181,16 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
     if (!plan->immediate)
         mst_reservation_publish_plan(engine, w);
+    mst_reservation_report_overruns(engine, w);
 }
 
-static void give_up(struct mst_engine *engine, struct mst_waiter *w, bool others_ahead,
-                    struct mst_str reason)
+static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_str reason)
 {
+    const struct mst_backlog *b = engine->backlog;
     struct mst_start_plan alone = { 0 };
+    bool others_ahead = false;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->group, w->group);
     if (others_ahead)
         reason = mst_reservation_plan(engine, w, true, &alone);
     if (alone.holds.n)
@@ -204,7 +205,8 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, bool others
     mst_vec_done(&alone.holds);
 }
 
-static void plan(struct mst_engine *engine, struct mst_waiter *w, uint32_t ahead)
+/* `loser`: see mst_reservation_loser. */
+static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_waiter *loser)
 {
     const int64_t now_ns = mst_backlog_now(engine);
     w->plan_ns = now_ns + MST_MINUTE_NS;
@@ -213,7 +215,7 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, uint32_t ahead
         lapse(engine, w);
         return;
     }
-    if (ahead == MST_RESERVATIONS_MAX) {
+    if (loser == w) {
         displace(engine, w);
         return;
     }
@@ -223,11 +225,13 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, uint32_t ahead
     const bool futile = !w->limit_ns || (w->plan.immediate && w->failed_since_plan);
     w->failed_since_plan = false;
     if (!next.holds.n) {
-        give_up(engine, w, ahead > 0, reason);
+        give_up(engine, w, reason);
     } else if (next.immediate && futile) {
         mst_vec_done(&next.holds);
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
     } else {
+        if (loser)
+            displace(engine, loser);
         adopt(engine, w, &next);
     }
     mst_arena_reset(&engine->arena);
@@ -243,24 +247,26 @@ static void run_round(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     const int64_t now_ns = mst_backlog_now(engine);
-    uint32_t ahead = 0, failed = 0;
+    struct mst_failed_plans failed = { 0 };
     mst_backlog_tidy(engine);
     b->round_steps = 0;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        const bool full = ahead == MST_RESERVATIONS_MAX;
-        const bool due = w->plan_ns <= now_ns;
+        const mst_sym ns = engine->cluster.groups.v[w->group].ns;
         if (w->candidate && !still_waits(engine, w))
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
-        if (w->candidate &&
-            (w->limit_ns ? due || b->changed : due && (full || failed < FAILED_PLANS_MAX))) {
-            plan(engine, w, ahead);
-            failed += !w->plan.holds.n;
-            b->changed |= w->plan.holds.n > 0; /* the holders behind must keep clear of it */
-        }
-        ahead += w->plan.holds.n > 0;
+        if (!w->candidate || (w->plan_ns > now_ns && !(w->limit_ns && b->changed)))
+            continue;
+        struct mst_waiter *loser = mst_reservation_loser(engine, w);
+        const bool admitted = mst_failed_plans_admit(&failed, ns);
+        if (!admitted && !w->limit_ns && loser != w)
+            continue;
+        plan(engine, w, loser);
+        if (admitted && loser != w && !w->plan.holds.n)
+            failed.ns[failed.n++] = ns;
+        b->changed |= w->plan.holds.n > 0; /* the holders behind must keep clear of it */
     }
-    mst_assert(ahead == b->holders.n && ahead <= MST_RESERVATIONS_MAX);
+    mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = false;
     b->round_ns = INT64_MAX;
     for (uint32_t i = 0; i < b->waiters.n; i++)

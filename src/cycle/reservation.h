@@ -23,7 +23,7 @@ void mst_reservations_take_over(struct mst_engine *engine);
 /* The same for an engine on a snapshot: as of its newest timestamp, and publishing nothing. */
 void mst_reservations_load(struct mst_engine *engine);
 
-/* Emits a Warning if the max-runtime annotation of the pod or group has become invalid. */
+/* Emits a Warning if the max-runtime annotation of the pod or group is new and ignored. */
 void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref entity,
                                    int64_t before_ns);
 
@@ -51,6 +51,7 @@ struct mst_reservation_view {
     struct mst_str group; /* "ns/name" of the holder */
     bool own;             /* it is the entity that was asked about */
     bool declared;        /* no assumed run time went into the estimate */
+    bool trusting;        /* the max-runtime annotation suffices for backfill */
     struct mst_str start; /* estimated, RFC 3339 */
     int64_t start_in_s;   /* a shorter run time is backfilled */
     mst_strs nodes, pods; /* reserved nodes, and the pods that must end there; sorted */

@@ -12,7 +12,9 @@ struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
     struct mst_applicant a = { .entity = popped->entity, .daemon = true };
     for (uint32_t i = 0; i < popped->pod_count; i++) {
         const struct mst_runtime *runtime = &c->pods.v[popped->pods[i]].runtime;
-        const int64_t limit_ns = mst_runtime_limit(c, popped->pods[i]);
+        const int64_t limit_ns = mst_runtime_limit(c, popped->pods[i], true);
+        const int64_t enforced_ns = mst_runtime_limit(c, popped->pods[i], false);
+        a.enforced_ns = enforced_ns ? MST_MAX(a.enforced_ns, enforced_ns) : INT64_MAX;
         a.runtime_ns = MST_MAX(a.runtime_ns, limit_ns);
         a.undeclared |= !limit_ns;
         a.endless |= !limit_ns && runtime->service;
@@ -48,10 +50,13 @@ static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *h
                                            pod_waits_since(engine, entity.row);
 }
 
-static bool ends_in_time(const struct mst_engine *engine, const struct mst_start_plan *plan,
+static bool ends_in_time(const struct mst_engine *engine, const struct mst_waiter *holder,
                          const struct mst_applicant *a)
 {
+    const struct mst_start_plan *plan = &holder->plan;
     const int64_t left_ns = plan->start_ns - mst_backlog_now(engine);
+    if (!holder->args->trusts_runtimes)
+        return a->enforced_ns < left_ns;
     return !a->endless && a->runtime_ns < left_ns &&
            (!a->undeclared || plan->patience_ns < left_ns);
 }
@@ -62,7 +67,7 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
     const struct mst_backlog *b = engine->backlog;
     uint32_t holders = 0;
     for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
-        if (ends_in_time(engine, &b->holders.v[h]->plan, a) == backfilled &&
+        if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
             is_ahead(engine, b->holders.v[h], a->entity))
             holders |= UINT32_C(1) << h;
     return holders;

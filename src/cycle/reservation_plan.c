@@ -36,11 +36,11 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         return false;
     } else if (!w->may_preempt || mst_pod_victim_priority(c, pod) >= priority) {
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
-        const int64_t limit_ns = mst_runtime_limit(c, pod);
+        const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
         /* No reservation keeps such pods out, so more of them will come. */
         if (w->lapsed && start_ns > o->since_ns && (p->priority > priority || !p->known_profile))
             return false;
-        out->assumed = !limit_ns || start_ns + limit_ns > horizon_ns;
+        out->assumed = !limit_ns || limit_ns > horizon_ns - start_ns;
         if (out->assumed && p->runtime.service)
             return false;
         out->end_ns = start_ns + (out->assumed ? o->patience_ns : limit_ns);

@@ -12,6 +12,7 @@
 #define ESTIMATE "estimated start "
 #define HELD_UNTIL "held until "
 #define NOT_BEFORE "next not before "
+#define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
 
 static struct mst_str time_text(int64_t ns, struct mst_arena *arena)
 {
@@ -69,19 +70,60 @@ void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter 
                                              time_text(w->plan_ns, &engine->arena).p));
 }
 
+void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const int64_t now_ns = engine->now_ns;
+    for (uint32_t i = 0; i < w->plan.holds.n && !engine->backlog->read_only; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        if (hold->free)
+            continue;
+        uint32_t pod = c->nodes.first_pod[mst_nodes_row(&c->nodes, hold->node)];
+        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
+            struct mst_pod_row *p = &c->pods.v[pod];
+            const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
+            const int64_t age_ns = now_ns - mst_runtime_start(c, pod, now_ns);
+            if (!limit_ns || age_ns - MST_USUAL_GRACE_S * MST_NS_PER_S <= limit_ns ||
+                p->runtime.overran || p->deleting || p->placeholder)
+                continue;
+            p->runtime.overran = true;
+            mst_effect_event(engine, pod, true, "RuntimeExceeded", "Scheduling",
+                             MST_STR("the pod has outlived its declared run time on a node that is "
+                                     "reserved for a waiting gang"));
+        }
+    }
+}
+
+/* True if reservations are on, and none of them would read the annotation. */
+static bool ignores_annotation(const struct mst_engine *engine)
+{
+    bool enabled = false, trusts = false;
+    for (uint32_t i = 0; i < engine->framework_count; i++) {
+        enabled |= engine->frameworks[i].reservation.enabled;
+        trusts |= engine->frameworks[i].reservation.trusts_runtimes;
+    }
+    return enabled && !trusts;
+}
+
 void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref entity,
                                    int64_t before_ns)
 {
-    const struct mst_str note = MST_STR("annotation " MST_ANN_MAX_RUNTIME
-                                        " is ignored: it must be a positive duration such as 90m");
     const struct mst_cluster *c = &engine->cluster;
-    if (before_ns == MST_RUNTIME_INVALID || !engine->config->behaviour.reserve_capacity)
+    const bool group = mst_ref_is_group(entity);
+    const int64_t declared_ns =
+        group ? c->groups.v[entity.row].max_runtime_ns : c->pods.v[entity.row].runtime.declared_ns;
+    if (!declared_ns || declared_ns == before_ns || !engine->config->behaviour.reserve_capacity)
         return;
-    if (mst_ref_is_group(entity) && c->groups.v[entity.row].max_runtime_ns == MST_RUNTIME_INVALID)
-        mst_effect_group_event(engine, entity.row, true, "InvalidMaxRuntime", "Scheduling", note);
-    if (!mst_ref_is_group(entity) &&
-        c->pods.v[entity.row].runtime.declared_ns == MST_RUNTIME_INVALID)
-        mst_effect_event(engine, entity.row, true, "InvalidMaxRuntime", "Scheduling", note);
+    const bool invalid = declared_ns == MST_RUNTIME_INVALID;
+    const int64_t enforced_ns = group ? 0 : mst_runtime_limit(c, entity.row, false);
+    const bool redundant = enforced_ns && enforced_ns <= declared_ns;
+    if (!invalid && (before_ns > 0 || redundant || !ignores_annotation(engine)))
+        return;
+    (group ? mst_effect_group_event : mst_effect_event)(
+        engine, entity.row, true, invalid ? "InvalidMaxRuntime" : "MaxRuntimeIgnored", "Scheduling",
+        mst_str_of(invalid ? IGNORED "it must be a positive duration such as 90m"
+                           : IGNORED "nothing enforces it; set the pods' activeDeadlineSeconds, or "
+                                     "trustRuntimes in the scheduler's configuration"));
 }
 
 /* ---- restart ---- */
@@ -229,6 +271,7 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
         .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
                                   MST_ARG(g->name)),
         .declared = !w->plan.assumed,
+        .trusting = w->args->trusts_runtimes,
         .start = time_text(start_ns, arena),
         .start_in_s = (start_ns - outlook.now_ns) / MST_NS_PER_S,
         .nodes = { MST_NEW_N(arena, struct mst_str, w->plan.holds.n), 0 },

@@ -250,16 +250,23 @@ static void add_nodes(struct mst_advisor *a, const struct mst_edit *e)
     }
 }
 
+static void limit_runtime(struct mst_advisor *a, const struct mst_edit *e)
+{
+    for (uint32_t i = 0; i < a->pods.n; i++) {
+        struct mst_runtime *runtime = &mst_whatif_pod(&a->whatif, a->pods.v[i])->runtime;
+        if (e->enforced)
+            runtime->deadline_s = (int32_t)e->amount;
+        else
+            runtime->declared_ns = e->amount * MST_NS_PER_S;
+    }
+}
+
 static void apply(struct mst_advisor *a, const struct mst_edit *e)
 {
     switch (e->kind) {
     case MST_FIX_GROUP_NAME: join_group(a, e->group); break;
     case MST_FIX_CREATE_GROUP: create_group(a, e); break;
-    case MST_FIX_RUNTIME:
-        for (uint32_t i = 0; i < a->pods.n; i++)
-            mst_whatif_pod(&a->whatif, a->pods.v[i])->runtime.declared_ns =
-                e->amount * MST_NS_PER_S;
-        break;
+    case MST_FIX_RUNTIME: limit_runtime(a, e); break;
     case MST_FIX_AGREE: agree(a, e); break;
     case MST_FIX_MEMBERS: add_members(a, e); break;
     case MST_FIX_MIN_COUNT: mst_whatif_quorum(&a->whatif, e->group, e->count, 0); break;

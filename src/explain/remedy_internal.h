@@ -21,6 +21,7 @@ struct mst_edit {
     uint32_t group, count;
     mst_sym key, value, effect, new_key, new_value;
     int64_t amount;
+    bool enforced; /* MST_FIX_RUNTIME: as activeDeadlineSeconds */
     mst_row_list nodes, pods;
 };
 

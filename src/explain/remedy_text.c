@@ -232,7 +232,10 @@ static void write_runtime(struct writing *w, const struct mst_change *c)
     const long long minutes = c->amount / 60;
     mst_buf_printf(&w->text, "declare a run time of at most %lldm, if true, to be backfilled",
                    minutes);
-    mst_buf_printf(&w->manifest, "annotations: {" MST_ANN_MAX_RUNTIME ": %lldm}\n", minutes);
+    if (w->edit->enforced)
+        mst_buf_printf(&w->manifest, "activeDeadlineSeconds: %lld\n", (long long)c->amount);
+    else
+        mst_buf_printf(&w->manifest, "annotations: {" MST_ANN_MAX_RUNTIME ": %lldm}\n", minutes);
 }
 
 static void write_node_repair(struct writing *w, const struct mst_change *c)

@@ -149,12 +149,16 @@ void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
     const mst_reservation_views all =
         mst_reservations_for(a->preview->engine, &a->preview->popped, &a->arena);
     int64_t *minutes = MST_NEW_N(&a->arena, int64_t, all.n);
-    for (uint32_t i = 0; i < all.n; i++)
+    bool enforced = false;
+    for (uint32_t i = 0; i < all.n; i++) {
         minutes[i] = all.v[i].own ? 0 : (all.v[i].start_in_s - 1) / 60;
+        enforced |= !all.v[i].own && !all.v[i].trusting;
+    }
     mst_sort(minutes, all.n, sizeof(*minutes), ascending, NULL);
     for (uint32_t i = all.n; i-- > 0 && minutes[i] > 0;)
         if (mst_advisor_try(a, base,
-                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes[i] * 60 }))
+                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes[i] * 60,
+                                               .enforced = enforced }))
             return;
 }
 

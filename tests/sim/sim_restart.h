@@ -19,8 +19,8 @@ static inline void sim_new_engine(struct sim *s)
     mst_assert(s->engine);
     if (s->seed % 8 < 4) /* a world lasts only minutes */
         ((struct mst_framework *)mst_engine_framework(s->engine, 0))->reservation =
-            (struct mst_reservation_args){ true, 2 * SIM_SECOND, 150 * SIM_SECOND,
-                                           300 * SIM_SECOND };
+            (struct mst_reservation_args){ true, 2 * SIM_SECOND, 150 * SIM_SECOND, 300 * SIM_SECOND,
+                                           s->seed % 8 < 2 };
 }
 
 /* Requests whose answers nobody takes. */

@@ -217,7 +217,7 @@ static void test_backfill(struct mst_test *t)
     host_run(h);
     explain(h, "p", NULL, &e);
     t_str(t, e.short_cause, "capacity reserved");
-    t_str(t, e.fixes.v[0].manifest, "annotations: {scheduling.muster/max-runtime: 60m}\n");
+    t_str(t, e.fixes.v[0].manifest, "activeDeadlineSeconds: 3600\n");
     host_add(h, (struct host_pod_spec){
                     .name = "q", .cpu = "2", .more = "activeDeadlineSeconds: 3600" });
     host_run(h);

@@ -20,7 +20,8 @@ struct example {
     int nodes;
     struct job jobs[JOBS_MAX];
     const char *logged, *args;
-    bool racks; /* of two nodes; a gang needs one */
+    bool racks;  /* of two nodes; a gang needs one */
+    bool shared; /* run times are not trusted */
     int restart, backfilled;
 };
 
@@ -76,7 +77,10 @@ static struct host *cluster_of(int nodes, const char *args)
 
 static void run_example(struct mst_test *t, const struct example *e)
 {
-    struct host *h = cluster_of(e->nodes, e->args);
+    char args[100];
+    (void)snprintf(args, sizeof(args), "trustRuntimes: %s, %s", e->shared ? "false" : "true",
+                   e->args ? e->args : "");
+    struct host *h = cluster_of(e->nodes, args);
     int started[JOBS_MAX];
     for (int j = 0; j < JOBS_MAX; j++)
         started[j] = NEVER;
@@ -181,6 +185,25 @@ static const struct example examples[] = {
       2,
       { TWO_RUNNING, GANG(2, 20), { "h", 7, 10, 0, 30, 1, NULL } },
       .logged = MST_REASON_RESERVED },
+    { "only a deadline backfills", /* odd limits are annotations */
+      2,
+      { POD("a", 0, 10, 12, 0), POD("b", 0, 88, 90, 0), GANG(2, 88), POD("c", 7, 20, 1, 98),
+        POD("d", 8, 20, 0, 98), POD("e", 9, 15, 20, 10) },
+      .logged = "event default/c0 MaxRuntimeIgnored",
+      .shared = true,
+      .backfilled = 1 },
+    { "an annotation is no estimate",
+      2,
+      { POD("a", 0, 10, 11, 0), POD("b", 0, 20, 21, 0), GANG(2, 20) },
+      .logged = "(assumed run times)",
+      .shared = true },
+    { "trusted estimates backfill",
+      2,
+      { POD("a", 0, 10, 12, 0), POD("b", 0, 88, 90, 0), GANG(2, 88), POD("d", 7, 5, 0, 10),
+        POD("c", 12, 30, 1, 15) },
+      .logged = "event default/c0 RuntimeExceeded",
+      .args = "assumedRuntime: 79m, horizon: 2h",
+      .backfilled = 2 },
     { "invalid limit", 1, { POD("a", 0, 10, -1, 0) }, .logged = "InvalidMaxRuntime" },
 };
 
@@ -204,6 +227,23 @@ static void test_reservation_ends_with_its_gang(struct mst_test *t)
     host_remove(h, MST_KIND_POD, "g1");
     host_run(h);
     t_ok(t, host_saw(h, "bind default/late n1"));
+    host_free(h);
+}
+
+static void test_grace_period_counts_for_backfill(struct mst_test *t)
+{
+    struct host *h = cluster_of(2, NULL);
+    host_add(h, (struct host_pod_spec){ .name = "a", .more = "activeDeadlineSeconds: 3600" });
+    submit(h, &(struct job)GANG(2, 0), false);
+    host_wait(h, 301);
+    host_add(h, (struct host_pod_spec){
+                    .name = "slow",
+                    .more = "activeDeadlineSeconds: 1, terminationGracePeriodSeconds: 86400" });
+    host_add(h, (struct host_pod_spec){
+                    .name = "quick",
+                    .more = "activeDeadlineSeconds: 1, terminationGracePeriodSeconds: 600" });
+    host_wait(h, 5);
+    t_ok(t, !host_saw(h, "bind default/slow *") && host_saw(h, "bind default/quick n1"));
     host_free(h);
 }
 
@@ -251,6 +291,7 @@ int main(int argc, char **argv)
     static const struct mst_test_entry tests[] = {
         T(test_reservation_examples),
         T(test_reservation_ends_with_its_gang),
+        T(test_grace_period_counts_for_backfill),
         T(test_parked_gang_is_attempted_when_it_fits),
         T(test_repeated_failure_is_reported_on_the_group),
     };
