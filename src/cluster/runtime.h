@@ -31,8 +31,8 @@ struct mst_cluster;
 int64_t mst_runtime_declared(const struct mst_meta *meta);
 void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod);
 /*
- * The longest that the pod runs; 0: unknown. If `trusted`, what it or its groups say; otherwise what
- * the kubelet enforces, to within MST_USUAL_GRACE_S.
+ * The longest that the pod runs; 0: unknown. If `trusted`, what it or its groups say; otherwise
+ * what the kubelet enforces, to within MST_USUAL_GRACE_S.
  */
 int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted);
 /* When a pod on a node started; never later than `now_ns`. */

@@ -7,6 +7,8 @@
 #include "base/time_text.h"
 #include "config/plugin_args.h"
 
+#define TIMEOUT_MAX_NS (MST_NS_PER_S * 3600 * 168)
+
 bool mst_release_delay_parse(struct mst_str text, int64_t *ret_ns)
 {
     struct mst_err err;
@@ -27,14 +29,20 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                               const struct mst_value *args)
 {
     const struct mst_reading rd = mst_args_reading(r);
-    struct mst_gang_options out = { MST_STR(""), INT64_MAX, false };
+    struct mst_gang_options out = { MST_STR(""), INT64_MAX, false, 300 * MST_NS_PER_S };
     struct mst_str delay;
+    struct mst_err err;
     if (!args || args->type != MST_OBJECT || !r->own_fields)
         return out;
     if (mst_cfg_str(&rd, args, r->path, "provisioningClassName", &out.provisioning_class) &&
         out.provisioning_class.n && !mst_name_ok(MST_NAME_SUBDOMAIN, out.provisioning_class))
         invalid(r, args, "provisioningClassName",
                 "must be a DNS subdomain such as best-effort-atomic-scale-up.autoscaling.x-k8s.io");
+    if (mst_cfg_str(&rd, args, r->path, "provisioningTimeout", &delay) &&
+        (mst_duration_parse(delay, &out.provisioning_timeout_ns, &err) ||
+         out.provisioning_timeout_ns < MST_NS_PER_S ||
+         out.provisioning_timeout_ns > TIMEOUT_MAX_NS))
+        invalid(r, args, "provisioningTimeout", "must be a duration from 1s to 168h, such as 5m");
     if (mst_cfg_str(&rd, args, r->path, "releaseBrokenAfter", &delay) &&
         !mst_release_delay_parse(delay, &out.release_after_ns))
         invalid(r, args, "releaseBrokenAfter", "must be Never or a duration such as 5m");
@@ -47,6 +55,7 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
 {
     const struct mst_gang_options given = mst_gang_options_read(r, args);
     mst_cfg_put_text(w, "provisioningClassName", given.provisioning_class);
+    mst_cfg_put_duration(w, "provisioningTimeout", given.provisioning_timeout_ns);
     if (given.release_after_ns == INT64_MAX)
         mst_cfg_put_text(w, "releaseBrokenAfter", MST_STR("Never"));
     else

@@ -8,7 +8,8 @@
 
 #include "config/config.h"
 
-#define MST_GANG_OPTION_FIELDS "provisioningClassName", "releaseBrokenAfter", "partialSuccess"
+#define MST_GANG_OPTION_FIELDS                                                                     \
+    "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess"
 
 struct mst_args_reader;
 
@@ -16,6 +17,7 @@ struct mst_gang_options {
     struct mst_str provisioning_class; /* borrowed from the configuration; empty: off */
     int64_t release_after_ns;          /* INT64_MAX: never */
     bool partial_success;
+    int64_t provisioning_timeout_ns; /* for Provisioned=True */
 };
 
 /* Errors go to the reader's diagnostics. `args` may be NULL. */

@@ -38,6 +38,7 @@ struct mst_start_plan {
     int64_t review_ns; /* a pod in the way is no longer expected to end */
     bool assumed;      /* a pod in the way declares no run time */
     bool immediate;    /* no pod has to end */
+    bool partial;      /* the other members wait for new nodes */
 };
 
 /* A root group whose last attempt failed. */
@@ -58,6 +59,7 @@ struct mst_waiter {
 
     bool candidate; /* a gang below its minimum that preemption does not help */
     bool expedited, lapsed;
+    bool awaits_nodes;          /* see mst_reservation_await_nodes */
     bool backfilled;            /* the entity being attempted may use its nodes */
     bool displaced;             /* only the reservations ahead keep it from having one */
     bool failed_since_plan;     /* it was attempted since it last planned */
@@ -101,7 +103,8 @@ struct mst_backlog {
     MST_VEC(struct mst_waiter *) holders;
     MST_VEC(uint32_t) applied; /* pods that are nominated for the current attempt */
     MST_VEC(uint32_t) backfilling;
-    bool changed; /* pods or nodes, since the last round of planning */
+    bool changed;       /* pods or nodes, since the last round of planning */
+    bool nodes_changed; /* added or given other properties, since the last poll */
     int64_t round_ns, earliest_round_ns;
     int64_t round_steps;
     int64_t takeover_ns;
@@ -197,6 +200,7 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
  */
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out);
+uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan);
 
 /* ---- reservation_status.c ---- */
 

@@ -96,7 +96,7 @@ static void start_over(struct mst_engine *engine)
     b->log_first = log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
     b->priority_min = INT32_MAX;
-    b->index_stale = b->changed = true;
+    b->index_stale = b->changed = b->nodes_changed = true;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         const struct mst_watched_node node = { .properties = properties_hash(&c->nodes, row),
                                                .pods = pods_hash(b, c, row) };
@@ -127,6 +127,7 @@ void mst_backlog_sync(struct mst_engine *engine)
             unpark(engine, row);
         else if (pods == node->pods)
             continue;
+        b->nodes_changed |= properties != node->properties;
         node->properties = properties;
         node->pods = pods;
         b->changed = true;

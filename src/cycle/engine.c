@@ -386,6 +386,7 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
     struct mst_str message = failure->message;
     if (!mst_backlog_member_knows(engine, pod, failure, &message))
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", message);
+    message = mst_provision_message(engine, pod, message);
     mst_effect_pod_status(engine, pod,
                           failure->error ? "SchedulerError" : mst_provision_reason(engine, pod),
                           message, failure->nominated, failure->node);

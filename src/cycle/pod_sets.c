@@ -8,6 +8,7 @@
 #include "cluster/tree.h"
 
 #define CONSUME "autoscaling.x-k8s.io/consume-provisioning-request"
+#define TERMS "requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
 
 static const char *const SPEC_FIELDS[] = {
     "affinity",
@@ -80,6 +81,10 @@ void mst_pod_shape_set(mst_pod_shapes *shapes, uint32_t row, const struct mst_ob
     mst_text_set(&shape->labels,
                  labels ? mst_pod_set_json(mst_doc_of(scratch, labels), scratch) : MST_STR("{}"));
     shape->consumes = mst_meta_annotation(&pod->u.meta, CONSUME).p != NULL;
+    const struct mst_doc *claims = mst_doc_get(spec, "resourceClaims");
+    shape->claim_templates = false;
+    for (const struct mst_doc *c = claims ? claims->first : NULL; c; c = c->next)
+        shape->claim_templates |= !mst_value_text(mst_doc_tape(c, scratch), "resourceClaimName").n;
 }
 
 void mst_pod_shape_clear(mst_pod_shapes *shapes, uint32_t row)
@@ -132,6 +137,8 @@ static void add_member(struct mst_pod_sets *sets, const struct mst_pod_shape *sh
 {
     sets->hash +=
         mst_hash_mix(mst_hash(shape->spec.p, shape->spec.n), mst_hash(domains.p, domains.n));
+    if (shape->claim_templates)
+        sets->obstacle = "the autoscaler does not expand the members' ResourceClaimTemplates";
     for (uint32_t i = 0; i < sets->n; i++) {
         struct mst_pod_set *set = &sets->v[i];
         if (mst_str_eq(set->shape->spec, shape->spec) && mst_str_eq(set->domains, domains)) {
@@ -142,7 +149,7 @@ static void add_member(struct mst_pod_sets *sets, const struct mst_pod_shape *sh
     if (sets->n < MST_POD_SETS_MAX)
         sets->v[sets->n++] = (struct mst_pod_set){ shape, domains, 1 };
     else
-        sets->too_many = true;
+        sets->obstacle = "the members need more than 32 pod templates";
 }
 
 static void collect_members(struct collecting *x, uint32_t leaf)
@@ -208,11 +215,53 @@ static const struct mst_value *parse(struct mst_str json, struct mst_arena *aren
     return value;
 }
 
-void mst_pod_set_template(const struct mst_pod_set *set, struct mst_arena *arena,
-                          struct mst_doc *object)
+/* Appends a term's requirements to those of `to`. False: it has none. */
+static bool add_requirements(struct mst_doc *to, const struct mst_doc *term,
+                             struct mst_arena *arena)
+{
+    static const char *const lists[] = { "matchExpressions", "matchFields" };
+    bool any = false;
+    for (size_t i = 0; i < MST_COUNT(lists); i++) {
+        const struct mst_doc *list = mst_doc_get(term, lists[i]);
+        for (const struct mst_doc *r = list ? list->first : NULL; r; r = r->next) {
+            struct mst_doc *copy =
+                mst_doc_append(arena, mst_doc_at(arena, to, lists[i], MST_ARRAY), MST_OBJECT);
+            mst_doc_assign(arena, copy, mst_doc_tape(r, arena));
+            any = true;
+        }
+    }
+    return any;
+}
+
+/* A node must match a term of each list, so each pair becomes a term. An empty one fits none. */
+static void intersect_terms(struct mst_doc *terms, const struct mst_doc *added,
+                            struct mst_arena *arena)
+{
+    const struct mst_doc *own = terms->first;
+    if (!own) {
+        mst_doc_assign(arena, terms, mst_doc_tape(added, arena));
+        return;
+    }
+    mst_doc_clear(terms);
+    for (; own; own = own->next) {
+        for (const struct mst_doc *other = added->first; other; other = other->next) {
+            struct mst_doc *both = mst_doc_append(arena, terms, MST_OBJECT);
+            if (!add_requirements(both, own, arena) || !add_requirements(both, other, arena))
+                mst_doc_clear(both);
+        }
+    }
+}
+
+void mst_pod_set_template(const struct mst_pod_set *set, const struct mst_value *added,
+                          struct mst_arena *arena, struct mst_doc *object)
 {
     mst_doc_put(arena, object, "template.metadata.labels", parse(set->shape->labels, arena));
     mst_doc_put(arena, object, "template.spec", parse(set->shape->spec, arena));
+    const struct mst_value *terms = mst_value_at(added, TERMS);
+    if (terms)
+        intersect_terms(mst_doc_at(arena, object, "template.spec.affinity.nodeAffinity." TERMS,
+                                   MST_ARRAY),
+                        mst_doc_of(arena, terms), arena);
     const struct mst_doc *domains = mst_doc_of(arena, parse(set->domains, arena));
     for (const struct mst_doc *label = domains->first; label; label = label->next) {
         struct mst_doc *to = mst_doc_at(arena, object, "template.spec.nodeSelector", MST_OBJECT);

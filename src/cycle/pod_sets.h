@@ -16,6 +16,7 @@ enum { MST_POD_SETS_MAX = 32 }; /* the limit of the ProvisioningRequest API */
 struct mst_pod_shape {
     struct mst_str spec, labels;
     bool consumes; /* it belongs to another controller's ProvisioningRequest */
+    bool claim_templates;
 };
 typedef MST_VEC(struct mst_pod_shape) mst_pod_shapes; /* by pod row */
 
@@ -32,16 +33,16 @@ struct mst_pod_set {
 struct mst_pod_sets {
     struct mst_pod_set v[MST_POD_SETS_MAX];
     uint32_t n; /* 0: the gang has its minimum, has too few pods, or has a foreign request */
-    bool too_many;
-    uint64_t hash; /* independent of the members' names and order */
+    const char *obstacle; /* why no request can describe them, or NULL */
+    uint64_t hash;        /* independent of the members' names and order */
 };
 
 /* Valid until the shapes change. */
 void mst_pod_sets_of(const struct mst_cluster *cluster, const mst_pod_shapes *shapes, uint32_t root,
                      struct mst_arena *arena, struct mst_pod_sets *out);
-/* Sets the member `template` of a PodTemplate. */
-void mst_pod_set_template(const struct mst_pod_set *set, struct mst_arena *arena,
-                          struct mst_doc *object);
+/* Sets the member `template` of a PodTemplate. `added` is the profile's addedAffinity, or NULL. */
+void mst_pod_set_template(const struct mst_pod_set *set, const struct mst_value *added,
+                          struct mst_arena *arena, struct mst_doc *object);
 /* Compact JSON in the arena. */
 struct mst_str mst_pod_set_json(const struct mst_doc *doc, struct mst_arena *arena);
 

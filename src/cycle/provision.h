@@ -2,7 +2,8 @@
  * provision.h - one ProvisioningRequest for each gang that does not fit.
  *
  * Invariants: a gang has at most one request, which is created after its templates; only a failed
- *             attempt creates one.
+ *             attempt creates one. Members are hidden from ordinary scale-up only during a try,
+ *             and every try has a deadline.
  * Source:     spec/reservations.md 6.
  */
 #ifndef MST_PROVISION_H
@@ -31,6 +32,9 @@ void mst_provision_scheduled(struct mst_engine *engine, uint32_t root);
 
 /* The reason of PodScheduled=False for a pod that does not fit. */
 const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod);
+/* Its message, in the engine's arena: during a pause it ends with the time of the next try. */
+struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
+                                     struct mst_str message);
 
 /* Acts on the requests that are due; when the next one is (INT64_MAX: never). */
 void mst_provision_poll(struct mst_engine *engine);

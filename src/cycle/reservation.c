@@ -120,6 +120,26 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
         mst_queue_group_changed(engine->queue, root, engine->now_ns);
 }
 
+/* Without the usual pause between rounds, in which other pods would take a new node. */
+static void plan_now(struct mst_engine *engine, struct mst_waiter *w)
+{
+    struct mst_backlog *b = engine->backlog;
+    b->earliest_round_ns = b->round_ns = w->plan_ns = mst_backlog_now(engine);
+}
+
+void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool ordered)
+{
+    if (ordered)
+        mst_reservation_expedite(engine, root);
+    struct mst_waiter *w = mst_waiter_find(engine, root);
+    if (!w || w->awaits_nodes == ordered)
+        return;
+    w->awaits_nodes = ordered;
+    plan_now(engine, w);
+    if (!ordered)
+        wake_others(engine, w); /* they may be backfilled now */
+}
+
 /* ---- planning ---- */
 
 static void lapse(struct mst_engine *engine, struct mst_waiter *w)
@@ -211,6 +231,8 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     const int64_t now_ns = mst_backlog_now(engine);
     w->plan_ns = now_ns + MST_MINUTE_NS;
     w->displaced = false;
+    if (w->awaits_nodes && now_ns >= w->limit_ns) /* the request has a deadline of its own */
+        w->limit_ns = 0;
     if (w->limit_ns && now_ns >= w->limit_ns) {
         lapse(engine, w);
         return;
@@ -222,7 +244,8 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     struct mst_start_plan next;
     const struct mst_str reason = mst_reservation_plan(engine, w, false, &next);
     /* A holder that fits keeps its nodes until its attempt. If that fails, waiting cannot help. */
-    const bool futile = !w->limit_ns || (w->plan.immediate && w->failed_since_plan);
+    const bool futile =
+        (!w->limit_ns && !w->awaits_nodes) || (w->plan.immediate && w->failed_since_plan);
     w->failed_since_plan = false;
     if (!next.holds.n) {
         give_up(engine, w, reason);
@@ -290,6 +313,10 @@ void mst_reservations_poll(struct mst_engine *engine)
             b->changed = true;
         }
     }
+    for (uint32_t i = 0; b->nodes_changed && engine->provisioner && i < b->waiters.n; i++)
+        if (b->waiters.v[i]->awaits_nodes && b->waiters.v[i]->candidate)
+            plan_now(engine, b->waiters.v[i]);
+    b->nodes_changed = false;
     if (mst_backlog_deadline(engine) <= engine->now_ns)
         run_round(engine);
 }

@@ -17,6 +17,11 @@ void mst_reservations_lift(struct mst_engine *engine);
 
 /* Lets a waiting root gang reserve at once, whatever its wait or pause. */
 void mst_reservation_expedite(struct mst_engine *engine, uint32_t root);
+/*
+ * Sets whether nodes have been ordered for a waiting root gang. If so, it reserves at once, for as
+ * many members as fit, and nothing is backfilled.
+ */
+void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool ordered);
 
 /* Before the first attempt: takes waiting times and reservations from the groups' conditions. */
 void mst_reservations_take_over(struct mst_engine *engine);
@@ -44,6 +49,8 @@ struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine 
 /* The amount of a resource column that was reserved and free when the holders last planned. */
 double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource);
 
+/* The time after `label` in a condition's message, at most `max_ns`; 0 if there is none. */
+int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns);
 /* The estimated start within the message of MST_COND_RESERVED, or an absent span. */
 struct mst_str mst_reservation_estimate(struct mst_str message);
 
@@ -51,6 +58,7 @@ struct mst_reservation_view {
     struct mst_str group; /* "ns/name" of the holder */
     bool own;             /* it is the entity that was asked about */
     bool declared;        /* no assumed run time went into the estimate */
+    bool awaits_nodes;    /* from an autoscaler: nothing is backfilled */
     bool trusting;        /* the max-runtime annotation suffices for backfill */
     struct mst_str start; /* estimated, RFC 3339 */
     int64_t start_in_s;   /* a shorter run time is backfilled */

@@ -4,9 +4,12 @@
  * Pods are removed in the order of their expected ends. The gang's need gives the first prefix that
  * is worth a trial, which usually succeeds; otherwise the prefix grows and is then bisected.
  *
+ * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
+ *
  * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
  * Source:     spec/reservations.md 3, 4.1.
  */
+#include "cluster/whatif.h"
 #include "cycle/backlog_internal.h"
 #include "dra/binding.h"
 
@@ -254,8 +257,18 @@ static struct mst_str reason_of(const struct mst_group_try *t)
     return t->text;
 }
 
-struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
-                                    struct mst_start_plan *out)
+/* With minimums of 1, the ordinary algorithm places every member that fits. */
+static void lower_minimums(struct mst_whatif *whatif, uint32_t root)
+{
+    const struct mst_cluster *c = whatif->cluster;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (c->groups.v[g].min_count > 1)
+            mst_whatif_quorum(whatif, g, 1, 0);
+}
+
+/* `partial`: for the members that fit without waiting for any pod. */
+static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                bool partial, struct mst_start_plan *out)
 {
     struct mst_cluster *c = &engine->cluster;
     const struct mst_ref ref = mst_group_ref(c, w->group);
@@ -276,15 +289,20 @@ struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter
     p.placer = mst_engine_placer(engine, p.gang.fw);
     p.placer.ties = NULL;
     p.placer.marks = p.placer.plugin_marks = NULL;
+    struct mst_whatif whatif = { .cluster = c };
+    if (partial)
+        lower_minimums(&whatif, w->group);
     struct mst_asks *asks = engine->evals.asks;
     const uint32_t next_start = engine->evals.next_start, savepoint = mst_txn_begin(c);
     engine->evals.asks = NULL;
     p.awaits_claims = mst_devices_anticipate(c->devices, true);
     if (!alone)
         nominate_holders_ahead(engine, w->group);
-    collect(&p, &outlook);
+    if (!partial)
+        collect(&p, &outlook);
     const uint32_t prefix = shortest_prefix(&p);
     mst_txn_rollback(c, savepoint);
+    mst_whatif_done(&whatif);
     (void)mst_devices_anticipate(c->devices, false);
     engine->evals.asks = asks;
     engine->evals.next_start = next_start;
@@ -294,4 +312,31 @@ struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter
     }
     mst_heap_done(&p.rest);
     return p.failed ? reason_of(p.failed) : MST_STR("");
+}
+
+uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++)
+        count += plan->holds.v[i].free;
+    return count;
+}
+
+struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                    struct mst_start_plan *out)
+{
+    const struct mst_str reason = plan_once(engine, w, alone, false, out);
+    if (!w->awaits_nodes || out->immediate)
+        return reason;
+    struct mst_start_plan part;
+    (void)plan_once(engine, w, alone, true, &part);
+    if (part.holds.n <= mst_start_plan_free_count(out)) {
+        mst_vec_done(&part.holds);
+        return reason;
+    }
+    mst_vec_done(&out->holds);
+    *out = part;
+    out->partial = true;
+    out->immediate = false;
+    return reason;
 }

@@ -48,9 +48,17 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
 
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)
 {
-    uint32_t free_count = 0;
-    for (uint32_t i = 0; i < w->plan.holds.n; i++)
-        free_count += w->plan.holds.v[i].free;
+    const uint32_t free_count = mst_start_plan_free_count(&w->plan);
+    if (w->plan.partial) {
+        mst_reservation_publish(
+            engine, w, "Waiting",
+            mst_arena_printf(
+                &engine->arena,
+                "waiting for provisioned nodes; capacity for %u pod(s) is free; " HELD_UNTIL
+                "%s at most",
+                free_count, time_text(w->limit_ns, &engine->arena).p));
+        return;
+    }
     mst_reservation_publish(
         engine, w, "Waiting",
         mst_arena_printf(&engine->arena,
@@ -139,8 +147,7 @@ static struct mst_str word_after(struct mst_str message, const char *label)
     return (struct mst_str){ at, end ? (size_t)(end - at) : rest };
 }
 
-/* The time after `label` in a message, at most `max_ns`; 0 if there is none. */
-static int64_t time_after(struct mst_str message, const char *label, int64_t max_ns)
+int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
 {
     const struct mst_str word = word_after(message, label);
     struct mst_time time;
@@ -149,7 +156,8 @@ static int64_t time_after(struct mst_str message, const char *label, int64_t max
 
 struct mst_str mst_reservation_estimate(struct mst_str message)
 {
-    return time_after(message, ESTIMATE, INT64_MAX) ? word_after(message, ESTIMATE) : MST_STR_NONE;
+    return mst_message_time(message, ESTIMATE, INT64_MAX) ? word_after(message, ESTIMATE)
+                                                          : MST_STR_NONE;
 }
 
 static int64_t failed_since(const struct mst_cond *cond, int64_t max_ns)
@@ -179,15 +187,18 @@ static void restore_group(struct mst_engine *engine, const struct mst_popped *po
     struct mst_waiter *w =
         mst_waiter_of(engine, root, &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
     const int64_t max_ns = now_ns + 2 * w->args->horizon_ns;
-    w->plan_ns = time_after(g->reserved.message, NOT_BEFORE, max_ns);
+    w->plan_ns = mst_message_time(g->reserved.message, NOT_BEFORE, max_ns);
     w->lapsed = w->plan_ns != 0;
-    w->limit_ns = time_after(g->reserved.message, HELD_UNTIL, max_ns);
+    w->limit_ns = mst_message_time(g->reserved.message, HELD_UNTIL, max_ns);
     if (!w->limit_ns)
         return;
     w->began_ns = g->reserved.last_transition.set
                       ? mst_clamped_ns(g->reserved.last_transition.unix_s, now_ns)
                       : now_ns;
     w->expedited = true;
+    if (engine->backlog->read_only) /* no provisioner acts on a snapshot */
+        w->awaits_nodes =
+            mst_str_is(mst_request_of(engine, root, &engine->arena).state, "Provisioned");
     mst_reservation_consider(engine, w, true);
 }
 
@@ -271,6 +282,7 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
         .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
                                   MST_ARG(g->name)),
         .declared = !w->plan.assumed,
+        .awaits_nodes = w->awaits_nodes,
         .trusting = w->args->trusts_runtimes,
         .start = time_text(start_ns, arena),
         .start_in_s = (start_ns - outlook.now_ns) / MST_NS_PER_S,

@@ -229,6 +229,11 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
     print_names(out, &r->nodes);
     mst_buf_printf(out, " for %.*s\n", MST_ARG(r->own ? MST_STR("this gang") : r->group));
     mst_explain_label(out, colours, r->own ? "start" : "");
+    if (r->awaits_nodes) {
+        mst_buf_printf(out, "%s the provisioned nodes have arrived\n",
+                       r->own ? "when" : "no backfill until");
+        return;
+    }
     mst_buf_printf(out, "%s %.*s (in ", r->own ? "estimated" : "backfill must end before",
                    MST_ARG(r->start));
     mst_duration_print_short(r->start_in_s * MST_NS_PER_S, out);
@@ -379,7 +384,7 @@ static void reservations_json(const mst_reservation_views *all, struct mst_json_
     if (!all->n)
         return;
     for (uint32_t i = 0; i < all->n; i++)
-        if (all->v[i].own)
+        if (all->v[i].own && !all->v[i].awaits_nodes)
             key_str(w, "estimatedStart", all->v[i].start);
     mst_jw_key(w, "reservations");
     mst_jw_array_begin(w);
@@ -390,6 +395,10 @@ static void reservations_json(const mst_reservation_views *all, struct mst_json_
         key_str(w, "estimatedStart", r->start);
         key_int(w, "startsInSeconds", r->start_in_s);
         key_str(w, "runTimes", mst_str_of(r->declared ? "declared" : "assumed"));
+        if (r->awaits_nodes) {
+            mst_jw_key(w, "awaitsNodes");
+            mst_jw_bool(w, true);
+        }
         key_strs(w, "nodes", &r->nodes);
         key_strs(w, "waitsFor", &r->pods);
         mst_jw_object_end(w);

@@ -109,8 +109,36 @@ def provisioning_whole_gang(env):
             procs.until("muster sees the answer", 30, lambda: env.events("Provisioned"))
             uids = [r["metadata"]["uid"] for r in env.api.items(requests)]
             assert uids == [request["metadata"]["uid"]] and not env.bound()
-            env.hollow.add_nodes(2, prefix=f"{env.ns}-new", labels=spec["nodeSelector"])
-            env.wait_bound(4)
+            env.pod("small", cpu="1", nodeSelector=POOL)
+            env.hollow.add_nodes(1, prefix=f"{env.ns}-new", labels=spec["nodeSelector"])
+            procs.until("the new node is reserved", 20,
+                        lambda: "3 node(s) were reserved" in str(env.pod_condition("small")))
+            env.hollow.add_nodes(1, prefix=f"{env.ns}-last", labels=spec["nodeSelector"])
+            env.wait_bound(4, "g-")
             procs.until("the objects are deleted", 20,
                         lambda: not env.api.items(requests) + env.api.items(templates))
             env.check_binds()
+
+
+@test("an unmet request is reported and expires; the next leader keeps the members Unschedulable")
+def provisioning_unmet(env):
+    env.namespace()
+    grant(env)
+    with request_api(env) as requests:
+        with gang_args(env, f"provisioningClassName: {CLASS}"), env.scheduler():
+            env.gang("g", 2, nodeSelector=POOL)
+            request, = procs.until("a request", 30, lambda: env.api.items(requests))
+            env.api.patch(f"{requests}/{request['metadata']['name']}/status", {"status": {
+                "conditions": [{"type": "Provisioned", "status": "False", "reason": "CapacityIsNotFound",
+                                "message": "", "lastTransitionTime": hollow.now()}]}})
+            event, = procs.until("the answer is reported", 30, lambda: env.events("NotProvisioned"))
+            assert "CapacityIsNotFound" in event["note"], event
+            wait_reason(env, "WaitingForCapacity")
+        with gang_args(env, f"provisioningClassName: {CLASS}, provisioningTimeout: 1s"):
+            with env.scheduler():
+                wait_reason(env, "Unschedulable")
+                procs.until("the request is deleted", 20, lambda: not env.api.items(requests))
+            with env.scheduler():
+                env.pod("later", cpu="100m")
+                env.wait_bound(1, "later")
+                assert env.pod_condition("g-0")[1] == "Unschedulable" and not env.api.items(requests)

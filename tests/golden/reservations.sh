@@ -20,7 +20,8 @@ kind: Pod
 metadata: {name: leaving, deletionTimestamp: "2026-06-01T00:26:00Z"}
 spec: {$(grep -om1 'nodeName: .*' snapshot.yaml), containers: [{name: c, image: i}]}
 END
-expect 3 'for default/train' simulate -f snapshot.yaml -f leaving.yaml --explain
+grep -v activeDeadlineSeconds snapshot.yaml >endless.yaml
+expect 3 'for default/train' simulate -f endless.yaml -f leaving.yaml --explain
 
 # refused ARGS TEXT
 refused() {

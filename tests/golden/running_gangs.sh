@@ -196,13 +196,21 @@ absent TOKEN
 
 { short; answer 1 1m Failed; answer 2 3m BookingExpired; answer 3 6m CapacityRevoked; } >in.yaml
 run 'failed requests'
-saw ProvisioningFailed '60 180 360'
-saw "$REQUEST" '0 120 300 600'
+saw ProvisioningFailed '60 180 360 900 1680'
+saw "$REQUEST" '0 120 300 600 1380'
 
 short "$DELETE: 1m" 'nodeSelector: {a: b}' >in.yaml
 run 'two templates, and a member that leaves'
 saw "$TEMPLATE" '0 0'
 saw '"delete"' '61 61 61'
+
+short '' 'resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu}]' >in.yaml
+{ object resource.k8s.io/v1 ResourceClaimTemplate 'name: gpu' \
+      'spec: {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}}'
+  object resource.k8s.io/v1 DeviceClass 'name: gpu' 'spec: {}'; } >>in.yaml
+run 'a claim template'
+saw "$REQUEST|$TEMPLATE|WaitingForCapacity" ''
+saw 'ProvisioningUnavailable.*ResourceClaimTemplates' 0
 
 short 'autoscaling.x-k8s.io/consume-provisioning-request: theirs' >in.yaml
 run "another controller's request"
@@ -213,6 +221,7 @@ run 'too many templates'
 saw '"create"|WaitingForCapacity' ''
 saw ProvisioningUnavailable 0
 
+args 'provisioningClassName: atomic.example.com, provisioningTimeout: 1h'
 { nodes 2; gang g 2 '' 'schedulingConstraints: {topology: [{key: rack}]}'
   pod g-1 '' 'nodeName: n2'; pod g-2; } >in.yaml
 run 'a pinned domain'
@@ -227,6 +236,26 @@ saw "$REQUEST.*\"count\":2" 0
 state 2m
 expect 3 'ProvisioningRequest muster-g-1' explain -f state.yaml
 check 'with its state' grep -q ': Accepted (why)' out
+
+# The nodes of a tree are reserved as they arrive.
+{ nodes 1; tree 2; pods g-1 g-2 h-1 h-2; pod small "$AT: 2m"; answer 1 1m Provisioned | sed s/-g-/-t-/
+  node n2 "$AT: 3m"; node n3 "$AT: 4m"; node n4 "$AT: 5m"; } >in.yaml
+run 'nodes for a tree'
+saw '"bind"' '300 300 300 300'
+state 270s
+expect 3 'no backfill until the provisioned nodes have arrived' explain -f state.yaml pod/small
+check 'all three are reserved' grep -q 'n1, n2, n3 for default/t' out
+expect 3 '"awaitsNodes":true' explain -f state.yaml pod/small -o json
+
+# terms TERM... - a required node affinity
+terms() { echo "{requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [$*]}}"; }
+has() { echo "{matchExpressions: [{key: $1, operator: Exists}]}"; }
+sed -i "s/pluginConfig: \[/&{name: NodeAffinity, args: {addedAffinity: $(terms "$(has x), $(has z)")}}, /" config.yaml
+short '' "affinity: {nodeAffinity: $(terms "$(has a), {}")}" >in.yaml
+run addedAffinity
+sed -i 's/,"operator":"Exists"//g; s/"matchExpressions"://g; s/{"key":"\(.\)"}/\1/g' out
+saw 'nodeSelectorTerms":\[\{\[x\]\},\{\[z\]\}\]' 0
+saw 'nodeSelectorTerms":\[\{\[a,x\]\},\{\[a,z\]\},\{\},\{\}\]' 0
 
 # ---- gangs without a native PodGroup ----
 
@@ -295,7 +324,7 @@ for form in labels coscheduling volcano; do
     expect 3 estimatedStart status -f state.yaml -o json
     expect 3 'for this gang' explain -f state.yaml
 
-    args 'provisioningClassName: atomic.example.com'
+    args 'provisioningClassName: atomic.example.com, provisioningTimeout: 1h'
     { trio 2; node n3 "$AT: 3m"; } >in.yaml
     run "$form: a request"
     saw "$REQUEST.*\"count\":3" 0
@@ -320,6 +349,8 @@ saw "$EVICT" 150
 
 args 'releaseBrokenAfter: -1m'
 expect 2 'must be Never or a duration' simulate -f in.yaml --config config.yaml
+args 'provisioningTimeout: 0s'
+expect 2 'must be a duration from 1s' simulate -f in.yaml --config config.yaml
 args 'provisioningClassName: A_B'
 expect 2 'must be a DNS subdomain' simulate -f in.yaml --config config.yaml
 finish
