@@ -22,6 +22,13 @@ struct mst_cond {
     struct mst_time last_transition;
 };
 
+/* Of a pending pod's binding and PreBind writes (cycle/write_failures.h). */
+struct mst_write_failures {
+    int64_t resume_ns;          /* with `suspensions`: it may not preempt before then */
+    uint8_t count, suspensions; /* both saturate */
+    bool preempted;             /* since its last suspension */
+};
+
 struct mst_pod_row {
     bool live;
     bool assigned; /* the API has a nodeName */
@@ -67,6 +74,7 @@ struct mst_pod_row {
     int64_t generation;
     struct mst_time created, start_time;
     struct mst_runtime runtime;
+    struct mst_write_failures write_failures;
     struct mst_cond scheduled;  /* PodScheduled */
     struct mst_cond disruption; /* DisruptionTarget */
 };

@@ -6,6 +6,7 @@
  */
 #include "cycle/engine_internal.h"
 #include "cycle/provision.h"
+#include "cycle/write_failures.h"
 
 /* Ids grow, so the list is sorted; answers come mostly in order, so the front is taken off at
  * times. */
@@ -74,6 +75,12 @@ static void bind_done(struct mst_engine *engine, const struct mst_bind *bind)
     mst_effect_event(engine, bind->pod, false, "Scheduled", "Binding", note);
 }
 
+static void bind_refused(struct mst_engine *engine, uint32_t pod, struct mst_str message)
+{
+    mst_write_failures_add(engine, pod, message);
+    mst_engine_bind_failed(engine, pod, message);
+}
+
 /* An extender bound the pod, or could not; one that may be ignored leaves it to the API server. */
 static void extender_answered(struct mst_engine *engine, const struct mst_bind *bind,
                               const struct mst_event *event)
@@ -84,7 +91,7 @@ static void extender_answered(struct mst_engine *engine, const struct mst_bind *
     else if (engine->config->extenders.v[bind->extender].ignorable)
         mst_engine_send_plain_bind(engine, bind->pod)->late = true;
     else
-        mst_engine_bind_failed(engine, bind->pod, error);
+        bind_refused(engine, bind->pod, error);
 }
 
 static void api_answered(struct mst_engine *engine, const struct mst_bind *bind,
@@ -95,10 +102,9 @@ static void api_answered(struct mst_engine *engine, const struct mst_bind *bind,
     if (done)
         bind_done(engine, bind);
     else
-        mst_engine_bind_failed(engine, bind->pod,
-                               mst_arena_printf(&engine->arena,
-                                                "running Bind plugin \"DefaultBinder\": %.*s",
-                                                MST_ARG(event->reason)));
+        bind_refused(engine, bind->pod,
+                     mst_arena_printf(&engine->arena, "running Bind plugin \"DefaultBinder\": %.*s",
+                                      MST_ARG(event->reason)));
 }
 
 void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event)

@@ -14,6 +14,7 @@
 #include "cluster/preemptors.h"
 #include "cluster/tree.h"
 #include "cycle/evict_internal.h"
+#include "cycle/write_failures.h"
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
 {
@@ -37,6 +38,8 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
                             const struct mst_preemption *preemption)
 {
     bool any = live_count(engine, &preemption->victims) > 0;
+    if (any)
+        mst_write_failures_preempts(engine, p->entity);
     /* A pod that is being resized has its volumes already. */
     if (mst_ref_is_group(p->entity) || !engine->cluster.pods.v[p->entity.row].assigned)
         mst_eviction_await(engine, p, preemption);

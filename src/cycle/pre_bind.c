@@ -3,6 +3,7 @@
  */
 #include "cluster/tree.h"
 #include "cycle/engine_internal.h"
+#include "cycle/write_failures.h"
 #include "dra/devices.h"
 
 #define POLL_NS MST_NS_PER_S
@@ -357,10 +358,12 @@ bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event
     struct waiter *w = waiter_of(engine, sent.pod);
     if (w && event->effect_id >= w->first_effect) {
         sent.state->unanswered--;
-        if (failed)
+        if (failed) {
+            mst_write_failures_add(engine, sent.pod, event->reason);
             give_up(engine, sent.pod, sent.state, event->reason);
-        else
+        } else {
             advance(engine, w, false);
+        }
     }
     mst_engine_claim_changed(engine, &change, MST_ACT_UPDATE);
     return true;

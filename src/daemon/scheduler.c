@@ -12,6 +12,7 @@
 #include "config/gang_options.h"
 #include "cycle/adapt.h"
 #include "cycle/rivals.h"
+#include "cycle/write_failures.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
@@ -100,6 +101,15 @@ static struct mst_str scheduler_name_of(const struct mst_scheduler *s, const str
     return config->profiles.v[profile < config->profiles.n ? profile : 0].scheduler_name;
 }
 
+static void warn_of_suspension(const struct mst_scheduler *s, const struct mst_effect *e)
+{
+    const struct mst_log_pair pairs[] = { MST_KSTR("namespace", e->ns), MST_KSTR("pod", e->name),
+                                          MST_KSTR("err", e->note) };
+    if (s->options.log)
+        mst_log_line(s->options.log, MST_LOG_WARNING, __FILE__, __LINE__, "Preemption is suspended",
+                     pairs, MST_COUNT(pairs));
+}
+
 static void take_effect(struct mst_scheduler *s, const struct mst_effect *e)
 {
     if (e->kind == MST_EFFECT_ATTEMPT)
@@ -108,6 +118,8 @@ static void take_effect(struct mst_scheduler *s, const struct mst_effect *e)
         mst_log(s->options.log, 0, "Another scheduler binds pods with our schedulerName",
                 MST_KSTR("schedulerName", scheduler_name_of(s, e)), MST_KSTR("namespace", e->ns),
                 MST_KSTR("pod", e->name));
+    if (mst_str_is(e->reason, MST_REASON_PREEMPTION_SUSPENDED))
+        warn_of_suspension(s, e);
     if (s->shadow && e->kind != MST_EFFECT_EXTENDER)
         mst_shadow_effect(s->shadow, e);
     else if (e->call)

@@ -36,7 +36,10 @@ static bool volumes_are_leaving(const struct mst_preempt *x, uint32_t pod,
 struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    (void)pod;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (p->write_failures.suspensions && x->now_ns < p->write_failures.resume_ns && !p->assigned)
+        return mst_arena_printf(x->arena, "not eligible because binding pod %.*s keeps failing.",
+                                MST_ARG(p->name));
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))
         return MST_STR_NONE;
     return mst_arena_printf(x->arena, "not eligible because %s.",

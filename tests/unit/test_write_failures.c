@@ -1,0 +1,89 @@
+/* A preemptor whose own writes keep failing, while its victims are replaced. */
+#include "device_host.h"
+#include "tap.h"
+
+static void refuse_write(struct host *h, const struct mst_effect *e)
+{
+    host_answer(h, e->id, "refused");
+}
+
+static bool is_there(struct host *h, const char *pod)
+{
+    return host_pod(h, pod) != MST_ROW_NONE;
+}
+
+/* Ends the victim when it is evicted, and replaces it 20 s later. Returns how many there were. */
+static int count_victims(struct host *h, int seconds)
+{
+    int victims = 0;
+    for (int elapsed = 0; elapsed < seconds; elapsed += 20) {
+        if (!is_there(h, "v"))
+            host_add(h, (struct host_pod_spec){ "v", "8", .more = "nodeName: n1" });
+        host_run(h);
+        host_wait(h, 19);
+        if (mst_engine_cluster(h->engine)->pods.v[host_pod(h, "v")].deleting) {
+            victims++;
+            host_remove(h, MST_KIND_POD, "v");
+            host_run(h);
+        }
+        host_wait(h, 1);
+    }
+    return victims;
+}
+
+static struct host *failing_preemptor(bool upstream, bool gang, bool claim)
+{
+    struct host *h = host_new(upstream);
+    const struct host_pod_spec pod = { "a", .group = gang ? "g" : NULL, .priority = 7 };
+    h->api.claims = true;
+    h->write = refuse_write;
+    h->binds = HOST_BINDS_FAIL;
+    host_apply(h, DRA_KIND "DeviceClass\nmetadata: {name: gpu}\nspec: {}");
+    device_host_node(h, "n1", "r", "{name: d0}");
+    if (gang)
+        host_gang(h, "g", 1, "priorityClassName: p7");
+    if (claim)
+        device_host_pod(h, pod, "");
+    else
+        host_add(h, pod);
+    return h;
+}
+
+static void test_evictions_stop(struct mst_test *t)
+{
+    static const char *const names[] = { "binding", "gang's binding", "claim", "gang's claim" };
+    for (size_t i = 0; i < MST_COUNT(names); i++) {
+        t_case(t, names[i]);
+        struct host *h = failing_preemptor(false, i & 1, i & 2);
+        const int victims = count_victims(h, 280);
+        t_ok(t, victims == 1 || victims == 2);
+        t_int(t, host_count(h, "PreemptionSuspended"), 1);
+        t_ok(t, host_count(h, "not eligible because binding pod a keeps failing"));
+        /* One victim after each of the suspensions of 5, 10 and 20 minutes. */
+        t_int(t, count_victims(h, 3000), 3);
+        host_free(h);
+    }
+}
+
+static void test_repaired_pod_preempts_again(struct mst_test *t)
+{
+    struct host *h = failing_preemptor(false, false, false);
+    (void)count_victims(h, 100);
+    h->binds = HOST_BINDS_WORK;
+    host_wait(h, 400);
+    host_remove(h, MST_KIND_POD, "v");
+    host_run(h);
+    t_ok(t, host_count(h, "evict default/v") > 1);
+    t_ok(t, host_get(h, MST_KIND_POD, "a")->u.pod.spec.node_name != MST_SYM_NONE);
+    host_free(h);
+}
+
+static void test_profile_upstream_goes_on(struct mst_test *t)
+{
+    struct host *h = failing_preemptor(true, false, false);
+    t_ok(t, count_victims(h, 280) > 5);
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_evictions_stop), T(test_repaired_pod_preempts_again),
+              T(test_profile_upstream_goes_on))
