@@ -57,15 +57,16 @@ rules:
   resources: [storageclasses, csinodes, csidrivers, csistoragecapacities, volumeattachments]
   verbs: [get, list, watch]
 # Devices. Claims are created and deleted only for extended resources that a DeviceClass provides.
+# They are updated only where a patch would change the bytes of driver parameters.
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses, resourceslices, devicetaintrules]
   verbs: [get, list, watch]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
-  verbs: [get, list, watch, patch, create, delete]
+  verbs: [get, list, watch, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
-  verbs: [patch]
+  verbs: [patch, update]
 # What selects pods, for spreading; budgets, for preemption.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]

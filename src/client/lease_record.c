@@ -48,6 +48,24 @@ bool mst_lease_record_equal(const struct mst_lease_record *a, const struct mst_l
            mst_str_eq(a->renew_time, b->renew_time);
 }
 
+/* An update replaces the whole spec, so what others put there is sent back. */
+static void keep_other_fields(const struct mst_value *spec, struct mst_json_writer *w)
+{
+    static const char *const own[] = { "holderIdentity", "leaseDurationSeconds", "acquireTime",
+                                       "renewTime", "leaseTransitions" };
+    if (!spec || spec->type != MST_OBJECT)
+        return;
+    MST_EACH_MEMBER (key, spec) {
+        bool kept = key[1].type != MST_NULL;
+        for (size_t i = 0; i < MST_COUNT(own); i++)
+            kept &= !mst_str_is(mst_value_str(key), own[i]);
+        if (!kept)
+            continue;
+        mst_jw_key_str(w, mst_value_str(key));
+        mst_jw_value(w, key + 1);
+    }
+}
+
 void mst_lease_record_write(const struct mst_value *doc, struct mst_str ns, struct mst_str name,
                             const struct mst_lease_record *record, struct mst_buf *out)
 {
@@ -80,6 +98,7 @@ void mst_lease_record_write(const struct mst_value *doc, struct mst_str ns, stru
     mst_jw_str(&w, record->renew_time);
     mst_jw_key(&w, "leaseTransitions");
     mst_jw_int(&w, record->transitions);
+    keep_other_fields(doc ? mst_value_get(doc, "spec") : NULL, &w);
     mst_jw_object_end(&w);
     mst_jw_object_end(&w);
 }

@@ -231,8 +231,9 @@ static void log_failure(const struct mst_writer *writer, const struct mst_work *
     };
     if (writer->options.log)
         mst_log_line(writer->options.log, MST_LOG_ERROR, __FILE__, __LINE__,
-                     work->effect.kind == MST_EFFECT_BIND ? "Failed to bind pod"
-                                                          : "Failed to patch status",
+                     work->effect.kind == MST_EFFECT_BIND    ? "Failed to bind pod"
+                     : work->effect.kind == MST_EFFECT_WRITE ? "Failed to write object"
+                                                             : "Failed to patch status",
                      pairs, MST_COUNT(pairs));
 }
 
@@ -255,7 +256,7 @@ static void conclude(struct mst_writer *writer, struct mst_work *work,
     writer->pending--;
     writer->status_pending -= mst_work_is_status(work);
     count(&writer->stats, work, is_done);
-    if (!is_done && (mst_work_is_status(work) || work->effect.kind == MST_EFFECT_BIND))
+    if (!is_done && work->effect.kind != MST_EFFECT_EVICT)
         log_failure(writer, work, verdict->problem);
     if (!mst_work_is_status(work))
         answer(writer, work, verdict);
@@ -306,7 +307,7 @@ static bool goes_on(const struct mst_writer *writer, const struct mst_work *work
                     const struct mst_reply *reply)
 {
     /* Giving up on a write that may have succeeded would free devices that are allocated. */
-    const bool in_doubt = mst_work_is_json(work) && work->lost && work->stage == MST_STAGE_MAIN;
+    const bool in_doubt = mst_work_is_json(work) && work->lost && work->stage != MST_STAGE_MARK;
     bool lost;
     return work->tries < writer->options.tries_max ||
            ((work->effect.kind == MST_EFFECT_GROUP_STATUS || in_doubt) &&
@@ -358,6 +359,7 @@ static void send_request(struct mst_queue *queue)
         .method = request->method,
         .path = mst_buf_span(&request->path),
         .type = request->type,
+        .accept = request->accept,
         .body = mst_buf_span(&request->body),
         .done = on_reply,
         .ctx = queue,

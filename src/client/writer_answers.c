@@ -13,15 +13,6 @@
 #define BOUND_BY_CONTROLLER "pv.kubernetes.io/bound-by-controller"
 #define SELECTED_NODE "volume.kubernetes.io/selected-node"
 
-typedef enum {
-    REPLY_DONE,
-    REPLY_AGAIN,    /* nobody said no */
-    REPLY_GONE,     /* no such object */
-    REPLY_ANOTHER,  /* a namesake of another UID */
-    REPLY_CONFLICT, /* somebody was faster */
-    REPLY_REFUSED,
-} reply_kind;
-
 bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost)
 {
     if (reply->net != MST_NET_OK) {
@@ -32,9 +23,9 @@ bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost)
     return reply->status == 429 || reply->status >= 500;
 }
 
-static bool contains(struct mst_str text, const char *part)
+bool mst_reply_says(const struct mst_reply *reply, const char *text)
 {
-    return text.n && memmem(text.p, text.n, part, strlen(part));
+    return reply->problem.n && memmem(reply->problem.p, reply->problem.n, text, strlen(text));
 }
 
 /* Of a conflict, or of a patch that says another UID than the object's. */
@@ -43,48 +34,26 @@ static bool speaks_of_uid(const struct mst_reply *reply)
     static const char *const parts[] = { "UID in precondition", "UID in the precondition",
                                          "uid mismatch", "metadata.uid" };
     for (size_t i = 0; i < MST_COUNT(parts); i++)
-        if (contains(reply->problem, parts[i]))
+        if (mst_reply_says(reply, parts[i]))
             return true;
     return false;
 }
 
-static reply_kind classify(struct mst_work *work, const struct mst_reply *reply)
+mst_reply_kind mst_reply_classify(struct mst_work *work, const struct mst_reply *reply)
 {
     bool lost;
     if (mst_reply_is_retriable(reply, &lost)) {
         work->lost |= lost;
-        return REPLY_AGAIN;
+        return MST_REPLY_AGAIN;
     }
     if (reply->status >= 200 && reply->status < 300)
-        return REPLY_DONE;
+        return MST_REPLY_DONE;
     switch (reply->status) {
-    case 404: return REPLY_GONE;
-    case 409: return speaks_of_uid(reply) ? REPLY_ANOTHER : REPLY_CONFLICT;
-    case 422: return speaks_of_uid(reply) ? REPLY_ANOTHER : REPLY_REFUSED;
-    default: return REPLY_REFUSED;
+    case 404: return MST_REPLY_GONE;
+    case 409: return speaks_of_uid(reply) ? MST_REPLY_ANOTHER : MST_REPLY_CONFLICT;
+    case 422: return speaks_of_uid(reply) ? MST_REPLY_ANOTHER : MST_REPLY_REFUSED;
+    default: return MST_REPLY_REFUSED;
     }
-}
-
-static struct mst_work_verdict done(bool gone)
-{
-    return (struct mst_work_verdict){ .fate = MST_WORK_DONE, .gone = gone };
-}
-
-static struct mst_work_verdict failed(struct mst_str problem)
-{
-    return (struct mst_work_verdict){ .fate = MST_WORK_FAILED, .problem = problem };
-}
-
-static struct mst_work_verdict again(const struct mst_reply *reply)
-{
-    return (struct mst_work_verdict){ .fate = MST_WORK_AGAIN, .problem = reply->problem };
-}
-
-static struct mst_work_verdict go_to(struct mst_work *work, mst_work_stage stage)
-{
-    work->stage = stage;
-    work->tries = 0;
-    return (struct mst_work_verdict){ .fate = MST_WORK_NEXT };
 }
 
 /* ---- was it us? ---- */
@@ -132,19 +101,19 @@ static bool body_shows_effect(const struct mst_effect *e, struct mst_str body)
 static struct mst_work_verdict doubt(struct mst_work *work, const struct mst_reply *reply)
 {
     if (!work->lost)
-        return failed(reply->problem);
+        return mst_work_failed(reply->problem);
     work->problem.n = 0;
     mst_buf_str(&work->problem, reply->problem);
-    return go_to(work, MST_STAGE_CHECK);
+    return mst_work_go_to(work, MST_STAGE_CHECK);
 }
 
 static struct mst_work_verdict judge_check(struct mst_work *work, const struct mst_reply *reply)
 {
-    const reply_kind kind = classify(work, reply);
-    if (kind == REPLY_DONE && body_shows_effect(&work->effect, reply->body))
-        return done(false);
-    struct mst_work_verdict verdict = failed(mst_buf_span(&work->problem));
-    if (kind == REPLY_AGAIN)
+    const mst_reply_kind kind = mst_reply_classify(work, reply);
+    if (kind == MST_REPLY_DONE && body_shows_effect(&work->effect, reply->body))
+        return mst_work_done(false);
+    struct mst_work_verdict verdict = mst_work_failed(mst_buf_span(&work->problem));
+    if (kind == MST_REPLY_AGAIN)
         verdict.fate = MST_WORK_AGAIN;
     return verdict;
 }
@@ -154,28 +123,28 @@ static struct mst_work_verdict judge_check(struct mst_work *work, const struct m
 /* Bindings and updates of volumes: whoever asked hears what became of it. */
 static struct mst_work_verdict judge_update(struct mst_work *work, const struct mst_reply *reply)
 {
-    switch (classify(work, reply)) {
-    case REPLY_DONE: return done(false);
-    case REPLY_AGAIN: return again(reply);
-    case REPLY_CONFLICT: return doubt(work, reply);
-    case REPLY_GONE:
-    case REPLY_ANOTHER:
-    case REPLY_REFUSED: break;
+    switch (mst_reply_classify(work, reply)) {
+    case MST_REPLY_DONE: return mst_work_done(false);
+    case MST_REPLY_AGAIN: return mst_work_again(reply);
+    case MST_REPLY_CONFLICT: return doubt(work, reply);
+    case MST_REPLY_GONE:
+    case MST_REPLY_ANOTHER:
+    case MST_REPLY_REFUSED: break;
     }
-    return failed(reply->problem);
+    return mst_work_failed(reply->problem);
 }
 
 static struct mst_work_verdict judge_status(struct mst_work *work, const struct mst_reply *reply)
 {
-    switch (classify(work, reply)) {
-    case REPLY_DONE: return done(false);
-    case REPLY_AGAIN:
-    case REPLY_CONFLICT: return again(reply);
-    case REPLY_GONE:
-    case REPLY_ANOTHER: return done(true);
-    case REPLY_REFUSED: break;
+    switch (mst_reply_classify(work, reply)) {
+    case MST_REPLY_DONE: return mst_work_done(false);
+    case MST_REPLY_AGAIN:
+    case MST_REPLY_CONFLICT: return mst_work_again(reply);
+    case MST_REPLY_GONE:
+    case MST_REPLY_ANOTHER: return mst_work_done(true);
+    case MST_REPLY_REFUSED: break;
     }
-    return failed(reply->problem);
+    return mst_work_failed(reply->problem);
 }
 
 static struct mst_work_verdict judge_mark(struct mst_work *work, const struct mst_reply *reply)
@@ -184,7 +153,7 @@ static struct mst_work_verdict judge_mark(struct mst_work *work, const struct ms
     if (verdict.fate != MST_WORK_DONE || verdict.gone)
         return verdict;
     work->lost = false;
-    return go_to(work, MST_STAGE_MAIN);
+    return mst_work_go_to(work, MST_STAGE_MAIN);
 }
 
 /* A victim that our own lost request deleted is no victim that was gone before. */
@@ -195,43 +164,21 @@ static struct mst_work_verdict judge_delete(struct mst_work *work, const struct 
     return verdict;
 }
 
-static void note_version(struct mst_work *work, struct mst_str body)
+struct mst_work_verdict mst_work_judge_removal(struct mst_work *work, const struct mst_reply *reply)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    const struct mst_value *object;
-    struct mst_err err;
-    work->version.n = 0;
-    if (!mst_json_parse(body, NULL, &arena, NULL, &object, &err))
-        mst_buf_str(&work->version, TEXT_AT(object, "metadata", "resourceVersion"));
-}
-
-/* These writes are idempotent, so a lost answer needs no check. */
-static struct mst_work_verdict judge_json(struct mst_work *work, const struct mst_reply *reply)
-{
-    enum { CONFLICTS_MAX = 8 };
-    const mst_write_op op = work->effect.write.op;
-    if (mst_write_deletes(&work->effect.write))
-        return work->stage == MST_STAGE_MARK ? judge_mark(work, reply) : judge_delete(work, reply);
-    const reply_kind kind = classify(work, reply);
-    if (kind == REPLY_DONE) {
-        note_version(work, reply->body);
-        return work->stage == MST_STAGE_MARK ? go_to(work, MST_STAGE_MAIN) : done(false);
-    }
-    if (kind == REPLY_CONFLICT && op == MST_WRITE_CREATE)
-        return work->lost ? done(false) : failed(reply->problem);
-    if (kind == REPLY_CONFLICT && ++work->conflicts <= CONFLICTS_MAX)
-        return op == MST_WRITE_ALLOCATE_CLAIM ? go_to(work, MST_STAGE_MARK) : again(reply);
-    return kind == REPLY_AGAIN ? again(reply) : failed(reply->problem);
+    return work->stage == MST_STAGE_MARK ? judge_mark(work, reply) : judge_delete(work, reply);
 }
 
 struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_reply *reply)
 {
     if (mst_work_is_json(work))
-        return judge_json(work, reply);
+        return mst_work_judge_json(work, reply);
     switch (work->stage) {
     case MST_STAGE_MARK: return judge_mark(work, reply);
     case MST_STAGE_CHECK: return judge_check(work, reply);
     case MST_STAGE_MAIN: break;
+    case MST_STAGE_READ:
+    case MST_STAGE_UPDATE: mst_assert(!"only claims are updated");
     }
     switch (work->effect.kind) {
     case MST_EFFECT_BIND:
@@ -244,5 +191,5 @@ struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_r
     case MST_EFFECT_EVENT: break;
     }
     mst_assert(!"an effect on one object's queue");
-    return failed(MST_STR_NONE);
+    return mst_work_failed(MST_STR_NONE);
 }

@@ -13,13 +13,16 @@
 /* Content types other than JSON. */
 #define MST_TYPE_PROTO "application/vnd.kubernetes.protobuf"
 #define MST_TYPE_STRATEGIC "application/strategic-merge-patch+json"
+#define MST_TYPE_JSON_PATCH "application/json-patch+json"
 #define MST_TYPE_MERGE "application/merge-patch+json"
 
 /* How far the work on one effect is. */
 typedef enum {
-    MST_STAGE_MARK,  /* evictions: the condition; ResourceClaims: the finalizer */
-    MST_STAGE_MAIN,  /* the request that the effect is about */
-    MST_STAGE_CHECK, /* was it an earlier request of ours that a conflict speaks of? */
+    MST_STAGE_MARK,   /* evictions: the condition; ResourceClaims: the finalizer */
+    MST_STAGE_MAIN,   /* the request that the effect is about */
+    MST_STAGE_CHECK,  /* was it an earlier request of ours that a conflict speaks of? */
+    MST_STAGE_READ,   /* ResourceClaims: the stored bytes, after a patch was refused for them */
+    MST_STAGE_UPDATE, /* ResourceClaims: the update in that patch's place */
 } mst_work_stage;
 
 /* One effect. Its texts lie behind the struct, in the same block. */
@@ -28,11 +31,14 @@ struct mst_work {
     struct mst_effect effect;                       /* without the lists and what is for Events */
     struct mst_str resource_version, claim_version; /* as known when the effect came */
     mst_work_stage stage;
-    uint32_t tries;         /* requests of this stage that ended without a decision */
-    bool lost;              /* one of them may have been carried out all the same */
-    struct mst_buf problem; /* CHECK: what the conflict said */
-    struct mst_buf version; /* ResourceClaims: the resourceVersion of the last reply */
-    uint32_t conflicts;     /* ResourceClaims: returns to MARK */
+    uint32_t tries;          /* requests of this stage that ended without a decision */
+    bool lost;               /* one of them may have been carried out all the same */
+    struct mst_buf problem;  /* CHECK: what the conflict said */
+    struct mst_buf version;  /* ResourceClaims: the resourceVersion of the last reply */
+    uint32_t conflicts;      /* ResourceClaims: returns to MARK or READ */
+    mst_work_stage replaced; /* READ, UPDATE: the stage of the refused patch */
+    struct mst_buf update;   /* UPDATE: its body */
+    bool verbatim;           /* an allocation is sent as a JSON patch */
 };
 
 /* A write to a ResourceClaim, or of the pod status that names one. */
@@ -53,7 +59,8 @@ void mst_work_free(struct mst_work *work);
 /* A request as it is sent; its buffers are printed over for each. */
 struct mst_writer_request {
     mst_method method;
-    const char *type; /* of the body */
+    const char *type;   /* of the body */
+    const char *accept; /* NULL: JSON */
     struct mst_buf path, body;
 };
 
@@ -76,10 +83,52 @@ struct mst_work_verdict {
     struct mst_str problem; /* borrowed from the reply or the work */
 };
 
+static inline struct mst_work_verdict mst_work_done(bool gone)
+{
+    return (struct mst_work_verdict){ .fate = MST_WORK_DONE, .gone = gone };
+}
+
+static inline struct mst_work_verdict mst_work_failed(struct mst_str problem)
+{
+    return (struct mst_work_verdict){ .fate = MST_WORK_FAILED, .problem = problem };
+}
+
+static inline struct mst_work_verdict mst_work_again(const struct mst_reply *reply)
+{
+    return (struct mst_work_verdict){ .fate = MST_WORK_AGAIN, .problem = reply->problem };
+}
+
+static inline struct mst_work_verdict mst_work_go_to(struct mst_work *work, mst_work_stage stage)
+{
+    work->stage = stage;
+    work->tries = 0;
+    return (struct mst_work_verdict){ .fate = MST_WORK_NEXT };
+}
+
+typedef enum {
+    MST_REPLY_DONE,
+    MST_REPLY_AGAIN,    /* nobody said no */
+    MST_REPLY_GONE,     /* no such object */
+    MST_REPLY_ANOTHER,  /* a namesake of another UID */
+    MST_REPLY_CONFLICT, /* somebody was faster */
+    MST_REPLY_REFUSED,
+} mst_reply_kind;
+
+/* Also sets the work's `lost`. */
+mst_reply_kind mst_reply_classify(struct mst_work *work, const struct mst_reply *reply);
+bool mst_reply_says(const struct mst_reply *reply, const char *text);
+/* mst_work_judge for a deletion and the patch before it. */
+struct mst_work_verdict mst_work_judge_removal(struct mst_work *work,
+                                               const struct mst_reply *reply);
 /* What a reply means for the work; changes its stage, `lost` and `problem`, not its tries. */
 struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_reply *reply);
 /* The request may be sent again: nobody said no. `ret_lost`: it may have been carried out. */
 bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost);
+
+/* ---- writer_claims.c ---- */
+
+/* mst_work_judge where mst_work_is_json. */
+struct mst_work_verdict mst_work_judge_json(struct mst_work *work, const struct mst_reply *reply);
 
 /* ---- writer_queues.c ---- */
 

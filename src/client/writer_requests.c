@@ -288,10 +288,55 @@ static void print_json_patch(const struct mst_work *work, struct mst_writer_requ
     mst_jw_object_end(&w);
 }
 
+static void print_addition(const char *path, const struct mst_value *value,
+                           struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    text_member(w, "op", "add");
+    text_member(w, "path", path);
+    mst_jw_key(w, "value");
+    mst_jw_value(w, value);
+    mst_jw_object_end(w);
+}
+
+/* A JSON patch takes values as they are. The version has no allocation, and so no consumers. */
+static void print_verbatim_allocation(const struct mst_work *work, struct mst_writer_request *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_json_writer w = { .out = &out->body };
+    const struct mst_value *status;
+    struct mst_err err;
+    const mst_rc rc =
+        mst_json_parse(work->effect.write.json.body, NULL, &arena, NULL, &status, &err);
+    mst_assert(rc == MST_OK);
+    const struct mst_value version = {
+        .p = work->version.p, .n = (uint32_t)work->version.n, .span = 1, .type = MST_STRING
+    };
+    out->method = MST_PATCH;
+    out->type = MST_TYPE_JSON_PATCH;
+    mst_buf_text(&out->path, "/status");
+    mst_jw_array_begin(&w);
+    print_addition("/metadata/resourceVersion", &version, &w);
+    MST_EACH_MEMBER (key, status)
+        print_addition(mst_arena_printf(&arena, "/status/%.*s", MST_ARG(mst_value_str(key))).p,
+                       key + 1, &w);
+    mst_jw_array_end(&w);
+}
+
 static void print_json_write(const struct mst_work *work, struct mst_writer_request *out)
 {
     const struct mst_effect *e = &work->effect;
-    if (e->write.op == MST_WRITE_CREATE) {
+    if (work->stage == MST_STAGE_READ) {
+        out->method = MST_GET;
+        out->accept = MST_TYPE_PROTO;
+    } else if (work->stage == MST_STAGE_UPDATE) {
+        out->method = MST_PUT;
+        out->type = MST_TYPE_PROTO;
+        mst_buf_text(&out->path, work->replaced == MST_STAGE_MAIN ? "/status" : "");
+        mst_buf_str(&out->body, mst_buf_span(&work->update));
+    } else if (work->verbatim && work->stage == MST_STAGE_MAIN) {
+        print_verbatim_allocation(work, out);
+    } else if (e->write.op == MST_WRITE_CREATE) {
         out->method = MST_POST;
         out->path.n -= e->name.n + 1;
         mst_buf_str(&out->body, e->write.json.body);
@@ -307,7 +352,7 @@ void mst_work_print(const struct mst_work *work, const char *const *versions,
                     struct mst_writer_request *out)
 {
     out->path.n = out->body.n = 0;
-    out->type = NULL;
+    out->type = out->accept = NULL;
     path_of(&work->effect, versions, &out->path);
     if (mst_work_is_json(work)) {
         print_json_write(work, out);
@@ -317,5 +362,7 @@ void mst_work_print(const struct mst_work *work, const char *const *versions,
     case MST_STAGE_MARK: patch_status(&work->effect, out); break;
     case MST_STAGE_MAIN: print_main(work, out); break;
     case MST_STAGE_CHECK: out->method = MST_GET; break;
+    case MST_STAGE_READ:
+    case MST_STAGE_UPDATE: mst_assert(!"only claims are updated");
     }
 }

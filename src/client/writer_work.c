@@ -11,6 +11,7 @@ void mst_work_free(struct mst_work *work)
 {
     mst_buf_done(&work->problem);
     mst_buf_done(&work->version);
+    mst_buf_done(&work->update);
     mst_free(work);
 }
 

@@ -21,7 +21,7 @@ def claims_path(env):
 
 
 @contextlib.contextmanager
-def devices(env, nodes, fresh=True, **fields):
+def devices(env, nodes, fresh=True, check=True, **fields):
     """Two GPUs on each of the first nodes, and one fabric device that all nodes reach."""
     if fresh:
         begin(env)
@@ -41,7 +41,8 @@ def devices(env, nodes, fresh=True, **fields):
                 "pool": {"name": pool, "generation": 1, "resourceSliceCount": 1},
                 "devices": [{"name": f"d{i}", **fields} for i in range(count)]}})
         yield
-        check_devices(env)
+        if check:
+            check_devices(env)
     finally:
         env.api.delete(f"{RESOURCE}/resourceslices")
         env.api.delete(f"{RESOURCE}/deviceclasses")

@@ -40,7 +40,7 @@ void print_binding(struct mst_str bytes, struct mst_buf *out)
 void print_body(const struct mst_request_spec *spec, struct mst_buf *out)
 {
     mst_buf_char(out, ' ');
-    if (spec->type && strcmp(spec->type, MST_TYPE_PROTO) == 0)
+    if (spec->method == MST_POST && spec->type && strcmp(spec->type, MST_TYPE_PROTO) == 0)
         print_binding(spec->body, out);
     else
         mst_buf_str(out, spec->body);

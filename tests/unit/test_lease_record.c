@@ -9,7 +9,7 @@ static void test_record_round(struct mst_test *t)
         "{\"kind\":\"Lease\",\"metadata\":{\"name\":\"x\",\"resourceVersion\":\"7\","
         "\"labels\":{\"a\":\"b\"}},\"spec\":{\"holderIdentity\":\"h\\\"1\","
         "\"leaseDurationSeconds\":15,\"acquireTime\":\"t1\",\"renewTime\":\"t2\","
-        "\"leaseTransitions\":3,\"strategy\":null}}";
+        "\"leaseTransitions\":3,\"strategy\":null,\"future\":[1]}}";
     struct mst_arena arena = { 0 };
     struct mst_err err;
     const struct mst_value *doc = NULL;
@@ -28,7 +28,7 @@ static void test_record_round(struct mst_test *t)
           "{\"apiVersion\":\"coordination.k8s.io/v1\",\"kind\":\"Lease\",\"metadata\":{\"name\":"
           "\"x\",\"resourceVersion\":\"7\",\"labels\":{\"a\":\"b\"}},\"spec\":{"
           "\"holderIdentity\":\"h\\\"1\",\"leaseDurationSeconds\":15,\"acquireTime\":\"t1\","
-          "\"renewTime\":\"t3\",\"leaseTransitions\":3}}");
+          "\"renewTime\":\"t3\",\"leaseTransitions\":3,\"future\":[1]}}");
     out.n = 0;
     mst_lease_record_write(NULL, MST_STR("n"), MST_STR("x"), &b, &out);
     t_ok(t, memmem(out.p, out.n, "\"metadata\":{\"name\":\"x\",\"namespace\":\"n\"}", 39) != NULL);

@@ -1,0 +1,181 @@
+/*
+ * writer_claims.c - what responses mean for writes with a JSON payload, those to claims above all.
+ *
+ * These writes are idempotent, so a lost response needs no check. A patch comes first, because it
+ * needs no read and older roles allow nothing else. If the server refuses it for the bytes that it
+ * would change, a read and an update (claim_update.h) take its place.
+ */
+#include "client/claim_update.h"
+#include "client/writer_internal.h"
+#include "codec/doc.h"
+
+enum { CONFLICTS_MAX = 8, EXACT_DIGITS_MAX = 18 };
+
+/* NULL if the text is no JSON. */
+static const struct mst_value *parse(struct mst_str text, struct mst_arena *arena)
+{
+    const struct mst_value *value;
+    struct mst_err err;
+    return mst_json_parse(text, NULL, arena, NULL, &value, &err) ? NULL : value;
+}
+
+static struct mst_work_verdict fail_with(struct mst_work *work, const char *text,
+                                         struct mst_str detail)
+{
+    work->problem.n = 0;
+    mst_buf_printf(&work->problem, "%s%.*s", text, MST_ARG(detail));
+    return mst_work_failed(mst_buf_span(&work->problem));
+}
+
+/* ---- the allocation ---- */
+
+/* A merge patch drops nulls, and takes other numbers than small integers through a float. */
+static bool survives_merge(const struct mst_value *patch)
+{
+    int64_t number;
+    for (const struct mst_value *v = patch; v < mst_value_next(patch); v++)
+        if (v->type == MST_NULL ||
+            (v->type == MST_NUMBER && (v->n > EXACT_DIGITS_MAX || !mst_value_int(v, &number))))
+            return false;
+    return true;
+}
+
+static bool same_devices(const struct mst_value *a, const struct mst_value *b)
+{
+    static const char *const keys[] = { "request", "driver", "pool", "device" };
+    a = mst_value_at(a, "allocation.devices.results");
+    b = mst_value_at(b, "allocation.devices.results");
+    if (!a || !b || a->type != MST_ARRAY || b->type != MST_ARRAY || a->n != b->n)
+        return false;
+    const struct mst_value *other = mst_value_first(b);
+    MST_EACH_ELEMENT (result, a) {
+        for (size_t i = 0; i < MST_COUNT(keys); i++)
+            if (!mst_str_eq(mst_value_text(result, keys[i]), mst_value_text(other, keys[i])))
+                return false;
+        other = mst_value_next(other);
+    }
+    return true;
+}
+
+static bool has_consumer(const struct mst_value *status, const struct mst_value *patch)
+{
+    const struct mst_value *wanted = mst_value_at(patch, "reservedFor");
+    const struct mst_value *listed = mst_value_at(status, "reservedFor");
+    if (!wanted || !wanted->n || !listed || listed->type != MST_ARRAY)
+        return false;
+    MST_EACH_ELEMENT (consumer, listed)
+        if (mst_str_eq(mst_value_text(consumer, "uid"),
+                       mst_value_text(mst_value_first(wanted), "uid")))
+            return true;
+    return false;
+}
+
+/* `claim` has the finalizer, and is the version that the allocation will be conditional on. */
+static struct mst_work_verdict allocate(struct mst_work *work, const struct mst_value *claim,
+                                        struct mst_arena *arena)
+{
+    const struct mst_value *patch = parse(work->effect.write.json.body, arena);
+    const struct mst_value *status = mst_value_at(claim, "status");
+    mst_assert(patch);
+    if (work->lost && same_devices(status, patch) && has_consumer(status, patch))
+        return mst_work_done(false);
+    work->verbatim =
+        work->version.n && !mst_value_at(status, "allocation") && !survives_merge(patch);
+    return mst_work_go_to(work, MST_STAGE_MAIN);
+}
+
+/* ---- patches ---- */
+
+static struct mst_work_verdict written(struct mst_work *work, struct mst_str body)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_value *object = parse(body, &arena);
+    work->version.n = 0;
+    mst_buf_str(&work->version, mst_value_text(object, "metadata.resourceVersion"));
+    if (work->stage == MST_STAGE_MARK)
+        return allocate(work, object, &arena);
+    /* A kubelet learns of the claim only from this field. */
+    if (work->effect.object_kind == MST_KIND_POD &&
+        !mst_value_at(object, "status.extendedResourceClaimStatus"))
+        return mst_work_failed(
+            MST_STR("the API server dropped the pod's status.extendedResourceClaimStatus: enable "
+                    "its feature gate DRAExtendedResource, or disable muster's"));
+    return mst_work_done(false);
+}
+
+/* An allocation that is refused as immutable has met another one, which no update may replace. */
+static bool needs_update(const struct mst_work *work, const struct mst_reply *reply)
+{
+    return work->effect.object_kind == MST_KIND_RESOURCE_CLAIM && reply->status == 422 &&
+           (work->stage == MST_STAGE_MARK || work->effect.write.op == MST_WRITE_STATUS) &&
+           (mst_reply_says(reply, "field is immutable") ||
+            mst_reply_says(reply, "resourceclaims/driver"));
+}
+
+static struct mst_work_verdict judge_patch(struct mst_work *work, const struct mst_reply *reply)
+{
+    const mst_write_op op = work->effect.write.op;
+    if (mst_write_deletes(&work->effect.write))
+        return mst_work_judge_removal(work, reply);
+    const mst_reply_kind kind = mst_reply_classify(work, reply);
+    if (kind == MST_REPLY_DONE)
+        return written(work, reply->body);
+    if (kind == MST_REPLY_CONFLICT && op == MST_WRITE_CREATE)
+        return work->lost ? mst_work_done(false) : mst_work_failed(reply->problem);
+    if (kind == MST_REPLY_CONFLICT && ++work->conflicts <= CONFLICTS_MAX)
+        return op == MST_WRITE_ALLOCATE_CLAIM ? mst_work_go_to(work, MST_STAGE_MARK)
+                                              : mst_work_again(reply);
+    return kind == MST_REPLY_AGAIN ? mst_work_again(reply) : mst_work_failed(reply->problem);
+}
+
+/* ---- the update in a patch's place ---- */
+
+static struct mst_work_verdict prepare_update(struct mst_work *work, struct mst_str stored)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_write_payload *write = &work->effect.write;
+    const struct mst_claim_update update = {
+        .uid = work->effect.uid,
+        .status = work->replaced == MST_STAGE_MAIN ? parse(write->json.body, &arena) : NULL,
+        .finalizer = !mst_write_deletes(write),
+    };
+    mst_assert(update.status || work->replaced == MST_STAGE_MARK);
+    struct mst_err err;
+    work->update.n = 0;
+    if (mst_claim_update_print(stored, &update, &work->update, &err))
+        return fail_with(work, err.text, MST_STR(""));
+    return mst_work_go_to(work, MST_STAGE_UPDATE);
+}
+
+static struct mst_work_verdict judge_update(struct mst_work *work, const struct mst_reply *reply)
+{
+    switch (mst_reply_classify(work, reply)) {
+    case MST_REPLY_AGAIN: return mst_work_again(reply);
+    case MST_REPLY_CONFLICT:
+        return ++work->conflicts <= CONFLICTS_MAX ? mst_work_go_to(work, MST_STAGE_READ)
+                                                  : mst_work_failed(reply->problem);
+    case MST_REPLY_REFUSED:
+        return fail_with(work,
+                         "a patch would change the encoding of the claim's driver parameters, "
+                         "and an update was refused: ",
+                         reply->problem);
+    case MST_REPLY_DONE:
+        if (work->stage == MST_STAGE_READ)
+            return prepare_update(work, reply->body);
+        break;
+    case MST_REPLY_GONE:
+    case MST_REPLY_ANOTHER: break;
+    }
+    work->stage = work->replaced;
+    return judge_patch(work, reply);
+}
+
+struct mst_work_verdict mst_work_judge_json(struct mst_work *work, const struct mst_reply *reply)
+{
+    if (work->stage == MST_STAGE_READ || work->stage == MST_STAGE_UPDATE)
+        return judge_update(work, reply);
+    if (!needs_update(work, reply))
+        return judge_patch(work, reply);
+    work->replaced = work->stage;
+    return mst_work_go_to(work, MST_STAGE_READ);
+}
