@@ -94,9 +94,23 @@ static inline bool sim_lose_success(struct sim *s, int group)
     return true;
 }
 
+static inline void sim_set_forbidden(struct sim *s, bool forbidden)
+{
+    static const mst_kind kinds[] = { MST_KIND_PDB, MST_KIND_SERVICE };
+    s->forbidden = forbidden;
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        struct mst_object report =
+            mst_api_report(kinds[i], forbidden ? MST_API_FORBIDDEN : MST_API_AVAILABLE,
+                           &s->world.event);
+        sim_send(s, MST_EVENT_SET, &report);
+    }
+}
+
 static inline void sim_tell_all(struct sim *s)
 {
     struct sim_world *w = &s->world;
+    if (s->forbidden)
+        sim_set_forbidden(s, true);
     for (int i = 0; i < SIM_NODES; i++)
         if (w->nodes[i].live)
             sim_send_node(s, i);

@@ -228,6 +228,8 @@ static inline void sim_check_eviction(struct sim *s, const struct mst_effect *e,
         return; /* follows from an answer; the victim, or its preemptor, may be gone by now */
     if (!p->live || !mst_str_eq(sim_uid(&s->world.event, p->uid), e->uid) || p->deleting)
         sim_fail(s, "p%d is evicted in vain", pod);
+    if (s->forbidden)
+        sim_fail(s, "p%d is evicted although budgets cannot be listed", pod);
     if (sim_victim_priority(w, p) >= s->preemptor)
         sim_fail(s, "p%d goes for somebody who is not more important", pod);
     for (int i = 0; i < SIM_PODS; i++)

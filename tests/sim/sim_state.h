@@ -47,7 +47,8 @@ struct sim {
     uint64_t moves; /* effects that bind, evict or change a nomination */
     bool prying;    /* look, explain, and step in between: none of it may change a decision */
     bool trace;
-    bool calm; /* no randomness any more: the watch is prompt, every bind works */
+    bool forbidden; /* budgets and Services cannot be listed */
+    bool calm;      /* no randomness any more: the watch is prompt, every bind works */
     struct mst_rng pry;
     uint64_t skips_checked;
     bool forsaken[SIM_NODES]; /* a pod that was nominated here was bound elsewhere */

@@ -14,6 +14,7 @@
  * constraints, a tree of groups, or both. Profile muster runs without the periodic flush, and ends
  * with single changes to the quiet world that must take effect within seconds.
  * In half of the worlds gangs reserve after seconds. A parked group must fail if it is attempted.
+ * Some worlds begin with a role that may not list budgets and Services.
  *
  *     test_engine_sim --seed N      one seed, traced
  *     test_engine_sim --seeds N     the first N seeds
@@ -446,8 +447,11 @@ static void run(struct sim *s)
         add_node(s, i);
     for (int i = 0; i < SIM_COMPOSITES && s->world.trees; i++)
         composite_op(s, i);
-    for (int i = 0; i < OPS && !s->failed; i++)
+    for (int i = 0; i < OPS && !s->failed; i++) {
+        if (s->seed % 13 < 2 && (i == 0 || i == OPS * 2 / 3))
+            sim_set_forbidden(s, i == 0);
         one_op(s);
+    }
     sim_trace(s, "  --- the world stands still ---\n");
     s->calm = true;
     (void)sim_flush(s, 100);
