@@ -166,6 +166,10 @@ static void note_refusal(struct list *list)
     const struct mst_kind_info *f = info_of(list);
     const char *consequence =
         list->kind == MST_KIND_UNKNOWN ? "they are left out" : mst_kind_consequence(list->kind);
+    if (list->kind == MST_KIND_PRIORITY_CLASS) /* admission needs them too */
+        consequence =
+            mst_arena_printf(&s->arena, "%s, and added pods get no default priority", consequence)
+                .p;
     mst_vec_push(&s->notes,
                  mst_arena_printf(&s->arena,
                                   "%s cannot be listed (403 Forbidden), so %s; grant access with "

@@ -15,7 +15,9 @@ mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *
 {
     mst_sym_list names = { 0 };
     const struct mst_class_row *klass;
-    if (!d)
+    const mst_kinds counted =
+        MST_KIND_BIT(MST_KIND_RESOURCE_SLICE) | MST_KIND_BIT(MST_KIND_RESOURCE_CLAIM);
+    if (!d || d->cluster->apis.unreadable & counted)
         return names;
     names.v = MST_NEW_N(arena, mst_sym, mst_map_count(&d->classes));
     for (uint32_t at = 0; (klass = mst_dra_next(&d->classes, &at));)

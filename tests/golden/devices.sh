@@ -46,6 +46,11 @@ on 0 extendedResourceClaimStatus simulate -o json
 mv out state.json
 expect 0 'gpu: nothing is free' top -f state.json
 absent example.com/gpu
+object internal.muster/v1 APIAvailability resourceclaims.resource.k8s.io 'status: {phase: Forbidden}' >forbidden.yaml
+expect 0 n1 top -f state.json -f forbidden.yaml
+absent 'gpu: nothing is free'
+absent '2/2'
+on 3 'may not list resourceclaims.resource.k8s.io' simulate -f forbidden.yaml
 
 # An error or an incomplete pool rejects one node.
 { node n1 '{name: a}'; claim c "$fast"; pod p c; } >in.yaml
