@@ -46,7 +46,6 @@ static const char *const ignored[] = {
     "MutatingWebhookConfiguration",
     "NetworkPolicy",
     "PriorityLevelConfiguration",
-    "ResourceQuota",
     "Role",
     "RoleBinding",
     "RuntimeClass",

@@ -364,6 +364,8 @@ struct mst_foreign_group {
 
 /* ---- the rest ---- */
 
+enum { MST_USER_PRIORITY_MAX = 1000000000 }; /* only the system classes are higher */
+
 struct mst_priority_class {
     struct mst_meta meta;
     int64_t value;
@@ -399,6 +401,13 @@ struct mst_pdb {
     struct mst_int_or_str min_available, max_unavailable;
     int64_t disruptions_allowed, current_healthy, desired_healthy, expected_pods;
     mst_strs disrupted_pods; /* names */
+};
+
+struct mst_resource_quota {
+    struct mst_meta meta;
+    mst_resources hard, used; /* of the spec; of the status */
+    mst_strs scopes;
+    mst_requirements selector; /* the key is the scopeName */
 };
 
 /* ---- storage ---- */
@@ -571,6 +580,7 @@ struct mst_object {
         struct mst_foreign_group foreign;
         struct mst_priority_class priority_class;
         struct mst_pdb pdb;
+        struct mst_resource_quota quota;
         struct mst_pv pv;
         struct mst_pvc pvc;
         struct mst_storage_class storage_class;
