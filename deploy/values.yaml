@@ -27,6 +27,10 @@ extraArgs: []
 # The fields of these names in every scheduler profile.
 plugins: {}
 pluginConfig: []
+# What the markers of tenants may do; ../SECURITY.md explains each. Added to the arguments of
+# GangScheduling: placeholders (Never, WithinQuota, Always), maxPlaceholders, maxPlaceholderTimeout,
+# trustGroupPriority, trustNonPreemptible, trustRuntimes.
+tenants: {}
 # Grants the permissions for ProvisioningRequests; docs/autoscalers.md shows how to enable them.
 provisioningRBAC: false
 # Other top-level fields of the KubeSchedulerConfiguration.

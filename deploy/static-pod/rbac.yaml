@@ -45,6 +45,10 @@ rules:
 - apiGroups: [scheduling.k8s.io]
   resources: [priorityclasses]
   verbs: [get, list, watch]
+# Read only with placeholders: WithinQuota.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [get, list, watch]
 # Where pods can go.
 - apiGroups: [""]
   resources: [nodes, namespaces]

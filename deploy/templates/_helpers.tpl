@@ -52,13 +52,22 @@
 {{- concat (list $replaced "muster") .Values.extraSchedulerNames | compact | uniq | join " " }}
 {{- end }}
 
-{{/* Values.pluginConfig, plus the node affinity for dedicatedNodes. */}}
+{{/* Values.pluginConfig, plus the arguments for tenants and the node affinity for dedicatedNodes. */}}
 {{- define "muster.pluginConfig" -}}
+{{- $tenants := .Values.tenants | default dict }}
 {{- range .Values.pluginConfig }}
   {{- if and $.Values.dedicatedNodes (eq .name "NodeAffinity") }}
     {{- fail "dedicatedNodes and a pluginConfig for NodeAffinity exclude each other; use one" }}
   {{- end }}
+  {{- if and $tenants (eq .name "GangScheduling") }}
+- {{ dict "name" .name "args" (mergeOverwrite (deepCopy (.args | default dict)) $tenants) | toJson }}
+    {{- $tenants = dict }}
+  {{- else }}
 - {{ toJson . }}
+  {{- end }}
+{{- end }}
+{{- with $tenants }}
+- {{ dict "name" "GangScheduling" "args" . | toJson }}
 {{- end }}
 {{- with .Values.dedicatedNodes }}
 - name: NodeAffinity

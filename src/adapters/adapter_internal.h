@@ -14,12 +14,15 @@
 #define MST_LABEL_GANG_MIN "pod-group.scheduling.sigs.k8s.io/min-available"
 #define MST_PART_NONE UINT32_MAX
 enum { MST_ALL_CHILDREN = -1, MST_GANG_REFS_MAX = 4 };
+/* Every group repeats the gang's name, so without these a small object could fill the memory. */
+enum { MST_GANG_NAME_MAX = 1024, MST_EMPTY_PARTS_MAX = 4096 };
 
 struct mst_gang_member {
     struct mst_meta meta; /* with only the annotations that adapters read */
     const struct mst_adapter_settings *settings;
     uint32_t id;
     int32_t priority;
+    mst_sym priority_class;
     mst_sym scheduler;
     mst_sym shared_device; /* a resource that only Koordinator can assign, or MST_SYM_NONE */
     uint64_t owner;        /* identifies the run of a job */
@@ -34,8 +37,16 @@ struct mst_gang_member {
 
     /* Results of a layout. */
     uint32_t part; /* 0: the root, or in a tree an optional leaf */
-    bool non_preemptible;
+    bool marked;   /* as non-preemptible, by a marker of its own */
+
+    const char *protection; /* see mst_adapters_protection */
 };
+
+/* Whether a profile of this scheduler is responsible for the member. */
+static inline bool mst_gang_member_is_ours(const struct mst_gang_member *m)
+{
+    return m->settings && m->settings->scheduler == m->scheduler;
+}
 
 /* Whether the member can count towards a minimum. */
 static inline bool mst_gang_member_counts(const struct mst_gang_member *m)
@@ -78,7 +89,12 @@ struct mst_layout {
     struct mst_map part_ids;
     struct mst_str hold, notes, priority_class;
     struct mst_str hint; /* shown with the notes, but not worth an event */
+    bool distrusts;      /* a note names a marker that lacks the operator's consent */
+    /* Included in the minimum of the root, which is no composite. grants.c lowers both. */
     MST_LIST(struct mst_expected_pods) expected;
+    const struct mst_gang_member *declarer; /* of `expected`; they get no more than its priority */
+    bool strict;                            /* it must not start without them */
+    struct mst_str refusal;                 /* of some or all of them */
     struct mst_gang_progress progress;
     mst_conditions conditions;
     mst_disruption disruption;
@@ -95,6 +111,7 @@ struct mst_adapter {
     const char *name, *scheduler;
     mst_kind kind, topology_kind;
     bool has_phase;
+    const char *protection;         /* names its marker for non-preemptible pods */
     const char *label, *annotation; /* either marks a pod as a possible member */
     const char *reads[2];           /* prefixes of the other annotations it needs */
     /* The name of the pod's gang, or an empty span. NULL: the value of the label or annotation. */
@@ -130,6 +147,8 @@ struct mst_str mst_next_item(struct mst_str *rest, char separator);
 /* Adds to what is reported as not honoured, unless it is there already. */
 void mst_layout_note(struct mst_layout *l, struct mst_str text);
 #define MST_NOTE(l, ...) mst_layout_note((l), mst_arena_printf((l)->arena, __VA_ARGS__))
+/* Notes a marker that is ignored for want of consent. Running gangs get the Event too. */
+#define MST_DISTRUST(l, ...) ((l)->distrusts = true, MST_NOTE((l), __VA_ARGS__))
 /* Notes a queue other than the default one. */
 void mst_layout_queue(struct mst_layout *l, struct mst_str queue);
 /* Notes the listed fields of the spec that are set. `fields` ends with NULL. */

@@ -11,13 +11,31 @@
 #define MST_ADAPTERS_H
 
 #include "api/kinds.h"
+#include "quota/quotas.h"
 
 #define MST_ANN_RELEASE_AFTER "scheduling.muster/release-broken-after"
 
 enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
 
-/* Of one scheduler profile. Zero is the default. */
+typedef enum {
+    MST_PLACEHOLDERS_NEVER,
+    MST_PLACEHOLDERS_WITHIN_QUOTA,
+    MST_PLACEHOLDERS_ALWAYS,
+} mst_placeholder_policy;
+
+/* What the operator lets the markers of tenants do. Zero allows nothing. */
+struct mst_trust {
+    mst_placeholder_policy placeholders;
+    int64_t placeholders_max;       /* in the cluster */
+    int64_t placeholder_timeout_ns; /* 0: the application's own */
+    bool group_priority;
+    struct mst_opt_bool non_preemptible; /* unset: Volcano's marker, in a profile named volcano */
+};
+
+/* Of one scheduler profile. */
 struct mst_adapter_settings {
+    mst_sym scheduler;
+    struct mst_trust trust;
     uint32_t disabled;    /* bit i: adapter i */
     bool kueue_workloads; /* each admitted pod set is a gang */
     uint32_t level_count;
@@ -71,7 +89,8 @@ struct mst_adapted_root {
     struct mst_str hold;  /* why no group was made; the members name it all the same */
     bool unreadable;      /* the reason is a list that cannot be read */
     struct mst_str notes; /* what is not honoured */
-    MST_LIST(struct mst_expected_pods) expected;
+    MST_LIST(struct mst_expected_pods) expected; /* those that are granted placeholders */
+    bool has_grant;                              /* mst_adapters_grant has something to report */
     struct mst_gang_progress progress;
     struct mst_str release_after; /* the annotation, or absent */
     mst_conditions conditions;    /* see mst_adapters_carry */
@@ -91,7 +110,8 @@ struct mst_adapters_options {
     struct mst_adapter_sink sink;
     uint32_t replaced;          /* bit i: a profile has the schedulerName of adapter i's system */
     bool no_trees, no_topology; /* feature gates are off: gangs that need them are held */
-    bool for_display;           /* gated pods stay in their groups */
+    bool for_display;           /* gated pods stay in their groups; implies mst_adapters_observe */
+    struct mst_quotas *quotas;  /* borrowed; needed for MST_PLACEHOLDERS_WITHIN_QUOTA */
 };
 
 struct mst_adapters;
@@ -119,6 +139,21 @@ mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str
 /* Until then, leaves the status of this adapter's objects to the system's own scheduler. */
 void mst_adapters_yield(struct mst_adapters *a, uint32_t adapter, int64_t now_ns, int64_t until_ns);
 
+/* For snapshots: without a policy for placeholders, a gang gets those that its condition lists. */
+void mst_adapters_observe(struct mst_adapters *a);
+
+/* Valid until the next change. */
+struct mst_grant_view {
+    uint32_t count;                        /* placeholders that the gang may have */
+    struct mst_str refusal;                /* why it gets fewer than it declares */
+    const struct mst_condition *condition; /* MST_COND_PLACEHOLDERS as last written, or NULL */
+};
+/* False if there is no such gang. */
+bool mst_adapters_grant(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                        struct mst_grant_view *out);
+/* The marker by which a pod asks not to be preempted, whether it is honoured or not; else NULL. */
+const char *mst_adapters_protection(const struct mst_adapters *a, uint32_t id);
+
 /* Brings the sink up to date. O(members of the gangs that changed). */
 void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns);
 /* When a sync is due: INT64_MIN after a change, INT64_MAX if never. */
@@ -143,13 +178,13 @@ bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str grou
                          struct mst_gang_target *out);
 
 /*
- * Records a root's condition Healthy or Reserved, which one member's status carries in place of a
- * PodGroup's. True: patch the pod `out` now. If that pod leaves, a report names its successor.
+ * Records a root's condition, which one member's status carries in place of a PodGroup's.
+ * True: patch the pod `out` now. If that pod leaves, a report names its successor.
  */
 bool mst_adapters_carry(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                         const struct mst_condition *condition, struct mst_gang_target *out);
 
-enum { MST_CARRIED_HEALTHY, MST_CARRIED_RESERVED, MST_CARRIED_COUNT };
+enum { MST_CARRIED_HEALTHY, MST_CARRIED_RESERVED, MST_CARRIED_PLACEHOLDERS, MST_CARRIED_COUNT };
 
 struct mst_gang_report {
     struct mst_gang_target target;

@@ -2,8 +2,9 @@
  * carrier.c - a gang's conditions, kept in the status of one of its members.
  *
  * Not every gang has an object, and the status of a foreign one belongs to its own controllers.
- * Healthy counts only on a bound pod and Reserved only on a pending one, until the pod terminates.
- * No pod returns to these states, so a copy that is left behind needs no removal.
+ * Healthy counts only on a bound pod, Reserved only on a pending one and Placeholders on either,
+ * until the pod terminates. No pod returns to these states, so a copy that is left behind needs no
+ * removal.
  *
  * Source: spec/adapters.md 1.8.
  */
@@ -17,6 +18,7 @@
 static const char *const TYPES[MST_CARRIED_COUNT] = {
     [MST_CARRIED_HEALTHY] = MST_COND_HEALTHY,
     [MST_CARRIED_RESERVED] = MST_COND_RESERVED,
+    [MST_CARRIED_PLACEHOLDERS] = MST_COND_PLACEHOLDERS,
 };
 
 /* Replaces *to by a copy in one block, or by NULL. */
@@ -62,12 +64,21 @@ static struct mst_gang_member *find(const struct mst_foreign_gang *gang, int typ
     for (uint32_t i = 0; i < gang->members.n; i++) {
         struct mst_gang_member *m = gang->members.v[i];
         if ((m->carried[type] != NULL) != carrying || m->succeeded || !mst_gang_member_counts(m) ||
-            m->bound != (type == MST_CARRIED_HEALTHY) || mst_gang_owning(m) != gang)
+            (type != MST_CARRIED_PLACEHOLDERS && m->bound != (type == MST_CARRIED_HEALTHY)) ||
+            mst_gang_owning(m) != gang)
             continue;
         if (!first || mst_str_cmp(m->meta.name, first->meta.name) < 0)
             first = m;
     }
     return first;
+}
+
+const struct mst_condition *mst_carrier_get(const struct mst_foreign_gang *gang, int type)
+{
+    if (gang->carried[type].condition)
+        return gang->carried[type].condition;
+    const struct mst_gang_member *carrier = find(gang, type, true);
+    return carrier ? carrier->carried[type] : NULL;
 }
 
 static bool place(struct mst_foreign_gang *gang, int type, struct mst_gang_target *out)
@@ -109,7 +120,8 @@ void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         if (!carried->orphaned)
             carried->move_ns = l->now_ns + MOVE_DELAY_NS;
         const bool needed = carried->condition && !is_default(carried->condition);
-        carried->orphaned = needed && !carrier && gang->state == MST_GANG_ACTIVE;
+        carried->orphaned = needed && !carrier &&
+                            (gang->state == MST_GANG_ACTIVE || type == MST_CARRIED_PLACEHOLDERS);
         carried->move_due = carried->orphaned && !mst_layout_before(l, carried->move_ns);
         if (carried->move_due)
             mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);

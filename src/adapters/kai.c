@@ -107,6 +107,7 @@ const struct mst_adapter mst_adapter_kai = {
     .name = "kai",
     .scheduler = "kai-scheduler",
     .kind = MST_KIND_KAI_GROUP,
+    .protection = "KAI's preemptibility",
     .annotation = GROUP_NAME,
     .reads = { "gpu-fraction", "gpu-memory" },
     .gang_of = gang_of,

@@ -107,6 +107,11 @@ uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str na
     mst_assert(parent < n);
     if (!name.n || !mst_map_set(&l->part_ids, name, n))
         MST_HOLD(l, "subgroup name: expected a unique name, got %s", quoted(l, name));
+    if (name.n > MST_GANG_NAME_MAX)
+        MST_HOLD(l, "subgroup name: expected at most %d bytes, got %s", MST_GANG_NAME_MAX,
+                 quoted(l, name));
+    if (n > l->member_count + MST_EMPTY_PARTS_MAX)
+        MST_HOLD(l, "more than %d subgroups have no pods", MST_EMPTY_PARTS_MAX);
     if (!(n & (n - 1))) /* the capacity is a power of two */
         l->parts.v = memcpy(MST_NEW_N(l->arena, struct mst_gang_part, (size_t)n * 2), l->parts.v,
                             n * sizeof(*l->parts.v));

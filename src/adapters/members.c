@@ -179,6 +179,11 @@ bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id)
     return id < a->pods.n && a->pods.v[id];
 }
 
+const char *mst_adapters_protection(const struct mst_adapters *a, uint32_t id)
+{
+    return mst_adapters_has_pod(a, id) ? a->pods.v[id]->protection : NULL;
+}
+
 void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id)
 {
     if (!mst_adapters_has_pod(a, id))
@@ -200,6 +205,9 @@ static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const 
     m->bound = bound;
     m->deleting = pod->meta.deleted.set;
     m->priority = (int32_t)pod->spec.priority.value;
+    m->priority_class = pod->spec.priority_class_name.n
+                            ? mst_sym_of(a->o.syms, pod->spec.priority_class_name)
+                            : (mst_sym)MST_SYM_NONE;
     m->never_preempts = pod->spec.preemption_policy == a->never;
     m->scheduler = pod->spec.scheduler_name;
 }

@@ -13,7 +13,8 @@ struct publishing {
     struct mst_layout *l;
     struct mst_str *names;         /* by part */
     struct mst_adapted_pod common; /* the engine needs one priority and policy in a group */
-    bool has_class;
+    bool has_class, noted_protection;
+    int32_t class_priority;
     uint32_t hint; /* where the next part is expected in gang->published */
 };
 
@@ -22,30 +23,75 @@ static bool owns(const struct publishing *p, const struct mst_gang_member *m)
     return !m->succeeded && mst_gang_owning(m) == p->gang;
 }
 
+/* Without the scheduler's configuration, nothing is trusted and nothing is reported as ignored. */
+static const struct mst_trust *trust_of(const struct mst_gang_member *m)
+{
+    return m && m->settings ? &m->settings->trust : NULL;
+}
+
+/* A ResourceQuota rations the classes of pods, but not those of group objects. */
+static void read_class(struct publishing *p, int32_t low)
+{
+    struct mst_layout *l = p->l;
+    const struct mst_trust *trust = trust_of(l->newest);
+    uint64_t class;
+    if (!mst_map_get(&p->a->classes, l->priority_class, &class)) {
+        MST_NOTE(l, "ignored: PriorityClass %.*s (not found)", MST_ARG(l->priority_class));
+        return;
+    }
+    p->class_priority = (int32_t)(uint32_t)(class >> 1);
+    l->never_preempts |= class & 1;
+    const bool is_system = p->class_priority > MST_USER_PRIORITY_MAX;
+    p->has_class = p->class_priority <= low || (trust && trust->group_priority && !is_system);
+    if (!p->has_class && trust)
+        MST_DISTRUST(l, "ignored: PriorityClass %.*s is above the pods' own (%s)",
+                     MST_ARG(l->priority_class),
+                     is_system ? "a system class counts only on pods"
+                               : "set it on the pods, or enable trustGroupPriority");
+}
+
 static void find_priority(struct publishing *p)
 {
     struct mst_layout *l = p->l;
     int32_t low = INT32_MAX, high = INT32_MIN;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
-        if (!owns(p, m) || (m->deleting && !l->newest->deleting))
+        const bool counts = owns(p, m) && (!m->deleting || l->newest->deleting);
+        if (!counts && !(m == l->declarer && l->expected.n))
             continue;
         low = MST_MIN(low, m->priority);
         high = MST_MAX(high, m->priority);
         p->common.never_preempts |= m->never_preempts;
-        p->common.non_preemptible |= m->non_preemptible;
+        p->common.non_preemptible |= m->marked;
     }
-    uint64_t class = 0;
-    p->has_class = l->priority_class.n && mst_map_get(&p->a->classes, l->priority_class, &class);
-    p->common.priority = p->has_class ? (int32_t)(uint32_t)(class >> 1) : low <= high ? low : 0;
-    l->never_preempts |= class & 1;
-    if (l->priority_class.n && !p->has_class)
-        MST_NOTE(l, "ignored: PriorityClass %.*s (not found)", MST_ARG(l->priority_class));
+    if (l->priority_class.n)
+        read_class(p, low);
+    p->common.priority = p->has_class ? p->class_priority : low <= high ? low : 0;
     if (p->has_class && low <= high && (low != high || low != p->common.priority))
         MST_NOTE(l, "scheduled with priority %d, but the kubelet sees the pods' own",
                  p->common.priority);
     else if (low < high && p->gang->state == MST_GANG_ACTIVE)
         MST_NOTE(l, "the members' priorities differ: the lowest, %d, applies", low);
+}
+
+/* Whether the member's wish not to be preempted is honoured. */
+static bool protect(struct publishing *p, struct mst_gang_member *m, bool is_explicit)
+{
+    const struct mst_adapter *adapter = mst_adapter_list[p->gang->adapter];
+    const struct mst_trust *trust = trust_of(m);
+    m->protection = adapter->protection;
+    if (!trust)
+        return false;
+    if (trust->non_preemptible.set
+            ? trust->non_preemptible.value
+            : adapter == &mst_adapter_volcano && mst_gang_member_is_ours(m) &&
+                  m->scheduler == p->a->schedulers[p->gang->adapter])
+        return true;
+    if (!p->noted_protection)
+        MST_NOTE(p->l, "ignored: %s (needs trustNonPreemptible)", adapter->protection);
+    p->noted_protection = true;
+    p->l->distrusts |= is_explicit;
+    return false;
 }
 
 static struct mst_str qualified(const struct publishing *p, struct mst_str root,
@@ -130,19 +176,20 @@ static void publish_part(struct publishing *p, uint32_t index)
     p->a->o.sink.group(p->a->o.sink.ctx, &object, true);
 }
 
-void mst_publish_native(const struct mst_adapters *a, const struct mst_gang_member *m)
+void mst_publish_native(const struct mst_adapters *a, struct mst_gang_member *m)
 {
+    m->protection = NULL;
     const struct mst_adapted_pod pod = { m->refs[0].gang->name, m->priority, m->never_preempts,
                                          false };
     a->o.sink.pod(a->o.sink.ctx, m->id, &pod);
 }
 
-static void publish_member(const struct publishing *p, const struct mst_gang_member *m)
+static void publish_member(struct publishing *p, struct mst_gang_member *m)
 {
     const bool alone = m->initializer || (m->gated && !p->a->o.for_display);
     struct mst_adapted_pod pod = { .priority = p->has_class ? p->common.priority : m->priority,
                                    .never_preempts = m->never_preempts,
-                                   .non_preemptible = m->non_preemptible };
+                                   .non_preemptible = m->marked };
     if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
         pod.group = p->names[m->part];
@@ -155,7 +202,10 @@ static void publish_member(const struct publishing *p, const struct mst_gang_mem
         return;
     }
     pod.never_preempts |= p->l->never_preempts;
-    pod.non_preemptible |= pod.priority >= p->l->non_preemptible_from;
+    const bool is_explicit = pod.non_preemptible || p->l->non_preemptible_from == INT64_MIN;
+    m->protection = NULL;
+    if (is_explicit || pod.priority >= p->l->non_preemptible_from)
+        pod.non_preemptible = protect(p, m, is_explicit);
     p->a->o.sink.pod(p->a->o.sink.ctx, m->id, &pod);
 }
 
@@ -209,6 +259,8 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .unreadable = l->unreadable,
         .notes = notes_with_hint(l),
         .expected = { l->expected.v, active ? l->expected.n : 0 },
+        .has_grant =
+            l->expected.n || l->refusal.n || gang->carried[MST_CARRIED_PLACEHOLDERS].condition,
         .progress = l->progress,
         .release_after = mst_layout_annotation(l, MST_ANN_RELEASE_AFTER),
         .conditions = l->conditions,

@@ -32,6 +32,7 @@ static void release(struct mst_foreign_gang *gang)
     mst_buf_done(&gang->object);
     mst_buf_done(&gang->uid);
     mst_buf_done(&gang->note);
+    mst_buf_done(&gang->grant.refusal);
     for (int type = 0; type < MST_CARRIED_COUNT; type++)
         mst_free(gang->carried[type].condition);
     mst_free(gang);
@@ -56,6 +57,9 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
     mst_map_done(&a->pod_sets);
+    mst_map_done(&a->grants.gangs);
+    mst_map_done(&a->grants.weights);
+    mst_map_done(&a->grants.changed);
     mst_network_done(&a->network);
     mst_buf_done(&a->key);
     mst_arena_done(&a->scratch);
@@ -125,7 +129,7 @@ void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang)
 
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang)
 {
-    mst_assert(!gang->members.n && !gang->published.n && !gang->dirty);
+    mst_assert(!gang->members.n && !gang->published.n && !gang->dirty && !gang->grant.trust);
     mst_map_delete(&a->gangs, gang->key);
     mst_map_delete(&a->timed, gang->key);
     mst_map_delete(&a->unreported, gang->key);
@@ -230,6 +234,8 @@ static void set_availability(struct mst_adapters *a, const struct mst_object *re
 
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
 {
+    if (object->kind == MST_KIND_POD || object->kind == MST_KIND_RESOURCE_QUOTA)
+        mst_grants_changed(a, object->u.meta.namespace_);
     if (object->kind == MST_KIND_POD || object->kind == MST_KIND_SUCCEEDED_POD)
         mst_adapters_succeeded(a, object, exists);
     else if (object->kind == MST_KIND_POD_GROUP)

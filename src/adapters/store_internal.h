@@ -42,6 +42,26 @@ struct mst_carried {
     int64_t move_ns;                 /* while orphaned */
 };
 
+/* A gang's placeholders (grants.c). */
+struct mst_grant {
+    const struct mst_trust *trust; /* NULL: nothing was decided */
+    uint32_t count, holds;         /* placeholders; holds of quota */
+    int64_t weight;                /* what they count for in maxPlaceholders */
+    int64_t lacks;                 /* the further weight that would help, if that is the limit */
+    bool awaits_quota;
+    uint32_t last_count; /* between a release and the next decision */
+    int64_t last_weight;
+    struct mst_buf refusal;
+};
+
+struct mst_grants {
+    struct mst_map gangs;   /* key -> gang that has or wants placeholders */
+    struct mst_map weights; /* namespace -> sum of its gangs' */
+    struct mst_map changed; /* namespaces, since the last review */
+    int64_t weight, review_ns;
+    bool observing;
+};
+
 struct mst_foreign_gang {
     uint32_t adapter;
     mst_sym ns;
@@ -63,6 +83,7 @@ struct mst_foreign_gang {
 
     uint32_t initializers; /* the most that had succeeded, while it had members */
     struct mst_carried carried[MST_CARRIED_COUNT];
+    struct mst_grant grant;
 
     struct mst_buf note; /* of the last event */
     const char *reason;  /* NULL once that has been reported */
@@ -77,6 +98,7 @@ struct mst_adapters {
     struct mst_apis apis;
     int64_t yields_until_ns[MST_ADAPTER_COUNT];
     struct mst_network network;
+    struct mst_grants grants;
     MST_VEC(struct mst_gang_member *) pods;  /* by id; NULL: names no gang */
     struct mst_map succeeded;                /* kind, namespace and name -> member */
     struct mst_map gangs, timed, unreported; /* key -> gang */
@@ -134,15 +156,24 @@ void mst_gang_member_free(struct mst_gang_member *m);
 bool mst_carrier_read(struct mst_gang_member *m, const mst_conditions *conditions);
 /* Sets l->conditions, and queues a report if one of them has to move. */
 void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* The condition as the gang or, before its first sync, a member has it; else NULL. */
+const struct mst_condition *mst_carrier_get(const struct mst_foreign_gang *gang, int type);
 /* Fills in report->moves. */
 void mst_carrier_report(struct mst_foreign_gang *gang, struct mst_gang_report *report);
+
+/* Before a sync: queues the gangs whose grant may change, and orders the queue (grants.c). */
+void mst_grants_begin(struct mst_adapters *a, int64_t now_ns);
+/* Lowers l->expected to what the operator and the quotas allow, or holds the gang. */
+void mst_gang_grant(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* The namespace's pods, quotas or grants have changed. */
+void mst_grants_changed(struct mst_adapters *a, mst_sym ns);
 
 /* Lowers the minimums of an active gang for members that succeeded or are gone (quorum.c). */
 void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
 /* Sets l->hint for a gang with pending members; `is_short`: others are missing (hints.c). */
 void mst_gang_hint(struct mst_layout *l, bool is_short);
 /* Leaves a member in its native group, or returns it there. */
-void mst_publish_native(const struct mst_adapters *a, const struct mst_gang_member *m);
+void mst_publish_native(const struct mst_adapters *a, struct mst_gang_member *m);
 /* Sends the layout to the sink; `visible` false withdraws its groups (publish.c). */
 void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
                       bool visible);

@@ -25,7 +25,7 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
     for (uint32_t i = 0; i < l->member_count; i++) {
         struct mst_gang_member *m = l->members[i];
         m->part = 0;
-        m->non_preemptible = false;
+        m->marked = false;
         if (m->succeeded)
             continue;
         if (m->shared_device != MST_SYM_NONE && !m->bound)
@@ -89,11 +89,15 @@ static void await_object(struct mst_adapters *a, const struct mst_foreign_gang *
                  info->group);
 }
 
-static mst_gang_state lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
-                              struct mst_layout *l)
+static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                    struct mst_layout *l)
 {
     if (!l->newest && !l->object)
-        return MST_GANG_IDLE;
+        return;
+    if (gang->name.n > MST_GANG_NAME_MAX) {
+        MST_HOLD(l, "the gang's name has more than %d bytes", MST_GANG_NAME_MAX);
+        return;
+    }
     mst_adapter_list[gang->adapter]->lay_out(l);
     if (l->needs_object)
         await_object(a, gang, l);
@@ -111,6 +115,11 @@ static mst_gang_state lay_out(struct mst_adapters *a, const struct mst_foreign_g
     for (uint32_t i = 0; i < l->parts.n && a->o.no_topology; i++)
         if (l->parts.v[i].required.n)
             MST_HOLD(l, "topology needs muster's feature gate TopologyAwareWorkloadScheduling");
+}
+
+static mst_gang_state state_of(const struct mst_layout *l)
+{
+    const struct mst_gang_part *root = &l->parts.v[0];
     if (l->hold.p)
         return MST_GANG_HELD;
     return root->composite || root->min > 1 || root->required.n || root->preferred.n ||
@@ -168,18 +177,22 @@ static void advance_phase(struct mst_adapters *a, struct mst_foreign_gang *gang,
     l->uses_bindings |= gang->phase != MST_PHASE_RUNNING;
 }
 
-/* Only while members are pending, so that a restart does not repeat every event. */
+/* Most only while members are pending, so that a restart does not repeat every event. */
 static void queue_report(struct mst_adapters *a, struct mst_foreign_gang *gang,
                          const struct mst_layout *l, const struct census *census)
 {
     const struct mst_str note =
-        census->rival ? mst_arena_printf(l->arena, "pods name both %s and %s: the first applies",
-                                         census->rival->root.p, gang->root.p)
-                      : l->notes;
-    if (note.n && census->pending && !mst_str_eq(note, mst_buf_span(&gang->note))) {
+        census->rival  ? mst_arena_printf(l->arena, "pods name both %s and %s: the first applies",
+                                          census->rival->root.p, gang->root.p)
+        : l->refusal.n ? l->refusal
+                       : l->notes;
+    const bool is_news = census->pending || l->distrusts || l->refusal.n;
+    if (note.n && is_news && !mst_str_eq(note, mst_buf_span(&gang->note))) {
         gang->note.n = 0;
         mst_buf_str(&gang->note, note);
-        gang->reason = census->rival ? "SeveralGroups" : "GroupPartlySupported";
+        gang->reason = census->rival  ? "SeveralGroups"
+                       : l->refusal.n ? "PlaceholdersRefused"
+                                      : "GroupPartlySupported";
     }
     if (gang->reason || gang->new_phase)
         mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);
@@ -205,7 +218,9 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     };
     read_input(gang, &l);
     gang->seen_ns = l.newest ? l.seen_ns : INT64_MAX;
-    const struct census census = set_state(a, gang, lay_out(a, gang, &l));
+    lay_out(a, gang, &l);
+    mst_gang_grant(a, gang, &l);
+    const struct census census = set_state(a, gang, state_of(&l));
     if (gang->state == MST_GANG_ACTIVE)
         mst_gang_quorum(a, gang, &l);
     else
@@ -263,6 +278,7 @@ void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
     }
     if (now_ns >= a->wake_ns)
         touch_due(a, now_ns);
+    mst_grants_begin(a, now_ns);
     for (uint32_t i = 0; i < a->dirty.n; i++) /* may grow */
         if (a->dirty.v[i]->adapter == MST_NATIVE)
             sync_native(a, a->dirty.v[i]);
@@ -273,5 +289,8 @@ void mst_adapters_sync(struct mst_adapters *a, int64_t now_ns)
 
 int64_t mst_adapters_deadline(const struct mst_adapters *a)
 {
-    return a->dirty.n || a->network.stale ? INT64_MIN : a->wake_ns;
+    if (a->dirty.n || a->network.stale)
+        return INT64_MIN;
+    return mst_map_count(&a->grants.changed) ? MST_MIN(a->wake_ns, a->grants.review_ns)
+                                             : a->wake_ns;
 }

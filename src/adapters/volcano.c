@@ -198,7 +198,7 @@ static void lay_out(struct mst_layout *l)
     read_topology(l, 0, l->spec);
     add_parts(l, min_member);
     for (uint32_t i = 0; i < l->member_count; i++)
-        l->members[i]->non_preemptible =
+        l->members[i]->marked =
             mst_str_is(mst_member_text(l->syms, l->members[i], "volcano.sh/preemptable"), "false");
     mst_layout_queue(l, mst_layout_text(l, l->spec, "queue"));
     /* Volcano's controller gives every plain pod a "podgroup-UID" with that pod's requests. */
@@ -215,6 +215,7 @@ const struct mst_adapter mst_adapter_volcano = {
     .kind = MST_KIND_VOLCANO_GROUP,
     .topology_kind = MST_KIND_HYPER_NODE,
     .has_phase = true,
+    .protection = "volcano.sh/preemptable: false",
     .annotation = "scheduling.k8s.io/group-name",
     .reads = { "volcano.sh/" },
     .lay_out = lay_out,

@@ -2,7 +2,7 @@
  * yunikorn.c - YuniKorn's task groups, declared in an annotation of the application's first pod.
  *
  * A task group without pods does not hold the others, because they may be what creates it. Its
- * members are reported as expected instead, and their placeholders count towards the minimum.
+ * members are reported as expected instead; those that get placeholders count towards the minimum.
  *
  * Source: spec/adapters.md 7.
  */
@@ -13,7 +13,7 @@
 #define TASK_GROUP PREFIX "task-group-name"
 #define TASK_GROUPS PREFIX "task-groups"
 #define PARAMETERS PREFIX "schedulingPolicyParameters"
-enum { DEFAULT_TIMEOUT_S = 900, EXPECTED_MAX = 10000 };
+enum { DEFAULT_TIMEOUT_S = 900 };
 
 static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
                               struct mst_arena *arena)
@@ -92,6 +92,7 @@ static const struct mst_object *template_of(struct mst_layout *l, const struct m
     object->u.meta.name = mst_value_text(entry, "name");
     object->u.pod.spec.scheduler_name = first->scheduler;
     object->u.pod.spec.priority = (struct mst_opt_int){ first->priority, true };
+    object->u.pod.spec.priority_class_name = mst_sym_str(l->syms, first->priority_class);
     return object;
 }
 
@@ -114,9 +115,6 @@ static bool count_task_group(struct mst_layout *l, const struct mst_value *entry
                  mst_str_eq(mst_meta_annotation(&l->members[i]->meta, TASK_GROUP), name);
     const bool expects = count < min && (app->started ? !app->expired : !count);
     l->parts.v[0].min += expects || !app->started ? min : MST_MIN(count, min);
-    if (expects && l->parts.v[0].min > l->member_count + EXPECTED_MAX)
-        MST_HOLD(l, TASK_GROUPS ": minMember declares more than %d pods that do not exist",
-                 EXPECTED_MAX);
     const struct mst_object *pod = expects ? template_of(l, entry, app->first) : NULL;
     if (pod)
         l->expected.v[l->expected.n++] = (struct mst_expected_pods){ pod, (uint32_t)(min - count) };
@@ -163,6 +161,8 @@ static void lay_out(struct mst_layout *l)
         MST_NOTE(l, "not placed within %lld s: %s", (long long)parameters.timeout_s,
                  parameters.hard ? "the pods stay pending" : "the pods are scheduled one by one");
     l->uses_bindings = expired || !started;
+    l->declarer = first;
+    l->strict = parameters.hard;
     if (list && !(expired && pending && !parameters.hard))
         add_task_groups(l, list, &(struct application){ first, started, expired });
 }

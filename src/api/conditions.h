@@ -7,6 +7,7 @@
 #include "api/types.h"
 
 #define MST_COND_HEALTHY "scheduling.muster/Healthy"
+#define MST_COND_PLACEHOLDERS "scheduling.muster/Placeholders"
 #define MST_COND_RESERVED "scheduling.muster/Reserved"
 
 /* NULL if there is none of this type. */

@@ -12,6 +12,7 @@
  */
 #include <event2/event.h>
 
+#include "api/conditions.h"
 #include "client/writer_internal.h"
 
 enum {
@@ -120,7 +121,9 @@ static void drop_patches(struct mst_queue *queue, const struct mst_effect *effec
     while (*at) {
         struct mst_work *work = *at;
         if (!mst_work_is_status(work) || !same_uid(work, effect) ||
-            reports_failed_bind(&work->effect)) {
+            reports_failed_bind(&work->effect) ||
+            (effect->kind == MST_EFFECT_BIND &&
+             mst_str_is(work->effect.condition.type, MST_COND_PLACEHOLDERS))) {
             queue->last = work;
             at = &work->next;
             continue;

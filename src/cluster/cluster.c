@@ -14,7 +14,7 @@
 
 void mst_cluster_init(struct mst_cluster *cluster, struct mst_syms *syms)
 {
-    *cluster = (struct mst_cluster){ .syms = syms };
+    *cluster = (struct mst_cluster){ .syms = syms, .lent_priority_max = INT32_MAX };
     mst_nodes_init(&cluster->nodes, syms);
     mst_volumes_init(cluster);
 }

@@ -123,6 +123,7 @@ struct mst_group_row {
     uint32_t scheduled_count;     /* of those, assigned or assumed */
     int64_t incomplete_check_ns;  /* see cycle/incomplete.c; 0: not watched */
     bool incomplete_reported;
+    bool priority_reported;              /* see cycle/markers.h */
     struct mst_cond initially_scheduled; /* PodGroupInitiallyScheduled */
     struct mst_cond disruption;          /* DisruptionTarget */
     struct mst_cond reserved;            /* MST_COND_RESERVED */
@@ -203,6 +204,7 @@ struct mst_cluster {
     /* Profile muster: a group that was scheduled stays so, whatever an older object still says. */
     bool scheduled_is_final;
     bool quorum_of_live_members; /* as in struct mst_behaviour */
+    int32_t lent_priority_max;   /* see mst_group_lends_priority */
 
     MST_VEC(struct mst_class *) classes; /* NULL where free */
     MST_VEC(uint32_t) free_classes;

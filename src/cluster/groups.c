@@ -80,6 +80,7 @@ static void forget_object(struct mst_group_row *g)
     g->priority = 0;
     g->preemption_policy = MST_SYM_NONE;
     g->disrupted_whole = false;
+    g->priority_reported = false;
 }
 
 static void free_texts(struct mst_group_row *g)

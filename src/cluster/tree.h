@@ -45,15 +45,24 @@ static inline uint32_t mst_pod_victim_unit(const struct mst_cluster *cluster, ui
     return group == MST_ROW_NONE ? group : cluster->groups.v[group].tree.victim_unit;
 }
 
+/* Whether the group's priority protects members of a lower one. No ResourceQuota can ration it. */
+static inline bool mst_group_lends_priority(const struct mst_cluster *cluster,
+                                            const struct mst_group_row *group)
+{
+    return group->priority <= cluster->lent_priority_max;
+}
+
 /* The priority of the pod as a victim: that of its highest existing group, else its own. */
 static inline int32_t mst_pod_victim_priority(const struct mst_cluster *cluster, uint32_t pod)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     if (p->non_preemptible)
-        return MST_MAX(p->priority, 1000000000); /* the highest that a user can define */
+        return MST_MAX(p->priority, MST_USER_PRIORITY_MAX);
     if (p->group == MST_ROW_NONE || !cluster->groups.v[p->group].known)
         return p->priority;
-    return cluster->groups.v[cluster->groups.v[p->group].tree.top].priority;
+    const struct mst_group_row *top = &cluster->groups.v[cluster->groups.v[p->group].tree.top];
+    return mst_group_lends_priority(cluster, top) ? top->priority
+                                                  : MST_MIN(top->priority, p->priority);
 }
 
 /* The group after `group` in a preorder walk that began at `top`; MST_ROW_NONE at the end. */

@@ -6,6 +6,9 @@
 #include "codec/doc.h"
 
 #define ALL_ADAPTERS ((1u << MST_ADAPTER_COUNT) - 1)
+#define PLACEHOLDER_TIMEOUT_NS (900 * MST_NS_PER_S) /* YuniKorn's default */
+#define YEAR_NS (8760 * (3600 * MST_NS_PER_S))
+enum { PLACEHOLDERS_MAX = 40000 };
 
 static uint32_t read_groups(const struct mst_reading *rd, const struct mst_value *list,
                             struct mst_str path)
@@ -29,6 +32,44 @@ static uint32_t read_groups(const struct mst_reading *rd, const struct mst_value
     return enabled;
 }
 
+static mst_placeholder_policy read_policy(const struct mst_reading *rd,
+                                          const struct mst_value *args, struct mst_str path)
+{
+    struct mst_str text;
+    if (!mst_cfg_str(rd, args, path, "placeholders", &text) || mst_str_is(text, "Never"))
+        return MST_PLACEHOLDERS_NEVER;
+    if (mst_str_is(text, "Always"))
+        return MST_PLACEHOLDERS_ALWAYS;
+    if (!mst_str_is(text, "WithinQuota"))
+        mst_cfg_invalid(rd, mst_value_get(args, "placeholders"),
+                        mst_at_key(rd, path, "placeholders"), mst_cfg_quote(rd, text),
+                        "must be Never, WithinQuota or Always");
+    return MST_PLACEHOLDERS_WITHIN_QUOTA;
+}
+
+static struct mst_trust read_trust(const struct mst_reading *rd, const struct mst_value *args,
+                                   struct mst_str path)
+{
+    static const char max[] = "maxPlaceholders", timeout[] = "maxPlaceholderTimeout";
+    struct mst_trust out = { .placeholders = read_policy(rd, args, path),
+                             .placeholders_max = PLACEHOLDERS_MAX };
+    if (out.placeholders == MST_PLACEHOLDERS_WITHIN_QUOTA)
+        out.placeholder_timeout_ns = PLACEHOLDER_TIMEOUT_NS;
+    if (mst_cfg_int(rd, args, path, max, 32, &out.placeholders_max) && out.placeholders_max < 1)
+        mst_cfg_invalid_int(rd, mst_value_get(args, max), mst_at_key(rd, path, max),
+                            out.placeholders_max,
+                            "must be positive; placeholders: Never makes none");
+    if (mst_cfg_duration(rd, args, path, timeout, &out.placeholder_timeout_ns) &&
+        (out.placeholder_timeout_ns <= 0 || out.placeholder_timeout_ns > YEAR_NS))
+        mst_cfg_invalid(rd, mst_value_get(args, timeout), mst_at_key(rd, path, timeout),
+                        mst_cfg_duration_text(rd, out.placeholder_timeout_ns),
+                        "must be a positive duration of at most 8760h, such as 15m");
+    (void)mst_cfg_bool(rd, args, path, "trustGroupPriority", &out.group_priority);
+    out.non_preemptible.set =
+        mst_cfg_bool(rd, args, path, "trustNonPreemptible", &out.non_preemptible.value);
+    return out;
+}
+
 struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *r,
                                                   const struct mst_value *args)
 {
@@ -39,6 +80,7 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
     const struct mst_value *groups = mst_cfg_list(&rd, args, r->path, "groups");
     if (groups)
         out.disabled = ~read_groups(&rd, groups, mst_at_key(&rd, r->path, "groups"));
+    out.trust = read_trust(&rd, args, r->path);
     (void)mst_cfg_bool(&rd, args, r->path, "kueueWorkloads", &out.kueue_workloads);
     const struct mst_value *levels = mst_value_at(args, "topologyLevels");
     const struct mst_str path = mst_at_key(&rd, r->path, "topologyLevels");
@@ -63,7 +105,8 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
 
 void mst_adapter_args_print(const struct mst_value *args, struct mst_json_writer *w)
 {
-    static const char *const fields[] = { "groups", "topologyLevels", "kueueWorkloads" };
+    static const char *const fields[] = { "groups", "topologyLevels", "kueueWorkloads",
+                                          MST_TRUST_FIELDS };
     for (size_t i = 0; i < MST_COUNT(fields); i++) {
         const struct mst_value *value = mst_value_at(args, fields[i]);
         if (!value)
@@ -97,4 +140,23 @@ uint32_t mst_config_adapters(const struct mst_config *config, struct mst_syms *s
     for (uint32_t i = 0; i < config->profiles.n; i++)
         enabled |= ~mst_profile_adapters(config, i, syms).disabled;
     return enabled & ALL_ADAPTERS;
+}
+
+bool mst_config_reads_quotas(const struct mst_config *config, struct mst_syms *syms)
+{
+    bool reads = false;
+    for (uint32_t i = 0; i < config->profiles.n; i++)
+        reads |= mst_profile_adapters(config, i, syms).trust.placeholders ==
+                 MST_PLACEHOLDERS_WITHIN_QUOTA;
+    return reads && mst_config_adapters(config, syms);
+}
+
+int32_t mst_config_lent_priority(const struct mst_config *config, struct mst_syms *syms)
+{
+    if (!config->behaviour.victims_keep_own_priority)
+        return INT32_MAX;
+    for (uint32_t i = 0; i < config->profiles.n; i++)
+        if (mst_profile_adapters(config, i, syms).trust.group_priority)
+            return MST_USER_PRIORITY_MAX;
+    return INT32_MIN;
 }

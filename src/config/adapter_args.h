@@ -8,6 +8,10 @@
 #include "config/config.h"
 #include "config/plugin_args.h"
 
+#define MST_TRUST_FIELDS                                                                           \
+    "placeholders", "maxPlaceholders", "maxPlaceholderTimeout", "trustGroupPriority",              \
+        "trustNonPreemptible"
+
 /* `args` may be NULL. Errors go to the reader. */
 struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *r,
                                                   const struct mst_value *args);
@@ -19,5 +23,9 @@ struct mst_adapter_settings mst_profile_adapters(const struct mst_config *config
                                                  struct mst_syms *syms);
 /* Bit i: some profile uses adapter i. */
 uint32_t mst_config_adapters(const struct mst_config *config, struct mst_syms *syms);
+/* Whether some profile limits placeholders by ResourceQuotas. */
+bool mst_config_reads_quotas(const struct mst_config *config, struct mst_syms *syms);
+/* The highest priority with which a PodGroup protects members of a lower one. */
+int32_t mst_config_lent_priority(const struct mst_config *config, struct mst_syms *syms);
 
 #endif

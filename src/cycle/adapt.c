@@ -104,6 +104,7 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     const uint32_t row = row_of(c, root->composite, root->ns, root->name);
     const bool changed = engine->gang_changed;
     engine->gang_changed = false;
+    mst_placeholders_changed(engine, root->ns, root->name, root->has_grant);
     if (row == MST_ROW_NONE)
         return;
     struct mst_group_row *g = &c->groups.v[row];
@@ -148,9 +149,12 @@ void mst_adapt_init(struct mst_engine *engine)
     for (uint32_t i = 0; i < engine->framework_count; i++) {
         struct mst_adapter_settings *settings = &engine->adapter_settings[i];
         *settings = mst_profile_adapters(config, i, engine->syms);
+        settings->scheduler = mst_sym_of(engine->syms, engine->frameworks[i].scheduler_name);
         options.replaced |= 1u << mst_adapter_of_scheduler(engine->frameworks[i].scheduler_name) &
                             ~settings->disabled;
     }
+    if (mst_config_reads_quotas(config, engine->syms))
+        options.quotas = engine->quotas = mst_quotas_new(engine->syms);
     engine->adapters = mst_adapters_new(&options);
 }
 
@@ -230,12 +234,22 @@ static void emit_move(struct mst_engine *engine, const struct mst_gang_target *p
                               .condition = mst_effect_condition(engine, type, &cond) });
 }
 
+void mst_adapt_carry(struct mst_engine *engine, mst_sym ns, struct mst_str root,
+                     const struct mst_condition *condition)
+{
+    struct mst_gang_target pod;
+    if (mst_adapters_carry(engine->adapters, ns, root, condition, &pod))
+        emit_move(engine, &pod, condition);
+}
+
 void mst_adapt_begin_step(struct mst_engine *engine)
 {
     struct mst_gang_report report;
     if (!engine->begun)
         engine->rivals.began_ns = engine->now_ns;
     mst_adapt_sync(engine);
+    if (!engine->begun)
+        mst_placeholders_take_over(engine);
     while (mst_adapters_next_report(engine->adapters, &report)) {
         for (int i = 0; i < MST_CARRIED_COUNT; i++)
             if (report.moves[i].condition)
@@ -284,6 +298,7 @@ static bool translate(struct mst_engine *engine, struct mst_effect *e, struct ms
 void mst_adapt_effects(struct mst_engine *engine, struct mst_effects *effects)
 {
     uint32_t kept = 0;
+    mst_placeholders_publish(engine);
     for (uint32_t i = 0; i < effects->list.n; i++) {
         struct mst_effect *e = &effects->list.v[i];
         if (engine->placeholders_made && e->object_kind == MST_KIND_POD &&

@@ -25,6 +25,9 @@ void mst_adapt_pod(struct mst_engine *engine, uint32_t row, const struct mst_pod
 void mst_adapt_event(struct mst_engine *engine, const struct mst_event *event);
 /* Syncs, and emits the adapters' events and status patches. */
 void mst_adapt_begin_step(struct mst_engine *engine);
+/* Writes a condition of the gang to the member that carries it. */
+void mst_adapt_carry(struct mst_engine *engine, mst_sym ns, struct mst_str root,
+                     const struct mst_condition *condition);
 /* Redirects effects on adapted groups to real objects, or drops them. */
 void mst_adapt_effects(struct mst_engine *engine, struct mst_effects *effects);
 

@@ -58,11 +58,18 @@ static void fill_event(struct mst_engine *engine, struct mst_effect *e, bool war
         e->note = keep(engine, note);
 }
 
+/* A standby makes no steps, so nothing would take its Events. */
+static bool leads(const struct mst_engine *engine)
+{
+    return engine->begun || engine->out != &engine->left;
+}
+
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
                       const char *action, struct mst_str note)
 {
-    fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod), warning, reason,
-               action, note);
+    if (leads(engine))
+        fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod), warning,
+                   reason, action, note);
 }
 
 static mst_kind kind_of(const struct mst_engine *engine, uint32_t group)
@@ -74,8 +81,9 @@ void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warn
                             const char *reason, const char *action, struct mst_str note)
 {
     const mst_kind kind = kind_of(engine, group);
-    fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, kind, group), warning, reason,
-               action, note);
+    if (leads(engine))
+        fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, kind, group), warning, reason,
+                   action, note);
 }
 
 struct mst_condition mst_effect_condition(struct mst_engine *engine, const char *type,
@@ -242,6 +250,7 @@ void mst_engine_bind(struct mst_engine *engine, uint32_t pod)
 {
     mst_cluster_assume(&engine->cluster, pod);
     mst_count_placed(engine, pod);
+    mst_placeholder_moved(engine, pod);
     mst_queue_pod_scheduled(engine->queue, pod);
     mst_awaited_changed(engine);
     if (!engine->cluster.pods.v[pod].placeholder && !mst_engine_pre_bind(engine, pod))

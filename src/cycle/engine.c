@@ -5,10 +5,12 @@
  *             transaction is open.
  */
 #include "base/sort.h"
+#include "config/adapter_args.h"
 #include "cycle/adapt.h"
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/incomplete.h"
+#include "cycle/markers.h"
 #include "cycle/provision.h"
 #include "cycle/reservation.h"
 #include "cycle/tree_cycle.h"
@@ -50,6 +52,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->cluster.fit_scores_whole_pod = engine->config->behaviour.fit_scores_whole_pod;
     engine->cluster.scheduled_is_final = engine->config->behaviour.scheduled_is_final;
     engine->cluster.quorum_of_live_members = engine->config->behaviour.quorum_of_live_members;
+    engine->cluster.lent_priority_max = mst_config_lent_priority(engine->config, engine->syms);
     mst_evals_init(&engine->evals, MST_EVAL_BUDGET);
     mst_asks_init(&engine->asks, engine->config);
     if (engine->config->extenders.n)
@@ -86,6 +89,8 @@ void mst_engine_free(struct mst_engine *engine)
     mst_backlog_free(engine->backlog);
     mst_adapters_free(engine->adapters);
     mst_free(engine->adapter_settings);
+    mst_quotas_free(engine->quotas);
+    mst_map_done(&engine->placeholder_status.changed);
     mst_queue_free(engine->queue);
     mst_evals_done(&engine->evals);
     mst_engine_batches_done(engine);
@@ -256,9 +261,13 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
 {
     advance(engine, now_ns);
     take_left(engine, out);
+    if (!engine->begun)
+        mst_adapt_sync(engine); /* still as a standby, so that nothing is reported twice */
     engine->out = out;
     if (engine->adapters)
         mst_adapt_begin_step(engine);
+    if (!engine->begun)
+        mst_markers_take_over(engine);
     if (!engine->begun && engine->config->behaviour.repair_on_takeover)
         mst_engine_take_over(engine);
     if (!engine->begun)
@@ -315,6 +324,7 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     int64_t deadline_ns = MST_MIN(engine->pre_binds.poll_ns, mst_evictions_deadline(engine));
     const int64_t awaited_ns = mst_awaited_deadline(engine);
     const int64_t adapt_ns = engine->adapters ? mst_adapters_deadline(engine->adapters) : INT64_MAX;
+    deadline_ns = MST_MIN(deadline_ns, mst_placeholders_deadline(engine, now_ns));
     deadline_ns = MST_MIN(deadline_ns, MST_MAX(adapt_ns, now_ns));
     deadline_ns = MST_MIN(deadline_ns, awaited_ns);
     const int64_t resize_ns = mst_resizes_deadline(engine, now_ns);
@@ -383,6 +393,7 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
         mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
     else if (failure->nominated == MST_NNN_SET)
         mst_cluster_nominate(&engine->cluster, pod, failure->node);
+    mst_placeholder_moved(engine, pod);
     struct mst_str message = failure->message;
     if (!mst_backlog_member_knows(engine, pod, failure, &message))
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", message);

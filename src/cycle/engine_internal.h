@@ -7,6 +7,7 @@
 #include "config/gang_options.h"
 #include "cycle/attempt.h"
 #include "cycle/health.h"
+#include "cycle/placeholders.h"
 #include "cycle/pre_bind.h"
 #include "cycle/request_index.h"
 #include "cycle/resizes.h"
@@ -73,6 +74,8 @@ struct mst_engine {
     struct mst_provisioner *provisioner; /* NULL: off */
     struct mst_request_index requests;
     struct mst_rivals rivals;
+    struct mst_quotas *quotas; /* NULL unless a profile limits placeholders by them */
+    struct mst_placeholder_status placeholder_status;
     struct mst_reserves held;
     struct mst_pre_binds pre_binds;
     struct mst_resizes resizes;
@@ -141,6 +144,7 @@ void mst_engine_relabel_nodes(struct mst_engine *engine);
 
 struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kind,
                                   mst_kind object_kind, uint32_t row);
+/* Both drop the Event before the first step; see mst_markers_take_over. */
 void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warning,
                             const char *reason, const char *action, struct mst_str note);
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,

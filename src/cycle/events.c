@@ -15,6 +15,7 @@
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
 #include "cycle/backlog.h"
+#include "cycle/markers.h"
 #include "cycle/provision.h"
 #include "cycle/reservation.h"
 
@@ -129,6 +130,7 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
         mst_resizes_pod_set(engine, row, pod);
+        mst_markers_check_pod(engine, row);
         member_changed(engine, row);
         mst_engine_assigned_event(engine, row, MST_ACT_ADD);
         return;
@@ -456,6 +458,8 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         event->kind == MST_EVENT_SET ? handlers[kind].set : handlers[kind].remove;
     if (handler)
         handler(engine, event->object);
+    if (engine->quotas)
+        mst_quotas_object(engine->quotas, event->object, event->kind == MST_EVENT_SET);
     if (engine->adapters)
         mst_adapt_event(engine, event);
 }

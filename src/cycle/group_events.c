@@ -6,6 +6,7 @@
 #include "cluster/tree.h"
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
+#include "cycle/markers.h"
 #include "cycle/provision.h"
 #include "cycle/reservation.h"
 
@@ -81,6 +82,8 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
     const int64_t old_runtime_ns = known ? c->groups.v[row].max_runtime_ns : 0;
     row = mst_cluster_group_set(c, group);
     mst_reservation_check_runtime(engine, mst_group_ref(c, row), old_runtime_ns);
+    if (!known)
+        mst_markers_check_group(engine, row);
     mst_devices_group_set(c->devices, row, group);
     mst_health_group_set(engine, row, group, !known);
     mst_provision_group_changed(engine, row, object);

@@ -245,6 +245,14 @@ static void restore(struct mst_engine *engine, struct mst_gang_health *h,
         h->since.unix_s = since_s;
 }
 
+void mst_health_report_annotation(struct mst_engine *engine, uint32_t row)
+{
+    if (row < engine->health.gangs.n && engine->health.gangs.v[row].annotation_invalid)
+        mst_effect_group_event(engine, row, true, "InvalidAnnotation", "Scheduling",
+                               MST_STR(MST_ANN_RELEASE_AFTER " must be Never or a duration such as "
+                                                             "5m; the gang will not be released"));
+}
+
 static void read_annotation(struct mst_engine *engine, uint32_t row, struct mst_str text)
 {
     struct mst_gang_health *h = gang_at(&engine->health, row);
@@ -253,13 +261,9 @@ static void read_annotation(struct mst_engine *engine, uint32_t row, struct mst_
     h->annotation_invalid = text.p && !mst_release_delay_parse(text, &h->annotated_ns);
     if (!h->annotation_invalid)
         return;
-    const bool leads = engine->begun || engine->out != &engine->left;
     h->annotated_ns = INT64_MAX; /* a misspelt "Never" must not evict */
-    if (!reported && leads)
-        mst_effect_group_event(engine, row, true, "InvalidAnnotation", "Scheduling",
-                               MST_STR(MST_ANN_RELEASE_AFTER " must be Never or a duration such as "
-                                                             "5m; the gang will not be released"));
-    h->annotation_invalid = leads; /* a standby emits nothing */
+    if (!reported)
+        mst_health_report_annotation(engine, row);
 }
 
 void mst_health_group_set(struct mst_engine *engine, uint32_t row,

@@ -49,6 +49,8 @@ void mst_health_group_removed(struct mst_engine *engine, uint32_t row);
 /* After every change of an adapted gang. It is monitored as a whole, at its root. */
 void mst_health_adapted(struct mst_engine *engine, uint32_t row,
                         const struct mst_adapted_root *root);
+/* Emits a Warning if the group's release-broken-after annotation is invalid. */
+void mst_health_report_annotation(struct mst_engine *engine, uint32_t row);
 /* The node was added, or is about to be removed. */
 void mst_health_node_changed(struct mst_engine *engine, uint32_t node);
 void mst_health_successes_stale(struct mst_engine *engine, bool stale);

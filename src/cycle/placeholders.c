@@ -59,6 +59,20 @@ static uint32_t real_member(const struct mst_cluster *c, uint32_t group)
     return pod;
 }
 
+struct mst_str mst_placeholder_name(struct mst_str group, struct mst_str task_group, uint32_t index,
+                                    struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "%.*s:%.*s:placeholder-%u", MST_ARG(group), MST_ARG(task_group),
+                            index);
+}
+
+struct mst_str mst_placeholder_task_group(struct mst_str group, struct mst_str name)
+{
+    const char *begin = name.p + group.n + 1, *end = memchr(begin, ':', name.n - group.n - 1);
+    mst_assert(end);
+    return (struct mst_str){ begin, (size_t)(end - begin) };
+}
+
 void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
                           const struct mst_expected_pods *expected, uint32_t n)
 {
@@ -70,9 +84,8 @@ void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
     for (uint32_t i = 0; i < n && model != MST_ROW_NONE && c->groups.v[group].known; i++)
         for (uint32_t k = 0; k < expected[i].count; k++)
             mst_map_set(&missing,
-                        mst_arena_printf(&engine->arena, "%.*s:%.*s:placeholder-%u",
-                                         MST_ARG(c->groups.v[group].name),
-                                         MST_ARG(expected[i].pod->u.meta.name), k),
+                        mst_placeholder_name(c->groups.v[group].name, expected[i].pod->u.meta.name,
+                                             k, &engine->arena),
                         i);
     for (uint32_t pod = c->groups.v[group].first_pod, next; pod != MST_ROW_NONE; pod = next) {
         const struct mst_pod_row *p = &c->pods.v[pod];

@@ -201,7 +201,8 @@ void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis 
             start(feeds, kind, served->version[kind]);
     for (uint32_t i = 0; i < feeds->count; i++) {
         const struct one *one = &feeds->list[i];
-        if (!mst_kind_info(one->kind)->optional || one->kind == MST_KIND_PRIORITY_CLASS)
+        if (!mst_kind_info(one->kind)->optional || one->kind == MST_KIND_PRIORITY_CLASS ||
+            one->kind == MST_KIND_RESOURCE_QUOTA)
             continue;
         const char *version = served->version[one->kind];
         MST_AUTO(mst_buf) path = { 0 };
@@ -248,6 +249,8 @@ struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
     MST_EACH_KIND (kind)
         if (mst_feeds_wants(options->gates, kind) && !mst_kind_info(kind)->optional)
             start(feeds, kind, NULL);
+    if (options->quotas) /* every server has them, whatever discovery says */
+        start(feeds, MST_KIND_RESOURCE_QUOTA, NULL);
     mst_feeds_discovered(feeds, &options->served);
     return feeds;
 }

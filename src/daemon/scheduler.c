@@ -420,6 +420,7 @@ static void make_feeds(struct mst_scheduler *s)
         .upstream = s->options.config->upstream,
         .served = s->options.served,
         .adapters = mst_config_adapters(s->options.config, s->options.syms),
+        .quotas = mst_config_reads_quotas(s->options.config, s->options.syms),
         .whole = s->calls != NULL || mst_config_provisions(s->options.config),
         .seed = s->options.seed,
         .set = on_set,

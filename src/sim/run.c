@@ -4,6 +4,7 @@
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
 #include "cycle/health.h"
+#include "cycle/placeholders.h"
 #include "cycle/reservation.h"
 #include "sim/run_internal.h"
 
@@ -273,7 +274,7 @@ void mst_run_load(struct mst_run *run)
 {
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
-    mst_adapt_sync(run->engine);
+    mst_placeholders_load(run->engine);
     mst_reservations_load(run->engine);
 }
 
@@ -328,7 +329,7 @@ void mst_run_go(struct mst_run *run)
         if (!run->step_count && mst_apiserver_next(&run->server) == MST_NEVER) {
             run->snapshot = true;
             if (!run->options.recorder) { /* a replay could not repeat it */
-                mst_adapt_sync(run->engine);
+                mst_placeholders_load(run->engine);
                 mst_reservations_load(run->engine);
             }
         }

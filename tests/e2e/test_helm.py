@@ -40,6 +40,16 @@ def helm_renders(env):
     assert "kind:" not in helm(env, "template", *chart(env, "enabled=false,image.repository=,provisioningRBAC=true"))
 
 
+@test("the chart adds the values under tenants to the arguments of GangScheduling")
+def helm_tenants(env):
+    values = ["tenants.placeholders=WithinQuota", "tenants.maxPlaceholders=2000000"]
+    args = '"maxPlaceholders":2000000,"placeholders":"WithinQuota"'
+    assert f'{{"args":{{{args}}},"name":"GangScheduling"}}' in helm(env, "template", *chart(env, *values))
+    output = helm(env, "template", *chart(env, *values, "pluginConfig[0].name=GangScheduling",
+                                          "pluginConfig[0].args.reserveAfter=1m"))
+    assert f'{args},"reserveAfter":"1m"' in output and output.count("GangScheduling") == 1, output[-2000:]
+
+
 def schedules_as(env, name):
     """Runs a pod of the installed Deployment as a process, and has it bind a gang."""
     deployment = env.api.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/muster")

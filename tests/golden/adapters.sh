@@ -6,9 +6,9 @@ examples=$docs/spec/adapters-examples
 # shellcheck source=tests/support/expect.sh
 . "$(dirname "$0")/../support/expect.sh"
 
-# bound EXAMPLE TIME COUNT
+# bound EXAMPLE TIME COUNT [FLAG]
 bound() {
-    "$MUSTER" simulate -f "$examples/$1.yaml" --until "$2" >out 2>&1 || true
+    "$MUSTER" simulate -f "$examples/$1.yaml" --until "$2" ${4+"$4"} >out 2>&1 || true
     check "$1: $3 pods bound at $2" grep -q "^pods: $3 bound" out
 }
 # shows PATTERN - a line of the last output matches
@@ -51,18 +51,19 @@ without_last kai-jobset
 expect 3 'pods: 0 bound' simulate -f less.yaml
 expect 3 'ignored: queue team-a' explain -f less.yaml
 expect 3 'ignored: queue team-a' status -f less.yaml -o wide
-bound spark-yunikorn 19s 1
+placeholders=--config=$examples/spark-yunikorn.config.yaml
+bound spark-yunikorn 19s 1 "$placeholders"
 shows '^other .* Unschedulable'
-bound spark-yunikorn 21s 3
-bound spark-yunikorn 10m 3
+bound spark-yunikorn 21s 3 "$placeholders"
+bound spark-yunikorn 10m 3 "$placeholders"
 shows '^etl-exec-1 .* Bound'
 shows '^etl-exec-2 .* Bound'
 shows '^other .* Unschedulable'
 # With one CPU less, the driver waits for the timeout and creates no executors meanwhile.
 without_last spark-yunikorn
 sed -i 's/arrive-at: [12]0s/arrive-at: 1h/' less.yaml
-expect 3 'pods: 0 bound' simulate -f less.yaml --until 119s
-expect 0 'pods: 1 bound' simulate -f less.yaml --until 121s
+expect 3 'pods: 0 bound' simulate -f less.yaml --until 119s "$placeholders"
+expect 0 'pods: 1 bound' simulate -f less.yaml --until 121s "$placeholders"
 
 resnet=$examples/training-operator-volcano.yaml
 expect 0 'phase: Inqueue' simulate -f "$resnet" --until 1s -o yaml

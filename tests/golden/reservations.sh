@@ -51,22 +51,26 @@ expect 0 'phase: Failed' simulate -f late.yaml --nodes 1:cpu=1 -o yaml
 
 # A Spark driver holds capacity for two executors, which it creates at 20 s.
 spark=$root/docs/spec/adapters-examples/spark-yunikorn.yaml
-expect 3 'pods: 1 bound, 1 pending' simulate -f "$spark" --until 15s
-expect 3 'pods: 3 bound, 1 pending' simulate -f "$spark" --record recording
+config=$root/docs/spec/adapters-examples/spark-yunikorn.config.yaml
+expect 3 'pods: 1 bound, 1 pending' simulate --config "$config" -f "$spark" --until 15s
+expect 3 'pods: 3 bound, 1 pending' simulate --config "$config" -f "$spark" --record recording
 check 'the older pod waits' grep -q '^other .* Unschedulable' out
 expect 0 '' simulate --replay recording
-expect 3 '"op":"bind"' simulate -f "$spark" -o effects
+expect 3 '"op":"bind"' simulate --config "$config" -f "$spark" -o effects
 check 'no write names a placeholder' [ "$(grep -c '"object":"[^"]*placeholder' out)" -eq 0 ]
 
 awk '/^---/ { exit } { print }' "$spark" >driver.yaml
-expect 3 'pods: 0 bound' simulate -f driver.yaml --nodes 2:cpu=1,memory=8Gi --until 119s
-expect 0 'pods: 1 bound' simulate -f driver.yaml --nodes 2:cpu=1,memory=8Gi
+expect 3 'pods: 0 bound' simulate --config "$config" -f driver.yaml --nodes 2:cpu=1,memory=8Gi --until 119s
+expect 0 'pods: 1 bound' simulate --config "$config" -f driver.yaml --nodes 2:cpu=1,memory=8Gi
 pod other 10s 'schedulerName: yunikorn' >other.yaml
-expect 3 'pods: 1 bound' simulate -f driver.yaml -f other.yaml --nodes 3:cpu=1,memory=8Gi --until 119s
-expect 0 'pods: 2 bound' simulate -f driver.yaml -f other.yaml --nodes 3:cpu=1,memory=8Gi --until 125s
+expect 3 'pods: 1 bound' simulate --config "$config" -f driver.yaml -f other.yaml \
+    --nodes 3:cpu=1,memory=8Gi --until 119s
+expect 0 'pods: 2 bound' simulate --config "$config" -f driver.yaml -f other.yaml \
+    --nodes 3:cpu=1,memory=8Gi --until 125s
 pod urgent 10s 'schedulerName: yunikorn, priorityClassName: system-cluster-critical' >urgent.yaml
-expect 0 'pods: 1 bound, 0 pending' simulate -f driver.yaml -f urgent.yaml --nodes 3:cpu=1,memory=8Gi --until 60s
+expect 0 'pods: 1 bound, 0 pending' simulate --config "$config" -f driver.yaml -f urgent.yaml \
+    --nodes 3:cpu=1,memory=8Gi --until 60s
 sed 's/"minMember":2/"minMember":2000000000/' driver.yaml >huge.yaml
-expect 3 'more than 10000 pods' explain -f huge.yaml --nodes 1:cpu=1
+expect 3 'more than 10000 pods' explain --config "$config" -f huge.yaml --nodes 1:cpu=1
 
 finish

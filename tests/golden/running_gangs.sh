@@ -339,10 +339,11 @@ done
 TASKS="yunikorn.apache.org/app-id: g, yunikorn.apache.org/task-group-name: a,
   yunikorn.apache.org/task-groups: '[{\"name\": \"a\", \"minMember\": 1},
   {\"name\": \"b\", \"minMember\": 2, \"minResource\": {\"cpu\": 1}}]'"
+args 'placeholders: WithinQuota, provisioningClassName: atomic.example.com, provisioningTimeout: 1h'
 { nodes 1; pod driver "$TASKS"; } >in.yaml
 run 'a request for placeholders'
 saw "$REQUEST.*\"count\":2" 0
-args 'releaseBrokenAfter: 1m'
+args 'placeholders: WithinQuota, releaseBrokenAfter: 1m'
 { nodes 2; node n3 "$DELETE: 1m"; pod driver "$TASKS"; } >in.yaml
 run 'a placeholder loses its node'
 saw "$EVICT" 150

@@ -11,17 +11,25 @@ void foreign_node(struct host *h, const char *name, int cpus)
                        name, name, cpus));
 }
 
-struct host *foreign_cluster(int cpus)
+struct host *foreign_cluster_with(int cpus, const char *args)
 {
-    struct host *h =
-        host_with(false,
-                  CONFIG
-                  "profiles:\n- schedulerName: volcano\n"
-                  "- schedulerName: kai-scheduler\n- schedulerName: default-scheduler\n"
-                  "  pluginConfig: [{name: GangScheduling, args: {topologyLevels: {'1': rack}}}]\n",
-                  NULL);
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str config = mst_arena_printf(
+        &arena,
+        CONFIG
+        "profiles:\n- schedulerName: volcano\n"
+        "- schedulerName: kai-scheduler\n- schedulerName: default-scheduler\n"
+        "  pluginConfig: [{name: GangScheduling, args: {topologyLevels: {'1': rack}, %s}}]\n",
+        args);
+    struct host *h = host_with(false, config.p, NULL);
     foreign_node(h, "n0", cpus);
     return h;
+}
+
+struct host *foreign_cluster(int cpus)
+{
+    return foreign_cluster_with(
+        cpus, "placeholders: Always, trustGroupPriority: true, trustNonPreemptible: true");
 }
 
 void foreign_pods(struct host *h, const char *letters, const char *meta, const char *spec)
@@ -37,6 +45,21 @@ void foreign_pods(struct host *h, const char *letters, const char *meta, const c
 void foreign_group(struct host *h, const char *type, const char *spec)
 {
     host_apply(h, TEXT(h, "{%s, metadata: {name: g}, spec: %s}", type, spec));
+}
+
+void foreign_quota(struct host *h, const char *spec)
+{
+    host_apply(h, TEXT(h, "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {%s}}",
+                       spec));
+}
+
+int foreign_placeholders(struct host *h)
+{
+    const struct mst_cluster *c = mst_engine_cluster(h->engine);
+    int n = 0;
+    for (uint32_t i = 0; i < c->pods.n; i++)
+        n += c->pods.v[i].live && c->pods.v[i].placeholder;
+    return n;
 }
 
 void foreign_api(struct host *h, const char *phase)

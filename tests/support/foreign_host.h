@@ -20,6 +20,13 @@
 #define TASKS(json)                                                                                \
     "labels: {applicationId: g}, annotations: {yunikorn.apache.org/task-group-name: a, "           \
     "yunikorn.apache.org/task-groups: '" json "'}"
+/* The driver of a YuniKorn application that declares `workers` of one CPU, in task group w. */
+#define DRIVER(app, workers, parameters)                                                           \
+    "labels: {applicationId: " app "}, annotations: {yunikorn.apache.org/task-group-name: d, "     \
+    "yunikorn.apache.org/schedulingPolicyParameters: '" parameters "', "                           \
+    "yunikorn.apache.org/task-groups: '[" TASK("d", "1") ", " TASK("w", workers) "]'}"
+#define TASK(name, min)                                                                            \
+    "{\"name\": \"" name "\", \"minMember\": " min ", \"minResource\": {\"cpu\": 1}}"
 #define COSCHEDULING "apiVersion: scheduling.x-k8s.io/v1alpha1, kind: PodGroup"
 #define VOLCANO "apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup"
 #define KAI "apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup"
@@ -32,10 +39,16 @@
 
 /* Every node is a rack of its own. */
 void foreign_node(struct host *h, const char *name, int cpus);
+/* Profile default-scheduler trusts every marker. */
 struct host *foreign_cluster(int cpus);
+/* The same with these arguments of GangScheduling in profile default-scheduler, as flow YAML. */
+struct host *foreign_cluster_with(int cpus, const char *args);
 /* Pods of one CPU, each named by one of the letters. */
 void foreign_pods(struct host *h, const char *letters, const char *meta, const char *spec);
 void foreign_group(struct host *h, const char *type, const char *spec);
+/* Sets the ResourceQuota q; `spec` is without its braces. */
+void foreign_quota(struct host *h, const char *spec);
+int foreign_placeholders(struct host *h);
 void foreign_api(struct host *h, const char *phase);
 const struct mst_pod_row *foreign_row_of(struct host *h, char letter);
 /* Lets time pass, then returns the pods that are bound and not terminating. */

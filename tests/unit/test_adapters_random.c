@@ -104,12 +104,12 @@ static void test_seeded_lifecycles(struct mst_test *t)
     int released = 0, reserved = 0;
     for (uint64_t seed = 1; seed <= 60; seed++) {
         struct mst_rng rng;
-        struct host *h =
-            host_with(false,
-                      CONFIG
-                      "profiles: [{pluginConfig: [{name: GangScheduling, args: {reserveAfter: 1s, "
-                      "releaseBrokenAfter: 1s, provisioningClassName: c}}]}]",
-                      NULL);
+        struct host *h = host_with(
+            false,
+            CONFIG
+            "profiles: [{pluginConfig: [{name: GangScheduling, args: {reserveAfter: 1s, "
+            "releaseBrokenAfter: 1s, provisioningClassName: c, placeholders: WithinQuota}}]}]",
+            NULL);
         mst_rng_init(&rng, seed);
         foreign_node(h, "n0", 6);
         foreign_group(h, VOLCANO, "{}");
@@ -134,4 +134,59 @@ static void test_seeded_lifecycles(struct mst_test *t)
     t_ok(t, released > 0 && reserved > 0);
 }
 
-MST_TEST_MAIN(T(test_seeded_changes_leave_nothing_behind), T(test_seeded_lifecycles))
+enum { SEEDED_PLACEHOLDERS_MAX = 5 };
+
+static void change_application(struct host *h, struct mst_rng *rng)
+{
+    const char name[] = { (char)('a' + mst_rng_below(rng, 10)), 0 };
+    const int app = (int)mst_rng_below(rng, 3), workers = 1 + (int)mst_rng_below(rng, 4);
+    const char *metas[] = {
+        "",
+        TEXT(h,
+             "labels: {applicationId: a%d}, annotations: {yunikorn.apache.org/task-group-name: w}",
+             app),
+        TEXT(h, DRIVER("a%d", "%d", ""), app, workers),
+    };
+    if (foreign_row_of(h, name[0]))
+        host_remove(h, MST_KIND_POD, name);
+    else
+        foreign_pods(h, name, PICK(rng, metas),
+                     mst_rng_below(rng, 4) ? "" : "priorityClassName: p7");
+}
+
+/* Every pod and placeholder requests one CPU. */
+static void test_seeded_placeholders_stay_within_quota(struct mst_test *t)
+{
+    int held = 0, refused = 0;
+    for (uint64_t seed = 1; seed <= 60; seed++) {
+        struct mst_rng rng;
+        struct host *h = foreign_cluster_with(6, "placeholders: WithinQuota, maxPlaceholders: 20");
+        int quota = 8;
+        mst_rng_init(&rng, seed);
+        foreign_quota(h, "hard: {cpu: 8}");
+        for (int step = 0; step < 60; step++) {
+            if (!mst_rng_below(&rng, 10)) {
+                quota = 2 + (int)mst_rng_below(&rng, 12);
+                foreign_quota(h, TEXT(h, "hard: {cpu: %d}", quota));
+            }
+            change_application(h, &rng);
+            if (!mst_rng_below(&rng, 20))
+                host_restart(h);
+            if (mst_rng_below(&rng, 2))
+                continue;
+            (void)foreign_after(h, 1);
+            int pods = 0;
+            for (int letter = 'a'; letter < 'z'; letter++)
+                pods += foreign_row_of(h, (char)letter) != NULL;
+            const int placeholders = foreign_placeholders(h);
+            t_ok(t, placeholders <= MST_MIN(SEEDED_PLACEHOLDERS_MAX, MST_MAX(quota - pods, 0)));
+            held += placeholders;
+        }
+        refused += host_count(h, "PlaceholdersRefused");
+        host_free(h);
+    }
+    t_ok(t, held > 0 && refused > 0);
+}
+
+MST_TEST_MAIN(T(test_seeded_changes_leave_nothing_behind), T(test_seeded_lifecycles),
+              T(test_seeded_placeholders_stay_within_quota))
