@@ -10,6 +10,7 @@
 #include "cli/top.h"
 #include "cli/workload_notes.h"
 #include "sim/run.h"
+#include "view/held_print.h"
 #include "view/output.h"
 #include "view/table.h"
 
@@ -29,6 +30,7 @@ static int print(struct mst_top *top, const struct mst_args *args)
         }
     } else {
         mst_top_print(top, mst_colours_wanted(), &out);
+        mst_holdings_print(top->held, mst_colours_wanted(), &out);
     }
     return mst_print(&out);
 }
@@ -53,6 +55,12 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
         mst_top_groups(&top, cluster, &scope);
     else
         mst_top_nodes(&top, cluster);
+    const mst_holdings held = mst_holdings_of(run->engine, &top.arena);
+    top.held.v = held.v;
+    for (uint32_t i = 0; i < held.n; i++)
+        if (!top.groups ||
+            (mst_ref_is_group(held.v[i].holder) && mst_scope_has(&scope, held.v[i].ns)))
+            top.held.v[top.held.n++] = held.v[i];
     const int code = mst_top_sort(&top, mst_args_text(args, "sort-by", "name"))
                          ? print(&top, args)
                          : unknown_column(&top, args);
@@ -126,6 +134,8 @@ const struct mst_command mst_command_top = {
              "                   such as GPUs, also the largest free amount on one node\n"
              "  groups           requests of bound members/of all members, and the bound members'\n"
              "                   share of the cluster\n"
+             "\n"
+             "Placeholders, nominations and reservations follow, each with its holder.\n"
              "\n"
              "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,

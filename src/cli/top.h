@@ -10,6 +10,7 @@
 
 #include "cli/live.h"
 #include "cluster/cluster.h"
+#include "cycle/holdings.h"
 #include "sim/use.h"
 
 enum { MST_TOP_PODS = MST_RES_MAX };         /* the column of pods */
@@ -40,6 +41,7 @@ struct mst_top_block {
 struct mst_top {
     bool groups;
     struct mst_str key; /* input, may be absent: the node label that defines domains */
+    mst_holdings held;  /* input */
     struct mst_arena arena;
     MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_* */
     mst_sym_list device_classes;

@@ -4,6 +4,7 @@
 #include "cli/report_internal.h"
 #include "cli/top.h"
 #include "codec/json.h"
+#include "view/held_print.h"
 
 enum { FULL_PERCENT = 90 };
 
@@ -227,6 +228,7 @@ void mst_top_json(struct mst_top *top, struct mst_buf *out)
     mst_jw_array_end(&w);
     if (!top->groups)
         blocks_json(top, &w);
+    mst_holdings_json(top->held, &w);
     mst_jw_object_end(&w);
     mst_buf_char(out, '\n');
 }

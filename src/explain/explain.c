@@ -426,7 +426,10 @@ bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_n
     const struct mst_trial t = {
         .engine = engine, .entity = entity, .arena = arena, .remedies = true
     };
-    return explain(t, now_ns, out, calls);
+    if (!explain(t, now_ns, out, calls))
+        return false;
+    mst_explain_held(engine, entity, arena, out);
+    return true;
 }
 
 bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,

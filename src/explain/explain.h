@@ -8,6 +8,7 @@
 #define MST_EXPLAIN_H
 
 #include "cycle/engine.h"
+#include "cycle/holdings.h"
 #include "cycle/request_index.h"
 #include "cycle/reservation.h"
 #include "dra/report.h"
@@ -74,6 +75,13 @@ struct mst_topology_explanation {
     MST_LIST(struct mst_domain_explanation) domains; /* after a failure; nearest first */
 };
 
+/* Running pods that ask not to be preempted with the same marker. */
+struct mst_protected_pods {
+    const char *marker;
+    bool honoured; /* by the engine's configuration */
+    mst_strs pods; /* "ns/name", sorted */
+};
+
 struct mst_explanation {
     mst_entity_kind kind;
     struct mst_str ns, name;
@@ -96,6 +104,9 @@ struct mst_explanation {
     } failing;
     struct mst_search_outcome search;
     mst_reservation_views reservations;
+    /* Only from mst_explain: the entity's own, and while it is pending those in its way. */
+    mst_holdings held;
+    MST_LIST(struct mst_protected_pods) protections;
     struct mst_request_view request;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;

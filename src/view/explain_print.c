@@ -4,6 +4,7 @@
 #include "view/explain_print.h"
 
 #include "base/time_text.h"
+#include "view/held_print.h"
 #include "view/table.h"
 
 enum { NAMES_SHOWN = 4, DOMAINS_SHOWN = 8 };
@@ -19,8 +20,7 @@ static const char *policy_name(mst_policy policy)
     return "none";
 }
 
-/* "a, b, c and 5 more". */
-static void print_names(struct mst_buf *out, const mst_strs *names)
+void mst_explain_names(struct mst_buf *out, const mst_strs *names)
 {
     uint32_t shown = names->n <= NAMES_SHOWN + 1 ? names->n : NAMES_SHOWN;
     for (uint32_t i = 0; i < shown; i++)
@@ -169,7 +169,7 @@ static void print_reasons(const struct mst_class_explanation *c, bool colours, s
     for (uint32_t i = 0; i < c->reasons.n; i++) {
         const struct mst_reason_nodes *r = &c->reasons.v[i];
         MST_AUTO(mst_buf) names = { 0 };
-        print_names(&names, &r->nodes);
+        mst_explain_names(&names, &r->nodes);
         mst_table_addf(&table, MST_STYLE_PLAIN, "%u", r->nodes.n);
         mst_table_add(&table, MST_STYLE_BAD, r->reason);
         mst_table_add(&table, MST_STYLE_PLAIN, mst_buf_span(&names));
@@ -189,13 +189,13 @@ static void print_finding(const struct mst_device_finding *f, bool colours, stru
         mst_buf_printf(out, "needs %lld, at most %lld usable ", (long long)f->needed,
                        (long long)f->usable);
     mst_buf_text(out, "on ");
-    print_names(out, &f->nodes);
+    mst_explain_names(out, &f->nodes);
     mst_buf_char(out, '\n');
     if (!f->holders.n)
         return;
     mst_explain_label(out, colours, "");
     mst_buf_text(out, "held by ");
-    print_names(out, &f->holders);
+    mst_explain_names(out, &f->holders);
     mst_buf_char(out, '\n');
 }
 
@@ -206,7 +206,7 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
     if (e->kind != MST_ENTITY_POD) {
         mst_buf_printf(out, "%u x ", c->pods.n);
         mst_buf_printf(out, "%.*s: ", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
-        print_names(out, &c->pods);
+        mst_explain_names(out, &c->pods);
         mst_buf_char(out, '\n');
     } else {
         mst_buf_printf(out, "%.*s\n", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
@@ -226,7 +226,7 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
                               struct mst_buf *out)
 {
     mst_explain_label(out, colours, "reserved");
-    print_names(out, &r->nodes);
+    mst_explain_names(out, &r->nodes);
     mst_buf_printf(out, " for %.*s\n", MST_ARG(r->own ? MST_STR("this gang") : r->group));
     mst_explain_label(out, colours, r->own ? "start" : "");
     if (r->awaits_nodes) {
@@ -240,7 +240,7 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
     mst_buf_printf(out, ", by %s run times)", r->declared ? "declared" : "assumed");
     if (r->own && r->pods.n) {
         mst_buf_text(out, ", after ");
-        print_names(out, &r->pods);
+        mst_explain_names(out, &r->pods);
     }
     mst_buf_char(out, '\n');
 }
@@ -260,6 +260,7 @@ void mst_explanation_print(const struct mst_explanation *e, bool colours, struct
     print_head(e, colours, out);
     for (uint32_t i = 0; i < e->reservations.n; i++)
         print_reservation(&e->reservations.v[i], colours, out);
+    mst_explanation_held_print(e, colours, out);
     if (e->request.name.n)
         print_request(&e->request, colours, out);
     if (e->search.searched) {
@@ -448,6 +449,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
         mst_jw_object_end(w);
     }
     reservations_json(&e->reservations, w);
+    mst_explanation_held_json(e, w);
     if (e->request.name.n)
         request_json(&e->request, w);
     mst_explanation_tree_json(e, w);

@@ -41,4 +41,7 @@ void mst_explanation_tree_table(const struct mst_explanation *e, struct mst_tabl
 /* Adds the keys "tree" and "failingChild" to the open object, where they apply. */
 void mst_explanation_tree_json(const struct mst_explanation *e, struct mst_json_writer *w);
 
+/* "a, b, c and 5 more". */
+void mst_explain_names(struct mst_buf *out, const mst_strs *names);
+
 #endif

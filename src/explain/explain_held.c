@@ -1,0 +1,87 @@
+/*
+ * explain_held.c - what keeps capacity from an entity without showing in any node's requests:
+ * holdings, and markers against preemption.
+ */
+#include "base/sort.h"
+#include "cycle/adapt.h"
+#include "explain/explain_internal.h"
+
+/* The standalone pod, or the root group. */
+static struct mst_ref whole_of(const struct mst_cluster *c, struct mst_ref entity)
+{
+    const uint32_t root =
+        mst_ref_is_group(entity) ? mst_group_root(c, entity.row) : mst_pod_root(c, entity.row);
+    return root == MST_ROW_NONE ? entity : mst_group_ref(c, root);
+}
+
+static bool is_same(struct mst_ref a, struct mst_ref b)
+{
+    return a.kind == b.kind && a.row == b.row;
+}
+
+struct marked {
+    const char *marker;
+    bool honoured;
+    struct mst_str pod;
+};
+
+static int compare_markers(const struct marked *x, const struct marked *y)
+{
+    return x->honoured != y->honoured ? y->honoured - x->honoured : strcmp(x->marker, y->marker);
+}
+
+static int by_marker_and_pod(const void *a, const void *b, void *ctx)
+{
+    const struct marked *x = a, *y = b;
+    (void)ctx;
+    return compare_markers(x, y) ? compare_markers(x, y) : mst_str_cmp(x->pod, y->pod);
+}
+
+static void find_protections(struct mst_engine *engine, struct mst_ref whole,
+                             struct mst_arena *arena, struct mst_explanation *out)
+{
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    const struct mst_adapters *adapters = mst_engine_adapters(engine);
+    const int32_t priority = mst_ref_meta(c, whole).priority;
+    const bool needs_victims = out->queued && !out->feasible && priority <= MST_USER_PRIORITY_MAX;
+    MST_VEC(struct marked) found = { 0 };
+    for (uint32_t pod = 0; adapters && pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        const char *marker = mst_adapters_protection(adapters, pod);
+        if (marker && p->assigned && !p->deleting &&
+            (is_same(whole_of(c, mst_pod_ref(pod)), whole) ||
+             (needs_victims && p->priority < priority)))
+            mst_vec_push(&found, (struct marked){ marker, p->non_preemptible,
+                                                  mst_engine_pod_key(engine, arena, pod) });
+    }
+    mst_sort(found.v, found.n, sizeof(*found.v), by_marker_and_pod, NULL);
+    struct mst_str *names = MST_NEW_N(arena, struct mst_str, found.n);
+    out->protections.v =
+        MST_NEW_N(arena, struct mst_protected_pods, MST_MIN(found.n, 2u * MST_ADAPTER_COUNT));
+    for (uint32_t i = 0; i < found.n; i++) {
+        if (!i || compare_markers(&found.v[i - 1], &found.v[i]))
+            out->protections.v[out->protections.n++] = (struct mst_protected_pods){
+                found.v[i].marker, found.v[i].honoured, { names + i, 0 }
+            };
+        names[i] = found.v[i].pod;
+        out->protections.v[out->protections.n - 1].pods.n++;
+    }
+    mst_vec_done(&found);
+}
+
+void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
+                      struct mst_explanation *out)
+{
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    const struct mst_ref whole = whole_of(c, entity);
+    const int32_t priority = mst_ref_meta(c, whole).priority;
+    const mst_holdings all = mst_holdings_of(engine, arena);
+    out->held.v = all.v;
+    for (uint32_t i = 0; i < all.n; i++) {
+        const struct mst_holding *h = &all.v[i];
+        const bool in_the_way = h->kind == MST_HOLDING_PLACEHOLDERS || h->priority >= priority;
+        if (is_same(h->holder, whole) || (out->queued && in_the_way))
+            out->held.v[out->held.n++] = *h;
+    }
+    find_protections(engine, whole, arena, out);
+}

@@ -1,0 +1,182 @@
+/*
+ * held_print.c - see held_print.h.
+ */
+#include "view/held_print.h"
+
+#include "view/explain_print.h"
+#include "view/table.h"
+
+enum { HOLDINGS_SHOWN = 8 };
+
+static void print_amounts(const struct mst_holding *h, struct mst_buf *out)
+{
+    for (uint32_t i = 0; i < h->amounts.n; i++)
+        mst_buf_printf(out, "%s%.*s %.*s", i ? ", " : "", MST_ARG(h->amounts.v[i].resource),
+                       MST_ARG(h->amounts.v[i].text));
+}
+
+static void print_nodes(const struct mst_holding *h, struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_strs names = { MST_NEW_N(&arena, struct mst_str, h->nodes.n), h->nodes.n };
+    for (uint32_t i = 0; i < names.n; i++)
+        names.v[i] = h->nodes.v[i].name;
+    mst_explain_names(out, &names);
+}
+
+static void print_holder(const struct mst_holding *h, struct mst_buf *out)
+{
+    mst_buf_printf(out, "%s %.*s/%.*s", mst_entity_kind_name(h->holder.kind), MST_ARG(h->ns),
+                   MST_ARG(h->name));
+}
+
+void mst_holdings_print(mst_holdings held, bool colours, struct mst_buf *out)
+{
+    static const struct mst_column columns[] = {
+        { "HELD BY", false, 0 }, { "AS", false, 0 },       { "PRIORITY", true, 0 },
+        { "PODS", true, 0 },     { "REQUESTS", false, 0 }, { "NODES", false, 0 },
+    };
+    if (!held.n)
+        return;
+    struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
+    for (const struct mst_holding *h = held.v; h < held.v + held.n; h++) {
+        MST_AUTO(mst_buf) holder = { 0 };
+        MST_AUTO(mst_buf) amounts = { 0 };
+        MST_AUTO(mst_buf) nodes = { 0 };
+        print_holder(h, &holder);
+        print_amounts(h, &amounts);
+        print_nodes(h, &nodes);
+        mst_table_add(&table, MST_STYLE_PLAIN, mst_buf_span(&holder));
+        mst_table_add(&table, MST_STYLE_PLAIN, mst_str_of(mst_holding_kind_name(h->kind)));
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%d", h->priority);
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%u", h->pods);
+        mst_table_add(&table, MST_STYLE_PLAIN, mst_buf_span(&amounts));
+        mst_table_add(&table, MST_STYLE_PLAIN, mst_buf_span(&nodes));
+    }
+    mst_buf_text(out, "\nCapacity held for pods that are not bound:\n");
+    mst_table_print(&table, colours, out);
+    mst_table_done(&table);
+}
+
+static void print_holding(const struct mst_holding *h, bool colours, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) line = { 0 };
+    mst_buf_printf(&line, "%s of ", mst_holding_kind_name(h->kind));
+    print_holder(h, &line);
+    mst_buf_printf(&line, ": %u pod%s%s", h->pods, h->pods == 1 ? "" : "s",
+                   h->amounts.n ? ", " : "");
+    print_amounts(h, &line);
+    mst_buf_text(&line, " on ");
+    print_nodes(h, &line);
+    mst_explain_label(out, colours, "held");
+    mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&line));
+    mst_buf_char(out, '\n');
+}
+
+static bool has_own_line(const struct mst_explanation *e, const struct mst_holding *h)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    mst_buf_printf(&key, "%.*s/%.*s", MST_ARG(h->ns), MST_ARG(h->name));
+    for (uint32_t i = 0; i < e->reservations.n && h->kind == MST_HOLDING_RESERVATION; i++)
+        if (mst_str_eq(e->reservations.v[i].group, mst_buf_span(&key)))
+            return true;
+    return false;
+}
+
+void mst_explanation_held_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < e->held.n; i++)
+        if (!has_own_line(e, &e->held.v[i]) && n++ < HOLDINGS_SHOWN)
+            print_holding(&e->held.v[i], colours, out);
+    if (n > HOLDINGS_SHOWN) {
+        mst_explain_label(out, colours, "");
+        mst_buf_printf(out, "and %u more (muster top lists all)\n", n - HOLDINGS_SHOWN);
+    }
+    for (uint32_t i = 0; i < e->protections.n; i++) {
+        const struct mst_protected_pods *p = &e->protections.v[i];
+        mst_explain_label(out, colours, "marker");
+        mst_buf_printf(out, "%s %s ", p->marker, p->honoured ? "protects" : "would protect");
+        mst_explain_names(out, &p->pods);
+        mst_buf_printf(out, " from preemption%s\n", p->honoured ? "" : " with trustNonPreemptible");
+    }
+}
+
+/* ---- JSON ---- */
+
+static void key_str(struct mst_json_writer *w, const char *key, struct mst_str text)
+{
+    mst_jw_key(w, key);
+    mst_jw_str(w, text);
+}
+
+/* In the units of muster top. */
+static void amounts_json(uint32_t pods, mst_held_amounts amounts, struct mst_json_writer *w)
+{
+    mst_jw_key(w, "pods");
+    mst_jw_int(w, pods);
+    mst_jw_key(w, "resources");
+    mst_jw_object_begin(w);
+    for (uint32_t i = 0; i < amounts.n; i++) {
+        const struct mst_str name = amounts.v[i].resource;
+        mst_jw_key_str(w, mst_str_is(name, "cpu") ? MST_STR("cpuMilli") : name);
+        mst_jw_int(w, amounts.v[i].amount);
+    }
+    mst_jw_object_end(w);
+}
+
+static void holding_json(const struct mst_holding *h, struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    key_str(w, "type", mst_str_of(mst_holding_kind_name(h->kind)));
+    key_str(w, "kind", mst_str_of(mst_entity_kind_name(h->holder.kind)));
+    key_str(w, "namespace", h->ns);
+    key_str(w, "name", h->name);
+    mst_jw_key(w, "priority");
+    mst_jw_int(w, h->priority);
+    amounts_json(h->pods, h->amounts, w);
+    mst_jw_key(w, "nodes");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < h->nodes.n; i++) {
+        mst_jw_object_begin(w);
+        key_str(w, "name", h->nodes.v[i].name);
+        amounts_json(h->nodes.v[i].pods, h->nodes.v[i].amounts, w);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+    mst_jw_object_end(w);
+}
+
+void mst_holdings_json(mst_holdings held, struct mst_json_writer *w)
+{
+    if (!held.n)
+        return;
+    mst_jw_key(w, "held");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < held.n; i++)
+        holding_json(&held.v[i], w);
+    mst_jw_array_end(w);
+}
+
+void mst_explanation_held_json(const struct mst_explanation *e, struct mst_json_writer *w)
+{
+    mst_holdings_json(e->held, w);
+    if (!e->protections.n)
+        return;
+    mst_jw_key(w, "protected");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < e->protections.n; i++) {
+        const struct mst_protected_pods *p = &e->protections.v[i];
+        mst_jw_object_begin(w);
+        key_str(w, "marker", mst_str_of(p->marker));
+        mst_jw_key(w, "honoured");
+        mst_jw_bool(w, p->honoured);
+        mst_jw_key(w, "pods");
+        mst_jw_array_begin(w);
+        for (uint32_t k = 0; k < p->pods.n; k++)
+            mst_jw_str(w, p->pods.v[k]);
+        mst_jw_array_end(w);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}

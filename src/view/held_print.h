@@ -1,0 +1,19 @@
+/*
+ * held_print.h - held capacity and protected pods, as text and as JSON.
+ */
+#ifndef MST_HELD_PRINT_H
+#define MST_HELD_PRINT_H
+
+#include "explain/explain.h"
+
+/* A heading and a table; nothing without holdings. */
+void mst_holdings_print(mst_holdings held, bool colours, struct mst_buf *out);
+/* The member "held" of the open object, unless it is empty. */
+void mst_holdings_json(mst_holdings held, struct mst_json_writer *w);
+
+/* The lines "held" and "marker" of an explanation. */
+void mst_explanation_held_print(const struct mst_explanation *e, bool colours, struct mst_buf *out);
+/* Its members "held" and "protected", unless they are empty. */
+void mst_explanation_held_json(const struct mst_explanation *e, struct mst_json_writer *w);
+
+#endif
