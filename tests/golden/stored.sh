@@ -1,5 +1,6 @@
 #!/bin/sh
-# stored.sh - files written by release 0.1.0 (commit ade1a56) still open. Never regenerate them.
+# stored.sh - files written by the releases ade1a56 and, with v3 in their name, ebe6682 still open.
+# Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
