@@ -124,6 +124,9 @@ const char *mst_capacity_consumed(const struct mst_devices *d, const struct mst_
 /* With `unused`, as if nothing of the device were consumed. */
 mst_check mst_check_capacity(struct mst_allocator *a, const struct mst_device_pick *pick,
                              bool unused);
+/* In units of MST_CARD, of a shared device: its scarcest capacity; the pick's largest part. */
+int32_t mst_capacity_left(const struct mst_allocator *a, const struct mst_offer *offer);
+int32_t mst_capacity_taken(const struct mst_devices *d, const struct mst_device_pick *pick);
 
 /* constraints.c */
 mst_check mst_check_constraints(struct mst_allocator *a, const struct mst_device_pick *pick);
@@ -164,6 +167,8 @@ static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_curso
 
 /* allocator.c: FIT, LACKING, INVALID_POOL or ERROR. The ledger is left unchanged. */
 mst_device_outcome mst_allocate(struct mst_allocator *a);
+/* tighten.c: improves the picks of a search that succeeded. Uses the store's scratch arena. */
+void mst_allocation_tighten(struct mst_allocator *a);
 /* choices.c: the same for exactly these devices. */
 bool mst_allocate_choice(struct mst_allocator *a, const struct mst_device_choice *choice);
 

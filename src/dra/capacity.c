@@ -4,6 +4,7 @@
  * Source: spec/dra.md 6.2.
  */
 #include "dra/allocator_internal.h"
+#include "dra/cards.h"
 
 #define MILLI ((mst_nano)1000000)
 #define UNIT ((mst_nano)1000000000)
@@ -117,6 +118,39 @@ static void add_consumed(const struct mst_allocator *a, const struct mst_offer *
             !mst_capacity_consumed(a->devices, &a->picks[i], capacity, &amount))
             mst_quantity_add(sum, &amount);
     }
+}
+
+static int32_t fraction(mst_nano amount, const struct mst_capacity *capacity)
+{
+    const mst_nano total = MST_MIN(capacity->value.value.nano, (mst_nano)1 << 100);
+    return amount >= total ? MST_CARD : amount <= 0 ? 0 : (int32_t)(amount * MST_CARD / total);
+}
+
+int32_t mst_capacity_left(const struct mst_allocator *a, const struct mst_offer *offer)
+{
+    int32_t left = MST_CARD;
+    for (uint32_t i = 0; i < offer->device->capacities.n; i++) {
+        const struct mst_capacity *capacity = &offer->device->capacities.v[i];
+        struct mst_quantity used = { 0 };
+        add_consumed(a, offer, capacity, &used);
+        if (used.nano > 0)
+            left = MST_MIN(left, used.nano >= capacity->value.value.nano
+                                     ? 0
+                                     : fraction(capacity->value.value.nano - used.nano, capacity));
+    }
+    return left;
+}
+
+int32_t mst_capacity_taken(const struct mst_devices *d, const struct mst_device_pick *pick)
+{
+    int32_t taken = 0;
+    for (uint32_t i = 0; i < pick->offer->device->capacities.n; i++) {
+        const struct mst_capacity *capacity = &pick->offer->device->capacities.v[i];
+        struct mst_quantity amount;
+        if (!mst_capacity_consumed(d, pick, capacity, &amount) && amount.nano > 0)
+            taken = MST_MAX(taken, fraction(amount.nano, capacity));
+    }
+    return taken;
 }
 
 static bool has_capacity(const struct mst_devices *d, const struct mst_offer *offer, mst_sym name)

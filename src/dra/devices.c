@@ -25,11 +25,11 @@ void mst_devices_done(struct mst_cluster *cluster)
     mst_claims_done(d);
     mst_inventory_done(d);
     mst_node_devices_done(d);
-    struct mst_map *const maps[] = { &d->slices,         &d->rules, &d->classes,
-                                     &d->provided,       &d->pools, &d->accounts,
-                                     &d->remote_pools,   &d->nodes, &d->selectors,
-                                     &d->claims,         &d->plans, &d->demands,
-                                     &d->extended_claims };
+    struct mst_map *const maps[] = { &d->slices,          &d->rules,        &d->classes,
+                                     &d->provided,        &d->pools,        &d->accounts,
+                                     &d->remote_pools,    &d->nodes,        &d->selectors,
+                                     &d->claims,          &d->plans,        &d->demands,
+                                     &d->extended_claims, &d->local_drivers };
     for (size_t i = 0; i < MST_COUNT(maps); i++) {
         mst_assert(!mst_map_count(maps[i])); /* every reference was returned */
         mst_map_done(maps[i]);
@@ -53,6 +53,12 @@ void mst_devices_configure(struct mst_devices *d, uint32_t profile,
     while (d->profiles.n <= profile)
         mst_vec_push(&d->profiles, (struct mst_device_profile){ 0 });
     d->profiles.v[profile] = settings;
+}
+
+void mst_devices_tighten(struct mst_devices *d, uint32_t profile)
+{
+    if (profile < d->profiles.n)
+        d->profiles.v[profile].tightens = true;
 }
 
 bool mst_devices_enabled(const struct mst_devices *d, uint32_t profile)

@@ -29,6 +29,7 @@ struct mst_device_options {
 /* The DynamicResources arguments of one scheduler profile. */
 struct mst_device_profile {
     bool enabled;
+    bool tightens;        /* see mst_devices_tighten */
     int64_t search_steps; /* per node */
     int64_t binding_timeout_ns;
 };
@@ -38,6 +39,8 @@ void mst_devices_init(struct mst_cluster *cluster, const struct mst_device_optio
 void mst_devices_done(struct mst_cluster *cluster);
 void mst_devices_configure(struct mst_devices *devices, uint32_t profile,
                            struct mst_device_profile settings);
+/* After that: the profile's pods take the partitions and shares that rule out the least. */
+void mst_devices_tighten(struct mst_devices *devices, uint32_t profile);
 
 /* ---- events; none may arrive inside a transaction ---- */
 

@@ -275,6 +275,8 @@ struct mst_devices {
     struct mst_map selectors;         /* by text */
     uint64_t inventory_version;       /* classes, rules, slices of remote pools */
     uint64_t remote_version;          /* charges in remote pools */
+    struct mst_map local_drivers;     /* by symbol: its node-local pools << 32 | the symbol */
+    uint64_t drivers_version;         /* the keys of that map */
 
     struct mst_map claims, plans, demands;
     struct mst_map extended_claims;        /* by UID of the owner */
@@ -355,6 +357,9 @@ bool mst_counters_add(struct mst_node_pool *pool, const struct mst_device *devic
 bool mst_counters_cover(struct mst_node_pool *pool, const struct mst_device *device);
 /* The sum of the fractions that the device takes of each counter, in fixed point. */
 int64_t mst_counters_share(const struct mst_node_pool *pool, const struct mst_device *device);
+/* In units of MST_CARD, as means over the counters: what a device takes, and what a set has left. */
+int32_t mst_counters_taken(const struct mst_node_pool *pool, const struct mst_device *device);
+int32_t mst_counters_left(const struct mst_counter_balance *balance);
 /* Free devices, and how many of them the node's counters cover at once, at most. */
 struct mst_overlap {
     const struct mst_counter_balance *balance; /* of the latest run of devices */

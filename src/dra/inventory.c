@@ -66,12 +66,25 @@ void mst_pool_touch(struct mst_devices *d, struct mst_pool *pool)
         mst_nodes_touch(&d->cluster->nodes, row);
 }
 
+static void count_local_pool(struct mst_devices *d, mst_sym driver, int change)
+{
+    uint64_t entry = driver;
+    const bool known = mst_map_get(&d->local_drivers, MST_KEY(driver), &entry);
+    entry += (uint64_t)change << 32;
+    if (entry >> 32)
+        mst_map_set(&d->local_drivers, MST_KEY(driver), entry);
+    else
+        mst_map_delete(&d->local_drivers, MST_KEY(driver));
+    d->drivers_version += !known || !(entry >> 32);
+}
+
 /* Before the pool's slices change. */
 static void unpublish(struct mst_devices *d, struct mst_pool *pool)
 {
     if (pool->node != MST_SYM_NONE) {
         mst_pool_touch(d, pool);
         mst_node_detach(d, pool);
+        count_local_pool(d, pool->id.driver, -1);
         pool->node = MST_SYM_NONE;
     } else if (mst_map_delete(&d->remote_pools, MST_KEY(pool->id))) {
         d->inventory_version++;
@@ -88,6 +101,7 @@ static void publish(struct mst_devices *d, struct mst_pool *pool)
             pool->node = MST_SYM_NONE;
     if (pool->node != MST_SYM_NONE) {
         mst_node_attach(d, pool);
+        count_local_pool(d, pool->id.driver, +1);
         mst_pool_touch(d, pool);
     } else {
         mst_map_set(&d->remote_pools, MST_KEY(pool->id), (uintptr_t)pool);

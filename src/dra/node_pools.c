@@ -5,6 +5,7 @@
  * Source:     spec/dra.md 3, 6.1.
  */
 #include "base/sort.h"
+#include "dra/cards.h"
 #include "dra/dra_internal.h"
 
 /* ---- node selection ---- */
@@ -96,9 +97,8 @@ bool mst_counters_cover(struct mst_node_pool *pool, const struct mst_device *dev
 
 static int64_t share_of(mst_nano amount, const struct mst_counter *counter)
 {
-    enum { WHOLE = 1 << 20 };
     const mst_nano total = amount_of(counter);
-    return total > 0 && amount > 0 ? (int64_t)(MST_MIN(amount, total) * WHOLE / total) : 0;
+    return total > 0 && amount > 0 ? (int64_t)(MST_MIN(amount, total) * MST_CARD / total) : 0;
 }
 
 static int64_t share_in(const struct mst_counter_balance *balance,
@@ -122,6 +122,34 @@ int64_t mst_counters_share(const struct mst_node_pool *pool, const struct mst_de
     return share;
 }
 
+int32_t mst_counters_taken(const struct mst_node_pool *pool, const struct mst_device *device)
+{
+    int64_t counters = 0;
+    for (uint32_t i = 0; i < device->consumes.n; i++) {
+        const struct mst_counter_balance *balance = balance_of(pool, device->consumes.v[i].name);
+        counters += balance ? balance->set->counters.n : 0;
+    }
+    const int64_t mean = counters ? mst_counters_share(pool, device) / counters : 0;
+    return (int32_t)MST_MIN(mean, (int64_t)MST_CARD);
+}
+
+static int64_t share_left(const struct mst_counter_balance *balance)
+{
+    int64_t left = 0;
+    for (uint32_t i = 0; i < balance->set->counters.n; i++)
+        left += share_of(balance->left[i], &balance->set->counters.v[i]);
+    return left;
+}
+
+int32_t mst_counters_left(const struct mst_counter_balance *balance)
+{
+    const uint32_t n = balance->set->counters.n;
+    bool untouched = true; /* a counter of size zero has no share to be left */
+    for (uint32_t i = 0; i < n; i++)
+        untouched &= balance->left[i] == amount_of(&balance->set->counters.v[i]);
+    return untouched || !n ? MST_CARD : (int32_t)(share_left(balance) / n);
+}
+
 void mst_overlap_add(struct mst_overlap *overlap, const struct mst_node_pool *pool,
                      const struct mst_device *device)
 {
@@ -136,12 +164,9 @@ void mst_overlap_add(struct mst_overlap *overlap, const struct mst_node_pool *po
 int64_t mst_overlap_max(const struct mst_overlap *overlap)
 {
     const struct mst_counter_balance *balance = overlap->balance;
-    int64_t left = 0;
     if (!balance || !overlap->least_share)
         return overlap->before + overlap->devices;
-    for (uint32_t i = 0; i < balance->set->counters.n; i++)
-        left += share_of(balance->left[i], &balance->set->counters.v[i]);
-    return overlap->before + MST_MIN(overlap->devices, left / overlap->least_share);
+    return overlap->before + MST_MIN(overlap->devices, share_left(balance) / overlap->least_share);
 }
 
 static void rebalance(struct mst_node_pool *view)

@@ -1,0 +1,230 @@
+/*
+ * cards.c - see cards.h.
+ */
+#include "dra/cards.h"
+
+#include "dra/allocator_internal.h"
+
+void mst_cards_put(struct mst_cards *cards, int32_t free)
+{
+    mst_assert(free >= 0 && free <= MST_CARD);
+    cards->whole += free == MST_CARD;
+    if (free == 0 || free == MST_CARD)
+        return;
+    int32_t at = cards->partial_count;
+    for (; at > 0 && cards->partial[at - 1] < free; at--)
+        if (at < MST_PARTIAL_CARDS_MAX)
+            cards->partial[at] = cards->partial[at - 1];
+    if (at < MST_PARTIAL_CARDS_MAX)
+        cards->partial[at] = free;
+    cards->partial_count += cards->partial_count < MST_PARTIAL_CARDS_MAX;
+}
+
+void mst_takes_add(struct mst_takes *takes, struct mst_take take)
+{
+    uint32_t i = 0;
+    while (i < takes->n && (takes->v[i].kind != take.kind || takes->v[i].share != take.share))
+        i++;
+    if (i < takes->n)
+        takes->v[i].count += take.count;
+    else if (i < MST_TAKES_MAX && take.count > 0 && take.share > 0)
+        takes->v[takes->n++] = take;
+}
+
+mst_sym_list mst_devices_drivers(const struct mst_devices *d, struct mst_arena *arena)
+{
+    mst_sym_list drivers = { 0 };
+    const struct mst_map_entry *entry;
+    if (!d)
+        return drivers;
+    drivers.v = MST_NEW_N(arena, mst_sym, mst_map_count(&d->local_drivers));
+    for (uint32_t at = 0; mst_map_next(&d->local_drivers, &at, &entry);)
+        drivers.v[drivers.n++] = (mst_sym)entry->value;
+    return drivers;
+}
+
+uint64_t mst_devices_drivers_version(const struct mst_devices *d)
+{
+    return d ? d->drivers_version : 0;
+}
+
+/* ---- cards ---- */
+
+static bool is_local(const struct mst_node_pool *pool)
+{
+    return pool->pool->node != MST_SYM_NONE && pool->state == MST_POOL_USABLE;
+}
+
+static void add_devices(const struct mst_devices *d, const struct mst_slice *slice,
+                        struct mst_cards *out)
+{
+    const struct mst_allocator idle = { .devices = (struct mst_devices *)d };
+    for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
+        const struct mst_offer *offer = &slice->offers[i];
+        const bool shared = mst_offer_shared(d, offer);
+        if (offer->device->consumes.n || (shared && !offer->device->capacities.n))
+            continue; /* part of a counter set, or without a limit */
+        out->total++;
+        if (offer->account->exclusive || mst_blocking_taint(d, offer, NULL))
+            continue;
+        if (!offer->account->charges.n)
+            mst_cards_put(out, MST_CARD);
+        else if (shared)
+            mst_cards_put(out, mst_capacity_left(&idle, offer));
+    }
+}
+
+struct mst_cards mst_devices_cards(struct mst_devices *d, uint32_t row, mst_sym driver)
+{
+    struct mst_cards cards = { 0 };
+    const struct mst_node_devices *node = mst_node_devices(d, row);
+    for (uint32_t p = 0; p < node->pools.n; p++) {
+        const struct mst_node_pool *pool = &node->pools.v[p];
+        if (pool->pool->id.driver != driver || !is_local(pool))
+            continue;
+        cards.total += (int32_t)pool->balances.n;
+        for (uint32_t i = 0; i < pool->balances.n; i++)
+            mst_cards_put(&cards, mst_counters_left(&pool->balances.v[i]));
+        for (uint32_t i = 0; i < pool->slices.n; i++)
+            add_devices(d, pool->slices.v[i], &cards);
+    }
+    return cards;
+}
+
+/* ---- takes ---- */
+
+/* What `count` devices like the pick's take. */
+static struct mst_take take_of(const struct mst_devices *d, const struct mst_device_pick *pick,
+                               int64_t count)
+{
+    const struct mst_device *device = pick->offer->device;
+    struct mst_take take = { .kind = pick->offer->account->id.driver,
+                             .count = (int32_t)MST_MIN(count, (int64_t)MST_CLAIM_DEVICES_MAX),
+                             .share = MST_CARD };
+    if (pick->option->spec->admin_access || !is_local(pick->pool))
+        return (struct mst_take){ 0 };
+    if (device->consumes.n) {
+        take.count *= (int32_t)device->consumes.n;
+        take.share = mst_counters_taken(pick->pool, device);
+    }
+    if (mst_offer_shared(d, pick->offer))
+        take.share = (int32_t)((int64_t)take.share * mst_capacity_taken(d, pick) / MST_CARD);
+    return take;
+}
+
+/* The option's devices on the allocator's node. False if there are none. */
+static bool add_option(struct mst_allocator *a, struct mst_device_pick pick, struct mst_takes *out)
+{
+    bool found = false;
+    for (struct mst_cursor at = { 0 }; mst_pick_next(a, &at, &pick);) {
+        if (mst_check_selection(a, &pick) != MST_CHECK_PASSED)
+            continue;
+        mst_takes_add(out, take_of(a->devices, &pick, pick.option->all ? 1 : pick.option->count));
+        found = true;
+        if (!pick.option->all)
+            break;
+    }
+    return found;
+}
+
+void mst_query_takes(struct mst_device_query *q, uint32_t row, struct mst_takes *out)
+{
+    struct mst_allocator a = mst_query_allocator(q, row);
+    for (const struct mst_wanted *w = a.wanted; w < a.wanted + a.wanted_count; w++) {
+        for (uint32_t i = 0; i < w->plan->requests.n; i++) {
+            const mst_options options = w->plan->requests.v[i];
+            struct mst_device_pick pick = { .wanted = w, .option = options.v };
+            while (pick.option < options.v + options.n && !add_option(&a, pick, out))
+                pick.option++;
+        }
+    }
+}
+
+bool mst_devices_pod_has_claims(const struct mst_devices *d, uint32_t pod)
+{
+    const struct mst_pod_claims *claims = mst_pod_claims(d, pod);
+    return claims && claims->uses.n;
+}
+
+void mst_takes_memo_done(struct mst_takes_memo *memo)
+{
+    mst_map_done(&memo->plans);
+    mst_map_done(&memo->classes);
+    mst_arena_done(&memo->arena);
+}
+
+static void add_allocated(struct mst_devices *d, const struct mst_claim *claim, uint32_t row,
+                          struct mst_takes *out)
+{
+    const struct mst_grant *grant = mst_claim_grant(claim);
+    const struct mst_allocator a = { .node = mst_node_devices(d, row) };
+    struct mst_device_pick pick = { 0 };
+    for (struct mst_cursor at = { 0 }; mst_pick_next(&a, &at, &pick);) {
+        for (uint32_t i = 0; i < grant->allocation->results.n; i++) {
+            if (grant->accounts[i] != pick.offer->account)
+                continue;
+            pick.option = mst_plan_option(claim->plan, grant->allocation->results.v[i].request);
+            if (pick.option)
+                mst_takes_add(out, take_of(d, &pick, 1));
+        }
+    }
+}
+
+/* The first node-local device of the class; without an offer if there is none. */
+static struct mst_device_pick find_example(struct mst_devices *d, const struct mst_class_row *klass)
+{
+    struct mst_device_pick pick = { 0 };
+    for (uint32_t row = 0, index; row < d->cluster->nodes.count; row++) {
+        const struct mst_allocator a = { .node = mst_node_devices(d, row) };
+        for (struct mst_cursor at = { 0 }; mst_pick_next(&a, &at, &pick);)
+            if (is_local(pick.pool) &&
+                mst_selectors_match(d, klass->selectors, pick.offer, &index) == MST_MATCH_YES)
+                return pick;
+    }
+    return pick;
+}
+
+static void add_estimate(struct mst_devices *d, struct mst_plan *plan, struct mst_takes_memo *memo,
+                         struct mst_takes *out)
+{
+    mst_plan_resolve(d, plan);
+    for (uint32_t i = 0; i < plan->requests.n; i++) {
+        const struct mst_option *option = plan->requests.v[i].v;
+        if (!plan->requests.v[i].n || !option->klass || option->all)
+            continue;
+        struct mst_device_pick *example = mst_dra_get(&memo->classes, MST_KEY(option->klass->name));
+        if (!example) {
+            example = MST_NEW(&memo->arena, struct mst_device_pick);
+            *example = find_example(d, option->klass);
+            mst_map_set(&memo->classes, MST_KEY(option->klass->name), (uintptr_t)example);
+        }
+        example->option = option;
+        /* Among partitions it is the selectors that give the size. */
+        if (example->offer && !(example->offer->device->consumes.n && option->selectors.n))
+            mst_takes_add(out, take_of(d, example, option->count));
+    }
+}
+
+void mst_devices_pod_takes(struct mst_devices *d, uint32_t pod, struct mst_takes_memo *memo,
+                           struct mst_takes *out)
+{
+    const struct mst_pod_claims *claims = mst_pod_claims(d, pod);
+    const uint32_t row = d->cluster->pods.v[pod].node;
+    for (uint32_t i = 0; claims && i < claims->uses.n; i++) {
+        const struct mst_claim *claim = claims->uses.v[i].claim;
+        if (!claim || !claim->plan || claim->users.v[0] != pod)
+            continue; /* a shared claim counts for one of its pods */
+        const uintptr_t plan = (uintptr_t)claim->plan;
+        struct mst_takes *takes = mst_dra_get(&memo->plans, MST_KEY(plan));
+        if (!takes) {
+            takes = MST_NEW(&memo->arena, struct mst_takes);
+            mst_map_set(&memo->plans, MST_KEY(plan), (uintptr_t)takes);
+            if (row != MST_ROW_NONE && mst_claim_grant(claim))
+                add_allocated(d, claim, row, takes);
+            else
+                add_estimate(d, claim->plan, memo, takes);
+        }
+        for (uint32_t k = 0; k < takes->n; k++)
+            mst_takes_add(out, takes->v[k]);
+    }
+}

@@ -1,0 +1,62 @@
+/*
+ * cards.h - node-local devices as cards with a free fraction, and what claims take of them.
+ *
+ * A card is an exclusive device, a device with consumable capacity, or a counter set with its
+ * partitions. The view is an estimate for scores and reports; the allocator decides what fits.
+ */
+#ifndef MST_DRA_CARDS_H
+#define MST_DRA_CARDS_H
+
+#include "dra/query.h"
+
+enum { MST_CARD = 1 << 20 }; /* one whole card, in fixed point */
+enum { MST_PARTIAL_CARDS_MAX = 16, MST_TAKES_MAX = 4 };
+
+/* Zero-initialised it is empty. Unused entries stay zero, so equal cards have equal bytes. */
+struct mst_cards {
+    int32_t total, whole;
+    int32_t partial_count;
+    int32_t partial[MST_PARTIAL_CARDS_MAX]; /* free fractions, descending; the largest are kept */
+};
+
+/* `count` times a fraction of one card. */
+struct mst_take {
+    mst_sym kind; /* a driver or an extended resource */
+    int32_t count, share;
+};
+
+struct mst_takes {
+    uint32_t n;
+    struct mst_take v[MST_TAKES_MAX];
+};
+
+/* Adds free capacity to a card that `total` already counts. */
+void mst_cards_put(struct mst_cards *cards, int32_t free);
+/* Merges equal shares. Ignores an empty take, and those beyond MST_TAKES_MAX. */
+void mst_takes_add(struct mst_takes *takes, struct mst_take take);
+
+/* The drivers with a node-local pool, in no particular order. `devices` may be NULL. */
+mst_sym_list mst_devices_drivers(const struct mst_devices *devices, struct mst_arena *arena);
+/* Changes when that list does. */
+uint64_t mst_devices_drivers_version(const struct mst_devices *devices);
+
+/* Tainted devices count as used. */
+struct mst_cards mst_devices_cards(struct mst_devices *devices, uint32_t row, mst_sym driver);
+/* Adds what the unallocated claims would take on the row. Runs selectors, but no search. */
+void mst_query_takes(struct mst_device_query *query, uint32_t row, struct mst_takes *out);
+bool mst_devices_pod_has_claims(const struct mst_devices *devices, uint32_t pod);
+
+/* Remembers results during one pass over the pods. Zero-initialised it is empty. */
+struct mst_takes_memo {
+    struct mst_map plans, classes;
+    struct mst_arena arena;
+};
+void mst_takes_memo_done(struct mst_takes_memo *memo);
+/*
+ * Adds what the pod's claims hold. An unallocated claim counts like an allocated one with the same
+ * spec that the memo has seen, or else by its DeviceClass alone: a tenant's selectors do not run.
+ */
+void mst_devices_pod_takes(struct mst_devices *devices, uint32_t pod, struct mst_takes_memo *memo,
+                           struct mst_takes *out);
+
+#endif
