@@ -151,6 +151,7 @@ static struct mst_str joined_gates(struct mst_cluster *cluster, const mst_strs *
 static void take_properties(struct mst_cluster *cluster, uint32_t row, const struct mst_pod *pod)
 {
     struct mst_pod_row *p = &cluster->pods.v[row];
+    cluster->pod_changes++;
     if (p->deleting != pod->meta.deleted.set && p->node != MST_ROW_NONE)
         mst_nodes_touch(&cluster->nodes, p->node); /* spreading does not count those that go */
     const struct mst_time start = pod->status.start_time;
@@ -456,4 +457,5 @@ void mst_cluster_pod_remove(struct mst_cluster *cluster, uint32_t row)
     free_text(p);
     *p = (struct mst_pod_row){ 0 };
     mst_vec_push(&cluster->free_pods, row);
+    cluster->pod_changes++;
 }

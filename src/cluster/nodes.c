@@ -230,8 +230,26 @@ void mst_nodes_relabel(struct mst_nodes *nodes, uint32_t row, const mst_labels *
     mst_nodes_touch(nodes, row);
 }
 
+int64_t mst_nodes_most(const struct mst_nodes *nodes, uint32_t column)
+{
+    int64_t most = 0;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        most = MST_MAX(most, nodes->allocatable[column][row]);
+    return most;
+}
+
+static uint64_t extended_hash(const struct mst_nodes *nodes, uint32_t row)
+{
+    uint64_t hash = 0;
+    for (uint32_t r = MST_RES_FIXED; r < nodes->resource_count; r++)
+        if (nodes->resource_extended[r] && nodes->allocatable[r][row])
+            hash = mst_hash_mix(hash + r, (uint64_t)nodes->allocatable[r][row]);
+    return hash;
+}
+
 void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_node *node)
 {
+    const uint64_t extended = extended_hash(nodes, row);
     const mst_resources *given = node->allocatable_set ? &node->allocatable : &node->capacity;
     for (uint32_t r = 0; r < nodes->resource_count; r++)
         nodes->allocatable[r][row] = 0;
@@ -250,6 +268,7 @@ void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_no
         nodes->allocatable[r][row] = r == MST_RES_CPU ? mst_quantity_milli(&res->quantity)
                                                       : mst_quantity_value(&res->quantity);
     }
+    nodes->extended_generation += extended != extended_hash(nodes, row);
     nodes->unschedulable[row] = node->unschedulable;
     nodes->taint_set[row] = mst_nodes_intern_taints(nodes, node->taints.v, node->taints.n);
     nodes->feature_set[row] = mst_nodes_intern_features(nodes, &node->declared_features);

@@ -85,9 +85,10 @@ struct mst_image_rows {
 struct mst_nodes {
     struct mst_syms *syms;
     uint32_t count, cap;
-    uint64_t set_generation;   /* a row appeared, vanished or moved, or tables were cleaned */
-    uint64_t label_generation; /* some node's labels changed */
-    uint64_t image_generation; /* some node's images changed */
+    uint64_t set_generation;      /* a row appeared, vanished or moved, or tables were cleaned */
+    uint64_t label_generation;    /* some node's labels changed */
+    uint64_t image_generation;    /* some node's images changed */
+    uint64_t extended_generation; /* some node's allocatable extended resources changed */
     bool images_hidden;
 
     mst_sym *name;
@@ -184,6 +185,15 @@ uint32_t mst_nodes_resource_find(const struct mst_nodes *nodes, mst_sym name);
 const mst_sym *mst_nodes_label(struct mst_nodes *nodes, mst_sym key);
 /* One label of one row without a column. O(log labels). */
 mst_sym mst_nodes_label_of(const struct mst_nodes *nodes, uint32_t row, mst_sym key);
+
+/* Allocatable less requested, and never negative. */
+static inline int64_t mst_nodes_free(const struct mst_nodes *nodes, uint32_t column, uint32_t row)
+{
+    const int64_t of = nodes->allocatable[column][row], used = nodes->requested[column][row];
+    return used >= 0 && used < of ? of - used : 0;
+}
+/* The largest allocatable amount of a column, at least 0. O(rows). */
+int64_t mst_nodes_most(const struct mst_nodes *nodes, uint32_t column);
 
 /* Adds a row for a new name. The node starts empty. Returns the row. */
 uint32_t mst_nodes_add(struct mst_nodes *nodes, const struct mst_node *node);
