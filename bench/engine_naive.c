@@ -15,7 +15,7 @@ struct naive {
     uint32_t feasible_count;
     mst_verdict *verdict;        /* [row] */
     int64_t *raw[MST_SLOTS_MAX]; /* [row] */
-    int64_t max[MST_SLOTS_MAX];
+    int64_t max[MST_SLOTS_MAX], weight[MST_SLOTS_MAX];
 };
 
 /* Shows the plugin every row. Nothing is remembered from one pod to the next. */
@@ -54,6 +54,7 @@ static void prepare(struct naive *n, uint32_t pod)
         n->filters[slot] = n->filters[slot] && answer.code == MST_SUCCESS;
         count_pods(n, slot);
     }
+    uint64_t scored = 0, generic = 0;
     for (uint32_t i = 0; i < fw->score_count; i++) {
         uint32_t slot = fw->score[i];
         const struct mst_slot *s = &fw->slots[slot];
@@ -62,7 +63,10 @@ static void prepare(struct naive *n, uint32_t pod)
         s->plugin->pre_score(&fw->view, s->instance, class, &n->arena, answer);
         n->scores[slot] = answer->code == MST_SUCCESS;
         n->max[slot] = 0;
+        scored |= (uint64_t)n->scores[slot] << slot;
+        generic |= (uint64_t)answer->generic << slot;
     }
+    (void)mst_framework_weights(fw, scored, generic, n->weight);
 }
 
 /* Filters stop at the first "no"; scores of a feasible node are kept until the maxima are known. */
@@ -127,7 +131,7 @@ static int64_t total(const struct naive *n, uint32_t row)
         const struct mst_slot *s = &n->fw->slots[slot];
         mst_normalize how = n->counts[slot] ? MST_NORMALIZE_NONE : s->plugin->normalize;
         if (n->scores[slot])
-            sum += s->weight * normalized(how, n->raw[slot][row], n->max[slot]);
+            sum += n->weight[slot] * normalized(how, n->raw[slot][row], n->max[slot]);
     }
     return sum;
 }
@@ -166,6 +170,7 @@ void mst_naive_schedule(const struct mst_framework *fw, const uint32_t *pods, ui
 {
     struct mst_cluster *cluster = fw->view.cluster;
     struct naive n = { .fw = fw };
+    mst_framework_observe((struct mst_framework *)fw, true); /* as the engine's first step will */
     n.verdict = mst_calloc(cluster->nodes.count, sizeof(*n.verdict));
     for (uint32_t i = 0; i < fw->score_count; i++)
         n.raw[fw->score[i]] = mst_calloc(cluster->nodes.count, sizeof(int64_t));

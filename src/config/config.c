@@ -331,8 +331,10 @@ static void build_profiles(const struct reader *r, struct mst_cfg_raw *raws, uin
 {
     if (n == 1 && !raws[0].name_set)
         raws[0].name = MST_STR("default-scheduler");
-    for (uint32_t i = 0; i < n; i++)
+    for (uint32_t i = 0; i < n; i++) {
+        mst_cfg_yield_packing(&r->rd, r->registry, &raws[i]);
         mst_cfg_merge(r->config, r->registry, r->rd.arena, &raws[i]);
+    }
     check_names(r, raws, n);
     check_queue_sort(r, raws, n);
     mst_vec_reserve(&r->config->profiles, n);
@@ -342,6 +344,7 @@ static void build_profiles(const struct reader *r, struct mst_cfg_raw *raws, uin
                                                .percentage_of_nodes = raws[i].percentage,
                                            });
         mst_cfg_expand(&r->rd, r->registry, &raws[i], &r->config->profiles.v[i]);
+        mst_cfg_check_packing(&r->rd, &raws[i], &r->config->profiles.v[i]);
     }
     if (r->rd.diags->error_count == 0)
         check_common_sort(r, raws);

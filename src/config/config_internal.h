@@ -71,6 +71,15 @@ bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str na
 /* Removed from Kubernetes: refused with words of its own. */
 bool mst_cfg_plugin_removed(struct mst_str name);
 
+/* ---- packing (config_packing.c) ---- */
+
+/* Before the merge: disables packing at the points for which the profile has scores of its own. */
+void mst_cfg_yield_packing(const struct mst_reading *rd, const struct mst_registry *registry,
+                           struct mst_cfg_raw *raw);
+/* After the expansion. */
+void mst_cfg_check_packing(const struct mst_reading *rd, const struct mst_cfg_raw *raw,
+                           const struct mst_cfg_profile *profile);
+
 /* ---- settings of kube-scheduler v1.38 (config_newer.c) ---- */
 
 /* Reads a number and checks that it is in [0, 100]. False if it is absent. */

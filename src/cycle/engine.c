@@ -256,6 +256,12 @@ static void advance(struct mst_engine *engine, int64_t now_ns)
     engine->now_ns = now_ns;
 }
 
+void mst_engine_observe(struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->framework_count; i++)
+        mst_framework_observe(&engine->frameworks[i], !engine->begun);
+}
+
 /* All that a step does but for the attempt; effects go to `out` from here on. */
 static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
@@ -268,6 +274,7 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
         mst_adapt_begin_step(engine);
     if (!engine->begun)
         mst_markers_take_over(engine);
+    mst_engine_observe(engine);
     if (!engine->begun && engine->config->behaviour.repair_on_takeover)
         mst_engine_take_over(engine);
     if (!engine->begun)

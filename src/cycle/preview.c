@@ -43,6 +43,8 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
 {
     struct mst_cluster *c = &engine->cluster;
     mst_assert(c->txn_depth == 0);
+    if (!engine->begun)
+        mst_engine_observe(engine); /* later that would change what the next attempts decide */
     *preview = (struct mst_preview){
         .engine = engine,
         .entity = entity,

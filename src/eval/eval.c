@@ -182,12 +182,12 @@ static void score_rows(struct mst_eval *eval, uint32_t begin, uint32_t end)
         s->plugin->score(&fw->view, s->instance, eval->score_state[slot], begin, end,
                          i == 0 ? base : scratch);
         mst_mark_plugin(marks, MST_PART_SCORE, s->plugin->name, MST_SUCCESS);
-        if (i == 0 && s->weight == 1 && eval->adder_count > 1)
+        if (i == 0 && eval->weight[slot] == 1 && eval->adder_count > 1)
             continue;
         if (i == 0)
-            scale_sum(base + begin, start, s->weight, end - begin);
+            scale_sum(base + begin, start, eval->weight[slot], end - begin);
         else
-            add_to_sum(base + begin, block, start, s->weight, end - begin);
+            add_to_sum(base + begin, block, start, eval->weight[slot], end - begin);
         start = 0;
     }
     for (uint32_t i = 0; i < eval->normalized_count; i++) {
@@ -206,7 +206,8 @@ static int64_t total_of(const struct mst_eval *eval, uint32_t row)
     for (uint32_t i = 0; i < eval->normalized_count; i++) {
         const struct mst_normalized *n = &eval->normalized[i];
         const struct mst_slot *s = &eval->fw->slots[n->slot];
-        total += s->weight * mst_normalized_score(s->plugin->normalize, n->raw[row], n->max);
+        total +=
+            eval->weight[n->slot] * mst_normalized_score(s->plugin->normalize, n->raw[row], n->max);
     }
     return total;
 }
@@ -298,13 +299,14 @@ static void add_normalized(struct mst_eval *eval, const struct mst_normalized *n
     uint32_t count = eval->fw->view.nodes->count;
     if (n->max >= TABLE_MAX) {
         for (uint32_t row = 0; row < count; row++)
-            total[row] = from[row] +
-                         s->weight * mst_normalized_score(s->plugin->normalize, raw[row], n->max);
+            total[row] =
+                from[row] + eval->weight[n->slot] *
+                                mst_normalized_score(s->plugin->normalize, raw[row], n->max);
         return;
     }
     int64_t table[TABLE_MAX];
     for (int64_t i = 0; i <= n->max; i++)
-        table[i] = s->weight * mst_normalized_score(s->plugin->normalize, i, n->max);
+        table[i] = eval->weight[n->slot] * mst_normalized_score(s->plugin->normalize, i, n->max);
     if (n->max <= 1) {
         add_one_of_two(total, from, raw, table[0], table[n->max], count);
         return;

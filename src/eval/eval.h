@@ -80,8 +80,10 @@ struct mst_eval {
     struct mst_normalized normalized[MST_NORMALIZED_MAX];
     bool uniform[MST_SLOTS_MAX];
     int64_t uniform_raw[MST_SLOTS_MAX];
-    int64_t constant; /* what uniform plugins add to every node */
-    uint64_t scored;  /* slots that score (not skipped) */
+    int64_t constant;                               /* what uniform plugins add to every node */
+    uint64_t scored;                                /* slots that score (not skipped) */
+    uint64_t generic;                               /* of those, the ones that yield to packing */
+    int64_t weight[MST_SLOTS_MAX], extender_weight; /* see mst_framework_weights */
 
     /* Plugins that count pods (eval_domain.c) */
     uint64_t counting;  /* slots that follow rows */

@@ -182,15 +182,14 @@ int64_t mst_normalized_score(mst_normalize how, int64_t raw, int64_t max)
 }
 
 /* Every row has this raw score, so the maximum is known without looking at rows. */
-static void add_uniform(struct mst_eval *eval, uint32_t slot, int64_t raw)
+static void add_uniform(struct mst_eval *eval, uint32_t slot)
 {
     const struct mst_slot *s = &eval->fw->slots[slot];
-    eval->uniform[slot] = true;
-    eval->uniform_raw[slot] = raw;
+    const int64_t raw = eval->uniform_raw[slot];
     int64_t final = raw;
     if (s->plugin->normalize != MST_NORMALIZE_NONE)
         final = mst_normalized_score(s->plugin->normalize, raw, MST_MAX(raw, 0));
-    eval->constant += final * s->weight;
+    eval->constant += final * eval->weight[slot];
 }
 
 static void ask_pre_score(struct mst_eval *eval, uint32_t slot, const struct mst_class *class,
@@ -216,11 +215,13 @@ static void ask_pre_score(struct mst_eval *eval, uint32_t slot, const struct mst
     }
     eval->score_state[slot] = answer.state;
     eval->scored |= (uint64_t)1 << slot;
+    eval->generic |= (uint64_t)answer.generic << slot;
     if (eval->counting >> slot & 1) {
         mst_assert(eval->domain_score_count < MST_DOMAIN_SCORES_MAX);
         eval->domain_scores[eval->domain_score_count++].slot = slot;
     } else if (answer.uniform) {
-        add_uniform(eval, slot, answer.uniform_score);
+        eval->uniform[slot] = true;
+        eval->uniform_raw[slot] = answer.uniform_score;
     } else if (s->plugin->normalize == MST_NORMALIZE_NONE) {
         eval->adders[eval->adder_count++] = (uint8_t)slot;
     } else {
@@ -240,7 +241,7 @@ static bool pre_score_enabled(const struct mst_framework *fw, uint32_t slot)
 uint64_t mst_eval_generation(const struct mst_framework *fw, const struct mst_class *class)
 {
     const struct mst_apis *apis = &fw->view.cluster->apis;
-    uint64_t mixed = apis->generation;
+    uint64_t mixed = apis->generation + fw->observations; /* neither goes back */
     uint32_t slot;
     if (apis->unreadable)
         mixed = mst_hash_mix(mixed, mst_framework_lacks(fw, class, &slot));
@@ -291,6 +292,10 @@ void mst_eval_compile(struct mst_eval *eval, const struct mst_framework *fw, uin
     for (uint32_t i = 0; i < fw->score_count; i++)
         ask_pre_score(eval, fw->score[i], class, pre_score_enabled(fw, fw->score[i]));
     mst_mark_halt(marks, MST_PART_PRE_SCORE);
+    eval->extender_weight = mst_framework_weights(fw, eval->scored, eval->generic, eval->weight);
+    for (uint32_t i = 0; i < fw->score_count; i++)
+        if (eval->uniform[fw->score[i]])
+            add_uniform(eval, fw->score[i]);
     if (!fw->score_count)
         eval->constant = 1; /* without any Score plugin every node gets 1 */
 }

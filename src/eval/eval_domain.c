@@ -318,7 +318,7 @@ static void add_score(struct mst_eval *eval, uint32_t i, uint32_t rows)
         mst_mark_plugin(marks, MST_PART_NORMALIZE, s->plugin->name, MST_SUCCESS);
     }
     int64_t *sum = eval->owner->frame_sum.v;
-    add_scores(sum, eval->total, d->normalized, s->weight, rows);
+    add_scores(sum, eval->total, d->normalized, eval->weight[d->slot], rows);
     eval->total = sum;
 }
 

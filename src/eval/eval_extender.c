@@ -165,17 +165,25 @@ static outcome prioritize_all(struct extended *x, int64_t *sums)
     return end;
 }
 
+/* Go's integers wrap. Beside packing, an extender's score ranks with the stated preferences. */
+static mst_nano total_with(const struct mst_eval *eval, uint32_t row, int64_t sum)
+{
+    if (eval->extender_weight == 1)
+        return (int64_t)((uint64_t)eval->total[row] + (uint64_t)sum);
+    return eval->total[row] + (mst_nano)sum * eval->extender_weight;
+}
+
 /* The best of what is left; ties by lowest name, or by lot. */
 static uint32_t best_of(const struct extended *x, const int64_t *sums, struct mst_rng *rng)
 {
     const struct mst_eval *eval = x->eval;
     const uint32_t *rank = mst_nodes_rank(eval->fw->view.nodes);
     uint32_t best = MST_ROW_NONE;
-    int64_t best_total = INT64_MIN;
+    mst_nano best_total = INT64_MIN;
     uint64_t ties = 0;
     for (uint32_t i = 0; i < x->rows.n; i++) {
         const uint32_t row = x->rows.v[i];
-        const int64_t total = (int64_t)((uint64_t)eval->total[row] + (uint64_t)sums[row]);
+        const mst_nano total = total_with(eval, row, sums[row]);
         const bool better = best == MST_ROW_NONE || total > best_total;
         if (better)
             ties = 0;

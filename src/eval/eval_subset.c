@@ -84,11 +84,12 @@ static void sum_scores(const struct mst_eval *eval, const uint32_t *rows, uint32
     for (uint32_t k = 0; k < eval->normalized_count; k++) {
         const int64_t *raw = eval->normalized[k].raw;
         const struct mst_slot *s = &eval->fw->slots[eval->normalized[k].slot];
+        const int64_t weight = eval->weight[eval->normalized[k].slot];
         int64_t max = 0;
         for (uint32_t i = 0; i < n; i++)
             max = MST_MAX(max, raw[rows[i]]);
         for (uint32_t i = 0; max && i < n; i++)
-            total[i] += s->weight * mst_normalized_score(s->plugin->normalize, raw[rows[i]], max);
+            total[i] += weight * mst_normalized_score(s->plugin->normalize, raw[rows[i]], max);
     }
 }
 

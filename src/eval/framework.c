@@ -73,6 +73,8 @@ static mst_rc make_slots(struct mst_framework *fw, const struct mst_cfg_profile 
             return mst_wrap(err, "initializing plugin \"%s\"", slot->plugin->name);
         if (slot->plugin->reserve)
             fw->reserving |= UINT64_C(1) << fw->slot_count;
+        if (slot->plugin->accelerators)
+            fw->packing_slot = fw->slot_count;
         if (slot->plugin->generation)
             fw->generation[fw->generation_count++] = (uint8_t)fw->slot_count;
         fw->slot_count++;
@@ -185,6 +187,7 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
         .scheduler_name = profile->scheduler_name,
         .profile = profile_i,
         .missing = profile->missing,
+        .packing_slot = MST_ROW_NONE,
         .percentage_of_nodes = profile->percentage_of_nodes.set ? profile->percentage_of_nodes.value
                                                                 : config->percentage_of_nodes.value,
     };
@@ -252,6 +255,46 @@ mst_kinds mst_framework_lacks(const struct mst_framework *fw, const struct mst_c
             return kinds;
     }
     return 0;
+}
+
+void mst_framework_observe(struct mst_framework *fw, bool afresh)
+{
+    if (fw->packing_slot == MST_ROW_NONE)
+        return;
+    const struct mst_slot *s = &fw->slots[fw->packing_slot];
+    mst_assert(fw->view.cluster->txn_depth == 0);
+    if (s->weight || s->placement_weight)
+        fw->observations += s->plugin->observe(&fw->view, s->instance, afresh);
+}
+
+mst_sym_list mst_framework_accelerators(const struct mst_framework *fw)
+{
+    if (fw->packing_slot == MST_ROW_NONE)
+        return (mst_sym_list){ 0 };
+    const struct mst_slot *s = &fw->slots[fw->packing_slot];
+    return s->plugin->accelerators(s->instance);
+}
+
+int64_t mst_framework_weights(const struct mst_framework *fw, uint64_t scored, uint64_t generic,
+                              int64_t *weights)
+{
+    int64_t generic_max = 0;
+    for (uint32_t i = 0; i < fw->score_count; i++)
+        weights[fw->score[i]] = fw->slots[fw->score[i]].weight;
+    if (fw->packing_slot == MST_ROW_NONE || !(scored >> fw->packing_slot & 1))
+        return 1;
+    for (uint32_t i = 0; i < fw->score_count; i++)
+        generic_max += generic >> fw->score[i] & 1 ? 100 * weights[fw->score[i]] : 0;
+    int64_t packing = 1000; /* powers of ten, so that people can read a total */
+    while (packing <= generic_max)
+        packing *= 10;
+    const int64_t factor = packing * (MST_PACKING_SCORE_MAX + 1);
+    for (uint32_t i = 0; i < fw->score_count; i++)
+        if (fw->score[i] == fw->packing_slot)
+            weights[fw->score[i]] = packing;
+        else if (!(generic >> fw->score[i] & 1))
+            weights[fw->score[i]] *= factor;
+    return factor;
 }
 
 static bool gated_by(const struct mst_framework *fw, uint32_t slot, uint32_t pod,

@@ -51,6 +51,8 @@ struct mst_framework {
     struct mst_reservation_args reservation;
     bool extenders_choose;  /* some extender filters or prioritizes: one node is not enough */
     uint32_t extender_slot; /* the pseudo plugin (extender.h), MST_ROW_NONE without extenders */
+    uint32_t packing_slot;  /* MST_ROW_NONE: the profile has no such plugin */
+    uint64_t observations;  /* that changed its scores */
     uint32_t gang_slot; /* who answers PlacementFeasible, MST_ROW_NONE: nobody, all is feasible */
 };
 
@@ -65,6 +67,17 @@ mst_kinds mst_framework_lacks(const struct mst_framework *fw, const struct mst_c
 /* The slot of a plugin by name, or MST_ROW_NONE. */
 uint32_t mst_framework_slot(const struct mst_framework *fw, const char *name);
 const char *mst_framework_slot_name(const struct mst_framework *fw, uint32_t slot);
+
+/* Lets packing look at the cluster; see the hook `observe`. Outside of transactions. */
+void mst_framework_observe(struct mst_framework *fw, bool afresh);
+/* The accelerators that the profile names; empty: the default ones. */
+mst_sym_list mst_framework_accelerators(const struct mst_framework *fw);
+/*
+ * Fills weights[slot] for a class, given the slots that score it and those that call their score
+ * generic. Returns the factor of the scores that outrank packing; 1 where that does not score.
+ */
+int64_t mst_framework_weights(const struct mst_framework *fw, uint64_t scored, uint64_t generic,
+                              int64_t *weights);
 
 /*
  * PreEnqueue for one pod: `first_slot` (MST_ROW_NONE: none) is asked first, then the configured

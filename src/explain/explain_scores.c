@@ -51,7 +51,7 @@ static void fill_scores(struct mst_eval *eval, uint32_t row, struct mst_arena *a
             .plugin = name,
             .raw = raw,
             .normalized = normalized,
-            .weighted = normalized * fw->slots[slot].weight,
+            .weighted = normalized * eval->weight[slot],
         };
     }
     out->total = eval->total[row];

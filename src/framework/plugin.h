@@ -120,7 +120,15 @@ struct mst_pre_score {
     void *state;
     bool uniform; /* every node gets `uniform_score`: the rows need not be asked */
     int64_t uniform_score;
+    bool generic; /* no pod or operator asked for this score: it yields to packing */
 };
+
+/*
+ * Packing (the plugin with the hook `accelerators`) scores from 0 to this. For a class that it
+ * scores, generic scores only break its ties, and it only breaks the ties of all other scores.
+ */
+#define MST_PACKING_SCORE_MAX INT64_C(999999999)
+enum { MST_PACKING_WEIGHTS_MAX = 500 }; /* of the other Score plugins, so that totals fit int64 */
 
 typedef enum { MST_NORMALIZE_NONE, MST_NORMALIZE_DEFAULT, MST_NORMALIZE_REVERSED } mst_normalize;
 
@@ -316,6 +324,16 @@ struct mst_plugin {
      * classes that the plugin does not care for. NULL: always the same.
      */
     uint64_t (*generation)(const struct mst_view *view, const struct mst_class *klass);
+
+    /*
+     * AcceleratorPacking only.
+     *
+     * observe       between attempts: may look at the whole cluster, and must with `afresh`. True
+     *               if its scores have changed, which compiles every class anew.
+     * accelerators  its argument `resources`.
+     */
+    bool (*observe)(const struct mst_view *view, void *instance, bool afresh);
+    mst_sym_list (*accelerators)(const void *instance);
 
     /*
      * reserve        sets aside what else the pod needs on the row; NULL: nothing. May fail by

@@ -42,6 +42,7 @@ static void pre_score(const struct mst_view *view, const void *instance,
         .code = MST_SUCCESS,
         .state = (void *)klass,
         .uniform = true, /* 0 everywhere, unless some node has one of the images */
+        .generic = true,
     };
     for (uint32_t i = 0; i < klass->images.n && out->uniform; i++)
         out->uniform = !mst_nodes_image(view->nodes, klass->images.v[i]);

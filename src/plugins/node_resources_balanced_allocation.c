@@ -101,7 +101,7 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     *out = (struct mst_pre_score){ .code = MST_SKIP };
     if (!inputs->any_request)
         return;
-    *out = (struct mst_pre_score){ .code = MST_SUCCESS, .state = inputs };
+    *out = (struct mst_pre_score){ .code = MST_SUCCESS, .state = inputs, .generic = true };
     if (inputs->n < 2) { /* one resource is always balanced with itself */
         out->uniform = true;
         out->uniform_score = 75;

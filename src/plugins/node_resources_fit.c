@@ -266,6 +266,7 @@ static void pre_score(const struct mst_view *view, const void *instance_,
         .code = MST_SUCCESS,
         .state = inputs,
         .uniform = inputs->n == 0, /* nothing counts: 0 everywhere */
+        .generic = true,
     };
 }
 

@@ -362,6 +362,7 @@ static void pre_score(const struct mst_view *view, const void *instance,
         MST_NEW_N(arena, struct spread_constraint, mst_spread_room(instance, klass));
     if (mst_spread_constraints(view, instance, klass, "ScheduleAnyway", soft))
         out->code = MST_SUCCESS;
+    out->generic = !klass->spread.n && ((const struct spread_instance *)instance)->system;
 }
 
 static mst_code pre_score_pick(const struct mst_view *view, const void *instance, void *state_,

@@ -79,6 +79,7 @@ struct sim_world {
     bool domains;  /* pods speak about pods */
     bool restarts; /* the process dies at times */
     bool topology, trees;
+    bool gpus; /* see sim_gpus */
     struct sim_group composites[SIM_COMPOSITES];
     struct sim_node nodes[SIM_NODES];
     struct sim_pod pods[SIM_PODS];
@@ -101,6 +102,17 @@ static inline int sim_parent(const struct sim_world *w, int group)
     if (!w->trees || group == SIM_NONE || group > 2)
         return SIM_NONE;
     return group < 2 ? 1 : 0;
+}
+
+/* GPUs follow from memory: 0 to 3 for a pod, and 0, 4 or 8 for a node. */
+static inline int64_t sim_gpus(const struct sim_world *w, const struct sim_pod *p)
+{
+    return w->gpus ? p->memory / 5 - 1 : 0;
+}
+
+static inline int64_t sim_node_gpus(const struct sim_world *w, const struct sim_node *n)
+{
+    return !w->gpus || n->memory < 30 ? 0 : n->memory < 60 ? 4 : 8;
 }
 
 /* ---- names ---- */
@@ -142,12 +154,13 @@ static inline struct mst_resource sim_amount(struct sim_world *w, const char *na
                                   { .nano = (mst_nano)milli * 1000000, .format = MST_DECIMAL_SI } };
 }
 
-static inline mst_resources sim_requests(struct sim_world *w, int64_t cpu, int64_t memory)
+static inline mst_resources sim_requests(struct sim_world *w, int64_t cpu, const struct sim_pod *p)
 {
-    struct mst_resource *v = MST_NEW_N(&w->event, struct mst_resource, 2);
+    struct mst_resource *v = MST_NEW_N(&w->event, struct mst_resource, 3);
     v[0] = sim_amount(w, "cpu", cpu);
-    v[1] = sim_amount(w, "memory", memory * 1000);
-    return (mst_resources){ v, 2 };
+    v[1] = sim_amount(w, "memory", p->memory * 1000);
+    v[2] = sim_amount(w, "nvidia.com/gpu", sim_gpus(w, p) * 1000);
+    return (mst_resources){ v, sim_gpus(w, p) ? 3 : 2 };
 }
 
 static inline struct mst_object *sim_node_object(struct sim_world *w, int i)
@@ -172,11 +185,12 @@ static inline struct mst_object *sim_node_object(struct sim_world *w, int i)
         node->taints.n = 1;
     }
     node->allocatable_set = true;
-    node->allocatable.v = MST_NEW_N(&w->event, struct mst_resource, 3);
+    node->allocatable.v = MST_NEW_N(&w->event, struct mst_resource, 4);
     node->allocatable.v[0] = sim_amount(w, "cpu", n->cpu);
     node->allocatable.v[1] = sim_amount(w, "memory", n->memory * 1000);
     node->allocatable.v[2] = sim_amount(w, "pods", n->pods * 1000);
-    node->allocatable.n = 3;
+    node->allocatable.v[3] = sim_amount(w, "nvidia.com/gpu", sim_node_gpus(w, n) * 1000);
+    node->allocatable.n = sim_node_gpus(w, n) ? 4 : 3;
     return o;
 }
 
@@ -281,7 +295,7 @@ static inline void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
         status->container_statuses.v[0] =
             (struct mst_container_status){ .name = MST_STR("c"),
                                            .allocated_set = true,
-                                           .allocated = sim_requests(w, p->allocated, p->memory) };
+                                           .allocated = sim_requests(w, p->allocated, p) };
         status->container_statuses.n = 1;
     }
 }
@@ -304,7 +318,7 @@ static inline struct mst_object *sim_pod_object(struct sim_world *w, int i)
     *c = (struct mst_container){ .name = MST_STR("c"),
                                  .image = sim_sym(w, "i:1"),
                                  .resources = { .set = true,
-                                                .requests = sim_requests(w, p->cpu, p->memory) } };
+                                                .requests = sim_requests(w, p->cpu, p) } };
     if (p->port) {
         c->ports.v = MST_NEW_N(&w->event, struct mst_container_port, 1);
         c->ports.v[0] = (struct mst_container_port){ .host_port = p->port,
@@ -474,7 +488,7 @@ static inline int64_t sim_room(const struct sim_world *w, int self, int node)
     const struct sim_node *n = &w->nodes[node];
     if (!sim_welcome(w, p, node) || sim_forbidden(w, self, node))
         return 0;
-    int64_t cpu = n->cpu, memory = n->memory, room = n->pods;
+    int64_t cpu = n->cpu, memory = n->memory, gpus = sim_node_gpus(w, n), room = n->pods;
     bool port_taken = false;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
@@ -484,6 +498,7 @@ static inline int64_t sim_room(const struct sim_world *w, int self, int node)
             continue;
         cpu -= sim_used_cpu(o);
         memory -= o->memory;
+        gpus -= sim_gpus(w, o);
         room--;
         port_taken |= p->port && o->port == p->port;
     }
@@ -491,6 +506,8 @@ static inline int64_t sim_room(const struct sim_world *w, int self, int node)
         return 0;
     room = MST_MIN(room, cpu / sim_used_cpu(p));
     room = MST_MIN(room, memory / p->memory);
+    if (sim_gpus(w, p))
+        room = MST_MIN(room, gpus / sim_gpus(w, p));
     if (p->port)
         room = MST_MIN(room, 1);
     return MST_MAX(room, 0);

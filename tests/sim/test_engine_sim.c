@@ -399,6 +399,7 @@ static void start(struct sim *s, uint64_t seed, bool upstream, bool prying)
     s->world.restarts = seed % 4 == 2;
     s->world.topology = seed % 7 < 3;
     s->world.trees = seed % 11 < 4;
+    s->world.gpus = seed % 13 < 5;
     mst_rng_init(&s->pry, ~seed);
     s->registry = mst_plugins_registry();
     s->world.syms = mst_syms_new();

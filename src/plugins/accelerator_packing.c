@@ -1,0 +1,160 @@
+/*
+ * AcceleratorPacking - prefers the node that leaves the most accelerators usable by the pods of
+ * this cluster, and the domain where a group fills nodes that are in use.
+ * Reads: requests, devices, and the workload mix as last observed (packing/).
+ * Source: docs/packing.md; kube-scheduler has no such plugin.
+ */
+#include "config/plugin_args.h"
+#include "framework/placements.h"
+#include "packing/packer.h"
+#include "plugins/registry.h"
+
+/* ---- AcceleratorPackingArgs ---- */
+
+static mst_sym_list read_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    static const char *const fields[] = { "apiVersion", "kind", "resources" };
+    const struct mst_reading rd = mst_args_reading(r);
+    if (!args || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
+        return (mst_sym_list){ 0 };
+    const mst_sym_list names = mst_args_syms(r, args, r->path, "resources");
+    const struct mst_str path = mst_at_key(&rd, r->path, "resources");
+    for (uint32_t i = 0; i < names.n; i++) {
+        const struct mst_str name = mst_sym_str(r->syms, names.v[i]);
+        const struct mst_str at = mst_at_index(&rd, path, i);
+        const bool valid = memchr(name.p, '/', name.n)
+                               ? mst_resource_classify(name) == MST_RESOURCE_EXTENDED
+                               : memchr(name.p, '.', name.n) != NULL;
+        if (valid)
+            mst_cfg_label_key(&rd, args, at, name);
+        else
+            mst_cfg_invalid(&rd, args, at, mst_cfg_quote(&rd, name),
+                            "must be an extended resource, such as nvidia.com/gpu, or a DRA "
+                            "driver, such as gpu.nvidia.com");
+    }
+    if (names.n > MST_ACCELERATORS_MAX)
+        mst_cfg_error(&rd, args, "%.*s: Too many: %u: must have at most %d items", MST_ARG(path),
+                      names.n, MST_ACCELERATORS_MAX);
+    return names;
+}
+
+static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    (void)read_args(r, args);
+}
+
+static void print_args(const struct mst_args_reader *r, const struct mst_value *args,
+                       struct mst_json_writer *w)
+{
+    (void)r;
+    mst_args_put_given(w, args, "resources");
+}
+
+static mst_rc init(const struct mst_view *view, const struct mst_value *args, void **ret_instance,
+                   struct mst_err *err)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_args_run run;
+    mst_args_begin(&run, view->syms, view->gates, &arena);
+    const mst_sym_list names = read_args(&run.reader, args);
+    const mst_rc rc = mst_args_end(&run, err);
+    if (rc)
+        return rc;
+    if (view->cluster->devices && !view->behaviour.replays_version_2)
+        mst_devices_tighten(view->cluster->devices, view->profile);
+    *ret_instance = mst_packer_new(view->cluster, names);
+    return MST_OK;
+}
+
+static void done(void *instance)
+{
+    mst_packer_free(instance);
+}
+
+static bool observe(const struct mst_view *view, void *instance, bool afresh)
+{
+    return !view->behaviour.replays_version_2 && mst_packer_observe(instance, afresh);
+}
+
+static mst_sym_list accelerators(const void *instance)
+{
+    return mst_packer_wanted(instance);
+}
+
+/* ---- Score ---- */
+
+static void pre_score(const struct mst_view *view, const void *instance,
+                      const struct mst_class *klass, struct mst_arena *arena,
+                      struct mst_pre_score *out)
+{
+    (void)view;
+    out->state = mst_packer_compile((void *)instance, klass, arena);
+    out->code = out->state ? MST_SUCCESS : MST_SKIP;
+}
+
+static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
+                  uint32_t end, int64_t *raw)
+{
+    (void)view;
+    (void)instance;
+    mst_packer_costs(state, begin, end, raw);
+    for (uint32_t row = begin; row < end; row++)
+        raw[row] = MST_MAX(MST_PACKING_SCORE_MAX - raw[row], (int64_t)0);
+}
+
+/* ---- PlacementScore ---- */
+
+/* The first member that uses an accelerator stands for all. NULL: there is none. */
+static struct mst_packed_class *member_class(const struct mst_view *view, struct mst_packer *packer,
+                                             const struct mst_proposals *proposals)
+{
+    const struct mst_proposal *p = proposals->v;
+    for (uint32_t i = 0, last = UINT32_MAX; i < p->pod_count; i++) {
+        const uint32_t id = view->cluster->pods.v[p->pods[i]].class_id;
+        if (id == last)
+            continue;
+        last = id;
+        struct mst_packed_class *klass =
+            mst_packer_compile(packer, mst_cluster_class(view->cluster, id), proposals->arena);
+        if (klass && mst_packed_class_takes(klass))
+            return klass;
+    }
+    return NULL;
+}
+
+/* The share of the members that needs no whole free node. */
+static struct mst_str placement_score(const struct mst_view *view, const void *instance,
+                                      const struct mst_proposals *proposals, int64_t *scores)
+{
+    struct mst_packed_class *klass = member_class(view, (void *)instance, proposals);
+    memset(scores, 0, proposals->n * sizeof(*scores));
+    for (uint32_t i = 0; klass && i < proposals->n; i++) {
+        const struct mst_proposal *p = &proposals->v[i];
+        if (p->pod_count < proposals->pending)
+            continue;
+        bool is_new;
+        struct mst_domain_memo *gaps =
+            mst_domain_memo(view->nodes, p->domain, mst_packer_gap_key(klass), &is_new);
+        for (uint32_t k = 0; is_new && k < p->domain->nodes.n; k++)
+            gaps->sum[0] += mst_packer_gap(klass, p->domain->nodes.rows[k]);
+        scores[i] = MST_MIN(gaps->sum[0], (int64_t)p->pod_count) * 100 / proposals->pending;
+    }
+    return MST_STR_NONE;
+}
+
+const struct mst_plugin mst_plugin_accelerator_packing = {
+    .name = "AcceleratorPacking",
+    .extension = true,
+    .reads = MST_READS_NODE,
+    .default_weight = 100, /* at PlacementScore, as TopologyBestFit */
+    .own_args = true,
+    .check_args = check_args,
+    .print_args = print_args,
+    .init = init,
+    .done = done,
+    .observe = observe,
+    .accelerators = accelerators,
+    .pre_score = pre_score,
+    .score = score,
+    .placement_score = placement_score,
+};
