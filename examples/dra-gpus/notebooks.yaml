@@ -36,3 +36,17 @@ spec:
     resources:
       requests: {cpu: "8"}
       claims: [{name: gpu}]
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: notebook-2
+spec:
+  resourceClaims:
+  - {name: gpu, resourceClaimTemplateName: one-gpu}
+  containers:
+  - name: main
+    image: registry.example.com/model:1
+    resources:
+      requests: {cpu: "8"}
+      claims: [{name: gpu}]

@@ -11,6 +11,7 @@
 #include "cli/live.h"
 #include "cluster/cluster.h"
 #include "cycle/holdings.h"
+#include "packing/fragmentation.h"
 #include "sim/use.h"
 
 enum { MST_TOP_PODS = MST_RES_MAX };         /* the column of pods */
@@ -49,6 +50,7 @@ struct mst_top {
     MST_VEC(int64_t) allocatable, used; /* by column: of all nodes */
     MST_VEC(struct mst_top_row) rows;
     MST_VEC(struct mst_top_block) blocks; /* nodes only */
+    mst_fragmentations accelerators;      /* likewise */
 };
 
 /* Only the columns and their sums, without rows. */

@@ -106,6 +106,22 @@ static void print_blocks(struct mst_top *top, struct mst_buf *out)
     }
 }
 
+/* Cards, with as many decimals as they need. */
+static const char *cards_text(struct mst_top *top, int64_t milli)
+{
+    return mst_arena_printf(&top->arena, "%.15g", (double)milli / 1000).p;
+}
+
+static void print_accelerators(struct mst_top *top, struct mst_buf *out)
+{
+    for (uint32_t i = 0; i < top->accelerators.n; i++) {
+        const struct mst_fragmentation *f = &top->accelerators.v[i];
+        mst_buf_printf(out, "%.*s: %u of %u node%s wholly free, %s of %s free devices stranded\n",
+                       MST_ARG(f->name), f->whole_nodes, f->nodes, f->nodes == 1 ? "" : "s",
+                       cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
+    }
+}
+
 void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
 {
     MST_VEC(struct mst_column) columns = { 0 };
@@ -135,6 +151,7 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
     mst_table_done(&table);
     mst_vec_done(&columns);
     print_blocks(top, out);
+    print_accelerators(top, out);
 }
 
 /* ---- JSON ---- */
@@ -215,6 +232,27 @@ static void blocks_json(const struct mst_top *top, struct mst_json_writer *w)
     mst_jw_array_end(w);
 }
 
+static void accelerators_json(const struct mst_top *top, struct mst_json_writer *w)
+{
+    mst_jw_key(w, "accelerators");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < top->accelerators.n; i++) {
+        const struct mst_fragmentation *f = &top->accelerators.v[i];
+        mst_jw_object_begin(w);
+        key_str(w, "resource", f->name);
+        mst_jw_key(w, "nodes");
+        mst_jw_int(w, f->nodes);
+        mst_jw_key(w, "wholeFreeNodes");
+        mst_jw_int(w, f->whole_nodes);
+        mst_jw_key(w, "freeMilli");
+        mst_jw_int(w, f->free_milli);
+        mst_jw_key(w, "strandedMilli");
+        mst_jw_int(w, f->stranded_milli);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 void mst_top_json(struct mst_top *top, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
@@ -226,8 +264,10 @@ void mst_top_json(struct mst_top *top, struct mst_buf *out)
     for (uint32_t i = 0; i < top->rows.n; i++)
         row_json(top, &top->rows.v[i], &w);
     mst_jw_array_end(&w);
-    if (!top->groups)
+    if (!top->groups) {
         blocks_json(top, &w);
+        accelerators_json(top, &w);
+    }
     mst_holdings_json(top->held, &w);
     mst_jw_object_end(&w);
     mst_buf_char(out, '\n');

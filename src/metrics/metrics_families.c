@@ -204,6 +204,14 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_BUDGETS_SPENT] =
         { .name = "muster_attempt_budget_exhausted_total", .stability = "ALPHA",
           .type = MST_COUNTER, .help = "Pod group attempts that used up their attemptBudget." },
+    [MST_FAM_WHOLE_NODES] =
+        { .name = "muster_whole_free_nodes", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of schedulable nodes on which every device of an accelerator is free.",
+          .labels = { "resource" } },
+    [MST_FAM_STRANDED] =
+        { .name = "muster_stranded_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Free accelerators that pods like the running and pending ones cannot use.",
+          .labels = { "resource" } },
     [MST_FAM_RESERVATIONS] =
         { .name = "muster_reservations", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of waiting gangs that hold a reservation." },

@@ -11,6 +11,7 @@
 #include "cycle/rivals.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
+#include "packing/fragmentation.h"
 
 enum { ATTEMPTS_LABEL_MAX = 15 };
 
@@ -21,12 +22,12 @@ struct mst_sched_metrics {
     struct mst_metrics *registry;
     struct mst_mark_metrics *marks;
     uint32_t profile_count;
-    struct mst_batch_counts *batches;           /* by profile: as last taken over */
-    uint64_t *rejected;                         /* [profile * MST_SLOTS_MAX + slot] */
-    bool *rejected_before;                      /* there is a series, also when it is 0 now */
-    struct mst_reservation_counts reservations; /* as last taken over */
-    uint64_t foreign_bindings;                  /* likewise */
-    struct mst_map idle_resources;              /* those with a series */
+    struct mst_batch_counts *batches;            /* by profile: as last taken over */
+    uint64_t *rejected;                          /* [profile * MST_SLOTS_MAX + slot] */
+    bool *rejected_before;                       /* there is a series, also when it is 0 now */
+    struct mst_reservation_counts reservations;  /* as last taken over */
+    uint64_t foreign_bindings;                   /* likewise */
+    struct mst_map idle_resources, accelerators; /* those with a series */
 };
 
 /*
@@ -92,6 +93,7 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m)
     mst_free(m->families);
     mst_free(m->batches);
     mst_map_done(&m->idle_resources);
+    mst_map_done(&m->accelerators);
     mst_free(m->rejected);
     mst_free(m->rejected_before);
     mst_free(m);
@@ -362,6 +364,33 @@ static void look_at_rivals(struct mst_sched_metrics *m, const struct mst_engine 
     m->foreign_bindings = now;
 }
 
+/* `resources` are the label values that the family has had. */
+static void set_to_zero(struct mst_sched_metrics *m, mst_fam family,
+                        const struct mst_map *resources)
+{
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; mst_map_next(resources, &at, &e);) {
+        const struct mst_str name = { e->key, e->key_n };
+        set(m, family, MST_LABEL_VALUES(name), 0);
+    }
+}
+
+static void look_at_accelerators(struct mst_sched_metrics *m, struct mst_engine *engine)
+{
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_fragmentations all =
+        mst_fragmentation_of(c, mst_framework_accelerators(mst_engine_framework(engine, 0)),
+                             &arena);
+    set_to_zero(m, MST_FAM_WHOLE_NODES, &m->accelerators);
+    set_to_zero(m, MST_FAM_STRANDED, &m->accelerators);
+    for (const struct mst_fragmentation *f = all.v; f < all.v + all.n; f++) {
+        mst_map_set(&m->accelerators, f->name, 0);
+        set(m, MST_FAM_WHOLE_NODES, MST_LABEL_VALUES(f->name), f->whole_nodes);
+        set(m, MST_FAM_STRANDED, MST_LABEL_VALUES(f->name), (double)f->stranded_milli / 1000);
+    }
+}
+
 static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine *engine)
 {
     static const char *const ends[MST_RESERVATION_ENDS] = { "started", "withdrawn", "displaced",
@@ -377,11 +406,7 @@ static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine 
         add_more(m, MST_FAM_RESERVATIONS_ENDED, MST_LABEL_VALUES(mst_str_of(ends[i])), now.ended[i],
                  m->reservations.ended[i]);
     m->reservations = now;
-    const struct mst_map_entry *e;
-    for (uint32_t at = 0; mst_map_next(&m->idle_resources, &at, &e);) {
-        const struct mst_str name = { e->key, e->key_n };
-        set(m, MST_FAM_RESERVED_IDLE, MST_LABEL_VALUES(name), 0);
-    }
+    set_to_zero(m, MST_FAM_RESERVED_IDLE, &m->idle_resources);
     for (uint32_t r = 0; r < nodes->resource_count; r++) {
         const double idle = mst_reserved_idle(engine, r);
         if (idle <= 0)
@@ -438,6 +463,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look_at_rejected(m, engine);
     look_at_batches(m, engine);
     look_at_reservations(m, engine);
+    look_at_accelerators(m, engine);
     look_at_rivals(m, engine);
     look_at_apis(m, engine);
     mst_metrics_print(m->registry, out);

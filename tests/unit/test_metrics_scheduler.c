@@ -298,7 +298,27 @@ static void test_reservations(struct mst_test *t)
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_reservations), T(test_search_results), T(test_scheduled_pods),
-              T(test_a_failed_bind_is_an_error), T(test_unschedulable_pods),
+static void test_fragmentation(struct mst_test *t)
+{
+    struct world w;
+    start(&w, NULL);
+    host_node(w.h, "n1", "cpu: 4, a.io/gpu: 8", NULL);
+    host_node(w.h, "n2", "cpu: 32, a.io/gpu: 8", NULL);
+    host_apply(w.h,
+               "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {nodeName: n1, containers: "
+               "[{name: c, image: i, resources: {limits: {cpu: 2, a.io/gpu: 1}}}]}}");
+    print(&w);
+    t_ok(t, strstr(w.text.p, "muster_whole_free_nodes{resource=\"a.io/gpu\"} 1\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_stranded_accelerators{resource=\"a.io/gpu\"} 6\n") != NULL);
+    host_remove(w.h, MST_KIND_NODE, "n1");
+    host_remove(w.h, MST_KIND_NODE, "n2");
+    print(&w);
+    t_ok(t, strstr(w.text.p, "muster_whole_free_nodes{resource=\"a.io/gpu\"} 0\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_stranded_accelerators{resource=\"a.io/gpu\"} 0\n") != NULL);
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_fragmentation), T(test_reservations), T(test_search_results),
+              T(test_scheduled_pods), T(test_a_failed_bind_is_an_error), T(test_unschedulable_pods),
               T(test_gated_pods_and_groups), T(test_preemption), T(test_batching), T(test_reset),
               T(test_gates), T(test_counting_changes_nothing))

@@ -70,7 +70,8 @@ static void test_top_nodes(struct mst_test *t)
           "plain           1/110    0%    4/4   100%    0/8Gi   0%                 -     -\n"
           "(all 4)         3/140    2%   8/28    28%   0/56Gi   0%              9/24   37%\n"
           "\n"
-          "example.com/gpu: 7 free on 2 nodes, at most 5 on one (g2)\n");
+          "example.com/gpu: 7 free on 2 nodes, at most 5 on one (g2)\n"
+          "example.com/gpu: 0 of 2 nodes wholly free, 2 of 7 free devices stranded\n");
     shown_done(&s);
 }
 
@@ -130,7 +131,10 @@ static void test_top_json(struct mst_test *t)
         "        \"example.com/gpu\": {\n          \"requested\": 0,\n"
         "          \"allocatable\": 8,\n          \"percent\": 0\n        }\n      }\n    }\n  ],\n"
         "  \"free\": [\n    {\n      \"resource\": \"example.com/gpu\",\n      \"free\": 8,\n"
-        "      \"nodes\": 1,\n      \"largest\": 8,\n      \"largestOn\": \"g1\"\n    }\n  ]\n"
+        "      \"nodes\": 1,\n      \"largest\": 8,\n      \"largestOn\": \"g1\"\n    }\n  ],\n"
+        "  \"accelerators\": [\n    {\n      \"resource\": \"example.com/gpu\",\n"
+        "      \"nodes\": 1,\n      \"wholeFreeNodes\": 1,\n      \"freeMilli\": 8000,\n"
+        "      \"strandedMilli\": 0\n    }\n  ]\n"
         "}\n");
     shown_done(&s);
 }
