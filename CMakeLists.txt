@@ -41,6 +41,15 @@ target_include_directories(mst_flags INTERFACE ${PROJECT_SOURCE_DIR}/include
 target_compile_definitions(mst_flags INTERFACE _GNU_SOURCE)
 target_link_libraries(mst_flags INTERFACE Threads::Threads m)
 target_link_options(mst_flags INTERFACE -Wl,--as-needed)
+# Debian's hardening flags; tools/check-hardening looks for them in the program.
+if(CMAKE_BUILD_TYPE STREQUAL Release)
+  target_compile_options(mst_flags INTERFACE
+    -fstack-protector-strong -Wformat -Werror=format-security -fPIE)
+  if(NOT CMAKE_C_FLAGS MATCHES _FORTIFY_SOURCE) # a packager may have chosen a level
+    target_compile_options(mst_flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  endif()
+  target_link_options(mst_flags INTERFACE -pie -Wl,-z,relro -Wl,-z,now)
+endif()
 if(MST_SLOW_ASSERTS)
   target_compile_definitions(mst_flags INTERFACE MST_SLOW_ASSERTS)
 endif()
