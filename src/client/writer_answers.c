@@ -23,9 +23,9 @@ bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost)
     return reply->status == 429 || reply->status >= 500;
 }
 
-bool mst_reply_says(const struct mst_reply *reply, const char *text)
+static bool contains(struct mst_str text, const char *part)
 {
-    return reply->problem.n && memmem(reply->problem.p, reply->problem.n, text, strlen(text));
+    return text.n && memmem(text.p, text.n, part, strlen(part));
 }
 
 /* Of a conflict, or of a patch that says another UID than the object's. */
@@ -34,7 +34,7 @@ static bool speaks_of_uid(const struct mst_reply *reply)
     static const char *const parts[] = { "UID in precondition", "UID in the precondition",
                                          "uid mismatch", "metadata.uid" };
     for (size_t i = 0; i < MST_COUNT(parts); i++)
-        if (mst_reply_says(reply, parts[i]))
+        if (contains(reply->problem, parts[i]))
             return true;
     return false;
 }

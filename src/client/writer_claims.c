@@ -2,8 +2,8 @@
  * writer_claims.c - what responses mean for writes with a JSON payload, those to claims above all.
  *
  * These writes are idempotent, so a lost response needs no check. A patch comes first, because it
- * needs no read and older roles allow nothing else. If the server refuses it for the bytes that it
- * would change, a read and an update (claim_update.h) take its place.
+ * needs no read and older roles allow nothing else. If the server finds it invalid, perhaps for
+ * bytes that it would change, a read and an update (claim_update.h) take its place.
  */
 #include "client/claim_update.h"
 #include "client/writer_internal.h"
@@ -19,12 +19,11 @@ static const struct mst_value *parse(struct mst_str text, struct mst_arena *aren
     return mst_json_parse(text, NULL, arena, NULL, &value, &err) ? NULL : value;
 }
 
-static struct mst_work_verdict fail_with(struct mst_work *work, const char *text,
-                                         struct mst_str detail)
+static struct mst_str keep_problem(struct mst_work *work, struct mst_str text)
 {
     work->problem.n = 0;
-    mst_buf_printf(&work->problem, "%s%.*s", text, MST_ARG(detail));
-    return mst_work_failed(mst_buf_span(&work->problem));
+    mst_buf_str(&work->problem, text);
+    return mst_buf_span(&work->problem);
 }
 
 /* ---- the allocation ---- */
@@ -103,13 +102,15 @@ static struct mst_work_verdict written(struct mst_work *work, struct mst_str bod
     return mst_work_done(false);
 }
 
-/* An allocation that is refused as immutable has met another one, which no update may replace. */
-static bool needs_update(const struct mst_work *work, const struct mst_reply *reply)
+/*
+ * The wording of such a refusal differs by field and version, so the update is left to show whether
+ * the bytes were the cause. An allocation that is refused has met another one, or is invalid.
+ */
+static bool needs_update(struct mst_work *work, const struct mst_reply *reply)
 {
     return work->effect.object_kind == MST_KIND_RESOURCE_CLAIM && reply->status == 422 &&
            (work->stage == MST_STAGE_MARK || work->effect.write.op == MST_WRITE_STATUS) &&
-           (mst_reply_says(reply, "field is immutable") ||
-            mst_reply_says(reply, "resourceclaims/driver"));
+           mst_reply_classify(work, reply) == MST_REPLY_REFUSED;
 }
 
 static struct mst_work_verdict judge_patch(struct mst_work *work, const struct mst_reply *reply)
@@ -143,7 +144,7 @@ static struct mst_work_verdict prepare_update(struct mst_work *work, struct mst_
     struct mst_err err;
     work->update.n = 0;
     if (mst_claim_update_print(stored, &update, &work->update, &err))
-        return fail_with(work, err.text, MST_STR(""));
+        return mst_work_failed(keep_problem(work, mst_str_of(err.text)));
     return mst_work_go_to(work, MST_STAGE_UPDATE);
 }
 
@@ -155,10 +156,13 @@ static struct mst_work_verdict judge_update(struct mst_work *work, const struct 
         return ++work->conflicts <= CONFLICTS_MAX ? mst_work_go_to(work, MST_STAGE_READ)
                                                   : mst_work_failed(reply->problem);
     case MST_REPLY_REFUSED:
-        return fail_with(work,
-                         "a patch would change the encoding of the claim's driver parameters, "
-                         "and an update was refused: ",
-                         reply->problem);
+        if (reply->status != 403)
+            break;
+        mst_buf_printf(&work->problem,
+                       "; an update, which would keep the bytes of driver parameters, was "
+                       "refused: %.*s",
+                       MST_ARG(reply->problem));
+        return mst_work_failed(mst_buf_span(&work->problem));
     case MST_REPLY_DONE:
         if (work->stage == MST_STAGE_READ)
             return prepare_update(work, reply->body);
@@ -177,5 +181,6 @@ struct mst_work_verdict mst_work_judge_json(struct mst_work *work, const struct 
     if (!needs_update(work, reply))
         return judge_patch(work, reply);
     work->replaced = work->stage;
+    (void)keep_problem(work, reply->problem);
     return mst_work_go_to(work, MST_STAGE_READ);
 }

@@ -33,7 +33,7 @@ struct mst_work {
     mst_work_stage stage;
     uint32_t tries;          /* requests of this stage that ended without a decision */
     bool lost;               /* one of them may have been carried out all the same */
-    struct mst_buf problem;  /* CHECK: what the conflict said */
+    struct mst_buf problem;  /* what led to CHECK or READ */
     struct mst_buf version;  /* ResourceClaims: the resourceVersion of the last reply */
     uint32_t conflicts;      /* ResourceClaims: returns to MARK or READ */
     mst_work_stage replaced; /* READ, UPDATE: the stage of the refused patch */
@@ -116,7 +116,6 @@ typedef enum {
 
 /* Also sets the work's `lost`. */
 mst_reply_kind mst_reply_classify(struct mst_work *work, const struct mst_reply *reply);
-bool mst_reply_says(const struct mst_reply *reply, const char *text);
 /* mst_work_judge for a deletion and the patch before it. */
 struct mst_work_verdict mst_work_judge_removal(struct mst_work *work,
                                                const struct mst_reply *reply);

@@ -65,10 +65,11 @@ def claim_parameters_are_kept(env):
 @test("a preemptor whose claim cannot be written stops evicting, and the log warns")
 def claim_write_failure_stops_preemption(env):
     node = {"kubernetes.io/hostname": "node-0"}
+    high = priority_class(env, "claim-writes")
     with role_of(env, "ebe6682"), devices(env, 1, check=False), env.scheduler() as scheduler:
         create_claim(env, "c", PARAMETERS["space"])
         env.pod("low-0", "4", nodeName="node-0")
-        env.pod("high", "4", nodeSelector=node, **uses("c"), **priority_class(env, env.ns))
+        env.pod("high", "4", nodeSelector=node, **uses("c"), **high)
         victims, end = 0, time.monotonic() + 60
         while "keeps failing" not in env.pod_condition("high")[2]:
             assert time.monotonic() < end and victims <= 2, f"{victims} victims"
@@ -77,7 +78,7 @@ def claim_write_failure_stops_preemption(env):
                 env.pod(f"low-{victims}", "4", nodeSelector=node)
             time.sleep(0.2)
         assert victims and env.bound("low-")
-        assert scheduler.logged("Preemption is suspended") and scheduler.logged("an update was refused")
+        assert scheduler.logged("Preemption is suspended") and scheduler.logged("cannot update resource")
 
 
 @test("on v1.34, a pod is not bound if the server drops its extendedResourceClaimStatus")

@@ -116,7 +116,7 @@ static void test_finalizer_is_removed_by_an_update(struct mst_test *t)
 
 static void test_consumers_are_changed_by_an_update(struct mst_test *t)
 {
-    static const char *const refusals[] = { IMMUTABLE,
+    static const char *const refusals[] = { IMMUTABLE, "field cannot be modified once set",
                                             "requires resource=\"resourceclaims/driver\"" };
     for (size_t i = 0; i < MST_COUNT(refusals); i++) {
         struct rig r;
@@ -134,15 +134,18 @@ static void test_consumers_are_changed_by_an_update(struct mst_test *t)
 
 static void test_update_is_refused(struct mst_test *t)
 {
-    struct rig r;
-    start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS, "{" CONSUMER "}");
-    rig_reply(&r, 0, 422, IMMUTABLE);
-    serve(t, &r, 1, (struct claim){ 0 });
-    rig_reply(&r, 2, 403, "cannot update");
-    t_answers(t, &r,
-              "failed 1: a patch would change the encoding of the claim's driver parameters, and "
-              "an update was refused: cannot update\n");
-    rig_stop(&r, t);
+    for (int forbidden = 0; forbidden < 2; forbidden++) {
+        struct rig r;
+        start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS, "{" CONSUMER "}");
+        rig_reply(&r, 0, 422, "invalid");
+        serve(t, &r, 1, (struct claim){ 0 });
+        rig_reply(&r, 2, forbidden ? 403 : 422, "no");
+        t_answers(t, &r,
+                  forbidden ? "failed 1: invalid; an update, which would keep the bytes of driver "
+                              "parameters, was refused: no\n"
+                            : "failed 1: no\n");
+        rig_stop(&r, t);
+    }
 }
 
 static void test_namesake_is_not_updated(struct mst_test *t)
