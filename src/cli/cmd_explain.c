@@ -13,6 +13,7 @@
 #include "cli/workload_target.h"
 #include "cluster/tree.h"
 #include "view/explain_print.h"
+#include "view/held_print.h"
 #include "view/table.h"
 
 struct target {
@@ -277,6 +278,10 @@ static void preempt_one(struct explaining *x, struct mst_ref entity)
         if (x->shown)
             mst_buf_char(&x->out, '\n');
         mst_preempt_print(&answer, x->colours, &x->out);
+        struct mst_explanation e = { .queued = answer.result == MST_PREEMPT_UNSCHEDULABLE };
+        if (e.queued)
+            mst_explain_held(x->run.engine, entity, &arena, &e);
+        mst_explanation_held_print(&e, x->colours, &x->out);
     }
     x->shown++;
     x->pending += answer.result != MST_PREEMPT_SCHEDULED;

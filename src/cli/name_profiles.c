@@ -45,9 +45,13 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
         stored |= scenario->docs.v[i].origin != MST_DOC_WRITTEN && !scenario->docs.v[i].implied;
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_object *object = &scenario->docs.v[i].object;
-        if (object->kind != MST_KIND_POD || object->u.pod.spec.node_name != MST_SYM_NONE)
+        if (object->kind != MST_KIND_POD)
             continue;
         const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);
+        /* A profile of that name lets running pods refuse preemption. */
+        if (object->u.pod.spec.node_name != MST_SYM_NONE &&
+            !(stored && adapts && mst_str_is(name, "volcano")))
+            continue;
         if (stored || mst_str_is(name, "muster") ||
             (adapts && mst_adapter_of_scheduler(name) < MST_ADAPTER_COUNT))
             add_name(scenario->syms, name, out);

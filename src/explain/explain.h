@@ -126,6 +126,10 @@ bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t
                        struct mst_arena *arena, struct mst_explanation *out,
                        struct mst_effects *calls);
 
+/* Sets out->held and out->protections by out->queued and out->feasible. Not in a preview. */
+void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
+                      struct mst_explanation *out);
+
 /* True for a live pod that an attempt would try to place. */
 static inline bool mst_explain_is_pending(const struct mst_pod_row *p)
 {

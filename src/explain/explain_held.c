@@ -48,7 +48,7 @@ static void find_protections(struct mst_engine *engine, struct mst_ref whole,
     for (uint32_t pod = 0; adapters && pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         const char *marker = mst_adapters_protection(adapters, pod);
-        if (marker && p->assigned && !p->deleting &&
+        if (marker && p->assigned && (!p->deleting || mst_pod_preempted(p)) &&
             (is_same(whole_of(c, mst_pod_ref(pod)), whole) ||
              (needs_victims && p->priority < priority)))
             mst_vec_push(&found, (struct marked){ marker, p->non_preemptible,

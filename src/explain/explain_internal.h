@@ -50,8 +50,4 @@ struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int
 /* Fills out->topology from the attempt of the whole entity. */
 void mst_explain_topology(const struct mst_trial *t, struct mst_explanation *out);
 
-/* Sets out->held and out->protections, after the preview (explain_held.c). */
-void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
-                      struct mst_explanation *out);
-
 #endif

@@ -431,7 +431,7 @@ uint32_t mst_quotas_hold(struct mst_quotas *q, const struct mst_quota_request *r
             const struct limit *limit = &quota->limits.v[k];
             const __int128 each = amount_of(q, limit, c);
             const __int128 left = MST_MAX(left_of(q, limit, !request->renewal), (__int128)0);
-            if (each * c->count <= left)
+            if (!each || each * c->count <= left)
                 continue;
             c->count = (uint32_t)(left / each);
             *ret_limit = limit_text(q, quota, limit, arena);

@@ -56,6 +56,9 @@ absent ProvisioningRequest
 expect 3 ProvisioningRequest simulate -f in.yaml -f large.yaml --nodes=1:cpu=8 --until 1m --config config.yaml \
     -o effects --record recording
 check 'the recording replays' "$MUSTER" simulate --replay recording >out
+sed 's|name: q|&, annotations: {simulate.muster/arrive-at: 20s}|' small.yaml >lowered.yaml
+expect 3 '"op":"delete","kind":"ProvisioningRequest"' simulate -f in.yaml -f large.yaml -f lowered.yaml \
+    --nodes=1:cpu=8 --until 1m --config config.yaml -o effects
 
 # The commands learn of placeholders from the snapshot alone.
 args 'placeholders: WithinQuota'
@@ -89,7 +92,11 @@ CLASS='--- {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {na
 expect 0 'ignored: volcano.sh/preemptable: false' simulate -f in.yaml -o effects
 snapshot 1s -f in.yaml
 expect 0 'Pod other/urgent   nomination' top -f state.yaml
+expect 3 'would protect team/holder from preemption with trustNonPreemptible' explain -f in.yaml
+sed 's/name: holder,/& uid: u, resourceVersion: "1",/; s/nodeName: big/&, schedulerName: volcano/' in.yaml >stored.yaml
+expect 3 'false protects team/holder' explain -f stored.yaml
 args 'trustNonPreemptible: true'
+expect 3 'false protects team/holder' explain -f in.yaml --config config.yaml --preemption
 for target in other/urgent team/holder; do
     "$MUSTER" explain -f in.yaml --config config.yaml "pod/$target" >out || true
     check "$target: the marker is named" grep -q 'volcano.sh/preemptable: false protects team/holder' out
