@@ -45,14 +45,12 @@ def neighbour(env, namespace, cpu, **spec):
         env.api.delete(path, 0)
 
 
-def set_quota(env, hard, **spec):
-    """Also writes the status, without which admission enforces nothing and no controller here would."""
+def set_quota(env, hard):
     path = f"/api/v1/namespaces/{env.ns}/resourcequotas"
     if not env.api.items(path):
-        env.api.create(path, {"metadata": {"name": "q"}, "spec": spec})
-    quota = env.api.patch(f"{path}/q", {"spec": {"hard": hard}})
-    used = {**dict.fromkeys(hard, "0"), **quota.get("status", {}).get("used", {})}
-    env.api.patch(f"{path}/q/status", {"status": {"hard": hard, "used": used}})
+        env.api.create(path, {"metadata": {"name": "q"}})
+    env.api.patch(f"{path}/q", {"spec": {"hard": hard}})
+    procs.until("the quota is enforced", 60, lambda: env.api.get(f"{path}/q")["status"].get("hard") == hard)
 
 
 def add_driver(env):
@@ -79,7 +77,8 @@ def check_commands(env):
 
 
 @test("placeholders need the operator's consent, stay within the quota, and show in top and explain")
-def placeholders(env):
+def tenant_placeholders(env):
+    env.namespace()
     set_quota(env, {"cpu": "1"})
     with env.scheduler():
         add_driver(env)
@@ -105,7 +104,8 @@ def placeholders(env):
 
 
 @test("without permission to list quotas, only gangs with placeholders are held")
-def quotas_forbidden(env):
+def tenant_quotas_forbidden(env):
+    env.namespace()
     role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/muster"
     rules = env.api.get(role)["rules"]
     env.api.patch(role, {"rules": [rule for rule in rules if rule.get("resources") != ["resourcequotas"]]})
@@ -121,7 +121,8 @@ def quotas_forbidden(env):
 
 
 @test("a system class on a Volcano PodGroup evicts nothing, even with trustGroupPriority")
-def group_priority(env):
+def tenant_group_priority(env):
+    env.namespace()
     path = install(env, *VOLCANO)
     node = env.api.items("/api/v1/nodes")[0]["metadata"]["name"]
     there = {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [
