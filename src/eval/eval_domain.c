@@ -220,7 +220,8 @@ static void open_frame(struct mst_eval *eval, uint64_t filters, struct mst_frame
     eval->frame = frame;
     eval->heap_valid = false;
     eval->verdict = eval->owner->frame_verdict.v;
-    memcpy(eval->verdict, frame->verdict, rows * sizeof(*eval->verdict));
+    if (rows)
+        memcpy(eval->verdict, frame->verdict, rows * sizeof(*eval->verdict));
     for (uint32_t i = 0; i < eval->domain_score_count; i++)
         eval->domain_scores[i].scored = false;
     if (!filters)

@@ -142,5 +142,22 @@ static void test_explain_unsupported(struct mst_test *t)
     host_free(h);
 }
 
+/* A plugin that counts pods makes the explanation copy the verdicts, of which there are none. */
+static void test_explain_without_nodes(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    host_add(h, (struct host_pod_spec){
+                    .name = "p",
+                    .more = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, "
+                            "whenUnsatisfiable: DoNotSchedule, labelSelector: {}}]" });
+    host_run(h);
+    struct mst_explanation e;
+    explain(h, "p", NULL, &e);
+    t_bool(t, e.feasible, false);
+    t_int(t, e.classes.v[0].node_count, 0);
+    t_str(t, e.message, "no nodes available to schedule pods");
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_explain_lone_pod), T(test_explain_gang), T(test_explain_states),
-              T(test_explain_classes), T(test_explain_unsupported))
+              T(test_explain_classes), T(test_explain_unsupported), T(test_explain_without_nodes))
