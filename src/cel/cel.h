@@ -62,16 +62,26 @@ struct mst_cel_program;
  */
 struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_err *err);
 void mst_cel_free(struct mst_cel_program *program);
+/* The memory that it holds, which grows with the work of compiling it. */
+size_t mst_cel_bytes(const struct mst_cel_program *program);
+
+/*
+ * A Bloom filter of the attributes whose values can influence the result or the cost: it contains
+ * all mst_cel_name_bits of each such name.
+ */
+uint64_t mst_cel_reads(const struct mst_cel_program *program);
+uint64_t mst_cel_name_bits(struct mst_str attribute);
 
 /* What an evaluation found, also when it failed. */
 struct mst_cel_result {
     bool matches;
     uint32_t cost;         /* steps taken */
+    size_t bytes;          /* of scratch memory */
     uint32_t line, column; /* of the operation that failed, from 1 */
 };
 
 /*
- * Evaluates the selector, in scratch memory of the program.
+ * Evaluates the selector.
  *
  * Errors   MST_ENOTFOUND: "no such key: NAME". MST_ELIMIT: the cost limit. MST_EINVAL: any other.
  */

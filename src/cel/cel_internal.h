@@ -264,6 +264,8 @@ struct cel_token mst_cel_lex(struct cel_compiler *compiler, uint32_t at);
 struct cel_node *mst_cel_parse(struct cel_compiler *compiler);
 /* Resolves macros, variables and overloads. The type, or NULL after a failure (check.c). */
 const char *mst_cel_check(struct cel_compiler *compiler, struct cel_node *root);
+/* mst_cel_reads of a checked tree (reads.c). */
+uint64_t mst_cel_find_reads(const struct cel_compiler *compiler, const struct cel_node *root);
 /* Checks a format() of a literal string and list. False after a failure (fn_format.c). */
 bool mst_cel_check_format(struct cel_compiler *compiler, const struct cel_node *call);
 /* Evaluates a checked tree (eval.c, macros.c). */

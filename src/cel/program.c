@@ -9,10 +9,11 @@
 #include "codec/json.h"
 
 struct mst_cel_program {
-    struct mst_arena arena, scratch;
+    struct mst_arena arena;
     struct mst_str text;
     struct cel_node *root;
     struct cel_value *variables;
+    uint64_t reads;
 };
 
 void *mst_cel_reject(struct cel_compiler *compiler, uint32_t at, const char *format, ...)
@@ -77,7 +78,19 @@ struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_er
     }
     program->text = compiler.text;
     program->variables = MST_NEW_N(&program->arena, struct cel_value, compiler.slot_count);
+    program->reads = mst_cel_find_reads(&compiler, program->root);
     return program;
+}
+
+size_t mst_cel_bytes(const struct mst_cel_program *program)
+{
+    enum { ARENA_SLACK = 4096 };
+    return sizeof(*program) + program->arena.bytes + ARENA_SLACK;
+}
+
+uint64_t mst_cel_reads(const struct mst_cel_program *program)
+{
+    return program->reads;
 }
 
 void mst_cel_free(struct mst_cel_program *program)
@@ -85,7 +98,6 @@ void mst_cel_free(struct mst_cel_program *program)
     if (!program)
         return;
     mst_arena_done(&program->arena);
-    mst_arena_done(&program->scratch);
     mst_free(program);
 }
 
@@ -105,8 +117,8 @@ static mst_rc conclude(struct cel_run *run, struct cel_value value, struct mst_e
 mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_device *device,
                        struct mst_cel_result *out, struct mst_err *err)
 {
-    enum { SCRATCH_KEPT_MAX = 64 * 1024 };
-    struct cel_run run = { .arena = &program->scratch,
+    MST_AUTO(mst_arena) scratch = { 0 };
+    struct cel_run run = { .arena = &scratch,
                            .variables = program->variables,
                            .node = program->root };
     run.variables[0] = mst_cel_device_value(&run, device);
@@ -116,13 +128,9 @@ mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_dev
         value = run.fatal;
     mst_rc rc = conclude(&run, value, err);
     *out = (struct mst_cel_result){ .matches = !rc && value.i,
-                                    .cost = (uint32_t)MST_MIN(run.cost, MST_CEL_COST_MAX) };
+                                    .cost = (uint32_t)MST_MIN(run.cost, MST_CEL_COST_MAX),
+                                    .bytes = scratch.bytes };
     if (rc)
         locate(program->text, value.kind == CEL_ERROR ? value.at : program->root->at, out);
-    if (program->scratch.bytes > SCRATCH_KEPT_MAX) {
-        mst_arena_done(&program->scratch);
-        program->scratch = (struct mst_arena){ 0 };
-    }
-    mst_arena_reset(&program->scratch);
     return rc;
 }
