@@ -14,6 +14,7 @@
 #include "cycle/provision.h"
 #include "cycle/reservation.h"
 #include "cycle/tree_cycle.h"
+#include "cycle/work.h"
 #include "dra/nominees.h"
 
 enum { HELD_BATCH = 256 };
@@ -41,6 +42,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->log = options->log;
     engine->stats = options->stats;
     engine->marks = options->marks;
+    engine->observer = options->observer;
     engine->random_ties = options->random_ties;
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
@@ -208,8 +210,12 @@ static bool attempt(struct mst_engine *engine)
     struct mst_popped popped;
     const struct beginning b = { engine->out->list.n, engine->freed.n, engine->evals.next_start,
                                  engine->effect_count, engine->rng };
-    if (engine->asks.open || !mst_queue_pop(engine->queue, engine->now_ns, &popped))
+    if (engine->asks.open)
         return false;
+    mst_work_postpone_paused(engine);
+    if (!mst_queue_pop(engine->queue, engine->now_ns, &popped))
+        return false;
+    mst_work_begin(engine, MST_WORK_ATTEMPT, &popped);
     engine->cycle++;
     engine->post_filtered.writes.n = 0;
     emit_attempt(engine, &popped);
@@ -224,6 +230,7 @@ static bool attempt(struct mst_engine *engine)
                                                       : mst_engine_pod_cycle(engine, &popped);
     if (engine->cluster.pod_moved)
         mst_devices_release_nominees(engine->cluster.devices);
+    mst_work_end(engine);
     if (engine->backlog)
         mst_backlog_end_attempt(engine);
     if (over) {
@@ -270,6 +277,7 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     if (!engine->begun)
         mst_adapt_sync(engine); /* still as a standby, so that nothing is reported twice */
     engine->out = out;
+    mst_devices_begin_step(engine->cluster.devices);
     if (engine->adapters)
         mst_adapt_begin_step(engine);
     if (!engine->begun)

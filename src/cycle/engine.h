@@ -21,6 +21,18 @@ struct mst_engine;
 struct mst_marks;
 struct mst_stats;
 
+/* Whom the engine works for. The texts are borrowed for the call. */
+struct mst_subject {
+    const char *work; /* "attempt", "reservation" or "explanation" */
+    mst_entity_kind kind;
+    struct mst_str ns, name;
+};
+
+struct mst_observer {
+    void (*works_on)(void *ctx, const struct mst_subject *subject); /* NULL subject: finished */
+    void *ctx;
+};
+
 struct mst_engine_options {
     const struct mst_config *config;
     const struct mst_registry *registry;
@@ -32,6 +44,7 @@ struct mst_engine_options {
     struct mst_stats *stats;
     /* Told where the work is (framework/marks.h); the host's. NULL: nobody measures. */
     const struct mst_marks *marks;
+    struct mst_observer observer; /* optional */
 };
 
 struct mst_engine *mst_engine_new(const struct mst_engine_options *options, struct mst_err *err);

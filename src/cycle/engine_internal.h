@@ -39,8 +39,9 @@ struct mst_engine {
     const struct mst_config *config;
     struct mst_syms *syms;
     const struct mst_log *log;
-    struct mst_stats *stats;         /* NULL: nothing is counted */
-    const struct mst_marks *marks;   /* NULL: nobody measures */
+    struct mst_stats *stats;       /* NULL: nothing is counted */
+    const struct mst_marks *marks; /* NULL: nobody measures */
+    struct mst_observer observer;
     struct mst_event_labels handled; /* for marks: of the event at hand */
     struct mst_cluster cluster;
     struct mst_framework *frameworks; /* by profile index */

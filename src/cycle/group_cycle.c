@@ -11,6 +11,7 @@
 #include "cycle/partial_success.h"
 #include "cycle/provision.h"
 #include "cycle/tree_cycle.h"
+#include "cycle/work.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
@@ -323,7 +324,7 @@ static void try_members(struct mst_engine *engine, struct mst_group_try *t)
     const struct mst_scope everywhere = { 0 };
     const uint32_t savepoint = mst_txn_begin(&engine->cluster);
     mst_place(&placer, t, everywhere);
-    if (t->code == MST_SUCCESS && !t->waits)
+    if (t->code == MST_SUCCESS && !t->waits && !mst_work_exhausted(engine))
         mst_txn_commit(&engine->cluster, savepoint);
     else
         mst_placer_rollback(&placer, everywhere, savepoint);
@@ -375,6 +376,13 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     for (uint32_t i = 0; i < popped->pod_count; i++)
         (void)mst_engine_skip_deleting(engine, popped->pods[i]);
     count_search(engine, &t.search);
+    if (t.member_count && mst_work_exhausted(engine)) {
+        mst_work_give_up(engine);
+        mst_count_group(engine, t.fw->profile, MST_RESULT_ERROR);
+        mst_backlog_note_result(engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
+        refuse_all(engine, &t, true, MST_STR(MST_DEVICE_BUDGET_TEXT));
+        return true;
+    }
     mst_backlog_note_result(engine, &t, MST_STR_NONE);
     submit(engine, &t, &preemption);
     return true;

@@ -7,6 +7,7 @@
  */
 #include "cycle/engine_internal.h"
 #include "cycle/tree_cycle.h"
+#include "cycle/work.h"
 #include "framework/post_filter.h"
 
 /*
@@ -121,7 +122,7 @@ static void preempt(void *ctx, struct mst_status *status)
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
                                 struct mst_preemption *out)
 {
-    if (!t->fw->group_post_filter_count || is_pointless(engine, t))
+    if (!t->fw->group_post_filter_count || is_pointless(engine, t) || mst_work_exhausted(engine))
         return;
     struct mst_failed_pod *pods = MST_NEW_N(&engine->arena, struct mst_failed_pod, t->member_count);
     for (uint32_t i = 0; i < t->member_count; i++) {

@@ -4,6 +4,7 @@
  * Source: spec/scheduling.md 2.1, 3, 4.
  */
 #include "cycle/engine_internal.h"
+#include "cycle/work.h"
 #include "framework/post_filter.h"
 
 struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_framework *fw)
@@ -107,8 +108,14 @@ void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_fra
         .post_filter = { .plugin = MST_ROW_NONE },
         .trials = trials,
     };
-    if (!out->failure.error && pick->eval && fw->post_filter_count)
+    if (!out->failure.error && pick->eval && fw->post_filter_count && !mst_work_exhausted(engine))
         post_filter(engine, pod, fw, pick, out);
+    if (!mst_work_exhausted(engine) || out->preemption.code == MST_WAIT)
+        return;
+    out->failure = (struct mst_failure){ .error = true,
+                                         .message = MST_STR(MST_DEVICE_BUDGET_TEXT),
+                                         .nominated = MST_NNN_CLEAR };
+    out->preemption = (struct mst_preemption){ .code = MST_ERROR };
 }
 
 /* False: extenders that preempt have to answer first, and nothing has happened yet. */
@@ -122,6 +129,8 @@ static bool fail(struct mst_engine *engine, uint32_t pod, const struct mst_frame
     mst_pod_no_of(engine, pod, fw, pick, NULL, &no);
     if (no.preemption.code == MST_WAIT)
         return false;
+    if (mst_work_exhausted(engine))
+        mst_work_give_up(engine);
     if (no.asked)
         mst_count_preemption(engine, MST_ENTITY_POD, no.preemption.code);
     if (no.preemption.code == MST_SUCCESS)
@@ -144,7 +153,8 @@ bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *po
     mst_placer_pick(&placer, pod, everywhere, &pick);
     if (pick.code == MST_WAIT)
         return false;
-    if (pick.code == MST_SUCCESS && mst_placer_assume(&placer, pod, everywhere, &pick)) {
+    if (pick.code == MST_SUCCESS && !mst_work_exhausted(engine) &&
+        mst_placer_assume(&placer, pod, everywhere, &pick)) {
         mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile, MST_SUCCESS);
         mst_engine_bind(engine, pod);
         return true;

@@ -7,6 +7,7 @@
 #include "cycle/backlog.h"
 #include "cycle/engine_internal.h"
 #include "cycle/reservation.h"
+#include "cycle/work.h"
 #include "dra/nominees.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
@@ -62,6 +63,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     else
         *popped = pending_pods(engine, entity);
     preview->ready = !held;
+    mst_work_begin(engine, MST_WORK_PREVIEW, popped);
     c->assumes_for_good = false;
     engine->marks = NULL;
     engine->stats = NULL;
@@ -106,6 +108,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
     set_ghosts(preview, false);
     mst_devices_release_nominees(engine->cluster.devices);
     mst_reservations_lift(engine);
+    mst_work_end(engine);
     mst_backlog_nodes_restored(engine, preview->saved.set_generation);
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
     engine->marks = preview->saved.marks;

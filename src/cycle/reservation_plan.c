@@ -11,6 +11,7 @@
  */
 #include "cluster/whatif.h"
 #include "cycle/backlog_internal.h"
+#include "cycle/work.h"
 #include "dra/binding.h"
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
@@ -157,7 +158,7 @@ static uint32_t shortest_prefix(struct planner *p)
     skip_hopeless(p);
     uint32_t enough = p->removed;
     for (uint64_t step = 1; !fits_after(p, enough); step *= GROWTH) {
-        if (enough == p->leaving_count)
+        if (enough == p->leaving_count || mst_work_exhausted(p->engine))
             return 0;
         enough = (uint32_t)MST_MIN(enough + step, (uint64_t)p->leaving_count);
     }
@@ -295,6 +296,7 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
     struct mst_asks *asks = engine->evals.asks;
     const uint32_t next_start = engine->evals.next_start, savepoint = mst_txn_begin(c);
     engine->evals.asks = NULL;
+    mst_work_begin(engine, MST_WORK_PLAN, &popped);
     p.awaits_claims = mst_devices_anticipate(c->devices, true);
     if (!alone)
         nominate_holders_ahead(engine, w->group);
@@ -311,6 +313,10 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         describe(&p, prefix, out);
     }
     mst_heap_done(&p.rest);
+    const bool exhausted = mst_work_exhausted(engine);
+    mst_work_end(engine);
+    if (exhausted && !p.placed)
+        return MST_STR(MST_DEVICE_BUDGET_TEXT);
     return p.failed ? reason_of(p.failed) : MST_STR("");
 }
 

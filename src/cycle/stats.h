@@ -70,6 +70,15 @@ struct mst_stat_begun {
     bool plugins; /* single plugins are measured in its attempt */
 };
 
+/* A device of a pod whose wait for binding conditions has ended. */
+struct mst_stat_device_wait {
+    uint32_t profile;
+    char driver[64];
+    const char *status;
+    bool has_conditions;
+    int64_t ns;
+};
+
 struct mst_stat_searches {
     uint64_t count[MST_SEARCH_RESULTS], steps[MST_SEARCH_RESULTS];
     uint32_t budgets_spent; /* attempts that used up their own budget */
@@ -85,6 +94,9 @@ struct mst_stats {
     MST_VEC(struct mst_stat_point) points;
     uint32_t preemption_attempts;
     struct mst_stat_searches searches;
+    uint32_t device_budgets_spent;
+    uint32_t claim_creates[2]; /* by whether they failed */
+    MST_VEC(struct mst_stat_device_wait) device_waits;
     MST_VEC(mst_code) group_preemptions; /* how each search for a group ended */
     MST_VEC(struct mst_stat_victims) victims;
     MST_VEC(struct mst_stat_eviction) evictions;

@@ -10,8 +10,21 @@
 #include <pthread.h>
 
 #include "client/clock.h"
+#include "cycle/engine.h"
 
-enum { TICK_MS = 250 };
+enum { TICK_MS = 250, NAME_BYTES_MAX = 253 };
+
+struct name {
+    char text[NAME_BYTES_MAX];
+    size_t n;
+};
+
+/* A copy of struct mst_subject. */
+struct subject {
+    const char *work; /* NULL: none */
+    mst_entity_kind kind;
+    struct name ns, name;
+};
 
 struct mst_control {
     struct mst_control_options options;
@@ -23,6 +36,8 @@ struct mst_control {
     struct mst_lease_options election;
     _Atomic(struct mst_lease *) lease;
     _Atomic bool heartbeat_pending, stalled;
+    pthread_mutex_t subject_lock; /* held only for a copy */
+    struct subject subject;
     /* Control thread. */
     int64_t waited_ms;
     bool releasing;
@@ -96,6 +111,43 @@ static void heartbeat(void *ctx)
     c->options.heartbeat(c->options.ctx);
 }
 
+static void copy_name(struct name *to, struct mst_str from)
+{
+    to->n = MST_MIN(from.n, sizeof(to->text));
+    if (to->n)
+        memcpy(to->text, from.p, to->n);
+}
+
+void mst_control_set_subject(struct mst_control *c, const struct mst_subject *subject)
+{
+    pthread_mutex_lock(&c->subject_lock);
+    c->subject.work = subject ? subject->work : NULL;
+    if (subject) {
+        c->subject.kind = subject->kind;
+        copy_name(&c->subject.ns, subject->ns);
+        copy_name(&c->subject.name, subject->name);
+    }
+    pthread_mutex_unlock(&c->subject_lock);
+}
+
+static void report_stall(struct mst_control *c)
+{
+    pthread_mutex_lock(&c->subject_lock);
+    const struct subject s = c->subject;
+    pthread_mutex_unlock(&c->subject_lock);
+    const struct mst_str ns = { s.ns.text, s.ns.n }, name = { s.name.text, s.name.n };
+    const struct mst_log_pair pairs[] = {
+        MST_KINT("milliseconds", c->options.stall_ms),
+        MST_KSTR("during", mst_str_of(s.work ? s.work : "")),
+        MST_KSTR("kind", mst_str_of(mst_entity_kind_name(s.kind))),
+        MST_KSTR("namespace", ns),
+        MST_KSTR("name", name),
+    };
+    mst_log_line(c->options.log, MST_LOG_ERROR, __FILE__, __LINE__,
+                 "Scheduling loop is stalled, giving up leadership", pairs,
+                 s.work ? MST_COUNT(pairs) : 1);
+}
+
 static void on_tick(evutil_socket_t fd, short what, void *ctx)
 {
     struct mst_control *c = ctx;
@@ -115,9 +167,7 @@ static void on_tick(evutil_socket_t fd, short what, void *ctx)
         return;
     }
     c->stalled = true;
-    const struct mst_log_pair limit = MST_KINT("milliseconds", c->options.stall_ms);
-    mst_log_line(c->options.log, MST_LOG_ERROR, __FILE__, __LINE__,
-                 "Scheduling loop is stalled, giving up leadership", &limit, 1);
+    report_stall(c);
     release(c);
 }
 
@@ -129,6 +179,7 @@ struct mst_control *mst_control_new(const struct mst_control_options *options)
     mst_assert(options->stall_ms > 0);
     struct mst_control *c = mst_calloc(1, sizeof(*c));
     c->options = *options;
+    pthread_mutex_init(&c->subject_lock, NULL);
     c->loop = event_base_new();
     mst_assert(c->loop);
     c->inbox = mst_mailbox_new(c->loop);
@@ -182,6 +233,7 @@ void mst_control_free(struct mst_control *c)
     mst_mailbox_free(c->inbox);
     mst_mailbox_free(c->main_inbox);
     event_base_free(c->loop);
+    pthread_mutex_destroy(&c->subject_lock);
     mst_free(c);
 }
 

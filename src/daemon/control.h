@@ -14,6 +14,7 @@
 #include "daemon/mailbox.h"
 
 struct mst_control;
+struct mst_subject;
 
 struct mst_control_options {
     struct event_base *main_loop;
@@ -38,6 +39,8 @@ void mst_control_free(struct mst_control *control);
 /* Joins the election, once. Loop and callbacks are set here; text must outlive the thread. */
 void mst_control_elect(struct mst_control *control, const struct mst_lease_options *election);
 void mst_control_release(struct mst_control *control);
+/* What the main loop works on, or NULL, for the message about a stall. */
+void mst_control_set_subject(struct mst_control *control, const struct mst_subject *subject);
 
 /* Any thread. */
 void mst_control_post(struct mst_control *control, mst_mailbox_fn *fn, void *ctx);

@@ -226,6 +226,12 @@ static void on_stepped(void *ctx, const struct mst_engine *engine, int64_t took_
     mst_serving_stepped(p->serving, engine, took_ns);
 }
 
+static void on_subject(void *ctx, const struct mst_subject *subject)
+{
+    const struct mst_process *p = ctx;
+    mst_control_set_subject(p->control, subject);
+}
+
 static void on_served(void *ctx, const struct mst_served_apis *served)
 {
     struct mst_process *p = ctx;
@@ -251,6 +257,7 @@ static void on_served(void *ctx, const struct mst_served_apis *served)
         .recorder = o->recorder,
         .stats = mst_serving_stats(p->serving),
         .marks = mst_serving_marks(p->serving),
+        .observer = { on_subject, p },
         .keep_amounts = mst_serving_port(p->serving) != 0,
         .stepped = on_stepped,
         .synced = on_synced,

@@ -444,6 +444,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         .log = options->log,
         .stats = options->stats,
         .marks = options->marks,
+        .observer = options->observer,
     };
     struct mst_collector collector;
     mst_collector_init(&collector, options->syms); /* first, so that `s` is scanned too */

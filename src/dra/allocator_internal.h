@@ -57,6 +57,7 @@ typedef enum {
     MST_FAULT_TOO_MANY,
     MST_FAULT_CONSTRAINT,
     MST_FAULT_BUDGET,
+    MST_FAULT_CUT_OFF,
 } mst_fault_kind;
 
 /* An error, kept without text: most are never shown. */
@@ -84,6 +85,8 @@ struct mst_allocator {
     struct mst_device_pick *picks; /* after success: the result, until the next search */
     uint32_t pick_count;
     int64_t steps;
+    /* Checks that are free if they are of ordinary size, because the caller bounds their number. */
+    int64_t prepaid;
     uint32_t failed_index; /* of the selector or constraint that the last check failed */
     struct mst_fault fault;
     const struct mst_allocation_visitor *visitor; /* may be NULL */
@@ -169,7 +172,20 @@ static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_curso
 mst_device_outcome mst_allocate(struct mst_allocator *a);
 /* tighten.c: improves the picks of a search that succeeded. Uses the store's scratch arena. */
 void mst_allocation_tighten(struct mst_allocator *a);
-/* choices.c: the same for exactly these devices. */
+/* answers.c: the same, or CUT_OFF, without a search if an equal node had one. */
+mst_device_outcome mst_answer_search(struct mst_allocator *a);
+/* mst_plan_may_select of the wanted claims, by position on the node. NULL if it was cut off. */
+const bool *mst_answer_selectable(const struct mst_allocator *a);
+/* The remembered answer. If NULL, compute it and, unless that is cut off, add it under `key`. */
+struct mst_pending_answer {
+    struct mst_str key; /* valid until the next question */
+    uint64_t refusals;
+};
+const void *mst_answer_find(const struct mst_allocator *a, mst_question question,
+                            struct mst_pending_answer *out);
+bool mst_answer_is_cut_off(const struct mst_devices *d, const struct mst_pending_answer *answer);
+
+/* choices.c: mst_allocate for exactly these devices. */
 bool mst_allocate_choice(struct mst_allocator *a, const struct mst_device_choice *choice);
 
 /* query.c: an allocator for the claims that are unallocated; the same, run. */

@@ -13,9 +13,40 @@ mst_check mst_allocator_fail(struct mst_allocator *a, mst_fault_kind kind,
     return MST_CHECK_ERROR;
 }
 
+/* Takes a part of a check from the attempt's budget. False: the fault is set. */
+static bool pay(struct mst_allocator *a, const struct mst_device_pick *pick, int64_t steps)
+{
+    enum { ORDINARY_STEPS = 24 };
+    if (a->prepaid > 0)
+        steps -= ORDINARY_STEPS;
+    if (steps <= 0 || mst_budget_take(a->devices, steps))
+        return true;
+    (void)mst_allocator_fail(a, MST_FAULT_CUT_OFF, pick, 0);
+    return false;
+}
+
+/* Of the checks that follow the selectors. */
+static int64_t fit_steps(const struct mst_allocator *a, const struct mst_device_pick *pick)
+{
+    const struct mst_device *device = pick->offer->device;
+    const struct mst_exact_request *spec = pick->option->spec;
+    const int64_t picks = a->pick_count, charges = pick->offer->account->charges.n;
+    const int64_t taints = (int64_t)device->taints.n + mst_map_count(&a->devices->rules);
+    int64_t steps = 1 + picks / 4 + taints * (1 + spec->tolerations.n) / 4 +
+                    pick->wanted->plan->constraint_steps * (2 + picks) / 2;
+    for (uint32_t i = 0; i < device->consumes.n; i++)
+        steps += device->consumes.v[i].counters.n / 2;
+    if (spec->capacity.n || mst_offer_shared(a->devices, pick->offer))
+        steps += device->capacities.n * (charges + (1 + picks / 4) * (1 + spec->capacity.n));
+    return steps;
+}
+
 mst_check mst_check_selection(struct mst_allocator *a, const struct mst_device_pick *pick)
 {
     const struct mst_devices *d = a->devices;
+    a->prepaid--;
+    if (!pay(a, pick, mst_option_steps(pick->option)))
+        return MST_CHECK_ERROR;
     const bool reaches = mst_offer_reaches(d, pick->offer, a->row);
     if (!reaches && d->options.fix_device_allocator)
         return MST_CHECK_NODE;
@@ -26,6 +57,8 @@ mst_check mst_check_selection(struct mst_allocator *a, const struct mst_device_p
     const bool in_class = match == MST_MATCH_YES;
     if (in_class)
         match = mst_selectors_match(d, pick->option->selectors, pick->offer, &a->failed_index);
+    if (match == MST_MATCH_UNKNOWN)
+        return mst_allocator_fail(a, MST_FAULT_CUT_OFF, pick, 0);
     if (match == MST_MATCH_ERROR)
         return mst_allocator_fail(a, in_class ? MST_FAULT_SELECTOR : MST_FAULT_CLASS_SELECTOR, pick,
                                   a->failed_index);
@@ -91,7 +124,6 @@ const struct mst_taint *mst_blocking_taint(const struct mst_devices *d,
                                            const struct mst_offer *offer,
                                            const struct mst_exact_request *request)
 {
-    const struct mst_device_id id = offer->account->id;
     const struct mst_device_taint_rule *rule;
     if (!d->options.taints)
         return NULL;
@@ -99,19 +131,24 @@ const struct mst_taint *mst_blocking_taint(const struct mst_devices *d,
         if (blocks(d, &offer->device->taints.v[i], request))
             return &offer->device->taints.v[i];
     for (uint32_t at = 0; (rule = mst_dra_next(&d->rules, &at));)
-        if (is_any_or(rule->id.pool, id.pool) && is_any_or(rule->id.driver, id.driver) &&
-            is_any_or(rule->id.name, id.name) && blocks(d, &rule->taint, request))
+        if (mst_rule_selects(rule, offer->account->id) && blocks(d, &rule->taint, request))
             return &rule->taint;
     return NULL;
 }
 
 mst_check mst_check_device(struct mst_allocator *a, struct mst_device_pick *pick)
 {
-    if (is_in_use(a, pick))
+    if (!pay(a, pick, 1 + a->pick_count / 16))
+        return MST_CHECK_ERROR;
+    if (is_in_use(a, pick)) {
+        a->prepaid--;
         return MST_CHECK_IN_USE;
+    }
     mst_check check = mst_check_selection(a, pick);
     if (check != MST_CHECK_PASSED)
         return check;
+    if (!pay(a, pick, fit_steps(a, pick)))
+        return MST_CHECK_ERROR;
     /* For `All` a violated constraint is an error, which comes before a lack of capacity. */
     const mst_check capacity = mst_check_capacity(a, pick, false);
     if (capacity != MST_CHECK_PASSED && !pick->option->all)
@@ -166,7 +203,8 @@ struct mst_str mst_fault_text(const struct mst_allocator *a, struct mst_str clai
     MST_AUTO(mst_buf) text = { 0 };
     mst_buf_printf(&text, "claim %.*s, request %.*s: ", MST_ARG(claim), MST_ARG(request));
     switch (f->kind) {
-    case MST_FAULT_NONE: mst_assert(!"a fault"); break;
+    case MST_FAULT_NONE:
+    case MST_FAULT_CUT_OFF: mst_assert(!"a fault"); break;
     case MST_FAULT_CLASS_SELECTOR:
     case MST_FAULT_SELECTOR: return selector_fault(a, claim, arena);
     case MST_FAULT_CAPACITY: put_capacity_fault(a, device, &text); break;

@@ -139,7 +139,7 @@ struct mst_device_choices mst_query_choices(struct mst_device_query *query, uint
     mst_nominees_push(query->devices, pod, row, false);
     struct mst_allocator a = mst_query_allocator(query, row);
     a.visitor = &visitor;
-    a.steps = CHECKS_MAX;
+    a.steps = a.prepaid = CHECKS_MAX; /* the placement search pays for them */
     const mst_device_outcome outcome = mst_allocate(&a);
     mst_nominees_pop(query->devices, kept);
     mst_sort(l.found.v, l.found.n, sizeof(struct mst_device_choice *), by_share, NULL);
@@ -147,7 +147,8 @@ struct mst_device_choices mst_query_choices(struct mst_device_query *query, uint
         .v = mst_copy_bytes(arena, l.found.v, l.found.n * sizeof(struct mst_device_choice *)),
         .n = l.found.n,
         .checks = CHECKS_MAX - a.steps,
-        .complete = outcome != MST_DEVICES_FIT && outcome != MST_DEVICES_ERROR,
+        .complete = outcome != MST_DEVICES_FIT && outcome != MST_DEVICES_ERROR &&
+                    !mst_devices_exhausted(query->devices),
     };
     mst_map_done(&l.signatures);
     mst_map_done(&l.tried);
@@ -174,6 +175,7 @@ bool mst_allocate_choice(struct mst_allocator *a, const struct mst_device_choice
 {
     const struct mst_allocation_visitor visitor = { .tries = is_chosen, .ctx = (void *)choice };
     a->visitor = &visitor;
+    a->prepaid = CHECKS_MAX;
     const bool available = mst_allocate(a) == MST_DEVICES_FIT;
     a->visitor = NULL;
     return available;

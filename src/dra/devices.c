@@ -10,6 +10,10 @@ void mst_devices_init(struct mst_cluster *cluster, const struct mst_device_optio
     *cluster->devices = (struct mst_devices){
         .cluster = cluster, .syms = cluster->syms, .options = *options, .inventory_version = 1
     };
+    cluster->devices->budget = mst_calloc(1, sizeof(struct mst_device_budget));
+    *cluster->devices->budget = (struct mst_device_budget){ .meter = MST_METER_IDLE,
+                                                            .overspent = MST_SYM_NONE,
+                                                            .last_pause_ns = INT64_MIN };
 }
 
 void mst_devices_done(struct mst_cluster *cluster)
@@ -41,6 +45,12 @@ void mst_devices_done(struct mst_cluster *cluster)
     mst_vec_done(&d->parked);
     mst_vec_done(&d->nominees);
     mst_arena_done(&d->scratch);
+    mst_memo_done(&d->budget->memo);
+    mst_map_done(&d->budget->accounts);
+    mst_buf_done(&d->budget->plan_key);
+    mst_buf_done(&d->budget->node_key);
+    mst_buf_done(&d->budget->state_key);
+    mst_free(d->budget);
     mst_free(d->picks);
     mst_free(d);
     cluster->devices = NULL;

@@ -26,11 +26,14 @@ struct mst_device_options {
     const int64_t *now_ns; /* the engine's time */
 };
 
+enum { MST_ATTEMPT_STEPS_DEFAULT = 20000000 };
+
 /* The DynamicResources arguments of one scheduler profile. */
 struct mst_device_profile {
     bool enabled;
-    bool tightens;        /* see mst_devices_tighten */
-    int64_t search_steps; /* per node */
+    bool tightens;         /* see mst_devices_tighten */
+    int64_t search_steps;  /* checks of a device, per node */
+    int64_t attempt_steps; /* budget.h; 0: no limit */
     int64_t binding_timeout_ns;
 };
 

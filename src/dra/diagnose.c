@@ -8,6 +8,8 @@
 #include "dra/allocator_internal.h"
 #include "dra/report.h"
 
+enum { PREPAID_CHECKS = 1024 }; /* per node */
+
 struct entry {
     struct mst_device_finding finding;
     struct mst_map nodes, holders;
@@ -196,6 +198,8 @@ static void diagnose_option(struct diagnosis *x, uint32_t need, struct mst_optio
     const struct mst_wanted wanted = { &alone, need };
     const struct funnel f =
         funnel_of(&x->allocator, (struct mst_device_pick){ .wanted = &wanted, .option = option });
+    if (mst_devices_exhausted(x->query->devices))
+        return;
     struct mst_device_finding finding = { .request = option->name,
                                           .needed = MST_MAX(option->count, (int64_t)1) };
     mst_check stage = MST_CHECK_NODE;
@@ -213,13 +217,15 @@ static void diagnose_option(struct diagnosis *x, uint32_t need, struct mst_optio
 
 /* ---- one claim, one node ---- */
 
-static bool fails(const struct diagnosis *x, struct mst_plan *plan)
+static bool fails(struct diagnosis *x, struct mst_plan *plan)
 {
     struct mst_allocator a = x->allocator;
     a.wanted = &(struct mst_wanted){ plan, 0 };
     a.wanted_count = 1;
     const mst_device_outcome outcome = mst_allocate(&a);
-    return outcome != MST_DEVICES_FIT && outcome != MST_DEVICES_ERROR;
+    x->allocator.prepaid = a.prepaid;
+    return outcome != MST_DEVICES_FIT && outcome != MST_DEVICES_ERROR &&
+           !mst_devices_exhausted(a.devices);
 }
 
 /* Returns whether the claim fails by itself. */
@@ -276,6 +282,7 @@ static void diagnose_node(struct diagnosis *x, uint32_t row)
 {
     const mst_device_outcome outcome = mst_query_run(x->query, row, &x->allocator);
     x->allocator = mst_query_allocator(x->query, row);
+    x->allocator.prepaid = PREPAID_CHECKS;
     for (uint32_t i = 0; i < x->query->need_count; i++)
         diagnose_allocated(x, i);
     if (outcome != MST_DEVICES_LACKING && outcome != MST_DEVICES_INVALID_POOL)
@@ -283,7 +290,7 @@ static void diagnose_node(struct diagnosis *x, uint32_t row)
     bool found = false;
     for (uint32_t i = 0; i < x->allocator.wanted_count; i++)
         found |= diagnose_claim(x, &x->allocator.wanted[i]);
-    if (found)
+    if (found || mst_devices_exhausted(x->query->devices))
         return;
     const struct mst_wanted *last = &x->allocator.wanted[x->allocator.wanted_count - 1];
     const struct mst_device_finding finding = {
@@ -309,7 +316,7 @@ mst_device_findings mst_devices_diagnose(struct mst_devices *d, uint32_t pod, co
 {
     const struct mst_class *klass = mst_cluster_class(d->cluster, d->cluster->pods.v[pod].class_id);
     struct diagnosis x = { .query = mst_device_query(d, klass, arena), .pod = pod, .arena = arena };
-    for (uint32_t i = 0; i < row_count; i++)
+    for (uint32_t i = 0; i < row_count && !mst_devices_exhausted(d); i++)
         diagnose_node(&x, rows[i]);
     const mst_device_findings out = { MST_NEW_N(arena, struct mst_device_finding, x.entries.n),
                                       x.entries.n };

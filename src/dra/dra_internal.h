@@ -5,7 +5,7 @@
 #define MST_DRA_INTERNAL_H
 
 #include "cel/cel.h"
-#include "dra/devices.h"
+#include "dra/budget.h"
 
 /* A map key made of the bytes of a variable. */
 #define MST_KEY(variable) ((struct mst_str){ (const char *)&(variable), sizeof(variable) })
@@ -31,8 +31,6 @@ struct mst_selector {
     uint32_t refs;
     uint64_t serial;
     struct mst_str text;
-    struct mst_cel_program *program; /* NULL: see `error` */
-    struct mst_str error;
 };
 typedef MST_LIST(struct mst_selector *) mst_selectors;
 
@@ -40,8 +38,6 @@ struct mst_class_row {
     mst_sym name, implicit_resource;
     int64_t created_s;
     struct mst_device_class *spec;
-    bool remote;
-    uint64_t remote_at; /* as in mst_plan */
     mst_selectors selectors;
 };
 
@@ -72,14 +68,22 @@ struct mst_offer {
     const struct mst_device *device;
     struct mst_slice *slice;
     struct mst_account *account;
+    uint64_t shape; /* fingerprint.c */
 };
 
+/* MST_MATCH_UNKNOWN: not evaluated, for lack of budget. */
 typedef enum { MST_MATCH_UNKNOWN, MST_MATCH_NO, MST_MATCH_YES, MST_MATCH_ERROR } mst_match;
 
 /* The results of one selector on the devices of a slice, two bits each. */
 struct mst_match_cache {
     uint64_t serial;
     uint8_t results[MST_SLICE_DEVICES_MAX / 4];
+};
+
+/* One attribute over all devices of a slice. */
+struct mst_attribute_column {
+    mst_sym name;
+    uint64_t bits, values; /* mst_cel_name_bits; a hash */
 };
 
 struct mst_slice {
@@ -89,6 +93,10 @@ struct mst_slice {
     struct mst_pool *pool;
     struct mst_offer *offers; /* [spec->devices.n] */
     MST_VEC(struct mst_match_cache) matches;
+    /* fingerprint.c */
+    uint64_t shape, state[2];
+    uint64_t state_at, rules_at; /* pool->version and inventory_version of `state` */
+    MST_VEC(struct mst_attribute_column) columns;
 };
 
 typedef enum { MST_POOL_USABLE, MST_POOL_INCOMPLETE, MST_POOL_INVALID } mst_pool_state;
@@ -107,6 +115,7 @@ struct mst_node_pool {
     MST_VEC(struct mst_slice *) slices; /* relevant to the node; empty unless usable */
     MST_VEC(struct mst_counter_balance) balances;
     uint64_t balanced_at; /* pool->version */
+    uint64_t reach;       /* hash of the devices whose own node selection excludes the node */
     bool overdrawn;
 };
 
@@ -158,14 +167,15 @@ struct mst_constraint {
 /* A compiled claim spec, shared by all claims with the same spec. */
 struct mst_plan {
     uint32_t refs;
+    uint64_t serial; /* 0: it belongs to no claim */
     struct mst_arena arena;
     struct mst_str json;
     struct mst_claim_spec *spec;
     MST_LIST(mst_options) requests;
     MST_LIST(struct mst_constraint) constraints;
     bool scores;
-    bool remote;                     /* a device of a multi-node pool may match */
-    uint64_t remote_at, resolved_at; /* inventory_version of `remote` and of the classes */
+    int64_t constraint_steps; /* of comparing two devices */
+    uint64_t resolved_at;     /* inventory_version of the classes */
 };
 
 /* An allocation with the accounts of its devices. */
@@ -260,6 +270,52 @@ struct mst_group_claims {
     uint64_t entries[MST_GROUP_CLAIMS_MAX];
 };
 
+/* ---- budgets ---- */
+
+struct mst_meter {
+    mst_sym ns; /* who pays; MST_SYM_NONE: nobody */
+    int64_t attempt_steps, limit, spent;
+    uint64_t refusals;
+};
+#define MST_METER_IDLE ((struct mst_meter){ .ns = MST_SYM_NONE, .limit = INT64_MAX })
+
+struct mst_memo {
+    struct mst_map entries;
+    struct mst_arena arena;
+    MST_VEC(struct mst_cel_program *) programs;
+    size_t bytes;
+};
+
+/* The first part of a memo's key. */
+typedef enum {
+    MST_ASK_PROGRAM,
+    MST_ASK_MATCH,
+    MST_ASK_READS,
+    MST_ASK_USES,
+    MST_ASK_SEARCH,
+    MST_ASK_SELECTABLE,
+    MST_ASK_ROOM,
+} mst_question;
+
+/* What questions change, although the store is constant to them. */
+struct mst_device_budget {
+    struct mst_meter meter;
+    mst_work_kind kind;
+    bool previews, any_cut;
+    int64_t foreign_spent;
+    uint64_t generation; /* of cached verdicts */
+    struct mst_device_work work;
+
+    struct mst_map accounts; /* by symbol of the namespace */
+    uint32_t accounts_kept;  /* by the last sweep */
+    int64_t last_pause_ns;   /* no pause ends later */
+    mst_sym overspent;       /* the namespace that the last step's attempt left paused */
+    int64_t overspent_ns;
+
+    struct mst_memo memo, preview_memo;
+    struct mst_buf plan_key, node_key, state_key; /* scratch */
+};
+
 struct mst_devices {
     struct mst_cluster *cluster;
     struct mst_syms *syms;
@@ -290,6 +346,7 @@ struct mst_devices {
     struct mst_demand *recent[MST_RECENT_DEMANDS];
     uint32_t recent_next;
 
+    struct mst_device_budget *budget;
     struct mst_pick_stack *picks;
     struct mst_arena scratch; /* of one hold or event */
 };
@@ -320,6 +377,59 @@ static inline bool mst_claim_settled(const struct mst_claim *claim)
     return !claim->writes_out && claim->resource_version >= claim->written_version;
 }
 
+/* Whether the rule's taint applies to the device. */
+static inline bool mst_rule_selects(const struct mst_device_taint_rule *rule,
+                                    struct mst_device_id id)
+{
+    return (rule->id.pool == MST_SYM_NONE || rule->id.pool == id.pool) &&
+           (rule->id.driver == MST_SYM_NONE || rule->id.driver == id.driver) &&
+           (rule->id.name == MST_SYM_NONE || rule->id.name == id.name);
+}
+
+/* For work that has been done. A step takes about as long as one of CEL. */
+static inline void mst_budget_charge(const struct mst_devices *d, int64_t steps)
+{
+    d->budget->meter.spent += steps;
+    d->budget->work.steps += (uint64_t)steps;
+}
+
+/* For work that is about to be done. False: the budget is spent, and the work is cut off. */
+static inline bool mst_budget_take(const struct mst_devices *d, int64_t steps)
+{
+    struct mst_device_budget *b = d->budget;
+    if (b->meter.spent >= b->meter.limit) {
+        b->meter.refusals++;
+        b->any_cut = true;
+        return false;
+    }
+    mst_budget_charge(d, steps);
+    return true;
+}
+
+/* budget.c: between these, the pod's namespace pays. They nest. */
+struct mst_meter mst_budget_enter(const struct mst_devices *d, uint32_t pod);
+void mst_budget_leave(const struct mst_devices *d, const struct mst_meter *outer);
+
+/* memo.c: values are zeroed at first, and valid until the step or preview ends. */
+const void *mst_memo_get(const struct mst_devices *d, struct mst_str key);
+void *mst_memo_add(const struct mst_devices *d, struct mst_str key, size_t size);
+void mst_memo_adopt(const struct mst_devices *d, struct mst_cel_program *program);
+void mst_memo_done(struct mst_memo *memo);
+/* Both return whether anything was forgotten. */
+bool mst_memo_trim(struct mst_devices *d);
+bool mst_memo_end_preview(struct mst_devices *d);
+
+/* answers.c: the key for whether a plan uses a pool (NULL: any remote one), until the next call. */
+struct mst_str mst_plan_key(const struct mst_devices *d, const struct mst_plan *plan,
+                            const struct mst_pool *pool);
+
+/* fingerprint.c; `reads` is as mst_cel_reads. */
+void mst_slice_fingerprint(const struct mst_devices *d, struct mst_slice *slice);
+uint64_t mst_offer_fingerprint(const struct mst_offer *offer, uint64_t reads);
+/* Without `remote`, the devices of multi-node pools count only by their positions. */
+void mst_node_fingerprint(const struct mst_devices *d, const struct mst_node_devices *node,
+                          uint64_t reads, bool remote, uint64_t ret_hash[2]);
+
 /* devices.c */
 bool mst_devices_enabled(const struct mst_devices *d, uint32_t profile);
 /* "driver/pool/device", or "driver/pool". */
@@ -332,6 +442,14 @@ void mst_selectors_free(struct mst_devices *d, mst_selectors selectors);
 /* All of them, in order and cached. Unless they match, *ret_index is the one that decided. */
 mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selectors,
                               const struct mst_offer *offer, uint32_t *ret_index);
+/* What matching an option's selectors costs apart from CEL; the caller takes it. */
+static inline int64_t mst_option_steps(const struct mst_option *option)
+{
+    return 1 +
+           3 * ((int64_t)option->selectors.n + (option->klass ? option->klass->selectors.n : 0));
+}
+/* Adds their mst_cel_reads. False if compiling them was cut off. */
+bool mst_selectors_read(const struct mst_devices *d, mst_selectors selectors, uint64_t *reads);
 /* The message of MST_MATCH_ERROR, to follow "selector #N". */
 struct mst_str mst_selector_error(const struct mst_devices *d, const struct mst_selector *selector,
                                   const struct mst_offer *offer, struct mst_arena *arena);
@@ -375,9 +493,9 @@ struct mst_plan *mst_plan_ref(struct mst_devices *d, const struct mst_resource_c
 void mst_plan_unref(struct mst_devices *d, struct mst_plan *plan);
 /* Fills in a plan from its `spec`. */
 void mst_plan_compile(struct mst_devices *d, struct mst_plan *plan, struct mst_arena *arena);
-/* Whether a device of a multi-node pool may match. Cached. */
+/* Whether a device of a multi-node pool may match. These are true when cut off. */
 bool mst_plan_is_remote(const struct mst_devices *d, struct mst_plan *plan);
-bool mst_class_is_remote(const struct mst_devices *d, struct mst_class_row *klass);
+bool mst_class_is_remote(const struct mst_devices *d, const struct mst_class_row *klass);
 /* Brings the classes of the options up to date. */
 void mst_plan_resolve(const struct mst_devices *d, struct mst_plan *plan);
 /* The option that a result names, or NULL. */

@@ -140,13 +140,14 @@ static struct mst_grant *blockade(struct mst_devices *d, const struct mst_alloca
 {
     MST_VEC(struct mst_device_result) results = { 0 };
     const struct mst_offer *offer;
-    for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));) {
+    const bool *selectable = a->wanted_count ? mst_answer_selectable(a) : NULL;
+    uint32_t i = 0;
+    for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));
+         i++) {
         const bool obtainable =
             !offer->account->exclusive || held_by_victim(d->cluster, offer->account);
-        bool useful = false;
-        for (uint32_t i = 0; obtainable && i < a->wanted_count; i++)
-            useful |= mst_plan_may_select(d, a->wanted[i].plan, offer);
-        if (useful)
+        /* Without budget for its selectors, it keeps the node's own devices. */
+        if (obtainable && (selectable ? selectable[i] : offer->account->pool->node != MST_SYM_NONE))
             mst_vec_push(&results, (struct mst_device_result){ .id = offer->account->id });
     }
     struct mst_grant *grant =
@@ -181,10 +182,12 @@ static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t n
     mst_arena_reset(&d->scratch);
     struct mst_device_query *q =
         mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
-    if (!allocate(q, node, choice, &a)) {
+    const struct mst_meter outer = mst_budget_enter(d, row);
+    if (!allocate(q, node, choice, &a))
         mst_grant_set(d, &hold->blocked, blockade(d, &a));
+    mst_budget_leave(d, &outer);
+    if (hold->blocked)
         return hold;
-    }
     hold->count = count;
     for (uint32_t i = 0; i < q->need_count; i++)
         mst_grant_set(d, &hold->grants[i], pod->uses.v[i].claim->assumed);

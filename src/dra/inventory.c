@@ -135,9 +135,11 @@ static void add_slice(struct mst_devices *d, const struct mst_resource_slice *ob
     };
     for (uint32_t i = 0; i < object->devices.n; i++) {
         id.name = object->devices.v[i].name;
-        slice->offers[i] =
-            (struct mst_offer){ &slice->spec->devices.v[i], slice, mst_account_ref(d, id) };
+        slice->offers[i] = (struct mst_offer){ .device = &slice->spec->devices.v[i],
+                                               .slice = slice,
+                                               .account = mst_account_ref(d, id) };
     }
+    mst_slice_fingerprint(d, slice);
     mst_map_set(&d->slices, slice->name, (uintptr_t)slice);
     unpublish(d, pool);
     uint32_t at = pool->slices.n;
@@ -166,6 +168,7 @@ static bool remove_slice(struct mst_devices *d, struct mst_slice *slice)
     mst_map_delete(&d->slices, slice->name);
     mst_text_free(&slice->name);
     mst_vec_done(&slice->matches);
+    mst_vec_done(&slice->columns);
     mst_free(slice->offers);
     mst_free(slice->spec);
     mst_free(slice);

@@ -229,6 +229,19 @@ static bool gather_devices(struct mst_node_pool *view)
     return true;
 }
 
+static uint64_t reach_of(const struct mst_devices *d, const struct mst_node_pool *view,
+                         uint32_t row)
+{
+    uint64_t hash = 0;
+    for (uint32_t i = 0; i < view->slices.n; i++) {
+        const struct mst_slice *slice = view->slices.v[i];
+        for (uint32_t k = 0; slice->spec->per_device && k < slice->spec->devices.n; k++)
+            if (!mst_offer_reaches(d, &slice->offers[k], row))
+                hash = mst_hash_mix(hash + 1, (uint64_t)i << 32 | k);
+    }
+    return hash;
+}
+
 static void gather_pool(const struct mst_devices *d, struct mst_pool *pool, uint32_t row,
                         struct mst_node_devices *node)
 {
@@ -259,6 +272,7 @@ static void gather_pool(const struct mst_devices *d, struct mst_pool *pool, uint
         view.state = MST_POOL_INVALID;
     if (view.state != MST_POOL_USABLE)
         view.slices.n = 0;
+    view.reach = reach_of(d, &view, row);
     mst_vec_push(&node->pools, view);
 }
 

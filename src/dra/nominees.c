@@ -13,6 +13,14 @@ static const struct mst_class *class_of(const struct mst_cluster *c, uint32_t po
     return mst_cluster_class(c, c->pods.v[pod].class_id);
 }
 
+static bool uses_remote_pools(const struct mst_devices *d, uint32_t pod)
+{
+    const struct mst_meter outer = mst_budget_enter(d, pod);
+    const bool remote = mst_uses_remote_pools(d, class_of(d->cluster, pod));
+    mst_budget_leave(d, &outer);
+    return remote;
+}
+
 void mst_nominees_push(struct mst_devices *d, uint32_t pod, uint32_t row, bool remote_only)
 {
     const struct mst_cluster *c = d->cluster;
@@ -20,7 +28,7 @@ void mst_nominees_push(struct mst_devices *d, uint32_t pod, uint32_t row, bool r
     for (; other != MST_ROW_NONE; other = c->pods.v[other].nominated_next) {
         if (!mst_nominee_precedes(c, other, pod, true) ||
             !mst_devices_needed(d, class_of(c, other)) || mst_pod_claims_of(d, other)->hold ||
-            (remote_only && !mst_uses_remote_pools(d, class_of(c, other))))
+            (remote_only && !uses_remote_pools(d, other)))
             continue;
         d->pods.v[other]->nominee = true;
         mst_hold_on(d, other, row);

@@ -53,8 +53,10 @@ void mst_plan_compile(struct mst_devices *d, struct mst_plan *plan, struct mst_a
     }
     plan->constraints.v = MST_NEW_N(arena, struct mst_constraint, spec->constraints.n);
     plan->constraints.n = spec->constraints.n;
-    for (uint32_t i = 0; i < spec->constraints.n; i++)
+    for (uint32_t i = 0; i < spec->constraints.n; i++) {
         plan->constraints.v[i] = compile_constraint(d, &spec->constraints.v[i]);
+        plan->constraint_steps += 1 + spec->constraints.v[i].requests.n / 2;
+    }
 }
 
 struct mst_plan *mst_plan_ref(struct mst_devices *d, const struct mst_resource_claim *claim)
@@ -62,6 +64,7 @@ struct mst_plan *mst_plan_ref(struct mst_devices *d, const struct mst_resource_c
     struct mst_plan *plan = mst_dra_get(&d->plans, claim->spec_json);
     if (!plan) {
         plan = mst_calloc(1, sizeof(*plan));
+        plan->serial = ++d->serial;
         plan->json = mst_arena_str(&plan->arena, claim->spec_json);
         plan->spec = mst_claim_spec_clone(&claim->spec);
         mst_plan_compile(d, plan, &plan->arena);
@@ -90,6 +93,8 @@ bool mst_plan_may_select(const struct mst_devices *d, const struct mst_plan *pla
     for (uint32_t i = 0; i < plan->requests.n; i++) {
         for (uint32_t k = 0, index; k < plan->requests.v[i].n; k++) {
             const struct mst_option *option = &plan->requests.v[i].v[k];
+            if (!mst_budget_take(d, mst_option_steps(option)))
+                return true;
             mst_match match = option->klass
                                   ? mst_selectors_match(d, option->klass->selectors, offer, &index)
                                   : MST_MATCH_NO;
@@ -102,14 +107,29 @@ bool mst_plan_may_select(const struct mst_devices *d, const struct mst_plan *pla
     return false;
 }
 
-bool mst_plan_may_use(const struct mst_devices *d, const struct mst_plan *plan,
-                      const struct mst_pool *pool)
+static bool may_use(const struct mst_devices *d, const struct mst_plan *plan,
+                    const struct mst_pool *pool)
 {
     for (uint32_t i = 0; i < pool->slices.n; i++)
         for (uint32_t k = 0; k < pool->slices.v[i]->spec->devices.n; k++)
             if (mst_plan_may_select(d, plan, &pool->slices.v[i]->offers[k]))
                 return true;
     return false;
+}
+
+/* Preemption asks this for each node that reaches the pool. */
+bool mst_plan_may_use(const struct mst_devices *d, const struct mst_plan *plan,
+                      const struct mst_pool *pool)
+{
+    const struct mst_str key = mst_plan_key(d, plan, pool);
+    const bool *known = mst_memo_get(d, key);
+    if (known)
+        return *known;
+    const uint64_t refusals = d->budget->meter.refusals;
+    const bool uses = !mst_budget_take(d, (int64_t)key.n) || may_use(d, plan, pool);
+    if (d->budget->meter.refusals == refusals)
+        *(bool *)mst_memo_add(d, key, sizeof(uses)) = uses;
+    return uses;
 }
 
 void mst_plan_resolve(const struct mst_devices *d, struct mst_plan *plan)
@@ -128,25 +148,25 @@ void mst_plan_resolve(const struct mst_devices *d, struct mst_plan *plan)
 bool mst_plan_is_remote(const struct mst_devices *d, struct mst_plan *plan)
 {
     const struct mst_pool *pool;
-    if (plan->remote_at == d->inventory_version)
-        return plan->remote;
+    const struct mst_str key = mst_plan_key(d, plan, NULL);
+    const bool *known = mst_memo_get(d, key);
+    if (known)
+        return *known;
+    const uint64_t refusals = d->budget->meter.refusals;
+    bool remote = false;
     mst_plan_resolve(d, plan);
-    plan->remote_at = d->inventory_version;
-    plan->remote = false;
-    for (uint32_t at = 0; !plan->remote && (pool = mst_dra_next(&d->remote_pools, &at));)
-        plan->remote = mst_plan_may_use(d, plan, pool);
-    return plan->remote;
+    for (uint32_t at = 0; !remote && (pool = mst_dra_next(&d->remote_pools, &at));)
+        remote = may_use(d, plan, pool);
+    if (d->budget->meter.refusals == refusals)
+        *(bool *)mst_memo_add(d, key, sizeof(remote)) = remote;
+    return remote;
 }
 
-bool mst_class_is_remote(const struct mst_devices *d, struct mst_class_row *klass)
+bool mst_class_is_remote(const struct mst_devices *d, const struct mst_class_row *klass)
 {
     const struct mst_exact_request request = { .class_name = klass->name };
     mst_options options = { &(struct mst_option){ .spec = &request }, 1 };
-    struct mst_plan plan = { .requests = { &options, 1 } };
-    if (klass->remote_at != d->inventory_version)
-        klass->remote = mst_plan_is_remote(d, &plan);
-    klass->remote_at = d->inventory_version;
-    return klass->remote;
+    return mst_plan_is_remote(d, &(struct mst_plan){ .requests = { &options, 1 } });
 }
 
 const struct mst_option *mst_plan_option(const struct mst_plan *plan, struct mst_str name)

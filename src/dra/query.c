@@ -20,7 +20,7 @@ bool mst_uses_remote_pools(const struct mst_devices *d, const struct mst_class *
         if (mst_plan_is_remote(d, klass->demand->needs[i].plan))
             return true;
     for (uint32_t i = 0; i < klass->extended.n; i++) {
-        struct mst_class_row *provider =
+        const struct mst_class_row *provider =
             mst_dra_get(&d->provided, MST_KEY(klass->extended.v[i].resource));
         if (provider && mst_class_is_remote(d, provider))
             return true;
@@ -58,6 +58,7 @@ uint64_t mst_devices_generation(struct mst_devices *d, const struct mst_class *k
         return 0;
     uint64_t generation =
         mst_hash_mix(d->inventory_version, mst_uses_remote_pools(d, klass) ? d->remote_version : 0);
+    generation = mst_hash_mix(generation, d->budget->generation);
     for (uint32_t i = 0; klass->demand && i < klass->demand->count; i++) {
         const struct mst_claim *claim = klass->demand->needs[i].claim;
         if (claim)
@@ -186,7 +187,7 @@ mst_device_outcome mst_query_run(struct mst_device_query *q, uint32_t row,
         if (!q->resources.v[i].klass &&
             !d->cluster->nodes.allocatable[q->resources.v[i].column][row])
             return MST_DEVICES_NO_RESOURCE;
-    mst_device_outcome outcome = mst_allocate(out);
+    mst_device_outcome outcome = mst_answer_search(out);
     if (outcome != MST_DEVICES_FIT)
         return outcome;
     for (uint32_t i = 0; i < q->need_count; i++) {
@@ -225,11 +226,16 @@ static int64_t score_of(const struct mst_device_query *q, const struct mst_alloc
 static bool is_contended(const struct mst_allocator *a)
 {
     const struct mst_offer *offer;
-    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(a->node, &at));)
-        for (uint32_t i = 0; i < a->wanted_count; i++)
-            if ((offer->account->charges.n || offer->device->consumes.n) &&
-                mst_plan_may_select(a->devices, a->wanted[i].plan, offer))
-                return true;
+    const bool *selectable = NULL;
+    uint32_t i = 0;
+    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(a->node, &at)); i++) {
+        if (!offer->account->charges.n && !offer->device->consumes.n)
+            continue;
+        if (!selectable && !(selectable = mst_answer_selectable(a)))
+            return false;
+        if (selectable[i])
+            return true;
+    }
     return false;
 }
 
@@ -282,6 +288,7 @@ struct mst_str mst_query_reason(struct mst_device_query *q, uint32_t row,
     case MST_DEVICES_LEFTOVER: return MST_STR("cannot schedule extended resource claim");
     case MST_DEVICES_NO_RESOURCE: return MST_STR("cannot fit resource");
     case MST_DEVICES_CLAIM_FULL: return MST_STR("resourceclaim in use by 256 consumers");
+    case MST_DEVICES_CUT_OFF: return MST_STR(MST_DEVICE_BUDGET_TEXT);
     case MST_DEVICES_ERROR:
         if (mst_query_run(q, row, &a) != MST_DEVICES_ERROR)
             break; /* it arose only with the nominated pods in place */
@@ -308,9 +315,33 @@ static int64_t room_for(struct mst_allocator *a, struct mst_device_pick pick)
     return pick.option->all ? free > 0 : free / pick.option->count;
 }
 
+/* How many times each request of the one wanted claim can be met, at most. */
+static int64_t room_for_claim(struct mst_allocator *a)
+{
+    struct mst_pending_answer pending;
+    const struct mst_plan *plan = a->wanted->plan;
+    const int64_t *known = mst_answer_find(a, MST_ASK_ROOM, &pending);
+    if (known)
+        return *known;
+    int64_t room = INT32_MAX;
+    for (uint32_t i = 0; i < plan->requests.n; i++) {
+        int64_t sum = 0;
+        for (uint32_t k = 0; k < plan->requests.v[i].n; k++) {
+            if (!mst_answer_is_cut_off(a->devices, &pending))
+                sum += room_for(a, (struct mst_device_pick){ .wanted = a->wanted,
+                                                             .option = &plan->requests.v[i].v[k] });
+        }
+        room = MST_MIN(room, sum);
+    }
+    if (mst_answer_is_cut_off(a->devices, &pending))
+        return INT32_MAX;
+    *(int64_t *)mst_memo_add(a->devices, pending.key, sizeof(room)) = room;
+    return room;
+}
+
 int64_t mst_query_room(struct mst_device_query *q, uint32_t row)
 {
-    struct mst_allocator a = mst_query_allocator(q, row);
+    const struct mst_allocator a = mst_query_allocator(q, row);
     int64_t room = INT32_MAX;
     for (uint32_t i = 0; i < q->need_count; i++)
         if (q->needs[i].claim && q->needs[i].claim->observed &&
@@ -318,14 +349,12 @@ int64_t mst_query_room(struct mst_device_query *q, uint32_t row)
             return 0;
     for (const struct mst_wanted *w = a.wanted; w < a.wanted + a.wanted_count; w++) {
         const bool shared = w->need < q->need_count && q->needs[w->need].claim;
-        for (uint32_t i = 0; i < w->plan->requests.n; i++) {
-            int64_t sum = 0;
-            for (uint32_t k = 0; k < w->plan->requests.v[i].n; k++)
-                sum += room_for(&a, (struct mst_device_pick){
-                                        .wanted = w, .option = &w->plan->requests.v[i].v[k] });
-            if (!shared || !sum)
-                room = MST_MIN(room, sum);
-        }
+        struct mst_allocator alone = a;
+        alone.wanted = w;
+        alone.wanted_count = 1;
+        const int64_t mine = room_for_claim(&alone);
+        if (!shared || !mine)
+            room = MST_MIN(room, mine);
     }
     return room;
 }

@@ -18,7 +18,8 @@ typedef enum {
     MST_DEVICES_LEFTOVER,
     MST_DEVICES_NO_RESOURCE,
     MST_DEVICES_CLAIM_FULL,
-    MST_DEVICES_ERROR, /* bad input, or the search budget */
+    MST_DEVICES_ERROR,   /* bad input, or the limit of the search on one node */
+    MST_DEVICES_CUT_OFF, /* unknown: the attempt's budget is spent (budget.h) */
 } mst_device_outcome;
 
 struct mst_device_fit {

@@ -1,24 +1,38 @@
 /*
- * selectors.c - CEL selectors, compiled once per text and evaluated once per device.
+ * selectors.c - CEL selectors, compiled on first use and evaluated once for equal devices.
  *
- * Invariants: results are cached on the slice, so they end with the devices they describe.
+ * Invariants: a slice caches only results that the memo holds too, so that cache changes no cost.
  */
 #include "cluster/text.h"
 #include "dra/dra_internal.h"
 
 enum { CACHED_SELECTORS_MAX = 64 }; /* per slice */
+enum {
+    CALL_STEPS = 40,
+    STEPS_PER_SOURCE_BYTE = 8,
+    PROGRAM_BYTES_PER_STEP = 4,
+    SCRATCH_BYTES_PER_STEP = 16
+};
+
+struct compiled {
+    struct mst_cel_program *program; /* NULL: see `error` */
+    char error[];
+};
+
+struct evaluated {
+    mst_match match;
+    mst_rc rc;
+    uint32_t line, column;
+    char error[];
+};
 
 static struct mst_selector *selector_ref(struct mst_devices *d, struct mst_str text)
 {
     struct mst_selector *selector = mst_dra_get(&d->selectors, text);
     if (!selector) {
-        struct mst_err err;
         selector = mst_calloc(1, sizeof(*selector));
         selector->serial = ++d->serial;
         selector->text = mst_text_copy(text);
-        selector->program = mst_cel_compile(text, &err);
-        if (!selector->program)
-            selector->error = mst_text_copy(mst_str_of(err.text));
         mst_map_set(&d->selectors, text, (uintptr_t)selector);
     }
     selector->refs++;
@@ -41,12 +55,44 @@ void mst_selectors_free(struct mst_devices *d, mst_selectors selectors)
         if (--selector->refs)
             continue;
         mst_map_delete(&d->selectors, selector->text);
-        mst_cel_free(selector->program);
         mst_text_free(&selector->text);
-        mst_text_free(&selector->error);
         mst_free(selector);
     }
     mst_free(selectors.v);
+}
+
+/* NULL if it was cut off. */
+static const struct compiled *compiled_of(const struct mst_devices *d,
+                                          const struct mst_selector *selector)
+{
+    const uint64_t key[] = { MST_ASK_PROGRAM, selector->serial };
+    const struct compiled *known = mst_memo_get(d, MST_KEY(key));
+    if (known ||
+        !mst_budget_take(d, CALL_STEPS + STEPS_PER_SOURCE_BYTE * (int64_t)selector->text.n))
+        return known;
+    struct mst_err err;
+    struct mst_cel_program *program = mst_cel_compile(selector->text, &err);
+    const size_t length = program ? 0 : strlen(err.text);
+    struct compiled *compiled = mst_memo_add(d, MST_KEY(key), sizeof(*compiled) + length + 1);
+    compiled->program = program;
+    if (program) {
+        mst_memo_adopt(d, program);
+        mst_budget_charge(d, (int64_t)mst_cel_bytes(program) / PROGRAM_BYTES_PER_STEP);
+    } else {
+        memcpy(compiled->error, err.text, length);
+    }
+    return compiled;
+}
+
+bool mst_selectors_read(const struct mst_devices *d, mst_selectors selectors, uint64_t *reads)
+{
+    for (uint32_t i = 0; i < selectors.n; i++) {
+        const struct compiled *compiled = compiled_of(d, selectors.v[i]);
+        if (!compiled)
+            return false;
+        *reads |= compiled->program ? mst_cel_reads(compiled->program) : 0;
+    }
+    return true;
 }
 
 static struct mst_cel_attribute cel_attribute(const struct mst_devices *d,
@@ -68,7 +114,7 @@ static struct mst_cel_attribute cel_attribute(const struct mst_devices *d,
                                        .value_count = from->values.n };
 }
 
-static mst_rc evaluate(const struct mst_devices *d, const struct mst_selector *selector,
+static mst_rc evaluate(const struct mst_devices *d, struct mst_cel_program *program,
                        const struct mst_offer *offer, struct mst_cel_result *out,
                        struct mst_err *err)
 {
@@ -92,17 +138,46 @@ static mst_rc evaluate(const struct mst_devices *d, const struct mst_selector *s
         .capacities = capacities,
         .capacity_count = device->capacities.n,
     };
-    return mst_cel_matches(selector->program, &view, out, err);
+    return mst_cel_matches(program, &view, out, err);
+}
+
+/* NULL if it was cut off. */
+static const struct evaluated *evaluated_of(const struct mst_devices *d,
+                                            const struct mst_selector *selector,
+                                            struct mst_cel_program *program,
+                                            const struct mst_offer *offer)
+{
+    const uint64_t key[] = { MST_ASK_MATCH, selector->serial,
+                             mst_offer_fingerprint(offer, mst_cel_reads(program)) };
+    const struct evaluated *known = mst_memo_get(d, MST_KEY(key));
+    if (known || !mst_budget_take(d, CALL_STEPS))
+        return known;
+    struct mst_cel_result result;
+    struct mst_err err;
+    const mst_rc rc = evaluate(d, program, offer, &result, &err);
+    /* Memory tells of the work that CEL's own steps leave out, such as making error messages. */
+    mst_budget_charge(d, MST_MAX((int64_t)result.cost,
+                                 (int64_t)result.bytes / SCRATCH_BYTES_PER_STEP));
+    d->budget->work.evaluations++;
+    const size_t length = rc ? strlen(err.text) : 0;
+    struct evaluated *evaluated = mst_memo_add(d, MST_KEY(key), sizeof(*evaluated) + length + 1);
+    evaluated->match = rc ? MST_MATCH_ERROR : result.matches ? MST_MATCH_YES : MST_MATCH_NO;
+    evaluated->rc = rc;
+    evaluated->line = result.line;
+    evaluated->column = result.column;
+    if (rc)
+        memcpy(evaluated->error, err.text, length);
+    return evaluated;
 }
 
 static mst_match match_uncached(const struct mst_devices *d, const struct mst_selector *selector,
                                 const struct mst_offer *offer)
 {
-    struct mst_cel_result result;
-    struct mst_err err;
-    if (!selector->program || evaluate(d, selector, offer, &result, &err))
-        return MST_MATCH_ERROR;
-    return result.matches ? MST_MATCH_YES : MST_MATCH_NO;
+    const struct compiled *compiled = compiled_of(d, selector);
+    if (!compiled || !compiled->program)
+        return compiled ? MST_MATCH_ERROR : MST_MATCH_UNKNOWN;
+    const struct evaluated *evaluated = evaluated_of(d, selector, compiled->program, offer);
+    return evaluated ? evaluated->match : MST_MATCH_UNKNOWN;
 }
 
 static struct mst_match_cache *cache_of(struct mst_slice *slice, uint64_t serial)
@@ -123,9 +198,12 @@ static mst_match match(const struct mst_devices *d, const struct mst_selector *s
     if (index >= MST_SLICE_DEVICES_MAX)
         return match_uncached(d, selector, offer);
     uint8_t *cell = &cache_of(offer->slice, selector->serial)->results[index / 4];
-    if ((*cell >> shift & 3) == MST_MATCH_UNKNOWN)
-        *cell |= (uint8_t)(match_uncached(d, selector, offer) << shift);
-    return (mst_match)(*cell >> shift & 3);
+    if ((*cell >> shift & 3) != MST_MATCH_UNKNOWN)
+        return (mst_match)(*cell >> shift & 3);
+    const mst_match result = match_uncached(d, selector, offer);
+    if (!d->budget->previews)
+        *cell |= (uint8_t)(result << shift);
+    return result;
 }
 
 mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selectors,
@@ -146,16 +224,17 @@ struct mst_str mst_selector_error(const struct mst_devices *d, const struct mst_
 {
     static const char advice[] = ". consider using CEL optional chaining (.? followed by "
                                  "orValue()) or guarding the check with has() for optional fields";
-    if (!selector->program)
-        return mst_arena_printf(arena, ": CEL compile error: %.*s", MST_ARG(selector->error));
-    struct mst_cel_result result;
-    struct mst_err err;
-    const mst_rc rc = evaluate(d, selector, offer, &result, &err);
-    mst_assert(rc != MST_OK);
+    /* The memo that has the error has its message. */
+    const struct compiled *compiled = compiled_of(d, selector);
+    mst_assert(compiled);
+    if (!compiled->program)
+        return mst_arena_printf(arena, ": CEL compile error: %s", compiled->error);
+    const struct evaluated *result = evaluated_of(d, selector, compiled->program, offer);
+    mst_assert(result && result->rc != MST_OK);
     const char *position = d->options.fix_device_allocator
-                               ? mst_arena_printf(arena, "%u:%u: ", result.line, result.column).p
+                               ? mst_arena_printf(arena, "%u:%u: ", result->line, result->column).p
                                : "";
     return mst_arena_printf(arena, " on device %s: CEL runtime error: %s%s%s",
-                            mst_device_text(d, offer->account->id, arena).p, position, err.text,
-                            rc == MST_ENOTFOUND ? advice : "");
+                            mst_device_text(d, offer->account->id, arena).p, position,
+                            result->error, result->rc == MST_ENOTFOUND ? advice : "");
 }

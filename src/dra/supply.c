@@ -6,7 +6,7 @@
 #include "cluster/tree.h"
 #include "dra/allocator_internal.h"
 
-enum { UNBOUNDED = INT32_MAX };
+enum { UNBOUNDED = INT32_MAX, PREPAID_CHECKS = 2 * MST_SLICE_DEVICES_MAX };
 
 /* Without claims to allocate if no node can fit the pod. */
 static struct mst_allocator allocator_of(struct mst_devices *d, uint32_t pod, uint32_t row)
@@ -116,16 +116,21 @@ int64_t mst_devices_room(struct mst_devices *d, const struct mst_supply_question
 {
     mst_arena_reset(&d->scratch);
     struct mst_allocator a = allocator_of(d, question->pod, question->row);
+    const struct mst_meter outer = mst_budget_enter(d, question->pod);
     int64_t room = UNBOUNDED;
+    a.prepaid = PREPAID_CHECKS;
     for (uint32_t w = 0; w < a.wanted_count; w++)
         for (uint32_t i = 0; room && i < a.wanted[w].plan->requests.n; i++) {
             const mst_options options = a.wanted[w].plan->requests.v[i];
             struct mst_device_pick pick = { .wanted = &a.wanted[w] };
             int64_t sum = 0;
-            for (pick.option = options.v; pick.option < options.v + options.n; pick.option++)
+            for (pick.option = options.v;
+                 pick.option < options.v + options.n && !mst_devices_exhausted(d); pick.option++)
                 sum += room_for_option(&a, pick, question);
-            room = MST_MIN(room, sum);
+            if (!mst_devices_exhausted(d))
+                room = MST_MIN(room, sum);
         }
+    mst_budget_leave(d, &outer);
     return room;
 }
 

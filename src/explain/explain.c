@@ -379,7 +379,8 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
     const bool fits = mst_ref_is_group(t->entity) ? place_group(t, preview) : place_pod(t);
     if (!t->refusal.p)
         out->search = t->attempt.search;
-    out->feasible = fits && preview->ready && !t->refusal.p;
+    out->feasible = fits && !mst_devices_exhausted(t->placer.cluster->devices) && preview->ready &&
+                    !t->refusal.p;
     out->would_fit = t->placed;
     mst_explain_topology(t, out);
     if (t->entity.kind == MST_ENTITY_COMPOSITE)
@@ -412,7 +413,12 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
     const struct mst_trial whole = t;
     if (t.member_count)
         run_trial(&t, &preview, out);
-    mst_explain_fixes(&t, &preview, out);
+    if (!mst_devices_exhausted(c->devices) || out->feasible)
+        mst_explain_fixes(&t, &preview, out);
+    if (mst_devices_exhausted(c->devices) && !out->feasible && !out->fixes.n) {
+        out->cause = MST_STR(MST_DEVICE_BUDGET_TEXT);
+        out->short_cause = MST_STR("its claims exceed the budget for devices");
+    }
     out->state = state_text(&whole, out, now_ns);
     if (!out->cause.n)
         out->cause = out->short_cause = out->feasible ? MST_STR("fits now") : out->state;

@@ -336,5 +336,9 @@ bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struc
     } else if (!l.placer->cluster->pods.v[entity.row].deleting) {
         look_for_pod(&l, entity.row);
     }
+    if (preview.ready && mst_devices_exhausted(l.placer->cluster->devices)) {
+        begin(&l, entity);
+        out->message = MST_STR(MST_DEVICE_BUDGET_TEXT);
+    }
     return mst_preview_end(&preview, calls);
 }

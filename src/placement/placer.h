@@ -7,6 +7,7 @@
 #ifndef MST_PLACER_H
 #define MST_PLACER_H
 
+#include "dra/budget.h"
 #include "dra/choices.h"
 #include "eval/batch.h"
 #include "eval/reserve.h"

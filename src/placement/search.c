@@ -310,9 +310,11 @@ static mst_search_result decide(struct search *s, struct mst_str *ret_proof)
 
 /* ---- applying a solution ---- */
 
-static void assume_solution(const struct search *s)
+/* False, with nothing assumed, only if the budget for devices ran out. */
+static bool assume_solution(const struct search *s)
 {
     const struct slot *root = s->slots.v;
+    const uint32_t savepoint = mst_txn_begin(s->placer->cluster);
     for (uint32_t i = 0; i < root->t->member_count; i++)
         root->t->members[i] = (struct mst_member){ .pod = root->pods[i], .order = UINT32_MAX };
     for (uint32_t i = 0; i < s->solution.move_count; i++) {
@@ -323,9 +325,16 @@ static void assume_solution(const struct search *s)
         m->pick.devices = mst_device_choice_copy(move->devices, s->placer->arena);
         m->state = MST_MEMBER_PLACED;
         m->order = i;
-        const bool reserved = mst_placer_assume(s->placer, m->pod, s->scope, &m->pick);
-        mst_assert(reserved); /* the solver made the same moves from the same state */
+        if (mst_placer_assume(s->placer, m->pod, s->scope, &m->pick))
+            continue;
+        /* The solver made the same moves from the same state. */
+        mst_assert(mst_devices_cut_off(s->placer->cluster->devices));
+        m->state = MST_MEMBER_REJECTED;
+        mst_placer_rollback(s->placer, s->scope, savepoint);
+        return false;
     }
+    mst_txn_commit(s->placer->cluster, savepoint);
+    return true;
 }
 
 /*
@@ -448,8 +457,10 @@ static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
     mst_nodes_forget_changes(&c->nodes, changes);
     outcome.steps = s->probe.steps;
     mst_placer_charge(placer, outcome.steps);
+    if (mst_devices_exhausted(c->devices) ||
+        (outcome.result == MST_SEARCH_PLACED && !assume_solution(s)))
+        outcome.result = MST_SEARCH_EXHAUSTED;
     if (outcome.result == MST_SEARCH_PLACED) {
-        assume_solution(s);
         complete(s, root);
         outcome.text = MST_STR("placed by search: the pods do not fit in queue order");
     } else if (outcome.result == MST_SEARCH_INFEASIBLE) {
@@ -466,7 +477,7 @@ static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
 void mst_search(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope)
 {
     mst_assert(t->code == MST_UNSCHEDULABLE && !t->waits);
-    if (!is_searchable(placer, t))
+    if (!is_searchable(placer, t) || mst_devices_exhausted(placer->cluster->devices))
         return;
     struct search s = { .placer = placer, .scope = scope };
     mst_probe_init(&s.probe, placer);

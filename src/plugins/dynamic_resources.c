@@ -15,6 +15,7 @@
 
 /* The core has no clock, so filterTimeout is converted into steps of the search. */
 enum { NS_PER_STEP = 2000, NS_PER_STEP_SHORT = 50000, STEPS_MIN = 1000, STEPS_MAX = 100000000 };
+enum { ATTEMPT_STEPS_PER_SEARCH_STEP = 100 };
 
 struct timeouts {
     int64_t filter_ns, binding_ns;
@@ -68,6 +69,8 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
         .search_steps = MST_MAX(MST_MIN(steps, (int64_t)STEPS_MAX), (int64_t)STEPS_MIN),
         .binding_timeout_ns = t.binding_ns,
     };
+    if (view->behaviour.bounded_device_work && t.filter_ns)
+        settings->attempt_steps = settings->search_steps * ATTEMPT_STEPS_PER_SEARCH_STEP;
     if (view->cluster->devices)
         mst_devices_configure(view->cluster->devices, view->profile, *settings);
     *ret_instance = settings;

@@ -17,6 +17,7 @@ static const struct mst_entity ENTITY_NONE = {
     .initial_ns = MST_Q_NEVER,
     .backoff_ns = MST_Q_NEVER,
     .flush_ns = MST_Q_NEVER,
+    .not_before_ns = MST_Q_NEVER,
     .gate_slot = MST_Q_NO_SLOT,
     .gate_pod = MST_ROW_NONE,
     .next = MST_Q_NONE,

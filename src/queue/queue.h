@@ -151,6 +151,15 @@ void mst_queue_pod_scheduled(struct mst_queue *queue, uint32_t pod);
 void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end end,
                           int64_t now_ns);
 
+/* The entity that would be popped. */
+bool mst_queue_next(const struct mst_queue *queue, struct mst_ref *out);
+/* That entity backs off until then, whatever happens meanwhile. */
+void mst_queue_postpone(struct mst_queue *queue, struct mst_ref entity, int64_t until_ns);
+/* The popped entity has spent its budget: such a backoff follows, and doubles with each repeat. */
+void mst_queue_note_exhausted(struct mst_queue *queue, int64_t now_ns);
+/* How many of the latest attempts of a queued pod's entity ended so. */
+uint32_t mst_queue_exhaustions(const struct mst_queue *queue, uint32_t pod);
+
 /* ---- views ---- */
 
 /* The entities that are ready, in the order in which they would be popped; how many. */

@@ -51,9 +51,7 @@ static void keep_before(struct mst_queue *queue, uint32_t id)
 bool mst_queue_pop(struct mst_queue *queue, int64_t now_ns, struct mst_popped *out)
 {
     mst_assert(queue->popped == MST_Q_NONE);
-    struct mst_heap *heap = &queue->active;
-    if (heap->count == 0 && mst_q_pops_backoff(queue))
-        heap = &queue->backoff;
+    const struct mst_heap *heap = mst_q_pop_heap(queue);
     if (heap->count == 0)
         return false;
     uint32_t id = mst_heap_top(heap);
@@ -63,6 +61,7 @@ bool mst_queue_pop(struct mst_queue *queue, int64_t now_ns, struct mst_popped *o
     mst_q_leave(queue, id);
     e->store = MST_STORE_POPPED;
     queue->popped = id;
+    mst_assert(e->not_before_ns <= now_ns);
     begin_attempt(e);
     if (e->initial_ns == MST_Q_NEVER)
         e->initial_ns = now_ns;

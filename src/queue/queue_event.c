@@ -218,6 +218,8 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
 {
     struct mst_entity *e = mst_q_entity(queue, id);
     mst_assert(e->store == MST_STORE_ERROR_BACKOFF);
+    if (e->not_before_ns > now_ns)
+        return;
     const int64_t initial_s = queue->o.config->initial_backoff_s;
     if ((now_ns - e->queued_ns) / MST_Q_SECOND >= initial_s ||
         (e->timed_retry && !e->errors_count)) {

@@ -47,7 +47,9 @@ struct mst_entity {
     uint32_t gate_pod, gate_profile; /* the member that gates, and the profile of gate_slot */
     int64_t backoff_ns;              /* BackoffExpiration, MST_Q_NEVER: not computed */
     int64_t flush_ns;                /* FlushTimestamp */
-    uint32_t next, prev;             /* neighbours in the unschedulable store */
+    int64_t not_before_ns;           /* queue_postpone.c */
+    uint32_t exhausted_count, exhausted_attempt;
+    uint32_t next, prev; /* neighbours in the unschedulable store */
 };
 
 typedef enum {
@@ -165,6 +167,10 @@ static inline const struct mst_framework *mst_q_framework(const struct mst_queue
 static inline bool mst_q_pops_backoff(const struct mst_queue *queue)
 {
     return queue->o.config->gates.on[MST_GATE_SchedulerPopFromBackoffQ];
+}
+static inline const struct mst_heap *mst_q_pop_heap(const struct mst_queue *queue)
+{
+    return !queue->active.count && mst_q_pops_backoff(queue) ? &queue->backoff : &queue->active;
 }
 /* The id of the entity that the pod belongs to, or would belong to. */
 static inline uint32_t mst_q_id_of(const struct mst_queue *queue, uint32_t pod)
@@ -287,6 +293,11 @@ void mst_q_join(struct mst_queue *queue, uint32_t group, uint32_t pod);
 
 /* Returns a parked group to its backoff, which may have expired. No effect on any other row. */
 void mst_q_unpark(struct mst_queue *queue, uint32_t group);
+
+/* ---- queue_postpone.c ---- */
+
+/* If it is too early for the entity, moves it into the error backoff and returns true. */
+bool mst_q_stays_back(struct mst_queue *queue, uint32_t id, int64_t now_ns);
 
 /* ---- queue_held.c ---- */
 

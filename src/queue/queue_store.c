@@ -335,6 +335,8 @@ void mst_q_enter_active(struct mst_queue *queue, uint32_t id, bool ask, int64_t 
         return;
     }
     set_gated(queue, id, false, now_ns);
+    if (mst_q_stays_back(queue, id, now_ns))
+        return;
     if (mst_q_is_group(id))
         take_turn(queue, id, now_ns);
     mst_q_enter_heap(queue, id, MST_STORE_ACTIVE);
@@ -362,6 +364,8 @@ void mst_q_requeue(struct mst_queue *queue, uint32_t id, mst_requeue how, int64_
     set_gated(queue, id, false, now_ns);
     struct mst_entity *e = mst_q_entity(queue, id);
     e->passed = mst_q_pops_backoff(queue);
+    if (mst_q_stays_back(queue, id, now_ns))
+        return;
     bool blamed = e->unschedulable != 0 || e->pending != 0;
     mst_q_enter_heap(queue, id, blamed ? MST_STORE_BACKOFF : MST_STORE_ERROR_BACKOFF);
 }

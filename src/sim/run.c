@@ -10,6 +10,7 @@
 
 /* A pod that waits for volumes, or a retry that changes nothing, is given up after this long. */
 #define HORIZON_NS (20 * 60 * MST_NS_PER_S)
+enum { EXHAUSTIONS_MAX = 3 };
 enum {
     SPINS_MAX = 1000000, /* steps back to back without time moving on: a bug of ours */
     PROGRESS_EVERY = 16,
@@ -169,7 +170,10 @@ static bool may_move(struct mst_run *run, uint32_t row)
     case MST_STORE_PENDING:
     case MST_STORE_POPPED: return false;
     }
-    return run->options.retry_unchanged || changed_since_attempt(run, row);
+    /* An attempt that spent its budget for devices leaves results for the next one to use. */
+    const uint32_t exhaustions = mst_queue_exhaustions(mst_engine_queue(run->engine), row);
+    return run->options.retry_unchanged || (exhaustions && exhaustions < EXHAUSTIONS_MAX) ||
+           changed_since_attempt(run, row);
 }
 
 /* True while a pod is held by something that it will be told about (spec/scheduling.md 1.3). */

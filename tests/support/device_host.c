@@ -45,13 +45,18 @@ static void write_claim(struct host *h, const struct mst_effect *e)
     host_answer(h, e->id, NULL);
 }
 
-struct host *device_host_new(void)
+void device_host_prepare(struct host *h)
 {
-    struct host *h = host_new(false);
     h->config.unschedulable_timeout_s = 1000000;
     h->api.claims = true;
     h->write = write_claim;
     host_apply(h, DRA_KIND "DeviceClass\nmetadata: {name: gpu}\nspec: {}");
+}
+
+struct host *device_host_new(void)
+{
+    struct host *h = host_new(false);
+    device_host_prepare(h);
     return h;
 }
 

@@ -11,6 +11,8 @@
 
 /* Profile muster without the periodic flush, which would hide lost events. */
 struct host *device_host_new(void);
+/* The same for a host that was made otherwise. */
+void device_host_prepare(struct host *h);
 void device_host_applyf(struct host *h, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

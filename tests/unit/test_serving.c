@@ -252,7 +252,51 @@ static void test_stalled_main_loop_fails_livez(struct mst_test *t)
     port_done(&p);
 }
 
+static void keep_line(void *buf, const char *line, size_t n)
+{
+    mst_buf_add(buf, line, n);
+}
+
+static int64_t no_time(void *ctx)
+{
+    (void)ctx;
+    return 0;
+}
+
+static void test_stall_names_the_entity(struct mst_test *t)
+{
+    for (int finished = 0; finished <= 1; finished++) {
+        MST_AUTO(mst_buf) lines = { 0 };
+        const struct mst_log log = { .write = keep_line, .clock = no_time, .ctx = &lines };
+        struct port p = { .failed = false };
+        rig_init(&p.rig, NULL, false);
+        sem_init(&p.abandoned, 0, 0);
+        p.control = mst_control_new(&(struct mst_control_options){ .main_loop = p.rig.loop,
+                                                                   .log = &log,
+                                                                   .stall_ms = 1,
+                                                                   .heartbeat = ignore,
+                                                                   .released = ignore,
+                                                                   .abandon = on_abandon,
+                                                                   .ctx = &p });
+        mst_control_set_subject(p.control,
+                                &(struct mst_subject){ "attempt", MST_ENTITY_GROUP, MST_STR("team"),
+                                                       MST_STR("train") });
+        if (finished)
+            mst_control_set_subject(p.control, NULL);
+        mst_control_start(p.control);
+        sem_wait(&p.abandoned);
+        port_done(&p);
+        mst_buf_char(&lines, 0);
+        t_ok(
+            t,
+            strstr(mst_buf_span(&lines).p,
+                   finished
+                       ? "milliseconds=1\n"
+                       : "during=\"attempt\" kind=\"PodGroup\" namespace=\"team\" name=\"train\""));
+    }
+}
+
 MST_TEST_MAIN(T(test_probes_do_not_need_the_main_loop), T(test_stalled_main_loop_fails_livez),
-              T(test_before_the_scheduler), T(test_with_the_scheduler),
-              T(test_counts_of_every_component), T(test_explains), T(test_nothing_is_served),
-              T(test_port_in_use))
+              T(test_stall_names_the_entity), T(test_before_the_scheduler),
+              T(test_with_the_scheduler), T(test_counts_of_every_component), T(test_explains),
+              T(test_nothing_is_served), T(test_port_in_use))
