@@ -27,6 +27,7 @@ struct sent_write {
     uint32_t pod; /* MST_ROW_NONE: no pod waits for it */
     struct mst_reserve_state *state;
     struct mst_claim *claim;
+    bool creates;
 };
 
 static void *lookup(const struct mst_map *map, struct mst_str key)
@@ -75,7 +76,7 @@ static void send_write(struct mst_engine *engine, const struct mst_write *write,
         *texts[i] = mst_arena_str(arena, *texts[i]);
     mst_vec_push(&engine->out->list, effect);
     struct sent_write *sent = mst_calloc(1, sizeof(*sent));
-    *sent = (struct sent_write){ pod, state, write->claim };
+    *sent = (struct sent_write){ pod, state, write->claim, write->payload.op == MST_WRITE_CREATE };
     mst_map_set(&engine->pre_binds.writes, KEY(effect.id), (uintptr_t)sent);
     if (state)
         state->unanswered++;
@@ -352,6 +353,8 @@ bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event
     const bool failed = event->kind == MST_EVENT_EFFECT_FAILED;
     mst_map_delete(&engine->pre_binds.writes, KEY(event->effect_id));
     mst_free(entry);
+    if (sent.claim && sent.creates && engine->stats)
+        engine->stats->claim_creates[failed]++;
     struct mst_claim_change change = { 0 };
     if (sent.claim)
         change = mst_claim_written(engine->cluster.devices, sent.claim, failed, event->body);

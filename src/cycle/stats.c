@@ -4,6 +4,7 @@
 #include "cycle/stats.h"
 
 #include "cycle/engine_internal.h"
+#include "dra/binding_waits.h"
 
 void mst_stats_done(struct mst_stats *stats)
 {
@@ -15,6 +16,7 @@ void mst_stats_done(struct mst_stats *stats)
     mst_vec_done(&stats->group_preemptions);
     mst_vec_done(&stats->victims);
     mst_vec_done(&stats->evictions);
+    mst_vec_done(&stats->device_waits);
     mst_vec_done(&stats->begun);
 }
 
@@ -23,6 +25,8 @@ void mst_stats_reset(struct mst_stats *stats)
     mst_queue_stats_reset(&stats->queue);
     stats->pod_cycles = stats->group_cycles = stats->preemption_attempts = 0;
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
+    stats->device_budgets_spent = stats->claim_creates[0] = stats->claim_creates[1] = 0;
+    stats->device_waits.n = 0;
     stats->searches = (struct mst_stat_searches){ 0 };
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }
@@ -72,8 +76,27 @@ static void count_point(struct mst_engine *engine, uint32_t pod, struct mst_stat
     mst_vec_push(&engine->stats->points, point);
 }
 
+static void count_device_waits(struct mst_engine *engine, uint32_t pod, mst_code code)
+{
+    const int64_t ns = engine->now_ns - engine->stats->begun.v[pod].start_ns;
+    const struct mst_binding_wait wait =
+        mst_devices_binding_wait(engine->cluster.devices, pod, code == MST_SUCCESS, ns,
+                                 &engine->arena);
+    for (uint32_t i = 0; i < wait.count; i++) {
+        struct mst_stat_device_wait stat = { .profile = engine->cluster.pods.v[pod].profile,
+                                             .status = wait.status,
+                                             .has_conditions = wait.devices[i].has_conditions,
+                                             .ns = ns };
+        const struct mst_str driver = wait.devices[i].driver;
+        memcpy(stat.driver, driver.p, MST_MIN(driver.n, sizeof(stat.driver) - 1));
+        mst_vec_push(&engine->stats->device_waits, stat);
+    }
+}
+
 void mst_count_pre_bound(struct mst_engine *engine, uint32_t pod, mst_code code, const char *plugin)
 {
+    if (engine->stats && pod < engine->stats->begun.n)
+        count_device_waits(engine, pod, code);
     if (engine->stats && pod < engine->stats->begun.n)
         count_point(engine, pod,
                     (struct mst_stat_point){ .profile = engine->cluster.pods.v[pod].profile,

@@ -172,6 +172,24 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         COUNTER("preemption_pdb_violations_total", ALPHA,
                 "Number of victims selected in violation of a PodDisruptionBudget.",
                 "preemptor"),
+    [MST_FAM_CLAIM_CREATES] =
+        { .name = "dynamic_resource_allocation_resourceclaim_creates_total", .stability = "ALPHA",
+          .type = MST_COUNTER,
+          .help = "Requests to create a ResourceClaim for extended resources, by status: success "
+                  "or failure.",
+          .labels = { "status", "admin_access", "owner_api_group", "owner_api_kind" } },
+    [MST_FAM_DEVICE_BINDINGS] =
+        COUNTER("dra_bindingconditions_allocations_total", ALPHA,
+                "Allocated devices with binding conditions, by how the wait ended: success, "
+                "failure, timeout or error.",
+                "profile", "driver", "status"),
+    [MST_FAM_DEVICE_BINDING_WAIT] =
+        HISTOGRAM("dra_bindingconditions_wait_duration_seconds", ALPHA,
+                  "Time that a pod waited for binding conditions, once for each of its devices.",
+                  0.1, 2, 14, "profile", "driver", "status"),
+    [MST_FAM_DEVICE_BUDGETS_SPENT] =
+        { .name = "muster_device_budget_exhausted_total", .stability = "ALPHA",
+          .type = MST_COUNTER, .help = "Attempts that used up their budget for devices." },
     [MST_FAM_PLACEMENTS] =
         COUNTER("generated_placements_total", ALPHA,
                 "Topology domains proposed for pod groups.", "profile"),
@@ -236,6 +254,10 @@ mst_gate mst_family_gate(mst_fam family)
 {
     if (family < MST_FAM_EVICTIONS)
         return MST_GATE_COUNT;
+    if (family == MST_FAM_CLAIM_CREATES)
+        return MST_GATE_DRAExtendedResource;
+    if (family == MST_FAM_DEVICE_BINDINGS || family == MST_FAM_DEVICE_BINDING_WAIT)
+        return MST_GATE_DRADeviceBindingConditions;
     if (family >= MST_FAM_PLACEMENTS && family <= MST_FAM_PLACEMENT_DURATION)
         return MST_GATE_TopologyAwareWorkloadScheduling;
     return family <= MST_FAM_EVICTION_DURATION ? MST_GATE_SchedulerAsyncPreemption

@@ -222,6 +222,29 @@ static void take_searches(struct mst_sched_metrics *m, const struct mst_stat_sea
         add(m, MST_FAM_BUDGETS_SPENT, MST_LABEL_VALUES(MST_STR_NONE), searches->budgets_spent);
 }
 
+static void take_devices(struct mst_sched_metrics *m, const struct mst_engine *engine,
+                         const struct mst_stats *stats)
+{
+    if (stats->device_budgets_spent)
+        add(m, MST_FAM_DEVICE_BUDGETS_SPENT, MST_LABEL_VALUES(MST_STR_NONE),
+            stats->device_budgets_spent);
+    for (int failed = 0; failed <= 1; failed++)
+        if (stats->claim_creates[failed])
+            add(m, MST_FAM_CLAIM_CREATES,
+                MST_LABEL_VALUES(failed ? MST_STR("failure") : MST_STR("success"), MST_STR("false"),
+                                 MST_STR(""), MST_STR("Pod")),
+                stats->claim_creates[failed]);
+    for (uint32_t i = 0; i < stats->device_waits.n; i++) {
+        const struct mst_stat_device_wait *w = &stats->device_waits.v[i];
+        const struct mst_label_values labels =
+            MST_LABEL_VALUES(profile_name(engine, w->profile), mst_str_of(w->driver),
+                             mst_str_of(w->status));
+        observe(m, MST_FAM_DEVICE_BINDING_WAIT, labels, (double)w->ns * 1e-9, 1);
+        if (w->has_conditions)
+            add(m, MST_FAM_DEVICE_BINDINGS, labels, 1);
+    }
+}
+
 static void take_preemptions(struct mst_sched_metrics *m, const struct mst_stats *stats)
 {
     add(m, MST_FAM_PREEMPTION_ATTEMPTS, MST_LABEL_VALUES(MST_STR_NONE), stats->preemption_attempts);
@@ -277,6 +300,7 @@ void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine
     take_points(m, stats);
     take_preemptions(m, stats);
     take_searches(m, &stats->searches);
+    take_devices(m, engine, stats);
     take_queue(m, &stats->queue);
     mst_stats_reset(stats);
 }

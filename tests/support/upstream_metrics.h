@@ -4,7 +4,7 @@
  *
  * Facts, written down from the pages of a kube-scheduler that led, bound pods, failed to, and
  * preempted, with GenericWorkload on; go_* are left out. Families whose series come only with
- * something that did not happen then are not in it.
+ * something that did not happen then are not in it, except those of DRA, taken from the source.
  */
 #ifndef MST_UPSTREAM_METRICS_H
 #define MST_UPSTREAM_METRICS_H
@@ -120,6 +120,13 @@ static const struct upstream_family upstream_families[] = {
     { "/metrics", "scheduler_batch_cache_flushed_total", "counter", "ALPHA", "profile,reason", NULL,
       HAVE },
     { "/metrics", "scheduler_cache_size", "gauge", "ALPHA", "type", NULL, HAVE },
+    { "/metrics", "dynamic_resource_allocation_resourceclaim_creates_total", "counter", "ALPHA",
+      "admin_access,owner_api_group,owner_api_kind,status", NULL, HAVE },
+    { "/metrics", "scheduler_dra_bindingconditions_allocations_total", "counter", "ALPHA",
+      "driver,profile,status", NULL, HAVE },
+    { "/metrics", "scheduler_dra_bindingconditions_wait_duration_seconds", "histogram", "ALPHA",
+      "driver,profile,status",
+      "0.1 0.2 0.4 0.8 1.6 3.2 6.4 12.8 25.6 51.2 102.4 204.8 409.6 819.2", HAVE },
     { "/metrics", "scheduler_event_handling_duration_seconds", "histogram", "ALPHA", "event",
       "0.0001 0.0002 0.0004 0.0008 0.0016 0.0032 0.0064 0.0128 0.0256 0.0512 0.1024 "
       "0.2048", HAVE },
