@@ -172,8 +172,10 @@ static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_curso
 mst_device_outcome mst_allocate(struct mst_allocator *a);
 /* tighten.c: improves the picks of a search that succeeded. Uses the store's scratch arena. */
 void mst_allocation_tighten(struct mst_allocator *a);
-/* answers.c: the same, or CUT_OFF, without a search if an equal node had one. */
+/* answers.c: mst_allocate, or CUT_OFF, without a search if an equal node had one. */
 mst_device_outcome mst_answer_search(struct mst_allocator *a);
+/* Likewise mst_allocation_tighten. If that is cut off, the picks are still valid. */
+void mst_answer_tighten(struct mst_allocator *a);
 /* mst_plan_may_select of the wanted claims, by position on the node. NULL if it was cut off. */
 const bool *mst_answer_selectable(const struct mst_allocator *a);
 /* The remembered answer. If NULL, compute it and, unless that is cut off, add it under `key`. */

@@ -212,6 +212,19 @@ mst_device_outcome mst_answer_search(struct mst_allocator *a)
     return outcome;
 }
 
+void mst_answer_tighten(struct mst_allocator *a)
+{
+    struct mst_pending_answer pending;
+    const struct search_answer *known = mst_answer_find(a, MST_ASK_TIGHTEST, &pending);
+    if (known)
+        (void)recall(a, known);
+    if (known || mst_answer_is_cut_off(a->devices, &pending))
+        return;
+    mst_allocation_tighten(a);
+    if (!mst_answer_is_cut_off(a->devices, &pending))
+        remember(a, pending.key, MST_DEVICES_FIT);
+}
+
 /* ---- selectors ---- */
 
 const bool *mst_answer_selectable(const struct mst_allocator *a)

@@ -130,14 +130,22 @@ static bool add_option(struct mst_allocator *a, struct mst_device_pick pick, str
 void mst_query_takes(struct mst_device_query *q, uint32_t row, struct mst_takes *out)
 {
     struct mst_allocator a = mst_query_allocator(q, row);
-    for (const struct mst_wanted *w = a.wanted; w < a.wanted + a.wanted_count; w++) {
+    struct mst_pending_answer pending;
+    const struct mst_takes *known = mst_answer_find(&a, MST_ASK_TAKES, &pending);
+    struct mst_takes takes = known ? *known : (struct mst_takes){ 0 };
+    for (const struct mst_wanted *w = a.wanted; !known && w < a.wanted + a.wanted_count; w++) {
         for (uint32_t i = 0; i < w->plan->requests.n; i++) {
             const mst_options options = w->plan->requests.v[i];
             struct mst_device_pick pick = { .wanted = w, .option = options.v };
-            while (pick.option < options.v + options.n && !add_option(&a, pick, out))
+            while (pick.option < options.v + options.n &&
+                   !mst_answer_is_cut_off(a.devices, &pending) && !add_option(&a, pick, &takes))
                 pick.option++;
         }
     }
+    if (!known && !mst_answer_is_cut_off(a.devices, &pending))
+        *(struct mst_takes *)mst_memo_add(a.devices, pending.key, sizeof(takes)) = takes;
+    for (uint32_t i = 0; i < takes.n; i++)
+        mst_takes_add(out, takes.v[i]);
 }
 
 bool mst_devices_pod_has_claims(const struct mst_devices *d, uint32_t pod)
@@ -174,11 +182,10 @@ static void add_allocated(struct mst_devices *d, const struct mst_claim *claim, 
 static struct mst_device_pick find_example(struct mst_devices *d, const struct mst_class_row *klass)
 {
     struct mst_device_pick pick = { 0 };
-    for (uint32_t row = 0, index; row < d->cluster->nodes.count; row++) {
+    for (uint32_t row = 0; row < d->cluster->nodes.count; row++) {
         const struct mst_allocator a = { .node = mst_node_devices(d, row) };
         for (struct mst_cursor at = { 0 }; mst_pick_next(&a, &at, &pick);)
-            if (is_local(pick.pool) &&
-                mst_selectors_match(d, klass->selectors, pick.offer, &index) == MST_MATCH_YES)
+            if (is_local(pick.pool) && mst_class_includes(d, klass, pick.offer))
                 return pick;
     }
     return pick;

@@ -46,6 +46,7 @@ void mst_devices_done(struct mst_cluster *cluster)
     mst_vec_done(&d->nominees);
     mst_arena_done(&d->scratch);
     mst_memo_done(&d->budget->memo);
+    mst_memo_done(&d->budget->preview_memo);
     mst_map_done(&d->budget->accounts);
     mst_buf_done(&d->budget->plan_key);
     mst_buf_done(&d->budget->node_key);

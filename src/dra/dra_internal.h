@@ -295,6 +295,8 @@ typedef enum {
     MST_ASK_SEARCH,
     MST_ASK_SELECTABLE,
     MST_ASK_ROOM,
+    MST_ASK_TIGHTEST,
+    MST_ASK_TAKES,
 } mst_question;
 
 /* What questions change, although the store is constant to them. */
@@ -442,6 +444,9 @@ void mst_selectors_free(struct mst_devices *d, mst_selectors selectors);
 /* All of them, in order and cached. Unless they match, *ret_index is the one that decided. */
 mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selectors,
                               const struct mst_offer *offer, uint32_t *ret_index);
+/* For reports and estimates: costs nothing, is never cut off and changes no later cost. */
+bool mst_class_includes(const struct mst_devices *d, const struct mst_class_row *klass,
+                        const struct mst_offer *offer);
 /* What matching an option's selectors costs apart from CEL; the caller takes it. */
 static inline int64_t mst_option_steps(const struct mst_option *option)
 {

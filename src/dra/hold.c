@@ -164,7 +164,7 @@ static bool allocate(struct mst_device_query *q, uint32_t node,
     if (mst_query_refusal(q).p || mst_query_run(q, node, out) != MST_DEVICES_FIT)
         return false;
     if (!choice && q->devices->profiles.v[q->klass->profile].tightens)
-        mst_allocation_tighten(out);
+        mst_answer_tighten(out);
     if (!choice)
         return true;
     *out = mst_query_allocator(q, node);

@@ -56,6 +56,8 @@ bool mst_memo_end_preview(struct mst_devices *d)
 bool mst_memo_trim(struct mst_devices *d)
 {
     struct mst_slice *slice;
+    if (d->budget->preview_memo.bytes > BYTES_MAX) /* mst_class_includes adds to it at any time */
+        mst_memo_done(&d->budget->preview_memo);
     if (d->budget->memo.bytes <= BYTES_MAX)
         return false;
     mst_memo_done(&d->budget->memo);

@@ -219,6 +219,21 @@ mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selecto
     return MST_MATCH_YES;
 }
 
+bool mst_class_includes(const struct mst_devices *d, const struct mst_class_row *klass,
+                        const struct mst_offer *offer)
+{
+    struct mst_device_budget *b = d->budget;
+    const struct mst_meter meter = b->meter;
+    const bool previews = b->previews;
+    uint32_t index;
+    b->meter = MST_METER_IDLE;
+    b->previews = true;
+    const mst_match result = mst_selectors_match(d, klass->selectors, offer, &index);
+    b->meter = meter;
+    b->previews = previews;
+    return result == MST_MATCH_YES;
+}
+
 struct mst_str mst_selector_error(const struct mst_devices *d, const struct mst_selector *selector,
                                   const struct mst_offer *offer, struct mst_arena *arena)
 {

@@ -150,4 +150,5 @@ void mst_allocation_tighten(struct mst_allocator *a)
     }
     for (uint32_t i = 0; i < n; i++)
         charge_counters(&picks[i], +1);
+    mst_budget_charge(a->devices, CHECKS_MAX - checks);
 }

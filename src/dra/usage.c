@@ -37,11 +37,9 @@ static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
 {
     const struct mst_node_devices *node = mst_node_devices(d, row);
     const struct mst_offer *offer;
-    uint32_t index;
     for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));) {
         struct mst_node_pool *pool = &node->pools.v[at.pool];
-        if (!mst_offer_reaches(d, offer, row) ||
-            mst_selectors_match(d, t->klass->selectors, offer, &index) != MST_MATCH_YES)
+        if (!mst_offer_reaches(d, offer, row) || !mst_class_includes(d, t->klass, offer))
             continue;
         if (t->seen && pool->pool->node == MST_SYM_NONE &&
             !mst_map_set(t->seen, MST_KEY(offer->account->id), 0))
