@@ -27,7 +27,7 @@ extraArgs: []
 # The fields of these names in every scheduler profile.
 plugins: {}
 pluginConfig: []
-# What the markers of tenants may do; ../SECURITY.md explains each. Added to the arguments of
+# What the markers of tenants may do; SECURITY.md explains each. Added to the arguments of
 # GangScheduling: placeholders (Never, WithinQuota, Always), maxPlaceholders, maxPlaceholderTimeout,
 # trustGroupPriority, trustNonPreemptible, trustRuntimes.
 tenants: {}
