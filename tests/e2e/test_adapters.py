@@ -209,7 +209,8 @@ def gang_state_on_an_older_server(outer):
             procs.until("the fallback", 20, lambda: env.events("ProvisioningUnavailable"))
             procs.until("the reservation", 20, lambda: carried(env, "big", "Reserved") == ["Waiting"])
             env.api.patch(f"{pods}/done-0/status", {"status": {"phase": "Succeeded"}})
-            procs.until("Completing", 20, lambda: carried(env, "done", "Healthy") == ["Completing"])
+            # It may go to done-0 first, if the watch of succeeded pods is the faster one.
+            procs.until("Completing", 20, lambda: carried(env, "done-1", "Healthy") == ["Completing"])
         install_chart(env, *args, "provisioningRBAC=true")
         with chart_scheduler(env, "requests-allowed"):
             [request] = procs.until("a request", 20, lambda: env.api.items(requests))
