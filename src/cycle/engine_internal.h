@@ -208,7 +208,7 @@ void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_grou
  * hand is not there, and an empty pod of priority 0 is added in its place.
  */
 void mst_engine_find_ghosts(struct mst_engine *engine);
-/* Updates the workload mix of each profile. Until the first step, no earlier call leaves a trace. */
+/* Updates the workload mix of each profile. Calls before the first step leave no trace. */
 void mst_engine_observe(struct mst_engine *engine);
 void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod);
 void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row);

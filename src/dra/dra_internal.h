@@ -480,7 +480,7 @@ bool mst_counters_add(struct mst_node_pool *pool, const struct mst_device *devic
 bool mst_counters_cover(struct mst_node_pool *pool, const struct mst_device *device);
 /* The sum of the fractions that the device takes of each counter, in fixed point. */
 int64_t mst_counters_share(const struct mst_node_pool *pool, const struct mst_device *device);
-/* In units of MST_CARD, as means over the counters: what a device takes, and what a set has left. */
+/* In units of MST_CARD, as means over the counters: what a device takes, and a set has left. */
 int32_t mst_counters_taken(const struct mst_node_pool *pool, const struct mst_device *device);
 int32_t mst_counters_left(const struct mst_counter_balance *balance);
 /* Free devices, and how many of them the node's counters cover at once, at most. */
