@@ -61,8 +61,14 @@ struct mst_cel_program;
  * "compilation failed: LINE:COLUMN: cause" in `err`.
  */
 struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_err *err);
+/*
+ * Effort is in steps too, but includes slow operations, such as printing a double. The compilation,
+ * and each evaluation, fails if those need more than `effort_max` (0: no limit).
+ */
+struct mst_cel_program *mst_cel_compile_within(struct mst_str expression, uint64_t effort_max,
+                                               uint64_t *ret_effort, struct mst_err *err);
 void mst_cel_free(struct mst_cel_program *program);
-/* The memory that it holds, which grows with the work of compiling it. */
+/* The memory that it holds. */
 size_t mst_cel_bytes(const struct mst_cel_program *program);
 
 /*
@@ -76,7 +82,7 @@ uint64_t mst_cel_name_bits(struct mst_str attribute);
 struct mst_cel_result {
     bool matches;
     uint32_t cost;         /* steps taken */
-    size_t bytes;          /* of scratch memory */
+    uint64_t effort;       /* see mst_cel_compile_within */
     uint32_t line, column; /* of the operation that failed, from 1 */
 };
 

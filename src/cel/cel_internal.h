@@ -72,8 +72,9 @@ struct cel_run {
     struct cel_value *variables; /* by slot; 0 is `device` */
     const struct cel_node *node; /* being evaluated */
     uint64_t cost;
-    struct cel_value fatal; /* an error that && and || cannot absorb; kind 0: none */
-    const void *graphic;    /* the pattern of mst_cel_is_graphic, once compiled */
+    uint64_t extra, extra_max; /* effort beyond the cost; 0: no limit */
+    struct cel_value fatal;    /* an error that && and || cannot absorb; kind 0: none */
+    const void *graphic;       /* the pattern of mst_cel_is_graphic, once compiled */
 };
 
 #define CEL_NO_KEY "no such key: "
@@ -126,6 +127,16 @@ static inline bool cel_charge(struct cel_run *run, uint64_t steps)
     run->cost += MST_MIN(steps, (uint64_t)MST_CEL_COST_MAX + 1);
     return run->cost <= MST_CEL_COST_MAX;
 }
+
+/* Counts effort that is no part of the cost. Beyond its limit, the cost limit is exceeded too. */
+static inline bool cel_exert(struct cel_run *run, uint64_t steps)
+{
+    run->extra += steps;
+    return cel_charge(run, run->extra_max && run->extra > run->extra_max ? UINT64_MAX : 0);
+}
+enum { CEL_TEXT_EFFORT = 8, CEL_TIMESTAMP_EFFORT = 40, CEL_DOUBLE_EFFORT = 600 };
+/* Of compiling a pattern (fn_regex.c). */
+uint64_t mst_cel_regex_effort(struct mst_str pattern);
 
 /* Errors are values, because && and || can absorb them. */
 struct cel_value mst_cel_error(struct cel_run *run, const char *format, ...) MST_PRINTF(2, 3);
@@ -245,6 +256,7 @@ struct cel_compiler {
     struct mst_str text;
     struct mst_str failure;
     uint32_t failure_at, slot_count;
+    uint64_t effort, effort_max; /* of patterns; 0: no limit */
 };
 
 /* Records a failure and returns NULL (program.c). */

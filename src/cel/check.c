@@ -291,6 +291,12 @@ static const char *precompute(struct checker *c, struct cel_node *node,
         return mst_cel_check_format(c->compiler, node) ? type : NULL;
     if (table == mst_cel_regexes && node->children[1]->literal.kind == CEL_STRING) {
         struct mst_err err;
+        c->compiler->effort += mst_cel_regex_effort(node->children[1]->literal.s);
+        if (c->compiler->effort_max && c->compiler->effort > c->compiler->effort_max) {
+            c->compiler->effort = c->compiler->effort_max;
+            return mst_cel_reject(c->compiler, node->children[1]->at,
+                                  "the regular expressions are too expensive to compile");
+        }
         node->regex = mst_cel_regex_compile(c->compiler->arena, node->children[1]->literal.s, &err);
         if (!node->regex)
             return mst_cel_reject(c->compiler, node->children[1]->at, "%s", err.text);

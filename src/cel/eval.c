@@ -61,6 +61,7 @@ static struct cel_value eval_call(struct cel_run *run, const struct cel_node *no
             return args[i];
         /* This pays for work and memory that are linear in the arguments. */
         bool text = args[i].kind == CEL_STRING || args[i].kind == CEL_BYTES;
+        run->extra += text ? CEL_TEXT_EFFORT : 0;
         if (!cel_charge(run, text ? args[i].s.n / 10 : args[i].kind == CEL_LIST ? args[i].n : 0))
             return mst_cel_over_limit(run);
     }

@@ -62,6 +62,8 @@ static struct mst_str double_text(struct mst_arena *arena, double d, bool fixed)
 static struct cel_value to_string(struct cel_run *run, struct cel_value a)
 {
     MST_AUTO(mst_buf) text = { 0 };
+    if (a.kind == CEL_DOUBLE || a.kind == CEL_DURATION || a.kind == CEL_TIMESTAMP)
+        (void)cel_exert(run, a.kind == CEL_TIMESTAMP ? CEL_TIMESTAMP_EFFORT : CEL_DOUBLE_EFFORT);
     switch (a.kind) {
     case CEL_BOOL: mst_buf_text(&text, a.i ? "true" : "false"); break;
     case CEL_INT: mst_buf_printf(&text, "%" PRId64, a.i); break;

@@ -97,6 +97,7 @@ static void print_element(struct printer *p, struct cel_value a)
     if (a.kind == CEL_LIST || a.kind == CEL_MAP) {
         print_collection(p, a);
     } else if (a.kind == CEL_DOUBLE && isfinite(a.d)) {
+        (void)cel_exert(p->run, CEL_DOUBLE_EFFORT);
         const size_t before = p->out->n;
         mst_buf_printf(p->out, "%f", a.d);
         (void)proceed(p, p->out->n - before);
@@ -207,6 +208,7 @@ static void print_double(struct printer *p, struct clause clause, struct cel_val
     if (a.kind == CEL_STRING &&
         (mst_str_is(a.s, "NaN") || mst_str_is(a.s, "Infinity") || mst_str_is(a.s, "-Infinity")))
         a = mst_cel_convert(p->run, &a, CEL_DOUBLE);
+    (void)cel_exert(p->run, CEL_DOUBLE_EFFORT);
     if (!expect_kind(p, clause.verb, "d", a.kind))
         return;
     MST_AUTO(mst_buf) text = { 0 };

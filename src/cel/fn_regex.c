@@ -57,6 +57,22 @@ static const char *beyond_re2(const char *p)
     return NULL;
 }
 
+/* PCRE2 looks up the other case of each code point in a range, which takes milliseconds. */
+uint64_t mst_cel_regex_effort(struct mst_str pattern)
+{
+    enum { CALL = 60, PER_BYTE = 4, PER_RANGE = 200000 };
+    bool caseless = false, wide = false;
+    uint64_t ranges = 0;
+    for (size_t i = 0; i < pattern.n; i++) {
+        const bool opens = i && pattern.p[i - 1] == '(' && pattern.p[i] == '?';
+        for (size_t k = i + 1; opens && k < pattern.n && strchr("imsU-", pattern.p[k]); k++)
+            caseless |= pattern.p[k] == 'i';
+        wide |= (pattern.p[i] & 0x80) || (i && pattern.p[i - 1] == 'x' && pattern.p[i] == '{');
+        ranges += pattern.p[i] == '-';
+    }
+    return CALL + PER_BYTE * pattern.n + (caseless && wide ? PER_RANGE * ranges : 0);
+}
+
 const void *mst_cel_regex_compile(struct mst_arena *arena, struct mst_str pattern,
                                   struct mst_err *err)
 {
@@ -151,6 +167,8 @@ bool mst_cel_is_graphic(struct cel_run *run, struct mst_str point)
 static struct cel_value search(struct cel_run *run, const struct cel_value *args, int result_kind)
 {
     struct mst_err err;
+    if (!run->node->regex && !cel_exert(run, mst_cel_regex_effort(args[1].s)))
+        return mst_cel_over_limit(run);
     size_t bytes_before = run->arena->bytes;
     const pcre2_code *code =
         run->node->regex ? run->node->regex : mst_cel_regex_compile(run->arena, args[1].s, &err);

@@ -13,7 +13,7 @@ struct mst_cel_program {
     struct mst_str text;
     struct cel_node *root;
     struct cel_value *variables;
-    uint64_t reads;
+    uint64_t reads, effort_max;
 };
 
 void *mst_cel_reject(struct cel_compiler *compiler, uint32_t at, const char *format, ...)
@@ -64,9 +64,20 @@ static struct cel_node *compile(struct cel_compiler *compiler, struct mst_str ex
 
 struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_err *err)
 {
+    uint64_t effort;
+    return mst_cel_compile_within(expression, 0, &effort, err);
+}
+
+struct mst_cel_program *mst_cel_compile_within(struct mst_str expression, uint64_t effort_max,
+                                               uint64_t *ret_effort, struct mst_err *err)
+{
+    enum { STEPS_PER_SOURCE_BYTE = 8, BYTES_PER_STEP = 4 };
     struct mst_cel_program *program = mst_calloc(1, sizeof(*program));
-    struct cel_compiler compiler = { .arena = &program->arena };
+    struct cel_compiler compiler = { .arena = &program->arena, .effort_max = effort_max };
     program->root = compile(&compiler, expression);
+    program->effort_max = effort_max;
+    *ret_effort = compiler.effort + STEPS_PER_SOURCE_BYTE * expression.n +
+                  mst_cel_bytes(program) / BYTES_PER_STEP;
     mst_assert(!program->root == (compiler.failure.p != NULL));
     if (!program->root) {
         struct mst_cel_result where;
@@ -117,10 +128,12 @@ static mst_rc conclude(struct cel_run *run, struct cel_value value, struct mst_e
 mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_device *device,
                        struct mst_cel_result *out, struct mst_err *err)
 {
+    enum { BYTES_PER_STEP = 32 }; /* memory tells of work such as making error messages */
     MST_AUTO(mst_arena) scratch = { 0 };
     struct cel_run run = { .arena = &scratch,
                            .variables = program->variables,
-                           .node = program->root };
+                           .node = program->root,
+                           .extra_max = program->effort_max };
     run.variables[0] = mst_cel_device_value(&run, device);
     run.cost = 0;
     struct cel_value value = mst_cel_eval(&run, program->root);
@@ -129,7 +142,8 @@ mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_dev
     mst_rc rc = conclude(&run, value, err);
     *out = (struct mst_cel_result){ .matches = !rc && value.i,
                                     .cost = (uint32_t)MST_MIN(run.cost, MST_CEL_COST_MAX),
-                                    .bytes = scratch.bytes };
+                                    .effort = run.extra + scratch.bytes / BYTES_PER_STEP };
+    out->effort += out->cost;
     if (rc)
         locate(program->text, value.kind == CEL_ERROR ? value.at : program->root->at, out);
     return rc;

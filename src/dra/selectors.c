@@ -7,12 +7,8 @@
 #include "dra/dra_internal.h"
 
 enum { CACHED_SELECTORS_MAX = 64 }; /* per slice */
-enum {
-    CALL_STEPS = 40,
-    STEPS_PER_SOURCE_BYTE = 8,
-    PROGRAM_BYTES_PER_STEP = 4,
-    SCRATCH_BYTES_PER_STEP = 16
-};
+enum { CALL_STEPS = 40 };
+enum { EFFORT_MAX = 10000000 }; /* of one call, since that cannot be cut off */
 
 struct compiled {
     struct mst_cel_program *program; /* NULL: see `error` */
@@ -61,26 +57,35 @@ void mst_selectors_free(struct mst_devices *d, mst_selectors selectors)
     mst_free(selectors.v);
 }
 
+/* Programs are shared, so one profile with a budget decides for all. */
+static bool is_bounded(const struct mst_devices *d)
+{
+    for (uint32_t i = 0; i < d->profiles.n; i++)
+        if (d->profiles.v[i].attempt_steps)
+            return true;
+    return false;
+}
+
 /* NULL if it was cut off. */
 static const struct compiled *compiled_of(const struct mst_devices *d,
                                           const struct mst_selector *selector)
 {
     const uint64_t key[] = { MST_ASK_PROGRAM, selector->serial };
     const struct compiled *known = mst_memo_get(d, MST_KEY(key));
-    if (known ||
-        !mst_budget_take(d, CALL_STEPS + STEPS_PER_SOURCE_BYTE * (int64_t)selector->text.n))
+    if (known || !mst_budget_take(d, CALL_STEPS))
         return known;
     struct mst_err err;
-    struct mst_cel_program *program = mst_cel_compile(selector->text, &err);
+    uint64_t effort;
+    struct mst_cel_program *program =
+        mst_cel_compile_within(selector->text, is_bounded(d) ? EFFORT_MAX : 0, &effort, &err);
+    mst_budget_charge(d, (int64_t)effort);
     const size_t length = program ? 0 : strlen(err.text);
     struct compiled *compiled = mst_memo_add(d, MST_KEY(key), sizeof(*compiled) + length + 1);
     compiled->program = program;
-    if (program) {
+    if (program)
         mst_memo_adopt(d, program);
-        mst_budget_charge(d, (int64_t)mst_cel_bytes(program) / PROGRAM_BYTES_PER_STEP);
-    } else {
+    else
         memcpy(compiled->error, err.text, length);
-    }
     return compiled;
 }
 
@@ -155,9 +160,7 @@ static const struct evaluated *evaluated_of(const struct mst_devices *d,
     struct mst_cel_result result;
     struct mst_err err;
     const mst_rc rc = evaluate(d, program, offer, &result, &err);
-    /* Memory tells of the work that CEL's own steps leave out, such as making error messages. */
-    mst_budget_charge(d, MST_MAX((int64_t)result.cost,
-                                 (int64_t)result.bytes / SCRATCH_BYTES_PER_STEP));
+    mst_budget_charge(d, (int64_t)result.effort);
     d->budget->work.evaluations++;
     const size_t length = rc ? strlen(err.text) : 0;
     struct evaluated *evaluated = mst_memo_add(d, MST_KEY(key), sizeof(*evaluated) + length + 1);

@@ -122,6 +122,30 @@ static void test_compiling_is_charged(struct mst_test *t)
     host_free(h);
 }
 
+static void test_slow_operations_count_for_more(struct mst_test *t)
+{
+#define RANGES "[a-é][a-é][a-é][a-é][a-é][a-é][a-é][a-é][a-é][a-é]"
+    static const struct {
+        const char *request, *message;
+    } cases[] = {
+        { SELECT(
+              "lists.range(1000).all(a, string(double(a)) != '') && " ATTRIBUTE("serial") " < 0"),
+          EXCEEDED },
+        { SELECT("lists.range(99).all(a, !'x'.matches('(?i)[a-é]' + string(a)))"),
+          "cost limit exceeded" },
+        { SELECT("'x'.matches('(?i)" RANGES RANGES RANGES RANGES RANGES RANGES "')"),
+          "too expensive to compile" },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct host *h = cluster_of(4, ATTEMPT_STEPS);
+        t_case(t, cases[i].request);
+        device_host_pod(h, POD(.name = "p"), cases[i].request);
+        host_wait(h, 20);
+        t_ok(t, host_count(h, cases[i].message) > 0);
+        host_free(h);
+    }
+}
+
 static void test_backoff_grows_and_ignores_events(struct mst_test *t)
 {
     for (int gang = 0; gang <= 1; gang++) {
@@ -479,9 +503,9 @@ static void test_selectors_tell_devices_apart_however_they_read(struct mst_test 
 
 MST_TEST_MAIN(T(test_equal_nodes_need_one_search),
               T(test_attempts_stop_at_the_budget_and_go_on_later), T(test_search_is_charged),
-              T(test_compiling_is_charged), T(test_backoff_grows_and_ignores_events),
-              T(test_a_namespace_gets_a_share), T(test_exhausted_preemptor_evicts_nobody),
-              T(test_unused_shared_pool_costs_little),
+              T(test_compiling_is_charged), T(test_slow_operations_count_for_more),
+              T(test_backoff_grows_and_ignores_events), T(test_a_namespace_gets_a_share),
+              T(test_exhausted_preemptor_evicts_nobody), T(test_unused_shared_pool_costs_little),
               T(test_costly_nominee_does_not_fail_a_neighbour), T(test_waiting_gang_is_bounded),
               T(test_explanations_are_bounded_and_change_nothing), T(test_gang_survives_any_budget),
               T(test_driver_learns_the_subject), T(test_profile_upstream_has_no_budget),
