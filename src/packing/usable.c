@@ -90,8 +90,9 @@ static int64_t supported(int64_t idle, int64_t free, int64_t per_card)
 
 /*
  * Three parts. Per shape that fits, the cards it could use: two thirds for one pod, one third as
- * far as CPU and memory let such pods fill them. Then the cards that the mean pod's CPU and memory
- * leave usable, which notices stranding before any shape stops fitting. Last, a whole free node.
+ * far as CPU and memory let such pods fill them. Then a whole free node. Last, counted three times,
+ * the cards that the mean pod's CPU and memory leave usable: stranding shows there before any shape
+ * stops fitting, and lasts as long as the pods that cause it.
  */
 int64_t mst_usable(const struct mst_mix *mix, const struct mst_spare *spare)
 {
@@ -109,8 +110,8 @@ int64_t mst_usable(const struct mst_mix *mix, const struct mst_spare *spare)
     if (spare->cards.whole == spare->cards.total)
         thirds += 3 * mix->whole_node_weight * idle;
     return thirds / (3 * (int64_t)MST_WEIGHT_ALL) +
-           supported(supported(idle, spare->cpu, mix->cpu_per_card), spare->memory,
-                     mix->memory_per_card);
+           3 * supported(supported(idle, spare->cpu, mix->cpu_per_card), spare->memory,
+                         mix->memory_per_card);
 }
 
 /* Each user makes it a fifth less likely that the node drains in time for a whole-node pod. */

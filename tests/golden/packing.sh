@@ -32,8 +32,8 @@ profile() {
 
 # bindings [FLAG...] - simulates in.yaml; "POD NODE" lines go to out
 bindings() {
-    "$MUSTER" simulate -f in.yaml -o effects "$@" >effects 2>&1 || [ $? -eq 3 ]
-    sed -n '/"op":"bind"/s/.*"object":"default\/\([^"]*\)".*"node":"\([^"]*\)".*/\1 \2/p' effects >out
+    "$MUSTER" simulate -f in.yaml -o effects "$@" >effects.json 2>&1 || [ $? -eq 3 ]
+    sed -n '/"op":"bind"/s/.*"object":"default\/\([^"]*\)".*"node":"\([^"]*\)".*/\1 \2/p' effects.json >out
 }
 
 # goes POD NODE [FLAG...] - also when ties are drawn
@@ -163,9 +163,9 @@ expect 0 '"strandedMilli": 6000' top -f in.yaml -o json
 } >in.yaml
 profile 'plugins: {multiPoint: {disabled: [{name: AcceleratorPacking}]}}'
 bindings --config config.yaml
-mv effects without
+mv effects.json without
 bindings
-check 'the same effects without accelerators' cmp effects without
+check 'the same effects without accelerators' cmp effects.json without
 
 # gang NAME MIN [SPEC]
 gang() { object scheduling.k8s.io/v1beta1 PodGroup "name: $1" "spec: {schedulingPolicy: {gang: {minCount: $2}}, ${3:-}}"; }
