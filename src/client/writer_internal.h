@@ -107,10 +107,10 @@ static inline struct mst_work_verdict mst_work_go_to(struct mst_work *work, mst_
 
 typedef enum {
     MST_REPLY_DONE,
-    MST_REPLY_AGAIN,    /* nobody said no */
+    MST_REPLY_AGAIN,    /* no answer, or a temporary failure */
     MST_REPLY_GONE,     /* no such object */
     MST_REPLY_ANOTHER,  /* a namesake of another UID */
-    MST_REPLY_CONFLICT, /* somebody was faster */
+    MST_REPLY_CONFLICT, /* another writer came first */
     MST_REPLY_REFUSED,
 } mst_reply_kind;
 

@@ -2,7 +2,7 @@
  * feeds.h - everything that the engine follows at the API server: one reflector per kind.
  *
  * Owns:       the reflectors. Borrows client, loop, log.
- * Invariants: `synced` is told once, when every kind was listed or, unless it is essential, was
+ * Invariants: `synced` is called once, when every kind was listed or, unless it is essential, was
  *             reported to `set` as unavailable (api/availability.h).
  */
 #ifndef MST_FEEDS_H

@@ -273,7 +273,7 @@ struct mst_group_claims {
 /* ---- budgets ---- */
 
 struct mst_meter {
-    mst_sym ns; /* who pays; MST_SYM_NONE: nobody */
+    mst_sym ns; /* the namespace charged, or MST_SYM_NONE */
     int64_t attempt_steps, limit, spent;
     uint64_t refusals;
 };

@@ -270,7 +270,7 @@ void mst_dry_cache_put(struct mst_dry_cache *cache, const struct mst_preempt *x,
                        uint32_t row, const struct mst_dry_run *run,
                        const struct mst_run_cost *cost);
 
-/* Why `pod`, or its group, may evict nobody at present; else an absent span (pod_preempt.c). */
+/* Why `pod`, or its group, may not preempt at present; else an absent span (pod_preempt.c). */
 struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod);
 
 #endif
