@@ -90,6 +90,7 @@ struct mst_allocator {
     uint32_t failed_index; /* of the selector or constraint that the last check failed */
     struct mst_fault fault;
     const struct mst_allocation_visitor *visitor; /* may be NULL */
+    const struct mst_tightening *tightening;      /* needed for tighten.c */
 };
 
 /* The requests for extended resources that a node has no device plugin for. */
@@ -172,6 +173,7 @@ static inline bool mst_pick_next(const struct mst_allocator *a, struct mst_curso
 mst_device_outcome mst_allocate(struct mst_allocator *a);
 /* tighten.c: improves the picks of a search that succeeded. Uses the store's scratch arena. */
 void mst_allocation_tighten(struct mst_allocator *a);
+bool mst_allocator_tightens(const struct mst_allocator *a, const struct mst_node_pool *pool);
 /* answers.c: mst_allocate, or CUT_OFF, without a search if an equal node had one. */
 mst_device_outcome mst_answer_search(struct mst_allocator *a);
 /* Likewise mst_allocation_tighten. If that is cut off, the picks are still valid. */

@@ -78,6 +78,8 @@ const void *mst_answer_find(const struct mst_allocator *a, mst_question question
         put_plan(key, a->wanted[i].plan);
         remote |= mst_map_count(&d->remote_pools) && mst_plan_is_remote(d, a->wanted[i].plan);
     }
+    for (uint32_t i = 0; question == MST_ASK_TIGHTEST && i < a->pick_count; i++)
+        mst_buf_char(key, mst_allocator_tightens(a, a->picks[i].pool)); /* differs by profile */
     mst_node_fingerprint(d, a->node, reads, remote, node);
     mst_buf_add(key, node, sizeof(node));
     out->key = mst_buf_span(key);

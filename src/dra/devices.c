@@ -66,10 +66,10 @@ void mst_devices_configure(struct mst_devices *d, uint32_t profile,
     d->profiles.v[profile] = settings;
 }
 
-void mst_devices_tighten(struct mst_devices *d, uint32_t profile)
+void mst_devices_tighten(struct mst_devices *d, uint32_t profile, struct mst_tightening tightening)
 {
     if (profile < d->profiles.n)
-        d->profiles.v[profile].tightens = true;
+        d->profiles.v[profile].tightening = tightening;
 }
 
 bool mst_devices_enabled(const struct mst_devices *d, uint32_t profile)

@@ -29,9 +29,15 @@ struct mst_device_options {
 enum { MST_ATTEMPT_STEPS_DEFAULT = 20000000 };
 
 /* The DynamicResources arguments of one scheduler profile. */
+/* The drivers whose partitions and shares are chosen to rule out the least. */
+struct mst_tightening {
+    bool (*includes)(const void *ctx, mst_sym driver); /* always answers the same; NULL: none */
+    const void *ctx;
+};
+
 struct mst_device_profile {
     bool enabled;
-    bool tightens;         /* see mst_devices_tighten */
+    struct mst_tightening tightening;
     int64_t search_steps;  /* checks of a device, per node */
     int64_t attempt_steps; /* budget.h; 0: no limit */
     int64_t binding_timeout_ns;
@@ -42,8 +48,9 @@ void mst_devices_init(struct mst_cluster *cluster, const struct mst_device_optio
 void mst_devices_done(struct mst_cluster *cluster);
 void mst_devices_configure(struct mst_devices *devices, uint32_t profile,
                            struct mst_device_profile settings);
-/* After that: the profile's pods take the partitions and shares that rule out the least. */
-void mst_devices_tighten(struct mst_devices *devices, uint32_t profile);
+/* After that. */
+void mst_devices_tighten(struct mst_devices *devices, uint32_t profile,
+                         struct mst_tightening tightening);
 
 /* ---- events; none may arrive inside a transaction ---- */
 

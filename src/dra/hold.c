@@ -163,8 +163,11 @@ static bool allocate(struct mst_device_query *q, uint32_t node,
 {
     if (mst_query_refusal(q).p || mst_query_run(q, node, out) != MST_DEVICES_FIT)
         return false;
-    if (!choice && q->devices->profiles.v[q->klass->profile].tightens)
+    const struct mst_tightening *tightening = &q->devices->profiles.v[q->klass->profile].tightening;
+    if (!choice && tightening->includes) {
+        out->tightening = tightening;
         mst_answer_tighten(out);
+    }
     if (!choice)
         return true;
     *out = mst_query_allocator(q, node);

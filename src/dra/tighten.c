@@ -102,11 +102,17 @@ static struct mst_device_pick best_instead(struct mst_allocator *a, struct mst_d
     return best;
 }
 
+bool mst_allocator_tightens(const struct mst_allocator *a, const struct mst_node_pool *pool)
+{
+    return a->tightening->includes(a->tightening->ctx, pool->pool->id.driver);
+}
+
 static bool has_choice(const struct mst_allocator *a, const struct mst_device_pick *picks,
                        uint32_t n, uint32_t i)
 {
     const struct mst_device_pick *pick = &picks[i];
-    if (pick->option->all || pick->option->spec->admin_access)
+    if (pick->option->all || pick->option->spec->admin_access ||
+        !mst_allocator_tightens(a, pick->pool))
         return false;
     for (uint32_t k = 0; pick->counted && k < n; k++)
         if (k != i && picks[k].offer == pick->offer)

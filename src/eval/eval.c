@@ -164,6 +164,18 @@ static void add_to_sum(int64_t *restrict sum, const int64_t *restrict score, int
             sum[i] += start + weight * score[i];
 }
 
+static void score_feasible(const struct mst_eval *eval, uint32_t slot, uint32_t begin, uint32_t end,
+                           int64_t *raw)
+{
+    const struct mst_slot *s = &eval->fw->slots[slot];
+    for (uint32_t row = begin; row < end; row++) {
+        raw[row] = 0;
+        if (eval->verdict[row] == MST_VERDICT_OK)
+            s->plugin->score(&eval->fw->view, s->instance, eval->score_state[slot], row, row + 1,
+                             raw);
+    }
+}
+
 static void score_rows(struct mst_eval *eval, uint32_t begin, uint32_t end)
 {
     const struct mst_framework *fw = eval->fw;
@@ -179,8 +191,11 @@ static void score_rows(struct mst_eval *eval, uint32_t begin, uint32_t end)
         uint32_t slot = eval->adders[i];
         const struct mst_slot *s = &fw->slots[slot];
         mst_mark_begin(marks, MST_PART_PLUGIN);
-        s->plugin->score(&fw->view, s->instance, eval->score_state[slot], begin, end,
-                         i == 0 ? base : scratch);
+        int64_t *raw = i == 0 ? base : scratch;
+        if (eval->costly >> slot & 1)
+            score_feasible(eval, slot, begin, end, raw);
+        else
+            s->plugin->score(&fw->view, s->instance, eval->score_state[slot], begin, end, raw);
         mst_mark_plugin(marks, MST_PART_SCORE, s->plugin->name, MST_SUCCESS);
         if (i == 0 && eval->weight[slot] == 1 && eval->adder_count > 1)
             continue;

@@ -83,6 +83,7 @@ struct mst_eval {
     int64_t constant;                               /* what uniform plugins add to every node */
     uint64_t scored;                                /* slots that score (not skipped) */
     uint64_t generic;                               /* of those, the ones that yield to packing */
+    uint64_t costly;                                /* and those asked only for feasible rows */
     int64_t weight[MST_SLOTS_MAX], extender_weight; /* see mst_framework_weights */
 
     /* Plugins that count pods (eval_domain.c) */

@@ -216,6 +216,7 @@ static void ask_pre_score(struct mst_eval *eval, uint32_t slot, const struct mst
     eval->score_state[slot] = answer.state;
     eval->scored |= (uint64_t)1 << slot;
     eval->generic |= (uint64_t)answer.generic << slot;
+    eval->costly |= (uint64_t)answer.costly << slot;
     if (eval->counting >> slot & 1) {
         mst_assert(eval->domain_score_count < MST_DOMAIN_SCORES_MAX);
         eval->domain_scores[eval->domain_score_count++].slot = slot;

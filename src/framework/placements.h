@@ -37,12 +37,20 @@ struct mst_proposal {
     int64_t capacity; /* how many pods like most members the domain has free capacity for */
 };
 
+/* The class of most members. */
+struct mst_typical_member {
+    const struct mst_class *klass; /* NULL: no node can take it */
+    const mst_verdict *verdict;    /* [row]: of the node-local filters */
+    uint64_t version;              /* changes with anything but the nodes' own state */
+};
+
 struct mst_proposals {
     uint32_t group;
     uint32_t pending; /* members that the attempt tries to place */
     const struct mst_proposal *v;
     uint32_t n;
     struct mst_arena *arena;
+    struct mst_typical_member typical;
 };
 
 #endif

@@ -121,6 +121,7 @@ struct mst_pre_score {
     bool uniform; /* every node gets `uniform_score`: the rows need not be asked */
     int64_t uniform_score;
     bool generic; /* no pod or operator asked for this score: it yields to packing */
+    bool costly;  /* not normalised, and asked only for rows that pass the node-local filters */
 };
 
 /*

@@ -12,7 +12,7 @@ static bool is_other_device(struct mst_str name)
     static const char *const words[] = {
         "rdma",       "sriov",   "hostdev",          "mlnx",           "vpc.amazonaws.com/",
         "networking", "dra.net", "dra.cpu",          "compute-domain", "devices.kubevirt.io/",
-        "/fuse",      "/tun",    "smarter-devices/",
+        "/fuse",      "/tun",    "smarter-devices/", "sgx.intel.com/",
     };
     for (size_t i = 0; i < MST_COUNT(words); i++)
         if (memmem(name.p, name.n, words[i], strlen(words[i])))
@@ -20,7 +20,8 @@ static bool is_other_device(struct mst_str name)
     return false;
 }
 
-static bool counts(const struct mst_syms *syms, mst_sym_list wanted, struct mst_accelerator a)
+bool mst_accelerator_counts(const struct mst_syms *syms, mst_sym_list wanted,
+                            struct mst_accelerator a)
 {
     for (uint32_t i = 0; i < wanted.n; i++)
         if (wanted.v[i] == a.name)
@@ -45,11 +46,11 @@ struct mst_accelerators mst_accelerators_find(const struct mst_cluster *c, mst_s
         const int64_t most = c->nodes.resource_extended[r] ? mst_nodes_most(&c->nodes, r) : 0;
         v[n] = (struct mst_accelerator){ c->nodes.resource_name[r], r,
                                          (int32_t)MST_MIN(most, (int64_t)MST_UNITS_MAX) };
-        n += most > 0 && counts(c->syms, wanted, v[n]);
+        n += most > 0 && mst_accelerator_counts(c->syms, wanted, v[n]);
     }
     for (uint32_t i = 0; i < drivers.n; i++) {
         v[n] = (struct mst_accelerator){ .name = drivers.v[i], .column = MST_RES_NONE };
-        n += counts(c->syms, wanted, v[n]);
+        n += mst_accelerator_counts(c->syms, wanted, v[n]);
     }
     mst_sort(v, n, sizeof(*v), by_name, c->syms);
     struct mst_accelerators found = { .n = MST_MIN(n, (uint32_t)MST_ACCELERATORS_MAX) };

@@ -27,7 +27,10 @@ struct mst_accelerators {
  */
 struct mst_accelerators mst_accelerators_find(const struct mst_cluster *cluster,
                                               mst_sym_list wanted);
-/* The result above holds while this number does. */
+/* Whether the function above would take it. */
+bool mst_accelerator_counts(const struct mst_syms *syms, mst_sym_list wanted,
+                            struct mst_accelerator accelerator);
+/* The result of mst_accelerators_find holds while this number does. */
 uint64_t mst_accelerators_version(const struct mst_cluster *cluster);
 
 /* What is free on a node. Without padding, so equal values have equal bytes. */

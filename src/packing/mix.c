@@ -19,8 +19,13 @@ struct tally {
 };
 
 struct census {
+    const struct mst_cluster *cluster;
     const struct mst_accelerators *accelerators;
     int64_t cpu_max, memory_max;
+    struct {
+        uint32_t rows; /* looked at so far */
+        int32_t most;  /* cards on one of them */
+    } drivers[MST_ACCELERATORS_MAX];
     struct mst_map index; /* key -> tally */
     MST_VEC(struct tally) tallies;
 };
@@ -34,6 +39,20 @@ static int32_t step_of(int64_t amount)
     return 4 * shift + (int32_t)(amount >> shift);
 }
 
+/* Whether no node has that many cards. A driver's are counted only as far as needed. */
+static bool is_oversized(struct census *c, uint32_t i, const struct mst_take *take)
+{
+    const struct mst_accelerator *a = &c->accelerators->v[i];
+    if (a->column != MST_RES_NONE)
+        return take->count > a->most;
+    const int32_t needed = take->share == MST_CARD ? take->count : 1;
+    while (c->drivers[i].most < needed && c->drivers[i].rows < c->cluster->nodes.count) {
+        const int32_t total = mst_accelerator_cards(c->cluster, a, c->drivers[i].rows++).total;
+        c->drivers[i].most = MST_MAX(c->drivers[i].most, total);
+    }
+    return needed > c->drivers[i].most;
+}
+
 static void count_pods(struct census *c, const struct mst_appetite *pod, int64_t pods)
 {
     if (pod->cpu > c->cpu_max || pod->memory > c->memory_max)
@@ -42,8 +61,7 @@ static void count_pods(struct census *c, const struct mst_appetite *pod, int64_t
         uint32_t i = 0;
         while (i < c->accelerators->n && c->accelerators->v[i].name != take->kind)
             i++;
-        if (i == c->accelerators->n ||
-            (c->accelerators->v[i].most && take->count > c->accelerators->v[i].most))
+        if (i == c->accelerators->n || is_oversized(c, i, take))
             continue;
         const struct shape_key key = { (int32_t)i, take->count, take->share, step_of(pod->cpu),
                                        step_of(pod->memory) };
@@ -164,7 +182,8 @@ static void summarise(const struct tally *v, uint32_t n, struct mst_mix *out)
 void mst_mixes_count(const struct mst_cluster *cluster, const struct mst_accelerators *accelerators,
                      struct mst_mix *out)
 {
-    struct census c = { .accelerators = accelerators,
+    struct census c = { .cluster = cluster,
+                        .accelerators = accelerators,
                         .cpu_max = mst_nodes_most(&cluster->nodes, MST_RES_CPU),
                         .memory_max = mst_nodes_most(&cluster->nodes, MST_RES_MEMORY) };
     bool resources = false, drivers = false;

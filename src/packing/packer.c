@@ -44,7 +44,6 @@ struct mst_packed_class {
     struct mst_packer *packer;
     struct mst_appetite appetite;
     struct mst_device_query *claims; /* NULL: none */
-    uint64_t serial;
 };
 
 struct mst_packer *mst_packer_new(struct mst_cluster *cluster, mst_sym_list wanted)
@@ -78,6 +77,13 @@ void mst_packer_free(struct mst_packer *p)
 mst_sym_list mst_packer_wanted(const struct mst_packer *p)
 {
     return p->wanted;
+}
+
+bool mst_packer_packs_driver(const void *packer, mst_sym driver)
+{
+    const struct mst_packer *p = packer;
+    return mst_accelerator_counts(p->cluster->syms, p->wanted,
+                                  (struct mst_accelerator){ .name = driver });
 }
 
 /* ---- observing ---- */
@@ -211,9 +217,10 @@ static int64_t cost_on(struct mst_packed_class *k, uint32_t i, uint32_t row)
     for (uint32_t t = 0; t < takes.n; t++)
         mst_cards_take(&spare.cards, takes.v[t]);
     const int64_t loss = MST_MAX(usable - worth(p, i, &spare)->usable, (int64_t)0);
-    const int64_t cost =
-        loss + (takes.n ? delay + mst_cards_idle(&spare.cards) / BEST_FIT_SHARE : MST_CARD);
-    return cost / (1 + p->accelerators.v[i].most / UNITS_UNSCALED);
+    const int64_t scale = 1 + p->accelerators.v[i].most / UNITS_UNSCALED;
+    if (!takes.n)
+        return loss / scale + MST_CARD;
+    return (loss + delay + mst_cards_idle(&spare.cards) / BEST_FIT_SHARE) / scale;
 }
 
 /* ---- a class ---- */
@@ -225,7 +232,6 @@ struct mst_packed_class *mst_packer_compile(struct mst_packer *p, const struct m
         return NULL;
     struct mst_packed_class *k = MST_NEW(arena, struct mst_packed_class);
     k->packer = p;
-    k->serial = klass->serial;
     k->appetite = mst_appetite_of(&p->accelerators, mst_cluster_usage(p->cluster, klass->usage));
     if (mst_devices_needed(p->cluster->devices, klass))
         k->claims = mst_device_query(p->cluster->devices, klass, arena);
@@ -235,6 +241,11 @@ struct mst_packed_class *mst_packer_compile(struct mst_packer *p, const struct m
 bool mst_packed_class_takes(const struct mst_packed_class *k)
 {
     return k->appetite.takes.n || k->claims;
+}
+
+bool mst_packed_class_has_claims(const struct mst_packed_class *k)
+{
+    return k->claims != NULL;
 }
 
 void mst_packer_costs(struct mst_packed_class *k, uint32_t begin, uint32_t end, int64_t *cost)
@@ -271,11 +282,4 @@ int64_t mst_packer_gap(struct mst_packed_class *k, uint32_t row)
                                                                    .share = takes.v->share });
     }
     return 0;
-}
-
-uint64_t mst_packer_gap_key(const struct mst_packed_class *k)
-{
-    const struct mst_packer *p = k->packer;
-    const uint64_t claims = k->claims ? mst_devices_inventory_version(p->cluster->devices) : 0;
-    return mst_hash_mix(mst_hash_mix(k->serial, p->found_at), claims) | UINT64_C(1) << 63;
 }

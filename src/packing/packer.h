@@ -15,6 +15,8 @@ struct mst_packer;
 struct mst_packer *mst_packer_new(struct mst_cluster *cluster, mst_sym_list wanted);
 void mst_packer_free(struct mst_packer *packer);
 mst_sym_list mst_packer_wanted(const struct mst_packer *packer);
+/* For struct mst_tightening. */
+bool mst_packer_packs_driver(const void *packer, mst_sym driver);
 
 /*
  * Finds the accelerators if nodes changed, and counts the mixes once a quarter of the pods has, or
@@ -31,9 +33,8 @@ void mst_packer_costs(struct mst_packed_class *klass, uint32_t begin, uint32_t e
 
 /* Whether the class requests extended resources that count, or has claims. */
 bool mst_packed_class_takes(const struct mst_packed_class *klass);
+bool mst_packed_class_has_claims(const struct mst_packed_class *klass);
 /* About how many pods of the class fit on the row, if some of its accelerators are in use. */
 int64_t mst_packer_gap(struct mst_packed_class *klass, uint32_t row);
-/* Equal for classes with equal gaps; the top bit is set. */
-uint64_t mst_packer_gap_key(const struct mst_packed_class *klass);
 
 #endif

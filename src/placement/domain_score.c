@@ -150,7 +150,22 @@ static int best_first(const void *a_, const void *b_, void *ctx)
     return (a->tie > b->tie) - (a->tie < b->tie);
 }
 
+static struct mst_typical_member typical_member(const struct mst_placer *placer,
+                                                const struct mst_group_demand *demand)
+{
+    if (!demand->class_count)
+        return (struct mst_typical_member){ 0 };
+    const uint32_t pod = demand->classes[0].pod;
+    const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, pod);
+    if (eval->pre_code != MST_SUCCESS)
+        return (struct mst_typical_member){ 0 };
+    const uint32_t id = placer->cluster->pods.v[pod].class_id;
+    return (struct mst_typical_member){ mst_cluster_class(placer->cluster, id), eval->verdict,
+                                        eval->compiled };
+}
+
 struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct mst_group_try *t,
+                                const struct mst_group_demand *demand,
                                 struct mst_domain_candidate **v, uint32_t n)
 {
     if (n < 2)
@@ -166,7 +181,12 @@ struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct ms
         /* Without a seed the first name wins a tie, because the sort is stable. */
         v[i]->tie = placer->ties ? mst_rng_below(placer->ties, UINT32_MAX) : 0;
     }
-    const struct mst_proposals proposals = { t->group, t->member_count, list, n, placer->arena };
+    const struct mst_proposals proposals = { .group = t->group,
+                                             .pending = t->member_count,
+                                             .v = list,
+                                             .n = n,
+                                             .arena = placer->arena,
+                                             .typical = typical_member(placer, demand) };
     const struct mst_str error = add_scores(placer, &proposals, v);
     mst_sort(v, n, sizeof(struct mst_domain_candidate *), best_first, NULL);
     mst_placer_sample(placer, MST_PART_PLACEMENT_SCORE, error.p ? MST_ERROR : MST_SUCCESS, NULL);

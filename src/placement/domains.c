@@ -209,7 +209,7 @@ static struct mst_domain_candidate *nominated_candidate(const struct run *r)
 /* False: scoring failed, which ends the attempt. */
 static bool rank(struct run *r, struct mst_domain_candidate **v, uint32_t n)
 {
-    const struct mst_str error = mst_domains_rank(r->placer, r->t, v, n);
+    const struct mst_str error = mst_domains_rank(r->placer, r->t, &r->demand, v, n);
     if (error.p)
         refuse(r, MST_ERROR, error);
     return !error.p;

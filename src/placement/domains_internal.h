@@ -40,6 +40,7 @@ uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_g
  * every member. Returns an error text, or an absent span.
  */
 struct mst_str mst_domains_rank(const struct mst_placer *placer, const struct mst_group_try *t,
+                                const struct mst_group_demand *demand,
                                 struct mst_domain_candidate **v, uint32_t n);
 /* Sorts by the ranks of the nodes that the members would need, the worst of them first. */
 void mst_domains_follow_ranker(const struct mst_placer *placer,

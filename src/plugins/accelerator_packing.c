@@ -60,9 +60,10 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     const mst_rc rc = mst_args_end(&run, err);
     if (rc)
         return rc;
-    if (view->cluster->devices && !view->behaviour.replays_version_2)
-        mst_devices_tighten(view->cluster->devices, view->profile);
     *ret_instance = mst_packer_new(view->cluster, names);
+    if (view->cluster->devices && !view->behaviour.replays_version_2)
+        mst_devices_tighten(view->cluster->devices, view->profile,
+                            (struct mst_tightening){ mst_packer_packs_driver, *ret_instance });
     return MST_OK;
 }
 
@@ -90,6 +91,7 @@ static void pre_score(const struct mst_view *view, const void *instance,
     (void)view;
     out->state = mst_packer_compile((void *)instance, klass, arena);
     out->code = out->state ? MST_SUCCESS : MST_SKIP;
+    out->costly = out->state && mst_packed_class_has_claims(out->state); /* selectors run */
 }
 
 static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
@@ -104,39 +106,25 @@ static void score(const struct mst_view *view, const void *instance, void *state
 
 /* ---- PlacementScore ---- */
 
-/* The first member that uses an accelerator stands for all. NULL: there is none. */
-static struct mst_packed_class *member_class(const struct mst_view *view, struct mst_packer *packer,
-                                             const struct mst_proposals *proposals)
-{
-    const struct mst_proposal *p = proposals->v;
-    for (uint32_t i = 0, last = UINT32_MAX; i < p->pod_count; i++) {
-        const uint32_t id = view->cluster->pods.v[p->pods[i]].class_id;
-        if (id == last)
-            continue;
-        last = id;
-        struct mst_packed_class *klass =
-            mst_packer_compile(packer, mst_cluster_class(view->cluster, id), proposals->arena);
-        if (klass && mst_packed_class_takes(klass))
-            return klass;
-    }
-    return NULL;
-}
-
 /* The share of the members that needs no whole free node. */
 static struct mst_str placement_score(const struct mst_view *view, const void *instance,
                                       const struct mst_proposals *proposals, int64_t *scores)
 {
-    struct mst_packed_class *klass = member_class(view, (void *)instance, proposals);
+    const struct mst_typical_member *member = &proposals->typical;
+    struct mst_packed_class *klass =
+        member->klass ? mst_packer_compile((void *)instance, member->klass, proposals->arena)
+                      : NULL;
+    const uint64_t key = member->version | UINT64_C(1) << 63;
     memset(scores, 0, proposals->n * sizeof(*scores));
-    for (uint32_t i = 0; klass && i < proposals->n; i++) {
+    for (uint32_t i = 0; klass && mst_packed_class_takes(klass) && i < proposals->n; i++) {
         const struct mst_proposal *p = &proposals->v[i];
         if (p->pod_count < proposals->pending)
             continue;
         bool is_new;
-        struct mst_domain_memo *gaps =
-            mst_domain_memo(view->nodes, p->domain, mst_packer_gap_key(klass), &is_new);
+        struct mst_domain_memo *gaps = mst_domain_memo(view->nodes, p->domain, key, &is_new);
         for (uint32_t k = 0; is_new && k < p->domain->nodes.n; k++)
-            gaps->sum[0] += mst_packer_gap(klass, p->domain->nodes.rows[k]);
+            if (member->verdict[p->domain->nodes.rows[k]] == MST_VERDICT_OK)
+                gaps->sum[0] += mst_packer_gap(klass, p->domain->nodes.rows[k]);
         scores[i] = MST_MIN(gaps->sum[0], (int64_t)p->pod_count) * 100 / proposals->pending;
     }
     return MST_STR_NONE;

@@ -231,8 +231,8 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     if (klass->labels == UINT32_MAX)
         return;
     const struct mst_affinity *own = mst_cluster_affinity(view->cluster, klass->affinity);
-    if (!instance->ignore_preferred ||
-        (own && own->affinity.preferred.n + own->anti.preferred.n > 0))
+    out->generic = !own || own->affinity.preferred.n + own->anti.preferred.n == 0;
+    if (!instance->ignore_preferred || !out->generic)
         out->code = MST_SUCCESS;
 }
 

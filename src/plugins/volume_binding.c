@@ -55,6 +55,8 @@ static void read_args(const struct mst_args_reader *r, const struct mst_value *a
         out->shape.v = MST_NEW_N(r->arena, struct mst_shape_point, out->shape.n);
         memcpy(out->shape.v, emptier_is_better, sizeof(emptier_is_better));
     }
+    out->default_shape = out->shape.n == MST_COUNT(emptier_is_better) &&
+                         memcmp(out->shape.v, emptier_is_better, sizeof(emptier_is_better)) == 0;
 }
 
 static void check_args(const struct mst_args_reader *r, const struct mst_value *args)
@@ -247,7 +249,9 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     *out = (struct mst_pre_score){ .code = MST_SKIP };
     if (!instance->scores)
         return;
-    *out = (struct mst_pre_score){ .code = MST_SUCCESS, .uniform = true };
+    *out = (struct mst_pre_score){ .code = MST_SUCCESS,
+                                   .uniform = true,
+                                   .generic = instance->args.default_shape };
     const struct mst_pod_volumes *volumes = mst_cluster_volumes(view->cluster, klass->volumes);
     struct mst_pre_filter refused;
     if (!volumes || !volumes->claim_count || is_refused(view, volumes, arena, &refused))

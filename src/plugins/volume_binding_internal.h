@@ -13,6 +13,7 @@
 struct mst_volume_binding_args {
     int64_t bind_timeout_s;
     mst_shape shape; /* without the gate StorageCapacityScoring: empty */
+    bool default_shape;
 };
 
 /* ---- which nodes something can be reached from ---- */

@@ -128,6 +128,37 @@ goes p n2
 sixteen $gpu
 object v1 Service 'name: s' 'spec: {selector: {app: a}, ports: [{port: 80}]}' >>in.yaml
 uses 16 2
+profile 'pluginConfig: [{name: PodTopologySpread, args: {defaultingType: List, defaultConstraints:
+    [{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: kubernetes.io/hostname}]}}]'
+uses 16 16 --config config.yaml
+
+# Nor was the affinity of another tenant's pod, or the default score for free storage.
+{
+    node big "cpu: 96, $gpu: 8"
+    node small 'cpu: 4'
+    pod magnet '' 'nodeName: big, affinity: {podAffinity: {preferredDuringSchedulingIgnoredDuringExecution:
+        [{weight: 100, podAffinityTerm: {labelSelector: {}, namespaceSelector: {},
+        topologyKey: kubernetes.io/hostname}}]}}' 'namespace: other'
+    pod p 'cpu: 3'
+} >in.yaml
+goes p small
+storage() { object storage.k8s.io/v1 "$1" "name: $2" "$3"; }
+{
+    storage CSIDriver l.io 'spec: {storageCapacity: true}'
+    storage StorageClass local 'provisioner: l.io, volumeBindingMode: WaitForFirstConsumer'
+    for i in 1 2; do
+        node "n$i" "cpu: 96, $gpu: 8"
+        storage CSIStorageCapacity "c$i" "storageClassName: local, capacity: ${i}Ti,
+            nodeTopology: {matchLabels: {kubernetes.io/hostname: n$i}}"
+    done
+    pod old "$gpu: 1" 'nodeName: n1'
+    object v1 PersistentVolumeClaim 'name: v' \
+        'spec: {storageClassName: local, accessModes: [ReadWriteOnce], resources: {requests: {storage: 500Gi}}}'
+    pod p "$gpu: 1" 'volumes: [{name: v, persistentVolumeClaim: {claimName: v}}]'
+} >in.yaml
+goes p n1
+profile 'pluginConfig: [{name: VolumeBinding, args: {shape: [{utilization: 0, score: 9}, {utilization: 100, score: 0}]}}]'
+goes p n2 --config config.yaml
 
 # A pod without accelerators takes a node without them, and else the one where it strands none.
 { node big "cpu: 96, $gpu: 8"; node small 'cpu: 4'; pod p 'cpu: 3'; } >in.yaml
@@ -140,6 +171,16 @@ goes p small
     pod p 'cpu: 40'
 } >in.yaml
 goes p n2
+for units in 8 80; do
+    {
+        node full "cpu: 96, $gpu: $units"
+        node part "cpu: 96, $gpu: $units"
+        pod old1 "cpu: 1, $gpu: $units" 'nodeName: full'
+        pod old2 "cpu: 9, $gpu: 1" 'nodeName: part'
+        pod p 'cpu: 8'
+    } >in.yaml
+    goes p full
+done
 
 # The fullest node is wrong if the pod would strand its other GPUs.
 {
@@ -189,6 +230,11 @@ uses 5 2
 } >in.yaml
 uses 4 2
 absent a1
+sed -i '/name: b[23],/s/spec: {}/spec: {unschedulable: true}/' in.yaml
+node b4 "cpu: 64, $gpu: 8" 'rack: b' >>in.yaml
+sed -i '/name: b1,/s/spec: {}/spec: {taints: [{key: k, effect: NoSchedule}]}/' in.yaml
+node b5 "cpu: 64, $gpu: 8" 'rack: b' >>in.yaml
+goes g1 a1 # gaps that it may not use do not count
 
 # A preempting gang packs the nodes that it frees, and a reservation holds as few.
 {
@@ -258,10 +304,28 @@ done
 } >in.yaml
 uses 4 1
 uses 3 1 --profile upstream
-uses 3 1 --config config.yaml # the plugin is disabled
+profile 'plugins: {multiPoint: {disabled: [{name: AcceleratorPacking}]}}'
+uses 3 1 --config config.yaml
+sed -i 's/d\.io/dra.net/' in.yaml # no accelerator
+uses 3 1
 { class; node n1 'cpu: 96'; slice n1 "devices: [$(cards 2 "$share")]"; claimant p "$(wants 60Gi)"; } >in.yaml
 "$MUSTER" simulate -f in.yaml -o json >state.json
 expect 0 'd.io: 0 of 1 node wholly free, 0.25 of 1.25 free devices stranded' top -f state.json
+{ class; node n1 'cpu: 96'; slice n1 "devices: [$(cards 8)]"; claimant p 'count: 9'; } >in.yaml
+"$MUSTER" simulate -f in.yaml -o json >state.json || [ $? -eq 3 ]
+expect 0 '0 of 8 free devices stranded' top -f state.json
+
+# A claim's first choice wins.
+{
+    class
+    for i in 1 2; do node "n$i" 'cpu: 96'; done
+    slice n1 "devices: [$(cards 1)]"
+    slice n2 "devices: [$(cards 8)]"
+    dra ResourceClaim c 'spec: {devices: {requests: [{name: r, firstAvailable:
+        [{name: two, deviceClassName: gpu, count: 2}, {name: one, deviceClassName: gpu}]}]}}'
+    pod p 'cpu: 1' 'resourceClaims: [{name: c, resourceClaimName: c}]'
+} >in.yaml
+goes p n2
 
 # The same with partitions, also under a configured scoring strategy.
 part() { echo "{name: $1-$2, attributes: {size: {string: $3}}, consumesCounters: [{counterSet: $1, counters: {$4}}]},"; }

@@ -90,6 +90,22 @@ static void test_attempts_stop_at_the_budget_and_go_on_later(struct mst_test *t)
     }
 }
 
+static void test_packing_runs_no_selector_on_rejected_nodes(struct mst_test *t)
+{
+    struct host *h = cluster_of(40, ATTEMPT_STEPS);
+    device_host_node(h, "mine", "b", "{name: d, attributes: {serial: {int: 99}}}");
+    device_host_applyf(h,
+                       DRA_KIND "ResourceClaim\nmetadata: {name: c, namespace: default}\n"
+                                "spec: {devices: {requests: [{name: r, exactly: {deviceClassName: "
+                                "gpu, " SELECT(SLOW ATTRIBUTE("serial") " > 0") "}}]}}");
+    host_add(h, POD(.name = "p", .more = "nodeSelector: {rack: b}, "
+                                         "resourceClaims: [{name: c, resourceClaimName: c}]"));
+    host_run(h);
+    t_int(t, host_count(h, "bind default/p mine"), 1);
+    t_int(t, mst_devices_work(devices_of(h)).evaluations, 1);
+    host_free(h);
+}
+
 static void test_search_is_charged(struct mst_test *t)
 {
     struct host *h = cluster_of(0, ATTEMPT_STEPS);
@@ -503,9 +519,10 @@ static void test_selectors_tell_devices_apart_however_they_read(struct mst_test 
 
 MST_TEST_MAIN(T(test_equal_nodes_need_one_search),
               T(test_attempts_stop_at_the_budget_and_go_on_later), T(test_search_is_charged),
-              T(test_compiling_is_charged), T(test_slow_operations_count_for_more),
-              T(test_backoff_grows_and_ignores_events), T(test_a_namespace_gets_a_share),
-              T(test_exhausted_preemptor_evicts_nobody), T(test_unused_shared_pool_costs_little),
+              T(test_packing_runs_no_selector_on_rejected_nodes), T(test_compiling_is_charged),
+              T(test_slow_operations_count_for_more), T(test_backoff_grows_and_ignores_events),
+              T(test_a_namespace_gets_a_share), T(test_exhausted_preemptor_evicts_nobody),
+              T(test_unused_shared_pool_costs_little),
               T(test_costly_nominee_does_not_fail_a_neighbour), T(test_waiting_gang_is_bounded),
               T(test_explanations_are_bounded_and_change_nothing), T(test_gang_survives_any_budget),
               T(test_driver_learns_the_subject), T(test_profile_upstream_has_no_budget),
