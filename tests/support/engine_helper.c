@@ -90,11 +90,13 @@ bool host_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
     struct host *h = ctx;
     *out = (struct mst_class_ref){ .name = name };
     bool never = mst_str_has_prefix(name, "never");
+    if (!never && (name.n < 2 || name.p[0] != 'p'))
+        return false;
     if (never)
         out->preemption_policy = mst_sym_of_text(h->syms, "Never");
     for (size_t i = never ? 5 : 1; i < name.n; i++)
         out->value = out->value * 10 + (name.p[i] - '0');
-    return never || (name.n > 1 && name.p[0] == 'p');
+    return true;
 }
 
 bool host_object(void *ctx, struct mst_object *object)

@@ -392,7 +392,6 @@ static void test_profile_upstream_has_no_budget(struct mst_test *t)
 {
     for (int upstream = 0; upstream <= 1; upstream++) {
         struct host *h = host_new(upstream);
-        host_start(h);
         t_int(t, devices_of(h)->profiles.v[0].attempt_steps,
               upstream ? 0 : MST_ATTEMPT_STEPS_DEFAULT);
         host_free(h);
