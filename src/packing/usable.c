@@ -78,6 +78,7 @@ int64_t mst_spare_room(const struct mst_spare *spare, const struct mst_pod_shape
 /* Of the offer's idle cards, the part that `pods` of its pods stand for. */
 static int64_t filled(struct offer offer, int64_t pods)
 {
+    mst_assert(offer.pods > 0 && pods <= offer.pods);
     return pods == offer.pods ? offer.idle : (int64_t)((mst_nano)offer.idle * pods / offer.pods);
 }
 
