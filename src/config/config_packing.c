@@ -43,7 +43,8 @@ static bool states_scores(const struct mst_registry *registry, const struct mst_
         for (uint32_t k = 0; multi->enabled.v[i].weight && k < registry->n; k++)
             if (registry->v[k]->score && mst_str_is(multi->enabled.v[i].name, registry->v[k]->name))
                 return true;
-    for (const struct mst_cfg_args *a = raw->args.v; a < raw->args.v + raw->args.n; a++) {
+    for (uint32_t at = 0; at < raw->args.n; at++) {
+        const struct mst_cfg_args *a = &raw->args.v[at];
         const bool given = a->args && a->args->type == MST_OBJECT;
         const char *key = mst_str_is(a->name, "NodeResourcesFit") ? "scoringStrategy"
                           : mst_str_is(a->name, "NodeResourcesBalancedAllocation") ? "resources"
@@ -100,12 +101,13 @@ void mst_cfg_check_packing(const struct mst_reading *rd, const struct mst_cfg_ra
                       MST_ARG(raw->path), packing->name, MST_PACKING_WEIGHTS_MAX,
                       (long long)others);
     const struct mst_cfg_set *score = &raw->sets[MST_CFG_SCORE];
-    for (const struct mst_cfg_entry *e = score->enabled.v; e < score->enabled.v + score->enabled.n;
-         e++)
+    for (uint32_t at = 0; at < score->enabled.n; at++) {
+        const struct mst_cfg_entry *e = &score->enabled.v[at];
         if (mst_str_is(e->name, packing->name) && e->weight > 1 &&
             e->weight != packing->default_weight)
             mst_diag_add(rd->diags, MST_DIAG_WARNING, e->at,
                          "%.*s.plugins.score: the weight of %s has no effect here: it ranks below "
                          "stated preferences and above the default scores",
                          MST_ARG(raw->path), packing->name);
+    }
 }

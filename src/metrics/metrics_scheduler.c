@@ -408,7 +408,8 @@ static void look_at_accelerators(struct mst_sched_metrics *m, struct mst_engine 
                              &arena);
     set_to_zero(m, MST_FAM_WHOLE_NODES, &m->accelerators);
     set_to_zero(m, MST_FAM_STRANDED, &m->accelerators);
-    for (const struct mst_fragmentation *f = all.v; f < all.v + all.n; f++) {
+    for (uint32_t at = 0; at < all.n; at++) {
+        const struct mst_fragmentation *f = &all.v[at];
         mst_map_set(&m->accelerators, f->name, 0);
         set(m, MST_FAM_WHOLE_NODES, MST_LABEL_VALUES(f->name), f->whole_nodes);
         set(m, MST_FAM_STRANDED, MST_LABEL_VALUES(f->name), (double)f->stranded_milli / 1000);

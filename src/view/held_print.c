@@ -39,7 +39,8 @@ void mst_holdings_print(mst_holdings held, bool colours, struct mst_buf *out)
     if (!held.n)
         return;
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
-    for (const struct mst_holding *h = held.v; h < held.v + held.n; h++) {
+    for (uint32_t at = 0; at < held.n; at++) {
+        const struct mst_holding *h = &held.v[at];
         MST_AUTO(mst_buf) holder = { 0 };
         MST_AUTO(mst_buf) amounts = { 0 };
         MST_AUTO(mst_buf) nodes = { 0 };
