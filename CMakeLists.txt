@@ -123,7 +123,7 @@ if(TARGET mst_cli)
   add_custom_command(OUTPUT web_assets.c DEPENDS ${web_files} cmake/embed.cmake VERBATIM
     COMMAND ${CMAKE_COMMAND} -DWEB=${PROJECT_SOURCE_DIR}/web -DOUTPUT=web_assets.c
             -P ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
-  target_sources(mst_cli PRIVATE ${PROJECT_BINARY_DIR}/web_assets.c)
+  target_sources(mst_inspect PRIVATE ${PROJECT_BINARY_DIR}/web_assets.c)
 endif()
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/src/cli/main.c)

@@ -1,4 +1,4 @@
-# Writes the files of web/ as C strings, declared in src/cli/web_page.h.
+# Writes the files of web/ as C strings, declared in src/inspect/web_page.h.
 #
 #   cmake -DWEB=DIRECTORY -DOUTPUT=FILE -P embed.cmake
 
@@ -13,7 +13,7 @@ function(embed name)
   file(APPEND ${OUTPUT} "const char ${name}[] =\n\"${bytes}\";\n")
 endfunction()
 
-file(WRITE ${OUTPUT} "#include \"cli/web_page.h\"\n")
+file(WRITE ${OUTPUT} "#include \"inspect/web_page.h\"\n")
 embed(mst_web_body body.html)
 embed(mst_web_style style.css)
 # One script: the files share a scope, and main.js starts the page.

@@ -1,7 +1,7 @@
 /*
  * cmd_doctor.c - muster doctor: finds mistakes in the groups and pods of a cluster or of manifests.
  */
-#include "cli/doctor.h"
+#include "inspect/doctor.h"
 #include "cli/snapshot_run.h"
 #include "view/table.h"
 

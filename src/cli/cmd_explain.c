@@ -8,9 +8,9 @@
 
 #include "adapters/adapters.h"
 #include "base/sort.h"
-#include "cli/report.h"
+#include "inspect/report.h"
 #include "cli/snapshot_run.h"
-#include "cli/workload_target.h"
+#include "inspect/workload_target.h"
 #include "cluster/tree.h"
 #include "view/explain_print.h"
 #include "view/held_print.h"

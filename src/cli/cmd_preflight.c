@@ -1,7 +1,7 @@
 /*
  * cmd_preflight.c - muster preflight: checks a cluster or files before an installation or upgrade.
  */
-#include "cli/preflight.h"
+#include "inspect/preflight.h"
 #include "cli/setup.h"
 #include "framework/gate_history.h"
 #include "manifest/files.h"

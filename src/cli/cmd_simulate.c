@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cli/report.h"
+#include "inspect/report.h"
 #include "cli/setup.h"
-#include "cli/web_model.h"
-#include "cli/web_page.h"
-#include "cli/workload_notes.h"
+#include "inspect/web_model.h"
+#include "inspect/web_page.h"
+#include "inspect/workload_notes.h"
 #include "view/table.h"
 
 enum {
@@ -180,11 +180,12 @@ static int run_scenario(struct simulation *s)
 static void print_html(struct simulation *s)
 {
     MST_AUTO(mst_buf) json = { 0 };
+    MST_AUTO(mst_buf) files = { 0 };
     const struct mst_web_model model = {
         .mode = MST_WEB_SIMULATION,
         .run = &s->run,
         .history = &s->history,
-        .args = s->args,
+        .files = mst_args_all(s->args, "filename", &files),
         .server = s->setup.live.connection.server,
         .now_s = s->run.end_ns / MST_NS_PER_S,
     };

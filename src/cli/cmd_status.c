@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "cli/setup.h"
-#include "cli/status.h"
-#include "cli/workload_notes.h"
+#include "inspect/status.h"
+#include "inspect/workload_notes.h"
 #include "view/output.h"
 
 static int print(struct mst_status_list *list, const struct mst_args *args, int64_t now_s)

@@ -7,8 +7,8 @@
 
 #include "api/names.h"
 #include "cli/setup.h"
-#include "cli/top.h"
-#include "cli/workload_notes.h"
+#include "inspect/top.h"
+#include "inspect/workload_notes.h"
 #include "sim/run.h"
 #include "view/held_print.h"
 #include "view/output.h"

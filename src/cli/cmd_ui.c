@@ -9,7 +9,7 @@
 #include <signal.h>
 
 #include "cli/setup.h"
-#include "cli/web_page.h"
+#include "inspect/web_page.h"
 #include "cli/web_source.h"
 #include "server/https.h"
 

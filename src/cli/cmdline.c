@@ -192,6 +192,16 @@ const char *mst_args_text(const struct mst_args *args, const char *name, const c
     return given ? given->value : otherwise;
 }
 
+struct mst_str mst_args_all(const struct mst_args *args, const char *name, struct mst_buf *out)
+{
+    for (uint32_t i = 0; i < args->given.n; i++) {
+        const struct mst_given *given = &args->given.v[i];
+        if (strcmp(given->flag->name, name) == 0)
+            mst_buf_str(out, (struct mst_str){ given->value, strlen(given->value) + 1 });
+    }
+    return mst_buf_span(out);
+}
+
 bool mst_args_bool(const struct mst_args *args, const char *name, bool otherwise)
 {
     const struct mst_given *given = last_given(args, name);

@@ -88,6 +88,8 @@ bool mst_args_has(const struct mst_args *args, const char *name);
 bool mst_args_bool(const struct mst_args *args, const char *name, bool otherwise);
 /* The last value, or `otherwise`. The flag must be one of the command's (asserted). */
 const char *mst_args_text(const struct mst_args *args, const char *name, const char *otherwise);
+/* Appends every value of the flag, each followed by a NUL. Returns the contents of `out`. */
+struct mst_str mst_args_all(const struct mst_args *args, const char *name, struct mst_buf *out);
 /*
  * A whole number in [min, max]; `*out` stays when the flag was not given. False after an error was
  * printed to standard error.

@@ -11,6 +11,7 @@
 #include "cli/command.h"
 #include "client/connection.h"
 #include "client/snapshot.h"
+#include "inspect/scope.h"
 
 /* The flags behind it, for the tables of commands. */
 #define MST_LIVE_FLAGS                                                                             \
@@ -60,15 +61,9 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
 int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
 void mst_live_done(struct mst_live *live);
 
-/* Which namespaces a command shows. */
-struct mst_ns_scope {
-    bool all;
-    struct mst_str ns; /* when not all */
-};
 /* By MST_NAMESPACE_FLAGS; without one of them the context's, or all when no cluster was read. */
 struct mst_ns_scope mst_scope_of(const struct mst_live *live, const struct mst_args *args);
 /* False after it was said that -n and -A do not go together. */
 bool mst_scope_check(const struct mst_args *args);
-bool mst_scope_has(const struct mst_ns_scope *scope, struct mst_str ns);
 
 #endif

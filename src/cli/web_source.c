@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "cli/snapshot_run.h"
-#include "cli/web_model.h"
+#include "inspect/web_model.h"
 #include "client/clock.h"
 #include "cluster/tree.h"
 
@@ -68,6 +68,7 @@ static void state_attempt(struct mst_web_state *state)
 static void state_describe(struct mst_web_state *state, const struct mst_web_source *s)
 {
     MST_AUTO(mst_history) history = { 0 };
+    MST_AUTO(mst_buf) files = { 0 };
     if (mst_args_has(s->args, "filename") || mst_args_has(s->args, "nodes"))
         state_attempt(state);
     else
@@ -77,7 +78,7 @@ static void state_describe(struct mst_web_state *state, const struct mst_web_sou
         .mode = state->attempted ? MST_WEB_FILES : MST_WEB_CLUSTER,
         .run = &state->run,
         .history = &history,
-        .args = s->args,
+        .files = mst_args_all(s->args, "filename", &files),
         .server = s->live.connection.server,
         .notes = mst_buf_span(&state->messages),
         .now_s = mst_setup_now(&state->setup),

@@ -4,7 +4,7 @@
 #ifndef MST_REPORT_FIXTURE_H
 #define MST_REPORT_FIXTURE_H
 
-#include "cli/report.h"
+#include "inspect/report.h"
 #include "sim_fixture.h"
 
 struct reported {

@@ -1,5 +1,5 @@
 /* How groups and lone pods stand, counted from what the objects say. */
-#include "cli/status.h"
+#include "inspect/status.h"
 
 #include "sim_fixture.h"
 

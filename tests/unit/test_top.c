@@ -1,5 +1,5 @@
 /* What nodes have to give, what is taken of it, and by which groups. */
-#include "cli/top.h"
+#include "inspect/top.h"
 
 #include "report_fixture.h"
 

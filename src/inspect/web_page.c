@@ -1,7 +1,7 @@
 /*
  * web_page.c - the HTML document and its Content-Security-Policy.
  */
-#include "cli/web_page.h"
+#include "inspect/web_page.h"
 
 #include <openssl/sha.h>
 

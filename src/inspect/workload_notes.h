@@ -5,7 +5,7 @@
 #ifndef MST_WORKLOAD_NOTES_H
 #define MST_WORKLOAD_NOTES_H
 
-#include "cli/live.h"
+#include "inspect/scope.h"
 #include "sim/apiserver.h"
 
 /* Selects workloads: by namespace and, if `kind` is set, by kind and name. */

@@ -9,7 +9,7 @@
 #define MST_STATUS_H
 
 #include "api/availability.h"
-#include "cli/live.h"
+#include "inspect/scope.h"
 #include "sim/apiserver.h"
 #include "view/forest.h"
 #include "view/table.h"

@@ -4,7 +4,7 @@
 #ifndef MST_WORKLOAD_TARGET_H
 #define MST_WORKLOAD_TARGET_H
 
-#include "cli/workload_notes.h"
+#include "inspect/workload_notes.h"
 #include "sim/run.h"
 
 /* Zero-initialised is valid and selects nothing. */

@@ -3,10 +3,10 @@
  *
  * Not here: the table of groups (report_groups.c), the summary (report_summary.c).
  */
-#include "cli/report.h"
+#include "inspect/report.h"
 
 #include "api/conditions.h"
-#include "cli/report_internal.h"
+#include "inspect/report_internal.h"
 #include "cluster/tree.h"
 #include "manifest/show.h"
 #include "view/explain_print.h"

@@ -1,7 +1,7 @@
 /*
  * workload_notes.c - summary lines about workloads and ignored documents.
  */
-#include "cli/workload_notes.h"
+#include "inspect/workload_notes.h"
 
 #include <stdio.h>
 

@@ -2,10 +2,10 @@
  * status.c - how PodGroups and lone pods stand: counted. Not here: how it is shown
  * (status_print.c).
  */
-#include "cli/status.h"
+#include "inspect/status.h"
 
 #include "base/sort.h"
-#include "cli/report_internal.h"
+#include "inspect/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/health.h"
 #include "cycle/reservation.h"

@@ -5,7 +5,7 @@
 #define MST_REPORT_INTERNAL_H
 
 #include "adapters/listing.h"
-#include "cli/report.h"
+#include "inspect/report.h"
 #include "view/forest.h"
 #include "view/table.h"
 

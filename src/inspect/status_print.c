@@ -1,8 +1,8 @@
 /*
  * status_print.c - how PodGroups and lone pods stand, as a table and as JSON.
  */
-#include "cli/report_internal.h"
-#include "cli/status.h"
+#include "inspect/report_internal.h"
+#include "inspect/status.h"
 #include "codec/json.h"
 #include "view/output.h"
 

@@ -5,7 +5,7 @@
  */
 #include <ctype.h>
 
-#include "cli/preflight.h"
+#include "inspect/preflight.h"
 #include "framework/gate_history.h"
 
 enum { USED_BY_US = 1, USED_BY_OTHERS = 2 };

@@ -1,7 +1,7 @@
 /*
  * workload_target.c - resolves `muster explain job/NAME` to the pods and groups of the workload.
  */
-#include "cli/workload_target.h"
+#include "inspect/workload_target.h"
 
 #include "cluster/tree.h"
 

@@ -8,7 +8,7 @@
 #ifndef MST_TOP_H
 #define MST_TOP_H
 
-#include "cli/live.h"
+#include "inspect/scope.h"
 #include "cluster/cluster.h"
 #include "cycle/holdings.h"
 #include "packing/fragmentation.h"

@@ -6,7 +6,7 @@
 #include <curl/curl.h>
 #include <event2/event.h>
 
-#include "cli/preflight.h"
+#include "inspect/preflight.h"
 #include "framework/gate_history.h"
 
 enum { PAGES_MAX = 10000 };

@@ -4,7 +4,7 @@
 #ifndef MST_DOCTOR_H
 #define MST_DOCTOR_H
 
-#include "cli/live.h"
+#include "inspect/scope.h"
 #include "sim/run.h"
 #include "view/findings.h"
 

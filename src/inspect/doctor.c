@@ -4,7 +4,7 @@
  * The objects are checked as they are. Then everything is attempted once, and what stays pending
  * without a blocker so far is explained.
  */
-#include "cli/doctor.h"
+#include "inspect/doctor.h"
 
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"

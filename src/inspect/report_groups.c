@@ -2,7 +2,7 @@
  * report_groups.c - the table of groups.
  */
 #include "base/sort.h"
-#include "cli/report_internal.h"
+#include "inspect/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
 #include "cycle/health.h"

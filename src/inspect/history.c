@@ -1,9 +1,9 @@
 /*
  * history.c - samples a cluster and keeps the changes.
  */
-#include "cli/history.h"
+#include "inspect/history.h"
 
-#include "cli/top.h"
+#include "inspect/top.h"
 
 /* ---- nodes ---- */
 

@@ -1,7 +1,7 @@
 /*
  * report_summary.c - how full the cluster is in the end, and what the run came to.
  */
-#include "cli/report_internal.h"
+#include "inspect/report_internal.h"
 
 #include "dra/report.h"
 

@@ -1,7 +1,7 @@
 /*
  * top.c - what nodes have to give and what is taken of it; what groups ask for and have.
  */
-#include "cli/top.h"
+#include "inspect/top.h"
 
 #include "base/sort.h"
 #include "dra/report.h"

@@ -1,8 +1,8 @@
 /*
  * top_print.c - the use of nodes and groups as a table and as JSON.
  */
-#include "cli/report_internal.h"
-#include "cli/top.h"
+#include "inspect/report_internal.h"
+#include "inspect/top.h"
 #include "codec/json.h"
 #include "view/held_print.h"
 

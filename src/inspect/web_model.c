@@ -1,10 +1,10 @@
 /*
  * web_model.c - writes the model of the web view. Node data is by column, in the history's order.
  */
-#include "cli/web_model.h"
+#include "inspect/web_model.h"
 
-#include "cli/status.h"
-#include "cli/workload_notes.h"
+#include "inspect/status.h"
+#include "inspect/workload_notes.h"
 #include "cluster/tree.h"
 #include "view/explain_print.h"
 #include "view/status_line.h"
@@ -269,9 +269,8 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     key_array(&w, "sources");
     if (m->server.n)
         mst_jw_str(&w, m->server);
-    for (uint32_t i = 0; i < m->args->given.n; i++)
-        if (strcmp(m->args->given.v[i].flag->name, "filename") == 0)
-            mst_jw_text(&w, m->args->given.v[i].value);
+    for (size_t at = 0; at < m->files.n; at += strlen(m->files.p + at) + 1)
+        mst_jw_text(&w, m->files.p + at);
     mst_jw_array_end(&w);
     mst_buf_str(&notes, m->notes);
     mst_workload_notes(&m->run->server, &(struct mst_workload_filter){ .scope.all = true }, &notes);
