@@ -1,8 +1,8 @@
 /*
  * cmd_doctor.c - muster doctor: finds mistakes in the groups and pods of a cluster or of manifests.
  */
-#include "inspect/doctor.h"
 #include "cli/snapshot_run.h"
+#include "inspect/doctor.h"
 #include "view/table.h"
 
 static int examine(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)

@@ -8,10 +8,10 @@
 
 #include "adapters/adapters.h"
 #include "base/sort.h"
-#include "inspect/report.h"
 #include "cli/snapshot_run.h"
-#include "inspect/workload_target.h"
 #include "cluster/tree.h"
+#include "inspect/report.h"
+#include "inspect/workload_target.h"
 #include "view/explain_print.h"
 #include "view/held_print.h"
 #include "view/table.h"

@@ -1,9 +1,9 @@
 /*
  * cmd_preflight.c - muster preflight: checks a cluster or files before an installation or upgrade.
  */
-#include "inspect/preflight.h"
 #include "cli/setup.h"
 #include "framework/gate_history.h"
+#include "inspect/preflight.h"
 #include "manifest/files.h"
 #include "view/table.h"
 

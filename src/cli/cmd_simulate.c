@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "inspect/report.h"
 #include "cli/setup.h"
+#include "inspect/report.h"
 #include "inspect/web_model.h"
 #include "inspect/web_page.h"
 #include "inspect/workload_notes.h"

@@ -9,8 +9,8 @@
 #include <signal.h>
 
 #include "cli/setup.h"
-#include "inspect/web_page.h"
 #include "cli/web_source.h"
+#include "inspect/web_page.h"
 #include "server/https.h"
 
 enum { TOKEN_BYTES = 16, REFRESH_S = 5, REFRESH_S_MAX = 86400 };

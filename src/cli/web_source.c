@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 
 #include "cli/snapshot_run.h"
-#include "inspect/web_model.h"
 #include "client/clock.h"
 #include "cluster/tree.h"
+#include "inspect/web_model.h"
 
 /*
  * The pause lasts at least this many times as long as a load, to spare large API servers. The

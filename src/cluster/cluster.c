@@ -418,12 +418,6 @@ void mst_cluster_pod_condition(struct mst_cluster *cluster, uint32_t row,
     mst_cond_copy(&cluster->pods.v[row].scheduled, condition);
 }
 
-void mst_cluster_pod_disruption(struct mst_cluster *cluster, uint32_t row,
-                                const struct mst_cond *condition)
-{
-    mst_cond_copy(&cluster->pods.v[row].disruption, condition);
-}
-
 bool mst_pod_preempted(const struct mst_pod_row *pod)
 {
     return pod->deleting && mst_str_is(pod->disruption.status, "True") &&

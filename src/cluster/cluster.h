@@ -287,11 +287,9 @@ void mst_cluster_pod_remove(struct mst_cluster *cluster, uint32_t row);
 /* Takes the pod off its node and out of its group; the row stays readable until
  * mst_cluster_pod_remove. */
 void mst_cluster_pod_retire(struct mst_cluster *cluster, uint32_t row);
-/* What the API will say of the pod once a patch arrives: PodScheduled, DisruptionTarget. */
+/* PodScheduled, as the API will say once a patch arrives. */
 void mst_cluster_pod_condition(struct mst_cluster *cluster, uint32_t row,
                                const struct mst_cond *condition);
-void mst_cluster_pod_disruption(struct mst_cluster *cluster, uint32_t row,
-                                const struct mst_cond *condition);
 
 /*
  * Occupies a node for good, until confirmed or forgotten. The pod must be placed on it (asserted).

@@ -266,11 +266,6 @@ void mst_feeds_free(struct mst_feeds *feeds)
     mst_free(feeds);
 }
 
-bool mst_feeds_synced(const struct mst_feeds *feeds)
-{
-    return feeds->synced;
-}
-
 void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out)
 {
     const char *between = "";

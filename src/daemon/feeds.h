@@ -50,8 +50,6 @@ void mst_feeds_relist(struct mst_feeds *feeds);
 void mst_feeds_catch_up(struct mst_feeds *feeds, mst_kind kind);
 bool mst_feeds_relisting(const struct mst_feeds *feeds);
 
-/* `synced` was told. */
-bool mst_feeds_synced(const struct mst_feeds *feeds);
 /* The kinds that are awaited, being listed again, or essential and forbidden: "Pod, Node". */
 void mst_feeds_missing(const struct mst_feeds *feeds, struct mst_buf *out);
 /* Over all kinds: objects known now, bytes read since the start. */

@@ -6,8 +6,8 @@
 #include <curl/curl.h>
 #include <event2/event.h>
 
-#include "inspect/preflight.h"
 #include "framework/gate_history.h"
+#include "inspect/preflight.h"
 
 enum { PAGES_MAX = 10000 };
 

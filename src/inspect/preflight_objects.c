@@ -5,8 +5,8 @@
  */
 #include <ctype.h>
 
-#include "inspect/preflight.h"
 #include "framework/gate_history.h"
+#include "inspect/preflight.h"
 
 enum { USED_BY_US = 1, USED_BY_OTHERS = 2 };
 

@@ -6,8 +6,8 @@
 #include "inspect/report.h"
 
 #include "api/conditions.h"
-#include "inspect/report_internal.h"
 #include "cluster/tree.h"
+#include "inspect/report_internal.h"
 #include "manifest/show.h"
 #include "view/explain_print.h"
 #include "view/output.h"

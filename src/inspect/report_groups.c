@@ -2,10 +2,10 @@
  * report_groups.c - the table of groups.
  */
 #include "base/sort.h"
-#include "inspect/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
 #include "cycle/health.h"
+#include "inspect/report_internal.h"
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)
 {

@@ -5,10 +5,10 @@
 #include "inspect/status.h"
 
 #include "base/sort.h"
-#include "inspect/report_internal.h"
 #include "cluster/tree.h"
 #include "cycle/health.h"
 #include "cycle/reservation.h"
+#include "inspect/report_internal.h"
 
 struct counting {
     struct mst_status_list *list;

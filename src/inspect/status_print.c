@@ -1,9 +1,9 @@
 /*
  * status_print.c - how PodGroups and lone pods stand, as a table and as JSON.
  */
+#include "codec/json.h"
 #include "inspect/report_internal.h"
 #include "inspect/status.h"
-#include "codec/json.h"
 #include "view/output.h"
 
 static const char *policy_of(const struct mst_group_status *group)

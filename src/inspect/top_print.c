@@ -1,9 +1,9 @@
 /*
  * top_print.c - the use of nodes and groups as a table and as JSON.
  */
+#include "codec/json.h"
 #include "inspect/report_internal.h"
 #include "inspect/top.h"
-#include "codec/json.h"
 #include "view/held_print.h"
 
 enum { FULL_PERCENT = 90 };

@@ -3,9 +3,9 @@
  */
 #include "inspect/web_model.h"
 
+#include "cluster/tree.h"
 #include "inspect/status.h"
 #include "inspect/workload_notes.h"
-#include "cluster/tree.h"
 #include "view/explain_print.h"
 #include "view/status_line.h"
 

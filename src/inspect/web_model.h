@@ -6,8 +6,8 @@
 #ifndef MST_WEB_MODEL_H
 #define MST_WEB_MODEL_H
 
-#include "inspect/history.h"
 #include "codec/json.h"
+#include "inspect/history.h"
 #include "sim/run.h"
 
 typedef enum {
@@ -20,7 +20,7 @@ struct mst_web_model {
     mst_web_mode mode;
     struct mst_run *run;
     const struct mst_history *history; /* its last sample is the run's present state */
-    struct mst_str files; /* their names, each followed by a NUL */
+    struct mst_str files;              /* their names, each followed by a NUL */
     struct mst_str server;             /* absent: no cluster */
     struct mst_str notes;              /* lines */
     int64_t now_s;                     /* what ages count to */
