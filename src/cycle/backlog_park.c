@@ -5,6 +5,7 @@
  * Parked groups are checked in queue order and only until one may fit: the others are checked after
  * its attempt, when the capacity is usually gone.
  */
+#include "cluster/victims.h"
 #include "cycle/backlog_internal.h"
 #include "dra/supply.h"
 
@@ -195,7 +196,8 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     if (b->index_stale)
         index_holds(engine);
     const uint32_t holders = mst_reservations_against(engine, &w->applicant);
-    w->need.preempts = w->may_preempt && b->priority_min < w->need.priority;
+    w->need.preempts = w->may_preempt &&
+                       mst_may_evict_some(&engine->cluster, w->applicant.entity, b->priority_min);
     if (all)
         w->room = w->rows.n = 0;
     const uint32_t end = all ? b->nodes.n : b->log.n;

@@ -9,6 +9,7 @@
  * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
  * Source:     spec/reservations.md 3, 4.1.
  */
+#include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "cycle/backlog_internal.h"
 #include "cycle/work.h"
@@ -38,7 +39,7 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         out->end_ns = mst_clamped_ns(p->runtime.deleted_s, horizon_ns);
     } else if (mst_pod_root(c, pod) == w->group) {
         return false;
-    } else if (!w->may_preempt || mst_pod_victim_priority(c, pod) >= priority) {
+    } else if (!w->may_preempt || !mst_may_evict(c, mst_group_ref(c, w->group), pod)) {
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
         const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
         /* No reservation keeps such pods out, so more of them will come. */

@@ -3,7 +3,7 @@
  */
 #include "dra/supply.h"
 
-#include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "dra/allocator_internal.h"
 
 enum { UNBOUNDED = INT32_MAX, PREPAID_CHECKS = 2 * MST_SLICE_DEVICES_MAX };
@@ -33,7 +33,7 @@ static bool may_free(const struct mst_devices *d, const struct mst_claim *claim,
         return !claim || (claim->observed && mst_claim_is_orphan(d, claim));
     for (uint32_t i = 0; question->preempts && i < claim->users.n; i++)
         if (c->pods.v[claim->users.v[i]].node == question->row &&
-            mst_pod_victim_priority(c, claim->users.v[i]) >= c->pods.v[question->pod].priority)
+            !mst_may_evict(c, question->gang, claim->users.v[i]))
             return false;
     return question->preempts;
 }

@@ -7,11 +7,13 @@
 #ifndef MST_DRA_SUPPLY_H
 #define MST_DRA_SUPPLY_H
 
+#include "cluster/entity.h"
 #include "dra/devices.h"
 
 struct mst_supply_question {
     uint32_t pod, row;
-    bool preempts;         /* devices of pods with lower priority count as free */
+    struct mst_ref gang;
+    bool preempts;         /* devices of pods that the gang may evict count as free */
     const uint32_t *extra; /* pods that count like nominees of the row */
     uint32_t extra_count;
 };

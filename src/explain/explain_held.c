@@ -3,6 +3,7 @@
  * holdings, and markers against preemption.
  */
 #include "base/sort.h"
+#include "cluster/victims.h"
 #include "cycle/adapt.h"
 #include "explain/explain_internal.h"
 
@@ -50,7 +51,7 @@ static void find_protections(struct mst_engine *engine, struct mst_ref whole,
         const char *marker = mst_adapters_protection(adapters, pod);
         if (marker && p->assigned && (!p->deleting || mst_pod_preempted(p)) &&
             (is_same(whole_of(c, mst_pod_ref(pod)), whole) ||
-             (needs_victims && p->priority < priority)))
+             (needs_victims && mst_may_evict_some(c, whole, p->priority))))
             mst_vec_push(&found, (struct marked){ marker, p->non_preemptible,
                                                   mst_engine_pod_key(engine, arena, pod) });
     }

@@ -7,6 +7,7 @@
  */
 #include "base/sort.h"
 #include "cluster/affinity.h"
+#include "cluster/victims.h"
 #include "explain/remedy_internal.h"
 
 enum { VICTIMS_MAX = 512, MISSES_MAX = 64, DOMAINS_MAX = 4, USER_PRIORITY_MAX = 1000000000 };
@@ -223,8 +224,7 @@ static bool priority_edit(const struct clearing *x, struct mst_edit *out)
     for (uint32_t i = 0; i < x->victims.n; i++) {
         if (c->pods.v[x->victims.v[i]].non_preemptible)
             return false;
-        out->amount =
-            MST_MAX(out->amount, (int64_t)mst_pod_victim_priority(c, x->victims.v[i]) + 1);
+        out->amount = MST_MAX(out->amount, mst_priority_to_evict(c, x->victims.v[i]));
     }
     if ((group ? fw->preempts_groups : fw->preempts_pods) == MST_ROW_NONE ||
         (affinity && affinity->affinity.required.n) || /* preemption removes its peers too */

@@ -3,7 +3,7 @@
  */
 #include "placement/need.h"
 
-#include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "dra/supply.h"
 #include "placement/probe.h"
 
@@ -181,7 +181,7 @@ static int64_t resource_room(const struct mst_need *need, const struct mst_clust
     }
     uint32_t pod = need->preempts ? nodes->first_pod[row] : (uint32_t)MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
-        if (mst_pod_victim_priority(cluster, pod) < need->priority)
+        if (mst_may_evict(cluster, mst_group_ref(cluster, need->root), pod))
             account(need, cluster, pod, +1, &left);
     if (!fits_one(need, &left))
         return 0;
@@ -212,8 +212,9 @@ int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *clu
     if (!example->live || example->assigned ||
         mst_cluster_class(cluster, example->class_id)->serial + 1 != need->device_class)
         return room;
-    const struct mst_supply_question question = { need->pod, row, need->preempts, extra,
-                                                  extra_count };
+    const struct mst_supply_question question = {
+        need->pod, row, mst_group_ref(cluster, need->root), need->preempts, extra, extra_count
+    };
     const int64_t by_devices = mst_devices_room(cluster->devices, &question);
     return MST_MIN(room, by_devices);
 }

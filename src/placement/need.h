@@ -18,7 +18,7 @@ struct mst_need {
     uint32_t root;
     int64_t count;
     int32_t priority;
-    bool preempts;         /* set by the caller: pods of lower priority count as absent */
+    bool preempts;         /* set by the caller: pods that it may evict count as absent */
     mst_sym domain_key;    /* MST_SYM_NONE: the whole cluster */
     mst_sym repel_key;     /* a node with this label takes one pod at most */
     uint32_t pod;          /* an example, for its devices */

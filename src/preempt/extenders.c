@@ -138,10 +138,10 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
     const struct mst_preempt *x = t->x;
     const struct mst_cluster *c = x->fw->view.cluster;
     const uint32_t row = run->victims.node;
-    const int32_t below = c->pods.v[t->pod].priority;
+    const struct mst_ref preemptor = mst_pod_ref(t->pod);
     struct mst_units here, there;
     struct mst_units all = { .v = MST_NEW_N(x->arena, struct mst_unit, kept->uids.n) };
-    mst_units_find(x, row, below, &here);
+    mst_units_find(x, row, preemptor, &here);
     for (uint32_t i = 0; i < kept->uids.n; i++) {
         const struct mst_str uid = kept->uids.v[i];
         const struct mst_unit *unit = unit_with(c, &here, uid);
@@ -151,7 +151,7 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
             return false;
         }
         if (!unit) {
-            mst_units_find(x, c->pods.v[pod].node, below, &there);
+            mst_units_find(x, c->pods.v[pod].node, preemptor, &there);
             unit = unit_with(c, &there, uid);
         }
         if (!unit) {

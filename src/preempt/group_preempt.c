@@ -21,14 +21,14 @@ enum { RANKED_SHARE = 4 }; /* of the steps, for the second beginning of a search
 static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_group *g)
 {
     const struct mst_cluster *c = view->cluster;
-    int32_t priority = c->groups.v[g->attempt->group].priority;
+    const struct mst_ref preemptor = mst_group_ref(c, g->attempt->group);
     for (uint32_t i = 0; i < g->attempt->member_count; i++) {
         mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
         uint32_t row =
             name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
         uint32_t pod = row == MST_ROW_NONE ? (uint32_t)MST_ROW_NONE : c->nodes.first_pod[row];
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
-            if (mst_pod_preempted(&c->pods.v[pod]) && mst_unit_priority(c, pod) < priority)
+            if (mst_pod_preempted(&c->pods.v[pod]) && mst_may_evict(c, preemptor, pod))
                 return true;
         if (row != MST_ROW_NONE && view->behaviour.await_volume_detach &&
             mst_awaits_volumes(view, c->groups.v[g->attempt->group].uid, name))
@@ -444,7 +444,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
     struct mst_units units;
-    mst_units_find(x, MST_ROW_NONE, c->groups.v[g->attempt->group].priority, &units);
+    mst_units_find(x, MST_ROW_NONE, mst_group_ref(c, g->attempt->group), &units);
     if (units.unknown_node != MST_SYM_NONE && !x->fw->view.behaviour.evict_on_unknown_nodes) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,

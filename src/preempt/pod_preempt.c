@@ -11,10 +11,10 @@
 /* ---- may it? ---- */
 
 /* Somebody of lower priority is leaving the row because of a preemption. */
-static bool victim_is_leaving(const struct mst_cluster *c, uint32_t row, int32_t priority)
+static bool victim_is_leaving(const struct mst_cluster *c, uint32_t row, uint32_t pod)
 {
     for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
-        if (mst_pod_preempted(&c->pods.v[i]) && mst_unit_priority(c, i) < priority)
+        if (mst_pod_preempted(&c->pods.v[i]) && mst_may_evict(c, mst_pod_ref(pod), i))
             return true;
     return false;
 }
@@ -69,7 +69,7 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
                                   : pick->code == MST_UNRESOLVABLE;
     if (hopeless)
         return true;
-    if (victim_is_leaving(c, row, p->priority))
+    if (victim_is_leaving(c, row, pod))
         *ret_why = MST_STR("not eligible due to a terminating pod on the nominated node.");
     else if (volumes_are_leaving(x, pod, pick, row))
         *ret_why = MST_STR("not eligible due to volumes of preempted pods that are still attached "

@@ -4,6 +4,7 @@
 #ifndef MST_PREEMPT_INTERNAL_H
 #define MST_PREEMPT_INTERNAL_H
 
+#include "cluster/victims.h"
 #include "placement/solver.h"
 #include "preempt/preempt.h"
 
@@ -31,9 +32,9 @@ struct mst_units {
 
 /*
  * The units with a pod on `row` (MST_ROW_NONE: on any node), in upstream's order of enumeration.
- * Those with a priority of `below` or more are left out, but count for unknown_node.
+ * Those that the preemptor may not evict are left out, but count for unknown_node.
  */
-void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below,
+void mst_units_find(const struct mst_preempt *x, uint32_t row, struct mst_ref preemptor,
                     struct mst_units *out);
 /* For a standalone pod: those on the row, and those elsewhere that hold devices of the row. */
 void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
@@ -65,8 +66,6 @@ struct mst_str mst_unit_uid(const struct mst_preempt *x, const struct mst_unit *
 void mst_units_victims(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n,
                        uint32_t node, struct mst_victims *out);
 
-/* Its own priority, or that of the group it is a member of. */
-int32_t mst_unit_priority(const struct mst_cluster *cluster, uint32_t pod);
 int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod);
 
 /* Moves a unit's pods off their nodes, and back; the counters of `eval` follow (NULL: nobody's). */

@@ -60,12 +60,12 @@ static struct mst_resize_amounts lack_of(const struct resizing *r)
                                         shortfall(r->wanted.memory, r->excess.memory) };
 }
 
-static void choose_victims(const struct mst_preempt *x, struct resizing *r, int32_t priority,
+static void choose_victims(const struct mst_preempt *x, struct resizing *r,
                            struct mst_preemption *out)
 {
     const mst_manner manner = mst_manner_of(x);
     struct mst_units units;
-    mst_units_find(x, r->node, priority, &units);
+    mst_units_find(x, r->node, mst_pod_ref(r->request->pod), &units);
     for (uint32_t i = 0; i < units.n; i++)
         count_unit(r, &units.v[i], -1);
     if (!mst_resize_fits(lack_of(r))) {
@@ -102,8 +102,8 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_pod_row *p = &c->pods.v[request->pod];
     mst_assert(p->assigned && p->node != MST_ROW_NONE);
-    /* A member uses its group's priority, so that it never evicts its own group. */
-    const int32_t priority = mst_unit_priority(c, request->pod);
+    const struct mst_ref preemptor = mst_pod_ref(request->pod);
+    const int32_t priority = mst_preemptor_priority(c, preemptor);
     struct resizing r = {
         .cluster = c,
         .request = request,
@@ -116,7 +116,7 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     for (uint32_t i = c->nodes.first_pod[r.node]; i != MST_ROW_NONE; i = c->pods.v[i].node_next) {
         count_pod(&r, i, +1);
         victims_leaving |= (mst_pod_preempted(&c->pods.v[i]) || c->pods.v[i].evictions) &&
-                           mst_unit_priority(c, i) < priority;
+                           mst_may_evict(c, preemptor, i);
     }
     for (uint32_t i = mst_cluster_nominated_first(c, r.node); i != MST_ROW_NONE;
          i = c->pods.v[i].nominated_next)
@@ -136,6 +136,6 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     else if (victims_leaving)
         out->message = MST_STR("waiting for terminating pods.");
     else
-        choose_victims(x, &r, priority, out);
+        choose_victims(x, &r, out);
     return lack;
 }

@@ -16,11 +16,6 @@
 
 #define NS_PER_S INT64_C(1000000000)
 
-int32_t mst_unit_priority(const struct mst_cluster *c, uint32_t pod)
-{
-    return mst_pod_victim_priority(c, pod);
-}
-
 int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod)
 {
     struct mst_time t = x->fw->view.cluster->pods.v[pod].start_time;
@@ -84,7 +79,7 @@ static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     struct mst_unit unit = {
-        .priority = mst_unit_priority(c, pod),
+        .priority = mst_pod_victim_priority(c, pod),
         .group = mst_pod_victim_unit(c, pod),
         .start_ns = INT64_MAX,
     };
@@ -104,7 +99,7 @@ static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod)
 /* What one enumeration has seen. */
 struct finding {
     const struct mst_preempt *x;
-    int32_t below;
+    struct mst_ref preemptor;
     MST_VEC(struct mst_unit) list;
     MST_VEC(uint32_t) groups; /* whole groups met, when only one row is looked at */
     uint8_t *met;             /* [group], when all rows are */
@@ -140,7 +135,7 @@ static inline void find_pod(void *ctx, uint32_t pod)
     const struct mst_cluster *c = f->x->fw->view.cluster;
     uint32_t group = mst_pod_victim_unit(c, pod);
     f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
-    bool low = mst_unit_priority(c, pod) < f->below &&
+    bool low = mst_may_evict(c, f->preemptor, pod) &&
                !(c->apis.unreadable && mst_pod_group_unreadable(c, pod));
     /* A group that is no victim matters only if a member on an unknown node is an error. */
     const bool may_err = group != MST_ROW_NONE && !f->x->fw->view.behaviour.evict_on_unknown_nodes;
@@ -164,16 +159,18 @@ static void find_on_row(struct finding *f, uint32_t row)
         find_pod(f, pod);
 }
 
-/* With a preemptor, also the holders of devices that it needs on the row. */
-static void find(const struct mst_preempt *x, uint32_t row, int32_t below, uint32_t preemptor,
+/* `remote`: also the holders of devices that the preemptor, a pod, needs on the row. */
+static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preemptor, bool remote,
                  struct mst_units *out)
 {
     struct mst_cluster *c = x->fw->view.cluster;
-    struct finding f = { .x = x, .below = below, .unknown_node = MST_SYM_NONE, .lasting = true };
+    struct finding f = {
+        .x = x, .preemptor = preemptor, .unknown_node = MST_SYM_NONE, .lasting = true
+    };
     if (row != MST_ROW_NONE) {
         find_on_row(&f, row);
-        if (preemptor != MST_ROW_NONE && c->pod_moved)
-            mst_devices_remote_holders(c->devices, preemptor, row, find_pod, &f);
+        if (remote && c->pod_moved)
+            mst_devices_remote_holders(c->devices, preemptor.row, row, find_pod, &f);
     } else {
         f.met = mst_arena_zalloc(x->arena, c->groups.n, 1);
         uint32_t *order = mst_arena_alloc(x->arena, c->nodes.count * sizeof(*order));
@@ -191,15 +188,16 @@ static void find(const struct mst_preempt *x, uint32_t row, int32_t below, uint3
     mst_vec_done(&f.groups);
 }
 
-void mst_units_find(const struct mst_preempt *x, uint32_t row, int32_t below, struct mst_units *out)
+void mst_units_find(const struct mst_preempt *x, uint32_t row, struct mst_ref preemptor,
+                    struct mst_units *out)
 {
-    find(x, row, below, MST_ROW_NONE, out);
+    find(x, row, preemptor, false, out);
 }
 
 void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
                         struct mst_units *out)
 {
-    find(x, row, x->fw->view.cluster->pods.v[pod].priority, pod, out);
+    find(x, row, mst_pod_ref(pod), true, out);
 }
 
 /* ---- importance ---- */
