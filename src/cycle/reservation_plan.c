@@ -9,6 +9,7 @@
  * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
  * Source:     spec/reservations.md 3, 4.1.
  */
+#include "cluster/fit.h"
 #include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "cycle/backlog_internal.h"
@@ -194,17 +195,6 @@ static void add_holds(const struct mst_cluster *c, const struct mst_group_try *t
     }
 }
 
-static bool has_resources(const struct mst_cluster *c, uint32_t pod, uint32_t row)
-{
-    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
-    for (uint32_t i = 0; i < usage->amounts.n; i++) {
-        const uint32_t r = usage->amounts.v[i].resource;
-        if (c->nodes.allocatable[r][row] - usage->amounts.v[i].amount < c->nodes.requested[r][row])
-            return false;
-    }
-    return true;
-}
-
 /* On the cluster as it is: which holds are free, and what the estimate rests on. */
 static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *out)
 {
@@ -219,8 +209,10 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
         const bool claims =
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[hold->pod].class_id));
+        const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[hold->pod].usage);
         held[row] = true;
-        hold->free = !vacated[row] || (!claims && has_resources(c, hold->pod, row));
+        hold->free =
+            !vacated[row] || (!claims && mst_fit_count(&c->nodes, usage, row, MST_FIT_ALL));
         if (hold->free)
             mst_cluster_place(c, hold->pod, row);
     }

@@ -7,6 +7,7 @@
 #include "explain/explain_internal.h"
 
 #include "base/sort.h"
+#include "cluster/fit.h"
 #include "placement/solver.h"
 
 enum { ROOM_MAX = 100000 };
@@ -124,12 +125,8 @@ static struct mst_str request_text(const struct mst_trial *t, const struct mst_c
 /* How many pods of the class the row takes on top of what is there, all filters passed. */
 static int64_t row_room(const struct mst_nodes *nodes, const struct mst_usage *u, uint32_t row)
 {
-    int64_t room = nodes->pods_allowed[row] - nodes->pod_count[row];
-    for (uint32_t i = 0; i < u->amounts.n; i++) {
-        uint32_t r = u->amounts.v[i].resource;
-        int64_t free = nodes->allocatable[r][row] - nodes->requested[r][row];
-        room = MST_MIN(room, free / u->amounts.v[i].amount);
-    }
+    const int64_t by_requests = mst_fit_count(nodes, u, row, MST_FIT_ALL);
+    const int64_t room = MST_MIN(nodes->pods_allowed[row] - nodes->pod_count[row], by_requests);
     return u->ports.n ? MST_MIN(room, 1) : room;
 }
 

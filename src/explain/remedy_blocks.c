@@ -186,8 +186,9 @@ static struct blocked rate(const struct mst_advisor *a, const struct mst_shortfa
                          s->missing };
     for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
         const struct mst_amount *want = &s->usage.amounts.v[i];
-        const int64_t has = blocks & MST_BLOCK_SIZE ? mst_advisor_usable(a, want->resource, row)
-                                                    : mst_advisor_free(a, want->resource, row);
+        const int64_t has = blocks & MST_BLOCK_SIZE
+                                ? mst_advisor_usable(a, want->resource, row)
+                                : mst_nodes_free(&a->cluster->nodes, want->resource, row);
         b.share = MST_MIN(b.share, (double)has / (double)want->amount);
     }
     return b;

@@ -7,6 +7,7 @@
  */
 #include "base/sort.h"
 #include "cluster/affinity.h"
+#include "cluster/fit.h"
 #include "cluster/victims.h"
 #include "explain/remedy_internal.h"
 
@@ -54,8 +55,8 @@ static void list_candidates(struct clearing *x, uint32_t pod)
             continue;
         double cost = nodes->pod_count[row] / 1e4; /* breaks ties */
         for (uint32_t k = 0; k < u->amounts.n; k++) {
-            const int64_t lack =
-                u->amounts.v[k].amount - mst_advisor_free(a, u->amounts.v[k].resource, row);
+            const int64_t lack = u->amounts.v[k].amount -
+                                 mst_nodes_free(&a->cluster->nodes, u->amounts.v[k].resource, row);
             cost += (double)MST_MAX(lack, 0) / (double)u->amounts.v[k].amount;
         }
         x->candidates.v[x->candidates.n++] =
@@ -178,11 +179,9 @@ static bool can_host(const struct mst_advisor *a, const struct mst_pod_row *p, u
 {
     const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_usage *u = mst_cluster_usage(a->cluster, p->usage);
-    for (uint32_t i = u->amounts.n; i-- > 0;)
-        if (mst_advisor_free(a, u->amounts.v[i].resource, row) < u->amounts.v[i].amount)
-            return false;
-    return row != home && !nodes->unschedulable[row] && !nodes->anti_pod_count[row] &&
-           !nodes->nominated_count[row] && nodes->pod_count[row] < nodes->pods_allowed[row] &&
+    return mst_fit_count(nodes, u, row, MST_FIT_ALL) && row != home && !nodes->unschedulable[row] &&
+           !nodes->anti_pod_count[row] && !nodes->nominated_count[row] &&
+           nodes->pod_count[row] < nodes->pods_allowed[row] &&
            !(u->ports.n && nodes->port_pod_count[row]) &&
            (nodes->taint_set[row] == nodes->taint_set[home] ||
             !nodes->taint_sets.v[nodes->taint_set[row]].n);

@@ -98,13 +98,6 @@ static inline int64_t mst_advisor_usable(const struct mst_advisor *a, uint32_t r
            (a->daemons[r] ? a->daemons[r][row] : 0);
 }
 
-static inline int64_t mst_advisor_free(const struct mst_advisor *a, uint32_t r, uint32_t row)
-{
-    const int64_t all = a->cluster->nodes.allocatable[r][row],
-                  used = a->cluster->nodes.requested[r][row];
-    return used < 0 || used > all ? 0 : all - used;
-}
-
 /* 0 if the resource is not requested. */
 static inline int64_t mst_usage_amount(const struct mst_usage *u, uint32_t resource)
 {

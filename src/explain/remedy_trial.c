@@ -131,7 +131,7 @@ static void find_scarce(const struct mst_advisor *a, struct mst_shortfall *s)
             const uint32_t row = mst_node_set_row(set, i);
             if (row >= a->node_count || s->blocks[row])
                 continue;
-            const int64_t free = mst_advisor_free(a, want->resource, row);
+            const int64_t free = mst_nodes_free(&a->cluster->nodes, want->resource, row);
             lacking += free < want->amount;
             sum += MST_MIN(free, INT64_MAX - sum);
             largest = MST_MAX(largest, free);

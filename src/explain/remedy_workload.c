@@ -102,8 +102,9 @@ static uint32_t request_steps(struct mst_advisor *a, const struct mst_shortfall 
     const int64_t request = mst_usage_amount(&s->usage, s->resource);
     uint32_t n = 0, distinct = 0;
     for (uint32_t row = 0; row < a->node_count; row++) {
-        const int64_t free =
-            s->blocks[row] & ~MST_BLOCK_SIZE ? 0 : mst_advisor_free(a, s->resource, row);
+        const int64_t free = s->blocks[row] & ~MST_BLOCK_SIZE
+                                 ? 0
+                                 : mst_nodes_free(&a->cluster->nodes, s->resource, row);
         for (int64_t more = 1; more <= SPLITS_MAX && request > 1; more++) {
             out[n] = mst_round_request(s->resource, free / (free / request + more));
             n += out[n] >= request - request / 2 && (!n || out[n] != out[n - 1]);

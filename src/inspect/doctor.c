@@ -6,6 +6,7 @@
  */
 #include "inspect/doctor.h"
 
+#include "cluster/fit.h"
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "codec/doc.h"
@@ -353,13 +354,8 @@ static const char *staleness(const struct mst_cluster *c, const struct mst_pod_r
          pod = c->pods.v[pod].node_next)
         if (c->pods.v[pod].deleting)
             return NULL;
-    const struct mst_usage *u = mst_cluster_usage(c, p->usage);
-    for (uint32_t i = 0; i < u->amounts.n; i++) {
-        const uint32_t r = u->amounts.v[i].resource;
-        const int64_t all = c->nodes.allocatable[r][row];
-        if (all > 0 && all - u->amounts.v[i].amount < c->nodes.requested[r][row])
-            return "is full and has no terminating pod";
-    }
+    if (!mst_fit_count(&c->nodes, mst_cluster_usage(c, p->usage), row, MST_FIT_OFFERED))
+        return "is full and has no terminating pod";
     const bool incomplete = p->group != MST_ROW_NONE && !c->groups.v[p->group].tree.ready;
     return incomplete ? "it cannot use while the group is incomplete" : NULL;
 }
