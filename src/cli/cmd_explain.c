@@ -136,7 +136,7 @@ static bool in_target(const struct explaining *x, uint32_t group)
         return x->members.roots[mst_group_root(c, group)];
     if (x->target.kind == MST_ENTITY_POD || !mst_str_eq(mst_sym_str(c->syms, g->ns), x->target.ns))
         return false;
-    if (x->target.adapter < MST_ADAPTER_COUNT && !mst_name_is_adapted(g->name))
+    if (x->target.adapter < MST_ADAPTER_COUNT && !g->adapted)
         return false;
     const uint32_t target = x->target.kind == MST_ENTITY_COMPOSITE
                                 ? mst_cluster_composite(c, g->ns, x->target.name)

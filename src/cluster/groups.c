@@ -42,6 +42,7 @@ static uint32_t row_of(struct mst_cluster *cluster, bool composite, mst_sym ns, 
     struct mst_group_row fresh = {
         .live = true,
         .composite = composite,
+        .adapted = mst_name_is_adapted(name),
         .ns = ns,
         .name = mst_text_copy(name),
         .first_pod = MST_ROW_NONE,
@@ -135,7 +136,7 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     g->topology_keys.n = spec->topology_keys.n;
     for (uint32_t i = 0; i < spec->topology_keys.n; i++)
         g->topology_keys.v[i] = spec->topology_keys.v[i];
-    if (!mst_name_is_adapted(g->name)) { /* else the row is the only record of its conditions */
+    if (!g->adapted) { /* else the row is the only record of its conditions */
         if (!cluster->scheduled_is_final || !mst_str_is(g->initially_scheduled.status, "True"))
             mst_cond_set(&g->initially_scheduled, &group->conditions,
                          mst_scheduled_condition_type(g->composite));

@@ -99,7 +99,7 @@ static bool has_started(const struct mst_engine *engine, uint32_t group)
     const bool scheduled = mst_str_is(g->initially_scheduled.status, "True");
     if (group < engine->health.gangs.n && engine->health.gangs.v[group].progress.required > 0)
         return scheduled || engine->health.gangs.v[group].progress.started;
-    return g->policy == MST_POLICY_GANG && scheduled && !mst_name_is_adapted(g->name);
+    return g->policy == MST_POLICY_GANG && scheduled && !g->adapted;
 }
 
 /* MST_ROW_NONE: no member belongs to this scheduler. */

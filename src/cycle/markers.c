@@ -12,7 +12,7 @@ static void check_priority(struct mst_engine *engine, uint32_t pod)
     struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     if (!p->assigned || p->group == MST_ROW_NONE || !c->groups.v[p->group].known ||
-        mst_name_is_adapted(c->groups.v[p->group].name))
+        c->groups.v[p->group].adapted)
         return;
     const uint32_t top = c->groups.v[p->group].tree.top;
     struct mst_group_row *g = &c->groups.v[top];

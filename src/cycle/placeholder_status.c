@@ -187,7 +187,7 @@ void mst_placeholders_take_over(struct mst_engine *engine)
     for (uint32_t group = 0; group < c->groups.n && engine->placeholders_made; group++) {
         const struct mst_group_row *g = &c->groups.v[group];
         struct mst_grant_view grant;
-        if (!g->known || !mst_name_is_adapted(g->name) ||
+        if (!g->known || !g->adapted ||
             !mst_adapters_grant(engine->adapters, g->ns, g->name, &grant) || !grant.count ||
             !grant.condition || !mst_str_is(grant.condition->reason, "Holding"))
             continue;

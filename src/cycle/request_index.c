@@ -18,7 +18,7 @@ struct entry {
 
 struct mst_str mst_request_id_of(const struct mst_group_row *root, struct mst_request_id *buffer)
 {
-    if (!root->uid.n || !mst_name_is_adapted(root->name))
+    if (!root->uid.n || !root->adapted)
         return root->uid;
     (void)snprintf(buffer->text, sizeof(buffer->text), "%016llx",
                    (unsigned long long)mst_hash(root->uid.p, root->uid.n));

@@ -2,7 +2,6 @@
  * remedy_required.c - faults that no capacity makes up for: missing objects, misspelt names, gates
  * and members that disagree.
  */
-#include "adapters/adapters.h"
 #include "explain/remedy_internal.h"
 
 enum { NEW_MEMBERS_MAX = 10000, CLASSES_MAX = 32 };
@@ -69,7 +68,7 @@ uint32_t mst_similar_group(const struct mst_cluster *c, uint32_t missing)
     uint32_t best = MST_ROW_NONE;
     for (uint32_t row = 0; row < c->groups.n; row++) {
         const struct mst_group_row *g = &c->groups.v[row];
-        if (g->live && g->known && !mst_name_is_adapted(g->name) && g->ns == want->ns &&
+        if (g->live && g->known && !g->adapted && g->ns == want->ns &&
             g->composite == want->composite && !g->tree.ready && g->tree.root != MST_ROW_NONE &&
             consider(&n, g->name))
             best = row;

@@ -300,7 +300,7 @@ static void write_min_count(struct writing *w, const struct mst_change *c)
     if (g->known)
         mst_buf_printf(&w->text, " from %lld", (long long)g->min_count);
     mst_buf_printf(&w->text, " to %u", c->count);
-    if (g->workload.n || mst_name_is_adapted(g->name)) /* derived from another object */
+    if (g->workload.n || g->adapted) /* derived from another object */
         return;
     begin_command(w, "patch", w->ns);
     operand(w, "podgroups.scheduling.k8s.io", c->group);
