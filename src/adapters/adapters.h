@@ -88,6 +88,7 @@ struct mst_adapted_root {
     bool composite;
     struct mst_str hold;  /* why no group was made; the members name it all the same */
     bool unreadable;      /* the reason is a list that cannot be read */
+    bool whole_below_min; /* a group of it that victims take below its minimum is evicted whole */
     struct mst_str notes; /* what is not honoured */
     MST_LIST(struct mst_expected_pods) expected; /* those that are granted placeholders */
     bool has_grant;                              /* mst_adapters_grant has something to report */

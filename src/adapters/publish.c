@@ -257,6 +257,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .composite = active && l->parts.v[0].composite,
         .hold = visible && !active ? l->hold : MST_STR_NONE,
         .unreadable = l->unreadable,
+        .whole_below_min = active && l->disruption == MST_DISRUPT_NIL,
         .notes = notes_with_hint(l),
         .expected = { l->expected.v, active ? l->expected.n : 0 },
         .has_grant =

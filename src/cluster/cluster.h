@@ -110,6 +110,7 @@ struct mst_group_row {
     int32_t priority;
     mst_sym preemption_policy;
     bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
+    bool whole_below_min; /* of a root; as in struct mst_adapted_root */
     struct mst_tree_node tree;
     struct mst_str hold, notes; /* heap; as in struct mst_adapted_root */
     bool unreadable;            /* likewise */

@@ -80,7 +80,7 @@ static void forget_object(struct mst_group_row *g)
     g->min_count = 0;
     g->priority = 0;
     g->preemption_policy = MST_SYM_NONE;
-    g->disrupted_whole = false;
+    g->disrupted_whole = g->whole_below_min = false;
     g->priority_reported = false;
 }
 

@@ -109,6 +109,7 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
         return;
     struct mst_group_row *g = &c->groups.v[row];
     g->unreadable = root->unreadable;
+    g->whole_below_min = root->whole_below_min;
     if (!mst_str_eq(g->notes, root->notes))
         mst_text_set(&g->notes, root->notes);
     if (!mst_str_eq(g->hold, root->hold)) {
