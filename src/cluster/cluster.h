@@ -40,6 +40,8 @@ struct mst_pod_row {
     bool known_profile;   /* spec.schedulerName has a profile here */
     bool per_node;        /* of a DaemonSet, or a static pod */
     bool constrained;     /* by a node selector, affinity, spreading or device claims */
+    uint8_t turn;         /* of a reserved member or of a pod that it replaces (reserved.h) */
+    bool reserves_domain; /* a reserved member whose anti-affinity counts beyond its node */
     mst_sym ns;
     struct mst_str name, uid; /* heap */
     uint32_t class_id;        /* UINT32_MAX for assigned pods: they need no class */

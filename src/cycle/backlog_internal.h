@@ -29,7 +29,20 @@ struct mst_hold {
     uint32_t pod;
     mst_sym node;
     bool free;
+    uint64_t node_pods; /* hash of the node's pods when the replaced ones were chosen */
 };
+
+/* A running pod whose capacity a member will take. */
+struct mst_replaced {
+    uint32_t pod;
+    mst_sym node;
+};
+
+static inline bool mst_replaced_runs(const struct mst_cluster *c, const struct mst_replaced *r)
+{
+    const struct mst_pod_row *p = &c->pods.v[r->pod];
+    return p->live && p->node != MST_ROW_NONE && p->node_name == r->node;
+}
 
 struct mst_start_plan {
     MST_VEC(struct mst_hold) holds; /* empty: there is no plan */
@@ -64,6 +77,7 @@ struct mst_waiter {
     bool displaced;             /* only the reservations ahead keep it from having one */
     bool failed_since_plan;     /* it was attempted since it last planned */
     struct mst_start_plan plan; /* its reservation */
+    MST_VEC(struct mst_replaced) replaced;
     uint64_t members_key;       /* of the pods of the plan */
     int64_t began_ns, limit_ns; /* of the reservation; 0: it has none */
     int64_t plan_ns;            /* when it plans next, at the latest */
@@ -101,7 +115,7 @@ struct mst_backlog {
 
     /* reservation.c */
     MST_VEC(struct mst_waiter *) holders;
-    MST_VEC(uint32_t) applied; /* pods that are nominated for the current attempt */
+    MST_VEC(uint32_t) applied; /* members and replaced pods that have a turn in this trial */
     MST_VEC(uint32_t) backfilling;
     bool changed;       /* pods or nodes, since the last round of planning */
     bool nodes_changed; /* added or given other properties, since the last poll */
@@ -172,6 +186,8 @@ struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
                                       const struct mst_popped *popped);
 /* A bit for each of the holders whose reservation the applicant must respect. */
 uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a);
+/* In place of mst_reservations_apply for a plan, which is never backfilled. */
+void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped);
 /* False if the pod has left the gang, has a node, or has a nomination of its own. */
 bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
                      const struct mst_hold *hold);
@@ -194,6 +210,22 @@ struct mst_leaving {
 /* False: the pod, which is on a node, is not expected to end. */
 bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
                     struct mst_leaving *out);
+
+/* The setting in which a waiter's members are tried: no extenders, and no trace in the engine. */
+struct mst_plan_trial {
+    struct mst_engine *engine;
+    struct mst_popped popped;
+    struct mst_placer placer;
+    int64_t budget;     /* of steps, for one placement */
+    bool awaits_claims; /* of pods that have ended; their devices count as free */
+    struct mst_asks *asks;
+    uint32_t next_start;
+};
+/* Applies the reservations ahead, unless `alone`. Outside of any transaction. */
+void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
+                          const struct mst_waiter *w, bool alone);
+void mst_plan_trial_end(const struct mst_plan_trial *trial);
+
 /*
  * Finds the earliest placement, `alone` or around the reservations ahead. Without one, returns the
  * reason in the engine's arena. The caller frees out->holds.
@@ -201,6 +233,14 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out);
 uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan);
+
+/* ---- reservation_replace.c ---- */
+
+/*
+ * Updates a holder's `replaced` for the nodes that have changed, or for `all`. Uses the engine's
+ * arena. True if a pod was added, which may let others in.
+ */
+bool mst_reservation_find_replaced(struct mst_engine *engine, struct mst_waiter *w, bool all);
 
 /* ---- reservation_status.c ---- */
 

@@ -138,6 +138,13 @@ void mst_backlog_sync(struct mst_engine *engine)
 
 /* ---- counting ---- */
 
+static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint32_t row)
+{
+    mst_vec_push(&b->index,
+                 (struct mst_indexed_hold){ pod, holder, row, b->nodes.v[row].first_hold });
+    b->nodes.v[row].first_hold = b->index.n;
+}
+
 static void index_holds(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
@@ -148,11 +155,13 @@ static void index_holds(struct mst_engine *engine)
         for (uint32_t i = 0; i < w->plan.holds.n; i++) {
             const struct mst_hold *hold = &w->plan.holds.v[i];
             const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
-            if (row == MST_ROW_NONE || !mst_hold_counts(&engine->cluster, w, hold))
-                continue;
-            mst_vec_push(&b->index, (struct mst_indexed_hold){ hold->pod, h, row,
-                                                               b->nodes.v[row].first_hold });
-            b->nodes.v[row].first_hold = b->index.n;
+            if (row != MST_ROW_NONE && mst_hold_counts(&engine->cluster, w, hold))
+                index_pod(b, hold->pod, h, row);
+        }
+        for (uint32_t i = 0; i < w->replaced.n; i++) {
+            const struct mst_replaced *r = &w->replaced.v[i];
+            if (mst_replaced_runs(&engine->cluster, r))
+                index_pod(b, r->pod, h, engine->cluster.pods.v[r->pod].node);
         }
     }
     b->index_stale = false;
@@ -166,7 +175,11 @@ static int64_t room_on(struct mst_engine *engine, const struct mst_waiter *w, ui
     for (uint32_t i = holders ? b->nodes.v[row].first_hold : 0; i; i = b->index.v[i - 1].next)
         if (holders >> b->index.v[i - 1].holder & 1)
             mst_vec_push(&b->extra, b->index.v[i - 1].pod);
-    return mst_need_room(&w->need, &engine->cluster, row, b->extra.v, b->extra.n);
+    const int64_t now = mst_need_room(&w->need, &engine->cluster, row, NULL, 0);
+    if (!now || !b->extra.n)
+        return now;
+    const int64_t later = mst_need_room(&w->need, &engine->cluster, row, b->extra.v, b->extra.n);
+    return MST_MIN(now, later);
 }
 
 /* Makes w->room and w->rows exact. */

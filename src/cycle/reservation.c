@@ -64,6 +64,7 @@ static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reserva
     wake_others(engine, w);
     mst_vec_done(&w->plan.holds);
     w->plan = (struct mst_start_plan){ 0 };
+    w->replaced.n = 0;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *other = b->waiters.v[i];
         if (other->displaced && why != MST_RESERVATION_DISPLACED)
@@ -186,7 +187,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
                   const struct mst_start_plan *plan)
 {
     const int64_t now_ns = mst_backlog_now(engine);
-    if (!w->plan.holds.n)
+    const bool renewed = w->plan.holds.n > 0;
+    if (!renewed)
         mst_vec_push(&engine->backlog->holders, w);
     if (!w->limit_ns) {
         w->began_ns = now_ns;
@@ -196,6 +198,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         wake_others(engine, w);
     mst_vec_done(&w->plan.holds);
     w->plan = *plan;
+    if (mst_reservation_find_replaced(engine, w, true) && renewed)
+        wake_others(engine, w);
     w->members_key = members_key(engine, w);
     w->plan_ns = MST_MIN(w->plan_ns, plan->review_ns);
     w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
@@ -319,4 +323,9 @@ void mst_reservations_poll(struct mst_engine *engine)
     b->nodes_changed = false;
     if (mst_backlog_deadline(engine) <= engine->now_ns)
         run_round(engine);
+    /* Not bound to the rounds: capacity that is freed early must go to the members. */
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        if (mst_reservation_find_replaced(engine, b->holders.v[h], false))
+            wake_others(engine, b->holders.v[h]);
+    mst_arena_reset(&engine->arena);
 }

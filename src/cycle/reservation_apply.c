@@ -3,6 +3,7 @@
  *
  * Source: spec/reservations.md 4.2.
  */
+#include "cluster/reserved.h"
 #include "cycle/backlog_internal.h"
 
 struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
@@ -88,43 +89,101 @@ bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
            mst_pod_root(c, hold->pod) == w->group && p->priority == c->groups.v[w->group].priority;
 }
 
-void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped)
+/* The place of a holder's start among those of all holders, from 1. */
+static uint8_t turn_of(const struct mst_backlog *b, uint32_t holder)
+{
+    uint8_t turn = 1;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        turn += b->holders.v[h]->plan.start_ns < b->holders.v[holder]->plan.start_ns;
+    return turn;
+}
+
+/* Counters of anti-affinity follow the rows that change. */
+static void set_reserves_domain(struct mst_cluster *c, uint32_t pod, bool on)
+{
+    const uint32_t row = mst_nodes_row(&c->nodes, c->pods.v[pod].nominated);
+    c->pods.v[pod].reserves_domain = on;
+    if (row != MST_ROW_NONE)
+        mst_nodes_touch(&c->nodes, row);
+}
+
+static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applicant_repels)
 {
     struct mst_backlog *b = engine->backlog;
     struct mst_cluster *c = &engine->cluster;
+    const struct mst_waiter *w = b->holders.v[holder];
+    const uint8_t turn = turn_of(b, holder);
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        if (!mst_hold_counts(c, w, hold))
+            continue;
+        mst_cluster_nominate(c, hold->pod, hold->node);
+        c->pods.v[hold->pod].reserving = c->reservations_applied = true;
+        c->pods.v[hold->pod].turn = turn;
+        if (applicant_repels || mst_pod_repels_in_domain(c, hold->pod))
+            set_reserves_domain(c, hold->pod, true);
+        mst_vec_push(&b->applied, hold->pod);
+    }
+    for (uint32_t i = 0; i < w->replaced.n; i++) {
+        struct mst_pod_row *p = &c->pods.v[w->replaced.v[i].pod];
+        if (!mst_replaced_runs(c, &w->replaced.v[i]))
+            continue;
+        if (!p->turn)
+            mst_vec_push(&b->applied, w->replaced.v[i].pod);
+        p->turn = p->turn ? MST_MIN(p->turn, turn) : turn;
+    }
+}
+
+static void apply(struct mst_engine *engine, const struct mst_popped *popped, uint32_t holders)
+{
+    mst_assert(!engine->backlog->applied.n && !engine->cluster.txn_depth);
+    bool repels = false;
+    for (uint32_t i = 0; holders && i < popped->pod_count && !repels; i++)
+        repels = mst_pod_repels_in_domain(&engine->cluster, popped->pods[i]);
+    for (uint32_t h = 0; h < engine->backlog->holders.n; h++)
+        if (holders >> h & 1)
+            apply_holder(engine, h, repels);
+}
+
+void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    struct mst_backlog *b = engine->backlog;
     if (!b || !b->holders.n)
         return;
-    mst_assert(!b->applied.n && !c->txn_depth);
     const struct mst_applicant a = mst_applicant_of(engine, popped);
-    const uint32_t against = mst_reservations_against(engine, &a);
     const uint32_t backfilled = holders_ahead(engine, &a, true);
-    for (uint32_t h = 0; h < b->holders.n; h++) {
-        struct mst_waiter *w = b->holders.v[h];
-        w->backfilled = backfilled >> h & 1;
-        for (uint32_t i = 0; against >> h & 1 && i < w->plan.holds.n; i++) {
-            const struct mst_hold *hold = &w->plan.holds.v[i];
-            if (!mst_hold_counts(c, w, hold))
-                continue;
-            mst_cluster_nominate(c, hold->pod, hold->node);
-            c->pods.v[hold->pod].reserving = c->reservations_applied = true;
-            mst_vec_push(&b->applied, hold->pod);
-        }
-    }
+    apply(engine, popped, mst_reservations_against(engine, &a));
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        b->holders.v[h]->backfilled = backfilled >> h & 1;
     for (uint32_t i = 0; backfilled && i < popped->pod_count; i++)
         mst_vec_push(&b->backfilling, popped->pods[i]);
+}
+
+void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    const struct mst_backlog *b = engine->backlog;
+    uint32_t holders = 0;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        holders |= (uint32_t)is_ahead(engine, b->holders.v[h], popped->entity) << h;
+    apply(engine, popped, holders);
 }
 
 void mst_reservations_lift(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
+    struct mst_cluster *c = &engine->cluster;
     if (!b)
         return;
     while (b->applied.n) {
         const uint32_t pod = b->applied.v[--b->applied.n];
-        mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
-        engine->cluster.pods.v[pod].reserving = false;
+        if (c->pods.v[pod].reserves_domain)
+            set_reserves_domain(c, pod, false);
+        if (c->pods.v[pod].reserving)
+            mst_cluster_nominate(c, pod, MST_SYM_NONE);
+        c->pods.v[pod].reserving = false;
+        c->pods.v[pod].turn = 0;
     }
-    engine->cluster.reservations_applied = false;
+    c->reservations_applied = false;
     b->backfilling.n = 0;
 }
 

@@ -9,12 +9,13 @@
  * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
  * Source:     spec/reservations.md 3, 4.1.
  */
-#include "cluster/fit.h"
 #include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "cycle/backlog_internal.h"
 #include "cycle/work.h"
 #include "dra/binding.h"
+#include "dra/nominees.h"
+#include "placement/probe.h"
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
 
@@ -56,9 +57,44 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
     return out->until_ns > o->now_ns;
 }
 
+void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
+                          const struct mst_waiter *w, bool alone)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_ref ref = mst_group_ref(c, w->group);
+    *trial = (struct mst_plan_trial){ .engine = engine,
+                                      .asks = engine->evals.asks,
+                                      .next_start = engine->evals.next_start };
+    const bool queued = mst_queue_look(engine->queue, &ref, &trial->popped);
+    mst_assert(queued);
+    const struct mst_framework *fw = &engine->frameworks[c->pods.v[trial->popped.pods[0]].profile];
+    trial->placer = mst_engine_placer(engine, fw);
+    trial->placer.ties = NULL;
+    trial->placer.marks = trial->placer.plugin_marks = NULL;
+    trial->budget = fw->budgets.search / TRIAL_BUDGET_SHARE;
+    engine->evals.asks = NULL;
+    mst_work_begin(engine, MST_WORK_PLAN, &trial->popped);
+    trial->awaits_claims = mst_devices_anticipate(c->devices, true);
+    if (!alone)
+        mst_reservations_apply_ahead(engine, &trial->popped);
+    mst_devices_hold_for_nominees(c->devices, trial->popped.pods, trial->popped.pod_count);
+}
+
+void mst_plan_trial_end(const struct mst_plan_trial *trial)
+{
+    struct mst_engine *engine = trial->engine;
+    mst_devices_release_nominees(engine->cluster.devices);
+    mst_reservations_lift(engine);
+    (void)mst_devices_anticipate(engine->cluster.devices, false);
+    mst_work_end(engine);
+    engine->evals.asks = trial->asks;
+    engine->evals.next_start = trial->next_start;
+}
+
 struct planner {
     struct mst_engine *engine;
     struct mst_placer placer;
+    int64_t budget;
     struct mst_group_try gang;
     struct mst_leaving *leaving;
     uint32_t leaving_count;
@@ -132,16 +168,15 @@ static bool fits_after(struct planner *p, uint32_t prefix)
 {
     struct mst_cluster *c = p->placer.cluster;
     const struct mst_scope scope = { .required_only = true };
-    const int64_t budget = p->placer.fw->budgets.search / TRIAL_BUDGET_SHARE;
     const uint32_t removal = mst_txn_begin(c);
     for (uint32_t i = p->removed; i < prefix; i++)
         mst_cluster_unplace(c, nth(p, i)->pod);
     struct mst_group_try *t = mst_group_try_clone(&p->gang, p->placer.arena);
     const uint32_t trial = mst_txn_begin(c);
-    *p->placer.steps = budget;
+    *p->placer.steps = p->budget;
     mst_place(&p->placer, t, scope);
     mst_assert(!t->waits);
-    p->engine->backlog->round_steps += budget - *p->placer.steps;
+    p->engine->backlog->round_steps += p->budget - *p->placer.steps;
     mst_placer_rollback(&p->placer, scope, trial);
     if (t->code == MST_SUCCESS) {
         mst_txn_rollback(c, removal);
@@ -203,20 +238,26 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
     bool *vacated = MST_NEW_N(p->placer.arena, bool, c->nodes.count);
     for (uint32_t i = 0; i < prefix; i++)
         vacated[nth(p, i)->row] = true;
+    struct mst_probe probe;
+    mst_probe_init(&probe, &p->placer);
     const uint32_t savepoint = mst_txn_begin(c);
     for (uint32_t i = 0; i < out->holds.n; i++) {
         struct mst_hold *hold = &out->holds.v[i];
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
         const bool claims =
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[hold->pod].class_id));
-        const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[hold->pod].usage);
         held[row] = true;
+        /* Devices may be held by pods on other nodes. */
         hold->free =
-            !vacated[row] || (!claims && mst_fit_count(&c->nodes, usage, row, MST_FIT_ALL));
-        if (hold->free)
-            mst_cluster_place(c, hold->pod, row);
+            !prefix || (!vacated[row] && !claims) ||
+            mst_probe_fits_locally(&probe, mst_probe_class(&probe, hold->pod), hold->pod, row);
+        if (!hold->free)
+            continue;
+        mst_cluster_place(c, hold->pod, row);
+        mst_probe_row_changed(&probe, row);
     }
     mst_txn_rollback(c, savepoint);
+    mst_probe_done(&probe);
     out->immediate = !prefix && !p->awaits_claims;
     for (uint32_t i = 0; i < prefix; i++) {
         const struct mst_leaving *l = nth(p, i);
@@ -225,21 +266,6 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
         out->start_ns = l->end_ns;
         out->assumed |= l->assumed;
         out->review_ns = MST_MIN(out->review_ns, l->until_ns);
-    }
-}
-
-static void nominate_holders_ahead(struct mst_engine *engine, uint32_t group)
-{
-    const struct mst_backlog *b = engine->backlog;
-    for (uint32_t h = 0; h < b->holders.n; h++) {
-        const struct mst_waiter *w = b->holders.v[h];
-        if (!mst_queue_before(engine->queue, w->group, group))
-            continue;
-        for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-            const struct mst_hold *hold = &w->plan.holds.v[i];
-            if (mst_hold_counts(&engine->cluster, w, hold))
-                mst_cluster_nominate(&engine->cluster, hold->pod, hold->node);
-        }
     }
 }
 
@@ -261,56 +287,53 @@ static void lower_minimums(struct mst_whatif *whatif, uint32_t root)
 }
 
 /* `partial`: for the members that fit without waiting for any pod. */
-static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
-                                bool partial, struct mst_start_plan *out)
+static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_waiter *w,
+                              bool partial, struct mst_start_plan *out)
 {
+    struct mst_engine *engine = trial->engine;
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_ref ref = mst_group_ref(c, w->group);
     const struct mst_outlook outlook = mst_outlook_of(engine, w);
     *out = (struct mst_start_plan){ .start_ns = outlook.now_ns,
                                     .patience_ns = outlook.patience_ns,
                                     .review_ns = INT64_MAX };
-    struct mst_popped popped;
-    const bool queued = mst_queue_look(engine->queue, &ref, &popped);
-    mst_assert(queued);
-    struct planner p = { .engine = engine, .gang = mst_group_try_of(engine, &popped) };
+    struct planner p = { .engine = engine,
+                         .placer = trial->placer,
+                         .budget = trial->budget,
+                         .awaits_claims = trial->awaits_claims,
+                         .gang = mst_group_try_of(engine, &trial->popped) };
     bool error;
     const struct mst_str refusal = mst_group_refusal(engine, &p.gang, &error);
     if (refusal.p)
         return refusal;
     mst_group_leave_out_deleting(engine, &p.gang);
     w->may_preempt = mst_group_may_preempt(engine, &p.gang);
-    p.placer = mst_engine_placer(engine, p.gang.fw);
-    p.placer.ties = NULL;
-    p.placer.marks = p.placer.plugin_marks = NULL;
     struct mst_whatif whatif = { .cluster = c };
     if (partial)
         lower_minimums(&whatif, w->group);
-    struct mst_asks *asks = engine->evals.asks;
-    const uint32_t next_start = engine->evals.next_start, savepoint = mst_txn_begin(c);
-    engine->evals.asks = NULL;
-    mst_work_begin(engine, MST_WORK_PLAN, &popped);
-    p.awaits_claims = mst_devices_anticipate(c->devices, true);
-    if (!alone)
-        nominate_holders_ahead(engine, w->group);
+    const uint32_t savepoint = mst_txn_begin(c);
     if (!partial)
         collect(&p, &outlook);
     const uint32_t prefix = shortest_prefix(&p);
     mst_txn_rollback(c, savepoint);
     mst_whatif_done(&whatif);
-    (void)mst_devices_anticipate(c->devices, false);
-    engine->evals.asks = asks;
-    engine->evals.next_start = next_start;
     if (p.placed) {
         add_holds(c, p.placed, out);
         describe(&p, prefix, out);
     }
     mst_heap_done(&p.rest);
-    const bool exhausted = mst_work_exhausted(engine);
-    mst_work_end(engine);
-    if (exhausted && !p.placed)
+    if (mst_work_exhausted(engine) && !p.placed)
         return MST_STR(MST_DEVICE_BUDGET_TEXT);
     return p.failed ? reason_of(p.failed) : MST_STR("");
+}
+
+static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                bool partial, struct mst_start_plan *out)
+{
+    struct mst_plan_trial trial;
+    mst_plan_trial_begin(&trial, engine, w, alone);
+    const struct mst_str reason = plan_in(&trial, w, partial, out);
+    mst_plan_trial_end(&trial);
+    return reason;
 }
 
 uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)

@@ -136,7 +136,7 @@ struct mst_device_choices mst_query_choices(struct mst_device_query *query, uint
     for (uint32_t i = 0; i < gang.n; i++)
         add_plans(&l, gang.v[i]);
     const uint32_t kept = query->devices->nominees.n;
-    mst_nominees_push(query->devices, pod, row, false);
+    mst_nominees_push(query->devices, pod, row);
     struct mst_allocator a = mst_query_allocator(query, row);
     a.visitor = &visitor;
     a.steps = a.prepaid = CHECKS_MAX; /* the placement search pays for them */

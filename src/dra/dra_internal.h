@@ -554,7 +554,7 @@ void mst_hold_release(struct mst_devices *d, struct mst_pod_claims *pod);
 void mst_holds_sweep(struct mst_devices *d);
 
 /* nominees.c: the row's nominees that precede `pod` take their devices, until they are popped. */
-void mst_nominees_push(struct mst_devices *d, uint32_t pod, uint32_t row, bool remote_only);
+void mst_nominees_push(struct mst_devices *d, uint32_t pod, uint32_t row);
 void mst_nominees_pop(struct mst_devices *d, uint32_t kept);
 
 /* release.c: who will deallocate an idle claim; the claim controller, or only this scheduler. */

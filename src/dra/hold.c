@@ -264,7 +264,7 @@ static void hold_beside_nominees(struct mst_devices *d, uint32_t pod,
 {
     const uint32_t row = d->cluster->pods.v[pod].node, kept = d->nominees.n;
     if (d->options.preempt_for_devices)
-        mst_nominees_push(d, pod, row, false);
+        mst_nominees_push(d, pod, row);
     const bool yielded = d->nominees.n > kept;
     attach(d, pod, hold_new(d, pod, row, choice));
     mst_nominees_pop(d, kept);

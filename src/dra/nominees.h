@@ -9,6 +9,9 @@
 
 #include "dra/devices.h"
 
+/* Whether the pending pod may get devices that several nodes share. */
+bool mst_devices_may_be_remote(const struct mst_devices *devices, uint32_t pod);
+
 /* Around an attempt for these pods: the nominees that precede them hold their shared devices. */
 void mst_devices_hold_for_nominees(struct mst_devices *devices, const uint32_t *pods, uint32_t n);
 void mst_devices_release_nominees(struct mst_devices *devices);

@@ -24,6 +24,16 @@ static struct mst_allocator allocator_of(struct mst_devices *d, uint32_t pod, ui
     return a;
 }
 
+/* Whether a user of the claim is among the question's pods that are about to end. */
+static bool is_replaced(const struct mst_claim *claim, const struct mst_supply_question *question)
+{
+    for (uint32_t i = 0; claim && i < question->extra_count; i++)
+        for (uint32_t k = 0; k < claim->users.n; k++)
+            if (claim->users.v[k] == question->extra[i])
+                return claim->present > 0;
+    return false;
+}
+
 /* Whether an attempt can free the claim's devices, by eviction or by deallocating it. */
 static bool may_free(const struct mst_devices *d, const struct mst_claim *claim,
                      const struct mst_supply_question *question)
@@ -50,7 +60,8 @@ static int64_t count_free(struct mst_allocator *a, struct mst_device_pick pick,
             account->pool->node != MST_SYM_NONE && !mst_offer_shared(a->devices, pick.offer);
         bool freed = false;
         for (uint32_t i = 0; i < account->charges.n && !freed; i++)
-            freed = may_free(a->devices, account->charges.v[i].claim, question);
+            freed = may_free(a->devices, account->charges.v[i].claim, question) ||
+                    is_replaced(account->charges.v[i].claim, question);
         frees |= freed;
         if ((countable && account->charges.n && !freed) ||
             mst_check_selection(a, &pick) != MST_CHECK_PASSED ||
@@ -107,7 +118,8 @@ static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick p
         if (mst_nominee_precedes(c, pod, question->pod, true))
             left -= taken_by(a->devices, pod, a->row, pick.option);
     for (uint32_t i = 0; i < question->extra_count && left >= count; i++)
-        left -= taken_by(a->devices, question->extra[i], a->row, pick.option);
+        if (c->pods.v[question->extra[i]].node == MST_ROW_NONE)
+            left -= taken_by(a->devices, question->extra[i], a->row, pick.option);
     mst_assert(count > 0);
     return left < count ? 0 : left / count;
 }

@@ -14,7 +14,7 @@ struct mst_supply_question {
     uint32_t pod, row;
     struct mst_ref gang;
     bool preempts;         /* devices of pods that the gang may evict count as free */
-    const uint32_t *extra; /* pods that count like nominees of the row */
+    const uint32_t *extra; /* pending: they count like nominees of the row; running: as absent */
     uint32_t extra_count;
 };
 

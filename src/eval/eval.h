@@ -14,6 +14,7 @@
 
 #include "base/heap.h"
 #include "base/rng.h"
+#include "cluster/reserved.h"
 #include "cluster/topology.h"
 #include "eval/framework.h"
 #include "framework/marks.h"
@@ -308,7 +309,6 @@ mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row);
 mst_verdict mst_eval_row_verdict(struct mst_eval *eval, uint64_t slots, uint32_t row);
 /* The same of one Filter plugin alone; MST_VERDICT_OK of one that skips. Between open and close. */
 mst_verdict mst_eval_plugin_verdict(struct mst_eval *eval, uint32_t slot, uint32_t row);
-#define MST_REASON_RESERVED "node(s) were reserved for a waiting gang"
 /* True if the row is reserved, and rejected only with the nominated pods added. */
 bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row);
 /* Whether the plugin failed instead of answering. */

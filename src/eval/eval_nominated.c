@@ -8,11 +8,15 @@
  * Source:     spec/plugins.md 2.2.
  */
 #include "cluster/tree.h"
+#include "dra/binding.h"
 #include "eval/eval_internal.h"
+
+/* In place of a turn (cluster/reserved.h): all members have started, and no pod has ended. */
+enum { ALL_AT_ONCE = UINT8_MAX };
 
 /* Puts them on the row. Returns how many; *ret_ghosts: how many more only count as a pod. */
 static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint32_t row,
-                                uint32_t *ret_ghosts)
+                                uint32_t turn, uint32_t *ret_ghosts)
 {
     struct mst_cluster *cluster = view->cluster;
     uint32_t placed = 0, ghosts = 0;
@@ -20,7 +24,8 @@ static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint3
     for (; i != MST_ROW_NONE; i = cluster->pods.v[i].nominated_next) {
         if (cluster->pods.v[i].ghost) {
             ghosts += i != pod && cluster->pods.v[pod].priority <= 0;
-        } else if (mst_nominee_precedes(cluster, i, pod,
+        } else if (cluster->pods.v[i].turn <= turn &&
+                   mst_nominee_precedes(cluster, i, pod,
                                         view->behaviour.ignore_sibling_nominations)) {
             mst_cluster_place(cluster, i, row);
             placed++;
@@ -39,9 +44,8 @@ static void recount_row(struct mst_eval *eval, uint32_t row)
     mst_domain_begin(eval);
 }
 
-/* The row's verdict with the nominated pods added; *ret_with false: there are none that count. */
-static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, uint32_t row,
-                                          bool *ret_with)
+/* The row's verdict in that turn; OK if no nominated pod counts against this one. */
+static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t row, uint32_t turn)
 {
     struct mst_cluster *cluster = eval->fw->view.cluster;
     /* Upstream does not ask a plugin that skips; muster does: the nominee may be what it looks for.
@@ -51,10 +55,12 @@ static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, u
                          : mst_eval_domain_filters(eval);
     uint64_t change = mst_nodes_change_end(&cluster->nodes), stamp = cluster->nodes.stamp[row];
     uint32_t mark = mst_txn_begin(cluster), ghosts;
-    *ret_with = place_nominated(&eval->fw->view, pod, row, &ghosts) > 0;
+    if (turn != ALL_AT_ONCE)
+        mst_row_vacate(cluster, row, turn);
+    const bool with = place_nominated(&eval->fw->view, pod, row, turn, &ghosts) > 0;
     cluster->nodes.pod_count[row] += ghosts;
     mst_verdict verdict = MST_VERDICT_OK;
-    if (*ret_with) {
+    if (with) {
         recount_row(eval, row);
         verdict = mst_eval_row_verdict(eval, slots, row);
     }
@@ -62,17 +68,70 @@ static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, u
     mst_txn_rollback(cluster, mark);
     mst_nodes_forget_changes(&cluster->nodes, change);
     cluster->nodes.stamp[row] = stamp;
-    if (*ret_with)
+    if (with)
         recount_row(eval, row);
     return verdict;
+}
+
+/*
+ * In a later turn the pod may have passed with the devices of a replaced pod, but it takes devices
+ * that are free now. True if the members can do without those.
+ */
+static bool spares_devices(struct mst_eval *eval, uint32_t pod, uint32_t row)
+{
+    struct mst_cluster *c = eval->fw->view.cluster;
+    if (!mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
+        return true;
+    if (c->pods.v[pod].node != MST_ROW_NONE)
+        return false;
+    const uint64_t change = mst_nodes_change_end(&c->nodes), stamp = c->nodes.stamp[row];
+    const uint32_t savepoint = mst_txn_begin(c);
+    bool spared = true;
+    mst_cluster_place(c, pod, row);
+    for (uint32_t turn = 0, ghosts; (turn = mst_row_next_turn(c, row, turn));) {
+        mst_row_vacate(c, row, turn);
+        (void)place_nominated(&eval->fw->view, pod, row, turn, &ghosts);
+    }
+    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
+        if (c->pods.v[i].reserving &&
+            mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[i].class_id)))
+            spared = spared && mst_devices_reserve(c->devices, i);
+    mst_txn_rollback(c, savepoint);
+    mst_nodes_forget_changes(&c->nodes, change);
+    c->nodes.stamp[row] = stamp;
+    return spared;
+}
+
+/* True if the pod fits now, and whenever reserved members take the place of running pods. */
+static bool fits_in_every_turn(struct mst_eval *eval, uint32_t pod, uint32_t row)
+{
+    const struct mst_cluster *c = eval->fw->view.cluster;
+    if (!mst_row_has_replaced(c, row) ||
+        mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row) != MST_VERDICT_OK)
+        return false;
+    uint32_t turn = 0;
+    do {
+        if (verdict_in_turn(eval, pod, row, turn) != MST_VERDICT_OK)
+            return false;
+    } while ((turn = mst_row_next_turn(c, row, turn)));
+    return spares_devices(eval, pod, row);
+}
+
+/* The row's verdict with the nominated pods that count against this one; without any, OK. */
+static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, uint32_t row)
+{
+    const mst_verdict verdict = verdict_in_turn(eval, pod, row, ALL_AT_ONCE);
+    return verdict != MST_VERDICT_OK && eval->fw->view.cluster->reservations_applied &&
+                   fits_in_every_turn(eval, pod, row)
+               ? MST_VERDICT_OK
+               : verdict;
 }
 
 mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {
     mst_domain_begin(eval);
     if (eval->fw->view.nodes->nominated_count[row]) {
-        bool with;
-        mst_verdict verdict = verdict_with_nominated(eval, pod, row, &with);
+        mst_verdict verdict = verdict_with_nominated(eval, pod, row);
         if (verdict != MST_VERDICT_OK)
             return verdict;
     }
@@ -99,8 +158,7 @@ static mst_verdict final_verdict(struct mst_eval *eval, uint32_t pod, uint32_t r
     if (!eval->fw->view.nodes->nominated_count[row] ||
         mst_verdict_slot(without) == MST_SLOT_PRE_FILTER_RESULT)
         return without;
-    bool with;
-    mst_verdict verdict = verdict_with_nominated(eval, pod, row, &with);
+    mst_verdict verdict = verdict_with_nominated(eval, pod, row);
     return verdict == MST_VERDICT_OK ? without : verdict;
 }
 

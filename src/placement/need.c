@@ -190,7 +190,11 @@ static int64_t resource_room(const struct mst_need *need, const struct mst_clust
         if (pods[pod].priority >= need->priority && mst_pod_root(cluster, pod) != need->root)
             account(need, cluster, pod, -1, &left);
     for (uint32_t i = 0; i < extra_count; i++)
-        account(need, cluster, extra[i], -1, &left);
+        if (pods[extra[i]].node == MST_ROW_NONE)
+            account(need, cluster, extra[i], -1, &left);
+        else if (!need->preempts ||
+                 !mst_may_evict(cluster, mst_group_ref(cluster, need->root), extra[i]))
+            account(need, cluster, extra[i], +1, &left);
     if (!fits_one(need, &left))
         return 0;
     if (need->repel_key != MST_SYM_NONE &&

@@ -38,7 +38,10 @@ static inline bool mst_need_allows(const struct mst_need *need, uint32_t row)
     return need->eligible[row / 64] >> row % 64 & 1;
 }
 
-/* How many of the pods the node takes at most, beside nominated pods and the `extra` pods. */
+/*
+ * How many of the pods the node takes at most, beside nominated pods. Of the `extra` pods, pending
+ * ones count as present and running ones as absent.
+ */
 int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
                       const uint32_t *extra, uint32_t extra_count);
 

@@ -15,10 +15,11 @@
 #include "plugins/score_range.h"
 #include "plugins/vector.h"
 
+#include "cluster/reserved.h"
 #include "cluster/unreadable.h"
 #include "config/plugin_args.h"
 
-enum { AFFINITY = 1, ANTI = 2, EXISTING = 3 };
+enum { AFFINITY = 1, ANTI = 2, EXISTING = 3, RESERVED = 4 };
 
 /* ---- instance ---- */
 
@@ -155,8 +156,9 @@ static bool skips_pick(const struct mst_view *view, const void *instance, const 
     (void)view;
     (void)instance;
     const struct ipa_state *state = state_;
-    return !state || (state->affinity_count == 0 && state->anti_count == 0 &&
-                      state->existing_total == 0 && state->hostname_total == 0);
+    return !state ||
+           (state->affinity_count == 0 && state->anti_count == 0 && state->existing_total == 0 &&
+            state->reserved_total == 0 && state->hostname_total == 0);
 }
 
 /* ---- filter ---- */
@@ -188,10 +190,12 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
     if (skips_pick(view, instance, state))
         return;
     mst_verdict answer[IPA_BREAKS_END] = { MST_VERDICT_OK };
-    for (uint32_t bits = 1; bits < IPA_BREAKS_END; bits++)
+    for (uint32_t bits = 1; bits < IPA_BREAKS_RESERVED; bits++)
         answer[bits] = bits & IPA_BREAKS_AFFINITY ? reject | AFFINITY | MST_VERDICT_UNRESOLVABLE
                        : bits & IPA_BREAKS_ANTI   ? reject | ANTI
                                                   : reject | EXISTING;
+    for (uint32_t bits = 0; state->reserved_total && bits < IPA_BREAKS_RESERVED; bits++)
+        answer[IPA_BREAKS_RESERVED | bits] = bits ? answer[bits] : reject | RESERVED;
     uint32_t bits[MST_BLOCK_ROWS];
     for (uint32_t at = begin; at < end; at += MST_BLOCK_ROWS) {
         const uint32_t n = MST_MIN(end - at, (uint32_t)MST_BLOCK_ROWS);
@@ -213,7 +217,8 @@ static void explain(const struct mst_view *view, const void *instance, const voi
     (void)state;
     (void)row;
     const uint32_t detail = verdict & MST_VERDICT_DETAIL;
-    mst_reason_add(out, detail == AFFINITY ? MST_STR("node(s) didn't match pod affinity rules")
+    mst_reason_add(out, detail == AFFINITY   ? MST_STR("node(s) didn't match pod affinity rules")
+                        : detail == RESERVED ? MST_STR(MST_REASON_RESERVED)
                         : detail == ANTI
                             ? MST_STR("node(s) didn't match pod anti-affinity rules")
                             : MST_STR("node(s) didn't satisfy existing pods anti-affinity rules"));

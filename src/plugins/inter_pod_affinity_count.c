@@ -33,6 +33,7 @@ static void judge(const struct ipa_state *state, struct ipa_key *key, uint32_t d
         bits |= IPA_BREAKS_AFFINITY;
     bits |= sum->anti ? IPA_BREAKS_ANTI : 0;
     bits |= sum->existing ? IPA_BREAKS_EXISTING : 0;
+    bits |= sum->reserved ? IPA_BREAKS_RESERVED : 0;
     key->verdict[domain] = bits;
     key->score[domain] = sum->score;
 }
@@ -305,6 +306,25 @@ static void count_affinity(const struct mst_view *view, struct ipa_state *state,
     }
 }
 
+/* Other nominated pods count only on their own node, and only while it is filtered. */
+static void count_reserved(const struct mst_view *view, struct ipa_state *state, uint32_t row)
+{
+    const struct mst_cluster *cluster = view->cluster;
+    uint32_t i = mst_cluster_nominated_first(cluster, row);
+    for (; i != MST_ROW_NONE; i = cluster->pods.v[i].nominated_next) {
+        const struct mst_pod_row *pod = &cluster->pods.v[i];
+        if (!pod->reserves_domain)
+            continue;
+        const uint64_t *bits = state->anti_count ? matches_of(view, state, pod->labels) : NULL;
+        for (uint32_t k = 0, t = state->affinity_count; k < state->anti_count; k++, t++)
+            state->now[state->terms[t].key].reserved += bits[t / 64] >> t % 64 & 1;
+        const struct ipa_effects *effects =
+            pod->affinity ? effects_of(view, state, pod->affinity) : NULL;
+        for (uint32_t k = 0; effects && k < effects->n; k++)
+            state->now[effects->v[k].key].reserved += effects->v[k].rejects;
+    }
+}
+
 /* Fills state->now with the row's share, as if the row had every key. */
 static void count_row(const struct mst_view *view, struct ipa_state *state, uint32_t row)
 {
@@ -313,6 +333,8 @@ static void count_row(const struct mst_view *view, struct ipa_state *state, uint
     uint32_t affinity = 0;
     if (state->key_count)
         memset(state->now, 0, state->key_count * sizeof(*state->now));
+    if (cluster->reservations_applied)
+        count_reserved(view, state, row);
     uint32_t with_affinity =
         state->scores ? nodes->affinity_pod_count[row] : nodes->anti_pod_count[row];
     if (state->term_count == 0 && with_affinity == 0)
@@ -373,11 +395,13 @@ static void add_share(struct ipa_state *state, struct ipa_key *key, uint32_t dom
     sum->affinity += s * share->affinity;
     sum->anti += s * share->anti;
     sum->existing += s * share->existing;
+    sum->reserved += s * share->reserved;
     sum->entries += s * share->entries;
     sum->score += sign * share->score;
-    key->rejecting += wide * ((uint64_t)share->anti + share->existing);
+    key->rejecting += wide * ((uint64_t)share->anti + share->existing + share->reserved);
     key->entries += wide * share->entries;
     state->existing_total += wide * share->existing;
+    state->reserved_total += wide * share->reserved;
     state->entry_total += wide * share->entries;
     judge(state, key, domain);
 }
@@ -385,7 +409,7 @@ static void add_share(struct ipa_state *state, struct ipa_key *key, uint32_t dom
 static bool equal_counts(const struct ipa_counts *a, const struct ipa_counts *b)
 {
     return a->affinity == b->affinity && a->anti == b->anti && a->existing == b->existing &&
-           a->entries == b->entries && a->score == b->score;
+           a->reserved == b->reserved && a->entries == b->entries && a->score == b->score;
 }
 
 bool mst_ipa_row_changed(const struct mst_view *view, struct ipa_state *state, uint32_t row)

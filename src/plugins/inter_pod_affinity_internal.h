@@ -32,13 +32,15 @@ enum {
     IPA_BREAKS_AFFINITY = 1, /* required affinity: no matching pod, or no label */
     IPA_BREAKS_ANTI = 2,     /* required anti-affinity of the class */
     IPA_BREAKS_EXISTING = 4, /* required anti-affinity of a pod that is there */
-    IPA_BREAKS_END = 8,
+    IPA_BREAKS_RESERVED = 8, /* either of the two, with a reserved member */
+    IPA_BREAKS_END = 16,
 };
 
 struct ipa_counts {
     uint32_t affinity; /* pods that match all required affinity terms */
     uint32_t anti;     /* (pod, term) pairs of the class's required anti-affinity */
     uint32_t existing; /* (pod, term) pairs of pods' required anti-affinity */
+    uint32_t reserved; /* pairs of both kinds with reserved members */
     uint32_t entries;  /* additions to `score`: an entry of sum 0 is still one */
     int64_t score;
 };
@@ -51,7 +53,7 @@ struct ipa_key {
     struct ipa_counts *sum, *seen; /* [domain], [row] */
     uint32_t *verdict;             /* [domain] IPA_BREAKS_* */
     int64_t *score;                /* [domain] */
-    uint64_t rejecting;            /* anti and existing of all domains */
+    uint64_t rejecting;            /* anti, existing and reserved of all domains */
     uint64_t entries;
 };
 
@@ -93,7 +95,7 @@ struct ipa_state {
     struct ipa_key *keys;
     struct ipa_counts *now; /* [key] scratch of one row */
     uint32_t key_count, key_cap;
-    uint64_t affinity_total, existing_total, entry_total;
+    uint64_t affinity_total, existing_total, reserved_total, entry_total;
     /* With instance->hostname: pods with such terms. One keeps the filter from skipping. */
     uint32_t *hostname_seen, hostname_now; /* [row], of the row at hand; 0 between rows */
     uint64_t hostname_total;

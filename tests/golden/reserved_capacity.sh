@@ -1,0 +1,135 @@
+#!/bin/sh
+# reserved_capacity.sh - a reservation holds what its gang will need: no more, and no less.
+# shellcheck source=tests/support/expect.sh
+. "$(dirname "$0")/../support/expect.sh"
+
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {%s}, %s}\n' "$@"; }
+# node NAME RACK
+node() {
+    object v1 Node "name: $1, labels: {rack: $2, kubernetes.io/hostname: $1}" \
+        'status: {allocatable: {cpu: "8", pods: "99"}}'
+}
+# pod NAME ARRIVAL RUNS CPU [SPEC [CONTAINER]] - its label `job` is the name up to a hyphen
+pod() {
+    object v1 Pod "name: $1, labels: {job: ${1%-*}},
+        annotations: {simulate.muster/arrive-at: $2s, simulate.muster/run-for: $3s}" \
+        "spec: {containers: [{name: c, image: i, resources: {requests: {cpu: $4}}, ${6:-}}], ${5:-}}"
+}
+# group NAME ARRIVAL MINIMUM [SPEC]
+group() {
+    object scheduling.k8s.io/v1beta1 PodGroup "name: $1, annotations: {simulate.muster/arrive-at: $2s}" \
+        "spec: {schedulingPolicy: {gang: {minCount: $3}}, ${4:-}}"
+}
+# gang NAME ARRIVAL SIZE CPU [SPEC [CONTAINER]] - runs for ten minutes
+gang() {
+    group "$1" "$2" "$3"
+    for i in $(seq "$3"); do
+        pod "$1-$i" "$2" 600 "$4" "schedulingGroup: {podGroupName: $1}, ${5:-}" "${6:-}"
+    done
+}
+# starts CASE POD=MINUTE...
+starts() {
+    name=$1
+    shift
+    "$MUSTER" simulate -f in.yaml -o effects --max-attempts 1000 >all
+    grep '"op":"bind"' all >out
+    for want; do
+        at=$(sed -n "s|.*\"at\":\"\([0-9]*\).*\"default/${want%=*}\".*|\1|p" out)
+        got=${want%=*}=${at:+$((at / 60))}
+        check "$name: $got, want $want" [ "$got" = "$want" ]
+    done
+}
+
+# ---- capacity that passes from a running pod to a member counts once ----
+
+{ node n0 a; pod long 0 3000 6; gang wide 10 2 3; pod large 400 9000 3; pod small 420 9000 2; } >in.yaml
+starts requests small=7 wide-1=50 large=60
+
+{ node n0 a; pod long 0 3000 6; gang wide 10 2 3; gang small 420 2 1; gang late 430 1 1; } >in.yaml
+starts 'parked gangs' small-1=7 late-1=17 wide-1=50
+
+# The member takes what is freed early, even if the next plan is not due yet.
+{ node n0 a; pod first 0 3000 2; pod second 1 3000 2; pod third 2 598.5 2; pod fourth 3 1197 2
+  pod tick 0 600 0; gang wide 10 1 4; pod small 420 9000 2; } >in.yaml
+starts 'freed early' wide-1=20 small=30
+
+port='ports: [{containerPort: 80, hostPort: 80}]'
+{ node n0 a; pod long 0 3000 5 '' "$port"; gang wide 10 1 2 '' "$port"; pod small 420 9000 3; } >in.yaml
+starts 'host port' small=7 wide-1=50
+
+# small would fit after both have started, but not when the first does.
+{ node n0 a; pod early 0 1200 2 'activeDeadlineSeconds: 1200'; pod late 0 2400 4 'activeDeadlineSeconds: 2400'
+  gang first 10 1 4; gang second 20 1 3; pod small 420 9000 1; } >in.yaml
+starts 'two reservations' first-1=20 small=30
+
+urgent='priorityClassName: urgent'
+{ object scheduling.k8s.io/v1 PriorityClass 'name: urgent' 'value: 50'
+  node n0 a; pod long 0 3000 6 "$urgent"; pod batch 0 9000 2
+  group wide 10 1 "$urgent"; pod wide-1 10 600 6 "$urgent, schedulingGroup: {podGroupName: wide}"
+  pod quick 295 9000 2 "$urgent"; } >in.yaml
+starts preemptor quick=5 wide-1=50
+
+# ---- devices ----
+
+# devices ACCESS - g0 to g7; only the first four are fast
+devices() {
+    node n0 a
+    node n1 a
+    object resource.k8s.io/v1 DeviceClass 'name: gpu' 'spec: {}'
+    object resource.k8s.io/v1 ResourceSlice 'name: s' "spec: {driver: example.com, $1,
+        pool: {name: p, generation: 1, resourceSliceCount: 1}, devices: [
+        $(for i in 0 1 2 3 4 5 6 7; do echo "{name: g$i, attributes: {fast: {int: $((i < 4))}}},"; done)]}"
+    for n in 2 3 6 8; do template "any$n" "count: $n"; done
+    template fast4 "count: 4, selectors: [{cel: {expression: 'device.attributes[\"example.com\"].fast == 1'}}]"
+}
+template() {
+    object resource.k8s.io/v1 ResourceClaimTemplate "name: $1" \
+        "spec: {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu, $2}}]}}}"
+}
+claim() { echo "resourceClaims: [{name: c, resourceClaimTemplateName: $1}]"; }
+
+for access in 'nodeName: n0' 'allNodes: true'; do
+    # The free devices are the first ones.
+    { devices "$access"; pod brief 0 60 1 "$(claim any2)"; pod long 1 2999 1 "$(claim any6)"
+      gang wide 10 2 1 "$(claim any3)"; gang small 420 1 1 "$(claim any2)"
+      pod late 430 9000 1 "$(claim any2)"; } >in.yaml
+    starts "devices, $access" small-1=7 late=17 wide-1=50
+
+    # small would take two fast devices, and the replaced pod frees only two others.
+    { devices "$access"; pod brief 0 60 1 "$(claim any2)"; pod long 1 2999 1 "$(claim any6)"
+      gang wide 10 1 1 "$(claim fast4)"; pod small 420 9000 1 "$(claim any2)"; } >in.yaml
+    starts "fast devices, $access" wide-1=50 small=50
+
+    { devices "$access"; pod long 0 1800 1 "$(claim any8)"
+      gang first 1 1 1 "$(claim any8)"; gang second 2 1 1 "$(claim any8)"; } >in.yaml
+    expect 3 '"reason":"Queued"' simulate -f in.yaml --until 10m -o effects
+    check "$access: second is queued" grep -q 'default/second.*"reason":"Queued"' out
+    check "$access: nothing is free" grep -q 'default/first.*capacity for 0 of 1 pods is free' out
+done
+
+# The member's node is empty; the devices are in use on the other one.
+{ devices 'allNodes: true'; pod long 0 1800 1 "$(claim any8), nodeSelector: {kubernetes.io/hostname: n1}"
+  gang first 1 1 1 "$(claim any8), nodeSelector: {kubernetes.io/hostname: n0}"; } >in.yaml
+expect 3 'capacity for 0 of 1 pods is free' simulate -f in.yaml --until 10m -o effects
+
+# ---- anti-affinity holds the whole domain ----
+
+# avoids JOBS
+avoids() {
+    echo "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+        {topologyKey: rack, labelSelector: {matchExpressions: [{key: job, operator: In, values: [$1]}]}}]}}"
+}
+rack() { node a0 a; node a1 a; node a2 a; }
+{ rack; pod small-1 0 1200 8 'activeDeadlineSeconds: 1200'; gang hero 10 1 8 "$(avoids small)"
+  pod small-2 420 9000 8; pod small-3 480 60 8 'activeDeadlineSeconds: 120'; pod other 540 9000 8; } >in.yaml
+starts "the member's term" hero-1=20 small-2=30 small-3=8 other=9
+check 'the reason is the reservation' grep -q 'default/small-2.*2 node(s) were reserved for a waiting gang' all
+
+{ rack; pod small-1 0 1200 8 "$(avoids hero)"; gang hero 10 1 8; pod small-2 420 9000 8 "$(avoids hero)"
+  pod other 540 9000 8; } >in.yaml
+starts "the other pod's term" hero-1=20 small-2=30 other=9
+
+{ rack; pod small-1 0 1200 8; gang hero 10 1 8 "$(avoids small,rival)"
+  gang rival 20 1 8 "$(avoids small)"; } >in.yaml
+expect 3 '"reason":"Queued"' simulate -f in.yaml --until 10m -o effects
+finish
