@@ -38,6 +38,14 @@ static inline uint32_t mst_pod_root(const struct mst_cluster *cluster, uint32_t 
     return group == MST_ROW_NONE ? group : mst_group_root(cluster, group);
 }
 
+/* The row of an adapted root, which may be a tree or not; else MST_ROW_NONE. */
+static inline uint32_t mst_adapted_root_row(const struct mst_cluster *c, mst_sym ns,
+                                            struct mst_str name)
+{
+    const uint32_t row = mst_cluster_composite(c, ns, name);
+    return row != MST_ROW_NONE ? row : mst_cluster_group(c, ns, name);
+}
+
 /* The group whose pods are all evicted with this pod, or MST_ROW_NONE. */
 static inline uint32_t mst_pod_victim_unit(const struct mst_cluster *cluster, uint32_t pod)
 {

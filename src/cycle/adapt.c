@@ -8,9 +8,9 @@
 #include "cluster/text.h"
 #include "cluster/tree.h"
 #include "config/adapter_args.h"
-#include "cycle/engine_internal.h"
+#include "cycle/effects.h"
+#include "cycle/handlers.h"
 #include "cycle/placeholders.h"
-#include "cycle/provision.h"
 
 static const struct mst_adapter_settings *settings_of(const struct mst_engine *engine,
                                                       uint32_t profile)
@@ -38,12 +38,6 @@ const struct mst_adapter_settings *mst_engine_adapter_settings(const struct mst_
 static uint32_t row_of(const struct mst_cluster *c, bool composite, mst_sym ns, struct mst_str name)
 {
     return composite ? mst_cluster_composite(c, ns, name) : mst_cluster_group(c, ns, name);
-}
-
-uint32_t mst_adapted_root_row(const struct mst_cluster *c, mst_sym ns, struct mst_str name)
-{
-    const uint32_t row = mst_cluster_composite(c, ns, name);
-    return row != MST_ROW_NONE ? row : mst_cluster_group(c, ns, name);
 }
 
 static void on_group(void *ctx, const struct mst_object *object, bool exists)
@@ -118,8 +112,7 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     }
     if (g->known) {
         restore_reservation(engine, g, &root->conditions);
-        mst_health_adapted(engine, row, root);
-        mst_provision_group_changed(engine, row, NULL);
+        MST_CALL_HOOKS(gang_adapted, engine, row, root);
     }
     if (changed && g->known)
         mst_queue_activate(engine->queue, mst_group_ref(c, row), engine->now_ns);
@@ -246,8 +239,6 @@ void mst_adapt_carry(struct mst_engine *engine, mst_sym ns, struct mst_str root,
 void mst_adapt_begin_step(struct mst_engine *engine)
 {
     struct mst_gang_report report;
-    if (!engine->begun)
-        engine->rivals.began_ns = engine->now_ns;
     mst_adapt_sync(engine);
     if (!engine->begun)
         mst_placeholders_take_over(engine);
@@ -302,7 +293,7 @@ void mst_adapt_effects(struct mst_engine *engine, struct mst_effects *effects)
     mst_placeholders_publish(engine);
     for (uint32_t i = 0; i < effects->list.n; i++) {
         struct mst_effect *e = &effects->list.v[i];
-        if (engine->placeholders_made && e->object_kind == MST_KIND_POD &&
+        if (engine->placeholders->made && e->object_kind == MST_KIND_POD &&
             mst_name_is_adapted(e->name))
             continue; /* a placeholder has no object */
         if ((e->object_kind == MST_KIND_POD || translate(engine, e, &effects->arena)) && kept++ < i)

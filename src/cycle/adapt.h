@@ -5,15 +5,13 @@
 #define MST_ADAPT_H
 
 #include "adapters/adapters.h"
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 /* NULL if adapters are off. */
 struct mst_adapters *mst_engine_adapters(const struct mst_engine *engine);
 /* Of the profile with this name, else of the first. */
 const struct mst_adapter_settings *mst_engine_adapter_settings(const struct mst_engine *engine,
                                                                mst_sym scheduler_name);
-/* The row of an adapted root, which may be a tree or not; else MST_ROW_NONE. */
-uint32_t mst_adapted_root_row(const struct mst_cluster *c, mst_sym ns, struct mst_str name);
 /* Applies changes to foreign gangs now. Every step does this; others call it before they read. */
 void mst_adapt_sync(struct mst_engine *engine);
 

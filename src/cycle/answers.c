@@ -4,8 +4,13 @@
  * Owns:   the list of binds that are not answered.
  * Source: spec/scheduling.md 2.7; kubernetes v1.37 pkg/scheduler/schedule_one.go (bindingCycle).
  */
-#include "cycle/engine_internal.h"
-#include "cycle/provision.h"
+#include "cycle/bind.h"
+#include "cycle/counts.h"
+#include "cycle/effects.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
+#include "cycle/extender_calls.h"
+#include "cycle/pre_bind.h"
 #include "cycle/write_failures.h"
 
 /* Ids grow, so the list is sorted; answers come mostly in order, so the front is taken off at
@@ -111,7 +116,7 @@ void mst_engine_answer(struct mst_engine *engine, const struct mst_event *event)
 {
     struct mst_bind bind;
     if (mst_engine_write_answered(engine, event)) {
-        mst_provision_answered(engine, event);
+        MST_CALL_HOOKS(write_answered, engine, event);
         return;
     }
     if (mst_asks_answer(&engine->asks, event->effect_id, event->kind == MST_EVENT_EFFECT_FAILED,

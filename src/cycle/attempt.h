@@ -5,24 +5,9 @@
 #ifndef MST_ATTEMPT_H
 #define MST_ATTEMPT_H
 
-#include "cycle/engine.h"
+#include "cycle/engine_placer.h"
+#include "cycle/failure.h"
 #include "preempt/preempt.h"
-
-/* The context of the current attempt, in the engine's arena. */
-struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_framework *fw);
-/* "ns/name" in the arena. */
-struct mst_str mst_engine_pod_key(const struct mst_engine *engine, struct mst_arena *arena,
-                                  uint32_t pod);
-
-/* Why a pod was not scheduled (scheduling.md 4.3). */
-struct mst_failure {
-    bool error;             /* reason SchedulerError instead of Unschedulable */
-    bool own;               /* of a member: no node took this very pod */
-    struct mst_str message; /* condition and event */
-    uint64_t slots;         /* who rejected it */
-    mst_nnn nominated;
-    mst_sym node; /* with MST_NNN_SET */
-};
 
 /* ---- groups ---- */
 
@@ -75,8 +60,5 @@ struct mst_pod_no {
 /* Looks for victims and acts on nothing (pod_cycle.c). */
 void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_framework *fw,
                    const struct mst_pick *pick, mst_preempt_trials *trials, struct mst_pod_no *out);
-
-/* What a search for victims works with, in the engine's arena (pod_cycle.c). */
-struct mst_preempt mst_engine_preempt(struct mst_engine *engine, const struct mst_framework *fw);
 
 #endif

@@ -2,7 +2,8 @@
  * availability_events.c - a list becomes readable or ceases to be: everything pending is retried.
  */
 #include "cluster/unreadable.h"
-#include "cycle/engine_internal.h"
+#include "cycle/handlers.h"
+#include "cycle/resizes.h"
 
 static void take_report(struct mst_engine *engine, const struct mst_object *report, bool exists)
 {

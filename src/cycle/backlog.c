@@ -2,6 +2,7 @@
  * backlog.c - the list of waiting groups, and what is reported when one fails again.
  */
 #include "cycle/backlog_internal.h"
+#include "cycle/effects.h"
 
 #define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
 
@@ -229,8 +230,6 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
 void mst_backlog_end_attempt(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
-    mst_reservations_count_backfill(engine);
-    mst_reservations_lift(engine);
     if (b->current && b->current->need.count)
         mst_waiter_park(engine, b->current);
     b->current = NULL;

@@ -6,7 +6,7 @@
 
 #include "cluster/tree.h"
 #include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
 #include "cycle/reservation.h"
 #include "placement/need.h"
 #include "queue/queue_backlog.h"
@@ -100,6 +100,7 @@ struct mst_backlog {
     bool unsorted;
     struct mst_waiter *current; /* whose failure is being submitted */
     bool repeated;              /* with the same cause as before */
+    uint64_t key_before;        /* of the pod or group that is being updated */
 
     /* backlog_park.c */
     MST_VEC(struct mst_watched_node) nodes;

@@ -6,7 +6,8 @@
  *
  * Source: spec/scheduling.md 3.7, plugins.md 5.
  */
-#include "cycle/engine_internal.h"
+#include "cycle/batching.h"
+#include "cycle/engine_marks.h"
 
 void mst_engine_batches_init(struct mst_engine *engine)
 {

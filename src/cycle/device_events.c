@@ -3,8 +3,10 @@
  *
  * Source: spec/dra.md 5.
  */
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
+#include "cycle/engine_marks.h"
+#include "cycle/handlers.h"
+#include "cycle/pre_bind.h"
+#include "cycle/requeue.h"
 #include "dra/binding.h"
 
 void mst_engine_devices_init(struct mst_engine *engine)
@@ -31,11 +33,6 @@ void mst_engine_devices_init(struct mst_engine *engine)
     mst_devices_init(&engine->cluster, &options);
 }
 
-#define LABEL(kind, action)                                                                        \
-    ((action) == MST_ACT_ADD      ? "resource.k8s.io/" kind "Add"                                  \
-     : (action) == MST_ACT_DELETE ? "resource.k8s.io/" kind "Delete"                               \
-                                  : "resource.k8s.io/" kind "Update")
-
 static void inventory_changed(struct mst_engine *engine, mst_kind kind, uint32_t action)
 {
     if (kind == MST_KIND_DEVICE_TAINT_RULE)
@@ -44,7 +41,8 @@ static void inventory_changed(struct mst_engine *engine, mst_kind kind, uint32_t
     const struct mst_cluster_event event = {
         .resource = klass ? MST_ON_DEVICE_CLASS : MST_ON_RESOURCE_SLICE,
         .actions = action,
-        .label = klass ? LABEL("DeviceClass", action) : LABEL("ResourceSlice", action),
+        .label = klass ? MST_DRA_EVENT_LABEL("DeviceClass", action)
+                       : MST_DRA_EVENT_LABEL("ResourceSlice", action),
         .pod = MST_ROW_NONE,
         .group = MST_ROW_NONE,
     };
@@ -64,36 +62,11 @@ void mst_engine_inventory_removed(struct mst_engine *engine, const struct mst_ob
         inventory_changed(engine, object->kind, MST_ACT_DELETE);
 }
 
-void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_change *change,
-                              uint32_t action)
-{
-    bool concerns_queue = change->freed;
-    for (uint32_t i = 0; i < change->user_count; i++) {
-        const struct mst_pod_row *user = &engine->cluster.pods.v[change->users[i]];
-        const bool affected = change->modified && !user->assigned && !user->assumed;
-        concerns_queue |= affected;
-        if (affected && user->group != MST_ROW_NONE)
-            mst_backlog_invalidate(engine, user->group);
-        if (user->assumed)
-            mst_pre_bind_wake(engine, change->users[i]);
-    }
-    const struct mst_cluster_event event = {
-        .resource = MST_ON_RESOURCE_CLAIM,
-        .actions = action,
-        .label = LABEL("ResourceClaim", action),
-        .pod = MST_ROW_NONE,
-        .group = MST_ROW_NONE,
-        .claim = change,
-    };
-    if (concerns_queue) /* most events are echoes of our own writes */
-        mst_queue_event(engine->queue, &event, engine->now_ns);
-}
-
 void mst_engine_claim_set(struct mst_engine *engine, const struct mst_object *object)
 {
     const struct mst_claim_change change = mst_claim_set(engine->cluster.devices, &object->u.claim);
     const uint32_t action = change.added ? MST_ACT_ADD : MST_ACT_UPDATE;
-    mst_engine_handles(engine, LABEL("ResourceClaim", action));
+    mst_engine_handles(engine, MST_DRA_EVENT_LABEL("ResourceClaim", action));
     mst_engine_claim_changed(engine, &change, action);
 }
 

@@ -4,18 +4,10 @@
  * Owns:       the numbering of effects. Invariants: an effect that changes an object's status is
  * taken over into our own rows at once, so the next decision already sees it.
  */
+#include "cycle/effects.h"
 #include "cluster/tree.h"
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
-#include "cycle/incomplete.h"
 
 enum { NOTE_MAX = 1024 };
-
-void mst_effects_done(struct mst_effects *effects)
-{
-    mst_vec_done(&effects->list);
-    mst_arena_done(&effects->arena);
-}
 
 static struct mst_str keep(struct mst_engine *engine, struct mst_str s)
 {
@@ -140,7 +132,7 @@ void mst_effect_pod_status(struct mst_engine *engine, uint32_t pod, const char *
     bool change = !same_condition(&p->scheduled, &next);
     node = nominated == MST_NNN_SET ? node : (mst_sym)MST_SYM_NONE;
     bool renominate = nominated != MST_NNN_KEEP && change_nomination(engine, pod, node);
-    mst_incomplete_watch(engine, pod);
+    MST_CALL_HOOKS(pod_unscheduled, engine, pod);
     if (!change && !renominate)
         return;
     struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_POD_STATUS, MST_KIND_POD, pod);
@@ -182,8 +174,9 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
         .last_transition =
             same_status ? g->initially_scheduled.last_transition : mst_effect_time(engine),
     };
-    if (same_condition(&g->initially_scheduled, &next) ||
-        mst_backlog_group_knows(engine, &g->initially_scheduled, &next))
+    bool skip = same_condition(&g->initially_scheduled, &next);
+    MST_CALL_HOOKS(group_reporting, engine, &g->initially_scheduled, &next, &skip);
+    if (skip)
         return;
     struct mst_effect *e =
         mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, kind_of(engine, group), group);
@@ -244,45 +237,4 @@ void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group)
 {
     if (mst_str_is(engine->cluster.groups.v[group].disruption.status, "True"))
         patch_disruption(engine, group, "False", "Scheduled", MST_STR(""));
-}
-
-void mst_engine_bind(struct mst_engine *engine, uint32_t pod)
-{
-    mst_cluster_assume(&engine->cluster, pod);
-    mst_count_placed(engine, pod);
-    mst_placeholder_moved(engine, pod);
-    mst_queue_pod_scheduled(engine->queue, pod);
-    mst_awaited_changed(engine);
-    if (!engine->cluster.pods.v[pod].placeholder && !mst_engine_pre_bind(engine, pod))
-        (void)mst_engine_send_bind(engine, pod);
-}
-
-static struct mst_effect *send_bind(struct mst_engine *engine, uint32_t pod, uint32_t extender)
-{
-    struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_BIND, MST_KIND_POD, pod);
-    e->node = mst_sym_str(engine->syms, p->node_name);
-    char *uid = mst_calloc(p->uid.n + 1, 1);
-    if (p->uid.n)
-        memcpy(uid, p->uid.p, p->uid.n);
-    mst_vec_push(&engine->binds, (struct mst_bind){ .effect_id = e->id,
-                                                    .pod = pod,
-                                                    .profile = p->profile,
-                                                    .extender = extender,
-                                                    .uid = { uid, p->uid.n } });
-    mst_count_bind_sent(engine, pod);
-    if (extender != UINT32_MAX)
-        mst_engine_bind_by_extender(engine, pod, extender, e);
-    return e;
-}
-
-struct mst_effect *mst_engine_send_bind(struct mst_engine *engine, uint32_t pod)
-{
-    return send_bind(engine, pod,
-                     mst_extender_binder(engine->config, engine->cluster.pods.v[pod].extenders));
-}
-
-struct mst_effect *mst_engine_send_plain_bind(struct mst_engine *engine, uint32_t pod)
-{
-    return send_bind(engine, pod, UINT32_MAX);
 }

@@ -1,21 +1,26 @@
 /*
- * engine.c - life of an engine, its steps, and what is shared by all cycles.
+ * engine.c - the life of an engine, and its steps.
  *
  * Invariants: time never goes back; at most one entity is attempted per step; outside of a call no
  *             transaction is open.
  */
+#include "cycle/engine.h"
 #include "base/sort.h"
 #include "config/adapter_args.h"
 #include "cycle/adapt.h"
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
-#include "cycle/incomplete.h"
-#include "cycle/markers.h"
-#include "cycle/provision.h"
-#include "cycle/reservation.h"
+#include "cycle/batching.h"
+#include "cycle/counts.h"
+#include "cycle/cycles.h"
+#include "cycle/effects.h"
+#include "cycle/evict.h"
+#include "cycle/extender_calls.h"
+#include "cycle/handlers.h"
+#include "cycle/policies.h"
+#include "cycle/pre_bind.h"
+#include "cycle/requeue.h"
 #include "cycle/tree_cycle.h"
+#include "cycle/trial.h"
 #include "cycle/work.h"
-#include "dra/nominees.h"
 
 enum { HELD_BATCH = 256 };
 
@@ -61,8 +66,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         engine->evals.asks = &engine->asks;
     engine->dry_cache = mst_dry_cache_new();
     engine->now_ns = INT64_MIN;
-    engine->incomplete_check_ns = INT64_MAX;
-    engine->pre_binds.poll_ns = INT64_MAX;
+    engine->pre_binds = mst_pre_binds_new();
     mst_engine_devices_init(engine);
     engine->out = &engine->left;
     if (make_frameworks(engine, err)) {
@@ -70,7 +74,6 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         return NULL;
     }
     mst_engine_batches_init(engine);
-    engine->provisioner = mst_provisioner_new(engine->config);
     mst_adapt_init(engine);
     engine->queue = mst_queue_new(&(struct mst_queue_options){
         .cluster = &engine->cluster,
@@ -81,6 +84,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         .stats = engine->stats ? &engine->stats->queue : NULL,
         .marks = engine->marks,
     });
+    mst_policies_init(engine);
     return engine;
 }
 
@@ -88,11 +92,10 @@ void mst_engine_free(struct mst_engine *engine)
 {
     if (!engine)
         return;
-    mst_backlog_free(engine->backlog);
+    mst_policies_done(engine);
     mst_adapters_free(engine->adapters);
     mst_free(engine->adapter_settings);
     mst_quotas_free(engine->quotas);
-    mst_map_done(&engine->placeholder_status.changed);
     mst_queue_free(engine->queue);
     mst_evals_done(&engine->evals);
     mst_engine_batches_done(engine);
@@ -101,19 +104,15 @@ void mst_engine_free(struct mst_engine *engine)
         mst_framework_done(&engine->frameworks[i]);
     mst_free(engine->frameworks);
     mst_free(engine->gang_options);
-    mst_health_done(&engine->health);
-    mst_request_index_done(&engine->requests);
-    mst_provisioner_free(engine->provisioner);
     mst_devices_done(&engine->cluster);
     mst_cluster_done(&engine->cluster);
     for (uint32_t i = 0; i < engine->binds.n; i++)
         mst_free((void *)engine->binds.v[i].uid.p);
     mst_vec_done(&engine->binds);
     mst_reserves_done(&engine->held);
-    mst_pre_binds_done(&engine->pre_binds);
+    mst_pre_binds_free(engine->pre_binds);
     mst_vec_done(&engine->freed);
     mst_evictions_done(engine);
-    mst_resizes_done(&engine->resizes);
     mst_dry_cache_free(engine->dry_cache);
     mst_effects_done(&engine->left);
     mst_arena_done(&engine->arena);
@@ -157,34 +156,6 @@ static void emit_attempt(struct mst_engine *engine, const struct mst_popped *pop
     e->pods.n = popped->pod_count;
 }
 
-/*
- * What the API server tells everybody once the cycle's patches have arrived. A pod that has got its
- * node by then has taken the room that it was promised, or other room: nothing is free by that.
- */
-static void tell_freed(struct mst_engine *engine)
-{
-    for (uint32_t i = 0; i < engine->freed.n; i++)
-        if (engine->cluster.pods.v[engine->freed.v[i]].live &&
-            !engine->cluster.pods.v[engine->freed.v[i]].assumed)
-            mst_engine_nomination_freed(engine, engine->freed.v[i]);
-    engine->freed.n = 0;
-}
-
-void mst_engine_find_ghosts(struct mst_engine *engine)
-{
-    struct mst_cluster *c = &engine->cluster;
-    if (engine->config->behaviour.nominees_keep_requests || !c->nominated_pod_count)
-        return;
-    for (uint32_t row = 0; row < c->nodes.count; row++) {
-        uint32_t pod = mst_cluster_nominated_first(c, row);
-        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next) {
-            bool gated;
-            mst_store store = mst_queue_store_of(engine->queue, pod, &gated);
-            c->pods.v[pod].ghost = store == MST_STORE_POPPED || store == MST_STORE_NONE;
-        }
-    }
-}
-
 /* What an attempt changes before it is known whether extenders must answer first. */
 struct beginning {
     uint32_t effects, freed, next_start;
@@ -215,30 +186,23 @@ static bool attempt(struct mst_engine *engine)
     mst_work_postpone_paused(engine);
     if (!mst_queue_pop(engine->queue, engine->now_ns, &popped))
         return false;
-    mst_work_begin(engine, MST_WORK_ATTEMPT, &popped);
     engine->cycle++;
     engine->post_filtered.writes.n = 0;
     emit_attempt(engine, &popped);
     mst_engine_find_ghosts(engine);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, popped.entity, popped.pod_count, false);
-    if (engine->backlog)
-        mst_reservations_apply(engine, &popped);
-    if (engine->cluster.pod_moved)
-        mst_devices_hold_for_nominees(engine->cluster.devices, popped.pods, popped.pod_count);
+    const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_ATTEMPT, &popped);
     const bool over = mst_ref_is_group(popped.entity) ? mst_engine_group_cycle(engine, &popped)
                                                       : mst_engine_pod_cycle(engine, &popped);
-    if (engine->cluster.pod_moved)
-        mst_devices_release_nominees(engine->cluster.devices);
-    mst_work_end(engine);
-    if (engine->backlog)
-        mst_backlog_end_attempt(engine);
+    mst_trial_end(engine, &trial);
+    MST_CALL_HOOKS(attempt_ended, engine, popped.entity);
     if (over) {
         if (engine->post_filtered.writes.n)
             mst_engine_send_writes(engine, &engine->post_filtered.writes);
         mst_count_cycle(engine, popped.entity.kind);
         mst_asks_end(&engine->asks);
-        tell_freed(engine);
+        mst_engine_tell_freed(engine);
     } else {
         take_back(engine, &b);
         mst_engine_send_asks(engine);
@@ -263,12 +227,6 @@ static void advance(struct mst_engine *engine, int64_t now_ns)
     engine->now_ns = now_ns;
 }
 
-void mst_engine_observe(struct mst_engine *engine)
-{
-    for (uint32_t i = 0; i < engine->framework_count; i++)
-        mst_framework_observe(&engine->frameworks[i], !engine->begun);
-}
-
 /* All that a step does but for the attempt; effects go to `out` from here on. */
 static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
@@ -280,24 +238,16 @@ static void begin_step(struct mst_engine *engine, int64_t now_ns, struct mst_eff
     mst_devices_begin_step(engine->cluster.devices);
     if (engine->adapters)
         mst_adapt_begin_step(engine);
-    if (!engine->begun)
-        mst_markers_take_over(engine);
     mst_engine_observe(engine);
-    if (!engine->begun && engine->config->behaviour.repair_on_takeover)
-        mst_engine_take_over(engine);
     if (!engine->begun)
-        mst_reservations_take_over(engine);
+        MST_CALL_STEP_HOOKS(take_over, engine);
     engine->begun = true;
     mst_queue_tick(engine->queue, now_ns);
     tell_held(engine);
     mst_pre_bind_poll(engine);
     mst_evictions_retry(engine); /* abandoning one makes a health check due */
-    if (engine->health.watched.n)
-        mst_health_poll(engine);
-    if (engine->provisioner)
-        mst_provision_poll(engine);
+    MST_CALL_STEP_HOOKS(poll, engine);
     mst_awaited_poll(engine);
-    mst_incomplete_poll(engine);
 }
 
 static void end_step(struct mst_engine *engine)
@@ -310,12 +260,7 @@ static void end_step(struct mst_engine *engine)
 bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
 {
     begin_step(engine, now_ns, out);
-    if (engine->backlog)
-        mst_backlog_poll(engine);
-    if (engine->resizes.pods.n) {
-        mst_resizes_poll(engine);
-        tell_freed(engine);
-    }
+    MST_CALL_STEP_HOOKS(before_pop, engine);
     bool tried = attempt(engine);
     end_step(engine);
     return tried || out->list.n > 0;
@@ -329,26 +274,24 @@ void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effe
 
 bool mst_engine_has_left(const struct mst_engine *engine)
 {
-    return engine->pre_binds.due.n > 0 || engine->left.list.n > 0;
+    return mst_pre_binds_due(engine->pre_binds) || engine->left.list.n > 0;
 }
 
 int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     if (mst_engine_has_left(engine))
         return now_ns;
-    int64_t deadline_ns = MST_MIN(engine->pre_binds.poll_ns, mst_evictions_deadline(engine));
-    const int64_t awaited_ns = mst_awaited_deadline(engine);
-    const int64_t adapt_ns = engine->adapters ? mst_adapters_deadline(engine->adapters) : INT64_MAX;
-    deadline_ns = MST_MIN(deadline_ns, mst_placeholders_deadline(engine, now_ns));
-    deadline_ns = MST_MIN(deadline_ns, MST_MAX(adapt_ns, now_ns));
-    deadline_ns = MST_MIN(deadline_ns, awaited_ns);
-    const int64_t resize_ns = mst_resizes_deadline(engine, now_ns);
-    deadline_ns = MST_MIN(deadline_ns, resize_ns);
-    deadline_ns = MST_MIN(deadline_ns, mst_health_deadline(&engine->health));
-    deadline_ns = MST_MIN(deadline_ns, mst_provision_deadline(engine));
-    deadline_ns = MST_MIN(deadline_ns, mst_backlog_deadline(engine));
-    deadline_ns = MST_MIN(deadline_ns, engine->incomplete_check_ns);
-    return MST_MIN(mst_queue_deadline(engine->queue, now_ns), deadline_ns);
+    const int64_t deadlines[] = {
+        mst_pre_binds_deadline(engine->pre_binds),
+        mst_evictions_deadline(engine),
+        mst_awaited_deadline(engine),
+        engine->adapters ? MST_MAX(mst_adapters_deadline(engine->adapters), now_ns) : INT64_MAX,
+        mst_policies_deadline(engine, now_ns),
+    };
+    int64_t deadline_ns = mst_queue_deadline(engine->queue, now_ns);
+    for (size_t i = 0; i < MST_COUNT(deadlines); i++)
+        deadline_ns = MST_MIN(deadline_ns, deadlines[i]);
+    return deadline_ns;
 }
 
 bool mst_engine_waits(const struct mst_engine *engine)
@@ -359,63 +302,6 @@ bool mst_engine_waits(const struct mst_engine *engine)
 uint32_t mst_engine_cycles(const struct mst_engine *engine)
 {
     return engine->cycle;
-}
-
-/* ---- shared by cycles ---- */
-
-struct mst_str mst_engine_pod_key(const struct mst_engine *engine, struct mst_arena *arena,
-                                  uint32_t pod)
-{
-    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    struct mst_str ns = mst_sym_str(engine->syms, p->ns);
-    char *text = mst_arena_alloc(arena, ns.n + 1 + p->name.n + 1);
-    if (ns.n)
-        memcpy(text, ns.p, ns.n);
-    text[ns.n] = '/';
-    memcpy(text + ns.n + 1, p->name.p, p->name.n + 1);
-    return (struct mst_str){ text, ns.n + 1 + p->name.n };
-}
-
-struct mst_rng *mst_engine_ties(struct mst_engine *engine)
-{
-    return engine->random_ties ? &engine->rng : NULL;
-}
-
-bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod)
-{
-    /* A victim is pending if its binding failed after it was chosen. */
-    if (!engine->cluster.pods.v[pod].deleting && !engine->cluster.pods.v[pod].evictions)
-        return false;
-    struct mst_str key = mst_engine_pod_key(engine, &engine->arena, pod);
-    mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling",
-                     mst_arena_printf(&engine->arena, "skip schedule deleting pod: %.*s",
-                                      MST_ARG(key)));
-    mst_queue_pod_scheduled(engine->queue, pod);
-    return true;
-}
-
-void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
-                         const struct mst_failure *failure)
-{
-    bool gated;
-    const bool late = mst_queue_store_of(engine->queue, pod, &gated) == MST_STORE_NONE;
-    mst_count_failed(engine, pod, failure->error, late);
-    if (member)
-        mst_queue_member_failed(engine->queue, pod, failure->slots, 0, engine->now_ns);
-    else
-        mst_queue_pod_failed(engine->queue, pod, failure->slots, 0, engine->now_ns);
-    if (failure->nominated == MST_NNN_CLEAR)
-        mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
-    else if (failure->nominated == MST_NNN_SET)
-        mst_cluster_nominate(&engine->cluster, pod, failure->node);
-    mst_placeholder_moved(engine, pod);
-    struct mst_str message = failure->message;
-    if (!mst_backlog_member_knows(engine, pod, failure, &message))
-        mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", message);
-    message = mst_provision_message(engine, pod, message);
-    mst_effect_pod_status(engine, pod,
-                          failure->error ? "SchedulerError" : mst_provision_reason(engine, pod),
-                          message, failure->nominated, failure->node);
 }
 
 /* ---- views ---- */
@@ -442,6 +328,7 @@ void mst_engine_check(struct mst_engine *engine)
     mst_cluster_check(&engine->cluster);
     mst_devices_check(engine->cluster.devices);
     mst_queue_check(engine->queue);
+    MST_CALL_STEP_HOOKS(check, engine);
     for (uint32_t i = 0; i < engine->cluster.pods.n; i++) {
         const struct mst_pod_row *p = &engine->cluster.pods.v[i];
         if (!p->live)

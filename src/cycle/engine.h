@@ -14,24 +14,11 @@
 #define MST_ENGINE_H
 
 #include "base/log.h"
-#include "eval/extender_call.h"
+#include "cycle/protocol.h"
 #include "queue/queue.h"
 
-struct mst_engine;
 struct mst_marks;
 struct mst_stats;
-
-/* Whom the engine works for. The texts are borrowed for the call. */
-struct mst_subject {
-    const char *work; /* "attempt", "reservation" or "explanation" */
-    mst_entity_kind kind;
-    struct mst_str ns, name;
-};
-
-struct mst_observer {
-    void (*works_on)(void *ctx, const struct mst_subject *subject); /* NULL subject: finished */
-    void *ctx;
-};
 
 struct mst_engine_options {
     const struct mst_config *config;
@@ -52,25 +39,6 @@ void mst_engine_free(struct mst_engine *engine);
 
 /* ---- events ---- */
 
-typedef enum {
-    MST_EVENT_SET,           /* `object` was added or changed: its whole new state */
-    MST_EVENT_REMOVE,        /* `object` is gone: its kind, namespace and name count */
-    MST_EVENT_EFFECT_DONE,   /* effect_id succeeded; `gone`: its object was not there */
-    MST_EVENT_EFFECT_FAILED, /* effect_id failed for good; `reason` says why */
-    /* From a separate watch, in no order with SET and REMOVE: the pod `object` has succeeded. */
-    MST_EVENT_SUCCEEDED,
-    MST_EVENT_SUCCESS_WATCH, /* that watch is up to date or, with `gone`, is not */
-} mst_event_kind;
-
-struct mst_event {
-    mst_event_kind kind;
-    const struct mst_object *object; /* decoded, defaulted, admitted; borrowed for the call */
-    uint64_t effect_id;
-    bool gone;
-    struct mst_str reason;
-    struct mst_str body; /* EFFECT_DONE of a call: the response */
-};
-
 /*
  * Takes one event. Kinds that do not concern scheduling are accepted and ignored. Finished pods
  * (Succeeded, Failed) count as removed. An object of another UID than the one known is a removal
@@ -79,65 +47,7 @@ struct mst_event {
  */
 void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, int64_t now_ns);
 
-/* ---- effects ---- */
-
-typedef enum {
-    MST_EFFECT_ATTEMPT,      /* an entity was popped: for people, nothing to carry out */
-    MST_EFFECT_BIND,         /* POST binding; answer with EFFECT_DONE or EFFECT_FAILED */
-    MST_EFFECT_POD_STATUS,   /* patch condition and / or nominatedNodeName */
-    MST_EFFECT_GROUP_STATUS, /* patch a group's condition, on its object or on a member */
-    /*
-     * A plugin's write (api/write.h). Answered with EFFECT_DONE, whose `body` is the new
-     * resourceVersion of a ResourceClaim, or EFFECT_FAILED. Writes to one object keep their order.
-     */
-    MST_EFFECT_WRITE,
-    /*
-     * Eviction of a victim: patch the condition if there is one, then DELETE with the UID as
-     * precondition. Answered with EFFECT_DONE (also when the pod is gone) or EFFECT_FAILED.
-     */
-    MST_EFFECT_EVICT,
-    MST_EFFECT_EVENT, /* events.k8s.io/v1 Event about the object */
-    /*
-     * Ask an extender: POST call's body to `url`. Answer with EFFECT_DONE and the body of the
-     * response, or EFFECT_FAILED and why there is none. Until then nothing is attempted.
-     */
-    MST_EFFECT_EXTENDER,
-} mst_effect_kind;
-
-struct mst_effect {
-    uint64_t id;    /* counts from 1 */
-    uint32_t cycle; /* number of the attempt it belongs to, 0 before the first */
-    mst_effect_kind kind;
-    mst_kind object_kind;
-    struct mst_str ns, name, uid;
-    /* ATTEMPT */
-    uint32_t attempt;
-    mst_strs pods; /* "ns/name" of the members in scheduling order; empty for a lone pod */
-    /* BIND */
-    struct mst_str node;
-    /* EXTENDER, and a BIND that an extender carries out, answered as EXTENDER is; else NULL */
-    const struct mst_extender_call *call;
-    struct mst_str url;
-    bool late; /* what waiting for volumes led to: not part of the cycle it is counted in */
-    struct mst_write_payload write; /* WRITE */
-    /* STATUS, EVICT: the condition as it shall be, and as it was (before.type absent: none) */
-    bool condition_set;
-    struct mst_condition condition,
-        before; /* last_transition: of this change, kept if status stays */
-    bool nominated_set;
-    struct mst_str nominated; /* empty: cleared */
-    const char *phase;        /* GROUP_STATUS of a foreign group, which has no /status; a literal */
-    /* EVENT */
-    struct mst_str type, reason, action, note; /* note at most 1024 bytes */
-    struct mst_str related;                    /* "Kind ns/name" of the preemptor, or absent */
-};
-
-/* Effects of one step, in order; text and lists live in the arena until the next step. */
-struct mst_effects {
-    MST_VEC(struct mst_effect) list;
-    struct mst_arena arena;
-};
-void mst_effects_done(struct mst_effects *effects);
+/* ---- steps ---- */
 
 /*
  * One step: effects that events left behind, due timers, then at most one attempt.

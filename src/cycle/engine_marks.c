@@ -1,7 +1,7 @@
 /*
  * engine_marks.c - what the engine tells of where its work is (framework/marks.h).
  */
-#include "cycle/engine_internal.h"
+#include "cycle/engine_marks.h"
 
 void mst_engine_sample_point(const struct mst_engine *engine, mst_part point, uint32_t profile,
                              mst_code code, const char *plugin)

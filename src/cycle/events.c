@@ -7,17 +7,21 @@
  * Source:     spec/scheduling.md 1.2, 1.7, 2.7; kubernetes v1.37 pkg/scheduler/eventhandlers.go.
  */
 #include "cluster/reclaim.h"
-#include "cycle/engine_internal.h"
+#include "cycle/adapt.h"
+#include "cycle/batching.h"
+#include "cycle/bind.h"
+#include "cycle/engine.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
+#include "cycle/extender_calls.h"
+#include "cycle/handlers.h"
+#include "cycle/pre_bind.h"
+#include "cycle/requeue.h"
 
 #include "api/api.h"
 #include "cluster/affinity.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
-#include "cycle/adapt.h"
-#include "cycle/backlog.h"
-#include "cycle/markers.h"
-#include "cycle/provision.h"
-#include "cycle/reservation.h"
 
 /* ---- pods ---- */
 
@@ -37,44 +41,6 @@ static uint32_t profile_of(const struct mst_engine *engine, const struct mst_pod
     return UINT32_MAX;
 }
 
-static struct mst_cluster_event pod_event(mst_event_resource resource, uint32_t action,
-                                          const char *label, uint32_t pod)
-{
-    return (struct mst_cluster_event){
-        .resource = resource,
-        .actions = action,
-        .label = label,
-        .pod = pod,
-        .group = MST_ROW_NONE,
-    };
-}
-
-void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t action)
-{
-    const char *label = action == MST_ACT_ADD      ? "AssignedPodAdd"
-                        : action == MST_ACT_DELETE ? "AssignedPodDelete"
-                                                   : "AssignedPodUpdate";
-    if (action == MST_ACT_ADD) {
-        mst_cluster_budgets_refund(&engine->cluster, pod);
-        engine->cluster.pods.v[pod].runtime.seen_ns = engine->now_ns;
-    }
-    struct mst_cluster_event e = pod_event(MST_ON_ASSIGNED_POD, action, label, pod);
-    mst_queue_event(engine->queue, &e, engine->now_ns);
-}
-
-/*
- * Room that a nominated pod held is free for pods of at most its priority, itself included: as if
- * it had been deleted from there.
- */
-void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod)
-{
-    struct mst_cluster_event e =
-        pod_event(MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "AssignedPodDelete", pod);
-    e.limited = true;
-    e.priority_max = engine->cluster.pods.v[pod].priority;
-    mst_queue_event(engine->queue, &e, engine->now_ns);
-}
-
 /* Members decide their group's quorum and pin its topology domain; no hint covers that. */
 static void member_changed(struct mst_engine *engine, uint32_t row)
 {
@@ -90,9 +56,7 @@ void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row)
     if (!occupied)
         mst_queue_pod_removed(engine->queue, row, engine->now_ns);
     mst_pre_bind_drop(engine, row);
-    mst_resizes_pod_removed(engine, row);
-    mst_health_pod_removed(engine, row);
-    mst_provision_pod_removed(engine, row);
+    MST_CALL_HOOKS(pod_removed, engine, row);
     mst_devices_pod_remove(engine->cluster.devices, row);
     mst_asks_pod_changed(&engine->asks, p->uid);
     const uint32_t root = mst_pod_root(&engine->cluster, row);
@@ -115,8 +79,9 @@ static bool take_claims(struct mst_engine *engine, uint32_t row, const struct ms
            mst_devices_pod_set(engine->cluster.devices, row, pod);
 }
 
-static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
+static void pod_added(struct mst_engine *engine, const struct mst_object *object)
 {
+    const struct mst_pod *pod = &object->u.pod;
     uint32_t profile = profile_of(engine, pod);
     bool assigned = pod->spec.node_name != MST_SYM_NONE;
     if (!assigned && profile == UINT32_MAX)
@@ -125,22 +90,19 @@ static void pod_added(struct mst_engine *engine, const struct mst_pod *pod)
     if (engine->adapters)
         mst_adapt_pod(engine, row, pod, true);
     (void)take_claims(engine, row, pod);
-    mst_health_pod_set(engine, row, pod);
+    MST_CALL_HOOKS(pod_set, engine, row, object, true);
     mst_engine_find_extenders(engine, row, pod);
     mst_engine_handles(engine, assigned ? "AssignedPodAdd" : "UnscheduledPodAdd");
     if (assigned) {
-        mst_resizes_pod_set(engine, row, pod);
-        mst_markers_check_pod(engine, row);
         member_changed(engine, row);
         mst_engine_assigned_event(engine, row, MST_ACT_ADD);
         return;
     }
     mst_engine_sign(engine, row, pod);
-    mst_reservation_check_runtime(engine, mst_pod_ref(row), 0);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
     member_changed(engine, row);
     struct mst_cluster_event e =
-        pod_event(MST_ON_UNSCHEDULED_POD, MST_ACT_ADD, "UnscheduledPodAdd", row);
+        mst_pod_event(MST_ON_UNSCHEDULED_POD, MST_ACT_ADD, "UnscheduledPodAdd", row);
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }
 
@@ -203,10 +165,10 @@ static uint32_t split_update(const struct mst_engine *engine, uint32_t row, uint
     for (uint32_t i = 0; i < POD_UPDATES; i++) {
         if (!(actions & pod_updates[i].action))
             continue;
-        out[n] = pod_event(resource, pod_updates[i].action,
-                           resource == MST_ON_ASSIGNED_POD ? pod_updates[i].assigned
-                                                           : pod_updates[i].target,
-                           row);
+        out[n] = mst_pod_event(resource, pod_updates[i].action,
+                               resource == MST_ON_ASSIGNED_POD ? pod_updates[i].assigned
+                                                               : pod_updates[i].target,
+                               row);
         out[n].old_usage = before->usage;
         out[n].new_usage = p->usage;
         out[n].old_labels = before->labels;
@@ -237,8 +199,6 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     bool queued = !p->assumed;
-    if (engine->adapters && (queued || p->node_name != pod->spec.node_name))
-        mst_rivals_pod_bound(engine, row);
     /* Assuming a pod clears its nomination in memory without an event. */
     const mst_sym nominated =
         p->assumed && engine->config->behaviour.complete_hints ? p->status_nominated : p->nominated;
@@ -251,7 +211,6 @@ static void pod_bound(struct mst_engine *engine, uint32_t row, const struct mst_
         mst_engine_nomination_freed(engine, row);
     mst_cluster_pod_update(&engine->cluster, row, pod);
     (void)take_claims(engine, row, pod);
-    mst_resizes_pod_set(engine, row, pod);
     mst_engine_assigned_event(engine, row, MST_ACT_ADD);
     if (queued)
         member_changed(engine, row);
@@ -312,8 +271,6 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
     uint32_t n = split_update(engine, row, actions, &before, events);
     handles_update(engine, p->assigned, actions);
     if (p->assigned)
-        mst_resizes_pod_set(engine, row, pod);
-    if (p->assigned)
         for (uint32_t i = 0; i < n; i++)
             mst_queue_event(engine->queue, &events[i], engine->now_ns);
     else if (!p->assumed)
@@ -334,8 +291,9 @@ static void pod_updated(struct mst_engine *engine, uint32_t row, const struct ms
         mst_awaited_changed(engine);
 }
 
-static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
+static void on_pod(struct mst_engine *engine, const struct mst_object *object)
 {
+    const struct mst_pod *pod = &object->u.pod;
     uint32_t row = mst_cluster_pod(&engine->cluster, pod->meta.namespace_, pod->meta.name);
     mst_asks_pod_changed(&engine->asks, pod->meta.uid);
     if (row != MST_ROW_NONE &&
@@ -344,36 +302,21 @@ static void set_pod(struct mst_engine *engine, const struct mst_pod *pod)
         row = MST_ROW_NONE;
     }
     if (finished(engine, pod)) {
-        mst_health_pod_finished(engine, pod);
+        MST_CALL_HOOKS(pod_finished, engine, pod);
         return;
     }
     if (row == MST_ROW_NONE) {
-        pod_added(engine, pod);
+        pod_added(engine, object);
         return;
     }
-    const uint64_t old_key = mst_backlog_member_key(engine, row);
-    const int64_t old_runtime_ns = engine->cluster.pods.v[row].runtime.declared_ns;
+    MST_CALL_HOOKS(pod_changing, engine, row, pod);
     pod_updated(engine, row, pod);
-    mst_health_pod_set(engine, row, pod);
     if (engine->adapters)
         mst_adapt_pod(engine, row, pod, false);
-    mst_reservation_check_runtime(engine, mst_pod_ref(row), old_runtime_ns);
-    if (old_key && old_key != mst_backlog_member_key(engine, row))
-        member_changed(engine, row);
+    MST_CALL_HOOKS(pod_set, engine, row, object, false);
 }
 
 /* ---- dispatch ---- */
-
-static void on_pod(struct mst_engine *engine, const struct mst_object *object)
-{
-    set_pod(engine, &object->u.pod);
-    if (!engine->provisioner)
-        return;
-    const uint32_t row =
-        mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
-    if (row != MST_ROW_NONE)
-        mst_provision_pod_set(engine, row, object);
-}
 
 static void on_pod_removed(struct mst_engine *engine, const struct mst_object *object)
 {
@@ -391,7 +334,7 @@ static void on_namespace(struct mst_engine *engine, const struct mst_object *obj
         generation == engine->cluster.namespace_generation)
         return;
     const struct mst_cluster_event e =
-        pod_event(MST_ON_NAMESPACE, MST_ACT_UPDATE, "NamespaceUpdate", MST_ROW_NONE);
+        mst_pod_event(MST_ON_NAMESPACE, MST_ACT_UPDATE, "NamespaceUpdate", MST_ROW_NONE);
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }
 
@@ -422,7 +365,7 @@ static void on_selector_removed(struct mst_engine *engine, const struct mst_obje
 
 typedef void object_handler(struct mst_engine *engine, const struct mst_object *object);
 
-/* The engine ignores kinds without a row. */
+/* Kinds without a row concern only policies and adapters. */
 static const struct {
     object_handler *set, *remove;
 } handlers[MST_KIND_COUNT] = {
@@ -441,7 +384,6 @@ static const struct {
     [MST_KIND_RESOURCE_SLICE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
     [MST_KIND_DEVICE_TAINT_RULE] = { mst_engine_inventory_set, mst_engine_inventory_removed },
     [MST_KIND_RESOURCE_CLAIM] = { mst_engine_claim_set, mst_engine_claim_removed },
-    [MST_KIND_PROVISIONING_REQUEST] = { mst_provision_request_set, mst_provision_request_removed },
     [MST_KIND_PV] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_PVC] = { mst_engine_storage_set, mst_engine_storage_removed },
     [MST_KIND_STORAGE_CLASS] = { mst_engine_storage_set, mst_engine_storage_removed },
@@ -458,6 +400,8 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         event->kind == MST_EVENT_SET ? handlers[kind].set : handlers[kind].remove;
     if (handler)
         handler(engine, event->object);
+    else
+        MST_CALL_HOOKS(other_object, engine, event->object, event->kind == MST_EVENT_SET);
     if (engine->quotas)
         mst_quotas_object(engine->quotas, event->object, event->kind == MST_EVENT_SET);
     if (engine->adapters)
@@ -472,8 +416,8 @@ void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, 
     switch (event->kind) {
     case MST_EVENT_SET:
     case MST_EVENT_REMOVE: dispatch(engine, event); break;
-    case MST_EVENT_SUCCEEDED: mst_health_pod_finished(engine, &event->object->u.pod); break;
-    case MST_EVENT_SUCCESS_WATCH: mst_health_successes_stale(engine, event->gone); break;
+    case MST_EVENT_SUCCEEDED: MST_CALL_HOOKS(pod_finished, engine, &event->object->u.pod); break;
+    case MST_EVENT_SUCCESS_WATCH: MST_CALL_HOOKS(success_watch, engine, event->gone); break;
     case MST_EVENT_EFFECT_DONE:
     case MST_EVENT_EFFECT_FAILED: mst_engine_answer(engine, event); break;
     }

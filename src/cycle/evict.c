@@ -13,7 +13,10 @@
  */
 #include "cluster/preemptors.h"
 #include "cluster/tree.h"
+#include "cycle/counts.h"
+#include "cycle/effects.h"
 #include "cycle/evict_internal.h"
+#include "cycle/pre_bind.h"
 #include "cycle/write_failures.h"
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
@@ -119,6 +122,14 @@ static void free_eviction(struct mst_eviction *e)
 {
     mst_arena_done(&e->arena);
     mst_free(e);
+}
+
+bool mst_evictions_run_for(const struct mst_engine *engine, struct mst_str uid)
+{
+    for (uint32_t i = 0; i < engine->evictions.n; i++)
+        if (mst_str_eq(engine->evictions.v[i]->uid, uid))
+            return true;
+    return false;
 }
 
 void mst_evictions_done(struct mst_engine *engine)

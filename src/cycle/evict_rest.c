@@ -46,17 +46,24 @@ static bool wait_with(struct mst_engine *engine, struct mst_eviction *e)
 }
 
 struct mst_eviction *mst_eviction_rest_new(struct mst_engine *engine, struct mst_str why,
-                                           uint32_t n)
+                                           uint32_t n, bool release)
 {
     struct mst_eviction *e = mst_calloc(1, sizeof(*e));
     e->rest = true;
     e->retry_ns = engine->now_ns;
     e->pause_ns = PAUSE_NS / 2; /* doubled for the second try */
-    e->note = MST_STR("Preempted with the other pods of its group");
+    e->release = release;
     e->why = mst_arena_str(&e->arena, why);
+    e->note = release ? e->why : MST_STR("Preempted with the other pods of its group");
     e->victims = MST_NEW_N(&e->arena, struct mst_eviction_victim, n);
     mst_vec_push(&engine->evictions, e);
     return e;
+}
+
+void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, uint32_t pod)
+{
+    mst_assert(e->rest && !e->sent);
+    e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
 }
 
 bool mst_eviction_keep_rest(struct mst_engine *engine, struct mst_eviction *e)

@@ -9,8 +9,11 @@
  * Source:     spec/preemption.md 8; kubernetes v1.37 pkg/scheduler/framework/preemption/executor.go
  *             (prepareCandidate), schedule_one_podgroup.go.
  */
+#include "cluster/tree.h"
+#include "cycle/effects.h"
 #include "cycle/evict_internal.h"
-#include "cycle/tree_cycle.h"
+#include "cycle/failure.h"
+#include "cycle/pre_bind.h"
 
 /* Those that are given up in memory come last: the preemptor has to be in the queue by then. */
 static uint32_t order_victims(struct mst_engine *engine, struct mst_eviction *e)

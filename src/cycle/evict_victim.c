@@ -28,7 +28,7 @@ void mst_victim_unmark(struct mst_engine *engine, struct mst_eviction_victim *v)
     mst_cluster_count_eviction(c, v->pod, -1);
     mst_cluster_budgets_refund(c, v->pod);
     const struct mst_pod_row *p = &c->pods.v[v->pod];
-    mst_health_touch(engine, p->group);
+    MST_CALL_HOOKS(victim_spared, engine, v->pod);
     bool gated;
     if (!p->evictions && !p->assigned && !p->assumed &&
         mst_queue_store_of(engine->queue, v->pod, &gated) == MST_STORE_NONE)

@@ -6,7 +6,7 @@
  *             other bind, the pod is assumed until it is answered.
  * Source:     spec/plugins.md 6.5; kubernetes v1.37 schedule_one.go (extendersBinding).
  */
-#include "cycle/engine_internal.h"
+#include "cycle/extender_calls.h"
 
 void mst_engine_begin_asks(struct mst_engine *engine, struct mst_ref entity, uint32_t pod_count,
                            bool look)

@@ -6,10 +6,14 @@
  *             or rolled back whole.
  * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
+#include "cycle/bind.h"
+#include "cycle/counts.h"
+#include "cycle/cycles.h"
+#include "cycle/effects.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
 #include "cycle/partial_success.h"
-#include "cycle/provision.h"
+#include "cycle/pre_bind.h"
 #include "cycle/tree_cycle.h"
 #include "cycle/work.h"
 
@@ -255,7 +259,6 @@ static void submit_success(struct mst_engine *engine, const struct mst_group_try
 {
     engine->cluster.groups.v[t->group].tried_again = false;
     mst_count_group(engine, t->fw->profile, MST_RESULT_SCHEDULED);
-    mst_provision_scheduled(engine, t->group);
     mst_pre_bind_group_begin(engine, t);
     if (t->child_count)
         mst_tree_submit(engine, t);
@@ -304,8 +307,6 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
                                          : MST_RESULT_UNSCHEDULABLE);
     if (t->evicting)
         mst_engine_evict_begin(engine, &preemptor, preemption);
-    if (!mst_members_lack(t->fw, t->members, t->member_count)) /* new nodes would not help */
-        mst_provision_rejected(engine, t);
     mst_tree_submit(engine, t);
     bool error = t->code == MST_ERROR;
     /* An error of the hook comes after the queue has made up its mind. */
@@ -358,7 +359,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     bool error;
     struct mst_str text = mst_group_refusal(engine, &t, &error);
     if (text.p) {
-        mst_backlog_note_result(engine, &t, text);
+        MST_CALL_HOOKS(group_decided, engine, &t, text);
         refuse_all(engine, &t, error, text);
         return true;
     }
@@ -379,11 +380,11 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     if (t.member_count && mst_work_exhausted(engine)) {
         mst_work_give_up(engine);
         mst_count_group(engine, t.fw->profile, MST_RESULT_ERROR);
-        mst_backlog_note_result(engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
+        MST_CALL_HOOKS(group_decided, engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
         refuse_all(engine, &t, true, MST_STR(MST_DEVICE_BUDGET_TEXT));
         return true;
     }
-    mst_backlog_note_result(engine, &t, MST_STR_NONE);
+    MST_CALL_HOOKS(group_decided, engine, &t, MST_STR_NONE);
     submit(engine, &t, &preemption);
     return true;
 }

@@ -4,11 +4,9 @@
  * Source: spec/scheduling.md 1.2, 1.7; spec/composite.md 5, 12.
  */
 #include "cluster/tree.h"
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
-#include "cycle/markers.h"
-#include "cycle/provision.h"
-#include "cycle/reservation.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
+#include "cycle/handlers.h"
 
 /* By mst_pod_group.composite. */
 static const struct {
@@ -41,9 +39,7 @@ void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object
     const uint32_t old_root = c->groups.v[row].tree.root;
     mst_engine_handles(engine, EVENTS[c->groups.v[row].composite].deleted);
     mst_devices_group_set(c->devices, row, NULL);
-    mst_backlog_invalidate(engine, row);
-    mst_health_group_removed(engine, row);
-    mst_provision_group_changed(engine, row, NULL);
+    MST_CALL_HOOKS(group_removed, engine, row);
     mst_cluster_group_remove(c, row);
     mst_awaited_changed(engine);
     if (in_tree)
@@ -78,15 +74,10 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
     if (!known && row != MST_ROW_NONE)
         mst_engine_group_removed(engine, object);
     const int64_t old_min = known ? gang_minimum(&c->groups.v[row]) : -1;
-    const uint64_t old_key = known ? mst_backlog_group_key(engine, row) : 0;
-    const int64_t old_runtime_ns = known ? c->groups.v[row].max_runtime_ns : 0;
+    if (known)
+        MST_CALL_HOOKS(group_changing, engine, row);
     row = mst_cluster_group_set(c, group);
-    mst_reservation_check_runtime(engine, mst_group_ref(c, row), old_runtime_ns);
-    if (!known)
-        mst_markers_check_group(engine, row);
     mst_devices_group_set(c->devices, row, group);
-    mst_health_group_set(engine, row, group, !known);
-    mst_provision_group_changed(engine, row, object);
     const struct mst_cluster_event event = {
         .resource = EVENTS[group->composite].resource,
         .actions = known ? MST_ACT_UPDATE : MST_ACT_ADD,
@@ -105,7 +96,6 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
         mst_queue_group_added(engine->queue, row, engine->now_ns);
     if (!known || event.new_min_count < old_min) /* a new group may be a branch of a waiting tree */
         mst_queue_group_changed(engine->queue, mst_group_root(c, row), engine->now_ns);
-    if (old_key != mst_backlog_group_key(engine, row))
-        mst_backlog_invalidate(engine, row);
+    MST_CALL_HOOKS(group_set, engine, row, object, !known);
     mst_queue_event(engine->queue, &event, engine->now_ns);
 }

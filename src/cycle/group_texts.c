@@ -3,7 +3,8 @@
  *
  * Source: spec/scheduling.md 4.2.
  */
-#include "cycle/engine_internal.h"
+#include "cycle/attempt.h"
+#include "cycle/context.h"
 
 #define GENERAL "pod group is unschedulable"
 

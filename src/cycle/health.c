@@ -7,8 +7,7 @@
 
 #include "api/conditions.h"
 #include "cluster/tree.h"
-#include "cycle/adapt.h"
-#include "cycle/engine_internal.h"
+#include "cycle/effects.h"
 #include "cycle/incomplete.h"
 #include "cycle/release.h"
 #include "cycle/reservation.h"
@@ -81,7 +80,7 @@ static struct mst_member_health member_of(const struct mst_health *health, uint3
 
 mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group)
 {
-    const struct mst_health *health = &engine->health;
+    const struct mst_health *health = engine->health;
     return group < health->gangs.n ? health->gangs.v[group].state : MST_HEALTH_RUNNING;
 }
 
@@ -97,8 +96,8 @@ static bool has_started(const struct mst_engine *engine, uint32_t group)
     if (!g->known || g->tree.root == MST_ROW_NONE)
         return false;
     const bool scheduled = mst_str_is(g->initially_scheduled.status, "True");
-    if (group < engine->health.gangs.n && engine->health.gangs.v[group].progress.required > 0)
-        return scheduled || engine->health.gangs.v[group].progress.started;
+    if (group < engine->health->gangs.n && engine->health->gangs.v[group].progress.required > 0)
+        return scheduled || engine->health->gangs.v[group].progress.started;
     return g->policy == MST_POLICY_GANG && scheduled && !g->adapted;
 }
 
@@ -125,8 +124,8 @@ static int64_t release_delay(const struct mst_engine *engine, uint32_t group)
     const uint32_t profile = profile_of(&engine->cluster, group);
     if (profile == MST_ROW_NONE)
         return INT64_MAX;
-    if (root < engine->health.gangs.n && engine->health.gangs.v[root].annotated)
-        return engine->health.gangs.v[root].annotated_ns;
+    if (root < engine->health->gangs.n && engine->health->gangs.v[root].annotated)
+        return engine->health->gangs.v[root].annotated_ns;
     return engine->gang_options[profile].release_after_ns;
 }
 
@@ -134,7 +133,7 @@ static int64_t release_delay(const struct mst_engine *engine, uint32_t group)
 
 void mst_health_touch(struct mst_engine *engine, uint32_t group)
 {
-    struct mst_health *health = &engine->health;
+    struct mst_health *health = engine->health;
     if (!engine->config->behaviour.gang_health)
         return;
     for (; group != MST_ROW_NONE; group = parent_of(&engine->cluster, group)) {
@@ -152,7 +151,7 @@ void mst_health_touch(struct mst_engine *engine, uint32_t group)
 static bool is_settled(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    const struct mst_gang_health *h = gang_at(&engine->health, group);
+    const struct mst_gang_health *h = gang_at(engine->health, group);
     return !mst_in_tree(g) && g->scheduled_count >= g->min_count && !h->below && !h->overcounted &&
            h->state == MST_HEALTH_RUNNING;
 }
@@ -164,13 +163,13 @@ void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct ms
         return;
     const struct mst_condition *ready = mst_condition_find(&pod->status.conditions, "Ready");
     const bool unready = ready && mst_str_is(ready->status, "False");
-    const bool changed = unready != member_of(&engine->health, row).unready_since.set;
+    const bool changed = unready != member_of(engine->health, row).unready_since.set;
     if (changed) {
         struct mst_time since = { 0 };
         if (unready)
             since = ready->last_transition.set ? ready->last_transition : mst_effect_time(engine);
         since.unix_s = MST_MIN(since.unix_s, engine->now_ns / MST_NS_PER_S);
-        member_at(&engine->health, row)->unready_since = since;
+        member_at(engine->health, row)->unready_since = since;
     }
     if (changed || p->deleting || p->node == MST_ROW_NONE || !is_settled(engine, p->group))
         mst_health_touch(engine, p->group);
@@ -179,8 +178,8 @@ void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct ms
 void mst_health_pod_removed(struct mst_engine *engine, uint32_t row)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (row < engine->health.members.n)
-        engine->health.members.v[row] = (struct mst_member_health){ 0 };
+    if (row < engine->health->members.n)
+        engine->health->members.v[row] = (struct mst_member_health){ 0 };
     if (p->assigned || p->assumed)
         mst_health_touch(engine, p->group);
 }
@@ -219,12 +218,12 @@ void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *po
     const struct mst_condition *ended = mst_condition_find(&pod->status.conditions, "Ready");
     const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
     if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, pod->meta.uid))
-        member_at(&engine->health, row)->succeeded = true;
+        member_at(engine->health, row)->succeeded = true;
     else if (ended && ended->last_transition.set &&
              ended->last_transition.unix_s < c->groups.v[group].created.unix_s)
         return; /* a member of an earlier group of this name */
     for (uint32_t g = group; g != MST_ROW_NONE; g = parent_of(c, g))
-        gang_at(&engine->health, g)->succeeded = true;
+        gang_at(engine->health, g)->succeeded = true;
     mst_health_touch(engine, group);
 }
 
@@ -247,7 +246,7 @@ static void restore(struct mst_engine *engine, struct mst_gang_health *h,
 
 void mst_health_report_annotation(struct mst_engine *engine, uint32_t row)
 {
-    if (row < engine->health.gangs.n && engine->health.gangs.v[row].annotation_invalid)
+    if (row < engine->health->gangs.n && engine->health->gangs.v[row].annotation_invalid)
         mst_effect_group_event(engine, row, true, "InvalidAnnotation", "Scheduling",
                                MST_STR(MST_ANN_RELEASE_AFTER " must be Never or a duration such as "
                                                              "5m; the gang will not be released"));
@@ -255,7 +254,7 @@ void mst_health_report_annotation(struct mst_engine *engine, uint32_t row)
 
 static void read_annotation(struct mst_engine *engine, uint32_t row, struct mst_str text)
 {
-    struct mst_gang_health *h = gang_at(&engine->health, row);
+    struct mst_gang_health *h = gang_at(engine->health, row);
     const bool reported = h->annotation_invalid;
     h->annotated = text.p != NULL;
     h->annotation_invalid = text.p && !mst_release_delay_parse(text, &h->annotated_ns);
@@ -275,7 +274,7 @@ void mst_health_group_set(struct mst_engine *engine, uint32_t row,
     const struct mst_condition *condition =
         mst_condition_find(&group->conditions, MST_COND_HEALTHY);
     if (condition && (added || !engine->begun))
-        restore(engine, gang_at(&engine->health, row), condition);
+        restore(engine, gang_at(engine->health, row), condition);
     read_annotation(engine, row, mst_meta_annotation(&group->meta, MST_ANN_RELEASE_AFTER));
     if (c->groups.v[row].tree.root == MST_ROW_NONE || (!added && is_settled(engine, row)))
         return;
@@ -289,7 +288,7 @@ void mst_health_adapted(struct mst_engine *engine, uint32_t row,
 {
     if (!engine->config->behaviour.gang_health)
         return;
-    struct mst_gang_health *h = gang_at(&engine->health, row);
+    struct mst_gang_health *h = gang_at(engine->health, row);
     const struct mst_condition *condition = mst_condition_find(&root->conditions, MST_COND_HEALTHY);
     if (condition && (!engine->begun || !h->published))
         restore(engine, h, condition);
@@ -306,7 +305,7 @@ void mst_health_adapted(struct mst_engine *engine, uint32_t row,
 
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
 {
-    struct mst_gang_health *h = gang_at(&engine->health, row);
+    struct mst_gang_health *h = gang_at(engine->health, row);
     *h =
         (struct mst_gang_health){ .watched = h->watched, .overcounted = true, .due_ns = h->due_ns };
     mst_health_touch(engine, parent_of(&engine->cluster, row));
@@ -323,7 +322,7 @@ void mst_health_node_changed(struct mst_engine *engine, uint32_t node)
 void mst_health_successes_stale(struct mst_engine *engine, bool stale)
 {
     /* A reopened watch first has to deliver what it missed. */
-    engine->health.successes_known_ns = stale ? INT64_MAX : engine->now_ns + RECHECK_NS;
+    engine->health->successes_known_ns = stale ? INT64_MAX : engine->now_ns + RECHECK_NS;
 }
 
 /* ---- checks ---- */
@@ -340,7 +339,7 @@ static uint32_t count_members(const struct mst_cluster *c, uint32_t top, const v
     uint32_t n = 0;
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, top, pod)) {
-        const struct mst_member_health member = member_of(&how->engine->health, pod);
+        const struct mst_member_health member = member_of(how->engine->health, pod);
         if (!mst_member_is_live(c, pod) || member.succeeded ||
             (how->real && c->pods.v[pod].placeholder))
             continue;
@@ -371,20 +370,20 @@ static uint32_t count_quorum(const struct counting *how, uint32_t group)
 /* An adapter lowers the minimum of a gang that is short of members. */
 static int64_t minimum_of(const struct mst_engine *engine, uint32_t group)
 {
-    const struct mst_gang_progress *progress = &engine->health.gangs.v[group].progress;
+    const struct mst_gang_progress *progress = &engine->health->gangs.v[group].progress;
     return progress->waived || progress->completing ? progress->required
                                                     : engine->cluster.groups.v[group].min_count;
 }
 
 static bool knows_successes(const struct mst_engine *engine)
 {
-    return engine->now_ns >= engine->health.successes_known_ns;
+    return engine->now_ns >= engine->health->successes_known_ns;
 }
 
 /* Also sets the time at which the state changes by itself. */
 static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32_t *ret_count)
 {
-    struct mst_gang_health *h = &engine->health.gangs.v[group];
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
     const int64_t minimum = minimum_of(engine, group);
     const struct counting live = { engine, NULL, false }, ready = { engine, &h->due_ns, false };
     const bool was_below = h->below;
@@ -418,7 +417,7 @@ static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32
 
 static struct mst_str message_of(struct mst_engine *engine, uint32_t group)
 {
-    const struct mst_gang_health *h = &engine->health.gangs.v[group];
+    const struct mst_gang_health *h = &engine->health->gangs.v[group];
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     return mst_arena_printf(&engine->arena, "%u of %lld required %s are %s", h->live,
                             (long long)minimum_of(engine, group),
@@ -429,7 +428,7 @@ static struct mst_str message_of(struct mst_engine *engine, uint32_t group)
 static void publish(struct mst_engine *engine, uint32_t group, mst_health_state state,
                     uint32_t live)
 {
-    struct mst_gang_health *h = &engine->health.gangs.v[group];
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
     const bool unhealthy = state == MST_HEALTH_BROKEN || state == MST_HEALTH_NOT_READY;
     const bool entered = state != h->state;
     const bool writes = h->published ? entered || (unhealthy && live != h->live)
@@ -462,7 +461,7 @@ static bool depends_on_ancestor(const struct mst_engine *engine, uint32_t group)
     const struct mst_cluster *c = &engine->cluster;
     for (uint32_t g = parent_of(c, group); g != MST_ROW_NONE; g = parent_of(c, g))
         if (c->groups.v[g].disrupted_whole ||
-            (engine->health.gangs.v[g].below && !engine->health.gangs.v[g].succeeded))
+            (engine->health->gangs.v[g].below && !engine->health->gangs.v[g].succeeded))
             return true;
     return false;
 }
@@ -470,7 +469,7 @@ static bool depends_on_ancestor(const struct mst_engine *engine, uint32_t group)
 /* Returns whether the release is due but has to wait. */
 static bool try_release(struct mst_engine *engine, uint32_t group)
 {
-    struct mst_gang_health *h = &engine->health.gangs.v[group];
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
     const int64_t delay_ns = release_delay(engine, group);
     if (delay_ns == INT64_MAX)
         return false;
@@ -504,7 +503,7 @@ static void expedite(struct mst_engine *engine, uint32_t root)
 
 static void check(struct mst_engine *engine, uint32_t group)
 {
-    struct mst_gang_health *h = &engine->health.gangs.v[group];
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
     h->due_ns = INT64_MAX;
     h->overcounted = true;
     if (!is_monitored(engine, group))
@@ -521,7 +520,7 @@ static void check(struct mst_engine *engine, uint32_t group)
 
 void mst_health_poll(struct mst_engine *engine)
 {
-    struct mst_health *health = &engine->health;
+    struct mst_health *health = engine->health;
     if (engine->now_ns < mst_health_deadline(health))
         return;
     (void)gang_at(health, engine->cluster.groups.n); /* so that no check moves the table */
@@ -554,9 +553,9 @@ void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_S
 
 bool mst_health_may_release(const struct mst_engine *engine)
 {
-    for (uint32_t i = 0; i < engine->health.watched.n; i++) {
-        const uint32_t group = engine->health.watched.v[i];
-        if (has_started(engine, group) && !engine->health.gangs.v[group].blocked &&
+    for (uint32_t i = 0; i < engine->health->watched.n; i++) {
+        const uint32_t group = engine->health->watched.v[i];
+        if (has_started(engine, group) && !engine->health->gangs.v[group].blocked &&
             release_delay(engine, group) != INT64_MAX)
             return true;
     }

@@ -9,7 +9,7 @@
 #define MST_HEALTH_H
 
 #include "adapters/adapters.h"
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 typedef enum {
     MST_HEALTH_RUNNING,

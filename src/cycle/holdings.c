@@ -44,7 +44,7 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
 static void collect(struct survey *s, const struct mst_engine *engine)
 {
     const struct mst_cluster *c = s->cluster;
-    const bool any = c->nominated_pod_count || engine->placeholders_made;
+    const bool any = c->nominated_pod_count || engine->adapters;
     for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->live && p->placeholder)

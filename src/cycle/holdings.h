@@ -4,7 +4,7 @@
 #ifndef MST_HOLDINGS_H
 #define MST_HOLDINGS_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 typedef enum {
     MST_HOLDING_PLACEHOLDERS,

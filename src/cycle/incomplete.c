@@ -4,15 +4,20 @@
  * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. One without
  * pending members is not reported: it looks the same as a job that is finishing.
  *
- * Invariants: engine->incomplete_check_ns is no later than that of any watched root group.
+ * Invariants: engine->incomplete->check_ns is no later than that of any watched root group.
  */
 #include "cycle/incomplete.h"
 
 #include "cluster/tree.h"
-#include "cycle/engine_internal.h"
+#include "cycle/effects.h"
+#include "cycle/health.h"
 
 #define GRACE_NS INT64_C(10000000000) /* the first retries of a binding fit in */
 #define REPEAT_NS (30 * GRACE_NS)
+
+struct mst_incomplete {
+    int64_t check_ns; /* INT64_MAX: no gang is watched */
+};
 
 /* A binding in flight counts unless it is the retry of a failed one. */
 static bool is_bound(const struct mst_pod_row *p)
@@ -64,10 +69,11 @@ static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
     return MST_ROW_NONE;
 }
 
-void mst_incomplete_watch(struct mst_engine *engine, uint32_t pod)
+/* The pod failed or is held: starts to watch its gang, if that is below its minimum. */
+static void watch(struct mst_engine *engine, uint32_t pod)
 {
     const uint32_t root = mst_pod_root(&engine->cluster, pod);
-    if (root == MST_ROW_NONE || !engine->config->behaviour.report_incomplete_gangs)
+    if (root == MST_ROW_NONE)
         return;
     struct mst_group_row *g = &engine->cluster.groups.v[root];
     const bool suspect = g->composite || (g->scheduled_count && g->scheduled_count < g->min_count);
@@ -76,7 +82,7 @@ void mst_incomplete_watch(struct mst_engine *engine, uint32_t pod)
     if (g->incomplete_check_ns || !suspect)
         return;
     g->incomplete_check_ns = engine->now_ns + GRACE_NS;
-    engine->incomplete_check_ns = MST_MIN(engine->incomplete_check_ns, g->incomplete_check_ns);
+    engine->incomplete->check_ns = MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
 }
 
 static void report(struct mst_engine *engine, uint32_t group)
@@ -94,11 +100,12 @@ static void report(struct mst_engine *engine, uint32_t group)
     mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
 }
 
-void mst_incomplete_poll(struct mst_engine *engine)
+/* Emits the event GangIncomplete for watched gangs that are due. O(1) when none is. */
+static void poll(struct mst_engine *engine)
 {
-    if (engine->now_ns < engine->incomplete_check_ns)
+    if (engine->now_ns < engine->incomplete->check_ns)
         return;
-    engine->incomplete_check_ns = INT64_MAX;
+    engine->incomplete->check_ns = INT64_MAX;
     for (uint32_t root = 0; root < engine->cluster.groups.n; root++) {
         struct mst_group_row *g = &engine->cluster.groups.v[root];
         if (g->incomplete_check_ns && g->incomplete_check_ns <= engine->now_ns) {
@@ -109,8 +116,8 @@ void mst_incomplete_poll(struct mst_engine *engine)
                 report(engine, gang);
         }
         if (g->incomplete_check_ns)
-            engine->incomplete_check_ns =
-                MST_MIN(engine->incomplete_check_ns, g->incomplete_check_ns);
+            engine->incomplete->check_ns =
+                MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
     }
     mst_arena_reset(&engine->arena);
 }
@@ -123,3 +130,31 @@ uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
              find_incomplete(cluster, root) != MST_ROW_NONE;
     return n;
 }
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    (void)now_ns;
+    return engine->incomplete->check_ns;
+}
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.report_incomplete_gangs)
+        return false;
+    engine->incomplete = mst_calloc(1, sizeof(*engine->incomplete));
+    engine->incomplete->check_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_free(engine->incomplete);
+}
+
+const struct mst_policy mst_incomplete_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_unscheduled = watch,
+    .poll = poll,
+};

@@ -4,7 +4,8 @@
  * Invariants: the queue learns of a deletion while the node's row still exists.
  * Source:     spec/scheduling.md 1.2, 1.7.
  */
-#include "cycle/engine_internal.h"
+#include "cycle/engine_marks.h"
+#include "cycle/handlers.h"
 
 /* Not zeroed: mst_nodes_facts fills as many as there are columns. */
 static int64_t *room_for_amounts(struct mst_engine *engine)
@@ -74,7 +75,7 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
     if (known)
         mst_nodes_facts(nodes, row, old_amounts, &before);
     row = mst_cluster_node_set(&engine->cluster, node);
-    mst_resizes_node_set(engine, node);
+    MST_CALL_HOOKS(node_set, engine, row, node, !known);
     mst_nodes_facts(nodes, row, new_amounts, &after);
     if (known) {
         if (before.labels.v != after.labels.v)
@@ -82,7 +83,6 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
         node_updated(engine, &before, &after);
     } else {
         struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
-        mst_health_node_changed(engine, row);
         mst_engine_handles(engine, e.label);
         mst_queue_event(engine->queue, &e, engine->now_ns);
     }
@@ -101,9 +101,8 @@ void mst_engine_node_removed(struct mst_engine *engine, const struct mst_object 
     struct mst_cluster_event e = node_event(MST_ACT_DELETE, "NodeDelete", &before, NULL);
     mst_engine_handles(engine, e.label);
     mst_queue_event(engine->queue, &e, engine->now_ns);
-    mst_health_node_changed(engine, row);
+    MST_CALL_HOOKS(node_removed, engine, row);
     mst_cluster_node_remove(&engine->cluster, sym);
-    mst_resizes_node_removed(engine, name);
     mst_devices_node_changed(engine->cluster.devices, sym);
 }
 

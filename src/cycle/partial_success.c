@@ -4,8 +4,8 @@
 #include "cycle/partial_success.h"
 
 #include "cluster/tree.h"
-#include "cycle/engine_internal.h"
-#include "cycle/tree_cycle.h"
+#include "cycle/context.h"
+#include "placement/tree.h"
 
 static bool applies(const struct mst_engine *engine, const struct mst_group_try *t)
 {

@@ -6,7 +6,9 @@
 #include "api/conditions.h"
 #include "base/sort.h"
 #include "cycle/adapt.h"
-#include "cycle/engine_internal.h"
+#include "cycle/effects.h"
+#include "cycle/failure.h"
+#include "cycle/placeholders.h"
 
 #define INTERVAL_NS (2 * MST_NS_PER_S)
 enum { MESSAGE_MAX = 64 * 1024 }; /* further nodes are left out */
@@ -14,7 +16,7 @@ enum { MESSAGE_MAX = 64 * 1024 }; /* further nodes are left out */
 void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_str root,
                               bool has_grant)
 {
-    struct mst_map *changed = &engine->placeholder_status.changed;
+    struct mst_map *changed = &engine->placeholders->changed;
     if (!has_grant && !mst_map_count(changed))
         return;
     MST_AUTO(mst_buf) key = { 0 };
@@ -26,11 +28,19 @@ void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_
         mst_map_delete(changed, mst_buf_span(&key)); /* a standby must not pile them up */
 }
 
-void mst_placeholder_moved(struct mst_engine *engine, uint32_t pod)
+static void pod_moved(struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     if (p->placeholder && p->group != MST_ROW_NONE)
         mst_placeholders_changed(engine, p->ns, engine->cluster.groups.v[p->group].name, true);
+}
+
+static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
+                        struct mst_pod_report *report)
+{
+    (void)failure;
+    (void)report;
+    pod_moved(engine, pod);
 }
 
 /* ---- writing ---- */
@@ -108,7 +118,7 @@ static void publish(struct mst_engine *engine, mst_sym ns, struct mst_str root)
 
 void mst_placeholders_publish(struct mst_engine *engine)
 {
-    struct mst_placeholder_status *status = &engine->placeholder_status;
+    struct mst_placeholders *status = engine->placeholders;
     const struct mst_map_entry *e;
     if (!mst_map_count(&status->changed) || engine->now_ns < status->next_ns)
         return;
@@ -121,9 +131,9 @@ void mst_placeholders_publish(struct mst_engine *engine)
     status->next_ns = engine->now_ns + INTERVAL_NS;
 }
 
-int64_t mst_placeholders_deadline(const struct mst_engine *engine, int64_t now_ns)
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    const struct mst_placeholder_status *status = &engine->placeholder_status;
+    const struct mst_placeholders *status = engine->placeholders;
     return mst_map_count(&status->changed) ? MST_MAX(status->next_ns, now_ns) : INT64_MAX;
 }
 
@@ -184,7 +194,8 @@ static void restore_task_group(struct mst_engine *engine, uint32_t group, struct
 void mst_placeholders_take_over(struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    for (uint32_t group = 0; group < c->groups.n && engine->placeholders_made; group++) {
+    for (uint32_t group = 0;
+         group < c->groups.n && engine->placeholders && engine->placeholders->made; group++) {
         const struct mst_group_row *g = &c->groups.v[group];
         struct mst_grant_view grant;
         if (!g->known || !g->adapted ||
@@ -208,3 +219,25 @@ void mst_placeholders_load(struct mst_engine *engine)
     if (!engine->begun)
         mst_placeholders_take_over(engine);
 }
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->adapters)
+        return false;
+    engine->placeholders = mst_calloc(1, sizeof(*engine->placeholders));
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_map_done(&engine->placeholders->changed);
+    mst_free(engine->placeholders);
+}
+
+const struct mst_policy mst_placeholders_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_failing = pod_failing,
+    .pod_assumed = pod_moved,
+};

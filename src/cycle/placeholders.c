@@ -3,8 +3,8 @@
  */
 #include "cycle/placeholders.h"
 
-#include "cycle/engine_internal.h"
-#include "cycle/provision.h"
+#include "cycle/effects.h"
+#include "cycle/handlers.h"
 
 static void add(struct mst_engine *engine, uint32_t group, const struct mst_object *model,
                 struct mst_str name, uint32_t profile)
@@ -13,13 +13,13 @@ static void add(struct mst_engine *engine, uint32_t group, const struct mst_obje
     struct mst_pod pod = model->u.pod;
     pod.meta.name = name;
     pod.meta.uid = mst_arena_printf(&engine->arena, "placeholder-%llu",
-                                    (unsigned long long)++engine->placeholders_made);
+                                    (unsigned long long)++engine->placeholders->made);
     pod.meta.created = mst_effect_time(engine);
     pod.spec.priority = (struct mst_opt_int){ c->groups.v[group].priority, true };
     const uint32_t row = mst_cluster_pod_add(c, &pod, profile);
     c->pods.v[row].placeholder = true;
     mst_cluster_regroup(c, row, c->groups.v[group].name);
-    mst_provision_pod_set(engine, row, model);
+    MST_CALL_HOOKS(placeholder_added, engine, row, model);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
 }
 
@@ -77,7 +77,7 @@ void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
                           const struct mst_expected_pods *expected, uint32_t n)
 {
     struct mst_cluster *c = &engine->cluster;
-    if (!n && !engine->placeholders_made)
+    if (!n && !engine->placeholders->made)
         return;
     const uint32_t model = real_member(c, group);
     MST_AUTO(mst_map) missing = { 0 }; /* name -> index into `expected` */

@@ -11,7 +11,7 @@
 
 #include "adapters/adapters.h"
 #include "base/map.h"
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 struct mst_str mst_placeholder_name(struct mst_str group, struct mst_str task_group, uint32_t index,
                                     struct mst_arena *arena);
@@ -22,11 +22,12 @@ struct mst_str mst_placeholder_task_group(struct mst_str group, struct mst_str n
 void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
                           const struct mst_expected_pods *expected, uint32_t n);
 
-/*
- * The condition MST_COND_PLACEHOLDERS (placeholder_status.c). Only through it do the commands and
- * a new leader learn where placeholders are.
- */
-struct mst_placeholder_status {
+struct mst_placeholders {
+    uint64_t made;
+    /*
+     * The condition MST_COND_PLACEHOLDERS (placeholder_status.c). Only through it do the commands
+     * and a new leader learn where placeholders are.
+     */
     struct mst_map changed; /* namespace and root of gangs whose condition may be out of date */
     int64_t next_ns;
 };
@@ -34,11 +35,8 @@ struct mst_placeholder_status {
 /* After every sync of a gang; `has_grant` as in struct mst_adapted_root. */
 void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_str root,
                               bool has_grant);
-/* The same for the gang of a pod that was placed or has failed, if it is a placeholder. */
-void mst_placeholder_moved(struct mst_engine *engine, uint32_t pod);
 /* At the end of a step: writes the conditions that have changed, at most every two seconds. */
 void mst_placeholders_publish(struct mst_engine *engine);
-int64_t mst_placeholders_deadline(const struct mst_engine *engine, int64_t now_ns);
 /* Before the first attempt: nominates placeholders to the nodes that the conditions list. */
 void mst_placeholders_take_over(struct mst_engine *engine);
 /* For an engine on a snapshot: syncs the adapters, with the placeholders of the conditions. */

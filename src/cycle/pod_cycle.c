@@ -3,38 +3,13 @@
  *
  * Source: spec/scheduling.md 2.1, 3, 4.
  */
-#include "cycle/engine_internal.h"
+#include "cycle/bind.h"
+#include "cycle/counts.h"
+#include "cycle/cycles.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
 #include "cycle/work.h"
 #include "framework/post_filter.h"
-
-struct mst_placer mst_engine_placer(struct mst_engine *engine, const struct mst_framework *fw)
-{
-    return (struct mst_placer){
-        .cluster = &engine->cluster,
-        .fw = fw,
-        .evals = &engine->evals,
-        .reserves = &engine->held,
-        .arena = &engine->arena,
-        .steps = &engine->steps,
-        .ties = mst_engine_ties(engine),
-        .marks = engine->marks,
-        .plugin_marks = mst_engine_plugin_marks(engine),
-        .batch = { .batch = engine->batches ? &engine->batches[fw->profile] : NULL,
-                   .cycle = engine->cycle,
-                   .now_ns = engine->now_ns,
-                   .groups = engine->cluster.groups_enabled },
-        .signatures = engine->signatures.v,
-    };
-}
-
-struct mst_preempt mst_engine_preempt(struct mst_engine *engine, const struct mst_framework *fw)
-{
-    return (struct mst_preempt){ .evals = &engine->evals,
-                                 .fw = fw,
-                                 .now_ns = engine->now_ns,
-                                 .arena = &engine->arena,
-                                 .cache = engine->dry_cache };
-}
 
 struct preempting {
     struct mst_engine *engine;

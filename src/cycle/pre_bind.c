@@ -1,8 +1,14 @@
 /*
  * pre_bind.c - see pre_bind.h.
  */
+#include "cycle/pre_bind.h"
 #include "cluster/tree.h"
-#include "cycle/engine_internal.h"
+#include "cycle/bind.h"
+#include "cycle/counts.h"
+#include "cycle/effects.h"
+#include "cycle/engine_marks.h"
+#include "cycle/failure.h"
+#include "cycle/requeue.h"
 #include "cycle/write_failures.h"
 #include "dra/devices.h"
 
@@ -14,6 +20,14 @@ struct mst_barrier {
     uint32_t pending;          /* states that hold the group and are not done */
     bool due;
     struct mst_buf failure; /* of the first member that dropped out */
+};
+
+struct mst_pre_binds {
+    struct mst_map waiters; /* row of a pod -> struct waiter *, oldest first */
+    struct mst_map writes;  /* effect id -> struct sent_write * */
+    struct mst_barrier *forming;
+    MST_VEC(struct mst_barrier *) due; /* complete, or a member has dropped out */
+    int64_t poll_ns;                   /* no later than any waiter's next poll */
 };
 
 struct waiter {
@@ -38,7 +52,7 @@ static void *lookup(const struct mst_map *map, struct mst_str key)
 
 static struct waiter *waiter_of(const struct mst_engine *engine, uint32_t pod)
 {
-    return lookup(&engine->pre_binds.waiters, KEY(pod));
+    return lookup(&engine->pre_binds->waiters, KEY(pod));
 }
 
 static const struct mst_framework *framework_of(const struct mst_engine *engine, uint32_t pod)
@@ -77,7 +91,7 @@ static void send_write(struct mst_engine *engine, const struct mst_write *write,
     mst_vec_push(&engine->out->list, effect);
     struct sent_write *sent = mst_calloc(1, sizeof(*sent));
     *sent = (struct sent_write){ pod, state, write->claim, write->payload.op == MST_WRITE_CREATE };
-    mst_map_set(&engine->pre_binds.writes, KEY(effect.id), (uintptr_t)sent);
+    mst_map_set(&engine->pre_binds->writes, KEY(effect.id), (uintptr_t)sent);
     if (state)
         state->unanswered++;
     if (write->claim)
@@ -108,9 +122,9 @@ static void end_wait(struct mst_engine *engine, struct waiter *w, struct mst_str
         if (!barrier->failure.n)
             mst_buf_printf(&barrier->failure, "pod %.*s of the same gang cannot be bound: %.*s",
                            MST_ARG(engine->cluster.pods.v[w->pod].name), MST_ARG(failure));
-        make_due(&engine->pre_binds, barrier);
+        make_due(engine->pre_binds, barrier);
     }
-    mst_map_delete(&engine->pre_binds.waiters, KEY(w->pod));
+    mst_map_delete(&engine->pre_binds->waiters, KEY(w->pod));
     mst_free(w);
 }
 
@@ -222,7 +236,7 @@ static void schedule_poll(struct mst_engine *engine, struct waiter *w)
         if (state->started && (!state->done || (state->prompt && at_ns > engine->now_ns)))
             w->poll_ns = MST_MIN(w->poll_ns, at_ns);
     }
-    engine->pre_binds.poll_ns = MST_MIN(engine->pre_binds.poll_ns, w->poll_ns);
+    engine->pre_binds->poll_ns = MST_MIN(engine->pre_binds->poll_ns, w->poll_ns);
 }
 
 static void start_state(struct mst_engine *engine, struct waiter *w,
@@ -256,7 +270,7 @@ static struct mst_str check_state(struct mst_engine *engine, const struct waiter
                                                          &engine->arena, &reason);
     state->done = code == MST_SUCCESS;
     if (state->done && state->holds_group && w->barrier && !--w->barrier->pending)
-        make_due(&engine->pre_binds, w->barrier);
+        make_due(engine->pre_binds, w->barrier);
     if (state->done || (code == MST_WAIT && engine->now_ns < later(w->since_ns, state->timeout_ns)))
         return MST_STR_NONE;
     if (code == MST_WAIT)
@@ -320,7 +334,7 @@ static void pre_flight(struct mst_engine *engine, uint32_t pod)
 
 bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
 {
-    struct mst_pre_binds *all = &engine->pre_binds;
+    struct mst_pre_binds *all = engine->pre_binds;
     if (engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation])
         pre_flight(engine, pod);
     if (!mst_reserved(&engine->held, pod) && !all->forming) {
@@ -346,12 +360,12 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
 
 bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event *event)
 {
-    struct sent_write *entry = lookup(&engine->pre_binds.writes, KEY(event->effect_id));
+    struct sent_write *entry = lookup(&engine->pre_binds->writes, KEY(event->effect_id));
     if (!entry)
         return false;
     const struct sent_write sent = *entry;
     const bool failed = event->kind == MST_EVENT_EFFECT_FAILED;
-    mst_map_delete(&engine->pre_binds.writes, KEY(event->effect_id));
+    mst_map_delete(&engine->pre_binds->writes, KEY(event->effect_id));
     mst_free(entry);
     if (sent.claim && sent.creates && engine->stats)
         engine->stats->claim_creates[failed]++;
@@ -382,12 +396,12 @@ void mst_pre_bind_group_begin(struct mst_engine *engine, const struct mst_group_
         EACH_STATE (state, engine, attempt->members[i].pod)
             holds |= state->holds_group;
     if (holds && (group->policy == MST_POLICY_GANG || group->composite))
-        engine->pre_binds.forming = mst_calloc(1, sizeof(struct mst_barrier));
+        engine->pre_binds->forming = mst_calloc(1, sizeof(struct mst_barrier));
 }
 
 void mst_pre_bind_group_end(struct mst_engine *engine)
 {
-    engine->pre_binds.forming = NULL;
+    engine->pre_binds->forming = NULL;
 }
 
 static void barrier_free(struct mst_barrier *barrier)
@@ -436,7 +450,7 @@ static void resolve(struct mst_engine *engine, struct mst_barrier *barrier)
 
 static void poll_waiters(struct mst_engine *engine)
 {
-    struct mst_pre_binds *all = &engine->pre_binds;
+    struct mst_pre_binds *all = engine->pre_binds;
     const uint32_t first = engine->out->list.n;
     const struct mst_map_entry *entry;
     all->poll_ns = INT64_MAX;
@@ -457,7 +471,7 @@ static void poll_waiters(struct mst_engine *engine)
 
 void mst_pre_bind_poll(struct mst_engine *engine)
 {
-    struct mst_pre_binds *all = &engine->pre_binds;
+    struct mst_pre_binds *all = engine->pre_binds;
     if (engine->now_ns < all->poll_ns && !all->due.n)
         return;
     if (engine->now_ns >= all->poll_ns)
@@ -468,7 +482,29 @@ void mst_pre_bind_poll(struct mst_engine *engine)
     mst_arena_reset(&engine->arena);
 }
 
-void mst_pre_binds_done(struct mst_pre_binds *all)
+uint32_t mst_pre_binds_count(const struct mst_pre_binds *all)
+{
+    return mst_map_count(&all->waiters);
+}
+
+bool mst_pre_binds_due(const struct mst_pre_binds *all)
+{
+    return all->due.n > 0;
+}
+
+int64_t mst_pre_binds_deadline(const struct mst_pre_binds *all)
+{
+    return all->poll_ns;
+}
+
+struct mst_pre_binds *mst_pre_binds_new(void)
+{
+    struct mst_pre_binds *all = mst_calloc(1, sizeof(*all));
+    all->poll_ns = INT64_MAX;
+    return all;
+}
+
+void mst_pre_binds_free(struct mst_pre_binds *all)
 {
     const struct mst_map_entry *entry;
     for (uint32_t at = 0; mst_map_next(&all->waiters, &at, &entry);) {
@@ -484,4 +520,5 @@ void mst_pre_binds_done(struct mst_pre_binds *all)
     mst_vec_done(&all->due);
     mst_map_done(&all->waiters);
     mst_map_done(&all->writes);
+    mst_free(all);
 }

@@ -9,20 +9,17 @@
 #ifndef MST_PRE_BIND_H
 #define MST_PRE_BIND_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
-struct mst_barrier;
 struct mst_group_try;
 
-struct mst_pre_binds {
-    struct mst_map waiters; /* row of a pod -> struct waiter *, oldest first */
-    struct mst_map writes;  /* effect id -> struct sent_write * */
-    struct mst_barrier *forming;
-    MST_VEC(struct mst_barrier *) due; /* complete, or a member has dropped out */
-    int64_t poll_ns;                   /* no later than any waiter's next poll */
-};
-
-void mst_pre_binds_done(struct mst_pre_binds *pre_binds);
+struct mst_pre_binds *mst_pre_binds_new(void);
+void mst_pre_binds_free(struct mst_pre_binds *all);
+/* The pods that wait. */
+uint32_t mst_pre_binds_count(const struct mst_pre_binds *all);
+/* Whether a barrier awaits mst_pre_bind_poll, and when the next poll of a pod is due. */
+bool mst_pre_binds_due(const struct mst_pre_binds *all);
+int64_t mst_pre_binds_deadline(const struct mst_pre_binds *all);
 
 /* Around the binding of the members that an attempt placed. */
 void mst_pre_bind_group_begin(struct mst_engine *engine, const struct mst_group_try *attempt);

@@ -4,11 +4,7 @@
 #include "cycle/preview.h"
 
 #include "cluster/tree.h"
-#include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
-#include "cycle/reservation.h"
-#include "cycle/work.h"
-#include "dra/nominees.h"
+#include "cycle/extender_calls.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
 static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref entity)
@@ -50,7 +46,6 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
         .engine = engine,
         .entity = entity,
         .saved = { .rng = engine->rng,
-                   .set_generation = c->nodes.set_generation,
                    .next_start = engine->evals.next_start,
                    .assumes_for_good = c->assumes_for_good,
                    .marks = engine->marks,
@@ -63,7 +58,6 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     else
         *popped = pending_pods(engine, entity);
     preview->ready = !held;
-    mst_work_begin(engine, MST_WORK_PREVIEW, popped);
     c->assumes_for_good = false;
     engine->marks = NULL;
     engine->stats = NULL;
@@ -77,8 +71,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     }
     mst_engine_find_ghosts(engine);
     set_ghosts(preview, true);
-    mst_reservations_apply(engine, popped);
-    mst_devices_hold_for_nominees(c->devices, popped->pods, popped->pod_count);
+    preview->trial = mst_trial_begin(engine, MST_WORK_PREVIEW, popped);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, entity, popped->pod_count, true);
 }
@@ -106,10 +99,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
         *batch = preview->saved.batch;
     }
     set_ghosts(preview, false);
-    mst_devices_release_nominees(engine->cluster.devices);
-    mst_reservations_lift(engine);
-    mst_work_end(engine);
-    mst_backlog_nodes_restored(engine, preview->saved.set_generation);
+    mst_trial_end(engine, &preview->trial);
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
     engine->marks = preview->saved.marks;
     engine->stats = preview->saved.stats;

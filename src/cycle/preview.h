@@ -8,6 +8,7 @@
 #define MST_PREVIEW_H
 
 #include "cycle/attempt.h"
+#include "cycle/trial.h"
 
 /* Must not be moved between begin and end. */
 struct mst_preview {
@@ -16,10 +17,10 @@ struct mst_preview {
     struct mst_popped popped; /* the pending pods; in order of arrival if they are not queued */
     bool ready;               /* queued, and not held by PreEnqueue */
     struct mst_placer placer; /* its arena is reset by mst_preview_end */
+    struct mst_trial_scope trial;
     struct {
         struct mst_rng rng;
         struct mst_batch batch;
-        uint64_t set_generation;
         uint32_t next_start;
         bool assumes_for_good;
         const struct mst_marks *marks;

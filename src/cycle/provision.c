@@ -7,8 +7,9 @@
 #include "base/time_text.h"
 #include "cluster/text.h"
 #include "cluster/tree.h"
-#include "cycle/adapt.h"
+#include "cycle/effects.h"
 #include "cycle/provision_internal.h"
+#include "cycle/request_index.h"
 #include "cycle/reservation.h"
 
 #define NOT_BEFORE "; next ProvisioningRequest not before "
@@ -63,8 +64,6 @@ static void forget(struct mst_provisioner *p, struct mst_provision *r)
 
 void mst_provisioner_free(struct mst_provisioner *provisioner)
 {
-    if (!provisioner)
-        return;
     uint32_t at = 0;
     for (struct mst_provision *r; (r = next_request(provisioner, &at));)
         forget(provisioner, r);
@@ -220,7 +219,7 @@ static void created(struct mst_engine *engine, struct mst_provision *r, uint32_t
 void mst_provision_answered(struct mst_engine *engine, const struct mst_event *event)
 {
     struct mst_provisioner *p = engine->provisioner;
-    if (!p || !mst_map_delete(&p->creating, MST_EFFECT_KEY(event->effect_id)))
+    if (!mst_map_delete(&p->creating, MST_EFFECT_KEY(event->effect_id)))
         return;
     uint32_t at = 0;
     for (struct mst_provision *r; (r = next_request(p, &at));) {
@@ -295,7 +294,7 @@ static bool reconcile(struct mst_engine *engine, struct mst_provision *r)
 void mst_provision_poll(struct mst_engine *engine)
 {
     struct mst_provisioner *p = engine->provisioner;
-    if (!p || engine->now_ns < p->due_ns)
+    if (engine->now_ns < p->due_ns)
         return;
     p->due_ns = INT64_MAX;
     uint32_t at = 0;
@@ -312,13 +311,13 @@ void mst_provision_poll(struct mst_engine *engine)
 
 int64_t mst_provision_deadline(const struct mst_engine *engine)
 {
-    return engine->provisioner ? engine->provisioner->due_ns : INT64_MAX;
+    return engine->provisioner->due_ns;
 }
 
 static struct mst_provision *request_of_group(const struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;
-    if (!engine->provisioner || group == MST_ROW_NONE)
+    if (group == MST_ROW_NONE)
         return NULL;
     struct mst_request_id id;
     return find(engine->provisioner,
@@ -334,7 +333,7 @@ const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod)
 struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
                                      struct mst_str message)
 {
-    if (!engine->provisioner || !message.n)
+    if (!message.n)
         return message;
     const struct mst_provision *r = request_of_group(engine, engine->cluster.pods.v[pod].group);
     const char *old = memmem(message.p, message.n, NOT_BEFORE, strlen(NOT_BEFORE));
@@ -369,9 +368,8 @@ void mst_provision_scheduled(struct mst_engine *engine, uint32_t root)
 void mst_provision_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!engine->provisioner ||
-        (p->group == MST_ROW_NONE &&
-         !(engine->adapters && mst_adapters_has_pod(engine->adapters, row))))
+    if (p->group == MST_ROW_NONE &&
+        !(engine->adapters && mst_adapters_has_pod(engine->adapters, row)))
         return;
     if (p->assigned)
         mst_pod_shape_clear(&engine->provisioner->shapes, row);
@@ -382,8 +380,6 @@ void mst_provision_pod_set(struct mst_engine *engine, uint32_t row, const struct
 
 void mst_provision_pod_removed(struct mst_engine *engine, uint32_t row)
 {
-    if (!engine->provisioner)
-        return;
     mst_pod_shape_clear(&engine->provisioner->shapes, row);
     touch(engine, engine->cluster.pods.v[row].group);
 }
@@ -391,7 +387,7 @@ void mst_provision_pod_removed(struct mst_engine *engine, uint32_t row)
 void mst_provision_group_changed(struct mst_engine *engine, uint32_t row,
                                  const struct mst_object *group)
 {
-    if (engine->provisioner && group && !mst_name_is_adapted(group->u.meta.name))
+    if (group && !mst_name_is_adapted(group->u.meta.name))
         mst_text_set(&engine->provisioner->owner_versions[group->u.group.composite],
                      group->api_version);
     touch(engine, row);
@@ -437,8 +433,7 @@ void mst_provision_request_set(struct mst_engine *engine, const struct mst_objec
     const struct mst_meta *meta = &object->u.meta;
     struct mst_str uid = MST_STR_NONE;
     const uint32_t number = mst_request_parse_name(meta->name, &uid);
-    mst_request_index_update(&engine->requests, &object->u.provisioning, true);
-    if (!p || !number)
+    if (!number)
         return;
     struct mst_provision *r = find(p, uid);
     if (r && r->ns != meta->namespace_)
@@ -469,8 +464,7 @@ void mst_provision_request_removed(struct mst_engine *engine, const struct mst_o
 {
     struct mst_str uid = MST_STR_NONE;
     const uint32_t number = mst_request_parse_name(object->u.meta.name, &uid);
-    struct mst_provision *r = engine->provisioner ? find(engine->provisioner, uid) : NULL;
-    mst_request_index_update(&engine->requests, &object->u.provisioning, false);
+    struct mst_provision *r = find(engine->provisioner, uid);
     if (!r || !r->active || r->unanswered || r->number != number ||
         r->ns != object->u.meta.namespace_)
         return;

@@ -11,7 +11,7 @@
 
 #include "cycle/attempt.h"
 
-/* NULL if no scheduler profile has a provisioningClassName. All functions here accept that. */
+/* NULL if no scheduler profile has a provisioningClassName. */
 struct mst_provisioner *mst_provisioner_new(const struct mst_config *config);
 void mst_provisioner_free(struct mst_provisioner *provisioner);
 

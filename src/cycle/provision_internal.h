@@ -4,7 +4,7 @@
 #ifndef MST_PROVISION_INTERNAL_H
 #define MST_PROVISION_INTERNAL_H
 
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
 #include "cycle/pod_sets.h"
 #include "cycle/provision.h"
 

@@ -3,8 +3,9 @@
  */
 #include "api/kinds.h"
 #include "cluster/text.h"
-#include "cycle/adapt.h"
+#include "cycle/pre_bind.h"
 #include "cycle/provision_internal.h"
+#include "cycle/request_index.h"
 
 struct mst_str mst_provision_name(struct mst_engine *engine, const struct mst_provision *r)
 {

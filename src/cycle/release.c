@@ -5,8 +5,10 @@
 
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
-#include "cycle/evict_internal.h"
+#include "cycle/effects.h"
+#include "cycle/evict.h"
 #include "cycle/incomplete.h"
+#include "cycle/requeue.h"
 
 static bool is_victim(const struct mst_cluster *c, uint32_t pod)
 {
@@ -61,18 +63,15 @@ void mst_release(struct mst_engine *engine, uint32_t group, uint32_t profile, st
                          MST_ARG(engine->frameworks[profile].scheduler_name), MST_ARG(cause));
     mst_effect_group_released(engine, group, why);
     mst_effect_group_event(engine, group, true, "GangReleased", "Releasing", why);
-    struct mst_eviction *e = mst_eviction_rest_new(engine, why, n);
-    e->release = true;
-    e->note = e->why;
+    struct mst_eviction *e = mst_eviction_rest_new(engine, why, n, true);
     for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod)) {
         if (is_victim(c, pod)) {
-            e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
+            mst_eviction_rest_add(engine, e, pod);
         } else if (c->pods.v[pod].nominated != MST_SYM_NONE) {
             mst_cluster_nominate(c, pod, MST_SYM_NONE);
             mst_effect_nominate(engine, pod, MST_SYM_NONE);
             mst_engine_nomination_freed(engine, pod);
         }
     }
-    mst_assert(e->n == n);
 }

@@ -6,7 +6,7 @@
 #ifndef MST_CYCLE_RELEASE_H
 #define MST_CYCLE_RELEASE_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 /* Why the gang cannot be released now, in the engine's arena; or an absent span. */
 struct mst_str mst_release_obstacle(struct mst_engine *engine, uint32_t group);

@@ -7,9 +7,13 @@
 
 #include "api/unmodelled.h"
 #include "cluster/text.h"
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
 
 enum { TRY_MAX = 100000000 };
+
+struct mst_request_index {
+    struct mst_map by_id;
+};
 
 struct entry {
     uint32_t number;
@@ -57,12 +61,14 @@ static void entry_free(struct entry *entry)
     mst_free(entry);
 }
 
-void mst_request_index_done(struct mst_request_index *index)
+static void done(struct mst_engine *engine)
 {
+    struct mst_request_index *index = engine->request_index;
     const struct mst_map_entry *e;
     for (uint32_t at = 0; mst_map_next(&index->by_id, &at, &e);)
         entry_free((void *)(uintptr_t)e->value);
     mst_map_done(&index->by_id);
+    mst_free(index);
 }
 
 static struct entry *find(const struct mst_request_index *index, mst_sym ns, struct mst_str id,
@@ -94,9 +100,12 @@ static void read_state(const mst_conditions *list, struct mst_request_view *view
     }
 }
 
-void mst_request_index_update(struct mst_request_index *index,
-                              const struct mst_provisioning_request *request, bool exists)
+static void other_object(struct mst_engine *engine, const struct mst_object *object, bool exists)
 {
+    if (object->kind != MST_KIND_PROVISIONING_REQUEST)
+        return;
+    struct mst_request_index *index = engine->request_index;
+    const struct mst_provisioning_request *request = &object->u.provisioning;
     struct mst_str id = MST_STR_NONE;
     const uint32_t number = mst_request_parse_name(request->meta.name, &id);
     if (!number)
@@ -126,10 +135,28 @@ struct mst_request_view mst_request_of(const struct mst_engine *engine, uint32_t
     MST_AUTO(mst_buf) key = { 0 };
     struct mst_request_id id;
     const struct entry *entry =
-        g->known ? find(&engine->requests, g->ns, mst_request_id_of(g, &id), &key) : NULL;
+        g->known ? find(engine->request_index, g->ns, mst_request_id_of(g, &id), &key) : NULL;
     if (!entry)
         return (struct mst_request_view){ 0 };
     return (struct mst_request_view){ mst_arena_str(arena, entry->view.name),
                                       mst_arena_str(arena, entry->view.state),
                                       mst_arena_str(arena, entry->view.message), entry->view.pods };
 }
+
+static void nodes_ordered(struct mst_engine *engine, uint32_t root, bool *ordered)
+{
+    *ordered |= mst_str_is(mst_request_of(engine, root, &engine->arena).state, "Provisioned");
+}
+
+static bool init(struct mst_engine *engine)
+{
+    engine->request_index = mst_calloc(1, sizeof(*engine->request_index));
+    return true;
+}
+
+const struct mst_policy mst_request_index_policy = {
+    .init = init,
+    .done = done,
+    .nodes_ordered = nodes_ordered,
+    .other_object = other_object,
+};

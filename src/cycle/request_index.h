@@ -6,7 +6,7 @@
 #ifndef MST_REQUEST_INDEX_H
 #define MST_REQUEST_INDEX_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 /* A request is named "muster-<id>-<try>". */
 #define MST_REQUEST_PREFIX "muster-"
@@ -28,13 +28,6 @@ struct mst_request_view {
     int64_t pods;
 };
 
-/* Zero-initialised is valid. */
-struct mst_request_index {
-    struct mst_map by_id;
-};
-void mst_request_index_done(struct mst_request_index *index);
-void mst_request_index_update(struct mst_request_index *index,
-                              const struct mst_provisioning_request *request, bool exists);
 /* The latest request of a root group, in `arena`. */
 struct mst_request_view mst_request_of(const struct mst_engine *engine, uint32_t root,
                                        struct mst_arena *arena);

@@ -8,6 +8,7 @@
  * Source:     spec/reservations.md 4.1, 4.3.
  */
 #include "cycle/backlog_internal.h"
+#include "cycle/requeue.h"
 
 enum { PAUSE_PER_STEP_NS = 100000 };
 

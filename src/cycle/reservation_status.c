@@ -8,6 +8,7 @@
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "cycle/backlog_internal.h"
+#include "cycle/effects.h"
 
 #define ESTIMATE "estimated start "
 #define HELD_UNTIL "held until "
@@ -197,8 +198,7 @@ static void restore_group(struct mst_engine *engine, const struct mst_popped *po
                       : now_ns;
     w->expedited = true;
     if (engine->backlog->read_only) /* no provisioner acts on a snapshot */
-        w->awaits_nodes =
-            mst_str_is(mst_request_of(engine, root, &engine->arena).state, "Provisioned");
+        MST_CALL_HOOKS(nodes_ordered, engine, root, &w->awaits_nodes);
     mst_reservation_consider(engine, w, true);
 }
 

@@ -7,7 +7,10 @@
 #include "cycle/resizes.h"
 
 #include "api/api.h"
-#include "cycle/evict_internal.h"
+#include "cycle/counts.h"
+#include "cycle/effects.h"
+#include "cycle/evict.h"
+#include "cycle/requeue.h"
 #include "framework/gate_history.h"
 #include "preempt/resize.h"
 
@@ -32,6 +35,11 @@ struct mst_resize {
     struct mst_buf reported; /* the message of the last Event */
 };
 
+struct mst_resizes {
+    MST_VEC(struct mst_resize *) pods; /* by descending priority, then arrival */
+    struct mst_map node_flags;         /* by name; only nodes that have a flag */
+};
+
 static bool gate_is_on(const struct mst_engine *engine)
 {
     return engine->config->gates.on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption] &&
@@ -52,25 +60,17 @@ static void free_resize(struct mst_resize *r)
     mst_free(r);
 }
 
-void mst_resizes_done(struct mst_resizes *resizes)
-{
-    for (uint32_t i = 0; i < resizes->pods.n; i++)
-        free_resize(resizes->pods.v[i]);
-    mst_vec_done(&resizes->pods);
-    mst_map_done(&resizes->node_flags);
-}
-
 /* ---- events ---- */
 
 /* Makes the resizes on a node due, and rereads the node's flags. */
 static void refresh(struct mst_engine *engine, mst_sym node)
 {
     uint64_t flags = 0;
-    (void)mst_map_get(&engine->resizes.node_flags, mst_sym_str(engine->syms, node), &flags);
+    (void)mst_map_get(&engine->resizes->node_flags, mst_sym_str(engine->syms, node), &flags);
     const bool on =
         gate_is_on(engine) || (engine->config->gates.resize_by_kubelet && (flags & NODE_HANDSHAKE));
-    for (uint32_t i = 0; i < engine->resizes.pods.n; i++) {
-        struct mst_resize *r = engine->resizes.pods.v[i];
+    for (uint32_t i = 0; i < engine->resizes->pods.n; i++) {
+        struct mst_resize *r = engine->resizes->pods.v[i];
         const struct mst_pod_row *p = &engine->cluster.pods.v[r->pod];
         if (p->node_name != node)
             continue;
@@ -82,32 +82,35 @@ static void refresh(struct mst_engine *engine, mst_sym node)
 
 void mst_resizes_retry(struct mst_engine *engine)
 {
-    for (uint32_t i = 0; i < engine->resizes.pods.n; i++)
-        engine->resizes.pods.v[i]->stale = true;
+    for (uint32_t i = 0; i < engine->resizes->pods.n; i++)
+        engine->resizes->pods.v[i]->stale = true;
 }
 
-void mst_resizes_node_set(struct mst_engine *engine, const struct mst_node *node)
+static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
+                     bool added)
 {
+    (void)added;
     const bool handshake = engine->config->behaviour.newer_resize_rules &&
                            mst_kubernetes_minor(node->kubelet_version) >= HANDSHAKE_MINOR;
     const uint32_t flags =
         (node->resize_disablers.n ? NODE_DISABLES : 0) | (handshake ? NODE_HANDSHAKE : 0);
     if (flags)
-        (void)mst_map_set(&engine->resizes.node_flags, node->meta.name, flags);
+        (void)mst_map_set(&engine->resizes->node_flags, node->meta.name, flags);
     else
-        mst_resizes_node_removed(engine, node->meta.name);
-    if (engine->resizes.pods.n)
-        refresh(engine, mst_sym_of(engine->syms, node->meta.name));
+        (void)mst_map_delete(&engine->resizes->node_flags, node->meta.name);
+    if (engine->resizes->pods.n)
+        refresh(engine, engine->cluster.nodes.name[row]);
 }
 
-void mst_resizes_node_removed(struct mst_engine *engine, struct mst_str name)
+static void node_removed(struct mst_engine *engine, uint32_t row)
 {
-    (void)mst_map_delete(&engine->resizes.node_flags, name);
+    (void)mst_map_delete(&engine->resizes->node_flags,
+                         mst_sym_str(engine->syms, engine->cluster.nodes.name[row]));
 }
 
-void mst_resizes_pod_removed(struct mst_engine *engine, uint32_t row)
+static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
-    struct mst_resizes *resizes = &engine->resizes;
+    struct mst_resizes *resizes = engine->resizes;
     uint32_t i = index_of(resizes, row);
     if (i == resizes->pods.n)
         return;
@@ -119,7 +122,7 @@ void mst_resizes_pod_removed(struct mst_engine *engine, uint32_t row)
 
 static struct mst_resize *find_or_add(struct mst_engine *engine, uint32_t row)
 {
-    struct mst_resizes *resizes = &engine->resizes;
+    struct mst_resizes *resizes = engine->resizes;
     const struct mst_pod_row *pods = engine->cluster.pods.v;
     uint32_t i = index_of(resizes, row);
     if (i < resizes->pods.n)
@@ -157,11 +160,16 @@ static struct mst_resize_amounts granted_to(struct mst_engine *engine, const str
     return amounts;
 }
 
-void mst_resizes_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
+                    bool added)
 {
+    const struct mst_pod *pod = &object->u.pod;
+    (void)added;
+    if (!engine->cluster.pods.v[row].assigned)
+        return;
     const struct mst_condition *pending = condition_of(pod, MST_STR("PodResizePending"));
     if (!pending || !mst_str_is(pending->reason, "Deferred")) {
-        mst_resizes_pod_removed(engine, row);
+        pod_removed(engine, row);
         return;
     }
     const struct mst_condition *evaluated = condition_of(pod, MST_STR(EVALUATED));
@@ -176,9 +184,9 @@ void mst_resizes_pod_set(struct mst_engine *engine, uint32_t row, const struct m
 static void lower_to_granted(const void *ctx, uint32_t pod, struct mst_resize_amounts *amounts)
 {
     const struct mst_engine *engine = ctx;
-    const uint32_t i = index_of(&engine->resizes, pod);
-    if (i < engine->resizes.pods.n && engine->config->behaviour.newer_resize_rules)
-        *amounts = engine->resizes.pods.v[i]->granted;
+    const uint32_t i = index_of(engine->resizes, pod);
+    if (i < engine->resizes->pods.n && engine->config->behaviour.newer_resize_rules)
+        *amounts = engine->resizes->pods.v[i]->granted;
 }
 
 static void report_failure(struct mst_engine *engine, struct mst_resize *r, struct mst_str reason)
@@ -254,16 +262,15 @@ static int64_t due_ns(const struct mst_engine *engine, const struct mst_resize *
         p->deleting || p->evictions ||
         (!r->stale && r->stamp == engine->cluster.nodes.stamp[p->node]))
         return INT64_MAX;
-    for (uint32_t i = 0; i < engine->evictions.n; i++)
-        if (mst_str_eq(engine->evictions.v[i]->uid, p->uid))
-            return INT64_MAX;
-    return r->not_before_ns;
+    return mst_evictions_run_for(engine, p->uid) ? INT64_MAX : r->not_before_ns;
 }
 
-void mst_resizes_poll(struct mst_engine *engine)
+static void before_pop(struct mst_engine *engine)
 {
-    for (uint32_t i = 0; i < engine->resizes.pods.n; i++) {
-        struct mst_resize *r = engine->resizes.pods.v[i];
+    if (!engine->resizes->pods.n)
+        return;
+    for (uint32_t i = 0; i < engine->resizes->pods.n; i++) {
+        struct mst_resize *r = engine->resizes->pods.v[i];
         if (due_ns(engine, r) > engine->now_ns)
             continue;
         r->stale = false;
@@ -272,14 +279,42 @@ void mst_resizes_poll(struct mst_engine *engine)
         evaluate(engine, r);
         mst_arena_reset(&engine->arena);
     }
+    mst_engine_tell_freed(engine);
 }
 
-int64_t mst_resizes_deadline(const struct mst_engine *engine, int64_t now_ns)
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     int64_t deadline_ns = INT64_MAX;
-    for (uint32_t i = 0; i < engine->resizes.pods.n; i++) {
-        const int64_t at_ns = due_ns(engine, engine->resizes.pods.v[i]);
+    for (uint32_t i = 0; i < engine->resizes->pods.n; i++) {
+        const int64_t at_ns = due_ns(engine, engine->resizes->pods.v[i]);
         deadline_ns = MST_MIN(deadline_ns, at_ns);
     }
     return MST_MAX(deadline_ns, now_ns);
 }
+
+static bool init(struct mst_engine *engine)
+{
+    engine->resizes = mst_calloc(1, sizeof(*engine->resizes));
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    struct mst_resizes *resizes = engine->resizes;
+    for (uint32_t i = 0; i < resizes->pods.n; i++)
+        free_resize(resizes->pods.v[i]);
+    mst_vec_done(&resizes->pods);
+    mst_map_done(&resizes->node_flags);
+    mst_free(engine->resizes);
+}
+
+const struct mst_policy mst_resizes_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_set = pod_set,
+    .pod_removed = pod_removed,
+    .node_set = node_set,
+    .node_removed = node_removed,
+    .before_pop = before_pop,
+};

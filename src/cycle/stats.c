@@ -3,7 +3,8 @@
  */
 #include "cycle/stats.h"
 
-#include "cycle/engine_internal.h"
+#include "cycle/counts.h"
+#include "cycle/engine_marks.h"
 #include "dra/binding_waits.h"
 
 void mst_stats_done(struct mst_stats *stats)
@@ -179,23 +180,6 @@ void mst_count_eviction(struct mst_engine *engine, mst_entity_kind kind, bool fa
 }
 
 /* ---- what is ---- */
-
-void mst_census_of(struct mst_engine *engine, struct mst_census *out)
-{
-    const struct mst_cluster *c = &engine->cluster;
-    *out = (struct mst_census){ .nodes = c->nodes.count };
-    mst_queue_depths_of(engine->queue, &out->queue);
-    for (uint32_t i = engine->binds_begin; i < engine->binds.n; i++)
-        out->binding += engine->binds.v[i].pod != MST_ROW_NONE;
-    out->binding += mst_map_count(&engine->pre_binds.waiters);
-    for (uint32_t i = 0; i < c->pods.n; i++) {
-        const struct mst_pod_row *p = &c->pods.v[i];
-        if (!p->live)
-            continue;
-        out->pods += p->assigned || p->assumed;
-        out->assumed_pods += p->assumed && !p->assigned;
-    }
-}
 
 struct mst_batch_counts mst_engine_batch_counts(const struct mst_engine *engine, uint32_t profile)
 {

@@ -11,7 +11,7 @@
 #ifndef MST_STATS_H
 #define MST_STATS_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 #include "eval/batch.h"
 #include "framework/marks.h"
 #include "placement/search_outcome.h"
@@ -106,14 +106,6 @@ struct mst_stats {
 void mst_stats_done(struct mst_stats *stats);
 /* Forgets what was counted; pods that are being bound stay known. */
 void mst_stats_reset(struct mst_stats *stats);
-
-/* What is, for gauges. O(pods and groups). */
-struct mst_census {
-    struct mst_queue_depths queue;
-    uint64_t nodes, pods, assumed_pods; /* of the cache: pods with a node */
-    uint64_t binding;                   /* pods that wait for a write or for the answer of a bind */
-};
-void mst_census_of(struct mst_engine *engine, struct mst_census *out);
 
 /* What the profile's batching has counted since the engine began; zero without batching. */
 struct mst_batch_counts mst_engine_batch_counts(const struct mst_engine *engine, uint32_t profile);

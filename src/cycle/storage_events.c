@@ -4,7 +4,9 @@
  * Source: spec/scheduling.md 1.7; kubernetes v1.37 pkg/scheduler/eventhandlers.go.
  */
 #include "cluster/volumes.h"
-#include "cycle/engine_internal.h"
+#include "cycle/engine_marks.h"
+#include "cycle/evict.h"
+#include "cycle/handlers.h"
 
 static const struct {
     mst_event_resource resource;

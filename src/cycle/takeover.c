@@ -11,7 +11,8 @@
  * Source:     spec/scheduling.md 4.4, spec/preemption.md 8.
  */
 #include "cluster/tree.h"
-#include "cycle/evict_internal.h"
+#include "cycle/effects.h"
+#include "cycle/evict.h"
 
 static bool runs(const struct mst_pod_row *pod)
 {
@@ -139,14 +140,19 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
     if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))
         return;
     mst_effect_group_disrupted(engine, group, trace.why);
-    struct mst_eviction *e = mst_eviction_rest_new(engine, trace.why, n);
+    struct mst_eviction *e = mst_eviction_rest_new(engine, trace.why, n, false);
     for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod))
         if (is_left(&c->pods.v[pod], &trace))
-            e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
+            mst_eviction_rest_add(engine, e, pod);
 }
 
-void mst_engine_take_over(struct mst_engine *engine)
+static bool init(struct mst_engine *engine)
+{
+    return engine->config->behaviour.repair_on_takeover;
+}
+
+static void take_over(struct mst_engine *engine)
 {
     for (uint32_t i = 0; i < engine->cluster.groups.n; i++) {
         if (!engine->cluster.groups.v[i].known)
@@ -155,3 +161,5 @@ void mst_engine_take_over(struct mst_engine *engine)
         evict_left(engine, i);
     }
 }
+
+const struct mst_policy mst_takeover_policy = { .init = init, .take_over = take_over };

@@ -5,7 +5,8 @@
  */
 #include "cycle/tree_cycle.h"
 
-#include "cycle/engine_internal.h"
+#include "cycle/cycles.h"
+#include "cycle/effects.h"
 
 static uint32_t scheduled_with_next(const struct mst_cluster *cluster, uint32_t leaf,
                                     const void *ctx)
@@ -59,22 +60,6 @@ void mst_tree_submit(struct mst_engine *engine, const struct mst_group_try *root
             set_condition(engine, &all.v[i]);
 }
 
-/* The API defines the reason Invalid for composites only. */
-static void fail_group(struct mst_engine *engine, uint32_t group, const char *reason,
-                       struct mst_str message)
-{
-    const bool undefined =
-        !engine->cluster.groups.v[group].composite && strcmp(reason, "Invalid") == 0;
-    mst_effect_group_status(engine, group, false, undefined ? "SchedulerError" : reason, message);
-}
-
-void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
-                          struct mst_str message)
-{
-    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, root, at))
-        fail_group(engine, at, reason, message);
-}
-
 void mst_tree_report_held(struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -86,7 +71,7 @@ void mst_tree_report_held(struct mst_engine *engine, uint32_t pod)
         const struct mst_str text = mst_tree_rootless_text(c, group, &engine->arena);
         /* The bound ends the walk around a cycle. */
         for (uint32_t i = 0; i < 4 * MST_TREE_DEPTH_MAX && group != MST_ROW_NONE; i++) {
-            fail_group(engine, group, "Invalid", text);
+            mst_engine_fail_group(engine, group, "Invalid", text);
             group = c->groups.v[group].tree.parent;
         }
     } else if (!c->groups.v[root].tree.ready) {
@@ -94,7 +79,7 @@ void mst_tree_report_held(struct mst_engine *engine, uint32_t pod)
         if (invalid.p)
             mst_tree_fail_groups(engine, root, "Invalid", invalid);
         else
-            fail_group(engine, root, "Unschedulable",
-                       mst_tree_unready_text(c, root, &engine->arena));
+            mst_engine_fail_group(engine, root, "Unschedulable",
+                                  mst_tree_unready_text(c, root, &engine->arena));
     }
 }

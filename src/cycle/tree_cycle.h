@@ -33,10 +33,6 @@ mst_group_outcomes mst_tree_outcomes(struct mst_engine *engine, const struct mst
 /* Binds or fails every member, and sets the condition of every group. Also for a flat group. */
 void mst_tree_submit(struct mst_engine *engine, const struct mst_group_try *root);
 
-/* Sets the same failure on a group and all below it. The group may be a standalone PodGroup. */
-void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
-                          struct mst_str message);
-
 /* The pod has been held for a while: if its tree is the cause, sets conditions on its groups. */
 void mst_tree_report_held(struct mst_engine *engine, uint32_t pod);
 

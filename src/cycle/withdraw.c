@@ -4,7 +4,7 @@
 #include "cycle/withdraw.h"
 
 #include "cluster/tree.h"
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
 
 /* The pod of a binding that is neither answered nor confirmed by the watch; else NULL. */
 static const struct mst_pod_row *pod_in_flight(const struct mst_cluster *c,

@@ -9,7 +9,7 @@
 #ifndef MST_WITHDRAW_H
 #define MST_WITHDRAW_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 struct mst_withdrawal {
     uint64_t effect_id;

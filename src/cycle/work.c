@@ -3,7 +3,7 @@
  */
 #include "cycle/work.h"
 
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
 
 void mst_work_begin(struct mst_engine *engine, mst_work_kind kind, const struct mst_popped *popped)
 {

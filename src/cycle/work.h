@@ -6,7 +6,7 @@
 #ifndef MST_WORK_H
 #define MST_WORK_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 #include "dra/budget.h"
 
 void mst_work_begin(struct mst_engine *engine, mst_work_kind kind, const struct mst_popped *popped);

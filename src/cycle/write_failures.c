@@ -4,7 +4,7 @@
 #include "cycle/write_failures.h"
 
 #include "cluster/tree.h"
-#include "cycle/engine_internal.h"
+#include "cycle/effects.h"
 
 /* The cause may be repaired without an event, so a suspension ends; each lasts twice as long. */
 enum { FAILURES_MAX = 2, SUSPENSION_MIN_S = 300, DOUBLINGS_MAX = 8 };

@@ -7,7 +7,7 @@
 #ifndef MST_WRITE_FAILURES_H
 #define MST_WRITE_FAILURES_H
 
-#include "cycle/engine.h"
+#include "cycle/protocol.h"
 
 #define MST_REASON_PREEMPTION_SUSPENDED "PreemptionSuspended"
 

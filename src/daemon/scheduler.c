@@ -11,6 +11,7 @@
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
 #include "cycle/adapt.h"
+#include "cycle/engine.h"
 #include "cycle/rivals.h"
 #include "cycle/write_failures.h"
 #include "daemon/calls.h"

@@ -3,6 +3,7 @@
  *
  * Source: the oracle's mode `plugins`; spec/plugins.md 2.
  */
+#include "cycle/engine.h"
 #include "cycle/preview.h"
 #include "explain/explain.h"
 

@@ -4,6 +4,7 @@
 #include "base/sort.h"
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
+#include "cycle/engine.h"
 #include "cycle/health.h"
 #include "inspect/report_internal.h"
 

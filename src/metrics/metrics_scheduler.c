@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+#include "cycle/census.h"
+#include "cycle/engine.h"
 #include "cycle/health.h"
 #include "cycle/incomplete.h"
 #include "cycle/reservation.h"

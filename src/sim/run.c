@@ -3,6 +3,7 @@
  */
 #include "cluster/tree.h"
 #include "cycle/adapt.h"
+#include "cycle/engine.h"
 #include "cycle/health.h"
 #include "cycle/placeholders.h"
 #include "cycle/reservation.h"

@@ -2,7 +2,8 @@
  * test_device_budget.c - the budget for devices, and the results that equal nodes share.
  */
 #include "base/rng.h"
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
+#include "cycle/engine.h"
 #include "device_host.h"
 #include "dra/allocator_internal.h"
 #include "tap.h"

@@ -7,7 +7,8 @@
  */
 #include "base/rng.h"
 #include "cycle/backlog.h"
-#include "cycle/engine_internal.h"
+#include "cycle/context.h"
+#include "cycle/engine.h"
 #include "tap.h"
 #include "tree_helper.h"
 
