@@ -12,8 +12,8 @@
 #include <stdlib.h>
 
 #include "bench.h"
-#include "cycle/engine.h"
 #include "domain_load.h"
+#include "engine/engine.h"
 #include "engine_naive.h"
 #include "plugins/registry.h"
 

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 #include "bench.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "engine_load.h"
 #include "engine_naive.h"
 #include "plugins/registry.h"

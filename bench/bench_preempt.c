@@ -14,7 +14,7 @@
 #include <stdlib.h>
 
 #include "bench.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "plugins/registry.h"
 #include "preempt/preempt.h"
 

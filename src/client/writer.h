@@ -15,7 +15,7 @@
 #define MST_WRITER_H
 
 #include "client/client.h"
-#include "cycle/withdraw.h"
+#include "effects/withdraw.h"
 
 struct mst_writer;
 

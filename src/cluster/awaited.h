@@ -9,7 +9,7 @@
  * Invariants: a preemptor has at most one record; a row's stamp moves with every change of what is
  *             awaited there.
  * Not here:   whether a volume is still attached (preempt/attached.c), when a wait ends
- *             (cycle/evict_awaited.c).
+ *             (effects/evict_awaited.c).
  * Source:     spec/preemption.md 11 (After eviction).
  */
 #ifndef MST_AWAITED_H

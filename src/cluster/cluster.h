@@ -22,7 +22,7 @@ struct mst_cond {
     struct mst_time last_transition;
 };
 
-/* Of a pending pod's binding and PreBind writes (cycle/write_failures.h). */
+/* Of a pending pod's binding and PreBind writes (effects/write_failures.h). */
 struct mst_write_failures {
     int64_t resume_ns;          /* with `suspensions`: it may not preempt before then */
     uint8_t count, suspensions; /* both saturate */
@@ -65,8 +65,8 @@ struct mst_pod_row {
     mst_sym status_nominated; /* as in the API, as far as we know */
     uint64_t lost_ports;      /* see ports_as_set; bit i: the usage's port i */
     bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
-    bool reserving;   /* its nomination stands for a reservation (cycle/reservation.h) */
-    bool placeholder; /* no API object: capacity for a pod to come (cycle/placeholders.h) */
+    bool reserving;   /* its nomination stands for a reservation (backlog/reservation.h) */
+    bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
     bool patched;     /* the next update probably only confirms `scheduled` */
     uint32_t nominated_next, nominated_prev;
     mst_sym scheduler_name;
@@ -125,9 +125,9 @@ struct mst_group_row {
     uint32_t member_count;        /* known, not terminal, with a profile here or assigned */
     uint32_t all_count;           /* of those, the ones for which mst_member_counts holds */
     uint32_t scheduled_count;     /* of those, assigned or assumed */
-    int64_t incomplete_check_ns;  /* see cycle/incomplete.c; 0: not watched */
+    int64_t incomplete_check_ns;  /* see health/incomplete.c; 0: not watched */
     bool incomplete_reported;
-    bool priority_reported;              /* see cycle/markers.h */
+    bool priority_reported;              /* see engine/markers.c */
     struct mst_cond initially_scheduled; /* PodGroupInitiallyScheduled */
     struct mst_cond disruption;          /* DisruptionTarget */
     struct mst_cond reserved;            /* MST_COND_RESERVED */

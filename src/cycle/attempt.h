@@ -5,8 +5,8 @@
 #ifndef MST_ATTEMPT_H
 #define MST_ATTEMPT_H
 
-#include "cycle/engine_placer.h"
-#include "cycle/failure.h"
+#include "context/engine_placer.h"
+#include "effects/failure.h"
 #include "preempt/preempt.h"
 
 /* ---- groups ---- */

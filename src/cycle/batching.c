@@ -7,7 +7,7 @@
  * Source: spec/scheduling.md 3.7, plugins.md 5.
  */
 #include "cycle/batching.h"
-#include "cycle/engine_marks.h"
+#include "context/engine_marks.h"
 
 void mst_engine_batches_init(struct mst_engine *engine)
 {

@@ -4,7 +4,7 @@
 #ifndef MST_BATCHING_H
 #define MST_BATCHING_H
 
-#include "cycle/context.h"
+#include "context/context.h"
 
 /* Profile upstream with the gate on: the pods of some profile may have signatures. */
 void mst_engine_batches_init(struct mst_engine *engine);

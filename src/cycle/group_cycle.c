@@ -6,16 +6,16 @@
  *             or rolled back whole.
  * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
-#include "cycle/bind.h"
-#include "cycle/counts.h"
+#include "context/counts.h"
+#include "context/engine_marks.h"
+#include "context/work.h"
 #include "cycle/cycles.h"
-#include "cycle/effects.h"
-#include "cycle/engine_marks.h"
-#include "cycle/evict.h"
 #include "cycle/partial_success.h"
-#include "cycle/pre_bind.h"
 #include "cycle/tree_cycle.h"
-#include "cycle/work.h"
+#include "effects/bind.h"
+#include "effects/effects.h"
+#include "effects/evict.h"
+#include "effects/pre_bind.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {

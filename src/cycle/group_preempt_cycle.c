@@ -5,9 +5,9 @@
  *
  * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
-#include "cycle/engine_marks.h"
+#include "context/engine_marks.h"
+#include "context/work.h"
 #include "cycle/tree_cycle.h"
-#include "cycle/work.h"
 #include "framework/post_filter.h"
 
 /*

@@ -3,8 +3,8 @@
  *
  * Source: spec/scheduling.md 4.2.
  */
+#include "context/context.h"
 #include "cycle/attempt.h"
-#include "cycle/context.h"
 
 #define GENERAL "pod group is unschedulable"
 

@@ -4,7 +4,7 @@
 #include "cycle/partial_success.h"
 
 #include "cluster/tree.h"
-#include "cycle/context.h"
+#include "context/context.h"
 #include "placement/tree.h"
 
 static bool applies(const struct mst_engine *engine, const struct mst_group_try *t)

@@ -3,12 +3,12 @@
  *
  * Source: spec/scheduling.md 2.1, 3, 4.
  */
-#include "cycle/bind.h"
-#include "cycle/counts.h"
+#include "context/counts.h"
+#include "context/engine_marks.h"
+#include "context/work.h"
 #include "cycle/cycles.h"
-#include "cycle/engine_marks.h"
-#include "cycle/evict.h"
-#include "cycle/work.h"
+#include "effects/bind.h"
+#include "effects/evict.h"
 #include "framework/post_filter.h"
 
 struct preempting {

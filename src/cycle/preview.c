@@ -4,7 +4,7 @@
 #include "cycle/preview.h"
 
 #include "cluster/tree.h"
-#include "cycle/extender_calls.h"
+#include "effects/extender_calls.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
 static struct mst_popped pending_pods(struct mst_engine *engine, struct mst_ref entity)

@@ -6,7 +6,7 @@
 #include "cycle/tree_cycle.h"
 
 #include "cycle/cycles.h"
-#include "cycle/effects.h"
+#include "effects/effects.h"
 
 static uint32_t scheduled_with_next(const struct mst_cluster *cluster, uint32_t leaf,
                                     const void *ctx)

@@ -6,7 +6,7 @@
  *
  * Source: spec/composite.md 8; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
-#include "cycle/context.h"
+#include "context/context.h"
 #include "cycle/tree_cycle.h"
 
 struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root)

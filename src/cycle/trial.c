@@ -3,8 +3,8 @@
  */
 #include "cycle/trial.h"
 
-#include "cycle/context.h"
-#include "cycle/work.h"
+#include "context/context.h"
+#include "context/work.h"
 #include "dra/nominees.h"
 
 struct mst_trial_scope mst_trial_begin(struct mst_engine *engine, mst_work_kind kind,

@@ -6,7 +6,7 @@
 #ifndef MST_TRIAL_H
 #define MST_TRIAL_H
 
-#include "cycle/protocol.h"
+#include "context/protocol.h"
 #include "dra/budget.h"
 
 struct mst_trial_scope {

@@ -10,7 +10,7 @@
 #define MST_CALLS_H
 
 #include "base/log.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 
 struct event_base;
 struct mst_calls;

@@ -10,7 +10,7 @@
 #include <pthread.h>
 
 #include "client/clock.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 
 enum { TICK_MS = 250, NAME_BYTES_MAX = 253 };
 

@@ -10,13 +10,13 @@
 #include "cluster/volumes.h"
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
-#include "cycle/adapt.h"
-#include "cycle/engine.h"
-#include "cycle/rivals.h"
-#include "cycle/write_failures.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
+#include "effects/write_failures.h"
+#include "engine/adapt.h"
+#include "engine/engine.h"
+#include "engine/rivals.h"
 
 /* Decisions made in one turn of the loop end after this long, so that answers are taken. */
 #define TURN_NS (2 * MST_NS_PER_MS)

@@ -11,7 +11,7 @@
 #ifndef MST_SERVING_H
 #define MST_SERVING_H
 
-#include "cycle/stats.h"
+#include "context/stats.h"
 #include "daemon/authn.h"
 #include "daemon/control.h"
 #include "daemon/scheduler.h"

@@ -13,7 +13,7 @@
 #define MST_SHADOW_H
 
 #include "base/log.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 
 struct event_base;
 struct mst_shadow;

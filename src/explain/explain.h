@@ -7,13 +7,13 @@
 #ifndef MST_EXPLAIN_H
 #define MST_EXPLAIN_H
 
-#include "cycle/engine.h"
-#include "cycle/holdings.h"
-#include "cycle/request_index.h"
-#include "cycle/reservation.h"
+#include "backlog/holdings.h"
+#include "backlog/reservation.h"
 #include "dra/report.h"
+#include "engine/engine.h"
 #include "explain/remedy.h"
 #include "placement/search_outcome.h"
+#include "provision/request_index.h"
 
 /* One reason and the nodes that give it. A node with two reasons is in both. */
 struct mst_reason_nodes {

@@ -4,8 +4,8 @@
  */
 #include "base/sort.h"
 #include "cluster/victims.h"
-#include "cycle/adapt.h"
-#include "cycle/engine.h"
+#include "engine/adapt.h"
+#include "engine/engine.h"
 #include "explain/explain_internal.h"
 
 /* The standalone pod, or the root group. */

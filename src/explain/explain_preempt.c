@@ -5,9 +5,9 @@
  *             of nodes and the generator of ties are put back: looking never changes a decision.
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
-#include "cycle/engine.h"
 #include "cycle/preview.h"
 #include "cycle/tree_cycle.h"
+#include "engine/engine.h"
 #include "explain/explain.h"
 
 #include "base/sort.h"

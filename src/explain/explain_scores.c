@@ -3,8 +3,8 @@
  *
  * Source: the oracle's mode `plugins`; spec/plugins.md 2.
  */
-#include "cycle/engine.h"
 #include "cycle/preview.h"
+#include "engine/engine.h"
 #include "explain/explain.h"
 
 #include "base/sort.h"

@@ -7,8 +7,8 @@
 #ifndef MST_REMEDY_INTERNAL_H
 #define MST_REMEDY_INTERNAL_H
 
+#include "backlog/reservation.h"
 #include "cluster/whatif.h"
-#include "cycle/reservation.h"
 #include "explain/explain_internal.h"
 
 enum { MST_EDITS_MAX = 12, MST_OFFERS_MAX = 12 };

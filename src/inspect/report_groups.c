@@ -3,9 +3,9 @@
  */
 #include "base/sort.h"
 #include "cluster/tree.h"
-#include "cycle/adapt.h"
-#include "cycle/engine.h"
-#include "cycle/health.h"
+#include "engine/adapt.h"
+#include "engine/engine.h"
+#include "health/health.h"
 #include "inspect/report_internal.h"
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)

@@ -4,10 +4,10 @@
  */
 #include "inspect/status.h"
 
+#include "backlog/reservation.h"
 #include "base/sort.h"
 #include "cluster/tree.h"
-#include "cycle/health.h"
-#include "cycle/reservation.h"
+#include "health/health.h"
 #include "inspect/report_internal.h"
 
 struct counting {

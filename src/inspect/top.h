@@ -8,8 +8,8 @@
 #ifndef MST_TOP_H
 #define MST_TOP_H
 
+#include "backlog/holdings.h"
 #include "cluster/cluster.h"
-#include "cycle/holdings.h"
 #include "inspect/scope.h"
 #include "packing/fragmentation.h"
 #include "sim/use.h"

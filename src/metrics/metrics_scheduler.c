@@ -5,12 +5,12 @@
 
 #include <stdio.h>
 
-#include "cycle/census.h"
-#include "cycle/engine.h"
-#include "cycle/health.h"
-#include "cycle/incomplete.h"
-#include "cycle/reservation.h"
-#include "cycle/rivals.h"
+#include "backlog/reservation.h"
+#include "engine/census.h"
+#include "engine/engine.h"
+#include "engine/rivals.h"
+#include "health/health.h"
+#include "health/incomplete.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
 #include "packing/fragmentation.h"

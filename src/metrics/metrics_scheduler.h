@@ -10,7 +10,7 @@
 #ifndef MST_METRICS_SCHEDULER_H
 #define MST_METRICS_SCHEDULER_H
 
-#include "cycle/stats.h"
+#include "context/stats.h"
 #include "metrics/metrics.h"
 
 struct mst_sched_metrics;

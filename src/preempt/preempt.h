@@ -2,7 +2,7 @@
  * preempt.h - who would have to go, so that a pod or a group finds room.
  *
  * Everything here only looks: it works on transactions that it takes back, and says what it would
- * do. Carrying it out is the cycle's business (cycle/evict.c).
+ * do. Carrying it out is the cycle's business (effects/evict.c).
  *
  * Owns:       nothing; results live in the arena given.
  * Invariants: a unit (a pod, or the running pods of a group that is disrupted as a whole) goes or

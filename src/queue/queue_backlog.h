@@ -1,5 +1,5 @@
 /*
- * queue_backlog.h - the queue's side of groups that wait for capacity (cycle/backlog.h).
+ * queue_backlog.h - the queue's side of groups that wait for capacity (backlog/backlog.h).
  *
  * A parked group counts as unschedulable, but no cluster event or timer looks at it. It leaves that
  * state by mst_queue_activate, mst_queue_group_changed, or when a member joins or leaves.

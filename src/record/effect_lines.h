@@ -7,7 +7,7 @@
 #ifndef MST_EFFECT_LINES_H
 #define MST_EFFECT_LINES_H
 
-#include "cycle/engine.h"
+#include "engine/engine.h"
 
 /* Lines of the cycles that are not complete yet. Zero-initialised is valid and empty. */
 struct mst_effect_line {

@@ -19,7 +19,7 @@
 #include <stdio.h>
 
 #include "base/log.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 
 /* Version 2 has the same lines, from an engine without topology, trees and devices. */
 enum { MST_RECORD_VERSION = 3, MST_RECORD_VERSION_MIN = 2 };

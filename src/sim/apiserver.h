@@ -14,7 +14,7 @@
 
 #include "base/heap.h"
 #include "controllers/reconcile.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "manifest/scenario.h"
 #include "sim/clock.h"
 

@@ -1,12 +1,12 @@
 /*
  * run.c - a scenario from its first moment to its last: the engine, the API server and the clock.
  */
+#include "backlog/reservation.h"
 #include "cluster/tree.h"
-#include "cycle/adapt.h"
-#include "cycle/engine.h"
-#include "cycle/health.h"
-#include "cycle/placeholders.h"
-#include "cycle/reservation.h"
+#include "engine/adapt.h"
+#include "engine/engine.h"
+#include "engine/placeholders.h"
+#include "health/health.h"
 #include "sim/run_internal.h"
 
 /* A pod that waits for volumes, or a retry that changes nothing, is given up after this long. */

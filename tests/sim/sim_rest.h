@@ -4,8 +4,8 @@
 #ifndef MST_SIM_REST_H
 #define MST_SIM_REST_H
 
+#include "backlog/reservation.h"
 #include "cluster/tree.h"
-#include "cycle/reservation.h"
 #include "sim_run.h"
 
 static void check_rows(struct sim *s)

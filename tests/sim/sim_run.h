@@ -8,9 +8,9 @@
 #ifndef MST_SIM_RUN_H
 #define MST_SIM_RUN_H
 
-#include "cycle/health.h"
-#include "cycle/withdraw.h"
+#include "effects/withdraw.h"
 #include "explain/explain.h"
+#include "health/health.h"
 #include "queue/queue_backlog.h"
 #include "sim_gangs.h"
 

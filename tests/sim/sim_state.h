@@ -7,7 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "plugins/registry.h"
 #include "sim_world.h"
 

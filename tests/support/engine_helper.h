@@ -27,7 +27,7 @@
 
 #include "api/api.h"
 #include "codec/yaml.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "explain/explain.h"
 #include "plugins/registry.h"
 

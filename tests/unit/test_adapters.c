@@ -2,8 +2,9 @@
  * test_adapters.c - foreign gangs through the engine: the cases of spec/adapters.md 12 that need a
  * sequence of events, and malformed input.
  */
+#include "adapters/adapters.h"
 #include "cluster/tree.h"
-#include "cycle/rivals.h"
+#include "engine/rivals.h"
 #include "foreign_host.h"
 #include "tap.h"
 

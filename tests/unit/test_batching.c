@@ -2,7 +2,7 @@
  * Opportunistic batching: which pods have equal signatures, and what a hint changes.
  * The answers in test_batching_* are the oracle's for the same objects, gate on and off.
  */
-#include "cycle/context.h"
+#include "context/context.h"
 #include "engine_helper.h"
 #include "tap.h"
 

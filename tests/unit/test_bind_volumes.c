@@ -2,7 +2,7 @@
 #include "api/api.h"
 #include "cluster/volumes.h"
 #include "codec/yaml.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "plugins/registry.h"
 #include "tap.h"
 

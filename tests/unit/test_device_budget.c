@@ -2,10 +2,10 @@
  * test_device_budget.c - the budget for devices, and the results that equal nodes share.
  */
 #include "base/rng.h"
-#include "cycle/context.h"
-#include "cycle/engine.h"
+#include "context/context.h"
 #include "device_host.h"
 #include "dra/allocator_internal.h"
+#include "engine/engine.h"
 #include "tap.h"
 
 #define POD(...) ((struct host_pod_spec){ __VA_ARGS__ })

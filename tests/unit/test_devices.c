@@ -1,8 +1,8 @@
 /*
  * test_devices.c - DRA with the search, nominations, reservations and parking.
  */
+#include "backlog/reservation.h"
 #include "base/rng.h"
-#include "cycle/reservation.h"
 #include "device_host.h"
 #include "queue/queue_backlog.h"
 #include "tap.h"

@@ -1,5 +1,5 @@
 /* What the engine marks: which samples an attempt has, and that marks change nothing. */
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "engine_helper.h"
 #include "mark_recorder.h"
 #include "tap.h"

@@ -1,7 +1,7 @@
 /* All or nothing through binding: failed bindings, deleted nodes and partial gangs. */
-#include "cycle/incomplete.h"
-#include "cycle/withdraw.h"
+#include "effects/withdraw.h"
 #include "engine_helper.h"
+#include "health/incomplete.h"
 #include "tap.h"
 
 #define ADD(h, ...) host_add(h, (struct host_pod_spec){ __VA_ARGS__ })

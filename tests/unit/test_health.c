@@ -1,6 +1,6 @@
 /* Gang health where the simulator cannot reach: a second watch, restarts and failed evictions. */
-#include "cycle/health.h"
 #include "engine_helper.h"
+#include "health/health.h"
 #include "tap.h"
 
 #define CONFIG                                                                                     \

@@ -1,7 +1,7 @@
 /* The loop over a group's members, on an open transaction: scheduling.md 2.4. */
+#include "context/context.h"
 #include "cycle/attempt.h"
-#include "cycle/context.h"
-#include "cycle/engine.h"
+#include "engine/engine.h"
 #include "engine_helper.h"
 #include "tap.h"
 

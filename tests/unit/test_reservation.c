@@ -1,7 +1,7 @@
 /*
  * test_reservation.c - parking, reservations and backfill. A pod fills a node; times are minutes.
  */
-#include "cycle/reservation.h"
+#include "backlog/reservation.h"
 #include "engine_helper.h"
 #include "tap.h"
 

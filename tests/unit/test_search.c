@@ -1,5 +1,5 @@
 /* The placement search and the attempt's budget, as conditions and explanations show them. */
-#include "cycle/context.h"
+#include "context/context.h"
 #include "gang_loads.h"
 #include "tap.h"
 

@@ -5,10 +5,10 @@
  * Checked: a pod is bound only if all groups above it reach their minimum; explain predicts each
  * attempt; with ample capacity, every pod whose groups are complete is bound in the end.
  */
+#include "backlog/backlog.h"
 #include "base/rng.h"
-#include "cycle/backlog.h"
-#include "cycle/context.h"
-#include "cycle/engine.h"
+#include "context/context.h"
+#include "engine/engine.h"
 #include "tap.h"
 #include "tree_helper.h"
 

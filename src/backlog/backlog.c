@@ -1,0 +1,281 @@
+/*
+ * backlog.c - the list of waiting groups, and what is reported when one fails again.
+ */
+#include "backlog/backlog_internal.h"
+#include "effects/effects.h"
+
+#define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
+
+struct mst_backlog *mst_backlog_of(struct mst_engine *engine)
+{
+    if (!engine->backlog) {
+        engine->backlog = mst_calloc(1, sizeof(*engine->backlog));
+        engine->backlog->round_ns = INT64_MAX;
+    }
+    return engine->backlog;
+}
+
+static void waiter_free(struct mst_waiter *w)
+{
+    mst_need_done(&w->need);
+    mst_vec_done(&w->rows);
+    mst_vec_done(&w->plan.holds);
+    mst_vec_done(&w->replaced);
+    mst_free(w);
+}
+
+void mst_backlog_free(struct mst_backlog *backlog)
+{
+    if (!backlog)
+        return;
+    for (uint32_t i = 0; i < backlog->waiters.n; i++)
+        waiter_free(backlog->waiters.v[i]);
+    mst_vec_done(&backlog->waiters);
+    mst_vec_done(&backlog->by_group);
+    mst_vec_done(&backlog->nodes);
+    mst_vec_done(&backlog->stamps);
+    mst_vec_done(&backlog->log);
+    mst_domain_tally_done(&backlog->tally);
+    mst_vec_done(&backlog->extra);
+    mst_vec_done(&backlog->index);
+    mst_vec_done(&backlog->holders);
+    mst_vec_done(&backlog->applied);
+    mst_vec_done(&backlog->backfilling);
+    mst_free(backlog);
+}
+
+struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_backlog *b = engine->backlog;
+    return b && mst_queue_group(engine->queue, group).tracked ? b->by_group.v[group] : NULL;
+}
+
+static void insert(struct mst_engine *engine, struct mst_waiter *w, uint32_t at)
+{
+    struct mst_waiter **v = engine->backlog->waiters.v;
+    for (; at > 0 && mst_queue_before(engine->queue, w->group, v[at - 1]->group); at--)
+        v[at] = v[at - 1];
+    v[at] = w;
+}
+
+void mst_backlog_tidy(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        if (!mst_waiter_find(engine, w->group))
+            mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+    }
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        if (mst_waiter_find(engine, w->group)) {
+            insert(engine, w, kept++);
+            continue;
+        }
+        b->by_group.v[w->group] = NULL;
+        waiter_free(w);
+    }
+    b->waiters.n = kept;
+    b->unsorted = false;
+}
+
+struct mst_waiter *mst_waiter_of(struct mst_engine *engine, uint32_t group,
+                                 const struct mst_framework *fw)
+{
+    struct mst_waiter *w = mst_waiter_find(engine, group);
+    if (w)
+        return w;
+    struct mst_backlog *b = mst_backlog_of(engine);
+    mst_backlog_tidy(engine);
+    w = mst_calloc(1, sizeof(*w));
+    *w = (struct mst_waiter){ .group = group, .args = &fw->reservation };
+    while (b->by_group.n <= group)
+        mst_vec_push(&b->by_group, NULL);
+    mst_assert(!b->by_group.v[group]);
+    b->by_group.v[group] = w;
+    mst_vec_push(&b->waiters, w);
+    insert(engine, w, b->waiters.n - 1);
+    mst_queue_track(engine->queue, group);
+    b->unsorted = true; /* the end of its attempt may renew its timestamp */
+    return w;
+}
+
+void mst_backlog_poll(struct mst_engine *engine)
+{
+    if (engine->backlog->unsorted)
+        mst_backlog_tidy(engine);
+    if (!engine->backlog->waiters.n)
+        return;
+    mst_backlog_sync(engine);
+    mst_reservations_poll(engine);
+    mst_backlog_wake_first(engine);
+    if (engine->backlog->unsorted) /* it met a group that has left the queue */
+        mst_backlog_tidy(engine);
+}
+
+int64_t mst_backlog_deadline(const struct mst_engine *engine)
+{
+    const struct mst_backlog *b = engine->backlog;
+    if (!b || !b->waiters.n || engine->asks.open)
+        return INT64_MAX;
+    const int64_t due_ns = b->changed && b->holders.n ? b->earliest_round_ns
+                                                      : MST_MAX(b->round_ns, b->earliest_round_ns);
+    return due_ns == INT64_MAX ? due_ns : due_ns - b->skew_ns;
+}
+
+/* ---- causes ---- */
+
+/* Hashes the words of a message, ignoring numbers and order: reasons are sorted by count. */
+static uint64_t wording_of(struct mst_str text)
+{
+    uint64_t sum = 0;
+    for (size_t begin = 0, end; begin < text.n; begin = end + 1) {
+        for (end = begin; end < text.n && !strchr(" ,.:;(", text.p[end]);)
+            end++;
+        if (end > begin && (text.p[begin] < '0' || text.p[begin] > '9'))
+            sum += mst_hash(text.p + begin, end - begin);
+    }
+    return sum;
+}
+
+/* The plugins that reject the group, its minimum, and whether it preempts; or the error. */
+static uint64_t cause_of(const struct mst_engine *engine, const struct mst_group_try *t,
+                         struct mst_str error)
+{
+    if (error.p)
+        return mst_hash(error.p, error.n);
+    uint64_t slots = 0;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (t->members[i].state == MST_MEMBER_REJECTED)
+            slots |= t->members[i].pick.slots;
+    const uint64_t parts[] = { slots, t->evicting, t->refused_early,
+                               (uint64_t)engine->cluster.groups.v[t->group].min_count };
+    return mst_hash(parts, sizeof(parts));
+}
+
+bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
+                              const struct mst_failure *failure, struct mst_str *message)
+{
+    const struct mst_cond *old = &engine->cluster.pods.v[pod].scheduled;
+    if (!engine->backlog || !engine->backlog->repeated || !mst_str_is(old->status, "False") ||
+        mst_str_is(old->reason, "SchedulerError") != failure->error ||
+        mst_str_is(old->reason, "NotReadyForScheduling") ||
+        mst_str_is(old->reason, "SchedulingGated"))
+        return false;
+    if (!failure->error && (!failure->own || wording_of(old->message) == wording_of(*message)))
+        *message = old->message;
+    return true;
+}
+
+bool mst_backlog_group_knows(const struct mst_engine *engine, const struct mst_cond *old,
+                             const struct mst_cond *next)
+{
+    return engine->backlog && engine->backlog->repeated && mst_str_eq(old->reason, next->reason) &&
+           wording_of(old->message) == wording_of(next->message);
+}
+
+static void report_repetition(struct mst_engine *engine, struct mst_waiter *w,
+                              const struct mst_group_try *t, struct mst_str error)
+{
+    if (w->event_ns && engine->now_ns - w->event_ns < EVENT_INTERVAL_NS)
+        return;
+    struct mst_group_texts texts = { .condition = error };
+    if (!error.p)
+        mst_group_texts_of(engine, t, &engine->arena, &texts);
+    w->event_ns = engine->now_ns;
+    mst_effect_group_event(engine, w->group, true, "FailedScheduling", "Scheduling",
+                           texts.condition);
+}
+
+/* ---- attempts ---- */
+
+void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_try *t,
+                             struct mst_str refusal)
+{
+    const struct mst_behaviour *behaviour = &engine->config->behaviour;
+    if (!refusal.p && (t->code == MST_SUCCESS || !t->member_count)) {
+        struct mst_waiter *done = mst_waiter_find(engine, t->group);
+        if (done) {
+            mst_reservation_withdraw(engine, done,
+                                     t->member_count ? MST_RESERVATION_STARTED
+                                                     : MST_RESERVATION_WITHDRAWN);
+            engine->backlog->by_group.v[t->group] = NULL;
+            engine->backlog->unsorted = true;
+        }
+        return;
+    }
+    if (!behaviour->report_causes_once && !behaviour->park_groups && !behaviour->reserve_capacity)
+        return;
+    struct mst_waiter *w = mst_waiter_of(engine, t->group, t->fw);
+    struct mst_backlog *b = engine->backlog;
+    const struct mst_str error = !refusal.p && t->code == MST_ERROR ? t->text : refusal;
+    const uint64_t cause = cause_of(engine, t, error);
+    b->current = w;
+    b->repeated = cause == w->cause && behaviour->report_causes_once;
+    w->cause = cause;
+    if (b->repeated)
+        report_repetition(engine, w, t, error);
+    const bool lacks_capacity = !error.p && !t->evicting && !t->refused_early;
+    w->may_preempt = mst_group_may_preempt(engine, t);
+    w->failed_since_plan = true;
+    mst_reservation_consider(engine, w, lacks_capacity);
+    mst_need_done(&w->need);
+    if (lacks_capacity && behaviour->park_groups) {
+        const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+        (void)mst_need_init(&w->need, &placer, t);
+    }
+}
+
+void mst_backlog_end_attempt(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (b->current && b->current->need.count)
+        mst_waiter_park(engine, b->current);
+    b->current = NULL;
+    b->repeated = false;
+}
+
+/* ---- updates ---- */
+
+uint64_t mst_backlog_member_key(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    if (!engine->backlog || p->group == MST_ROW_NONE || p->assigned ||
+        !mst_queue_group(engine->queue, mst_pod_root(&engine->cluster, pod)).parked)
+        return 0;
+    const int64_t parts[] = { p->class_id,           p->usage,
+                              p->priority,           p->never_preempts,
+                              p->nominated,          p->runtime.declared_ns,
+                              p->runtime.deadline_s, p->runtime.service,
+                              p->runtime.daemon,     p->runtime.long_grace_s };
+    return mst_hash(parts, sizeof(parts));
+}
+
+uint64_t mst_backlog_group_key(const struct mst_engine *engine, uint32_t group)
+{
+    if (!engine->backlog)
+        return 0;
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    const int64_t parts[] = { g->policy,         g->min_count,
+                              g->priority,       g->preemption_policy,
+                              g->max_runtime_ns, g->topology_keys.n ? g->topology_keys.v[0] : 0 };
+    return mst_hash(parts, sizeof(parts));
+}
+
+void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
+{
+    struct mst_cluster *c = &engine->cluster;
+    if (!engine->backlog || !engine->backlog->waiters.n)
+        return;
+    const uint32_t root = mst_group_root(c, group);
+    if (mst_waiter_find(engine, root))
+        engine->backlog->unsorted = engine->backlog->changed = true;
+    if (mst_queue_group(engine->queue, root).parked)
+        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+    /* The priority of its pods as victims may change. */
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (c->pods.v[pod].node != MST_ROW_NONE)
+            mst_nodes_restamp(&c->nodes, c->pods.v[pod].node);
+}

@@ -1,0 +1,255 @@
+/*
+ * backlog_internal.h - the state that backlog*.c and reservation*.c share.
+ */
+#ifndef MST_BACKLOG_INTERNAL_H
+#define MST_BACKLOG_INTERNAL_H
+
+#include "backlog/backlog.h"
+#include "backlog/reservation.h"
+#include "cluster/tree.h"
+#include "context/context.h"
+#include "placement/need.h"
+#include "queue/queue_backlog.h"
+
+enum { MST_RESERVATIONS_MAX = 8 };
+#define MST_MINUTE_NS (60 * MST_NS_PER_S)
+
+/* What decides whether an entity must respect a reservation. */
+struct mst_applicant {
+    struct mst_ref entity;
+    int64_t runtime_ns;  /* the longest declared one */
+    int64_t enforced_ns; /* the longest that the kubelet allows; INT64_MAX: some pod has no limit */
+    bool undeclared;     /* some pod declares none */
+    bool endless;        /* and is a service */
+    bool daemon;
+};
+
+/* The capacity for one member. */
+struct mst_hold {
+    uint32_t pod;
+    mst_sym node;
+    bool free;
+    uint64_t node_pods; /* hash of the node's pods when the replaced ones were chosen */
+};
+
+/* A running pod whose capacity a member will take. */
+struct mst_replaced {
+    uint32_t pod;
+    mst_sym node;
+};
+
+static inline bool mst_replaced_runs(const struct mst_cluster *c, const struct mst_replaced *r)
+{
+    const struct mst_pod_row *p = &c->pods.v[r->pod];
+    return p->live && p->node != MST_ROW_NONE && p->node_name == r->node;
+}
+
+struct mst_start_plan {
+    MST_VEC(struct mst_hold) holds; /* empty: there is no plan */
+    int64_t start_ns;
+    int64_t patience_ns;
+    int64_t review_ns; /* a pod in the way is no longer expected to end */
+    bool assumed;      /* a pod in the way declares no run time */
+    bool immediate;    /* no pod has to end */
+    bool partial;      /* the other members wait for new nodes */
+};
+
+/* A root group whose last attempt failed. */
+struct mst_waiter {
+    uint32_t group;
+    const struct mst_reservation_args *args;
+    uint64_t cause;   /* of the failure that the members know */
+    int64_t event_ns; /* of the last FailedScheduling event on the group */
+
+    /* While it is parked. */
+    struct mst_need need;
+    struct mst_applicant applicant;
+    bool may_preempt;
+    bool met_reservation;   /* one has kept it off a node with room */
+    MST_VEC(uint32_t) rows; /* includes every node with room; may have duplicates */
+    int64_t room;           /* no domain has more */
+    uint64_t seen;          /* position in the log of changed nodes */
+
+    bool candidate; /* a gang below its minimum that preemption does not help */
+    bool expedited, lapsed;
+    bool awaits_nodes;          /* see mst_reservation_await_nodes */
+    bool backfilled;            /* the entity being attempted may use its nodes */
+    bool displaced;             /* only the reservations ahead keep it from having one */
+    bool failed_since_plan;     /* it was attempted since it last planned */
+    struct mst_start_plan plan; /* its reservation */
+    MST_VEC(struct mst_replaced) replaced;
+    uint64_t members_key;       /* of the pods of the plan */
+    int64_t began_ns, limit_ns; /* of the reservation; 0: it has none */
+    int64_t plan_ns;            /* when it plans next, at the latest */
+    int64_t published_ns;
+};
+
+struct mst_watched_node {
+    uint64_t properties, pods; /* hashes */
+    uint32_t first_hold;       /* index + 1 into `index` */
+    uint64_t visit;
+};
+
+struct mst_indexed_hold {
+    uint32_t pod, holder, row, next;
+};
+
+struct mst_backlog {
+    MST_VEC(struct mst_waiter *) waiters;  /* in queue order */
+    MST_VEC(struct mst_waiter *) by_group; /* NULL: not waiting */
+    bool unsorted;
+    struct mst_waiter *current; /* whose failure is being submitted */
+    bool repeated;              /* with the same cause as before */
+    uint64_t key_before;        /* of the pod or group that is being updated */
+
+    /* backlog_park.c */
+    MST_VEC(struct mst_watched_node) nodes;
+    MST_VEC(uint64_t) stamps;
+    uint64_t stamps_given, set_generation, namespace_generation, inventory_version;
+    MST_VEC(uint32_t) log; /* changed nodes; log.v[0] has position log_first */
+    uint64_t log_first, scanned, visits;
+    int32_t priority_min; /* no running pod has a lower one */
+    struct mst_domain_tally tally;
+    MST_VEC(uint32_t) extra;
+    MST_VEC(struct mst_indexed_hold) index;
+    bool index_stale;
+
+    /* reservation.c */
+    MST_VEC(struct mst_waiter *) holders;
+    MST_VEC(uint32_t) applied; /* members and replaced pods that have a turn in this trial */
+    MST_VEC(uint32_t) backfilling;
+    bool changed;       /* pods or nodes, since the last round of planning */
+    bool nodes_changed; /* added or given other properties, since the last poll */
+    int64_t round_ns, earliest_round_ns;
+    int64_t round_steps;
+    int64_t takeover_ns;
+    bool read_only;  /* see mst_reservations_load */
+    int64_t skew_ns; /* added to the engine's time then */
+    struct mst_reservation_counts counts;
+};
+
+static inline int64_t mst_backlog_now(const struct mst_engine *engine)
+{
+    return engine->now_ns + engine->backlog->skew_ns;
+}
+
+static inline bool mst_group_may_preempt(const struct mst_engine *engine,
+                                         const struct mst_group_try *t)
+{
+    return t->fw->preempts_groups != MST_ROW_NONE && !mst_group_never_preempts(engine, t);
+}
+
+/* ---- backlog.c ---- */
+
+struct mst_backlog *mst_backlog_of(struct mst_engine *engine);
+/* NULL if the group is not waiting. */
+struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, uint32_t group);
+/* The group must be queued or popped. */
+struct mst_waiter *mst_waiter_of(struct mst_engine *engine, uint32_t group,
+                                 const struct mst_framework *fw);
+/* Drops the waiters that have left the queue, and restores the order. */
+void mst_backlog_tidy(struct mst_engine *engine);
+
+/* ---- backlog_park.c ---- */
+
+/* Logs the nodes that have changed. No reservation may be applied. */
+void mst_backlog_sync(struct mst_engine *engine);
+void mst_backlog_log(struct mst_backlog *b, uint32_t row);
+/* Parks the group if its need is not met. */
+void mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w);
+void mst_backlog_wake_first(struct mst_engine *engine);
+
+/* ---- reservation.c ---- */
+
+void mst_reservations_poll(struct mst_engine *engine);
+/* Sets whether the group is a candidate; one that is not loses its reservation. */
+void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted);
+void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
+                              mst_reservation_end why);
+
+/* ---- reservation_share.c ---- */
+
+/* Who goes without a reservation if `w` wants one: `w`, a holder, or NULL if there are enough. */
+struct mst_waiter *mst_reservation_loser(const struct mst_engine *engine, struct mst_waiter *w);
+
+/* The namespaces of the plans of a round that gave no reservation. Zero-initialised is valid. */
+enum { MST_FAILED_PLANS_MAX = 16 };
+struct mst_failed_plans {
+    mst_sym ns[2 * MST_FAILED_PLANS_MAX];
+    uint32_t n;
+};
+/* False: a candidate of that namespace plans in a later round. */
+bool mst_failed_plans_admit(const struct mst_failed_plans *failed, mst_sym ns);
+
+/* ---- reservation_apply.c ---- */
+
+struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
+                                      const struct mst_popped *popped);
+/* A bit for each of the holders whose reservation the applicant must respect. */
+uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a);
+/* In place of mst_reservations_apply for a plan, which is never backfilled. */
+void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped);
+/* False if the pod has left the gang, has a node, or has a nomination of its own. */
+bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
+                     const struct mst_hold *hold);
+void mst_reservations_count_backfill(struct mst_engine *engine);
+
+/* ---- reservation_plan.c ---- */
+
+/* How a gang judges the running pods. */
+struct mst_outlook {
+    const struct mst_waiter *waiter;
+    int64_t now_ns, since_ns, patience_ns;
+};
+struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w);
+
+struct mst_leaving {
+    uint32_t pod, row;
+    int64_t end_ns, until_ns; /* expected end; from when on it counts as staying */
+    bool assumed;
+};
+/* False: the pod, which is on a node, is not expected to end. */
+bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
+                    struct mst_leaving *out);
+
+/* The setting in which a waiter's members are tried: no extenders, and no trace in the engine. */
+struct mst_plan_trial {
+    struct mst_engine *engine;
+    struct mst_popped popped;
+    struct mst_placer placer;
+    int64_t budget;     /* of steps, for one placement */
+    bool awaits_claims; /* of pods that have ended; their devices count as free */
+    struct mst_asks *asks;
+    uint32_t next_start;
+};
+/* Applies the reservations ahead, unless `alone`. Outside of any transaction. */
+void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
+                          const struct mst_waiter *w, bool alone);
+void mst_plan_trial_end(const struct mst_plan_trial *trial);
+
+/*
+ * Finds the earliest placement, `alone` or around the reservations ahead. Without one, returns the
+ * reason in the engine's arena. The caller frees out->holds.
+ */
+struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                    struct mst_start_plan *out);
+uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan);
+
+/* ---- reservation_replace.c ---- */
+
+/*
+ * Updates a holder's `replaced` for the nodes that have changed, or for `all`. Uses the engine's
+ * arena. True if a pod was added, which may let others in.
+ */
+bool mst_reservation_find_replaced(struct mst_engine *engine, struct mst_waiter *w, bool all);
+
+/* ---- reservation_status.c ---- */
+
+void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, const char *reason,
+                             struct mst_str message);
+void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
+void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w);
+/* One Warning for each pod that outlives its declared run time on a node that the holder awaits. */
+void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w);
+
+#endif

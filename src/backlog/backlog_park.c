@@ -1,0 +1,275 @@
+/*
+ * backlog_park.c - parks groups whose need (placement/need.h) is not met, and activates them again.
+ *
+ * Changes are found by comparing nodes with a hash of their last state, so no event can be missed.
+ * Parked groups are checked in queue order and only until one may fit: the others are checked after
+ * its attempt, when the capacity is usually gone.
+ */
+#include "backlog/backlog_internal.h"
+#include "cluster/victims.h"
+#include "dra/supply.h"
+
+enum { LOG_MIN = 1024 };
+
+/* ---- changed nodes ---- */
+
+static uint64_t log_end(const struct mst_backlog *b)
+{
+    return b->log_first + b->log.n;
+}
+
+void mst_backlog_log(struct mst_backlog *b, uint32_t row)
+{
+    if (b->log.n >= LOG_MIN + 8 * b->nodes.n) { /* a group that lags counts all nodes again */
+        b->log_first += b->log.n;
+        b->log.n = 0;
+    }
+    mst_vec_push(&b->log, row);
+}
+
+static uint64_t pod_hash(const struct mst_cluster *c, uint32_t pod, int32_t priority)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const struct mst_usage *usage = mst_cluster_usage(c, p->usage);
+    uint64_t hash = mst_hash_mix(pod + UINT64_C(1), (uint64_t)priority << 1 | p->deleting);
+    for (uint32_t i = 0; i < usage->amounts.n; i++)
+        hash =
+            mst_hash_mix(hash + usage->amounts.v[i].resource, (uint64_t)usage->amounts.v[i].amount);
+    return hash;
+}
+
+static uint64_t pods_hash(struct mst_backlog *b, const struct mst_cluster *c, uint32_t row)
+{
+    uint64_t sum = c->pod_moved ? mst_devices_node_hash(c->devices, row) : 0;
+    uint32_t pod = c->nodes.first_pod[row];
+    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
+        const int32_t priority = mst_pod_victim_priority(c, pod);
+        b->priority_min = MST_MIN(b->priority_min, priority);
+        sum += pod_hash(c, pod, priority);
+    }
+    pod = mst_cluster_nominated_first(c, row);
+    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
+        sum += 3 * pod_hash(c, pod, c->pods.v[pod].priority);
+    return sum;
+}
+
+static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
+{
+    const int64_t parts[] = { nodes->label_set[row], nodes->taint_set[row], nodes->feature_set[row],
+                              nodes->unschedulable[row], nodes->pods_allowed[row] };
+    uint64_t hash = mst_hash(parts, sizeof(parts));
+    for (uint32_t r = 0; r < nodes->resource_count; r++)
+        if (nodes->allocatable[r][row])
+            hash = mst_hash_mix(hash + r, (uint64_t)nodes->allocatable[r][row]);
+    return hash;
+}
+
+/* Unparks the groups that the node's properties excluded; with MST_ROW_NONE, all. */
+static void unpark(struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_backlog *b = engine->backlog;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        const struct mst_waiter *w = b->waiters.v[i];
+        if (mst_queue_group(engine->queue, w->group).parked &&
+            (row == MST_ROW_NONE || !mst_need_allows(&w->need, row)))
+            mst_queue_group_changed(engine->queue, w->group, engine->now_ns);
+    }
+}
+
+void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generation)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (!b || b->set_generation != set_generation)
+        return;
+    mst_assert(b->nodes.n == engine->cluster.nodes.count);
+    b->set_generation = engine->cluster.nodes.set_generation;
+}
+
+/* Rows have new numbers, or selectors match other namespaces or devices. */
+static void start_over(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    const struct mst_cluster *c = &engine->cluster;
+    unpark(engine, MST_ROW_NONE);
+    b->set_generation = c->nodes.set_generation;
+    b->namespace_generation = c->namespace_generation;
+    b->inventory_version = mst_devices_inventory_version(c->devices);
+    b->log_first = log_end(b);
+    b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
+    b->priority_min = INT32_MAX;
+    b->index_stale = b->changed = b->nodes_changed = true;
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        const struct mst_watched_node node = { .properties = properties_hash(&c->nodes, row),
+                                               .pods = pods_hash(b, c, row) };
+        mst_vec_push(&b->nodes, node);
+        mst_vec_push(&b->stamps, c->nodes.stamp[row]);
+    }
+}
+
+void mst_backlog_sync(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_nodes *nodes = &c->nodes;
+    mst_assert(!b->applied.n && !c->txn_depth);
+    if (b->set_generation != nodes->set_generation ||
+        b->namespace_generation != c->namespace_generation ||
+        b->inventory_version != mst_devices_inventory_version(c->devices))
+        start_over(engine);
+    if (b->stamps_given == nodes->stamps)
+        return;
+    b->stamps_given = nodes->stamps;
+    for (uint32_t row = mst_nodes_next_stale(nodes, b->stamps.v, 0); row < nodes->count;
+         row = mst_nodes_next_stale(nodes, b->stamps.v, row + 1)) {
+        struct mst_watched_node *node = &b->nodes.v[row];
+        const uint64_t properties = properties_hash(nodes, row), pods = pods_hash(b, c, row);
+        b->stamps.v[row] = nodes->stamp[row];
+        if (properties != node->properties)
+            unpark(engine, row);
+        else if (pods == node->pods)
+            continue;
+        b->nodes_changed |= properties != node->properties;
+        node->properties = properties;
+        node->pods = pods;
+        b->changed = true;
+        mst_backlog_log(b, row);
+    }
+}
+
+/* ---- counting ---- */
+
+static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint32_t row)
+{
+    mst_vec_push(&b->index,
+                 (struct mst_indexed_hold){ pod, holder, row, b->nodes.v[row].first_hold });
+    b->nodes.v[row].first_hold = b->index.n;
+}
+
+static void index_holds(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    while (b->index.n)
+        b->nodes.v[b->index.v[--b->index.n].row].first_hold = 0;
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+            const struct mst_hold *hold = &w->plan.holds.v[i];
+            const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
+            if (row != MST_ROW_NONE && mst_hold_counts(&engine->cluster, w, hold))
+                index_pod(b, hold->pod, h, row);
+        }
+        for (uint32_t i = 0; i < w->replaced.n; i++) {
+            const struct mst_replaced *r = &w->replaced.v[i];
+            if (mst_replaced_runs(&engine->cluster, r))
+                index_pod(b, r->pod, h, engine->cluster.pods.v[r->pod].node);
+        }
+    }
+    b->index_stale = false;
+}
+
+static int64_t room_on(struct mst_engine *engine, const struct mst_waiter *w, uint32_t holders,
+                       uint32_t row)
+{
+    struct mst_backlog *b = engine->backlog;
+    b->extra.n = 0;
+    for (uint32_t i = holders ? b->nodes.v[row].first_hold : 0; i; i = b->index.v[i - 1].next)
+        if (holders >> b->index.v[i - 1].holder & 1)
+            mst_vec_push(&b->extra, b->index.v[i - 1].pod);
+    const int64_t now = mst_need_room(&w->need, &engine->cluster, row, NULL, 0);
+    if (!now || !b->extra.n)
+        return now;
+    const int64_t later = mst_need_room(&w->need, &engine->cluster, row, b->extra.v, b->extra.n);
+    return MST_MIN(now, later);
+}
+
+/* Makes w->room and w->rows exact. */
+static void recount(struct mst_engine *engine, struct mst_waiter *w, uint32_t holders)
+{
+    struct mst_backlog *b = engine->backlog;
+    uint32_t kept = 0;
+    b->visits++;
+    mst_domain_tally_reset(&b->tally, &engine->cluster.nodes, w->need.domain_key);
+    for (uint32_t i = 0; i < w->rows.n; i++) {
+        const uint32_t row = w->rows.v[i];
+        const int64_t room =
+            b->nodes.v[row].visit == b->visits ? 0 : room_on(engine, w, holders, row);
+        b->nodes.v[row].visit = b->visits;
+        mst_domain_tally_add(&b->tally, row, room);
+        if (room)
+            w->rows.v[kept++] = row;
+    }
+    w->rows.n = kept;
+    w->room = b->tally.max;
+}
+
+/* Catches up with the changed nodes, or with all. True: the need is met. */
+static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (b->index_stale)
+        index_holds(engine);
+    const uint32_t holders = mst_reservations_against(engine, &w->applicant);
+    w->need.preempts = w->may_preempt &&
+                       mst_may_evict_some(&engine->cluster, w->applicant.entity, b->priority_min);
+    if (all)
+        w->room = w->rows.n = 0;
+    const uint32_t end = all ? b->nodes.n : b->log.n;
+    for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
+        const uint32_t row = all ? i : b->log.v[i];
+        const int64_t room = room_on(engine, w, holders, row);
+        w->room += room;
+        if (room)
+            mst_vec_push(&w->rows, row);
+        else if (b->extra.n && !w->met_reservation)
+            w->met_reservation = room_on(engine, w, 0, row) > 0;
+    }
+    w->seen = log_end(b);
+    if (w->room >= w->need.count)
+        recount(engine, w, holders);
+    return w->room >= w->need.count;
+}
+
+/* Attempts maintain nominations, and an abandoned eviction lowers the need without an event. */
+static bool is_settled(const struct mst_cluster *c, uint32_t root)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod))
+        if (c->pods.v[pod].nominated != MST_SYM_NONE || c->pods.v[pod].evictions)
+            return false;
+    return true;
+}
+
+void mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w)
+{
+    const struct mst_ref ref = mst_group_ref(&engine->cluster, w->group);
+    struct mst_popped popped;
+    if (!mst_queue_look(engine->queue, &ref, &popped) || !is_settled(&engine->cluster, w->group))
+        return;
+    mst_backlog_sync(engine);
+    w->applicant = mst_applicant_of(engine, &popped);
+    if (!may_fit(engine, w, true))
+        (void)mst_queue_park(engine->queue, w->group);
+}
+
+void mst_backlog_wake_first(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (b->scanned == log_end(b))
+        return;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        if (w->seen == log_end(b))
+            continue;
+        const struct mst_queued_group queued = mst_queue_group(engine->queue, w->group);
+        b->unsorted |= !queued.tracked;
+        if (!queued.parked)
+            continue;
+        if (!mst_queue_would_lead(engine->queue, w->group))
+            return;
+        /* One attempt lets its message name the reservation, or the free node would look lost. */
+        const bool met_before = w->met_reservation;
+        if (may_fit(engine, w, w->seen < b->log_first) || w->met_reservation != met_before)
+            mst_queue_activate(engine->queue, w->applicant.entity, engine->now_ns);
+    }
+    b->scanned = log_end(b);
+}

@@ -1,0 +1,118 @@
+/*
+ * backlog_policy.c - the hooks of backlog.h and reservation.h. The state is created on first use.
+ */
+#include "backlog/backlog_internal.h"
+#include "cycle/trial.h"
+
+static void done(struct mst_engine *engine)
+{
+    mst_backlog_free(engine->backlog);
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    (void)now_ns;
+    return mst_backlog_deadline(engine);
+}
+
+/* ---- updates ---- */
+
+static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
+{
+    (void)pod;
+    if (engine->backlog)
+        engine->backlog->key_before = mst_backlog_member_key(engine, row);
+}
+
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
+                    bool added)
+{
+    const struct mst_backlog *b = engine->backlog;
+    (void)pod;
+    if (b && !added && b->key_before && b->key_before != mst_backlog_member_key(engine, row))
+        mst_queue_group_changed(engine->queue, mst_pod_root(&engine->cluster, row), engine->now_ns);
+}
+
+static void claims_changed(struct mst_engine *engine, uint32_t pod)
+{
+    if (engine->cluster.pods.v[pod].group != MST_ROW_NONE)
+        mst_backlog_invalidate(engine, engine->cluster.pods.v[pod].group);
+}
+
+static void group_changing(struct mst_engine *engine, uint32_t row)
+{
+    if (engine->backlog)
+        engine->backlog->key_before = mst_backlog_group_key(engine, row);
+}
+
+static void group_set(struct mst_engine *engine, uint32_t row, const struct mst_object *group,
+                      bool added)
+{
+    const struct mst_backlog *b = engine->backlog;
+    (void)group;
+    if (b && (added || b->key_before != mst_backlog_group_key(engine, row)))
+        mst_backlog_invalidate(engine, row);
+}
+
+/* ---- attempts ---- */
+
+static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
+{
+    if (engine->backlog)
+        mst_reservations_apply(engine, trial->popped);
+}
+
+static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
+{
+    if (!engine->backlog)
+        return;
+    if (trial->kind == MST_WORK_ATTEMPT)
+        mst_reservations_count_backfill(engine);
+    mst_reservations_lift(engine);
+    if (trial->kind == MST_WORK_PREVIEW)
+        mst_backlog_nodes_restored(engine, trial->set_generation);
+}
+
+static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
+{
+    (void)entity;
+    if (engine->backlog)
+        mst_backlog_end_attempt(engine);
+}
+
+static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
+                        struct mst_pod_report *report)
+{
+    report->silent |= mst_backlog_member_knows(engine, pod, failure, &report->message);
+}
+
+static void group_reporting(struct mst_engine *engine, const struct mst_cond *old,
+                            const struct mst_cond *next, bool *skip)
+{
+    *skip = *skip || mst_backlog_group_knows(engine, old, next);
+}
+
+static void before_pop(struct mst_engine *engine)
+{
+    if (engine->backlog)
+        mst_backlog_poll(engine);
+}
+
+const struct mst_policy mst_backlog_policy = {
+    .done = done,
+    .deadline = deadline,
+    .pod_changing = pod_changing,
+    .pod_set = pod_set,
+    .claims_changed = claims_changed,
+    .group_changing = group_changing,
+    .group_set = group_set,
+    .group_removed = mst_backlog_invalidate,
+    .trial_begins = trial_begins,
+    .trial_ends = trial_ends,
+    .group_decided = mst_backlog_note_result,
+    .attempt_ended = attempt_ended,
+    .pod_failing = pod_failing,
+    .group_reporting = group_reporting,
+    .take_over = mst_reservations_take_over,
+    .before_pop = before_pop,
+};

@@ -1,0 +1,153 @@
+/*
+ * holdings.c - see holdings.h.
+ */
+#include "backlog/holdings.h"
+
+#include "backlog/backlog_internal.h"
+#include "base/sort.h"
+#include "dra/report.h"
+#include "placement/solver.h"
+
+/* The capacity for one pod. */
+struct item {
+    mst_holding_kind kind;
+    struct mst_ref holder;
+    struct mst_str ns, name, node;
+    uint32_t pod;
+};
+
+struct survey {
+    const struct mst_cluster *cluster;
+    struct mst_arena *arena;
+    mst_sym_list classes;
+    MST_VEC(struct item) items;
+    int64_t *sums; /* by resource column, then by device class */
+};
+
+const char *mst_holding_kind_name(mst_holding_kind kind)
+{
+    static const char *const names[] = { "placeholders", "nomination", "reservation" };
+    return names[kind];
+}
+
+static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_sym node)
+{
+    const struct mst_cluster *c = s->cluster;
+    const uint32_t root = mst_pod_root(c, pod);
+    const struct mst_ref holder = root == MST_ROW_NONE ? mst_pod_ref(pod) : mst_group_ref(c, root);
+    const struct mst_entity_meta meta = mst_ref_meta(c, holder);
+    if (node != MST_SYM_NONE && mst_nodes_row(&c->nodes, node) != MST_ROW_NONE)
+        mst_vec_push(&s->items, (struct item){ kind, holder, mst_sym_str(c->syms, meta.ns),
+                                               meta.name, mst_sym_str(c->syms, node), pod });
+}
+
+static void collect(struct survey *s, const struct mst_engine *engine)
+{
+    const struct mst_cluster *c = s->cluster;
+    const bool any = c->nominated_pod_count || engine->adapters;
+    for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (p->live && p->placeholder)
+            add_item(s, MST_HOLDING_PLACEHOLDERS, pod, p->assumed ? p->node_name : p->nominated);
+        else if (p->live && !p->assigned && !p->assumed && p->nominated != MST_SYM_NONE)
+            add_item(s, MST_HOLDING_NOMINATION, pod, p->nominated);
+    }
+    for (uint32_t h = 0; engine->backlog && h < engine->backlog->holders.n; h++) {
+        const struct mst_waiter *w = engine->backlog->holders.v[h];
+        for (uint32_t i = 0; i < w->plan.holds.n; i++)
+            if (mst_hold_counts(c, w, &w->plan.holds.v[i]))
+                add_item(s, MST_HOLDING_RESERVATION, w->plan.holds.v[i].pod,
+                         w->plan.holds.v[i].node);
+    }
+}
+
+static int compare_holders(const struct item *x, const struct item *y)
+{
+    int order = (int)x->kind - (int)y->kind;
+    order = order ? order : mst_str_cmp(x->ns, y->ns);
+    order = order ? order : mst_str_cmp(x->name, y->name);
+    return order ? order : (int)x->holder.kind - (int)y->holder.kind;
+}
+
+static int by_holder_and_node(const void *a, const void *b, void *ctx)
+{
+    const struct item *x = a, *y = b;
+    (void)ctx;
+    const int order = compare_holders(x, y);
+    return order ? order : mst_str_cmp(x->node, y->node);
+}
+
+static void add(int64_t *sum, int64_t amount)
+{
+    *sum += MST_MIN(amount, INT64_MAX - *sum);
+}
+
+static mst_held_amounts sum_of(const struct survey *s, const struct item *items, uint32_t n)
+{
+    const struct mst_cluster *c = s->cluster;
+    const uint32_t columns = c->nodes.resource_count, all = columns + s->classes.n;
+    uint32_t used = 0;
+    memset(s->sums, 0, all * sizeof(*s->sums));
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[items[i].pod].usage);
+        for (uint32_t k = 0; k < usage->amounts.n; k++)
+            add(&s->sums[usage->amounts.v[k].resource], usage->amounts.v[k].amount);
+        for (uint32_t k = 0; k < s->classes.n; k++)
+            add(&s->sums[columns + k],
+                mst_devices_of_pod(c->devices, s->classes.v[k], items[i].pod));
+    }
+    for (uint32_t r = 0; r < all; r++)
+        used += s->sums[r] > 0;
+    mst_held_amounts out = { MST_NEW_N(s->arena, struct mst_held_amount, used), 0 };
+    for (uint32_t r = 0; r < all; r++) {
+        const mst_sym name = r < columns ? c->nodes.resource_name[r] : s->classes.v[r - columns];
+        if (s->sums[r] > 0)
+            out.v[out.n++] =
+                (struct mst_held_amount){ mst_sym_str(c->syms, name),
+                                          mst_resource_text(r, s->sums[r], s->arena), s->sums[r] };
+    }
+    return out;
+}
+
+static struct mst_holding holding_of(const struct survey *s, const struct item *items, uint32_t n)
+{
+    struct mst_holding out = { .kind = items->kind,
+                               .holder = items->holder,
+                               .ns = items->ns,
+                               .name = mst_arena_str(s->arena, items->name),
+                               .priority = s->cluster->pods.v[items->pod].priority,
+                               .pods = n,
+                               .amounts = sum_of(s, items, n) };
+    out.nodes.v = MST_NEW_N(s->arena, struct mst_held_node, MST_MIN(n, s->cluster->nodes.count));
+    for (uint32_t i = 0, end = 0; i < n; i = end) {
+        while (end < n && mst_str_eq(items[end].node, items[i].node))
+            end++;
+        out.nodes.v[out.nodes.n++] =
+            (struct mst_held_node){ items[i].node, end - i, sum_of(s, items + i, end - i) };
+    }
+    return out;
+}
+
+mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct survey s = { .cluster = c, .arena = arena };
+    mst_assert(!c->reservations_applied && !c->txn_depth);
+    collect(&s, engine);
+    if (!s.items.n)
+        return (mst_holdings){ 0 };
+    s.classes = mst_devices_classes(c->devices, arena);
+    s.sums = MST_NEW_N(arena, int64_t, c->nodes.resource_count + s.classes.n);
+    mst_sort(s.items.v, s.items.n, sizeof(*s.items.v), by_holder_and_node, NULL);
+    uint32_t count = 1;
+    for (uint32_t i = 1; i < s.items.n; i++)
+        count += compare_holders(&s.items.v[i - 1], &s.items.v[i]) != 0;
+    mst_holdings out = { MST_NEW_N(arena, struct mst_holding, count), 0 };
+    for (uint32_t i = 0, end = 0; i < s.items.n; i = end) {
+        while (end < s.items.n && !compare_holders(&s.items.v[i], &s.items.v[end]))
+            end++;
+        out.v[out.n++] = holding_of(&s, s.items.v + i, end - i);
+    }
+    mst_vec_done(&s.items);
+    return out;
+}

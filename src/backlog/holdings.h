@@ -1,0 +1,44 @@
+/*
+ * holdings.h - capacity that is held without a bound pod, and for whom.
+ */
+#ifndef MST_HOLDINGS_H
+#define MST_HOLDINGS_H
+
+#include "context/protocol.h"
+
+typedef enum {
+    MST_HOLDING_PLACEHOLDERS,
+    MST_HOLDING_NOMINATION,
+    MST_HOLDING_RESERVATION,
+} mst_holding_kind;
+
+struct mst_held_amount {
+    struct mst_str resource; /* or a DeviceClass */
+    struct mst_str text;
+    int64_t amount; /* CPU in thousandths */
+};
+typedef MST_LIST(struct mst_held_amount) mst_held_amounts;
+
+struct mst_held_node {
+    struct mst_str name;
+    uint32_t pods;
+    mst_held_amounts amounts;
+};
+
+struct mst_holding {
+    mst_holding_kind kind;
+    struct mst_ref holder; /* a standalone pod or a root group */
+    struct mst_str ns, name;
+    int32_t priority;
+    uint32_t pods;
+    mst_held_amounts amounts;
+    MST_LIST(struct mst_held_node) nodes; /* by name */
+};
+typedef MST_LIST(struct mst_holding) mst_holdings;
+
+/* "placeholders", "nomination" or "reservation". */
+const char *mst_holding_kind_name(mst_holding_kind kind);
+/* By kind, namespace and name; in `arena`. Not during an attempt or a preview. O(pods). */
+mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena);
+
+#endif

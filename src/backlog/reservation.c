@@ -1,0 +1,332 @@
+/*
+ * reservation.c - when gangs plan, and when their reservations begin and end.
+ *
+ * Candidates plan in rounds, in queue order. The pause after a round grows with the work that it
+ * took, so planning uses about the same small share of a CPU on a cluster of any size.
+ *
+ * Invariants: a waiter is among the holders exactly while its plan has holds.
+ * Source:     spec/reservations.md 4.1, 4.3.
+ */
+#include "backlog/backlog_internal.h"
+#include "effects/requeue.h"
+
+enum { PAUSE_PER_STEP_NS = 100000 };
+
+/* Lets the entities that the plan kept off its nodes try again. */
+static void wake_others(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    uint32_t last_class = UINT32_MAX;
+    bool gone = false;
+    engine->backlog->index_stale = true;
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        const struct mst_pod_row *p = &c->pods.v[hold->pod];
+        const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
+        if (row != MST_ROW_NONE)
+            mst_backlog_log(engine->backlog, row);
+        if (!p->live || mst_pod_root(c, hold->pod) != w->group) {
+            gone = true;
+        } else if (p->class_id != last_class) {
+            last_class = p->class_id;
+            mst_engine_nomination_freed(engine, hold->pod);
+        }
+    }
+    if (!gone)
+        return;
+    /* Hints need the pod. Without it, everything that waits is requeued. */
+    mst_queue_event(engine->queue,
+                    &(struct mst_cluster_event){ .resource = MST_ON_WILDCARD,
+                                                 .actions = MST_ACT_ALL,
+                                                 .label = "ReservationEnded",
+                                                 .pod = MST_ROW_NONE,
+                                                 .group = MST_ROW_NONE },
+                    engine->now_ns);
+    for (uint32_t i = 0; i < engine->backlog->waiters.n; i++) {
+        const uint32_t group = engine->backlog->waiters.v[i]->group;
+        if (!mst_queue_group(engine->queue, group).parked)
+            mst_queue_group_changed(engine->queue, group, engine->now_ns);
+    }
+}
+
+static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reservation_end why)
+{
+    struct mst_backlog *b = engine->backlog;
+    w->began_ns = w->limit_ns = 0;
+    if (!w->plan.holds.n)
+        return;
+    uint32_t kept = 0;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        if (b->holders.v[h] != w)
+            b->holders.v[kept++] = b->holders.v[h];
+    mst_assert(kept + 1 == b->holders.n);
+    b->holders.n = kept;
+    b->counts.ended[why]++;
+    wake_others(engine, w);
+    mst_vec_done(&w->plan.holds);
+    w->plan = (struct mst_start_plan){ 0 };
+    w->replaced.n = 0;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *other = b->waiters.v[i];
+        if (other->displaced && why != MST_RESERVATION_DISPLACED)
+            b->round_ns = other->plan_ns = mst_backlog_now(engine);
+    }
+    b->changed = true;
+}
+
+void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
+                              mst_reservation_end why)
+{
+    w->candidate = w->displaced = false;
+    release(engine, w, why);
+    if (engine->cluster.groups.v[w->group].reserved.status.n)
+        mst_reservation_publish(engine, w, "Ended", MST_STR(""));
+}
+
+static bool lacks_minimum(const struct mst_cluster *c, uint32_t root)
+{
+    bool gang = false;
+    for (uint32_t g = root; g != MST_ROW_NONE && !gang; g = mst_tree_next(c, root, g))
+        gang = c->groups.v[g].policy == MST_POLICY_GANG;
+    return gang && !mst_tree_satisfied(c, root, NULL, NULL);
+}
+
+void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted)
+{
+    if (!wanted || !engine->config->behaviour.reserve_capacity || !w->args->enabled ||
+        !lacks_minimum(&engine->cluster, w->group)) {
+        mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+        return;
+    }
+    const int64_t since_ns = mst_queue_group(engine->queue, w->group).since_ns;
+    if (!w->candidate && !w->expedited)
+        w->plan_ns = MST_MAX(w->plan_ns, since_ns + w->args->after_ns);
+    if (w->plan.immediate)
+        w->plan_ns = mst_backlog_now(engine);
+    w->candidate = true;
+    engine->backlog->round_ns = MST_MIN(engine->backlog->round_ns, w->plan_ns);
+}
+
+void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
+{
+    const struct mst_ref ref = mst_group_ref(&engine->cluster, root);
+    struct mst_popped popped;
+    if (!engine->config->behaviour.reserve_capacity ||
+        !mst_queue_look(engine->queue, &ref, &popped))
+        return;
+    const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
+    struct mst_waiter *w = mst_waiter_of(engine, root, &engine->frameworks[profile]);
+    w->expedited = engine->backlog->unsorted = true;
+    engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
+    if (mst_queue_group(engine->queue, root).parked) /* it may have overtaken a holder */
+        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+}
+
+/* Without the usual pause between rounds, in which other pods would take a new node. */
+static void plan_now(struct mst_engine *engine, struct mst_waiter *w)
+{
+    struct mst_backlog *b = engine->backlog;
+    b->earliest_round_ns = b->round_ns = w->plan_ns = mst_backlog_now(engine);
+}
+
+void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool ordered)
+{
+    if (ordered)
+        mst_reservation_expedite(engine, root);
+    struct mst_waiter *w = mst_waiter_find(engine, root);
+    if (!w || w->awaits_nodes == ordered)
+        return;
+    w->awaits_nodes = ordered;
+    plan_now(engine, w);
+    if (!ordered)
+        wake_others(engine, w); /* they may be backfilled now */
+}
+
+/* ---- planning ---- */
+
+static void lapse(struct mst_engine *engine, struct mst_waiter *w)
+{
+    const int64_t now_ns = mst_backlog_now(engine);
+    w->plan_ns = now_ns + MST_MAX(now_ns - w->began_ns, w->args->after_ns);
+    w->lapsed = true;
+    release(engine, w, MST_RESERVATION_LAPSED);
+    mst_reservation_publish_lapse(engine, w);
+}
+
+static void displace(struct mst_engine *engine, struct mst_waiter *w)
+{
+    release(engine, w, MST_RESERVATION_DISPLACED);
+    w->displaced = true;
+    mst_reservation_publish(engine, w, "Queued", MST_STR("waiting behind other reservations"));
+}
+
+static uint64_t members_key(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    uint64_t key = (uint64_t)c->groups.v[w->group].priority;
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        if (mst_hold_counts(c, w, hold))
+            key =
+                mst_hash_mix(key + i, mst_cluster_class(c, c->pods.v[hold->pod].class_id)->serial);
+    }
+    return key;
+}
+
+/* True if the new plan may admit an entity that the old one refused. */
+static bool relaxes(const struct mst_start_plan *old, const struct mst_start_plan *next,
+                    int64_t now_ns)
+{
+    bool same = old->holds.n == next->holds.n && next->start_ns <= MST_MAX(old->start_ns, now_ns);
+    for (uint32_t i = 0; i < old->holds.n && same; i++)
+        same = old->holds.v[i].pod == next->holds.v[i].pod &&
+               old->holds.v[i].node == next->holds.v[i].node;
+    return !same;
+}
+
+static void adopt(struct mst_engine *engine, struct mst_waiter *w,
+                  const struct mst_start_plan *plan)
+{
+    const int64_t now_ns = mst_backlog_now(engine);
+    const bool renewed = w->plan.holds.n > 0;
+    if (!renewed)
+        mst_vec_push(&engine->backlog->holders, w);
+    if (!w->limit_ns) {
+        w->began_ns = now_ns;
+        w->limit_ns = plan->start_ns + plan->patience_ns;
+    }
+    if (relaxes(&w->plan, plan, now_ns))
+        wake_others(engine, w);
+    mst_vec_done(&w->plan.holds);
+    w->plan = *plan;
+    if (mst_reservation_find_replaced(engine, w, true) && renewed)
+        wake_others(engine, w);
+    w->members_key = members_key(engine, w);
+    w->plan_ns = MST_MIN(w->plan_ns, plan->review_ns);
+    w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
+    if (!plan->immediate)
+        mst_reservation_publish_plan(engine, w);
+    mst_reservation_report_overruns(engine, w);
+}
+
+static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_str reason)
+{
+    const struct mst_backlog *b = engine->backlog;
+    struct mst_start_plan alone = { 0 };
+    bool others_ahead = false;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->group, w->group);
+    if (others_ahead)
+        reason = mst_reservation_plan(engine, w, true, &alone);
+    if (alone.holds.n)
+        displace(engine, w);
+    else if (w->limit_ns)
+        lapse(engine, w);
+    else
+        mst_reservation_publish(
+            engine, w, "CannotFit",
+            mst_arena_printf(&engine->arena, "does not fit even after the running jobs end: %.*s",
+                             MST_ARG(reason)));
+    mst_vec_done(&alone.holds);
+}
+
+/* `loser`: see mst_reservation_loser. */
+static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_waiter *loser)
+{
+    const int64_t now_ns = mst_backlog_now(engine);
+    w->plan_ns = now_ns + MST_MINUTE_NS;
+    w->displaced = false;
+    if (w->awaits_nodes && now_ns >= w->limit_ns) /* the request has a deadline of its own */
+        w->limit_ns = 0;
+    if (w->limit_ns && now_ns >= w->limit_ns) {
+        lapse(engine, w);
+        return;
+    }
+    if (loser == w) {
+        displace(engine, w);
+        return;
+    }
+    struct mst_start_plan next;
+    const struct mst_str reason = mst_reservation_plan(engine, w, false, &next);
+    /* A holder that fits keeps its nodes until its attempt. If that fails, waiting cannot help. */
+    const bool futile =
+        (!w->limit_ns && !w->awaits_nodes) || (w->plan.immediate && w->failed_since_plan);
+    w->failed_since_plan = false;
+    if (!next.holds.n) {
+        give_up(engine, w, reason);
+    } else if (next.immediate && futile) {
+        mst_vec_done(&next.holds);
+        mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+    } else {
+        if (loser)
+            displace(engine, loser);
+        adopt(engine, w, &next);
+    }
+    mst_arena_reset(&engine->arena);
+}
+
+static bool still_waits(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_queued_group queued = mst_queue_group(engine->queue, w->group);
+    return queued.tracked && !queued.gated && lacks_minimum(&engine->cluster, w->group);
+}
+
+static void run_round(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    const int64_t now_ns = mst_backlog_now(engine);
+    struct mst_failed_plans failed = { 0 };
+    mst_backlog_tidy(engine);
+    b->round_steps = 0;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        const mst_sym ns = engine->cluster.groups.v[w->group].ns;
+        if (w->candidate && !still_waits(engine, w))
+            mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+        if (!w->candidate || (w->plan_ns > now_ns && !(w->limit_ns && b->changed)))
+            continue;
+        struct mst_waiter *loser = mst_reservation_loser(engine, w);
+        const bool admitted = mst_failed_plans_admit(&failed, ns);
+        if (!admitted && !w->limit_ns && loser != w)
+            continue;
+        plan(engine, w, loser);
+        if (admitted && loser != w && !w->plan.holds.n)
+            failed.ns[failed.n++] = ns;
+        b->changed |= w->plan.holds.n > 0; /* the holders behind must keep clear of it */
+    }
+    mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
+    b->changed = false;
+    b->round_ns = INT64_MAX;
+    for (uint32_t i = 0; i < b->waiters.n; i++)
+        if (b->waiters.v[i]->candidate)
+            b->round_ns = MST_MIN(b->round_ns, b->waiters.v[i]->plan_ns);
+    const int64_t pause_ns = MST_MIN(b->round_steps * PAUSE_PER_STEP_NS, MST_MINUTE_NS);
+    if (b->round_steps)
+        b->earliest_round_ns = now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
+}
+
+void mst_reservations_poll(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    for (uint32_t h = b->holders.n; h-- > 0;) {
+        struct mst_waiter *w = b->holders.v[h];
+        if (!still_waits(engine, w)) {
+            mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+        } else if (w->members_key != members_key(engine, w)) {
+            w->members_key = members_key(engine, w);
+            wake_others(engine, w);
+            b->changed = true;
+        }
+    }
+    for (uint32_t i = 0; b->nodes_changed && engine->provisioner && i < b->waiters.n; i++)
+        if (b->waiters.v[i]->awaits_nodes && b->waiters.v[i]->candidate)
+            plan_now(engine, b->waiters.v[i]);
+    b->nodes_changed = false;
+    if (mst_backlog_deadline(engine) <= engine->now_ns)
+        run_round(engine);
+    /* Not bound to the rounds: capacity that is freed early must go to the members. */
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        if (mst_reservation_find_replaced(engine, b->holders.v[h], false))
+            wake_others(engine, b->holders.v[h]);
+    mst_arena_reset(&engine->arena);
+}

@@ -1,0 +1,208 @@
+/*
+ * reservation_apply.c - which entities must respect a reservation, and which are backfilled.
+ *
+ * Source: spec/reservations.md 4.2.
+ */
+#include "backlog/backlog_internal.h"
+#include "cluster/reserved.h"
+
+struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
+                                      const struct mst_popped *popped)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_applicant a = { .entity = popped->entity, .daemon = true };
+    for (uint32_t i = 0; i < popped->pod_count; i++) {
+        const struct mst_runtime *runtime = &c->pods.v[popped->pods[i]].runtime;
+        const int64_t limit_ns = mst_runtime_limit(c, popped->pods[i], true);
+        const int64_t enforced_ns = mst_runtime_limit(c, popped->pods[i], false);
+        a.enforced_ns = enforced_ns ? MST_MAX(a.enforced_ns, enforced_ns) : INT64_MAX;
+        a.runtime_ns = MST_MAX(a.runtime_ns, limit_ns);
+        a.undeclared |= !limit_ns;
+        a.endless |= !limit_ns && runtime->service;
+        a.daemon &= runtime->daemon;
+    }
+    return a;
+}
+
+/* The condition is older than the queue's entry after a restart. */
+static int64_t pod_waits_since(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cond *cond = &engine->cluster.pods.v[pod].scheduled;
+    const int64_t queued_ns = mst_queue_since(engine->queue, pod);
+    if (queued_ns == INT64_MIN)
+        return INT64_MAX;
+    const int64_t since_ns = queued_ns + engine->backlog->skew_ns;
+    if (queued_ns > engine->backlog->takeover_ns || !cond->last_transition.set ||
+        !mst_str_is(cond->reason, "Unschedulable"))
+        return since_ns;
+    return mst_clamped_ns(cond->last_transition.unix_s + 1, since_ns);
+}
+
+static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *holder,
+                     struct mst_ref entity)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (mst_ref_is_group(entity) && mst_queue_group(engine->queue, entity.row).queued)
+        return mst_queue_before(engine->queue, holder->group, entity.row);
+    const int32_t priority = mst_ref_meta(c, entity).priority;
+    if (priority != c->groups.v[holder->group].priority)
+        return priority < c->groups.v[holder->group].priority;
+    return mst_ref_is_group(entity) || mst_queue_group(engine->queue, holder->group).since_ns <=
+                                           pod_waits_since(engine, entity.row);
+}
+
+static bool ends_in_time(const struct mst_engine *engine, const struct mst_waiter *holder,
+                         const struct mst_applicant *a)
+{
+    const struct mst_start_plan *plan = &holder->plan;
+    const int64_t left_ns = plan->start_ns - mst_backlog_now(engine);
+    if (holder->awaits_nodes)
+        return false;
+    if (!holder->args->trusts_runtimes)
+        return a->enforced_ns < left_ns;
+    return !a->endless && a->runtime_ns < left_ns &&
+           (!a->undeclared || plan->patience_ns < left_ns);
+}
+
+static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_applicant *a,
+                              bool backfilled)
+{
+    const struct mst_backlog *b = engine->backlog;
+    uint32_t holders = 0;
+    for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
+        if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
+            is_ahead(engine, b->holders.v[h], a->entity))
+            holders |= UINT32_C(1) << h;
+    return holders;
+}
+
+uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a)
+{
+    return holders_ahead(engine, a, false);
+}
+
+bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
+                     const struct mst_hold *hold)
+{
+    const struct mst_pod_row *p = &c->pods.v[hold->pod];
+    return p->live && !p->assigned && !p->assumed && !p->deleting && p->nominated == MST_SYM_NONE &&
+           mst_pod_root(c, hold->pod) == w->group && p->priority == c->groups.v[w->group].priority;
+}
+
+/* The place of a holder's start among those of all holders, from 1. */
+static uint8_t turn_of(const struct mst_backlog *b, uint32_t holder)
+{
+    uint8_t turn = 1;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        turn += b->holders.v[h]->plan.start_ns < b->holders.v[holder]->plan.start_ns;
+    return turn;
+}
+
+/* Counters of anti-affinity follow the rows that change. */
+static void set_reserves_domain(struct mst_cluster *c, uint32_t pod, bool on)
+{
+    const uint32_t row = mst_nodes_row(&c->nodes, c->pods.v[pod].nominated);
+    c->pods.v[pod].reserves_domain = on;
+    if (row != MST_ROW_NONE)
+        mst_nodes_touch(&c->nodes, row);
+}
+
+static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applicant_repels)
+{
+    struct mst_backlog *b = engine->backlog;
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_waiter *w = b->holders.v[holder];
+    const uint8_t turn = turn_of(b, holder);
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        if (!mst_hold_counts(c, w, hold))
+            continue;
+        mst_cluster_nominate(c, hold->pod, hold->node);
+        c->pods.v[hold->pod].reserving = c->reservations_applied = true;
+        c->pods.v[hold->pod].turn = turn;
+        if (applicant_repels || mst_pod_repels_in_domain(c, hold->pod))
+            set_reserves_domain(c, hold->pod, true);
+        mst_vec_push(&b->applied, hold->pod);
+    }
+    for (uint32_t i = 0; i < w->replaced.n; i++) {
+        struct mst_pod_row *p = &c->pods.v[w->replaced.v[i].pod];
+        if (!mst_replaced_runs(c, &w->replaced.v[i]))
+            continue;
+        if (!p->turn)
+            mst_vec_push(&b->applied, w->replaced.v[i].pod);
+        p->turn = p->turn ? MST_MIN(p->turn, turn) : turn;
+    }
+}
+
+static void apply(struct mst_engine *engine, const struct mst_popped *popped, uint32_t holders)
+{
+    mst_assert(!engine->backlog->applied.n && !engine->cluster.txn_depth);
+    bool repels = false;
+    for (uint32_t i = 0; holders && i < popped->pod_count && !repels; i++)
+        repels = mst_pod_repels_in_domain(&engine->cluster, popped->pods[i]);
+    for (uint32_t h = 0; h < engine->backlog->holders.n; h++)
+        if (holders >> h & 1)
+            apply_holder(engine, h, repels);
+}
+
+void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (!b || !b->holders.n)
+        return;
+    const struct mst_applicant a = mst_applicant_of(engine, popped);
+    const uint32_t backfilled = holders_ahead(engine, &a, true);
+    apply(engine, popped, mst_reservations_against(engine, &a));
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        b->holders.v[h]->backfilled = backfilled >> h & 1;
+    for (uint32_t i = 0; backfilled && i < popped->pod_count; i++)
+        mst_vec_push(&b->backfilling, popped->pods[i]);
+}
+
+void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    const struct mst_backlog *b = engine->backlog;
+    uint32_t holders = 0;
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        holders |= (uint32_t)is_ahead(engine, b->holders.v[h], popped->entity) << h;
+    apply(engine, popped, holders);
+}
+
+void mst_reservations_lift(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    struct mst_cluster *c = &engine->cluster;
+    if (!b)
+        return;
+    while (b->applied.n) {
+        const uint32_t pod = b->applied.v[--b->applied.n];
+        if (c->pods.v[pod].reserves_domain)
+            set_reserves_domain(c, pod, false);
+        if (c->pods.v[pod].reserving)
+            mst_cluster_nominate(c, pod, MST_SYM_NONE);
+        c->pods.v[pod].reserving = false;
+        c->pods.v[pod].turn = 0;
+    }
+    c->reservations_applied = false;
+    b->backfilling.n = 0;
+}
+
+static bool is_backfilled_node(const struct mst_backlog *b, mst_sym node)
+{
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        for (uint32_t i = 0; w->backfilled && i < w->plan.holds.n; i++)
+            if (w->plan.holds.v[i].node == node)
+                return true;
+    }
+    return false;
+}
+
+void mst_reservations_count_backfill(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    for (uint32_t i = 0; i < b->backfilling.n; i++) {
+        const struct mst_pod_row *p = &engine->cluster.pods.v[b->backfilling.v[i]];
+        b->counts.backfilled_pods += p->assumed && is_backfilled_node(b, p->node_name);
+    }
+}

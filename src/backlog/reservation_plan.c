@@ -1,0 +1,364 @@
+/*
+ * reservation_plan.c - the earliest placement of a gang if running pods end as expected.
+ *
+ * Pods are removed in the order of their expected ends. The gang's need gives the first prefix that
+ * is worth a trial, which usually succeeds; otherwise the prefix grows and is then bisected.
+ *
+ * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
+ *
+ * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
+ * Source:     spec/reservations.md 3, 4.1.
+ */
+#include "backlog/backlog_internal.h"
+#include "cluster/victims.h"
+#include "cluster/whatif.h"
+#include "context/work.h"
+#include "dra/binding.h"
+#include "dra/nominees.h"
+#include "placement/probe.h"
+
+enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
+
+struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    struct mst_outlook o = { .waiter = w,
+                             .now_ns = mst_backlog_now(engine),
+                             .since_ns = mst_queue_group(engine->queue, w->group).since_ns };
+    o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, (o.now_ns - o.since_ns) / 2);
+    o.patience_ns = MST_MIN(o.patience_ns, w->args->horizon_ns);
+    return o;
+}
+
+bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
+                    struct mst_leaving *out)
+{
+    const struct mst_waiter *w = o->waiter;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const int32_t priority = c->groups.v[w->group].priority;
+    const int64_t horizon_ns = o->now_ns + w->args->horizon_ns;
+    *out = (struct mst_leaving){ .pod = pod, .row = p->node, .end_ns = o->now_ns };
+    if (p->deleting) {
+        out->end_ns = mst_clamped_ns(p->runtime.deleted_s, horizon_ns);
+    } else if (mst_pod_root(c, pod) == w->group) {
+        return false;
+    } else if (!w->may_preempt || !mst_may_evict(c, mst_group_ref(c, w->group), pod)) {
+        const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
+        const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
+        /* No reservation keeps such pods out, so more of them will come. */
+        if (w->lapsed && start_ns > o->since_ns && (p->priority > priority || !p->known_profile))
+            return false;
+        out->assumed = !limit_ns || limit_ns > horizon_ns - start_ns;
+        if (out->assumed && p->runtime.service)
+            return false;
+        out->end_ns = start_ns + (out->assumed ? o->patience_ns : limit_ns);
+    }
+    out->until_ns = out->end_ns + (out->assumed ? 0 : o->patience_ns);
+    out->end_ns = MST_MAX(out->end_ns, o->now_ns);
+    return out->until_ns > o->now_ns;
+}
+
+void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
+                          const struct mst_waiter *w, bool alone)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_ref ref = mst_group_ref(c, w->group);
+    *trial = (struct mst_plan_trial){ .engine = engine,
+                                      .asks = engine->evals.asks,
+                                      .next_start = engine->evals.next_start };
+    const bool queued = mst_queue_look(engine->queue, &ref, &trial->popped);
+    mst_assert(queued);
+    const struct mst_framework *fw = &engine->frameworks[c->pods.v[trial->popped.pods[0]].profile];
+    trial->placer = mst_engine_placer(engine, fw);
+    trial->placer.ties = NULL;
+    trial->placer.marks = trial->placer.plugin_marks = NULL;
+    trial->budget = fw->budgets.search / TRIAL_BUDGET_SHARE;
+    engine->evals.asks = NULL;
+    mst_work_begin(engine, MST_WORK_PLAN, &trial->popped);
+    trial->awaits_claims = mst_devices_anticipate(c->devices, true);
+    if (!alone)
+        mst_reservations_apply_ahead(engine, &trial->popped);
+    mst_devices_hold_for_nominees(c->devices, trial->popped.pods, trial->popped.pod_count);
+}
+
+void mst_plan_trial_end(const struct mst_plan_trial *trial)
+{
+    struct mst_engine *engine = trial->engine;
+    mst_devices_release_nominees(engine->cluster.devices);
+    mst_reservations_lift(engine);
+    (void)mst_devices_anticipate(engine->cluster.devices, false);
+    mst_work_end(engine);
+    engine->evals.asks = trial->asks;
+    engine->evals.next_start = trial->next_start;
+}
+
+struct planner {
+    struct mst_engine *engine;
+    struct mst_placer placer;
+    int64_t budget;
+    struct mst_group_try gang;
+    struct mst_leaving *leaving;
+    uint32_t leaving_count;
+    struct mst_heap rest; /* sorted on demand: most plans need a short prefix */
+    uint32_t *order;
+    uint32_t sorted;
+    uint32_t removed;   /* the prefix that is off its nodes */
+    bool awaits_claims; /* of pods that have ended */
+    const struct mst_group_try *failed, *placed;
+};
+
+static bool ends_before(const void *ctx, uint32_t a, uint32_t b)
+{
+    const struct planner *p = ctx;
+    const struct mst_cluster *c = p->placer.cluster;
+    if (p->leaving[a].end_ns != p->leaving[b].end_ns)
+        return p->leaving[a].end_ns < p->leaving[b].end_ns;
+    /* By node, so that pods which end together vacate few nodes. */
+    const uint32_t x = c->nodes.rank[p->leaving[a].row], y = c->nodes.rank[p->leaving[b].row];
+    return x != y ? x < y : a < b;
+}
+
+static void collect(struct planner *p, const struct mst_outlook *outlook)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    p->leaving = mst_arena_alloc(p->placer.arena, c->pods.n * sizeof(*p->leaving));
+    p->order = mst_arena_alloc(p->placer.arena, c->pods.n * sizeof(*p->order));
+    uint32_t n = 0;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        p->order[n] = n;
+        n += c->pods.v[pod].live && c->pods.v[pod].node != MST_ROW_NONE &&
+             mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
+    }
+    p->leaving_count = n;
+    p->rest = (struct mst_heap){ .before = ends_before, .ctx = p };
+    (void)mst_nodes_rank(&c->nodes);
+    mst_heap_build(&p->rest, p->order, n);
+    p->engine->backlog->round_steps += c->pods.n + c->nodes.count;
+}
+
+static const struct mst_leaving *nth(struct planner *p, uint32_t i)
+{
+    mst_assert(i < p->leaving_count);
+    while (p->sorted <= i)
+        p->order[p->sorted++] = mst_heap_pop(&p->rest);
+    return &p->leaving[p->order[i]];
+}
+
+/* Removes pods for as long as the gang provably does not fit. */
+static void skip_hopeless(struct planner *p)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    struct mst_domain_tally *tally = &p->engine->backlog->tally;
+    struct mst_need need;
+    if (!mst_need_init(&need, &p->placer, &p->gang))
+        return;
+    mst_domain_tally_reset(tally, &c->nodes, need.domain_key);
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        mst_domain_tally_add(tally, row, mst_need_room(&need, c, row, NULL, 0));
+    while (tally->max < need.count && p->removed < p->leaving_count) {
+        const struct mst_leaving *l = nth(p, p->removed++);
+        const int64_t before = mst_need_room(&need, c, l->row, NULL, 0);
+        mst_cluster_unplace(c, l->pod);
+        mst_domain_tally_add(tally, l->row, mst_need_room(&need, c, l->row, NULL, 0) - before);
+    }
+    mst_need_done(&need);
+}
+
+/* Tries the gang without the first `prefix` pods. If it fails, they stay removed. */
+static bool fits_after(struct planner *p, uint32_t prefix)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    const struct mst_scope scope = { .required_only = true };
+    const uint32_t removal = mst_txn_begin(c);
+    for (uint32_t i = p->removed; i < prefix; i++)
+        mst_cluster_unplace(c, nth(p, i)->pod);
+    struct mst_group_try *t = mst_group_try_clone(&p->gang, p->placer.arena);
+    const uint32_t trial = mst_txn_begin(c);
+    *p->placer.steps = p->budget;
+    mst_place(&p->placer, t, scope);
+    mst_assert(!t->waits);
+    p->engine->backlog->round_steps += p->budget - *p->placer.steps;
+    mst_placer_rollback(&p->placer, scope, trial);
+    if (t->code == MST_SUCCESS) {
+        mst_txn_rollback(c, removal);
+        p->placed = t;
+        return true;
+    }
+    mst_txn_commit(c, removal);
+    p->removed = prefix;
+    p->failed = t;
+    return false;
+}
+
+/* Returns the length of the prefix that p->placed needs, if that is set. */
+static uint32_t shortest_prefix(struct planner *p)
+{
+    skip_hopeless(p);
+    uint32_t enough = p->removed;
+    for (uint64_t step = 1; !fits_after(p, enough); step *= GROWTH) {
+        if (enough == p->leaving_count || mst_work_exhausted(p->engine))
+            return 0;
+        enough = (uint32_t)MST_MIN(enough + step, (uint64_t)p->leaving_count);
+    }
+    while (enough - p->removed > 1) {
+        const uint32_t middle = p->removed + (enough - p->removed) / 2;
+        if (fits_after(p, middle))
+            enough = middle;
+    }
+    return enough;
+}
+
+/* Holds capacity for the minimum only. The tree's depth bounds the recursion. */
+static void add_holds(const struct mst_cluster *c, const struct mst_group_try *t,
+                      struct mst_start_plan *out)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    int64_t missing = g->min_count - (g->composite ? 0 : g->scheduled_count);
+    for (uint32_t i = 0; i < t->child_count; i++)
+        missing -= mst_tree_satisfied(c, t->children[i].group, NULL, NULL);
+    for (uint32_t i = 0; i < t->child_count && missing > 0; i++) {
+        const uint32_t before = out->holds.n;
+        add_holds(c, &t->children[i], out);
+        missing -= out->holds.n > before;
+    }
+    for (uint32_t i = 0; i < t->member_count && missing > 0 && !g->composite; i++) {
+        const struct mst_member *m = &t->members[i];
+        if (m->state != MST_MEMBER_PLACED)
+            continue;
+        mst_vec_push(&out->holds,
+                     (struct mst_hold){ .pod = m->pod, .node = c->nodes.name[m->pick.node] });
+        missing--;
+    }
+}
+
+/* On the cluster as it is: which holds are free, and what the estimate rests on. */
+static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *out)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    bool *held = MST_NEW_N(p->placer.arena, bool, c->nodes.count);
+    bool *vacated = MST_NEW_N(p->placer.arena, bool, c->nodes.count);
+    for (uint32_t i = 0; i < prefix; i++)
+        vacated[nth(p, i)->row] = true;
+    struct mst_probe probe;
+    mst_probe_init(&probe, &p->placer);
+    const uint32_t savepoint = mst_txn_begin(c);
+    for (uint32_t i = 0; i < out->holds.n; i++) {
+        struct mst_hold *hold = &out->holds.v[i];
+        const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
+        const bool claims =
+            mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[hold->pod].class_id));
+        held[row] = true;
+        /* Devices may be held by pods on other nodes. */
+        hold->free =
+            !prefix || (!vacated[row] && !claims) ||
+            mst_probe_fits_locally(&probe, mst_probe_class(&probe, hold->pod), hold->pod, row);
+        if (!hold->free)
+            continue;
+        mst_cluster_place(c, hold->pod, row);
+        mst_probe_row_changed(&probe, row);
+    }
+    mst_txn_rollback(c, savepoint);
+    mst_probe_done(&probe);
+    out->immediate = !prefix && !p->awaits_claims;
+    for (uint32_t i = 0; i < prefix; i++) {
+        const struct mst_leaving *l = nth(p, i);
+        if (!held[l->row] && i + 1 < prefix)
+            continue;
+        out->start_ns = l->end_ns;
+        out->assumed |= l->assumed;
+        out->review_ns = MST_MIN(out->review_ns, l->until_ns);
+    }
+}
+
+static struct mst_str reason_of(const struct mst_group_try *t)
+{
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (t->members[i].state == MST_MEMBER_REJECTED)
+            return t->members[i].pick.message;
+    return t->text;
+}
+
+/* With minimums of 1, the ordinary algorithm places every member that fits. */
+static void lower_minimums(struct mst_whatif *whatif, uint32_t root)
+{
+    const struct mst_cluster *c = whatif->cluster;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (c->groups.v[g].min_count > 1)
+            mst_whatif_quorum(whatif, g, 1, 0);
+}
+
+/* `partial`: for the members that fit without waiting for any pod. */
+static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_waiter *w,
+                              bool partial, struct mst_start_plan *out)
+{
+    struct mst_engine *engine = trial->engine;
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_outlook outlook = mst_outlook_of(engine, w);
+    *out = (struct mst_start_plan){ .start_ns = outlook.now_ns,
+                                    .patience_ns = outlook.patience_ns,
+                                    .review_ns = INT64_MAX };
+    struct planner p = { .engine = engine,
+                         .placer = trial->placer,
+                         .budget = trial->budget,
+                         .awaits_claims = trial->awaits_claims,
+                         .gang = mst_group_try_of(engine, &trial->popped) };
+    bool error;
+    const struct mst_str refusal = mst_group_refusal(engine, &p.gang, &error);
+    if (refusal.p)
+        return refusal;
+    mst_group_leave_out_deleting(engine, &p.gang);
+    w->may_preempt = mst_group_may_preempt(engine, &p.gang);
+    struct mst_whatif whatif = { .cluster = c };
+    if (partial)
+        lower_minimums(&whatif, w->group);
+    const uint32_t savepoint = mst_txn_begin(c);
+    if (!partial)
+        collect(&p, &outlook);
+    const uint32_t prefix = shortest_prefix(&p);
+    mst_txn_rollback(c, savepoint);
+    mst_whatif_done(&whatif);
+    if (p.placed) {
+        add_holds(c, p.placed, out);
+        describe(&p, prefix, out);
+    }
+    mst_heap_done(&p.rest);
+    if (mst_work_exhausted(engine) && !p.placed)
+        return MST_STR(MST_DEVICE_BUDGET_TEXT);
+    return p.failed ? reason_of(p.failed) : MST_STR("");
+}
+
+static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                bool partial, struct mst_start_plan *out)
+{
+    struct mst_plan_trial trial;
+    mst_plan_trial_begin(&trial, engine, w, alone);
+    const struct mst_str reason = plan_in(&trial, w, partial, out);
+    mst_plan_trial_end(&trial);
+    return reason;
+}
+
+uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++)
+        count += plan->holds.v[i].free;
+    return count;
+}
+
+struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                    struct mst_start_plan *out)
+{
+    const struct mst_str reason = plan_once(engine, w, alone, false, out);
+    if (!w->awaits_nodes || out->immediate)
+        return reason;
+    struct mst_start_plan part;
+    (void)plan_once(engine, w, alone, true, &part);
+    if (part.holds.n <= mst_start_plan_free_count(out)) {
+        mst_vec_done(&part.holds);
+        return reason;
+    }
+    mst_vec_done(&out->holds);
+    *out = part;
+    out->partial = true;
+    out->immediate = false;
+    return reason;
+}

@@ -1,0 +1,336 @@
+/*
+ * reservation_status.c - reservations as conditions, metrics and explanations, and back from the
+ * conditions after a restart.
+ *
+ * Source: spec/reservations.md 5.
+ */
+#include "api/api.h"
+#include "backlog/backlog_internal.h"
+#include "base/sort.h"
+#include "base/time_text.h"
+#include "effects/effects.h"
+
+#define ESTIMATE "estimated start "
+#define HELD_UNTIL "held until "
+#define NOT_BEFORE "next not before "
+#define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
+
+static struct mst_str time_text(int64_t ns, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(ns / MST_NS_PER_S, 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, const char *reason,
+                             struct mst_str message)
+{
+    struct mst_group_row *g = &engine->cluster.groups.v[w->group];
+    const struct mst_str why = mst_str_of(reason);
+    const bool holds = mst_str_is(why, "Waiting"), lapsed = mst_str_is(why, "Lapsed");
+    const bool same = mst_str_eq(g->reserved.reason, why);
+    if (!g->known || engine->backlog->read_only)
+        return;
+    /* Only an estimate is kept up to date; counts in other messages are not worth a write. */
+    if (same && (!holds || mst_str_eq(g->reserved.message, message) ||
+                 engine->now_ns - w->published_ns < MST_MINUTE_NS))
+        return;
+    if (mst_str_is(g->reserved.reason, "Lapsed") && !holds && !mst_str_is(why, "Ended"))
+        return;
+    w->published_ns = engine->now_ns;
+    mst_effect_group_condition(engine, w->group, MST_COND_RESERVED, &g->reserved,
+                               (struct mst_cond){ .status = mst_str_of(holds ? "True" : "False"),
+                                                  .reason = why,
+                                                  .message = message });
+    if (!same && (holds || lapsed))
+        mst_effect_group_event(engine, w->group, lapsed, holds ? "Reserved" : "ReservationLapsed",
+                               "Scheduling", message);
+}
+
+void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)
+{
+    const uint32_t free_count = mst_start_plan_free_count(&w->plan);
+    if (w->plan.partial) {
+        mst_reservation_publish(
+            engine, w, "Waiting",
+            mst_arena_printf(
+                &engine->arena,
+                "waiting for provisioned nodes; capacity for %u pod(s) is free; " HELD_UNTIL
+                "%s at most",
+                free_count, time_text(w->limit_ns, &engine->arena).p));
+        return;
+    }
+    mst_reservation_publish(
+        engine, w, "Waiting",
+        mst_arena_printf(&engine->arena,
+                         ESTIMATE
+                         "%s (%s run times); capacity for %u of %u pods is free; " HELD_UNTIL
+                         "%s at most",
+                         time_text(w->plan.start_ns, &engine->arena).p,
+                         w->plan.assumed ? "assumed" : "declared", free_count, w->plan.holds.n,
+                         time_text(w->limit_ns, &engine->arena).p));
+}
+
+void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w)
+{
+    mst_reservation_publish(engine, w, "Lapsed",
+                            mst_arena_printf(&engine->arena,
+                                             "reservation given up; " NOT_BEFORE "%s",
+                                             time_text(w->plan_ns, &engine->arena).p));
+}
+
+void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const int64_t now_ns = engine->now_ns;
+    for (uint32_t i = 0; i < w->plan.holds.n && !engine->backlog->read_only; i++) {
+        const struct mst_hold *hold = &w->plan.holds.v[i];
+        if (hold->free)
+            continue;
+        uint32_t pod = c->nodes.first_pod[mst_nodes_row(&c->nodes, hold->node)];
+        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
+            struct mst_pod_row *p = &c->pods.v[pod];
+            const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
+            const int64_t age_ns = now_ns - mst_runtime_start(c, pod, now_ns);
+            if (!limit_ns || age_ns - MST_USUAL_GRACE_S * MST_NS_PER_S <= limit_ns ||
+                p->runtime.overran || p->deleting || p->placeholder)
+                continue;
+            p->runtime.overran = true;
+            mst_effect_event(engine, pod, true, "RuntimeExceeded", "Scheduling",
+                             MST_STR("the pod has outlived its declared run time on a node that is "
+                                     "reserved for a waiting gang"));
+        }
+    }
+}
+
+/* True if reservations are on, and none of them would read the annotation. */
+static bool ignores_annotation(const struct mst_engine *engine)
+{
+    bool enabled = false, trusts = false;
+    for (uint32_t i = 0; i < engine->framework_count; i++) {
+        enabled |= engine->frameworks[i].reservation.enabled;
+        trusts |= engine->frameworks[i].reservation.trusts_runtimes;
+    }
+    return enabled && !trusts;
+}
+
+void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref entity,
+                                   int64_t before_ns)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const bool group = mst_ref_is_group(entity);
+    const int64_t declared_ns =
+        group ? c->groups.v[entity.row].max_runtime_ns : c->pods.v[entity.row].runtime.declared_ns;
+    if (!declared_ns || declared_ns == before_ns || !engine->config->behaviour.reserve_capacity)
+        return;
+    const bool invalid = declared_ns == MST_RUNTIME_INVALID;
+    const int64_t enforced_ns = group ? 0 : mst_runtime_limit(c, entity.row, false);
+    const bool redundant = enforced_ns && enforced_ns <= declared_ns;
+    if (!invalid && (before_ns > 0 || redundant || !ignores_annotation(engine)))
+        return;
+    (group ? mst_effect_group_event : mst_effect_event)(
+        engine, entity.row, true, invalid ? "InvalidMaxRuntime" : "MaxRuntimeIgnored", "Scheduling",
+        mst_str_of(invalid ? IGNORED "it must be a positive duration such as 90m"
+                           : IGNORED "nothing enforces it; set the pods' activeDeadlineSeconds, or "
+                                     "trustRuntimes in the scheduler's configuration"));
+}
+
+/* ---- restart ---- */
+
+static struct mst_str word_after(struct mst_str message, const char *label)
+{
+    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
+    if (!at)
+        return MST_STR_NONE;
+    at += strlen(label);
+    const size_t rest = message.n - (size_t)(at - message.p);
+    const char *end = memchr(at, ' ', rest);
+    return (struct mst_str){ at, end ? (size_t)(end - at) : rest };
+}
+
+int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
+{
+    const struct mst_str word = word_after(message, label);
+    struct mst_time time;
+    return word.n && mst_time_parse(word, &time) ? mst_clamped_ns(time.unix_s, max_ns) : 0;
+}
+
+struct mst_str mst_reservation_estimate(struct mst_str message)
+{
+    return mst_message_time(message, ESTIMATE, INT64_MAX) ? word_after(message, ESTIMATE)
+                                                          : MST_STR_NONE;
+}
+
+static int64_t failed_since(const struct mst_cond *cond, int64_t max_ns)
+{
+    const bool failed = (mst_str_is(cond->reason, "Unschedulable") ||
+                         mst_str_is(cond->reason, "WaitingForCapacity")) &&
+                        cond->last_transition.set;
+    return failed ? mst_clamped_ns(cond->last_transition.unix_s, max_ns) : max_ns;
+}
+
+static void restore_group(struct mst_engine *engine, const struct mst_popped *popped,
+                          int64_t now_ns)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t root = popped->entity.row;
+    const struct mst_group_row *g = &c->groups.v[root];
+    int64_t since_ns = failed_since(&g->initially_scheduled, now_ns);
+    const bool by_members = since_ns == now_ns;
+    for (uint32_t i = 0; i < popped->pod_count && by_members; i++)
+        since_ns = failed_since(&c->pods.v[popped->pods[i]].scheduled, since_ns);
+    if (since_ns != engine->now_ns) {
+        mst_queue_set_since(engine->queue, root, since_ns);
+        mst_backlog_of(engine)->takeover_ns = engine->now_ns;
+    }
+    if (!g->reserved.status.n)
+        return;
+    struct mst_waiter *w =
+        mst_waiter_of(engine, root, &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
+    const int64_t max_ns = now_ns + 2 * w->args->horizon_ns;
+    w->plan_ns = mst_message_time(g->reserved.message, NOT_BEFORE, max_ns);
+    w->lapsed = w->plan_ns != 0;
+    w->limit_ns = mst_message_time(g->reserved.message, HELD_UNTIL, max_ns);
+    if (!w->limit_ns)
+        return;
+    w->began_ns = g->reserved.last_transition.set
+                      ? mst_clamped_ns(g->reserved.last_transition.unix_s, now_ns)
+                      : now_ns;
+    w->expedited = true;
+    if (engine->backlog->read_only) /* no provisioner acts on a snapshot */
+        MST_CALL_HOOKS(nodes_ordered, engine, root, &w->awaits_nodes);
+    mst_reservation_consider(engine, w, true);
+}
+
+void mst_reservations_take_over(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const int64_t now_ns = engine->backlog ? mst_backlog_now(engine) : engine->now_ns;
+    for (uint32_t root = 0; root < c->groups.n && engine->config->behaviour.reserve_capacity;
+         root++) {
+        const struct mst_ref ref = mst_group_ref(c, root);
+        const struct mst_queued_group queued = mst_queue_group(engine->queue, root);
+        struct mst_popped popped;
+        if (queued.queued && !queued.gated && mst_queue_look(engine->queue, &ref, &popped)) {
+            restore_group(engine, &popped, now_ns);
+        } else if (c->groups.v[root].reserved.status.n && c->groups.v[root].member_count) {
+            (void)mst_backlog_of(engine);
+            mst_reservation_publish(engine, &(struct mst_waiter){ .group = root }, "Ended",
+                                    MST_STR(""));
+        }
+    }
+}
+
+void mst_reservations_load(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t newest_s = 0;
+    for (uint32_t i = 0; i < c->groups.n; i++)
+        if (mst_str_is(c->groups.v[i].reserved.status, "True"))
+            newest_s = MST_MAX(newest_s, c->groups.v[i].reserved.last_transition.unix_s);
+    if (!newest_s || engine->backlog || !engine->config->behaviour.reserve_capacity)
+        return;
+    for (uint32_t i = 0; i < c->pods.n; i++)
+        newest_s = MST_MAX(newest_s, c->pods.v[i].scheduled.last_transition.unix_s);
+    struct mst_backlog *b = mst_backlog_of(engine);
+    b->read_only = true;
+    b->skew_ns = mst_clamped_ns(newest_s, INT64_MAX / 2) - engine->now_ns;
+    mst_reservations_take_over(engine);
+    mst_backlog_poll(engine);
+}
+
+/* ---- views ---- */
+
+struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine *engine)
+{
+    if (!engine->backlog)
+        return (struct mst_reservation_counts){ 0 };
+    struct mst_reservation_counts counts = engine->backlog->counts;
+    counts.active = engine->backlog->holders.n;
+    return counts;
+}
+
+double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    double sum = 0;
+    for (uint32_t h = 0; engine->backlog && h < engine->backlog->holders.n; h++) {
+        const struct mst_waiter *w = engine->backlog->holders.v[h];
+        for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+            const struct mst_hold *hold = &w->plan.holds.v[i];
+            if (!hold->free || !mst_hold_counts(c, w, hold))
+                continue;
+            const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[hold->pod].usage);
+            for (uint32_t k = 0; k < usage->amounts.n; k++)
+                if (usage->amounts.v[k].resource == resource)
+                    sum += (double)usage->amounts.v[k].amount;
+        }
+    }
+    return sum;
+}
+
+static struct mst_reservation_view view_of(struct mst_engine *engine, const struct mst_waiter *w,
+                                           struct mst_arena *arena)
+{
+    enum { HELD = 1, OCCUPIED = 2 };
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *g = &c->groups.v[w->group];
+    struct mst_outlook outlook = mst_outlook_of(engine, w);
+    outlook.patience_ns = w->plan.patience_ns;
+    const int64_t start_ns = MST_MAX(w->plan.start_ns, outlook.now_ns);
+    struct mst_reservation_view view = {
+        .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
+                                  MST_ARG(g->name)),
+        .declared = !w->plan.assumed,
+        .awaits_nodes = w->awaits_nodes,
+        .trusting = w->args->trusts_runtimes,
+        .start = time_text(start_ns, arena),
+        .start_in_s = (start_ns - outlook.now_ns) / MST_NS_PER_S,
+        .nodes = { MST_NEW_N(arena, struct mst_str, w->plan.holds.n), 0 },
+    };
+    uint8_t *state = MST_NEW_N(arena, uint8_t, c->nodes.count);
+    uint32_t pods_max = 0;
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const uint32_t row = mst_nodes_row(&c->nodes, w->plan.holds.v[i].node);
+        if (row == MST_ROW_NONE)
+            continue;
+        if (!state[row]) {
+            view.nodes.v[view.nodes.n++] =
+                mst_arena_str(arena, mst_sym_str(c->syms, c->nodes.name[row]));
+            pods_max += c->nodes.pod_count[row];
+        }
+        state[row] |= w->plan.holds.v[i].free ? HELD : OCCUPIED;
+    }
+    view.pods.v = MST_NEW_N(arena, struct mst_str, pods_max);
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        struct mst_leaving leaving;
+        uint32_t pod = state[row] & OCCUPIED ? c->nodes.first_pod[row] : (uint32_t)MST_ROW_NONE;
+        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
+            if (mst_pod_leaves(c, &outlook, pod, &leaving) && leaving.end_ns <= start_ns)
+                view.pods.v[view.pods.n++] = mst_engine_pod_key(engine, arena, pod);
+    }
+    mst_sort_strs(view.nodes.v, view.nodes.n);
+    mst_sort_strs(view.pods.v, view.pods.n);
+    return view;
+}
+
+mst_reservation_views mst_reservations_for(struct mst_engine *engine,
+                                           const struct mst_popped *popped, struct mst_arena *arena)
+{
+    const struct mst_backlog *b = engine->backlog;
+    if (!b || !b->holders.n)
+        return (mst_reservation_views){ 0 };
+    mst_reservation_views views = { MST_NEW_N(arena, struct mst_reservation_view, b->holders.n),
+                                    0 };
+    const struct mst_applicant a = mst_applicant_of(engine, popped);
+    const uint32_t against = mst_reservations_against(engine, &a);
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        const bool own = mst_ref_is_group(a.entity) && a.entity.row == w->group;
+        if ((!own && !(against >> h & 1)) || !mst_waiter_find(engine, w->group))
+            continue;
+        views.v[views.n] = view_of(engine, w, arena);
+        views.v[views.n++].own = own;
+    }
+    return views;
+}

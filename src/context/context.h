@@ -1,0 +1,83 @@
+/*
+ * context.h - what every part of the engine receives: cluster, queue, frameworks, time and effects.
+ *
+ * The state of a policy is opaque here. Drivers do not include this file.
+ */
+#ifndef MST_CONTEXT_H
+#define MST_CONTEXT_H
+
+#include "adapters/adapters.h"
+#include "base/log.h"
+#include "config/gang_options.h"
+#include "context/engine_placer.h"
+#include "context/policy.h"
+#include "context/stats.h"
+#include "dra/devices.h"
+#include "eval/batch.h"
+#include "eval/extender.h"
+#include "framework/post_filter.h"
+#include "preempt/preempt.h"
+
+/* A bind that was sent; once answered, pod is MST_ROW_NONE. */
+struct mst_bind {
+    uint64_t effect_id;
+    uint32_t pod;
+    uint32_t profile;
+    uint32_t extender;  /* who carries it out, UINT32_MAX: the API server */
+    struct mst_str uid; /* heap: the row may be somebody else's by then */
+};
+
+/* What kube-scheduler would call an event that it is told: often one label, at most a few. */
+enum { MST_EVENT_LABELS_MAX = 8 };
+struct mst_event_labels {
+    const char *v[MST_EVENT_LABELS_MAX];
+    uint32_t n;
+};
+
+struct mst_engine {
+    const struct mst_config *config;
+    struct mst_syms *syms;
+    const struct mst_log *log;
+    struct mst_stats *stats;       /* NULL: nothing is counted */
+    const struct mst_marks *marks; /* NULL: nobody measures */
+    struct mst_observer observer;
+    struct mst_event_labels handled; /* for marks: of the event at hand */
+    struct mst_cluster cluster;
+    struct mst_framework *frameworks; /* by profile index */
+    uint32_t framework_count;
+    struct mst_queue *queue;
+    struct mst_adapters *adapters;                 /* adapt.h; NULL: off */
+    struct mst_adapter_settings *adapter_settings; /* by profile index */
+    int64_t adapted_ns;                            /* of the last sync */
+    bool gang_changed;                             /* the one that is being synced */
+    struct mst_evals evals;
+    struct mst_dry_cache *dry_cache;
+    struct mst_batch *batches;                /* by profile index; NULL: no batching (batching.c) */
+    MST_VEC(struct mst_signature) signatures; /* by row of the pod */
+    struct mst_asks asks;
+    struct mst_rng rng;
+    bool random_ties;
+    int64_t steps; /* left of the current group attempt's budget */
+    int64_t now_ns;
+    bool begun;                            /* there was a step */
+    uint32_t cycle;                        /* attempts so far */
+    uint64_t effect_count;                 /* ids given */
+    struct mst_effects left;               /* made by events, handed out with the next step */
+    struct mst_effects *out;               /* where effects go now: `left`, or the step's */
+    struct mst_arena arena;                /* reset when a cycle ends */
+    MST_VEC(struct mst_bind) binds;        /* ascending by effect id */
+    uint32_t binds_begin;                  /* the ones before are answered */
+    struct mst_gang_options *gang_options; /* by profile index */
+    struct mst_quotas *quotas;             /* NULL unless a profile limits placeholders by them */
+    struct mst_reserves held;
+    struct mst_pre_binds *pre_binds;
+    struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
+    MST_VEC(struct mst_eviction *) evictions;    /* under way, oldest first (evict.c) */
+    MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
+    struct mst_hooks hooks;
+#define MST_POLICY(name) struct mst_##name *name;
+#include "context/policies.def"
+#undef MST_POLICY
+};
+
+#endif

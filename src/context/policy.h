@@ -1,0 +1,62 @@
+/*
+ * policy.h - a feature around the scheduling cycle: its own state, and hooks that the engine calls.
+ *
+ * The modules below a policy do not know it; they call a hook. To add one, define a
+ * `struct mst_policy` and add a row to policies.def.
+ */
+#ifndef MST_POLICY_H
+#define MST_POLICY_H
+
+#include "context/protocol.h"
+
+struct mst_adapted_root;
+struct mst_failure;
+struct mst_group_try;
+struct mst_pod_report;
+struct mst_trial_scope;
+
+/* Every member may be NULL. */
+struct mst_policy {
+    /* Creates the state. False: the policy is off, and none of its other members is called. */
+    bool (*init)(struct mst_engine *engine);
+    void (*done)(struct mst_engine *engine);
+    /* When it next needs a step; INT64_MAX: never. */
+    int64_t (*deadline)(const struct mst_engine *engine, int64_t now_ns);
+#define MST_HOOK(name, ...) void (*name)(struct mst_engine * engine, __VA_ARGS__);
+#define MST_STEP_HOOK(name) void (*name)(struct mst_engine * engine);
+#include "context/hooks.def"
+#undef MST_STEP_HOOK
+#undef MST_HOOK
+};
+
+#define MST_POLICY(name) extern const struct mst_policy mst_##name##_policy;
+#include "context/policies.def"
+#undef MST_POLICY
+
+enum {
+#define MST_POLICY(name) MST_POLICY_ROW_##name,
+#include "context/policies.def"
+#undef MST_POLICY
+    MST_POLICY_ROWS
+};
+
+/* The policies that are on, and for each hook the functions that they gave. NULL ends each list. */
+struct mst_hooks {
+    const struct mst_policy *policies[MST_POLICY_ROWS + 1];
+#define MST_HOOK(name, ...)                                                                        \
+    void (*name[MST_POLICY_ROWS + 1])(struct mst_engine * engine, __VA_ARGS__);
+#define MST_STEP_HOOK(name) void (*name[MST_POLICY_ROWS + 1])(struct mst_engine * engine);
+#include "context/hooks.def"
+#undef MST_STEP_HOOK
+#undef MST_HOOK
+};
+
+/* Calls hook `name` of every policy that has it. The arguments are evaluated for each. */
+#define MST_CALL_HOOKS(name, engine, ...)                                                          \
+    for (size_t hook_ = 0; (engine)->hooks.name[hook_]; hook_++)                                   \
+    (engine)->hooks.name[hook_]((engine), __VA_ARGS__)
+#define MST_CALL_STEP_HOOKS(name, engine)                                                          \
+    for (size_t hook_ = 0; (engine)->hooks.name[hook_]; hook_++)                                   \
+    (engine)->hooks.name[hook_](engine)
+
+#endif

@@ -1,0 +1,58 @@
+/*
+ * evict.h - evictions in flight, and the volumes that victims leave attached.
+ */
+#ifndef MST_EVICT_H
+#define MST_EVICT_H
+
+#include "context/context.h"
+
+struct mst_eviction;
+/* Who needs the room. */
+struct mst_preemptor {
+    struct mst_ref entity;
+    const struct mst_framework *fw;
+    struct mst_str fit_text; /* of a lone pod: why it fits nowhere */
+    bool same_nodes;         /* of a group: no member is nominated to a new node */
+};
+/*
+ * Carries out what was decided, after the preemptor was handed back to the queue. Lower nominations
+ * on the nodes go; the preemptor stays out of the queue until the last eviction is on its way.
+ */
+void mst_engine_evict(struct mst_engine *engine, const struct mst_preemptor *preemptor,
+                      const struct mst_preemption *preemption);
+/*
+ * To be called before the preemptor is handed back: from now on PreEnqueue holds it. With gate
+ * SchedulerAsyncPreemption off the evictions are sent here.
+ */
+void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preemptor *preemptor,
+                            const struct mst_preemption *preemption);
+/* An eviction was answered. False: the effect is none. */
+bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event *event);
+/* Whether an eviction for the preemptor with this UID is in flight. */
+bool mst_evictions_run_for(const struct mst_engine *engine, struct mst_str uid);
+void mst_evictions_done(struct mst_engine *engine);
+/* Profile muster: tries what is left of half-evicted units again, when it is time. */
+void mst_evictions_retry(struct mst_engine *engine);
+/* When that is; INT64_MAX: nothing is left. */
+int64_t mst_evictions_deadline(const struct mst_engine *engine);
+
+/*
+ * An eviction without a preemptor, of at most n pods, which is sent with the next step. It is the
+ * rest of a unit that another process began to evict, or with `release` a broken gang.
+ */
+struct mst_eviction *mst_eviction_rest_new(struct mst_engine *engine, struct mst_str why,
+                                           uint32_t n, bool release);
+void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, uint32_t pod);
+
+/* ---- volumes that victims leave attached (evict_awaited.c) ---- */
+
+/* A preemption is decided: what its preemptor has to wait for. */
+void mst_eviction_await(struct mst_engine *engine, const struct mst_preemptor *preemptor,
+                        const struct mst_preemption *preemption);
+/* Pods or storage objects have changed: waits that are over end. Nothing when nobody waits. */
+void mst_awaited_changed(struct mst_engine *engine);
+/* Gives up waits whose time is up; when that will be. */
+void mst_awaited_poll(struct mst_engine *engine);
+int64_t mst_awaited_deadline(const struct mst_engine *engine);
+
+#endif

@@ -1,0 +1,40 @@
+/*
+ * evict_victim.c - accounts for a victim between the decision and the watch event of its deletion.
+ *
+ * Invariants: every mark is either undone once or, after a successful eviction, ends with the pod.
+ * Source:     spec/scheduling.md 2.3, spec/preemption.md 4.
+ */
+#include "cluster/budgets.h"
+#include "cluster/tree.h"
+#include "effects/evict_internal.h"
+
+void mst_victim_mark(struct mst_engine *engine, struct mst_eviction_victim *v)
+{
+    mst_assert(!v->marked);
+    if (!engine->config->behaviour.account_for_victims)
+        return;
+    v->marked = true;
+    mst_cluster_budgets_charge(&engine->cluster, v->pod);
+    mst_cluster_count_eviction(&engine->cluster, v->pod, +1);
+}
+
+void mst_victim_unmark(struct mst_engine *engine, struct mst_eviction_victim *v)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const bool stays = v->marked && mst_eviction_same_pod(engine, v) && !c->pods.v[v->pod].deleting;
+    v->marked = false;
+    if (!stays)
+        return;
+    mst_cluster_count_eviction(c, v->pod, -1);
+    mst_cluster_budgets_refund(c, v->pod);
+    const struct mst_pod_row *p = &c->pods.v[v->pod];
+    MST_CALL_HOOKS(victim_spared, engine, v->pod);
+    bool gated;
+    if (!p->evictions && !p->assigned && !p->assumed &&
+        mst_queue_store_of(engine->queue, v->pod, &gated) == MST_STORE_NONE)
+        mst_queue_pod_added(engine->queue, v->pod, engine->now_ns); /* an attempt skipped it */
+    /* Its gang may have a quorum again, and no watch event reports that. */
+    const uint32_t group = mst_pod_root(c, v->pod);
+    if (group != MST_ROW_NONE)
+        mst_queue_activate(engine->queue, mst_group_ref(c, group), engine->now_ns);
+}

@@ -1,0 +1,61 @@
+/*
+ * failure.c - see failure.h.
+ */
+#include "effects/failure.h"
+
+#include "cluster/tree.h"
+#include "context/counts.h"
+#include "effects/effects.h"
+
+bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod)
+{
+    /* A victim is pending if its binding failed after it was chosen. */
+    if (!engine->cluster.pods.v[pod].deleting && !engine->cluster.pods.v[pod].evictions)
+        return false;
+    struct mst_str key = mst_engine_pod_key(engine, &engine->arena, pod);
+    mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling",
+                     mst_arena_printf(&engine->arena, "skip schedule deleting pod: %.*s",
+                                      MST_ARG(key)));
+    mst_queue_pod_scheduled(engine->queue, pod);
+    return true;
+}
+
+void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
+                         const struct mst_failure *failure)
+{
+    bool gated;
+    const bool late = mst_queue_store_of(engine->queue, pod, &gated) == MST_STORE_NONE;
+    mst_count_failed(engine, pod, failure->error, late);
+    if (member)
+        mst_queue_member_failed(engine->queue, pod, failure->slots, 0, engine->now_ns);
+    else
+        mst_queue_pod_failed(engine->queue, pod, failure->slots, 0, engine->now_ns);
+    if (failure->nominated == MST_NNN_CLEAR)
+        mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
+    else if (failure->nominated == MST_NNN_SET)
+        mst_cluster_nominate(&engine->cluster, pod, failure->node);
+    struct mst_pod_report report = { .note = failure->message,
+                                     .message = failure->message,
+                                     .reason =
+                                         failure->error ? "SchedulerError" : "Unschedulable" };
+    MST_CALL_HOOKS(pod_failing, engine, pod, failure, &report);
+    if (!report.silent)
+        mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", report.note);
+    mst_effect_pod_status(engine, pod, report.reason, report.message, failure->nominated,
+                          failure->node);
+}
+
+void mst_engine_fail_group(struct mst_engine *engine, uint32_t group, const char *reason,
+                           struct mst_str message)
+{
+    const bool undefined =
+        !engine->cluster.groups.v[group].composite && strcmp(reason, "Invalid") == 0;
+    mst_effect_group_status(engine, group, false, undefined ? "SchedulerError" : reason, message);
+}
+
+void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
+                          struct mst_str message)
+{
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, root, at))
+        mst_engine_fail_group(engine, at, reason, message);
+}

@@ -1,0 +1,44 @@
+/*
+ * failure.h - requeues a pod that was not scheduled, and reports why.
+ *
+ * Source: spec/scheduling.md 4.3.
+ */
+#ifndef MST_FAILURE_H
+#define MST_FAILURE_H
+
+#include "context/protocol.h"
+#include "preempt/preempt.h"
+
+/* Why a pod was not scheduled (scheduling.md 4.3). */
+struct mst_failure {
+    bool error;             /* reason SchedulerError instead of Unschedulable */
+    bool own;               /* of a member: no node took this very pod */
+    struct mst_str message; /* condition and event */
+    uint64_t slots;         /* who rejected it */
+    mst_nnn nominated;
+    mst_sym node; /* with MST_NNN_SET */
+};
+
+/* What users learn of a failure; policies may change it. */
+struct mst_pod_report {
+    struct mst_str note;    /* of the Event */
+    bool silent;            /* there is no Event */
+    struct mst_str message; /* of the condition */
+    const char *reason;     /* likewise */
+};
+
+/* The failure handler: back to the queue, nomination, event, patch. */
+void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
+                         const struct mst_failure *failure);
+
+/* True if the pod's object is being deleted: says so, and the pod is done (2.1 step 2). */
+bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod);
+
+/* Sets a failure on one group. The API defines the reason Invalid for composites only. */
+void mst_engine_fail_group(struct mst_engine *engine, uint32_t group, const char *reason,
+                           struct mst_str message);
+/* Sets the same failure on a group and all below it. The group may be a standalone PodGroup. */
+void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
+                          struct mst_str message);
+
+#endif

@@ -1,0 +1,84 @@
+/*
+ * requeue.c - see requeue.h.
+ */
+#include "effects/requeue.h"
+
+#include "cluster/budgets.h"
+#include "dra/binding.h"
+#include "effects/pre_bind.h"
+
+struct mst_cluster_event mst_pod_event(mst_event_resource resource, uint32_t action,
+                                       const char *label, uint32_t pod)
+{
+    return (struct mst_cluster_event){
+        .resource = resource,
+        .actions = action,
+        .label = label,
+        .pod = pod,
+        .group = MST_ROW_NONE,
+    };
+}
+
+void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t action)
+{
+    const char *label = action == MST_ACT_ADD      ? "AssignedPodAdd"
+                        : action == MST_ACT_DELETE ? "AssignedPodDelete"
+                                                   : "AssignedPodUpdate";
+    if (action == MST_ACT_ADD) {
+        mst_cluster_budgets_refund(&engine->cluster, pod);
+        engine->cluster.pods.v[pod].runtime.seen_ns = engine->now_ns;
+    }
+    struct mst_cluster_event e = mst_pod_event(MST_ON_ASSIGNED_POD, action, label, pod);
+    mst_queue_event(engine->queue, &e, engine->now_ns);
+}
+
+/*
+ * Room that a nominated pod held is free for pods of at most its priority, itself included: as if
+ * it had been deleted from there.
+ */
+void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_cluster_event e =
+        mst_pod_event(MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "AssignedPodDelete", pod);
+    e.limited = true;
+    e.priority_max = engine->cluster.pods.v[pod].priority;
+    mst_queue_event(engine->queue, &e, engine->now_ns);
+}
+
+/*
+ * What the API server tells everybody once the cycle's patches have arrived. A pod that has got its
+ * node by then has taken the room that it was promised, or other room: nothing is free by that.
+ */
+void mst_engine_tell_freed(struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->freed.n; i++)
+        if (engine->cluster.pods.v[engine->freed.v[i]].live &&
+            !engine->cluster.pods.v[engine->freed.v[i]].assumed)
+            mst_engine_nomination_freed(engine, engine->freed.v[i]);
+    engine->freed.n = 0;
+}
+
+void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_change *change,
+                              uint32_t action)
+{
+    bool concerns_queue = change->freed;
+    for (uint32_t i = 0; i < change->user_count; i++) {
+        const struct mst_pod_row *user = &engine->cluster.pods.v[change->users[i]];
+        const bool affected = change->modified && !user->assigned && !user->assumed;
+        concerns_queue |= affected;
+        if (affected)
+            MST_CALL_HOOKS(claims_changed, engine, change->users[i]);
+        if (user->assumed)
+            mst_pre_bind_wake(engine, change->users[i]);
+    }
+    const struct mst_cluster_event event = {
+        .resource = MST_ON_RESOURCE_CLAIM,
+        .actions = action,
+        .label = MST_DRA_EVENT_LABEL("ResourceClaim", action),
+        .pod = MST_ROW_NONE,
+        .group = MST_ROW_NONE,
+        .claim = change,
+    };
+    if (concerns_queue) /* most events are echoes of our own writes */
+        mst_queue_event(engine->queue, &event, engine->now_ns);
+}

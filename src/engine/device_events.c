@@ -1,0 +1,92 @@
+/*
+ * device_events.c - resource.k8s.io objects: into the device store, then to PreBind and the queue.
+ *
+ * Source: spec/dra.md 5.
+ */
+#include "context/engine_marks.h"
+#include "dra/binding.h"
+#include "effects/pre_bind.h"
+#include "effects/requeue.h"
+#include "engine/handlers.h"
+
+void mst_engine_devices_init(struct mst_engine *engine)
+{
+    const bool *gate = engine->config->gates.on;
+    const struct mst_behaviour *behaviour = &engine->config->behaviour;
+    const struct mst_device_options options = {
+        .partitionable = gate[MST_GATE_DRAPartitionableDevices],
+        .consumable = gate[MST_GATE_DRAConsumableCapacity],
+        .fractional = gate[MST_GATE_DRAFractionalCapacityRange],
+        .taints = gate[MST_GATE_DRADeviceTaints],
+        .taint_rules = gate[MST_GATE_DRADeviceTaintRules],
+        .binding_conditions = gate[MST_GATE_DRADeviceBindingConditions],
+        .list_attributes = gate[MST_GATE_DRAListTypeAttributes],
+        .group_claims = gate[MST_GATE_DRAWorkloadResourceClaims],
+        .extended_resources = gate[MST_GATE_DRAExtendedResource],
+        .preempt_for_devices = behaviour->preempt_for_devices,
+        .fix_device_allocator = behaviour->fix_device_allocator,
+        .share_pending_claims = behaviour->share_pending_claims,
+        .limit_claim_consumers = behaviour->limit_claim_consumers,
+        .release_unused_claims = behaviour->release_unused_claims,
+        .now_ns = &engine->now_ns,
+    };
+    mst_devices_init(&engine->cluster, &options);
+}
+
+static void inventory_changed(struct mst_engine *engine, mst_kind kind, uint32_t action)
+{
+    if (kind == MST_KIND_DEVICE_TAINT_RULE)
+        action = MST_ACT_UPDATE; /* a rule changes the slices it selects */
+    const bool klass = kind == MST_KIND_DEVICE_CLASS;
+    const struct mst_cluster_event event = {
+        .resource = klass ? MST_ON_DEVICE_CLASS : MST_ON_RESOURCE_SLICE,
+        .actions = action,
+        .label = klass ? MST_DRA_EVENT_LABEL("DeviceClass", action)
+                       : MST_DRA_EVENT_LABEL("ResourceSlice", action),
+        .pod = MST_ROW_NONE,
+        .group = MST_ROW_NONE,
+    };
+    mst_engine_handles(engine, event.label);
+    mst_queue_event(engine->queue, &event, engine->now_ns);
+}
+
+void mst_engine_inventory_set(struct mst_engine *engine, const struct mst_object *object)
+{
+    const bool known = mst_inventory_set(engine->cluster.devices, object);
+    inventory_changed(engine, object->kind, known ? MST_ACT_UPDATE : MST_ACT_ADD);
+}
+
+void mst_engine_inventory_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    if (mst_inventory_remove(engine->cluster.devices, object))
+        inventory_changed(engine, object->kind, MST_ACT_DELETE);
+}
+
+void mst_engine_claim_set(struct mst_engine *engine, const struct mst_object *object)
+{
+    const struct mst_claim_change change = mst_claim_set(engine->cluster.devices, &object->u.claim);
+    const uint32_t action = change.added ? MST_ACT_ADD : MST_ACT_UPDATE;
+    mst_engine_handles(engine, MST_DRA_EVENT_LABEL("ResourceClaim", action));
+    mst_engine_claim_changed(engine, &change, action);
+}
+
+void mst_engine_claim_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    const struct mst_claim_change change =
+        mst_claim_remove(engine->cluster.devices, &object->u.meta);
+    mst_engine_handles(engine, "resource.k8s.io/ResourceClaimDelete");
+    mst_engine_claim_changed(engine, &change, MST_ACT_DELETE);
+}
+
+void mst_engine_release_held(struct mst_engine *engine, const struct mst_held *held, uint32_t count)
+{
+    if (!engine->config->behaviour.release_unused_claims)
+        return;
+    const mst_unplaced_pods pods = { MST_NEW_N(&engine->arena, struct mst_unplaced_pod, count),
+                                     count };
+    struct mst_writes writes = { .arena = &engine->arena };
+    for (uint32_t i = 0; i < count; i++)
+        pods.v[i].pod = held[i].pod;
+    mst_devices_release_all(engine->cluster.devices, pods, false, &writes);
+    mst_engine_send_writes(engine, &writes);
+}

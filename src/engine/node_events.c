@@ -1,0 +1,124 @@
+/*
+ * node_events.c - nodes that are added, changed or deleted.
+ *
+ * Invariants: the queue learns of a deletion while the node's row still exists.
+ * Source:     spec/scheduling.md 1.2, 1.7.
+ */
+#include "context/engine_marks.h"
+#include "engine/handlers.h"
+
+/* Not zeroed: mst_nodes_facts fills as many as there are columns. */
+static int64_t *room_for_amounts(struct mst_engine *engine)
+{
+    return mst_arena_alloc(&engine->arena, MST_RES_MAX * sizeof(int64_t));
+}
+
+static struct mst_cluster_event node_event(uint32_t action, const char *label,
+                                           const struct mst_node_facts *before,
+                                           const struct mst_node_facts *after)
+{
+    return (struct mst_cluster_event){
+        .resource = MST_ON_NODE,
+        .actions = action,
+        .label = label,
+        .pod = MST_ROW_NONE,
+        .group = MST_ROW_NONE,
+        .old_node = before,
+        .new_node = after,
+    };
+}
+
+static bool same_allocatable(const struct mst_node_facts *a, const struct mst_node_facts *b)
+{
+    if (a->pods_allowed != b->pods_allowed)
+        return false;
+    for (uint32_t r = 0; r < b->resource_count; r++)
+        if ((r < a->resource_count ? a->allocatable[r] : 0) != b->allocatable[r])
+            return false;
+    return true;
+}
+
+static void node_updated(struct mst_engine *engine, const struct mst_node_facts *before,
+                         const struct mst_node_facts *after)
+{
+    struct mst_cluster_event events[4];
+    uint32_t n = 0;
+    if (!same_allocatable(before, after))
+        events[n++] =
+            node_event(MST_ACT_UPDATE_NODE_ALLOCATABLE, "NodeUpdateNodeAllocatable", before, after);
+    if (before->labels.v != after->labels.v)
+        events[n++] = node_event(MST_ACT_UPDATE_NODE_LABEL, "NodeUpdateNodeLabel", before, after);
+    if (before->taints.v != after->taints.v || (before->unschedulable && !after->unschedulable))
+        events[n++] = node_event(MST_ACT_UPDATE_NODE_TAINT, "NodeUpdateNodeTaint", before, after);
+    if (before->features.v != after->features.v || before->features.n != after->features.n)
+        events[n++] = node_event(MST_ACT_UPDATE_NODE_DECLARED_FEATURE,
+                                 "NodeUpdateNodeDeclaredFeature", before, after);
+    for (uint32_t i = 0; i < n; i++) {
+        mst_engine_handles(engine, events[i].label);
+        mst_queue_event(engine->queue, &events[i], engine->now_ns);
+    }
+}
+
+void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *object)
+{
+    struct mst_node labelled = object->u.node;
+    const struct mst_node *node = &labelled;
+    if (engine->adapters)
+        labelled.meta.labels = mst_adapters_node_labels(engine->adapters, node->meta.name,
+                                                        node->meta.labels, &engine->arena);
+    struct mst_nodes *nodes = &engine->cluster.nodes;
+    struct mst_node_facts before, after;
+    int64_t *old_amounts = room_for_amounts(engine);
+    int64_t *new_amounts = room_for_amounts(engine);
+    uint32_t row = mst_nodes_row(nodes, mst_sym_of(engine->syms, node->meta.name));
+    bool known = row != MST_ROW_NONE;
+    if (known)
+        mst_nodes_facts(nodes, row, old_amounts, &before);
+    row = mst_cluster_node_set(&engine->cluster, node);
+    MST_CALL_HOOKS(node_set, engine, row, node, !known);
+    mst_nodes_facts(nodes, row, new_amounts, &after);
+    if (known) {
+        if (before.labels.v != after.labels.v)
+            mst_devices_node_changed(engine->cluster.devices, after.name);
+        node_updated(engine, &before, &after);
+    } else {
+        struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
+        mst_engine_handles(engine, e.label);
+        mst_queue_event(engine->queue, &e, engine->now_ns);
+    }
+}
+
+void mst_engine_node_removed(struct mst_engine *engine, const struct mst_object *object)
+{
+    const struct mst_str name = object->u.meta.name;
+    struct mst_nodes *nodes = &engine->cluster.nodes;
+    mst_sym sym = mst_sym_of(engine->syms, name);
+    uint32_t row = mst_nodes_row(nodes, sym);
+    if (row == MST_ROW_NONE)
+        return;
+    struct mst_node_facts before;
+    mst_nodes_facts(nodes, row, room_for_amounts(engine), &before);
+    struct mst_cluster_event e = node_event(MST_ACT_DELETE, "NodeDelete", &before, NULL);
+    mst_engine_handles(engine, e.label);
+    mst_queue_event(engine->queue, &e, engine->now_ns);
+    MST_CALL_HOOKS(node_removed, engine, row);
+    mst_cluster_node_remove(&engine->cluster, sym);
+    mst_devices_node_changed(engine->cluster.devices, sym);
+}
+
+void mst_engine_relabel_nodes(struct mst_engine *engine)
+{
+    struct mst_nodes *nodes = &engine->cluster.nodes;
+    int64_t *amounts = room_for_amounts(engine);
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        struct mst_node_facts before, after;
+        mst_nodes_facts(nodes, row, amounts, &before);
+        const mst_labels old = { (struct mst_label *)before.labels.v, before.labels.n };
+        const mst_labels labels =
+            mst_adapters_node_labels(engine->adapters, mst_sym_str(engine->syms, before.name), old,
+                                     &engine->arena);
+        mst_nodes_relabel(nodes, row, &labels);
+        mst_nodes_facts(nodes, row, amounts, &after);
+        node_updated(engine, &before, &after);
+    }
+}

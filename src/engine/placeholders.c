@@ -1,0 +1,113 @@
+/*
+ * placeholders.c - see placeholders.h.
+ */
+#include "engine/placeholders.h"
+
+#include "effects/effects.h"
+#include "engine/handlers.h"
+
+static void add(struct mst_engine *engine, uint32_t group, const struct mst_object *model,
+                struct mst_str name, uint32_t profile)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct mst_pod pod = model->u.pod;
+    pod.meta.name = name;
+    pod.meta.uid = mst_arena_printf(&engine->arena, "placeholder-%llu",
+                                    (unsigned long long)++engine->placeholders->made);
+    pod.meta.created = mst_effect_time(engine);
+    pod.spec.priority = (struct mst_opt_int){ c->groups.v[group].priority, true };
+    const uint32_t row = mst_cluster_pod_add(c, &pod, profile);
+    c->pods.v[row].placeholder = true;
+    mst_cluster_regroup(c, row, c->groups.v[group].name);
+    MST_CALL_HOOKS(placeholder_added, engine, row, model);
+    mst_queue_pod_added(engine->queue, row, engine->now_ns);
+}
+
+static bool covers(const struct mst_usage *held, const struct mst_usage *wanted)
+{
+    uint32_t covered = 0;
+    for (uint32_t i = 0; i < wanted->amounts.n; i++)
+        for (uint32_t k = 0; k < held->amounts.n; k++)
+            covered += held->amounts.v[k].resource == wanted->amounts.v[i].resource &&
+                       held->amounts.v[k].amount >= wanted->amounts.v[i].amount;
+    return covered == wanted->amounts.n;
+}
+
+/* Nominates a pending member to the placeholder's node, so that no older pod takes it first. */
+static void hand_over(struct mst_engine *engine, const struct mst_pod_row *from)
+{
+    struct mst_cluster *c = &engine->cluster;
+    uint32_t pod = from->assumed ? c->groups.v[from->group].last_pod : (uint32_t)MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_prev) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (p->placeholder || p->assigned || p->assumed || p->deleting ||
+            p->nominated != MST_SYM_NONE ||
+            !covers(mst_cluster_usage(c, from->usage), mst_cluster_usage(c, p->usage)))
+            continue;
+        mst_cluster_nominate(c, pod, from->node_name);
+        mst_effect_nominate(engine, pod, from->node_name);
+        return;
+    }
+}
+
+/* A real member that this scheduler is responsible for, or MST_ROW_NONE. */
+static uint32_t real_member(const struct mst_cluster *c, uint32_t group)
+{
+    uint32_t pod = c->groups.v[group].first_pod;
+    while (pod != MST_ROW_NONE && (c->pods.v[pod].placeholder || !c->pods.v[pod].known_profile))
+        pod = c->pods.v[pod].group_next;
+    return pod;
+}
+
+struct mst_str mst_placeholder_name(struct mst_str group, struct mst_str task_group, uint32_t index,
+                                    struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "%.*s:%.*s:placeholder-%u", MST_ARG(group), MST_ARG(task_group),
+                            index);
+}
+
+struct mst_str mst_placeholder_task_group(struct mst_str group, struct mst_str name)
+{
+    const char *begin = name.p + group.n + 1, *end = memchr(begin, ':', name.n - group.n - 1);
+    mst_assert(end);
+    return (struct mst_str){ begin, (size_t)(end - begin) };
+}
+
+void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
+                          const struct mst_expected_pods *expected, uint32_t n)
+{
+    struct mst_cluster *c = &engine->cluster;
+    if (!n && !engine->placeholders->made)
+        return;
+    const uint32_t model = real_member(c, group);
+    MST_AUTO(mst_map) missing = { 0 }; /* name -> index into `expected` */
+    for (uint32_t i = 0; i < n && model != MST_ROW_NONE && c->groups.v[group].known; i++)
+        for (uint32_t k = 0; k < expected[i].count; k++)
+            mst_map_set(&missing,
+                        mst_placeholder_name(c->groups.v[group].name, expected[i].pod->u.meta.name,
+                                             k, &engine->arena),
+                        i);
+    for (uint32_t pod = c->groups.v[group].first_pod, next; pod != MST_ROW_NONE; pod = next) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        next = p->group_next;
+        if (!p->placeholder ||
+            (p->priority == c->groups.v[group].priority && mst_map_delete(&missing, p->name)))
+            continue;
+        hand_over(engine, p);
+        mst_engine_pod_removed(engine, pod);
+    }
+    if (model == MST_ROW_NONE)
+        return;
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; mst_map_next(&missing, &at, &e);) {
+        const struct mst_str name = { e->key, e->key_n };
+        if (mst_cluster_pod(c, c->groups.v[group].ns, name) == MST_ROW_NONE)
+            add(engine, group, expected[e->value].pod, name, c->pods.v[model].profile);
+    }
+    for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].group_next)
+        if (c->pods.v[pod].placeholder)
+            c->pods.v[pod].never_preempts = c->pods.v[model].never_preempts;
+    if (mst_map_count(&missing))
+        mst_queue_activate(engine->queue, mst_group_ref(c, group), engine->now_ns);
+}

@@ -1,0 +1,45 @@
+/*
+ * placeholders.h - capacity for members of a gang that are declared but not created yet.
+ *
+ * A placeholder is a member without an API object. It is placed, reserved for and preempted like
+ * any other, but never bound: it stays assumed until a real member takes over its node.
+ *
+ * Source: spec/adapters.md 7.
+ */
+#ifndef MST_PLACEHOLDERS_H
+#define MST_PLACEHOLDERS_H
+
+#include "adapters/adapters.h"
+#include "base/map.h"
+#include "context/protocol.h"
+
+struct mst_str mst_placeholder_name(struct mst_str group, struct mst_str task_group, uint32_t index,
+                                    struct mst_arena *arena);
+/* The inverse; points into `name`. */
+struct mst_str mst_placeholder_task_group(struct mst_str group, struct mst_str name);
+
+/* Gives a PodGroup exactly these placeholders. Removing the last one may free the group's row. */
+void mst_placeholders_set(struct mst_engine *engine, uint32_t group,
+                          const struct mst_expected_pods *expected, uint32_t n);
+
+struct mst_placeholders {
+    uint64_t made;
+    /*
+     * The condition MST_COND_PLACEHOLDERS (placeholder_status.c). Only through it do the commands
+     * and a new leader learn where placeholders are.
+     */
+    struct mst_map changed; /* namespace and root of gangs whose condition may be out of date */
+    int64_t next_ns;
+};
+
+/* After every sync of a gang; `has_grant` as in struct mst_adapted_root. */
+void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_str root,
+                              bool has_grant);
+/* At the end of a step: writes the conditions that have changed, at most every two seconds. */
+void mst_placeholders_publish(struct mst_engine *engine);
+/* Before the first attempt: nominates placeholders to the nodes that the conditions list. */
+void mst_placeholders_take_over(struct mst_engine *engine);
+/* For an engine on a snapshot: syncs the adapters, with the placeholders of the conditions. */
+void mst_placeholders_load(struct mst_engine *engine);
+
+#endif

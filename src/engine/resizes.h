@@ -1,0 +1,17 @@
+/*
+ * resizes.h - running pods whose in-place resize the kubelet has deferred for lack of capacity.
+ *
+ * They are not in the scheduling queue: each has one candidate node, and is evaluated again when
+ * that node or a pod on it changes.
+ *
+ * Source: spec/v1.38.md 5, spec/plugins.md 4.21.
+ */
+#ifndef MST_RESIZES_H
+#define MST_RESIZES_H
+
+#include "context/protocol.h"
+
+/* Makes every resize due. */
+void mst_resizes_retry(struct mst_engine *engine);
+
+#endif

@@ -1,0 +1,165 @@
+/*
+ * takeover.c - what the process before this one began and did not finish, as its traces in the
+ * objects tell.
+ *
+ * - A group has the members that it needs, and its object does not say so: the process was killed
+ *   before the patch was sent.
+ * - A group that goes as a whole is half evicted. Its other pods follow (evict_rest.c).
+ *
+ * Invariants: profile muster alone, once, before the first attempt; only what this scheduler's
+ *             profiles began, never another scheduler's work.
+ * Source:     spec/scheduling.md 4.4, spec/preemption.md 8.
+ */
+#include "cluster/tree.h"
+#include "effects/effects.h"
+#include "effects/evict.h"
+
+static bool runs(const struct mst_pod_row *pod)
+{
+    return pod->assigned && !pod->deleting;
+}
+
+/* ---- groups that are scheduled ---- */
+
+static bool has_member_of_ours(const struct mst_cluster *c, uint32_t group)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (runs(&c->pods.v[pod]) && c->pods.v[pod].known_profile)
+            return true;
+    return false;
+}
+
+/* Terminating members count here: the condition records that the group did start. */
+static uint32_t ever_bound(const struct mst_cluster *c, uint32_t leaf, const void *ctx)
+{
+    (void)ctx;
+    uint32_t n = 0;
+    for (uint32_t pod = c->groups.v[leaf].first_pod; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].group_next)
+        n += c->pods.v[pod].assigned;
+    return n;
+}
+
+/* A group is scheduled if it and all its ancestors have reached their minimum. */
+static void tell_scheduled(struct mst_engine *engine, uint32_t root)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (c->groups.v[root].tree.root != root)
+        return;
+    uint32_t unscheduled_depth = UINT32_MAX; /* of the branch that the walk is skipping */
+    for (uint32_t group = root; group != MST_ROW_NONE; group = mst_tree_next(c, root, group)) {
+        const struct mst_group_row *g = &c->groups.v[group];
+        if (g->tree.depth > unscheduled_depth)
+            continue;
+        const bool scheduled = g->policy != MST_POLICY_UNSET &&
+                               mst_tree_satisfied(c, group, ever_bound, NULL) &&
+                               has_member_of_ours(c, group);
+        unscheduled_depth = scheduled ? UINT32_MAX : g->tree.depth;
+        if (scheduled)
+            mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
+    }
+}
+
+/* ---- groups that are half evicted ---- */
+
+/* The traces of an eviction: when it was, and the words that its victims got. */
+struct trace {
+    int64_t since_s;
+    struct mst_str why; /* "default-scheduler: preempting to ..." */
+};
+
+/* The condition is of a preemption that one of our profiles decided. */
+static bool is_ours(const struct mst_engine *engine, const struct mst_cond *disruption,
+                    struct trace *ret_trace)
+{
+    const struct mst_str why = disruption->message;
+    if (!mst_str_is(disruption->status, "True") ||
+        !mst_str_is(disruption->reason, "PreemptionByScheduler"))
+        return false;
+    for (uint32_t i = 0; i < engine->framework_count; i++) {
+        const struct mst_str name = engine->frameworks[i].scheduler_name;
+        if (why.n > name.n && why.p[name.n] == ':' &&
+            mst_str_eq((struct mst_str){ why.p, name.n }, name)) {
+            *ret_trace = (struct trace){ disruption->last_transition.unix_s, why };
+            return true;
+        }
+    }
+    return false;
+}
+
+/* It ran when the others were evicted. Pods that came later are not what was meant then. */
+static bool is_left(const struct mst_pod_row *pod, const struct trace *trace)
+{
+    return runs(pod) && pod->created.unix_s < trace->since_s &&
+           (!pod->start_time.set || pod->start_time.unix_s < trace->since_s);
+}
+
+static uint32_t left_count(const struct mst_cluster *c, uint32_t group, const void *trace)
+{
+    uint32_t n = 0;
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        n += is_left(&c->pods.v[pod], trace);
+    return n;
+}
+
+/* The latest eviction of members that are on their way out. False: there are none. */
+static bool some_go(const struct mst_engine *engine, uint32_t group, struct trace *ret_trace)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct trace trace;
+    bool any = false;
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!mst_pod_preempted(p) || !is_ours(engine, &p->disruption, &trace))
+            continue;
+        if (!any || trace.since_s > ret_trace->since_s)
+            *ret_trace = trace;
+        any = true;
+    }
+    return any;
+}
+
+/*
+ * Of members that are gone only the group's own condition tells. That is also there before the
+ * first eviction, so it counts that fewer are left than the gang needs.
+ */
+static void evict_left(struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *g = &c->groups.v[group];
+    struct trace trace;
+    if (g->tree.victim_unit != group)
+        return;
+    const bool going = some_go(engine, group, &trace);
+    if (!going && (g->policy != MST_POLICY_GANG || !is_ours(engine, &g->disruption, &trace)))
+        return;
+    const uint32_t n = left_count(c, group, &trace);
+    if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))
+        return;
+    mst_effect_group_disrupted(engine, group, trace.why);
+    struct mst_eviction *e = mst_eviction_rest_new(engine, trace.why, n, false);
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (is_left(&c->pods.v[pod], &trace))
+            mst_eviction_rest_add(engine, e, pod);
+}
+
+static bool init(struct mst_engine *engine)
+{
+    return engine->config->behaviour.repair_on_takeover;
+}
+
+static void take_over(struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->cluster.groups.n; i++) {
+        if (!engine->cluster.groups.v[i].known)
+            continue;
+        tell_scheduled(engine, i);
+        evict_left(engine, i);
+    }
+}
+
+const struct mst_policy mst_takeover_policy = { .init = init, .take_over = take_over };

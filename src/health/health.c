@@ -1,0 +1,563 @@
+/*
+ * health.c - see health.h.
+ *
+ * Events only schedule a check. A check counts the gang's members, at most once a second.
+ */
+#include "health/health.h"
+
+#include "api/conditions.h"
+#include "backlog/reservation.h"
+#include "cluster/tree.h"
+#include "effects/effects.h"
+#include "health/incomplete.h"
+#include "health/release.h"
+#include "queue/queue_backlog.h"
+
+#define BROKEN_AFTER_NS (30 * MST_NS_PER_S)
+#define RECHECK_NS (5 * MST_NS_PER_S)
+enum { NOT_READY_AFTER_S = 600 };
+
+struct mst_member_health {
+    struct mst_time unready_since;
+    bool succeeded; /* the watch of successes is ahead of the pod watch */
+};
+
+struct mst_gang_health {
+    mst_health_state state;
+    bool watched;
+    bool overcounted; /* scheduled_count may include members on lost nodes */
+    bool below;       /* under its minimum at the last check */
+    bool succeeded;   /* a member has, since the gang last reached its minimum */
+    bool published;   /* the object has the condition */
+    bool blocked;     /* its release is due and has to wait */
+    bool annotated, annotation_invalid;
+    uint32_t live; /* as in the condition's message */
+    int64_t annotated_ns, due_ns, earliest_check_ns, broken_at_ns;
+    struct mst_time since;
+    struct mst_gang_progress progress; /* of an adapted root, else zero */
+};
+
+static const struct {
+    const char *reason, *status;
+} STATES[MST_HEALTH_STATES] = {
+    [MST_HEALTH_RUNNING] = { "Running", "True" },
+    [MST_HEALTH_COMPLETING] = { "Completing", "True" },
+    [MST_HEALTH_NOT_READY] = { "NotReady", "False" },
+    [MST_HEALTH_BROKEN] = { "Broken", "False" },
+    [MST_HEALTH_NO_MEMBERS] = { "NoMembers", "Unknown" },
+};
+
+const char *mst_health_name(mst_health_state state)
+{
+    return STATES[state].reason;
+}
+
+void mst_health_done(struct mst_health *health)
+{
+    mst_vec_done(&health->gangs);
+    mst_vec_done(&health->members);
+    mst_vec_done(&health->watched);
+}
+
+static struct mst_gang_health *gang_at(struct mst_health *health, uint32_t group)
+{
+    while (health->gangs.n <= group)
+        mst_vec_push(&health->gangs, (struct mst_gang_health){ 0 });
+    return &health->gangs.v[group];
+}
+
+static struct mst_member_health *member_at(struct mst_health *health, uint32_t pod)
+{
+    while (health->members.n <= pod)
+        mst_vec_push(&health->members, (struct mst_member_health){ 0 });
+    return &health->members.v[pod];
+}
+
+static struct mst_member_health member_of(const struct mst_health *health, uint32_t pod)
+{
+    return pod < health->members.n ? health->members.v[pod] : (struct mst_member_health){ 0 };
+}
+
+mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_health *health = engine->health;
+    return group < health->gangs.n ? health->gangs.v[group].state : MST_HEALTH_RUNNING;
+}
+
+static uint32_t parent_of(const struct mst_cluster *c, uint32_t group)
+{
+    const struct mst_tree_node *node = &c->groups.v[group].tree;
+    return node->cyclic ? (uint32_t)MST_ROW_NONE : node->parent;
+}
+
+static bool has_started(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    if (!g->known || g->tree.root == MST_ROW_NONE)
+        return false;
+    const bool scheduled = mst_str_is(g->initially_scheduled.status, "True");
+    if (group < engine->health->gangs.n && engine->health->gangs.v[group].progress.required > 0)
+        return scheduled || engine->health->gangs.v[group].progress.started;
+    return g->policy == MST_POLICY_GANG && scheduled && !g->adapted;
+}
+
+/* MST_ROW_NONE: no member belongs to this scheduler. */
+static uint32_t profile_of(const struct mst_cluster *c, uint32_t group)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (c->pods.v[pod].known_profile)
+            return c->pods.v[pod].profile;
+    return MST_ROW_NONE;
+}
+
+static bool is_monitored(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    return has_started(engine, group) &&
+           (profile_of(c, group) != MST_ROW_NONE || mst_tree_first_pod(c, group) == MST_ROW_NONE);
+}
+
+static int64_t release_delay(const struct mst_engine *engine, uint32_t group)
+{
+    const uint32_t root = mst_group_root(&engine->cluster, group);
+    const uint32_t profile = profile_of(&engine->cluster, group);
+    if (profile == MST_ROW_NONE)
+        return INT64_MAX;
+    if (root < engine->health->gangs.n && engine->health->gangs.v[root].annotated)
+        return engine->health->gangs.v[root].annotated_ns;
+    return engine->gang_options[profile].release_after_ns;
+}
+
+/* ---- inputs ---- */
+
+void mst_health_touch(struct mst_engine *engine, uint32_t group)
+{
+    struct mst_health *health = engine->health;
+    if (!engine->config->behaviour.gang_health)
+        return;
+    for (; group != MST_ROW_NONE; group = parent_of(&engine->cluster, group)) {
+        struct mst_gang_health *h = gang_at(health, group);
+        const int64_t at_ns = MST_MAX(engine->now_ns, h->earliest_check_ns);
+        h->due_ns = h->watched ? MST_MIN(h->due_ns, at_ns) : at_ns;
+        health->due_ns = MST_MIN(mst_health_deadline(health), at_ns);
+        if (!h->watched)
+            mst_vec_push(&health->watched, group);
+        h->watched = true;
+    }
+}
+
+/* True if one more live member cannot change the result of a check. */
+static bool is_settled(struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    const struct mst_gang_health *h = gang_at(engine->health, group);
+    return !mst_in_tree(g) && g->scheduled_count >= g->min_count && !h->below && !h->overcounted &&
+           h->state == MST_HEALTH_RUNNING;
+}
+
+void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    if (p->group == MST_ROW_NONE || (!p->assigned && !has_started(engine, p->group)))
+        return;
+    const struct mst_condition *ready = mst_condition_find(&pod->status.conditions, "Ready");
+    const bool unready = ready && mst_str_is(ready->status, "False");
+    const bool changed = unready != member_of(engine->health, row).unready_since.set;
+    if (changed) {
+        struct mst_time since = { 0 };
+        if (unready)
+            since = ready->last_transition.set ? ready->last_transition : mst_effect_time(engine);
+        since.unix_s = MST_MIN(since.unix_s, engine->now_ns / MST_NS_PER_S);
+        member_at(engine->health, row)->unready_since = since;
+    }
+    if (changed || p->deleting || p->node == MST_ROW_NONE || !is_settled(engine, p->group))
+        mst_health_touch(engine, p->group);
+}
+
+void mst_health_pod_removed(struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    if (row < engine->health->members.n)
+        engine->health->members.v[row] = (struct mst_member_health){ 0 };
+    if (p->assigned || p->assumed)
+        mst_health_touch(engine, p->group);
+}
+
+/* A pod that exits with 0 on SIGTERM also ends as Succeeded, without having done its work. */
+static bool has_completed(const struct mst_engine *engine, const struct mst_pod *pod)
+{
+    const struct mst_condition *target =
+        mst_condition_find(&pod->status.conditions, "DisruptionTarget");
+    return mst_str_is(mst_sym_str(engine->syms, pod->status.phase), "Succeeded") &&
+           !pod->meta.deleted.set && !(target && mst_str_is(target->status, "True"));
+}
+
+static uint32_t group_of_finished(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const mst_sym ns = pod->meta.namespace_;
+    const struct mst_str root =
+        engine->adapters ? mst_adapters_root_of(engine->adapters, &pod->meta) : MST_STR_NONE;
+    const uint32_t native = pod->spec.group_name.n ? mst_cluster_group(c, ns, pod->spec.group_name)
+                                                   : (uint32_t)MST_ROW_NONE;
+    if (!root.n || (native != MST_ROW_NONE && c->groups.v[native].policy == MST_POLICY_GANG))
+        return native;
+    return mst_adapted_root_row(c, ns, root);
+}
+
+void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    struct mst_cluster *c = &engine->cluster;
+    if (!has_completed(engine, pod))
+        return;
+    mst_arena_reset(&c->scratch);
+    const uint32_t group = group_of_finished(engine, pod);
+    if (group == MST_ROW_NONE || !c->groups.v[group].known)
+        return;
+    const struct mst_condition *ended = mst_condition_find(&pod->status.conditions, "Ready");
+    const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
+    if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, pod->meta.uid))
+        member_at(engine->health, row)->succeeded = true;
+    else if (ended && ended->last_transition.set &&
+             ended->last_transition.unix_s < c->groups.v[group].created.unix_s)
+        return; /* a member of an earlier group of this name */
+    for (uint32_t g = group; g != MST_ROW_NONE; g = parent_of(c, g))
+        gang_at(engine->health, g)->succeeded = true;
+    mst_health_touch(engine, group);
+}
+
+/* Continues from the condition that an earlier leader wrote. */
+static void restore(struct mst_engine *engine, struct mst_gang_health *h,
+                    const struct mst_condition *condition)
+{
+    const int64_t since_s = condition->last_transition.unix_s;
+    for (int i = 0; i < MST_HEALTH_STATES; i++)
+        if (mst_str_is(condition->reason, STATES[i].reason))
+            h->state = (mst_health_state)i;
+    h->published = true;
+    h->succeeded = h->state == MST_HEALTH_COMPLETING;
+    h->below = h->succeeded || h->state == MST_HEALTH_BROKEN;
+    h->broken_at_ns = engine->now_ns;
+    h->since = mst_effect_time(engine);
+    if (since_s > 0 && since_s < h->since.unix_s)
+        h->since.unix_s = since_s;
+}
+
+void mst_health_report_annotation(struct mst_engine *engine, uint32_t row)
+{
+    if (row < engine->health->gangs.n && engine->health->gangs.v[row].annotation_invalid)
+        mst_effect_group_event(engine, row, true, "InvalidAnnotation", "Scheduling",
+                               MST_STR(MST_ANN_RELEASE_AFTER " must be Never or a duration such as "
+                                                             "5m; the gang will not be released"));
+}
+
+static void read_annotation(struct mst_engine *engine, uint32_t row, struct mst_str text)
+{
+    struct mst_gang_health *h = gang_at(engine->health, row);
+    const bool reported = h->annotation_invalid;
+    h->annotated = text.p != NULL;
+    h->annotation_invalid = text.p && !mst_release_delay_parse(text, &h->annotated_ns);
+    if (!h->annotation_invalid)
+        return;
+    h->annotated_ns = INT64_MAX; /* a misspelt "Never" must not evict */
+    if (!reported)
+        mst_health_report_annotation(engine, row);
+}
+
+void mst_health_group_set(struct mst_engine *engine, uint32_t row,
+                          const struct mst_pod_group *group, bool added)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (!engine->config->behaviour.gang_health || mst_name_is_adapted(group->meta.name))
+        return;
+    const struct mst_condition *condition =
+        mst_condition_find(&group->conditions, MST_COND_HEALTHY);
+    if (condition && (added || !engine->begun))
+        restore(engine, gang_at(engine->health, row), condition);
+    read_annotation(engine, row, mst_meta_annotation(&group->meta, MST_ANN_RELEASE_AFTER));
+    if (c->groups.v[row].tree.root == MST_ROW_NONE || (!added && is_settled(engine, row)))
+        return;
+    for (uint32_t g = row; g != MST_ROW_NONE; g = mst_tree_next(c, row, g))
+        if (has_started(engine, g))
+            mst_health_touch(engine, g);
+}
+
+void mst_health_adapted(struct mst_engine *engine, uint32_t row,
+                        const struct mst_adapted_root *root)
+{
+    if (!engine->config->behaviour.gang_health)
+        return;
+    struct mst_gang_health *h = gang_at(engine->health, row);
+    const struct mst_condition *condition = mst_condition_find(&root->conditions, MST_COND_HEALTHY);
+    if (condition && (!engine->begun || !h->published))
+        restore(engine, h, condition);
+    else if (!engine->begun && h->state != MST_HEALTH_COMPLETING) /* the carrier has left */
+        *h = (struct mst_gang_health){ .watched = h->watched, .due_ns = h->due_ns };
+    const bool started = h->progress.started;
+    h->progress = root->progress;
+    h->progress.started |= started;
+    h->succeeded |= root->progress.completing;
+    read_annotation(engine, row, root->release_after);
+    if (has_started(engine, row))
+        mst_health_touch(engine, row);
+}
+
+void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_gang_health *h = gang_at(engine->health, row);
+    *h =
+        (struct mst_gang_health){ .watched = h->watched, .overcounted = true, .due_ns = h->due_ns };
+    mst_health_touch(engine, parent_of(&engine->cluster, row));
+}
+
+void mst_health_node_changed(struct mst_engine *engine, uint32_t node)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t pod = c->nodes.first_pod[node]; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].node_next)
+        mst_health_touch(engine, c->pods.v[pod].group);
+}
+
+void mst_health_successes_stale(struct mst_engine *engine, bool stale)
+{
+    /* A reopened watch first has to deliver what it missed. */
+    engine->health->successes_known_ns = stale ? INT64_MAX : engine->now_ns + RECHECK_NS;
+}
+
+/* ---- checks ---- */
+
+struct counting {
+    const struct mst_engine *engine;
+    int64_t *next_unready_ns; /* not NULL: leave out members that have long been unready */
+    bool real;                /* leave out placeholders */
+};
+
+static uint32_t count_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
+{
+    const struct counting *how = ctx;
+    uint32_t n = 0;
+    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, top, pod)) {
+        const struct mst_member_health member = member_of(how->engine->health, pod);
+        if (!mst_member_is_live(c, pod) || member.succeeded ||
+            (how->real && c->pods.v[pod].placeholder))
+            continue;
+        if (how->next_unready_ns && member.unready_since.set) {
+            const int64_t at_s = member.unready_since.unix_s + NOT_READY_AFTER_S;
+            if (at_s <= how->engine->now_ns / MST_NS_PER_S)
+                continue;
+            *how->next_unready_ns = MST_MIN(*how->next_unready_ns, at_s * MST_NS_PER_S);
+        }
+        n++;
+    }
+    return n;
+}
+
+/* Members of a PodGroup, or children of a composite that reach their own minimum. */
+static uint32_t count_quorum(const struct counting *how, uint32_t group)
+{
+    const struct mst_cluster *c = &how->engine->cluster;
+    if (!c->groups.v[group].composite)
+        return count_members(c, group, how);
+    uint32_t n = 0;
+    for (uint32_t child = c->groups.v[group].tree.first_child; child != MST_ROW_NONE;
+         child = c->groups.v[child].tree.next)
+        n += mst_tree_satisfied(c, child, count_members, how);
+    return n;
+}
+
+/* An adapter lowers the minimum of a gang that is short of members. */
+static int64_t minimum_of(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_gang_progress *progress = &engine->health->gangs.v[group].progress;
+    return progress->waived || progress->completing ? progress->required
+                                                    : engine->cluster.groups.v[group].min_count;
+}
+
+static bool knows_successes(const struct mst_engine *engine)
+{
+    return engine->now_ns >= engine->health->successes_known_ns;
+}
+
+/* Also sets the time at which the state changes by itself. */
+static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32_t *ret_count)
+{
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
+    const int64_t minimum = minimum_of(engine, group);
+    const struct counting live = { engine, NULL, false }, ready = { engine, &h->due_ns, false };
+    const bool was_below = h->below;
+    *ret_count = count_quorum(&live, group);
+    if (h->progress.waived && engine->cluster.groups.v[group].composite)
+        *ret_count = MST_MIN(*ret_count, h->progress.present);
+    h->below = *ret_count < minimum || h->progress.completing;
+    if (!h->below) {
+        h->succeeded = h->succeeded && !was_below;
+        const uint32_t ready_count = count_quorum(&ready, group);
+        if (ready_count >= minimum)
+            return MST_HEALTH_RUNNING;
+        *ret_count = ready_count;
+        return MST_HEALTH_NOT_READY;
+    }
+    if (!count_members(&engine->cluster, group, &(struct counting){ engine, NULL, true }))
+        return MST_HEALTH_NO_MEMBERS;
+    if (h->succeeded)
+        return MST_HEALTH_COMPLETING;
+    if (!was_below || h->state == MST_HEALTH_NO_MEMBERS)
+        h->broken_at_ns = engine->now_ns + BROKEN_AFTER_NS;
+    const bool overdue = engine->now_ns >= h->broken_at_ns;
+    if (h->state == MST_HEALTH_BROKEN || (overdue && knows_successes(engine)))
+        return MST_HEALTH_BROKEN;
+    h->due_ns = overdue ? engine->now_ns + RECHECK_NS : h->broken_at_ns;
+    if (h->state != MST_HEALTH_NOT_READY)
+        return MST_HEALTH_RUNNING;
+    *ret_count = count_quorum(&ready, group);
+    return MST_HEALTH_NOT_READY;
+}
+
+static struct mst_str message_of(struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_gang_health *h = &engine->health->gangs.v[group];
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    return mst_arena_printf(&engine->arena, "%u of %lld required %s are %s", h->live,
+                            (long long)minimum_of(engine, group),
+                            g->composite ? "child groups" : "members",
+                            h->state == MST_HEALTH_NOT_READY ? "ready" : "live");
+}
+
+static void publish(struct mst_engine *engine, uint32_t group, mst_health_state state,
+                    uint32_t live)
+{
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
+    const bool unhealthy = state == MST_HEALTH_BROKEN || state == MST_HEALTH_NOT_READY;
+    const bool entered = state != h->state;
+    const bool writes = h->published ? entered || (unhealthy && live != h->live)
+                                     : unhealthy || (state == MST_HEALTH_COMPLETING &&
+                                                     release_delay(engine, group) != INT64_MAX);
+    if (!h->published || (entered && state == MST_HEALTH_BROKEN) ||
+        strcmp(STATES[state].status, STATES[h->state].status) != 0)
+        h->since = mst_effect_time(engine);
+    h->state = state;
+    h->live = live;
+    if (!writes)
+        return;
+    h->published = true;
+    const struct mst_cond next = {
+        .status = mst_str_of(STATES[state].status),
+        .reason = mst_str_of(STATES[state].reason),
+        .message = message_of(engine, group),
+        .last_transition = h->since,
+    };
+    mst_effect_group_patch(engine, group, MST_COND_HEALTHY, &(struct mst_cond){ 0 }, next);
+    if (entered && unhealthy)
+        mst_effect_group_event(engine, group, true,
+                               state == MST_HEALTH_BROKEN ? "GangBroken" : "GangNotReady",
+                               "Scheduling", next.message);
+}
+
+/* A branch is released alone only if its tree can lose it. */
+static bool depends_on_ancestor(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t g = parent_of(c, group); g != MST_ROW_NONE; g = parent_of(c, g))
+        if (c->groups.v[g].disrupted_whole ||
+            (engine->health->gangs.v[g].below && !engine->health->gangs.v[g].succeeded))
+            return true;
+    return false;
+}
+
+/* Returns whether the release is due but has to wait. */
+static bool try_release(struct mst_engine *engine, uint32_t group)
+{
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
+    const int64_t delay_ns = release_delay(engine, group);
+    if (delay_ns == INT64_MAX)
+        return false;
+    h->due_ns = h->since.unix_s * MST_NS_PER_S + delay_ns;
+    if (engine->now_ns < h->due_ns)
+        return false;
+    h->due_ns = engine->now_ns + RECHECK_NS;
+    if (!knows_successes(engine))
+        return h->blocked;
+    if (depends_on_ancestor(engine, group))
+        return true;
+    const struct mst_str obstacle = mst_release_obstacle(engine, group);
+    if (!obstacle.p)
+        mst_release(engine, group, profile_of(&engine->cluster, group), message_of(engine, group));
+    else if (!h->blocked)
+        mst_effect_group_event(engine, group, true, "GangReleaseBlocked", "Releasing", obstacle);
+    return obstacle.p != NULL;
+}
+
+/* Replacements wait since the gang's creation, and may reserve at once. */
+static void expedite(struct mst_engine *engine, uint32_t root)
+{
+    const struct mst_group_row *g = &engine->cluster.groups.v[root];
+    const struct mst_queued_group queued = mst_queue_group(engine->queue, root);
+    if (!queued.queued || queued.gated || g->created.unix_s < 0 ||
+        g->created.unix_s >= queued.since_ns / MST_NS_PER_S)
+        return;
+    mst_queue_set_since(engine->queue, root, g->created.unix_s * MST_NS_PER_S);
+    mst_reservation_expedite(engine, root);
+}
+
+static void check(struct mst_engine *engine, uint32_t group)
+{
+    struct mst_gang_health *h = &engine->health->gangs.v[group];
+    h->due_ns = INT64_MAX;
+    h->overcounted = true;
+    if (!is_monitored(engine, group))
+        return;
+    h->earliest_check_ns = engine->now_ns + MST_NS_PER_S;
+    uint32_t live;
+    const mst_health_state state = assess(engine, group, &live);
+    h->overcounted = live < engine->cluster.groups.v[group].scheduled_count;
+    publish(engine, group, state, live);
+    if (state == MST_HEALTH_BROKEN && engine->cluster.groups.v[group].tree.root == group)
+        expedite(engine, group);
+    h->blocked = state == MST_HEALTH_BROKEN && try_release(engine, group);
+}
+
+void mst_health_poll(struct mst_engine *engine)
+{
+    struct mst_health *health = engine->health;
+    if (engine->now_ns < mst_health_deadline(health))
+        return;
+    (void)gang_at(health, engine->cluster.groups.n); /* so that no check moves the table */
+    uint32_t kept = 0;
+    health->due_ns = INT64_MAX;
+    for (uint32_t i = 0; i < health->watched.n; i++) {
+        const uint32_t group = health->watched.v[i];
+        struct mst_gang_health *h = &health->gangs.v[group];
+        if (h->due_ns <= engine->now_ns)
+            check(engine, group);
+        mst_assert(h->due_ns > engine->now_ns);
+        h->watched = h->due_ns != INT64_MAX;
+        if (h->watched)
+            health->watched.v[kept++] = group;
+        health->due_ns = MST_MIN(health->due_ns, h->due_ns);
+    }
+    health->watched.n = kept;
+    mst_arena_reset(&engine->arena);
+}
+
+/* ---- views ---- */
+
+void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES])
+{
+    memset(out, 0, MST_HEALTH_STATES * sizeof(*out));
+    for (uint32_t group = 0; group < engine->cluster.groups.n; group++)
+        if (engine->config->behaviour.gang_health && is_monitored(engine, group))
+            out[mst_health_of(engine, group)]++;
+}
+
+bool mst_health_may_release(const struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->health->watched.n; i++) {
+        const uint32_t group = engine->health->watched.v[i];
+        if (has_started(engine, group) && !engine->health->gangs.v[group].blocked &&
+            release_delay(engine, group) != INT64_MAX)
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,67 @@
+/*
+ * health.h - the live health of gangs that have started.
+ *
+ * Invariants: a gang that was never unhealthy causes no write, unless release is on for it; no gang
+ *             becomes Broken or is released while successes may be missing.
+ * Source:     spec/reservations.md 7.
+ */
+#ifndef MST_HEALTH_H
+#define MST_HEALTH_H
+
+#include "adapters/adapters.h"
+#include "context/protocol.h"
+
+typedef enum {
+    MST_HEALTH_RUNNING,
+    MST_HEALTH_COMPLETING,
+    MST_HEALTH_NOT_READY,
+    MST_HEALTH_BROKEN,
+    MST_HEALTH_NO_MEMBERS,
+} mst_health_state;
+enum { MST_HEALTH_STATES = MST_HEALTH_NO_MEMBERS + 1 };
+
+/* Zero-initialised is valid. */
+struct mst_health {
+    MST_VEC(struct mst_gang_health) gangs;     /* by group row, grown on demand */
+    MST_VEC(struct mst_member_health) members; /* by pod row, likewise */
+    MST_VEC(uint32_t) watched;                 /* groups with a check ahead */
+    int64_t due_ns;                            /* the earliest of those checks */
+    int64_t successes_known_ns;                /* from when the watch of successes is trusted */
+};
+void mst_health_done(struct mst_health *health);
+
+/* The reason of the condition, and the label of the metric. */
+const char *mst_health_name(mst_health_state state);
+/* As of the last check; Running for a group that has had none. */
+mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group);
+/* Counts the started gangs by state, without those of other schedulers. */
+void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES]);
+/* Whether a release can follow from the passing of time alone. */
+bool mst_health_may_release(const struct mst_engine *engine);
+
+/* Inputs: `_set` after the cluster has changed, `_removed` before. */
+void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);
+void mst_health_pod_removed(struct mst_engine *engine, uint32_t row);
+void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *pod);
+void mst_health_group_set(struct mst_engine *engine, uint32_t row,
+                          const struct mst_pod_group *group, bool added);
+void mst_health_group_removed(struct mst_engine *engine, uint32_t row);
+/* After every change of an adapted gang. It is monitored as a whole, at its root. */
+void mst_health_adapted(struct mst_engine *engine, uint32_t row,
+                        const struct mst_adapted_root *root);
+/* Emits a Warning if the group's release-broken-after annotation is invalid. */
+void mst_health_report_annotation(struct mst_engine *engine, uint32_t row);
+/* The node was added, or is about to be removed. */
+void mst_health_node_changed(struct mst_engine *engine, uint32_t node);
+void mst_health_successes_stale(struct mst_engine *engine, bool stale);
+/* Schedules a check of the group and its ancestors. No effect for MST_ROW_NONE. */
+void mst_health_touch(struct mst_engine *engine, uint32_t group);
+
+/* Runs the checks that are due. */
+void mst_health_poll(struct mst_engine *engine);
+static inline int64_t mst_health_deadline(const struct mst_health *health)
+{
+    return health->watched.n ? health->due_ns : INT64_MAX;
+}
+
+#endif

@@ -1,0 +1,160 @@
+/*
+ * incomplete.c - reports gangs that have some members bound, too few to run, and others pending.
+ *
+ * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. One without
+ * pending members is not reported: it looks the same as a job that is finishing.
+ *
+ * Invariants: engine->incomplete->check_ns is no later than that of any watched root group.
+ */
+#include "health/incomplete.h"
+
+#include "cluster/tree.h"
+#include "effects/effects.h"
+#include "health/health.h"
+
+#define GRACE_NS INT64_C(10000000000) /* the first retries of a binding fit in */
+#define REPEAT_NS (30 * GRACE_NS)
+
+struct mst_incomplete {
+    int64_t check_ns; /* INT64_MAX: no gang is watched */
+};
+
+/* A binding in flight counts unless it is the retry of a failed one. */
+static bool is_bound(const struct mst_pod_row *p)
+{
+    return p->assigned || (p->assumed && !mst_str_is(p->scheduled.reason, "SchedulerError"));
+}
+
+bool mst_member_is_live(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    return p->node != MST_ROW_NONE && mst_member_counts(cluster, p) && is_bound(p);
+}
+
+static uint32_t bound_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
+{
+    (void)ctx;
+    uint32_t n = 0;
+    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, top, pod))
+        n += mst_member_counts(c, &c->pods.v[pod]) && is_bound(&c->pods.v[pod]);
+    return n;
+}
+
+/* The first pending member, or rather one that failed with an error. NULL: none is pending. */
+static const struct mst_pod_row *blocker(const struct mst_cluster *c, uint32_t top)
+{
+    const struct mst_pod_row *first = NULL;
+    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, top, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!mst_member_counts(c, p) || is_bound(p))
+            continue;
+        if (mst_str_is(p->scheduled.reason, "SchedulerError"))
+            return p;
+        first = first ? first : p;
+    }
+    return first;
+}
+
+/* The highest incomplete gang of a tree, or MST_ROW_NONE. */
+static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
+{
+    if (c->groups.v[root].tree.root != root)
+        return MST_ROW_NONE;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (c->groups.v[g].policy == MST_POLICY_GANG && bound_members(c, g, NULL) &&
+            !mst_tree_satisfied(c, g, bound_members, NULL) && blocker(c, g))
+            return g;
+    return MST_ROW_NONE;
+}
+
+/* The pod failed or is held: starts to watch its gang, if that is below its minimum. */
+static void watch(struct mst_engine *engine, uint32_t pod)
+{
+    const uint32_t root = mst_pod_root(&engine->cluster, pod);
+    if (root == MST_ROW_NONE)
+        return;
+    struct mst_group_row *g = &engine->cluster.groups.v[root];
+    const bool suspect = g->composite || (g->scheduled_count && g->scheduled_count < g->min_count);
+    if (suspect)
+        mst_health_touch(engine, engine->cluster.pods.v[pod].group);
+    if (g->incomplete_check_ns || !suspect)
+        return;
+    g->incomplete_check_ns = engine->now_ns + GRACE_NS;
+    engine->incomplete->check_ns = MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
+}
+
+static void report(struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *g = &c->groups.v[group];
+    const struct mst_pod_row *p = blocker(c, group);
+    mst_assert(p);
+    const struct mst_str note =
+        mst_arena_printf(&engine->arena,
+                         "%u pod(s) bound, but %s (%lld) is not met; pod %.*s is pending%s%.*s",
+                         bound_members(c, group, NULL), g->composite ? "minGroupCount" : "minCount",
+                         (long long)g->min_count, MST_ARG(p->name),
+                         p->scheduled.message.n ? ": " : "", MST_ARG(p->scheduled.message));
+    mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
+}
+
+/* Emits the event GangIncomplete for watched gangs that are due. O(1) when none is. */
+static void poll(struct mst_engine *engine)
+{
+    if (engine->now_ns < engine->incomplete->check_ns)
+        return;
+    engine->incomplete->check_ns = INT64_MAX;
+    for (uint32_t root = 0; root < engine->cluster.groups.n; root++) {
+        struct mst_group_row *g = &engine->cluster.groups.v[root];
+        if (g->incomplete_check_ns && g->incomplete_check_ns <= engine->now_ns) {
+            const uint32_t gang = find_incomplete(&engine->cluster, root);
+            g->incomplete_reported = gang != MST_ROW_NONE;
+            g->incomplete_check_ns = g->incomplete_reported ? engine->now_ns + REPEAT_NS : 0;
+            if (g->incomplete_reported)
+                report(engine, gang);
+        }
+        if (g->incomplete_check_ns)
+            engine->incomplete->check_ns =
+                MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
+    }
+    mst_arena_reset(&engine->arena);
+}
+
+uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
+{
+    uint32_t n = 0;
+    for (uint32_t root = 0; root < cluster->groups.n; root++)
+        n += cluster->groups.v[root].incomplete_reported &&
+             find_incomplete(cluster, root) != MST_ROW_NONE;
+    return n;
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    (void)now_ns;
+    return engine->incomplete->check_ns;
+}
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.report_incomplete_gangs)
+        return false;
+    engine->incomplete = mst_calloc(1, sizeof(*engine->incomplete));
+    engine->incomplete->check_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_free(engine->incomplete);
+}
+
+const struct mst_policy mst_incomplete_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_unscheduled = watch,
+    .poll = poll,
+};

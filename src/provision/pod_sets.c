@@ -1,0 +1,270 @@
+/*
+ * pod_sets.c - see pod_sets.h.
+ */
+#include "provision/pod_sets.h"
+
+#include "api/api.h"
+#include "cluster/text.h"
+#include "cluster/tree.h"
+
+#define CONSUME "autoscaling.x-k8s.io/consume-provisioning-request"
+#define TERMS "requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
+
+static const char *const SPEC_FIELDS[] = {
+    "affinity",
+    "containers",
+    "hostNetwork",
+    "initContainers",
+    "nodeSelector",
+    "overhead",
+    "priority",
+    "priorityClassName",
+    "resourceClaims",
+    "resources",
+    "runtimeClassName",
+    "tolerations",
+    "topologySpreadConstraints",
+    "volumes",
+};
+static const char *const CONTAINER_FIELDS[] = { "name", "image", "ports", "resources",
+                                                "restartPolicy" };
+
+struct mst_str mst_pod_set_json(const struct mst_doc *doc, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_doc_write(doc, &(struct mst_json_writer){ .out = &text });
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+static void copy_fields(struct mst_doc *to, const struct mst_value *from, const char *const *fields,
+                        size_t count, struct mst_arena *arena)
+{
+    mst_doc_clear(to);
+    for (size_t i = 0; i < count; i++)
+        mst_doc_put(arena, to, fields[i], mst_value_at(from, fields[i]));
+}
+
+static void trim_containers(const struct mst_doc *list, struct mst_arena *arena)
+{
+    for (struct mst_doc *c = list ? list->first : NULL; c; c = c->next)
+        if (c->type == MST_OBJECT)
+            copy_fields(c, mst_doc_tape(c, arena), CONTAINER_FIELDS, MST_COUNT(CONTAINER_FIELDS),
+                        arena);
+}
+
+/* The other volumes include the service account token, whose name differs from pod to pod. */
+static void keep_claim_volumes(struct mst_doc *list, struct mst_arena *arena)
+{
+    const struct mst_doc *volume = list ? list->first : NULL;
+    if (volume)
+        mst_doc_clear(list);
+    for (; volume; volume = volume->next)
+        if (mst_doc_get(volume, "persistentVolumeClaim"))
+            mst_doc_assign(arena, mst_doc_append(arena, list, MST_OBJECT),
+                           mst_doc_tape(volume, arena));
+}
+
+void mst_pod_shape_set(mst_pod_shapes *shapes, uint32_t row, const struct mst_object *pod,
+                       struct mst_arena *scratch)
+{
+    while (shapes->n <= row)
+        mst_vec_push(shapes, (struct mst_pod_shape){ 0 });
+    struct mst_pod_shape *shape = &shapes->v[row];
+    struct mst_doc *spec = mst_doc_new(scratch, MST_OBJECT);
+    copy_fields(spec, mst_value_at(pod->source, "spec"), SPEC_FIELDS, MST_COUNT(SPEC_FIELDS),
+                scratch);
+    trim_containers(mst_doc_get(spec, "containers"), scratch);
+    trim_containers(mst_doc_get(spec, "initContainers"), scratch);
+    keep_claim_volumes(mst_doc_get(spec, "volumes"), scratch);
+    mst_text_set(&shape->spec, mst_pod_set_json(spec, scratch));
+    const struct mst_value *labels = mst_value_at(pod->source, "metadata.labels");
+    mst_text_set(&shape->labels,
+                 labels ? mst_pod_set_json(mst_doc_of(scratch, labels), scratch) : MST_STR("{}"));
+    shape->consumes = mst_meta_annotation(&pod->u.meta, CONSUME).p != NULL;
+    const struct mst_doc *claims = mst_doc_get(spec, "resourceClaims");
+    shape->claim_templates = false;
+    for (const struct mst_doc *c = claims ? claims->first : NULL; c; c = c->next)
+        shape->claim_templates |= !mst_value_text(mst_doc_tape(c, scratch), "resourceClaimName").n;
+}
+
+void mst_pod_shape_clear(mst_pod_shapes *shapes, uint32_t row)
+{
+    if (row >= shapes->n)
+        return;
+    mst_text_free(&shapes->v[row].spec);
+    mst_text_free(&shapes->v[row].labels);
+    shapes->v[row] = (struct mst_pod_shape){ 0 };
+}
+
+/* ---- the missing members ---- */
+
+struct collecting {
+    const struct mst_cluster *cluster;
+    const mst_pod_shapes *shapes;
+    struct mst_arena *arena;
+    struct mst_pod_sets *out;
+    bool ineligible;
+};
+
+static uint32_t occupied_node(const struct mst_cluster *c, uint32_t group)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (c->pods.v[pod].node != MST_ROW_NONE && mst_member_counts(c, &c->pods.v[pod]))
+            return c->pods.v[pod].node;
+    return MST_ROW_NONE;
+}
+
+static struct mst_str pinned_domains(const struct collecting *x, uint32_t leaf)
+{
+    const struct mst_cluster *c = x->cluster;
+    struct mst_doc *labels = mst_doc_new(x->arena, MST_OBJECT);
+    for (uint32_t g = leaf; g != MST_ROW_NONE; g = c->groups.v[g].tree.parent) {
+        const mst_sym_list keys = c->groups.v[g].topology_keys;
+        const uint32_t node = keys.n ? occupied_node(c, g) : (uint32_t)MST_ROW_NONE;
+        for (uint32_t i = 0; i < keys.n && node != MST_ROW_NONE; i++) {
+            const mst_sym value = mst_nodes_label_of(&c->nodes, node, keys.v[i]);
+            if (value != MST_SYM_NONE)
+                mst_doc_make(x->arena, labels, mst_sym_str(c->syms, keys.v[i]), MST_STRING)->text =
+                    mst_sym_str(c->syms, value);
+        }
+    }
+    return mst_pod_set_json(labels, x->arena);
+}
+
+static void add_member(struct mst_pod_sets *sets, const struct mst_pod_shape *shape,
+                       struct mst_str domains)
+{
+    sets->hash +=
+        mst_hash_mix(mst_hash(shape->spec.p, shape->spec.n), mst_hash(domains.p, domains.n));
+    if (shape->claim_templates)
+        sets->obstacle = "the autoscaler does not expand the members' ResourceClaimTemplates";
+    for (uint32_t i = 0; i < sets->n; i++) {
+        struct mst_pod_set *set = &sets->v[i];
+        if (mst_str_eq(set->shape->spec, shape->spec) && mst_str_eq(set->domains, domains)) {
+            set->count++;
+            return;
+        }
+    }
+    if (sets->n < MST_POD_SETS_MAX)
+        sets->v[sets->n++] = (struct mst_pod_set){ shape, domains, 1 };
+    else
+        sets->obstacle = "the members need more than 32 pod templates";
+}
+
+static void collect_members(struct collecting *x, uint32_t leaf)
+{
+    const struct mst_cluster *c = x->cluster;
+    const struct mst_group_row *g = &c->groups.v[leaf];
+    uint32_t *pods = MST_NEW_N(x->arena, uint32_t, g->member_count), n = 0;
+    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (pod >= x->shapes->n || !x->shapes->v[pod].spec.p || p->assumed || p->gates.n ||
+            !mst_member_counts(c, p))
+            continue;
+        x->ineligible |= x->shapes->v[pod].consumes;
+        pods[n++] = pod;
+    }
+    const int64_t missing = g->min_count - g->scheduled_count;
+    x->ineligible |= missing > n;
+    mst_tree_sort_pods(c, pods, n); /* the order of arrival differs after a restart */
+    const struct mst_str domains = pinned_domains(x, leaf);
+    for (uint32_t i = 0; i < missing && i < n; i++)
+        add_member(x->out, &x->shapes->v[pods[i]], domains);
+}
+
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
+static void collect(struct collecting *x, uint32_t group)
+{
+    const struct mst_group_row *groups = x->cluster->groups.v;
+    if (!groups[group].composite) {
+        collect_members(x, group);
+        return;
+    }
+    const uint32_t first = groups[group].tree.first_child;
+    int64_t missing = groups[group].min_count;
+    for (uint32_t g = first; g != MST_ROW_NONE; g = groups[g].tree.next)
+        missing -= mst_tree_satisfied(x->cluster, g, NULL, NULL);
+    for (uint32_t g = first; g != MST_ROW_NONE && missing > 0; g = groups[g].tree.next) {
+        if (!groups[g].tree.ready || groups[g].tree.depth > MST_TREE_DEPTH_MAX ||
+            mst_tree_satisfied(x->cluster, g, NULL, NULL))
+            continue;
+        collect(x, g);
+        missing--;
+    }
+    x->ineligible |= missing > 0;
+}
+
+void mst_pod_sets_of(const struct mst_cluster *cluster, const mst_pod_shapes *shapes, uint32_t root,
+                     struct mst_arena *arena, struct mst_pod_sets *out)
+{
+    mst_assert(cluster->groups.v[root].tree.root == root && !cluster->txn_depth);
+    struct collecting x = { cluster, shapes, arena, out, false };
+    *out = (struct mst_pod_sets){ 0 };
+    collect(&x, root);
+    if (x.ineligible)
+        *out = (struct mst_pod_sets){ 0 };
+}
+
+static const struct mst_value *parse(struct mst_str json, struct mst_arena *arena)
+{
+    const struct mst_value *value = NULL;
+    struct mst_err err;
+    const mst_rc rc = mst_json_parse(json, NULL, arena, NULL, &value, &err);
+    mst_assert(rc == MST_OK);
+    return value;
+}
+
+/* Appends a term's requirements to those of `to`. False: it has none. */
+static bool add_requirements(struct mst_doc *to, const struct mst_doc *term,
+                             struct mst_arena *arena)
+{
+    static const char *const lists[] = { "matchExpressions", "matchFields" };
+    bool any = false;
+    for (size_t i = 0; i < MST_COUNT(lists); i++) {
+        const struct mst_doc *list = mst_doc_get(term, lists[i]);
+        for (const struct mst_doc *r = list ? list->first : NULL; r; r = r->next) {
+            struct mst_doc *copy =
+                mst_doc_append(arena, mst_doc_at(arena, to, lists[i], MST_ARRAY), MST_OBJECT);
+            mst_doc_assign(arena, copy, mst_doc_tape(r, arena));
+            any = true;
+        }
+    }
+    return any;
+}
+
+/* A node must match a term of each list, so each pair becomes a term. An empty one fits none. */
+static void intersect_terms(struct mst_doc *terms, const struct mst_doc *added,
+                            struct mst_arena *arena)
+{
+    const struct mst_doc *own = terms->first;
+    if (!own) {
+        mst_doc_assign(arena, terms, mst_doc_tape(added, arena));
+        return;
+    }
+    mst_doc_clear(terms);
+    for (; own; own = own->next) {
+        for (const struct mst_doc *other = added->first; other; other = other->next) {
+            struct mst_doc *both = mst_doc_append(arena, terms, MST_OBJECT);
+            if (!add_requirements(both, own, arena) || !add_requirements(both, other, arena))
+                mst_doc_clear(both);
+        }
+    }
+}
+
+void mst_pod_set_template(const struct mst_pod_set *set, const struct mst_value *added,
+                          struct mst_arena *arena, struct mst_doc *object)
+{
+    mst_doc_put(arena, object, "template.metadata.labels", parse(set->shape->labels, arena));
+    mst_doc_put(arena, object, "template.spec", parse(set->shape->spec, arena));
+    const struct mst_value *terms = mst_value_at(added, TERMS);
+    if (terms)
+        intersect_terms(mst_doc_at(arena, object, "template.spec.affinity.nodeAffinity." TERMS,
+                                   MST_ARRAY),
+                        mst_doc_of(arena, terms), arena);
+    const struct mst_doc *domains = mst_doc_of(arena, parse(set->domains, arena));
+    for (const struct mst_doc *label = domains->first; label; label = label->next) {
+        struct mst_doc *to = mst_doc_at(arena, object, "template.spec.nodeSelector", MST_OBJECT);
+        mst_doc_make(arena, to, label->key, MST_STRING)->text = label->text;
+    }
+}
