@@ -167,6 +167,17 @@ void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, b
 void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
                               mst_reservation_end why);
 
+/* ---- reservation_branch.c ---- */
+
+/*
+ * The next branch that may reserve: it has a gang, and is below its minimum while its ancestors are
+ * not. It may be the root. MST_ROW_NONE begins and ends the walk.
+ */
+uint32_t mst_short_branch(const struct mst_cluster *c, uint32_t root, uint32_t after);
+/* Those of a queued root's pods that are in such branches; there may be none. */
+struct mst_popped mst_short_members(const struct mst_cluster *c, const struct mst_popped *popped,
+                                    struct mst_arena *arena);
+
 /* ---- reservation_share.c ---- */
 
 /* Who goes without a reservation if `w` wants one: `w`, a holder, or NULL if there are enough. */

@@ -85,10 +85,7 @@ void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
 
 static bool lacks_minimum(const struct mst_cluster *c, uint32_t root)
 {
-    bool gang = false;
-    for (uint32_t g = root; g != MST_ROW_NONE && !gang; g = mst_tree_next(c, root, g))
-        gang = c->groups.v[g].policy == MST_POLICY_GANG;
-    return gang && !mst_tree_satisfied(c, root, NULL, NULL);
+    return mst_short_branch(c, root, MST_ROW_NONE) != MST_ROW_NONE;
 }
 
 void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted)

@@ -269,6 +269,15 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
     }
 }
 
+/* For the first of the branches that were placed. The tree's depth bounds the recursion. */
+static void add_branch(const struct mst_cluster *c, const struct mst_group_try *t,
+                       struct mst_start_plan *out)
+{
+    add_holds(c, t, out);
+    for (uint32_t i = 0; i < t->child_count && !out->holds.n; i++)
+        add_branch(c, &t->children[i], out);
+}
+
 static struct mst_str reason_of(const struct mst_group_try *t)
 {
     for (uint32_t i = 0; i < t->member_count; i++)
@@ -296,11 +305,14 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     *out = (struct mst_start_plan){ .start_ns = outlook.now_ns,
                                     .patience_ns = outlook.patience_ns,
                                     .review_ns = INT64_MAX };
+    const struct mst_popped members = mst_short_members(c, &trial->popped, &engine->arena);
+    if (!members.pod_count)
+        return MST_STR("the pods of the groups below their minimum are not queued");
     struct planner p = { .engine = engine,
                          .placer = trial->placer,
                          .budget = trial->budget,
                          .awaits_claims = trial->awaits_claims,
-                         .gang = mst_group_try_of(engine, &trial->popped) };
+                         .gang = mst_group_try_of(engine, &members) };
     bool error;
     const struct mst_str refusal = mst_group_refusal(engine, &p.gang, &error);
     if (refusal.p)
@@ -317,7 +329,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     mst_txn_rollback(c, savepoint);
     mst_whatif_done(&whatif);
     if (p.placed) {
-        add_holds(c, p.placed, out);
+        add_branch(c, p.placed, out);
         describe(&p, prefix, out);
     }
     mst_heap_done(&p.rest);

@@ -1,9 +1,9 @@
 /*
  * reserved.h - reservations as filters see them during a trial.
  *
- * Reserved members are nominated to their nodes. The running pods that they wait for are *replaced*:
- * both need the same capacity, but never at the same time. Members and replaced pods carry the
- * *turn* of their gang: 1 for the reservation that is expected to start first, and so on.
+ * Reserved members are nominated to their nodes. The running pods that they wait for are
+ * "replaced": both need the same capacity, but never at the same time. Members and replaced pods
+ * carry the "turn" of their gang: 1 for the reservation that is expected to start first, and so on.
  *
  * Source: spec/reservations.md 4.2.
  */

@@ -132,4 +132,30 @@ starts "the other pod's term" hero-1=20 small-2=30 other=9
 { rack; pod small-1 0 1200 8; gang hero 10 1 8 "$(avoids small,rival)"
   gang rival 20 1 8 "$(avoids small)"; } >in.yaml
 expect 3 '"reason":"Queued"' simulate -f in.yaml --until 10m -o effects
+
+# ---- who reserves ----
+
+# stream - overlapping pods, so that n0 is never empty before minute 35
+stream() {
+    node n0 a
+    for i in 0 1 2 3 4 5; do pod "small-$i" $((i * 300)) 600 4; done
+}
+# child NAME ARRIVAL MINIMUM PODS CPU RUNS
+child() {
+    group "$1" "$2" "$3" "parentCompositePodGroupName: tree, workloadRef: {workloadName: w, templateName: $1}"
+    for i in $(seq "$4"); do pod "$1-$i" "$2" "$6" "$5" "schedulingGroup: {podGroupName: $1}"; done
+}
+tree() {
+    stream
+    object scheduling.k8s.io/v1alpha3 CompositePodGroup 'name: tree' \
+        'spec: {schedulingPolicy: {gang: {minGroupCount: 1}}, workloadRef: {workloadName: w, templateName: tree}}'
+    child base 0 1 1 0 9000
+}
+{ tree; child hero 360 2 2 4 60; } >in.yaml
+starts 'new child' hero-1=20 hero-2=20
+
+# Neither a spare pod nor a child that lacks pods reserves.
+{ tree; pod base-2 360 60 8 'schedulingGroup: {podGroupName: base}'; child half 360 2 1 8 60; } >in.yaml
+expect 3 FailedScheduling simulate -f in.yaml --until 20m -o effects
+absent muster/Reserved
 finish

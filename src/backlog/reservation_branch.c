@@ -1,0 +1,57 @@
+/*
+ * reservation_branch.c - what a tree of groups reserves for.
+ *
+ * A tree below its minimum reserves for that minimum. One that has reached it reserves for a branch
+ * that has not, such as a child that was added later.
+ *
+ * Source: spec/reservations.md 4.1.
+ */
+#include "backlog/backlog_internal.h"
+
+static bool has_gang(const struct mst_cluster *c, uint32_t top)
+{
+    uint32_t g = top;
+    while (g != MST_ROW_NONE && c->groups.v[g].policy != MST_POLICY_GANG)
+        g = mst_tree_next(c, top, g);
+    return g != MST_ROW_NONE;
+}
+
+/* The first group after those below `top`, in the preorder of the root's tree. */
+static uint32_t skip_branch(const struct mst_cluster *c, uint32_t root, uint32_t top)
+{
+    while (top != root && c->groups.v[top].tree.next == MST_ROW_NONE)
+        top = c->groups.v[top].tree.parent;
+    return top == root ? (uint32_t)MST_ROW_NONE : c->groups.v[top].tree.next;
+}
+
+uint32_t mst_short_branch(const struct mst_cluster *c, uint32_t root, uint32_t after)
+{
+    uint32_t g = after == MST_ROW_NONE ? root : skip_branch(c, root, after);
+    while (g != MST_ROW_NONE) {
+        if (mst_tree_satisfied(c, g, NULL, NULL))
+            g = mst_tree_next(c, root, g);
+        else if ((g == root || c->groups.v[g].tree.ready) && has_gang(c, g))
+            return g;
+        else
+            g = skip_branch(c, root, g);
+    }
+    return g;
+}
+
+struct mst_popped mst_short_members(const struct mst_cluster *c, const struct mst_popped *popped,
+                                    struct mst_arena *arena)
+{
+    const uint32_t root = popped->entity.row;
+    uint32_t top = mst_short_branch(c, root, MST_ROW_NONE);
+    if (top == root)
+        return *popped;
+    bool *is_short = MST_NEW_N(arena, bool, c->groups.n);
+    for (; top != MST_ROW_NONE; top = mst_short_branch(c, root, top))
+        for (uint32_t g = top; g != MST_ROW_NONE; g = mst_tree_next(c, top, g))
+            is_short[g] = true;
+    uint32_t *pods = MST_NEW_N(arena, uint32_t, popped->pod_count), n = 0;
+    for (uint32_t i = 0; i < popped->pod_count; i++)
+        if (is_short[c->pods.v[popped->pods[i]].group])
+            pods[n++] = popped->pods[i];
+    return (struct mst_popped){ .entity = popped->entity, .pods = pods, .pod_count = n };
+}
