@@ -117,13 +117,35 @@ static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
             MST_HOLD(l, "topology needs muster's feature gate TopologyAwareWorkloadScheduling");
 }
 
-static mst_gang_state state_of(const struct mst_layout *l)
+/*
+ * A minimum of 1 requires nothing of a placement, but lets a large pod reserve. That must not cost
+ * a member its priority, its scheduler or the gang of another system.
+ */
+static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
+{
+    const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
+    /* The other systems generate such a group for every pod or Job. */
+    if (l->parts.v[0].min != 1 || !l->newest ||
+        (adapter != &mst_adapter_labels && adapter != &mst_adapter_coscheduling &&
+         adapter != &mst_adapter_koordinator))
+        return false;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        const uint32_t foreign = m->ref_count - (m->refs[0].gang->adapter == MST_NATIVE);
+        if (!m->succeeded && (foreign > 1 || m->priority != l->newest->priority ||
+                              m->scheduler != l->newest->scheduler))
+            return false;
+    }
+    return true;
+}
+
+static mst_gang_state state_of(const struct mst_foreign_gang *gang, const struct mst_layout *l)
 {
     const struct mst_gang_part *root = &l->parts.v[0];
     if (l->hold.p)
         return MST_GANG_HELD;
     return root->composite || root->min > 1 || root->required.n || root->preferred.n ||
-                   l->expected.n || l->disruption == MST_DISRUPT_ALL
+                   l->expected.n || l->disruption == MST_DISRUPT_ALL || is_gang_of_one(gang, l)
                ? MST_GANG_ACTIVE
                : MST_GANG_IDLE;
 }
@@ -220,7 +242,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     gang->seen_ns = l.newest ? l.seen_ns : INT64_MAX;
     lay_out(a, gang, &l);
     mst_gang_grant(a, gang, &l);
-    const struct census census = set_state(a, gang, state_of(&l));
+    const struct census census = set_state(a, gang, state_of(gang, &l));
     if (gang->state == MST_GANG_ACTIVE)
         mst_gang_quorum(a, gang, &l);
     else

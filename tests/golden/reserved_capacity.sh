@@ -158,4 +158,25 @@ starts 'new child' hero-1=20 hero-2=20
 { tree; pod base-2 360 60 8 'schedulingGroup: {podGroupName: base}'; child half 360 2 1 8 60; } >in.yaml
 expect 3 FailedScheduling simulate -f in.yaml --until 20m -o effects
 absent muster/Reserved
+
+# hero LABELS [ANNOTATIONS] - needs all of n0
+hero() {
+    object v1 Pod "name: hero, annotations: {simulate.muster/arrive-at: 360s, ${2:-}}, labels: {$1}" \
+        "spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 8}}}]}"
+}
+one='pod-group.scheduling.sigs.k8s.io/name: hero, pod-group.scheduling.sigs.k8s.io/min-available: "1"'
+{ stream; hero "$one"; } >in.yaml
+starts 'gang of one, labels' hero=20
+
+{ stream; hero 'scheduling.x-k8s.io/pod-group: hero'
+  object scheduling.x-k8s.io/v1alpha1 PodGroup 'name: hero' 'spec: {minMember: 1}'; } >in.yaml
+starts 'gang of one, Coscheduling' hero=20
+
+volcano() { object scheduling.volcano.sh/v1beta1 PodGroup 'name: v' "spec: {minMember: $1}"; }
+{ stream; hero '' 'scheduling.k8s.io/group-name: v'; volcano 1; } >in.yaml
+starts "Volcano's group of one" hero=35
+
+# The labels do not take the pod out of a real gang.
+{ node n0 a; hero "$one" 'scheduling.k8s.io/group-name: v'; volcano 2; } >in.yaml
+starts 'gang of one, and another' hero=
 finish
