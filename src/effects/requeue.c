@@ -5,6 +5,7 @@
 
 #include "cluster/budgets.h"
 #include "dra/binding.h"
+#include "effects/effects.h"
 #include "effects/pre_bind.h"
 
 struct mst_cluster_event mst_pod_event(mst_event_resource resource, uint32_t action,
@@ -43,6 +44,13 @@ void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod)
     e.limited = true;
     e.priority_max = engine->cluster.pods.v[pod].priority;
     mst_queue_event(engine->queue, &e, engine->now_ns);
+}
+
+void mst_engine_end_nomination(struct mst_engine *engine, uint32_t pod)
+{
+    mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
+    mst_effect_nominate(engine, pod, MST_SYM_NONE);
+    mst_engine_nomination_freed(engine, pod);
 }
 
 /*

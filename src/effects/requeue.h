@@ -18,7 +18,9 @@ struct mst_cluster_event mst_pod_event(mst_event_resource resource, uint32_t act
 void mst_engine_assigned_event(struct mst_engine *engine, uint32_t pod, uint32_t action);
 /* The pod's nomination has ended: requeues those who could use the capacity. */
 void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod);
-/* The same for the nominations that effects have cleared since the last call. */
+/* Takes the nomination from a pod, in memory and in the API, and does the above. */
+void mst_engine_end_nomination(struct mst_engine *engine, uint32_t pod);
+/* mst_engine_nomination_freed for the nominations that effects have cleared since the last call. */
 void mst_engine_tell_freed(struct mst_engine *engine);
 /* Wakes the pods that wait for the claim, in PreBind or in the queue. */
 void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_change *change,

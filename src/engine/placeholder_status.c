@@ -28,7 +28,7 @@ void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_
         mst_map_delete(changed, mst_buf_span(&key)); /* a standby must not pile them up */
 }
 
-static void pod_moved(struct mst_engine *engine, uint32_t pod)
+void mst_placeholder_moved(struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     if (p->placeholder && p->group != MST_ROW_NONE)
@@ -40,7 +40,7 @@ static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct ms
 {
     (void)failure;
     (void)report;
-    pod_moved(engine, pod);
+    mst_placeholder_moved(engine, pod);
 }
 
 /* ---- writing ---- */
@@ -239,5 +239,5 @@ const struct mst_policy mst_placeholders_policy = {
     .done = done,
     .deadline = deadline,
     .pod_failing = pod_failing,
-    .pod_assumed = pod_moved,
+    .pod_assumed = mst_placeholder_moved,
 };

@@ -35,6 +35,8 @@ struct mst_placeholders {
 /* After every sync of a gang; `has_grant` as in struct mst_adapted_root. */
 void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_str root,
                               bool has_grant);
+/* The same for the gang of a pod that has got or lost a node, if it is a placeholder. */
+void mst_placeholder_moved(struct mst_engine *engine, uint32_t pod);
 /* At the end of a step: writes the conditions that have changed, at most every two seconds. */
 void mst_placeholders_publish(struct mst_engine *engine);
 /* Before the first attempt: nominates placeholders to the nodes that the conditions list. */

@@ -69,9 +69,7 @@ void mst_release(struct mst_engine *engine, uint32_t group, uint32_t profile, st
         if (is_victim(c, pod)) {
             mst_eviction_rest_add(engine, e, pod);
         } else if (c->pods.v[pod].nominated != MST_SYM_NONE) {
-            mst_cluster_nominate(c, pod, MST_SYM_NONE);
-            mst_effect_nominate(engine, pod, MST_SYM_NONE);
-            mst_engine_nomination_freed(engine, pod);
+            mst_engine_end_nomination(engine, pod);
         }
     }
 }

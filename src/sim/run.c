@@ -5,6 +5,7 @@
 #include "cluster/tree.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
+#include "engine/nominations.h"
 #include "engine/placeholders.h"
 #include "health/health.h"
 #include "sim/run_internal.h"
@@ -206,6 +207,9 @@ static int64_t worth_until(struct mst_run *run)
             return last + HORIZON_NS;
         if (tells && is_held(run, row))
             until_ns = MST_MAX(until_ns, run->change_ns + (MST_HELD_S + 1) * MST_NS_PER_S);
+        if (tells && cluster->pods.v[row].nominated != MST_SYM_NONE &&
+            (is_held(run, row) || cluster->pods.v[row].deleting)) /* its node will be free */
+            until_ns = MST_MAX(until_ns, run->change_ns + MST_STRANDED_MAX_S * MST_NS_PER_S);
         if (adapt_ns != INT64_MAX) /* a foreign gang's timeout */
             until_ns = MST_MAX(until_ns, adapt_ns);
     }

@@ -1,0 +1,106 @@
+/*
+ * nominations.c - see nominations.h.
+ */
+#include "engine/nominations.h"
+
+#include "cluster/preemptors.h"
+#include "cluster/tree.h"
+#include "effects/requeue.h"
+#include "engine/placeholders.h"
+
+#define KEY(pod) ((struct mst_str){ (const char *)&(pod), sizeof(pod) })
+
+struct mst_nominations {
+    struct mst_map stranded; /* row of a pod -> the looks in a row that found it so */
+    int64_t due_ns;          /* of the next look */
+};
+
+static bool is_stranded(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t root = mst_pod_root(c, pod);
+    bool gated;
+    if (mst_queue_store_of(engine->queue, pod, &gated) == MST_STORE_NONE)
+        return true;
+    if (mst_preemptor_waits(c, root == MST_ROW_NONE ? c->pods.v[pod].uid : c->groups.v[root].uid))
+        return false;
+    return mst_queue_gate_text(engine->queue, pod, &engine->arena).p != NULL;
+}
+
+/* Adds the pod to `still` if it is stranded and has time left. */
+static void look_at(struct mst_engine *engine, uint32_t pod, struct mst_map *still)
+{
+    uint64_t looks = 0;
+    if (!is_stranded(engine, pod))
+        return;
+    (void)mst_map_get(&engine->nominations->stranded, KEY(pod), &looks);
+    if (++looks < MST_STRANDED_LOOKS) {
+        mst_map_set(still, KEY(pod), looks);
+        return;
+    }
+    mst_engine_end_nomination(engine, pod);
+    mst_placeholder_moved(engine, pod);
+}
+
+static void look(struct mst_engine *engine)
+{
+    struct mst_nominations *n = engine->nominations;
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_map still = { 0 };
+    for (uint32_t row = 0; c->nominated_pod_count && row < c->nodes.count; row++) {
+        for (uint32_t pod = mst_cluster_nominated_first(c, row), next; pod != MST_ROW_NONE;
+             pod = next) {
+            next = c->pods.v[pod].nominated_next;
+            look_at(engine, pod, &still);
+        }
+    }
+    mst_map_done(&n->stranded);
+    n->stranded = still;
+    mst_arena_reset(&engine->arena);
+}
+
+static void poll(struct mst_engine *engine)
+{
+    struct mst_nominations *n = engine->nominations;
+    if (engine->now_ns >= n->due_ns) {
+        look(engine);
+        n->due_ns = INT64_MAX;
+    }
+    if (engine->cluster.nominated_pod_count && n->due_ns == INT64_MAX)
+        n->due_ns = engine->now_ns + MST_NOMINEES_EVERY_S * MST_NS_PER_S;
+}
+
+static void pod_removed(struct mst_engine *engine, uint32_t pod)
+{
+    if (mst_map_count(&engine->nominations->stranded))
+        mst_map_delete(&engine->nominations->stranded, KEY(pod));
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    (void)now_ns;
+    return engine->nominations->due_ns;
+}
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.clear_stale_nominations)
+        return false;
+    engine->nominations = mst_calloc(1, sizeof(*engine->nominations));
+    engine->nominations->due_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_map_done(&engine->nominations->stranded);
+    mst_free(engine->nominations);
+}
+
+const struct mst_policy mst_nominations_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_removed = pod_removed,
+    .poll = poll,
+};
