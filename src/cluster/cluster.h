@@ -67,6 +67,7 @@ struct mst_pod_row {
     bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
     bool reserving;   /* its nomination stands for a reservation (backlog/reservation.h) */
     bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
+    bool bind_sent;   /* of an assumed pod */
     bool patched;     /* the next update probably only confirms `scheduled` */
     uint32_t nominated_next, nominated_prev;
     mst_sym scheduler_name;

@@ -12,6 +12,7 @@
 void mst_engine_bind(struct mst_engine *engine, uint32_t pod)
 {
     mst_cluster_assume(&engine->cluster, pod);
+    engine->cluster.pods.v[pod].bind_sent = false;
     mst_count_placed(engine, pod);
     MST_CALL_HOOKS(pod_assumed, engine, pod);
     mst_queue_pod_scheduled(engine->queue, pod);
@@ -33,6 +34,7 @@ static struct mst_effect *send_bind(struct mst_engine *engine, uint32_t pod, uin
                                                     .profile = p->profile,
                                                     .extender = extender,
                                                     .uid = { uid, p->uid.n } });
+    p->bind_sent = true;
     mst_count_bind_sent(engine, pod);
     if (extender != UINT32_MAX)
         mst_engine_bind_by_extender(engine, pod, extender, e);

@@ -132,6 +132,17 @@ bool mst_evictions_run_for(const struct mst_engine *engine, struct mst_str uid)
     return false;
 }
 
+void mst_evictions_check(const struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->evictions.n; i++) {
+        const struct mst_eviction *e = engine->evictions.v[i];
+        mst_assert(e->sent <= e->n && (e->answered < e->sent || (e->rest && !e->sent)));
+        for (const struct mst_eviction_victim *v = e->victims; v && v < e->victims + e->n; v++)
+            mst_assert(!v->marked || !mst_eviction_same_pod(engine, v) ||
+                       engine->cluster.pods.v[v->pod].evictions > 0);
+    }
+}
+
 void mst_evictions_done(struct mst_engine *engine)
 {
     for (uint32_t i = 0; i < engine->evictions.n; i++)

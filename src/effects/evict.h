@@ -30,6 +30,8 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
 bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event *event);
 /* Whether an eviction for the preemptor with this UID is in flight. */
 bool mst_evictions_run_for(const struct mst_engine *engine, struct mst_str uid);
+/* Asserts that every eviction awaits an answer or a retry, and that its victims are marked. */
+void mst_evictions_check(const struct mst_engine *engine);
 void mst_evictions_done(struct mst_engine *engine);
 /* Profile muster: tries what is left of half-evicted units again, when it is time. */
 void mst_evictions_retry(struct mst_engine *engine);

@@ -394,13 +394,16 @@ void mst_pre_bind_group_begin(struct mst_engine *engine, const struct mst_group_
     bool holds = false;
     for (uint32_t i = 0; engine->held.n && i < attempt->member_count; i++)
         EACH_STATE (state, engine, attempt->members[i].pod)
-            holds |= state->holds_group;
+            holds |= state->holds_group &&
+                     !engine->cluster.pods.v[attempt->members[i].pod].placeholder; /* no PreBind */
     if (holds && (group->policy == MST_POLICY_GANG || group->composite))
         engine->pre_binds->forming = mst_calloc(1, sizeof(struct mst_barrier));
 }
 
 void mst_pre_bind_group_end(struct mst_engine *engine)
 {
+    struct mst_barrier *barrier = engine->pre_binds->forming;
+    mst_assert(!barrier || barrier->pending || barrier->due); /* else nothing would resolve it */
     engine->pre_binds->forming = NULL;
 }
 
@@ -480,6 +483,39 @@ void mst_pre_bind_poll(struct mst_engine *engine)
         resolve(engine, all->due.v[i]);
     all->due.n = 0;
     mst_arena_reset(&engine->arena);
+}
+
+static void check_barrier(const struct mst_engine *engine, const struct mst_barrier *barrier)
+{
+    uint32_t pending = 0;
+    for (uint32_t i = 0; i < barrier->members.n; i++) {
+        if (!member_of(engine, barrier, i))
+            continue;
+        EACH_STATE (state, engine, barrier->members.v[i])
+            pending += state->holds_group && !state->done;
+    }
+    mst_assert(pending == barrier->pending && (pending || barrier->due));
+}
+
+void mst_pre_binds_check(const struct mst_engine *engine)
+{
+    const struct mst_pre_binds *all = engine->pre_binds;
+    const struct mst_barrier *checked = NULL;
+    uint32_t waiting = 0;
+    mst_assert(!all->forming);
+    for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++) {
+        const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+        const struct waiter *w = p->live ? waiter_of(engine, pod) : NULL;
+        mst_assert(w || !p->live || !p->assumed || p->assigned || p->placeholder || p->bind_sent);
+        if (!w)
+            continue;
+        waiting++;
+        mst_assert(!p->bind_sent && all->poll_ns <= w->poll_ns);
+        mst_assert(w->barrier || w->poll_ns != INT64_MAX);
+        if (w->barrier && w->barrier != checked)
+            check_barrier(engine, checked = w->barrier);
+    }
+    mst_assert(waiting == mst_map_count(&all->waiters));
 }
 
 uint32_t mst_pre_binds_count(const struct mst_pre_binds *all)

@@ -33,6 +33,9 @@ void mst_pre_bind_poll(struct mst_engine *engine);
 /* The pod is being removed. */
 void mst_pre_bind_drop(struct mst_engine *engine, uint32_t pod);
 
+/* Asserts that every assumed pod has its binding sent, or waits for something that ends. */
+void mst_pre_binds_check(const struct mst_engine *engine);
+
 /* Emits writes that no pod waits for. */
 void mst_engine_send_writes(struct mst_engine *engine, const struct mst_writes *writes);
 /* False: the answer is not that of a write. */

@@ -328,6 +328,8 @@ void mst_engine_check(struct mst_engine *engine)
     mst_cluster_check(&engine->cluster);
     mst_devices_check(engine->cluster.devices);
     mst_queue_check(engine->queue);
+    mst_pre_binds_check(engine);
+    mst_evictions_check(engine);
     MST_CALL_STEP_HOOKS(check, engine);
     for (uint32_t i = 0; i < engine->cluster.pods.n; i++) {
         const struct mst_pod_row *p = &engine->cluster.pods.v[i];

@@ -314,6 +314,16 @@ int64_t mst_provision_deadline(const struct mst_engine *engine)
     return engine->provisioner->due_ns;
 }
 
+void mst_provision_check(struct mst_engine *engine)
+{
+    const struct mst_provisioner *p = engine->provisioner;
+    uint32_t at = 0;
+    for (const struct mst_provision *r; (r = next_request(p, &at));) {
+        mst_assert(p->due_ns <= r->due_ns && find(p, r->root_id) == r);
+        mst_assert(!r->active || r->due_ns <= MST_MAX(expiry_of(r), engine->now_ns));
+    }
+}
+
 static struct mst_provision *request_of_group(const struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;

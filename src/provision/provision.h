@@ -39,5 +39,7 @@ struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
 /* Acts on the requests that are due; when the next one is (INT64_MAX: never). */
 void mst_provision_poll(struct mst_engine *engine);
 int64_t mst_provision_deadline(const struct mst_engine *engine);
+/* Asserts that every try ends. */
+void mst_provision_check(struct mst_engine *engine);
 
 #endif

@@ -87,4 +87,5 @@ const struct mst_policy mst_provisioner_policy = {
     .pod_failing = pod_failing,
     .write_answered = mst_provision_answered,
     .poll = mst_provision_poll,
+    .check = mst_provision_check,
 };

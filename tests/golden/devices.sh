@@ -34,6 +34,22 @@ on() { expect "$@" -f class.yaml -f in.yaml; }
 dra DeviceClass gpu 'spec: {extendedResourceName: example.com/gpu}' >class.yaml
 fast="selectors: [{cel: {expression: \"device.attributes['d.io'].fast\"}}]"
 
+# A placeholder's devices are never written, so the real members do not wait for them.
+{
+    node n1 '{name: a}'
+    object v1 Pod "driver, labels: {applicationId: etl}, annotations: {
+        yunikorn.apache.org/task-group-name: d, yunikorn.apache.org/task-groups: '[
+        {\"name\": \"d\", \"minMember\": 1},
+        {\"name\": \"e\", \"minMember\": 1, \"minResource\": {\"example.com/gpu\": 1}}]'}" \
+        'spec: {containers: [{name: c, image: i}]}'
+    object v1 Pod 'other, annotations: {simulate.muster/arrive-at: 5s}' \
+        'spec: {containers: [{name: c, image: i, resources: {limits: {example.com/gpu: 1}}}]}'
+} >in.yaml
+echo '{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+    profiles: [{pluginConfig: [{name: GangScheduling, args: {placeholders: Always}}]}]}' >config.yaml
+on 3 '"op":"bind","kind":"Pod","object":"default/driver"' simulate --config config.yaml --until 1m -o effects
+absent '"op":"bind","kind":"Pod","object":"default/other"'
+
 # Extended resources, by both names.
 {
     node n1 '{name: a}, {name: b}'
