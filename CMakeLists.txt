@@ -54,7 +54,8 @@ if(MST_SLOW_ASSERTS)
   target_compile_definitions(mst_flags INTERFACE MST_SLOW_ASSERTS)
 endif()
 if(MST_SANITIZE)
-  target_compile_options(mst_flags INTERFACE -fsanitize=${MST_SANITIZE} -fno-sanitize-recover=all)
+  target_compile_options(mst_flags INTERFACE -fsanitize=${MST_SANITIZE} -fno-sanitize-recover=all
+                         -g1) # reports need only line numbers, and the build is faster
   target_link_options(mst_flags INTERFACE -fsanitize=${MST_SANITIZE})
 endif()
 if(MST_FUZZ)
