@@ -13,6 +13,7 @@ struct publishing {
     struct mst_layout *l;
     struct mst_str *names;         /* by part */
     struct mst_adapted_pod common; /* the engine needs one priority and policy in a group */
+    bool *marked; /* by part: it has a non-preemptible member, or a part below it has */
     bool has_class, noted_protection;
     int32_t class_priority;
     uint32_t hint; /* where the next part is expected in gang->published */
@@ -50,6 +51,28 @@ static void read_class(struct publishing *p, int32_t low)
                                : "set it on the pods, or enable trustGroupPriority");
 }
 
+static void mark_parts(struct publishing *p, uint32_t part)
+{
+    for (; part; part = p->l->parts.v[part].parent)
+        p->marked[part] = true;
+    p->marked[0] = true;
+}
+
+/* Whether a marked pod would have to go with a member of the part. */
+static bool takes_marked(const struct publishing *p, uint32_t part)
+{
+    const struct mst_layout *l = p->l;
+    if (!p->marked[0] || l->disruption != MST_DISRUPT_NIL)
+        return p->marked[0] && l->disruption == MST_DISRUPT_ALL;
+    for (;; part = l->parts.v[part].parent) {
+        const struct mst_gang_part *in = &l->parts.v[part];
+        if (in->surplus && in->bound > in->min)
+            return false;
+        if (p->marked[part])
+            return true;
+    }
+}
+
 static void find_priority(struct publishing *p)
 {
     struct mst_layout *l = p->l;
@@ -62,7 +85,8 @@ static void find_priority(struct publishing *p)
         low = MST_MIN(low, m->priority);
         high = MST_MAX(high, m->priority);
         p->common.never_preempts |= m->never_preempts;
-        p->common.non_preemptible |= m->marked;
+        if (m->marked && p->gang->state == MST_GANG_ACTIVE)
+            mark_parts(p, m->part);
     }
     if (l->priority_class.n)
         read_class(p, low);
@@ -192,6 +216,7 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
                                    .non_preemptible = m->marked };
     if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
+        pod.non_preemptible = m->marked || (!m->deleting && takes_marked(p, m->part));
         pod.group = p->names[m->part];
         mst_assert(pod.group.n);
     } else if (!alone && p->gang->state == MST_GANG_HELD) {
@@ -243,6 +268,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .a = a, .gang = gang, .l = l, .names = MST_NEW_N(l->arena, struct mst_str, l->parts.n)
     };
     const bool active = gang->state == MST_GANG_ACTIVE;
+    p.marked = MST_NEW_N(l->arena, bool, l->parts.n);
     find_priority(&p);
     for (uint32_t i = 0; i < l->parts.n && active && visible; i++)
         if (!l->parts.v[i].dropped)

@@ -107,8 +107,10 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
     e->victims = MST_NEW_N(&e->arena, struct mst_eviction_victim, preemption->victims.n);
     for (uint32_t i = 0; i < preemption->victims.n; i++) {
         uint32_t pod = preemption->victims.pods[i];
-        if (!c->pods.v[pod].deleting) /* else on its way already */
-            e->victims[e->n++] = mst_eviction_victim_of(engine, e, pod);
+        if (c->pods.v[pod].deleting) /* on its way already */
+            continue;
+        e->victims[e->n] = mst_eviction_victim_of(engine, e, pod);
+        e->victims[e->n++].unit = mst_victims_unit(c, &preemption->victims, i);
     }
     set_texts(engine, e);
     mst_eviction_promises(engine, e, preemption);

@@ -10,7 +10,7 @@
  *             profiles began, never another scheduler's work.
  * Source:     spec/scheduling.md 4.4, spec/preemption.md 8.
  */
-#include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
 
@@ -122,6 +122,16 @@ static bool some_go(const struct mst_engine *engine, uint32_t group, struct trac
     return any;
 }
 
+/* A gang that goes whole only below its minimum may just have lost a spare member. */
+static bool is_highest_short(const struct mst_cluster *c, uint32_t group)
+{
+    uint32_t highest = MST_ROW_NONE;
+    for (uint32_t g = group; g != MST_ROW_NONE; g = c->groups.v[g].tree.parent)
+        if (c->groups.v[g].policy == MST_POLICY_GANG && !mst_tree_satisfied(c, g, NULL, NULL))
+            highest = g;
+    return highest == group;
+}
+
 /*
  * Of members that are gone only the group's own condition tells. That is also there before the
  * first eviction, so it counts that fewer are left than the gang needs.
@@ -131,10 +141,13 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_group_row *g = &c->groups.v[group];
     struct trace trace;
-    if (g->tree.victim_unit != group)
+    const bool by_minimum = mst_whole_below_min(c, group);
+    if (!by_minimum && g->tree.victim_unit != group)
         return;
     const bool going = some_go(engine, group, &trace);
     if (!going && (g->policy != MST_POLICY_GANG || !is_ours(engine, &g->disruption, &trace)))
+        return;
+    if (by_minimum && !is_highest_short(c, group))
         return;
     const uint32_t n = left_count(c, group, &trace);
     if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))

@@ -59,8 +59,10 @@ static void add_nomination(const struct look *l, uint32_t pod, const struct mst_
         add_seat(l, &l->out->nominated, pod, mst_sym_str(l->placer->cluster->syms, failure->node));
 }
 
-static struct mst_evictee evictee_of(const struct look *l, uint32_t pod)
+static struct mst_evictee evictee_of(const struct look *l, const struct mst_victims *victims,
+                                     uint32_t i)
 {
+    const uint32_t pod = victims->pods[i];
     const struct mst_cluster *c = l->placer->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     struct mst_evictee e = {
@@ -69,7 +71,7 @@ static struct mst_evictee evictee_of(const struct look *l, uint32_t pod)
         .priority = mst_pod_victim_priority(c, pod),
         .leaving = p->deleting,
     };
-    const uint32_t unit = mst_pod_victim_unit(c, pod);
+    const uint32_t unit = mst_victims_unit(c, victims, i);
     const struct mst_group_row *g = unit == MST_ROW_NONE ? NULL : &c->groups.v[unit];
     if (g)
         e.unit = mst_arena_printf(l->arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
@@ -86,7 +88,7 @@ static struct mst_eviction_plan plan_of(const struct look *l, const struct mst_v
         .group_disruptions = l->out->kind != MST_ENTITY_POD ? victims->group_disruptions : 0,
     };
     for (uint32_t i = 0; i < victims->n; i++)
-        plan.pods.v[i] = evictee_of(l, victims->pods[i]);
+        plan.pods.v[i] = evictee_of(l, victims, i);
     return plan;
 }
 

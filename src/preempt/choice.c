@@ -20,8 +20,7 @@ void mst_note_unproven(const struct mst_preempt *x, struct mst_preemption *out)
  * Charges the set's pods only, the least important first, so that what a budget allows is used up
  * by those who matter least.
  */
-uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_units *units,
-                               const bool *evicted)
+uint32_t mst_units_violations(const struct mst_preempt *x, const struct mst_units *victims)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     if (!c->budgets || !c->budgets->list.n)
@@ -30,11 +29,32 @@ uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_uni
     for (uint32_t i = 0; i < c->budgets->list.n; i++)
         left[i] = c->budgets->list.v[i].allowed;
     uint32_t violations = 0;
-    for (uint32_t i = units->n; i-- > 0;)
-        for (uint32_t k = 0; evicted[i] && k < units->v[i].n; k++)
-            if (!c->pods.v[units->v[i].pods[k]].deleting)
-                violations += mst_budgets_charge(x, MST_AS_MUSTER, units->v[i].pods[k], left);
+    for (uint32_t i = victims->n; i-- > 0;)
+        for (uint32_t k = 0; k < victims->v[i].n; k++)
+            if (!c->pods.v[victims->v[i].pods[k]].deleting)
+                violations += mst_budgets_charge(x, MST_AS_MUSTER, victims->v[i].pods[k], left);
     return violations;
+}
+
+struct mst_units mst_choice_victims(const struct mst_preempt *x, const struct mst_choice *choice)
+{
+    struct mst_units victims = { .v = mst_arena_alloc(x->arena,
+                                                      choice->units->n * sizeof(*victims.v)) };
+    for (uint32_t i = 0; i < choice->units->n; i++)
+        if (choice->evicted[i])
+            victims.v[victims.n++] = choice->units->v[i];
+    return victims;
+}
+
+uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_choice *choice)
+{
+    const struct mst_budgets *budgets = x->fw->view.cluster->budgets;
+    if ((!budgets || !budgets->list.n) && !mst_units_linked(choice->units))
+        return 0;
+    struct mst_units victims = mst_choice_victims(x, choice);
+    if (mst_units_settle(x, &victims) == MST_LOSS_PROTECTED)
+        return MST_FORBIDDEN;
+    return mst_units_violations(x, &victims);
 }
 
 struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_units *units,
@@ -53,20 +73,35 @@ struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_un
     return choice;
 }
 
-static bool counts(const struct mst_preempt *x, const struct mst_choice *choice, uint32_t unit)
+void mst_units_drop_leaving(const struct mst_preempt *x, struct mst_units *units)
 {
-    return choice->evicted[unit] && !mst_unit_leaves(x, &choice->units->v[unit]);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < units->n; i++)
+        if (!mst_unit_leaves(x, &units->v[i]))
+            units->v[kept++] = units->v[i];
+    units->n = kept;
 }
 
-static int by_importance(const struct mst_preempt *x, const struct mst_choice *a,
-                         const struct mst_choice *b)
+static int sign_of(int64_t n)
 {
-    for (uint32_t i = 0; i < a->units->n; i++) {
-        bool gone_a = counts(x, a, i), gone_b = counts(x, b, i);
-        if (gone_a != gone_b)
-            return gone_a ? 1 : -1;
+    return (n > 0) - (n < 0);
+}
+
+/* ---- by importance ---- */
+
+/* Side by side: at the first difference, the set that spares the more important unit is better. */
+static int by_importance(const struct mst_preempt *x, const struct mst_units *a,
+                         const struct mst_units *b)
+{
+    for (uint32_t i = 0; i < a->n && i < b->n; i++) {
+        const int order = mst_unit_weigh(x, MST_AS_MUSTER, &b->v[i], &a->v[i]);
+        if (order)
+            return order;
     }
-    return 0;
+    int order = sign_of((int64_t)a->n - b->n);
+    for (uint32_t i = 0; i < a->n && !order; i++)
+        order = mst_str_cmp(mst_unit_uid(x, &b->v[i]), mst_unit_uid(x, &a->v[i]));
+    return order;
 }
 
 /* ---- smallest ---- */
@@ -79,30 +114,27 @@ static uint32_t live_pods(const struct mst_preempt *x, const struct mst_unit *un
     return n;
 }
 
-/* Evicted pods per priority, the highest first: units are sorted by it. */
-static int compare_levels(const struct mst_preempt *x, const struct mst_choice *a,
-                          const struct mst_choice *b)
+int mst_victims_compare_pods(const struct mst_preempt *x, const struct mst_units *a,
+                             const struct mst_units *b)
 {
     int64_t difference = 0;
-    for (uint32_t i = 0; i < a->units->n; i++) {
-        const struct mst_unit *unit = &a->units->v[i];
-        if (i && unit->priority != unit[-1].priority && difference)
-            break;
-        difference += (int64_t)live_pods(x, unit) * (a->evicted[i] - b->evicted[i]);
+    for (uint32_t i = 0, k = 0; !difference && (i < a->n || k < b->n);) {
+        const int64_t u = i < a->n ? mst_unit_level(&a->v[i]) : INT64_MIN;
+        const int64_t v = k < b->n ? mst_unit_level(&b->v[k]) : INT64_MIN, level = MST_MAX(u, v);
+        for (; i < a->n && mst_unit_level(&a->v[i]) == level; i++)
+            difference += live_pods(x, &a->v[i]);
+        for (; k < b->n && mst_unit_level(&b->v[k]) == level; k++)
+            difference -= live_pods(x, &b->v[k]);
     }
-    return (difference > 0) - (difference < 0);
+    return sign_of(difference);
 }
 
-static int compare_counts(const struct mst_preempt *x, const struct mst_choice *a,
-                          const struct mst_choice *b)
+static int64_t whole_groups(const struct mst_units *victims)
 {
-    int64_t groups = 0, units = 0;
-    for (uint32_t i = 0; i < a->units->n; i++) {
-        int difference = counts(x, a, i) - counts(x, b, i);
-        groups += a->units->v[i].group != MST_ROW_NONE ? difference : 0;
-        units += difference;
-    }
-    return groups ? (groups > 0) - (groups < 0) : (units > 0) - (units < 0);
+    int64_t n = 0;
+    for (uint32_t i = 0; i < victims->n; i++)
+        n += victims->v[i].group != MST_ROW_NONE;
+    return n;
 }
 
 static int compare_starts(const void *a, const void *b, void *ctx)
@@ -112,53 +144,67 @@ static int compare_starts(const void *a, const void *b, void *ctx)
     return (x > y) - (x < y);
 }
 
-static uint32_t sorted_starts(const struct mst_preempt *x, const struct mst_choice *choice,
-                              int64_t *out)
+static const int64_t *sorted_starts(const struct mst_preempt *x, const struct mst_units *victims)
 {
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < choice->units->n; i++)
-        if (counts(x, choice, i))
-            out[n++] = choice->units->v[i].start_ns;
-    mst_sort(out, n, sizeof(*out), compare_starts, NULL);
-    return n;
+    int64_t *starts = MST_NEW_N(x->arena, int64_t, victims->n);
+    for (uint32_t i = 0; i < victims->n; i++)
+        starts[i] = victims->v[i].start_ns;
+    mst_sort(starts, victims->n, sizeof(*starts), compare_starts, NULL);
+    return starts;
 }
 
-/* Those that ran the longest first: the later they started, the better. */
-static int by_starts(const struct mst_preempt *x, const struct mst_choice *a,
-                     const struct mst_choice *b)
+/* Of equally many. Those that ran the longest first: the later they started, the better. */
+static int by_starts(const struct mst_preempt *x, const struct mst_units *a,
+                     const struct mst_units *b)
 {
-    int64_t *u = MST_NEW_N(x->arena, int64_t, a->units->n);
-    int64_t *v = MST_NEW_N(x->arena, int64_t, a->units->n);
-    uint32_t n = sorted_starts(x, a, u), m = sorted_starts(x, b, v);
-    for (uint32_t i = 0; i < n && i < m; i++)
+    const int64_t *u = sorted_starts(x, a), *v = sorted_starts(x, b);
+    for (uint32_t i = 0; i < a->n; i++)
         if (u[i] != v[i])
             return u[i] > v[i] ? -1 : 1;
     return 0;
 }
 
-static uint32_t sorted_uids(const struct mst_preempt *x, const struct mst_choice *choice,
-                            struct mst_str *out)
+static const struct mst_str *sorted_uids(const struct mst_preempt *x,
+                                         const struct mst_units *victims)
 {
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < choice->units->n; i++)
-        if (counts(x, choice, i))
-            out[n++] = mst_unit_uid(x, &choice->units->v[i]);
-    mst_sort_strs(out, n);
-    return n;
+    struct mst_str *uids = MST_NEW_N(x->arena, struct mst_str, victims->n);
+    for (uint32_t i = 0; i < victims->n; i++)
+        uids[i] = mst_unit_uid(x, &victims->v[i]);
+    mst_sort_strs(uids, victims->n);
+    return uids;
 }
 
-static int by_uids(const struct mst_preempt *x, const struct mst_choice *a,
-                   const struct mst_choice *b)
+static int by_uids(const struct mst_preempt *x, const struct mst_units *a,
+                   const struct mst_units *b)
 {
-    struct mst_str *u = MST_NEW_N(x->arena, struct mst_str, a->units->n);
-    struct mst_str *v = MST_NEW_N(x->arena, struct mst_str, a->units->n);
-    uint32_t n = sorted_uids(x, a, u), m = sorted_uids(x, b, v);
-    for (uint32_t i = 0; i < n && i < m; i++) {
-        int c = mst_str_cmp(u[i], v[i]);
-        if (c)
-            return c;
-    }
-    return 0;
+    const struct mst_str *u = sorted_uids(x, a), *v = sorted_uids(x, b);
+    int order = 0;
+    for (uint32_t i = 0; i < a->n && !order; i++)
+        order = mst_str_cmp(u[i], v[i]);
+    return order;
+}
+
+int mst_victims_compare(const struct mst_preempt *x, mst_victim_order order,
+                        const struct mst_units *a, const struct mst_units *b)
+{
+    if (order == MST_ORDER_IMPORTANCE)
+        return by_importance(x, a, b);
+    int c = mst_victims_compare_pods(x, a, b);
+    if (!c)
+        c = sign_of(whole_groups(a) - whole_groups(b));
+    if (!c)
+        c = sign_of((int64_t)a->n - b->n);
+    if (!c)
+        c = by_starts(x, a, b);
+    return c ? c : by_uids(x, a, b);
+}
+
+static struct mst_units live_victims(const struct mst_preempt *x, const struct mst_choice *choice)
+{
+    struct mst_units victims = mst_choice_victims(x, choice);
+    mst_units_drop_leaving(x, &victims);
+    (void)mst_units_settle(x, &victims);
+    return victims;
 }
 
 int mst_choice_compare(const struct mst_preempt *x, mst_victim_order order,
@@ -166,12 +212,6 @@ int mst_choice_compare(const struct mst_preempt *x, mst_victim_order order,
 {
     if (a->violations != b->violations)
         return a->violations < b->violations ? -1 : 1;
-    if (order == MST_ORDER_IMPORTANCE)
-        return by_importance(x, a, b);
-    int c = compare_levels(x, a, b);
-    if (!c)
-        c = compare_counts(x, a, b);
-    if (!c)
-        c = by_starts(x, a, b);
-    return c ? c : by_uids(x, a, b);
+    const struct mst_units u = live_victims(x, a), v = live_victims(x, b);
+    return mst_victims_compare(x, order, &u, &v);
 }

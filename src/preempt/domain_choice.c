@@ -56,27 +56,9 @@ static struct mst_domain_cost *domains_of(const struct mst_preempt *x,
 /* Sorts the victims by importance, without those that are terminating anyway. */
 static void normalize(const struct mst_preempt *x, struct mst_units *victims)
 {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < victims->n; i++)
-        if (!mst_unit_leaves(x, &victims->v[i]))
-            victims->v[kept++] = victims->v[i];
-    victims->n = kept;
-    mst_units_sort(x, MST_AS_MUSTER, victims->v, kept);
-}
-
-/* Negative if `a` has fewer pods at the highest priority where the two differ. */
-static int64_t pod_difference(const struct mst_units *a, const struct mst_units *b)
-{
-    int64_t difference = 0;
-    for (uint32_t i = 0, k = 0; !difference && (i < a->n || k < b->n);) {
-        const int32_t priority = MST_MAX(i < a->n ? a->v[i].priority : INT32_MIN,
-                                         k < b->n ? b->v[k].priority : INT32_MIN);
-        for (; i < a->n && a->v[i].priority == priority; i++)
-            difference += a->v[i].n;
-        for (; k < b->n && b->v[k].priority == priority; k++)
-            difference -= b->v[k].n;
-    }
-    return difference;
+    mst_units_drop_leaving(x, victims);
+    (void)mst_units_settle(x, victims);
+    mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
 }
 
 static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost *a,
@@ -86,7 +68,7 @@ static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost
         return a->placed > b->placed;
     if (a->violations != b->violations)
         return a->violations < b->violations;
-    const int64_t difference = pod_difference(&a->victims, &b->victims);
+    const int difference = mst_victims_compare_pods(x, &a->victims, &b->victims);
     if (difference)
         return difference < 0;
     return same_tier && a->victims.n &&

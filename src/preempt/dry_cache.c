@@ -106,6 +106,7 @@ void mst_dry_cache_put(struct mst_dry_cache *cache, const struct mst_preempt *x,
     const struct mst_cluster *c = x->fw->view.cluster;
     if (!run->lasting || !run->proven || own_row(c, pod) == row)
         return;
+    mst_assert(!run->victims.groups); /* a gang's spare members depend on other nodes */
     struct mst_arena *arena = &cache->arena;
     struct mst_dry_run *kept = copy(arena, run, sizeof(*run));
     kept->victims.pods = copy(arena, run->victims.pods, run->victims.n * sizeof(uint32_t));

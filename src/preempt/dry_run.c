@@ -53,18 +53,36 @@ static bool fits_when_all_gone(struct mst_seats *seats, uint32_t row, const stru
     return false;
 }
 
+static bool keep(void *seats, const struct mst_unit *unit)
+{
+    mst_seats_give_back(seats, unit);
+    const bool holds = mst_seats_hold(seats, unit);
+    if (!holds)
+        mst_seats_take(seats, unit);
+    return holds;
+}
+
+static void drop(void *seats, const struct mst_unit *unit)
+{
+    mst_seats_take(seats, unit);
+}
+
+static uint32_t collect(const struct mst_choice *choice, struct mst_unit *victims)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < choice->units->n; i++)
+        if (choice->evicted[i])
+            victims[n++] = choice->units->v[i];
+    return n;
+}
+
 uint32_t mst_reprieve(struct mst_seats *seats, const struct mst_units *units,
                       struct mst_unit *victims)
 {
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < units->n; i++) {
-        mst_seats_give_back(seats, &units->v[i]);
-        if (mst_seats_hold(seats, &units->v[i]))
-            continue;
-        mst_seats_take(seats, &units->v[i]);
-        victims[n++] = units->v[i];
-    }
-    return n;
+    const struct mst_reprieval how = { .keep = keep, .drop = drop, .ctx = seats };
+    const struct mst_choice choice = { units, MST_NEW_N(seats->x->arena, bool, units->n), 0 };
+    mst_units_reprieve(seats->x, units, &how, choice.evicted);
+    return collect(&choice, victims);
 }
 
 /* Upstream's choice. All units are gone before and, but for those kept, after. */
@@ -90,16 +108,7 @@ static void choice_as_upstream(struct mst_seats *seats, const struct mst_units *
         memcpy(copy.v, units->v, units->n * sizeof(*copy.v));
     uint32_t n = choose_as_upstream(x, seats, &copy, victims);
     *out = mst_choice_of(x, units, victims, n);
-    out->violations = mst_choice_violations(x, units, out->evicted);
-}
-
-static uint32_t collect(const struct mst_choice *choice, struct mst_unit *victims)
-{
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < choice->units->n; i++)
-        if (choice->evicted[i])
-            victims[n++] = choice->units->v[i];
-    return n;
+    out->violations = mst_choice_violations(x, out);
 }
 
 bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool movable,
@@ -107,8 +116,7 @@ bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool mo
                        uint32_t *ret_violations)
 {
     const struct mst_preempt *x = seats->x;
-    const struct mst_preemption_args *args = &x->fw->preemption;
-    mst_victim_order order = args->smallest ? MST_ORDER_SMALLEST : MST_ORDER_IMPORTANCE;
+    const mst_victim_order order = mst_order_of(x);
     uint32_t *rows = MST_NEW_N(x->arena, uint32_t, seats->n);
     for (uint32_t i = 0; i < seats->n; i++)
         rows[i] = seats->v[i].a.node;
@@ -135,14 +143,35 @@ bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool mo
     return proven;
 }
 
-/* Those that do not leave anyway: what choices between nodes are compared by. */
-static void keep_live(const struct mst_preempt *x, const struct mst_unit *victims, uint32_t n,
-                      struct mst_dry_run *out)
+/*
+ * Completes the gangs that go whole, whose pods on other nodes were no candidates. False if that is
+ * not allowed, or if the pod depends on them.
+ */
+static bool settle(struct mst_seats *seats, uint32_t row, struct mst_units *victims,
+                   struct mst_dry_run *out)
 {
-    out->units = MST_NEW_N(x->arena, struct mst_unit, n);
-    for (uint32_t i = 0; i < n; i++)
-        if (!mst_unit_leaves(x, &victims[i]))
-            out->units[out->unit_count++] = victims[i];
+    const struct mst_preempt *x = seats->x;
+    const mst_loss loss = mst_units_settle(x, victims);
+    if (loss == MST_LOSS_PROTECTED) {
+        say(out, MST_UNRESOLVABLE, MST_STR(MST_PROTECTED_TEXT));
+        return false;
+    }
+    if (loss == MST_LOSS_NONE || !seats->lent->counting)
+        return true;
+    struct mst_cluster *c = x->fw->view.cluster;
+    struct mst_units rest = { .v = MST_NEW_N(x->arena, struct mst_unit, victims->n) };
+    for (; rest.n < victims->n; rest.n++) {
+        struct mst_unit *unit = &rest.v[rest.n];
+        *unit = victims->v[rest.n];
+        unit->rows = MST_NEW_N(x->arena, uint32_t, unit->n);
+        for (uint32_t i = 0; i < unit->n; i++)
+            unit->rows[i] = c->pods.v[unit->pods[i]].node;
+    }
+    const uint32_t savepoint = mst_txn_begin(c);
+    const bool fits = fits_when_all_gone(seats, row, &rest, out);
+    mst_txn_rollback(c, savepoint);
+    mst_seats_follow(seats, &rest);
+    return fits;
 }
 
 static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_t row,
@@ -158,10 +187,15 @@ static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_
         out->proven = mst_choose_better(seats, units, false, steps, victims, &n, &violations);
     else
         n = choose_as_upstream(x, seats, units, victims);
-    mst_units_victims(x, victims, n, row, &out->victims);
-    if (better)
-        out->victims.violations = violations;
-    keep_live(x, victims, n, out);
+    struct mst_units settled = { .v = victims, .n = n };
+    if (!settle(seats, row, &settled, out))
+        return;
+    mst_units_victims(x, settled.v, settled.n, row, &out->victims);
+    if (better || settled.v != victims)
+        out->victims.violations = better ? violations : mst_units_violations(x, &settled);
+    mst_units_drop_leaving(x, &settled); /* nodes are compared by the others */
+    out->units = settled.v;
+    out->unit_count = settled.n;
     if (n)
         return;
     struct mst_str name = mst_sym_str(x->fw->view.syms, x->fw->view.nodes->name[row]);

@@ -161,6 +161,14 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
         if (!unit_with(c, &all, uid))
             all.v[all.n++] = *unit;
     }
+    mst_units_link(x, preemptor, &all);
+    if (mst_units_settle(x, &all) == MST_LOSS_PROTECTED) {
+        t->error = mst_arena_printf(x->arena,
+                                    "extender: %.*s names victims on node: %.*s that take a "
+                                    "non-preemptible gang below its minimum",
+                                    MST_ARG(t->extender->url_prefix), MST_ARG(kept->node));
+        return false;
+    }
     mst_units_sort(x, MST_AS_MUSTER, all.v, all.n);
     if (all.n && !mst_dry_fits(x, t->seats, row, &all)) {
         t->error = mst_arena_printf(x->arena,
@@ -170,10 +178,9 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
         return false;
     }
     mst_units_victims(x, all.v, all.n, row, &run->victims);
-    run->units = MST_NEW_N(x->arena, struct mst_unit, all.n);
-    for (uint32_t i = 0; i < all.n; i++)
-        if (!mst_unit_leaves(x, &all.v[i]))
-            run->units[run->unit_count++] = all.v[i];
+    mst_units_drop_leaving(x, &all);
+    run->units = all.v;
+    run->unit_count = all.n;
     return true;
 }
 

@@ -95,15 +95,23 @@ struct search {
     struct mst_unit *victims;
     uint32_t victim_count, violations;
     bool proven;
+    bool forbidden; /* the victims are MST_LOSS_PROTECTED */
 };
 
 static void found(struct search *s, struct mst_preemption *out)
 {
     const struct mst_preempt *x = s->x;
-    mst_units_sort(x, mst_manner_of(x), s->victims, s->victim_count);
-    mst_units_victims(x, s->victims, s->victim_count, MST_ROW_NONE, &out->victims);
+    struct mst_units victims = { .v = s->victims, .n = s->victim_count };
+    mst_units_sort(x, mst_manner_of(x), victims.v, victims.n);
+    s->forbidden = mst_units_settle(x, &victims) == MST_LOSS_PROTECTED;
+    if (s->forbidden) {
+        say(out, MST_UNSCHEDULABLE, MST_STR(MST_PROTECTED_TEXT));
+        return;
+    }
+    mst_units_victims(x, victims.v, victims.n, MST_ROW_NONE, &out->victims);
     if (x->fw->view.behaviour.victim_order_and_budgets)
-        out->victims.violations = s->violations;
+        out->victims.violations =
+            victims.v == s->victims ? s->violations : mst_units_violations(x, &victims);
     struct mst_nomination *seats = MST_NEW_N(x->arena, struct mst_nomination, s->seats.n);
     for (uint32_t i = 0; i < s->seats.n; i++)
         seats[i] = (struct mst_nomination){ s->seats.v[i].a.pod, s->seats.v[i].a.node };
@@ -284,9 +292,7 @@ static struct mst_choice choice_of(const struct search *s, const struct result *
 static bool is_better(const struct search *s, const struct result *a, const struct result *b)
 {
     const struct mst_choice u = choice_of(s, a), v = choice_of(s, b);
-    const bool smallest = s->x->fw->preemption.smallest;
-    return mst_choice_compare(s->x, smallest ? MST_ORDER_SMALLEST : MST_ORDER_IMPORTANCE, &u, &v) <
-           0;
+    return mst_choice_compare(s->x, mst_order_of(s->x), &u, &v) < 0;
 }
 
 static bool began_there(const struct result *r, const struct trial *placed)
@@ -391,7 +397,8 @@ static void estimate_domain(void *ctx, int64_t steps, struct mst_domain_cost *co
     mst_seats_set(&s->seats, placed.v, placed.n);
     steps = s->x->fw->preemption.improve ? steps : 0;
     const struct result r = choose_better(s, &steps);
-    cost->code = s->seats.starved ? MST_UNSCHEDULABLE : MST_SUCCESS;
+    cost->code =
+        s->seats.starved || r.violations == MST_FORBIDDEN ? MST_UNSCHEDULABLE : MST_SUCCESS;
     cost->placed = r.seat_count;
     cost->violations = r.violations;
     cost->victims = (struct mst_units){ .v = r.victims, .n = r.victim_count };
@@ -419,7 +426,8 @@ static bool choose_domain(struct search *s)
     return best.code != MST_WAIT;
 }
 
-static void search(const struct mst_preempt *x, const struct mst_preempting_group *g,
+/* False if the victims that it found are protected. */
+static bool search(const struct mst_preempt *x, const struct mst_preempting_group *g,
                    const struct mst_units *units, struct mst_preemption *out)
 {
     struct search s = {
@@ -427,7 +435,7 @@ static void search(const struct mst_preempt *x, const struct mst_preempting_grou
     };
     if (x->fw->view.behaviour.domain_by_victims && mst_has_domain_choice(g) && !choose_domain(&s)) {
         out->code = MST_WAIT;
-        return;
+        return true;
     }
     mst_seats_begin(&s.seats, x, g->placer);
     if (x->fw->view.behaviour.improve_victims && x->fw->preemption.improve)
@@ -435,6 +443,7 @@ static void search(const struct mst_preempt *x, const struct mst_preempting_grou
     else
         search_as_upstream(&s, out);
     mst_seats_done(&s.seats);
+    return !s.forbidden;
 }
 
 void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *g,
@@ -461,7 +470,15 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
         return;
     }
     uint32_t mark = mst_txn_begin(c);
-    search(x, g, &units, out);
+    const bool allowed = search(x, g, &units, out);
+    mst_txn_rollback(c, mark);
+    if (allowed)
+        return;
+    /* Fewer members, or members elsewhere, may do without the protected minimums. */
+    mst_units_exclude_protected(x, &units);
+    mark = mst_txn_begin(c);
+    if (units.n)
+        (void)search(x, g, &units, out);
     mst_txn_rollback(c, mark);
 }
 

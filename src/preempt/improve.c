@@ -10,8 +10,12 @@
  * Smallest, keep-or-evict is decided unit by unit with backtracking; a partial set that is not
  * better than the best one so far is given up, and one that leaves no room is, too.
  *
+ * The greedy pass takes every member of a gang for spare that may be. If that costs a gang its
+ * minimum, two passes that know minimums (reprieve.c) replace it, and backtracking follows.
+ *
  * Invariants: proofs hold for monotone filters (who fits still fits when others leave), which is
- *             all but required affinity to a victim, and spreading.
+ *             all but required affinity to a victim, and spreading. They do not cover the choice
+ *             among units of equal importance (ties.c).
  */
 #include "preempt/preempt_internal.h"
 
@@ -30,13 +34,15 @@ struct task {
     bool movable;
     int64_t *steps;
     bool proven;
+    bool linked;                 /* some unit is */
     bool moved;                  /* the seats are not where they were in the beginning */
     bool *leaves;                /* [unit]: goes anyway */
     uint32_t *first_rows, *rows; /* [seat]: where they were in the beginning; scratch */
     struct mst_arena *scratch;   /* reset after each question */
 };
 
-enum { UNITS_MAX = 64 }; /* more than that are not backtracked over: a hopeless number of sets */
+enum { EXTRA_SHARE = 4 }; /* of the steps, for each pass that knows minimums */
+enum { UNITS_MAX = 64 };  /* more than that are not backtracked over: a hopeless number of sets */
 
 /* ---- can this unit stay, too? ---- */
 
@@ -77,17 +83,102 @@ static bool can_stay(struct task *t, const struct mst_unit *unit)
 
 /* ---- greedy, by importance ---- */
 
-static void greedy(struct task *t, bool *evicted)
+static bool keep(void *ctx, const struct mst_unit *unit)
 {
-    for (uint32_t i = 0; i < t->units->n; i++) {
-        evicted[i] = true;
-        if (t->leaves[i])
-            continue;
-        mst_seats_give_back(t->seats, &t->units->v[i]);
-        evicted[i] = !can_stay(t, &t->units->v[i]);
-        if (evicted[i])
-            mst_seats_take(t->seats, &t->units->v[i]);
+    struct task *t = ctx;
+    if (mst_unit_leaves(t->seats->x, unit))
+        return false;
+    mst_seats_give_back(t->seats, unit);
+    const bool stays = can_stay(t, unit);
+    if (!stays)
+        mst_seats_take(t->seats, unit);
+    return stays;
+}
+
+static void drop(void *ctx, const struct mst_unit *unit)
+{
+    mst_seats_take(((struct task *)ctx)->seats, unit);
+}
+
+typedef enum { PASS_PLAIN, PASS_MINIMUMS, PASS_MINIMUMS_LAST } pass_kind;
+
+/* `order`: of the units, or NULL. */
+static void greedy(struct task *t, pass_kind kind, const uint32_t *order, bool *evicted)
+{
+    const struct mst_preempt *x = t->seats->x;
+    const uint32_t n = t->units->n;
+    if (kind == PASS_PLAIN) {
+        for (uint32_t i = 0; i < n; i++) {
+            const uint32_t unit = order ? order[i] : i;
+            evicted[unit] = !keep(t, &t->units->v[unit]);
+        }
+        return;
     }
+    const struct mst_reprieval how = { keep, drop, t, kind == PASS_MINIMUMS_LAST };
+    const struct mst_units ordered = { .v = MST_NEW_N(x->arena, struct mst_unit, n), .n = n };
+    bool *gone = MST_NEW_N(x->arena, bool, n);
+    for (uint32_t i = 0; i < n; i++)
+        ordered.v[i] = t->units->v[order ? order[i] : i];
+    mst_units_reprieve(x, &ordered, &how, gone);
+    for (uint32_t i = 0; i < n; i++)
+        evicted[order ? order[i] : i] = gone[i];
+}
+
+/* Removes the units that the choice keeps, and moves the seats to `rows`. */
+static void undo(struct task *t, const bool *evicted, const uint32_t *rows)
+{
+    for (uint32_t i = 0; i < t->units->n; i++)
+        if (!evicted[i])
+            mst_seats_take(t->seats, &t->units->v[i]);
+    mst_seats_move(t->seats, rows);
+    t->moved = rows != t->first_rows;
+}
+
+/* Brings them back. */
+static void redo(struct task *t, const bool *evicted)
+{
+    for (uint32_t i = 0; i < t->units->n; i++)
+        if (!evicted[i])
+            mst_seats_give_back(t->seats, &t->units->v[i]);
+}
+
+static uint32_t *rows_now(const struct task *t)
+{
+    uint32_t *rows = MST_NEW_N(t->seats->x->arena, uint32_t, t->seats->n);
+    for (uint32_t i = 0; i < t->seats->n; i++)
+        rows[i] = t->seats->v[i].a.node;
+    return rows;
+}
+
+static bool costs_a_minimum(const struct task *t, const struct mst_choice *choice)
+{
+    if (!t->linked)
+        return false;
+    struct mst_units victims = mst_choice_victims(t->seats->x, choice);
+    return mst_units_settle(t->seats->x, &victims) != MST_LOSS_NONE;
+}
+
+/* Another pass, with `steps` of its own. Its choice replaces `best` if it is better. */
+static void try_pass(struct task *t, pass_kind kind, const uint32_t *order, int64_t steps,
+                     struct mst_choice *best)
+{
+    const struct mst_preempt *x = t->seats->x;
+    const uint32_t *best_rows = rows_now(t);
+    struct mst_choice other = { t->units, MST_NEW_N(x->arena, bool, t->units->n), 0 };
+    struct task own = *t;
+    own.steps = &steps;
+    undo(&own, best->evicted, t->first_rows);
+    greedy(&own, kind, order, other.evicted);
+    other.violations = mst_choice_violations(x, &other);
+    t->moved = true;
+    if (!t->seats->starved && mst_choice_compare(x, t->order, &other, best) < 0 &&
+        (kind != PASS_PLAIN || !costs_a_minimum(t, &other))) {
+        *best = other;
+        return;
+    }
+    t->seats->starved = false;
+    undo(t, other.evicted, best_rows);
+    redo(t, best->evicted);
 }
 
 /* ---- backtracking ---- */
@@ -108,10 +199,10 @@ static struct mst_preempt asking(const struct task *t)
     return x;
 }
 
-static uint32_t violations_of(const struct task *t, const bool *evicted)
+static uint32_t violations_of(const struct task *t, bool *evicted)
 {
     struct mst_preempt x = asking(t);
-    uint32_t n = mst_choice_violations(&x, t->units, evicted);
+    uint32_t n = mst_choice_violations(&x, &(struct mst_choice){ t->units, evicted, 0 });
     mst_arena_reset(t->scratch);
     return n;
 }
@@ -121,6 +212,8 @@ static bool is_promising(const struct task *t, const struct walk *w)
 {
     struct mst_preempt x = asking(t);
     struct mst_choice partial = { .units = t->units, .evicted = w->evicted };
+    if (t->linked && !mst_choice_closed(&partial, w->depth))
+        return false;
     partial.violations = violations_of(t, w->evicted);
     bool better = mst_choice_compare(&x, t->order, &partial, &w->best) < 0;
     mst_arena_reset(t->scratch);
@@ -196,19 +289,15 @@ static void search_all(struct task *t, struct mst_choice *out)
         .evicted = MST_NEW_N(arena, bool, n + 1),
         .tried = MST_NEW_N(arena, bool, n + 1),
         .best = *out,
-        .best_rows = MST_NEW_N(arena, uint32_t, t->seats->n),
+        .best_rows = rows_now(t),
     };
-    for (uint32_t i = 0; i < t->seats->n; i++)
-        w.best_rows[i] = t->seats->v[i].a.node;
     for (uint32_t i = 0; i < n; i++)
         if (!out->evicted[i])
             mst_seats_take(t->seats, &t->units->v[i]);
     t->proven = true;
     backtrack(t, &w);
     *out = w.best;
-    for (uint32_t i = 0; i < n; i++)
-        if (!out->evicted[i])
-            mst_seats_give_back(t->seats, &t->units->v[i]);
+    redo(t, out->evicted);
     mst_seats_move(t->seats, w.best_rows);
 }
 
@@ -237,6 +326,7 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
         .movable = movable,
         .steps = steps,
         .proven = true,
+        .linked = mst_units_linked(units),
         .leaves = MST_NEW_N(arena, bool, units->n),
         .first_rows = MST_NEW_N(arena, uint32_t, seats->n),
         .rows = MST_NEW_N(arena, uint32_t, seats->n),
@@ -247,11 +337,23 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
     for (uint32_t i = 0; i < seats->n; i++)
         t.first_rows[i] = seats->v[i].a.node;
     *out = (struct mst_choice){ .units = units, .evicted = MST_NEW_N(arena, bool, units->n) };
-    greedy(&t, out->evicted);
+    const int64_t extra_steps = *steps / EXTRA_SHARE;
+    greedy(&t, PASS_PLAIN, NULL, out->evicted);
+    const bool by_minimums = !seats->starved && costs_a_minimum(&t, out);
+    if (by_minimums) {
+        *steps = MST_MAX(*steps, extra_steps);
+        undo(&t, out->evicted, t.first_rows);
+        greedy(&t, PASS_MINIMUMS, NULL, out->evicted);
+    }
     if (seats->starved)
         return false;
     out->violations = violations_of(&t, out->evicted);
-    bool settled = order == MST_ORDER_IMPORTANCE && !out->violations;
+    if (by_minimums)
+        try_pass(&t, PASS_MINIMUMS_LAST, NULL, extra_steps, out);
+    const uint32_t *ties = t.proven ? mst_tie_order(seats->x, out, movable) : NULL;
+    if (ties)
+        try_pass(&t, by_minimums ? PASS_MINIMUMS : PASS_PLAIN, ties, *steps, out);
+    bool settled = order == MST_ORDER_IMPORTANCE && !out->violations && !by_minimums;
     if (!settled && units->n && units->n <= UNITS_MAX && *steps > 0)
         search_all(&t, out);
     else

@@ -49,7 +49,7 @@ static struct mst_run_cost cost_as_muster(const struct mst_preempt *x,
         return cost;
     }
     const struct mst_unit *first = &run->units[0];
-    cost.v[1] = first->priority;
+    cost.v[1] = mst_unit_level(first);
     cost.v[2] = first->rank;
     cost.v[3] = first->n;
     cost.v[4] = later_is_better(first->gang_start_ns);
@@ -69,56 +69,15 @@ static int compare_costs(const struct mst_run_cost *a, const struct mst_run_cost
     return 0;
 }
 
-/*
- * Profile muster: the sets in order of importance, side by side; at the first difference the one
- * that spares the more important unit is better.
- */
-static int compare_sets(const struct mst_preempt *x, const struct mst_dry_run *a,
-                        const struct mst_dry_run *b)
-{
-    if (a->victims.violations != b->victims.violations)
-        return a->victims.violations < b->victims.violations ? -1 : 1;
-    for (uint32_t i = 0; i < a->unit_count && i < b->unit_count; i++) {
-        if (a->units[i].pods[0] == b->units[i].pods[0])
-            continue;
-        int c = mst_unit_compare(x, MST_AS_MUSTER, &a->units[i], &b->units[i]);
-        return c < 0 ? 1 : -1;
-    }
-    return (a->unit_count > b->unit_count) - (a->unit_count < b->unit_count);
-}
-
-/* Profile muster with victimPolicy Smallest: both sets as choices among all their units. */
-static int compare_sizes(const struct mst_preempt *x, const struct mst_dry_run *a,
-                         const struct mst_dry_run *b)
-{
-    uint32_t n = a->unit_count + b->unit_count, kept = 0;
-    struct mst_units all = { .v = MST_NEW_N(x->arena, struct mst_unit, n) };
-    for (uint32_t i = 0; i < n; i++)
-        all.v[i] = i < a->unit_count ? a->units[i] : b->units[i - a->unit_count];
-    mst_units_sort(x, MST_AS_MUSTER, all.v, n);
-    for (uint32_t i = 0; i < n; i++)
-        if (!kept || all.v[kept - 1].pods[0] != all.v[i].pods[0])
-            all.v[kept++] = all.v[i];
-    all.n = kept;
-    struct mst_choice u = { &all, MST_NEW_N(x->arena, bool, kept), a->victims.violations };
-    struct mst_choice v = { &all, MST_NEW_N(x->arena, bool, kept), b->victims.violations };
-    for (uint32_t k = 0; k < kept; k++) {
-        for (uint32_t i = 0; i < a->unit_count; i++)
-            u.evicted[k] |= a->units[i].pods[0] == all.v[k].pods[0];
-        for (uint32_t i = 0; i < b->unit_count; i++)
-            v.evicted[k] |= b->units[i].pods[0] == all.v[k].pods[0];
-    }
-    return mst_choice_compare(x, MST_ORDER_SMALLEST, &u, &v);
-}
-
 static int compare(const struct mst_preempt *x, const struct mst_candidate *a,
                    const struct mst_candidate *b)
 {
     int c = compare_costs(a->cost, b->cost);
     if (c || !compares_sets(x))
         return c;
-    return x->fw->preemption.smallest ? compare_sizes(x, a->run, b->run)
-                                      : compare_sets(x, a->run, b->run);
+    const struct mst_units u = { .v = a->run->units, .n = a->run->unit_count };
+    const struct mst_units v = { .v = b->run->units, .n = b->run->unit_count };
+    return mst_victims_compare(x, mst_order_of(x), &u, &v);
 }
 
 const struct mst_dry_run *mst_cheapest(const struct mst_preempt *x, const struct mst_candidate *v,

@@ -6,7 +6,8 @@
  *
  * Owns:       nothing; results live in the arena given.
  * Invariants: a unit (a pod, or the running pods of a group that is disrupted as a whole) goes or
- *             stays as one; nobody of a priority as high as the preemptor's goes.
+ *             stays as one; nobody goes whom cluster/victims.h protects; a foreign gang that
+ *             declares no disruption mode is not left below its minimum.
  * Source:     spec/preemption.md; kubernetes v1.37 pkg/scheduler/framework/preemption.
  */
 #ifndef MST_PREEMPT_H
@@ -33,10 +34,15 @@ struct mst_preempt {
 struct mst_victims {
     uint32_t node; /* row where the room is made, MST_ROW_NONE: anywhere in the cluster */
     const uint32_t *pods;
+    const uint32_t *groups; /* see mst_victims_unit; may be NULL */
     uint32_t n;
     uint32_t violations;        /* of disruption budgets, counted as spec/preemption.md 4 does */
     uint32_t group_disruptions; /* units that are groups, or pods of groups in upstream's count */
 };
+
+/* The group that is evicted whole with victim `i`, or MST_ROW_NONE. */
+uint32_t mst_victims_unit(const struct mst_cluster *cluster, const struct mst_victims *victims,
+                          uint32_t i);
 
 struct mst_nomination {
     uint32_t pod, node;

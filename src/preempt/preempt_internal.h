@@ -22,7 +22,16 @@ struct mst_unit {
     uint32_t gang;
     int64_t gang_start_ns;
     uint32_t violations;
+    /* Of a candidate: the gang that may lose it, or that may be lost with it (minimums.c). */
+    struct mst_minimum *minimum;
+    bool counts; /* towards that minimum */
+    bool spare;  /* its gang keeps its minimum without it; of a candidate: it may */
 };
+/* Spare members rank below everything else of their priority. */
+static inline int64_t mst_unit_level(const struct mst_unit *unit)
+{
+    return 2 * (int64_t)unit->priority + !unit->spare;
+}
 struct mst_units {
     struct mst_unit *v;
     uint32_t n;
@@ -48,7 +57,10 @@ static inline mst_manner mst_manner_of(const struct mst_preempt *x)
 {
     return x->fw->view.behaviour.victim_order_and_budgets ? MST_AS_MUSTER : MST_AS_UPSTREAM;
 }
-/* Most important first. */
+/* Most important first. 0: only their UIDs tell them apart. */
+int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *a,
+                   const struct mst_unit *b);
+/* Likewise, but a total order in profile muster. */
 int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *a,
                      const struct mst_unit *b);
 void mst_units_sort(const struct mst_preempt *x, mst_manner manner, struct mst_unit *v, uint32_t n);
@@ -60,18 +72,80 @@ uint32_t mst_units_charge(const struct mst_preempt *x, mst_manner manner, struct
 /* Charges every budget that covers the pod, up to the first with nothing left: then true. */
 bool mst_budgets_charge(const struct mst_preempt *x, mst_manner manner, uint32_t pod,
                         int64_t *left);
+/* All running pods at or below a group, as one unit. There must be one. */
+struct mst_unit mst_unit_of_group(const struct mst_preempt *x, uint32_t group);
 /* The smallest UID of its pods. */
 struct mst_str mst_unit_uid(const struct mst_preempt *x, const struct mst_unit *unit);
 /* The pods of units as victims. */
 void mst_units_victims(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n,
                        uint32_t node, struct mst_victims *out);
 
+/* When the pod started; now if it has not. */
 int64_t mst_start_ns(const struct mst_preempt *x, uint32_t pod);
 
 /* Moves a unit's pods off their nodes, and back; the counters of `eval` follow (NULL: nobody's). */
 void mst_unit_take(const struct mst_preempt *x, struct mst_eval *eval, const struct mst_unit *unit);
 void mst_unit_give_back(const struct mst_preempt *x, struct mst_eval *eval,
                         const struct mst_unit *unit);
+
+/* ---- the minimums of gangs (minimums.c), profile muster ---- */
+
+enum { MST_MINIMUM_DEPTH_MAX = 64 }; /* groups that are nested deeper have no spare members */
+
+/* A gang, or a group of its tree, with candidates at or below it. */
+struct mst_minimum {
+    uint32_t group;
+    int64_t excess;  /* pods, or child groups, above the minimum; negative below it */
+    bool goes_whole; /* mst_whole_below_min */
+    struct mst_minimum *parent, *first_child, *next;
+    /* Made on demand, in `arena`. */
+    struct mst_unit *whole;
+    bool is_protected;
+    struct mst_ref preemptor;
+    struct mst_arena *arena;
+    /* For the function at work. */
+    uint32_t first_unit;
+    bool visited, listed;
+};
+
+/* Sets `minimum`, `counts` and `spare`. Only units of one call may be counted together. */
+void mst_units_link(const struct mst_preempt *x, struct mst_ref preemptor, struct mst_units *units);
+/* Some unit has a `minimum`. */
+bool mst_units_linked(const struct mst_units *units);
+/* The unit is evicted (-1), or not after all (+1): `excess` follows, up the tree. */
+void mst_minimums_count(const struct mst_unit *unit, int sign);
+/* The highest group above the unit that is counted below its minimum and goes whole, or NULL. */
+struct mst_minimum *mst_minimum_lost(const struct mst_unit *unit);
+/* All of the group as one unit. */
+const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst_minimum *m);
+/* It would go whole, but has a pod that the preemptor may not evict. */
+bool mst_minimum_protected(const struct mst_preempt *x, struct mst_minimum *m);
+
+typedef enum {
+    MST_LOSS_NONE,
+    MST_LOSS_MINIMUM,   /* a gang whose members seemed spare does not keep its minimum */
+    MST_LOSS_PROTECTED, /* and may not be evicted whole: these victims are no option */
+} mst_loss;
+#define MST_PROTECTED_TEXT "Preemption would take a non-preemptible gang below its minimum"
+/*
+ * Replaces linked victims by what they amount to: a gang that goes whole becomes one unit, and
+ * `spare` is final. If there were any, the list is a new one, sorted by importance.
+ */
+mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims);
+
+/* ---- a greedy pass (reprieve.c) ---- */
+
+struct mst_reprieval {
+    bool (*keep)(void *ctx, const struct mst_unit *unit); /* brings it back, if it fits */
+    void (*drop)(void *ctx, const struct mst_unit *unit); /* removes one that was kept */
+    void *ctx;
+    bool minimums_last; /* after the unlinked units of their priority, not by importance */
+};
+/* All units are gone before. Fills in evicted[unit]; keeps their order unless they are linked. */
+void mst_units_reprieve(const struct mst_preempt *x, const struct mst_units *units,
+                        const struct mst_reprieval *how, bool *evicted);
+/* Leaves out enough members of each protected gang for its minimum. */
+void mst_units_exclude_protected(const struct mst_preempt *x, struct mst_units *units);
 
 /* ---- places of several pods at once (seats.c) ---- */
 
@@ -134,6 +208,10 @@ const struct mst_ranker *mst_ranking_ranker(const struct mst_ranking *r);
 
 /* Which of two sets of victims is better; see spec/preemption.md 12.1. */
 typedef enum { MST_ORDER_IMPORTANCE, MST_ORDER_SMALLEST } mst_victim_order;
+static inline mst_victim_order mst_order_of(const struct mst_preempt *x)
+{
+    return x->fw->preemption.smallest ? MST_ORDER_SMALLEST : MST_ORDER_IMPORTANCE;
+}
 
 /* Sets of units, as indices into one list sorted by importance. */
 struct mst_choice {
@@ -141,14 +219,29 @@ struct mst_choice {
     bool *evicted;       /* [unit] */
     uint32_t violations; /* of budgets, charged on this set alone */
 };
+#define MST_FORBIDDEN UINT32_MAX /* as violations: MST_LOSS_PROTECTED */
+/* Copies of the evicted units. */
+struct mst_units mst_choice_victims(const struct mst_preempt *x, const struct mst_choice *choice);
+/* Among the first `decided` units, none stays whose gang goes whole. */
+bool mst_choice_closed(const struct mst_choice *choice, uint32_t decided);
+/* Of settled victims, sorted by importance, without those that leave anyway. <0: a is better. */
+int mst_victims_compare(const struct mst_preempt *x, mst_victim_order order,
+                        const struct mst_units *a, const struct mst_units *b);
+/* Likewise by the number of pods at each level, from the highest down. */
+int mst_victims_compare_pods(const struct mst_preempt *x, const struct mst_units *a,
+                             const struct mst_units *b);
+/* Removes the units that leave anyway, in place. */
+void mst_units_drop_leaving(const struct mst_preempt *x, struct mst_units *units);
+/* Budget violations of settled victims that are sorted by importance. */
+uint32_t mst_units_violations(const struct mst_preempt *x, const struct mst_units *victims);
 /* The choice that evicts `victims`, which are copies of some of the units. */
 struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_units *units,
                                 const struct mst_unit *victims, uint32_t n);
 /* <0: a is better. Units that are leaving anyway count nothing. */
 int mst_choice_compare(const struct mst_preempt *x, mst_victim_order order,
                        const struct mst_choice *a, const struct mst_choice *b);
-uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_units *units,
-                               const bool *evicted);
+/* Of the settled set; or MST_FORBIDDEN. */
+uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_choice *choice);
 /* Profile muster: says in the message when the search ended before its proof. */
 void mst_note_unproven(const struct mst_preempt *x, struct mst_preemption *out);
 /* All its pods are on their way out. */
@@ -165,9 +258,20 @@ bool mst_unit_leaves(const struct mst_preempt *x, const struct mst_unit *unit);
 bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_victim_order order,
                  bool movable, int64_t *steps, struct mst_choice *out);
 
+/* ---- units of equal importance (ties.c), profile muster ---- */
+
+/* The shares of their nodes' resources that its pods request, summed up. */
+double mst_unit_size(const struct mst_preempt *x, const struct mst_unit *unit);
+/*
+ * Indices of the units, equal ones reordered: those of crowded nodes first if the preemptor is
+ * `movable`, then the small ones. NULL: that is no other order, or cannot improve the choice.
+ */
+const uint32_t *mst_tie_order(const struct mst_preempt *x, const struct mst_choice *choice,
+                              bool movable);
+
 /* ---- one node (dry_run.c) ---- */
 
-/* Units come back in order where the seats still hold; returns the others in `victims`. */
+/* Units come back where the seats still hold; returns the others in `victims`, unsettled. */
 uint32_t mst_reprieve(struct mst_seats *seats, const struct mst_units *units,
                       struct mst_unit *victims);
 /*

@@ -17,8 +17,8 @@
 /* What decides most comparisons of two rows. */
 struct summary {
     uint32_t violations, units;
-    int32_t top;       /* the highest priority */
-    uint64_t top_pods; /* pods of that priority */
+    int64_t top;       /* the highest mst_unit_level */
+    uint64_t top_pods; /* pods of that level */
 };
 
 struct mst_ranking {
@@ -50,32 +50,38 @@ static const struct mst_unit *next(struct walk *w)
     return w->at < w->end ? &w->r->units[w->r->of[w->at++]] : NULL;
 }
 
+/* A member that its gang cannot spare may cost all the others. */
+static uint32_t pods_of(const struct mst_unit *u)
+{
+    return u->minimum && !u->spare && u->minimum->whole ? u->minimum->whole->n : u->n;
+}
+
 /* Takes the next priority level: false when there is none. */
-static bool next_level(struct walk *w, int32_t *ret_priority, uint64_t *ret_pods)
+static bool next_level(struct walk *w, int64_t *ret_level, uint64_t *ret_pods)
 {
     const struct mst_unit *u = next(w);
     if (!u)
         return false;
-    *ret_priority = u->priority;
-    *ret_pods = u->n;
+    *ret_level = mst_unit_level(u);
+    *ret_pods = pods_of(u);
     for (;;) {
         const struct walk before = *w;
         u = next(w);
-        if (!u || u->priority != *ret_priority) {
+        if (!u || mst_unit_level(u) != *ret_level) {
             *w = before;
             return true;
         }
-        *ret_pods += u->n;
+        *ret_pods += pods_of(u);
     }
 }
 
 static struct summary summary_of(const struct mst_ranking *r, uint32_t row)
 {
-    struct summary s = { .top = INT32_MIN };
+    struct summary s = { .top = INT64_MIN };
     struct walk w = walk_of(r, row);
     for (const struct mst_unit *u = next(&w); u; u = next(&w)) {
-        s.top = s.units ? s.top : u->priority;
-        s.top_pods += u->priority == s.top ? u->n : 0;
+        s.top = s.units ? s.top : mst_unit_level(u);
+        s.top_pods += mst_unit_level(u) == s.top ? pods_of(u) : 0;
         s.violations += u->violations;
         s.units++;
     }
@@ -92,7 +98,7 @@ static int compare_levels(const struct mst_ranking *r, uint32_t a, uint32_t b)
 {
     struct walk u = walk_of(r, a), v = walk_of(r, b);
     for (;;) {
-        int32_t p = 0, q = 0;
+        int64_t p = 0, q = 0;
         uint64_t n = 0, m = 0;
         const bool more_u = next_level(&u, &p, &n), more_v = next_level(&v, &q, &m);
         if (!more_u || !more_v)
@@ -161,6 +167,28 @@ static void unplaced(void *ctx, uint32_t row)
 
 /* ---- making it ---- */
 
+/* Of the sorted units, only the least important that each gang can lose together stay spare. */
+static void limit_spares(const struct mst_preempt *x, struct mst_units *units)
+{
+    for (uint32_t i = units->n; i-- > 0;) {
+        struct mst_unit *unit = &units->v[i];
+        if (!unit->minimum)
+            continue;
+        mst_minimums_count(unit, -1);
+        struct mst_minimum *lost = mst_minimum_lost(unit);
+        unit->spare = !lost && unit->minimum->excess >= 0;
+        if (!unit->spare)
+            mst_minimums_count(unit, +1);
+        if (!lost)
+            continue;
+        unit->priority = mst_minimum_whole(x, lost)->priority;
+        unit->minimum = lost;
+    }
+    for (uint32_t i = 0; i < units->n; i++)
+        if (units->v[i].spare)
+            mst_minimums_count(&units->v[i], +1);
+}
+
 /* The units, charged and by importance; those that leave anyway cost nothing. */
 static uint32_t order_units(struct mst_ranking *r, const struct mst_units *units)
 {
@@ -170,6 +198,7 @@ static uint32_t order_units(struct mst_ranking *r, const struct mst_units *units
         if (!mst_unit_leaves(x, &units->v[i]))
             copy.v[copy.n++] = units->v[i];
     mst_units_sort(x, MST_AS_MUSTER, copy.v, copy.n);
+    limit_spares(x, &copy);
     (void)mst_units_charge(x, MST_AS_MUSTER, &copy);
     mst_units_sort(x, MST_AS_MUSTER, copy.v, copy.n);
     r->units = copy.v;

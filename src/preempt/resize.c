@@ -26,6 +26,7 @@ static struct mst_resize_amounts requests_of(const struct mst_cluster *c, uint32
 }
 
 struct resizing {
+    const struct mst_preempt *x;
     const struct mst_cluster *cluster;
     const struct mst_resize_request *request;
     uint32_t node;
@@ -60,6 +61,23 @@ static struct mst_resize_amounts lack_of(const struct resizing *r)
                                         shortfall(r->wanted.memory, r->excess.memory) };
 }
 
+static bool keep(void *ctx, const struct mst_unit *unit)
+{
+    struct resizing *r = ctx;
+    if (r->x->fw->view.behaviour.improve_victims && mst_unit_leaves(r->x, unit))
+        return false;
+    count_unit(r, unit, +1);
+    const bool fits = mst_resize_fits(lack_of(r));
+    if (!fits)
+        count_unit(r, unit, -1);
+    return fits;
+}
+
+static void drop(void *ctx, const struct mst_unit *unit)
+{
+    count_unit(ctx, unit, -1);
+}
+
 static void choose_victims(const struct mst_preempt *x, struct resizing *r,
                            struct mst_preemption *out)
 {
@@ -74,23 +92,21 @@ static void choose_victims(const struct mst_preempt *x, struct resizing *r,
     }
     mst_units_sort(x, manner, units.v, units.n);
     (void)mst_units_charge(x, manner, &units);
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < units.n; i++) {
-        if (x->fw->view.behaviour.improve_victims && mst_unit_leaves(x, &units.v[i]))
-            continue;
-        count_unit(r, &units.v[i], +1);
-        if (mst_resize_fits(lack_of(r)))
-            continue;
-        count_unit(r, &units.v[i], -1);
-        if (!mst_unit_leaves(x, &units.v[i]))
-            units.v[n++] = units.v[i];
-    }
-    if (!n) {
+    const struct mst_reprieval how = { .keep = keep, .drop = drop, .ctx = r };
+    const struct mst_choice choice = { &units, MST_NEW_N(x->arena, bool, units.n), 0 };
+    mst_units_reprieve(x, &units, &how, choice.evicted);
+    struct mst_units victims = mst_choice_victims(x, &choice);
+    mst_units_drop_leaving(x, &victims);
+    if (!victims.n) {
         out->message = MST_STR("waiting for terminating pods.");
         return;
     }
-    mst_units_sort(x, manner, units.v, n);
-    mst_units_victims(x, units.v, n, r->node, &out->victims);
+    if (mst_units_settle(x, &victims) == MST_LOSS_PROTECTED) {
+        out->message = MST_STR("it would take a non-preemptible gang below its minimum.");
+        return;
+    }
+    mst_units_sort(x, manner, victims.v, victims.n);
+    mst_units_victims(x, victims.v, victims.n, r->node, &out->victims);
     out->code = MST_SUCCESS;
     out->message = mst_arena_printf(x->arena, "preempting %u victims.", out->victims.n);
 }
@@ -105,6 +121,7 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     const struct mst_ref preemptor = mst_pod_ref(request->pod);
     const int32_t priority = mst_preemptor_priority(c, preemptor);
     struct resizing r = {
+        .x = x,
         .cluster = c,
         .request = request,
         .node = p->node,

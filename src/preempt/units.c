@@ -35,6 +35,24 @@ static bool is_running(const struct mst_pod_row *p)
     return p->assigned || p->assumed;
 }
 
+/*
+ * A terminating member of a foreign gang is a unit of its own. It may have been spare, and to wait
+ * for its capacity must not cost the rest of the gang.
+ */
+static bool stands_alone(const struct mst_preempt *x, const struct mst_pod_row *p)
+{
+    return p->deleting && p->group != MST_ROW_NONE && x->fw->view.behaviour.victims_by_minimum &&
+           mst_whole_below_min(x->fw->view.cluster, p->group);
+}
+
+static uint32_t group_of(const struct mst_preempt *x, uint32_t pod)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    const uint32_t group = mst_pod_victim_unit(c, pod);
+    return group != MST_ROW_NONE && stands_alone(x, &c->pods.v[pod]) ? (uint32_t)MST_ROW_NONE
+                                                                     : group;
+}
+
 /* The running pods of the unit that the pod stands for, by name. */
 static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_unit *unit)
 {
@@ -49,7 +67,7 @@ static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_u
     } else {
         uint32_t at = mst_tree_first_pod(c, unit->group);
         for (; at != MST_ROW_NONE; at = mst_tree_next_pod(c, unit->group, at))
-            if (is_running(&c->pods.v[at]))
+            if (is_running(&c->pods.v[at]) && !stands_alone(x, &c->pods.v[at]))
                 unit->pods[unit->n++] = at;
         mst_tree_sort_pods(c, unit->pods, unit->n);
     }
@@ -75,12 +93,12 @@ static void find_gang(const struct mst_preempt *x, uint32_t pod, struct mst_unit
     }
 }
 
-static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod)
+static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod, uint32_t group)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     struct mst_unit unit = {
         .priority = mst_pod_victim_priority(c, pod),
-        .group = mst_pod_victim_unit(c, pod),
+        .group = group,
         .start_ns = INT64_MAX,
     };
     unit.rank = unit.group != MST_ROW_NONE ? MST_UNIT_GROUP : MST_UNIT_POD;
@@ -93,6 +111,21 @@ static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod)
         unit.start_ns = MST_MIN(unit.start_ns, start_ns);
     }
     find_gang(x, pod, &unit);
+    return unit;
+}
+
+struct mst_unit mst_unit_of_group(const struct mst_preempt *x, uint32_t group)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    struct mst_unit unit = unit_of(x, mst_tree_first_pod(c, group), group);
+    mst_assert(unit.n > 0);
+    unit.priority = INT32_MIN;
+    for (uint32_t i = 0; i < unit.n; i++) {
+        const int32_t priority = mst_pod_victim_priority(c, unit.pods[i]);
+        unit.priority = MST_MAX(unit.priority, priority);
+        /* The search may have taken it off its node. */
+        unit.rows[i] = mst_nodes_row(&c->nodes, c->pods.v[unit.pods[i]].node_name);
+    }
     return unit;
 }
 
@@ -133,7 +166,7 @@ static inline void find_pod(void *ctx, uint32_t pod)
 {
     struct finding *f = ctx;
     const struct mst_cluster *c = f->x->fw->view.cluster;
-    uint32_t group = mst_pod_victim_unit(c, pod);
+    uint32_t group = group_of(f->x, pod);
     f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
     bool low = mst_may_evict(c, f->preemptor, pod) &&
                !(c->apis.unreadable && mst_pod_group_unreadable(c, pod));
@@ -143,7 +176,7 @@ static inline void find_pod(void *ctx, uint32_t pod)
         return; /* placed by the transaction at hand, or too important */
     if (group != MST_ROW_NONE && !meet(f, group))
         return;
-    struct mst_unit unit = unit_of(f->x, pod);
+    struct mst_unit unit = unit_of(f->x, pod, group);
     note_unknown(f, &unit);
     if (low)
         mst_vec_push(&f->list, unit);
@@ -184,6 +217,8 @@ static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preem
         memcpy(out->v, f.list.v, f.list.n * sizeof(*out->v));
     out->unknown_node = f.unknown_node;
     out->lasting = f.lasting;
+    if (!f.lasting) /* else none is in a group */
+        mst_units_link(x, preemptor, out);
     mst_vec_done(&f.list);
     mst_vec_done(&f.groups);
 }
@@ -225,14 +260,16 @@ static int compare_gangs(const struct mst_cluster *c, const struct mst_unit *u,
     return mst_str_cmp(c->groups.v[u->gang].uid, c->groups.v[v->gang].uid);
 }
 
-int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
-                     const struct mst_unit *v)
+int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
+                   const struct mst_unit *v)
 {
     bool upstream = manner == MST_AS_UPSTREAM;
     mst_unit_rank a = upstream ? u->upstream_rank : u->rank;
     mst_unit_rank b = upstream ? v->upstream_rank : v->rank;
     if (u->priority != v->priority)
         return u->priority > v->priority ? -1 : 1;
+    if (u->spare != v->spare)
+        return u->spare ? 1 : -1;
     if (a != b)
         return a > b ? -1 : 1;
     if (u->n != v->n)
@@ -240,9 +277,15 @@ int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struc
     int gangs = upstream ? 0 : compare_gangs(x->fw->view.cluster, u, v);
     if (gangs)
         return gangs;
-    if (u->start_ns != v->start_ns)
-        return u->start_ns < v->start_ns ? -1 : 1;
-    return upstream ? 0 : mst_str_cmp(mst_unit_uid(x, u), mst_unit_uid(x, v));
+    return (u->start_ns > v->start_ns) - (u->start_ns < v->start_ns);
+}
+
+int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
+                     const struct mst_unit *v)
+{
+    const int order = mst_unit_weigh(x, manner, u, v);
+    return order || manner == MST_AS_UPSTREAM ? order
+                                              : mst_str_cmp(mst_unit_uid(x, u), mst_unit_uid(x, v));
 }
 
 struct sorting {
@@ -335,12 +378,25 @@ void mst_units_victims(const struct mst_preempt *x, const struct mst_unit *v, ui
     for (uint32_t i = 0; i < n; i++)
         all += v[i].n;
     uint32_t *pods = mst_arena_alloc(x->arena, all * sizeof(*pods));
+    uint32_t *groups = NULL;
+    for (uint32_t i = 0; i < n && !groups; i++)
+        if (v[i].group != mst_pod_victim_unit(x->fw->view.cluster, v[i].pods[0]))
+            groups = mst_arena_alloc(x->arena, all * sizeof(*groups));
     for (uint32_t i = 0; i < n; i++) {
         memcpy(pods + out->n, v[i].pods, v[i].n * sizeof(*pods));
+        for (uint32_t k = 0; groups && k < v[i].n; k++)
+            groups[out->n + k] = v[i].group;
         out->n += v[i].n;
         out->violations += v[i].violations;
         mst_unit_rank rank = mst_manner_of(x) == MST_AS_UPSTREAM ? v[i].upstream_rank : v[i].rank;
         out->group_disruptions += rank != MST_UNIT_POD;
     }
     out->pods = pods;
+    out->groups = groups;
+}
+
+uint32_t mst_victims_unit(const struct mst_cluster *cluster, const struct mst_victims *victims,
+                          uint32_t i)
+{
+    return victims->groups ? victims->groups[i] : mst_pod_victim_unit(cluster, victims->pods[i]);
 }

@@ -35,7 +35,7 @@ static const struct {
                 { .name = "L3", .node = "n2", .group = "L", .cpu = 1, .start = 3 },
                 { .name = "L4", .node = "n2", .group = "L", .cpu = 1, .start = 4 } },
       .waiting = { 1, 1 },
-      .victims = "L1 L2" },
+      .victims = "L3 L4" },
     { .name = "a node without victims costs nothing, however full it is",
       .cpu = { 9, 2 },
       .pods = { { .name = "a", .node = "n1", .cpu = 1, .priority = 1, .start = 1 },

@@ -1,0 +1,190 @@
+/*
+ * minimums.c - what a set of victims does to the minimums of their gangs.
+ *
+ * Which members of a gang are spare depends on the whole set, not on any one of them. So the search
+ * works with the members as units, and mst_units_settle says what a set of them amounts to.
+ *
+ * Invariants: between calls, `excess` is that of the cluster and `visited` is false.
+ * Source:     spec/preemption.md 12.3.
+ */
+#include "preempt/preempt_internal.h"
+
+/* ---- linking units to their gangs ---- */
+
+struct linking {
+    const struct mst_preempt *x;
+    struct mst_ref preemptor;
+    struct mst_map by_group; /* -> struct mst_minimum * */
+};
+
+static bool has_minimum(const struct mst_cluster *c, uint32_t group)
+{
+    if (group == MST_ROW_NONE)
+        return false;
+    const struct mst_group_row *g = &c->groups.v[group];
+    return g->known && g->policy == MST_POLICY_GANG && !g->tree.cyclic &&
+           g->tree.depth <= MST_MINIMUM_DEPTH_MAX;
+}
+
+static int64_t excess_of(const struct mst_cluster *c, uint32_t group)
+{
+    const struct mst_group_row *g = &c->groups.v[group];
+    int64_t count = g->composite ? 0 : g->scheduled_count;
+    for (uint32_t at = g->tree.first_child; at != MST_ROW_NONE; at = c->groups.v[at].tree.next)
+        count += mst_tree_satisfied(c, at, NULL, NULL);
+    return count - g->min_count;
+}
+
+/* tidy: allow recursion: has_minimum bounds the depth */
+static struct mst_minimum *minimum_of(struct linking *l, uint32_t group)
+{
+    const struct mst_cluster *c = l->x->fw->view.cluster;
+    const struct mst_str key = { (const char *)&group, sizeof(group) };
+    uint64_t known;
+    if (!has_minimum(c, group))
+        return NULL;
+    if (mst_map_get(&l->by_group, key, &known))
+        return (struct mst_minimum *)(uintptr_t)known;
+    struct mst_minimum *m = MST_NEW(l->x->arena, struct mst_minimum);
+    *m = (struct mst_minimum){ .group = group,
+                               .excess = excess_of(c, group),
+                               .goes_whole = mst_whole_below_min(c, group),
+                               .parent = minimum_of(l, c->groups.v[group].tree.parent),
+                               .first_unit = UINT32_MAX,
+                               .preemptor = l->preemptor,
+                               .arena = l->x->arena };
+    if (m->parent) {
+        m->next = m->parent->first_child;
+        m->parent->first_child = m;
+    }
+    mst_map_set(&l->by_group, key, (uintptr_t)m);
+    return m;
+}
+
+static void link_unit(struct linking *l, struct mst_unit *unit)
+{
+    const struct mst_cluster *c = l->x->fw->view.cluster;
+    const struct mst_pod_row *p = &c->pods.v[unit->pods[0]];
+    const bool is_pod = unit->group == MST_ROW_NONE;
+    const uint32_t group = is_pod ? p->group : c->groups.v[unit->group].tree.parent;
+    if (!has_minimum(c, group) || mst_unit_leaves(l->x, unit))
+        return;
+    unit->counts =
+        is_pod ? mst_member_counts(c, p) : mst_tree_satisfied(c, unit->group, NULL, NULL);
+    if (is_pod && !mst_whole_below_min(c, group) && excess_of(c, group) < unit->counts)
+        return; /* the usual native gang: nothing to look up */
+    struct mst_minimum *m = minimum_of(l, group);
+    unit->spare = m->goes_whole || m->excess >= unit->counts;
+    unit->minimum = unit->spare ? m : NULL;
+}
+
+void mst_units_link(const struct mst_preempt *x, struct mst_ref preemptor, struct mst_units *units)
+{
+    struct linking l = { .x = x, .preemptor = preemptor };
+    for (uint32_t i = 0; i < units->n && x->fw->view.behaviour.victims_by_minimum; i++)
+        link_unit(&l, &units->v[i]);
+    mst_map_done(&l.by_group);
+}
+
+bool mst_units_linked(const struct mst_units *units)
+{
+    for (uint32_t i = 0; i < units->n; i++)
+        if (units->v[i].minimum)
+            return true;
+    return false;
+}
+
+const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst_minimum *m)
+{
+    if (m->whole)
+        return m->whole;
+    struct mst_preempt lasting = *x;
+    lasting.arena = m->arena;
+    m->whole = MST_NEW(m->arena, struct mst_unit);
+    *m->whole = mst_unit_of_group(&lasting, m->group);
+    for (uint32_t i = 0; i < m->whole->n; i++)
+        m->is_protected |= !mst_may_evict(x->fw->view.cluster, m->preemptor, m->whole->pods[i]);
+    return m->whole;
+}
+
+bool mst_minimum_protected(const struct mst_preempt *x, struct mst_minimum *m)
+{
+    return m->goes_whole && mst_minimum_whole(x, m) && m->is_protected;
+}
+
+/* ---- counting ---- */
+
+void mst_minimums_count(const struct mst_unit *unit, int sign)
+{
+    for (struct mst_minimum *m = unit->counts ? unit->minimum : NULL; m; m = m->parent) {
+        const bool met = m->excess >= 0;
+        m->excess += sign;
+        if (met == (m->excess >= 0))
+            return;
+    }
+}
+
+struct mst_minimum *mst_minimum_lost(const struct mst_unit *unit)
+{
+    struct mst_minimum *highest = NULL;
+    for (struct mst_minimum *m = unit->minimum; m; m = m->parent)
+        if (m->goes_whole && m->excess < 0)
+            highest = m;
+    return highest;
+}
+
+bool mst_choice_closed(const struct mst_choice *choice, uint32_t decided)
+{
+    const struct mst_unit *v = choice->units->v;
+    bool closed = true;
+    for (uint32_t i = 0; i < decided; i++)
+        if (choice->evicted[i])
+            mst_minimums_count(&v[i], -1);
+    for (int pass = 0; pass < 3; pass++) /* marks the lost gangs, looks for survivors, unmarks */
+        for (uint32_t i = 0; i < decided; i++) {
+            struct mst_minimum *lost = mst_minimum_lost(&v[i]);
+            if (lost && choice->evicted[i])
+                lost->visited = pass < 2;
+            else if (lost)
+                closed &= !lost->visited;
+        }
+    for (uint32_t i = 0; i < decided; i++)
+        if (choice->evicted[i])
+            mst_minimums_count(&v[i], +1);
+    return closed;
+}
+
+mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims)
+{
+    if (!mst_units_linked(victims))
+        return MST_LOSS_NONE;
+    const struct mst_units before = *victims;
+    mst_loss loss = MST_LOSS_NONE;
+    victims->v = MST_NEW_N(x->arena, struct mst_unit, before.n);
+    victims->n = 0;
+    for (uint32_t i = 0; i < before.n; i++)
+        mst_minimums_count(&before.v[i], -1);
+    for (uint32_t i = 0; i < before.n; i++) {
+        struct mst_minimum *lost = mst_minimum_lost(&before.v[i]);
+        if (lost && lost->visited)
+            continue;
+        struct mst_unit unit = lost ? *mst_minimum_whole(x, lost) : before.v[i];
+        const struct mst_minimum *in = lost ? lost->parent : unit.minimum;
+        unit.spare = in && in->excess >= 0;
+        unit.minimum = NULL;
+        victims->v[victims->n++] = unit;
+        if (lost)
+            lost->visited = true;
+        if (lost && lost->is_protected)
+            loss = MST_LOSS_PROTECTED;
+        else if (loss == MST_LOSS_NONE && (lost || (in && !unit.spare)))
+            loss = MST_LOSS_MINIMUM;
+    }
+    for (uint32_t i = 0; i < before.n; i++) {
+        mst_minimums_count(&before.v[i], +1);
+        for (struct mst_minimum *m = before.v[i].minimum; m; m = m->parent)
+            m->visited = false;
+    }
+    mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
+    return loss;
+}

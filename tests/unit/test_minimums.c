@@ -1,0 +1,108 @@
+/*
+ * test_minimums.c - evictions from foreign gangs that fail, are interrupted, or follow each other.
+ */
+#include "foreign_host.h"
+#include "tap.h"
+
+#define OLD "creationTimestamp: '2023-01-01T00:00:00Z', "
+
+static void preemptor(struct host *h, const char *name, const char *cpu)
+{
+    host_add(h, (struct host_pod_spec){ .name = name, .cpu = cpu, .priority = 7 });
+}
+
+/* a and b run on n0, c and d on n1; three of them are needed. */
+static struct host *four_of_three(void)
+{
+    struct host *h = foreign_cluster(2);
+    foreign_node(h, "n1", 2);
+    foreign_pods(h, "ab", OLD LABELS(3), "nodeName: n0");
+    foreign_pods(h, "cd", OLD LABELS(3), "nodeName: n1");
+    host_run(h);
+    return h;
+}
+
+static void test_a_whole_gang_is_completed_after_a_failure(struct mst_test *t)
+{
+    struct host *h = four_of_three();
+    h->evictions = HOST_BINDS_HANG;
+    preemptor(h, "big", "2");
+    host_run(h);
+    const uint64_t last = h->last_eviction;
+    host_delete(h, "a");
+    host_answer(h, last - 2, NULL);
+    host_answer(h, last - 1, "the server said no");
+    host_remove(h, MST_KIND_POD, "big");
+    host_answer(h, last, "the server said no");
+    t_str(t, foreign_after(h, 0), "bcd");
+    h->evictions = HOST_BINDS_WORK;
+    t_str(t, foreign_after(h, 5), "");
+    host_free(h);
+}
+
+static void test_a_new_leader_keeps_a_gang_that_lost_a_spare(struct mst_test *t)
+{
+    struct host *h = four_of_three();
+    preemptor(h, "small", "1");
+    t_str(t, foreign_after(h, 1), "abc");
+    host_restart(h);
+    t_str(t, foreign_after(h, 5), "abc");
+    host_free(h);
+}
+
+/* The other subgroup has a spare member, so the gang is no fixed unit. */
+static void test_a_new_leader_completes_a_tree(struct mst_test *t)
+{
+    struct host *h = foreign_cluster(1);
+    foreign_node(h, "n1", 2);
+    foreign_group(h, KAI, "{subGroups: [{name: x, minMember: 1}, {name: w, minMember: 1}]}");
+    foreign_pods(h, "a", OLD SUBGROUP("x"), "nodeName: n0");
+    foreign_pods(h, "bc", OLD SUBGROUP("w"), "nodeName: n1");
+    foreign_pods(h, "z", OLD "deletionTimestamp: '2023-11-14T22:00:00Z', " SUBGROUP("x"),
+                 "nodeName: n0");
+    host_get(h, MST_KIND_POD, "z")->u.pod.status.conditions =
+        host_conditions(h,
+                        &(struct mst_condition){
+                            .type = MST_STR("DisruptionTarget"),
+                            .status = MST_STR("True"),
+                            .reason = MST_STR("PreemptionByScheduler"),
+                            .message = MST_STR("default-scheduler: preempting"),
+                            .last_transition = { .unix_s = h->now / HOST_SECOND, .set = true } });
+    host_restart(h);
+    t_str(t, foreign_after(h, 1), "abc");
+    host_remove(h, MST_KIND_POD, "a");
+    host_restart(h);
+    t_str(t, foreign_after(h, 1), "");
+    host_free(h);
+}
+
+static void test_a_terminating_spare_is_taken_over_alone(struct mst_test *t)
+{
+    struct host *h = four_of_three();
+    preemptor(h, "first", "1");
+    t_str(t, foreign_after(h, 1), "abc");
+    host_remove(h, MST_KIND_POD, "first");
+    preemptor(h, "second", "1");
+    t_str(t, foreign_after(h, 1), "abc");
+    host_free(h);
+}
+
+/* What was found out about n0 for the first pod no longer holds, although n0 has not changed. */
+static void test_alike_preemptors_share_one_spare(struct mst_test *t)
+{
+    struct host *h = four_of_three();
+    foreign_node(h, "n2", 1);
+    foreign_pods(h, "s", "", "nodeName: n2");
+    preemptor(h, "p1", "1");
+    preemptor(h, "p2", "1");
+    t_str(t, foreign_after(h, 1), "abc");
+    preemptor(h, "p3", "1");
+    t_str(t, foreign_after(h, 1), "");
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_a_whole_gang_is_completed_after_a_failure),
+              T(test_a_new_leader_keeps_a_gang_that_lost_a_spare),
+              T(test_a_new_leader_completes_a_tree),
+              T(test_a_terminating_spare_is_taken_over_alone),
+              T(test_alike_preemptors_share_one_spare))
