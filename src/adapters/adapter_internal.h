@@ -7,6 +7,7 @@
 #define MST_ADAPTER_INTERNAL_H
 
 #include "adapters/adapters.h"
+#include "api/members.h"
 #include "base/map.h"
 #include "codec/doc.h"
 
@@ -25,8 +26,8 @@ struct mst_gang_member {
     mst_sym priority_class;
     mst_sym scheduler;
     mst_sym shared_device; /* a resource that only Koordinator can assign, or MST_SYM_NONE */
-    uint64_t owner;        /* identifies the run of a job */
-    bool never_preempts, gated, deleting, bound, succeeded;
+    uint64_t owner;        /* see mst_pod_run */
+    bool never_preempts, gated, deleting, bound, lost, succeeded;
     bool initializer;                                 /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     uint32_t ref_count;
@@ -48,10 +49,13 @@ static inline bool mst_gang_member_is_ours(const struct mst_gang_member *m)
     return m->settings && m->settings->scheduler == m->scheduler;
 }
 
-/* Whether the member can count towards a minimum. */
+/* Whether the member can count towards a minimum. A gated one is not in its gang yet. */
 static inline bool mst_gang_member_counts(const struct mst_gang_member *m)
 {
-    return m->succeeded || (!m->gated && !m->deleting && !m->initializer);
+    const mst_pod_state state = mst_member_classify((struct mst_member_facts){
+        .gated = m->gated, .lost = m->lost, .terminating = m->deleting });
+    return m->succeeded ||
+           (mst_state_is_present(state) && state != MST_STATE_GATED && !m->initializer);
 }
 
 /* One group of a layout. A parent precedes its children. */

@@ -127,6 +127,8 @@ void mst_adapters_free(struct mst_adapters *a);
 struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const struct mst_pod *pod,
                                     const struct mst_adapter_settings *settings);
 void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id);
+/* Whether the pod's node is missing: after mst_adapters_pod_set, and when that changes. */
+void mst_adapters_pod_lost(struct mst_adapters *a, uint32_t id, bool lost);
 /* Whether the pod names a gang, even one that it does not belong to at present. */
 bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
 /* The root of a finished pod's gang, valid until the next sync; else an absent span. */

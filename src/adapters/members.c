@@ -60,18 +60,15 @@ static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_met
 static void read_origin(const struct mst_adapters *a, const struct mst_meta *meta,
                         struct mst_gang_member *m)
 {
-    struct mst_str owner = meta->owners.n ? meta->owners.v[0].uid : MST_STR_NONE;
     for (uint32_t i = 0; i < meta->labels.n; i++) {
         const struct mst_label label = meta->labels.v[i];
-        if (label.key == a->jobset_uid)
-            owner = mst_sym_str(a->o.syms, label.value);
         if (label.key != a->jobset_role)
             continue;
         const struct mst_str role = mst_sym_str(a->o.syms, label.value);
         m->initializer =
             mst_str_is(role, "dataset-initializer") || mst_str_is(role, "model-initializer");
     }
-    m->owner = owner.n ? mst_hash(owner.p, owner.n) : 0;
+    m->owner = mst_pod_run(a->o.syms, meta);
 }
 
 /* One block: the member, its annotations, its labels, then text. */
@@ -192,6 +189,16 @@ void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id)
     a->pods.v[id] = NULL;
 }
 
+void mst_adapters_pod_lost(struct mst_adapters *a, uint32_t id, bool lost)
+{
+    struct mst_gang_member *m = mst_adapters_has_pod(a, id) ? a->pods.v[id] : NULL;
+    if (!m || m->lost == lost)
+        return;
+    m->lost = lost;
+    for (uint32_t i = 0; i < m->ref_count; i++)
+        mst_gang_touch(a, m->refs[i].gang);
+}
+
 static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const struct mst_pod *pod)
 {
     const bool gated = pod->spec.scheduling_gates.n > 0;
@@ -283,7 +290,8 @@ void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *obj
 {
     const struct mst_meta *meta = &object->u.meta;
     if (exists && object->kind == MST_KIND_POD)
-        exists = mst_str_is(mst_sym_str(a->o.syms, object->u.pod.status.phase), "Succeeded");
+        exists =
+            mst_member_classify(mst_pod_facts(a->o.syms, &object->u.pod)) == MST_STATE_SUCCEEDED;
     /* A pod that exits with 0 on SIGTERM has not done its work. */
     const uint32_t adapters = exists && !meta->deleted.set ? candidates_of(a, meta, 0) : 0;
     if (!adapters && !mst_map_count(&a->succeeded))

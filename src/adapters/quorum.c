@@ -63,8 +63,7 @@ static bool count_parts(struct mst_layout *l)
         l->uses_bindings |= p->present > p->min;
         l->progress.completing |=
             p->present + p->initializers < p->min && p->succeeded > p->initializers;
-        if (p->present < p->min)
-            p->min -= MST_MIN(p->min, (int64_t)p->succeeded);
+        p->min = mst_minimum_left(p->min, p->present, p->succeeded);
         if (!i)
             break;
         parent->children++;

@@ -17,7 +17,6 @@ struct mst_adapters *mst_adapters_new(const struct mst_adapters_options *options
         a->labels[i] = mst_sym_of(a->o.syms, mst_str_of(mst_adapter_list[i]->label));
         a->schedulers[i] = mst_sym_of(a->o.syms, mst_str_of(mst_adapter_list[i]->scheduler));
     }
-    a->jobset_uid = mst_sym_of_text(a->o.syms, "jobset.sigs.k8s.io/jobset-uid");
     a->jobset_role = mst_sym_of_text(a->o.syms, "jobset.sigs.k8s.io/replicatedjob-name");
     a->never = mst_sym_of_text(a->o.syms, "Never");
     return a;

@@ -94,7 +94,7 @@ struct mst_foreign_gang {
 struct mst_adapters {
     struct mst_adapters_options o;
     mst_sym labels[MST_ADAPTER_COUNT], schedulers[MST_ADAPTER_COUNT];
-    mst_sym jobset_uid, jobset_role, never;
+    mst_sym jobset_role, never;
     struct mst_apis apis;
     int64_t yields_until_ns[MST_ADAPTER_COUNT];
     struct mst_network network;

@@ -48,11 +48,13 @@ static void check_groups(const struct mst_cluster *cluster)
         for (uint32_t i = group->first_pod; i != MST_ROW_NONE; i = cluster->pods.v[i].group_next) {
             const struct mst_pod_row *p = &cluster->pods.v[i];
             mst_assert(p->live && p->group == g);
+            mst_assert(p->lost == (p->node_name != MST_SYM_NONE &&
+                                   mst_nodes_row(&cluster->nodes, p->node_name) == MST_ROW_NONE));
             members++;
             if (!mst_member_counts(cluster, p))
                 continue;
             all++;
-            scheduled += p->assigned || p->assumed;
+            scheduled += mst_member_is_scheduled(cluster, p);
         }
         mst_assert(members == group->member_count);
         mst_assert(all == group->all_count);

@@ -61,6 +61,11 @@ void mst_cluster_done(struct mst_cluster *cluster)
 
 /* ---- nodes ---- */
 
+static void set_lost(struct mst_cluster *cluster, uint32_t pod, bool lost)
+{
+    mst_member_set(cluster, &cluster->pods.v[pod], &cluster->pods.v[pod].lost, lost);
+}
+
 /* The oldest pod of a list that begins with the newest. */
 static uint32_t oldest_of(const struct mst_cluster *cluster, uint32_t pod)
 {
@@ -79,6 +84,7 @@ static void adopt_unknown(struct mst_cluster *cluster, mst_sym name, uint32_t ro
         uint32_t newer = cluster->pods.v[pod].node_prev;
         cluster->pods.v[pod].node_next = cluster->pods.v[pod].node_prev = MST_ROW_NONE;
         mst_cluster_place(cluster, pod, row);
+        set_lost(cluster, pod, false);
         pod = newer;
     }
 }
@@ -116,6 +122,7 @@ void mst_cluster_node_remove(struct mst_cluster *cluster, mst_sym name)
     uint32_t pod;
     while ((pod = nodes->first_pod[row]) != MST_ROW_NONE) {
         mst_cluster_unplace(cluster, pod);
+        set_lost(cluster, pod, true);
         mst_vec_push(&left, pod);
     }
     while (left.n)
@@ -158,13 +165,7 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
     if (p->node != MST_ROW_NONE &&
         (p->start_time.set != start.set || p->start_time.unix_s != start.unix_s))
         mst_nodes_restamp(&cluster->nodes, p->node); /* it decides between victims */
-    if (p->deleting != pod->meta.deleted.set) {
-        mst_group_count(cluster, p, -1);
-        p->deleting = pod->meta.deleted.set;
-        mst_group_count(cluster, p, +1);
-        if (p->group != MST_ROW_NONE)
-            mst_tree_recount(cluster, p->group);
-    }
+    mst_member_set(cluster, p, &p->deleting, pod->meta.deleted.set);
     if (!p->adapted) {
         p->never_preempts =
             mst_str_is(mst_sym_str(cluster->syms, pod->spec.preemption_policy), "Never");
@@ -194,6 +195,7 @@ static void occupy(struct mst_cluster *cluster, uint32_t row, mst_sym node_name)
         mst_list_push(cluster, MST_PODS_ON_NODE, mst_unknown_head(cluster, node_name), row);
     else
         mst_cluster_place(cluster, row, node);
+    set_lost(cluster, row, node == MST_ROW_NONE);
 }
 
 static void vacate(struct mst_cluster *cluster, uint32_t row)
@@ -342,16 +344,18 @@ uint32_t mst_cluster_pod_add(struct mst_cluster *cluster, const struct mst_pod *
 static void become_assigned(struct mst_cluster *cluster, uint32_t row, mst_sym node_name)
 {
     struct mst_pod_row *p = &cluster->pods.v[row];
-    mst_group_count(cluster, p, -1);
     if (p->nominated != MST_SYM_NONE)
         mst_cluster_nominate(cluster, row, MST_SYM_NONE);
     if (p->node_name != node_name) {
         vacate(cluster, row);
         occupy(cluster, row, node_name);
     }
+    mst_group_count(cluster, p, -1);
     p->assigned = true;
     p->assumed = false;
     mst_group_count(cluster, p, +1);
+    if (p->lost && p->group != MST_ROW_NONE)
+        mst_tree_recount(cluster, p->group);
 }
 
 /*

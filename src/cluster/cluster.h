@@ -31,9 +31,11 @@ struct mst_write_failures {
 
 struct mst_pod_row {
     bool live;
-    bool assigned; /* the API has a nodeName */
-    bool assumed;  /* decided, binding not confirmed */
-    bool deleting; /* deletionTimestamp is set */
+    bool assigned;  /* the API has a nodeName */
+    bool assumed;   /* decided, binding not confirmed */
+    bool deleting;  /* deletionTimestamp is set */
+    bool lost;      /* node_name is no known node */
+    bool succeeded; /* see mst_member_set_succeeded */
     bool never_preempts;
     bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
     bool non_preemptible; /* except by system pods */
@@ -125,7 +127,7 @@ struct mst_group_row {
     uint32_t first_pod, last_pod; /* members, in order of arrival */
     uint32_t member_count;        /* known, not terminal, with a profile here or assigned */
     uint32_t all_count;           /* of those, the ones for which mst_member_counts holds */
-    uint32_t scheduled_count;     /* of those, assigned or assumed */
+    uint32_t scheduled_count;     /* of those, see mst_member_is_scheduled */
     int64_t incomplete_check_ns;  /* see health/incomplete.c; 0: not watched */
     bool incomplete_reported;
     bool priority_reported;              /* see engine/markers.c */
@@ -304,12 +306,6 @@ void mst_cluster_assume(struct mst_cluster *cluster, uint32_t pod);
 void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod);
 /* Records that an eviction of the pod was decided (+1) or abandoned (-1). */
 void mst_cluster_count_eviction(struct mst_cluster *cluster, uint32_t pod, int change);
-/* Whether a member counts towards its group's minCount. */
-static inline bool mst_member_counts(const struct mst_cluster *cluster,
-                                     const struct mst_pod_row *pod)
-{
-    return !cluster->quorum_of_live_members || (!pod->deleting && !pod->evictions);
-}
 /* The nominator's entry; MST_SYM_NONE clears it. Can be undone inside a transaction. */
 void mst_cluster_nominate(struct mst_cluster *cluster, uint32_t pod, mst_sym node_name);
 /* First pod nominated to a row's node, then row->nominated_next. MST_ROW_NONE ends. */

@@ -5,6 +5,7 @@
 #define MST_CLUSTER_INTERNAL_H
 
 #include "cluster/affinity.h"
+#include "cluster/members.h"
 #include "cluster/text.h"
 
 /* class.c, usage.c */
@@ -90,10 +91,13 @@ static inline void mst_group_count(struct mst_cluster *cluster, const struct mst
         return;
     struct mst_group_row *group = &cluster->groups.v[pod->group];
     group->all_count += (uint32_t)sign;
-    if (pod->assigned || pod->assumed)
+    if (mst_member_is_scheduled(cluster, pod))
         group->scheduled_count += (uint32_t)sign;
 }
 void mst_groups_done(struct mst_cluster *cluster);
+
+/* members.c: sets one of the pod's fields that mst_member_counts reads, and keeps the counts. */
+void mst_member_set(struct mst_cluster *cluster, struct mst_pod_row *pod, bool *fact, bool value);
 
 /* tree.c: a new row has no links. */
 void mst_tree_init(struct mst_cluster *cluster, uint32_t group);

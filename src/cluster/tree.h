@@ -12,6 +12,7 @@
 #define MST_TREE_H
 
 #include "cluster/entity.h"
+#include "cluster/members.h"
 
 enum { MST_TREE_DEPTH_MAX = 5 }; /* levels that v1.38 allows, the PodGroups included */
 

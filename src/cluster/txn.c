@@ -324,5 +324,6 @@ void mst_cluster_forget(struct mst_cluster *cluster, uint32_t pod)
     p->assumed = false;
     p->node_name = MST_SYM_NONE;
     mst_group_count(cluster, p, +1);
+    mst_member_set(cluster, p, &p->lost, false);
     report_move(cluster, pod, MST_POD_FORGOTTEN);
 }

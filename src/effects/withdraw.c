@@ -21,7 +21,6 @@ static const bool *find_broken(const struct mst_engine *engine, struct mst_str n
                                struct mst_arena *arena)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t *lost = MST_NEW_N(arena, uint32_t, c->groups.n);
     bool *broken = MST_NEW_N(arena, bool, c->groups.n);
     for (uint32_t i = engine->binds_begin; i < engine->binds.n; i++) {
         const struct mst_pod_row *p = pod_in_flight(c, &engine->binds.v[i]);
@@ -29,9 +28,8 @@ static const bool *find_broken(const struct mst_engine *engine, struct mst_str n
             !mst_str_eq(mst_sym_str(c->syms, p->node_name), node))
             continue;
         const struct mst_group_row *g = &c->groups.v[p->group];
-        lost[p->group]++;
-        mst_assert(lost[p->group] <= g->scheduled_count);
-        broken[mst_group_root(c, p->group)] |= g->scheduled_count - lost[p->group] < g->min_count;
+        mst_assert(p->lost); /* so scheduled_count is without it */
+        broken[mst_group_root(c, p->group)] |= g->scheduled_count < g->min_count;
     }
     return broken;
 }

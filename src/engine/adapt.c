@@ -159,6 +159,8 @@ void mst_adapt_pod(struct mst_engine *engine, uint32_t row, const struct mst_pod
     const struct mst_str group =
         mst_adapters_pod_set(engine->adapters, row, pod,
                              settings_of(engine, engine->cluster.pods.v[row].profile));
+    if (engine->cluster.pods.v[row].lost && engine->cluster.pods.v[row].assigned)
+        mst_adapters_pod_lost(engine->adapters, row, true);
     /* Saves moving the pod in the queue at the sync. */
     if (fresh && group.n)
         mst_cluster_regroup(&engine->cluster, row, group);

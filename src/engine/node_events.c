@@ -4,6 +4,7 @@
  * Invariants: the queue learns of a deletion while the node's row still exists.
  * Source:     spec/scheduling.md 1.2, 1.7.
  */
+#include "cluster/tree.h"
 #include "context/engine_marks.h"
 #include "engine/handlers.h"
 
@@ -59,6 +60,25 @@ static void node_updated(struct mst_engine *engine, const struct mst_node_facts 
     }
 }
 
+/* The members on a node count for their groups only while it exists. */
+static void members_changed(struct mst_engine *engine, uint32_t node, bool lost)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (!c->quorum_of_live_members)
+        return;
+    for (uint32_t pod = c->nodes.first_pod[node]; pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].node_next) {
+        const uint32_t root = mst_pod_root(c, pod);
+        if (engine->adapters && c->pods.v[pod].assigned)
+            mst_adapters_pod_lost(engine->adapters, pod, lost);
+        if (root == MST_ROW_NONE)
+            continue;
+        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+        if (!lost) /* no hint tells a group that is held for its quorum */
+            mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
+    }
+}
+
 void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *object)
 {
     struct mst_node labelled = object->u.node;
@@ -83,6 +103,7 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
         node_updated(engine, &before, &after);
     } else {
         struct mst_cluster_event e = node_event(MST_ACT_ADD, "NodeAdd", NULL, &after);
+        members_changed(engine, row, false);
         mst_engine_handles(engine, e.label);
         mst_queue_event(engine->queue, &e, engine->now_ns);
     }
@@ -102,6 +123,7 @@ void mst_engine_node_removed(struct mst_engine *engine, const struct mst_object 
     mst_engine_handles(engine, e.label);
     mst_queue_event(engine->queue, &e, engine->now_ns);
     MST_CALL_HOOKS(node_removed, engine, row);
+    members_changed(engine, row, true);
     mst_cluster_node_remove(&engine->cluster, sym);
     mst_devices_node_changed(engine->cluster.devices, sym);
 }

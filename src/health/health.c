@@ -9,7 +9,6 @@
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
-#include "health/incomplete.h"
 #include "health/release.h"
 #include "queue/queue_backlog.h"
 
@@ -19,13 +18,12 @@ enum { NOT_READY_AFTER_S = 600 };
 
 struct mst_member_health {
     struct mst_time unready_since;
-    bool succeeded; /* the watch of successes is ahead of the pod watch */
 };
 
 struct mst_gang_health {
     mst_health_state state;
     bool watched;
-    bool overcounted; /* scheduled_count may include members on lost nodes */
+    bool overcounted; /* scheduled_count may include members whose binding is retried */
     bool below;       /* under its minimum at the last check */
     bool succeeded;   /* a member has, since the gang last reached its minimum */
     bool published;   /* the object has the condition */
@@ -184,15 +182,6 @@ void mst_health_pod_removed(struct mst_engine *engine, uint32_t row)
         mst_health_touch(engine, p->group);
 }
 
-/* A pod that exits with 0 on SIGTERM also ends as Succeeded, without having done its work. */
-static bool has_completed(const struct mst_engine *engine, const struct mst_pod *pod)
-{
-    const struct mst_condition *target =
-        mst_condition_find(&pod->status.conditions, "DisruptionTarget");
-    return mst_str_is(mst_sym_str(engine->syms, pod->status.phase), "Succeeded") &&
-           !pod->meta.deleted.set && !(target && mst_str_is(target->status, "True"));
-}
-
 static uint32_t group_of_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -209,7 +198,7 @@ static uint32_t group_of_finished(struct mst_engine *engine, const struct mst_po
 void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
     struct mst_cluster *c = &engine->cluster;
-    if (!has_completed(engine, pod))
+    if (mst_member_classify(mst_pod_facts(engine->syms, pod)) != MST_STATE_SUCCEEDED)
         return;
     mst_arena_reset(&c->scratch);
     const uint32_t group = group_of_finished(engine, pod);
@@ -218,7 +207,7 @@ void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *po
     const struct mst_condition *ended = mst_condition_find(&pod->status.conditions, "Ready");
     const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
     if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, pod->meta.uid))
-        member_at(engine->health, row)->succeeded = true;
+        mst_member_set_succeeded(c, row);
     else if (ended && ended->last_transition.set &&
              ended->last_transition.unix_s < c->groups.v[group].created.unix_s)
         return; /* a member of an earlier group of this name */
@@ -327,43 +316,39 @@ void mst_health_successes_stale(struct mst_engine *engine, bool stale)
 
 /* ---- checks ---- */
 
-struct counting {
+struct readiness {
     const struct mst_engine *engine;
-    int64_t *next_unready_ns; /* not NULL: leave out members that have long been unready */
-    bool real;                /* leave out placeholders */
+    int64_t *next_unready_ns; /* lowered to when the count next falls by itself */
 };
 
-static uint32_t count_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
+/* The live members, without those that have long been unready. */
+static uint32_t count_ready(const struct mst_cluster *c, uint32_t top, const void *ctx)
 {
-    const struct counting *how = ctx;
+    const struct readiness *r = ctx;
     uint32_t n = 0;
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, top, pod)) {
-        const struct mst_member_health member = member_of(how->engine->health, pod);
-        if (!mst_member_is_live(c, pod) || member.succeeded ||
-            (how->real && c->pods.v[pod].placeholder))
+        const struct mst_time since = member_of(r->engine->health, pod).unready_since;
+        const int64_t at_s = since.unix_s + NOT_READY_AFTER_S;
+        if (!mst_member_is_live(c, pod) || (since.set && at_s <= r->engine->now_ns / MST_NS_PER_S))
             continue;
-        if (how->next_unready_ns && member.unready_since.set) {
-            const int64_t at_s = member.unready_since.unix_s + NOT_READY_AFTER_S;
-            if (at_s <= how->engine->now_ns / MST_NS_PER_S)
-                continue;
-            *how->next_unready_ns = MST_MIN(*how->next_unready_ns, at_s * MST_NS_PER_S);
-        }
+        if (since.set)
+            *r->next_unready_ns = MST_MIN(*r->next_unready_ns, at_s * MST_NS_PER_S);
         n++;
     }
     return n;
 }
 
 /* Members of a PodGroup, or children of a composite that reach their own minimum. */
-static uint32_t count_quorum(const struct counting *how, uint32_t group)
+static uint32_t count_quorum(const struct mst_cluster *c, uint32_t group, mst_leaf_count *count,
+                             const void *ctx)
 {
-    const struct mst_cluster *c = &how->engine->cluster;
     if (!c->groups.v[group].composite)
-        return count_members(c, group, how);
+        return count(c, group, ctx);
     uint32_t n = 0;
     for (uint32_t child = c->groups.v[group].tree.first_child; child != MST_ROW_NONE;
          child = c->groups.v[child].tree.next)
-        n += mst_tree_satisfied(c, child, count_members, how);
+        n += mst_tree_satisfied(c, child, count, ctx);
     return n;
 }
 
@@ -385,21 +370,23 @@ static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32
 {
     struct mst_gang_health *h = &engine->health->gangs.v[group];
     const int64_t minimum = minimum_of(engine, group);
-    const struct counting live = { engine, NULL, false }, ready = { engine, &h->due_ns, false };
+    const struct mst_cluster *c = &engine->cluster;
+    const struct readiness ready = { engine, &h->due_ns };
     const bool was_below = h->below;
-    *ret_count = count_quorum(&live, group);
+    *ret_count = count_quorum(c, group, mst_members_live, NULL);
     if (h->progress.waived && engine->cluster.groups.v[group].composite)
         *ret_count = MST_MIN(*ret_count, h->progress.present);
     h->below = *ret_count < minimum || h->progress.completing;
     if (!h->below) {
         h->succeeded = h->succeeded && !was_below;
-        const uint32_t ready_count = count_quorum(&ready, group);
+        const uint32_t ready_count = count_quorum(c, group, count_ready, &ready);
         if (ready_count >= minimum)
             return MST_HEALTH_RUNNING;
         *ret_count = ready_count;
         return MST_HEALTH_NOT_READY;
     }
-    if (!count_members(&engine->cluster, group, &(struct counting){ engine, NULL, true }))
+    const struct mst_member_census census = mst_members_census(c, group);
+    if (census.in[MST_STATE_LIVE] == census.live_placeholders)
         return MST_HEALTH_NO_MEMBERS;
     if (h->succeeded)
         return MST_HEALTH_COMPLETING;
@@ -411,7 +398,7 @@ static mst_health_state assess(struct mst_engine *engine, uint32_t group, uint32
     h->due_ns = overdue ? engine->now_ns + RECHECK_NS : h->broken_at_ns;
     if (h->state != MST_HEALTH_NOT_READY)
         return MST_HEALTH_RUNNING;
-    *ret_count = count_quorum(&ready, group);
+    *ret_count = count_quorum(c, group, count_ready, &ready);
     return MST_HEALTH_NOT_READY;
 }
 

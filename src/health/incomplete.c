@@ -19,28 +19,6 @@ struct mst_incomplete {
     int64_t check_ns; /* INT64_MAX: no gang is watched */
 };
 
-/* A binding in flight counts unless it is the retry of a failed one. */
-static bool is_bound(const struct mst_pod_row *p)
-{
-    return p->assigned || (p->assumed && !mst_str_is(p->scheduled.reason, "SchedulerError"));
-}
-
-bool mst_member_is_live(const struct mst_cluster *cluster, uint32_t pod)
-{
-    const struct mst_pod_row *p = &cluster->pods.v[pod];
-    return p->node != MST_ROW_NONE && mst_member_counts(cluster, p) && is_bound(p);
-}
-
-static uint32_t bound_members(const struct mst_cluster *c, uint32_t top, const void *ctx)
-{
-    (void)ctx;
-    uint32_t n = 0;
-    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, top, pod))
-        n += mst_member_counts(c, &c->pods.v[pod]) && is_bound(&c->pods.v[pod]);
-    return n;
-}
-
 /* The first pending member, or rather one that failed with an error. NULL: none is pending. */
 static const struct mst_pod_row *blocker(const struct mst_cluster *c, uint32_t top)
 {
@@ -48,7 +26,8 @@ static const struct mst_pod_row *blocker(const struct mst_cluster *c, uint32_t t
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, top, pod)) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!mst_member_counts(c, p) || is_bound(p))
+        const mst_pod_state state = mst_pod_state_of(c, pod);
+        if (state != MST_STATE_PENDING && state != MST_STATE_GATED)
             continue;
         if (mst_str_is(p->scheduled.reason, "SchedulerError"))
             return p;
@@ -63,8 +42,8 @@ static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
     if (c->groups.v[root].tree.root != root)
         return MST_ROW_NONE;
     for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
-        if (c->groups.v[g].policy == MST_POLICY_GANG && bound_members(c, g, NULL) &&
-            !mst_tree_satisfied(c, g, bound_members, NULL) && blocker(c, g))
+        if (c->groups.v[g].policy == MST_POLICY_GANG && mst_members_live(c, g, NULL) &&
+            !mst_tree_satisfied(c, g, mst_members_live, NULL) && blocker(c, g))
             return g;
     return MST_ROW_NONE;
 }
@@ -94,9 +73,10 @@ static void report(struct mst_engine *engine, uint32_t group)
     const struct mst_str note =
         mst_arena_printf(&engine->arena,
                          "%u pod(s) bound, but %s (%lld) is not met; pod %.*s is pending%s%.*s",
-                         bound_members(c, group, NULL), g->composite ? "minGroupCount" : "minCount",
-                         (long long)g->min_count, MST_ARG(p->name),
-                         p->scheduled.message.n ? ": " : "", MST_ARG(p->scheduled.message));
+                         mst_members_live(c, group, NULL),
+                         g->composite ? "minGroupCount" : "minCount", (long long)g->min_count,
+                         MST_ARG(p->name), p->scheduled.message.n ? ": " : "",
+                         MST_ARG(p->scheduled.message));
     mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
 }
 

@@ -8,8 +8,6 @@
 
 #include "context/protocol.h"
 
-/* Bound or being bound to an existing node, and neither terminating nor a victim. */
-bool mst_member_is_live(const struct mst_cluster *cluster, uint32_t pod);
 /* The number of reported gangs that are still incomplete. */
 uint32_t mst_incomplete_count(const struct mst_cluster *cluster);
 

@@ -8,7 +8,6 @@
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/requeue.h"
-#include "health/incomplete.h"
 
 static bool is_victim(const struct mst_cluster *c, uint32_t pod)
 {

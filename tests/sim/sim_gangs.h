@@ -20,14 +20,15 @@ static inline int sim_node_of(const struct sim *s, int pod)
     return p->node;
 }
 
-/* Profile upstream also counts members that are terminating or being evicted. */
+/* Profile upstream also counts members that are terminating, being evicted or on a deleted node. */
 static inline bool sim_counts(const struct sim *s, int pod)
 {
     const struct sim_pod *p = &s->world.pods[pod];
     bool leaving = p->deleting;
     for (uint32_t k = 0; k < s->evictions.n; k++)
         leaving |= s->evictions.v[k].pod == pod && s->evictions.v[k].uid == p->uid;
-    return sim_node_of(s, pod) != SIM_NONE && (s->config.upstream || !leaving);
+    const int node = sim_node_of(s, pod);
+    return node != SIM_NONE && (s->config.upstream || (!leaving && s->world.nodes[node].live));
 }
 
 struct sim_tally {

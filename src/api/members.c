@@ -1,0 +1,42 @@
+/*
+ * members.c - see members.h.
+ */
+#include "api/members.h"
+
+#include "api/conditions.h"
+#include "base/map.h"
+
+static bool was_disrupted(const struct mst_pod *pod)
+{
+    const struct mst_condition *target =
+        mst_condition_find(&pod->status.conditions, "DisruptionTarget");
+    return pod->meta.deleted.set || (target && mst_str_is(target->status, "True"));
+}
+
+struct mst_member_facts mst_pod_facts(const struct mst_syms *syms, const struct mst_pod *pod)
+{
+    const struct mst_str phase = mst_sym_str(syms, pod->status.phase);
+    const bool succeeded = mst_str_is(phase, "Succeeded");
+    return (struct mst_member_facts){
+        .gated = pod->spec.scheduling_gates.n > 0,
+        .bound = pod->spec.node_name != MST_SYM_NONE && pod->spec.node_name != MST_SYM_EMPTY,
+        .terminating = pod->meta.deleted.set,
+        .succeeded = succeeded,
+        /* A pod that exits with 0 on SIGTERM has not done its work. */
+        .failed = succeeded ? was_disrupted(pod) : mst_str_is(phase, "Failed"),
+    };
+}
+
+uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    struct mst_str owner = pod->owners.n ? pod->owners.v[0].uid : MST_STR_NONE;
+    struct mst_str restart = MST_STR("");
+    for (uint32_t i = 0; i < pod->labels.n; i++) {
+        const struct mst_str key = mst_sym_str(syms, pod->labels.v[i].key);
+        if (mst_str_is(key, "jobset.sigs.k8s.io/jobset-uid"))
+            owner = mst_sym_str(syms, pod->labels.v[i].value);
+        else if (mst_str_is(key, "jobset.sigs.k8s.io/restart-attempt"))
+            restart = mst_sym_str(syms, pod->labels.v[i].value);
+    }
+    return owner.n ? mst_hash_mix(mst_hash(owner.p, owner.n), mst_hash(restart.p, restart.n)) : 0;
+}

@@ -1,0 +1,52 @@
+/*
+ * members.c - see members.h.
+ */
+#include "cluster/members.h"
+
+#include "cluster/cluster_internal.h"
+#include "cluster/tree.h"
+
+mst_pod_state mst_pod_state_of(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    struct mst_member_facts facts = mst_member_presence(p);
+    facts.gated = p->gates.n > 0;
+    facts.bound = p->assigned ||
+                  (p->assumed && !p->lost && !mst_str_is(p->scheduled.reason, "SchedulerError"));
+    return mst_member_classify(facts);
+}
+
+struct mst_member_census mst_members_census(const struct mst_cluster *cluster, uint32_t top)
+{
+    struct mst_member_census census = { 0 };
+    for (uint32_t pod = mst_tree_first_pod(cluster, top); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(cluster, top, pod)) {
+        const mst_pod_state state = mst_pod_state_of(cluster, pod);
+        census.in[state]++;
+        census.live_placeholders += state == MST_STATE_LIVE && cluster->pods.v[pod].placeholder;
+    }
+    return census;
+}
+
+uint32_t mst_members_live(const struct mst_cluster *cluster, uint32_t top, const void *ctx)
+{
+    (void)ctx;
+    return mst_members_census(cluster, top).in[MST_STATE_LIVE];
+}
+
+void mst_member_set(struct mst_cluster *cluster, struct mst_pod_row *pod, bool *fact, bool value)
+{
+    if (*fact == value)
+        return;
+    mst_group_count(cluster, pod, -1);
+    *fact = value;
+    mst_group_count(cluster, pod, +1);
+    if (pod->group != MST_ROW_NONE)
+        mst_tree_recount(cluster, pod->group);
+}
+
+void mst_member_set_succeeded(struct mst_cluster *cluster, uint32_t pod)
+{
+    struct mst_pod_row *p = &cluster->pods.v[pod];
+    mst_member_set(cluster, p, &p->succeeded, true);
+}
