@@ -71,6 +71,7 @@ struct mst_gang_part {
     uint32_t present, bound, succeeded; /* `present` counts ready children in a composite */
     uint32_t initializers;              /* among `succeeded` */
     bool surplus, dropped;
+    struct mst_gang_progress progress; /* see mst_adapted_branch */
 };
 
 struct mst_network;

@@ -73,13 +73,20 @@ struct mst_expected_pods {
     uint32_t count;
 };
 
-/* What the published minimums hide. Counts are pods, or children of a composite root. */
+/* What the published minimums hide. Counts are pods, or children of a composite. */
 struct mst_gang_progress {
     int64_t required;
     uint32_t present;
     bool started;    /* a member is bound */
     bool completing; /* it is short of members because some have succeeded */
     bool waived;     /* it is short of members, and the pending ones need not wait for them */
+};
+
+/* A group below the root. `progress` is zero unless its parent can do without it. */
+struct mst_adapted_branch {
+    struct mst_str name;
+    bool composite;
+    struct mst_gang_progress progress;
 };
 
 struct mst_adapted_root {
@@ -93,6 +100,7 @@ struct mst_adapted_root {
     MST_LIST(struct mst_expected_pods) expected; /* those that are granted placeholders */
     bool has_grant;                              /* mst_adapters_grant has something to report */
     struct mst_gang_progress progress;
+    MST_LIST(struct mst_adapted_branch) branches;
     struct mst_str release_after; /* the annotation, or absent */
     mst_conditions conditions;    /* see mst_adapters_carry */
 };

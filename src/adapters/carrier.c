@@ -101,7 +101,7 @@ bool mst_adapters_carry(struct mst_adapters *a, mst_sym ns, struct mst_str root,
     for (int type = 0; type < MST_CARRIED_COUNT; type++) {
         struct mst_foreign_gang *gang =
             mst_str_is(condition->type, TYPES[type]) ? mst_gang_named(a, ns, root) : NULL;
-        if (!gang)
+        if (!gang || root.n != gang->root.n) /* only the root has conditions */
             continue;
         assign(&gang->carried[type].condition, condition);
         gang->uses_bindings |= !is_default(condition);

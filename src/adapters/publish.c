@@ -261,6 +261,17 @@ static struct mst_str notes_with_hint(const struct mst_layout *l)
     return l->hint.n ? l->hint : l->notes;
 }
 
+static void list_branches(const struct publishing *p, struct mst_adapted_root *root)
+{
+    const struct mst_layout *l = p->l;
+    root->branches.v = MST_NEW_N(l->arena, struct mst_adapted_branch, l->parts.n);
+    for (uint32_t i = 1; i < l->parts.n; i++)
+        if (p->names[i].n)
+            root->branches.v[root->branches.n++] =
+                (struct mst_adapted_branch){ p->names[i], l->parts.v[i].composite,
+                                             l->parts.v[i].progress };
+}
+
 void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l,
                       bool visible)
 {
@@ -277,7 +288,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         if (owns(&p, l->members[i]))
             publish_member(&p, l->members[i]);
     withdraw_stale(&p);
-    const struct mst_adapted_root root = {
+    struct mst_adapted_root root = {
         .ns = gang->ns,
         .name = gang->root,
         .composite = active && l->parts.v[0].composite,
@@ -292,5 +303,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .release_after = mst_layout_annotation(l, MST_ANN_RELEASE_AFTER),
         .conditions = l->conditions,
     };
+    if (root.composite)
+        list_branches(&p, &root);
     a->o.sink.root(a->o.sink.ctx, &root);
 }

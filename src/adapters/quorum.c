@@ -61,8 +61,13 @@ static bool count_parts(struct mst_layout *l)
             p->min = p->children;
         p->surplus |= p->bound > p->min;
         l->uses_bindings |= p->present > p->min;
-        l->progress.completing |=
-            p->present + p->initializers < p->min && p->succeeded > p->initializers;
+        p->progress = (struct mst_gang_progress){
+            .required = p->min - MST_MIN(p->min, (int64_t)p->initializers),
+            .present = p->present,
+            .started = p->bound > 0,
+            .completing = p->present + p->initializers < p->min && p->succeeded > p->initializers,
+        };
+        l->progress.completing |= p->progress.completing;
         p->min = mst_minimum_left(p->min, p->present, p->succeeded);
         if (!i)
             break;
@@ -73,6 +78,16 @@ static bool count_parts(struct mst_layout *l)
         parent->surplus |= p->surplus;
     }
     return l->parts.v[0].present >= l->parts.v[0].min;
+}
+
+/* A branch that its parent needs has no health of its own: the parent's covers it. */
+static void keep_progress_of_spares(struct mst_layout *l)
+{
+    for (uint32_t i = 1; i < l->parts.n; i++) {
+        struct mst_gang_part *p = &l->parts.v[i];
+        if (l->parts.v[p->parent].min >= l->parts.v[p->parent].children)
+            p->progress = (struct mst_gang_progress){ 0 };
+    }
 }
 
 /* An empty group that needs nothing is satisfied already. */
@@ -92,6 +107,7 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
     const struct mst_gang_part *root = &l->parts.v[0];
     const int64_t declared = root->min - totals.initializers;
     const bool enough = count_parts(l), is_short = !enough && totals.pending;
+    keep_progress_of_spares(l);
     gang->initializers = l->newest ? MST_MAX(gang->initializers, totals.initializers) : 0;
     l->progress.completing |= !enough && totals.initializers < gang->initializers;
     l->progress.required = root->composite ? root->min : declared;
@@ -102,9 +118,12 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
     if (is_short && !mst_layout_before(l, gang->short_since_ns + GRACE_NS)) {
         a->needs |= MST_NEED_SUCCEEDED;
         l->progress.waived = totals.bound > 0;
-        for (uint32_t i = 0; i < l->parts.n && totals.bound; i++)
-            if (l->parts.v[i].present < l->parts.v[i].min)
-                l->parts.v[i].min = 0;
+        for (uint32_t i = 0; i < l->parts.n && totals.bound; i++) {
+            struct mst_gang_part *p = &l->parts.v[i];
+            p->progress.waived = p->present < p->min;
+            if (p->progress.waived)
+                p->min = 0;
+        }
     }
     if (totals.pending && !totals.bound)
         mst_gang_hint(l, is_short && !l->expected.n);

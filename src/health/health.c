@@ -32,7 +32,7 @@ struct mst_gang_health {
     uint32_t live; /* as in the condition's message */
     int64_t annotated_ns, due_ns, earliest_check_ns, broken_at_ns;
     struct mst_time since;
-    struct mst_gang_progress progress; /* of an adapted root, else zero */
+    struct mst_gang_progress progress; /* of an adapted group, else zero */
 };
 
 static const struct {
@@ -272,6 +272,31 @@ void mst_health_group_set(struct mst_engine *engine, uint32_t row,
             mst_health_touch(engine, g);
 }
 
+static void take_progress(struct mst_engine *engine, uint32_t row,
+                          struct mst_gang_progress progress)
+{
+    struct mst_gang_health *h = gang_at(engine->health, row);
+    progress.started |= h->progress.started;
+    h->progress = progress;
+    h->succeeded |= progress.completing;
+    if (has_started(engine, row))
+        mst_health_touch(engine, row);
+}
+
+static void take_branch(struct mst_engine *engine, mst_sym ns,
+                        const struct mst_adapted_branch *branch)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t row = branch->composite ? mst_cluster_composite(c, ns, branch->name)
+                                           : mst_cluster_group(c, ns, branch->name);
+    mst_assert(row != MST_ROW_NONE);
+    struct mst_gang_health *h = gang_at(engine->health, row);
+    if (branch->progress.required)
+        take_progress(engine, row, branch->progress);
+    else
+        *h = (struct mst_gang_health){ .watched = h->watched, .due_ns = h->due_ns };
+}
+
 void mst_health_adapted(struct mst_engine *engine, uint32_t row,
                         const struct mst_adapted_root *root)
 {
@@ -283,13 +308,10 @@ void mst_health_adapted(struct mst_engine *engine, uint32_t row,
         restore(engine, h, condition);
     else if (!engine->begun && h->state != MST_HEALTH_COMPLETING) /* the carrier has left */
         *h = (struct mst_gang_health){ .watched = h->watched, .due_ns = h->due_ns };
-    const bool started = h->progress.started;
-    h->progress = root->progress;
-    h->progress.started |= started;
-    h->succeeded |= root->progress.completing;
     read_annotation(engine, row, root->release_after);
-    if (has_started(engine, row))
-        mst_health_touch(engine, row);
+    take_progress(engine, row, root->progress);
+    for (uint32_t i = 0; i < root->branches.n; i++)
+        take_branch(engine, root->ns, &root->branches.v[i]);
 }
 
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
@@ -406,7 +428,10 @@ static struct mst_str message_of(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_gang_health *h = &engine->health->gangs.v[group];
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    return mst_arena_printf(&engine->arena, "%u of %lld required %s are %s", h->live,
+    /* The Events of an adapted branch go to the object of the whole gang. */
+    const bool named = g->adapted && g->tree.root != group;
+    return mst_arena_printf(&engine->arena, "%s%s%u of %lld required %s are %s",
+                            named ? g->name.p : "", named ? ": " : "", h->live,
                             (long long)minimum_of(engine, group),
                             g->composite ? "child groups" : "members",
                             h->state == MST_HEALTH_NOT_READY ? "ready" : "live");
@@ -446,8 +471,10 @@ static void publish(struct mst_engine *engine, uint32_t group, mst_health_state 
 static bool depends_on_ancestor(const struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;
+    /* Without a declared mode, an adapter derives disrupted_whole from the number of members. */
+    const bool declared = !c->groups.v[mst_group_root(c, group)].whole_below_min;
     for (uint32_t g = parent_of(c, group); g != MST_ROW_NONE; g = parent_of(c, g))
-        if (c->groups.v[g].disrupted_whole ||
+        if ((declared && c->groups.v[g].disrupted_whole) ||
             (engine->health->gangs.v[g].below && !engine->health->gangs.v[g].succeeded))
             return true;
     return false;

@@ -46,7 +46,7 @@ void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *po
 void mst_health_group_set(struct mst_engine *engine, uint32_t row,
                           const struct mst_pod_group *group, bool added);
 void mst_health_group_removed(struct mst_engine *engine, uint32_t row);
-/* After every change of an adapted gang. It is monitored as a whole, at its root. */
+/* After every change of an adapted gang. Its root and its spare branches are monitored. */
 void mst_health_adapted(struct mst_engine *engine, uint32_t row,
                         const struct mst_adapted_root *root);
 /* Emits a Warning if the group's release-broken-after annotation is invalid. */
