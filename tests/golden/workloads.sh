@@ -2,15 +2,9 @@
 # workloads.sh - expansion of workloads, replacement of their pods, and admission.
 set -eu
 examples=$(realpath "$(dirname "$0")/../../examples")
-# shellcheck source=tests/support/expect.sh
-. "$(dirname "$0")/../support/expect.sh"
+# shellcheck source=tests/support/workloads.sh
+. "$(dirname "$0")/../support/workloads.sh"
 
-# object API_VERSION KIND METADATA REST
-object() { printf -- '---\napiVersion: %s\nkind: %s\nmetadata: {%s}\n%s\n' "$@"; }
-# template [POD_SPEC_FIELDS] - a pod of one CPU
-template() { echo "{metadata: {labels: {app: w}}, spec: {${1-} containers: [$container]}}"; }
-# at ANNOTATION VALUE
-at() { echo "annotations: {simulate.muster/$1: '$2'}"; }
 # job SPEC_FIELDS [METADATA [POD_SPEC_FIELDS]]
 job() { object batch/v1 Job "name: w, ${2-}" "spec: {$1 template: $(template "restartPolicy: Never, ${3-}")}"; }
 # app KIND SPEC_FIELDS [METADATA [POD_SPEC_FIELDS]]
@@ -18,31 +12,8 @@ app() {
     object apps/v1 "$1" "name: w, ${3-}" \
         "spec: {$2 selector: {matchLabels: {app: w}}, template: $(template "${4-}")}"
 }
-# sim CODE TEXT NODES [FLAG...] - simulates in.yaml on nodes of one CPU
-sim() {
-    sim_code=$1 sim_text=$2 sim_nodes=$3
-    shift 3
-    expect "$sim_code" "$sim_text" simulate -f in.yaml --nodes "$sim_nodes:cpu=1,memory=8Gi" "$@"
-}
-has() { check "prints $1" grep -qE -- "$1" out; }
-# A pod that preempts at 1m and runs for 1m.
-urgent() {
-    object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10'
-    object v1 Pod 'name: urgent, annotations: {simulate.muster/arrive-at: 1m, simulate.muster/run-for: 1m}' \
-        "spec: {priorityClassName: high, containers: [$container]}"
-}
-# round_trip PODS - the pods of a run, given back with their workload, are adopted
-round_trip() {
-    "$MUSTER" simulate -f in.yaml --nodes 32:cpu=2,memory=8Gi -o yaml >dump.yaml 2>out
-    expect 0 "pods: $1 bound, 0 pending" simulate -f in.yaml -f dump.yaml
-    has '^attempts: 0$'
-    has "adopted $1 existing"
-    absent deleted
-}
-container='{name: c, image: i, resources: {requests: {cpu: 1}}}'
 gang='scheduling: {schedulingPolicy: {gang: {}}, disruptionMode: {all: {}}},'
 indexed='completionMode: Indexed,'
-pod=$(template)
 
 # ---- Jobs ----
 
@@ -222,8 +193,6 @@ object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {runPolicy: {schedulingPolic
 sim 3 'pods: 2 bound, 1 pending' 2
 round_trip 3
 
-# labelled COUNT KEY VALUE - in the YAML of the last run
-labelled() { check "$1 with $2=$3" test "$(grep -cE " $2: \"?$3\"?\$" out)" = "$1"; }
 object ray.io/v1 RayCluster 'name: w' "spec: {$ray}" >in.yaml
 sim 0 'name: w-a-worker-' 12 -o yaml
 labelled 12 app.kubernetes.io/name kuberay
@@ -288,13 +257,6 @@ sim 0 'pods: 9 bound' 9
 
 # ---- bad input ----
 
-# refused TEXT COMMAND... - the manifest that COMMAND prints is an error
-refused() {
-    refused_text=$1
-    shift
-    "$@" >in.yaml
-    sim 2 "$refused_text" 1
-}
 refused 'spec.replicas: expands to 2000000000 pods' app Deployment 'replicas: 2000000000,'
 refused 'the limit is 500000' job 'parallelism: 2000000000,'
 refused 'the limit is 500000' job 'completions: 2000000000,' "$(at run-for 1s)"
