@@ -5,6 +5,7 @@
  *         strategies of pkg/registry.
  */
 #include "api/api_internal.h"
+#include "api/unmodelled.h"
 
 #define GROUP_FINALIZER "scheduling.k8s.io/podgroup-protection"
 #define COMPOSITE_FINALIZER "scheduling.k8s.io/compositepodgroup-protection"
@@ -47,6 +48,13 @@ static bool find_class(struct mst_api *api, struct mst_str name, mst_class_looku
         return true;
     }
     return false;
+}
+
+int64_t mst_api_class_priority(struct mst_api *api, struct mst_str name, mst_class_lookup *lookup,
+                               void *ctx)
+{
+    struct mst_class_ref class = { 0 };
+    return find_class(api, name, lookup, ctx, &class) ? class.value : 0;
 }
 
 static struct mst_str priority_text(struct mst_api *api, mst_kind kind, int64_t given, int64_t want)

@@ -54,7 +54,7 @@ bool mst_word_in(struct mst_str word, const char *words)
 void mst_api_check_fields(struct mst_api *api, const struct mst_value *root,
                           const struct mst_value *object, const char *fields)
 {
-    enum { FIELDS_MAX = 32 };
+    enum { FIELDS_MAX = 48 };
     struct mst_field known[FIELDS_MAX];
     struct mst_schema schema = { .fields = known };
     struct mst_decoder d = {

@@ -15,6 +15,9 @@ struct mst_object *mst_api_decode_one(struct mst_api *api, const struct mst_valu
 /* Warns of members of `object`, a part of `root`, that are not among the words of `fields`. */
 void mst_api_check_fields(struct mst_api *api, const struct mst_value *root,
                           const struct mst_value *object, const char *fields);
+/* The priority that admission gives a pod of that class, or of none; 0 if it does not exist. */
+int64_t mst_api_class_priority(struct mst_api *api, struct mst_str name, mst_class_lookup *lookup,
+                               void *ctx);
 /* Whether `word` is one of `words`, which are separated by single spaces. */
 bool mst_word_in(struct mst_str word, const char *words);
 /* The text of the first error. There must be one. */

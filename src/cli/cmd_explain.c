@@ -365,7 +365,7 @@ static void summarise(struct explaining *x, const struct mst_workload_filter *fi
 static const char *target_kind(const struct target *target)
 {
     if (target->workload)
-        return target->workload->name;
+        return mst_workload_title(target->workload).p;
     return target->kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(target->kind);
 }
 
@@ -479,7 +479,8 @@ const struct mst_command mst_command_explain = {
         "pending is explained, unless a target is given. NAME may be NAMESPACE/NAME. Any group\n"
         "of a tree (cpg is CompositePodGroup) stands for the whole tree.\n"
         "A workload stands for its pods: job, cronjob, deployment, replicaset, statefulset,\n"
-        "daemonset, jobset, lws, raycluster, rayjob, pytorchjob, mpijob.\n"
+        "daemonset, jobset, lws, raycluster, rayjob, rayservice, trainjob, pytorchjob, tfjob,\n"
+        "jaxjob, mpijob, vcjob (Volcano's Job), sparkapp.\n"
         "\n"
         "Exit code 0: nothing is pending. 3: something is. 2: invalid input. 1: the cluster\n"
         "is unreachable or denies access.",

@@ -29,6 +29,7 @@ struct list {
     struct mst_snapshot *snapshot;
     const struct mst_kind_info *info;
     mst_kind kind; /* MST_KIND_UNKNOWN: one of options.extra */
+    bool quiet;
     mst_api_state availability;
     uint32_t version_i; /* the first version that is served counts */
     list_state state;
@@ -344,7 +345,7 @@ static void refused(struct list *list, const struct mst_reply *reply)
         return;
     }
     list->availability = denied ? MST_API_FORBIDDEN : MST_API_NOT_SERVED;
-    if (denied)
+    if (denied && !list->quiet)
         note_refusal(list);
     list_is_done(list);
 }
@@ -442,7 +443,9 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
             mst_vec_push(&s->lists,
                          (struct list){ .snapshot = s, .info = mst_kind_info(kind), .kind = kind });
     for (uint32_t i = 0; i < options->extra_count; i++)
-        mst_vec_push(&s->lists, (struct list){ .snapshot = s, .info = &options->extra[i] });
+        mst_vec_push(&s->lists, (struct list){ .snapshot = s,
+                                               .info = &options->extra[i],
+                                               .quiet = i < options->quiet_count });
     /* Lists are borrowed by timers and requests: the vector does not grow from here on. */
     for (uint32_t i = 0; i < s->lists.n; i++) {
         s->lists.v[i].timer = evtimer_new(options->loop, on_timer, &s->lists.v[i]);

@@ -27,6 +27,7 @@ struct mst_snapshot_options {
     /* Further kinds to list, by group, plural and versions. Borrowed until `done`. */
     const struct mst_kind_info *extra;
     uint32_t extra_count;
+    uint32_t quiet_count; /* so many of them, from the first, get no note if they are forbidden */
     int64_t retry_min_ms; /* before a question is asked again; doubled each time; 0: 500 */
     /*
      * Everything is there, or `err` says why not. What was not listed since it is not served or

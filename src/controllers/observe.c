@@ -107,6 +107,8 @@ static uint32_t find_slot(const struct mst_reconciler *r, struct mst_set_state *
             return mst_slot_first_free(state);
         break;
     case MST_PODS_ORDINAL:
+        if (set->unnumbered)
+            return mst_str_eq(name, set->prefix) ? 0 : UINT32_MAX;
         if (name.n > set->prefix.n + 1 && memcmp(name.p, set->prefix.p, set->prefix.n) == 0)
             text = (struct mst_str){ name.p + set->prefix.n + 1, name.n - set->prefix.n - 1 };
         break;
@@ -150,8 +152,11 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
         return place;
     place.slot = slot;
     r->workloads[state->workload].status.adopted++;
+    const char *annotation = state->set->group_annotation;
+    const struct mst_str group =
+        annotation ? mst_meta_annotation(&pod->meta, annotation) : pod->spec.group_name;
     if (!state->serial)
-        state->group = pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
+        state->group = group.n ? group : MST_STR("");
     state->started = true;
     mst_reconciler_enqueue(r, state->workload);
     return place;
@@ -201,8 +206,10 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     if (action == MST_FAILURE_FATAL) {
         workload->job_failure = "failed: its podFailurePolicy ends it on a disruption";
     } else if (++state->failures > set->backoff_limit) {
-        workload->job_failure = "failed: it lost more pods than backoffLimit allows; a "
-                                "podFailurePolicy can ignore DisruptionTarget";
+        workload->job_failure = set->failure
+                                    ? set->failure
+                                    : "failed: it lost more pods than backoffLimit allows; a "
+                                      "podFailurePolicy can ignore DisruptionTarget";
     } else if (set->backoff_limit_per_index.set &&
                slot->failures > set->backoff_limit_per_index.value) {
         mst_slot_move(state, place.slot, MST_SLOT_DONE);

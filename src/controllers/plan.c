@@ -6,13 +6,36 @@
 
 /* ---- reading ---- */
 
+static const struct mst_value *root_of(const struct mst_plan *plan, const struct mst_value *v)
+{
+    const uintptr_t offset = (uintptr_t)v - (uintptr_t)plan->root;
+    return offset < plan->root->span * sizeof(*v) ? plan->root : plan->source;
+}
+
+struct mst_str mst_plan_path(const struct mst_plan *plan, const struct mst_value *v,
+                             struct mst_arena *arena)
+{
+    return mst_value_path(root_of(plan, v), v, arena);
+}
+
+void mst_plan_warn(struct mst_planner *p, const struct mst_value *at, const char *text)
+{
+    const struct mst_str path = mst_plan_path(p->plan, at, &p->scratch);
+    mst_diag_add(p->api->diags, MST_DIAG_WARNING, at, "%.*s: %s", MST_ARG(path), text);
+}
+
+void mst_plan_fields(struct mst_planner *p, const struct mst_value *object, const char *fields)
+{
+    mst_api_check_fields(p->api, root_of(p->plan, object), object, fields);
+}
+
 void mst_plan_fail(struct mst_planner *p, const struct mst_value *at, const char *field,
                    struct mst_str text)
 {
     if (p->failed)
         return;
     p->failed = true;
-    const struct mst_str path = mst_value_path(p->plan->source, at, &p->scratch);
+    const struct mst_str path = mst_plan_path(p->plan, at, &p->scratch);
     mst_diag_add(p->api->diags, MST_DIAG_ERROR, at, "%.*s%s%s: %.*s", MST_ARG(path),
                  path.n && field ? "." : "", field ? field : "", MST_ARG(text));
 }
@@ -48,6 +71,36 @@ const struct mst_value *mst_plan_require(struct mst_planner *p, const struct mst
     if (!found)
         mst_plan_fail(p, v, path, MST_STR("Required value"));
     return found;
+}
+
+const struct mst_value *mst_plan_list(struct mst_planner *p, const struct mst_value *v,
+                                      const char *path)
+{
+    static const struct mst_value empty = { .type = MST_ARRAY, .span = 1 };
+    v = mst_plan_get(p, v, path, MST_ARRAY);
+    return v ? v : &empty;
+}
+
+const struct mst_value *mst_plan_map(struct mst_planner *p, const struct mst_value *v,
+                                     const char *path)
+{
+    static const struct mst_value empty = { .type = MST_OBJECT, .span = 1 };
+    v = mst_plan_get(p, v, path, MST_OBJECT);
+    return v ? v : &empty;
+}
+
+const struct mst_value *mst_plan_quantities(struct mst_planner *p, const struct mst_value *v,
+                                            const char *path)
+{
+    const struct mst_value *map = mst_plan_map(p, v, path);
+    MST_EACH_MEMBER (key, map) {
+        struct mst_quantity quantity;
+        struct mst_err err;
+        if ((key[1].type == MST_NUMBER || has_type(p, key + 1, MST_STRING)) &&
+            mst_quantity_parse(mst_value_str(key + 1), &quantity, &err))
+            mst_plan_fail(p, key + 1, NULL, mst_str_of(err.text));
+    }
+    return map->n && !p->failed ? map : NULL;
 }
 
 uint32_t mst_plan_count(struct mst_planner *p, const struct mst_value *v, const char *path,
@@ -94,6 +147,11 @@ bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const cha
 struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key)
 {
     return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");
+}
+
+struct mst_str mst_plan_label_of(const struct mst_value *object, const char *key)
+{
+    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.labels"), key), "");
 }
 
 bool mst_plan_within_limit(struct mst_planner *p, const struct mst_value *at, uint64_t pods)
@@ -172,6 +230,18 @@ static void inherit_annotations(struct mst_planner *p, struct mst_draft *draft)
     }
 }
 
+void mst_plan_check_template(struct mst_planner *p, const struct mst_value *template)
+{
+    (void)mst_plan_get(p, template, "metadata.labels", MST_OBJECT);
+    (void)mst_plan_get(p, template, "metadata.annotations", MST_OBJECT);
+    (void)mst_plan_get(p, template, "spec.tolerations", MST_ARRAY);
+    (void)mst_plan_get(p, template, "spec.volumes", MST_ARRAY);
+    (void)mst_plan_get(p, template, "spec.affinity", MST_OBJECT);
+    (void)mst_plan_get(p, template, "spec.nodeSelector", MST_OBJECT);
+    (void)mst_plan_get(p, template, "spec.containers", MST_ARRAY);
+    (void)mst_plan_get(p, template, "spec.initContainers", MST_ARRAY);
+}
+
 struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *template,
                                const struct mst_owner *owner, uint32_t count)
 {
@@ -183,13 +253,8 @@ struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *te
                                        .template = template,
                                        .total = count,
                                        .parallelism = count };
-    /* Editing these would hide a wrong type from the pod's decoder. */
     (void)mst_plan_require(p, template, "spec", MST_OBJECT);
-    (void)mst_plan_get(p, template, "metadata.labels", MST_OBJECT);
-    (void)mst_plan_get(p, template, "metadata.annotations", MST_OBJECT);
-    (void)mst_plan_get(p, template, "spec.tolerations", MST_ARRAY);
-    (void)mst_plan_get(p, template, "spec.volumes", MST_ARRAY);
-    (void)mst_plan_get(p, template, "spec.affinity", MST_OBJECT);
+    mst_plan_check_template(p, template);
     p->values += template ? template->span : 0;
     if (p->values > DRAFT_VALUES_MAX)
         mst_plan_fail(p, template, NULL, MST_STR("too large for this many replicas"));
@@ -206,6 +271,50 @@ void mst_plan_label(struct mst_planner *p, struct mst_draft *draft, const char *
     mst_pattern_apply(&p->scratch,
                       mst_doc_at(&p->scratch, draft->pod, "metadata.labels", MST_OBJECT), pattern,
                       vars);
+}
+
+void mst_plan_annotate(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
+                       const struct mst_var *vars)
+{
+    mst_pattern_apply(&p->scratch,
+                      mst_doc_at(&p->scratch, draft->pod, "metadata.annotations", MST_OBJECT),
+                      pattern, vars);
+}
+
+struct mst_doc *mst_plan_inject(struct mst_planner *p, struct mst_draft *draft, const char *path,
+                                const char *json)
+{
+    struct mst_arena *a = &p->scratch;
+    struct mst_doc *container =
+        mst_doc_append(a, mst_doc_at(a, draft->pod, path, MST_ARRAY), MST_OBJECT);
+    mst_doc_assign(a, container, mst_plan_literal(p, json));
+    return container;
+}
+
+bool mst_plan_claims_fit(struct mst_planner *p, const struct mst_value *at, uint32_t count)
+{
+    if (count > MST_SHARED_CLAIMS_MAX)
+        mst_plan_fail(p, at, NULL,
+                      mst_arena_printf(&p->scratch, "Too many: %u: must have at most %d claims",
+                                       count, MST_SHARED_CLAIMS_MAX));
+    return !p->failed;
+}
+
+void mst_plan_add_claim(struct mst_planner *p, struct mst_str name,
+                        const struct mst_value *template)
+{
+    const struct mst_owner id = mst_plan_child(p, "v1", "PersistentVolumeClaim", name);
+    struct mst_doc *claim = mst_manifest_new(&p->scratch, &id, p->ns, NULL);
+    mst_manifest_fill(&p->scratch, claim, template);
+    mst_vec_push(&p->claims, mst_doc_tape(claim, p->arena));
+}
+
+uint64_t mst_plan_pods(const struct mst_planner *p, uint32_t first)
+{
+    uint64_t pods = 0;
+    for (uint32_t i = first; i < p->drafts.n; i++)
+        pods += MST_MIN(p->drafts.v[i]->set.total, p->drafts.v[i]->set.parallelism);
+    return pods;
 }
 
 void mst_plan_role(struct mst_planner *p, struct mst_draft *draft, struct mst_str role)
@@ -247,9 +356,10 @@ bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
                   .uid = plan->head.meta.uid },
     };
     mst_assert(p.self.name.n && p.self.uid.n && p.ns.n);
+    plan->root = plan->source;
     p.spec = mst_plan_require(&p, plan->source, "spec", MST_OBJECT);
     if (plan->kind->spec_fields)
-        mst_api_check_fields(api, plan->source, p.spec, plan->kind->spec_fields);
+        mst_plan_fields(&p, p.spec, plan->kind->spec_fields);
     plan->finished = has_finished(&p);
     if (p.spec)
         plan->kind->plan(&p);
@@ -259,6 +369,11 @@ bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
         plan->sets.v[i] = p.drafts.v[i]->set;
         plan->sets.v[i].pod = mst_doc_tape(p.drafts.v[i]->pod, p.arena);
     }
+    plan->claims.n = p.failed ? 0 : p.claims.n;
+    plan->claims.v = MST_NEW_N(p.arena, const struct mst_value *, plan->claims.n);
+    for (uint32_t i = 0; i < plan->claims.n; i++)
+        plan->claims.v[i] = p.claims.v[i];
+    mst_vec_done(&p.claims);
     mst_vec_done(&p.drafts);
     mst_arena_done(&p.scratch);
     return !p.failed;

@@ -28,7 +28,8 @@ struct mst_workload_kind {
     const char *name_label;  /* pod label that holds the workload's name; may be NULL */
     const char *spec_fields; /* separated by spaces; NULL: unknown fields are not reported */
     bool selects;            /* spec.selector is a required label selector */
-    bool starts_runs;        /* its children have generated names and are reconciled on their own */
+    const char *runs;        /* the kind of its children, if they have generated names; else NULL */
+    bool has_runtime; /* its templates are in another object; a stored child describes it better */
 };
 
 /* NULL when the kind cannot be expanded. */
@@ -36,6 +37,10 @@ const struct mst_workload_kind *mst_workload_kind_of(struct mst_str api_version,
                                                      struct mst_str kind);
 /* By the names kubectl accepts: "job", "jobs", "job.batch", "sts". NULL when unknown. */
 const struct mst_workload_kind *mst_workload_kind_named(struct mst_str word);
+/* The kind's name in messages and keys, where Volcano's Job must differ from Kubernetes'. */
+struct mst_str mst_kind_title(struct mst_str api_version, struct mst_str kind);
+/* The same for a row of the table. The text ends with NUL. */
+struct mst_str mst_workload_title(const struct mst_workload_kind *kind);
 /* Whether owner references or labels tie a pod to the named workload of its namespace. */
 bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_kind *kind,
                        struct mst_str name, const struct mst_meta *pod);
@@ -46,6 +51,8 @@ struct mst_str mst_label_text(const struct mst_syms *syms, const struct mst_meta
                               const char *key);
 
 #define MST_LWS_PREFIX "leaderworkerset.sigs.k8s.io/"
+#define MST_TRAINER_GROUP "trainer.kubeflow.org"
+#define MST_TRAINER_VERSION "v1alpha1"
 
 typedef enum {
     MST_PODS_ANONYMOUS, /* PREFIX-xxxxx */
@@ -57,23 +64,30 @@ typedef enum {
 /* Pod sets first .. first + count - 1 of the same plan must be running, or complete. */
 struct mst_dependency {
     uint32_t first, count;
+    uint32_t spare; /* so many pods of each set may be missing */
     bool complete;
 };
 typedef MST_LIST(struct mst_dependency) mst_dependencies;
 
 typedef enum { MST_FAILURE_COUNT, MST_FAILURE_IGNORE, MST_FAILURE_FATAL } mst_failure_action;
 
+/* A Workload or ReplicaSet, a native PodGroup, and the PodGroup of another scheduler. */
+enum { MST_SET_PARENT, MST_SET_GROUP, MST_SET_FOREIGN_GROUP, MST_SET_OBJECTS };
+
 struct mst_pod_set {
     struct mst_str key;    /* identifies the set across versions, and its pods in a dump */
     struct mst_str prefix; /* of pod names */
-    const struct mst_value *template; /* in the workload's manifest */
+    const struct mst_value *template; /* in the plan's source or root, unless `origin` is set */
+    const struct mst_value *origin;   /* the part of the source that the template was built from */
     const struct mst_value *pod;      /* Pod manifest without name and index */
     const struct mst_value *claims;   /* volumeClaimTemplates, or NULL */
-    /* Created before the pods: a Workload or ReplicaSet, and a PodGroup. Each may be NULL. */
-    const struct mst_value *objects[2];
-    const struct mst_pod *daemon; /* MST_PODS_PER_NODE: `pod`, decoded */
+    const struct mst_value *objects[MST_SET_OBJECTS]; /* created before the pods; may be NULL */
+    const struct mst_pod *daemon;                     /* MST_PODS_PER_NODE: `pod`, decoded */
     mst_pod_identity identity;
-    const char *pod_labels;       /* pattern with {index}, {next} and {pod}; may be NULL */
+    bool unnumbered; /* MST_PODS_ORDINAL: the only pod is named PREFIX */
+    bool numbered;   /* MST_PODS_ANONYMOUS: PREFIX-N from 1; a replacement gets the next number */
+    const char *pod_labels;      /* pattern with {index}, {next}, {pod} and {suffix}; may be NULL */
+    const char *pod_annotations; /* the same, if there is one for labels; may be NULL */
     const char *first_pod_labels; /* replaces it for the first pod; may be NULL */
     /* If not 0, so many pods form a replica, which adds {replica}, {replica-name} and {host}. */
     uint32_t hosts;
@@ -82,15 +96,18 @@ struct mst_pod_set {
     uint32_t total;       /* replicas or completions */
     uint32_t parallelism; /* at most this many at once */
     mst_dependencies after;
-    bool ordered;       /* one at a time, each after the previous one has a node */
-    bool await_removal; /* a terminating pod is not replaced yet */
-    bool assigns_group; /* the controller, not the template, names the PodGroup */
+    bool after_any;               /* one of `after` suffices */
+    bool ordered;                 /* one at a time, each after the previous one has a node */
+    bool await_removal;           /* a terminating pod is not replaced yet */
+    bool assigns_group;           /* the controller, not the template, names the PodGroup */
+    const char *group_annotation; /* names the set's foreign group; may be NULL */
     /* When a pod is lost, these sets of the plan lose all of theirs. */
     uint32_t restart_first, restart_count;
     /* Jobs: a lost pod is a failure. */
     bool job;
     bool work_queue; /* no completions: the first success ends pod creation */
     uint32_t backoff_limit;
+    const char *failure; /* the message when that limit is exceeded; NULL: a Job's */
     struct mst_opt_int backoff_limit_per_index;
     mst_failure_action on_disruption;
 };
@@ -102,10 +119,19 @@ struct mst_plan {
     struct mst_workload_selector head; /* metadata, with name, namespace and UID, and selector */
     /* Set by mst_plan_make. */
     MST_LIST(struct mst_pod_set) sets;
+    MST_LIST(const struct mst_value *) claims; /* PersistentVolumeClaims that the pods share */
+    const struct mst_value *root;              /* `source`, or a TrainJob's patched runtime */
     bool suspended;
     bool finished;     /* according to its status */
     bool assumes_gang; /* it has a PodGroup that its operator creates only when configured to */
     uint32_t restarts_max;
+};
+
+/* A TrainingRuntime or ClusterTrainingRuntime. */
+struct mst_training_runtime {
+    const struct mst_value *source;
+    struct mst_str ns; /* absent: of the cluster */
+    struct mst_str name, file;
 };
 
 struct mst_plan_options {
@@ -116,12 +142,21 @@ struct mst_plan_options {
     int64_t now_s;            /* names the run of a CronJob */
     /* The manifest of the Workload whose controllerRef is `owner`, or NULL. */
     const struct mst_value *(*find_workload)(void *ctx, mst_sym ns, const struct mst_owner *owner);
+    mst_class_lookup *find_class;
     void *ctx;
+    MST_LIST(struct mst_training_runtime) runtimes; /* a later one replaces an earlier one */
 };
 
-/* Returns false after reporting the first invalid field to api->diags; the plan is then empty. */
+/*
+ * Returns false after reporting the first invalid field to api->diags; the plan is then empty.
+ * If the plan's root is a runtime, its name is appended to api->diags->object.
+ */
 bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
                    const struct mst_plan_options *options);
+
+/* The path to a value in the plan's root or source; "" if it is in neither. */
+struct mst_str mst_plan_path(const struct mst_plan *plan, const struct mst_value *v,
+                             struct mst_arena *arena);
 
 struct mst_pod_request {
     uint32_t index;       /* from 0 */

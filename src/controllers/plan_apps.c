@@ -43,7 +43,7 @@ void mst_plan_deployment(struct mst_planner *p)
     mst_doc_put(a, set, "spec.selector", mst_value_get(p->spec, "selector"));
     mst_pattern_apply(a, mst_doc_at(a, set, "spec.selector.matchLabels", MST_OBJECT),
                       "pod-template-hash={hash}", vars);
-    draft->set.objects[0] = mst_doc_tape(set, p->arena);
+    draft->set.objects[MST_SET_PARENT] = mst_doc_tape(set, p->arena);
 }
 
 const struct mst_value *mst_plan_claims(struct mst_planner *p, const struct mst_value *spec)

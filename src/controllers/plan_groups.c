@@ -43,7 +43,7 @@ static void compile(struct mst_planner *p, struct mst_doc *spec, const struct ms
 
 static void join(struct mst_planner *p, struct mst_draft *draft, const struct mst_value *group)
 {
-    draft->set.objects[1] = group;
+    draft->set.objects[MST_SET_GROUP] = group;
     draft->set.assigns_group = true;
     mst_doc_at(&p->scratch, draft->pod, "spec.schedulingGroup.podGroupName", MST_STRING)->text =
         mst_value_text(group, "metadata.name");
@@ -95,7 +95,7 @@ static void plan_own_workload(struct mst_planner *p, const struct mst_job *job,
     const bool gang = mst_plan_get(p, scheduling, "schedulingPolicy.gang", MST_OBJECT);
     compile(p, template, scheduling, gang ? MST_MAX(draft->set.parallelism, 1U) : 0,
             priority_class(p, draft));
-    draft->set.objects[0] = mst_doc_tape(workload, p->arena);
+    draft->set.objects[MST_SET_PARENT] = mst_doc_tape(workload, p->arena);
     struct mst_doc *group = instantiate(p, job, id.name, mst_doc_tape(template, a), MST_STR(""));
     mst_manifest_own(a, group, &id, false);
     join(p, draft, mst_doc_tape(group, p->arena));
@@ -202,15 +202,14 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
         plan_own_workload(p, job, draft, scheduling);
     if (!scheduling || is_repeat(p, draft))
         return;
-    mst_api_check_fields(p->api, p->plan->source, scheduling,
-                         "schedulingPolicy schedulingConstraints disruptionMode resourceClaims");
+    mst_plan_fields(p, scheduling,
+                    "schedulingPolicy schedulingConstraints disruptionMode resourceClaims");
     if (ignored)
         mst_diag_add(p->api->diags, MST_DIAG_WARNING, scheduling, "spec.scheduling is ignored: %s",
                      ignored);
 }
 
-/* Natively, or through pod metadata that an adapter reads. */
-static bool names_group(const struct mst_draft *draft)
+bool mst_plan_names_group(const struct mst_draft *draft)
 {
     const struct mst_value *template = draft->set.template;
     return draft->set.assigns_group || mst_value_at(template, "spec.schedulingGroup") ||
@@ -231,12 +230,11 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
 {
     const struct mst_value *scheduling = mst_plan_get(p, p->spec, "scheduling", MST_OBJECT);
     const bool requested = gang.requested || scheduling;
-    uint64_t pods = 0;
     if (p->failed || !p->options->groups || !(requested || p->options->group_operator_pods))
         return;
     for (uint32_t i = gang.first; i < p->drafts.n; i++) {
         const struct mst_draft *draft = p->drafts.v[i];
-        if (names_group(draft))
+        if (mst_plan_names_group(draft))
             return;
         if (!can_share_group(p, draft, p->drafts.v[gang.first])) {
             if (requested && gang.first == 0)
@@ -245,8 +243,8 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
                              "and one priorityClassName that is no system class");
             return;
         }
-        pods += MST_MIN(draft->set.total, draft->set.parallelism);
     }
+    const uint64_t pods = mst_plan_pods(p, gang.first);
     if (!pods || !mst_plan_within_limit(p, p->spec, pods))
         return;
     uint32_t min_count = gang.min_count ? gang.min_count : (uint32_t)pods;
@@ -260,4 +258,64 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
     for (uint32_t i = gang.first; i < p->drafts.n; i++)
         join(p, p->drafts.v[i], manifest);
     p->plan->assumes_gang = !requested;
+}
+
+/* ---- the PodGroups of other schedulers ---- */
+
+static const struct {
+    const char *api_version, *label, *annotation;
+} systems[] = {
+    [MST_GROUP_VOLCANO] = { "scheduling.volcano.sh/v1beta1",
+                            .annotation = "scheduling.k8s.io/group-name" },
+    [MST_GROUP_COSCHEDULING] = { "scheduling.x-k8s.io/v1alpha1",
+                                 .label = "scheduling.x-k8s.io/pod-group" },
+    [MST_GROUP_KAI] = { "scheduling.run.ai/v2alpha2", .annotation = "pod-group-name" },
+};
+
+struct mst_group_draft mst_plan_foreign_group(struct mst_planner *p, mst_group_system system,
+                                              struct mst_str name, uint64_t min_member)
+{
+    const struct mst_owner id = mst_plan_child(p, systems[system].api_version, "PodGroup", name);
+    struct mst_group_draft group = { .system = system, .name = name };
+    group.manifest = mst_manifest_new(&p->scratch, &id, p->ns, &p->self);
+    group.spec = mst_doc_at(&p->scratch, group.manifest, "spec", MST_OBJECT);
+    mst_doc_at(&p->scratch, group.spec, "minMember", MST_NUMBER)->text =
+        mst_plan_number(p, min_member);
+    return group;
+}
+
+void mst_plan_foreign_text(struct mst_planner *p, const struct mst_group_draft *group,
+                           const char *field, struct mst_str text)
+{
+    if (text.n)
+        mst_doc_at(&p->scratch, group->spec, field, MST_STRING)->text = text;
+}
+
+void mst_plan_foreign_annotate(struct mst_planner *p, const struct mst_group_draft *group)
+{
+    struct mst_arena *a = &p->scratch;
+    const struct mst_value *given = mst_plan_map(p, p->plan->source, "metadata.annotations");
+    MST_EACH_MEMBER (key, given) {
+        if (mst_str_has_prefix(mst_value_str(key), "simulate.muster/"))
+            continue;
+        struct mst_doc *map = mst_doc_at(a, group->manifest, "metadata.annotations", MST_OBJECT);
+        mst_doc_assign(a, mst_doc_make(a, map, mst_value_str(key), MST_NULL), key + 1);
+    }
+}
+
+void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *group)
+{
+    struct mst_arena *a = &p->scratch;
+    const char *label = systems[group->system].label;
+    const char *annotation = systems[group->system].annotation;
+    const struct mst_value *manifest = mst_doc_tape(group->manifest, p->arena);
+    for (uint32_t i = 0; i < p->drafts.n; i++) {
+        struct mst_draft *draft = p->drafts.v[i];
+        struct mst_doc *map =
+            mst_doc_at(a, draft->pod, label ? "metadata.labels" : "metadata.annotations",
+                       MST_OBJECT);
+        mst_doc_set_str(a, map, label ? label : annotation, group->name);
+        draft->set.objects[MST_SET_FOREIGN_GROUP] = manifest;
+        draft->set.group_annotation = annotation;
+    }
 }

@@ -13,8 +13,13 @@
 #define MST_JOB_INDEX "batch.kubernetes.io/job-completion-index"
 #define MST_JOBSET_PREFIX "jobset.sigs.k8s.io/"
 #define MST_KUBEFLOW_PREFIX "training.kubeflow.org/"
+#define MST_VOLCANO_PREFIX "volcano.sh/"
+#define MST_VOLCANO_JOB_VERSION "batch.volcano.sh/v1alpha1"
+#define MST_SPARK_PREFIX "sparkoperator.k8s.io/"
 #define MST_STATEFUL_LABELS                                                                        \
     "statefulset.kubernetes.io/pod-name={pod},apps.kubernetes.io/pod-index={index}"
+
+enum { MST_SHARED_CLAIMS_MAX = 64 }; /* per workload; each may be added to every pod set */
 
 /* A pod set whose manifest can still be edited. */
 struct mst_draft {
@@ -32,6 +37,7 @@ struct mst_planner {
     struct mst_str ns;
     struct mst_owner self;
     MST_VEC(struct mst_draft *) drafts;
+    MST_VEC(const struct mst_value *) claims;
     uint64_t values; /* in the drafts */
     bool failed;
 };
@@ -41,6 +47,19 @@ struct mst_planner {
 /* Reports "PATH.FIELD: TEXT", where PATH leads to `at`. `field` may be NULL. */
 void mst_plan_fail(struct mst_planner *p, const struct mst_value *at, const char *field,
                    struct mst_str text);
+/* The same as a warning. */
+void mst_plan_warn(struct mst_planner *p, const struct mst_value *at, const char *text);
+/* Warns of members of `object` that are not among the words of `fields`. */
+void mst_plan_fields(struct mst_planner *p, const struct mst_value *object, const char *fields);
+/* An array that defaults to an empty one. */
+const struct mst_value *mst_plan_list(struct mst_planner *p, const struct mst_value *v,
+                                      const char *path);
+/* An object that defaults to an empty one. */
+const struct mst_value *mst_plan_map(struct mst_planner *p, const struct mst_value *v,
+                                     const char *path);
+/* A map of quantities, or NULL. */
+const struct mst_value *mst_plan_quantities(struct mst_planner *p, const struct mst_value *v,
+                                            const char *path);
 /* The value at a dotted path, or NULL. MST_TRUE stands for both booleans. */
 const struct mst_value *mst_plan_get(struct mst_planner *p, const struct mst_value *v,
                                      const char *path, mst_value_type type);
@@ -59,9 +78,13 @@ bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const cha
                      const char *usual, const char *other);
 /* The annotation of a manifest or template, or an absent span. */
 struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key);
+/* The same for a label. */
+struct mst_str mst_plan_label_of(const struct mst_value *object, const char *key);
 /* False, with an error at `at`, when that many pods exceed the limit. */
 bool mst_plan_within_limit(struct mst_planner *p, const struct mst_value *at, uint64_t pods);
 
+/* Checks the types of the fields that planners edit, which would hide them from the decoder. */
+void mst_plan_check_template(struct mst_planner *p, const struct mst_value *template);
 /* The volumeClaimTemplates of `spec`, each with a name, or NULL. */
 const struct mst_value *mst_plan_claims(struct mst_planner *p, const struct mst_value *spec);
 
@@ -85,6 +108,15 @@ void mst_manifest_own(struct mst_arena *arena, struct mst_doc *manifest,
 void mst_manifest_fill(struct mst_arena *arena, struct mst_doc *manifest,
                        const struct mst_value *template);
 
+/* The object in `list` with that name, or NULL. `list` may be NULL. */
+struct mst_doc *mst_manifest_named(const struct mst_doc *list, struct mst_str name);
+/* Sets the members of `from`, if it is an object, in the map at `path`. */
+void mst_manifest_overlay(struct mst_arena *arena, struct mst_doc *manifest, const char *path,
+                          const struct mst_value *from);
+/* Adds a volume for a claim to a pod or template. It replaces a volume of that name. */
+void mst_manifest_mount(struct mst_arena *arena, struct mst_doc *pod, struct mst_str name,
+                        struct mst_str claim);
+
 /* A decimal number in the plan's arena. */
 struct mst_str mst_plan_number(struct mst_planner *p, uint64_t n);
 /* FNV-1a of a text in the alphabet of generated names, as upstream's controllers compute it. */
@@ -102,6 +134,22 @@ struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *te
 /* Adds labels to the pods of a set; see mst_pattern_apply. */
 void mst_plan_label(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
                     const struct mst_var *vars);
+/* The same for annotations. */
+void mst_plan_annotate(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
+                       const struct mst_var *vars);
+/* The JSON of a container that an operator adds. */
+#define MST_CONTAINER(name, cpu, memory, cpu_limit, memory_limit)                                  \
+    "{\"name\":\"" name "\",\"image\":\"" name "\",\"resources\":{\"requests\":{\"cpu\":\"" cpu    \
+    "\",\"memory\":\"" memory "\"},\"limits\":{\"cpu\":\"" cpu_limit                               \
+    "\",\"memory\":\"" memory_limit "\"}}}"
+/* Appends a container that is part of the program to the list at `path` of a set's pods. */
+struct mst_doc *mst_plan_inject(struct mst_planner *p, struct mst_draft *draft, const char *path,
+                                const char *json);
+/* False, with an error at `at`, when that many shared claims exceed the limit. */
+bool mst_plan_claims_fit(struct mst_planner *p, const struct mst_value *at, uint32_t count);
+/* Adds a PersistentVolumeClaim that the pods share. `template` has metadata and spec. */
+void mst_plan_add_claim(struct mst_planner *p, struct mst_str name,
+                        const struct mst_value *template);
 /* Distinguishes sets of one owner, by the value of a label that mst_pod_role reads. */
 void mst_plan_role(struct mst_planner *p, struct mst_draft *draft, struct mst_str role);
 /* Starts a set when sets first .. first + count - 1 are running. */
@@ -139,6 +187,40 @@ struct mst_gang {
 /* Plans an operator's PodGroup, unless the templates already name a group. */
 void mst_plan_gang(struct mst_planner *p, struct mst_gang gang);
 
+/* Whether the pods of a set name a group, natively or for an adapter. */
+bool mst_plan_names_group(const struct mst_draft *draft);
+
+typedef enum { MST_GROUP_VOLCANO, MST_GROUP_COSCHEDULING, MST_GROUP_KAI } mst_group_system;
+
+/* The PodGroup of another scheduler, which an adapter turns into a gang. */
+struct mst_group_draft {
+    mst_group_system system;
+    struct mst_str name;
+    struct mst_doc *manifest, *spec;
+};
+/* A group with only a minimum; the caller may add to its manifest. */
+struct mst_group_draft mst_plan_foreign_group(struct mst_planner *p, mst_group_system system,
+                                              struct mst_str name, uint64_t min_member);
+/* Sets a field of its spec, unless the text is empty. */
+void mst_plan_foreign_text(struct mst_planner *p, const struct mst_group_draft *group,
+                           const char *field, struct mst_str text);
+/* Copies the workload's annotations to it, except the simulator's. */
+void mst_plan_foreign_annotate(struct mst_planner *p, const struct mst_group_draft *group);
+/* Makes all sets its members. */
+void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *group);
+/* The pods that the sets from `first` on run at once. */
+uint64_t mst_plan_pods(const struct mst_planner *p, uint32_t first);
+
+/* ---- JobSets ---- */
+
+struct mst_job_set {
+    struct mst_owner id;
+    const struct mst_value *manifest; /* with metadata and spec */
+    bool grouped;                     /* the caller plans the group */
+};
+/* Adds the pods of a JobSet, which must be the first of the plan, with their claims and gangs. */
+void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set);
+
 /* The planners of workload_kinds.c. */
 typedef void mst_planner_fn(struct mst_planner *p);
 /* plan_job.c */
@@ -148,8 +230,23 @@ mst_planner_fn mst_plan_deployment, mst_plan_replica_set, mst_plan_stateful_set,
     mst_plan_daemon_set;
 /* plan_replicated.c */
 mst_planner_fn mst_plan_job_set, mst_plan_leader_worker_set;
-/* plan_roles.c */
-mst_planner_fn mst_plan_ray_cluster, mst_plan_ray_job, mst_plan_pytorch_job, mst_plan_mpi_job;
+/* plan_ray.c */
+mst_planner_fn mst_plan_ray_cluster, mst_plan_ray_job, mst_plan_ray_service;
+/* plan_kubeflow.c */
+mst_planner_fn mst_plan_pytorch_job, mst_plan_tf_job, mst_plan_jax_job, mst_plan_mpi_job;
+/* plan_trainer.c, plan_volcano.c, plan_spark.c */
+mst_planner_fn mst_plan_train_job, mst_plan_volcano_job, mst_plan_spark_application;
+
+/* The fields of a JobSetSpec. */
+#define MST_JOB_SET_FIELDS                                                                         \
+    "replicatedJobs network successPolicy failurePolicy startupPolicy suspend coordinator "        \
+    "managedBy ttlSecondsAfterFinished activeDeadlineSeconds volumeClaimPolicies scheduling"
+
+/* The fields of a RayClusterSpec. */
+#define MST_RAY_CLUSTER_FIELDS                                                                     \
+    "upgradeStrategy authOptions suspend idleSuspend idleTerminationOptions managedBy "            \
+    "autoscalerOptions headServiceAnnotations enableInTreeAutoscaling gcsFaultToleranceOptions "   \
+    "historyServerOptions networkPolicy tlsOptions headGroupSpec rayVersion workerGroupSpecs"
 
 /* The fields of a JobSpec. */
 #define MST_JOB_FIELDS                                                                             \

@@ -70,7 +70,7 @@ static void read_completions(struct mst_planner *p, const struct mst_job *job,
                       MST_STR("Required value: when completion mode is Indexed"));
     set->work_queue = false;
     set->identity = MST_PODS_INDEXED;
-    set->pod_labels = MST_JOB_INDEX "={index}";
+    set->pod_labels = set->pod_annotations = MST_JOB_INDEX "={index}";
 }
 
 struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *job)
@@ -114,8 +114,7 @@ void mst_plan_cron_job(struct mst_planner *p)
         .parent = &p->self,
         .manifest = mst_plan_require(p, p->spec, "jobTemplate", MST_OBJECT),
     };
-    mst_api_check_fields(p->api, p->plan->source, mst_value_at(job.manifest, "spec"),
-                         MST_JOB_FIELDS);
+    mst_plan_fields(p, mst_value_at(job.manifest, "spec"), MST_JOB_FIELDS);
     p->plan->suspended =
         mst_plan_flag(p, p->spec, "suspend") || mst_plan_flag(p, job.manifest, "spec.suspend");
     mst_plan_add_job(p, &job);

@@ -222,7 +222,7 @@ static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32
     }
     if (set->identity == MST_PODS_PER_NODE)
         request.node = mst_sym_str(r->api.syms, r->nodes.v[index].name);
-    if (!mst_value_at(set->template, "spec.schedulingGroup"))
+    if (set->group_annotation || !mst_value_at(set->template, "spec.schedulingGroup"))
         request.group = state->group;
     if (set->claims) {
         MST_EACH_ELEMENT (claim, set->claims)
@@ -341,16 +341,31 @@ static void cover_nodes(struct sync *s, struct mst_set_state *state)
 
 /* ---- one sync ---- */
 
-static bool dependencies_met(const struct mst_workload_state *w, mst_dependencies after)
+static bool is_met(const struct mst_workload_state *w, struct mst_dependency on)
 {
-    for (uint32_t i = 0; i < after.n; i++) {
-        mst_assert(after.v[i].first + after.v[i].count <= w->sets.n);
-        for (uint32_t k = after.v[i].count; k > 0; k--) { /* the last is ready last */
-            const struct mst_set_state *other = w->sets.v[after.v[i].first + k - 1];
-            if (wanted_pods(other) > (after.v[i].complete ? 0 : other->counts[MST_SLOT_RUNNING]))
-                return false;
-        }
+    mst_assert(on.first + on.count <= w->sets.n);
+    for (uint32_t k = on.count; k > 0; k--) { /* the last is ready last */
+        const struct mst_set_state *other = w->sets.v[on.first + k - 1];
+        if (wanted_pods(other) > (on.complete ? 0 : other->counts[MST_SLOT_RUNNING] + on.spare))
+            return false;
     }
+    return true;
+}
+
+static bool dependencies_met(const struct mst_workload_state *w, const struct mst_pod_set *set)
+{
+    for (uint32_t i = 0; i < set->after.n; i++)
+        if (is_met(w, set->after.v[i]) == set->after_any)
+            return set->after_any;
+    return !set->after_any || !set->after.n;
+}
+
+static bool create_shared_claims(const struct sync *s)
+{
+    const struct mst_plan *plan = s->workload->status.plan;
+    for (uint32_t i = 0; i < plan->claims.n; i++)
+        if (!create(s, plan->claims.v[i], false))
+            return false;
     return true;
 }
 
@@ -364,6 +379,9 @@ static void sync_set(struct sync *s, struct mst_set_state *state)
     }
     if (status->failure.p || status->plan->finished || status->plan->head.meta.deleted.set)
         return;
+    if (state->changed && !status->settled && state == s->workload->sets.v[0] &&
+        !create_shared_claims(s))
+        return;
     /* As in the Job controller, a workload that already has pods gets no new group. */
     if (state->changed && !status->settled && !state->group.p) {
         for (size_t k = 0; k < MST_COUNT(set->objects); k++) {
@@ -375,7 +393,7 @@ static void sync_set(struct sync *s, struct mst_set_state *state)
     state->changed = false;
     if (status->plan->suspended)
         return;
-    state->started = state->started || dependencies_met(s->workload, set->after);
+    state->started = state->started || dependencies_met(s->workload, set);
     if (set->identity == MST_PODS_PER_NODE)
         cover_nodes(s, state);
     else if (status->settled)

@@ -79,9 +79,46 @@ void mst_manifest_fill(struct mst_arena *arena, struct mst_doc *manifest,
         mst_doc_put(arena, manifest, paths[i], mst_value_at(template, paths[i]));
 }
 
+struct mst_doc *mst_manifest_named(const struct mst_doc *list, struct mst_str name)
+{
+    for (struct mst_doc *item = list ? list->first : NULL; item; item = item->next) {
+        const struct mst_doc *its = mst_doc_get(item, "name");
+        if (its && mst_str_eq(its->text, name))
+            return item;
+    }
+    return NULL;
+}
+
+void mst_manifest_overlay(struct mst_arena *arena, struct mst_doc *manifest, const char *path,
+                          const struct mst_value *from)
+{
+    if (!from || from->type != MST_OBJECT || !from->n)
+        return;
+    struct mst_doc *map = mst_doc_at(arena, manifest, path, MST_OBJECT);
+    MST_EACH_MEMBER (key, from)
+        mst_doc_assign(arena, mst_doc_make(arena, map, mst_value_str(key), MST_NULL), key + 1);
+}
+
+void mst_manifest_mount(struct mst_arena *arena, struct mst_doc *pod, struct mst_str name,
+                        struct mst_str claim)
+{
+    struct mst_doc *volumes = mst_doc_at(arena, pod, "spec.volumes", MST_ARRAY);
+    struct mst_doc *volume = mst_manifest_named(volumes, name);
+    if (!volume)
+        volume = mst_doc_append(arena, volumes, MST_OBJECT);
+    mst_doc_clear(volume);
+    mst_doc_set_str(arena, volume, "name", name);
+    mst_doc_at(arena, volume, "persistentVolumeClaim.claimName", MST_STRING)->text = claim;
+}
+
 struct mst_str mst_pod_set_name(const struct mst_pod_set *set, uint32_t index, uint64_t serial,
                                 struct mst_arena *arena)
 {
+    if (set->unnumbered)
+        return set->prefix;
+    if (set->numbered)
+        return mst_arena_printf(arena, "%.*s-%llu", MST_ARG(set->prefix),
+                                (unsigned long long)serial + 1);
     if (set->identity == MST_PODS_ORDINAL)
         return mst_arena_printf(arena, "%.*s-%u", MST_ARG(set->prefix), set->first_index + index);
     const struct mst_str tail =
@@ -97,24 +134,6 @@ static struct mst_str claim_name(const struct mst_value *template, struct mst_st
 {
     return mst_arena_printf(arena, "%.*s-%.*s", MST_ARG(mst_value_text(template, "metadata.name")),
                             MST_ARG(pod));
-}
-
-/* A claim template takes precedence over a volume of the same name. */
-static void mount_claim(struct mst_arena *arena, struct mst_doc *pod, struct mst_str name,
-                        struct mst_str claim)
-{
-    struct mst_doc *volumes = mst_doc_at(arena, pod, "spec.volumes", MST_ARRAY);
-    struct mst_doc *volume = volumes->first;
-    for (; volume; volume = volume->next) {
-        const struct mst_doc *its = mst_doc_get(volume, "name");
-        if (its && mst_str_eq(its->text, name))
-            break;
-    }
-    if (!volume)
-        volume = mst_doc_append(arena, volumes, MST_OBJECT);
-    mst_doc_clear(volume);
-    mst_doc_set_str(arena, volume, "name", name);
-    mst_doc_at(arena, volume, "persistentVolumeClaim.claimName", MST_STRING)->text = claim;
 }
 
 static void pin_to_node(struct mst_arena *arena, struct mst_doc *pod, struct mst_str node)
@@ -139,24 +158,26 @@ static void label_pod(struct mst_arena *scratch, struct mst_doc *pod, const stru
     const char *pattern =
         !request->index && set->first_pod_labels ? set->first_pod_labels : set->pod_labels;
     const uint32_t index = set->first_index + request->index;
-    struct mst_var vars[7] = {
+    const size_t skip = MST_MIN(set->prefix.n + 1, request->name.n);
+    struct mst_var vars[8] = {
         { "index", mst_arena_printf(arena, "%u", index) },
         { "next", mst_arena_printf(arena, "%u", index + 1) },
         { "pod", request->name },
+        { "suffix", { request->name.p + skip, request->name.n - skip } },
     };
     if (set->hosts) {
         const uint32_t replica = index / set->hosts;
         const uint64_t seed = mst_hash_mix(mst_hash(set->key.p, set->key.n), replica);
-        vars[3] = (struct mst_var){ "replica", mst_arena_printf(arena, "%u", replica) };
-        vars[4] =
+        vars[4] = (struct mst_var){ "replica", mst_arena_printf(arena, "%u", replica) };
+        vars[5] =
             (struct mst_var){ "replica-name", mst_name_generate(set->replica_prefix, seed, arena) };
-        vars[5] = (struct mst_var){ "host", mst_arena_printf(arena, "%u", index % set->hosts) };
+        vars[6] = (struct mst_var){ "host", mst_arena_printf(arena, "%u", index % set->hosts) };
     }
     mst_pattern_apply(scratch, mst_doc_at(scratch, pod, "metadata.labels", MST_OBJECT), pattern,
                       vars);
-    if (set->identity == MST_PODS_INDEXED)
+    if (set->pod_annotations)
         mst_pattern_apply(scratch, mst_doc_at(scratch, pod, "metadata.annotations", MST_OBJECT),
-                          pattern, vars);
+                          set->pod_annotations, vars);
 }
 
 const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
@@ -170,15 +191,18 @@ const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
         label_pod(&scratch, pod, set, request, arena);
     if (request->node.n)
         pin_to_node(&scratch, pod, request->node);
-    if (request->group.n)
+    if (request->group.n && set->group_annotation)
+        mst_doc_set_str(&scratch, mst_doc_at(&scratch, pod, "metadata.annotations", MST_OBJECT),
+                        set->group_annotation, request->group);
+    else if (request->group.n)
         mst_doc_at(&scratch, pod, "spec.schedulingGroup.podGroupName", MST_STRING)->text =
             request->group;
-    else if (request->group.p)
+    else if (request->group.p && !set->group_annotation)
         mst_doc_remove(mst_doc_get(pod, "spec"), "schedulingGroup");
     if (set->claims) {
         MST_EACH_ELEMENT (claim, set->claims)
-            mount_claim(&scratch, pod, mst_value_text(claim, "metadata.name"),
-                        claim_name(claim, request->name, arena));
+            mst_manifest_mount(&scratch, pod, mst_value_text(claim, "metadata.name"),
+                               claim_name(claim, request->name, arena));
     }
     return mst_doc_tape(pod, arena);
 }

@@ -6,11 +6,12 @@
 #include "controllers/plan_internal.h"
 
 #define REPLICA_FIELDS "replicas selector template minReadySeconds"
+#define KUBEFLOW_FIELDS "runPolicy scheduling"
 
 static const struct mst_workload_kind kinds[] = {
     { "Job", "batch/v1", "jobs", .plan = mst_plan_job, .name_label = MST_JOB_NAME_LABEL,
       .spec_fields = MST_JOB_FIELDS },
-    { "CronJob", "batch/v1", "cronjobs", "cj", mst_plan_cron_job, .starts_runs = true,
+    { "CronJob", "batch/v1", "cronjobs", "cj", mst_plan_cron_job, .runs = "Job",
       .spec_fields = "schedule timeZone startingDeadlineSeconds concurrencyPolicy suspend "
                      "jobTemplate successfulJobsHistoryLimit failedJobsHistoryLimit" },
     { "Deployment", "apps/v1", "deployments", "deploy", mst_plan_deployment, .selects = true,
@@ -22,16 +23,66 @@ static const struct mst_workload_kind kinds[] = {
     { "DaemonSet", "apps/v1", "daemonsets", "ds", mst_plan_daemon_set, .selects = true,
       .spec_fields = "selector template updateStrategy minReadySeconds revisionHistoryLimit" },
     { "JobSet", "jobset.x-k8s.io/v1alpha2", "jobsets", .plan = mst_plan_job_set,
-      .name_label = MST_JOBSET_PREFIX "jobset-name" },
+      .name_label = MST_JOBSET_PREFIX "jobset-name", .spec_fields = MST_JOB_SET_FIELDS },
     { "LeaderWorkerSet", "leaderworkerset.x-k8s.io/v1", "leaderworkersets", "lws",
-      mst_plan_leader_worker_set, .name_label = MST_LWS_PREFIX "name" },
+      mst_plan_leader_worker_set, .name_label = MST_LWS_PREFIX "name",
+      .spec_fields = "replicas leaderWorkerTemplate rolloutStrategy startupPolicy networkConfig "
+                     "scheduling" },
     { "RayCluster", "ray.io/v1", "rayclusters", .plan = mst_plan_ray_cluster,
-      .name_label = "ray.io/cluster" },
-    { "RayJob", "ray.io/v1", "rayjobs", .plan = mst_plan_ray_job, .starts_runs = true },
-    { "PyTorchJob", "kubeflow.org/v1", "pytorchjobs", .plan = mst_plan_pytorch_job },
+      .name_label = "ray.io/cluster", .spec_fields = MST_RAY_CLUSTER_FIELDS " scheduling" },
+    { "RayJob", "ray.io/v1", "rayjobs", .plan = mst_plan_ray_job, .runs = "RayCluster",
+      .spec_fields = "activeDeadlineSeconds backoffLimit rayClusterSpec submitterPodTemplate "
+                     "metadata clusterSelector submitterConfig managedBy deletionStrategy "
+                     "entrypoint runtimeEnvYAML jobId submissionMode entrypointResources "
+                     "entrypointNumCpus entrypointNumGpus ttlSecondsAfterFinished "
+                     "preRunningDeadlineSeconds shutdownAfterJobFinishes suspend scheduling" },
+    { "RayService", "ray.io/v1", "rayservices", .plan = mst_plan_ray_service, .runs = "RayCluster",
+      .spec_fields = "rayClusterDeletionDelaySeconds serviceUnhealthySecondThreshold "
+                     "deploymentUnhealthySecondThreshold serveService upgradeStrategy managedBy "
+                     "serveConfigV2 rayClusterConfig excludeHeadPodFromServeSvc suspend "
+                     "scheduling" },
+    { "PyTorchJob", "kubeflow.org/v1", "pytorchjobs", .plan = mst_plan_pytorch_job,
+      .spec_fields = KUBEFLOW_FIELDS " pytorchReplicaSpecs elasticPolicy nprocPerNode" },
+    { "TFJob", "kubeflow.org/v1", "tfjobs", .plan = mst_plan_tf_job,
+      .spec_fields = KUBEFLOW_FIELDS " tfReplicaSpecs successPolicy enableDynamicWorker" },
+    { "JAXJob", "kubeflow.org/v1", "jaxjobs", .plan = mst_plan_jax_job,
+      .spec_fields = KUBEFLOW_FIELDS " jaxReplicaSpecs" },
     { "MPIJob", "kubeflow.org/v2beta1", "mpijobs", .plan = mst_plan_mpi_job,
-      .name_label = MST_KUBEFLOW_PREFIX "job-name" },
+      .name_label = MST_KUBEFLOW_PREFIX "job-name",
+      .spec_fields = KUBEFLOW_FIELDS " mpiReplicaSpecs slotsPerWorker runLauncherAsWorker "
+                                     "sshAuthMountPath launcherCreationPolicy mpiImplementation" },
+    { "TrainJob", MST_TRAINER_GROUP "/" MST_TRAINER_VERSION, "trainjobs",
+      .plan = mst_plan_train_job, .name_label = MST_JOBSET_PREFIX "jobset-name",
+      .has_runtime = true,
+      .spec_fields = "runtimeRef initializer trainer runtimePatches suspend "
+                     "activeDeadlineSeconds managedBy" },
+    { "Job", MST_VOLCANO_JOB_VERSION, "jobs", "vcjob", mst_plan_volcano_job,
+      .name_label = MST_VOLCANO_PREFIX "job-name",
+      .spec_fields = "schedulerName minAvailable volumes tasks policies plugins runningEstimate "
+                     "queue maxRetry ttlSecondsAfterFinished priorityClassName minSuccess "
+                     "networkTopology" },
+    { "SparkApplication", "sparkoperator.k8s.io/v1beta2", "sparkapplications", "sparkapp",
+      mst_plan_spark_application, .name_label = MST_SPARK_PREFIX "app-name",
+      .spec_fields = "managedBy suspend type sparkVersion mode proxyUser image imagePullPolicy "
+                     "imagePullSecrets mainClass mainApplicationFile arguments sparkConf "
+                     "hadoopConf sparkConfigMap hadoopConfigMap volumes driver executor deps "
+                     "restartPolicy nodeSelector failureRetries retryInterval pythonVersion "
+                     "memoryOverheadFactor monitoring batchScheduler timeToLiveSeconds "
+                     "batchSchedulerOptions sparkUIOptions driverIngressOptions dynamicAllocation "
+                     "driverPodDisruptionBudget" },
 };
+
+struct mst_str mst_kind_title(struct mst_str api_version, struct mst_str kind)
+{
+    return mst_str_is(api_version, MST_VOLCANO_JOB_VERSION) && mst_str_is(kind, "Job")
+               ? MST_STR("Volcano Job")
+               : kind;
+}
+
+struct mst_str mst_workload_title(const struct mst_workload_kind *kind)
+{
+    return mst_kind_title(mst_str_of(kind->api_version), mst_str_of(kind->name));
+}
 
 const struct mst_workload_kind *mst_workload_kind_of(struct mst_str api_version,
                                                      struct mst_str kind)
@@ -79,7 +130,8 @@ struct mst_str mst_label_text(const struct mst_syms *syms, const struct mst_meta
 struct mst_str mst_pod_set_key(struct mst_arena *arena, const struct mst_owner *owner,
                                struct mst_str ns, struct mst_str role)
 {
-    return mst_arena_printf(arena, "%.*s/%.*s/%.*s%s%.*s", MST_ARG(owner->kind), MST_ARG(ns),
+    const struct mst_str kind = mst_kind_title(owner->api_version, owner->kind);
+    return mst_arena_printf(arena, "%.*s/%.*s/%.*s%s%.*s", MST_ARG(kind), MST_ARG(ns),
                             MST_ARG(owner->name), role.n ? "/" : "", (int)role.n,
                             role.n ? role.p : "");
 }
@@ -90,6 +142,8 @@ struct mst_str mst_pod_role(const struct mst_syms *syms, const struct mst_meta *
         "ray.io/group",
         MST_KUBEFLOW_PREFIX "replica-type",
         MST_LWS_PREFIX "group-index",
+        MST_VOLCANO_PREFIX "task-spec",
+        "spark-role",
     };
     struct mst_str role = MST_STR_NONE;
     for (size_t i = 0; i < MST_COUNT(labels) && !role.n; i++)
@@ -123,8 +177,8 @@ bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_ki
         return false;
     if (kind->plan == mst_plan_deployment)
         return mst_str_eq(mst_pod_deployment(syms, pod), name);
-    if (kind->starts_runs)
-        return mst_str_is(owner->kind, kind->plan == mst_plan_cron_job ? "Job" : "RayCluster") &&
-               mst_str_eq(without_suffix(owner->name), name);
-    return mst_str_is(owner->kind, kind->name) && mst_str_eq(owner->name, name);
+    const struct mst_str title = mst_kind_title(owner->api_version, owner->kind);
+    if (kind->runs)
+        return mst_str_is(title, kind->runs) && mst_str_eq(without_suffix(owner->name), name);
+    return mst_str_eq(title, mst_workload_title(kind)) && mst_str_eq(owner->name, name);
 }

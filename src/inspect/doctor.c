@@ -492,11 +492,13 @@ static uint32_t check_workloads(struct doctor *d)
         if (u->stored || !is_named(d, mst_sym_of(server->syms, u->ns), u->name))
             continue;
         selected++;
-        mst_findings_add(d->out, (struct mst_finding){ MST_FINDING_UNCHECKED, "workload",
-                                                       TEXT(d, "%.*s %.*s/%.*s", MST_ARG(u->kind),
-                                                            MST_ARG(u->ns), MST_ARG(u->name)),
-                                                       MST_STR("muster cannot expand this kind"),
-                                                       MST_STR("supply its pods") });
+        mst_findings_add(d->out,
+                         (struct mst_finding){
+                             MST_FINDING_BLOCKER, "workload",
+                             TEXT(d, "%.*s %.*s/%.*s", MST_ARG(u->kind), MST_ARG(u->ns),
+                                  MST_ARG(u->name)),
+                             MST_STR("not simulated: muster cannot expand this kind"),
+                             MST_STR("supply its pods or a Job instead, or pass --no-expand") });
     }
     return selected;
 }

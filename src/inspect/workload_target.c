@@ -66,8 +66,8 @@ void mst_workload_target_print(const struct mst_workload_target *target,
                                const struct mst_workload_filter *filter, struct mst_buf *out)
 {
     const uint32_t pods = target->bound + target->bindable + target->pending;
-    mst_buf_printf(out, "%s %.*s/%.*s: %u pod%s", filter->kind->name, MST_ARG(filter->scope.ns),
-                   MST_ARG(filter->name), pods, pods == 1 ? "" : "s");
+    mst_buf_printf(out, "%s %.*s/%.*s: %u pod%s", mst_workload_title(filter->kind).p,
+                   MST_ARG(filter->scope.ns), MST_ARG(filter->name), pods, pods == 1 ? "" : "s");
     if (target->bound)
         mst_buf_printf(out, ", %u bound", target->bound);
     if (target->bindable)

@@ -271,7 +271,7 @@ static void note_class(struct mst_scenario *scenario, uint32_t index, struct mst
     scenario->default_class = index;
 }
 
-static bool find_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
+bool mst_scenario_find_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
 {
     const struct mst_scenario *scenario = ctx;
     uint64_t index = scenario->default_class;
@@ -416,7 +416,7 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
         !annotation(object, "volume.beta.kubernetes.io/storage-class"))
         object->u.pvc.class_name = scenario->default_storage_class;
     mst_api_default(api, object);
-    if (!mst_api_admit(api, object, find_class, scenario)) {
+    if (!mst_api_admit(api, object, mst_scenario_find_class, scenario)) {
         suggest_class(scenario, object, api->diags);
         return false;
     }
@@ -522,6 +522,7 @@ void mst_scenario_done(struct mst_scenario *scenario)
     mst_map_done(&scenario->ignored);
     mst_vec_done(&scenario->workloads);
     mst_vec_done(&scenario->unexpanded);
+    mst_vec_done(&scenario->runtimes);
     mst_vec_done(&scenario->failures);
     mst_admission_done(&scenario->admission);
     mst_loader_done(&scenario->loader);

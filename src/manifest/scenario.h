@@ -73,6 +73,7 @@ struct mst_scenario {
     /* See workloads.h. */
     MST_VEC(struct mst_workload_doc) workloads;
     MST_VEC(struct mst_unexpanded) unexpanded;
+    MST_VEC(struct mst_runtime_doc) runtimes;
     MST_VEC(struct mst_failure_event) failures;
     struct mst_map ignored; /* kind -> number of documents */
     uint32_t workload_count;
@@ -92,6 +93,8 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
                        const struct mst_gates *gates, bool upstream, const char *const *paths,
                        uint32_t path_count, struct mst_diags *diags);
 void mst_scenario_done(struct mst_scenario *scenario);
+/* An mst_class_lookup whose `ctx` is the scenario. */
+bool mst_scenario_find_class(void *ctx, struct mst_str name, struct mst_class_ref *out);
 /*
  * Decodes, defaults, admits and validates a manifest that a controller built. The manifest must
  * live as long as the scenario; `out` is not added to it. False after an error in diags.

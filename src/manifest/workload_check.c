@@ -13,19 +13,21 @@ struct check {
 
 /* Admits `manifest` and reports the findings as those of `origin`, a part of the workload. */
 static bool dry_run(const struct check *c, const struct mst_value *manifest,
-                    const struct mst_value *origin, struct mst_scenario_doc *out)
+                    const struct mst_value *origin, bool is_template, struct mst_scenario_doc *out)
 {
     MST_AUTO(mst_diags) found = { 0 };
     const bool ok = mst_scenario_admit(c->scenario, manifest, &found, out);
     const struct mst_value *at = origin ? origin : c->plan->source;
+    const struct mst_str path = mst_plan_path(c->plan, origin, &found.arena);
     const struct mst_str where =
-        origin
-            ? mst_value_path(c->plan->source, origin, &found.arena)
-            : mst_arena_printf(&found.arena, "its %.*s", MST_ARG(mst_value_text(manifest, "kind")));
+        is_template
+            ? path
+            : mst_arena_printf(&found.arena, "%.*s%sits %.*s", MST_ARG(path), path.n ? ": " : "",
+                               MST_ARG(mst_value_text(manifest, "kind")));
     for (uint32_t i = 0; i < found.list.n; i++) {
         const struct mst_diag *d = &found.list.v[i];
-        const bool is_path = origin && (mst_str_has_prefix(d->text, "spec.") ||
-                                        mst_str_has_prefix(d->text, "metadata."));
+        const bool is_path = is_template && (mst_str_has_prefix(d->text, "spec.") ||
+                                             mst_str_has_prefix(d->text, "metadata."));
         mst_diag_add_at(c->diags, d->level, d->line ? d->line : at->line,
                         d->line ? d->col : at->col, "%.*s%s%.*s", MST_ARG(where),
                         is_path ? "." : ": ", MST_ARG(d->text));
@@ -54,7 +56,8 @@ static void check_set(const struct check *c, const struct mst_pod_set *set)
     struct mst_scenario_doc doc;
     struct mst_pod_request request = { .index = set->total ? set->total - 1 : 0 };
     request.name = mst_pod_set_name(set, request.index, 0, arena);
-    if (!dry_run(c, mst_pod_set_pod(set, &request, arena), set->template, &doc))
+    if (!dry_run(c, mst_pod_set_pod(set, &request, arena),
+                 set->origin ? set->origin : set->template, !set->origin, &doc))
         return;
     if (doc.arrive_ns)
         mst_diag_add(c->diags, MST_DIAG_ERROR, set->template,
@@ -62,11 +65,11 @@ static void check_set(const struct check *c, const struct mst_pod_set *set)
                      c->plan->kind->name);
     check_selector(c, set, doc.object.u.meta.labels);
     for (size_t i = 0; i < MST_COUNT(set->objects); i++)
-        if (set->objects[i] && !dry_run(c, set->objects[i], NULL, &doc))
+        if (set->objects[i] && !dry_run(c, set->objects[i], NULL, false, &doc))
             return;
     if (set->claims) {
         MST_EACH_ELEMENT (claim, set->claims)
-            (void)dry_run(c, mst_pod_set_claim(set, claim, request.name, arena), claim, &doc);
+            (void)dry_run(c, mst_pod_set_claim(set, claim, request.name, arena), claim, true, &doc);
     }
 }
 
@@ -123,6 +126,10 @@ bool mst_workload_check(struct mst_scenario *scenario, const struct mst_workload
         const uintptr_t template = (uintptr_t)w->plan.sets.v[i - 1].template;
         if (mst_map_set(&seen, (struct mst_str){ (const char *)&template, sizeof(template) }, 0))
             check_set(&c, &w->plan.sets.v[i - 1]);
+    }
+    for (uint32_t i = 0; i < w->plan.claims.n; i++) {
+        struct mst_scenario_doc doc;
+        (void)dry_run(&c, w->plan.claims.v[i], NULL, false, &doc);
     }
     return true;
 }

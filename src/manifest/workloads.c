@@ -24,7 +24,7 @@ static const char active[] = "TrainJob SparkApplication InferenceService LLMInfe
 struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_plan *plan,
                                   struct mst_arena *arena)
 {
-    return mst_arena_printf(arena, "%s %.*s/%.*s", plan->kind->name,
+    return mst_arena_printf(arena, "%s %.*s/%.*s", mst_workload_title(plan->kind).p,
                             MST_ARG(mst_sym_str(syms, plan->head.meta.namespace_)),
                             MST_ARG(plan->head.meta.name));
 }
@@ -46,6 +46,34 @@ static bool mentions(struct mst_str text, const char *part)
     return memmem(text.p, text.n, part, strlen(part)) != NULL;
 }
 
+/* Requests or limits of anything but storage, which alone describes a claim. */
+static bool asks_for_compute(const struct mst_value *resources)
+{
+    static const char *const sides[] = { "requests", "limits" };
+    for (size_t i = 0; i < MST_COUNT(sides); i++) {
+        const struct mst_value *map = mst_value_get(resources, sides[i]);
+        if (map && map->type == MST_OBJECT && map->n > (mst_value_get(map, "storage") ? 1 : 0))
+            return true;
+    }
+    return false;
+}
+
+static bool requests_resources(const struct mst_value *manifest)
+{
+    const struct mst_value *spec = mst_value_get(manifest, "spec");
+    for (uint32_t i = 0; spec && i < spec->span; i++) {
+        if (spec[i].type != MST_OBJECT)
+            continue;
+        MST_EACH_MEMBER (key, spec + i) {
+            const struct mst_str name = mst_value_str(key);
+            if ((mst_str_has_prefix(name, "resource") || mentions(name, "Resource")) &&
+                asks_for_compute(key + 1))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* Queues, quotas, and misspelt built-in kinds keep their own warning. */
 static bool is_irrelevant(const struct mst_other_doc *doc)
 {
@@ -63,13 +91,16 @@ static bool is_stored(const struct mst_value *manifest)
            mst_value_text(manifest, "metadata.resourceVersion").n;
 }
 
+static mst_doc_origin origin_of(const struct mst_other_doc *doc)
+{
+    return doc->listed ? MST_DOC_LISTED : is_stored(doc->source) ? MST_DOC_STORED : MST_DOC_WRITTEN;
+}
+
 static void take_workload(struct mst_scenario *scenario, struct mst_api *api,
                           const struct mst_other_doc *doc, const struct mst_workload_kind *kind)
 {
     struct mst_workload_doc w = { .plan = { .kind = kind, .source = doc->source },
-                                  .origin = doc->listed              ? MST_DOC_LISTED
-                                            : is_stored(doc->source) ? MST_DOC_STORED
-                                                                     : MST_DOC_WRITTEN,
+                                  .origin = origin_of(doc),
                                   .file = api->diags->file };
     struct mst_meta *meta = &w.plan.head.meta;
     if (!mst_api_decode_head(api, doc->source, kind->selects, &w.plan.head))
@@ -92,16 +123,34 @@ static void take_workload(struct mst_scenario *scenario, struct mst_api *api,
     mst_vec_push(&scenario->workloads, w);
 }
 
+static void take_runtime(struct mst_scenario *scenario, const struct mst_api *api,
+                         const struct mst_other_doc *doc, struct mst_str ns)
+{
+    const struct mst_training_runtime runtime = {
+        .source = doc->source,
+        .ns = mst_str_is(doc->kind, "TrainingRuntime") ? ns : MST_STR_NONE,
+        .name = mst_value_text(doc->source, "metadata.name"),
+        .file = api->diags->file,
+    };
+    if (runtime.name.n)
+        mst_vec_push(&scenario->runtimes, (struct mst_runtime_doc){ runtime, origin_of(doc) });
+    else
+        mst_diag_add(api->diags, MST_DIAG_ERROR, doc->source, "metadata.name: Required value");
+}
+
 bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
                         const struct mst_other_doc *doc)
 {
     const struct mst_workload_kind *kind = mst_workload_kind_of(doc->api_version, doc->kind);
-    const struct mst_str ns = mst_value_text(doc->source, "metadata.namespace");
+    struct mst_str ns = mst_value_text(doc->source, "metadata.namespace");
     struct mst_str name = mst_value_text(doc->source, "metadata.name");
     if (!name.n)
         name = MST_STR("(unnamed)");
-    const bool creates_pods = !mst_word_in(doc->kind, passive) &&
-                              (mst_word_in(doc->kind, active) || has_pod_spec(doc->source));
+    if (!ns.n)
+        ns = MST_STR("default");
+    const bool creates_pods = !kind && !mst_word_in(doc->kind, passive) &&
+                              (mst_word_in(doc->kind, active) || has_pod_spec(doc->source) ||
+                               requests_resources(doc->source));
     struct mst_failure_event event;
     if (mst_str_is(doc->kind, "Event") &&
         mst_failure_event_read(doc->source, api->syms, &scenario->arena, &event))
@@ -116,10 +165,12 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
         mst_admission_add_runtime_class(&scenario->admission, doc->source, api->diags);
     } else if (mst_str_is(doc->kind, "LimitRange") && mst_str_is(doc->api_version, "v1")) {
         mst_admission_add_limit_range(&scenario->admission, doc->source, api->diags);
+    } else if (mst_word_in(doc->kind, "TrainingRuntime ClusterTrainingRuntime") &&
+               mst_str_is(doc->api_version, MST_TRAINER_GROUP "/" MST_TRAINER_VERSION)) {
+        take_runtime(scenario, api, doc, ns);
     } else if (creates_pods) {
         mst_vec_push(&scenario->unexpanded,
-                     (struct mst_unexpanded){ doc->api_version, doc->kind,
-                                              ns.n ? ns : MST_STR("default"), name,
+                     (struct mst_unexpanded){ doc->api_version, doc->kind, ns, name,
                                               is_stored(doc->source) });
         taken = mentions(doc->api_version, "."); /* the warning corrects a misspelt kind */
     } else if (is_irrelevant(doc)) {
@@ -164,7 +215,8 @@ static struct mst_str parent_label(const struct mst_syms *syms, const struct mst
         owner = &lws;
     if (!owner || !owner->kind.n || !owner->name.n)
         return MST_STR_NONE;
-    return mst_arena_printf(arena, "%.*s %.*s/%.*s", MST_ARG(owner->kind),
+    const struct mst_str title = mst_kind_title(owner->api_version, owner->kind);
+    return mst_arena_printf(arena, "%.*s %.*s/%.*s", MST_ARG(title),
                             MST_ARG(mst_sym_str(syms, meta->namespace_)), MST_ARG(owner->name));
 }
 
@@ -190,10 +242,11 @@ static void drop_redundant(struct mst_scenario *scenario)
         if (!parent.n || !mst_map_get(&best, parent, &other) ||
             v[other].plan.kind == v[i].plan.kind)
             continue;
-        if (!v[other].plan.kind->starts_runs)
-            dropped[i] = true;
-        else if (v[other].origin != MST_DOC_WRITTEN)
+        const struct mst_workload_kind *kind = v[other].plan.kind;
+        if ((kind->runs || kind->has_runtime) && v[other].origin != MST_DOC_WRITTEN)
             dropped[other] = true;
+        else if (!kind->runs)
+            dropped[i] = true;
     }
     scenario->workloads.n = 0;
     for (uint32_t i = 0; i < n; i++)
@@ -229,6 +282,7 @@ static void identify(struct mst_scenario *scenario, struct mst_workload_doc *w,
 /* ---- planning ---- */
 
 struct workload_index {
+    struct mst_scenario *scenario;
     MST_VEC(const struct mst_object *) objects;
 };
 
@@ -242,6 +296,23 @@ static const struct mst_value *find_workload(void *ctx, mst_sym ns, const struct
             return index->objects.v[i]->source;
     }
     return NULL;
+}
+
+static bool find_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
+{
+    const struct workload_index *index = ctx;
+    return mst_scenario_find_class(index->scenario, name, out);
+}
+
+/* In order of origin, so that a file replaces what was listed. */
+static void offer_runtimes(struct mst_scenario *scenario, struct mst_plan_options *options)
+{
+    options->runtimes.v =
+        MST_NEW_N(&scenario->arena, struct mst_training_runtime, scenario->runtimes.n);
+    for (uint32_t origin = MST_DOC_LISTED; origin <= MST_DOC_WRITTEN; origin++)
+        for (uint32_t i = 0; i < scenario->runtimes.n; i++)
+            if (scenario->runtimes.v[i].origin == origin)
+                options->runtimes.v[options->runtimes.n++] = scenario->runtimes.v[i].runtime;
 }
 
 static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *options,
@@ -272,12 +343,13 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
                             struct mst_diags *diags)
 {
     const struct mst_behaviour behaviour = mst_behaviour_of(scenario->api.upstream);
-    struct workload_index index = { 0 };
+    struct workload_index index = { .scenario = scenario };
     struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
                                         .job_groups = gates->on[MST_GATE_WorkloadWithJob],
                                         .group_owned_jobs = behaviour.group_owned_jobs,
                                         .group_operator_pods = behaviour.group_operator_pods,
                                         .find_workload = find_workload,
+                                        .find_class = find_class,
                                         .ctx = &index };
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
@@ -291,6 +363,7 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
     if (scenario->no_expand)
         scenario->workloads.n = scenario->unexpanded.n = 0;
     drop_redundant(scenario);
+    offer_runtimes(scenario, &options);
     plan_all(scenario, &options, diags);
     mst_vec_done(&index.objects);
 }

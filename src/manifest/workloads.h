@@ -20,7 +20,12 @@ struct mst_workload_doc {
     bool settled; /* the input has the pods that a real controller made for it */
 };
 
-/* A document with a pod template that no planner understands. */
+struct mst_runtime_doc {
+    struct mst_training_runtime runtime;
+    mst_doc_origin origin;
+};
+
+/* A document with a pod template or resource requests that no planner understands. */
 struct mst_unexpanded {
     struct mst_str api_version, kind, ns, name;
     bool stored;

@@ -14,8 +14,11 @@ enum { DELETE, APPLY_DAEMON_SET, APPLY, ENQUEUE };
 
 static struct mst_served *find_live(struct mst_apiserver *server, const struct mst_value *manifest)
 {
+    const struct mst_str version = mst_value_text(manifest, "apiVersion");
+    const char *slash = memchr(version.p, '/', version.n);
+    const struct mst_str group = { version.p, slash ? (size_t)(slash - version.p) : 0 };
     struct mst_served *served =
-        mst_apiserver_find(server, mst_kind_named(mst_value_text(manifest, "kind")),
+        mst_apiserver_find(server, mst_kind_find(group, mst_value_text(manifest, "kind")),
                            mst_value_text(manifest, "metadata.namespace"),
                            mst_value_text(manifest, "metadata.name"));
     return served && served->live ? served : NULL;

@@ -139,3 +139,47 @@ def expansion_matches_the_job_controller(env):
     assert ours == real, "\n".join(["only simulated:", *(ours - real), "only real:", *(real - ours)])
     env.note(f"{len(manifests) - 2} Jobs, {real.total()} equal objects")
     check_live_explain(env)
+
+
+@test("a TrainJob in a file takes its runtime from the cluster, unless a file has one")
+def train_job_uses_a_listed_runtime(env):
+    if env.stand_in:
+        raise Skip("tests muster's own commands")
+    ns = env.namespace()
+    group, plural = "trainer.kubeflow.org", "clustertrainingruntimes"
+    crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+    job_template = {
+        "metadata": {"labels": {f"{group}/trainjob-ancestor-step": "trainer"}},
+        "spec": {"template": {"spec": {"containers": [
+            {"name": "node", "image": "pause", "resources": {"requests": {"cpu": "9000"}}}]}}}}
+
+    def runtime(nodes):
+        return {"apiVersion": f"{group}/v1alpha1", "kind": "ClusterTrainingRuntime",
+                "metadata": {"name": "r"},
+                "spec": {"mlPolicy": {"numNodes": nodes}, "template": {"spec": {
+                    "replicatedJobs": [{"name": "node", "template": job_template}]}}}}
+
+    def explain(*more):
+        train = {"apiVersion": f"{group}/v1alpha1", "kind": "TrainJob",
+                 "metadata": {"name": "t", "namespace": ns}, "spec": {"runtimeRef": {"name": "r"}}}
+        return muster(env, "explain", "--kubeconfig", env.plane.kubeconfig, "-n", ns, "trainjob/t",
+                      "-f", "-", manifests=[*more, train])
+
+    result = explain()
+    assert result.returncode == 2 and "ClusterTrainingRuntime r is not in" in result.stderr, result
+    env.api.create(crds, {
+        "metadata": {"name": f"{plural}.{group}"},
+        "spec": {"group": group, "scope": "Cluster",
+                 "names": {"kind": "ClusterTrainingRuntime", "plural": plural},
+                 "versions": [{"name": "v1alpha1", "served": True, "storage": True, "schema": {
+                     "openAPIV3Schema": {"type": "object",
+                                         "x-kubernetes-preserve-unknown-fields": True}}}]}})
+    try:
+        env.plane.kubectl("wait", "--for=condition=Established", f"crd/{plural}.{group}")
+        env.api.create(f"/apis/{group}/v1alpha1/{plural}", runtime(3))
+        result = explain()
+        assert result.returncode == 3 and "3 pods, 3 pending" in result.stdout, result
+        result = explain(runtime(2))
+        assert result.returncode == 3 and "2 pods, 2 pending" in result.stdout, result
+    finally:
+        env.api.delete(f"{crds}/{plural}.{group}")
