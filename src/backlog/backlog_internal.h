@@ -8,6 +8,7 @@
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "context/context.h"
+#include "cycle/trial.h"
 #include "placement/need.h"
 #include "queue/queue_backlog.h"
 
@@ -118,6 +119,7 @@ struct mst_backlog {
     MST_VEC(struct mst_waiter *) holders;
     MST_VEC(uint32_t) applied; /* members and replaced pods that have a turn in this trial */
     MST_VEC(uint32_t) backfilling;
+    bool plans_alone;   /* the plan being tried ignores the reservations ahead */
     bool changed;       /* pods or nodes, since the last round of planning */
     bool nodes_changed; /* added or given other properties, since the last poll */
     int64_t round_ns, earliest_round_ns;
@@ -227,6 +229,7 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
 struct mst_plan_trial {
     struct mst_engine *engine;
     struct mst_popped popped;
+    struct mst_trial_scope scope;
     struct mst_placer placer;
     int64_t budget;     /* of steps, for one placement */
     bool awaits_claims; /* of pods that have ended; their devices count as free */

@@ -2,7 +2,6 @@
  * backlog_policy.c - the hooks of backlog.h and reservation.h. The state is created on first use.
  */
 #include "backlog/backlog_internal.h"
-#include "cycle/trial.h"
 
 static void done(struct mst_engine *engine)
 {
@@ -58,8 +57,12 @@ static void group_set(struct mst_engine *engine, uint32_t row, const struct mst_
 
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
-    if (engine->backlog)
+    if (!engine->backlog)
+        return;
+    if (trial->kind != MST_WORK_PLAN)
         mst_reservations_apply(engine, trial->popped);
+    else if (!engine->backlog->plans_alone)
+        mst_reservations_apply_ahead(engine, trial->popped);
 }
 
 static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)

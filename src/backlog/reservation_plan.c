@@ -14,7 +14,6 @@
 #include "cluster/whatif.h"
 #include "context/work.h"
 #include "dra/binding.h"
-#include "dra/nominees.h"
 #include "placement/probe.h"
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
@@ -73,20 +72,16 @@ void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engin
     trial->placer.marks = trial->placer.plugin_marks = NULL;
     trial->budget = fw->budgets.search / TRIAL_BUDGET_SHARE;
     engine->evals.asks = NULL;
-    mst_work_begin(engine, MST_WORK_PLAN, &trial->popped);
     trial->awaits_claims = mst_devices_anticipate(c->devices, true);
-    if (!alone)
-        mst_reservations_apply_ahead(engine, &trial->popped);
-    mst_devices_hold_for_nominees(c->devices, trial->popped.pods, trial->popped.pod_count);
+    engine->backlog->plans_alone = alone;
+    trial->scope = mst_trial_begin(engine, MST_WORK_PLAN, &trial->popped);
 }
 
 void mst_plan_trial_end(const struct mst_plan_trial *trial)
 {
     struct mst_engine *engine = trial->engine;
-    mst_devices_release_nominees(engine->cluster.devices);
-    mst_reservations_lift(engine);
+    mst_trial_end(engine, &trial->scope);
     (void)mst_devices_anticipate(engine->cluster.devices, false);
-    mst_work_end(engine);
     engine->evals.asks = trial->asks;
     engine->evals.next_start = trial->next_start;
 }
