@@ -1,5 +1,5 @@
 /*
- * backlog.c - the list of waiting groups, and what is reported when one fails again.
+ * backlog.c - the list of waiters, and what is reported when one fails again.
  */
 #include "backlog/backlog_internal.h"
 #include "effects/effects.h"
@@ -31,7 +31,7 @@ void mst_backlog_free(struct mst_backlog *backlog)
     for (uint32_t i = 0; i < backlog->waiters.n; i++)
         waiter_free(backlog->waiters.v[i]);
     mst_vec_done(&backlog->waiters);
-    mst_vec_done(&backlog->by_group);
+    mst_vec_done(&backlog->by_entity);
     mst_vec_done(&backlog->nodes);
     mst_vec_done(&backlog->stamps);
     mst_vec_done(&backlog->log);
@@ -44,16 +44,18 @@ void mst_backlog_free(struct mst_backlog *backlog)
     mst_free(backlog);
 }
 
-struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, uint32_t group)
+struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_backlog *b = engine->backlog;
-    return b && mst_queue_group(engine->queue, group).tracked ? b->by_group.v[group] : NULL;
+    return b && mst_queue_entity(engine->queue, entity).tracked
+               ? b->by_entity.v[mst_entity_slot(entity)]
+               : NULL;
 }
 
 static void insert(struct mst_engine *engine, struct mst_waiter *w, uint32_t at)
 {
     struct mst_waiter **v = engine->backlog->waiters.v;
-    for (; at > 0 && mst_queue_before(engine->queue, w->group, v[at - 1]->group); at--)
+    for (; at > 0 && mst_queue_before(engine->queue, w->entity, v[at - 1]->entity); at--)
         v[at] = v[at - 1];
     v[at] = w;
 }
@@ -64,39 +66,40 @@ void mst_backlog_tidy(struct mst_engine *engine)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        if (!mst_waiter_find(engine, w->group))
+        if (!mst_waiter_find(engine, w->entity))
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
     }
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        if (mst_waiter_find(engine, w->group)) {
+        if (mst_waiter_find(engine, w->entity)) {
             insert(engine, w, kept++);
             continue;
         }
-        b->by_group.v[w->group] = NULL;
+        b->by_entity.v[mst_entity_slot(w->entity)] = NULL;
         waiter_free(w);
     }
     b->waiters.n = kept;
     b->unsorted = false;
 }
 
-struct mst_waiter *mst_waiter_of(struct mst_engine *engine, uint32_t group,
+struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entity,
                                  const struct mst_framework *fw)
 {
-    struct mst_waiter *w = mst_waiter_find(engine, group);
+    struct mst_waiter *w = mst_waiter_find(engine, entity);
     if (w)
         return w;
     struct mst_backlog *b = mst_backlog_of(engine);
     mst_backlog_tidy(engine);
     w = mst_calloc(1, sizeof(*w));
-    *w = (struct mst_waiter){ .group = group, .args = &fw->reservation };
-    while (b->by_group.n <= group)
-        mst_vec_push(&b->by_group, NULL);
-    mst_assert(!b->by_group.v[group]);
-    b->by_group.v[group] = w;
+    *w = (struct mst_waiter){ .entity = entity, .args = &fw->reservation };
+    const uint32_t slot = mst_entity_slot(entity);
+    while (b->by_entity.n <= slot)
+        mst_vec_push(&b->by_entity, NULL);
+    mst_assert(!b->by_entity.v[slot]);
+    b->by_entity.v[slot] = w;
     mst_vec_push(&b->waiters, w);
     insert(engine, w, b->waiters.n - 1);
-    mst_queue_track(engine->queue, group);
+    mst_queue_track(engine->queue, entity);
     b->unsorted = true; /* the end of its attempt may renew its timestamp */
     return w;
 }
@@ -184,8 +187,7 @@ static void report_repetition(struct mst_engine *engine, struct mst_waiter *w,
     if (!error.p)
         mst_group_texts_of(engine, t, &engine->arena, &texts);
     w->event_ns = engine->now_ns;
-    mst_effect_group_event(engine, w->group, true, "FailedScheduling", "Scheduling",
-                           texts.condition);
+    mst_waiter_event(engine, w, true, "FailedScheduling", texts.condition);
 }
 
 /* ---- attempts ---- */
@@ -194,20 +196,21 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
                              struct mst_str refusal)
 {
     const struct mst_behaviour *behaviour = &engine->config->behaviour;
+    const struct mst_ref entity = mst_group_ref(&engine->cluster, t->group);
     if (!refusal.p && (t->code == MST_SUCCESS || !t->member_count)) {
-        struct mst_waiter *done = mst_waiter_find(engine, t->group);
+        struct mst_waiter *done = mst_waiter_find(engine, entity);
         if (done) {
             mst_reservation_withdraw(engine, done,
                                      t->member_count ? MST_RESERVATION_STARTED
                                                      : MST_RESERVATION_WITHDRAWN);
-            engine->backlog->by_group.v[t->group] = NULL;
+            engine->backlog->by_entity.v[mst_entity_slot(entity)] = NULL;
             engine->backlog->unsorted = true;
         }
         return;
     }
     if (!behaviour->report_causes_once && !behaviour->park_groups && !behaviour->reserve_capacity)
         return;
-    struct mst_waiter *w = mst_waiter_of(engine, t->group, t->fw);
+    struct mst_waiter *w = mst_waiter_of(engine, entity, t->fw);
     struct mst_backlog *b = engine->backlog;
     const struct mst_str error = !refusal.p && t->code == MST_ERROR ? t->text : refusal;
     const uint64_t cause = cause_of(engine, t, error);
@@ -269,7 +272,7 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
     if (!engine->backlog || !engine->backlog->waiters.n)
         return;
     const uint32_t root = mst_group_root(c, group);
-    if (mst_waiter_find(engine, root))
+    if (mst_waiter_find(engine, mst_group_ref(c, root)))
         engine->backlog->unsorted = engine->backlog->changed = true;
     if (mst_queue_group(engine->queue, root).parked)
         mst_queue_group_changed(engine->queue, root, engine->now_ns);

@@ -26,7 +26,7 @@ struct mst_applicant {
 };
 
 /* The capacity for one member. */
-struct mst_hold {
+struct mst_member_hold {
     uint32_t pod;
     mst_sym node;
     bool free;
@@ -46,7 +46,7 @@ static inline bool mst_replaced_runs(const struct mst_cluster *c, const struct m
 }
 
 struct mst_start_plan {
-    MST_VEC(struct mst_hold) holds; /* empty: there is no plan */
+    MST_VEC(struct mst_member_hold) holds; /* empty: there is no plan */
     int64_t start_ns;
     int64_t patience_ns;
     int64_t review_ns; /* a pod in the way is no longer expected to end */
@@ -55,9 +55,9 @@ struct mst_start_plan {
     bool partial;      /* the other members wait for new nodes */
 };
 
-/* A root group whose last attempt failed. */
+/* An entity whose last attempt failed. */
 struct mst_waiter {
-    uint32_t group;
+    struct mst_ref entity;
     const struct mst_reservation_args *args;
     uint64_t cause;   /* of the failure that the members know */
     int64_t event_ns; /* of the last FailedScheduling event on the group */
@@ -96,8 +96,8 @@ struct mst_indexed_hold {
 };
 
 struct mst_backlog {
-    MST_VEC(struct mst_waiter *) waiters;  /* in queue order */
-    MST_VEC(struct mst_waiter *) by_group; /* NULL: not waiting */
+    MST_VEC(struct mst_waiter *) waiters;   /* in queue order */
+    MST_VEC(struct mst_waiter *) by_entity; /* by mst_entity_slot; NULL: not waiting */
     bool unsorted;
     struct mst_waiter *current; /* whose failure is being submitted */
     bool repeated;              /* with the same cause as before */
@@ -141,13 +141,49 @@ static inline bool mst_group_may_preempt(const struct mst_engine *engine,
     return t->fw->preempts_groups != MST_ROW_NONE && !mst_group_never_preempts(engine, t);
 }
 
+/* A dense number for each pod and group. */
+static inline uint32_t mst_entity_slot(struct mst_ref entity)
+{
+    return 2 * entity.row + mst_ref_is_group(entity);
+}
+
+/* The entity that the pod is scheduled with. */
+static inline struct mst_ref mst_pod_entity(const struct mst_cluster *c, uint32_t pod)
+{
+    const uint32_t root = mst_pod_root(c, pod);
+    return root == MST_ROW_NONE ? mst_pod_ref(pod) : mst_group_ref(c, root);
+}
+
+static inline bool mst_waiter_is(const struct mst_waiter *w, struct mst_ref entity)
+{
+    return mst_entity_slot(w->entity) == mst_entity_slot(entity);
+}
+
+/* ---- waiter.c ---- */
+
+/* The row of a waiting group or tree (asserted). */
+uint32_t mst_waiter_root(const struct mst_waiter *w);
+/* True if it has something to reserve for. */
+bool mst_waiter_lacks_minimum(const struct mst_cluster *c, const struct mst_waiter *w);
+/* False while one of its pods is nominated or a victim. */
+bool mst_waiter_is_settled(const struct mst_cluster *c, const struct mst_waiter *w);
+/* Unparks it, and shortens its backoff. */
+void mst_waiter_requeue(struct mst_engine *engine, const struct mst_waiter *w);
+/* Its MST_COND_RESERVED, which may be absent; NULL if its object is gone. */
+const struct mst_cond *mst_waiter_condition(const struct mst_cluster *c,
+                                            const struct mst_waiter *w);
+void mst_waiter_set_condition(struct mst_engine *engine, const struct mst_waiter *w,
+                              struct mst_cond next);
+void mst_waiter_event(struct mst_engine *engine, const struct mst_waiter *w, bool warning,
+                      const char *reason, struct mst_str note);
+
 /* ---- backlog.c ---- */
 
 struct mst_backlog *mst_backlog_of(struct mst_engine *engine);
-/* NULL if the group is not waiting. */
-struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, uint32_t group);
-/* The group must be queued or popped. */
-struct mst_waiter *mst_waiter_of(struct mst_engine *engine, uint32_t group,
+/* NULL if the entity is not waiting. */
+struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_ref entity);
+/* The entity must be queued or popped. */
+struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entity,
                                  const struct mst_framework *fw);
 /* Drops the waiters that have left the queue, and restores the order. */
 void mst_backlog_tidy(struct mst_engine *engine);
@@ -204,7 +240,7 @@ uint32_t mst_reservations_against(const struct mst_engine *engine, const struct 
 void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped);
 /* False if the pod has left the gang, has a node, or has a nomination of its own. */
 bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
-                     const struct mst_hold *hold);
+                     const struct mst_member_hold *hold);
 void mst_reservations_count_backfill(struct mst_engine *engine);
 
 /* ---- reservation_plan.c ---- */

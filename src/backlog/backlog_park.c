@@ -70,9 +70,9 @@ static void unpark(struct mst_engine *engine, uint32_t row)
     const struct mst_backlog *b = engine->backlog;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         const struct mst_waiter *w = b->waiters.v[i];
-        if (mst_queue_group(engine->queue, w->group).parked &&
+        if (mst_queue_entity(engine->queue, w->entity).parked &&
             (row == MST_ROW_NONE || !mst_need_allows(&w->need, row)))
-            mst_queue_group_changed(engine->queue, w->group, engine->now_ns);
+            mst_waiter_requeue(engine, w);
     }
 }
 
@@ -153,7 +153,7 @@ static void index_holds(struct mst_engine *engine)
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
         for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-            const struct mst_hold *hold = &w->plan.holds.v[i];
+            const struct mst_member_hold *hold = &w->plan.holds.v[i];
             const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
             if (row != MST_ROW_NONE && mst_hold_counts(&engine->cluster, w, hold))
                 index_pod(b, hold->pod, h, row);
@@ -229,26 +229,17 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     return w->room >= w->need.count;
 }
 
-/* Attempts maintain nominations, and an abandoned eviction lowers the need without an event. */
-static bool is_settled(const struct mst_cluster *c, uint32_t root)
-{
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
-        if (c->pods.v[pod].nominated != MST_SYM_NONE || c->pods.v[pod].evictions)
-            return false;
-    return true;
-}
-
 void mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w)
 {
-    const struct mst_ref ref = mst_group_ref(&engine->cluster, w->group);
     struct mst_popped popped;
-    if (!mst_queue_look(engine->queue, &ref, &popped) || !is_settled(&engine->cluster, w->group))
+    /* Attempts maintain nominations, and an abandoned eviction lowers the need without an event. */
+    if (!mst_queue_look(engine->queue, &w->entity, &popped) ||
+        !mst_waiter_is_settled(&engine->cluster, w))
         return;
     mst_backlog_sync(engine);
     w->applicant = mst_applicant_of(engine, &popped);
     if (!may_fit(engine, w, true))
-        (void)mst_queue_park(engine->queue, w->group);
+        (void)mst_queue_park(engine->queue, mst_waiter_root(w));
 }
 
 void mst_backlog_wake_first(struct mst_engine *engine)
@@ -260,11 +251,11 @@ void mst_backlog_wake_first(struct mst_engine *engine)
         struct mst_waiter *w = b->waiters.v[i];
         if (w->seen == log_end(b))
             continue;
-        const struct mst_queued_group queued = mst_queue_group(engine->queue, w->group);
+        const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
         b->unsorted |= !queued.tracked;
         if (!queued.parked)
             continue;
-        if (!mst_queue_would_lead(engine->queue, w->group))
+        if (!mst_queue_would_lead(engine->queue, w->entity))
             return;
         /* One attempt lets its message name the reservation, or the free node would look lost. */
         const bool met_before = w->met_reservation;

@@ -33,8 +33,7 @@ const char *mst_holding_kind_name(mst_holding_kind kind)
 static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_sym node)
 {
     const struct mst_cluster *c = s->cluster;
-    const uint32_t root = mst_pod_root(c, pod);
-    const struct mst_ref holder = root == MST_ROW_NONE ? mst_pod_ref(pod) : mst_group_ref(c, root);
+    const struct mst_ref holder = mst_pod_entity(c, pod);
     const struct mst_entity_meta meta = mst_ref_meta(c, holder);
     if (node != MST_SYM_NONE && mst_nodes_row(&c->nodes, node) != MST_ROW_NONE)
         mst_vec_push(&s->items, (struct item){ kind, holder, mst_sym_str(c->syms, meta.ns),

@@ -20,12 +20,12 @@ static void wake_others(struct mst_engine *engine, const struct mst_waiter *w)
     bool gone = false;
     engine->backlog->index_stale = true;
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-        const struct mst_hold *hold = &w->plan.holds.v[i];
+        const struct mst_member_hold *hold = &w->plan.holds.v[i];
         const struct mst_pod_row *p = &c->pods.v[hold->pod];
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
         if (row != MST_ROW_NONE)
             mst_backlog_log(engine->backlog, row);
-        if (!p->live || mst_pod_root(c, hold->pod) != w->group) {
+        if (!p->live || !mst_waiter_is(w, mst_pod_entity(c, hold->pod))) {
             gone = true;
         } else if (p->class_id != last_class) {
             last_class = p->class_id;
@@ -43,9 +43,9 @@ static void wake_others(struct mst_engine *engine, const struct mst_waiter *w)
                                                  .group = MST_ROW_NONE },
                     engine->now_ns);
     for (uint32_t i = 0; i < engine->backlog->waiters.n; i++) {
-        const uint32_t group = engine->backlog->waiters.v[i]->group;
-        if (!mst_queue_group(engine->queue, group).parked)
-            mst_queue_group_changed(engine->queue, group, engine->now_ns);
+        const struct mst_waiter *other = engine->backlog->waiters.v[i];
+        if (!mst_queue_entity(engine->queue, other->entity).parked)
+            mst_waiter_requeue(engine, other);
     }
 }
 
@@ -79,23 +79,19 @@ void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
 {
     w->candidate = w->displaced = false;
     release(engine, w, why);
-    if (engine->cluster.groups.v[w->group].reserved.status.n)
+    const struct mst_cond *published = mst_waiter_condition(&engine->cluster, w);
+    if (published && published->status.n)
         mst_reservation_publish(engine, w, "Ended", MST_STR(""));
-}
-
-static bool lacks_minimum(const struct mst_cluster *c, uint32_t root)
-{
-    return mst_short_branch(c, root, MST_ROW_NONE) != MST_ROW_NONE;
 }
 
 void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted)
 {
     if (!wanted || !engine->config->behaviour.reserve_capacity || !w->args->enabled ||
-        !lacks_minimum(&engine->cluster, w->group)) {
+        !mst_waiter_lacks_minimum(&engine->cluster, w)) {
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
         return;
     }
-    const int64_t since_ns = mst_queue_group(engine->queue, w->group).since_ns;
+    const int64_t since_ns = mst_queue_entity(engine->queue, w->entity).since_ns;
     if (!w->candidate && !w->expedited)
         w->plan_ns = MST_MAX(w->plan_ns, since_ns + w->args->after_ns);
     if (w->plan.immediate)
@@ -112,11 +108,11 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
         !mst_queue_look(engine->queue, &ref, &popped))
         return;
     const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
-    struct mst_waiter *w = mst_waiter_of(engine, root, &engine->frameworks[profile]);
+    struct mst_waiter *w = mst_waiter_of(engine, ref, &engine->frameworks[profile]);
     w->expedited = engine->backlog->unsorted = true;
     engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
-    if (mst_queue_group(engine->queue, root).parked) /* it may have overtaken a holder */
-        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+    if (mst_queue_entity(engine->queue, ref).parked) /* it may have overtaken a holder */
+        mst_waiter_requeue(engine, w);
 }
 
 /* Without the usual pause between rounds, in which other pods would take a new node. */
@@ -130,7 +126,7 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
 {
     if (ordered)
         mst_reservation_expedite(engine, root);
-    struct mst_waiter *w = mst_waiter_find(engine, root);
+    struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(&engine->cluster, root));
     if (!w || w->awaits_nodes == ordered)
         return;
     w->awaits_nodes = ordered;
@@ -160,9 +156,9 @@ static void displace(struct mst_engine *engine, struct mst_waiter *w)
 static uint64_t members_key(const struct mst_engine *engine, const struct mst_waiter *w)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint64_t key = (uint64_t)c->groups.v[w->group].priority;
+    uint64_t key = (uint64_t)mst_ref_meta(c, w->entity).priority;
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-        const struct mst_hold *hold = &w->plan.holds.v[i];
+        const struct mst_member_hold *hold = &w->plan.holds.v[i];
         if (mst_hold_counts(c, w, hold))
             key =
                 mst_hash_mix(key + i, mst_cluster_class(c, c->pods.v[hold->pod].class_id)->serial);
@@ -212,7 +208,7 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     struct mst_start_plan alone = { 0 };
     bool others_ahead = false;
     for (uint32_t h = 0; h < b->holders.n; h++)
-        others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->group, w->group);
+        others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
     if (others_ahead)
         reason = mst_reservation_plan(engine, w, true, &alone);
     if (alone.holds.n)
@@ -264,8 +260,8 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
 
 static bool still_waits(const struct mst_engine *engine, const struct mst_waiter *w)
 {
-    const struct mst_queued_group queued = mst_queue_group(engine->queue, w->group);
-    return queued.tracked && !queued.gated && lacks_minimum(&engine->cluster, w->group);
+    const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
+    return queued.tracked && !queued.gated && mst_waiter_lacks_minimum(&engine->cluster, w);
 }
 
 static void run_round(struct mst_engine *engine)
@@ -277,7 +273,7 @@ static void run_round(struct mst_engine *engine)
     b->round_steps = 0;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        const mst_sym ns = engine->cluster.groups.v[w->group].ns;
+        const mst_sym ns = mst_ref_meta(&engine->cluster, w->entity).ns;
         if (w->candidate && !still_waits(engine, w))
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
         if (!w->candidate || (w->plan_ns > now_ns && !(w->limit_ns && b->changed)))

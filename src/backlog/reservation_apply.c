@@ -42,12 +42,13 @@ static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *h
                      struct mst_ref entity)
 {
     const struct mst_cluster *c = &engine->cluster;
-    if (mst_ref_is_group(entity) && mst_queue_group(engine->queue, entity.row).queued)
-        return mst_queue_before(engine->queue, holder->group, entity.row);
+    if (mst_ref_is_group(entity) && mst_queue_entity(engine->queue, entity).queued)
+        return mst_queue_before(engine->queue, holder->entity, entity);
     const int32_t priority = mst_ref_meta(c, entity).priority;
-    if (priority != c->groups.v[holder->group].priority)
-        return priority < c->groups.v[holder->group].priority;
-    return mst_ref_is_group(entity) || mst_queue_group(engine->queue, holder->group).since_ns <=
+    const int32_t holder_priority = mst_ref_meta(c, holder->entity).priority;
+    if (priority != holder_priority)
+        return priority < holder_priority;
+    return mst_ref_is_group(entity) || mst_queue_entity(engine->queue, holder->entity).since_ns <=
                                            pod_waits_since(engine, entity.row);
 }
 
@@ -82,11 +83,12 @@ uint32_t mst_reservations_against(const struct mst_engine *engine, const struct 
 }
 
 bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
-                     const struct mst_hold *hold)
+                     const struct mst_member_hold *hold)
 {
     const struct mst_pod_row *p = &c->pods.v[hold->pod];
     return p->live && !p->assigned && !p->assumed && !p->deleting && p->nominated == MST_SYM_NONE &&
-           mst_pod_root(c, hold->pod) == w->group && p->priority == c->groups.v[w->group].priority;
+           mst_waiter_is(w, mst_pod_entity(c, hold->pod)) &&
+           p->priority == mst_ref_meta(c, w->entity).priority;
 }
 
 /* The place of a holder's start among those of all holders, from 1. */
@@ -114,7 +116,7 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
     const struct mst_waiter *w = b->holders.v[holder];
     const uint8_t turn = turn_of(b, holder);
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-        const struct mst_hold *hold = &w->plan.holds.v[i];
+        const struct mst_member_hold *hold = &w->plan.holds.v[i];
         if (!mst_hold_counts(c, w, hold))
             continue;
         mst_cluster_nominate(c, hold->pod, hold->node);

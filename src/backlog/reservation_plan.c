@@ -22,7 +22,7 @@ struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct 
 {
     struct mst_outlook o = { .waiter = w,
                              .now_ns = mst_backlog_now(engine),
-                             .since_ns = mst_queue_group(engine->queue, w->group).since_ns };
+                             .since_ns = mst_queue_entity(engine->queue, w->entity).since_ns };
     o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, (o.now_ns - o.since_ns) / 2);
     o.patience_ns = MST_MIN(o.patience_ns, w->args->horizon_ns);
     return o;
@@ -33,18 +33,18 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
 {
     const struct mst_waiter *w = o->waiter;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    const int32_t priority = c->groups.v[w->group].priority;
     const int64_t horizon_ns = o->now_ns + w->args->horizon_ns;
     *out = (struct mst_leaving){ .pod = pod, .row = p->node, .end_ns = o->now_ns };
     if (p->deleting) {
         out->end_ns = mst_clamped_ns(p->runtime.deleted_s, horizon_ns);
-    } else if (mst_pod_root(c, pod) == w->group) {
+    } else if (mst_waiter_is(w, mst_pod_entity(c, pod))) {
         return false;
-    } else if (!w->may_preempt || !mst_may_evict(c, mst_group_ref(c, w->group), pod)) {
+    } else if (!w->may_preempt || !mst_may_evict(c, w->entity, pod)) {
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
         const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
         /* No reservation keeps such pods out, so more of them will come. */
-        if (w->lapsed && start_ns > o->since_ns && (p->priority > priority || !p->known_profile))
+        if (w->lapsed && start_ns > o->since_ns &&
+            (p->priority > mst_ref_meta(c, w->entity).priority || !p->known_profile))
             return false;
         out->assumed = !limit_ns || limit_ns > horizon_ns - start_ns;
         if (out->assumed && p->runtime.service)
@@ -60,11 +60,10 @@ void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engin
                           const struct mst_waiter *w, bool alone)
 {
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_ref ref = mst_group_ref(c, w->group);
     *trial = (struct mst_plan_trial){ .engine = engine,
                                       .asks = engine->evals.asks,
                                       .next_start = engine->evals.next_start };
-    const bool queued = mst_queue_look(engine->queue, &ref, &trial->popped);
+    const bool queued = mst_queue_look(engine->queue, &w->entity, &trial->popped);
     mst_assert(queued);
     const struct mst_framework *fw = &engine->frameworks[c->pods.v[trial->popped.pods[0]].profile];
     trial->placer = mst_engine_placer(engine, fw);
@@ -219,8 +218,8 @@ static void add_holds(const struct mst_cluster *c, const struct mst_group_try *t
         const struct mst_member *m = &t->members[i];
         if (m->state != MST_MEMBER_PLACED)
             continue;
-        mst_vec_push(&out->holds,
-                     (struct mst_hold){ .pod = m->pod, .node = c->nodes.name[m->pick.node] });
+        mst_vec_push(&out->holds, (struct mst_member_hold){ .pod = m->pod,
+                                                            .node = c->nodes.name[m->pick.node] });
         missing--;
     }
 }
@@ -237,7 +236,7 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
     mst_probe_init(&probe, &p->placer);
     const uint32_t savepoint = mst_txn_begin(c);
     for (uint32_t i = 0; i < out->holds.n; i++) {
-        struct mst_hold *hold = &out->holds.v[i];
+        struct mst_member_hold *hold = &out->holds.v[i];
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
         const bool claims =
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[hold->pod].class_id));
@@ -316,7 +315,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     w->may_preempt = mst_group_may_preempt(engine, &p.gang);
     struct mst_whatif whatif = { .cluster = c };
     if (partial)
-        lower_minimums(&whatif, w->group);
+        lower_minimums(&whatif, mst_waiter_root(w));
     const uint32_t savepoint = mst_txn_begin(c);
     if (!partial)
         collect(&p, &outlook);

@@ -189,7 +189,7 @@ static void search_nodes(struct search *s, const struct member *members, uint32_
     }
 }
 
-static bool is_stale(const struct mst_engine *engine, const struct mst_hold *hold)
+static bool is_stale(const struct mst_engine *engine, const struct mst_member_hold *hold)
 {
     const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
     return row != MST_ROW_NONE && hold->node_pods != engine->backlog->nodes.v[row].pods;
@@ -206,7 +206,7 @@ bool mst_reservation_find_replaced(struct mst_engine *engine, struct mst_waiter 
     struct member *members = MST_NEW_N(&engine->arena, struct member, w->plan.holds.n);
     uint32_t count = 0;
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-        struct mst_hold *hold = &w->plan.holds.v[i];
+        struct mst_member_hold *hold = &w->plan.holds.v[i];
         const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
         if (row == MST_ROW_NONE)
             continue;

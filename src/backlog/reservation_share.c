@@ -10,20 +10,21 @@
 struct mst_waiter *mst_reservation_loser(const struct mst_engine *engine, struct mst_waiter *w)
 {
     const struct mst_backlog *b = engine->backlog;
-    const struct mst_group_row *groups = engine->cluster.groups.v;
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     if (w->plan.holds.n || b->holders.n < MST_RESERVATIONS_MAX)
         return NULL;
+    mst_sym ns[MST_RESERVATIONS_MAX + 1];
+    for (uint32_t i = 0; i <= b->holders.n; i++)
+        ns[i] = mst_ref_meta(&engine->cluster, (i < b->holders.n ? b->holders.v[i] : w)->entity).ns;
     struct mst_waiter *loser = w;
     uint32_t most = 0;
     for (uint32_t i = 0; i <= b->holders.n; i++) {
         struct mst_waiter *rival = i < b->holders.n ? b->holders.v[i] : w;
-        const mst_sym ns = groups[rival->group].ns;
-        uint32_t share = groups[w->group].ns == ns;
-        for (uint32_t h = 0; h < b->holders.n; h++)
-            share += groups[b->holders.v[h]->group].ns == ns;
+        uint32_t share = 0;
+        for (uint32_t k = 0; k <= b->holders.n; k++)
+            share += ns[k] == ns[i];
         if (share > most ||
-            (share == most && mst_queue_before(engine->queue, loser->group, rival->group))) {
+            (share == most && mst_queue_before(engine->queue, loser->entity, rival->entity))) {
             most = share;
             loser = rival;
         }

@@ -25,26 +25,25 @@ static struct mst_str time_text(int64_t ns, struct mst_arena *arena)
 void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, const char *reason,
                              struct mst_str message)
 {
-    struct mst_group_row *g = &engine->cluster.groups.v[w->group];
+    const struct mst_cond *old = mst_waiter_condition(&engine->cluster, w);
+    if (!old || engine->backlog->read_only)
+        return;
     const struct mst_str why = mst_str_of(reason);
     const bool holds = mst_str_is(why, "Waiting"), lapsed = mst_str_is(why, "Lapsed");
-    const bool same = mst_str_eq(g->reserved.reason, why);
-    if (!g->known || engine->backlog->read_only)
-        return;
+    const bool same = mst_str_eq(old->reason, why);
     /* Only an estimate is kept up to date; counts in other messages are not worth a write. */
-    if (same && (!holds || mst_str_eq(g->reserved.message, message) ||
+    if (same && (!holds || mst_str_eq(old->message, message) ||
                  engine->now_ns - w->published_ns < MST_MINUTE_NS))
         return;
-    if (mst_str_is(g->reserved.reason, "Lapsed") && !holds && !mst_str_is(why, "Ended"))
+    if (mst_str_is(old->reason, "Lapsed") && !holds && !mst_str_is(why, "Ended"))
         return;
     w->published_ns = engine->now_ns;
-    mst_effect_group_condition(engine, w->group, MST_COND_RESERVED, &g->reserved,
-                               (struct mst_cond){ .status = mst_str_of(holds ? "True" : "False"),
-                                                  .reason = why,
-                                                  .message = message });
+    mst_waiter_set_condition(engine, w,
+                             (struct mst_cond){ .status = mst_str_of(holds ? "True" : "False"),
+                                                .reason = why,
+                                                .message = message });
     if (!same && (holds || lapsed))
-        mst_effect_group_event(engine, w->group, lapsed, holds ? "Reserved" : "ReservationLapsed",
-                               "Scheduling", message);
+        mst_waiter_event(engine, w, lapsed, holds ? "Reserved" : "ReservationLapsed", message);
 }
 
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)
@@ -84,7 +83,7 @@ void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst
     struct mst_cluster *c = &engine->cluster;
     const int64_t now_ns = engine->now_ns;
     for (uint32_t i = 0; i < w->plan.holds.n && !engine->backlog->read_only; i++) {
-        const struct mst_hold *hold = &w->plan.holds.v[i];
+        const struct mst_member_hold *hold = &w->plan.holds.v[i];
         if (hold->free)
             continue;
         uint32_t pod = c->nodes.first_pod[mst_nodes_row(&c->nodes, hold->node)];
@@ -185,8 +184,8 @@ static void restore_group(struct mst_engine *engine, const struct mst_popped *po
     }
     if (!g->reserved.status.n)
         return;
-    struct mst_waiter *w =
-        mst_waiter_of(engine, root, &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
+    struct mst_waiter *w = mst_waiter_of(engine, popped->entity,
+                                         &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
     const int64_t max_ns = now_ns + 2 * w->args->horizon_ns;
     w->plan_ns = mst_message_time(g->reserved.message, NOT_BEFORE, max_ns);
     w->lapsed = w->plan_ns != 0;
@@ -215,7 +214,7 @@ void mst_reservations_take_over(struct mst_engine *engine)
             restore_group(engine, &popped, now_ns);
         } else if (c->groups.v[root].reserved.status.n && c->groups.v[root].member_count) {
             (void)mst_backlog_of(engine);
-            mst_reservation_publish(engine, &(struct mst_waiter){ .group = root }, "Ended",
+            mst_reservation_publish(engine, &(struct mst_waiter){ .entity = ref }, "Ended",
                                     MST_STR(""));
         }
     }
@@ -257,7 +256,7 @@ double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource)
     for (uint32_t h = 0; engine->backlog && h < engine->backlog->holders.n; h++) {
         const struct mst_waiter *w = engine->backlog->holders.v[h];
         for (uint32_t i = 0; i < w->plan.holds.n; i++) {
-            const struct mst_hold *hold = &w->plan.holds.v[i];
+            const struct mst_member_hold *hold = &w->plan.holds.v[i];
             if (!hold->free || !mst_hold_counts(c, w, hold))
                 continue;
             const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[hold->pod].usage);
@@ -274,13 +273,13 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
 {
     enum { HELD = 1, OCCUPIED = 2 };
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_group_row *g = &c->groups.v[w->group];
+    const struct mst_entity_meta meta = mst_ref_meta(c, w->entity);
     struct mst_outlook outlook = mst_outlook_of(engine, w);
     outlook.patience_ns = w->plan.patience_ns;
     const int64_t start_ns = MST_MAX(w->plan.start_ns, outlook.now_ns);
     struct mst_reservation_view view = {
-        .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
-                                  MST_ARG(g->name)),
+        .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, meta.ns)),
+                                  MST_ARG(meta.name)),
         .declared = !w->plan.assumed,
         .awaits_nodes = w->awaits_nodes,
         .trusting = w->args->trusts_runtimes,
@@ -326,8 +325,8 @@ mst_reservation_views mst_reservations_for(struct mst_engine *engine,
     const uint32_t against = mst_reservations_against(engine, &a);
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
-        const bool own = mst_ref_is_group(a.entity) && a.entity.row == w->group;
-        if ((!own && !(against >> h & 1)) || !mst_waiter_find(engine, w->group))
+        const bool own = mst_waiter_is(w, a.entity);
+        if ((!own && !(against >> h & 1)) || !mst_waiter_find(engine, w->entity))
             continue;
         views.v[views.n] = view_of(engine, w, arena);
         views.v[views.n++].own = own;

@@ -5,11 +5,16 @@
 
 #include "queue/queue_internal.h"
 
-struct mst_queued_group mst_queue_group(const struct mst_queue *queue, uint32_t group)
+static uint32_t id_of(struct mst_ref entity)
 {
-    if (group >= queue->groups.n)
+    return mst_ref_is_group(entity) ? mst_q_group_id(entity.row) : mst_q_pod_id(entity.row);
+}
+
+struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct mst_ref entity)
+{
+    if (entity.row >= (mst_ref_is_group(entity) ? queue->groups.n : queue->pods.n))
         return (struct mst_queued_group){ 0 };
-    const struct mst_entity *e = &queue->groups.v[group].e;
+    const struct mst_entity *e = mst_q_entity(queue, id_of(entity));
     return (struct mst_queued_group){ .queued = e->store != MST_STORE_NONE,
                                       .gated = e->gated,
                                       .parked = e->parked,
@@ -17,10 +22,11 @@ struct mst_queued_group mst_queue_group(const struct mst_queue *queue, uint32_t 
                                       .since_ns = e->since_ns };
 }
 
-void mst_queue_track(struct mst_queue *queue, uint32_t group)
+void mst_queue_track(struct mst_queue *queue, struct mst_ref entity)
 {
-    mst_assert(queue->groups.v[group].e.store != MST_STORE_NONE);
-    queue->groups.v[group].e.tracked = true;
+    struct mst_entity *e = mst_q_entity(queue, id_of(entity));
+    mst_assert(e->store != MST_STORE_NONE);
+    e->tracked = true;
 }
 
 bool mst_queue_park(struct mst_queue *queue, uint32_t group)
@@ -50,13 +56,13 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
         mst_heap_put(&queue->error_backoff, mst_q_group_id(group));
 }
 
-bool mst_queue_before(const struct mst_queue *queue, uint32_t a, uint32_t b)
+bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b)
 {
-    return mst_q_active_before(queue, mst_q_group_id(a), mst_q_group_id(b));
+    return mst_q_active_before(queue, id_of(a), id_of(b));
 }
 
-bool mst_queue_would_lead(const struct mst_queue *queue, uint32_t group)
+bool mst_queue_would_lead(const struct mst_queue *queue, struct mst_ref entity)
 {
     return !queue->active.count ||
-           mst_q_active_before(queue, mst_q_group_id(group), mst_heap_top(&queue->active));
+           mst_q_active_before(queue, id_of(entity), mst_heap_top(&queue->active));
 }

@@ -14,18 +14,23 @@ struct mst_queued_group {
     bool tracked; /* mst_queue_track was called since it entered the queue */
     int64_t since_ns;
 };
-struct mst_queued_group mst_queue_group(const struct mst_queue *queue, uint32_t group);
+/* Of a standalone pod or a root group. */
+struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct mst_ref entity);
+static inline struct mst_queued_group mst_queue_group(const struct mst_queue *queue, uint32_t group)
+{
+    return mst_queue_entity(queue, (struct mst_ref){ MST_ENTITY_GROUP, group });
+}
 
-/* Marks a queued or popped group until its last member leaves the queue. */
-void mst_queue_track(struct mst_queue *queue, uint32_t group);
+/* Marks a queued or popped entity until its last pod leaves the queue. */
+void mst_queue_track(struct mst_queue *queue, struct mst_ref entity);
 /* Parks a group that is in backoff. False: it is somewhere else, and stays there. */
 bool mst_queue_park(struct mst_queue *queue, uint32_t group);
 /* Sets the time from which a queued group counts as waiting. */
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns);
 
-/* The scheduling order of two queued groups. */
-bool mst_queue_before(const struct mst_queue *queue, uint32_t a, uint32_t b);
-/* True if the group, once active, would be popped first. */
-bool mst_queue_would_lead(const struct mst_queue *queue, uint32_t group);
+/* The scheduling order of two queued entities. */
+bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b);
+/* True if the entity, once active, would be popped first. */
+bool mst_queue_would_lead(const struct mst_queue *queue, struct mst_ref entity);
 
 #endif
