@@ -52,34 +52,67 @@ struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_r
                : NULL;
 }
 
-static void insert(struct mst_engine *engine, struct mst_waiter *w, uint32_t at)
+/* The list must be in order. */
+static void insert(struct mst_engine *engine, struct mst_waiter *w)
 {
-    struct mst_waiter **v = engine->backlog->waiters.v;
-    for (; at > 0 && mst_queue_before(engine->queue, w->entity, v[at - 1]->entity); at--)
-        v[at] = v[at - 1];
-    v[at] = w;
+    struct mst_backlog *b = engine->backlog;
+    uint32_t low = 0;
+    for (uint32_t high = b->waiters.n; low < high;) {
+        const uint32_t middle = low + (high - low) / 2;
+        if (mst_queue_before(engine->queue, w->entity, b->waiters.v[middle]->entity))
+            high = middle;
+        else
+            low = middle + 1;
+    }
+    mst_vec_push(&b->waiters, w);
+    memmove(&b->waiters.v[low + 1], &b->waiters.v[low],
+            (b->waiters.n - 1 - low) * sizeof(struct mst_waiter *));
+    b->waiters.v[low] = w;
+}
+
+/* Marks the waiters that the queue has moved, and returns their number. */
+static uint32_t mark_moved(struct mst_engine *engine)
+{
+    uint32_t count = 0;
+    struct mst_ref entity;
+    for (uint32_t i = 0; mst_queue_moved(engine->queue, i, &entity); i++) { /* may grow */
+        struct mst_waiter *w = engine->backlog->by_entity.v[mst_entity_slot(entity)];
+        count += !w->moved;
+        w->moved = true;
+        if (!mst_waiter_find(engine, entity))
+            mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+    }
+    mst_queue_clear_moved(engine->queue);
+    return count;
 }
 
 void mst_backlog_tidy(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < b->waiters.n; i++) {
+    uint32_t first = b->waiters.n;
+    for (uint32_t left = mark_moved(engine); left;)
+        left -= b->waiters.v[--first]->moved;
+    MST_VEC(struct mst_waiter *) moved = { 0 };
+    uint32_t kept = first;
+    for (uint32_t i = first; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        if (!mst_waiter_find(engine, w->entity))
-            mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+        if (w->moved)
+            mst_vec_push(&moved, w);
+        else
+            b->waiters.v[kept++] = w;
     }
-    for (uint32_t i = 0; i < b->waiters.n; i++) {
-        struct mst_waiter *w = b->waiters.v[i];
+    b->waiters.n = kept;
+    for (uint32_t i = 0; i < moved.n; i++) {
+        struct mst_waiter *w = moved.v[i];
+        w->moved = false;
         if (mst_waiter_find(engine, w->entity)) {
-            insert(engine, w, kept++);
+            insert(engine, w);
             continue;
         }
         b->by_entity.v[mst_entity_slot(w->entity)] = NULL;
         waiter_free(w);
     }
-    b->waiters.n = kept;
-    b->unsorted = false;
+    mst_vec_done(&moved);
 }
 
 struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entity,
@@ -97,24 +130,19 @@ struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entit
         mst_vec_push(&b->by_entity, NULL);
     mst_assert(!b->by_entity.v[slot]);
     b->by_entity.v[slot] = w;
-    mst_vec_push(&b->waiters, w);
-    insert(engine, w, b->waiters.n - 1);
+    insert(engine, w);
     mst_queue_track(engine->queue, entity);
-    b->unsorted = true; /* the end of its attempt may renew its timestamp */
     return w;
 }
 
 void mst_backlog_poll(struct mst_engine *engine)
 {
-    if (engine->backlog->unsorted)
-        mst_backlog_tidy(engine);
+    mst_backlog_tidy(engine);
     if (!engine->backlog->waiters.n)
         return;
     mst_backlog_sync(engine);
     mst_reservations_poll(engine);
     mst_backlog_wake_first(engine);
-    if (engine->backlog->unsorted) /* it met a group that has left the queue */
-        mst_backlog_tidy(engine);
 }
 
 int64_t mst_backlog_deadline(const struct mst_engine *engine)
@@ -203,8 +231,7 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
             mst_reservation_withdraw(engine, done,
                                      t->member_count ? MST_RESERVATION_STARTED
                                                      : MST_RESERVATION_WITHDRAWN);
-            engine->backlog->by_entity.v[mst_entity_slot(entity)] = NULL;
-            engine->backlog->unsorted = true;
+            mst_queue_untrack(engine->queue, entity);
         }
         return;
     }
@@ -273,7 +300,7 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
         return;
     const uint32_t root = mst_group_root(c, group);
     if (mst_waiter_find(engine, mst_group_ref(c, root)))
-        engine->backlog->unsorted = engine->backlog->changed = true;
+        engine->backlog->changed = true;
     if (mst_queue_group(engine->queue, root).parked)
         mst_queue_group_changed(engine->queue, root, engine->now_ns);
     /* The priority of its pods as victims may change. */

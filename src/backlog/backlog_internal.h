@@ -58,6 +58,7 @@ struct mst_start_plan {
 /* An entity whose last attempt failed. */
 struct mst_waiter {
     struct mst_ref entity;
+    bool moved; /* within mst_backlog_tidy */
     const struct mst_reservation_args *args;
     uint64_t cause;   /* of the failure that the members know */
     int64_t event_ns; /* of the last FailedScheduling event on the group */
@@ -96,12 +97,11 @@ struct mst_indexed_hold {
 };
 
 struct mst_backlog {
-    MST_VEC(struct mst_waiter *) waiters;   /* in queue order */
+    MST_VEC(struct mst_waiter *) waiters;   /* in queue order, except for mst_queue_moved */
     MST_VEC(struct mst_waiter *) by_entity; /* by mst_entity_slot; NULL: not waiting */
-    bool unsorted;
-    struct mst_waiter *current; /* whose failure is being submitted */
-    bool repeated;              /* with the same cause as before */
-    uint64_t key_before;        /* of the pod or group that is being updated */
+    struct mst_waiter *current;             /* whose failure is being submitted */
+    bool repeated;                          /* with the same cause as before */
+    uint64_t key_before;                    /* of the pod or group that is being updated */
 
     /* backlog_park.c */
     MST_VEC(struct mst_watched_node) nodes;
@@ -185,7 +185,7 @@ struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_r
 /* The entity must be queued or popped. */
 struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entity,
                                  const struct mst_framework *fw);
-/* Drops the waiters that have left the queue, and restores the order. */
+/* Drops the waiters that have left the queue, and restores the order. O(1) if none has moved. */
 void mst_backlog_tidy(struct mst_engine *engine);
 
 /* ---- backlog_park.c ---- */
@@ -197,7 +197,18 @@ void mst_backlog_log(struct mst_backlog *b, uint32_t row);
 void mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w);
 void mst_backlog_wake_first(struct mst_engine *engine);
 
+/* True if the backlog has seen the nodes as they are, their pods aside. */
+bool mst_backlog_knows_nodes(const struct mst_engine *engine);
+
+/* ---- backlog_check.c ---- */
+
+/* Asserts the invariants of the waiters and their reservations. O(pods + nodes). */
+void mst_backlog_check(struct mst_engine *engine);
+
 /* ---- reservation.c ---- */
+
+/* Of the members that the plan still counts on; it is out of date unless this is `members_key`. */
+uint64_t mst_reservation_members_key(const struct mst_engine *engine, const struct mst_waiter *w);
 
 void mst_reservations_poll(struct mst_engine *engine);
 /* Sets whether the group is a candidate; one that is not loses its reservation. */

@@ -106,6 +106,16 @@ static void start_over(struct mst_engine *engine)
     }
 }
 
+bool mst_backlog_knows_nodes(const struct mst_engine *engine)
+{
+    const struct mst_backlog *b = engine->backlog;
+    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    bool known = b->set_generation == nodes->set_generation;
+    for (uint32_t row = 0; row < b->nodes.n && known; row++)
+        known = b->nodes.v[row].properties == properties_hash(nodes, row);
+    return known;
+}
+
 void mst_backlog_sync(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
@@ -251,9 +261,7 @@ void mst_backlog_wake_first(struct mst_engine *engine)
         struct mst_waiter *w = b->waiters.v[i];
         if (w->seen == log_end(b))
             continue;
-        const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
-        b->unsorted |= !queued.tracked;
-        if (!queued.parked)
+        if (!mst_queue_entity(engine->queue, w->entity).parked)
             continue;
         if (!mst_queue_would_lead(engine->queue, w->entity))
             return;

@@ -109,7 +109,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
         return;
     const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
     struct mst_waiter *w = mst_waiter_of(engine, ref, &engine->frameworks[profile]);
-    w->expedited = engine->backlog->unsorted = true;
+    w->expedited = true;
     engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
     if (mst_queue_entity(engine->queue, ref).parked) /* it may have overtaken a holder */
         mst_waiter_requeue(engine, w);
@@ -153,7 +153,7 @@ static void displace(struct mst_engine *engine, struct mst_waiter *w)
     mst_reservation_publish(engine, w, "Queued", MST_STR("waiting behind other reservations"));
 }
 
-static uint64_t members_key(const struct mst_engine *engine, const struct mst_waiter *w)
+uint64_t mst_reservation_members_key(const struct mst_engine *engine, const struct mst_waiter *w)
 {
     const struct mst_cluster *c = &engine->cluster;
     uint64_t key = (uint64_t)mst_ref_meta(c, w->entity).priority;
@@ -194,7 +194,7 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     w->plan = *plan;
     if (mst_reservation_find_replaced(engine, w, true) && renewed)
         wake_others(engine, w);
-    w->members_key = members_key(engine, w);
+    w->members_key = mst_reservation_members_key(engine, w);
     w->plan_ns = MST_MIN(w->plan_ns, plan->review_ns);
     w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
     if (!plan->immediate)
@@ -305,8 +305,8 @@ void mst_reservations_poll(struct mst_engine *engine)
         struct mst_waiter *w = b->holders.v[h];
         if (!still_waits(engine, w)) {
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
-        } else if (w->members_key != members_key(engine, w)) {
-            w->members_key = members_key(engine, w);
+        } else if (w->members_key != mst_reservation_members_key(engine, w)) {
+            w->members_key = mst_reservation_members_key(engine, w);
             wake_others(engine, w);
             b->changed = true;
         }

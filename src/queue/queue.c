@@ -63,6 +63,7 @@ void mst_queue_free(struct mst_queue *queue)
     mst_heap_done(&queue->error_backoff);
     mst_vec_done(&queue->holds);
     mst_vec_done(&queue->again);
+    mst_vec_done(&queue->moved);
     mst_vec_done(&queue->scratch_ids);
     mst_vec_done(&queue->listening);
     mst_vec_done(&queue->before.members);
@@ -161,6 +162,7 @@ void mst_q_drop_group_entity(struct mst_queue *queue, uint32_t group)
 {
     struct mst_q_group *g = &queue->groups.v[group];
     mst_q_leave(queue, mst_q_group_id(group));
+    mst_q_note_move(queue, mst_q_group_id(group));
     g->e = ENTITY_NONE;
     g->any_unschedulable = g->any_pending = 0;
     g->marked = 0;
@@ -439,6 +441,7 @@ void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t no
         return;
     g->e.priority = priority;
     uint32_t id = mst_q_group_id(group);
+    mst_q_note_move(queue, id);
     struct mst_heap *heaps[] = { &queue->active, &queue->error_backoff };
     for (size_t i = 0; i < MST_COUNT(heaps); i++)
         if (mst_heap_has(heaps[i], id))

@@ -29,6 +29,24 @@ void mst_queue_track(struct mst_queue *queue, struct mst_ref entity)
     e->tracked = true;
 }
 
+void mst_queue_untrack(struct mst_queue *queue, struct mst_ref entity)
+{
+    mst_q_note_move(queue, id_of(entity));
+    mst_q_entity(queue, id_of(entity))->tracked = false;
+}
+
+bool mst_queue_moved(const struct mst_queue *queue, uint32_t i, struct mst_ref *out)
+{
+    if (i < queue->moved.n)
+        *out = mst_q_ref(queue, queue->moved.v[i]);
+    return i < queue->moved.n;
+}
+
+void mst_queue_clear_moved(struct mst_queue *queue)
+{
+    queue->moved.n = 0;
+}
+
 bool mst_queue_park(struct mst_queue *queue, uint32_t group)
 {
     struct mst_entity *e = &queue->groups.v[group].e;
@@ -50,6 +68,7 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
 {
     struct mst_entity *e = &queue->groups.v[group].e;
     e->since_ns = e->initial_ns = since_ns;
+    mst_q_note_move(queue, mst_q_group_id(group));
     if (e->store == MST_STORE_ACTIVE)
         mst_heap_put(&queue->active, mst_q_group_id(group));
     else if (e->store == MST_STORE_ERROR_BACKOFF)

@@ -23,6 +23,13 @@ static inline struct mst_queued_group mst_queue_group(const struct mst_queue *qu
 
 /* Marks a queued or popped entity until its last pod leaves the queue. */
 void mst_queue_track(struct mst_queue *queue, struct mst_ref entity);
+void mst_queue_untrack(struct mst_queue *queue, struct mst_ref entity);
+/*
+ * The entities that were tracked when they left the queue, were untracked or got another place in
+ * the order, since the list was last cleared. It may have duplicates. False: `i` is past its end.
+ */
+bool mst_queue_moved(const struct mst_queue *queue, uint32_t i, struct mst_ref *out);
+void mst_queue_clear_moved(struct mst_queue *queue);
 /* Parks a group that is in backoff. False: it is somewhere else, and stays there. */
 bool mst_queue_park(struct mst_queue *queue, uint32_t group);
 /* Sets the time from which a queued group counts as waiting. */

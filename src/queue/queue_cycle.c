@@ -232,6 +232,7 @@ static void delay_rest(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     e->errors_count = p->e.errors_count;
     e->backoff_ns = MST_Q_NEVER;
     mst_q_stamp(queue, e, now_ns);
+    mst_q_note_move(queue, id);
     mst_q_requeue_as(queue, id, MST_REQUEUE_AFTER_BACKOFF, now_ns);
 }
 
@@ -329,7 +330,10 @@ void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end
     mst_q_members_fill(queue, &g->members, g->pending.v, n);
     mst_vec_done(&g->pending);
     /* Priority of the object as it is now: it may have been replaced since the pop. */
-    g->e.priority = queue->o.cluster->groups.v[group].priority;
+    const int32_t priority = queue->o.cluster->groups.v[group].priority;
+    if (priority != g->e.priority || !g->e.keeps_turn || end == MST_GROUP_SUCCESS)
+        mst_q_note_move(queue, id);
+    g->e.priority = priority;
     settle(queue, &g->e, end, had, now_ns);
     mst_q_cause(queue, "ScheduleAttemptFailure");
     mst_q_requeue(queue, id, end == MST_GROUP_SUCCESS ? MST_REQUEUE_NOW : MST_REQUEUE_AFTER_BACKOFF,

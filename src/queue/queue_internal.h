@@ -122,6 +122,7 @@ struct mst_queue {
     uint32_t hold_i;
     MST_VEC(uint32_t) again; /* held members whose text may have changed, from again_i on */
     uint32_t again_i;
+    MST_VEC(uint32_t) moved; /* entity ids; see mst_queue_moved */
     MST_VEC(uint32_t) scratch_ids;
     MST_VEC(uint64_t) listening; /* by profile: the slots that registered for the event at hand */
     struct {
@@ -183,6 +184,12 @@ static inline int64_t mst_q_floor_second(int64_t ns)
 {
     int64_t rest = ns % MST_Q_SECOND;
     return ns - rest - (rest < 0 ? MST_Q_SECOND : 0);
+}
+/* The entity's key in the order changes, or it leaves the queue. */
+static inline void mst_q_note_move(struct mst_queue *queue, uint32_t id)
+{
+    if (mst_q_entity(queue, id)->tracked)
+        mst_vec_push(&queue->moved, id);
 }
 /* Sets a time to now, after everything that was set before. */
 static inline void mst_q_stamp(struct mst_queue *queue, struct mst_entity *e, int64_t now_ns)

@@ -325,6 +325,7 @@ static void take_turn(struct mst_queue *queue, uint32_t id, int64_t now_ns)
     mst_q_leave(queue, id);
     set_initial(e, now_ns);
     e->since_ns = e->initial_ns;
+    mst_q_note_move(queue, id);
     e->keeps_turn = true;
 }
 
