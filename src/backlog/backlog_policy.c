@@ -118,4 +118,5 @@ const struct mst_policy mst_backlog_policy = {
     .group_reporting = group_reporting,
     .take_over = mst_reservations_take_over,
     .before_pop = before_pop,
+    .check = mst_backlog_check,
 };

@@ -1,0 +1,118 @@
+/*
+ * backlog_check.c - the invariants of the backlog, for tests and simulations.
+ */
+#include "backlog/backlog_internal.h"
+
+static void check_waiters(const struct mst_engine *engine, struct mst_arena *arena)
+{
+    const struct mst_backlog *b = engine->backlog;
+    bool *moved = MST_NEW_N(arena, bool, b->by_entity.n);
+    struct mst_ref entity;
+    for (uint32_t i = 0; mst_queue_moved(engine->queue, i, &entity); i++) {
+        mst_assert(b->by_entity.v[mst_entity_slot(entity)]);
+        moved[mst_entity_slot(entity)] = true;
+    }
+    uint32_t indexed = 0, holders = 0;
+    for (uint32_t slot = 0; slot < b->by_entity.n; slot++)
+        indexed += b->by_entity.v[slot] != NULL;
+    mst_assert(indexed == b->waiters.n);
+    const struct mst_waiter *previous = NULL;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        const struct mst_waiter *w = b->waiters.v[i];
+        mst_assert(b->by_entity.v[mst_entity_slot(w->entity)] == w && !w->moved);
+        mst_assert(w->plan.holds.n ? w->candidate && w->limit_ns : !w->replaced.n);
+        holders += w->plan.holds.n > 0;
+        if (moved[mst_entity_slot(w->entity)])
+            continue;
+        mst_assert(mst_waiter_find(engine, w->entity) == w);
+        mst_assert(!previous || mst_queue_before(engine->queue, previous->entity, w->entity));
+        previous = w;
+    }
+    mst_assert(holders == b->holders.n && holders <= MST_RESERVATIONS_MAX);
+    for (uint32_t g = 0; g < engine->cluster.groups.n; g++) {
+        const struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(&engine->cluster, g));
+        const struct mst_queued_group queued = mst_queue_group(engine->queue, g);
+        mst_assert(queued.tracked == (w != NULL));
+        mst_assert(!queued.parked || (w && w->room < w->need.count));
+    }
+}
+
+/* Reservations exist in the cluster only during a trial. */
+static void check_lifted(const struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    mst_assert(!engine->backlog->applied.n && !engine->backlog->current);
+    mst_assert(!c->reservations_applied);
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        mst_assert(!c->pods.v[pod].reserving && !c->pods.v[pod].turn &&
+                   !c->pods.v[pod].reserves_domain);
+}
+
+/* Adds what the filters of the pod's profile require to be free, by resource column. */
+static void add_requests(const struct mst_engine *engine, uint32_t pod, struct mst_arena *arena,
+                         int64_t *sums)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_framework *fw = &engine->frameworks[c->pods.v[pod].profile];
+    for (uint32_t i = 0; i < fw->filter_count; i++) {
+        const struct mst_slot *s = &fw->slots[fw->filter[i]];
+        struct mst_pre_filter answer = { .code = MST_SKIP };
+        if (s->plugin->request)
+            s->plugin->pre_filter(&fw->view, s->instance,
+                                  mst_cluster_class(c, c->pods.v[pod].class_id), arena, &answer);
+        for (uint32_t r = 0; answer.code == MST_SUCCESS && r < c->nodes.resource_count; r++)
+            sums[r] += s->plugin->request(answer.state, r);
+    }
+}
+
+/* False between a change of nodes or members and the round of planning that follows it. */
+static bool plans_are_current(const struct mst_engine *engine)
+{
+    const struct mst_backlog *b = engine->backlog;
+    bool current = b->holders.n && !b->changed && mst_backlog_knows_nodes(engine);
+    for (uint32_t h = 0; h < b->holders.n && current; h++)
+        current =
+            b->holders.v[h]->members_key == mst_reservation_members_key(engine, b->holders.v[h]);
+    return current;
+}
+
+/* No member is held twice, and all reservations together fit their nodes. */
+static void check_holders(const struct mst_engine *engine, struct mst_arena *arena)
+{
+    const struct mst_backlog *b = engine->backlog;
+    const struct mst_cluster *c = &engine->cluster;
+    const bool current = plans_are_current(engine);
+    bool *held = MST_NEW_N(arena, bool, c->pods.n);
+    int64_t **sums = MST_NEW_N(arena, int64_t *, c->nodes.count);
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        mst_assert(w->plan.holds.n && b->by_entity.v[mst_entity_slot(w->entity)] == w);
+        for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+            const struct mst_member_hold *hold = &w->plan.holds.v[i];
+            if (!mst_hold_counts(c, w, hold))
+                continue;
+            mst_assert(!held[hold->pod]);
+            held[hold->pod] = true;
+            if (!current)
+                continue;
+            const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
+            mst_assert(row != MST_ROW_NONE);
+            if (!sums[row])
+                sums[row] = MST_NEW_N(arena, int64_t, c->nodes.resource_count);
+            add_requests(engine, hold->pod, arena, sums[row]);
+        }
+    }
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        for (uint32_t r = 0; sums[row] && r < c->nodes.resource_count; r++)
+            mst_assert(!sums[row][r] || sums[row][r] <= c->nodes.allocatable[r][row]);
+}
+
+void mst_backlog_check(struct mst_engine *engine)
+{
+    if (!engine->backlog)
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    check_waiters(engine, &arena);
+    check_lifted(engine);
+    check_holders(engine, &arena);
+}
