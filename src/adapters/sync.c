@@ -15,9 +15,7 @@ static bool is_newer(const struct mst_gang_member *a, const struct mst_gang_memb
 {
     if (a->deleting != b->deleting)
         return b->deleting;
-    if (a->meta.created.unix_s != b->meta.created.unix_s)
-        return a->meta.created.unix_s > b->meta.created.unix_s;
-    return mst_str_cmp(a->meta.name, b->meta.name) > 0;
+    return mst_member_is_newer(a->meta.created, a->meta.name, b->meta.created, b->meta.name);
 }
 
 static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l)

@@ -40,3 +40,31 @@ uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod)
     }
     return owner.n ? mst_hash_mix(mst_hash(owner.p, owner.n), mst_hash(restart.p, restart.n)) : 0;
 }
+
+struct mst_success mst_success_of(const struct mst_syms *syms, const struct mst_pod *pod,
+                                  int64_t seen_s)
+{
+    const struct mst_condition *ready = mst_condition_find(&pod->status.conditions, "Ready");
+    const int64_t created_s = pod->meta.created.unix_s;
+    return (struct mst_success){
+        .run = mst_pod_run(syms, &pod->meta),
+        .created_s = created_s,
+        .ended_s = MST_MAX(ready ? ready->last_transition.unix_s : seen_s, created_s),
+    };
+}
+
+void mst_success_tally_add(struct mst_success_tally *tally, const struct mst_success *success)
+{
+    /* Without an owner, only the time tells a member of an earlier group of this name. */
+    if (success->run != tally->run || (!tally->run && success->ended_s < tally->group_created_s))
+        return;
+    tally->same_run++;
+    tally->overlapping += success->ended_s >= tally->newest_s;
+    tally->last_created_s = MST_MAX(tally->last_created_s, success->created_s);
+}
+
+uint32_t mst_success_tally_count(const struct mst_success_tally *tally, int64_t minimum)
+{
+    /* Pods without an owner that come after a whole gang has succeeded are its next run. */
+    return !tally->run && tally->same_run >= minimum ? tally->overlapping : tally->same_run;
+}

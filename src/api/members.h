@@ -48,10 +48,40 @@ struct mst_member_facts mst_pod_facts(const struct mst_syms *syms, const struct 
 /* Identifies one run of a job: the pod's JobSet and restart, else its owner. 0 without either. */
 uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod);
 
+/* The order in which the newest member, and with it the current run, is found. */
+static inline bool mst_member_is_newer(struct mst_time created, struct mst_str name,
+                                       struct mst_time other_created, struct mst_str other_name)
+{
+    return created.unix_s != other_created.unix_s ? created.unix_s > other_created.unix_s
+                                                  : mst_str_cmp(name, other_name) > 0;
+}
+
 /* What is left of a minimum. Succeeded members only make up for absent ones. */
 static inline int64_t mst_minimum_left(int64_t minimum, uint32_t present, uint32_t succeeded)
 {
     return present < minimum ? minimum - MST_MIN(minimum, (int64_t)succeeded) : minimum;
 }
+
+/* ---- which succeeded pods count for a native gang ---- */
+
+struct mst_success {
+    uint64_t run;
+    int64_t created_s, ended_s;
+};
+/* Of a succeeded pod. It ended when Ready last changed; without that condition, at `seen_s`. */
+struct mst_success mst_success_of(const struct mst_syms *syms, const struct mst_pod *pod,
+                                  int64_t seen_s);
+
+/* Set the first three fields, add every success of the group, then take the count. */
+struct mst_success_tally {
+    uint64_t run;     /* of the newest member that is present */
+    int64_t newest_s; /* its creation */
+    int64_t group_created_s;
+    uint32_t same_run, overlapping;
+    int64_t last_created_s; /* among those of the same run */
+};
+void mst_success_tally_add(struct mst_success_tally *tally, const struct mst_success *success);
+/* The successes that belong to the newest member's run. */
+uint32_t mst_success_tally_count(const struct mst_success_tally *tally, int64_t minimum);
 
 #endif

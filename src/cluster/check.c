@@ -42,7 +42,7 @@ static void check_groups(const struct mst_cluster *cluster)
 {
     for (uint32_t g = 0; g < cluster->groups.n; g++) {
         const struct mst_group_row *group = &cluster->groups.v[g];
-        uint32_t members = 0, all = 0, scheduled = 0;
+        uint32_t members = 0, all = 0, scheduled = 0, unassigned = 0;
         if (!group->live)
             continue;
         for (uint32_t i = group->first_pod; i != MST_ROW_NONE; i = cluster->pods.v[i].group_next) {
@@ -54,11 +54,14 @@ static void check_groups(const struct mst_cluster *cluster)
             if (!mst_member_counts(cluster, p))
                 continue;
             all++;
+            unassigned += !p->assigned;
             scheduled += mst_member_is_scheduled(cluster, p);
         }
         mst_assert(members == group->member_count);
         mst_assert(all == group->all_count);
         mst_assert(scheduled == group->scheduled_count);
+        mst_assert(unassigned == group->unassigned_count);
+        mst_assert(group->min_count <= group->declared_min_count);
         mst_tree_check(cluster, g);
     }
 }

@@ -178,6 +178,8 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
                      pod->spec.claims.n;
     p->generation = pod->meta.generation;
     p->created = pod->meta.created;
+    if (pod->spec.group_set)
+        p->run = mst_pod_run(cluster->syms, &pod->meta);
     p->start_time = pod->status.start_time;
     mst_runtime_update(&p->runtime, pod);
     p->status_nominated = pod->status.nominated_node_name;

@@ -77,6 +77,7 @@ struct mst_pod_row {
     uint64_t extenders;         /* which extenders care for it, a bit each; set by the engine */
     struct mst_str gates;       /* heap: "a b", absent without scheduling gates */
     int64_t generation;
+    uint64_t run; /* of a native group's member; see mst_pod_run */
     struct mst_time created, start_time;
     struct mst_runtime runtime;
     struct mst_write_failures write_failures;
@@ -111,7 +112,8 @@ struct mst_group_row {
     mst_sym ns;
     struct mst_str name, uid; /* heap */
     mst_policy policy;
-    int64_t min_count;
+    int64_t min_count;          /* what an attempt needs; see mst_group_set_minimum */
+    int64_t declared_min_count; /* as in the object */
     int32_t priority;
     mst_sym preemption_policy;
     bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
@@ -128,6 +130,7 @@ struct mst_group_row {
     uint32_t member_count;        /* known, not terminal, with a profile here or assigned */
     uint32_t all_count;           /* of those, the ones for which mst_member_counts holds */
     uint32_t scheduled_count;     /* of those, see mst_member_is_scheduled */
+    uint32_t unassigned_count;    /* of those that count, the ones without a nodeName in the API */
     int64_t incomplete_check_ns;  /* see health/incomplete.c; 0: not watched */
     bool incomplete_reported;
     bool priority_reported;              /* see engine/markers.c */
@@ -188,6 +191,7 @@ struct mst_cluster {
     uint64_t pod_changes;   /* pods added, updated or removed so far */
     MST_VEC(struct mst_group_row) groups;
     MST_VEC(uint32_t) free_groups;
+    struct mst_group_log *group_log;         /* members.h; borrowed, NULL: none is kept */
     struct mst_map group_ids, composite_ids; /* "ns/name" -> row */
     /* by symbol of a node name: first pod assigned to it while we do not know the node; first
      * nominated pod */

@@ -93,6 +93,10 @@ static inline void mst_group_count(struct mst_cluster *cluster, const struct mst
     group->all_count += (uint32_t)sign;
     if (mst_member_is_scheduled(cluster, pod))
         group->scheduled_count += (uint32_t)sign;
+    if (!pod->assigned)
+        group->unassigned_count += (uint32_t)sign;
+    if (cluster->group_log)
+        mst_group_log_add(cluster->group_log, pod->group);
 }
 void mst_groups_done(struct mst_cluster *cluster);
 

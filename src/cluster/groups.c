@@ -77,7 +77,7 @@ static void forget_object(struct mst_group_row *g)
     g->topology_keys = (mst_sym_list){ 0 };
     g->known = false;
     g->policy = MST_POLICY_UNSET;
-    g->min_count = 0;
+    g->min_count = g->declared_min_count = 0;
     g->priority = 0;
     g->preemption_policy = MST_SYM_NONE;
     g->disrupted_whole = g->whole_below_min = false;
@@ -121,7 +121,11 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     const struct mst_group_spec *spec = &group->spec;
     g->known = true;
     g->policy = spec->policy;
-    g->min_count = spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
+    const int64_t declared = spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
+    if (declared != g->declared_min_count)
+        g->min_count = g->declared_min_count = declared;
+    if (cluster->group_log)
+        mst_group_log_add(cluster->group_log, row);
     g->priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
     g->preemption_policy = spec->preemption_policy;
     g->disrupted_whole = spec->disruption == MST_DISRUPT_ALL;

@@ -50,3 +50,32 @@ void mst_member_set_succeeded(struct mst_cluster *cluster, uint32_t pod)
     struct mst_pod_row *p = &cluster->pods.v[pod];
     mst_member_set(cluster, p, &p->succeeded, true);
 }
+
+void mst_group_set_minimum(struct mst_cluster *cluster, uint32_t group, int64_t min_count)
+{
+    struct mst_group_row *g = &cluster->groups.v[group];
+    mst_assert(min_count >= 0 && min_count <= g->declared_min_count);
+    g->min_count = min_count;
+    mst_tree_recount(cluster, group);
+}
+
+void mst_group_log_add(struct mst_group_log *log, uint32_t group)
+{
+    while (log->listed.n <= group)
+        mst_vec_push(&log->listed, false);
+    if (!log->listed.v[group])
+        mst_vec_push(&log->rows, group);
+    log->listed.v[group] = true;
+}
+
+void mst_group_log_clear(struct mst_group_log *log)
+{
+    while (log->rows.n)
+        log->listed.v[log->rows.v[--log->rows.n]] = false;
+}
+
+void mst_group_log_done(struct mst_group_log *log)
+{
+    mst_vec_done(&log->rows);
+    mst_vec_done(&log->listed);
+}

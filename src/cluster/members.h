@@ -50,4 +50,16 @@ uint32_t mst_members_live(const struct mst_cluster *cluster, uint32_t top, const
 /* The watch of successes reports the pod, and the pod watch has not removed it yet. */
 void mst_member_set_succeeded(struct mst_cluster *cluster, uint32_t pod);
 
+/* Sets min_count, at most to the declared one. It lasts until the object declares another. */
+void mst_group_set_minimum(struct mst_cluster *cluster, uint32_t group, int64_t min_count);
+
+/* The groups whose object or counts have changed, each once. Zero-initialised is empty. */
+struct mst_group_log {
+    MST_VEC(uint32_t) rows; /* some may be free by now */
+    MST_VEC(bool) listed;   /* by row */
+};
+void mst_group_log_add(struct mst_group_log *log, uint32_t group);
+void mst_group_log_clear(struct mst_group_log *log);
+void mst_group_log_done(struct mst_group_log *log);
+
 #endif

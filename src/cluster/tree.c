@@ -98,7 +98,8 @@ bool mst_tree_satisfied(const struct mst_cluster *cluster, uint32_t group, mst_l
             mst_vec_push(&open, 0);
         uint32_t have = count ? count(cluster, at, ctx) : cluster->groups.v[at].scheduled_count;
         for (;; at = node_of(cluster, at)->parent, have = open.v[--open.n]) {
-            const bool satisfied = have >= cluster->groups.v[at].min_count;
+            const struct mst_group_row *g = &cluster->groups.v[at];
+            const bool satisfied = have >= (count ? g->declared_min_count : g->min_count);
             if (!open.n) {
                 mst_vec_done(&open);
                 return satisfied;

@@ -89,8 +89,9 @@ void mst_tree_sort_pods(const struct mst_cluster *cluster, uint32_t *pods, uint3
 /* Returns the number of pods of a PodGroup that count towards its minimum. */
 typedef uint32_t mst_leaf_count(const struct mst_cluster *cluster, uint32_t leaf, const void *ctx);
 /*
- * True if the group reaches its minimum of pods, or of children that reach theirs. With `count`
- * NULL the assumed and bound pods count. False for a group on or below a cycle. O(groups below).
+ * True if the group reaches its declared minimum of pods, or of children that reach theirs. With
+ * `count` NULL the scheduled pods count, against min_count. False for a group on or below a cycle.
+ * O(groups below).
  */
 bool mst_tree_satisfied(const struct mst_cluster *cluster, uint32_t group, mst_leaf_count *count,
                         const void *ctx);

@@ -179,10 +179,11 @@ static void serve_adapters(struct mst_scheduler *s)
 
 static void tell_engine(struct mst_scheduler *s, const struct mst_event *event);
 
-/* Gang health needs the succeeded pods, which the pod watch hides. */
+/* Gang health and quorums need the succeeded pods, which the pod watch hides. */
 static void watch_successes(struct mst_scheduler *s)
 {
-    if (!s->options.config->behaviour.gang_health || !mst_engine_cluster(s->engine)->groups.n)
+    const struct mst_behaviour *b = &s->options.config->behaviour;
+    if (!(b->gang_health || b->count_succeeded_members) || !mst_engine_cluster(s->engine)->groups.n)
         return;
     mst_feeds_watch_succeeded(s->feeds);
     const bool stale = !mst_feeds_know_succeeded(s->feeds);

@@ -324,6 +324,8 @@ static void on_pod_removed(struct mst_engine *engine, const struct mst_object *o
         mst_cluster_pod(&engine->cluster, object->u.meta.namespace_, object->u.meta.name);
     if (row != MST_ROW_NONE)
         mst_engine_pod_removed(engine, row);
+    else
+        MST_CALL_HOOKS(other_object, engine, object, false);
 }
 
 static void on_namespace(struct mst_engine *engine, const struct mst_object *object)

@@ -150,8 +150,8 @@ static bool is_settled(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[group];
     const struct mst_gang_health *h = gang_at(engine->health, group);
-    return !mst_in_tree(g) && g->scheduled_count >= g->min_count && !h->below && !h->overcounted &&
-           h->state == MST_HEALTH_RUNNING;
+    return !mst_in_tree(g) && g->scheduled_count >= g->declared_min_count && !h->below &&
+           !h->overcounted && h->state == MST_HEALTH_RUNNING;
 }
 
 void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
@@ -378,8 +378,9 @@ static uint32_t count_quorum(const struct mst_cluster *c, uint32_t group, mst_le
 static int64_t minimum_of(const struct mst_engine *engine, uint32_t group)
 {
     const struct mst_gang_progress *progress = &engine->health->gangs.v[group].progress;
-    return progress->waived || progress->completing ? progress->required
-                                                    : engine->cluster.groups.v[group].min_count;
+    return progress->waived || progress->completing
+               ? progress->required
+               : engine->cluster.groups.v[group].declared_min_count;
 }
 
 static bool knows_successes(const struct mst_engine *engine)

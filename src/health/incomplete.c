@@ -36,6 +36,13 @@ static const struct mst_pod_row *blocker(const struct mst_cluster *c, uint32_t t
     return first;
 }
 
+/* With the succeeded members that stand in for absent ones. */
+static uint32_t live_or_succeeded(const struct mst_cluster *c, uint32_t leaf, const void *ctx)
+{
+    const struct mst_group_row *g = &c->groups.v[leaf];
+    return mst_members_live(c, leaf, ctx) + (uint32_t)(g->declared_min_count - g->min_count);
+}
+
 /* The highest incomplete gang of a tree, or MST_ROW_NONE. */
 static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
 {
@@ -43,7 +50,7 @@ static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
         return MST_ROW_NONE;
     for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
         if (c->groups.v[g].policy == MST_POLICY_GANG && mst_members_live(c, g, NULL) &&
-            !mst_tree_satisfied(c, g, mst_members_live, NULL) && blocker(c, g))
+            !mst_tree_satisfied(c, g, live_or_succeeded, NULL) && blocker(c, g))
             return g;
     return MST_ROW_NONE;
 }
@@ -74,9 +81,9 @@ static void report(struct mst_engine *engine, uint32_t group)
         mst_arena_printf(&engine->arena,
                          "%u pod(s) bound, but %s (%lld) is not met; pod %.*s is pending%s%.*s",
                          mst_members_live(c, group, NULL),
-                         g->composite ? "minGroupCount" : "minCount", (long long)g->min_count,
-                         MST_ARG(p->name), p->scheduled.message.n ? ": " : "",
-                         MST_ARG(p->scheduled.message));
+                         g->composite ? "minGroupCount" : "minCount",
+                         (long long)g->declared_min_count, MST_ARG(p->name),
+                         p->scheduled.message.n ? ": " : "", MST_ARG(p->scheduled.message));
     mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
 }
 

@@ -7,6 +7,7 @@
 #include "engine/engine.h"
 #include "engine/nominations.h"
 #include "engine/placeholders.h"
+#include "engine/successes.h"
 #include "health/health.h"
 #include "sim/run_internal.h"
 
@@ -284,6 +285,7 @@ void mst_run_load(struct mst_run *run)
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
     mst_placeholders_load(run->engine);
+    mst_successes_load(run->engine);
     mst_reservations_load(run->engine);
 }
 
@@ -339,6 +341,7 @@ void mst_run_go(struct mst_run *run)
             run->snapshot = true;
             if (!run->options.recorder) { /* a replay could not repeat it */
                 mst_placeholders_load(run->engine);
+                mst_successes_load(run->engine);
                 mst_reservations_load(run->engine);
             }
         }

@@ -51,6 +51,35 @@ def gang_release(env):
             assert [n for labels, n in gauges.items() if "Completing" in labels] == [1], gauges
 
 
+@test("succeeded members count for their own job, also after a restart, and not for the next one")
+def succeeded_members(env):
+    env.namespace()
+
+    def member(name, owner):
+        env.pod(name, "100m", group=name.split("-")[0], owner=owner)
+
+    first, second = (env.api.create(f"/api/v1/namespaces/{env.ns}/configmaps",
+                                    {"metadata": {"name": name}}) for name in ("first", "second"))
+    with env.scheduler():
+        for name in ("live", "restart", "rerun"):
+            env.group(name, 2)
+            for i in range(2):
+                member(f"{name}-{i}", first)
+        procs.until("all run", 30,
+                    lambda: all(p["status"]["phase"] == "Running" for p in env.pods()))
+        for pod in env.pods():
+            hollow.report(env.api, pod, "Succeeded", False)
+        member("rerun-2", second)
+        member("live-2", first)
+        env.wait_bound(3, "live", 20)
+    member("restart-2", first)
+    with env.scheduler():
+        env.wait_bound(3, "restart", 20)
+        assert len(env.bound("rerun")) == 2
+        member("rerun-3", second)
+        env.wait_bound(4, "rerun", 20)
+
+
 def grant(env):
     env.plane.kubectl("apply", "-f",
                       os.path.join(env.root, "deploy/components/provisioning/rbac.yaml"))

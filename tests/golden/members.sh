@@ -47,6 +47,78 @@ lost >in.yaml
 scenario='profile upstream counts them'
 saw "$(bound g-3)" 70
 
+# ---- succeeded members ----
+
+# job COMPLETIONS - a gang of two pods at a time, of 100 s each
+job() {
+    object batch/v1 Job "name: j, annotations: {$RUN: 100s}" "spec: {parallelism: 2, completions: $1,
+  scheduling: {schedulingPolicy: {gang: {minCount: 2}}}, template: {spec: {restartPolicy: Never,
+    containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}"
+}
+BIND='"op":"bind"'
+{ nodes 2; job 3; } >in.yaml
+run 'the last completion of a Job'
+saw "$BIND" '0 0 105'
+saw 'Broken|GangIncomplete' ''
+expect 3 '1 pending' simulate -f in.yaml --profile upstream \
+    --feature-gates GenericWorkload=true,WorkloadWithJob=true
+
+{ nodes 2; job 4; pod other "$AT: 50s"; } >in.yaml
+run 'a whole second wave is all or nothing'
+saw "$BIND.*/j-" '0 0'
+
+# of OWNER NAME [ANNOTATIONS] - a member with an owner that is not simulated, or with none
+of() {
+    owners=${1:+"{apiVersion: example.com/v1, kind: Run, name: r, uid: $1}"}
+    pod "$2" "${3-}" | sed "s|metadata: {|&ownerReferences: [$owners], |"
+}
+# after OWNER - a gang of three, of which two succeed at 60 s and one is deleted
+after() { nodes 3; gang g 3; of "$1" g-1 "$RUN: 60s"; of "$1" g-2 "$RUN: 60s"; of "$1" g-3 "$DELETE: 60s"; }
+for owner in one ''; do
+    { after "$owner"; of "$owner" g-4 "$AT: 100s"; } >in.yaml
+    run "a replacement after its siblings have succeeded, owner [$owner]"
+    saw "$(bound g-4)" 105
+
+    { after "$owner"; for i in 4 5 6; do of "$owner" g-$i "$AT: 10${i}s"; done; } >in.yaml
+    run "a wave that arrives pod by pod, owner [$owner]"
+    saw "$(bound 'g-[456]')" '106 106 106'
+done
+
+{ after one; for i in 4 5 6; do of two g-$i "$AT: ${i}00s"; done; } >in.yaml
+run 'a recreated job starts whole'
+saw "$(bound 'g-[456]')" '600 600 600'
+
+# attempt N - labels its input as this restart of a JobSet
+attempt() { sed "/kind: Pod,/s|metadata: {|&labels: {jobset.sigs.k8s.io/restart-attempt: '$1'}, |"; }
+{ after one | attempt 0; for i in 4 5 6; do of one g-$i "$AT: ${i}00s"; done | attempt 1; } >in.yaml
+run 'a restarted JobSet starts whole'
+saw "$(bound 'g-[456]')" '600 600 600'
+
+done_pair() { nodes 2; gang g 2; pod g-1 "$RUN: 60s"; pod g-2 "$RUN: 60s"; }
+{ done_pair; pod g-3 "$AT: 30s"; } >in.yaml
+run 'a pod without an owner that waited for its siblings'
+saw "$(bound g-3)" 60
+{ done_pair; pod g-3 "$AT: 100s"; pod g-4 "$AT: 200s"; } >in.yaml
+run 'pods without an owner after a complete run'
+saw "$(bound 'g-[34]')" '200 200'
+
+{ nodes 2; gang g 2; of one g-1 "$RUN: 60s, $DELETE: 90s"; of one g-2 "$DELETE: 60s"
+  of one g-3 "$AT: 100s"; } >in.yaml
+run 'a succeeded pod counts only while it exists'
+saw "$(bound g-3)" ''
+
+{ nodes 3; gang g 3; of one g-1 "$RUN: 60s"; of one g-2; of one g-3 "$DELETE: 60s"
+  of one g-4 "$AT: 100s, simulate.muster/fail-bind: '3'"; } >in.yaml
+run 'beside a running member there is no pause, and failed bindings back off'
+saw "$(bound g-4)" '100 102 105 110'
+
+args 'releaseBrokenAfter: 1m'
+{ nodes 4; tree 2; for name in g-1 g-2 h-1; do of one $name "$RUN: 60s"; done
+  of one h-2 "$DELETE: 60s"; of one h-3 "$AT: 100s"; } >in.yaml
+run 'a branch that has succeeded counts for its tree'
+saw "$(bound h-3)" 105
+saw "$EVICT|Broken" ''
+
 # ---- subgroups of a foreign gang ----
 
 # replicas MINIMUM [ANNOTATIONS_OF_B3] [ANNOTATIONS_OF_THE_GROUP] - a and b, of three pods each

@@ -225,6 +225,7 @@ static void finish_pod(struct sim *s, int i)
     o->u.pod.status.phase = sim_sym(&s->world, sim_chance(&s->world, 50) ? "Succeeded" : "Failed");
     s->world.pods[i].live = false;
     sim_send(s, MST_EVENT_SET, o);
+    sim_send(s, MST_EVENT_REMOVE, sim_pod_object(&s->world, i)); /* so it counts for no gang */
 }
 
 static void change_pod(struct sim *s, int i)

@@ -106,14 +106,18 @@ class Env:
 
     # --- objects ----------------------------------------------------------------------------------
 
-    def pod(self, name, cpu="1", group=None, labels=None, **spec):
-        """Creates a pod; `group` is the name of its PodGroup."""
+    def pod(self, name, cpu="1", group=None, labels=None, owner=None, **spec):
+        """Creates a pod; `group` is the name of its PodGroup, `owner` an object."""
         if group:
             spec["schedulingGroup"] = {"podGroupName": group}
         body = {"metadata": {"name": name, "labels": labels or {}},
                 "spec": {"schedulerName": SCHEDULER, "terminationGracePeriodSeconds": 0, **spec,
                          "containers": [{"name": "c", "image": "pause", "resources": {
                              "requests": {"cpu": cpu, "memory": "64Mi"}}}]}}
+        if owner:
+            body["metadata"]["ownerReferences"] = [{
+                "apiVersion": owner["apiVersion"], "kind": owner["kind"],
+                "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}]
         self.api.patiently(60, self.api.create, PODS.format(self.ns), body)
 
     def group(self, name, minimum, **spec):
