@@ -156,7 +156,10 @@ struct mst_str mst_sym_str(const struct mst_syms *syms, mst_sym sym)
 {
     mst_assert(sym < syms->texts.n);
     const char *text = syms->texts.v[sym];
-    return text ? (struct mst_str){ text, text_n(text) } : MST_STR_NONE;
+    if (text)
+        return (struct mst_str){ text, text_n(text) };
+    mst_assert(sym == MST_SYM_NONE); /* else the collector has missed a holder of this id */
+    return MST_STR_NONE;
 }
 
 uint32_t mst_syms_count(const struct mst_syms *syms)
@@ -177,6 +180,12 @@ uint32_t mst_syms_live(const struct mst_syms *syms)
     return syms->texts.n - syms->free_count;
 }
 
+struct mst_str mst_syms_peek(const struct mst_syms *syms, mst_sym id)
+{
+    mst_assert(id < syms->texts.n);
+    return syms->texts.v[id] ? mst_sym_str(syms, id) : MST_STR_NONE;
+}
+
 bool mst_syms_is_index(const struct mst_syms *syms, const void *block)
 {
     return block == syms || block == syms->slots || block == (const void *)syms->texts.v;
@@ -187,7 +196,7 @@ void mst_syms_sweep(struct mst_syms *syms, const bool *marked)
     mst_assert(syms->first_sweepable);
     memset(syms->slots, 0, ((size_t)syms->mask + 1) * sizeof(*syms->slots));
     for (mst_sym id = MST_SYM_EMPTY; id < syms->texts.n; id++) {
-        const struct mst_str s = mst_sym_str(syms, id);
+        const struct mst_str s = mst_syms_peek(syms, id);
         if (!s.p)
             continue;
         if (id < syms->first_sweepable || marked[id]) {

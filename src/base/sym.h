@@ -25,7 +25,7 @@ mst_sym mst_sym_of(struct mst_syms *syms, struct mst_str s);
 mst_sym mst_sym_of_text(struct mst_syms *syms, const char *text);
 /* MST_SYM_NONE if s is not interned. */
 mst_sym mst_sym_find(const struct mst_syms *syms, struct mst_str s);
-/* NUL-terminated; valid while referred to. MST_SYM_NONE and free ids give an absent span. */
+/* NUL-terminated; valid while referred to. MST_SYM_NONE gives an absent span; a free id asserts. */
 struct mst_str mst_sym_str(const struct mst_syms *syms, mst_sym sym);
 /* Ids are below this. */
 uint32_t mst_syms_count(const struct mst_syms *syms);

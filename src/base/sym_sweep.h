@@ -10,6 +10,8 @@
 void mst_syms_enable_sweep(struct mst_syms *syms);
 /* The number of ids in use. */
 uint32_t mst_syms_live(const struct mst_syms *syms);
+/* As mst_sym_str, but a free id gives an absent span. */
+struct mst_str mst_syms_peek(const struct mst_syms *syms, mst_sym id);
 /* Whether a heap block is one of the table's indexes, which refer to every symbol. */
 bool mst_syms_is_index(const struct mst_syms *syms, const void *block);
 /* Frees the symbols with !marked[id]; their ids are reused. O(mst_syms_count). */

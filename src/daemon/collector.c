@@ -43,7 +43,7 @@ static void marking_init(struct marking *m, const struct mst_syms *syms)
     *m = (struct marking){ .syms = syms, .count = mst_syms_count(syms), .low = UINTPTR_MAX };
     uintptr_t high = 0;
     for (mst_sym id = MST_SYM_EMPTY; id < m->count; id++) {
-        const struct mst_str text = mst_sym_str(syms, id);
+        const struct mst_str text = mst_syms_peek(syms, id);
         if (!text.p)
             continue;
         m->low = MST_MIN(m->low, (uintptr_t)text.p / GRANULE_BYTES * GRANULE_BYTES);
@@ -94,7 +94,7 @@ struct mst_collection mst_collector_run(struct mst_collector *collector)
     marking_init(&m, syms);
     mst_blocks_visit(scan, &m);
     for (mst_sym id = MST_SYM_EMPTY; id < m.count; id++)
-        m.marked[id] = m.marked[id] || is_borrowed(&m, mst_sym_str(syms, id));
+        m.marked[id] = m.marked[id] || is_borrowed(&m, mst_syms_peek(syms, id));
     mst_syms_sweep(syms, m.marked);
     mst_free(m.marked);
     mst_free(m.targets);

@@ -226,6 +226,12 @@ static void on_stepped(void *ctx, const struct mst_engine *engine, int64_t took_
     mst_serving_stepped(p->serving, engine, took_ns);
 }
 
+static void on_collected(void *ctx, int64_t took_ns)
+{
+    struct mst_process *p = ctx;
+    mst_serving_collected(p->serving, took_ns);
+}
+
 static void on_subject(void *ctx, const struct mst_subject *subject)
 {
     const struct mst_process *p = ctx;
@@ -260,6 +266,7 @@ static void on_served(void *ctx, const struct mst_served_apis *served)
         .observer = { on_subject, p },
         .keep_amounts = mst_serving_port(p->serving) != 0,
         .stepped = on_stepped,
+        .collected = on_collected,
         .synced = on_synced,
         .drained = on_drained,
         .may_write = may_write,

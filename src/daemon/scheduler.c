@@ -225,9 +225,12 @@ static void on_collect(evutil_socket_t fd, short what, void *ctx)
     (void)fd, (void)what;
     const int64_t began_ns = mst_mono_now();
     const struct mst_collection c = mst_collector_run(&s->collector);
+    const int64_t took_ns = mst_mono_now() - began_ns;
+    if (s->options.collected)
+        s->options.collected(s->options.ctx, took_ns);
     mst_log(s->options.log, 3, "Collected unused symbols", MST_KINT("freed", c.freed),
             MST_KINT("kept", c.kept), MST_KINT("scannedBytes", (int64_t)c.scanned_bytes),
-            MST_KINT("elapsedMs", (mst_mono_now() - began_ns) / MST_NS_PER_MS));
+            MST_KINT("elapsedMs", took_ns / MST_NS_PER_MS));
 }
 
 /* ---- what comes in ---- */

@@ -473,6 +473,11 @@ void mst_serving_stepped(struct mst_serving *s, const struct mst_engine *engine,
     mst_sched_metrics_take(s->metrics, engine, &s->stats, (double)took_ns / MST_NS_PER_S);
 }
 
+void mst_serving_collected(struct mst_serving *s, int64_t took_ns)
+{
+    mst_sched_metrics_collected(s->metrics, (double)took_ns / MST_NS_PER_S);
+}
+
 void mst_serving_show(struct mst_serving *s, struct mst_scheduler *scheduler)
 {
     s->scheduler = scheduler;

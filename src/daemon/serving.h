@@ -69,6 +69,8 @@ void mst_serving_plugin_ended(struct mst_serving *serving, const struct mst_exec
 /* Takes over what was counted in a step of this length. */
 void mst_serving_stepped(struct mst_serving *serving, const struct mst_engine *engine,
                          int64_t took_ns);
+/* A collection of symbols has held the loop for this long. */
+void mst_serving_collected(struct mst_serving *serving, int64_t took_ns);
 /* Sets the scheduler that pages describe, and publishes its readiness. Call periodically. */
 void mst_serving_show(struct mst_serving *serving, struct mst_scheduler *scheduler);
 /* /readyz fails: the process is about to end. */

@@ -127,6 +127,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         { .name = "muster_resource_unavailable", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "1 while a resource cannot be listed, by reason: Forbidden, NotServed or "
                   "NotListed.", .labels = { "resource", "reason" } },
+    [MST_FAM_COLLECTION_DURATION] =
+        { .name = "muster_symbol_collection_duration_seconds", .stability = "ALPHA",
+          .type = MST_HISTOGRAM, .bucket_start = 0.001, .bucket_factor = 2, .bucket_count = 13,
+          .help = "Time for which a collection of unused symbols paused scheduling, in seconds." },
     [MST_FAM_EVICTIONS] =
         COUNTER("preemption_goroutines_execution_total", ALPHA,
                 "Number of executed preemptions, by whether all evictions succeeded.",

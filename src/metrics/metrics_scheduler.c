@@ -496,6 +496,11 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     mst_metrics_print(m->registry, out);
 }
 
+void mst_sched_metrics_collected(struct mst_sched_metrics *m, double took_s)
+{
+    observe(m, MST_FAM_COLLECTION_DURATION, (struct mst_label_values){ 0 }, took_s, 1);
+}
+
 void mst_sched_metrics_reset(struct mst_sched_metrics *m)
 {
     mst_metrics_reset(m->registry);

@@ -26,6 +26,8 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m);
  */
 void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine *engine,
                             struct mst_stats *stats, double step_s);
+/* A collection of symbols has paused scheduling for `took_s` seconds. */
+void mst_sched_metrics_collected(struct mst_sched_metrics *m, double took_s);
 /* The clock of what the engine marks, for mst_engine_options; lives as long as `m`. */
 const struct mst_marks *mst_sched_metrics_marks(const struct mst_sched_metrics *m);
 /* Another clock than the monotonic one, for tests. */

@@ -2,7 +2,11 @@
 #include "daemon/collector.h"
 
 #include <pthread.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
+#include "base/sym_sweep.h"
 #include "churn.h"
 #include "cluster/reclaim.h"
 #include "daemon/blocks.h"
@@ -47,6 +51,25 @@ static void test_unregistered_holders_keep_symbols(struct mst_test *t)
     t_int(t, mst_sym_find(syms, MST_STR("from the configuration")), early);
     mst_vec_done(&ids);
     mst_vec_done(&suffixes);
+    mst_syms_free(syms);
+}
+
+static void test_freed_id_has_no_text(struct mst_test *t)
+{
+    struct mst_syms *syms = mst_syms_new();
+    int status = 0;
+    mst_syms_enable_sweep(syms);
+    const mst_sym freed = mst_sym_of_text(syms, "garbage");
+    mst_syms_sweep(syms, (const bool[MST_SYM_EMPTY + 2]){ false });
+    t_ok(t, !mst_syms_peek(syms, freed).p);
+    (void)fflush(stdout);
+    const pid_t child = fork();
+    if (child == 0) {
+        (void)close(STDERR_FILENO);
+        _exit((int)mst_sym_str(syms, freed).n);
+    }
+    t_int(t, waitpid(child, &status, 0), child);
+    t_ok(t, WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
     mst_syms_free(syms);
 }
 
@@ -142,5 +165,6 @@ static void test_tables_stay_small(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_unregistered_holders_keep_symbols), T(test_another_thread_frees_blocks),
-              T(test_decisions_do_not_depend_on_reclamation), T(test_tables_stay_small))
+MST_TEST_MAIN(T(test_unregistered_holders_keep_symbols), T(test_freed_id_has_no_text),
+              T(test_another_thread_frees_blocks), T(test_decisions_do_not_depend_on_reclamation),
+              T(test_tables_stay_small))

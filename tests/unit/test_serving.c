@@ -143,6 +143,9 @@ static void test_with_the_scheduler(struct mst_test *t)
     ask(t, &p, "GET", "/metrics", " 200 ",
         "unavailable{reason=\"Forbidden\",resource=\"podgroups.scheduling.k8s.io\"} 0\n");
     ask(t, &p, "GET", "/metrics", " 200 ", "scheduler_pending_pods{queue=\"active\"} 0");
+    mst_serving_collected(p.serving, 250 * MST_NS_PER_MS);
+    ask(t, &p, "GET", "/metrics", " 200 ",
+        "\nmuster_symbol_collection_duration_seconds_sum 0.25\n");
     apply(&p.rig, "{kind: Pod, apiVersion: v1, metadata: {name: r, namespace: default, uid: r}, "
                   "spec: {containers: "
                   "[{name: c, resources: {limits: {cpu: 1500m}}}]}}");
