@@ -384,8 +384,52 @@ static void make_control(struct mst_process *p)
     mst_assert(p->takeover_timer);
 }
 
-static void process_done(struct mst_process *p)
+static void discover(struct mst_process *p)
 {
+    const struct mst_process_options *o = p->options;
+    struct mst_discovery_options discovery = {
+        .loop = p->loop, .client = p->client, .log = o->log, .done = on_served, .ctx = p
+    };
+    MST_EACH_KIND (kind)
+        discovery.wanted[kind] =
+            mst_kind_info(kind)->optional && mst_feeds_wants(&o->config->gates, kind);
+    const uint32_t adapters = mst_config_adapters(o->config, o->syms);
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+        discovery.wanted[mst_adapter_kind(i)] = discovery.wanted[mst_adapter_topology_kind(i)] =
+            adapters >> i & 1;
+    for (uint32_t i = 0; adapters && i < o->config->profiles.n; i++)
+        discovery.wanted[MST_KIND_KUEUE_WORKLOAD] |=
+            mst_profile_adapters(o->config, i, o->syms).kueue_workloads;
+    discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(o->config);
+    p->discovery = mst_discovery_new(&discovery);
+}
+
+struct mst_process *mst_process_start(const struct mst_process_options *options)
+{
+    struct mst_err err;
+    mst_blocks_track(); /* the client and the server may hold symbols too */
+    struct mst_process *p = mst_calloc(1, sizeof(*p));
+    *p = (struct mst_process){ .options = options, .loop = event_base_new() };
+    mst_assert(p->loop);
+    if (gethostname(p->hostname, sizeof(p->hostname)) != 0)
+        memcpy(p->hostname, "localhost", sizeof("localhost"));
+    p->hostname[HOSTNAME_BYTES - 1] = 0;
+    /* Two instances must not have one identity, nor the same jitter. */
+    mst_rng_init(&p->rng, (uint64_t)mst_wall_now() ^ (uint64_t)getpid() << 32);
+    watch_signals(p);
+    make_control(p);
+    if (connect_client(p, &err) || serve(p, &err)) {
+        fail(p, &err);
+        return p;
+    }
+    discover(p);
+    mst_control_start(p->control);
+    return p;
+}
+
+int mst_process_finish(struct mst_process *p)
+{
+    const int code = p->code;
     mst_discovery_free(p->discovery);
     mst_scheduler_free(p->scheduler); /* first: its extender thread reads the Lease */
     mst_control_stop(p->control);
@@ -399,42 +443,14 @@ static void process_done(struct mst_process *p)
         event_free(p->signals[i]);
     event_free(p->drain_timer);
     event_base_free(p->loop);
+    mst_free(p);
+    return code;
 }
 
 int mst_process_run(const struct mst_process_options *options)
 {
-    struct mst_process p = { .options = options, .loop = event_base_new() };
-    struct mst_err err;
-    mst_assert(p.loop);
-    mst_blocks_track(); /* the client and the server may hold symbols too */
-    if (gethostname(p.hostname, sizeof(p.hostname)) != 0)
-        memcpy(p.hostname, "localhost", sizeof("localhost"));
-    p.hostname[HOSTNAME_BYTES - 1] = 0;
-    /* Two instances must not have one identity, nor the same jitter. */
-    mst_rng_init(&p.rng, (uint64_t)mst_wall_now() ^ (uint64_t)getpid() << 32);
-    watch_signals(&p);
-    make_control(&p);
-    if (connect_client(&p, &err) || serve(&p, &err)) {
-        fail(&p, &err);
-    } else {
-        struct mst_discovery_options discovery = {
-            .loop = p.loop, .client = p.client, .log = options->log, .done = on_served, .ctx = &p
-        };
-        MST_EACH_KIND (kind)
-            discovery.wanted[kind] =
-                mst_kind_info(kind)->optional && mst_feeds_wants(&options->config->gates, kind);
-        const uint32_t adapters = mst_config_adapters(options->config, options->syms);
-        for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
-            discovery.wanted[mst_adapter_kind(i)] = discovery.wanted[mst_adapter_topology_kind(i)] =
-                adapters >> i & 1;
-        for (uint32_t i = 0; adapters && i < options->config->profiles.n; i++)
-            discovery.wanted[MST_KIND_KUEUE_WORKLOAD] |=
-                mst_profile_adapters(options->config, i, options->syms).kueue_workloads;
-        discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(options->config);
-        p.discovery = mst_discovery_new(&discovery);
-        mst_control_start(p.control);
-        event_base_dispatch(p.loop);
-    }
-    process_done(&p);
-    return p.code;
+    struct mst_process *p = mst_process_start(options);
+    if (!p->code)
+        event_base_dispatch(p->loop);
+    return mst_process_finish(p);
 }

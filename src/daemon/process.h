@@ -37,4 +37,9 @@ struct mst_process_options {
 /* Runs until it is told to end; returns the exit code. Errors are said to the log. */
 int mst_process_run(const struct mst_process_options *options);
 
+/* What mst_process_run does before its event loop. `options` is borrowed until the end. */
+struct mst_process *mst_process_start(const struct mst_process_options *options);
+/* What it does after the loop: frees the process, sends nothing, returns the exit code. */
+int mst_process_finish(struct mst_process *process);
+
 #endif
