@@ -183,6 +183,16 @@ foreach(label unit sim golden)
   endforeach()
 endforeach()
 
+# The daemon's simulation replaces what lies below the daemon: see tests/daemon_sim/sim.h.
+file(GLOB daemon_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/daemon_sim/*.c)
+add_executable(test_daemon_sim ${daemon_sim_sources})
+target_link_libraries(test_daemon_sim PRIVATE ${everything})
+foreach(function clock_gettime pthread_create pthread_join eventfd eventfd_read eventfd_write close
+                 getpid gethostname mst_collector_due mst_collector_run)
+  target_link_options(test_daemon_sim PRIVATE -Wl,--wrap=${function})
+endforeach()
+register_test(test_daemon_sim sim test_daemon_sim)
+
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
