@@ -226,11 +226,16 @@ void mst_feeds_relist(struct mst_feeds *feeds)
         mst_reflector_relist(feeds->list[i].reflector);
 }
 
-void mst_feeds_catch_up(struct mst_feeds *feeds, mst_kind kind)
+/* Volumes are not among them: their writes are conditional on the version that was seen. */
+void mst_feeds_catch_up(struct mst_feeds *feeds)
 {
-    struct mst_reflector *reflector = reflector_of(feeds, kind);
-    if (reflector && !mst_reflector_health_of(reflector).watching)
-        mst_reflector_relist(reflector);
+    static const mst_kind kinds[] = { MST_KIND_POD, MST_KIND_RESOURCE_CLAIM, MST_KIND_POD_GROUP,
+                                      MST_KIND_COMPOSITE_POD_GROUP };
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        struct mst_reflector *reflector = reflector_of(feeds, kinds[i]);
+        if (reflector)
+            mst_reflector_relist(reflector);
+    }
 }
 
 bool mst_feeds_relisting(const struct mst_feeds *feeds)

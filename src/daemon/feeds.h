@@ -46,8 +46,8 @@ void mst_feeds_watch_succeeded(struct mst_feeds *feeds);
 bool mst_feeds_know_succeeded(const struct mst_feeds *feeds);
 /* Lists every kind again. */
 void mst_feeds_relist(struct mst_feeds *feeds);
-/* Lists one kind again, unless its watch is open. */
-void mst_feeds_catch_up(struct mst_feeds *feeds, mst_kind kind);
+/* Lists again the kinds in which another scheduler's decisions show. */
+void mst_feeds_catch_up(struct mst_feeds *feeds);
 bool mst_feeds_relisting(const struct mst_feeds *feeds);
 
 /* The kinds that are awaited, being listed again, or essential and forbidden: "Pod, Node". */

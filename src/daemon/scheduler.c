@@ -48,6 +48,7 @@ struct mst_scheduler {
     struct mst_collector collector;
     struct event *collect;
     bool synced, leads, draining, drained_told, relisting, successes_stale;
+    bool catching_up; /* with the previous leader: not even timers and repairs may run */
     const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
     struct mst_buf instance;              /* reportingInstance; borrowed by the writer */
 };
@@ -196,10 +197,11 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
 {
     struct mst_scheduler *s = ctx;
     const int64_t began_ns = mst_mono_now();
-    bool any = s->synced && s->leads;
     (void)fd;
     (void)what;
     s->relisting = s->relisting && mst_feeds_relisting(s->feeds);
+    s->catching_up = s->catching_up && s->relisting;
+    bool any = s->synced && s->leads && !s->catching_up;
     if (any)
         watch_successes(s);
     while (any && mst_mono_now() - began_ns < TURN_NS)
@@ -510,10 +512,10 @@ void mst_scheduler_free(struct mst_scheduler *s)
 void mst_scheduler_lead(struct mst_scheduler *s)
 {
     s->leads = true;
-    /* An interrupted watch may have missed the previous leader's bindings. */
+    /* Even an open watch may lag behind the previous leader's writes, and nothing shows it. */
     if (s->synced)
-        mst_feeds_catch_up(s->feeds, MST_KIND_POD);
-    s->relisting = mst_feeds_relisting(s->feeds);
+        mst_feeds_catch_up(s->feeds);
+    s->catching_up = s->relisting = mst_feeds_relisting(s->feeds);
     wake(s);
 }
 

@@ -55,7 +55,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
                          struct mst_err *err) MST_WARN_UNUSED;
 void mst_scheduler_free(struct mst_scheduler *scheduler);
 
-/* From now on entities are attempted (once everything is listed). */
+/* From now on entities are attempted (once everything is listed, and lists are fresh). */
 void mst_scheduler_lead(struct mst_scheduler *scheduler);
 /* Applies the result of a later discovery round. */
 void mst_scheduler_discovered(struct mst_scheduler *scheduler,

@@ -121,7 +121,7 @@ static inline void churn_init(struct churn *c, uint32_t nodes, uint32_t live_job
         churn_node(c, i);
     sync_all();
     if (leads)
-        mst_scheduler_lead(c->rig.scheduler);
+        lead(&c->rig);
 }
 
 #endif

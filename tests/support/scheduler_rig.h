@@ -248,6 +248,19 @@ static inline void sync_all(void)
         feeds.list[i]->options.synced(feeds.list[i]->options.ctx);
 }
 
+static inline void finish_relists(void)
+{
+    for (uint32_t i = 0; i < feeds.n; i++)
+        feeds.list[i]->health.relisting = false;
+}
+
+/* Takes over, with lists that come at once. */
+static inline void lead(struct rig *rig)
+{
+    mst_scheduler_lead(rig->scheduler);
+    finish_relists();
+}
+
 /* Everything that is due, and no waiting for what is not. */
 static inline void turn(struct rig *rig)
 {

@@ -68,7 +68,7 @@ static void test_waits_for_lists_and_lead(struct mst_test *t)
         apply(&rig, NODE POD("a"));
         turn(&rig);
         if (lead_first)
-            mst_scheduler_lead(rig.scheduler);
+            lead(&rig);
         else
             sync_all();
         turn(&rig);
@@ -77,7 +77,7 @@ static void test_waits_for_lists_and_lead(struct mst_test *t)
         if (lead_first)
             sync_all();
         else
-            mst_scheduler_lead(rig.scheduler);
+            lead(&rig);
         turn(&rig);
         t_str(t, mst_buf_span(&the_writer->seen), "bind default/a n1\n");
         t_int(t, rig.synced, 1);
@@ -109,7 +109,7 @@ static void test_only_nodes_and_pods_are_essential(struct mst_test *t)
     struct rig rig;
     rig_init(&rig, NULL, false);
     apply(&rig, NODE POD("a"));
-    mst_scheduler_lead(rig.scheduler);
+    lead(&rig);
     for (uint32_t i = 0; i < feeds.n; i++)
         feeds.list[i]->options.availability(feeds.list[i]->options.ctx, MST_API_FORBIDDEN);
     feed_of(MST_KIND_NODE)->options.synced(feed_of(MST_KIND_NODE)->options.ctx);
@@ -146,7 +146,7 @@ static void test_events_name_the_profile(struct mst_test *t)
     rig_init(&rig, two_profiles, false);
     apply(&rig, NODE POD_OF("a", "other") POD_OF("b", "foreign"));
     sync_all();
-    mst_scheduler_lead(rig.scheduler);
+    lead(&rig);
     turn(&rig);
     answer_binds();
     turn(&rig);
@@ -160,7 +160,7 @@ static void test_drains(struct mst_test *t)
     rig_init(&rig, NULL, false);
     apply(&rig, NODE POD("a"));
     sync_all();
-    mst_scheduler_lead(rig.scheduler);
+    lead(&rig);
     turn(&rig);
     mst_scheduler_drain(rig.scheduler);
     apply(&rig, POD("late"));
@@ -194,7 +194,7 @@ static void test_backlog(struct mst_test *t)
         sync_all();
         the_writer->other_work = cases[i].work;
         the_writer->other_pending = cases[i].status;
-        mst_scheduler_lead(rig.scheduler);
+        lead(&rig);
         turn(&rig);
         t_bool(t, saw("bind default/a n1"), cases[i].attempts);
         rig_done(&rig);
@@ -217,7 +217,7 @@ static void test_dry_run_writes_nothing(struct mst_test *t)
     rig_init(&rig, NULL, true);
     apply(&rig, NODE POD("a"));
     sync_all();
-    mst_scheduler_lead(rig.scheduler);
+    lead(&rig);
     turn(&rig);
     t_ok(t, !the_writer && !mst_scheduler_writer(rig.scheduler));
     apply(&rig, "apiVersion: v1\nkind: Pod\nmetadata: {name: a, namespace: default, uid: u-a}\n"
@@ -288,20 +288,35 @@ static void test_amounts(struct mst_test *t)
 
 static void test_no_attempt_on_stale_caches(struct mst_test *t)
 {
-    for (int dead = 0; dead < 2; dead++) {
+    static const struct {
+        const char *name;
+        mst_kind slow; /* its list is the last */
+        bool takeover;
+    } cases[] = { { "dead connection", MST_KIND_NODE, false },
+                  { "takeover, pods", MST_KIND_POD, true },
+                  { "takeover, groups", MST_KIND_POD_GROUP, true } };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct rig rig;
-        t_case(t, dead ? "dead connection" : "takeover without a pod watch");
+        t_case(t, cases[i].name);
         rig_init(&rig, NULL, false);
         sync_all();
-        feed_of(MST_KIND_POD)->health.watching = dead;
         mst_scheduler_lead(rig.scheduler);
-        if (dead)
+        if (!cases[i].takeover)
             mst_scheduler_resync(rig.scheduler);
-        apply(&rig, NODE POD("a"));
+        t_ok(t, feed_of(cases[i].slow)->health.relisting);
+        finish_relists();
+        feed_of(cases[i].slow)->health.relisting = true;
+        /* A new leader would report this group as scheduled. */
+        apply(&rig, NODE POD("a") "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, "
+                                  "metadata: {name: g, namespace: default}, "
+                                  "spec: {schedulingPolicy: {gang: {minCount: 1}}}}\n---\n"
+                                  "{apiVersion: v1, kind: Pod, metadata: {name: m, namespace: "
+                                  "default}, spec: {nodeName: n1, schedulingGroup: {podGroupName: "
+                                  "g}, containers: [{name: c, image: i}]}}");
         turn(&rig);
         t_int(t, the_writer->pending, 0);
-        for (uint32_t i = 0; i < feeds.n; i++)
-            feeds.list[i]->health.relisting = false;
+        t_int(t, rig.steps, 0);
+        finish_relists();
         event_base_loop(rig.loop, EVLOOP_ONCE);
         turn(&rig);
         t_int(t, the_writer->pending, 1);
