@@ -198,13 +198,37 @@ bool mst_devices_have_orphans(const struct mst_devices *d)
 /* `node`: the nominated one, or MST_SYM_NONE for any. */
 static bool is_useful(struct mst_device_query *q, const struct mst_claim *claim, mst_sym node)
 {
-    for (uint32_t i = 0; i < claim->observed->allocation->results.n; i++) {
-        const struct mst_pool *pool = claim->observed->accounts[i]->pool;
+    const struct mst_grant *grant = mst_claim_grant(claim);
+    for (uint32_t i = 0; i < grant->allocation->results.n; i++) {
+        const struct mst_pool *pool = grant->accounts[i]->pool;
         if ((node == MST_SYM_NONE || pool->node == MST_SYM_NONE || pool->node == node) &&
             mst_query_may_use(q, pool))
             return true;
     }
     return false;
+}
+
+/*
+ * A claim that this scheduler is deallocating and a nominee can use. A victim that was stopped in
+ * PreBind leaves one, perhaps before the watch has shown the allocation. O(claims).
+ */
+static struct mst_str being_released(struct mst_devices *d, mst_unplaced_pods pods,
+                                     struct mst_arena *arena)
+{
+    bool nominated = false;
+    for (uint32_t i = 0; i < pods.n; i++)
+        nominated |= d->cluster->pods.v[pods.v[i].pod].status_nominated != MST_SYM_NONE;
+    const struct mst_claim *claim;
+    for (uint32_t at = 0; nominated && (claim = mst_dra_next(&d->claims, &at));) {
+        for (uint32_t i = 0; claim->releasing && mst_claim_grant(claim) && i < pods.n; i++) {
+            const struct mst_pod_row *p = &d->cluster->pods.v[pods.v[i].pod];
+            const struct mst_class *klass = mst_cluster_class(d->cluster, p->class_id);
+            if (p->status_nominated != MST_SYM_NONE && mst_devices_needed(d, klass) &&
+                is_useful(mst_device_query(d, klass, arena), claim, p->status_nominated))
+                return claim->key;
+        }
+    }
+    return MST_STR_NONE;
 }
 
 struct mst_str mst_devices_awaited(struct mst_devices *d, mst_unplaced_pods pods,
@@ -230,5 +254,5 @@ struct mst_str mst_devices_awaited(struct mst_devices *d, mst_unplaced_pods pods
                 deallocate(claim, out);
         }
     }
-    return awaited;
+    return awaited.p ? awaited : being_released(d, pods, out->arena);
 }

@@ -115,6 +115,24 @@ static void test_nominee_keeps_its_device(struct mst_test *t)
     }
 }
 
+/* Without its nomination it would lose the device to the victim's next attempt, again and again. */
+static void test_nominee_waits_for_a_victim_stopped_in_pre_bind(struct mst_test *t)
+{
+    struct host *h = device_host_new();
+    h->write = NULL;
+    device_host_node(h, "n1", "a", "{name: d}");
+    device_host_pod(h, POD(.name = "victim"), "");
+    host_run(h);
+    device_host_pod(h, POD(.name = "urgent", .priority = 9), "");
+    host_wait(h, 20);
+    device_host_node(h, "n2", "a", ""); /* causes another attempt */
+    host_wait(h, 20);
+    const struct mst_pod *urgent = &host_get(h, MST_KIND_POD, "urgent")->u.pod;
+    t_str(t, mst_sym_str(h->syms, urgent->status.nominated_node_name), "n1");
+    t_ok(t, host_count(h, "waiting for the deallocation of ResourceClaim default/victim") > 0);
+    host_free(h);
+}
+
 static void test_victims_group_claim_is_released_after_a_restart(struct mst_test *t)
 {
     struct host *h = device_host_new();
@@ -296,6 +314,7 @@ static void test_parked_gangs_would_fail(struct mst_test *t)
 MST_TEST_MAIN(T(test_search_passes_over_the_first_partition),
               T(test_search_decides_on_many_partitions),
               T(test_search_chooses_the_device_of_a_group_claim), T(test_nominee_keeps_its_device),
+              T(test_nominee_waits_for_a_victim_stopped_in_pre_bind),
               T(test_victims_group_claim_is_released_after_a_restart),
               T(test_gang_waits_for_devices_without_attempts),
               T(test_hopeless_claims_do_not_exhaust_the_budget), T(test_parked_gangs_would_fail))
