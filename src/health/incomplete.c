@@ -11,6 +11,7 @@
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "health/health.h"
+#include "queue/queue_backlog.h"
 
 #define GRACE_NS INT64_C(10000000000) /* the first retries of a binding fit in */
 #define REPEAT_NS (30 * GRACE_NS)
@@ -118,6 +119,21 @@ uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
     return n;
 }
 
+/*
+ * The previous leader may have ended between two bindings of a gang. Its other members go first
+ * within their priority, before anything else takes the capacity that was meant for them.
+ */
+static void take_over(struct mst_engine *engine)
+{
+    const int64_t oldest_ns = mst_queue_oldest(engine->queue);
+    if (!engine->config->behaviour.repair_on_takeover || oldest_ns == INT64_MAX)
+        return;
+    for (uint32_t root = 0; root < engine->cluster.groups.n; root++)
+        if (mst_queue_group(engine->queue, root).queued &&
+            find_incomplete(&engine->cluster, root) != MST_ROW_NONE)
+            mst_queue_set_since(engine->queue, root, oldest_ns - 1);
+}
+
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     (void)now_ns;
@@ -143,5 +159,6 @@ const struct mst_policy mst_incomplete_policy = {
     .done = done,
     .deadline = deadline,
     .pod_unscheduled = watch,
+    .take_over = take_over,
     .poll = poll,
 };

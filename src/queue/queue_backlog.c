@@ -75,6 +75,14 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
         mst_heap_put(&queue->error_backoff, mst_q_group_id(group));
 }
 
+int64_t mst_queue_oldest(const struct mst_queue *queue)
+{
+    int64_t since_ns = INT64_MAX;
+    for (uint32_t i = 0; i < queue->active.count; i++)
+        since_ns = MST_MIN(since_ns, mst_q_entity(queue, queue->active.ids[i])->since_ns);
+    return since_ns;
+}
+
 bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b)
 {
     return mst_q_active_before(queue, id_of(a), id_of(b));

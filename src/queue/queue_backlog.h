@@ -34,6 +34,8 @@ void mst_queue_clear_moved(struct mst_queue *queue);
 bool mst_queue_park(struct mst_queue *queue, uint32_t group);
 /* Sets the time from which a queued group counts as waiting. */
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns);
+/* Since when the oldest active entity has waited; INT64_MAX without one. O(active entities). */
+int64_t mst_queue_oldest(const struct mst_queue *queue);
 
 /* The scheduling order of two queued entities. */
 bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b);

@@ -206,7 +206,32 @@ static void test_what_is_left_follows(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_says_that_a_group_was_scheduled), T(test_only_at_the_start),
-              T(test_success_stays), T(test_success_outlives_an_older_object),
-              T(test_success_goes_with_the_group), T(test_half_evicted_units),
-              T(test_new_pods_of_the_unit_stay), T(test_what_is_left_follows))
+static void test_partly_bound_gang_goes_first(struct mst_test *t)
+{
+    static const struct {
+        const char *name, *winner;
+        bool upstream;
+        int priority; /* of a pod that has waited longer */
+    } cases[] = { { "equal priority", "bind default/rest n1", false, 0 },
+                  { "higher priority", "bind default/older n1", false, 1 },
+                  { "upstream", "bind default/older n1", true, 0 } };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct host *h = start(cases[i].upstream, "");
+        t_case(t, cases[i].name);
+        host_add(h, (struct host_pod_spec){
+                        .name = "older", .cpu = "9", .priority = cases[i].priority });
+        h->now += HOST_SECOND;
+        host_apply(h, GROUP(GANG(2), "") BOUND("a"));
+        host_add(h, (struct host_pod_spec){ .name = "rest", .cpu = "9", .group = "g" });
+        host_run(h);
+        t_ok(t, host_saw(h, cases[i].winner));
+        t_int(t, host_count(h, "bind "), 1);
+        host_free(h);
+    }
+}
+
+MST_TEST_MAIN(T(test_partly_bound_gang_goes_first), T(test_says_that_a_group_was_scheduled),
+              T(test_only_at_the_start), T(test_success_stays),
+              T(test_success_outlives_an_older_object), T(test_success_goes_with_the_group),
+              T(test_half_evicted_units), T(test_new_pods_of_the_unit_stay),
+              T(test_what_is_left_follows))
