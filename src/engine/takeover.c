@@ -4,15 +4,22 @@
  *
  * - A group has the members that it needs, and its object does not say so: the process was killed
  *   before the patch was sent.
+ * - A patch that its sender had given up arrives late and undoes that condition. This can also
+ *   happen to the leader's own patches, so it is repaired whenever it is seen.
  * - A group that goes as a whole is half evicted. Its other pods follow (evict_rest.c).
  *
- * Invariants: profile muster alone, once, before the first attempt; only what this scheduler's
- *             profiles began, never another scheduler's work.
+ * Invariants: profile muster alone; otherwise once, before the first attempt; only what this
+ *             scheduler's profiles began, never another scheduler's work.
  * Source:     spec/scheduling.md 4.4, spec/preemption.md 8.
  */
+#include "api/conditions.h"
 #include "cluster/victims.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
+
+struct mst_takeover {
+    MST_VEC(bool) shown_scheduled; /* by group row: its object last had the condition True */
+};
 
 static bool runs(const struct mst_pod_row *pod)
 {
@@ -59,6 +66,28 @@ static void tell_scheduled(struct mst_engine *engine, uint32_t root)
         if (scheduled)
             mst_effect_group_status(engine, group, true, "Scheduled", MST_STR(""));
     }
+}
+
+/* The row keeps True whatever the object says, since the object may be older than a patch. */
+static void group_set(struct mst_engine *engine, uint32_t row, const struct mst_object *group,
+                      bool added)
+{
+    struct mst_takeover *t = engine->takeover;
+    struct mst_group_row *g = &engine->cluster.groups.v[row];
+    const char *type = mst_scheduled_condition_type(g->composite);
+    const mst_conditions *shown = &group->u.group.conditions;
+    if (g->adapted)
+        return;
+    while (t->shown_scheduled.n <= row)
+        mst_vec_push(&t->shown_scheduled, false);
+    const struct mst_condition *condition = mst_condition_find(shown, type);
+    const bool scheduled = condition && mst_str_is(condition->status, "True");
+    const bool undone = !added && t->shown_scheduled.v[row] && condition && !scheduled;
+    t->shown_scheduled.v[row] = scheduled;
+    if (undone && !engine->begun)
+        mst_cond_set(&g->initially_scheduled, shown, type); /* for tell_scheduled */
+    else if (undone && has_member_of_ours(&engine->cluster, row))
+        mst_effect_group_patch(engine, row, type, &(struct mst_cond){ 0 }, g->initially_scheduled);
 }
 
 /* ---- groups that are half evicted ---- */
@@ -162,7 +191,16 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
 
 static bool init(struct mst_engine *engine)
 {
-    return engine->config->behaviour.repair_on_takeover;
+    if (!engine->config->behaviour.repair_on_takeover)
+        return false;
+    engine->takeover = mst_calloc(1, sizeof(*engine->takeover));
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_vec_done(&engine->takeover->shown_scheduled);
+    mst_free(engine->takeover);
 }
 
 static void take_over(struct mst_engine *engine)
@@ -175,4 +213,9 @@ static void take_over(struct mst_engine *engine)
     }
 }
 
-const struct mst_policy mst_takeover_policy = { .init = init, .take_over = take_over };
+const struct mst_policy mst_takeover_policy = {
+    .init = init,
+    .done = done,
+    .group_set = group_set,
+    .take_over = take_over,
+};

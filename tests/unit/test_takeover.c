@@ -110,6 +110,24 @@ static void test_success_outlives_an_older_object(struct mst_test *t)
     }
 }
 
+/* A patch whose connection was lost can still be carried out, after a later one. */
+static void test_success_is_restored_after_a_late_patch(struct mst_test *t)
+{
+    for (int leads = 0; leads < 2; leads++) {
+        struct host *h =
+            start(false, GROUP(GANG(1), "conditions: [{type: PodGroupInitiallyScheduled, status: "
+                                        "'True', reason: Scheduled}]") BOUND("a"));
+        t_case(t, leads ? "leader" : "standby");
+        if (leads)
+            host_run(h);
+        host_apply(h, GROUP(GANG(1), "conditions: [{type: PodGroupInitiallyScheduled, status: "
+                                     "'False', reason: Unschedulable, message: x}]"));
+        host_run(h);
+        t_str(t, host_log(h), "group default/g True Scheduled: \n");
+        host_free(h);
+    }
+}
+
 /* Another group of the name has its own story. */
 static void test_success_goes_with_the_group(struct mst_test *t)
 {
@@ -232,6 +250,7 @@ static void test_partly_bound_gang_goes_first(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_partly_bound_gang_goes_first), T(test_says_that_a_group_was_scheduled),
               T(test_only_at_the_start), T(test_success_stays),
+              T(test_success_is_restored_after_a_late_patch),
               T(test_success_outlives_an_older_object), T(test_success_goes_with_the_group),
               T(test_half_evicted_units), T(test_new_pods_of_the_unit_stay),
               T(test_what_is_left_follows))
