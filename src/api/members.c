@@ -27,6 +27,17 @@ struct mst_member_facts mst_pod_facts(const struct mst_syms *syms, const struct 
     };
 }
 
+struct mst_str mst_with_absent(struct mst_str text, uint32_t terminating, uint32_t lost,
+                               struct mst_arena *arena)
+{
+    if (terminating)
+        text = mst_arena_printf(arena, "%.*s; %u terminating", MST_ARG(text), terminating);
+    if (lost)
+        text = mst_arena_printf(arena, "%.*s%s %u on %s", MST_ARG(text), terminating ? "," : ";",
+                                lost, lost == 1 ? "a deleted node" : "deleted nodes");
+    return text;
+}
+
 uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod)
 {
     struct mst_str owner = pod->owners.n ? pod->owners.v[0].uid : MST_STR_NONE;

@@ -42,6 +42,10 @@ static inline bool mst_state_is_present(mst_pod_state state)
     return state <= MST_STATE_LIVE;
 }
 
+/* Appends the members that exist but do not count: "; 1 terminating, 2 on deleted nodes". */
+struct mst_str mst_with_absent(struct mst_str text, uint32_t terminating, uint32_t lost,
+                               struct mst_arena *arena);
+
 /* All facts but `lost`, which the object does not show. */
 struct mst_member_facts mst_pod_facts(const struct mst_syms *syms, const struct mst_pod *pod);
 

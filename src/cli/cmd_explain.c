@@ -100,6 +100,7 @@ static int load(struct explaining *x)
     if (!mst_setup_init(&x->setup, x->args) || !read_target(x->args, MST_STR_NONE, &x->target))
         return MST_EXIT_BAD_INPUT;
     x->setup.live.workload = x->target.workload;
+    x->setup.live.successes = true;
     const int loaded = mst_setup_load(&x->setup, x->args, true);
     /* What the target's namespace is without -n, the context says. */
     if (loaded || !read_target(x->args, x->setup.live.connection.namespace_, &x->target))

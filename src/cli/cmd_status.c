@@ -56,8 +56,9 @@ static int run(const struct mst_args *args)
     const struct mst_setup_words words = { .level = -1 };
     if (!mst_scope_check(args))
         return MST_EXIT_BAD_INPUT;
-    int code =
-        mst_setup_read(&setup, &words) ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
+    const bool valid = mst_setup_read(&setup, &words);
+    setup.live.successes = true;
+    int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     if (!code) {
         struct mst_status_list list = { 0 };
         const struct mst_ns_scope scope = mst_scope_of(&setup.live, args);

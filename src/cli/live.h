@@ -39,6 +39,7 @@
 struct mst_live {
     bool read;                                /* a cluster was */
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
+    bool successes;                           /* likewise: succeeded pods */
     bool history;                             /* likewise: finished pods, FailedScheduling events */
     struct mst_connection connection;
     struct event_base *loop;

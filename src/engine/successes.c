@@ -189,6 +189,27 @@ static const struct mst_pod_row *newest_of(const struct mst_cluster *c, uint32_t
     return newest;
 }
 
+static struct mst_success_tally tally_of(const struct mst_group_row *g,
+                                         const struct mst_pod_row *newest, const struct record *r)
+{
+    struct mst_success_tally tally = { .run = newest->run,
+                                       .newest_s = newest->created.unix_s,
+                                       .group_created_s = g->created.unix_s };
+    for (; r; r = r->next)
+        mst_success_tally_add(&tally, &r->success);
+    return tally;
+}
+
+uint32_t mst_successes_count(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_group_row *g = &engine->cluster.groups.v[group];
+    const struct record *r = engine->successes && g->all_count ? records_needed(engine, g) : NULL;
+    if (!r)
+        return 0;
+    const struct mst_success_tally tally = tally_of(g, newest_of(&engine->cluster, group), r);
+    return mst_success_tally_count(&tally, g->declared_min_count);
+}
+
 struct review {
     uint32_t root;
     const struct mst_pod_row *newest; /* of the tree; NULL: no member waits */
@@ -209,11 +230,7 @@ static int64_t minimum_of(struct mst_engine *engine, const struct review *review
         return g->declared_min_count;
     const struct mst_pod_row *newest =
         g->all_count && group != review->root ? newest_of(&engine->cluster, group) : review->newest;
-    struct mst_success_tally tally = { .run = newest->run,
-                                       .newest_s = newest->created.unix_s,
-                                       .group_created_s = g->created.unix_s };
-    for (; r; r = r->next)
-        mst_success_tally_add(&tally, &r->success);
+    const struct mst_success_tally tally = tally_of(g, newest, r);
     const uint32_t succeeded = mst_success_tally_count(&tally, g->declared_min_count);
     if (succeeded && review->may_pause && review->newest->created.unix_s > tally.last_created_s) {
         pause_until(engine->successes, review->root, review->newest->created.unix_s + WAVE_PAUSE_S);

@@ -9,4 +9,7 @@
 /* For an engine that makes no steps: brings the groups' minimums up to date. */
 void mst_successes_load(struct mst_engine *engine);
 
+/* The succeeded pods that count for a native PodGroup with too few members; else 0. */
+uint32_t mst_successes_count(const struct mst_engine *engine, uint32_t group);
+
 #endif

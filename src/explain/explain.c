@@ -4,7 +4,10 @@
  * Invariants: the transaction is rolled back, the rotation of nodes and the generator of ties are
  * put back: looking never changes a later decision.
  */
+#include "cluster/tree.h"
+#include "engine/successes.h"
 #include "explain/explain_internal.h"
+#include "health/health.h"
 
 #include "base/sort.h"
 #include "cluster/fit.h"
@@ -306,7 +309,8 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->notes = g->notes;
         out->request = mst_request_of(t->engine, t->entity.row, t->arena);
         mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
-        out->min_count = g->policy == MST_POLICY_GANG ? g->min_count : 1;
+        out->min_count = g->policy == MST_POLICY_GANG ? g->declared_min_count : 1;
+        out->succeeded = mst_successes_count(t->engine, t->entity.row);
     } else {
         const struct mst_pod_row *p = &c->pods.v[t->entity.row];
         out->ns = mst_sym_str(c->syms, p->ns);
@@ -318,12 +322,31 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
     out->queued = t->member_count;
 }
 
+/* Of an entity without queued pods. Members that are gone altogether may have succeeded. */
+static struct mst_str settled_text(const struct mst_trial *t, const struct mst_explanation *out)
+{
+    const struct mst_cluster *c = t->placer.cluster;
+    const uint32_t row = t->entity.row;
+    const struct mst_str plain = out->scheduled ? MST_STR("scheduled") : MST_STR("has no pods");
+    if (!mst_ref_is_group(t->entity) || mst_tree_satisfied(c, row, NULL, NULL))
+        return plain;
+    if (out->succeeded && out->scheduled + out->succeeded >= out->min_count)
+        return plain;
+    const struct mst_member_census census = mst_members_census(c, row);
+    const uint32_t terminating = census.in[MST_STATE_TERMINATING], lost = census.in[MST_STATE_LOST];
+    if (!terminating && !lost && mst_health_of(t->engine, row) != MST_HEALTH_BROKEN)
+        return plain;
+    return mst_with_absent(mst_arena_printf(t->arena, "below its minimum with %u live",
+                                            census.in[MST_STATE_LIVE]),
+                           terminating, lost, t->arena);
+}
+
 static struct mst_str state_text(const struct mst_trial *t, const struct mst_explanation *out,
                                  int64_t now_ns)
 {
     struct mst_queue *queue = mst_engine_queue(t->engine);
     if (!t->member_count)
-        return out->scheduled ? MST_STR("scheduled") : MST_STR("has no pods");
+        return settled_text(t, out);
     uint32_t pod = t->members[0].pod;
     for (uint32_t i = 0; i < t->member_count; i++) {
         struct mst_str held = mst_queue_gate_text(queue, t->members[i].pod, t->arena);

@@ -87,6 +87,7 @@ struct mst_explanation {
     struct mst_str ns, name;
     mst_policy policy;
     int64_t min_count;    /* 1 for a lone pod and a basic group */
+    uint32_t succeeded;   /* members that count towards it in place of absent ones */
     uint32_t members;     /* known */
     uint32_t scheduled;   /* bound or assumed already */
     uint32_t queued;      /* waiting */

@@ -6,6 +6,7 @@
  */
 #include "base/sort.h"
 #include "cluster/unreadable.h"
+#include "engine/successes.h"
 #include "explain/remedy_internal.h"
 
 enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, FIXES_MAX = 6, PRUNED_MAX = 8 };
@@ -286,12 +287,14 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
     else if (g->composite)
         fix.text = mst_arena_printf(t->arena, "create the CompositePodGroup %s/%s",
                                     mst_sym_str(t->placer.cluster->syms, g->ns).p, g->name.p);
-    if (!fix.text.p && !g->composite && !t->member_count && g->all_count < g->min_count) {
+    const int64_t missing =
+        g->declared_min_count - g->all_count - mst_successes_count(t->engine, t->entity.row);
+    if (!fix.text.p && !g->composite && !t->member_count && missing > 0) {
         fix.kind = MST_FIX_MEMBERS;
-        fix.count = (uint32_t)(g->min_count - g->all_count);
+        fix.count = (uint32_t)missing;
         fix.text = mst_arena_printf(t->arena, "create %u more pod%s of %s (it has %u of %lld)",
                                     fix.count, fix.count == 1 ? "" : "s", g->name.p, g->all_count,
-                                    (long long)g->min_count);
+                                    (long long)g->declared_min_count);
     }
     return fix;
 }

@@ -10,19 +10,19 @@
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "codec/doc.h"
+#include "inspect/gangs.h"
 #include "manifest/workloads.h"
 #include "placement/solver.h"
 #include "view/output.h"
 
 enum { RECENT_S = 3600, EXPLAINED_MAX = 200, REMEDIES_SHOWN = 3 };
-enum { PENDING, RUNNING, SUCCEEDED, FAILED, PHASES };
 
 /* A group or a standalone pod. */
 struct subject {
     struct mst_ref ref;
     struct mst_str uid;
     bool selected, blocked; /* of a tree, on its root */
-    uint32_t phases[PHASES];
+    struct mst_gang gang;
     uint32_t workload;                   /* the controller of its pods + 1; 0: none */
     const struct mst_pod *first, *other; /* on a root: pods that name different schedulers */
     bool unseen;                         /* it has pending pods that no scheduler profile takes */
@@ -35,6 +35,7 @@ struct doctor {
     struct mst_cluster *cluster;
     const struct mst_doctor_options *options;
     struct mst_findings *out;
+    struct mst_gangs gangs;
     struct subject *subjects; /* by row: groups, then pods */
     uint32_t group_count, count, unseen_count;
     const struct mst_pod *unseen; /* the first pod that no scheduler profile takes */
@@ -100,9 +101,8 @@ static bool is_named(const struct doctor *d, mst_sym ns, struct mst_str name)
            (!d->options->name.p || mst_str_eq(name, d->options->name));
 }
 
-static void count_pod(struct doctor *d, uint32_t index)
+static void assign_pod(struct doctor *d, uint32_t index)
 {
-    static const char *const names[PHASES] = { "Pending", "Running", "Succeeded", "Failed" };
     const struct mst_apiserver *server = &d->run->server;
     const struct mst_pod *pod = &server->served.v[index].object.u.pod;
     const mst_sym ns = pod->meta.namespace_;
@@ -117,10 +117,7 @@ static void count_pod(struct doctor *d, uint32_t index)
     if (row == MST_ROW_NONE && group == MST_ROW_NONE)
         return;
     struct subject *s = row == MST_ROW_NONE ? &d->subjects[group] : subject_of(d, row);
-    uint32_t phase = FAILED;
-    while (phase != PENDING && strcmp(text_of(d, pod->status.phase), names[phase]) != 0)
-        phase--;
-    s->phases[phase]++;
+    const bool unfinished = mst_gang_add(&d->gangs, &s->gang, pod, 0) < MST_STATE_SUCCEEDED;
     bool named = is_named(d, ns, pod->meta.name) ||
                  (pod->meta.owners.n && is_named(d, ns, pod->meta.owners.v->name));
     const uint32_t workload =
@@ -135,9 +132,9 @@ static void count_pod(struct doctor *d, uint32_t index)
     s->unseen |= unseen;
     s = root_of(d, s);
     s->selected |= named;
-    if (phase < SUCCEEDED && !s->first)
+    if (unfinished && !s->first)
         s->first = pod;
-    else if (phase < SUCCEEDED && pod->spec.scheduler_name != s->first->spec.scheduler_name)
+    else if (unfinished && pod->spec.scheduler_name != s->first->spec.scheduler_name)
         s->other = pod;
 }
 
@@ -145,6 +142,8 @@ static void collect(struct doctor *d)
 {
     const struct mst_cluster *c = d->cluster;
     const struct mst_apiserver *server = &d->run->server;
+    d->gangs = (struct mst_gangs){ .syms = c->syms, .arena = &d->out->arena };
+    mst_gangs_add_served_nodes(&d->gangs, server);
     d->group_count = c->groups.n;
     d->count = c->groups.n + c->pods.n;
     d->subjects = MST_NEW_N(&d->out->arena, struct subject, d->count);
@@ -156,7 +155,7 @@ static void collect(struct doctor *d)
                 is_named(d, c->groups.v[i].ns, c->groups.v[i].name);
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[i].live && server->served.v[i].object.kind == MST_KIND_POD)
-            count_pod(d, i);
+            assign_pod(d, i);
 }
 
 /* ---- groups ---- */
@@ -215,7 +214,8 @@ static const char *held_by(const struct doctor *d, const struct mst_group_row *g
     int64_t *sums = MST_NEW_N(&d->out->arena, int64_t, columns + classes.n);
     for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
         const struct mst_usage *u = mst_cluster_usage(c, c->pods.v[pod].usage);
-        if (!c->pods.v[pod].assigned)
+        if (!c->pods.v[pod].assigned || c->pods.v[pod].deleting ||
+            (c->pods.v[pod].lost && d->gangs.knows_nodes))
             continue;
         for (uint32_t i = 0; i < u->amounts.n; i++) {
             int64_t *sum = &sums[u->amounts.v[i].resource];
@@ -282,28 +282,32 @@ static void check_min_count(struct doctor *d, struct subject *s, const struct ms
 
 static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
 {
-    const uint32_t *n = s->phases;
-    if (!(n[PENDING] + n[RUNNING] + n[SUCCEEDED] + n[FAILED])) {
+    struct mst_gang *gang = &s->gang;
+    const uint32_t *n = gang->in, present = mst_gang_present(gang);
+    if (!(present + n[MST_STATE_TERMINATING] + n[MST_STATE_LOST] + mst_gang_finished(gang))) {
         warning(d, s, "empty-group", MST_STR("no pod names it"),
                 MST_STR("set spec.schedulingGroup.podGroupName in the pod template, unless the "
                         "workload is suspended"));
         return;
     }
-    if (g->scheduled_count && g->scheduled_count + n[SUCCEEDED] < g->min_count)
+    mst_gang_credit(&d->gangs, gang, g->created, g->declared_min_count);
+    const uint32_t placeholders = mst_members_census(d->cluster, s->ref.row).live_placeholders;
+    if (mst_gang_is_degraded(gang, g->declared_min_count - placeholders))
         blocker(d, s, "broken-gang",
                 TEXT(d, "only %u of its %lld required pods %s a node, holding %s",
-                     g->scheduled_count, (long long)g->min_count,
-                     g->scheduled_count == 1 ? "has" : "have", held_by(d, g)),
+                     n[MST_STATE_LIVE], (long long)g->declared_min_count,
+                     n[MST_STATE_LIVE] == 1 ? "has" : "have", held_by(d, g)),
                 TEXT(d, "delete its pods so that they restart together, or complete it: %s",
                      explain_command(d, s)));
     else if (!s->unseen && g->all_count > g->scheduled_count && g->all_count < g->min_count &&
-             !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
+             present < g->min_count && !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
         check_min_count(d, s, g);
+    const struct mst_str phases =
+        TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed", present - gang->running,
+             gang->running, n[MST_STATE_SUCCEEDED], n[MST_STATE_FAILED]);
     report(d, s,
            (struct mst_finding){ MST_FINDING_INFO, "members",
-                                 .message =
-                                     TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed",
-                                          n[PENDING], n[RUNNING], n[SUCCEEDED], n[FAILED]) });
+                                 .message = mst_gang_with_absent(gang, phases, &d->out->arena) });
 }
 
 static void check_group(struct doctor *d, struct subject *s)
@@ -533,5 +537,6 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     check_events(&d);
     if (selected)
         check_placements(&d);
+    mst_gangs_done(&d.gangs);
     return selected;
 }

@@ -3,6 +3,7 @@
  */
 #include "inspect/history.h"
 
+#include "cluster/members.h"
 #include "inspect/top.h"
 
 /* ---- nodes ---- */
@@ -113,6 +114,8 @@ static void sample_group(struct mst_history *h, const struct mst_cluster *c, uin
     if (!group->parent.n && g->tree.parent != MST_ROW_NONE)
         group->parent = mst_arena_str(&h->arena, c->groups.v[g->tree.parent].name);
     for (uint32_t p = g->first_pod; p != MST_ROW_NONE; p = c->pods.v[p].group_next) {
+        if (!mst_state_is_present(mst_pod_state_of(c, p)))
+            continue;
         now.members++;
         now.bound += c->pods.v[p].assigned;
         if (c->pods.v[p].assigned)
@@ -130,7 +133,7 @@ static void sample_group(struct mst_history *h, const struct mst_cluster *c, uin
     now.nodes.v = replaces && last.bound >= now.bound ? last.nodes.v
                                                       : MST_NEW_N(&h->arena, mst_sym, now.bound);
     for (uint32_t p = g->first_pod; p != MST_ROW_NONE; p = c->pods.v[p].group_next)
-        if (c->pods.v[p].assigned)
+        if (c->pods.v[p].assigned && mst_member_is_live(c, p))
             now.nodes.v[now.nodes.n++] = c->pods.v[p].node_name;
     mst_vec_push(&group->phases, now);
 }

@@ -225,7 +225,8 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
         uint32_t row = group->object.u.group.composite
                            ? mst_cluster_composite(cluster, meta->namespace_, meta->name)
                            : mst_cluster_group(cluster, meta->namespace_, meta->name);
-        bool waits = r->groups.v[i].pending_pod != UINT32_MAX || !r->groups.v[i].members;
+        bool waits =
+            r->groups.v[i].pending_pod != UINT32_MAX || !mst_report_members(&r->groups.v[i]);
         if (group->live && waits && row != MST_ROW_NONE && mst_group_root(cluster, row) == row)
             explain_row(r, mst_group_ref(cluster, row), out);
     }

@@ -14,7 +14,7 @@ static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str ke
     return mst_map_get(&r->group_ids, key, &index) ? &r->groups.v[index] : NULL;
 }
 
-static void count_pod(struct mst_reporting *r, uint32_t served_i)
+static void assign_pod(struct mst_reporting *r, uint32_t served_i)
 {
     struct mst_apiserver *server = &r->run->server;
     const struct mst_served *pod = &server->served.v[served_i];
@@ -24,16 +24,18 @@ static void count_pod(struct mst_reporting *r, uint32_t served_i)
     const struct mst_str ns = mst_sym_str(server->syms, pod->object.u.meta.namespace_);
     struct mst_group_stat *stat =
         stat_of(r, mst_arena_printf(&r->arena, "PodGroup/%.*s/%.*s", MST_ARG(ns), MST_ARG(name)));
-    bool finished = mst_served_finished(server, pod);
-    if (!stat || (!pod->live && !finished))
+    if (!stat || (!pod->live && !mst_served_finished(server, pod)))
         return;
-    stat->members++;
-    stat->finished += finished;
+    const mst_pod_state state =
+        mst_gang_add(&r->gangs, &stat->gang, &pod->object.u.pod,
+                     pod->ended_ns == MST_NEVER ? 0 : pod->ended_ns / MST_NS_PER_S);
+    if (state == MST_STATE_TERMINATING || state == MST_STATE_LOST)
+        return;
     stat->first_ns = MST_MIN(stat->first_ns, pod->arrived_ns);
     if (pod->bound_ns != MST_NEVER) {
-        stat->bound++;
+        stat->finished_bound += !mst_state_is_present(state);
         mst_vec_push(&stat->bound_ns, pod->bound_ns);
-    } else if (!finished && stat->pending_pod == UINT32_MAX) {
+    } else if (mst_state_is_present(state) && stat->pending_pod == UINT32_MAX) {
         stat->pending_pod = served_i;
     }
 }
@@ -65,9 +67,8 @@ static void arrange(struct mst_reporting *r)
 
 static void add_child(struct mst_group_stat *parent, const struct mst_group_stat *child)
 {
-    parent->members += child->members;
-    parent->bound += child->bound;
-    parent->finished += child->finished;
+    mst_gang_merge(&parent->gang, &child->gang);
+    parent->finished_bound += child->finished_bound;
     parent->first_ns = MST_MIN(parent->first_ns, child->first_ns);
     if (child->pending_pod != UINT32_MAX)
         parent->pending_pod = child->pending_pod;
@@ -162,6 +163,8 @@ void mst_report_groups_collect(struct mst_reporting *r)
 {
     struct mst_apiserver *server = &r->run->server;
     MST_AUTO(mst_map) members = { 0 };
+    r->gangs = (struct mst_gangs){ .syms = server->syms, .arena = &r->arena };
+    mst_gangs_add_served_nodes(&r->gangs, server);
     if (mst_engine_adapters(r->run->engine))
         list_adapted_groups(r);
     count_native_members(r, &members);
@@ -179,12 +182,15 @@ void mst_report_groups_collect(struct mst_reporting *r)
         add_group(r, as_served(r, r->adapted.groups.v[i].object));
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[r->order[i]].object.kind == MST_KIND_POD)
-            count_pod(r, r->order[i]);
+            assign_pod(r, r->order[i]);
     arrange(r);
     for (uint32_t i = r->groups.n; i-- > 0;) { /* children first */
         const struct mst_forest_row *row = &r->group_rows[i];
         struct mst_group_stat *stat = &r->groups.v[row->item];
         int64_t min = min_count_of(stat->group);
+        mst_gang_credit(&r->gangs, &stat->gang, stat->group->object.u.meta.created, min);
+        stat->degraded =
+            !stat->group->object.u.group.composite && mst_gang_is_degraded(&stat->gang, min);
         mst_sort(stat->bound_ns.v, stat->bound_ns.n, sizeof(int64_t), by_time, NULL);
         if (stat->bound_ns.n >= min)
             stat->quorum_ns = min > 0 ? stat->bound_ns.v[min - 1] : MST_SIM_START_NS;
@@ -200,7 +206,16 @@ bool mst_report_group_partial(const struct mst_group_stat *stat)
 
 bool mst_report_group_scheduled(const struct mst_group_stat *stat)
 {
-    return stat->bound_ns.n >= min_count_of(stat->group) && stat->pending_pod == UINT32_MAX;
+    return stat->bound_ns.n >= min_count_of(stat->group) && stat->pending_pod == UINT32_MAX &&
+           !stat->degraded;
+}
+
+static struct mst_str absent_or(struct mst_reporting *r, const struct mst_group_stat *stat,
+                                struct mst_str otherwise)
+{
+    if (!stat->gang.in[MST_STATE_TERMINATING] && !stat->gang.in[MST_STATE_LOST])
+        return otherwise;
+    return mst_gang_with_absent(&stat->gang, MST_STR("no member is left"), &r->arena);
 }
 
 static struct mst_standing standing_of(struct mst_reporting *r, const struct mst_group_stat *stat)
@@ -210,6 +225,7 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
     const struct mst_condition *c =
         mst_report_condition(&group->object.u.group.conditions,
                              mst_scheduled_condition_type(group->object.u.group.composite));
+    const uint32_t live = stat->gang.in[MST_STATE_LIVE];
     struct mst_str pod_reason = MST_STR_NONE;
     if (stat->pending_pod != UINT32_MAX)
         pod_reason = mst_report_pod_standing(r, &server->served.v[stat->pending_pod]).reason;
@@ -218,19 +234,28 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
     const mst_conditions *conditions = &group->object.u.group.conditions;
     const struct mst_condition *target = mst_report_condition(conditions, "DisruptionTarget");
     const struct mst_condition *health = mst_report_condition(conditions, MST_COND_HEALTHY);
-    if (!stat->members && target && mst_str_is(target->reason, "GangBroken"))
+    if (!mst_report_members(stat) && target && mst_str_is(target->reason, "GangBroken"))
         return (struct mst_standing){ "Released", MST_STYLE_BAD, target->message };
-    if (health && mst_str_is(health->reason, "Broken") && stat->bound > stat->finished &&
-        stat->bound_ns.n < min_count_of(group))
+    if (health && mst_str_is(health->reason, "Broken") && live &&
+        (stat->degraded || stat->bound_ns.n < min_count_of(group)))
         return (struct mst_standing){ "Broken", MST_STYLE_BAD, health->message };
-    if (!stat->members)
-        return (struct mst_standing){ "Waiting", MST_STYLE_BAD, MST_STR("no pod belongs to it") };
-    if (stat->finished == stat->members)
+    if (!mst_report_members(stat))
+        return (struct mst_standing){ "Waiting", MST_STYLE_BAD,
+                                      absent_or(r, stat, MST_STR("no pod belongs to it")) };
+    if (stat->degraded && stat->pending_pod == UINT32_MAX)
+        return (struct mst_standing){
+            "Degraded", MST_STYLE_BAD,
+            mst_gang_with_absent(&stat->gang,
+                                 mst_arena_printf(&r->arena, "%u of at least %lld members are left",
+                                                  live, (long long)min_count_of(group)),
+                                 &r->arena)
+        };
+    if (!mst_gang_present(&stat->gang))
         return (struct mst_standing){ "Finished", MST_STYLE_DIM, MST_STR_NONE };
     if (mst_report_group_scheduled(stat))
         return (struct mst_standing){ "Scheduled", MST_STYLE_GOOD, MST_STR_NONE };
     const bool started = c && mst_str_is(c->status, "True");
-    if (stat->bound_ns.n >= min_count_of(group) || (started && stat->bound > stat->finished))
+    if (stat->bound_ns.n >= min_count_of(group) || (started && live))
         return (struct mst_standing){ "Partial", MST_STYLE_BAD, pod_reason };
     if (started && stat->pending_pod != UINT32_MAX) /* restarted: the condition stays True */
         return mst_report_pod_standing(r, &server->served.v[stat->pending_pod]);
@@ -304,7 +329,8 @@ static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
                    group->object.u.group.composite ? "cpg/" : "", MST_ARG(name));
     mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(policy_word(group)));
     mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)min_count_of(group));
-    mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u", stat->bound, stat->members);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u",
+                   stat->gang.in[MST_STATE_LIVE] + stat->finished_bound, mst_report_members(stat));
     mst_table_add(table, standing.style, mst_str_of(standing.word));
     if (r->options->wide) {
         struct mst_opt_int priority = group->object.u.group.spec.priority;
@@ -359,5 +385,6 @@ void mst_report_groups_done(struct mst_reporting *r)
         mst_vec_done(&r->groups.v[i].bound_ns);
     mst_vec_done(&r->groups);
     mst_map_done(&r->group_ids);
+    mst_gangs_done(&r->gangs);
     mst_gang_listing_done(&r->adapted);
 }

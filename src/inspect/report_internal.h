@@ -5,6 +5,7 @@
 #define MST_REPORT_INTERNAL_H
 
 #include "adapters/listing.h"
+#include "inspect/gangs.h"
 #include "inspect/report.h"
 #include "view/forest.h"
 #include "view/table.h"
@@ -26,21 +27,28 @@ struct mst_reporting {
     const uint32_t *order; /* indices of the server's objects, by document */
     /* groups, in order of first arrival; filled by mst_report_groups_collect */
     MST_VEC(struct mst_group_stat) groups;
-    struct mst_gang_listing adapted;         /* pod ids are indices of the server's objects */
+    struct mst_gang_listing adapted; /* pod ids are indices of the server's objects */
+    struct mst_gangs gangs;
     struct mst_map group_ids;                /* "Kind/ns/name" -> index into groups */
     const struct mst_forest_row *group_rows; /* the groups in tree order */
 };
 
 struct mst_group_stat {
     const struct mst_served *group; /* an adapted one is in the report's arena */
-    uint32_t members;               /* that live or have finished */
-    uint32_t bound;                 /* that have, or had until they finished, a node */
-    uint32_t finished;
-    uint32_t pending_pod; /* served index of the first member without a node, UINT32_MAX: none */
-    int64_t first_ns;     /* arrival of the first member */
+    struct mst_gang gang;
+    uint32_t finished_bound; /* finished members that had a node */
+    bool degraded;           /* see mst_gang_is_degraded */
+    uint32_t pending_pod;    /* served index of the first member without a node, UINT32_MAX: none */
+    int64_t first_ns;        /* arrival of the first member */
     MST_VEC(int64_t) bound_ns; /* of its members; of a composite, its children's quorum_ns */
     int64_t quorum_ns;         /* when min_count members had a node; MST_NEVER: never */
 };
+
+/* A timeline also shows the members that have finished. */
+static inline uint32_t mst_report_members(const struct mst_group_stat *stat)
+{
+    return mst_gang_present(&stat->gang) + mst_gang_finished(&stat->gang);
+}
 
 /* "name" in namespace default, else "ns/name". */
 struct mst_str mst_report_name(struct mst_reporting *r, const struct mst_object *object);

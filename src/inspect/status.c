@@ -16,7 +16,9 @@ struct counting {
     struct mst_buf key;
     struct mst_gang_listing adapted;
     MST_VEC(const struct mst_pod *) pods; /* unfinished ones, by their id in `adapted` */
-    struct mst_map ids;                   /* key_of -> index of groups */
+    MST_VEC(const struct mst_pod *) finished;
+    struct mst_gangs gangs;
+    struct mst_map ids; /* key_of -> index of groups */
 };
 
 static struct mst_str key_of(struct counting *c, bool composite, struct mst_str ns,
@@ -41,16 +43,15 @@ static struct mst_group_status *group_of(struct counting *c, bool composite, str
     return &list->groups.v[index];
 }
 
-static bool has_ended(const struct mst_syms *syms, const struct mst_pod *pod)
-{
-    const struct mst_str phase = mst_sym_str(syms, pod->status.phase);
-    return mst_str_is(phase, "Succeeded") || mst_str_is(phase, "Failed");
-}
-
 static const struct mst_condition *refusal_of(const struct mst_pod *pod)
 {
     const struct mst_condition *c = mst_report_condition(&pod->status.conditions, "PodScheduled");
     return c && mst_str_is(c->status, "False") ? c : NULL;
+}
+
+static bool is_waiting(mst_pod_state state)
+{
+    return state == MST_STATE_PENDING || state == MST_STATE_GATED;
 }
 
 static void count_lone(struct mst_status_list *list, const struct mst_pod *pod)
@@ -64,45 +65,79 @@ static void count_lone(struct mst_status_list *list, const struct mst_pod *pod)
         list->lone_untried++;
 }
 
-static void count_pod(struct counting *c, uint32_t id, const struct mst_pod *pod)
+static void add_member(struct counting *c, struct mst_group_status *group,
+                       const struct mst_pod *pod)
+{
+    const mst_pod_state state = mst_gang_add(&c->gangs, &group->gang, pod, 0);
+    if (state == MST_STATE_LIVE)
+        mst_vec_push(&group->nodes, pod->spec.node_name);
+    if (!is_waiting(state))
+        return;
+    if (!group->waiter)
+        group->waiter = pod;
+    const struct mst_condition *refusal = refusal_of(pod);
+    if (refusal && !group->node_reasons.n && mst_str_has_prefix(refusal->message, "0/"))
+        group->node_reasons = refusal->message;
+}
+
+static void assign_pod(struct counting *c, uint32_t id, const struct mst_pod *pod)
 {
     struct mst_status_list *list = c->list;
     const struct mst_str ns = mst_sym_str(list->syms, pod->meta.namespace_);
-    const bool bound = pod->spec.node_name != MST_SYM_NONE && pod->spec.node_name != MST_SYM_EMPTY;
     if (!mst_scope_has(c->scope, ns))
         return;
-    list->pending += !bound;
+    const bool waits = is_waiting(mst_gangs_state_of(&c->gangs, pod));
+    list->pending += waits;
     const struct mst_str name = mst_gang_listing_group(&c->adapted, id, pod);
     if (!name.n) {
-        if (!bound)
+        if (waits)
             count_lone(list, pod);
         return;
     }
     if (pod->spec.group_name.n && !mst_str_eq(name, pod->spec.group_name))
         group_of(c, false, ns, pod->spec.group_name)->yielded = true;
-    struct mst_group_status *group = group_of(c, false, ns, name);
-    group->members++;
-    group->quorum_present++;
-    group->quorum_bound += bound;
-    group->bound += bound;
-    group->pending += !bound;
-    group->running += bound && mst_str_is(mst_sym_str(list->syms, pod->status.phase), "Running");
-    group->gated += !bound && pod->spec.scheduling_gates.n;
-    if (bound)
-        mst_vec_push(&group->nodes, pod->spec.node_name);
-    else if (!group->waiter)
-        group->waiter = pod;
-    const struct mst_condition *refusal = bound ? NULL : refusal_of(pod);
-    if (refusal && !group->node_reasons.n && mst_str_has_prefix(refusal->message, "0/"))
-        group->node_reasons = refusal->message;
+    add_member(c, group_of(c, false, ns, name), pod);
+}
+
+/* It may outlive its group, which is then not missing. */
+static void assign_finished(struct counting *c, const struct mst_pod *pod)
+{
+    const struct mst_str ns = mst_sym_str(c->list->syms, pod->meta.namespace_);
+    if (mst_map_has(&c->ids, key_of(c, false, ns, pod->spec.group_name)))
+        add_member(c, group_of(c, false, ns, pod->spec.group_name), pod);
 }
 
 /* ---- one word ---- */
 
-static int64_t minimum_of(const struct mst_group_status *group)
+static int64_t declared_minimum(const struct mst_group_status *group)
 {
     const struct mst_group_spec *spec = &group->object->u.group.spec;
     return spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
+}
+
+/* Without the members that have succeeded. */
+static int64_t minimum_of(const struct mst_group_status *group)
+{
+    const int64_t declared = declared_minimum(group);
+    const int64_t left = mst_minimum_left(declared, group->quorum_present, group->gang.credited);
+    return MST_MAX(left, (int64_t)(declared && group->quorum_present));
+}
+
+static void count_quorum(const struct counting *c, struct mst_group_status *group)
+{
+    if (group->composite)
+        return;
+    group->quorum_present = mst_gang_present(&group->gang);
+    group->quorum_bound = group->gang.in[MST_STATE_LIVE];
+    if (group->object && group->object->u.group.spec.policy == MST_POLICY_GANG)
+        mst_gang_credit(&c->gangs, &group->gang, group->object->u.meta.created,
+                        declared_minimum(group));
+}
+
+static struct mst_str with_absent(struct mst_status_list *list,
+                                  const struct mst_group_status *group, struct mst_str text)
+{
+    return mst_gang_with_absent(&group->gang, text, &list->arena);
 }
 
 static void set_state(struct mst_group_status *group, const char *state, mst_style style,
@@ -142,15 +177,17 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
     }
     if (group->quorum_bound >= minimum)
         set_state(group, "Partial", MST_STYLE_BAD, message);
-    else if (group->bound)
+    else if (group->gang.in[MST_STATE_LIVE])
         set_state(group, "Degraded", MST_STYLE_BAD, message);
-    else if (group->gated == group->pending)
+    else if (group->gang.in[MST_STATE_GATED] == mst_gang_pending(&group->gang))
         set_state(group, "Gated", MST_STYLE_DIM, MST_STR("scheduling gates hold every member"));
     else if (group->quorum_present < minimum)
         set_state(group, "Incomplete", MST_STYLE_BAD,
-                  mst_arena_printf(&list->arena, "%u of at least %lld %s are %s",
-                                   group->quorum_present, (long long)minimum, quorum_unit(group),
-                                   group->composite ? "complete" : "there"));
+                  with_absent(list, group,
+                              mst_arena_printf(&list->arena, "%u of at least %lld %s are %s",
+                                               group->quorum_present, (long long)minimum,
+                                               quorum_unit(group),
+                                               group->composite ? "complete" : "there")));
     else if (said && mst_str_is(said->reason, "SchedulerError"))
         set_state(group, "Error", MST_STYLE_BAD, message);
     else if (said && mst_str_is(said->reason, "Invalid"))
@@ -178,21 +215,30 @@ static void judge(struct mst_status_list *list, struct mst_group_status *group)
     const int64_t minimum = minimum_of(group);
     if (group->hold.n)
         set_state(group, "Held", MST_STYLE_BAD, group->hold);
-    else if (!group->members && group->notes.n)
+    else if (!mst_gang_present(&group->gang) && group->notes.n)
         set_state(group, "Empty", MST_STYLE_DIM, group->notes);
     else if (group->object->u.meta.deleted.set)
         set_state(group, "Terminating", MST_STYLE_DIM, MST_STR_NONE);
-    else if (!group->members)
+    else if (!mst_gang_present(&group->gang) &&
+             (group->gang.in[MST_STATE_TERMINATING] || group->gang.in[MST_STATE_LOST] ||
+              mst_gang_finished(&group->gang)))
+        set_state(group, "Empty", MST_STYLE_DIM,
+                  with_absent(list, group, MST_STR("no member is left")));
+    else if (!mst_gang_present(&group->gang))
         set_state(group, "Empty", MST_STYLE_DIM,
                   group->composite ? MST_STR("its groups have no pods")
                                    : MST_STR("no pod names it"));
-    else if (group->pending)
+    else if (mst_gang_pending(&group->gang))
         judge_waiting(list, group);
     else if (group->quorum_bound < minimum)
         set_state(group, "Degraded", MST_STYLE_BAD,
-                  mst_arena_printf(&list->arena, "%u of at least %lld %s are left",
-                                   group->quorum_bound, (long long)minimum, quorum_unit(group)));
-    else if (group->running == group->members)
+                  with_absent(list, group,
+                              mst_arena_printf(&list->arena, "%u of at least %lld %s are left",
+                                               group->quorum_bound, (long long)minimum,
+                                               quorum_unit(group))));
+    else if (group->quorum_bound < declared_minimum(group))
+        set_state(group, mst_health_name(MST_HEALTH_COMPLETING), MST_STYLE_GOOD, MST_STR_NONE);
+    else if (group->gang.running == mst_gang_present(&group->gang))
         set_state(group, "Running", MST_STYLE_GOOD, MST_STR_NONE);
     else
         set_state(group, "Scheduled", MST_STYLE_GOOD, MST_STR_NONE);
@@ -206,20 +252,22 @@ static void judge_health(struct mst_group_status *group)
         return;
     const struct mst_condition *c = mst_report_condition(&object->conditions, MST_COND_HEALTHY);
     if (!c) {
-        if (group->quorum_bound >= minimum_of(group))
+        if (group->quorum_bound >= declared_minimum(group))
             group->health = mst_health_name(MST_HEALTH_RUNNING);
+        else if (group->quorum_bound && group->quorum_bound >= minimum_of(group))
+            group->health = mst_health_name(MST_HEALTH_COMPLETING);
         return;
     }
     for (int i = 0; i < MST_HEALTH_STATES; i++)
         if (mst_str_is(c->reason, mst_health_name((mst_health_state)i)))
             group->health = mst_health_name((mst_health_state)i);
     group->health_message = c->message;
-    if (!group->health || !group->bound || object->meta.deleted.set)
+    if (!group->health || !group->gang.in[MST_STATE_LIVE] || object->meta.deleted.set)
         return;
     if (mst_str_is(c->status, "False"))
         set_state(group, group->health, MST_STYLE_BAD,
-                  group->pending && group->message.n ? group->message : c->message);
-    else if (mst_str_is(c->reason, "Completing") && !group->pending)
+                  mst_gang_pending(&group->gang) && group->message.n ? group->message : c->message);
+    else if (mst_str_is(c->reason, "Completing") && !mst_gang_pending(&group->gang))
         set_state(group, group->health, MST_STYLE_GOOD, MST_STR_NONE);
 }
 
@@ -262,6 +310,9 @@ static void count_group(struct counting *c, struct mst_str ns, const struct mst_
 /* Pods are counted last: their groups are known only once the adapters have seen everything. */
 static void count_pods(struct counting *c)
 {
+    for (uint32_t i = 0; i < c->pods.n; i++)
+        if (mst_gangs_state_of(&c->gangs, c->pods.v[i]) == MST_STATE_LOST)
+            mst_adapters_pod_lost(c->adapted.adapters, i, true);
     mst_gang_listing_finish(&c->adapted);
     for (uint32_t i = 0; i < c->adapted.groups.n; i++) {
         const struct mst_listed_group *listed = &c->adapted.groups.v[i];
@@ -275,7 +326,10 @@ static void count_pods(struct counting *c)
         status->notes = listed->notes;
     }
     for (uint32_t i = 0; i < c->pods.n; i++)
-        count_pod(c, i, c->pods.v[i]);
+        assign_pod(c, i, c->pods.v[i]);
+    for (uint32_t i = 0; i < c->finished.n; i++)
+        assign_finished(c, c->finished.v[i]);
+    mst_vec_done(&c->finished);
     mst_vec_done(&c->pods);
     mst_gang_listing_done(&c->adapted);
 }
@@ -285,7 +339,7 @@ static void drop_yielded(struct mst_status_list *list)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < list->groups.n; i++)
-        if (!list->groups.v[i].yielded || list->groups.v[i].members)
+        if (!list->groups.v[i].yielded || mst_gang_present(&list->groups.v[i].gang))
             list->groups.v[kept++] = list->groups.v[i];
     list->groups.n = kept;
 }
@@ -309,11 +363,7 @@ static void arrange(struct counting *c)
 
 static void add_child(struct mst_group_status *parent, const struct mst_group_status *child)
 {
-    parent->members += child->members;
-    parent->bound += child->bound;
-    parent->running += child->running;
-    parent->pending += child->pending;
-    parent->gated += child->gated;
+    mst_gang_merge(&parent->gang, &child->gang);
     parent->children++;
     parent->quorum_present += child->quorum_present >= minimum_of(child);
     parent->quorum_bound += child->quorum_bound >= minimum_of(child);
@@ -326,11 +376,14 @@ static void add_child(struct mst_group_status *parent, const struct mst_group_st
 static void count_object(struct counting *c, const struct mst_object *object)
 {
     const struct mst_str ns = mst_sym_str(c->list->syms, object->u.meta.namespace_);
-    if (object->kind == MST_KIND_POD && !has_ended(c->list->syms, &object->u.pod)) {
+    const bool is_pod = object->kind == MST_KIND_POD;
+    if (is_pod && mst_gangs_state_of(&c->gangs, &object->u.pod) < MST_STATE_SUCCEEDED) {
         (void)mst_adapters_pod_set(c->adapted.adapters, c->pods.n, &object->u.pod, NULL);
         mst_vec_push(&c->pods, &object->u.pod);
         return;
     }
+    if (is_pod && object->u.pod.spec.group_name.n)
+        mst_vec_push(&c->finished, &object->u.pod);
     mst_adapters_object(c->adapted.adapters, object, true);
     if (object->kind == MST_KIND_API_AVAILABILITY)
         (void)mst_apis_take(&c->list->apis, object, true);
@@ -351,6 +404,7 @@ static void finish(struct counting *c)
         const struct mst_forest_row *row = &list->rows[i];
         struct mst_group_status *group = &list->groups.v[row->item];
         sort_nodes(list, group);
+        count_quorum(c, group);
         judge(list, group);
         judge_health(group);
         if (row->cycle)
@@ -358,6 +412,7 @@ static void finish(struct counting *c)
         if (row->parent != MST_FOREST_NONE)
             add_child(&list->groups.v[row->parent], group);
     }
+    mst_gangs_done(&c->gangs);
 }
 
 void mst_status_collect(struct mst_status_list *list, const struct mst_scenario *scenario,
@@ -366,6 +421,10 @@ void mst_status_collect(struct mst_status_list *list, const struct mst_scenario 
     struct counting c = { .list = list, .scope = scope };
     list->syms = scenario->syms;
     mst_gang_listing_init(&c.adapted, list->syms, &list->arena);
+    c.gangs = (struct mst_gangs){ .syms = list->syms, .arena = &list->arena };
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        mst_gangs_add_node(&c.gangs, &scenario->docs.v[i].object,
+                           scenario->docs.v[i].arrive_ns == 0);
     for (uint32_t i = 0; i < scenario->docs.n; i++)
         if (scenario->docs.v[i].arrive_ns == 0)
             count_object(&c, &scenario->docs.v[i].object);
@@ -378,6 +437,8 @@ void mst_status_collect_served(struct mst_status_list *list, const struct mst_ap
     struct counting c = { .list = list, .scope = &scope };
     list->syms = server->syms;
     mst_gang_listing_init(&c.adapted, list->syms, &list->arena);
+    c.gangs = (struct mst_gangs){ .syms = list->syms, .arena = &list->arena };
+    mst_gangs_add_served_nodes(&c.gangs, server);
     for (uint32_t i = 0; i < server->served.n; i++)
         if (server->served.v[i].live)
             count_object(&c, &server->served.v[i].object);

@@ -3,12 +3,13 @@
  *
  * Owns:       one entry per group. Borrows scenario and symbols.
  * Invariants: groups are sorted by namespace and name; a pod is counted in its group and its
- *             ancestors, or as a lone one; pods that ran to their end are not counted.
+ *             ancestors, or as a lone one; finished pods count only for a native group.
  */
 #ifndef MST_STATUS_H
 #define MST_STATUS_H
 
 #include "api/availability.h"
+#include "inspect/gangs.h"
 #include "inspect/scope.h"
 #include "sim/apiserver.h"
 #include "view/forest.h"
@@ -18,12 +19,12 @@ struct mst_group_status {
     const struct mst_object *object; /* NULL: pods or groups name it, but it is not there */
     struct mst_str ns, name;
     bool composite;
-    bool yielded; /* a pod that names it belongs to an adapted gang instead */
-    uint32_t members, bound, running, pending, gated; /* pods, at any depth */
+    bool yielded;         /* a pod that names it belongs to an adapted gang instead */
+    struct mst_gang gang; /* its pods, at any depth */
     uint32_t children;
     /* What counts towards its minimum: pods, or child groups that reach their own. */
     uint32_t quorum_present, quorum_bound;
-    MST_VEC(mst_sym) nodes;       /* of its members, each once, by name */
+    MST_VEC(mst_sym) nodes;       /* of its live members, each once, by name */
     const struct mst_pod *waiter; /* its first member without a node */
     const char *health;           /* of a gang that has started, else NULL */
     struct mst_str health_message;

@@ -69,10 +69,10 @@ static void add_group(struct mst_status_list *list, const struct mst_forest_row 
                        (long long)group->object->u.group.spec.min_count);
     else
         mst_table_add(table, MST_STYLE_PLAIN, MST_STR(""));
-    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->members);
-    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->bound);
-    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->running);
-    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->pending);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u", mst_gang_present(&group->gang));
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->gang.in[MST_STATE_LIVE]);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->gang.running);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u", mst_gang_pending(&group->gang));
     mst_table_add(table, group->style, mst_str_of(group->state));
     add_age(table, group, now_s);
     if (wide)
@@ -139,7 +139,7 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
     print_groups(list, now_s, wide, colours, out);
     for (uint32_t i = 0, n = 0; i < list->groups.n && wide; i++) {
         const struct mst_group_status *group = &list->groups.v[i];
-        if (group->notes.n && group->members)
+        if (group->notes.n && mst_gang_present(&group->gang))
             mst_buf_printf(out, "%s%.*s/%.*s: %.*s\n", n++ ? "" : "\n", MST_ARG(group->ns),
                            MST_ARG(group->name), MST_ARG(group->notes));
     }
@@ -200,11 +200,13 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
         key_int(w, "children", group->children);
         key_int(w, "childrenScheduled", group->quorum_bound);
     }
-    key_int(w, "members", group->members);
-    key_int(w, "bound", group->bound);
-    key_int(w, "running", group->running);
-    key_int(w, "pending", group->pending);
-    key_int(w, "gated", group->gated);
+    key_int(w, "members", mst_gang_present(&group->gang));
+    key_int(w, "bound", group->gang.in[MST_STATE_LIVE]);
+    key_int(w, "running", group->gang.running);
+    key_int(w, "pending", mst_gang_pending(&group->gang));
+    key_int(w, "gated", group->gang.in[MST_STATE_GATED]);
+    key_int(w, "terminating", group->gang.in[MST_STATE_TERMINATING]);
+    key_int(w, "lost", group->gang.in[MST_STATE_LOST]);
     mst_jw_key(w, "nodes");
     mst_jw_array_begin(w);
     for (uint32_t i = 0; i < group->nodes.n; i++)

@@ -318,25 +318,33 @@ static void chain(struct mst_scenario *scenario, uint32_t index, struct mst_map 
     mst_map_set(last, key, index);
 }
 
-/* Drops what is replaced: documents of an object that is there from the start in another one. */
+/*
+ * Drops what is replaced: documents of an object that is there from the start in another one, and
+ * the first copy of a pod that finished between two lists of a cluster.
+ */
 static void replace(struct mst_scenario *scenario)
 {
-    struct mst_map best = { 0 }; /* key -> origin of what counts */
+    struct mst_map best = { 0 };      /* key -> origin of what counts */
+    MST_AUTO(mst_map) listed = { 0 }; /* key of a pod -> its last listed document */
     struct mst_arena arena = { 0 };
-    uint64_t origin;
+    uint64_t origin, last;
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
         const struct mst_str key = mst_object_key(scenario->syms, &doc->object, &arena);
         if (doc->arrive_ns == 0 &&
             (!mst_map_get(&best, key, &origin) || origin < (uint64_t)doc->origin))
             mst_map_set(&best, key, doc->origin);
+        if (doc->origin == MST_DOC_LISTED && doc->object.kind == MST_KIND_POD)
+            mst_map_set(&listed, key, i);
         mst_arena_reset(&arena);
     }
     uint32_t n = 0;
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
         const struct mst_str key = mst_object_key(scenario->syms, &doc->object, &arena);
-        if (!mst_map_get(&best, key, &origin) || (uint64_t)doc->origin >= origin)
+        const bool stale =
+            doc->origin == MST_DOC_LISTED && mst_map_get(&listed, key, &last) && last != i;
+        if (!stale && (!mst_map_get(&best, key, &origin) || (uint64_t)doc->origin >= origin))
             scenario->docs.v[n++] = *doc;
         mst_arena_reset(&arena);
     }

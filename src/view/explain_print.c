@@ -73,6 +73,8 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     }
     mst_explain_label(out, colours, "members");
     mst_buf_printf(out, "%u known, %u scheduled, %u queued", e->members, e->scheduled, e->queued);
+    if (e->succeeded)
+        mst_buf_printf(out, ", %u succeeded", e->succeeded);
     if (e->queued)
         mst_buf_printf(out, "; %u of the queued would fit now", e->would_fit);
     mst_buf_char(out, '\n');
@@ -436,6 +438,8 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
         key_str(w, "notes", e->notes);
     key_int(w, "members", e->members);
     key_int(w, "scheduled", e->scheduled);
+    if (e->succeeded)
+        key_int(w, "succeeded", e->succeeded);
     key_int(w, "queued", e->queued);
     key_int(w, "wouldFit", e->would_fit);
     mst_jw_key(w, "feasible");

@@ -153,4 +153,45 @@ replicas 1 "$DELETE: 60s" 'scheduling.muster/disruption-mode: all' >in.yaml
 run 'a gang that is disrupted whole keeps its subgroup'
 saw "$EVICT" ''
 
+# ---- the commands agree ----
+
+GONE='1 terminating, 1 on a deleted node'
+for form in native labels; do
+    { three; node n1; node n2
+      one 1 '' 'nodeName: n1' | sed 's/status: {}/status: {phase: Running}/'
+      one 2 '' 'nodeName: n2' | sed 's/metadata: {/&deletionTimestamp: "2026-06-01T01:00:00Z", deletionGracePeriodSeconds: 3600, /'
+      one 3 '' 'nodeName: gone'; } |
+        sed '/minCount/s/}$/, status: {conditions: [{type: PodGroupInitiallyScheduled, status: "True", reason: Scheduled, message: "", lastTransitionTime: "2026-05-31T00:00:00Z"}]}}/' >in.yaml
+    name=$([ $form = native ] && echo g || echo labels:g)
+    expect 0 "1 of at least 3 members are left; $GONE" status -f in.yaml
+    check "$form: status counts one" grep -Eq 'gang +3 +1 +1 +1 +0 +Degraded' out
+    expect 0 '"lost": 1' status -f in.yaml -o json
+    "$MUSTER" doctor -f in.yaml -o json >out
+    check "$form: doctor counts one" grep -qF 'only 1 of its 3 required pods has a node' out
+    check "$form: doctor lists the rest" grep -qF "0 Pending, 1 Running, 0 Succeeded, 0 Failed; $GONE" out
+    expect 0 "below its minimum with 1 live; $GONE" explain "podgroup/$name" -f in.yaml
+    expect 0 "1 of at least 3 members are left; $GONE" simulate -f in.yaml --until 10s
+    expect 0 '1 of 3 required members are live' simulate -f in.yaml --until 2m
+    check "$form: simulate counts one" grep -Eq 'gang +3 +1/1 +Broken' out
+    expect 0 'groups: 0 of 1 scheduled' simulate -f in.yaml --until 2m
+    expect 0 '"members":1,"nodes":["n1"]' simulate -f in.yaml --until 2m -o html
+done
+
+# ended PHASE [SPEC] - a gang of two with one member in this phase
+ended() { nodes 2; gang g 2; pod g-1 '' 'nodeName: n1' "phase: $1"; pod g-2 '' "${2-}"; }
+ended Succeeded 'nodeName: n2' >in.yaml
+expect 0 Completing status -f in.yaml
+expect 0 '0 blockers' doctor -f in.yaml
+expect 0 'groups: 1 of 1 scheduled' simulate -f in.yaml --until 1s
+ended Failed 'nodeName: n2' >in.yaml
+expect 0 Degraded status -f in.yaml
+expect 3 broken-gang doctor -f in.yaml
+expect 0 Degraded simulate -f in.yaml --until 1s
+ended Succeeded >in.yaml
+expect 3 'not attempted yet' status -f in.yaml
+expect 0 '0 blockers' doctor -f in.yaml
+expect 0 '(gang, minCount 2)' explain podgroup/g -f in.yaml
+check 'explain names the success' grep -q '1 succeeded' out
+absent remedy
+
 finish

@@ -72,7 +72,7 @@ static void test_status_words(struct mst_test *t)
         { "Empty", "no pod names it", GROUP_AT("a", "g", "1", "") },
         { "Missing", "there is no PodGroup of this name", IN("a", "p", "g", "", "") },
         /* Members that ran to their end do not count. */
-        { "Empty", "no pod names it",
+        { "Empty", "no member is left",
           GROUP_AT("a", "g", "1", "") "---\n" IN("a", "p", "g", ON("n1"),
                                                  "status: {phase: Succeeded}\n") },
     };
@@ -110,10 +110,10 @@ static void test_status_counts(struct mst_test *t)
     t_str(t, list.groups.v[0].name, "one");
     const struct mst_group_status *two = &list.groups.v[1];
     t_str(t, two->ns, "b");
-    t_int(t, two->members, 4);
-    t_int(t, two->bound, 3);
-    t_int(t, two->running, 2);
-    t_int(t, two->pending, 1);
+    t_int(t, mst_gang_present(&two->gang), 4);
+    t_int(t, two->gang.in[MST_STATE_LIVE], 3);
+    t_int(t, two->gang.running, 2);
+    t_int(t, mst_gang_pending(&two->gang), 1);
     t_int(t, two->nodes.n, 2);
     t_str(t, mst_sym_str(f.syms, two->nodes.v[0]), "n1");
     t_int(t, list.lone_gated, 1);
@@ -168,6 +168,7 @@ static void test_status_json(struct mst_test *t)
           "      \"policy\": \"gang\",\n      \"minCount\": 1,\n      \"priority\": 0,\n"
           "      \"ageSeconds\": 10800,\n      \"members\": 1,\n      \"bound\": 0,\n"
           "      \"running\": 0,\n      \"pending\": 1,\n      \"gated\": 1,\n"
+          "      \"terminating\": 0,\n      \"lost\": 0,\n"
           "      \"nodes\": []\n    }\n  ],\n"
           "  \"compositeGroups\": [],\n"
           "  \"podsWithoutGroup\": {\n    \"unschedulable\": 0,\n    \"gated\": 0,\n"

@@ -3,6 +3,7 @@
 
     apiserver.py LIST.json      prints its port, serves until killed
 
+Field selectors are ignored, so a command that also lists finished pods gets every pod twice.
 What is odd is chosen by the prefix of the server's address, so that one server does for all checks:
     /paged      two objects a page, whatever the limit
     /expiring   the same; the first continuation of pods has expired
