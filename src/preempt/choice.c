@@ -76,7 +76,9 @@ struct mst_choice mst_choice_of(const struct mst_preempt *x, const struct mst_un
 void mst_units_drop_leaving(const struct mst_preempt *x, struct mst_units *units)
 {
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < units->n; i++)
+    while (kept < units->n && !mst_unit_leaves(x, &units->v[kept]))
+        kept++;
+    for (uint32_t i = kept; i < units->n; i++)
         if (!mst_unit_leaves(x, &units->v[i]))
             units->v[kept++] = units->v[i];
     units->n = kept;

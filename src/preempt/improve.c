@@ -83,16 +83,19 @@ static bool can_stay(struct task *t, const struct mst_unit *unit)
 
 /* ---- greedy, by importance ---- */
 
-static bool keep(void *ctx, const struct mst_unit *unit)
+static inline bool reprieve(struct task *t, const struct mst_unit *unit)
 {
-    struct task *t = ctx;
-    if (mst_unit_leaves(t->seats->x, unit))
-        return false;
     mst_seats_give_back(t->seats, unit);
     const bool stays = can_stay(t, unit);
     if (!stays)
         mst_seats_take(t->seats, unit);
     return stays;
+}
+
+static bool keep(void *ctx, const struct mst_unit *unit)
+{
+    struct task *t = ctx;
+    return !mst_unit_leaves(t->seats->x, unit) && reprieve(t, unit);
 }
 
 static void drop(void *ctx, const struct mst_unit *unit)
@@ -110,7 +113,7 @@ static void greedy(struct task *t, pass_kind kind, const uint32_t *order, bool *
     if (kind == PASS_PLAIN) {
         for (uint32_t i = 0; i < n; i++) {
             const uint32_t unit = order ? order[i] : i;
-            evicted[unit] = !keep(t, &t->units->v[unit]);
+            evicted[unit] = t->leaves[unit] || !reprieve(t, &t->units->v[unit]);
         }
         return;
     }
@@ -201,6 +204,8 @@ static struct mst_preempt asking(const struct task *t)
 
 static uint32_t violations_of(const struct task *t, bool *evicted)
 {
+    if (!t->linked && !t->seats->x->fw->view.cluster->budgets)
+        return 0;
     struct mst_preempt x = asking(t);
     uint32_t n = mst_choice_violations(&x, &(struct mst_choice){ t->units, evicted, 0 });
     mst_arena_reset(t->scratch);
@@ -326,7 +331,7 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
         .movable = movable,
         .steps = steps,
         .proven = true,
-        .linked = mst_units_linked(units),
+        .linked = !units->lasting && mst_units_linked(units),
         .leaves = MST_NEW_N(arena, bool, units->n),
         .first_rows = MST_NEW_N(arena, uint32_t, seats->n),
         .rows = MST_NEW_N(arena, uint32_t, seats->n),

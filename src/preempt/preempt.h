@@ -34,7 +34,7 @@ struct mst_preempt {
 struct mst_victims {
     uint32_t node; /* row where the room is made, MST_ROW_NONE: anywhere in the cluster */
     const uint32_t *pods;
-    const uint32_t *groups; /* see mst_victims_unit; may be NULL */
+    const uint32_t *groups; /* see mst_victims_unit; NULL: those of mst_pod_victim_unit */
     uint32_t n;
     uint32_t violations;        /* of disruption budgets, counted as spec/preemption.md 4 does */
     uint32_t group_disruptions; /* units that are groups, or pods of groups in upstream's count */

@@ -10,22 +10,22 @@
 
 typedef enum { MST_UNIT_POD = 1, MST_UNIT_GROUP = 2, MST_UNIT_COMPOSITE = 3 } mst_unit_rank;
 
-/* What is evicted as one, or not at all. */
+/* What is evicted as one, or not at all. Lists of them are sorted and copied: 64 bytes. */
 struct mst_unit {
     int32_t priority;
-    mst_unit_rank rank, upstream_rank; /* upstream ranks a lone pod of a group as a group */
-    uint32_t group;                    /* row when it is a whole group, else MST_ROW_NONE */
-    uint32_t *pods, *rows;             /* rows: where each is, MST_ROW_NONE: on an unknown node */
+    uint8_t rank, upstream_rank; /* mst_unit_rank; upstream ranks a single member as a group */
+    bool counts;                 /* towards `minimum` */
+    bool spare;                  /* its gang keeps its minimum without it; of a candidate: it may */
+    uint32_t group;              /* row when it is a whole group, else MST_ROW_NONE */
     uint32_t n;
-    int64_t start_ns; /* the earliest of its pods */
+    uint32_t *pods, *rows; /* rows: where each is, MST_ROW_NONE: on an unknown node */
+    int64_t start_ns;      /* the earliest of its pods */
     /* gangFirst: the group of a pod that goes alone, or MST_ROW_NONE; the earliest start there */
-    uint32_t gang;
     int64_t gang_start_ns;
+    uint32_t gang;
     uint32_t violations;
     /* Of a candidate: the gang that may lose it, or that may be lost with it (minimums.c). */
     struct mst_minimum *minimum;
-    bool counts; /* towards that minimum */
-    bool spare;  /* its gang keeps its minimum without it; of a candidate: it may */
 };
 /* Spare members rank below everything else of their priority. */
 static inline int64_t mst_unit_level(const struct mst_unit *unit)

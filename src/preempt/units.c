@@ -60,8 +60,8 @@ static void collect_pods(const struct mst_preempt *x, uint32_t pod, struct mst_u
     uint32_t room = unit->group == MST_ROW_NONE;
     for (uint32_t g = unit->group; g != MST_ROW_NONE; g = mst_tree_next(c, unit->group, g))
         room += c->groups.v[g].member_count;
-    unit->pods = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
-    unit->rows = mst_arena_alloc(x->arena, room * sizeof(uint32_t));
+    unit->pods = mst_arena_alloc(x->arena, 2 * (size_t)room * sizeof(uint32_t));
+    unit->rows = unit->pods + room;
     if (unit->group == MST_ROW_NONE) {
         unit->pods[unit->n++] = pod;
     } else {
@@ -93,7 +93,7 @@ static void find_gang(const struct mst_preempt *x, uint32_t pod, struct mst_unit
     }
 }
 
-static struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod, uint32_t group)
+static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod, uint32_t group)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     struct mst_unit unit = {
@@ -260,8 +260,8 @@ static int compare_gangs(const struct mst_cluster *c, const struct mst_unit *u,
     return mst_str_cmp(c->groups.v[u->gang].uid, c->groups.v[v->gang].uid);
 }
 
-int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
-                   const struct mst_unit *v)
+static inline int weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
+                        const struct mst_unit *v)
 {
     bool upstream = manner == MST_AS_UPSTREAM;
     mst_unit_rank a = upstream ? u->upstream_rank : u->rank;
@@ -280,10 +280,16 @@ int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct 
     return (u->start_ns > v->start_ns) - (u->start_ns < v->start_ns);
 }
 
+int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
+                   const struct mst_unit *v)
+{
+    return weigh(x, manner, u, v);
+}
+
 int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
                      const struct mst_unit *v)
 {
-    const int order = mst_unit_weigh(x, manner, u, v);
+    const int order = weigh(x, manner, u, v);
     return order || manner == MST_AS_UPSTREAM ? order
                                               : mst_str_cmp(mst_unit_uid(x, u), mst_unit_uid(x, v));
 }
@@ -375,13 +381,13 @@ void mst_units_victims(const struct mst_preempt *x, const struct mst_unit *v, ui
 {
     *out = (struct mst_victims){ .node = node };
     uint32_t all = 0;
-    for (uint32_t i = 0; i < n; i++)
+    bool members = false;
+    for (uint32_t i = 0; i < n; i++) {
         all += v[i].n;
+        members |= v[i].upstream_rank != MST_UNIT_POD;
+    }
     uint32_t *pods = mst_arena_alloc(x->arena, all * sizeof(*pods));
-    uint32_t *groups = NULL;
-    for (uint32_t i = 0; i < n && !groups; i++)
-        if (v[i].group != mst_pod_victim_unit(x->fw->view.cluster, v[i].pods[0]))
-            groups = mst_arena_alloc(x->arena, all * sizeof(*groups));
+    uint32_t *groups = members ? mst_arena_alloc(x->arena, all * sizeof(*groups)) : NULL;
     for (uint32_t i = 0; i < n; i++) {
         memcpy(pods + out->n, v[i].pods, v[i].n * sizeof(*pods));
         for (uint32_t k = 0; groups && k < v[i].n; k++)
