@@ -101,8 +101,57 @@ static void test_alike_preemptors_share_one_spare(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_resize_takes_spares_then_the_gang(struct mst_test *t)
+{
+    for (int cpus = 2; cpus <= 3; cpus++) {
+        struct host *h =
+            host_with(false, NULL, "InPlacePodVerticalScalingSchedulerPreemption=true");
+        foreign_node(h, "n0", 3);
+        foreign_node(h, "n1", 2);
+        foreign_pods(h, "ab", LABELS(3), "nodeName: n0");
+        foreign_pods(h, "cd", LABELS(3), "nodeName: n1");
+        host_apply(h,
+                   TEXT(h,
+                        "{apiVersion: v1, kind: Pod, metadata: {name: grow}, spec: {nodeName: n0, "
+                        "priorityClassName: p7, containers: [{name: c, image: i, resources: "
+                        "{requests: {cpu: %d}}}]}, status: {conditions: [{type: PodResizePending, "
+                        "status: 'True', reason: Deferred}], containerStatuses: [{name: c, "
+                        "allocatedResources: {cpu: 1}, resources: {requests: {cpu: 1}}}]}}",
+                        cpus));
+        t_str(t, foreign_after(h, 5), cpus == 2 ? "acd" : "");
+        host_free(h);
+    }
+}
+
+static const char *name_two(struct host *h, const struct mst_effect *e)
+{
+    (void)e;
+    return TEXT(h,
+                "{\"NodeNameToMetaVictims\": {\"n0\": {\"Pods\": [{\"UID\": \"%.*s\"}, "
+                "{\"UID\": \"%.*s\"}]}}}",
+                MST_ARG(foreign_row_of(h, 'a')->uid), MST_ARG(foreign_row_of(h, 'c')->uid));
+}
+
+static void test_victims_of_an_extender_are_settled(struct mst_test *t)
+{
+    struct host *h =
+        host_with(false,
+                  CONFIG
+                  "extenders: [{urlPrefix: 'http://x/', preemptVerb: p, nodeCacheCapable: true}]",
+                  NULL);
+    h->extend = name_two;
+    foreign_node(h, "n0", 2);
+    foreign_node(h, "n1", 2);
+    foreign_pods(h, "ab", LABELS(3), "nodeName: n0");
+    foreign_pods(h, "cd", LABELS(3), "nodeName: n1");
+    preemptor(h, "small", "1");
+    t_str(t, foreign_after(h, 1), "");
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_a_whole_gang_is_completed_after_a_failure),
               T(test_a_new_leader_keeps_a_gang_that_lost_a_spare),
               T(test_a_new_leader_completes_a_tree),
               T(test_a_terminating_spare_is_taken_over_alone),
-              T(test_alike_preemptors_share_one_spare))
+              T(test_alike_preemptors_share_one_spare), T(test_a_resize_takes_spares_then_the_gang),
+              T(test_victims_of_an_extender_are_settled))
