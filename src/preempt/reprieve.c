@@ -47,6 +47,7 @@ static bool keep_all(struct pass *p, const struct mst_minimum *m)
 /* tidy: allow recursion: see above */
 static void drop_all(struct pass *p, const struct mst_minimum *m)
 {
+    mst_assert(p->how->drop); /* it may be missing only if `keep` never refuses */
     for (uint32_t i = m->first_unit; i != END; i = p->next[i]) {
         if (!p->evicted[i]) {
             p->how->drop(p->how->ctx, &p->v[i]);
