@@ -108,24 +108,30 @@ static bool ends_before(const void *ctx, uint32_t a, uint32_t b)
         return p->leaving[a].end_ns < p->leaving[b].end_ns;
     /* By node, so that pods which end together vacate few nodes. */
     const uint32_t x = c->nodes.rank[p->leaving[a].row], y = c->nodes.rank[p->leaving[b].row];
-    return x != y ? x < y : a < b;
+    return x != y ? x < y : p->leaving[a].pod < p->leaving[b].pod;
 }
 
 static void collect(struct planner *p, const struct mst_outlook *outlook)
 {
     struct mst_cluster *c = p->placer.cluster;
-    p->leaving = mst_arena_alloc(p->placer.arena, c->pods.n * sizeof(*p->leaving));
-    p->order = mst_arena_alloc(p->placer.arena, c->pods.n * sizeof(*p->order));
+    size_t running = 0;
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        running += c->nodes.pod_count[row];
+    p->leaving = mst_arena_alloc(p->placer.arena, running * sizeof(*p->leaving));
+    p->order = mst_arena_alloc(p->placer.arena, running * sizeof(*p->order));
     uint32_t n = 0;
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        p->order[n] = n;
-        n += c->pods.v[pod].live && c->pods.v[pod].node != MST_ROW_NONE &&
-             mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        uint32_t pod = c->nodes.first_pod[row];
+        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
+            p->order[n] = n;
+            n += mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
+        }
     }
     p->leaving_count = n;
     p->rest = (struct mst_heap){ .before = ends_before, .ctx = p };
     (void)mst_nodes_rank(&c->nodes);
     mst_heap_build(&p->rest, p->order, n);
+    /* Pending pods stand for the waiters, which the round visits. */
     p->engine->backlog->round_steps += c->pods.n + c->nodes.count;
 }
 
