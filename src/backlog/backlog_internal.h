@@ -210,6 +210,7 @@ void mst_backlog_check(struct mst_engine *engine);
 /* Of the members that the plan still counts on; it is out of date unless this is `members_key`. */
 uint64_t mst_reservation_members_key(const struct mst_engine *engine, const struct mst_waiter *w);
 
+/* Ends the reservations that are no longer wanted, and runs a round of planning if one is due. */
 void mst_reservations_poll(struct mst_engine *engine);
 /* Sets whether the group is a candidate; one that is not loses its reservation. */
 void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted);
