@@ -51,6 +51,13 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     struct mst_listed_group *entry = entry_of(listing, root->composite, root->ns, root->name);
     entry->hold = mst_arena_str(listing->arena, root->hold);
     entry->notes = mst_arena_str(listing->arena, root->notes);
+    struct mst_group_spec *spec = &entry->object->u.group.spec;
+    if (!root->composite && root->progress.completing &&
+        root->progress.required > spec->min_count) {
+        entry->succeeded = (uint32_t)(root->progress.required - spec->min_count);
+        spec->min_count = root->progress.required;
+        spec->policy = MST_POLICY_GANG;
+    }
     mst_conditions *conditions = &entry->object->u.group.conditions;
     conditions->n = root->conditions.n;
     conditions->v = MST_NEW_N(listing->arena, struct mst_condition, conditions->n);

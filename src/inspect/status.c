@@ -129,7 +129,8 @@ static void count_quorum(const struct counting *c, struct mst_group_status *grou
         return;
     group->quorum_present = mst_gang_present(&group->gang);
     group->quorum_bound = group->gang.in[MST_STATE_LIVE];
-    if (group->object && group->object->u.group.spec.policy == MST_POLICY_GANG)
+    if (group->gang.successes && group->object &&
+        group->object->u.group.spec.policy == MST_POLICY_GANG)
         mst_gang_credit(&c->gangs, &group->gang, group->object->u.meta.created,
                         declared_minimum(group));
 }
@@ -324,6 +325,7 @@ static void count_pods(struct counting *c)
         struct mst_group_status *status = group_of(c, group->composite, ns, group->meta.name);
         status->hold = listed->hold;
         status->notes = listed->notes;
+        status->gang.credited = listed->succeeded;
     }
     for (uint32_t i = 0; i < c->pods.n; i++)
         assign_pod(c, i, c->pods.v[i]);

@@ -183,6 +183,12 @@ ended Succeeded 'nodeName: n2' >in.yaml
 expect 0 Completing status -f in.yaml
 expect 0 '0 blockers' doctor -f in.yaml
 expect 0 'groups: 1 of 1 scheduled' simulate -f in.yaml --until 1s
+form=labels
+{ nodes 3; one 1 '' 'nodeName: n1' | sed 's/status: {}/status: {phase: Succeeded}/'
+  one 2 '' 'nodeName: n2'; one 3 '' 'nodeName: n3'; } >in.yaml
+expect 0 Completing status -f in.yaml
+check 'a foreign gang shows its declared minimum' grep -Eq 'gang +3 +2 +2 ' out
+expect 0 '0 blockers' doctor -f in.yaml
 ended Failed 'nodeName: n2' >in.yaml
 expect 0 Degraded status -f in.yaml
 expect 3 broken-gang doctor -f in.yaml
