@@ -58,13 +58,15 @@ static void mark_parts(struct publishing *p, uint32_t part)
     p->marked[0] = true;
 }
 
-/* Whether a marked pod would have to go with a member of the part. */
-static bool takes_marked(const struct publishing *p, uint32_t part)
+/* Whether a marked pod would have to go with the member. */
+static bool takes_marked(const struct publishing *p, const struct mst_gang_member *m)
 {
     const struct mst_layout *l = p->l;
     if (!p->marked[0] || l->disruption != MST_DISRUPT_NIL)
         return p->marked[0] && l->disruption == MST_DISRUPT_ALL;
-    for (;; part = l->parts.v[part].parent) {
+    if (m->deleting) /* without a declared mode it is a victim unit of its own */
+        return false;
+    for (uint32_t part = m->part;; part = l->parts.v[part].parent) {
         const struct mst_gang_part *in = &l->parts.v[part];
         if (in->surplus && in->bound > in->min)
             return false;
@@ -216,7 +218,7 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
                                    .non_preemptible = m->marked };
     if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
-        pod.non_preemptible = m->marked || (!m->deleting && takes_marked(p, m->part));
+        pod.non_preemptible = m->marked || takes_marked(p, m);
         pod.group = p->names[m->part];
         mst_assert(pod.group.n);
     } else if (!alone && p->gang->state == MST_GANG_HELD) {

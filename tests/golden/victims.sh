@@ -100,6 +100,14 @@ check 'says why' grep -q 'Preemption would take a non-preemptible gang below its
 { ray 4; hot 3 2 1; } >in.yaml
 evicts "enough for the preemptor's minimum" w4 --config trust.yaml
 
+# A terminating member of a gang that is declared to go whole is protected like the others.
+{
+    ray 2 | sed 's|{name: ray}|{name: ray, annotations: {scheduling.muster/disruption-mode: all}}|'
+    pod w5 0 'nodeName: n1' "annotations: {scheduling.k8s.io/group-name: ray}, deletionTimestamp: '2030-01-01T00:00:00Z'"
+    hot 0 8
+} >in.yaml
+evicts 'a terminating member of a protected gang' '' --config trust.yaml
+
 # The preemptor needs a member on another node, which would go with the gang.
 {
     nodes 2
