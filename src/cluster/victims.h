@@ -11,14 +11,18 @@
 
 #include "cluster/tree.h"
 
-/* A running member has its group's priority, so that it never evicts its own group. */
+/*
+ * A running member has its group's priority, so that it never evicts its own group. A marker
+ * against preemption only protects: such a pod's own priority is that of its gang.
+ */
 static inline int32_t mst_preemptor_priority(const struct mst_cluster *cluster,
                                              struct mst_ref preemptor)
 {
     if (mst_ref_is_group(preemptor))
         return cluster->groups.v[preemptor.row].priority;
     const struct mst_pod_row *p = &cluster->pods.v[preemptor.row];
-    return p->assigned ? mst_pod_victim_priority(cluster, preemptor.row) : p->priority;
+    return p->assigned && !p->non_preemptible ? mst_pod_victim_priority(cluster, preemptor.row)
+                                              : p->priority;
 }
 
 /* False if mst_may_evict is false for every pod with at least this victim priority. */

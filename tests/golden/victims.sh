@@ -108,6 +108,25 @@ evicts "enough for the preemptor's minimum" w4 --config trust.yaml
 } >in.yaml
 evicts 'a terminating member of a protected gang' '' --config trust.yaml
 
+# A marker protects its pod, and does not let its resize evict more. resize SPEC
+resize() {
+    member='scheduling.k8s.io/group-name: ray'
+    object scheduling.k8s.io/v1 PriorityClass 'name: urgent' 'value: 50'
+    object v1 Node 'name: n1' 'status: {allocatable: {cpu: 2, pods: 9}, nodeInfo: {kubeletVersion: v1.38.0}}'
+    object scheduling.volcano.sh/v1beta1 PodGroup 'name: ray' 'spec: {minMember: 1}'
+    object v1 Pod 'name: other' 'spec: {nodeName: n1, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}'
+    object v1 Pod "name: grow, annotations: {$member, volcano.sh/preemptable: 'false'}" \
+        "spec: {nodeName: n1, containers: [{name: c, image: i, resources: {requests: {cpu: 2}}}], $1},
+  status: {conditions: [{type: PodResizePending, status: 'True', reason: Deferred}],
+  containerStatuses: [{name: c, allocatedResources: {cpu: 1}, resources: {requests: {cpu: 1}}}]}"
+}
+for spec in '' "$urgent"; do
+    resize "$spec" >in.yaml
+    "$MUSTER" simulate -f in.yaml -o effects --config trust.yaml >out 2>&1
+    check "the resize of a marked pod evicts by its priority ($spec)" \
+        [ "$(grep -c '"reason":"Preempted"' out)" -eq $((${#spec} > 0)) ]
+done
+
 # The preemptor needs a member on another node, which would go with the gang.
 {
     nodes 2
