@@ -127,6 +127,22 @@ for spec in '' "$urgent"; do
         [ "$(grep -c '"reason":"Preempted"' out)" -eq $((${#spec} > 0)) ]
 done
 
+# Any member of a role can be its spare one. roles WORKERS NODE
+roles() {
+    member='scheduling.k8s.io/group-name: job, volcano.sh/task-spec'
+    nodes 4
+    object scheduling.volcano.sh/v1beta1 PodGroup 'name: job' "spec: {minMember: $(($1 + 1)), minTaskMember: {head: 1, w: $1}}"
+    for i in 1 2 3; do pod w$i 8 "nodeName: n$i" "annotations: {$member: w}"; done
+    pod head 8 'nodeName: n4' "annotations: {$member: head}"
+    pod hot1 8 "$urgent, nodeSelector: {host: n$2}"
+}
+for node in 1 3; do
+    roles 2 $node >in.yaml
+    evicts "a spare member of a role ($node)" w$node
+done
+roles 2 4 >in.yaml
+evicts 'a role without a spare member' 'head w1 w2 w3'
+
 # The preemptor needs a member on another node, which would go with the gang.
 {
     nodes 2
