@@ -556,6 +556,18 @@ void mst_health_poll(struct mst_engine *engine)
     mst_arena_reset(&engine->arena);
 }
 
+void mst_health_check(struct mst_engine *engine)
+{
+    const struct mst_health *health = engine->health;
+    uint32_t watched = 0;
+    for (uint32_t group = 0; group < health->gangs.n; group++) {
+        const struct mst_gang_health *h = &health->gangs.v[group];
+        watched += h->watched;
+        mst_assert(!h->watched || health->due_ns <= h->due_ns);
+    }
+    mst_assert(watched == health->watched.n);
+}
+
 /* ---- views ---- */
 
 void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES])

@@ -57,6 +57,8 @@ void mst_health_successes_stale(struct mst_engine *engine, bool stale);
 /* Schedules a check of the group and its ancestors. No effect for MST_ROW_NONE. */
 void mst_health_touch(struct mst_engine *engine, uint32_t group);
 
+/* Asserts that no watched group is due before the deadline, and that each is listed once. */
+void mst_health_check(struct mst_engine *engine);
 /* Runs the checks that are due. */
 void mst_health_poll(struct mst_engine *engine);
 static inline int64_t mst_health_deadline(const struct mst_health *health)

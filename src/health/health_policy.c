@@ -63,4 +63,5 @@ const struct mst_policy mst_health_policy = {
     .node_removed = mst_health_node_changed,
     .victim_spared = victim_spared,
     .poll = mst_health_poll,
+    .check = mst_health_check,
 };
