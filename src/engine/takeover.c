@@ -161,6 +161,15 @@ static bool is_highest_short(const struct mst_cluster *c, uint32_t group)
     return highest == group;
 }
 
+/* Only system pods take such a gang below its minimum; more likely a member has failed. */
+static bool is_protected(const struct mst_cluster *c, uint32_t group)
+{
+    uint32_t pod = mst_tree_first_pod(c, group);
+    while (pod != MST_ROW_NONE && !(runs(&c->pods.v[pod]) && c->pods.v[pod].non_preemptible))
+        pod = mst_tree_next_pod(c, group, pod);
+    return pod != MST_ROW_NONE;
+}
+
 /*
  * Of members that are gone only the group's own condition tells. That is also there before the
  * first eviction, so it counts that fewer are left than the gang needs.
@@ -176,7 +185,7 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
     const bool going = some_go(engine, group, &trace);
     if (!going && (g->policy != MST_POLICY_GANG || !is_ours(engine, &g->disruption, &trace)))
         return;
-    if (by_minimum && !is_highest_short(c, group))
+    if (by_minimum && (!is_highest_short(c, group) || is_protected(c, group)))
         return;
     const uint32_t n = left_count(c, group, &trace);
     if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))

@@ -50,6 +50,25 @@ static void test_a_new_leader_keeps_a_gang_that_lost_a_spare(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_new_leader_keeps_a_protected_gang(struct mst_test *t)
+{
+    struct host *h = foreign_cluster(2);
+    foreign_node(h, "n1", 2);
+    foreign_group(h, VOLCANO, "{minMember: 3}");
+    foreign_pods(h, "a",
+                 OLD
+                 "annotations: {scheduling.k8s.io/group-name: g, volcano.sh/preemptable: 'false'}",
+                 "nodeName: n0");
+    foreign_pods(h, "b", OLD ROLE("w"), "nodeName: n0");
+    foreign_pods(h, "cd", OLD ROLE("w"), "nodeName: n1");
+    preemptor(h, "small", "1");
+    t_str(t, foreign_after(h, 1), "abc");
+    host_remove(h, MST_KIND_POD, "b");
+    host_restart(h);
+    t_str(t, foreign_after(h, 5), "ac");
+    host_free(h);
+}
+
 /* The other subgroup has a spare member, so the gang is no fixed unit. */
 static void test_a_new_leader_completes_a_tree(struct mst_test *t)
 {
@@ -151,7 +170,7 @@ static void test_victims_of_an_extender_are_settled(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_a_whole_gang_is_completed_after_a_failure),
               T(test_a_new_leader_keeps_a_gang_that_lost_a_spare),
-              T(test_a_new_leader_completes_a_tree),
+              T(test_a_new_leader_keeps_a_protected_gang), T(test_a_new_leader_completes_a_tree),
               T(test_a_terminating_spare_is_taken_over_alone),
               T(test_alike_preemptors_share_one_spare), T(test_a_resize_takes_spares_then_the_gang),
               T(test_victims_of_an_extender_are_settled))
