@@ -13,6 +13,7 @@
 
 #define MST_LABEL_GANG_NAME "pod-group.scheduling.sigs.k8s.io/name"
 #define MST_LABEL_GANG_MIN "pod-group.scheduling.sigs.k8s.io/min-available"
+#define MST_HOLD_FOR_NAME "waiting for Volcano's controller"
 #define MST_PART_NONE UINT32_MAX
 enum { MST_ALL_CHILDREN = -1, MST_GANG_REFS_MAX = 4 };
 /* Every group repeats the gang's name, so without these a small object could fill the memory. */
@@ -28,7 +29,9 @@ struct mst_gang_member {
     mst_sym shared_device; /* a resource that only Koordinator can assign, or MST_SYM_NONE */
     uint64_t owner;        /* see mst_pod_run */
     bool never_preempts, gated, deleting, bound, lost, succeeded;
-    bool initializer;                                 /* runs alone before the others are created */
+    bool awaits_name;            /* by its status, a scheduler holds it with MST_HOLD_FOR_NAME */
+    bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
+    bool initializer;            /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     uint32_t ref_count;
     struct {
@@ -38,6 +41,7 @@ struct mst_gang_member {
 
     /* Results of a layout. */
     uint32_t part; /* 0: the root, or in a tree an optional leaf */
+    int64_t order; /* see mst_adapted_pod */
     bool marked;   /* as non-preemptible, by a marker of its own */
 
     const char *protection; /* see mst_adapters_protection */
@@ -105,6 +109,7 @@ struct mst_layout {
     mst_disruption disruption;
     int64_t non_preemptible_from; /* a priority */
     bool never_preempts, needs_object;
+    bool needs_name;    /* its only member is to be annotated by Volcano's controller */
     mst_kind lacks;     /* it is held for want of an object of this kind */
     bool lacks_level;   /* it is held for want of a topology level */
     bool unreadable;    /* it is held because a list cannot be read */

@@ -14,6 +14,8 @@
 #include "quota/quotas.h"
 
 #define MST_ANN_RELEASE_AFTER "scheduling.muster/release-broken-after"
+#define MST_NOTE_PHASE_PENDING                                                                     \
+    "phase Pending: waits for Volcano's scheduler or a profile named volcano"
 
 enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
 
@@ -36,8 +38,9 @@ struct mst_trust {
 struct mst_adapter_settings {
     mst_sym scheduler;
     struct mst_trust trust;
-    uint32_t disabled;    /* bit i: adapter i */
-    bool kueue_workloads; /* each admitted pod set is a gang */
+    uint32_t disabled;                  /* bit i: adapter i */
+    bool kueue_workloads;               /* each admitted pod set is a gang */
+    struct mst_opt_int volcano_wait_ns; /* for the annotation of a pod's group; unset: no limit */
     uint32_t level_count;
     struct mst_label levels[MST_ADAPTER_LEVELS_MAX]; /* tier or layer -> node label key */
 };
@@ -65,6 +68,7 @@ struct mst_adapted_pod {
     struct mst_str group; /* absent: a standalone pod */
     int32_t priority;
     bool never_preempts, non_preemptible;
+    int64_t order; /* within its group, the lowest is placed first */
 };
 
 /* Members that are declared but not created yet. */
@@ -173,6 +177,7 @@ int64_t mst_adapters_deadline(const struct mst_adapters *a);
 enum {
     MST_NEED_DISCOVERY = 1, /* a new gang names a kind that was not served at the last discovery */
     MST_NEED_SUCCEEDED = 2, /* a gang stays short of members, which may have succeeded */
+    MST_NEED_FAILED = 4,    /* the status of a group object counts failed pods */
 };
 /* Returns and clears the MST_NEED_* bits. They affect no decision. */
 uint32_t mst_adapters_take_needs(struct mst_adapters *a);
@@ -183,6 +188,7 @@ struct mst_gang_target {
     mst_sym ns;
     struct mst_str name, uid;
     const char *phase; /* as last written; NULL: the status belongs to another scheduler */
+    struct mst_pod_counts counts; /* likewise */
 };
 /* False if no gang has a group of this name. */
 bool mst_adapters_target(struct mst_adapters *a, mst_sym ns, struct mst_str group,
@@ -199,7 +205,8 @@ enum { MST_CARRIED_HEALTHY, MST_CARRIED_RESERVED, MST_CARRIED_PLACEHOLDERS, MST_
 
 struct mst_gang_report {
     struct mst_gang_target target;
-    bool new_phase;
+    bool new_phase;     /* or new counts */
+    bool new_condition; /* the phase replaces the condition of the previous one */
     const char *reason; /* of an event; NULL: none */
     struct mst_str note;
     struct {

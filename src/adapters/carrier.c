@@ -91,7 +91,9 @@ static bool place(struct mst_foreign_gang *gang, int type, struct mst_gang_targe
     if (!m)
         return false;
     assign(&m->carried[type], carried->condition);
-    *out = (struct mst_gang_target){ MST_KIND_POD, gang->ns, m->meta.name, m->meta.uid, NULL };
+    *out = (struct mst_gang_target){
+        .kind = MST_KIND_POD, .ns = gang->ns, .name = m->meta.name, .uid = m->meta.uid
+    };
     return true;
 }
 

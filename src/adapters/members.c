@@ -199,17 +199,38 @@ void mst_adapters_pod_lost(struct mst_adapters *a, uint32_t id, bool lost)
         mst_gang_touch(a, m->refs[i].gang);
 }
 
+/* The message of an unschedulable pod that has no nomination; else an absent span. */
+static struct mst_str failure_of(const struct mst_pod *pod)
+{
+    if (pod->spec.node_name != MST_SYM_NONE || pod->status.nominated_node_name != MST_SYM_NONE)
+        return MST_STR_NONE;
+    for (uint32_t i = 0; i < pod->status.conditions.n; i++) {
+        const struct mst_condition *c = &pod->status.conditions.v[i];
+        if (mst_str_is(c->type, "PodScheduled") && mst_str_is(c->reason, "Unschedulable"))
+            return c->message.n ? c->message : MST_STR("");
+    }
+    return MST_STR_NONE;
+}
+
 static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const struct mst_pod *pod)
 {
     const bool gated = pod->spec.scheduling_gates.n > 0;
     const bool bound = pod->spec.node_name != MST_SYM_NONE;
+    const struct mst_str failure = failure_of(pod);
+    const bool running = pod->status.phase == a->running, unschedulable = failure.p != NULL;
     const bool inherits = mst_carrier_read(m, &pod->status.conditions) && !a->leading;
     for (uint32_t i = 0; i < m->ref_count; i++)
         if (inherits || m->gated != gated || m->deleting != pod->meta.deleted.set ||
-            (m->bound != bound && m->refs[i].gang->uses_bindings))
+            (m->bound != bound && m->refs[i].gang->uses_bindings) ||
+            mst_phase_follows(m->refs[i].gang, m->running != running,
+                              m->unschedulable != unschedulable))
             mst_gang_touch(a, m->refs[i].gang);
     m->gated = gated;
     m->bound = bound;
+    m->running = running;
+    m->awaits_name =
+        failure.n && memmem(failure.p, failure.n, MST_HOLD_FOR_NAME, strlen(MST_HOLD_FOR_NAME));
+    m->unschedulable = unschedulable;
     m->deleting = pod->meta.deleted.set;
     m->priority = (int32_t)pod->spec.priority.value;
     m->priority_class = pod->spec.priority_class_name.n

@@ -206,7 +206,7 @@ void mst_publish_native(const struct mst_adapters *a, struct mst_gang_member *m)
 {
     m->protection = NULL;
     const struct mst_adapted_pod pod = { m->refs[0].gang->name, m->priority, m->never_preempts,
-                                         false };
+                                         false, 0 };
     a->o.sink.pod(a->o.sink.ctx, m->id, &pod);
 }
 
@@ -219,6 +219,7 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
     if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
         pod.non_preemptible = m->marked || takes_marked(p, m);
+        pod.order = m->order;
         pod.group = p->names[m->part];
         mst_assert(pod.group.n);
     } else if (!alone && p->gang->state == MST_GANG_HELD) {

@@ -19,6 +19,7 @@ struct mst_adapters *mst_adapters_new(const struct mst_adapters_options *options
     }
     a->jobset_role = mst_sym_of_text(a->o.syms, "jobset.sigs.k8s.io/replicatedjob-name");
     a->never = mst_sym_of_text(a->o.syms, "Never");
+    a->running = mst_sym_of_text(a->o.syms, "Running");
     return a;
 }
 
@@ -51,6 +52,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_vec_done(&a->pods);
     mst_vec_done(&a->dirty);
     mst_map_done(&a->succeeded);
+    mst_map_done(&a->failed);
     mst_map_done(&a->gangs);
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);
@@ -174,19 +176,14 @@ static void set_group(struct mst_adapters *a, uint32_t adapter,
     mst_gang_touch(a, gang);
     gang->object.n = gang->uid.n = 0;
     gang->new_phase &= exists && same;
+    gang->new_condition &= gang->new_phase;
     if (!exists)
         return;
     write_object(group, &gang->object);
     mst_buf_str(&gang->uid, group->meta.uid);
     gang->created = group->meta.created;
     gang->has_owner = group->meta.owners.n > 0;
-    /* An update may predate our patch, so Inqueue does not undo Running. */
-    if (!group->phase.n || mst_str_is(group->phase, "Pending"))
-        gang->phase = MST_PHASE_PENDING;
-    else if (!mst_str_is(group->phase, "Inqueue"))
-        gang->phase = MST_PHASE_RUNNING;
-    else if (!same || gang->phase == MST_PHASE_PENDING)
-        gang->phase = MST_PHASE_INQUEUE;
+    mst_phase_observe(a, gang, group, same);
 }
 
 static void set_native(struct mst_adapters *a, const struct mst_pod_group *group, bool exists)
@@ -227,7 +224,11 @@ static void set_adapter_api(struct mst_adapters *a, const struct mst_foreign_gro
 
 static void set_availability(struct mst_adapters *a, const struct mst_object *report, bool exists)
 {
-    if (mst_apis_take(&a->apis, report, exists))
+    const bool first = exists && !a->volcano_reported &&
+                       mst_adapter_of_resource(report->u.meta.name) ==
+                           mst_adapter_of_scheduler(MST_STR("volcano"));
+    a->volcano_reported |= first;
+    if (mst_apis_take(&a->apis, report, exists) || first)
         mst_gangs_touch_all(a);
 }
 
@@ -235,6 +236,8 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
 {
     if (object->kind == MST_KIND_POD || object->kind == MST_KIND_RESOURCE_QUOTA)
         mst_grants_changed(a, object->u.meta.namespace_);
+    if (object->kind == MST_KIND_POD || object->kind == MST_KIND_FAILED_POD)
+        mst_phase_failed_pod(a, object, exists);
     if (object->kind == MST_KIND_POD || object->kind == MST_KIND_SUCCEEDED_POD)
         mst_adapters_succeeded(a, object, exists);
     else if (object->kind == MST_KIND_POD_GROUP)
@@ -283,15 +286,18 @@ static bool target_of(const struct mst_foreign_gang *gang, struct mst_gang_targe
     if (gang->adapter == MST_NATIVE)
         return false;
     const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
-    *out = (struct mst_gang_target){ adapter->kind, gang->ns, gang->name, mst_buf_span(&gang->uid),
-                                     NULL };
+    *out =
+        (struct mst_gang_target){ adapter->kind, gang->ns,    gang->name, mst_buf_span(&gang->uid),
+                                  NULL,          gang->counts };
     if (gang->object.n && gang->writes_phase)
-        out->phase = gang->phase == MST_PHASE_RUNNING ? "Running" : "Inqueue";
+        out->phase = mst_phase_name(gang->phase);
     for (uint32_t i = 0; i < gang->members.n && !gang->object.n; i++) {
         const struct mst_gang_member *m = gang->members.v[i];
         if (m->succeeded)
             continue;
-        *out = (struct mst_gang_target){ MST_KIND_POD, gang->ns, m->meta.name, m->meta.uid, NULL };
+        *out = (struct mst_gang_target){
+            .kind = MST_KIND_POD, .ns = gang->ns, .name = m->meta.name, .uid = m->meta.uid
+        };
         if (!m->deleting)
             break;
     }
@@ -318,9 +324,10 @@ bool mst_adapters_next_report(struct mst_adapters *a, struct mst_gang_report *ou
     while (mst_map_next(&a->unreported, &a->report_at, &e)) {
         struct mst_foreign_gang *gang = gang_at(e->value);
         *out = (struct mst_gang_report){ .new_phase = gang->new_phase,
+                                         .new_condition = gang->new_condition,
                                          .reason = gang->reason,
                                          .note = mst_buf_span(&gang->note) };
-        gang->new_phase = false;
+        gang->new_phase = gang->new_condition = false;
         gang->reason = NULL;
         mst_carrier_report(gang, out);
         if (target_of(gang, &out->target))

@@ -21,7 +21,13 @@ typedef enum {
     MST_GANG_IDLE, /* it requires nothing of a placement */
     MST_GANG_ACTIVE,
 } mst_gang_state;
-typedef enum { MST_PHASE_PENDING, MST_PHASE_INQUEUE, MST_PHASE_RUNNING } mst_gang_phase;
+typedef enum {
+    MST_PHASE_PENDING,
+    MST_PHASE_INQUEUE,
+    MST_PHASE_RUNNING,
+    MST_PHASE_UNKNOWN,
+    MST_PHASE_COMPLETED,
+} mst_gang_phase;
 
 /*
  * In place of an adapter: the native PodGroup of a pod that also names a foreign gang. It is idle
@@ -74,8 +80,13 @@ struct mst_foreign_gang {
     int64_t admitted; /* as in the layout; it keeps the gang as an object does */
     bool has_owner;
     bool yields; /* MST_NATIVE: the PodGroup exists and requires nothing */
+
+    /* The object's status (phase.c). */
     mst_gang_phase phase;
-    bool writes_phase;
+    struct mst_pod_counts counts;        /* as last written */
+    uint32_t failed;                     /* pods; they keep the gang as members do */
+    int64_t unsettled_ns, counts_due_ns; /* INT64_MAX: none */
+    bool writes_phase, below_minimum;
 
     mst_gang_state state;
     bool dirty, uses_bindings;
@@ -87,20 +98,22 @@ struct mst_foreign_gang {
 
     struct mst_buf note; /* of the last event */
     const char *reason;  /* NULL once that has been reported */
-    bool new_phase;
+    bool new_phase, new_condition;
     char text[];
 };
 
 struct mst_adapters {
     struct mst_adapters_options o;
     mst_sym labels[MST_ADAPTER_COUNT], schedulers[MST_ADAPTER_COUNT];
-    mst_sym jobset_role, never;
+    mst_sym jobset_role, never, running;
     struct mst_apis apis;
+    bool volcano_reported; /* the state of its PodGroups is known, not assumed */
     int64_t yields_until_ns[MST_ADAPTER_COUNT];
     struct mst_network network;
     struct mst_grants grants;
     MST_VEC(struct mst_gang_member *) pods;  /* by id; NULL: names no gang */
     struct mst_map succeeded;                /* kind, namespace and name -> member */
+    struct mst_map failed;                   /* the same -> gang */
     struct mst_map gangs, timed, unreported; /* key -> gang */
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
     struct mst_map pod_sets; /* namespace, Kueue Workload and index -> admitted gang */
@@ -148,6 +161,18 @@ void mst_kueue_workload(struct mst_adapters *a, const struct mst_foreign_group *
                         bool exists);
 /* Records or forgets a succeeded pod. */
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists);
+
+/* As in the API; a literal. */
+const char *mst_phase_name(mst_gang_phase phase);
+/* Takes the status of the gang's object; `same`: its UID is unchanged (phase.c). */
+void mst_phase_observe(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                       const struct mst_foreign_group *group, bool same);
+/* Counts or forgets a failed pod. */
+void mst_phase_failed_pod(struct mst_adapters *a, const struct mst_object *object, bool exists);
+/* Sets gang->new_phase if the status has to be written. */
+void mst_phase_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Whether a change of these fields of a member needs a sync. */
+bool mst_phase_follows(const struct mst_foreign_gang *gang, bool running, bool unschedulable);
 
 /* Frees a member without removing it from its gangs. */
 void mst_gang_member_free(struct mst_gang_member *m);

@@ -23,6 +23,7 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
     for (uint32_t i = 0; i < l->member_count; i++) {
         struct mst_gang_member *m = l->members[i];
         m->part = 0;
+        m->order = 0;
         m->marked = false;
         if (m->succeeded)
             continue;
@@ -87,6 +88,39 @@ static void await_object(struct mst_adapters *a, const struct mst_foreign_gang *
                  info->group);
 }
 
+static bool has_other_marker(const struct mst_foreign_gang *gang, const struct mst_gang_member *m)
+{
+    for (uint32_t i = 0; i < m->ref_count; i++) {
+        const uint32_t other = m->refs[i].gang->adapter;
+        if (other != gang->adapter && other != MST_NATIVE &&
+            (mst_adapter_list[other]->label || mst_adapter_list[other]->annotation))
+            return true;
+    }
+    return false;
+}
+
+/*
+ * By default without a limit: a slow controller must not cause a gang to be bound in part.
+ * Offline no controller would end the wait, so only a pod that waits on its cluster is held.
+ */
+static void await_name(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                       struct mst_layout *l)
+{
+    const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
+    const struct mst_gang_member *m = l->newest;
+    const mst_api_state api = a->apis.state[adapter->kind];
+    if (!(a->volcano_reported || m->awaits_name) || api == MST_API_NOT_SERVED ||
+        api == MST_API_FORBIDDEN || m->bound || has_other_marker(gang, m))
+        return;
+    l->uses_bindings = true;
+    if (!m->settings || !m->settings->volcano_wait_ns.set ||
+        mst_layout_before(l, l->seen_ns + m->settings->volcano_wait_ns.value))
+        MST_HOLD(l,
+                 MST_HOLD_FOR_NAME " to set the annotation %s; check that it "
+                                   "runs, and that the pod's queue exists and is open",
+                 adapter->annotation);
+}
+
 static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
                     struct mst_layout *l)
 {
@@ -97,7 +131,9 @@ static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
         return;
     }
     mst_adapter_list[gang->adapter]->lay_out(l);
-    if (l->needs_object)
+    if (l->needs_name)
+        await_name(a, gang, l);
+    else if (l->needs_object)
         await_object(a, gang, l);
     else
         read_own_annotations(l);
@@ -149,7 +185,7 @@ static mst_gang_state state_of(const struct mst_foreign_gang *gang, const struct
 }
 
 struct census {
-    uint32_t owned, bound, pending;
+    uint32_t owned, pending;
     const struct mst_foreign_gang *rival; /* an active gang that takes one of its members */
 };
 
@@ -162,7 +198,7 @@ static struct census set_state(struct mst_adapters *a, struct mst_foreign_gang *
     gang->state = state;
     for (uint32_t i = 0; i < gang->members.n; i++) {
         const struct mst_gang_member *m = gang->members.v[i];
-        *(m->bound ? &census.bound : &census.pending) += 1;
+        census.pending += !m->bound;
         if (m->succeeded)
             continue;
         const struct mst_foreign_gang *owner = mst_gang_owning(m);
@@ -173,28 +209,6 @@ static struct census set_state(struct mst_adapters *a, struct mst_foreign_gang *
             mst_gang_touch(a, m->refs[k].gang);
     }
     return census;
-}
-
-/* Volcano's Job controller and the Training Operator create no pods while the phase is Pending. */
-static void advance_phase(struct mst_adapters *a, struct mst_foreign_gang *gang,
-                          struct mst_layout *l, uint32_t bound)
-{
-    if (!gang->object.n || !mst_adapter_list[gang->adapter]->has_phase)
-        return;
-    if (!(a->o.replaced >> gang->adapter & 1)) {
-        if (gang->phase == MST_PHASE_PENDING && !l->newest)
-            MST_NOTE(l, "phase Pending: waits for Volcano's scheduler or a profile named volcano");
-        return;
-    }
-    gang->writes_phase = !mst_layout_before(l, a->yields_until_ns[gang->adapter]);
-    gang->new_phase &= gang->writes_phase;
-    if (!gang->writes_phase)
-        return;
-    const bool runs = bound && bound >= mst_layout_count(l, l->spec, "minMember", 0);
-    const mst_gang_phase phase = runs ? MST_PHASE_RUNNING : MST_PHASE_INQUEUE;
-    gang->new_phase |= phase > gang->phase;
-    gang->phase = MST_MAX(gang->phase, phase);
-    l->uses_bindings |= gang->phase != MST_PHASE_RUNNING;
 }
 
 /* Most only while members are pending, so that a restart does not repeat every event. */
@@ -245,7 +259,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         mst_gang_quorum(a, gang, &l);
     else
         gang->short_since_ns = INT64_MAX;
-    advance_phase(a, gang, &l, census.bound);
+    mst_phase_sync(a, gang, &l);
     mst_carrier_sync(a, gang, &l);
     mst_gang_publish(a, gang, &l, census.owned || !l.newest);
     queue_report(a, gang, &l, &census);
@@ -258,7 +272,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         mst_map_done(&l.part_ids);
     mst_arena_reset(&a->scratch);
     gang->dirty = false;
-    if (!gang->members.n && !gang->object.n && !gang->admitted)
+    if (!gang->members.n && !gang->object.n && !gang->admitted && !gang->failed)
         mst_gang_free(a, gang);
 }
 

@@ -8,8 +8,24 @@
  */
 #include "adapters/network.h"
 #include "api/unmodelled.h"
+#include "base/sort.h"
 
 #define ROLE "volcano.sh/task-spec"
+#define GROUP_NAME "scheduling.k8s.io/group-name"
+
+/*
+ * Volcano's controller annotates the pods of other workloads after their creation. Until then each
+ * is in a gang of its own.
+ */
+static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
+                              struct mst_arena *arena)
+{
+    const struct mst_str name = mst_meta_annotation(&pod->meta, GROUP_NAME);
+    if (name.n || pod->bound ||
+        !mst_str_is(mst_sym_str(syms, pod->scheduler), mst_adapter_volcano.scheduler))
+        return name;
+    return mst_arena_printf(arena, "+%.*s", MST_ARG(pod->meta.name));
+}
 
 static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_value *owner)
 {
@@ -26,6 +42,46 @@ static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_
     mst_layout_level(l, part, tier, mst_network_tier_key(l, tier), !mst_str_is(mode, "soft"));
     if (!mst_layout_annotation(l, "scheduling.muster/topology-preferred").n)
         mst_network_prefer_low_tiers(l, &l->parts.v[part]);
+}
+
+/* ---- order ---- */
+
+/* The number after the last hyphen of a pod's name, or 0. */
+static int64_t task_index(struct mst_str name)
+{
+    enum { DIGITS_MAX = 9 };
+    int64_t index = 0, unit = 1;
+    for (size_t n = 1; n <= name.n && n <= DIGITS_MAX + 1; n++, unit *= 10) {
+        const char c = name.p[name.n - n];
+        if (c < '0' || c > '9')
+            return c == '-' ? index : 0;
+        index += (c - '0') * unit;
+    }
+    return 0;
+}
+
+static int by_order(const void *a, const void *b, void *ctx)
+{
+    const struct mst_gang_member *const *x = a, *const *y = b;
+    (void)ctx;
+    return ((*x)->order > (*y)->order) - ((*x)->order < (*y)->order);
+}
+
+/* By the pods' own priority, then by index. Roles take their members in this order too. */
+static void order_members(struct mst_layout *l)
+{
+    bool sorted = true;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        struct mst_gang_member *m = l->members[i];
+        m->order = task_index(m->meta.name) - m->priority * (INT64_C(1) << 30);
+        sorted &= !i || l->members[i - 1]->order <= m->order;
+    }
+    if (sorted)
+        return;
+    struct mst_gang_member **copy = MST_NEW_N(l->arena, struct mst_gang_member *, l->member_count);
+    memcpy(copy, l->members, l->member_count * sizeof(struct mst_gang_member *));
+    mst_sort(copy, l->member_count, sizeof(struct mst_gang_member *), by_order, NULL);
+    l->members = copy;
 }
 
 /* ---- subgroups ---- */
@@ -211,7 +267,9 @@ static void lay_out(struct mst_layout *l)
         "volcano.sh/numa-topology-policy",
     };
     const int64_t min_member = mst_layout_count(l, l->spec, "minMember", 0);
-    l->needs_object = !l->object;
+    l->needs_name = !l->object && !mst_meta_annotation(&l->newest->meta, GROUP_NAME).n;
+    l->needs_object = !l->object && !l->needs_name;
+    order_members(l);
     l->parts.v[0].min = min_member;
     l->priority_class = mst_layout_text(l, l->spec, "priorityClassName");
     read_topology(l, 0, l->spec);
@@ -235,7 +293,8 @@ const struct mst_adapter mst_adapter_volcano = {
     .topology_kind = MST_KIND_HYPER_NODE,
     .has_phase = true,
     .protection = "volcano.sh/preemptable: false",
-    .annotation = "scheduling.k8s.io/group-name",
+    .annotation = GROUP_NAME,
     .reads = { "volcano.sh/" },
+    .gang_of = gang_of,
     .lay_out = lay_out,
 };

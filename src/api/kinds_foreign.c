@@ -7,12 +7,29 @@
  * Source:     spec/adapters.md 1.2, 9.
  */
 #include "api/schema_fields.h"
+#include "codec/doc.h"
 
 static void keep_spec(struct mst_decoder *d, const struct mst_field *field,
                       const struct mst_path *path, const struct mst_value *value, void *base)
 {
     (void)d, (void)field, (void)path;
     ((struct mst_foreign_group *)base)->spec = value;
+}
+
+static uint32_t count_of(const struct mst_value *status, const char *field)
+{
+    const struct mst_value *value = mst_value_get(status, field);
+    int64_t n = 0;
+    if (value)
+        (void)mst_value_int(value, &n);
+    return n > 0 && n <= INT32_MAX ? (uint32_t)n : 0;
+}
+
+static void keep_state(struct mst_decoder *d, const struct mst_field *field,
+                       const struct mst_path *path, const struct mst_value *value, void *base)
+{
+    (void)d, (void)field, (void)path;
+    ((struct mst_foreign_group *)base)->phase = mst_value_text(value, "state");
 }
 
 static void keep_phase(struct mst_decoder *d, const struct mst_field *field,
@@ -22,6 +39,9 @@ static void keep_phase(struct mst_decoder *d, const struct mst_field *field,
     const struct mst_value *phase = mst_value_get(value, "phase");
     if (phase && phase->type == MST_STRING)
         ((struct mst_foreign_group *)base)->phase = mst_value_str(phase);
+    ((struct mst_foreign_group *)base)->counts =
+        (struct mst_pod_counts){ count_of(value, "running"), count_of(value, "succeeded"),
+                                 count_of(value, "failed") };
 }
 
 /* ---- the fields that adapters read, for snapshot --redact; nothing is decoded with these ---- */
@@ -42,6 +62,9 @@ SELECT(volcano_policy, KEEP("name"), KEEP("subGroupSize"), KEEP("minSubGroups"),
 SELECT(volcano_spec, KEEP("minMember"), KEEP("minTaskMember"), KEEP("queue"),
        KEEP("priorityClassName"), PRESENCE("minResources"),
        INLINE(volcano_topology, "networkTopology"), INLINE(volcano_policy, "subGroupPolicy"));
+
+SELECT(queue_spec, PRESENCE("capability"), PRESENCE("deserved"), PRESENCE("guarantee"));
+SELECT(queue_status, KEEP("state"));
 
 SELECT(kai_topology, KEEP("requiredTopologyLevel"), KEEP("preferredTopologyLevel"));
 SELECT(kai_subgroup, KEEP("name"), KEEP("parent"), KEEP("minMember"), KEEP("minSubGroup"),
@@ -119,6 +142,24 @@ const struct mst_kind_info mst_kind_hyper_node = {
     .schema = &hyper_node,
 };
 
+/* Only commands read it. Its state takes the place of a phase. */
+static const struct mst_field queue_fields[] = {
+    ROOT(mst_foreign_group),
+    { NAME("spec"), .kind = MST_FIELD_HOOK, .hook = keep_spec, .sub = &queue_spec },
+    { NAME("status"), .kind = MST_FIELD_HOOK, .hook = keep_state, .sub = &queue_status },
+};
+SCHEMA(queue, mst_foreign_group, NULL);
+
+const struct mst_kind_info mst_kind_volcano_queue = {
+    .group = "scheduling.volcano.sh",
+    .name = "Queue",
+    .qualified_name = "Queue.scheduling.volcano.sh",
+    .plural = "queues",
+    .versions = { "v1beta1" },
+    .optional = true,
+    .schema = &queue,
+};
+
 const struct mst_kind_info mst_kind_network_topology = {
     .group = "scheduling.koordinator.sh",
     .name = "ClusterNetworkTopology",
@@ -172,6 +213,16 @@ const struct mst_kind_info mst_kind_succeeded_pod = {
     .group = "internal.muster",
     .name = "SucceededPod",
     .plural = "succeededpods",
+    .versions = { "v1" },
+    .namespaced = true,
+    .schema = &internal,
+};
+
+/* Likewise from the watch of failed pods. */
+const struct mst_kind_info mst_kind_failed_pod = {
+    .group = "internal.muster",
+    .name = "FailedPod",
+    .plural = "failedpods",
     .versions = { "v1" },
     .namespaced = true,
     .schema = &internal,

@@ -354,11 +354,17 @@ struct mst_workload {
     MST_LIST(struct mst_group_template) templates; /* parents before their children */
 };
 
+/* In the status of a Volcano PodGroup. */
+struct mst_pod_counts {
+    uint32_t running, succeeded, failed;
+};
+
 /* The group object of another scheduler. Its adapter reads the spec. */
 struct mst_foreign_group {
     struct mst_meta meta;
     const struct mst_value *spec;
     struct mst_str phase;
+    struct mst_pod_counts counts;
     mst_conditions conditions; /* only those written in a simulation */
 };
 

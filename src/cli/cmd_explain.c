@@ -11,6 +11,7 @@
 #include "cli/snapshot_run.h"
 #include "cluster/tree.h"
 #include "inspect/report.h"
+#include "inspect/volcano.h"
 #include "inspect/workload_target.h"
 #include "view/explain_print.h"
 #include "view/held_print.h"
@@ -354,7 +355,12 @@ static void summarise(struct explaining *x, const struct mst_workload_filter *fi
     MST_AUTO(mst_buf) notes = { 0 };
     if (filter->kind && !x->json)
         mst_workload_target_print(&x->members, filter, &notes);
-    const uint32_t incomplete = mst_workload_notes(&x->run.server, filter, x->json ? NULL : &notes);
+    uint32_t incomplete = mst_workload_notes(&x->run.server, filter, x->json ? NULL : &notes);
+    incomplete += mst_volcano_pending_notes(&x->setup.scenario, filter, &notes);
+    if (x->json && notes.n)
+        fwrite(notes.p, 1, notes.n, stderr);
+    if (x->json)
+        notes.n = 0;
     x->pending += attempted ? incomplete : 0;
     if (!x->shown && !x->json && !filter->kind && !incomplete)
         say_nothing(x);

@@ -57,7 +57,7 @@ static int run(const struct mst_args *args)
     if (!mst_scope_check(args))
         return MST_EXIT_BAD_INPUT;
     const bool valid = mst_setup_read(&setup, &words);
-    setup.live.successes = true;
+    setup.live.successes = setup.live.queues = true;
     int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     if (!code) {
         struct mst_status_list list = { 0 };

@@ -41,6 +41,7 @@ struct mst_live {
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
     bool successes;                           /* likewise: succeeded pods */
     bool history;                             /* likewise: finished pods, FailedScheduling events */
+    bool queues;                              /* likewise: Volcano's Queues */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

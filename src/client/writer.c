@@ -154,6 +154,7 @@ static bool merge(struct mst_queue *queue, const struct mst_effect *effect)
         return false;
     struct mst_effect both = old->effect;
     both.phase = effect->phase;
+    both.counts = effect->counts;
     if (effect->condition_set) {
         if (both.condition_set && !mst_str_eq(both.condition.type, effect->condition.type))
             return false;

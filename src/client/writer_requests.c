@@ -129,8 +129,15 @@ static void print_status(const struct mst_effect *e, struct mst_json_writer *w)
     open(w, "status");
     if (e->condition_set)
         print_condition(&e->condition, pod, w);
-    if (e->phase)
+    if (e->phase) {
         text_member(w, "phase", e->phase);
+        mst_jw_key(w, "running");
+        mst_jw_int(w, e->counts.running);
+        mst_jw_key(w, "succeeded");
+        mst_jw_int(w, e->counts.succeeded);
+        mst_jw_key(w, "failed");
+        mst_jw_int(w, e->counts.failed);
+    }
     if (e->nominated_set) {
         mst_jw_key(w, "nominatedNodeName");
         if (e->nominated.n)

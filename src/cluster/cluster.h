@@ -55,9 +55,10 @@ struct mst_pod_row {
     mst_kind controller; /* ReplicationController, ReplicaSet, StatefulSet, or MST_KIND_UNKNOWN */
     struct mst_str controller_name; /* heap */
     int32_t priority;
-    uint32_t evictions; /* pending or successful ones that name it as a victim */
-    uint32_t node;      /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
-    mst_sym node_name;  /* of the assigned or assumed node, known to us or not */
+    int64_t member_order; /* see mst_adapted_pod */
+    uint32_t evictions;   /* pending or successful ones that name it as a victim */
+    uint32_t node;        /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
+    mst_sym node_name;    /* of the assigned or assumed node, known to us or not */
     uint32_t node_next, node_prev; /* pods of the same row, or of the same unknown node */
     uint32_t away_next, away_prev; /* see mst_nodes.first_away */
     bool away;

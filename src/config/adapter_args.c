@@ -70,6 +70,19 @@ static struct mst_trust read_trust(const struct mst_reading *rd, const struct ms
     return out;
 }
 
+static struct mst_opt_int read_volcano_wait(const struct mst_reading *rd,
+                                            const struct mst_value *args, struct mst_str path)
+{
+    static const char key[] = "volcanoGroupWait";
+    struct mst_opt_int out = { 0 };
+    out.set = mst_cfg_duration(rd, args, path, key, &out.value);
+    if (out.value < 0 || out.value > YEAR_NS)
+        mst_cfg_invalid(rd, mst_value_get(args, key), mst_at_key(rd, path, key),
+                        mst_cfg_duration_text(rd, out.value),
+                        "must be a duration from 0s to 8760h; omit it to wait without a limit");
+    return out;
+}
+
 struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *r,
                                                   const struct mst_value *args)
 {
@@ -81,6 +94,7 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
     if (groups)
         out.disabled = ~read_groups(&rd, groups, mst_at_key(&rd, r->path, "groups"));
     out.trust = read_trust(&rd, args, r->path);
+    out.volcano_wait_ns = read_volcano_wait(&rd, args, r->path);
     (void)mst_cfg_bool(&rd, args, r->path, "kueueWorkloads", &out.kueue_workloads);
     const struct mst_value *levels = mst_value_at(args, "topologyLevels");
     const struct mst_str path = mst_at_key(&rd, r->path, "topologyLevels");
@@ -106,7 +120,7 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
 void mst_adapter_args_print(const struct mst_value *args, struct mst_json_writer *w)
 {
     static const char *const fields[] = { "groups", "topologyLevels", "kueueWorkloads",
-                                          MST_TRUST_FIELDS };
+                                          "volcanoGroupWait", MST_TRUST_FIELDS };
     for (size_t i = 0; i < MST_COUNT(fields); i++) {
         const struct mst_value *value = mst_value_at(args, fields[i]);
         if (!value)

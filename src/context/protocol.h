@@ -90,6 +90,7 @@ struct mst_effect {
     bool nominated_set;
     struct mst_str nominated; /* empty: cleared */
     const char *phase;        /* GROUP_STATUS of a foreign group, which has no /status; a literal */
+    struct mst_pod_counts counts; /* written with `phase` */
     /* EVENT */
     struct mst_str type, reason, action, note; /* note at most 1024 bytes */
     struct mst_str related;                    /* "Kind ns/name" of the preemptor, or absent */

@@ -186,6 +186,8 @@ struct mst_gang {
 };
 /* Plans an operator's PodGroup, unless the templates already name a group. */
 void mst_plan_gang(struct mst_planner *p, struct mst_gang gang);
+/* Adds the PodGroup that Volcano's controller makes of a workload's group-min-member. */
+void mst_plan_volcano_annotation(struct mst_planner *p);
 
 /* Whether the pods of a set name a group, natively or for an adapter. */
 bool mst_plan_names_group(const struct mst_draft *draft);

@@ -22,15 +22,27 @@ struct mst_feeds {
     struct one list[MST_KIND_COUNT];
     uint32_t count, synced_count;
     struct mst_apis apis; /* as last reported */
-    bool synced;          /* stays true when a kind is discovered later */
+    bool volcano_reported;
+    bool synced; /* stays true when a kind is discovered later */
 };
+
+/* The query of a watch of finished pods; NULL for other kinds. */
+static const char *finished_query(mst_kind kind)
+{
+    return kind == MST_KIND_SUCCEEDED_POD ? "fieldSelector=status.phase%3DSucceeded"
+           : kind == MST_KIND_FAILED_POD  ? "fieldSelector=status.phase%3DFailed"
+                                          : NULL;
+}
 
 static void report(struct mst_feeds *feeds, mst_kind kind, mst_api_state state)
 {
-    if (mst_kind_is_essential(kind) || kind == MST_KIND_SUCCEEDED_POD)
+    if (mst_kind_is_essential(kind) || finished_query(kind))
         return;
     const bool was_unreadable = mst_apis_unreadable(&feeds->apis, kind);
-    if (!mst_apis_set(&feeds->apis, kind, state))
+    /* Pods wait for Volcano's controller only where its PodGroups are known to be served. */
+    const bool first = kind == MST_KIND_VOLCANO_GROUP && !feeds->volcano_reported;
+    feeds->volcano_reported |= first;
+    if (!mst_apis_set(&feeds->apis, kind, state) && !first)
         return;
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_object object = mst_api_report(kind, state, &arena);
@@ -47,7 +59,7 @@ static void report(struct mst_feeds *feeds, mst_kind kind, mst_api_state state)
 static const struct mst_object *as_fed(const struct one *one, const struct mst_object *object,
                                        struct mst_object *room)
 {
-    if (one->kind != MST_KIND_SUCCEEDED_POD)
+    if (!finished_query(one->kind))
         return object;
     *room = (struct mst_object){ .kind = one->kind,
                                  .api_version = MST_STR(MST_INTERNAL_VERSION),
@@ -109,7 +121,7 @@ static void on_availability(void *ctx, mst_api_state state)
 /* A NULL `version` is the preferred one. */
 static void start(struct mst_feeds *feeds, mst_kind fed, const char *version)
 {
-    const mst_kind kind = fed == MST_KIND_SUCCEEDED_POD ? MST_KIND_POD : fed;
+    const mst_kind kind = finished_query(fed) ? MST_KIND_POD : fed;
     const struct mst_kind_info *feed = mst_kind_info(kind);
     mst_assert(feeds->count < MST_KIND_COUNT);
     const struct mst_feeds_options *o = &feeds->options;
@@ -126,7 +138,7 @@ static void start(struct mst_feeds *feeds, mst_kind fed, const char *version)
         .log = o->log,
         .kind = kind,
         .path = one->path.p,
-        .query = fed == kind ? feed->query : "fieldSelector=status.phase%3DSucceeded",
+        .query = fed == kind ? feed->query : finished_query(fed),
         .protobuf =
             !o->whole && mst_proto_knows(mst_buf_span(&api_version), mst_str_of(feed->name)),
         .optional = !mst_kind_is_essential(kind),
@@ -180,6 +192,12 @@ void mst_feeds_watch_succeeded(struct mst_feeds *feeds)
 {
     if (!reflector_of(feeds, MST_KIND_SUCCEEDED_POD))
         start(feeds, MST_KIND_SUCCEEDED_POD, NULL);
+}
+
+void mst_feeds_watch_failed(struct mst_feeds *feeds)
+{
+    if (!reflector_of(feeds, MST_KIND_FAILED_POD))
+        start(feeds, MST_KIND_FAILED_POD, NULL);
 }
 
 bool mst_feeds_know_succeeded(const struct mst_feeds *feeds)

@@ -42,6 +42,8 @@ bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind);
 void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis *served);
 /* Starts to watch succeeded pods, unless it does already. */
 void mst_feeds_watch_succeeded(struct mst_feeds *feeds);
+/* Likewise for failed pods, as MST_KIND_FAILED_POD. */
+void mst_feeds_watch_failed(struct mst_feeds *feeds);
 /* Whether that watch is open and up to date. */
 bool mst_feeds_know_succeeded(const struct mst_feeds *feeds);
 /* Lists every kind again. */

@@ -174,6 +174,8 @@ static void serve_adapters(struct mst_scheduler *s)
     const uint32_t needs = adapters ? mst_adapters_take_needs(adapters) : 0;
     if (needs & MST_NEED_DISCOVERY && s->options.needs_discovery)
         s->options.needs_discovery(s->options.ctx);
+    if (needs & MST_NEED_FAILED)
+        mst_feeds_watch_failed(s->feeds);
     if (needs & MST_NEED_SUCCEEDED)
         mst_feeds_watch_succeeded(s->feeds);
 }

@@ -60,7 +60,7 @@ static void on_pod(void *ctx, uint32_t row, const struct mst_adapted_pod *to)
         p->group == MST_ROW_NONE ? MST_STR_NONE : c->groups.v[p->group].name;
     const bool moves = !mst_str_eq(from, to->group);
     if (!moves && p->priority == to->priority && p->never_preempts == to->never_preempts &&
-        p->non_preemptible == to->non_preemptible)
+        p->non_preemptible == to->non_preemptible && (p->assigned || p->member_order == to->order))
         return;
     bool gated;
     const bool queued = mst_queue_store_of(engine->queue, row, &gated) != MST_STORE_NONE;
@@ -71,6 +71,7 @@ static void on_pod(void *ctx, uint32_t row, const struct mst_adapted_pod *to)
         mst_cluster_regroup(c, row, to->group);
     p->adapted = true;
     p->priority = to->priority;
+    p->member_order = to->order;
     p->never_preempts = to->never_preempts;
     p->non_preemptible = to->non_preemptible;
     mst_cluster_rank_changed(c, row);
@@ -206,17 +207,36 @@ static void emit(struct mst_engine *engine, const struct mst_gang_target *target
     mst_vec_push(&engine->out->list, e);
 }
 
-static void emit_phase(struct mst_engine *engine, const struct mst_gang_target *target)
+static struct mst_condition condition_of_phase(struct mst_str phase)
 {
-    struct mst_effect e = { .kind = MST_EFFECT_GROUP_STATUS, .phase = target->phase };
-    e.condition_set = strcmp(e.phase, "Running") == 0;
-    if (e.condition_set)
-        e.condition = (struct mst_condition){ .type = MST_STR("Scheduled"),
-                                              .status = MST_STR("True"),
-                                              .reason = MST_STR("Scheduled"),
-                                              .message = MST_STR("minMember pods are bound"),
-                                              .last_transition = mst_effect_time(engine) };
-    emit(engine, target, e);
+    if (mst_str_is(phase, "Running") || mst_str_is(phase, "Completed"))
+        return (struct mst_condition){ .type = MST_STR("Scheduled"),
+                                       .reason = MST_STR("Scheduled"),
+                                       .message = mst_str_is(phase, "Running")
+                                                      ? MST_STR("minMember pods are bound")
+                                                      : MST_STR("all pods have finished") };
+    return (struct mst_condition){
+        .type = MST_STR("Unschedulable"),
+        .reason = MST_STR("NotEnoughResources"),
+        .message =
+            mst_str_is(phase, "Unknown")
+                ? MST_STR("fewer than minMember pods are bound, and others cannot be scheduled")
+                : MST_STR("no pod is bound"),
+    };
+}
+
+static void emit_phase(struct mst_engine *engine, const struct mst_gang_report *report)
+{
+    struct mst_effect e = { .kind = MST_EFFECT_GROUP_STATUS,
+                            .phase = report->target.phase,
+                            .counts = report->target.counts,
+                            .condition_set = report->new_condition };
+    if (e.condition_set) {
+        e.condition = condition_of_phase(mst_str_of(e.phase));
+        e.condition.status = MST_STR("True");
+        e.condition.last_transition = mst_effect_time(engine);
+    }
+    emit(engine, &report->target, e);
 }
 
 static void emit_move(struct mst_engine *engine, const struct mst_gang_target *pod,
@@ -249,7 +269,7 @@ void mst_adapt_begin_step(struct mst_engine *engine)
             if (report.moves[i].condition)
                 emit_move(engine, &report.moves[i].pod, report.moves[i].condition);
         if (report.new_phase)
-            emit_phase(engine, &report.target);
+            emit_phase(engine, &report);
         if (report.reason)
             emit(engine, &report.target,
                  (struct mst_effect){ .kind = MST_EFFECT_EVENT,
@@ -283,6 +303,7 @@ static bool translate(struct mst_engine *engine, struct mst_effect *e, struct ms
     if (!failure)
         return true;
     e->phase = target.phase;
+    e->counts = target.counts;
     e->condition.type = MST_STR("Unschedulable");
     e->condition.status = MST_STR("True");
     e->condition.reason = MST_STR("NotEnoughResources");

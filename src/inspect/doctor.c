@@ -6,11 +6,13 @@
  */
 #include "inspect/doctor.h"
 
+#include "adapters/adapters.h"
 #include "cluster/fit.h"
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "codec/doc.h"
 #include "inspect/gangs.h"
+#include "inspect/volcano.h"
 #include "manifest/workloads.h"
 #include "placement/solver.h"
 #include "view/output.h"
@@ -280,14 +282,43 @@ static void check_min_count(struct doctor *d, struct subject *s, const struct ms
                      g->all_count));
 }
 
+static bool is_pending_in_volcano(const struct doctor *d, const struct mst_group_row *g)
+{
+    const struct mst_scenario *scenario = d->run->server.scenario;
+    const size_t skip = strlen("volcano:");
+    if (!mst_str_has_prefix(g->name, "volcano:"))
+        return false;
+    const struct mst_str name = { g->name.p + skip, strcspn(g->name.p + skip, ":") };
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_meta *meta = &scenario->docs.v[i].object.u.meta;
+        if (mst_volcano_group_is_pending(scenario, i) && meta->namespace_ == g->ns &&
+            mst_str_eq(meta->name, name))
+            return true;
+    }
+    return false;
+}
+
+static void report_empty(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    if (is_pending_in_volcano(d, g))
+        warning(d, s, "empty-group", MST_STR(MST_NOTE_PHASE_PENDING),
+                MST_STR("its pods are created in phase Inqueue; if Volcano's scheduler runs, see "
+                        "the PodGroup's events and its Queue"));
+    else if (g->adapted)
+        warning(d, s, "empty-group", MST_STR("no pod names it"),
+                MST_STR("check the events of its workload, unless that is suspended or finished"));
+    else
+        warning(d, s, "empty-group", MST_STR("no pod names it"),
+                MST_STR("set spec.schedulingGroup.podGroupName in the pod template, unless the "
+                        "workload is suspended"));
+}
+
 static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
 {
     struct mst_gang *gang = &s->gang;
     const uint32_t *n = gang->in, present = mst_gang_present(gang);
     if (!(present + n[MST_STATE_TERMINATING] + n[MST_STATE_LOST] + mst_gang_finished(gang))) {
-        warning(d, s, "empty-group", MST_STR("no pod names it"),
-                MST_STR("set spec.schedulingGroup.podGroupName in the pod template, unless the "
-                        "workload is suspended"));
+        report_empty(d, s, g);
         return;
     }
     mst_gang_credit(&d->gangs, gang, g->created, g->declared_min_count);

@@ -29,6 +29,21 @@ struct mst_other_scheduler {
     bool same_name;
 };
 
+/* A Volcano PodGroup, by its object and its unfinished pods. */
+struct mst_volcano_group {
+    struct mst_str name, class_name;
+    int32_t priority; /* the lowest of its pods */
+    bool has_pods, pending, runs;
+    bool waits; /* and may preempt */
+};
+
+struct mst_volcano_facts {
+    MST_VEC(struct mst_volcano_group) groups;
+    struct mst_map group_ids; /* "ns/name" -> index */
+    struct mst_map classes;   /* name -> value; INT32_MIN if it never preempts */
+    bool queues_listed, has_root, has_default;
+};
+
 /* Texts live in findings.arena. The maps are sets unless noted. */
 struct mst_preflight {
     bool live;
@@ -43,6 +58,7 @@ struct mst_preflight {
     uint32_t own_pods, shared_nodes;
     uint32_t components, monitors, pods, groups; /* how many of each were inspected */
     bool installed, discovery_failed;
+    struct mst_volcano_facts volcano;
     MST_VEC(struct mst_other_scheduler) schedulers;
     MST_VEC(struct mst_permission) permissions;
     MST_VEC(const struct mst_value *) rbac; /* roles and bindings from files */
@@ -58,6 +74,11 @@ const struct mst_value *mst_preflight_list(const struct mst_value *v, const char
 void mst_preflight_serve(struct mst_preflight *p, struct mst_str group, struct mst_str version,
                          struct mst_str plural);
 void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *document);
+
+/* Fills p->volcano, and reports a Queue with rules that are not enforced. */
+void mst_preflight_inspect_volcano(struct mst_preflight *p, const struct mst_document *document);
+/* Reports possible evictions and missing Queues, after all of the input. */
+void mst_preflight_check_volcano(struct mst_preflight *p);
 
 extern const unsigned char mst_rbac_manifest[]; /* NUL-terminated; see cmake/rbac.cmake */
 /* Fills p->permissions. */

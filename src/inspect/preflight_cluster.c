@@ -163,6 +163,18 @@ static void inspect_groups(struct session *s)
     }
 }
 
+static void inspect_volcano(struct session *s)
+{
+    if (!mst_map_has(&s->p->served, MST_STR("scheduling.volcano.sh/podgroups")))
+        return;
+    inspect_list(s, "volcano", "/apis/scheduling.volcano.sh/v1beta1/queues?limit=500", "Queue");
+    s->p->volcano.queues_listed = s->body != NULL;
+    inspect_list(s, "volcano", "/apis/scheduling.volcano.sh/v1beta1/podgroups?limit=500",
+                 "PodGroup");
+    inspect_list(s, "volcano", "/apis/scheduling.k8s.io/v1/priorityclasses?limit=500",
+                 "PriorityClass");
+}
+
 /* ---- permissions ---- */
 
 static void print_review(struct session *s, const struct mst_permission *need, struct mst_buf *out)
@@ -227,6 +239,7 @@ static void read_objects(struct session *s)
     struct mst_preflight *p = s->p;
     discover(s);
     inspect_groups(s);
+    inspect_volcano(s);
     inspect_list(s, "schedulers", "/api/v1/pods?limit=500", "Pod");
     for (uint32_t i = 0; i < p->schedulers.n; i++)
         if (p->schedulers.v[i].config_map.n)

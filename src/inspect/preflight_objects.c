@@ -433,6 +433,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
                                      MST_ARG(in.ns), MST_ARG(name));
     if (replicas)
         (void)mst_value_int(replicas, &count);
+    mst_preflight_inspect_volcano(p, d);
     if (mst_str_is(d->kind, "Pod"))
         inspect_pod(&in, d->value);
     else if (mst_str_is(d->api_version, "apps/v1") && count > 0)

@@ -9,6 +9,7 @@
 #include "cluster/tree.h"
 #include "health/health.h"
 #include "inspect/report_internal.h"
+#include "inspect/volcano.h"
 
 struct counting {
     struct mst_status_list *list;
@@ -375,6 +376,15 @@ static void add_child(struct mst_group_status *parent, const struct mst_group_st
         mst_vec_push(&parent->nodes, child->nodes.v[i]);
 }
 
+static void count_queue(struct mst_status_list *list, const struct mst_foreign_group *queue)
+{
+    const struct mst_queue_status status = {
+        queue->meta.name, mst_volcano_queue_rules(queue->spec, queue->phase, &list->arena)
+    };
+    if (status.rules.n)
+        mst_vec_push(&list->queues, status);
+}
+
 static void count_object(struct counting *c, const struct mst_object *object)
 {
     const struct mst_str ns = mst_sym_str(c->list->syms, object->u.meta.namespace_);
@@ -387,6 +397,8 @@ static void count_object(struct counting *c, const struct mst_object *object)
     if (is_pod && object->u.pod.spec.group_name.n)
         mst_vec_push(&c->finished, &object->u.pod);
     mst_adapters_object(c->adapted.adapters, object, true);
+    if (object->kind == MST_KIND_VOLCANO_QUEUE)
+        count_queue(c->list, &object->u.foreign);
     if (object->kind == MST_KIND_API_AVAILABILITY)
         (void)mst_apis_take(&c->list->apis, object, true);
     if ((object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
@@ -452,5 +464,6 @@ void mst_status_done(struct mst_status_list *list)
     for (uint32_t i = 0; i < list->groups.n; i++)
         mst_vec_done(&list->groups.v[i].nodes);
     mst_vec_done(&list->groups);
+    mst_vec_done(&list->queues);
     mst_arena_done(&list->arena);
 }

@@ -36,11 +36,17 @@ struct mst_group_status {
     struct mst_str hold, notes;  /* as in struct mst_adapted_root */
 };
 
+/* A Volcano Queue with rules that muster does not enforce. */
+struct mst_queue_status {
+    struct mst_str name, rules;
+};
+
 struct mst_status_list {
     struct mst_syms *syms;
     struct mst_arena arena;
     struct mst_apis apis;
     MST_VEC(struct mst_group_status) groups;
+    MST_VEC(struct mst_queue_status) queues;
     const struct mst_forest_row *rows;                     /* the groups in tree order */
     uint32_t lone_unschedulable, lone_gated, lone_untried; /* pods without group and node */
     uint32_t pending;                                      /* pods, those of groups included */

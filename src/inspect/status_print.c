@@ -1,6 +1,7 @@
 /*
  * status_print.c - how PodGroups and lone pods stand, as a table and as JSON.
  */
+#include "codec/encoding.h"
 #include "codec/json.h"
 #include "inspect/report_internal.h"
 #include "inspect/status.h"
@@ -144,6 +145,13 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
                            MST_ARG(group->name), MST_ARG(group->notes));
     }
     print_lone(list, out);
+    for (uint32_t i = 0; i < list->queues.n; i++) {
+        mst_buf_text(out, i ? "Volcano Queue " : "\nVolcano Queue ");
+        mst_text_escape(list->queues.v[i].name, false, out);
+        mst_buf_text(out, ": not enforced by muster: ");
+        mst_text_escape(list->queues.v[i].rules, false, out);
+        mst_buf_char(out, '\n');
+    }
 }
 
 /* ---- JSON ---- */
@@ -226,12 +234,28 @@ static void groups_json(struct mst_status_list *list, bool composite, int64_t no
     mst_jw_array_end(w);
 }
 
+static void queues_json(const struct mst_status_list *list, struct mst_json_writer *w)
+{
+    if (!list->queues.n)
+        return;
+    mst_jw_key(w, "volcanoQueues");
+    mst_jw_array_begin(w);
+    for (uint32_t i = 0; i < list->queues.n; i++) {
+        mst_jw_object_begin(w);
+        key_str(w, "name", list->queues.v[i].name);
+        key_str(w, "notEnforced", list->queues.v[i].rules);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
     mst_jw_object_begin(&w);
     groups_json(list, false, now_s, &w);
     groups_json(list, true, now_s, &w);
+    queues_json(list, &w);
     mst_jw_key(&w, "podsWithoutGroup");
     mst_jw_object_begin(&w);
     key_int(&w, "unschedulable", list->lone_unschedulable);

@@ -82,6 +82,12 @@ static uint32_t note_documents(const struct mst_scenario *scenario,
     for (uint32_t at = 0; mst_map_next(&scenario->ignored, &at, &e);)
         mst_buf_printf(&kinds, "%s%llu %.*s", kinds.n ? ", " : "", (unsigned long long)e->value,
                        (int)e->key_n, e->key);
+    uint32_t queues = 0;
+    for (uint32_t i = 0; i < scenario->docs.n; i++)
+        queues += scenario->docs.v[i].object.kind == MST_KIND_VOLCANO_QUEUE &&
+                  scenario->docs.v[i].origin == MST_DOC_WRITTEN;
+    if (queues)
+        mst_buf_printf(&kinds, "%s%u Queue", kinds.n ? ", " : "", queues);
     if (kinds.n)
         add_line(out, MST_STR("ignored"), mst_buf_span(&kinds));
     return count;

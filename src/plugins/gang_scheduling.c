@@ -156,6 +156,7 @@ static struct gang_args read_args(const struct mst_args_reader *r, const struct 
                                           "groups",
                                           "topologyLevels",
                                           "kueueWorkloads",
+                                          "volcanoGroupWait",
                                           MST_TRUST_FIELDS,
                                           "apiVersion",
                                           "kind" };

@@ -221,6 +221,7 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     pod_reset(p);
     p->group = mst_pod_root(queue->o.cluster, pod);
     p->e.priority = row->priority;
+    p->member_order = row->member_order;
     mst_q_stamp(queue, &p->e, now_ns);
     if (p->group != MST_ROW_NONE) {
         mst_q_want_group(queue, p->group);

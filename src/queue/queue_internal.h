@@ -65,13 +65,14 @@ typedef enum { MST_NOTICE_NONE, MST_NOTICE_WAITS, MST_NOTICE_DONE, MST_NOTICE_AG
 
 struct mst_q_pod {
     struct mst_entity e;
-    uint32_t group;  /* mst_pod_root; MST_ROW_NONE: lone */
-    uint32_t list_i; /* place in its group's incomplete or pending list */
-    uint8_t at;      /* mst_q_at */
-    uint8_t notice;  /* mst_q_notice */
-    bool returned;   /* pending, and a popped member of the cycle at hand */
-    int64_t hold_ns; /* held since, MST_Q_NEVER: not held */
-    uint64_t told;   /* hash of the text last told, 0: none */
+    uint32_t group;       /* mst_pod_root; MST_ROW_NONE: lone */
+    uint32_t list_i;      /* place in its group's incomplete or pending list */
+    uint8_t at;           /* mst_q_at */
+    uint8_t notice;       /* mst_q_notice */
+    bool returned;        /* pending, and a popped member of the cycle at hand */
+    int64_t hold_ns;      /* held since, MST_Q_NEVER: not held */
+    uint64_t told;        /* hash of the text last told, 0: none */
+    int64_t member_order; /* copy of the row's */
 };
 
 /* Members in scheduling order: v[begin .. begin + n), with room at both ends. */

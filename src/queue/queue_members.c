@@ -12,12 +12,14 @@
 
 enum { MEMBERS_MIN = 4 };
 
-/* Priority desc, attempts desc, time asc, name asc (scheduling.md 1.1). */
+/* Priority desc, an adapter's order, attempts desc, time asc, name asc (scheduling.md 1.1). */
 bool mst_q_member_before(const struct mst_queue *queue, uint32_t a, uint32_t b)
 {
     const struct mst_entity *x = &queue->pods.v[a].e, *y = &queue->pods.v[b].e;
     if (x->priority != y->priority)
         return x->priority > y->priority;
+    if (queue->pods.v[a].member_order != queue->pods.v[b].member_order)
+        return queue->pods.v[a].member_order < queue->pods.v[b].member_order;
     if (x->attempts != y->attempts)
         return x->attempts > y->attempts;
     if (x->since_ns != y->since_ns)

@@ -111,6 +111,14 @@ static void print_patch(struct mst_json_writer *w, const struct mst_effect *effe
     }
     if (effect->phase)
         print_text(w, "phase", mst_str_of(effect->phase));
+    if (effect->counts.running || effect->counts.succeeded || effect->counts.failed) {
+        mst_jw_key(w, "running");
+        mst_jw_int(w, effect->counts.running);
+        mst_jw_key(w, "succeeded");
+        mst_jw_int(w, effect->counts.succeeded);
+        mst_jw_key(w, "failed");
+        mst_jw_int(w, effect->counts.failed);
+    }
     if (effect->nominated_set) {
         mst_jw_key(w, "nominatedNodeName");
         if (effect->nominated.n)

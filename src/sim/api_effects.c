@@ -130,7 +130,9 @@ static void patch(struct mst_apiserver *server, const struct mst_effect *effect,
     if (effect->phase) {
         served->object.u.foreign.phase = mst_str_of(effect->phase);
         list = &served->object.u.foreign.conditions;
-        list->n = 0; /* a merge patch replaces the list */
+        served->object.u.foreign.counts = effect->counts;
+        if (effect->condition_set)
+            list->n = 0; /* a merge patch replaces the list */
     }
     if (effect->condition_set)
         patch_condition(server, list, &effect->condition);

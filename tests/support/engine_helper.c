@@ -262,11 +262,15 @@ void host_patch(struct host *h, const struct mst_effect *e)
     if (!mst_str_eq(object->u.meta.uid, e->uid))
         return;
     bool is_pod = e->object_kind == MST_KIND_POD;
-    if (e->phase)
+    if (e->phase) {
         object->u.foreign.phase = mst_str_of(e->phase);
-    else if (e->condition_set)
+        object->u.foreign.counts = e->counts;
+        if (e->condition_set)
+            object->u.foreign.conditions = host_conditions(h, &e->condition);
+    } else if (e->condition_set) {
         *(is_pod ? &object->u.pod.status.conditions : &object->u.group.conditions) =
             host_conditions(h, &e->condition);
+    }
     if (e->nominated_set)
         object->u.pod.status.nominated_node_name =
             e->nominated.n ? mst_sym_of(h->syms, e->nominated) : MST_SYM_NONE;
