@@ -31,7 +31,7 @@ enum {
     STREAM_IDLE_MS = 60000,
     SHORT_WATCH_MS = 1000,
     RETRY_AFTER_MAX_S = 300,
-    SERVER_ERRORS_MAX = 3, /* of a first list, before the others stop waiting for it */
+    SERVER_ERRORS_MAX = 3, /* of an awaited list, before the others stop waiting for it */
 };
 
 static void on_timer(evutil_socket_t fd, short what, void *ctx);
@@ -517,10 +517,13 @@ static void failed(struct mst_reflector *r, const struct failure *f, bool opened
         r->relisting = false; /* waiting would stop all scheduling until RBAC is fixed */
         mst_reflector_report(r, MST_API_FORBIDDEN);
     }
-    /* Such as a conversion webhook that is down. */
-    if (f->code >= 500 && r->step == MST_REFLECT_LIST && !r->served &&
-        ++r->server_errors >= SERVER_ERRORS_MAX)
+    /* Such as a conversion webhook that is down. Only what depends on this kind has to wait. */
+    const bool awaited = !r->served || (r->relisting && r->options.optional);
+    if (f->code >= 500 && r->step == MST_REFLECT_LIST && awaited &&
+        ++r->server_errors >= SERVER_ERRORS_MAX) {
+        r->relisting = false;
         mst_reflector_report(r, MST_API_NOT_LISTED);
+    }
     switch (r->step) {
     case MST_REFLECT_LIST: list_failed(r, f); break;
     case MST_REFLECT_STREAM: stream_failed(r, f); break;

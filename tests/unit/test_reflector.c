@@ -532,6 +532,31 @@ static void test_reflector_reports_availability(struct mst_test *t)
     rig_done(&rig);
 }
 
+/* A new leader waits for its lists, but not for ever for one that it can do without. */
+static void test_reflector_failing_relist(struct mst_test *t)
+{
+    for (int optional = 0; optional < 2; optional++) {
+        struct rig rig;
+        rig_init(&rig);
+        struct mst_reflector_options options = plain(&rig);
+        options.optional = optional;
+        options.availability = on_availability;
+        rig.reflector = mst_reflector_new(&options);
+        fake_body(next(t, &rig, "/api/v1/nodes?limit"), NODE_LIST("10", "", NODE("a", "u1", "3")));
+        told(t, &rig, "+a@3 Available . ");
+        mst_reflector_relist(rig.reflector);
+        for (int i = 0; i < 3; i++) {
+            t_ok(t, mst_reflector_health_of(rig.reflector).relisting);
+            fake_answer(next(t, &rig, "/api/v1/nodes?limit"), 500, "no");
+        }
+        told(t, &rig, optional ? "NotListed " : "");
+        t_bool(t, mst_reflector_health_of(rig.reflector).relisting, !optional);
+        fake_body(next(t, &rig, "/api/v1/nodes?limit"), NODE_LIST("11", "", NODE("a", "u1", "3")));
+        told(t, &rig, "Available ");
+        rig_done(&rig);
+    }
+}
+
 /* ---- objects that cannot be read ---- */
 
 #define BAD_NODE(uid, version)                                                                     \
@@ -636,12 +661,13 @@ static void test_reflector_lists_consistently(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_reflector_lists_consistently), T(test_reflector_list_and_watch),
-              T(test_reflector_pages), T(test_reflector_continuation_expires),
-              T(test_reflector_relist_tells_the_difference), T(test_reflector_late_deletion),
-              T(test_reflector_initial_stream), T(test_reflector_initial_stream_refused),
-              T(test_reflector_version_is_lost), T(test_reflector_watch_failures),
-              T(test_reflector_list_failures), T(test_reflector_expiry_after_failures),
-              T(test_reflector_retry_after), T(test_reflector_cut_frame),
-              T(test_reflector_optional), T(test_reflector_reports_availability),
-              T(test_reflector_bad_object_in_a_list), T(test_reflector_bad_object_that_was_good),
-              T(test_reflector_odd_events), T(test_reflector_free))
+              T(test_reflector_failing_relist), T(test_reflector_pages),
+              T(test_reflector_continuation_expires), T(test_reflector_relist_tells_the_difference),
+              T(test_reflector_late_deletion), T(test_reflector_initial_stream),
+              T(test_reflector_initial_stream_refused), T(test_reflector_version_is_lost),
+              T(test_reflector_watch_failures), T(test_reflector_list_failures),
+              T(test_reflector_expiry_after_failures), T(test_reflector_retry_after),
+              T(test_reflector_cut_frame), T(test_reflector_optional),
+              T(test_reflector_reports_availability), T(test_reflector_bad_object_in_a_list),
+              T(test_reflector_bad_object_that_was_good), T(test_reflector_odd_events),
+              T(test_reflector_free))
