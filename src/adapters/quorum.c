@@ -27,6 +27,7 @@ static void adopt_strays(struct mst_layout *l)
 
 struct totals {
     uint32_t bound, pending, initializers;
+    const struct mst_gang_member *newest_success; /* that counts and is no initializer */
 };
 
 static struct totals count_members(const struct mst_foreign_gang *gang, struct mst_layout *l)
@@ -36,8 +37,13 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
         const struct mst_gang_member *m = l->members[i];
         struct mst_gang_part *part = &l->parts.v[m->part];
         if (m->succeeded) { /* not those of an earlier run under the same name */
-            part->succeeded +=
+            const bool counts =
                 l->newest && (gang->has_owner || m->initializer || m->owner == l->newest->owner);
+            const struct mst_gang_member *newest = totals.newest_success;
+            if (counts && !m->initializer &&
+                (!newest || m->meta.created.unix_s > newest->meta.created.unix_s))
+                totals.newest_success = m;
+            part->succeeded += counts;
             part->initializers += m->initializer;
             totals.initializers += m->initializer;
         } else if (mst_gang_owning(m) == gang) {
@@ -50,6 +56,20 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
         }
     }
     return totals;
+}
+
+/* Leaves the successes out while the next wave of an idle gang may still be arriving. */
+static void await_wave(struct mst_layout *l, const struct totals *totals)
+{
+    if (totals->bound || !totals->pending || !totals->newest_success)
+        return;
+    const int64_t end_ns =
+        mst_wave_pause_end_ns(l->newest->meta.created.unix_s,
+                              totals->newest_success->meta.created.unix_s, l->now_ns);
+    if (!end_ns || !mst_layout_before(l, end_ns))
+        return;
+    for (uint32_t i = 0; i < l->parts.n; i++)
+        l->parts.v[i].succeeded = l->parts.v[i].initializers;
 }
 
 /* Children first. Returns whether the root has enough members. */
@@ -104,6 +124,7 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
 {
     adopt_strays(l);
     const struct totals totals = count_members(gang, l);
+    await_wave(l, &totals);
     const struct mst_gang_part *root = &l->parts.v[0];
     const int64_t declared = root->min - totals.initializers;
     const bool enough = count_parts(l), is_short = !enough && totals.pending;

@@ -6,6 +6,8 @@
 #include "api/conditions.h"
 #include "base/map.h"
 
+enum { WAVE_PAUSE_S = 5 };
+
 static bool was_disrupted(const struct mst_pod *pod)
 {
     const struct mst_condition *target =
@@ -50,6 +52,16 @@ uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod)
             restart = mst_sym_str(syms, pod->labels.v[i].value);
     }
     return owner.n ? mst_hash_mix(mst_hash(owner.p, owner.n), mst_hash(restart.p, restart.n)) : 0;
+}
+
+int64_t mst_wave_pause_end_ns(int64_t newest_s, int64_t newest_success_s, int64_t now_ns)
+{
+    const int64_t now_s = now_ns / MST_NS_PER_S;
+    /* A creation time far ahead says nothing. */
+    const bool recent = newest_s > now_s - WAVE_PAUSE_S && newest_s <= now_s + WAVE_PAUSE_S;
+    if (!recent || newest_s <= newest_success_s)
+        return 0;
+    return MST_MIN(newest_s + WAVE_PAUSE_S, INT64_MAX / MST_NS_PER_S) * MST_NS_PER_S;
 }
 
 struct mst_success mst_success_of(const struct mst_syms *syms, const struct mst_pod *pod,

@@ -60,11 +60,19 @@ static inline bool mst_member_is_newer(struct mst_time created, struct mst_str n
                                                   : mst_str_cmp(name, other_name) > 0;
 }
 
-/* What is left of a minimum. Succeeded members only make up for absent ones. */
+/* What is left of a minimum. Succeeded members make up for absent ones, never for pending ones. */
 static inline int64_t mst_minimum_left(int64_t minimum, uint32_t present, uint32_t succeeded)
 {
-    return present < minimum ? minimum - MST_MIN(minimum, (int64_t)succeeded) : minimum;
+    return present < minimum ? MST_MAX(minimum - succeeded, (int64_t)present) : minimum;
 }
+
+/*
+ * A controller creates the next wave of a job pod by pod. While no member runs, the last wave's
+ * successes count only after a pause, or the first pod would start alone. Returns when the pause
+ * ends, or 0 if there is none. The arguments are the creation times of the newest present member
+ * and of the newest success.
+ */
+int64_t mst_wave_pause_end_ns(int64_t newest_s, int64_t newest_success_s, int64_t now_ns);
 
 /* ---- which succeeded pods count for a native gang ---- */
 

@@ -16,12 +16,6 @@
 #include "cluster/tree.h"
 #include "context/context.h"
 
-/*
- * A controller creates the next wave of a job pod by pod. Successes of the last wave count only
- * after a pause of this length, or its first pod would start alone.
- */
-enum { WAVE_PAUSE_S = 5 };
-
 struct record {
     struct mst_success success;
     struct mst_str uid, group_key; /* heap */
@@ -213,13 +207,13 @@ uint32_t mst_successes_count(const struct mst_engine *engine, uint32_t group)
 struct review {
     uint32_t root;
     const struct mst_pod_row *newest; /* of the tree; NULL: no member waits */
-    bool may_pause;
+    bool idle;                        /* no member of the tree is scheduled */
 };
 
-static void pause_until(struct mst_successes *s, uint32_t root, int64_t unix_s)
+static void pause_until(struct mst_successes *s, uint32_t root, int64_t end_ns)
 {
     mst_group_log_add(&s->pausing, root);
-    s->pause_ends_ns = MST_MIN(s->pause_ends_ns, unix_s * MST_NS_PER_S);
+    s->pause_ends_ns = MST_MIN(s->pause_ends_ns, end_ns);
 }
 
 static int64_t minimum_of(struct mst_engine *engine, const struct review *review, uint32_t group)
@@ -232,12 +226,13 @@ static int64_t minimum_of(struct mst_engine *engine, const struct review *review
         g->all_count && group != review->root ? newest_of(&engine->cluster, group) : review->newest;
     const struct mst_success_tally tally = tally_of(g, newest, r);
     const uint32_t succeeded = mst_success_tally_count(&tally, g->declared_min_count);
-    if (succeeded && review->may_pause && review->newest->created.unix_s > tally.last_created_s) {
-        pause_until(engine->successes, review->root, review->newest->created.unix_s + WAVE_PAUSE_S);
+    const int64_t pause_end_ns =
+        mst_wave_pause_end_ns(review->newest->created.unix_s, tally.last_created_s, engine->now_ns);
+    if (succeeded && review->idle && pause_end_ns) {
+        pause_until(engine->successes, review->root, pause_end_ns);
         return g->declared_min_count;
     }
-    return MST_MAX(mst_minimum_left(g->declared_min_count, g->all_count, succeeded),
-                   (int64_t)(g->all_count > 0));
+    return mst_minimum_left(g->declared_min_count, g->all_count, succeeded);
 }
 
 static void review_tree(struct mst_engine *engine, uint32_t root)
@@ -246,11 +241,7 @@ static void review_tree(struct mst_engine *engine, uint32_t root)
     const struct survey s = survey_of(engine, root);
     if (!may_change(s))
         return;
-    struct review review = { root, s.unassigned ? newest_of(c, root) : NULL, false };
-    if (review.newest && !s.scheduled) { /* a creation time far ahead says nothing */
-        const int64_t now_s = engine->now_ns / MST_NS_PER_S, at_s = review.newest->created.unix_s;
-        review.may_pause = at_s > now_s - WAVE_PAUSE_S && at_s <= now_s + WAVE_PAUSE_S;
-    }
+    const struct review review = { root, s.unassigned ? newest_of(c, root) : NULL, !s.scheduled };
     bool changed = false, lowered = false;
     for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(c, root, at)) {
         const int64_t minimum = minimum_of(engine, &review, at);

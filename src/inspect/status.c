@@ -119,9 +119,7 @@ static int64_t declared_minimum(const struct mst_group_status *group)
 /* Without the members that have succeeded. */
 static int64_t minimum_of(const struct mst_group_status *group)
 {
-    const int64_t declared = declared_minimum(group);
-    const int64_t left = mst_minimum_left(declared, group->quorum_present, group->gang.credited);
-    return MST_MAX(left, (int64_t)(declared && group->quorum_present));
+    return mst_minimum_left(declared_minimum(group), group->quorum_present, group->gang.credited);
 }
 
 static void count_quorum(const struct counting *c, struct mst_group_status *group)

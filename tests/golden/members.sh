@@ -119,6 +119,30 @@ run 'a branch that has succeeded counts for its tree'
 saw "$(bound h-3)" 105
 saw "$EVICT|Broken" ''
 
+# waves - a gang of three succeeds at 60 s; then one node is free, and from 300 s three are
+waves() {
+    three; node n1; node n2 "$DELETE: 70s"; node n3 "$DELETE: 70s"
+    node n4 "$AT: 300s"; node n5 "$AT: 300s"
+    for i in 1 2 3; do one $i "$RUN: 60s"; done
+    i=4
+    for at; do one $i "$AT: ${at}s"; i=$((i + 1)); done
+}
+owned() { sed '/kind: Pod,/s|metadata: {|&ownerReferences: [{apiVersion: example.com/v1, kind: Run, name: r, uid: r}], |'; }
+args ''
+for form in native labels volcano; do
+    waves 100 100 | owned >in.yaml
+    run "$form: a last wave below the minimum is all or nothing"
+    saw "$(bound 'g-?[45]')" '300 300'
+
+    waves 100 101 102 | owned >in.yaml
+    run "$form: a wave does not start with its first pod"
+    saw "$(bound 'g-?[456]')" '300 300 300'
+
+    waves 100 | owned >in.yaml
+    run "$form: a last pod starts after the pause"
+    saw "$(bound 'g-?4')" 105
+done
+
 # ---- subgroups of a foreign gang ----
 
 # replicas MINIMUM [ANNOTATIONS_OF_B3] [ANNOTATIONS_OF_THE_GROUP] - a and b, of three pods each
