@@ -43,7 +43,10 @@ const char *mst_devices_release_one(const struct mst_devices *devices,
 /* The same for claims of a PodGroup without scheduled members. `ret_final`: skip preemption. */
 const char *mst_devices_release_for_group(const struct mst_devices *devices, mst_unplaced_pods pods,
                                           struct mst_writes *out, bool *ret_final);
-/* Releases every claim that is reserved only for these pods or, with `groups`, their PodGroups. */
+/* Takes the pods out of reservedFor of the claims that other pods are using. */
+void mst_devices_unreserve(const struct mst_devices *devices, mst_unplaced_pods pods,
+                           struct mst_writes *out);
+/* Releases their claims that are reserved only for pending pods or, with `groups`, PodGroups. */
 void mst_devices_release_all(const struct mst_devices *devices, mst_unplaced_pods pods, bool groups,
                              struct mst_writes *out);
 /*

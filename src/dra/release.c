@@ -113,12 +113,32 @@ const char *mst_devices_release_for_group(const struct mst_devices *d, mst_unpla
     return NULL;
 }
 
-static bool is_reserved_within(const struct mst_claim *claim, const struct mst_map *uids)
+/* Whether each consumer is in `uids` or is another pending pod. */
+static bool is_reserved_in_vain(const struct mst_devices *d, const struct mst_claim *claim,
+                                const struct mst_map *uids)
 {
-    for (uint32_t i = 0; i < mst_claim_consumer_count(claim); i++)
-        if (!mst_map_has(uids, claim->status->consumers.v[i].uid))
+    for (uint32_t i = 0; i < mst_claim_consumer_count(claim); i++) {
+        const struct mst_str uid = claim->status->consumers.v[i].uid;
+        bool pending = mst_map_has(uids, uid);
+        for (uint32_t k = 0; !pending && k < claim->users.n; k++) {
+            const struct mst_pod_row *p = &d->cluster->pods.v[claim->users.v[k]];
+            pending = mst_str_eq(p->uid, uid) && !p->assigned && !p->assumed;
+        }
+        if (!pending)
             return false;
+    }
     return true;
+}
+
+/* A reservation left by a failed binding would keep the claim allocated after its users end. */
+static void unreserve(const struct mst_devices *d, uint32_t pod, const struct mst_use *use,
+                      struct mst_writes *out)
+{
+    if (!use->claim || !use->claim->present || !use->listed || use->for_group || use->extended)
+        return;
+    const struct mst_claim_consumer consumer = mst_consumer_of(d, pod, false);
+    mst_writes_add(out, mst_claim_write(use->claim, MST_WRITE_STATUS,
+                                        mst_json_release(&consumer, 1, false, out->arena), false));
 }
 
 void mst_devices_release_all(const struct mst_devices *d, mst_unplaced_pods pods, bool groups,
@@ -136,11 +156,21 @@ void mst_devices_release_all(const struct mst_devices *d, mst_unplaced_pods pods
         for (uint32_t k = 0; pod && k < pod->uses.n; k++) {
             struct mst_claim *claim = pod->uses.v[k].claim;
             if (is_idle(&pod->uses.v[k]) &&
-                (mst_claim_consumer_count(claim) ? is_reserved_within(claim, &uids)
+                (mst_claim_consumer_count(claim) ? is_reserved_in_vain(d, claim, &uids)
                                                  : is_unavailable(d, &pods.v[i], claim)))
                 deallocate(claim, out);
         }
         (void)delete_leftover(d, pods.v[i].pod, out);
+    }
+}
+
+void mst_devices_unreserve(const struct mst_devices *d, mst_unplaced_pods pods,
+                           struct mst_writes *out)
+{
+    for (uint32_t i = 0; i < pods.n; i++) {
+        const struct mst_pod_claims *pod = mst_pod_claims(d, pods.v[i].pod);
+        for (uint32_t k = 0; pod && k < pod->uses.n; k++)
+            unreserve(d, pods.v[i].pod, &pod->uses.v[k], out);
     }
 }
 

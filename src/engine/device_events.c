@@ -87,6 +87,7 @@ void mst_engine_release_held(struct mst_engine *engine, const struct mst_held *h
     struct mst_writes writes = { .arena = &engine->arena };
     for (uint32_t i = 0; i < count; i++)
         pods.v[i].pod = held[i].pod;
+    mst_devices_unreserve(engine->cluster.devices, pods, &writes);
     mst_devices_release_all(engine->cluster.devices, pods, false, &writes);
     mst_engine_send_writes(engine, &writes);
 }

@@ -29,6 +29,7 @@ static void release_and_wait(const struct mst_view *view, const struct mst_post_
                              mst_unplaced_pods pods, struct mst_status *out)
 {
     struct mst_writes *writes = &in->result->writes;
+    mst_devices_unreserve(view->cluster->devices, pods, writes);
     const uint32_t before = writes->n;
     bool rejected = false;
     for (uint32_t i = 0; i < pods.n; i++)
