@@ -304,6 +304,11 @@ static void advance(struct mst_engine *engine, struct waiter *w, bool poll)
         }
         ready &= state->done;
     }
+    if (ready && engine->cluster.pods.v[pod].node == MST_ROW_NONE &&
+        engine->config->behaviour.withdraw_binds) {
+        give_up(engine, pod, NULL, MST_STR("its node was deleted"));
+        return;
+    }
     if (!ready || w->barrier)
         return;
     end_wait(engine, w, MST_STR_NONE); /* the states are kept until the bind is answered */
@@ -436,9 +441,12 @@ static void resolve(struct mst_engine *engine, struct mst_barrier *barrier)
     for (uint32_t i = 0; !barrier->pending && i < barrier->members.n; i++)
         if ((w = member_of(engine, barrier, i)))
             advance(engine, w, false); /* a node may have gone meanwhile */
-    for (uint32_t i = 0; barrier->failure.n && i < barrier->members.n; i++)
+    for (uint32_t i = 0; i < barrier->members.n; i++)
         if ((w = member_of(engine, barrier, i)) && !has_quorum(&engine->cluster, w->pod))
-            give_up(engine, w->pod, NULL, mst_buf_span(&barrier->failure));
+            give_up(engine, w->pod, NULL,
+                    barrier->failure.n
+                        ? mst_buf_span(&barrier->failure)
+                        : MST_STR("its gang fell below its minimum while claims were written"));
     barrier->due = false;
     if (barrier->pending)
         return;

@@ -96,6 +96,71 @@ static void test_loss_during_pre_bind_binds_nobody(struct mst_test *t)
     }
 }
 
+static void test_gang_that_falls_short_binds_nobody(struct mst_test *t)
+{
+    static const char *const cases[] = { "member terminates", "minimum raised", "group deleted" };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        uint64_t ids[2];
+        struct host *h = gang_in_pre_bind(2, USES("b"), ids);
+        t_case(t, cases[i]);
+        if (i == 0)
+            host_delete(h, "b");
+        else if (i == 1)
+            host_gang(h, "g", 3, NULL);
+        else
+            host_remove(h, MST_KIND_POD_GROUP, "g");
+        host_answer(h, ids[0], NULL);
+        host_answer(h, ids[1], NULL);
+        host_run(h);
+        t_ok(t, !host_saw(h, "bind *"));
+        host_free(h);
+    }
+}
+
+static void test_member_without_claims_loses_its_node(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    add_cluster(h);
+    host_node(h, "n2", "cpu: 32", NULL);
+    host_add(h, (struct host_pod_spec){ .name = "a", .group = "g", .more = USES("a") });
+    host_add(h, (struct host_pod_spec){ .name = "b", .group = "g", .cpu = "16" });
+    host_gang(h, "g", 1, NULL);
+    (void)host_step(h);
+    const uint64_t id = write_of(h, "a").id;
+    host_remove(h, MST_KIND_NODE, "n2");
+    host_answer(h, id, NULL);
+    host_run(h);
+    t_ok(t, host_saw(h, "bind default/a n1") && !host_saw(h, "bind default/b *"));
+    host_free(h);
+}
+
+/* Failed bindings have left the claim reserved for x and y, and x no longer fits. */
+static void test_shared_claim_is_not_kept_by_pending_pods(struct mst_test *t)
+{
+    for (int y_runs = 0; y_runs < 2; y_runs++) {
+        struct host *h = host_new(false);
+        add_cluster(h);
+        host_apply(h, CLAIM("a") "status: {allocation: {devices: {results: [{request: r, driver: "
+                                 "d.io, pool: p, device: d0}]}}, reservedFor: [{resource: pods, "
+                                 "name: x, uid: x}, {resource: pods, name: 'y', uid: 'y'}]}\n");
+        for (const char *name = "xy"; *name; name++)
+            host_apply(h,
+                       mst_arena_printf(&h->arena,
+                                        "{apiVersion: v1, kind: Pod, metadata: {name: '%c', uid: "
+                                        "'%c'}, spec: {%s, " USES("a") ", containers: [{name: "
+                                                                       "c, image: i}]}}",
+                                        *name, *name,
+                                        *name == 'y' && y_runs ? "nodeName: n1"
+                                                               : "nodeSelector: {no: such}")
+                           .p);
+        (void)host_step(h);
+        const struct mst_effect write = write_of(h, "a");
+        t_ok(t, write.id && strstr(write.write.json.body.p, "\"x\""));
+        t_bool(t, write.id && strstr(write.write.json.body.p, "\"allocation\":null"), !y_runs);
+        host_free(h);
+    }
+}
+
 static void test_devices_stay_taken_until_the_watch_catches_up(struct mst_test *t)
 {
     uint64_t ids[2];
@@ -137,6 +202,8 @@ static void test_failing_reserve_releases_earlier_plugins(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_gang_waits_for_claims_but_not_volumes),
               T(test_failed_write_aborts_gang_below_minimum),
-              T(test_loss_during_pre_bind_binds_nobody),
+              T(test_loss_during_pre_bind_binds_nobody), T(test_gang_that_falls_short_binds_nobody),
+              T(test_member_without_claims_loses_its_node),
+              T(test_shared_claim_is_not_kept_by_pending_pods),
               T(test_devices_stay_taken_until_the_watch_catches_up),
               T(test_failing_reserve_releases_earlier_plugins))
