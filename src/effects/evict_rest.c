@@ -19,13 +19,11 @@ static bool is_over(const struct mst_engine *engine, const struct mst_eviction_v
     const struct mst_cluster *c = &engine->cluster;
     if (v->gone || !mst_eviction_same_pod(engine, v) || c->pods.v[v->pod].deleting)
         return true;
-    uint32_t group = c->pods.v[v->pod].group;
-    if (group == MST_ROW_NONE || !mst_whole_below_min(c, group))
-        return mst_pod_victim_unit(c, v->pod) != v->unit;
-    /* The units of such a gang change as it shrinks. */
-    while (group != MST_ROW_NONE && group != v->unit)
-        group = c->groups.v[group].tree.parent;
-    return group != v->unit;
+    /* The units and rows of a foreign gang change as it shrinks or grows. */
+    const uint32_t group = c->pods.v[v->pod].group;
+    if (group != MST_ROW_NONE && c->groups.v[group].adapted)
+        return false;
+    return mst_pod_victim_unit(c, v->pod) != v->unit;
 }
 
 static bool is_broken(const struct mst_eviction *e, uint32_t unit)

@@ -22,6 +22,27 @@ static struct host *four_of_three(void)
     return h;
 }
 
+static void test_a_gang_that_becomes_a_tree_is_completed(struct mst_test *t)
+{
+    struct host *h = foreign_cluster(3);
+    foreign_group(h, KAI, "{minMember: 3}");
+    foreign_pods(h, "abc", SUBGROUP("s"), "");
+    t_str(t, foreign_after(h, 0), "abc");
+    h->evictions = HOST_BINDS_HANG;
+    preemptor(h, "big", "2");
+    host_run(h);
+    const uint64_t last = h->last_eviction;
+    host_delete(h, "a");
+    host_answer(h, last - 1, NULL);
+    host_remove(h, MST_KIND_POD, "big");
+    host_answer(h, last, "the server said no");
+    foreign_group(h, KAI, "{subGroups: [{name: s, minMember: 3}]}");
+    t_str(t, foreign_after(h, 0), "bc");
+    h->evictions = HOST_BINDS_WORK;
+    t_str(t, foreign_after(h, 5), "");
+    host_free(h);
+}
+
 static void test_a_whole_gang_is_completed_after_a_failure(struct mst_test *t)
 {
     struct host *h = four_of_three();
@@ -168,7 +189,8 @@ static void test_victims_of_an_extender_are_settled(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_a_whole_gang_is_completed_after_a_failure),
+MST_TEST_MAIN(T(test_a_gang_that_becomes_a_tree_is_completed),
+              T(test_a_whole_gang_is_completed_after_a_failure),
               T(test_a_new_leader_keeps_a_gang_that_lost_a_spare),
               T(test_a_new_leader_keeps_a_protected_gang), T(test_a_new_leader_completes_a_tree),
               T(test_a_terminating_spare_is_taken_over_alone),
