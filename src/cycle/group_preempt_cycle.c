@@ -10,14 +10,10 @@
 #include "cycle/tree_cycle.h"
 #include "framework/post_filter.h"
 
-/*
- * Upstream leaves the nomination of a member that was not placed; muster only where it still may
- * come true.
- */
-static bool keeps_nomination(const struct mst_engine *engine, uint32_t pod)
+/* Upstream leaves the nomination of a member that was not placed. */
+static bool keeps_nomination(const struct mst_engine *engine)
 {
-    return engine->cluster.nodes.count && (!engine->config->behaviour.clear_stale_nominations ||
-                                           engine->cluster.pods.v[pod].never_preempts);
+    return engine->cluster.nodes.count && !engine->config->behaviour.clear_stale_nominations;
 }
 
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t)
@@ -26,7 +22,7 @@ void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try
         mst_tree_drop_overruled(engine, t);
     for (uint32_t i = 0; i < t->member_count; i++) {
         struct mst_member *m = &t->members[i];
-        bool keeps = !mst_member_fitted(m) && keeps_nomination(engine, m->pod);
+        bool keeps = !mst_member_fitted(m) && keeps_nomination(engine);
         m->nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
     }
 }

@@ -47,12 +47,22 @@ static void look(struct mst_engine *engine)
     struct mst_nominations *n = engine->nominations;
     const struct mst_cluster *c = &engine->cluster;
     struct mst_map still = { 0 };
-    for (uint32_t row = 0; c->nominated_pod_count && row < c->nodes.count; row++) {
+    uint32_t unseen = c->nominated_pod_count;
+    for (uint32_t row = 0; unseen && row < c->nodes.count; row++) {
         for (uint32_t pod = mst_cluster_nominated_first(c, row), next; pod != MST_ROW_NONE;
              pod = next) {
             next = c->pods.v[pod].nominated_next;
+            unseen--;
             look_at(engine, pod, &still);
         }
+    }
+    for (uint32_t pod = 0; unseen && pod < c->pods.n; pod++) { /* their nodes were deleted */
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || p->nominated == MST_SYM_NONE ||
+            mst_nodes_row(&c->nodes, p->nominated) != MST_ROW_NONE)
+            continue;
+        unseen--;
+        look_at(engine, pod, &still);
     }
     mst_map_done(&n->stranded);
     n->stranded = still;

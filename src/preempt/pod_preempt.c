@@ -79,6 +79,17 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
     return false;
 }
 
+/* Whether capacity that was freed on the pod's nominated node is still to arrive. */
+static bool awaits_victims(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    const mst_sym node = c->pods.v[pod].status_nominated;
+    const uint32_t row =
+        node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
+    return row != MST_ROW_NONE &&
+           (victim_is_leaving(c, row, pod) || volumes_are_leaving(x, pod, pick, row));
+}
+
 /* ---- which nodes are tried ---- */
 
 /* Evicting pods may undo this rejection. */
@@ -337,8 +348,11 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
 {
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
-    if (!mst_preempt_eligible(x, pod, pick, &out->message))
+    if (!mst_preempt_eligible(x, pod, pick, &out->message)) {
+        out->clears_nomination =
+            x->fw->view.behaviour.clear_stale_nominations && !awaits_victims(x, pod, pick);
         return;
+    }
     struct search s = {
         .x = x, .verdict = pick->verdict, .steps = x->fw->preemption.search_steps, .trials = trials
     };

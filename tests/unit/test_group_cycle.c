@@ -323,7 +323,7 @@ static void test_group_cycle_topology_constraint_is_not_ignored(struct mst_test 
     host_free(h);
 }
 
-/* 4.6: a rejected member's old nomination; muster clears it unless the pod never preempts. */
+/* 4.6: a rejected member's old nomination; muster clears it, whatever the policy. */
 static void test_group_cycle_old_nominations(struct mst_test *t)
 {
     static const struct {
@@ -334,7 +334,7 @@ static void test_group_cycle_old_nominations(struct mst_test *t)
     } cases[] = {
         { "upstream", true, NULL, true },
         { "muster", false, NULL, false },
-        { "muster, Never", false, "priorityClassName: never", true },
+        { "muster, Never", false, "priorityClassName: never", false },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_new(cases[i].upstream);

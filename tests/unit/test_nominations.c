@@ -84,6 +84,29 @@ static void test_standalone_pod_lacks_its_claim(struct mst_test *t)
     t_ok(t, node_is_given_up(t, h, "a"));
 }
 
+static void test_node_is_deleted(struct mst_test *t)
+{
+    struct host *h = gang_preempts(false);
+    host_gang(h, "g", 3, "priorityClassName: p9");
+    host_remove(h, MST_KIND_POD, "victim");
+    host_remove(h, MST_KIND_NODE, "n1");
+    t_ok(t, is_nominated(h, "a"));
+    host_wait(h, 15);
+    t_ok(t, !is_nominated(h, "a"));
+    host_free(h);
+}
+
+static void test_pod_that_never_preempts(struct mst_test *t)
+{
+    for (int upstream = 0; upstream < 2; upstream++) {
+        struct host *h = full_node(upstream);
+        ADD(h, .name = "a", .status = "nominatedNodeName: n1", .more = "priorityClassName: never7");
+        host_run(h);
+        t_bool(t, is_nominated(h, "a"), upstream);
+        host_free(h);
+    }
+}
+
 static void test_short_hold_keeps_it(struct mst_test *t)
 {
     struct host *h = gang_preempts(false);
@@ -116,4 +139,5 @@ static void test_slow_preemption_keeps_it(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_minimum_is_raised), T(test_group_is_deleted), T(test_new_leader),
               T(test_nominee_is_being_deleted), T(test_standalone_pod_lacks_its_claim),
-              T(test_short_hold_keeps_it), T(test_slow_preemption_keeps_it))
+              T(test_node_is_deleted), T(test_pod_that_never_preempts), T(test_short_hold_keeps_it),
+              T(test_slow_preemption_keeps_it))
