@@ -263,7 +263,9 @@ bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effec
     MST_CALL_STEP_HOOKS(before_pop, engine);
     bool tried = attempt(engine);
     end_step(engine);
-    return tried || out->list.n > 0;
+    /* A gang that gave up placeholders makes the others' quota due for review. */
+    const bool adapts = engine->adapters && mst_adapters_deadline(engine->adapters) <= now_ns;
+    return tried || adapts || out->list.n > 0;
 }
 
 void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)
