@@ -193,6 +193,9 @@ foreach(function clock_gettime pthread_create pthread_join eventfd eventfd_read 
 endforeach()
 register_test(test_daemon_sim sim test_daemon_sim)
 
+file(GLOB engine_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/sim/engine/*.c)
+target_sources(test_engine_sim PRIVATE ${engine_sim_sources})
+
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)

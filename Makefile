@@ -62,9 +62,9 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
 
-seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random scenarios (ten minutes)
+seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random worlds, in JOBS processes
 	@tools/build release $(BUILD)/release test_engine_sim
-	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS)
+	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim

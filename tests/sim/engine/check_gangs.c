@@ -1,0 +1,184 @@
+/*
+ * check_gangs.c - no gang or tree starts below its minimum or outside its domain.
+ */
+#include "fit.h"
+
+struct tally {
+    int have;         /* children that reach their minimum */
+    unsigned zones;   /* of the live members, a bit each */
+    bool binds;       /* in this step */
+    uint64_t decided; /* the step of the earliest attempt behind those bindings */
+    bool overtaken;   /* see is_overtaken */
+};
+
+/*
+ * Members bind one by one as their volumes become ready. If the gang has lost members by then, it
+ * is in the state of one whose bindings fail.
+ */
+static bool is_overtaken(const struct sim *s, int group, uint64_t decided)
+{
+    const struct sim_world *w = &s->world;
+    bool volumes = false, changed = false;
+    for (int i = 0; i < SIM_GROUPS; i++) {
+        if (i != group && (sim_parent(w, i) == SIM_NONE || sim_parent(w, group) == SIM_NONE))
+            continue;
+        volumes |= w->groups[i].extras.volume > SIM_ZONAL;
+        changed |= s->group_changed[i] >= decided;
+    }
+    return volumes && changed;
+}
+
+static struct tally tally_of(const struct sim *s, int group)
+{
+    struct tally t = { .decided = UINT64_MAX };
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (p->group != group)
+            continue;
+        if (sim_is_live(s, i) && s->world.nodes[sim_node_of(s, i)].live)
+            t.zones |= 1u << s->world.nodes[sim_node_of(s, i)].zone;
+        if (s->attempts[i].bound_now && sim_waits(p)) {
+            t.binds = true;
+            t.decided = MST_MIN(t.decided, s->attempts[i].step);
+        }
+    }
+    t.overtaken = t.binds && is_overtaken(s, group, t.decided);
+    return t;
+}
+
+/* The members that can count. A victim whose binding has failed is pending, but cannot. */
+static struct sim_roles existing(const struct sim *s, int group, struct sim_members m)
+{
+    struct sim_roles all = sim_plus(sim_plus(m.live, m.waiting), m.succeeded);
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (p->group == group && s->attempts[i].victim && sim_waits(p) && !s->attempts[i].bound_now)
+            all.n[p->role] = MST_MAX(0, all.n[p->role] - 1);
+    }
+    return all;
+}
+
+/* How many placeholders the nodes could take if nothing were held. */
+static int room_for_executors(const struct sim *s, const struct sim_group *g)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod shape = {
+        .cpu = g->cpu, .memory = g->memory, .zone = g->zone, .tolerates = g->tolerates
+    };
+    const struct sim_load load = sim_load_of(w, &shape);
+    int room = 0;
+    for (int node = 0; node < SIM_NODES; node++) {
+        struct sim_load used = load;
+        for (int i = 0; i < SIM_PODS; i++)
+            if (sim_node_of(s, i) == node && !s->attempts[i].bound_now)
+                used = sim_load_add(used, sim_load_of(w, &w->pods[i]), 1);
+        for (; sim_welcome(w, &shape, node) &&
+               sim_excess(used, sim_capacity_of(w, node), load) == SIM_NONE;
+             used = sim_load_add(used, load, 1))
+            room++;
+    }
+    return room;
+}
+
+/* A task group without pods holds nobody back, but needs quota and room for its placeholders. */
+static bool application_may_run(struct sim *s, int group, struct sim_members m, struct tally t)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_group *g = &w->groups[group];
+    const struct sim_roles exist = existing(s, group, m);
+    const bool starts = !g->placed && !sim_total(m.preparing) && t.decided == s->steps;
+    int need = 0, missing = 0;
+    if (sim_may_have_expired(s, g) && !g->hard)
+        return true;
+    for (int role = 0; role < SIM_ROLES; role++) {
+        const int min = sim_role_min(g, role);
+        need += starts && exist.n[role] ? min : MST_MIN(min, exist.n[role]);
+        missing += exist.n[role] ? 0 : min;
+    }
+    if (starts && missing && w->placeholders != SIM_NEVER) {
+        if (room_for_executors(s, g) < g->min)
+            sim_fail(s, "g%d starts without room for its %d placeholders", group, missing);
+        int left = w->quota_hard;
+        for (int i = 0; i < SIM_PODS; i++)
+            left -= w->pods[i].live && !w->pods[i].deleting && !w->pods[i].other_scheduler;
+        if (w->placeholders == SIM_WITHIN_QUOTA && left < missing &&
+            s->now - w->quota_ns > SIM_SECOND)
+            sim_fail(s, "g%d starts with quota for %d of %d placeholders", group, left, missing);
+    }
+    return sim_total(sim_plus(sim_plus(m.live, m.preparing), m.succeeded)) >= need;
+}
+
+/* Whether the group reaches its minimum, or may run without. */
+static bool may_run(struct sim *s, int group, struct tally t)
+{
+    const struct sim_group *g = &s->world.groups[group];
+    const struct sim_members m = sim_members_of(s, group);
+    const struct sim_roles placed = sim_plus(m.live, m.preparing);
+    if (g->form == SIM_YUNIKORN && (!t.binds || application_may_run(s, group, m, t)))
+        return true;
+    if (sim_suffice(g, placed))
+        return true;
+    if (sim_suffice(g, sim_plus(placed, m.succeeded))) {
+        s->counts[SIM_COUNT_AFTER_SUCCESS] += t.binds;
+        return true;
+    }
+    /* A running foreign gang that lacks members for good has its pending ones scheduled singly. */
+    bool running = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        const int node =
+            p->group == group && !s->attempts[i].bound_now ? sim_node_of(s, i) : SIM_NONE;
+        running |= node != SIM_NONE && s->world.nodes[node].live && !p->deleting;
+    }
+    return g->form != SIM_NATIVE && running &&
+           (t.decided < s->steps || !sim_suffice(g, existing(s, group, m)));
+}
+
+static void check(struct sim *s, const struct sim_group *g, struct mst_str name, struct tally t,
+                  struct tally *parent)
+{
+    const bool runs = g->live && t.have >= (g->gang ? g->min : 1);
+    if (t.binds && !runs && !t.overtaken && (g->gang || t.decided == s->steps))
+        sim_fail(s, "%.*s starts %s", MST_ARG(name),
+                 g->live ? "below its minimum" : "although it does not exist");
+    if (t.binds && g->one_zone && s->any_changed < t.decided && __builtin_popcount(t.zones) > 1)
+        sim_fail(s, "%.*s spans several zones", MST_ARG(name));
+    s->counts[SIM_COUNT_TOPOLOGY] += t.binds && g->one_zone;
+    s->counts[SIM_COUNT_FOREIGN] += t.binds && g->form != SIM_NATIVE;
+    if (!parent || !g->live)
+        return;
+    parent->have += runs;
+    parent->zones |= t.zones;
+    parent->binds |= t.binds;
+    parent->overtaken |= t.overtaken;
+    parent->decided = MST_MIN(parent->decided, t.decided);
+}
+
+static void step(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    struct tally composites[SIM_COMPOSITES] = { { .decided = UINT64_MAX },
+                                                { .decided = UINT64_MAX } };
+    bool any = false;
+    for (int i = 0; i < SIM_PODS; i++)
+        any |= s->attempts[i].bound_now;
+    for (int i = 0; i < SIM_GROUPS && any; i++) {
+        const int parent = sim_parent(w, i);
+        struct tally t = tally_of(s, i);
+        const struct sim_members m = sim_members_of(s, i);
+        t.have = may_run(s, i, t) ? INT32_MAX : 0;
+        check(s, &w->groups[i],
+              mst_arena_printf(&w->event, "g%d (%d live, %d succeeded, minimum %d)", i,
+                               sim_total(m.live), sim_total(m.succeeded), w->groups[i].min),
+              t, parent == SIM_NONE ? NULL : &composites[parent]);
+    }
+    check(s, &w->composites[1], MST_STR("c1"), composites[1], &composites[0]);
+    check(s, &w->composites[0], MST_STR("c0"), composites[0], NULL);
+    s->counts[SIM_COUNT_TREE] += composites[0].binds;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].group != SIM_NONE &&
+            (sim_node_of(s, i) != SIM_NONE || s->attempts[i].preparing))
+            w->groups[w->pods[i].group].placed = true;
+}
+
+const struct sim_check sim_check_gangs = { .step = step };

@@ -1,0 +1,72 @@
+/*
+ * check_health.c - a flat gang is reported Broken, and released, exactly when it is.
+ */
+#include "members.h"
+
+/* The budget that a release would violate, or 0. */
+static int budget_against(const struct sim *s, int group, int live)
+{
+    const int budget = s->world.groups[group].extras.budget;
+    return budget && s->world.budgets[budget - 1].live &&
+                   s->world.budgets[budget - 1].allowed < live
+               ? budget
+               : 0;
+}
+
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    const struct sim_world *w = &s->world;
+    if (e->kind != MST_EFFECT_EVENT || !mst_str_is(e->reason, "GangReleased"))
+        return;
+    if (e->object_kind == MST_KIND_POD && s->attempts[sim_index(e->name)].victim)
+        return; /* each evicted member gets this Event too */
+    s->counts[SIM_COUNT_RELEASE]++;
+    if (!w->release_after_s || s->forbidden)
+        sim_fail(s, "%.*s is released although %s", MST_ARG(e->name),
+                 s->forbidden ? "budgets cannot be listed" : "release is off");
+    const struct sim_group *g = sim_group_of(s, e);
+    for (int group = 0; group < SIM_GROUPS; group++) {
+        if (g != &w->groups[group] || sim_parent(w, group) != SIM_NONE)
+            continue;
+        struct sim_roles live = { 0 }; /* without bindings and evictions that may be retried */
+        for (int i = 0; i < SIM_PODS; i++)
+            if (w->pods[i].group == group && w->pods[i].node != SIM_NONE && !s->attempts[i].victim)
+                live.n[w->pods[i].role] += sim_is_live(s, i);
+        if (sim_suffice(g, live))
+            sim_fail(s, "g%d is released with %d live members of %d", group, sim_total(live),
+                     g->min);
+        if (!g->roles && budget_against(s, group, sim_total(live)))
+            sim_fail(s, "the release of g%d violates its budget", group);
+    }
+}
+
+static void check_gang(struct sim *s, int group)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_group *g = &w->groups[group];
+    const struct sim_members m = sim_members_of(s, group);
+    const int live = sim_total(m.live);
+    bool ours = false, nominated = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        ours |= p->group == group && sim_is_live(s, i) && !p->other_scheduler;
+        nominated |= p->group == group && p->live && p->nominated != SIM_NONE;
+    }
+    if (!g->live || !g->gang || !g->was_true || !ours || sim_parent(w, group) != SIM_NONE)
+        return;
+    const bool broken = g->health.set && mst_str_is(g->health.c.reason, "Broken");
+    /* After a success the gang may be Completing instead. */
+    if (broken ? live >= g->min : live < g->min && !g->had_success)
+        sim_fail(s, "g%d has %d live members of %d, and is %sBroken", group, live, g->min,
+                 broken ? "" : "not ");
+    if (broken && w->release_after_s && !nominated && !budget_against(s, group, live))
+        sim_fail(s, "g%d is Broken, and is not released", group);
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    for (int i = 0; i < SIM_GROUPS && stage == SIM_LATE && !s->o.upstream; i++)
+        check_gang(s, i);
+}
+
+const struct sim_check sim_check_health = { .effect = effect, .rest = rest };

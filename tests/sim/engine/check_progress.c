@@ -1,0 +1,223 @@
+/*
+ * check_progress.c - once faults have stopped, no pod, gang or tree waits that certainly fits. When
+ * the cluster has drained, that is every job that fits the empty cluster.
+ *
+ * A greedy placement by fit.h is the proof that it fits.
+ */
+#include "fit.h"
+
+struct trial {
+    const struct sim *s;
+    enum sim_stage stage;
+};
+
+/* ---- which groups can be judged ---- */
+
+/*
+ * A native group fails as a whole if its members differ in priority, policy or scheduler, or one is
+ * gated. kube-scheduler's greedy pass is complete only for equal members.
+ */
+static bool is_regular(const struct trial *t, int group)
+{
+    const struct sim_world *w = &t->s->world;
+    const struct sim_group *g = &w->groups[group];
+    const struct sim_pod *first = NULL;
+    bool regular = g->live;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (!p->live || p->group != group || (p->other_scheduler && p->node == SIM_NONE))
+            continue;
+        first = first ? first : p;
+        regular &= !p->other_scheduler && p->wish <= SIM_APART;
+        if (g->form == SIM_NATIVE)
+            regular &= p->priority == g->priority && p->never == first->never && !p->gated;
+        if (t->s->o.upstream)
+            regular &= p->app == first->app && p->wish == SIM_NO_WISH;
+        /* After an error it waits for its backoff, not for an event. */
+        if (t->stage == SIM_EARLY && sim_waits(p) && p->cond.set)
+            regular &= !mst_str_is(p->cond.c.reason, "SchedulerError");
+    }
+    return regular;
+}
+
+/* How many more members of each role must fit. False if the group may be waiting for members. */
+static bool need_of(const struct trial *t, int group, struct sim_roles *need)
+{
+    const struct sim_group *g = &t->s->world.groups[group];
+    const struct sim_members m = sim_members_of(t->s, group);
+    const struct sim_roles present = sim_plus(m.live, m.waiting);
+    /*
+     * A native gang without live members first waits for more to be created. If they have no owner,
+     * enough successes may be an earlier run's.
+     */
+    const bool credits =
+        g->form != SIM_NATIVE || ((t->stage != SIM_EARLY || sim_total(m.live)) &&
+                                  (sim_has_job(group) || !sim_suffice(g, m.succeeded)));
+    for (int role = 0; role < SIM_ROLES; role++) {
+        const int min = sim_role_min(g, role);
+        const int credit = credits && present.n[role] < min ? m.succeeded.n[role] : 0;
+        need->n[role] = MST_MAX(0, min - m.live.n[role] - credit);
+    }
+    if (g->form == SIM_YUNIKORN && t->stage == SIM_DRAINED && !g->hard)
+        *need = (struct sim_roles){ 0 }; /* at the latest after its timeout */
+    else if (g->form == SIM_YUNIKORN || g->roles)
+        return sim_suffice(g, present);
+    else if (!sim_suffice(g, sim_plus(present, m.succeeded)) && g->form != SIM_NATIVE &&
+             sim_total(m.live) && t->stage == SIM_LATE)
+        *need = (struct sim_roles){ 0 }; /* a running foreign gang does not wait for lost members */
+    return true;
+}
+
+/* ---- greedy placement ---- */
+
+static bool place_pod(const struct sim *s, struct sim_plan *plan, int pod, int zone)
+{
+    for (int node = 0; node < SIM_NODES; node++)
+        if ((zone == SIM_NONE || s->world.nodes[node].zone == zone) &&
+            sim_plan_place(s, plan, pod, node))
+            return true;
+    return false;
+}
+
+/* Whether the group reaches its minimum in the zone, which may be SIM_NONE. */
+static bool place_members(const struct trial *t, struct sim_plan *plan, int group, int zone)
+{
+    const struct sim_world *w = &t->s->world;
+    struct sim_roles need;
+    if (!need_of(t, group, &need))
+        return false;
+    const bool any_role = !sim_total(need);
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (p->group == group && zone != SIM_NONE && sim_is_live(t->s, i) &&
+            (!w->nodes[p->node].live || w->nodes[p->node].zone != zone))
+            return false;
+    }
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (p->group != group || !sim_waits(p) || p->gated || (!any_role && !need.n[p->role]) ||
+            !place_pod(t->s, plan, i, zone))
+            continue;
+        if (any_role)
+            return true;
+        need.n[p->role]--;
+    }
+    return !any_role && !sim_total(need);
+}
+
+/* `index` counts the groups, then the composites. Changes the plan only on success. */
+static bool place_group(const struct trial *t, struct sim_plan *plan, int index, int zone)
+{
+    static const int children[SIM_COMPOSITES][2] = { { SIM_GROUPS + 1, 2 }, { 0, 1 } };
+    const struct sim_world *w = &t->s->world;
+    const bool leaf = index < SIM_GROUPS;
+    const struct sim_group *g = leaf ? &w->groups[index] : &w->composites[index - SIM_GROUPS];
+    const bool chooses = g->one_zone && zone == SIM_NONE;
+    for (int z = chooses ? 0 : zone; z <= (chooses ? SIM_ZONES - 1 : zone); z++) {
+        struct sim_plan next = *plan;
+        int have = 0;
+        for (int k = 0; k < 2 && !leaf; k++)
+            /* tidy: allow recursion: the tree has three levels */
+            have += place_group(t, &next, children[index - SIM_GROUPS][k], z);
+        if (leaf ? place_members(t, &next, index, z) : have >= (g->gang ? g->min : 1)) {
+            *plan = next;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only a tree that has not started, with all its groups and members that agree in their policy. */
+static bool is_regular_tree(const struct trial *t)
+{
+    const struct sim_world *w = &t->s->world;
+    bool regular = w->composites[0].live && w->composites[1].live && !t->s->o.upstream;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if ((p->live || p->succeeded) && sim_parent(w, p->group) != SIM_NONE)
+            regular &= p->node == SIM_NONE && !p->never && p->wish == SIM_NO_WISH;
+    }
+    for (int group = 0; sim_parent(w, group) != SIM_NONE; group++)
+        regular &= is_regular(t, group);
+    return regular;
+}
+
+/* ---- the check ---- */
+
+/* kube-scheduler misses some changes until its periodic flush. */
+static bool waits_for_flush(const struct sim *s, int pod, int node)
+{
+    const struct sim_world *w = &s->world;
+    bool preempted = false;
+    for (int i = 0; i < SIM_PODS; i++)
+        preempted |= sim_together(w, i, pod) && s->attempts[i].preempted;
+    return w->domains || preempted || s->forsaken[node] ||
+           (w->pods[pod].group != SIM_NONE && s->had_gate[w->pods[pod].group]);
+}
+
+/* A waiting pod that fits together with the rest of its entity, or SIM_NONE. */
+static int find_fitting(const struct trial *t, int *ret_node)
+{
+    const struct sim *s = t->s;
+    const struct sim_world *w = &s->world;
+    const struct sim_plan start = sim_plan_of(s, t->stage == SIM_DRAINED);
+    unsigned seen = 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        const bool tree = sim_parent(w, p->group) != SIM_NONE;
+        const int index = tree ? SIM_GROUPS : p->group;
+        if (!sim_waits(p) || p->gated || (index != SIM_NONE && seen >> index & 1))
+            continue;
+        struct sim_plan plan = start;
+        seen |= index == SIM_NONE ? 0 : 1u << index;
+        if (index == SIM_NONE ? !place_pod(s, &plan, i, SIM_NONE)
+                              : !(tree ? is_regular_tree(t) : is_regular(t, index)) ||
+                                    !place_group(t, &plan, index, SIM_NONE))
+            continue;
+        const int pod = __builtin_ctzll(plan.placed);
+        *ret_node = plan.at[pod];
+        if (!s->o.upstream || t->stage != SIM_EARLY || !waits_for_flush(s, pod, *ret_node))
+            return pod;
+    }
+    return SIM_NONE;
+}
+
+int sim_overdue_pod(const struct sim *s)
+{
+    int node;
+    return find_fitting(&(struct trial){ s, SIM_DRAINED }, &node);
+}
+
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    if (e->kind == MST_EFFECT_EVICT && s->attempted != SIM_NONE)
+        s->attempts[s->attempted].preempted = true;
+    if (e->kind != MST_EFFECT_BIND)
+        return;
+    const int nominated = s->world.pods[sim_index(e->name)].nominated;
+    if (nominated != SIM_NONE && nominated != sim_index(e->node))
+        s->forsaken[nominated] = true;
+}
+
+static void step(struct sim *s)
+{
+    for (int i = 0; i < SIM_PODS && s->o.upstream; i++)
+        if (s->world.pods[i].gated && s->world.pods[i].group != SIM_NONE)
+            s->had_gate[s->world.pods[i].group] = true;
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    int node;
+    const int pod = find_fitting(&(struct trial){ s, stage }, &node);
+    if (pod == SIM_NONE)
+        return;
+    const struct sim_pod *p = &s->world.pods[pod];
+    sim_fail(s, "p%d%s%s waits, although it fits n%d%s: %.*s", pod,
+             p->group == SIM_NONE ? "" : " of ",
+             p->group == SIM_NONE ? "" : sim_name(&s->world.event, 'g', p->group).p, node,
+             stage == SIM_DRAINED ? " of the empty cluster" : "",
+             MST_ARG(p->cond.set ? p->cond.c.message : MST_STR("no condition")));
+}
+
+const struct sim_check sim_check_progress = { .effect = effect, .step = step, .rest = rest };

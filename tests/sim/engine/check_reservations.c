@@ -1,0 +1,125 @@
+/*
+ * check_reservations.c - reservations are disjoint.
+ *
+ * Their nodes are not published. But if they are disjoint, the missing members of all holders fit
+ * the empty cluster at once, which an exhaustive search can refute.
+ */
+#include "fit.h"
+
+enum { STEPS_MAX = 20000 };
+
+/* Devices are counted, as one more resource of their pool. */
+struct packing {
+    const struct sim_world *w;
+    const struct sim_pod *members[SIM_GROUPS * SIM_PODS];
+    int count, steps;
+    struct sim_load used[SIM_NODES];
+    int units[SIM_POOLS];
+};
+
+static int pool_for(enum sim_device device, int node)
+{
+    if (device == SIM_NETWORK)
+        return SIM_NETWORK_POOL;
+    return device == SIM_HALF || device == SIM_FULL ? SIM_PARTITION_POOL + node : node;
+}
+
+/* A claim that is allocated already needs nothing more. */
+static int units_for(const struct sim_world *w, const struct sim_pod *p)
+{
+    const enum sim_device device = p->extras.device;
+    if (!device || device == SIM_SHARED)
+        return 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_claim *c = w->pods[i].group == p->group ? sim_claim_of(w, i) : NULL;
+        if (c && c->units && sim_waits(&w->pods[i]))
+            return 0;
+    }
+    return 1 + (device == SIM_TWO_CARDS || device == SIM_FULL);
+}
+
+/* False only if no assignment exists. Equal members take nodes in ascending order. */
+static bool packs(struct packing *x, int i, int first_node)
+{
+    if (i == x->count || ++x->steps > STEPS_MAX)
+        return true;
+    const struct sim_pod *p = x->members[i];
+    const struct sim_load load = sim_load_of(x->w, p);
+    const int units = units_for(x->w, p);
+    for (int node = first_node; node < SIM_NODES; node++) {
+        const int pool = pool_for(p->extras.device, node);
+        const struct sim_load before = x->used[node], after = sim_load_add(before, load, 1);
+        if (!sim_welcome(x->w, p, node) ||
+            sim_excess(after, sim_capacity_of(x->w, node), load) != SIM_NONE ||
+            x->units[pool] + units > __builtin_popcount(x->w->pools[pool]))
+            continue;
+        x->used[node] = after;
+        x->units[pool] += units;
+        /* tidy: allow recursion: once per member */
+        if (packs(x, i + 1, i + 1 < x->count && x->members[i + 1] == p ? node : 0))
+            return true;
+        x->used[node] = before;
+        x->units[pool] -= units;
+    }
+    return false;
+}
+
+/* The condition of the group's object, or of a pending member. NULL unless it is True. */
+static const struct mst_condition *reservation_of(const struct sim_world *w, int group)
+{
+    const struct sim_group *g = &w->groups[group];
+    const struct sim_cond *cond = &g->reserved;
+    for (int i = 0; i < SIM_PODS && g->form != SIM_NATIVE; i++) {
+        const struct sim_cond *carried = &w->pods[i].carried[SIM_RESERVED];
+        if (w->pods[i].group == group && sim_waits(&w->pods[i]) && carried->set)
+            cond = carried;
+    }
+    return g->live && g->reserves && cond->set && mst_str_is(cond->c.status, "True") ? &cond->c
+                                                                                     : NULL;
+}
+
+/* No more than the condition reports: a gang that has lost members for good may need fewer. */
+static void add_missing_members(const struct sim *s, int group, struct mst_str message,
+                                struct packing *x)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_members m = sim_members_of(s, group);
+    const char *of = strstr(message.p, " of ");
+    mst_assert(of);
+    const int end = x->count + sim_index(mst_str_of(of));
+    for (int role = 0; role < SIM_ROLES; role++) {
+        int missing = sim_role_min(&w->groups[group], role) - m.live.n[role] - m.succeeded.n[role];
+        missing = MST_MIN(missing, m.waiting.n[role]);
+        missing = MST_MIN(missing, end - x->count);
+        for (int i = 0; i < SIM_PODS; i++) {
+            const struct sim_pod *p = &w->pods[i];
+            for (; missing > 0 && p->group == group && p->role == role && sim_waits(p); missing--)
+                x->members[x->count++] = p;
+        }
+    }
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    const struct sim_world *w = &s->world;
+    struct packing x = { .w = w };
+    MST_AUTO(mst_buf) holders = { 0 };
+    int count = 0;
+    (void)stage;
+    for (int group = 0; group < SIM_GROUPS; group++) {
+        const struct mst_condition *c = reservation_of(w, group);
+        /* A gang that waits for provisioned nodes holds only what there is. */
+        if (!c || sim_may_be_dissolved(s, group) ||
+            !mst_str_has_prefix(c->message, "estimated start"))
+            continue;
+        add_missing_members(s, group, c->message, &x);
+        mst_buf_printf(&holders, " g%d", group);
+        count++;
+    }
+    s->counts[SIM_COUNT_DISJOINT] += count > 1;
+    if (count && !packs(&x, 0, 0))
+        sim_fail(s, "the reservations of%.*s do not fit the empty cluster together",
+                 MST_ARG(mst_buf_span(&holders)));
+}
+
+const struct sim_check sim_check_reservations = { .rest = rest };

@@ -1,0 +1,91 @@
+/*
+ * check_status.c - what the API shows: conditions are true, every pending pod has one, and every
+ * nomination and ProvisioningRequest ends.
+ */
+#include "members.h"
+
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    const struct mst_condition *c = &e->condition;
+    if (e->kind != MST_EFFECT_GROUP_STATUS || e->object_kind == MST_KIND_POD)
+        return;
+    const struct sim_group *g = sim_group_of(s, e);
+    const bool marks = mst_str_is(c->type, "DisruptionTarget");
+    if (marks && s->o.upstream)
+        sim_fail(s, "profile upstream marks %.*s", MST_ARG(e->name));
+    if (!g->live || g->uid != (uint32_t)sim_index(e->uid))
+        return;
+    if (marks && !g->whole && !s->world.release_after_s)
+        sim_fail(s, "%.*s is marked, although its pods are evicted singly", MST_ARG(e->name));
+    if (marks && !g->whole && mst_str_is(c->status, "True") && !sim_is_release(e))
+        sim_fail(s, "%.*s is marked as a victim, although its pods are evicted singly",
+                 MST_ARG(e->name));
+    if (!marks && !mst_str_has_prefix(c->type, "scheduling.muster/") && g->was_true &&
+        !mst_str_is(c->status, "True"))
+        sim_fail(s, "the condition of %.*s goes back from True", MST_ARG(e->name));
+}
+
+static void taken_over(struct sim *s)
+{
+    for (int i = 0; i < SIM_GROUPS; i++)
+        if (s->lost_success[i] && !s->o.upstream && !s->world.groups[i].was_true)
+            sim_fail(s, "the new leader does not report that g%d was scheduled", i);
+}
+
+/* Whether a pod is terminating whose end the nominated pod's entity may be waiting for. */
+static bool awaits_victims(const struct sim_world *w, int pod)
+{
+    unsigned nominated = 0, freeing = 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (p->live && p->nominated != SIM_NONE && sim_together(w, i, pod))
+            nominated |= 1u << p->nominated;
+        if (p->live && p->deleting && p->node != SIM_NONE)
+            freeing |= p->extras.device == SIM_NETWORK ? ~0u : 1u << p->node;
+    }
+    return nominated & freeing;
+}
+
+static void check_orders(struct sim *s)
+{
+    const struct sim_world *w = &s->world;
+    uint32_t ordered = 0;
+    for (uint32_t k = 0; k < w->orders.n; k++) {
+        const struct sim_order *o = &w->orders.v[k];
+        if (!o->live || o->kind != MST_KIND_PROVISIONING_REQUEST)
+            continue;
+        const int group = o->owner_kind == 'p' ? w->pods[o->owner].group : o->owner;
+        bool waits = false;
+        for (int i = 0; i < SIM_PODS; i++)
+            waits |= sim_waits(&w->pods[i]) &&
+                     (o->owner_kind == 'c' ? sim_parent(w, w->pods[i].group) != SIM_NONE
+                                           : w->pods[i].group == group);
+        if (!waits && !sim_placeholders_max(s, group))
+            sim_fail(s, "request %s stays, although no pod of its gang waits", o->name.p);
+        if (ordered >> group & 1)
+            sim_fail(s, "request %s is not the only one of its gang", o->name.p);
+        ordered |= 1u << group;
+    }
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    const struct sim_world *w = &s->world;
+    if (s->o.upstream || stage == SIM_EARLY)
+        return;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (!sim_waits(p) || p->gated)
+            continue;
+        if (!p->cond.set)
+            sim_fail(s, "p%d is pending without a condition", i);
+        if (p->nominated != SIM_NONE && !p->nominated_outside && !awaits_victims(w, i))
+            sim_fail(s, "p%d stays nominated to n%d, with no victim to wait for: %.*s", i,
+                     p->nominated, MST_ARG(p->cond.c.message));
+    }
+    check_orders(s);
+}
+
+const struct sim_check sim_check_status = { .effect = effect,
+                                            .taken_over = taken_over,
+                                            .rest = rest };

@@ -1,0 +1,126 @@
+/*
+ * check_victims.c - preemption evicts only pods of lower priority, for a nominated preemptor, and
+ * neither breaks a gang nor violates a budget where one other victim would do.
+ */
+#include "fit.h"
+
+/* A foreign gang has the lowest priority of its members, which is at least this. */
+static int victim_priority(const struct sim_world *w, const struct sim_pod *p)
+{
+    const bool grouped = p->group != SIM_NONE &&
+                         (w->groups[p->group].live || w->groups[p->group].form != SIM_NATIVE);
+    return grouped ? w->groups[p->group].priority : p->priority;
+}
+
+static int preemptor_priority(const struct sim *s)
+{
+    const struct sim_pod *p = &s->world.pods[s->attempted];
+    const struct sim_group *root = sim_root(&s->world, p);
+    return root && root->form == SIM_NATIVE ? root->priority : p->priority;
+}
+
+static bool is_nominated(const struct sim *s)
+{
+    const struct sim_world *w = &s->world;
+    const int group = w->pods[s->attempted].group;
+    bool any = group != SIM_NONE && w->groups[group].form == SIM_YUNIKORN; /* its placeholders */
+    for (int i = 0; i < SIM_PODS; i++)
+        any |= w->pods[i].live && w->pods[i].node == SIM_NONE && w->pods[i].nominated != SIM_NONE &&
+               sim_together(w, i, s->attempted);
+    return any;
+}
+
+/* ---- cheaper victims ---- */
+
+static bool is_covered(const struct sim_world *w, const struct sim_pod *p)
+{
+    return p->extras.budget && w->budgets[p->extras.budget - 1].live;
+}
+
+/* The live members of the pod's flat gang beyond its minimum; -1 if that is no such gang's size. */
+static int surplus_of(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const int group = w->pods[pod].group;
+    if (group == SIM_NONE || sim_parent(w, group) != SIM_NONE || !sim_is_live(s, pod))
+        return -1;
+    const struct sim_group *g = &w->groups[group];
+    const struct sim_members m = sim_members_of(s, group);
+    if (!g->live || !g->gang || g->roles || g->min < 2 || sim_total(m.succeeded))
+        return -1;
+    return sim_total(m.live) - g->min;
+}
+
+/* Whether the standalone preemptor fits once this pod alone is gone. */
+static bool suffices(const struct sim *s, int victim)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *v = &w->pods[victim];
+    if (!sim_is_live(s, victim) || v->node == SIM_NONE || is_covered(w, v) ||
+        v->priority >= preemptor_priority(s) || sim_parent(w, v->group) != SIM_NONE ||
+        (v->group != SIM_NONE && (w->groups[v->group].whole || surplus_of(s, victim) < 1)))
+        return false;
+    struct sim_plan plan = sim_plan_of(s, false);
+    plan.at[victim] = SIM_NONE;
+    return sim_plan_place(s, &plan, s->attempted, v->node);
+}
+
+/* Whether the engine sees no more than the world shows, and no other constraint interferes. */
+static bool can_judge(const struct sim *s)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[s->attempted];
+    bool can = !s->o.upstream && p->group == SIM_NONE && !s->evictions.n && !s->writes.n &&
+               !p->extras.device && !p->extras.volume && p->wish <= SIM_APART;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *o = &w->pods[i];
+        can &= i == s->attempted || !o->live ||
+               (!s->attempts[i].preparing && !(o->group != SIM_NONE && sim_root(w, o)->reserves));
+    }
+    return can;
+}
+
+static void check_alternatives(struct sim *s, int victim)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *v = &w->pods[victim];
+    const bool violates = is_covered(w, v) && !w->budgets[v->extras.budget - 1].allowed;
+    const bool breaks = surplus_of(s, victim) == 0;
+    if ((!violates && !breaks) || v->deleting || !can_judge(s))
+        return;
+    s->counts[SIM_COUNT_VICTIM_JUDGED]++;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *o = &w->pods[i];
+        if (violates && suffices(s, i))
+            sim_fail(s, "p%d is evicted for p%d against its budget, although p%d would do", victim,
+                     s->attempted, i);
+        if (breaks && surplus_of(s, i) > 0 && o->priority <= victim_priority(w, v) &&
+            suffices(s, i))
+            sim_fail(s, "p%d is evicted for p%d and breaks g%d, although the spare p%d would do",
+                     victim, s->attempted, v->group, i);
+    }
+}
+
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    const struct sim_world *w = &s->world;
+    /* Without an attempt it follows from an answer, and its victim or preemptor may be gone. */
+    if (e->kind != MST_EFFECT_EVICT || s->attempted == SIM_NONE)
+        return;
+    const int pod = sim_index(e->name);
+    const struct sim_pod *p = &w->pods[pod];
+    s->counts[SIM_COUNT_EVICTION]++;
+    s->counts[SIM_COUNT_BUDGET] += is_covered(w, p);
+    if (!p->live || p->uid != (uint32_t)sim_index(e->uid) || p->deleting)
+        sim_fail(s, "p%d is evicted in vain", pod);
+    if (s->forbidden)
+        sim_fail(s, "p%d is evicted although budgets cannot be listed", pod);
+    if (victim_priority(w, p) >= preemptor_priority(s))
+        sim_fail(s, "p%d is evicted for p%d, whose priority is no higher", pod, s->attempted);
+    /* With the gate off, victims are evicted before the nomination. */
+    if (s->config.gates.on[MST_GATE_SchedulerAsyncPreemption] && !is_nominated(s))
+        sim_fail(s, "p%d is evicted for p%d, which has no nomination", pod, s->attempted);
+    check_alternatives(s, pod);
+}
+
+const struct sim_check sim_check_victims = { .effect = effect };

@@ -1,0 +1,101 @@
+/*
+ * fit_held.c - whether a pod fits beside reservations and placeholders, wherever they are.
+ *
+ * The API shows which gangs hold a reservation, but neither its nodes nor the pods that it waits
+ * for. A plan for a node is any set of reserved members and of pods that stay, within the node's
+ * capacity. A pod that fits beside every such set fits beside the real one.
+ */
+#include "fit.h"
+
+enum { STEPS_MAX = 2000 };
+
+struct search {
+    struct sim_load items[SIM_PODS]; /* reserved members first */
+    int reserved, count;
+    struct sim_load capacity, newcomers;
+    int steps;
+};
+
+/* Whether a plan that extends `used` leaves too little. Recurses once per item. */
+static bool crowds_out(struct search *x, int first, int end, struct sim_load used)
+{
+    for (int i = first; i < end; i++) {
+        const struct sim_load next = sim_load_add(used, x->items[i], 1);
+        if ((i > first && !memcmp(&x->items[i], &x->items[i - 1], sizeof(next))) ||
+            (i < x->reserved && sim_excess(next, x->capacity, x->items[i]) != SIM_NONE) ||
+            (i >= x->reserved && sim_excess(next, x->capacity, used) != SIM_NONE))
+            continue;
+        if (++x->steps > STEPS_MAX ||
+            sim_excess(sim_load_add(next, x->newcomers, 1), x->capacity, x->newcomers) != SIM_NONE)
+            return true;
+        /* tidy: allow recursion: at most SIM_PODS deep */
+        if (crowds_out(x, i + 1, x->count, next))
+            return true;
+    }
+    return false;
+}
+
+/* A reservation does not keep out pods of higher priority. */
+static bool is_reserved_against(const struct sim_world *w, int member, int pod)
+{
+    const struct sim_pod *m = &w->pods[member], *p = &w->pods[pod];
+    const int priority = p->group == SIM_NONE ? p->priority : w->groups[p->group].priority;
+    return sim_waits(m) && m->group != SIM_NONE && sim_root(w, m)->reserves &&
+           !sim_together(w, member, pod) && m->priority >= priority;
+}
+
+/* Whether the member may matter to the pod by more than its requests. */
+static bool interferes(const struct sim_world *w, const struct sim_pod *m, const struct sim_pod *p)
+{
+    if (m->extras.device && p->extras.device)
+        return true;
+    return w->domains && ((m->wish == SIM_APART && m->from == p->app) ||
+                          (p->wish == SIM_APART && p->from == m->app) ||
+                          (p->wish > SIM_APART && p->app == m->app));
+}
+
+static bool fits_beside_placeholders(const struct sim *s, int pod, int node, struct sim_load *all)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    for (int i = 0; i < SIM_GROUPS; i++) {
+        const struct sim_group *g = &w->groups[i];
+        const int count = sim_placeholders_max(s, i);
+        const struct sim_pod shape = { .cpu = g->cpu, .memory = g->memory };
+        if (count && g->extras.device && p->extras.device)
+            return false;
+        *all = sim_load_add(*all, sim_load_of(w, &shape), count);
+    }
+    return sim_excess(*all, sim_capacity_of(w, node), sim_load_of(w, p)) == SIM_NONE;
+}
+
+bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int pod, int node,
+                          struct sim_load used)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    const struct sim_load wanted = sim_load_add(used, sim_load_of(w, p), 1);
+    struct sim_load all = wanted;
+    if (!fits_beside_placeholders(s, pod, node, &all))
+        return false;
+    struct search x = { .capacity = sim_capacity_of(w, node) };
+    x.newcomers = sim_load_add(sim_load_of(w, p), sim_load_add(all, wanted, -1), 1);
+    for (int i = 0; i < SIM_PODS; i++) {
+        if (!is_reserved_against(w, i, pod))
+            continue;
+        if (interferes(w, &w->pods[i], p))
+            return false;
+        if (sim_welcome(w, &w->pods[i], node))
+            x.items[x.reserved++] = sim_load_of(w, &w->pods[i]);
+    }
+    x.count = x.reserved;
+    for (int i = 0; i < SIM_PODS && x.reserved; i++) {
+        const struct sim_pod *o = &w->pods[i];
+        const bool nominee = o->live && o->nominated == node && i != pod;
+        if ((plan->placed >> i & 1 && plan->at[i] == node) || nominee)
+            x.newcomers = sim_load_add(x.newcomers, sim_load_of(w, o), 1);
+        else if (plan->at[i] == node)
+            x.items[x.count++] = sim_load_of(w, o);
+    }
+    return !crowds_out(&x, 0, x.reserved, (struct sim_load){ 0 });
+}

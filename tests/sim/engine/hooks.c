@@ -1,0 +1,56 @@
+/*
+ * hooks.c - the tables of generators and checks, and the report of a failure.
+ */
+#include <stdarg.h>
+
+#include "sim.h"
+
+const struct sim_feature *const sim_features[] = {
+#define SIM_FEATURE(name) &sim_feature_##name,
+#include "features.def"
+#undef SIM_FEATURE
+    NULL
+};
+
+const struct sim_check *const sim_checks[] = {
+#define SIM_CHECK(name) &sim_check_##name,
+#include "checks.def"
+#undef SIM_CHECK
+    NULL
+};
+
+static void print_world(const struct sim *s)
+{
+    const struct sim_world *w = &s->world;
+    for (int i = 0; i < SIM_GROUPS; i++) {
+        const struct sim_group *g = &w->groups[i];
+        if (g->live)
+            printf("#   now g%d: form %d %s %d%s%s%s%s\n", i, g->form, g->gang ? "gang" : "basic",
+                   g->min, g->roles ? " roles" : "", g->whole ? " whole" : "",
+                   g->one_zone ? " one zone" : "", g->reserves ? " reserves" : "");
+    }
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (p->live || p->succeeded)
+            printf("#   now p%d: g%d role %d prio %d n%d%s nominated %d%s%s%s%s%s\n", i, p->group,
+                   p->role, p->priority, p->node,
+                   p->node != SIM_NONE && !w->nodes[p->node].live ? " (deleted)" : "", p->nominated,
+                   p->succeeded ? " succeeded" : "", p->deleting ? " terminating" : "",
+                   p->gated ? " gated" : "", p->other_scheduler ? " other" : "",
+                   s->attempts[i].preparing ? " preparing" : "");
+    }
+}
+
+void sim_fail(struct sim *s, const char *format, ...)
+{
+    if (s->failed)
+        return;
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(s->failure, sizeof(s->failure), format, args);
+    va_end(args);
+    s->failed = true;
+    if (s->o.trace)
+        print_world(s);
+    sim_trace(s, "  FAILED: %s\n", s->failure);
+}

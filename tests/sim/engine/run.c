@@ -1,0 +1,236 @@
+/*
+ * run.c - the phases of a run: faults, rest, single changes, and the cluster draining.
+ */
+#include "plugins/registry.h"
+#include "sim.h"
+
+enum {
+    OPS = 120,
+    PROBES = 12,
+    ROUNDS_MAX = 200,
+    IDLE_MINUTES_MAX = 30, /* provisioned nodes are held for 20 */
+};
+
+/* Each feature has its own draw, so that a new one leaves the choice of the others as it is. */
+static uint32_t choose_features(const struct sim_options *o)
+{
+    uint32_t features = 0;
+    for (int f = 0; sim_features[f]; f++) {
+        const struct sim_feature *feature = sim_features[f];
+        struct mst_rng rng;
+        mst_rng_init(&rng, o->seed ^ mst_hash(feature->name, strlen(feature->name)));
+        if ((int)mst_rng_below(&rng, 100) < feature->percent &&
+            !(feature->muster_only && o->upstream))
+            features |= 1u << f;
+    }
+    return features & ~o->without;
+}
+
+static void configure(struct sim *s)
+{
+    struct mst_gates *gates = &s->config.gates;
+    s->registry = mst_plugins_registry();
+    s->config.upstream = s->o.upstream;
+    mst_gates_default(gates, s->o.upstream);
+    if (s->o.seed % 5 == 0)
+        gates->on[MST_GATE_SchedulerAsyncPreemption] = false;
+    gates->on[MST_GATE_GenericWorkload] = true;
+    gates->on[MST_GATE_TopologyAwareWorkloadScheduling] |= s->world.topology || s->world.trees;
+    gates->on[MST_GATE_CompositePodGroup] |= s->world.trees;
+    MST_AUTO(mst_buf) args = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    SIM_FEATURES(s, configure, &args);
+    if (args.n) {
+        sim_trace(s, "  GangScheduling: %.*s\n", MST_ARG(mst_buf_span(&args)));
+        const struct mst_str text = mst_arena_printf(
+            &s->world.arena,
+            "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
+            "profiles: [{pluginConfig: [{name: GangScheduling, args: {%.*s}}]}]\n",
+            MST_ARG(mst_buf_span(&args)));
+        const bool valid = mst_config_read(&s->config, &s->registry, s->world.syms, text, &diags);
+        mst_assert(valid);
+    } else {
+        mst_config_default(&s->config, &s->registry);
+    }
+    if (!s->o.upstream) /* the periodic flush would hide a lost requeue */
+        s->config.unschedulable_timeout_s = 1000000;
+}
+
+static void start(struct sim *s, const struct sim_options *o)
+{
+    struct sim_world *w = &s->world;
+    *s = (struct sim){ .o = *o,
+                       .features = choose_features(o),
+                       .random_ties = o->seed % 3 == 0,
+                       .now = INT64_C(1700000000) * SIM_SECOND + 123456789 };
+    sim_trace(s, "  --- profile %s%s ---\n", o->upstream ? "upstream" : "muster",
+              o->prying ? ", with explanations" : "");
+    for (int f = 0; sim_features[f]; f++)
+        if (s->features >> f & 1)
+            sim_trace(s, "  with %s\n", sim_features[f]->name);
+    mst_rng_init(&w->rng, o->seed);
+    mst_rng_init(&s->pry, ~o->seed);
+    w->domains = o->seed % 3 == 1;
+    w->restarts = o->seed % 4 == 2;
+    w->topology = o->seed % 7 < 3;
+    w->trees = o->seed % 11 < 4;
+    w->gpus = o->seed % 13 < 5;
+    w->syms = mst_syms_new();
+    for (int i = 0; o->prying && i < 500; i++) /* decisions must not depend on symbol numbers */
+        (void)mst_sym_of(w->syms, sim_name(&w->arena, 'x', i));
+    for (int i = o->prying ? SIM_NODES : 0; i-- > 0;)
+        (void)mst_sym_of(w->syms, sim_name(&w->arena, 'n', i));
+    for (int i = 0; i < SIM_PODS; i++)
+        w->pods[i].nominated = w->pods[i].node = w->pods[i].group = SIM_NONE;
+    configure(s);
+    sim_new_engine(s);
+}
+
+void sim_done(struct sim *s)
+{
+    mst_engine_free(s->engine);
+    mst_effects_done(&s->out);
+    mst_config_done(&s->config);
+    mst_vec_done(&s->binds);
+    mst_vec_done(&s->evictions);
+    mst_vec_done(&s->writes);
+    mst_vec_done(&s->parts);
+    mst_vec_done(&s->blows);
+    mst_vec_done(&s->world.claims);
+    mst_vec_done(&s->world.orders);
+    mst_arena_done(&s->world.arena);
+    mst_arena_done(&s->world.event);
+    mst_arena_done(&s->pry_arena);
+    mst_syms_free(s->world.syms);
+}
+
+static void check_rest(struct sim *s, enum sim_stage stage)
+{
+    sim_trace(s, "  --- check %d ---\n", stage);
+    for (int i = 0; i < SIM_PODS; i++)
+        s->attempts[i].preparing = false;
+    SIM_CHECKS(s, rest, stage);
+    s->rested |= stage == SIM_LATE;
+    mst_arena_reset(&s->world.event);
+}
+
+/* A binding or an eviction is a change too, which can cost another initial backoff. */
+static void check_soon(struct sim *s)
+{
+    for (uint64_t before = UINT64_MAX, n = 0; before != s->moves && !s->failed; n++) {
+        if (n == ROUNDS_MAX)
+            sim_fail(s, "bindings, evictions, writes or nominations never stop");
+        before = s->moves;
+        sim_wait(s, 3 * SIM_SECOND);
+    }
+    check_rest(s, SIM_EARLY);
+}
+
+/* A gang is Broken after 30 s, and may then be released. */
+static void outlast_timers(struct sim *s)
+{
+    const int64_t quiet_ns = (35 + s->world.release_after_s) * SIM_SECOND;
+    for (int n = 0; !s->failed && (!n || s->now - s->last_placement_ns < quiet_ns); n++) {
+        if (n == ROUNDS_MAX)
+            sim_fail(s, "bindings or evictions never stop");
+        sim_wait(s, quiet_ns);
+    }
+}
+
+static void ungate(struct sim *s, int percent)
+{
+    for (int i = 0; i < SIM_PODS; i++) {
+        struct sim_pod *p = &s->world.pods[i];
+        if (p->live && p->gated && sim_chance(&s->world, percent)) {
+            p->gated = false;
+            sim_send_pod(s, i);
+        }
+    }
+}
+
+static void come_to_rest(struct sim *s)
+{
+    sim_trace(s, "  --- faults stop ---\n");
+    s->calm = true;
+    (void)sim_sync(s, 100);
+    sim_answer_all(s);
+    for (int i = 0; i < SIM_PODS; i++) /* victims end */
+        if (s->world.pods[i].live && s->world.pods[i].disrupted)
+            sim_remove_pod(s, i);
+    ungate(s, 90); /* a gated member would hide its group from the checks */
+    sim_wait(s, (s->o.upstream ? 60 : 20) * SIM_SECOND);
+    check_soon(s);
+    const uint64_t moves = s->moves;
+    if (s->o.upstream)
+        sim_wait(s, 360 * SIM_SECOND);
+    else
+        outlast_timers(s);
+    /* kube-scheduler can leave a group that preempts after one flush gated until the next. */
+    if (s->o.upstream && s->moves != moves)
+        sim_wait(s, 360 * SIM_SECOND);
+    check_rest(s, SIM_LATE);
+}
+
+/* Two changes in quick succession. Neither a backoff nor a flush may be needed to act on them. */
+static void probe(struct sim *s)
+{
+    sim_trace(s, "  --- probe ---\n");
+    sim_single_op(s);
+    sim_wait(s, SIM_SECOND / 3);
+    sim_single_op(s);
+    check_soon(s);
+}
+
+/* Terminating pods go and running ones succeed. True if there were any. */
+static bool end_pods(struct sim *s)
+{
+    bool any = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (!p->live || (!p->deleting && p->node == SIM_NONE))
+            continue;
+        any = true;
+        if (p->deleting)
+            sim_remove_pod(s, i);
+        else
+            sim_finish_pod(s, i, true);
+    }
+    return any;
+}
+
+/* Pods end as soon as they run, until no job is left that fits the empty cluster. */
+static void drain(struct sim *s)
+{
+    const uint64_t binds = s->counts[SIM_COUNT_BIND];
+    sim_trace(s, "  --- the cluster drains ---\n");
+    ungate(s, 100);
+    for (int idle = 0; !s->failed && idle <= IDLE_MINUTES_MAX;) {
+        if (end_pods(s)) {
+            check_soon(s);
+            idle = 0;
+        } else if (!idle || sim_overdue_pod(s) != SIM_NONE) {
+            sim_wait(s, (idle++ ? 60 : 15) * SIM_SECOND);
+        } else {
+            break;
+        }
+    }
+    s->counts[SIM_COUNT_DRAINED] += s->counts[SIM_COUNT_BIND] - binds;
+    check_rest(s, SIM_DRAINED);
+}
+
+void sim_run(struct sim *s, const struct sim_options *options)
+{
+    start(s, options);
+    sim_populate(s);
+    for (int i = 0; i < OPS && !s->failed; i++) {
+        if (s->o.seed % 13 < 2 && (i == 0 || i == OPS * 2 / 3))
+            sim_set_forbidden(s, i == 0);
+        sim_op(s);
+    }
+    if (!s->failed)
+        come_to_rest(s);
+    for (int i = 0; i < PROBES && !s->o.upstream && !s->failed; i++)
+        probe(s);
+    if (!s->o.upstream && !s->failed)
+        drain(s);
+}

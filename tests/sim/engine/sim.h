@@ -1,0 +1,260 @@
+/*
+ * sim.h - one run of the engine simulation: the world, the engine and the requests in flight.
+ *
+ * A generator (gen_*.c, features.def) adds a feature to the world. A check (check_*.c, checks.def)
+ * judges the engine from the world and the effects. Only check_cache.c looks into the engine, and
+ * nothing that it sees there excuses a fault.
+ */
+#ifndef MST_SIM_H
+#define MST_SIM_H
+
+#include <stdio.h>
+
+#include "engine/engine.h"
+#include "world.h"
+
+#define SIM_SECOND INT64_C(1000000000)
+
+enum sim_count {
+#define SIM_COUNT(id, description) SIM_COUNT_##id,
+#include "counts.def"
+#undef SIM_COUNT
+    SIM_COUNTS
+};
+
+/* A binding or an eviction in flight. */
+struct sim_request {
+    uint64_t effect_id;
+    int pod, node;
+    uint32_t uid, cycle;
+    bool release;
+};
+
+struct sim_write {
+    uint64_t effect_id;
+    mst_kind kind;
+    struct mst_str name, uid;
+    struct mst_write_payload payload;
+};
+
+/* What the effects tell about a pod's last attempt. */
+struct sim_attempt {
+    uint64_t step;
+    bool preparing; /* it may be assumed on an unknown node while claims or volumes are written */
+    bool bound_now; /* by the current step */
+    bool preempted; /* at any time */
+    bool victim;    /* of an eviction, which may be retried */
+};
+
+/* An eviction of a member, and what became of it. */
+struct sim_part {
+    int pod, group;
+    uint32_t uid, group_uid, cycle;
+    bool whole, went;
+};
+
+/* The members that a foreign gang ran when a preemption took the first of them. */
+struct sim_blow {
+    int group;
+    uint32_t cycle;
+    struct sim_group gang;
+    int succeeded[SIM_ROLES];
+    struct sim_blow_member {
+        uint32_t uid; /* 0: no live member */
+        int role;
+    } members[SIM_PODS];
+};
+
+struct sim_options {
+    uint64_t seed;
+    bool upstream;
+    bool prying; /* explain, and step early: none of it may change a decision */
+    bool trace;
+    uint32_t without; /* a bit for each feature that stays off */
+};
+
+struct sim {
+    struct sim_options o;
+    struct sim_world world;
+    uint32_t features; /* a bit each */
+    struct mst_registry registry;
+    struct mst_config config;
+    struct mst_engine *engine;
+    struct mst_effects out;
+    int64_t now;
+    uint64_t steps;
+    bool random_ties;
+    bool forbidden; /* budgets and Services cannot be listed */
+    bool calm;      /* no more faults: watches and controllers are prompt, every write works */
+    bool rested;    /* and all backoffs after faults are over */
+
+    MST_VEC(struct sim_request) binds;
+    MST_VEC(struct sim_request) evictions;
+    MST_VEC(struct sim_write) writes;
+    struct sim_attempt attempts[SIM_PODS];
+    int attempted;             /* a pod of this step's attempt, or SIM_NONE */
+    uint32_t cycles_before;    /* of the engines before this one */
+    uint64_t first_attempt_id; /* of this engine, once there was one */
+
+    /* The number of steps before the last change that an earlier attempt could not foresee. */
+    uint64_t node_changed[SIM_NODES], group_changed[SIM_GROUPS], any_changed;
+
+    uint64_t hash; /* of every effect with its time */
+    uint64_t effects;
+    uint64_t moves; /* effects that bind, evict, write, or change a nomination or reservation */
+    int64_t last_placement_ns; /* of a binding or an eviction */
+    uint64_t counts[SIM_COUNTS];
+
+    MST_VEC(struct sim_part) parts;
+    MST_VEC(struct sim_blow) blows;
+    bool lost_success[SIM_GROUPS]; /* the last restart lost the group's condition */
+    bool forsaken[SIM_NODES];      /* a pod that was nominated here was bound elsewhere */
+    bool had_gate[SIM_GROUPS];
+    struct mst_rng pry;
+    struct mst_arena pry_arena;
+    bool failed;
+    char failure[600];
+};
+
+/* Keeps the first failure. */
+void sim_fail(struct sim *s, const char *format, ...) MST_PRINTF(2, 3);
+#define sim_trace(s, ...) ((s)->o.trace ? (void)printf("# " __VA_ARGS__) : (void)0)
+
+/* ---- generators and checks (hooks.c); every hook is optional ---- */
+
+struct sim_feature {
+    const char *name;
+    int percent;      /* of the worlds */
+    bool muster_only; /* not in profile upstream */
+    /* Appends arguments of GangScheduling in YAML, each with a final comma. */
+    void (*configure)(struct sim *s, struct mst_buf *args);
+    /* Draws its part of a group's shape, or of a standalone pod's. */
+    void (*design)(struct sim *s, struct sim_extras *extras);
+    void (*begin)(struct sim *s);
+    void (*list)(struct sim *s); /* sends its objects to a new engine */
+    void (*op)(struct sim *s);   /* may change the world */
+    void (*pod_added)(struct sim *s, int pod);
+    void (*pod_ended)(struct sim *s, int pod);
+    void (*decorate)(struct sim *s, const struct sim_pod *p, struct mst_pod *pod);
+    /* Its controllers and watches catch up, each object by that chance. True if any did. */
+    bool (*sync)(struct sim *s, int percent);
+    /* Carries out a write to one of these kinds. Returns NULL, or why the server refuses it. */
+    uint64_t kinds;
+    const char *(*write)(struct sim *s, const struct sim_write *write);
+};
+
+enum sim_stage {
+    SIM_EARLY,  /* seconds after the last change */
+    SIM_LATE,   /* every short timer has expired */
+    SIM_DRAINED /* and every running pod has ended */
+};
+
+struct sim_check {
+    void (*effect)(struct sim *s, const struct mst_effect *e); /* before it is carried out */
+    void (*step)(struct sim *s);                               /* after its effects */
+    void (*answered)(struct sim *s, mst_effect_kind kind, const struct sim_request *r, bool done);
+    void (*restarted)(struct sim *s);  /* before the new engine learns anything */
+    void (*taken_over)(struct sim *s); /* after its first step */
+    void (*rest)(struct sim *s, enum sim_stage stage);
+};
+
+#define SIM_FEATURE(name) extern const struct sim_feature sim_feature_##name;
+#include "features.def"
+#undef SIM_FEATURE
+#define SIM_CHECK(name) extern const struct sim_check sim_check_##name;
+#include "checks.def"
+#undef SIM_CHECK
+
+/* Both end with NULL. */
+extern const struct sim_feature *const sim_features[];
+extern const struct sim_check *const sim_checks[];
+
+/* Calls a hook of every feature of this world, or of every check. */
+#define SIM_FEATURES(s, hook, ...)                                                                 \
+    for (int f_ = 0; sim_features[f_]; f_++)                                                       \
+        if ((s)->features >> f_ & 1 && sim_features[f_]->hook)                                     \
+    sim_features[f_]->hook((s), ##__VA_ARGS__)
+#define SIM_CHECKS(s, hook, ...)                                                                   \
+    for (int c_ = 0; sim_checks[c_] && !(s)->failed; c_++)                                         \
+        if (sim_checks[c_]->hook)                                                                  \
+    sim_checks[c_]->hook((s), ##__VA_ARGS__)
+
+/* ---- watch.c ---- */
+
+void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *object);
+void sim_send_node(struct sim *s, int i);
+void sim_send_pod(struct sim *s, int i);
+void sim_send_group(struct sim *s, int i);
+void sim_send_group_gone(struct sim *s, int i);
+void sim_send_success(struct sim *s, int i);
+void sim_set_forbidden(struct sim *s, bool forbidden);
+/* Removes a live pod, or the object of a succeeded one. */
+void sim_remove_pod(struct sim *s, int i);
+void sim_finish_pod(struct sim *s, int i, bool success);
+/* Watches and controllers catch up, each object by that chance. True if any did. */
+bool sim_sync(struct sim *s, int percent);
+/* Sends all objects, as to a new engine. */
+void sim_list(struct sim *s);
+/* Records a change to the node or the group, or SIM_NONE, that the engine did not ask for. */
+void sim_changed(struct sim *s, int node, int group);
+
+/* ---- server.c ---- */
+
+/* Checks the effects of a step and carries them out, or queues them. */
+void sim_take_effects(struct sim *s);
+/* The group that an effect names, or the group of the pod that it names; else NULL. */
+struct sim_group *sim_group_of(struct sim *s, const struct mst_effect *e);
+bool sim_is_release(const struct mst_effect *e);
+
+/* ---- answers.c ---- */
+
+bool sim_bind_refused(const struct sim_pod *p, const struct sim_request *b);
+void sim_answer_bind(struct sim *s, uint32_t k);
+void sim_answer_eviction(struct sim *s, uint32_t k);
+void sim_answer_write(struct sim *s, uint32_t k);
+void sim_answer_all(struct sim *s);
+/* Each request in flight has happened or not, and nobody is told. */
+void sim_lose_answers(struct sim *s);
+void sim_remove_node(struct sim *s, int node);
+
+/* ---- steps.c ---- */
+
+/* True if anything happened. */
+bool sim_step(struct sim *s);
+/* Takes the bindings that an event about a claim or a volume has completed. */
+void sim_collect(struct sim *s);
+void sim_wait(struct sim *s, int64_t ns);
+void sim_new_engine(struct sim *s);
+void sim_restart(struct sim *s);
+
+/* ---- ops.c ---- */
+
+void sim_add_node(struct sim *s, int i);
+/* The first nodes, and the shapes of all groups. */
+void sim_populate(struct sim *s);
+/* A few changes, answers or a wait, and some steps. */
+void sim_op(struct sim *s);
+/* One change, and no step. */
+void sim_single_op(struct sim *s);
+
+/* ---- run.c ---- */
+
+/* A whole run. The result is in `failed`, `failure`, `hash` and `counts`. */
+void sim_run(struct sim *s, const struct sim_options *options);
+void sim_done(struct sim *s);
+
+/* ---- of generators and checks ---- */
+
+/* gen_adapters.c: the object of a foreign group. */
+struct mst_object *sim_foreign_object(struct sim_world *w, int i);
+/* Adds the annotations that every form of foreign gang takes. */
+void sim_annotate_foreign(struct sim_world *w, const struct sim_group *g, struct mst_meta *meta);
+/* gen_devices.c: the claim that a pod names or owns, or NULL. */
+const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod);
+/* check_cache.c: explains something at random; checks that no parked group could start. */
+void sim_pry(struct sim *s);
+void sim_check_parked(struct sim *s);
+/* check_progress.c: a waiting pod whose job fits the empty cluster, or SIM_NONE. */
+int sim_overdue_pod(const struct sim *s);
+
+#endif

@@ -1,0 +1,204 @@
+/*
+ * watch.c - tells the engine about the world's objects, at once or late.
+ */
+#include "api/availability.h"
+#include "sim.h"
+
+void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *object)
+{
+    const struct mst_event event = { .kind = kind, .object = object };
+    mst_engine_event(s->engine, &event, s->now);
+    mst_arena_reset(&s->world.event);
+}
+
+void sim_changed(struct sim *s, int node, int group)
+{
+    s->any_changed = s->steps;
+    if (node != SIM_NONE)
+        s->node_changed[node] = s->steps;
+    if (group != SIM_NONE)
+        s->group_changed[group] = s->steps;
+}
+
+void sim_send_node(struct sim *s, int i)
+{
+    const struct sim_node *n = &s->world.nodes[i];
+    sim_trace(s, "  set n%d cpu %lld memory %lld pods %lld z%d%s%s\n", i, (long long)n->cpu,
+              (long long)n->memory, (long long)n->pods, n->zone, n->tainted ? " tainted" : "",
+              n->unschedulable ? " cordoned" : "");
+    sim_send(s, MST_EVENT_SET, sim_node_object(&s->world, i));
+}
+
+/* ---- pods ---- */
+
+static struct mst_object *pod_object(struct sim *s, int i)
+{
+    struct mst_object *o = sim_plain_pod_object(&s->world, i);
+    SIM_FEATURES(s, decorate, &s->world.pods[i], &o->u.pod);
+    return o;
+}
+
+void sim_send_pod(struct sim *s, int i)
+{
+    sim_trace(s, "  set p%d\n", i);
+    s->world.pods[i].dirty = false;
+    sim_send(s, MST_EVENT_SET, pod_object(s, i));
+}
+
+static struct mst_object *finished_object(struct sim *s, int i, bool success)
+{
+    struct mst_object *o = pod_object(s, i);
+    o->u.pod.status.phase = sim_sym(&s->world, success ? "Succeeded" : "Failed");
+    return o;
+}
+
+/* As the daemon's second watch delivers it. */
+static struct mst_object *success_object(struct sim *s, int i)
+{
+    struct mst_object *o = finished_object(s, i, true);
+    if (s->world.success_watch) {
+        const struct mst_meta meta = o->u.meta;
+        *o = (struct mst_object){ .kind = MST_KIND_SUCCEEDED_POD, .u.foreign.meta = meta };
+    }
+    return o;
+}
+
+void sim_send_success(struct sim *s, int i)
+{
+    if (s->world.success_watch)
+        sim_send(s, MST_EVENT_SUCCEEDED, finished_object(s, i, true));
+    sim_send(s, MST_EVENT_SET, success_object(s, i));
+}
+
+static void end_pod(struct sim *s, int i)
+{
+    s->world.pods[i].live = false;
+    s->attempts[i].preparing = false;
+    sim_changed(s, SIM_NONE, s->world.pods[i].group);
+}
+
+void sim_remove_pod(struct sim *s, int i)
+{
+    struct sim_pod *p = &s->world.pods[i];
+    sim_trace(s, "  remove p%d\n", i);
+    end_pod(s, i);
+    if (p->succeeded) {
+        p->succeeded = false;
+        sim_send(s, MST_EVENT_REMOVE, success_object(s, i));
+        return;
+    }
+    sim_send(s, MST_EVENT_REMOVE, pod_object(s, i));
+    SIM_FEATURES(s, pod_ended, i);
+}
+
+void sim_finish_pod(struct sim *s, int i, bool success)
+{
+    struct sim_world *w = &s->world;
+    sim_trace(s, "  p%d has %s\n", i, success ? "succeeded" : "failed");
+    end_pod(s, i);
+    w->pods[i].succeeded = success;
+    if (success && w->pods[i].group != SIM_NONE)
+        w->groups[w->pods[i].group].had_success = true;
+    const bool success_first = success && w->success_watch && sim_chance(w, 50);
+    if (success_first)
+        sim_send_success(s, i);
+    if (w->success_watch)
+        sim_send(s, MST_EVENT_REMOVE, pod_object(s, i));
+    else if (!success)
+        sim_send(s, MST_EVENT_SET, finished_object(s, i, false));
+    if (success && !success_first)
+        sim_send_success(s, i);
+    SIM_FEATURES(s, pod_ended, i);
+}
+
+/* ---- groups ---- */
+
+static struct mst_object *group_object(struct sim_world *w, int i)
+{
+    return w->groups[i].form == SIM_NATIVE ? sim_group_object(w, i) : sim_foreign_object(w, i);
+}
+
+void sim_send_group(struct sim *s, int i)
+{
+    struct sim_world *w = &s->world;
+    sim_trace(s, "  set g%d\n", i);
+    w->groups[i].dirty = false;
+    if (sim_has_object(&w->groups[i])) {
+        sim_send(s, MST_EVENT_SET, group_object(w, i));
+        return;
+    }
+    for (int pod = 0; pod < SIM_PODS; pod++)
+        if (w->pods[pod].live && w->pods[pod].group == i)
+            sim_send_pod(s, pod);
+}
+
+void sim_send_group_gone(struct sim *s, int i)
+{
+    sim_trace(s, "  remove g%d\n", i);
+    sim_send(s, MST_EVENT_REMOVE, group_object(&s->world, i));
+}
+
+/* ---- everything ---- */
+
+void sim_set_forbidden(struct sim *s, bool forbidden)
+{
+    static const mst_kind kinds[] = { MST_KIND_PDB, MST_KIND_SERVICE };
+    s->forbidden = forbidden;
+    for (size_t i = 0; i < MST_COUNT(kinds); i++) {
+        struct mst_object report =
+            mst_api_report(kinds[i], forbidden ? MST_API_FORBIDDEN : MST_API_AVAILABLE,
+                           &s->world.event);
+        sim_send(s, MST_EVENT_SET, &report);
+    }
+}
+
+bool sim_sync(struct sim *s, int percent)
+{
+    struct sim_world *w = &s->world;
+    bool any = false;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].live && w->pods[i].dirty && sim_chance(w, percent)) {
+            sim_send_pod(s, i);
+            any = true;
+        }
+    for (int i = 0; i < SIM_GROUPS; i++)
+        if (w->groups[i].live && w->groups[i].dirty && sim_chance(w, percent)) {
+            sim_send_group(s, i);
+            any = true;
+        }
+    for (int f = 0; sim_features[f]; f++)
+        if (s->features >> f & 1 && sim_features[f]->sync)
+            any |= sim_features[f]->sync(s, percent);
+    return any;
+}
+
+static void list_pods(struct sim *s)
+{
+    for (int i = 0; i < SIM_PODS; i++)
+        if (s->world.pods[i].live)
+            sim_send_pod(s, i);
+        else if (s->world.pods[i].succeeded)
+            sim_send_success(s, i);
+}
+
+void sim_list(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    const bool pods_first = sim_chance(w, 50);
+    if (s->forbidden)
+        sim_set_forbidden(s, true);
+    for (int i = 0; i < SIM_NODES; i++)
+        if (w->nodes[i].live)
+            sim_send_node(s, i);
+    for (int i = 0; i < SIM_COMPOSITES; i++)
+        if (w->composites[i].live)
+            sim_send(s, MST_EVENT_SET, sim_composite_object(w, i));
+    if (pods_first)
+        list_pods(s);
+    for (int i = 0; i < SIM_GROUPS; i++)
+        if (w->groups[i].live && sim_has_object(&w->groups[i]))
+            sim_send_group(s, i);
+    SIM_FEATURES(s, list);
+    if (!pods_first)
+        list_pods(s);
+}

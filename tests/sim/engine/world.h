@@ -1,0 +1,286 @@
+/*
+ * world.h - the model of a cluster: what its API server stores, as plain data.
+ *
+ * Generators change it, objects.c turns it into events, and checks compare the effects with
+ * it. It shares no code with the engine. Objects are built anew for each event, so a watch may be
+ * late but is never wrong.
+ */
+#ifndef MST_SIM_WORLD_H
+#define MST_SIM_WORLD_H
+
+#include "api/api.h"
+#include "base/rng.h"
+
+enum {
+    SIM_NODES = 8,
+    SIM_PODS = 48,
+    SIM_GROUPS = 6,
+    SIM_ZONES = 3,
+    SIM_COMPOSITES = 2,
+    SIM_APPS = 3,
+    SIM_BUDGETS = 2,
+    SIM_ROLES = 2,
+    SIM_NONE = -1,
+};
+
+struct sim_node {
+    bool live, unschedulable, tainted;
+    int64_t cpu, memory, pods; /* milli, bytes */
+    int zone;
+};
+
+struct sim_cond {
+    bool set;
+    struct mst_condition c; /* texts in the world's arena */
+};
+
+/* A hard constraint on other pods. */
+enum sim_wish { SIM_NO_WISH, SIM_APART, SIM_SPREAD, SIM_NEAR /* its own app, by zone */ };
+
+enum sim_device {
+    SIM_NO_DEVICE,
+    SIM_ONE_CARD,
+    SIM_TWO_CARDS,
+    SIM_EXTENDED, /* one card, as an extended resource */
+    SIM_SHARED,   /* one card, in a claim that all such pods name */
+    SIM_HALF,     /* partitions */
+    SIM_FULL,
+    SIM_NETWORK,
+    SIM_DEVICE_KINDS
+};
+
+enum sim_volume { SIM_NO_VOLUME, SIM_ZONAL, SIM_LOCAL, SIM_DYNAMIC, SIM_VOLUME_KINDS };
+
+/* What features add to a pod; members take it from their group. */
+struct sim_extras {
+    enum sim_device device;
+    enum sim_volume volume;
+    int budget;     /* 1 + its index, or 0 */
+    int deadline_s; /* 0: none */
+};
+
+struct sim_pvc {
+    bool bound, dirty;
+    int node; /* of its local volume, or selected; SIM_NONE */
+    int zone; /* of any other volume */
+};
+
+enum sim_carried { SIM_HEALTHY, SIM_RESERVED, SIM_PLACEHOLDERS, SIM_CARRIED };
+
+struct sim_pod {
+    enum sim_wish wish;
+    bool by_zone;  /* SIM_APART: the domain is the zone, not the node */
+    int app, from; /* label; SIM_APART: of the pods to stay away from */
+    int skew;      /* SIM_SPREAD, over zones, of pods with its own label */
+    bool live, gated, other_scheduler, deleting, dirty, tolerates, never;
+    bool succeeded; /* not live, but its object exists */
+    uint32_t uid;
+    int group; /* SIM_NONE: standalone */
+    int role;
+    int priority, zone;
+    int64_t cpu, memory, port;
+    int64_t allocated;      /* milli of a resized container, 0: as the spec says */
+    int node, nominated;    /* index or SIM_NONE */
+    bool nominated_outside; /* not by the scheduler, which has not attempted it since */
+    struct sim_extras extras;
+    struct sim_pvc pvc;
+    struct sim_cond cond, carried[SIM_CARRIED];
+    int64_t created_s, started_s;
+    bool disrupted, released; /* evicted; and that for a broken gang */
+    int64_t disrupted_s;
+};
+
+enum sim_form { SIM_NATIVE, SIM_LABELS, SIM_YUNIKORN, SIM_COSCHEDULING, SIM_VOLCANO, SIM_KAI };
+
+struct sim_group {
+    enum sim_form form;
+    bool live, gang, dirty;
+    bool whole;    /* its running pods are evicted together */
+    bool one_zone; /* has a topology constraint */
+    bool roles;    /* needs one member of role 0, and the rest of role 1 */
+    bool was_true; /* this life's condition was True */
+    bool had_success;
+    uint32_t uid;
+    int min, priority;
+    /* its members' shape */
+    int zone;
+    bool tolerates;
+    int64_t cpu, memory;
+    enum sim_wish wish;
+    int app;
+    struct sim_extras extras;
+    struct sim_cond cond, disruption, reserved, health;
+    /* The newest conditions, whether or not their carrier still exists. */
+    bool reserves, placeholders_ended;
+    /* YuniKorn */
+    bool hard;
+    int timeout_s;
+    int64_t since_ns; /* it has had pods ever since */
+    bool placed;      /* a member or placeholder was bound or assumed since then */
+};
+
+/* Each node has a pool of cards and one of partitions. A unit of a pool is a bit. */
+enum { SIM_PARTITION_POOL = SIM_NODES, SIM_NETWORK_POOL = 2 * SIM_NODES, SIM_POOLS };
+
+struct sim_claim {
+    bool live, dirty, finalizer;
+    uint32_t uid, version;
+    struct mst_str name, metadata, spec, allocation; /* the last three in JSON */
+    int owner;                                       /* a pod, or SIM_NONE */
+    uint32_t owner_uid;
+    int pool;
+    unsigned units;               /* 0: not allocated */
+    uint32_t consumers[SIM_PODS]; /* UIDs */
+};
+
+struct sim_local_volume {
+    bool dirty;
+    uint32_t claim; /* UID of the pod whose claim it refers to, or 0 */
+};
+
+struct sim_budget {
+    bool live;
+    int allowed;
+};
+
+/* A ProvisioningRequest or one of its templates. */
+struct sim_order {
+    mst_kind kind;
+    bool live, dirty;
+    struct mst_str name, body;
+    char owner_kind; /* the first letter of its name */
+    int owner;
+    uint32_t owner_uid;
+    int64_t created_s;
+    struct mst_condition answer;
+};
+
+enum sim_placeholders { SIM_NEVER, SIM_ALWAYS, SIM_WITHIN_QUOTA };
+
+struct sim_world {
+    struct mst_syms *syms;
+    struct mst_arena arena; /* what lives as long as the world */
+    struct mst_arena event; /* what lives for one event */
+    struct mst_rng rng;
+    uint32_t uids, version;
+    bool domains;  /* pods have constraints on pods */
+    bool restarts; /* the process dies at times */
+    bool topology, trees;
+    bool gpus;          /* see sim_gpus */
+    bool success_watch; /* succeeded pods arrive as they do in the daemon */
+    struct sim_group composites[SIM_COMPOSITES];
+    struct sim_node nodes[SIM_NODES];
+    struct sim_pod pods[SIM_PODS];
+    struct sim_group groups[SIM_GROUPS];
+
+    unsigned pools[SIM_POOLS]; /* published units */
+    int network_zone;          /* SIM_NONE: all nodes reach that pool */
+    MST_VEC(struct sim_claim) claims;
+    struct sim_local_volume volumes[SIM_NODES];
+    struct sim_budget budgets[SIM_BUDGETS];
+    MST_VEC(struct sim_order) orders;
+    int release_after_s; /* 0: never */
+    enum sim_placeholders placeholders;
+    int quota_hard, quota_used; /* pods */
+    int64_t quota_ns;           /* when it last became tighter */
+};
+
+static inline int sim_draw(struct sim_world *w, int below)
+{
+    return (int)mst_rng_below(&w->rng, (uint64_t)below);
+}
+
+static inline bool sim_chance(struct sim_world *w, int percent)
+{
+    return sim_draw(w, 100) < percent;
+}
+
+/* The tree is c0(c1(g0, g1), g2). Returns the index of a composite, or SIM_NONE. */
+static inline int sim_parent(const struct sim_world *w, int group)
+{
+    if (!w->trees || group == SIM_NONE || group > 2)
+        return SIM_NONE;
+    return group < 2 ? 1 : 0;
+}
+
+/* NULL for a standalone pod. */
+static inline const struct sim_group *sim_root(const struct sim_world *w, const struct sim_pod *p)
+{
+    if (p->group == SIM_NONE)
+        return NULL;
+    return sim_parent(w, p->group) == SIM_NONE ? &w->groups[p->group] : &w->composites[0];
+}
+
+/* Whether two pods are attempted together. */
+static inline bool sim_together(const struct sim_world *w, int a, int b)
+{
+    return a == b ||
+           (w->pods[a].group != SIM_NONE && sim_root(w, &w->pods[a]) == sim_root(w, &w->pods[b]));
+}
+
+/* Whether a Job owns the group's pods. */
+static inline bool sim_has_job(int group)
+{
+    return group % 3 != 1;
+}
+
+static inline bool sim_has_object(const struct sim_group *g)
+{
+    return g->form != SIM_LABELS && g->form != SIM_YUNIKORN;
+}
+
+/* Without roles, all members have role 0. */
+static inline int sim_role_min(const struct sim_group *g, int role)
+{
+    if (g->roles)
+        return role ? g->min - 1 : 1;
+    return role ? 0 : g->gang ? g->min : 1;
+}
+
+static inline bool sim_waits(const struct sim_pod *p)
+{
+    return p->live && p->node == SIM_NONE && !p->other_scheduler && !p->deleting;
+}
+
+/* GPUs of a device plugin follow from memory: 0 to 3 for a pod, and 0, 4 or 8 for a node. */
+static inline int64_t sim_gpus(const struct sim_world *w, int64_t pod_memory)
+{
+    return w->gpus ? pod_memory / 5 - 1 : 0;
+}
+
+static inline int64_t sim_node_gpus(const struct sim_world *w, const struct sim_node *n)
+{
+    return !w->gpus || n->memory < 30 ? 0 : n->memory < 60 ? 4 : 8;
+}
+
+static inline bool sim_pool_reaches(const struct sim_world *w, int pool, int node)
+{
+    if (pool != SIM_NETWORK_POOL)
+        return pool % SIM_NODES == node;
+    return w->network_zone == SIM_NONE || w->network_zone == w->nodes[node].zone;
+}
+
+/* ---- objects.c: in the event's arena ---- */
+
+struct mst_str sim_name(struct mst_arena *arena, char kind, int i);
+struct mst_str sim_uid(struct mst_arena *arena, uint32_t uid);
+/* The first number in a name such as "p12" or "kai:g3:a". */
+int sim_index(struct mst_str name);
+mst_sym sim_sym(struct sim_world *w, const char *text);
+mst_sym sim_node_sym(struct sim_world *w, int node);
+struct mst_resource sim_amount(struct sim_world *w, const char *name, int64_t milli);
+void sim_label(struct sim_world *w, struct mst_meta *meta, const char *key, struct mst_str value);
+void sim_annotate(struct sim_world *w, struct mst_meta *meta, const char *key,
+                  struct mst_str value);
+
+struct mst_object *sim_node_object(struct sim_world *w, int i);
+struct mst_object *sim_service_object(struct sim_world *w, int app);
+/* Without what features add; see sim_pod_object. */
+struct mst_object *sim_plain_pod_object(struct sim_world *w, int i);
+struct mst_object *sim_group_object(struct sim_world *w, int i);
+struct mst_object *sim_composite_object(struct sim_world *w, int i);
+const struct mst_value *sim_parse(struct sim_world *w, struct mst_str json);
+/* Decodes a manifest. Its format has ' in place of ". */
+struct mst_object *sim_object(struct sim_world *w, const char *format, ...) MST_PRINTF(2, 3);
+
+#endif
