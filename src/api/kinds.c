@@ -188,7 +188,7 @@ static const char *similar_kind(struct mst_str kind)
         struct mst_str name = mst_str_of(kinds[i]->name);
         uint32_t max = name.n >= 8 ? 2 : 1;
         uint32_t distance = mst_edit_distance(kind, name, max);
-        if (distance <= max && distance < best_distance) {
+        if (distance <= max && distance < best_distance && !mst_str_eq(kind, name)) {
             best = kinds[i]->name;
             best_distance = distance;
         }

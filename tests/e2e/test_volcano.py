@@ -57,7 +57,8 @@ def check_queues(env, queues):
     token = env.plane.service_account_token(NAMESPACE, "muster")
     restricted = env.plane.write_kubeconfig(env.plane.path("restricted"), f"token: {token}")
     assert "Queue root" not in run("status", "-A", kubeconfig=restricted)
-    found = [f["level"] for f in json.loads(run(*preflight, kubeconfig=restricted))["findings"] if f["check"] == "volcano"]
+    findings = json.loads(run(*preflight, kubeconfig=restricted))["findings"]
+    found = [f["level"] for f in findings if f["check"] == "volcano"]
     assert found == ["unchecked"], found
 
 

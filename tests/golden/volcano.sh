@@ -97,5 +97,8 @@ expect 0 'muster does not enforce: capability, guarantee' preflight -f in.yaml
 has 'state Closed'
 absent 'Queue free'
 sim 0 'ignored: 3 Queue' 1
+object scheduling.run.ai/v2 Queue 'name: other' '' >>in.yaml
+sim 0 'is not known and ignored' 1
+absent 'did you mean'
 
 finish
