@@ -208,7 +208,33 @@ struct review {
     uint32_t root;
     const struct mst_pod_row *newest; /* of the tree; NULL: no member waits */
     bool idle;                        /* no member of the tree is scheduled */
+    int64_t began_s;                  /* of a tree; see run_began_s */
 };
+
+/* When the first pod of this run was created, among the tree's present and succeeded members. */
+static int64_t run_began_s(const struct mst_engine *engine, uint32_t root, uint64_t run)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t began_s = INT64_MAX;
+    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod))
+        if (c->pods.v[pod].run == run && mst_member_counts(c, &c->pods.v[pod]))
+            began_s = MST_MIN(began_s, c->pods.v[pod].created.unix_s);
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(c, root, at))
+        for (const struct record *r = records_needed(engine, &c->groups.v[at]); r; r = r->next)
+            if (r->success.run == run)
+                began_s = MST_MIN(began_s, r->success.created_s);
+    return began_s;
+}
+
+/* A finished branch may have been a Job of its own. Those of its pods that ran beside this run. */
+static uint32_t count_concurrent(const struct review *review, const struct record *r)
+{
+    uint32_t n = 0;
+    for (; r; r = r->next)
+        n += r->success.run && r->success.ended_s > review->began_s;
+    return n;
+}
 
 static void pause_until(struct mst_successes *s, uint32_t root, int64_t end_ns)
 {
@@ -225,7 +251,9 @@ static int64_t minimum_of(struct mst_engine *engine, const struct review *review
     const struct mst_pod_row *newest =
         g->all_count && group != review->root ? newest_of(&engine->cluster, group) : review->newest;
     const struct mst_success_tally tally = tally_of(g, newest, r);
-    const uint32_t succeeded = mst_success_tally_count(&tally, g->declared_min_count);
+    const uint32_t succeeded = g->all_count || tally.same_run
+                                   ? mst_success_tally_count(&tally, g->declared_min_count)
+                                   : count_concurrent(review, r);
     const int64_t pause_end_ns =
         mst_wave_pause_end_ns(review->newest->created.unix_s, tally.last_created_s, engine->now_ns);
     if (succeeded && review->idle && pause_end_ns) {
@@ -241,7 +269,10 @@ static void review_tree(struct mst_engine *engine, uint32_t root)
     const struct survey s = survey_of(engine, root);
     if (!may_change(s))
         return;
-    const struct review review = { root, s.unassigned ? newest_of(c, root) : NULL, !s.scheduled };
+    struct review review = { root, s.unassigned ? newest_of(c, root) : NULL, !s.scheduled,
+                             INT64_MAX };
+    if (review.newest && review.newest->run && c->groups.v[root].composite)
+        review.began_s = run_began_s(engine, root, review.newest->run);
     bool changed = false, lowered = false;
     for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(c, root, at)) {
         const int64_t minimum = minimum_of(engine, &review, at);

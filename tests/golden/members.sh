@@ -119,6 +119,22 @@ run 'a branch that has succeeded counts for its tree'
 saw "$(bound h-3)" 105
 saw "$EVICT|Broken" ''
 
+# two_jobs ANNOTATIONS_OF_H1 - a tree of two Jobs: g succeeds at 60 s, and h loses a pod
+two_jobs() {
+    nodes 4; tree 2; of one g-1 "$RUN: 60s"; of one g-2 "$RUN: 60s"
+    of two h-1 "$1"; of two h-2 "$DELETE: 70s"
+}
+{ two_jobs ''; of two h-3 "$AT: 100s"; } >in.yaml
+run 'a branch with another owner has succeeded'
+saw "$(bound h-3)" 100
+{ two_jobs "$RUN: 60s"; of two h-3 "$AT: 100s"; } >in.yaml
+run 'so has the sibling of the replacement'
+saw "$(bound h-3)" 105
+{ two_jobs "$RUN: 60s"; for name in h-3 h-4; do of three $name "$AT: 100s"; done
+  for name in g-3 g-4; do of four $name "$AT: 200s"; done; } >in.yaml
+run 'a tree of recreated Jobs starts whole'
+saw "$(bound '[gh]-[34]')" '200 200 200 200'
+
 # waves - a gang of three succeeds at 60 s; then one node is free, and from 300 s three are
 waves() {
     three; node n1; node n2 "$DELETE: 70s"; node n3 "$DELETE: 70s"
