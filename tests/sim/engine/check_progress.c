@@ -47,15 +47,16 @@ static bool need_of(const struct trial *t, int group, struct sim_roles *need)
     const struct sim_members m = sim_members_of(t->s, group);
     const struct sim_roles present = sim_plus(m.live, m.waiting);
     /*
-     * A native gang without live members first waits for more to be created. If they have no owner,
-     * enough successes may be an earlier run's.
+     * A gang without live members first waits for more to be created. If a native one's have no
+     * owner, enough successes may be an earlier run's. Successes replace only absent members.
      */
     const bool credits =
-        g->form != SIM_NATIVE || ((t->stage != SIM_EARLY || sim_total(m.live)) &&
-                                  (sim_has_job(group) || !sim_suffice(g, m.succeeded)));
+        (t->stage != SIM_EARLY || sim_total(m.live)) &&
+        (g->form != SIM_NATIVE || sim_has_job(group) || !sim_suffice(g, m.succeeded));
     for (int role = 0; role < SIM_ROLES; role++) {
         const int min = sim_role_min(g, role);
-        const int credit = credits && present.n[role] < min ? m.succeeded.n[role] : 0;
+        const int absent = MST_MAX(0, min - present.n[role]);
+        const int credit = credits ? MST_MIN(m.succeeded.n[role], absent) : 0;
         need->n[role] = MST_MAX(0, min - m.live.n[role] - credit);
     }
     if (g->form == SIM_YUNIKORN && t->stage == SIM_DRAINED && !g->hard)
