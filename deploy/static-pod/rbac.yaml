@@ -42,6 +42,17 @@ rules:
 - apiGroups: [scheduler.grove.io]
   resources: [podgangs]
   verbs: [get, list, watch]
+# Workloads from which gangs are inferred. Without a rule, their pods are scheduled one by one.
+- apiGroups: [kubeflow.org]
+  resources: [pytorchjobs, tfjobs, jaxjobs, mpijobs]
+  verbs: [get, list, watch]
+- apiGroups: [jobset.x-k8s.io]
+  resources: [jobsets]
+  verbs: [get, list, watch]
+- apiGroups: [leaderworkerset.x-k8s.io]
+  resources: [leaderworkersets]
+  verbs: [get, list, watch]
+# Named by group objects.
 - apiGroups: [scheduling.k8s.io]
   resources: [priorityclasses]
   verbs: [get, list, watch]

@@ -7,6 +7,7 @@
 #define MST_ADAPTER_INTERNAL_H
 
 #include "adapters/adapters.h"
+#include "adapters/inference.h"
 #include "api/members.h"
 #include "base/map.h"
 #include "codec/doc.h"
@@ -33,6 +34,7 @@ struct mst_gang_member {
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
     bool initializer;            /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
+    struct mst_owner_link workload;
     uint32_t ref_count;
     struct {
         struct mst_foreign_gang *gang;
@@ -132,9 +134,9 @@ struct mst_adapter {
 
 extern const struct mst_adapter mst_adapter_labels, mst_adapter_coscheduling, mst_adapter_volcano,
     mst_adapter_kai, mst_adapter_koordinator, mst_adapter_grove, mst_adapter_yunikorn,
-    mst_adapter_kueue;
+    mst_adapter_kueue, mst_adapter_owner;
 extern const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT];
-enum { MST_KUEUE = MST_ADAPTER_COUNT - 1 }; /* its index there */
+enum { MST_KUEUE = MST_ADAPTER_OWNER - 1 }; /* its index there */
 
 /* Whether a pod with the two labels also has options that only Koordinator's adapter reads. */
 bool mst_has_koordinator_options(const struct mst_gang_member *pod);

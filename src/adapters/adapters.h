@@ -17,7 +17,9 @@
 #define MST_NOTE_PHASE_PENDING                                                                     \
     "phase Pending: waits for Volcano's scheduler or a profile named volcano"
 
-enum { MST_ADAPTER_COUNT = 8, MST_ADAPTER_LEVELS_MAX = 16 };
+enum { MST_ADAPTER_COUNT = 9, MST_ADAPTER_LEVELS_MAX = 16 };
+/* The last one infers gangs from workload objects. Those before it read declared groups. */
+enum { MST_ADAPTER_OWNER = MST_ADAPTER_COUNT - 1 };
 
 typedef enum {
     MST_PLACEHOLDERS_NEVER,
@@ -41,6 +43,7 @@ struct mst_adapter_settings {
     uint32_t disabled;                  /* bit i: adapter i */
     bool kueue_workloads;               /* each admitted pod set is a gang */
     struct mst_opt_int volcano_wait_ns; /* for the annotation of a pod's group; unset: no limit */
+    uint64_t gang_kinds; /* bit k: workloads of mst_kind k are gangs without the annotation */
     uint32_t level_count;
     struct mst_label levels[MST_ADAPTER_LEVELS_MAX]; /* tier or layer -> node label key */
 };

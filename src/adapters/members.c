@@ -14,7 +14,7 @@ static bool starts_with(struct mst_str key, const char *prefix)
 static uint32_t readers_of(struct mst_str key)
 {
     uint32_t readers = 0;
-    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++) {
+    for (uint32_t i = 0; i < MST_ADAPTER_OWNER; i++) {
         const struct mst_adapter *adapter = mst_adapter_list[i];
         if (starts_with(key, adapter->annotation) || starts_with(key, adapter->reads[0]) ||
             starts_with(key, adapter->reads[1]))
@@ -29,14 +29,15 @@ bool mst_adapters_read(struct mst_str annotation)
            starts_with(annotation, MST_ANN_KUEUE_PODSET) ||
            mst_str_is(annotation, MST_ANN_JOBSET_EXCLUSIVE) ||
            mst_str_is(annotation, MST_ANN_JOBSET_SELECTOR) ||
-           mst_str_is(annotation, MST_ANN_LWS_EXCLUSIVE);
+           mst_str_is(annotation, MST_ANN_LWS_EXCLUSIVE) ||
+           mst_str_is(annotation, MST_ANN_LWS_SIZE);
 }
 
 /* Bit i: table[i] is `sym`. */
 static uint32_t matches(const mst_sym table[MST_ADAPTER_COUNT], mst_sym sym)
 {
     uint32_t bits = 0;
-    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+    for (uint32_t i = 0; i < MST_ADAPTER_OWNER; i++)
         bits |= (uint32_t)(table[i] == sym) << i;
     return sym == MST_SYM_NONE ? 0 : bits;
 }
@@ -49,8 +50,10 @@ static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_met
         bits |= matches(a->labels, meta->labels.v[i].key);
     for (uint32_t i = 0; i < meta->annotations.n; i++)
         bits |= readers_of(meta->annotations.v[i].key);
+    if (meta->owners.n && mst_owner_link_of(a->o.syms, meta).kind != MST_KIND_UNKNOWN)
+        bits |= 1u << MST_ADAPTER_OWNER;
     if (bits && meta->annotations.n &&
-        mst_str_is(mst_meta_annotation(meta, "scheduling.muster/ignore-group"), "true"))
+        mst_str_is(mst_meta_annotation(meta, MST_ANN_IGNORE_GROUP), "true"))
         return 0;
     return bits;
 }
@@ -64,9 +67,7 @@ static void read_origin(const struct mst_adapters *a, const struct mst_meta *met
         const struct mst_label label = meta->labels.v[i];
         if (label.key != a->jobset_role)
             continue;
-        const struct mst_str role = mst_sym_str(a->o.syms, label.value);
-        m->initializer =
-            mst_str_is(role, "dataset-initializer") || mst_str_is(role, "model-initializer");
+        m->initializer = mst_is_initializer(mst_sym_str(a->o.syms, label.value));
     }
     m->owner = mst_pod_run(a->o.syms, meta);
 }
@@ -75,7 +76,8 @@ static void read_origin(const struct mst_adapters *a, const struct mst_meta *met
 static struct mst_gang_member *member_new(const struct mst_adapters *a, const struct mst_meta *meta)
 {
     const size_t label_bytes = meta->labels.n * sizeof(struct mst_label);
-    size_t bytes = label_bytes + meta->name.n + meta->uid.n, kept = 0;
+    const struct mst_owner_link link = mst_owner_link_of(a->o.syms, meta);
+    size_t bytes = label_bytes + meta->name.n + meta->uid.n + link.name.n + link.uid.n, kept = 0;
     for (uint32_t i = 0; i < meta->annotations.n; i++) {
         if (!mst_adapters_read(meta->annotations.v[i].key))
             continue;
@@ -90,6 +92,9 @@ static struct mst_gang_member *member_new(const struct mst_adapters *a, const st
     (void)mst_append_text(&at, (struct mst_str){ (const char *)meta->labels.v, label_bytes });
     m->meta.name = mst_append_text(&at, meta->name);
     m->meta.uid = mst_append_text(&at, meta->uid);
+    m->workload = link; /* its role and replica are the values of labels */
+    m->workload.name = mst_append_text(&at, link.name);
+    m->workload.uid = mst_append_text(&at, link.uid);
     m->meta.namespace_ = meta->namespace_;
     m->meta.created = meta->created;
     for (uint32_t i = 0; m->meta.annotations.n < kept; i++) {
@@ -136,6 +141,12 @@ static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t ada
 {
     for (; adapters && m->ref_count < MST_GANG_REFS_MAX; adapters &= adapters - 1) {
         const uint32_t i = (uint32_t)__builtin_ctz(adapters);
+        if (i == MST_ADAPTER_OWNER) {
+            /* A declared group wins, and the pods of other schedulers are not ours to group. */
+            if (!m->ref_count && (!m->settings || mst_gang_member_is_ours(m)))
+                add_ref(a, m, mst_owner_gang(a, m));
+            continue;
+        }
         const struct mst_adapter *adapter = mst_adapter_list[i];
         const struct mst_str name = adapter->gang_of ? adapter->gang_of(a->o.syms, m, &a->scratch)
                                     : adapter->label
@@ -155,7 +166,7 @@ void mst_gang_member_free(struct mst_gang_member *m)
     mst_free(m);
 }
 
-static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
+static void leave_gangs(struct mst_adapters *a, struct mst_gang_member *m)
 {
     for (uint32_t i = 0; i < m->ref_count; i++) {
         struct mst_foreign_gang *gang = m->refs[i].gang;
@@ -168,7 +179,20 @@ static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
                 last->refs[k].index = index;
         mst_gang_touch(a, gang);
     }
+    m->ref_count = 0;
+}
+
+static void member_free(struct mst_adapters *a, struct mst_gang_member *m)
+{
+    leave_gangs(a, m);
     mst_gang_member_free(m);
+}
+
+void mst_member_move(struct mst_adapters *a, struct mst_gang_member *m, struct mst_foreign_gang *to)
+{
+    mst_assert(m->ref_count == 1 && m->refs[0].gang->owner && to->owner);
+    leave_gangs(a, m);
+    add_ref(a, m, to);
 }
 
 bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id)

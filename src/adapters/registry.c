@@ -6,9 +6,15 @@
 #include "adapters/adapter_internal.h"
 
 const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT] = {
-    &mst_adapter_labels,   &mst_adapter_coscheduling,        &mst_adapter_volcano,
-    &mst_adapter_kai,      &mst_adapter_koordinator,         &mst_adapter_grove,
-    &mst_adapter_yunikorn, [MST_KUEUE] = &mst_adapter_kueue,
+    &mst_adapter_labels,
+    &mst_adapter_coscheduling,
+    &mst_adapter_volcano,
+    &mst_adapter_kai,
+    &mst_adapter_koordinator,
+    &mst_adapter_grove,
+    &mst_adapter_yunikorn,
+    [MST_KUEUE] = &mst_adapter_kueue,
+    [MST_ADAPTER_OWNER] = &mst_adapter_owner,
 };
 
 const char *mst_adapter_name(uint32_t adapter)

@@ -57,6 +57,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
+    mst_owners_done(a);
     mst_map_done(&a->pod_sets);
     mst_map_done(&a->grants.gangs);
     mst_map_done(&a->grants.weights);
@@ -131,6 +132,8 @@ void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang)
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang)
 {
     mst_assert(!gang->members.n && !gang->published.n && !gang->dirty && !gang->grant.trust);
+    if (gang->owner)
+        mst_owner_leave(a, gang);
     mst_map_delete(&a->gangs, gang->key);
     mst_map_delete(&a->timed, gang->key);
     mst_map_delete(&a->unreported, gang->key);
@@ -147,6 +150,19 @@ void mst_gangs_touch_all(struct mst_adapters *a)
         mst_gang_touch(a, gang_at(e->value));
 }
 
+void mst_write_annotations(const struct mst_meta *meta, struct mst_json_writer *w)
+{
+    mst_jw_key(w, "annotations");
+    mst_jw_object_begin(w);
+    for (uint32_t i = 0; i < meta->annotations.n; i++) {
+        if (!mst_adapters_read(meta->annotations.v[i].key))
+            continue;
+        mst_jw_key_str(w, meta->annotations.v[i].key);
+        mst_jw_str(w, meta->annotations.v[i].value);
+    }
+    mst_jw_object_end(w);
+}
+
 static void write_object(const struct mst_foreign_group *group, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out };
@@ -155,15 +171,7 @@ static void write_object(const struct mst_foreign_group *group, struct mst_buf *
         mst_jw_key(&w, "spec");
         mst_jw_value(&w, group->spec);
     }
-    mst_jw_key(&w, "annotations");
-    mst_jw_object_begin(&w);
-    for (uint32_t i = 0; i < group->meta.annotations.n; i++) {
-        if (!mst_adapters_read(group->meta.annotations.v[i].key))
-            continue;
-        mst_jw_key_str(&w, group->meta.annotations.v[i].key);
-        mst_jw_str(&w, group->meta.annotations.v[i].value);
-    }
-    mst_jw_object_end(&w);
+    mst_write_annotations(&group->meta, &w);
     mst_jw_object_end(&w);
 }
 
@@ -252,6 +260,8 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
         mst_network_object(&a->network, object, exists);
     else if (object->kind == MST_KIND_KUEUE_WORKLOAD)
         mst_kueue_workload(a, &object->u.foreign, exists);
+    else if (mst_kind_is_owner(object->kind))
+        mst_owner_object(a, object, exists);
     else if (mst_kind_info(object->kind)->fetch == MST_FETCH_ADAPTER)
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             if (mst_adapter_kind(i) == object->kind)

@@ -11,10 +11,10 @@
 #include "adapters/network.h"
 #include "api/availability.h"
 
-#define MST_ANN_JOBSET_EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
-#define MST_ANN_JOBSET_SELECTOR "alpha.jobset.sigs.k8s.io/node-selector"
 #define MST_ANN_KUEUE_PODSET "kueue.x-k8s.io/podset-"
-#define MST_ANN_LWS_EXCLUSIVE "leaderworkerset.sigs.k8s.io/exclusive-topology"
+
+/* Time for API discovery to find a CRD that was installed just before the gang's first pod. */
+#define MST_DISCOVERY_WAIT_NS (3 * MST_NS_PER_S)
 
 typedef enum {
     MST_GANG_HELD,
@@ -88,6 +88,10 @@ struct mst_foreign_gang {
     int64_t unsettled_ns, counts_due_ns; /* INT64_MAX: none */
     bool writes_phase, below_minimum;
 
+    struct mst_known_owner *owner; /* of an inferred gang */
+    uint32_t owner_index;          /* in its gangs */
+    int64_t awaits_owner_ns;       /* since when; INT64_MAX: it does not */
+
     mst_gang_state state;
     bool dirty, uses_bindings;
     int64_t seen_ns, short_since_ns, wake_ns; /* INT64_MAX: none */
@@ -116,6 +120,7 @@ struct mst_adapters {
     struct mst_map failed;                   /* the same -> gang */
     struct mst_map gangs, timed, unreported; /* key -> gang */
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
+    struct mst_map owners;                   /* namespace, kind and name -> known owner */
     struct mst_map pod_sets; /* namespace, Kueue Workload and index -> admitted gang */
     MST_VEC(struct mst_foreign_gang *) dirty;
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
@@ -173,6 +178,21 @@ void mst_phase_failed_pod(struct mst_adapters *a, const struct mst_object *objec
 void mst_phase_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
 /* Whether a change of these fields of a member needs a sync. */
 bool mst_phase_follows(const struct mst_foreign_gang *gang, bool running, bool unschedulable);
+
+/* Moves a member whose only gang is an inferred one. */
+void mst_member_move(struct mst_adapters *a, struct mst_gang_member *m,
+                     struct mst_foreign_gang *to);
+
+/* Records or forgets a workload object (owners.c). */
+void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
+/* Finds or creates the inferred gang of a member that has a workload. */
+struct mst_foreign_gang *mst_owner_gang(struct mst_adapters *a, const struct mst_gang_member *m);
+void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Before an inferred gang is freed. */
+void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang);
+void mst_owners_done(struct mst_adapters *a);
+/* Writes the member "annotations" with those that adapters read. */
+void mst_write_annotations(const struct mst_meta *meta, struct mst_json_writer *w);
 
 /* Frees a member without removing it from its gangs. */
 void mst_gang_member_free(struct mst_gang_member *m);

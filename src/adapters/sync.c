@@ -6,8 +6,6 @@
 #include "adapters/store_internal.h"
 #include "api/names.h"
 
-/* Time for API discovery to find a CRD that was installed just before the gang's first pod. */
-#define DISCOVERY_WAIT_NS (3 * MST_NS_PER_S)
 #define TOPOLOGY_KEY "scheduling.muster/topology-key"
 #define DISRUPTION_MODE "scheduling.muster/disruption-mode"
 
@@ -80,7 +78,7 @@ static void await_object(struct mst_adapters *a, const struct mst_foreign_gang *
     if (api == MST_API_NOT_SERVED && l->now_ns == l->seen_ns)
         a->needs |= MST_NEED_DISCOVERY;
     need_list(a, mst_adapter_kind(gang->adapter), l);
-    if (api != MST_API_NOT_SERVED || mst_layout_before(l, l->seen_ns + DISCOVERY_WAIT_NS))
+    if (api != MST_API_NOT_SERVED || mst_layout_before(l, l->seen_ns + MST_DISCOVERY_WAIT_NS))
         MST_HOLD(l, "waiting for %.*s.%s/%.*s to be created", (int)strlen(info->plural) - 1,
                  info->plural, info->group, MST_ARG(gang->name));
     else
@@ -121,8 +119,7 @@ static void await_name(const struct mst_adapters *a, const struct mst_foreign_ga
                  adapter->annotation);
 }
 
-static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
-                    struct mst_layout *l)
+static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     if (!l->newest && !l->object)
         return;
@@ -130,12 +127,15 @@ static void lay_out(struct mst_adapters *a, const struct mst_foreign_gang *gang,
         MST_HOLD(l, "the gang's name has more than %d bytes", MST_GANG_NAME_MAX);
         return;
     }
-    mst_adapter_list[gang->adapter]->lay_out(l);
+    if (gang->owner)
+        mst_owner_lay_out(a, gang, l);
+    else
+        mst_adapter_list[gang->adapter]->lay_out(l);
     if (l->needs_name)
         await_name(a, gang, l);
     else if (l->needs_object)
         await_object(a, gang, l);
-    else
+    else if (!gang->owner || l->parts.v[0].min)
         read_own_annotations(l);
     if (l->priority_class.n && !mst_map_has(&a->classes, l->priority_class))
         need_list(a, MST_KIND_PRIORITY_CLASS, l);

@@ -46,6 +46,8 @@ static const char *const consequences[MST_KIND_COUNT] = {
 const char *mst_kind_consequence(mst_kind kind)
 {
     mst_assert(!mst_kind_is_essential(kind));
+    if (mst_kind_is_owner(kind))
+        return "their pods are scheduled one by one, unless they declare a group";
     return consequences[kind] ? consequences[kind] : "what depends on them is disabled";
 }
 

@@ -432,6 +432,9 @@ static void decode_object(struct walk *walk, const struct mst_value *value,
                           NULL, value, text);
         return;
     }
+    if (api->other && mst_kind_is_owner(found) &&
+        api->other(api->other_ctx, api_version, kind, value))
+        return;
     uint32_t errors = api->diags->error_count;
     struct mst_object *object = api->slot ? memset(api->slot, 0, sizeof(*api->slot))
                                           : MST_NEW(api->arena, struct mst_object);

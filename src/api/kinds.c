@@ -232,6 +232,10 @@ mst_version_verdict mst_kind_of(struct mst_str api_version, struct mst_str kind,
             return MST_VERSION_OK;
         }
     }
+    if (mst_kind_is_owner(found)) { /* another operator's, like the MPIJob of kubeflow.org/v1 */
+        *ret_text = ignored_text(api_version, kind, true, arena);
+        return MST_VERSION_IGNORED;
+    }
     *ret_text = wrong_version(found, api_version, arena);
     return MST_VERSION_WRONG;
 }

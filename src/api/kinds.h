@@ -22,6 +22,7 @@ typedef enum {
     MST_FETCH_WATCH,      /* also watched by the scheduler, in its first version */
     MST_FETCH_DISCOVERED, /* also watched, if a feature gate and API discovery allow it */
     MST_FETCH_ADAPTER,    /* also watched, if an adapter reads it and it is served and permitted */
+    MST_FETCH_OWNER,      /* the same, for a workload from which gangs are inferred */
 } mst_kind_fetch;
 
 struct mst_kind_info {
@@ -57,6 +58,10 @@ struct mst_kind_info {
 
 /* Never NULL: MST_KIND_UNKNOWN has empty names and no schema. */
 const struct mst_kind_info *mst_kind_info(mst_kind kind);
+static inline bool mst_kind_is_owner(mst_kind kind)
+{
+    return mst_kind_info(kind)->fetch == MST_FETCH_OWNER;
+}
 /* MST_KIND_UNKNOWN if no descriptor has this group and name. */
 mst_kind mst_kind_find(struct mst_str group, struct mst_str name);
 /* The inverse of mst_kind_name, or MST_KIND_UNKNOWN. */

@@ -1,11 +1,12 @@
 /*
- * kinds_foreign.c - descriptors of other schedulers' objects, and of the internal kinds through
- * which a driver informs the engine.
+ * kinds_foreign.c - descriptors of other schedulers' objects, of the workloads that imply gangs,
+ * and of the internal kinds through which a driver informs the engine.
  *
  * Invariants: `spec` and `status` are not checked here. A malformed object must reach its adapter,
  *             which holds the group and reports the field.
  * Source:     spec/adapters.md 1.2, 9.
  */
+#include "api/devices_internal.h"
 #include "api/schema_fields.h"
 #include "codec/doc.h"
 
@@ -96,6 +97,30 @@ SELECT(kueue_pod_set, KEEP("name"), KEEP("count"));
 SELECT(kueue_admission, INLINE(kueue_pod_set, "podSetAssignments"));
 SELECT(kueue_status, INLINE(kueue_admission, "admission"));
 
+#define ROLES(json)                                                                                \
+    {                                                                                              \
+        NAME(json), .kind = MST_FIELD_HOOK, .hook = mst_decode_map, .sub = &role                   \
+    }
+
+SELECT(template_spec, KEEP("schedulerName"), PRESENCE("schedulingGroup"));
+SELECT(template, INLINE(mst_schema_meta, "metadata"), INLINE(template_spec, "spec"));
+SELECT(role, KEEP("replicas"), INLINE(template, "template"));
+SELECT(minimum, KEEP("minAvailable"), KEEP("minReplicas"));
+SELECT(run_policy, INLINE(minimum, "schedulingPolicy"));
+SELECT(kubeflow_spec, ROLES("pytorchReplicaSpecs"), ROLES("tfReplicaSpecs"),
+       ROLES("jaxReplicaSpecs"), ROLES("mpiReplicaSpecs"), INLINE(run_policy, "runPolicy"),
+       INLINE(minimum, "elasticPolicy"), KEEP("enableDynamicWorker"),
+       KEEP("launcherCreationPolicy"));
+
+SELECT(job_spec, KEEP("parallelism"), KEEP("completions"), INLINE(template, "template"));
+SELECT(job, INLINE(mst_schema_meta, "metadata"), INLINE(job_spec, "spec"));
+SELECT(replicated_job, KEEP("name"), KEEP("replicas"), KEEP("dependsOn"), INLINE(job, "template"));
+SELECT(job_set_spec, KEEP("startupPolicy"), INLINE(replicated_job, "replicatedJobs"));
+
+SELECT(replica, KEEP("size"), INLINE(template, "leaderTemplate"),
+       INLINE(template, "workerTemplate"));
+SELECT(leader_worker_spec, KEEP("startupPolicy"), INLINE(replica, "leaderWorkerTemplate"));
+
 /* ---- descriptors ---- */
 
 #define OBJECT(name, spec)                                                                         \
@@ -112,6 +137,9 @@ OBJECT(kai, kai_spec);
 OBJECT(grove, grove_spec);
 OBJECT(hyper_node, hyper_node_spec);
 OBJECT(network, network_spec);
+OBJECT(kubeflow, kubeflow_spec);
+OBJECT(job_set, job_set_spec);
+OBJECT(leader_worker, leader_worker_spec);
 OBJECT(internal, mst_schema_empty);
 
 #define FOREIGN(group_, version, name_, plural_, schema_)                                          \
@@ -131,6 +159,25 @@ const struct mst_kind_info mst_kind_koordinator_group =
     FOREIGN("scheduling.sigs.k8s.io", "v1alpha1", "PodGroup", "podgroups", coscheduling);
 const struct mst_kind_info mst_kind_grove_gang =
     FOREIGN("scheduler.grove.io", "v1alpha1", "PodGang", "podgangs", grove);
+
+#define OWNER(group_, version, name_, plural_, schema_)                                            \
+    {                                                                                              \
+        .group = (group_), .name = (name_), .plural = (plural_), .versions = { (version) },        \
+        .namespaced = true, .fetch = MST_FETCH_OWNER, .optional = true, .schema = &(schema_)       \
+    }
+
+const struct mst_kind_info mst_kind_pytorch_job =
+    OWNER("kubeflow.org", "v1", "PyTorchJob", "pytorchjobs", kubeflow);
+const struct mst_kind_info mst_kind_tf_job =
+    OWNER("kubeflow.org", "v1", "TFJob", "tfjobs", kubeflow);
+const struct mst_kind_info mst_kind_jax_job =
+    OWNER("kubeflow.org", "v1", "JAXJob", "jaxjobs", kubeflow);
+const struct mst_kind_info mst_kind_mpi_job =
+    OWNER("kubeflow.org", "v2beta1", "MPIJob", "mpijobs", kubeflow);
+const struct mst_kind_info mst_kind_job_set =
+    OWNER("jobset.x-k8s.io", "v1alpha2", "JobSet", "jobsets", job_set);
+const struct mst_kind_info mst_kind_leader_worker_set =
+    OWNER("leaderworkerset.x-k8s.io", "v1", "LeaderWorkerSet", "leaderworkersets", leader_worker);
 
 const struct mst_kind_info mst_kind_hyper_node = {
     .group = "topology.volcano.sh",

@@ -3,6 +3,7 @@
  */
 #include "config/adapter_args.h"
 
+#include "api/availability.h"
 #include "codec/doc.h"
 
 #define ALL_ADAPTERS ((1u << MST_ADAPTER_COUNT) - 1)
@@ -30,6 +31,30 @@ static uint32_t read_groups(const struct mst_reading *rd, const struct mst_value
         index++;
     }
     return enabled;
+}
+
+static mst_kinds read_gang_kinds(const struct mst_reading *rd, const struct mst_value *list,
+                                 struct mst_str path)
+{
+    struct mst_str known = MST_STR_NONE;
+    mst_kinds kinds = 0;
+    uint32_t index = 0;
+    MST_EACH_KIND (kind)
+        if (mst_kind_is_owner(kind))
+            known = mst_arena_printf(rd->arena, "%s%s %s", known.n ? known.p : "must be one of",
+                                     known.n ? "," : "", mst_kind_name(kind));
+    MST_EACH_ELEMENT (entry, list) {
+        const struct mst_str name = mst_value_text(entry, "");
+        const mst_kind kind = mst_kind_named(name);
+        if (!mst_kind_is_owner(kind))
+            mst_cfg_invalid(rd, entry, mst_at_index(rd, path, index),
+                            name.p ? mst_cfg_quote(rd, name)
+                                   : mst_str_of(mst_value_type_name(entry)),
+                            known.p);
+        kinds |= MST_KIND_BIT(kind);
+        index++;
+    }
+    return kinds;
 }
 
 static mst_placeholder_policy read_policy(const struct mst_reading *rd,
@@ -93,6 +118,9 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
     const struct mst_value *groups = mst_cfg_list(&rd, args, r->path, "groups");
     if (groups)
         out.disabled = ~read_groups(&rd, groups, mst_at_key(&rd, r->path, "groups"));
+    const struct mst_value *kinds = mst_cfg_list(&rd, args, r->path, "gangKinds");
+    if (kinds)
+        out.gang_kinds = read_gang_kinds(&rd, kinds, mst_at_key(&rd, r->path, "gangKinds"));
     out.trust = read_trust(&rd, args, r->path);
     out.volcano_wait_ns = read_volcano_wait(&rd, args, r->path);
     (void)mst_cfg_bool(&rd, args, r->path, "kueueWorkloads", &out.kueue_workloads);
@@ -119,8 +147,8 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
 
 void mst_adapter_args_print(const struct mst_value *args, struct mst_json_writer *w)
 {
-    static const char *const fields[] = { "groups", "topologyLevels", "kueueWorkloads",
-                                          "volcanoGroupWait", MST_TRUST_FIELDS };
+    static const char *const fields[] = { "groups",           "topologyLevels", "kueueWorkloads",
+                                          "volcanoGroupWait", "gangKinds",      MST_TRUST_FIELDS };
     for (size_t i = 0; i < MST_COUNT(fields); i++) {
         const struct mst_value *value = mst_value_at(args, fields[i]);
         if (!value)
@@ -139,10 +167,13 @@ struct mst_adapter_settings mst_profile_adapters(const struct mst_config *config
         .syms = syms, .arena = &arena, .diags = &diags, .own_fields = true
     };
     const struct mst_cfg_profile *p = &config->profiles.v[profile];
+    struct mst_adapter_settings out = { .disabled = ALL_ADAPTERS };
     for (uint32_t i = 0; i < p->plugin_count; i++)
         if (strcmp(p->plugins[i].plugin->name, "GangScheduling") == 0)
-            return mst_adapter_args_read(&reader, p->plugins[i].args);
-    return (struct mst_adapter_settings){ .disabled = ALL_ADAPTERS };
+            out = mst_adapter_args_read(&reader, p->plugins[i].args);
+    if (!config->behaviour.infer_gangs)
+        out.disabled |= 1u << MST_ADAPTER_OWNER;
+    return out;
 }
 
 uint32_t mst_config_adapters(const struct mst_config *config, struct mst_syms *syms)

@@ -121,9 +121,9 @@ struct mst_plan {
     MST_LIST(struct mst_pod_set) sets;
     MST_LIST(const struct mst_value *) claims; /* PersistentVolumeClaims that the pods share */
     const struct mst_value *root;              /* `source`, or a TrainJob's patched runtime */
+    const struct mst_value *owner; /* the object that the scheduler infers gangs from, or NULL */
     bool suspended;
-    bool finished;     /* according to its status */
-    bool assumes_gang; /* it has a PodGroup that its operator creates only when configured to */
+    bool finished; /* according to its status */
     uint32_t restarts_max;
 };
 
@@ -135,11 +135,11 @@ struct mst_training_runtime {
 };
 
 struct mst_plan_options {
-    bool groups;              /* gate GenericWorkload */
-    bool job_groups;          /* gate WorkloadWithJob */
-    bool group_owned_jobs;    /* see behaviour.def */
-    bool group_operator_pods; /* see behaviour.def */
-    int64_t now_s;            /* names the run of a CronJob */
+    bool groups;           /* gate GenericWorkload */
+    bool job_groups;       /* gate WorkloadWithJob */
+    bool group_owned_jobs; /* see behaviour.def */
+    bool infer_gangs;      /* see behaviour.def */
+    int64_t now_s;         /* names the run of a CronJob */
     /* The manifest of the Workload whose controllerRef is `owner`, or NULL. */
     const struct mst_value *(*find_workload)(void *ctx, mst_sym ns, const struct mst_owner *owner);
     mst_class_lookup *find_class;

@@ -230,14 +230,14 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
 {
     const struct mst_value *scheduling = mst_plan_get(p, p->spec, "scheduling", MST_OBJECT);
     const bool requested = gang.requested || scheduling;
-    if (p->failed || !p->options->groups || !(requested || p->options->group_operator_pods))
+    if (p->failed || !p->options->groups || !requested)
         return;
     for (uint32_t i = gang.first; i < p->drafts.n; i++) {
         const struct mst_draft *draft = p->drafts.v[i];
         if (mst_plan_names_group(draft))
             return;
         if (!can_share_group(p, draft, p->drafts.v[gang.first])) {
-            if (requested && gang.first == 0)
+            if (gang.first == 0)
                 mst_diag_add(p->api->diags, MST_DIAG_WARNING, draft->set.template,
                              "not scheduled as a gang: the pod templates need one schedulerName "
                              "and one priorityClassName that is no system class");
@@ -257,7 +257,28 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
     const struct mst_value *manifest = mst_doc_tape(group, p->arena);
     for (uint32_t i = gang.first; i < p->drafts.n; i++)
         join(p, p->drafts.v[i], manifest);
-    p->plan->assumes_gang = !requested;
+}
+
+void mst_plan_owner(struct mst_planner *p, const struct mst_owner *id,
+                    const struct mst_value *manifest)
+{
+    struct mst_arena *a = &p->scratch;
+    const struct mst_value *annotations = mst_value_at(manifest, "metadata.annotations");
+    if (p->failed || !p->options->infer_gangs)
+        return;
+    struct mst_doc *owner =
+        mst_manifest_new(a, id, p->ns, mst_str_eq(id->uid, p->self.uid) ? NULL : &p->self);
+    if (manifest == p->plan->source)
+        mst_doc_put(a, owner, "metadata.ownerReferences",
+                    mst_value_at(manifest, "metadata.ownerReferences"));
+    if (annotations && annotations->type == MST_OBJECT) {
+        struct mst_doc *kept = mst_doc_at(a, owner, "metadata.annotations", MST_OBJECT);
+        MST_EACH_MEMBER (key, annotations)
+            if (!mst_str_has_prefix(mst_value_str(key), "simulate.muster/"))
+                mst_doc_assign(a, mst_doc_make(a, kept, mst_value_str(key), MST_NULL), key + 1);
+    }
+    mst_doc_put(a, owner, "spec", mst_value_at(manifest, "spec"));
+    p->plan->owner = mst_doc_tape(owner, p->arena);
 }
 
 /* ---- the PodGroups of other schedulers ---- */

@@ -188,6 +188,9 @@ struct mst_gang {
 void mst_plan_gang(struct mst_planner *p, struct mst_gang gang);
 /* Adds the PodGroup that Volcano's controller makes of a workload's group-min-member. */
 void mst_plan_volcano_annotation(struct mst_planner *p);
+/* Sets plan->owner: the workload itself, or the child `id` that its operator creates. */
+void mst_plan_owner(struct mst_planner *p, const struct mst_owner *id,
+                    const struct mst_value *manifest);
 
 /* Whether the pods of a set name a group, natively or for an adapter. */
 bool mst_plan_names_group(const struct mst_draft *draft);

@@ -21,14 +21,15 @@ static void kubeflow_gang(struct mst_planner *p)
         mst_plan_get(p, p->spec, "runPolicy.schedulingPolicy", MST_OBJECT);
     const uint32_t min = mst_plan_count(p, policy, "minAvailable", 0);
     const struct mst_str class_name = mst_plan_text(p, policy, "priorityClass");
+    mst_plan_owner(p, &p->self, p->plan->source);
     /* The operators give that class to no pod, and of the PodGroups only to Volcano's. */
-    bool volcano =
-        class_name.n && p->options->group_operator_pods && !mst_value_at(p->spec, "scheduling");
+    bool volcano = class_name.n && p->options->infer_gangs && !mst_value_at(p->spec, "scheduling");
     for (uint32_t i = 0; i < p->drafts.n; i++)
         volcano &= !mst_plan_names_group(p->drafts.v[i]);
     if (!volcano) {
-        mst_plan_gang(p, (struct mst_gang){
-                             .name = p->self.name, .min_count = min, .requested = policy != NULL });
+        mst_plan_gang(p, (struct mst_gang){ .name = p->self.name,
+                                            .min_count = min,
+                                            .requested = policy && !p->options->infer_gangs });
         return;
     }
     const struct mst_group_draft group =

@@ -325,6 +325,7 @@ void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set)
             job_set_gang(p, &js, entry, first);
         }
     }
+    mst_plan_owner(p, &set->id, set->manifest);
     mst_map_done(&js.group_jobs);
     mst_map_done(&js.group_planned);
 }
@@ -418,4 +419,5 @@ void mst_plan_leader_worker_set(struct mst_planner *p)
     (void)mst_plan_within_limit(p, p->spec, (uint64_t)replicas * lws.size);
     for (uint32_t i = 0; i < replicas && !p->failed; i++)
         add_leader_and_workers(p, &lws, i);
+    mst_plan_owner(p, &p->self, p->plan->source);
 }

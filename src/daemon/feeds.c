@@ -180,6 +180,8 @@ static struct mst_reflector *reflector_of(const struct mst_feeds *feeds, mst_kin
 /* Whether pods can refer to objects of the kind, which is then worth reporting as not served. */
 static bool is_referred_to(const struct mst_feeds *feeds, mst_kind kind)
 {
+    if (mst_kind_is_owner(kind))
+        return feeds->options.adapters >> MST_ADAPTER_OWNER & 1;
     for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
         if (mst_adapter_kind(i) == kind)
             return feeds->options.adapters >> i & 1;

@@ -400,6 +400,8 @@ static void discover(struct mst_process *p)
     for (uint32_t i = 0; adapters && i < o->config->profiles.n; i++)
         discovery.wanted[MST_KIND_KUEUE_WORKLOAD] |=
             mst_profile_adapters(o->config, i, o->syms).kueue_workloads;
+    MST_EACH_KIND (kind)
+        discovery.wanted[kind] |= mst_kind_is_owner(kind) && (adapters >> MST_ADAPTER_OWNER & 1);
     discovery.wanted[MST_KIND_PROVISIONING_REQUEST] = mst_config_provisions(o->config);
     p->discovery = mst_discovery_new(&discovery);
 }

@@ -7,10 +7,12 @@
 #include "inspect/doctor.h"
 
 #include "adapters/adapters.h"
+#include "adapters/inference.h"
 #include "cluster/fit.h"
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "codec/doc.h"
+#include "engine/adapt.h"
 #include "inspect/gangs.h"
 #include "inspect/volcano.h"
 #include "manifest/workloads.h"
@@ -501,6 +503,34 @@ static void check_placements(struct doctor *d)
                                      .remedy = MST_STR("select a namespace or a name") });
 }
 
+/* A workload that could be a gang, and has not said whether it is one. */
+static void check_undeclared(struct doctor *d, const struct mst_plan *plan, struct mst_str label)
+{
+    const mst_kind kind = mst_owner_kind(mst_value_text(plan->owner, "apiVersion"),
+                                         mst_value_text(plan->owner, "kind"));
+    const struct mst_inference in = mst_infer(kind, plan->owner, &d->out->arena);
+    const int64_t pods = mst_inference_largest(&in);
+    if (in.declined || pods < 2 || !mst_engine_adapters(d->run->engine) ||
+        plan->sets.v[0].assigns_group)
+        return;
+    const struct mst_adapter_settings *settings = mst_engine_adapter_settings(
+        d->run->engine,
+        mst_sym_of(d->cluster->syms, in.scheduler.n ? in.scheduler : MST_STR("default-scheduler")));
+    const bool wanted = in.wanted || (settings->gang_kinds & MST_KIND_BIT(kind));
+    if (settings->disabled >> MST_ADAPTER_OWNER & 1 || wanted != (in.obstacle.n > 0))
+        return;
+    mst_findings_add(
+        d->out,
+        (struct mst_finding){
+            MST_FINDING_WARNING, "workload", label,
+            wanted ? TEXT(d, "is not a gang: %.*s", MST_ARG(in.obstacle))
+                   : TEXT(d, "is not a gang, so only some of its %lld pods may start",
+                          (long long)pods),
+            wanted ? MST_STR("change that, or accept it with the annotation " MST_ANN_GANG
+                             ": \"false\"")
+                   : MST_STR("add to its metadata.annotations: " MST_ANN_GANG ": \"true\"") });
+}
+
 /* Workloads whose pods are absent from the other checks. Returns how many were selected. */
 static uint32_t check_workloads(struct doctor *d)
 {
@@ -521,6 +551,8 @@ static uint32_t check_workloads(struct doctor *d)
                              (struct mst_finding){ MST_FINDING_UNCHECKED, "workload", label,
                                                    MST_STR("is suspended, so it has no pods"),
                                                    MST_STR("unset suspend to check them") });
+        else if (w.plan->owner && w.plan->sets.n && !w.plan->finished && !w.settled)
+            check_undeclared(d, w.plan, label);
     }
     for (uint32_t i = 0; i < server->scenario->unexpanded.n; i++) {
         const struct mst_unexpanded *u = &server->scenario->unexpanded.v[i];

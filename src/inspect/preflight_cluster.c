@@ -6,6 +6,7 @@
 #include <curl/curl.h>
 #include <event2/event.h>
 
+#include "api/kinds.h"
 #include "framework/gate_history.h"
 #include "inspect/preflight.h"
 
@@ -175,6 +176,21 @@ static void inspect_volcano(struct session *s)
                  "PriorityClass");
 }
 
+/* The served kinds from which gangs are inferred. */
+static void inspect_owners(struct session *s)
+{
+    MST_EACH_KIND (kind) {
+        const struct mst_kind_info *info = mst_kind_info(kind);
+        if (!mst_kind_is_owner(kind))
+            continue;
+        const struct mst_str path =
+            MST_PREFLIGHT_TEXT(s->p, "%s/%s/%s", info->group, info->versions[0], info->plural);
+        if (mst_map_has(&s->p->served, path))
+            inspect_list(s, "gangs", MST_PREFLIGHT_TEXT(s->p, "/apis/%s?limit=100", path.p).p,
+                         info->name);
+    }
+}
+
 /* ---- permissions ---- */
 
 static void print_review(struct session *s, const struct mst_permission *need, struct mst_buf *out)
@@ -240,6 +256,7 @@ static void read_objects(struct session *s)
     discover(s);
     inspect_groups(s);
     inspect_volcano(s);
+    inspect_owners(s);
     inspect_list(s, "schedulers", "/api/v1/pods?limit=500", "Pod");
     for (uint32_t i = 0; i < p->schedulers.n; i++)
         if (p->schedulers.v[i].config_map.n)

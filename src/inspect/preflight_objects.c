@@ -5,6 +5,7 @@
  */
 #include <ctype.h>
 
+#include "adapters/inference.h"
 #include "framework/gate_history.h"
 #include "inspect/preflight.h"
 
@@ -266,6 +267,46 @@ static void inspect_group(const struct inspection *in, const struct mst_document
     }
 }
 
+/* ---- workloads ---- */
+
+static bool has_ended(const struct mst_value *workload)
+{
+    const struct mst_value *conditions = mst_preflight_list(workload, "status.conditions");
+    MST_EACH_ELEMENT (condition, conditions) {
+        const struct mst_str type = mst_value_text(condition, "type");
+        if (mst_str_is(mst_value_text(condition, "status"), "True") &&
+            (mst_str_is(type, "Succeeded") || mst_str_is(type, "Completed") ||
+             mst_str_is(type, "Failed")))
+            return true;
+    }
+    return false;
+}
+
+static void inspect_owner(struct inspection *in, mst_kind kind, const struct mst_value *workload)
+{
+    struct mst_preflight *p = in->p;
+    const struct mst_inference gang = mst_infer(kind, workload, &in->scratch);
+    const int64_t pods = mst_inference_largest(&gang);
+    if (!gang.wanted || pods < 2 || has_ended(workload) ||
+        !mst_str_eq(gang.scheduler.n ? gang.scheduler : MST_STR("default-scheduler"),
+                    p->scheduler_name))
+        return;
+    if (gang.obstacle.n)
+        MST_PREFLIGHT_ADD(p, WARNING, "gangs", in->object,
+                          MST_PREFLIGHT_TEXT(p, "is not a gang: %.*s", MST_ARG(gang.obstacle)),
+                          MST_STR("change that, or accept it with the annotation " MST_ANN_GANG
+                                  ": \"false\""));
+    else
+        MST_PREFLIGHT_ADD(
+            p, OK, "gangs", in->object,
+            MST_PREFLIGHT_TEXT(
+                p,
+                "becomes a gang: %lld pods start together, unless it is annotated " MST_ANN_GANG
+                ": \"false\"",
+                (long long)pods),
+            MST_STR_NONE);
+}
+
 /* ---- metrics ---- */
 
 static const struct {
@@ -427,6 +468,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
                              .object = p->file,
                              .ns = ns.n ? ns : MST_STR("default"),
                              .name = name.n ? name : MST_STR("") };
+    const mst_kind owner = mst_owner_kind(d->api_version, d->kind);
     int64_t count = 1;
     if (name.n && d->kind.n)
         in.object = mst_arena_printf(&in.scratch, "%.*s %.*s/%.*s", MST_ARG(d->kind),
@@ -438,6 +480,8 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
         inspect_pod(&in, d->value);
     else if (mst_str_is(d->api_version, "apps/v1") && count > 0)
         inspect_pod_spec(&in, mst_value_at(d->value, "spec.template.spec"));
+    else if (owner != MST_KIND_UNKNOWN)
+        inspect_owner(&in, owner, d->value);
     else if (mst_str_is(d->kind, "ConfigMap"))
         inspect_config_map(&in, mst_value_at(d->value, "data"));
     else if (mst_str_is(d->kind, "CustomResourceDefinition"))

@@ -53,9 +53,6 @@ static bool note_workload(const struct mst_syms *syms, const struct mst_workload
                  mst_arena_printf(
                      &arena, "adopted %u existing pod%s; the template applies to new pods only",
                      status->adopted, status->adopted == 1 ? "" : "s"));
-    if (plan->assumes_gang && !status->settled && !plan->suspended && !plan->finished)
-        add_line(out, label,
-                 MST_STR("gang scheduling assumed; on a cluster its pods need a PodGroup"));
     return status->failure.p || status->failed_indexes || status->withheld;
 }
 

@@ -4,6 +4,7 @@
 #include "manifest/show.h"
 
 #include "api/kinds.h"
+#include "api/redact.h"
 #include "base/time_text.h"
 
 struct showing {
@@ -323,6 +324,16 @@ static struct mst_doc *begin(const struct showing *s, const struct mst_object *o
     return out;
 }
 
+/* Leaves what gangs are inferred from, behind the apiVersion and kind that begin() put first. */
+static void reduce_owner(struct mst_doc *doc, const struct mst_object *object)
+{
+    struct mst_doc *version = doc->first, *kind = version->next;
+    doc->first = kind->next;
+    mst_redact(doc, object->api_version, kind->text);
+    kind->next = doc->first;
+    doc->first = version;
+}
+
 struct mst_doc *mst_show_object(struct mst_syms *syms, const struct mst_object *object,
                                 struct mst_arena *arena)
 {
@@ -331,5 +342,7 @@ struct mst_doc *mst_show_object(struct mst_syms *syms, const struct mst_object *
     show_meta(&s, doc, &object->u.meta);
     if (show_hooks[object->kind])
         show_hooks[object->kind](&s, doc, object);
+    else if (mst_kind_is_owner(object->kind))
+        reduce_owner(doc, object);
     return doc;
 }

@@ -3,6 +3,7 @@
  */
 #include "manifest/workloads.h"
 
+#include "adapters/inference.h"
 #include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "framework/behaviour.h"
@@ -158,7 +159,13 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
     bool taken = true;
     api->diags->object =
         mst_arena_printf(&api->diags->arena, "%.*s %.*s", MST_ARG(doc->kind), MST_ARG(name));
-    if (kind) {
+    if (mst_owner_kind(doc->api_version, doc->kind) != MST_KIND_UNKNOWN) {
+        /* It is an object of the scheduler too; a written one becomes that through its plan. */
+        const bool written = origin_of(doc) == MST_DOC_WRITTEN;
+        if (written || has_pod_spec(doc->source))
+            take_workload(scenario, api, doc, kind);
+        taken = written && !scenario->no_expand;
+    } else if (kind) {
         take_workload(scenario, api, doc, kind);
     } else if (mst_str_is(doc->kind, "RuntimeClass") &&
                mst_str_is(doc->api_version, "node.k8s.io/v1")) {
@@ -237,8 +244,12 @@ static void drop_redundant(struct mst_scenario *scenario)
     }
     for (uint32_t i = 0; i < n; i++) {
         const struct mst_str parent = parent_label(scenario->syms, &v[i].plan, &arena);
-        if (mst_map_get(&best, mst_workload_label(scenario->syms, &v[i].plan, &arena), &other))
-            dropped[i] |= v[i].origin < v[other].origin;
+        if (mst_map_get(&best, mst_workload_label(scenario->syms, &v[i].plan, &arena), &other) &&
+            v[i].origin < v[other].origin) {
+            dropped[i] = true;
+            if (!v[other].plan.head.meta.uid.n) /* existing pods keep their owner */
+                v[other].plan.head.meta.uid = v[i].plan.head.meta.uid;
+        }
         if (!parent.n || !mst_map_get(&best, parent, &other) ||
             v[other].plan.kind == v[i].plan.kind)
             continue;
@@ -347,7 +358,7 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
     struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
                                         .job_groups = gates->on[MST_GATE_WorkloadWithJob],
                                         .group_owned_jobs = behaviour.group_owned_jobs,
-                                        .group_operator_pods = behaviour.group_operator_pods,
+                                        .infer_gangs = behaviour.infer_gangs,
                                         .find_workload = find_workload,
                                         .find_class = find_class,
                                         .ctx = &index };

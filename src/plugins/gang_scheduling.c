@@ -149,17 +149,11 @@ struct gang_args {
 
 static struct gang_args read_args(const struct mst_args_reader *r, const struct mst_value *args)
 {
-    static const char *const fields[] = { "searchBudget",
-                                          "attemptBudget",
-                                          MST_RESERVATION_FIELDS,
-                                          MST_GANG_OPTION_FIELDS,
-                                          "groups",
-                                          "topologyLevels",
-                                          "kueueWorkloads",
-                                          "volcanoGroupWait",
-                                          MST_TRUST_FIELDS,
-                                          "apiVersion",
-                                          "kind" };
+    static const char *const fields[] = {
+        "searchBudget", "attemptBudget",  MST_RESERVATION_FIELDS, MST_GANG_OPTION_FIELDS,
+        "groups",       "topologyLevels", "kueueWorkloads",       "volcanoGroupWait",
+        "gangKinds",    MST_TRUST_FIELDS, "apiVersion",           "kind"
+    };
     const struct mst_reading rd = mst_args_reading(r);
     struct mst_step_budgets out = MST_DEFAULT_BUDGETS;
     if (!args || !r->own_fields || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))

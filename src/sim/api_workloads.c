@@ -136,14 +136,33 @@ void mst_apiserver_workloads_init(struct mst_apiserver *server)
     }
 }
 
+/* The scheduler sees the workload before its pods. It replaces a stored version. */
+static void apply_owner(struct mst_apiserver *server, const struct mst_workload_doc *w)
+{
+    struct mst_served *served;
+    /* If it is refused, the pods report that their owner is missing. */
+    if (w->plan.owner && !w->settled)
+        (void)create_object(server, w->plan.owner, &served);
+}
+
+static void delete_owner(struct mst_apiserver *server, uint32_t workload)
+{
+    const struct mst_plan *plan = mst_reconciler_status(server->reconciler, workload).plan;
+    struct mst_served *served = plan && plan->owner ? find_live(server, plan->owner) : NULL;
+    if (served)
+        mst_apiserver_delete(server, served);
+}
+
 void mst_apiserver_workload_due(struct mst_apiserver *server, const struct mst_due *due)
 {
     if (due->rank == ENQUEUE) {
         mst_reconciler_enqueue(server->reconciler, due->subject);
     } else if (due->rank == DELETE) {
+        delete_owner(server, due->subject);
         mst_reconciler_workload(server->reconciler, due->subject, NULL, false);
     } else {
         const struct mst_workload_doc *w = &server->scenario->workloads.v[due->subject];
+        apply_owner(server, w);
         mst_reconciler_workload(server->reconciler, w->id, &w->plan, w->settled);
     }
 }

@@ -101,7 +101,7 @@ tf() { object kubeflow.org/v1 TFJob 'name: w' "spec: {${2-} tfReplicaSpecs: {$1}
 two="{replicas: 2, template: $pod}"
 tf "Chief: {template: $pod}, PS: $two, worker: $two, Evaluator: {template: $pod}" >in.yaml
 sim 3 'pods: 0 bound, 6 pending' 5
-has 'gang scheduling assumed'
+has '^owner:tfjob-w '
 absent warning
 sim 3 'pods: 5 bound, 1 pending' 5 --profile upstream
 pods
@@ -166,7 +166,7 @@ sim 3 'pods: 0 bound, 3 pending' 3
 fits cpu=2,memory=4Gi,taint:new=a:NoSchedule cpu=2,memory=4Gi,taint:old=a:NoSchedule
 fits cpu=2,memory=4Gi cpu=2,memory=3Gi
 pods
-labelled 2 schedulerName muster
+labelled 3 schedulerName muster # the pods and their JobSet
 mpi_jobs="{name: launcher, template: {$step, $node}}, {name: node, template: {$node}}"
 { train 'trainer: {numNodes: 3, resourcesPerNode: {requests: {cpu: 2}}},' && runtime 'mlPolicy: {mpi: {}},' "$mpi_jobs"; } >in.yaml
 fits cpu=7,memory=4Gi cpu=6,memory=4Gi
@@ -180,7 +180,7 @@ for system in coscheduling volcano; do
     { train '' && runtime "$torch podGroupPolicy: {$system: {}},"; } >in.yaml
     sim 3 'pods: 0 bound, 2 pending' 1
     has "^$system:w "
-    absent assumed
+    absent owner:
     sim 0 'pods: 2 bound' 2
 done
 { train '' && runtime "$torch podGroupPolicy: {coscheduling: {}}," "$staged"; } >in.yaml

@@ -145,9 +145,9 @@ job_set() {
   {name: a, template: {spec: {backoffLimit: 0, template: $pod}}},
   {name: b, replicas: 2, $1 template: {spec: {backoffLimit: 0, parallelism: 2, completions: 2, template: $pod}}}]}"
 }
-job_set '' >in.yaml
+gang="annotations: {scheduling.muster/gang: 'true'}"
+job_set '' "$gang" >in.yaml
 sim 3 'pods: 0 bound, 5 pending' 4
-has 'gang scheduling assumed'
 sim 3 'pods: 4 bound, 1 pending' 4 --profile upstream
 sim 0 '"jobset.sigs.k8s.io/job-global-index": "2"' 5 -o json
 round_trip 5
@@ -158,8 +158,8 @@ job_set 'dependsOn: [{name: a, status: Complete}],' "$(at run-for 1m)" >in.yaml
 sim 0 'virtual time: 2m' 5
 job_set '' 'annotations: {alpha.jobset.sigs.k8s.io/exclusive-topology: rack}' >in.yaml
 expect 0 'pods: 5 bound' simulate -f in.yaml --nodes 6:cpu=1,label:rack=r/2
-expect 3 'pods: 0 bound' simulate -f in.yaml --nodes 6:cpu=1,label:rack=r/3
-{ job_set '' '' 'failurePolicy: {maxRestarts: 1},' && urgent; } >in.yaml
+expect 3 'pods: 3 bound' simulate -f in.yaml --nodes 6:cpu=1,label:rack=r/3
+{ job_set '' "$gang" 'failurePolicy: {maxRestarts: 1},' && urgent; } >in.yaml
 sim 0 'pods: 5 bound, 0 pending, 1 finished, 5 deleted' 5
 lws() {
     object leaderworkerset.x-k8s.io/v1 LeaderWorkerSet 'name: w' \
@@ -173,7 +173,7 @@ urgent >>in.yaml
 sim 3 'pods: 4 bound, 3 pending' 6 --until 2m
 sim 0 'pods: 6 bound' 6
 lws 'startupPolicy: LeaderReady,' >in.yaml
-sim 3 'pods: 1 bound, 2 pending' 2
+sim 3 'pods: 2 bound, 1 pending' 2
 ray="headGroupSpec: {template: $pod}, workerGroupSpecs: [{groupName: A, replicas: 2, numOfHosts: 4, template: $pod},
   {groupName: b, minReplicas: 3, template: $pod}, {groupName: c, replicas: 1, suspend: true, template: $pod}]"
 object ray.io/v1 RayCluster "name: w, labels: {ray.io/gang-scheduling-enabled: 'true'}" "spec: {$ray}" >in.yaml

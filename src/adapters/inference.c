@@ -1,0 +1,291 @@
+/*
+ * inference.c - see inference.h.
+ *
+ * Invariants: it reads only fields that the schemas in api/kinds_foreign.c select, so recordings
+ *             and redacted snapshots give the same gangs. A malformed count reads as absent: the
+ *             operator creates no pods for such an object.
+ */
+#include "adapters/inference.h"
+
+#include <strings.h>
+
+#include "adapters/adapters.h"
+#include "codec/doc.h"
+
+#define KUBEFLOW "training.kubeflow.org/"
+#define JOBSET "jobset.sigs.k8s.io/"
+#define LWS "leaderworkerset.sigs.k8s.io/"
+
+struct reading {
+    const struct mst_value *manifest, *spec;
+    struct mst_arena *arena;
+    struct mst_inference out;
+};
+
+static int64_t count_at(const struct mst_value *v, const char *path, int64_t absent)
+{
+    const struct mst_value *given = mst_value_at(v, path);
+    int64_t n;
+    return given && mst_value_int(given, &n) && n >= 0 && n <= INT32_MAX ? n : absent;
+}
+
+static struct mst_str annotation_of(const struct mst_value *object, const char *key)
+{
+    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");
+}
+
+static int64_t capped(int64_t pods)
+{
+    return MST_MIN(pods, (int64_t)INT32_MAX);
+}
+
+/* How many of a template's pods will be members. */
+static int64_t members_of(struct reading *r, const struct mst_value *template, int64_t pods)
+{
+    if (!pods || mst_template_names_gang(template) ||
+        mst_value_at(template, "spec.schedulingGroup") ||
+        mst_str_is(annotation_of(template, MST_ANN_IGNORE_GROUP), "true"))
+        return 0;
+    struct mst_str scheduler = mst_value_text(template, "spec.schedulerName");
+    if (!scheduler.n || mst_str_is(scheduler, "default-scheduler"))
+        scheduler = MST_STR("");
+    if (r->out.scheduler.p && !mst_str_eq(r->out.scheduler, scheduler))
+        r->out.obstacle = MST_STR("its pod templates differ in schedulerName");
+    if (!r->out.scheduler.n)
+        r->out.scheduler = scheduler;
+    return capped(pods);
+}
+
+/* A gang would wait for pods that are not created until it has started. */
+static void leader_goes_first(struct reading *r, const char *cause)
+{
+    r->out.obstacle =
+        mst_arena_printf(r->arena,
+                         "with %s the other pods are created only after the first has a node",
+                         cause);
+}
+
+/* ---- Kubeflow ---- */
+
+static bool is_role(const struct mst_value *key, const char *role)
+{
+    return key->n == strlen(role) && strncasecmp(key->p, role, key->n) == 0;
+}
+
+/* Workers default to `workers`, and the job can start with `enough` of them. */
+static void read_roles(struct reading *r, const char *field, int64_t workers, int64_t enough)
+{
+    const struct mst_value *roles = mst_value_at(r->spec, field);
+    int64_t all = 0, needed = 0;
+    if (!roles || roles->type != MST_OBJECT)
+        return;
+    MST_EACH_MEMBER (key, roles) {
+        const bool worker = is_role(key, "worker");
+        if (r->out.later.n && is_role(key, "launcher"))
+            continue;
+        const int64_t pods = members_of(r, mst_value_at(key + 1, "template"),
+                                        count_at(key + 1, "replicas", worker ? workers : 1));
+        all += pods;
+        needed += worker ? MST_MIN(pods, enough) : pods;
+    }
+    const int64_t given = count_at(r->spec, "runPolicy.schedulingPolicy.minAvailable", needed);
+    r->out.min = capped(MST_MIN(given, all));
+}
+
+static void read_pytorch_job(struct reading *r)
+{
+    read_roles(r, "pytorchReplicaSpecs", 1,
+               count_at(r->spec, "elasticPolicy.minReplicas", INT32_MAX));
+}
+
+static void read_tf_job(struct reading *r)
+{
+    const struct mst_value *dynamic = mst_value_at(r->spec, "enableDynamicWorker");
+    read_roles(r, "tfReplicaSpecs", 1, dynamic && dynamic->type == MST_TRUE ? 1 : INT32_MAX);
+}
+
+static void read_jax_job(struct reading *r)
+{
+    read_roles(r, "jaxReplicaSpecs", 1, INT32_MAX);
+}
+
+static void read_mpi_job(struct reading *r)
+{
+    if (mst_str_is(mst_value_text(r->spec, "launcherCreationPolicy"), "WaitForWorkersReady")) {
+        r->out.later.v = MST_NEW(r->arena, struct mst_later_role);
+        r->out.later.v[r->out.later.n++] = (struct mst_later_role){ MST_STR("launcher"), 1 };
+    }
+    read_roles(r, "mpiReplicaSpecs", 0, INT32_MAX);
+}
+
+/* ---- JobSet, and through it TrainJob ---- */
+
+bool mst_is_initializer(struct mst_str role)
+{
+    return mst_str_is(role, "dataset-initializer") || mst_str_is(role, "model-initializer");
+}
+
+static bool belongs_to_train_job(const struct mst_value *job_set)
+{
+    const struct mst_value *owners = mst_value_at(job_set, "metadata.ownerReferences");
+    if (!owners || owners->type != MST_ARRAY)
+        return false;
+    MST_EACH_ELEMENT (owner, owners)
+        if (mst_str_is(mst_value_text(owner, "kind"), "TrainJob"))
+            return true;
+    return false;
+}
+
+static bool job_has(const struct reading *r, const struct mst_value *job, const char *annotation)
+{
+    return annotation_of(job, annotation).p || annotation_of(r->manifest, annotation).p;
+}
+
+static void read_job_set(struct reading *r)
+{
+    const struct mst_value *entries = mst_value_at(r->spec, "replicatedJobs");
+    const bool in_order =
+        mst_str_is(mst_value_text(r->spec, "startupPolicy.startupPolicyOrder"), "InOrder");
+    r->out.wanted = belongs_to_train_job(r->manifest);
+    if (!entries || entries->type != MST_ARRAY)
+        return;
+    r->out.later.v = MST_NEW_N(r->arena, struct mst_later_role, entries->n);
+    MST_EACH_ELEMENT (entry, entries) {
+        const struct mst_value *job = mst_value_at(entry, "template");
+        const struct mst_value *after = mst_value_at(entry, "dependsOn");
+        const struct mst_str name = mst_value_text(entry, "name");
+        if (!name.n || mst_is_initializer(name))
+            continue;
+        const int64_t at_once = MST_MIN(count_at(job, "spec.parallelism", 1),
+                                        count_at(job, "spec.completions", INT32_MAX));
+        const int64_t pods = members_of(r, mst_value_at(job, "spec.template"),
+                                        count_at(entry, "replicas", 1) * at_once);
+        if (pods && at_once > 1 && job_has(r, job, MST_ANN_JOBSET_EXCLUSIVE) &&
+            !job_has(r, job, MST_ANN_JOBSET_SELECTOR))
+            leader_goes_first(r, MST_ANN_JOBSET_EXCLUSIVE);
+        if ((in_order && entry != mst_value_first(entries)) || (after && after->n))
+            r->out.later.v[r->out.later.n++] = (struct mst_later_role){ name, pods };
+        else
+            r->out.min = capped(r->out.min + pods);
+    }
+}
+
+/* ---- LeaderWorkerSet ---- */
+
+static void read_leader_worker_set(struct reading *r)
+{
+    const struct mst_value *replica = mst_value_at(r->spec, "leaderWorkerTemplate");
+    const struct mst_value *worker = mst_value_at(replica, "workerTemplate");
+    const struct mst_value *leader = mst_value_at(replica, "leaderTemplate");
+    const int64_t size = MST_MAX(count_at(replica, "size", 1), (int64_t)1);
+    const int64_t workers = members_of(r, worker, size - 1);
+    r->out.min = workers + members_of(r, leader ? leader : worker, 1);
+    if (workers && annotation_of(r->manifest, MST_ANN_LWS_EXCLUSIVE).p)
+        leader_goes_first(r, MST_ANN_LWS_EXCLUSIVE);
+    else if (workers && mst_str_is(mst_value_text(r->spec, "startupPolicy"), "LeaderReady"))
+        leader_goes_first(r, "startupPolicy LeaderReady");
+}
+
+/* ---- the tables ---- */
+
+static void (*const readers[MST_KIND_COUNT])(struct reading *r) = {
+    [MST_KIND_PYTORCH_JOB] = read_pytorch_job,
+    [MST_KIND_TF_JOB] = read_tf_job,
+    [MST_KIND_JAX_JOB] = read_jax_job,
+    [MST_KIND_MPI_JOB] = read_mpi_job,
+    [MST_KIND_JOB_SET] = read_job_set,
+    [MST_KIND_LEADER_WORKER_SET] = read_leader_worker_set,
+};
+
+#define TEXT(literal)                                                                              \
+    {                                                                                              \
+        literal, sizeof(literal) - 1                                                               \
+    }
+
+/* From a pod's controller to its workload. With `name`, labels bridge the objects in between. */
+static const struct chain {
+    struct mst_str controller, api_version;
+    mst_kind kind;
+    struct mst_str name, uid, role, replica; /* label keys */
+    const char *only_role;
+} chains[] = {
+    { TEXT("PyTorchJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_PYTORCH_JOB },
+    { TEXT("TFJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_TF_JOB },
+    { TEXT("JAXJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_JAX_JOB },
+    { TEXT("MPIJob"), TEXT("kubeflow.org/v2beta1"), .kind = MST_KIND_MPI_JOB },
+    { TEXT("Job"), TEXT("batch/v1"), MST_KIND_JOB_SET, TEXT(JOBSET "jobset-name"),
+      TEXT(JOBSET "jobset-uid"), .role = TEXT(JOBSET "replicatedjob-name") },
+    { TEXT("Job"), TEXT("batch/v1"), MST_KIND_MPI_JOB, TEXT(KUBEFLOW "job-name"),
+      .role = TEXT(KUBEFLOW "job-role"), .only_role = "launcher" },
+    { TEXT("StatefulSet"), TEXT("apps/v1"), MST_KIND_LEADER_WORKER_SET, TEXT(LWS "name"),
+      .replica = TEXT(LWS "group-index") },
+};
+
+struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
+                               struct mst_arena *arena)
+{
+    struct reading r = { manifest, mst_value_at(manifest, "spec"), arena, { .wanted = true } };
+    const struct mst_str choice = annotation_of(manifest, MST_ANN_GANG);
+    mst_assert(manifest && readers[kind]);
+    readers[kind](&r);
+    r.out.declined = mst_str_is(choice, "false");
+    if (choice.p)
+        r.out.wanted = !r.out.declined;
+    if (choice.p && !r.out.declined && !mst_str_is(choice, "true"))
+        r.out.invalid =
+            mst_arena_printf(arena, MST_ANN_GANG ": expected true or false, got \"%.*s\"",
+                             (int)MST_MIN(choice.n, (size_t)64), choice.p);
+    return r.out;
+}
+
+int64_t mst_inference_largest(const struct mst_inference *inference)
+{
+    int64_t largest = inference->min;
+    for (uint32_t i = 0; i < inference->later.n; i++)
+        largest = MST_MAX(largest, inference->later.v[i].min);
+    return largest;
+}
+
+mst_kind mst_owner_kind(struct mst_str api_version, struct mst_str kind)
+{
+    const mst_kind found = mst_kind_named(kind);
+    MST_AUTO(mst_buf) known = { 0 };
+    if (!mst_kind_is_owner(found))
+        return MST_KIND_UNKNOWN;
+    mst_kind_print_api_version(found, NULL, &known);
+    return mst_str_eq(api_version, mst_buf_span(&known)) ? found : MST_KIND_UNKNOWN;
+}
+
+static struct mst_str label_of(const struct mst_syms *syms, const struct mst_meta *pod,
+                               struct mst_str key)
+{
+    for (uint32_t i = 0; key.n && i < pod->labels.n; i++)
+        if (mst_str_eq(mst_sym_str(syms, pod->labels.v[i].key), key))
+            return mst_sym_str(syms, pod->labels.v[i].value);
+    return MST_STR_NONE;
+}
+
+struct mst_owner_link mst_owner_link_of(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    uint32_t at = 0;
+    while (at < pod->owners.n && !pod->owners.v[at].controller.value)
+        at++;
+    for (size_t i = 0; at < pod->owners.n && i < MST_COUNT(chains); i++) {
+        const struct mst_owner *owner = &pod->owners.v[at];
+        const struct chain *c = &chains[i];
+        if (!mst_str_eq(owner->kind, c->controller) ||
+            !mst_str_eq(owner->api_version, c->api_version))
+            continue;
+        const struct mst_str name = c->name.n ? label_of(syms, pod, c->name) : owner->name;
+        /* No server checks the name in a reference. No object has a "+", which names a part. */
+        if (!name.n || memchr(name.p, '+', name.n))
+            continue;
+        const struct mst_owner_link link = { c->kind, name,
+                                             c->name.n ? label_of(syms, pod, c->uid) : owner->uid,
+                                             label_of(syms, pod, c->role),
+                                             label_of(syms, pod, c->replica) };
+        if (c->only_role ? mst_str_is(link.role, c->only_role) : !mst_is_initializer(link.role))
+            return link;
+    }
+    return (struct mst_owner_link){ .kind = MST_KIND_UNKNOWN };
+}

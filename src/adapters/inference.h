@@ -1,0 +1,57 @@
+/*
+ * inference.h - the gang that a workload object implies, and the workload that a pod belongs to.
+ *
+ * The scheduler and the offline commands both use this rule. It has no state.
+ *
+ * Not here: waiting for an owner, and the layout of its gangs (owners.c).
+ * Source:   spec/adapters.md 15.
+ */
+#ifndef MST_ADAPTERS_INFERENCE_H
+#define MST_ADAPTERS_INFERENCE_H
+
+#include "api/kinds.h"
+
+#define MST_ANN_GANG "scheduling.muster/gang"
+#define MST_ANN_IGNORE_GROUP "scheduling.muster/ignore-group"
+#define MST_ANN_JOBSET_EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
+#define MST_ANN_JOBSET_SELECTOR "alpha.jobset.sigs.k8s.io/node-selector"
+#define MST_ANN_LWS_EXCLUSIVE "leaderworkerset.sigs.k8s.io/exclusive-topology"
+#define MST_ANN_LWS_SIZE "leaderworkerset.sigs.k8s.io/size"
+
+/* A role whose pods are created after others have started. It is a gang of its own. */
+struct mst_later_role {
+    struct mst_str name;
+    int64_t min;
+};
+
+struct mst_inference {
+    int64_t min; /* of the roles that start together, or of each replica */
+    MST_LIST(struct mst_later_role) later;
+    struct mst_str scheduler; /* of the templates that count; empty if they name none */
+    bool wanted;              /* by default, or by the annotation */
+    bool declined;            /* by the annotation */
+    struct mst_str obstacle;  /* why it cannot be a gang, or absent */
+    struct mst_str invalid;   /* what is wrong with the annotation, or absent */
+};
+
+/* `kind` has MST_FETCH_OWNER. Texts are in `arena`, or borrowed from the manifest. */
+struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
+                               struct mst_arena *arena);
+/* The most pods that one of its gangs needs, if it is wanted. */
+int64_t mst_inference_largest(const struct mst_inference *inference);
+/* The kind of a document if gangs are inferred from it, else MST_KIND_UNKNOWN. */
+mst_kind mst_owner_kind(struct mst_str api_version, struct mst_str kind);
+
+/* A pod's workload, in the pod's namespace. */
+struct mst_owner_link {
+    mst_kind kind; /* MST_KIND_UNKNOWN: none */
+    struct mst_str name;
+    struct mst_str uid;           /* absent if the pod does not say */
+    struct mst_str role, replica; /* either may be absent */
+};
+/* Texts are borrowed from the pod and the symbols. */
+struct mst_owner_link mst_owner_link_of(const struct mst_syms *syms, const struct mst_meta *pod);
+/* Whether a replicated job of this name runs alone, before a TrainJob's nodes are created. */
+bool mst_is_initializer(struct mst_str role);
+
+#endif

@@ -1,0 +1,277 @@
+/*
+ * owners.c - the workload objects that the adapters know, and the gangs inferred from them.
+ *
+ * A gang is named KIND-NAME, with +INDEX for a replica and +ROLE for a role that starts later.
+ *
+ * Owns:       per workload the result of mst_infer, its UID and the annotations that adapters read.
+ * Invariants: a record lives while its object exists or a gang points to it.
+ * Source:     spec/adapters.md 15.
+ */
+#include <ctype.h>
+
+#include "adapters/store_internal.h"
+
+/* How far the watch of the owners may lag behind that of the pods. */
+#define OWNER_WAIT_NS (30 * MST_NS_PER_S)
+#define LWS_REVISION "leaderworkerset.sigs.k8s.io/template-revision-hash"
+#define NO_GANG "not scheduled as a gang: "
+
+struct mst_known_owner {
+    mst_kind kind;
+    MST_VEC(struct mst_foreign_gang *) gangs;
+    uint64_t version; /* a hash of what follows; 0: the object does not exist */
+    bool wanted, declined;
+    int64_t min;
+    struct mst_map later; /* role -> minimum */
+    struct mst_buf uid, obstacle, invalid;
+    struct mst_buf json;      /* with its annotations; empty if it has none */
+    struct mst_str key, name; /* "NS/kind-NAME" and its suffix "kind-NAME" */
+    char text[];
+};
+
+const struct mst_adapter mst_adapter_owner = { .name = "owner" };
+
+/* ---- records ---- */
+
+static struct mst_known_owner *record_of(struct mst_adapters *a, mst_kind kind, mst_sym ns,
+                                         struct mst_str name)
+{
+    uint64_t found;
+    a->key.n = 0;
+    mst_buf_str(&a->key, mst_sym_str(a->o.syms, ns));
+    mst_buf_char(&a->key, '/');
+    const size_t name_at = a->key.n;
+    for (const char *c = mst_kind_info(kind)->name; *c; c++)
+        mst_buf_char(&a->key, (char)tolower((unsigned char)*c));
+    mst_buf_char(&a->key, '-');
+    mst_buf_str(&a->key, name);
+    if (mst_map_get(&a->owners, mst_buf_span(&a->key), &found))
+        return (struct mst_known_owner *)(uintptr_t)found;
+    struct mst_known_owner *owner = mst_calloc(1, sizeof(*owner) + a->key.n);
+    owner->kind = kind;
+    owner->key = (struct mst_str){ memcpy(owner->text, a->key.p, a->key.n), a->key.n };
+    owner->name = (struct mst_str){ owner->text + name_at, a->key.n - name_at };
+    mst_map_set(&a->owners, owner->key, (uintptr_t)owner);
+    return owner;
+}
+
+static void release(struct mst_known_owner *owner)
+{
+    mst_vec_done(&owner->gangs);
+    mst_map_done(&owner->later);
+    mst_buf_done(&owner->uid);
+    mst_buf_done(&owner->obstacle);
+    mst_buf_done(&owner->invalid);
+    mst_buf_done(&owner->json);
+    mst_free(owner);
+}
+
+static void forget_if_unused(struct mst_adapters *a, struct mst_known_owner *owner)
+{
+    if (owner->version || owner->gangs.n)
+        return;
+    mst_map_delete(&a->owners, owner->key);
+    release(owner);
+}
+
+void mst_owners_done(struct mst_adapters *a)
+{
+    const struct mst_map_entry *e;
+    for (uint32_t i = 0; mst_map_next(&a->owners, &i, &e);)
+        release((struct mst_known_owner *)(uintptr_t)e->value);
+    mst_map_done(&a->owners);
+}
+
+/* ---- membership ---- */
+
+struct mst_foreign_gang *mst_owner_gang(struct mst_adapters *a, const struct mst_gang_member *m)
+{
+    const struct mst_owner_link *link = &m->workload;
+    struct mst_known_owner *owner = record_of(a, link->kind, m->meta.namespace_, link->name);
+    const struct mst_str part =
+        link->role.n && mst_map_has(&owner->later, link->role) ? link->role : link->replica;
+    struct mst_foreign_gang *gang =
+        mst_gang_of(a, MST_ADAPTER_OWNER, m->meta.namespace_,
+                    part.n ? mst_arena_printf(&a->scratch, "%.*s+%.*s", MST_ARG(owner->name),
+                                              MST_ARG(part))
+                           : owner->name);
+    if (!gang->owner) {
+        gang->owner = owner;
+        gang->owner_index = owner->gangs.n;
+        gang->awaits_owner_ns = INT64_MAX;
+        mst_vec_push(&owner->gangs, gang);
+    }
+    mst_assert(gang->owner == owner);
+    return gang;
+}
+
+void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang)
+{
+    struct mst_known_owner *owner = gang->owner;
+    struct mst_foreign_gang *last = owner->gangs.v[--owner->gangs.n];
+    owner->gangs.v[gang->owner_index] = last;
+    last->owner_index = gang->owner_index;
+    forget_if_unused(a, owner);
+}
+
+/* Only the object tells which roles start later. */
+static void regroup(struct mst_adapters *a, const struct mst_known_owner *owner)
+{
+    for (uint32_t i = 0; i < owner->gangs.n; i++) { /* may grow */
+        struct mst_foreign_gang *gang = owner->gangs.v[i];
+        mst_gang_touch(a, gang);
+        for (uint32_t k = gang->members.n; k-- > 0;) {
+            struct mst_foreign_gang *to = mst_owner_gang(a, gang->members.v[k]);
+            if (to != gang)
+                mst_member_move(a, gang->members.v[k], to);
+        }
+    }
+}
+
+/* ---- objects ---- */
+
+static void keep(struct mst_known_owner *owner, struct mst_buf *to, struct mst_str text)
+{
+    to->n = 0;
+    if (text.n)
+        mst_buf_str(to, text);
+    owner->version = mst_hash_mix(owner->version, text.n ? mst_hash(text.p, text.n) : 0);
+}
+
+static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
+                        const struct mst_object *object)
+{
+    const struct mst_inference in = mst_infer(object->kind, object->source, &a->scratch);
+    MST_AUTO(mst_buf) json = { 0 };
+    struct mst_json_writer w = { .out = &json };
+    if (object->u.meta.annotations.n) {
+        mst_jw_object_begin(&w);
+        mst_write_annotations(&object->u.meta, &w);
+        mst_jw_object_end(&w);
+    }
+    owner->wanted = in.wanted;
+    owner->declined = in.declined;
+    owner->min = in.min;
+    owner->version = (uint64_t)in.min << 2 | (uint64_t)in.declined << 1 | in.wanted;
+    keep(owner, &owner->uid, object->u.meta.uid);
+    keep(owner, &owner->obstacle, in.obstacle);
+    keep(owner, &owner->invalid, in.invalid);
+    keep(owner, &owner->json, mst_buf_span(&json));
+    mst_map_clear(&owner->later);
+    for (uint32_t i = 0; i < in.later.n; i++) {
+        const struct mst_later_role *role = &in.later.v[i];
+        mst_map_set(&owner->later, role->name, (uint64_t)role->min);
+        owner->version = mst_hash_mix(owner->version,
+                                      mst_hash(role->name.p, role->name.n) + (uint64_t)role->min);
+    }
+    owner->version |= 1;
+}
+
+void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
+{
+    struct mst_known_owner *owner =
+        record_of(a, object->kind, object->u.meta.namespace_, object->u.meta.name);
+    const uint64_t before = owner->version;
+    owner->version = 0;
+    if (exists)
+        take_object(a, owner, object);
+    if (owner->version != before) /* most updates change only the status */
+        regroup(a, owner);
+    forget_if_unused(a, owner);
+    mst_arena_reset(&a->scratch);
+}
+
+/* ---- layout ---- */
+
+/* Whether a member is of another object of this name, or of a replica's previous revision. */
+static bool has_strangers(const struct mst_known_owner *owner, const struct mst_layout *l)
+{
+    const bool replica = l->newest->workload.replica.n > 0;
+    const struct mst_str revision =
+        replica ? mst_member_label(l->syms, l->newest, LWS_REVISION) : MST_STR_NONE;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (m->succeeded || m->deleting)
+            continue;
+        if ((m->workload.uid.n && !mst_str_eq(m->workload.uid, mst_buf_span(&owner->uid))) ||
+            (replica && !mst_str_eq(mst_member_label(l->syms, m, LWS_REVISION), revision)))
+            return true;
+    }
+    return false;
+}
+
+static bool has_pending(const struct mst_layout *l)
+{
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (!l->members[i]->bound)
+            return true;
+    return false;
+}
+
+static struct mst_str title_of(const struct mst_layout *l)
+{
+    const struct mst_owner_link *link = &l->newest->workload;
+    return mst_arena_printf(l->arena, "%s %.*s", mst_kind_name(link->kind), MST_ARG(link->name));
+}
+
+static void await_owner(struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                        struct mst_layout *l)
+{
+    const mst_kind kind = gang->owner->kind;
+    const mst_api_state api = a->apis.state[kind];
+    const int64_t wait_ns = api == MST_API_FORBIDDEN    ? 0
+                            : api == MST_API_NOT_SERVED ? MST_DISCOVERY_WAIT_NS
+                                                        : OWNER_WAIT_NS;
+    if (api == MST_API_NOT_SERVED && l->now_ns == gang->awaits_owner_ns)
+        a->needs |= MST_NEED_DISCOVERY;
+    if (mst_layout_before(l, gang->awaits_owner_ns + wait_ns))
+        MST_HOLD(l, "waiting up to %d s for its owner, %s", (int)(wait_ns / MST_NS_PER_S),
+                 title_of(l).p);
+    else if (api == MST_API_AVAILABLE)
+        MST_NOTE(l, NO_GANG "its owner, %s, was not found", title_of(l).p);
+    else
+        MST_NOTE(l, NO_GANG "%s", mst_apis_reason(&a->apis, MST_KIND_BIT(kind), l->arena).p);
+}
+
+static int64_t minimum_of(const struct mst_known_owner *owner, const struct mst_layout *l)
+{
+    const struct mst_owner_link *link = &l->newest->workload;
+    uint64_t later;
+    if (link->role.n && mst_map_get(&owner->later, link->role, &later))
+        return (int64_t)later;
+    /* During an update to a larger size, a replica of the old revision has the old one. */
+    const struct mst_str size =
+        link->replica.n ? mst_meta_annotation(&l->newest->meta, MST_ANN_LWS_SIZE) : MST_STR_NONE;
+    int64_t own;
+    return size.n && mst_str_int64(size, &own) && own > 0 ? MST_MIN(own, owner->min) : owner->min;
+}
+
+void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    const struct mst_known_owner *owner = gang->owner;
+    const struct mst_adapter_settings *settings = l->newest->settings;
+    const bool listed = settings && (settings->gang_kinds & MST_KIND_BIT(owner->kind));
+    const bool wanted = owner->version && (owner->wanted || (listed && !owner->declined));
+    const bool is_gang = wanted && !owner->obstacle.n;
+    const bool waits = has_pending(l) && (!owner->version || (is_gang && has_strangers(owner, l)));
+    gang->awaits_owner_ns = waits ? MST_MIN(gang->awaits_owner_ns, l->now_ns) : INT64_MAX;
+    l->uses_bindings |= waits;
+    if (waits && !owner->version)
+        await_owner(a, gang, l);
+    else if (waits && mst_layout_before(l, gang->awaits_owner_ns + OWNER_WAIT_NS))
+        MST_HOLD(l, "waiting up to %d s: some pods belong to another version of %s",
+                 (int)(OWNER_WAIT_NS / MST_NS_PER_S), title_of(l).p);
+    if (owner->version && owner->invalid.n)
+        MST_HOLD(l, "%s: %.*s", title_of(l).p, MST_ARG(mst_buf_span(&owner->invalid)));
+    else if (wanted && owner->obstacle.n)
+        MST_NOTE(l, NO_GANG "%.*s", MST_ARG(mst_buf_span(&owner->obstacle)));
+    if (!is_gang)
+        return;
+    const struct mst_value *kept = NULL;
+    struct mst_err err;
+    if (owner->json.n &&
+        mst_json_parse(mst_buf_span(&owner->json), NULL, l->arena, NULL, &kept, &err))
+        MST_HOLD(l, "annotations: %s", err.text);
+    l->annotations = mst_value_at(kept, "annotations");
+    l->parts.v[0].min = minimum_of(owner, l);
+}

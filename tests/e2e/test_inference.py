@@ -1,0 +1,81 @@
+"""Gangs inferred from the owner, with minimal CRDs and pods created in their operators' order."""
+from harness import procs
+from harness.tap import test
+from test_access import role_of
+from test_adapters import add_node, add_pod, all_fit, install
+from test_preflight import preflight
+
+JOBSET = "jobset.sigs.k8s.io/"
+TEMPLATE = {"spec": {"schedulerName": "muster", "containers": [{"name": "c", "image": "pause"}]}}
+
+
+def owned_by(owner):
+    return {"ownerReferences": [{"apiVersion": owner["apiVersion"], "kind": owner["kind"], "controller": True,
+                                 "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}]}
+
+
+def pytorch_job(env, path, name):
+    """A job of three pods, and a node for two of them."""
+    job = env.api.create(path, {
+        "apiVersion": "kubeflow.org/v1", "kind": "PyTorchJob", "metadata": {"name": name},
+        "spec": {"pytorchReplicaSpecs": {"Master": {"template": TEMPLATE},
+                                         "Worker": {"replicas": 2, "template": TEMPLATE}}}})
+    add_node(env, name, 0)
+    for i in range(3):
+        add_pod(env, name, i, owned_by(job))
+
+
+def none_then_all(env, name):
+    procs.until(f"{name} was tried as a gang", 30, lambda: any(
+        "minCount (3)" in (env.pod_condition(f"{name}-{i}")[2] or "") for i in range(3)))
+    assert not env.bound(name)
+    all_fit(env, name)
+
+
+def staged_job_set(env, path):
+    """Its pods come first. They start after another job, so they move to a gang of their own."""
+    job = env.api.create(f"/apis/batch/v1/namespaces/{env.ns}/jobs", {
+        "metadata": {"name": "set-node-0"},
+        "spec": {"suspend": True, "template": {"spec": {**TEMPLATE["spec"], "restartPolicy": "Never"}},
+                 "managedBy": "example.com/test"}})
+    add_node(env, "set", 0)
+    for i in range(3):
+        add_pod(env, "set", i, {**owned_by(job), "labels": {JOBSET + "jobset-name": "set",
+                                                            JOBSET + "replicatedjob-name": "node"}})
+    procs.until("the pods wait", 20, lambda: "for its owner" in (env.pod_condition("set-2")[2] or ""))
+    env.api.create(path, {
+        "apiVersion": "jobset.x-k8s.io/v1alpha2", "kind": "JobSet",
+        "metadata": {"name": "set", "annotations": {"scheduling.muster/gang": "true"}},
+        "spec": {"replicatedJobs": [
+            {"name": "load", "template": {"spec": {"template": TEMPLATE}}},
+            {"name": "node", "dependsOn": [{"name": "load", "status": "Complete"}],
+             "template": {"spec": {"parallelism": 3, "template": TEMPLATE}}}]}})
+
+
+@test("gangs are inferred from a PyTorchJob and a JobSet; without permission, pods are bound one by one")
+def inference(env):
+    env.namespace()
+    jobs = install(env, "kubeflow.org", "v1", "PyTorchJob")
+    sets = install(env, "jobset.x-k8s.io", "v1alpha2", "JobSet")
+    live = ["--kubeconfig", env.plane.kubeconfig]
+    try:
+        with env.scheduler():
+            pytorch_job(env, jobs, "torch")
+            none_then_all(env, "torch")
+            staged_job_set(env, sets)
+            none_then_all(env, "set")
+        env.check_permissions()
+        snapshot = procs.run([env.command[0], "snapshot", "--redact", *live])
+        for source in (live, ["-f", "-"]):
+            table = " ".join(procs.run([env.command[0], "status", "-A", *source], input=snapshot).split())
+            assert "owner:pytorchjob-torch gang 3 3 3" in table and "owner:jobset-set+node gang 3 3 3" in table, table
+        assert "becomes a gang: 3 pods" in preflight(env, env.plane.kubeconfig)["gangs", "ok"]
+        with role_of(env, "ebe6682"), env.scheduler():
+            pytorch_job(env, jobs, "old")
+            env.wait_bound(2, "old")
+            procs.until("the Event names the permission", 30, lambda: any(
+                "may not list pytorchjobs.kubeflow.org" in e["note"] for e in env.events("GroupPartlySupported")))
+    finally:
+        env.api.call("DELETE", "/api/v1/nodes?labelSelector=pool%20in%20(torch,set,old)")
+        for name in ("pytorchjobs.kubeflow.org", "jobsets.jobset.x-k8s.io"):
+            env.api.delete(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")

@@ -1,0 +1,147 @@
+#!/bin/sh
+# inference.sh - gangs that are inferred from the workload that owns a pod.
+set -eu
+# shellcheck source=tests/support/workloads.sh
+. "$(dirname "$0")/../support/workloads.sh"
+
+GANG=scheduling.muster/gang
+role() { echo "{replicas: $1, template: ${2-$pod}}"; }
+args() {
+    echo "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+  profiles: [{pluginConfig: [{name: GangScheduling, args: {$1}}]}]}" >config.yaml
+}
+# minimum N OF - with N nodes so many pods start, and with one node less none does
+minimum() {
+    sim $((3 * ($1 < $2))) "pods: $1 bound" "$1"
+    sim 3 'pods: 0 bound' $(($1 - 1))
+}
+# says TEXT NODES - an effect of the run holds TEXT
+says() { sim 3 "$1" "$2" -o effects; }
+
+# ---- minimums ----
+
+# torch [SPEC_FIELDS [METADATA [MASTER_TEMPLATE]]]
+torch() {
+    object kubeflow.org/v1 PyTorchJob "name: w, ${2-}" \
+        "spec: {${1-} pytorchReplicaSpecs: {Master: $(role 1 "${3-$pod}"), worker: $(role 3)}}"
+}
+torch >in.yaml
+minimum 4 4
+has '^owner:pytorchjob-w '
+sim 3 'pods: 3 bound' 3 --profile upstream
+args 'groups: [labels]'
+sim 3 'pods: 3 bound' 3 --config config.yaml
+torch 'elasticPolicy: {minReplicas: 2, maxReplicas: 3},' >in.yaml
+minimum 3 4
+torch 'runPolicy: {schedulingPolicy: {minAvailable: 2}},' >in.yaml
+minimum 2 4
+torch 'runPolicy: {schedulingPolicy: {minAvailable: 9}},' >in.yaml
+minimum 4 4
+object kubeflow.org/v1 TFJob 'name: w' \
+    "spec: {enableDynamicWorker: true, tfReplicaSpecs: {PS: $(role 2), Worker: $(role 3)}}" >in.yaml
+minimum 3 5
+mpi() { object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {$1 mpiReplicaSpecs: {Launcher: $(role 1), Worker: $(role 2)}}"; }
+mpi '' >in.yaml
+minimum 3 3
+mpi 'launcherCreationPolicy: WaitForWorkersReady,' >in.yaml
+minimum 2 3
+sim 0 'pods: 3 bound' 3
+{ torch && torch | sed 's/name: w,/name: x,/'; } >in.yaml
+sim 3 'pods: 4 bound, 4 pending' 7
+{ torch && torch '' "$(at arrive-at 1m)" | sed 's/replicas: 3/replicas: 2/'; } >in.yaml
+sim 0 'pods: 3 bound' 3
+
+# ---- what wins ----
+
+marked() { echo "{metadata: {$1}, spec: {containers: [$container]}}"; }
+torch '' "annotations: {$GANG: 'false'}" >in.yaml
+sim 3 'pods: 3 bound' 3
+torch '' "annotations: {$GANG: 'yes'}" >in.yaml
+says "$GANG: expected true or false" 4
+torch '' '' "$(marked "annotations: {scheduling.muster/ignore-group: 'true'}")" >in.yaml
+sim 3 'pods: 1 bound' 2
+sim 0 'pods: 4 bound' 4
+LABEL='pod-group.scheduling.sigs.k8s.io'
+object kubeflow.org/v1 JAXJob 'name: w' \
+    "spec: {jaxReplicaSpecs: {Worker: $(role 4 "$(marked "labels: {$LABEL/name: g, $LABEL/min-available: '2'}")")}}" >in.yaml
+minimum 2 4
+absent owner:
+torch '' '' "$(template 'schedulerName: muster,')" >in.yaml
+says 'its pod templates differ in schedulerName' 3
+sim 3 'pods: 3 bound' 3
+torch '' 'annotations: {scheduling.muster/topology-key: rack}' >in.yaml
+expect 3 'pods: 0 bound' simulate -f in.yaml --nodes 6:cpu=1,memory=1Gi,label:rack=r/2
+expect 0 'pods: 4 bound' simulate -f in.yaml --nodes 8:cpu=1,memory=1Gi,label:rack=r/4
+
+# ---- JobSet and LeaderWorkerSet ----
+
+# job_set METADATA [FIELDS_OF_THE_SECOND_JOB]
+job_set() {
+    object jobset.x-k8s.io/v1alpha2 JobSet "name: w, $1" "spec: {replicatedJobs: [
+  {name: a, template: {spec: {parallelism: 3, completions: 2, template: $pod}}},
+  {name: b, replicas: 2, ${2-} template: {spec: {parallelism: 2, template: $pod}}}]}"
+}
+job_set '' >in.yaml
+sim 3 'pods: 5 bound' 5
+expect 0 "$GANG: \"true\"" doctor -f in.yaml --nodes 6:cpu=1
+args 'gangKinds: [JobSet]'
+sim 3 'pods: 0 bound' 5 --config config.yaml
+job_set "annotations: {$GANG: 'false'}" >in.yaml
+sim 3 'pods: 5 bound' 5 --config config.yaml
+args 'gangKinds: [Jobset]'
+sim 2 '"Jobset": must be one of PyTorchJob' 5 --config config.yaml
+job_set "annotations: {$GANG: 'true'}" >in.yaml
+minimum 6 6
+expect 0 '' doctor -f in.yaml --nodes 6:cpu=1
+absent "$GANG"
+job_set "annotations: {$GANG: 'true'}" 'dependsOn: [{name: a, status: Ready}],' >in.yaml
+sim 3 'pods: 2 bound, 4 pending' 5
+has '^owner:jobset-w\+b '
+sim 0 'pods: 6 bound' 6
+job_set "annotations: {$GANG: 'true', alpha.jobset.sigs.k8s.io/exclusive-topology: rack}" >in.yaml
+says 'not scheduled as a gang: with alpha.jobset.sigs.k8s.io/exclusive-topology' 6
+object leaderworkerset.x-k8s.io/v1 LeaderWorkerSet 'name: w' \
+    "spec: {startupPolicy: LeaderReady, leaderWorkerTemplate: {size: 3, workerTemplate: $pod}}" >in.yaml
+says 'not scheduled as a gang: with startupPolicy LeaderReady' 2
+sim 0 'pods: 3 bound' 3
+
+# ---- pods and owners as a cluster has them ----
+
+# member NAME OWNER_UID [OWNER_NAME [SPEC_FIELDS]]
+member() {
+    object v1 Pod "name: $1, ownerReferences: [{apiVersion: kubeflow.org/v1, kind: JAXJob, name: ${3-w}, uid: $2, controller: true}]" \
+        "spec: {${4-} containers: [$container]}"
+}
+members() { for name in a b c; do member $name "$@"; done; }
+stored() {
+    object kubeflow.org/v1 JAXJob "name: w, uid: u, resourceVersion: '1', $1" 'spec: {jaxReplicaSpecs: {Worker: {replicas: 3}}}'
+}
+{ members u && stored "$(at arrive-at 20s)"; } >in.yaml
+sim 3 'pods: 0 bound' 2
+says 'waiting up to 30 s for its owner, JAXJob w' 2
+sim 0 'virtual time: 20' 3
+members u >in.yaml
+sim 3 'pods: 0 bound' 2 --until 29s
+says 'its owner, JAXJob w, was not found' 2
+sim 3 'pods: 2 bound' 2
+object internal.muster/v1 APIAvailability 'name: jaxjobs.kubeflow.org' 'status: {phase: Forbidden}' >>in.yaml
+sim 3 'pods: 2 bound' 2 --until 1s
+says 'muster may not list jaxjobs.kubeflow.org' 2
+{ members u && stored '' | sed 's/uid: u,/namespace: other, &/'; } >in.yaml
+says 'was not found' 2
+{ members newer && stored ''; } >in.yaml
+says 'some pods belong to another version of JAXJob w' 2
+members u w+x >in.yaml
+sim 3 'pods: 2 bound' 2 --until 1s
+
+# A recording holds what the rule reads, and no container of the owner.
+torch 'elasticPolicy: {minReplicas: 2},' >in.yaml
+sim 3 'pods: 3 bound' 3 --record run.jsonl
+expect 0 '' simulate --replay run.jsonl
+grep '"kind":"PyTorchJob","metadata"' run.jsonl >out
+has '"minReplicas":2'
+absent containers
+
+expect 0 'PyTorchJob default/w' preflight -f in.yaml --to 1.37 --scheduler-name default-scheduler
+has 'becomes a gang: 3 pods'
+finish
