@@ -158,11 +158,28 @@ struct figures {
     double schedule[RUNS_MAX], feed[RUNS_MAX], peer[RUNS_MAX];
 };
 
+static const struct mst_value *job_manifest(uint32_t pods, struct mst_arena *arena)
+{
+#define TEMPLATE "\"template\":{\"spec\":{\"schedulerName\":\"default-scheduler\"}}"
+    const struct mst_str text =
+        mst_arena_printf(arena,
+                         "{\"spec\":{\"pytorchReplicaSpecs\":{\"Master\":{" TEMPLATE
+                         "},\"Worker\":{\"replicas\":%u," TEMPLATE "}}}}",
+                         pods - 1);
+    const struct mst_value *job;
+    struct mst_err err;
+    check(mst_json_parse(text, NULL, arena, NULL, &job, &err) == MST_OK, "the job is not JSON");
+    return job;
+}
+
 static void one_run(const struct plan *plan, uint32_t run, struct peer *peer, struct figures *out)
 {
     double pods = plan->shape.pod_count;
     struct world w;
     world_init(&w, &plan->shape, plan->shape.pod_count);
+    MST_AUTO(mst_arena) arena = { 0 };
+    if (plan->shape.inferred)
+        w.load.job = job_manifest(plan->shape.gang_size, &arena);
     double objects = plan->shape.node_count + mst_load_group_count(&w.load) + pods;
     out->feed[run] = objects / mst_bench_time(feed, &w);
     double seconds = mst_bench_time(schedule, &w);
@@ -240,8 +257,8 @@ static void gang_small(void)
     bench(&plan);
 }
 
-/* The same gangs in two forms, without the plain loop, so that their instructions compare. */
-static void gang_form(const char *name, bool labelled)
+/* The same gangs in three forms, without the plain loop, so that their instructions compare. */
+static void gang_form(const char *name, bool labelled, bool inferred)
 {
     struct plan plan = {
         .name = name,
@@ -249,7 +266,8 @@ static void gang_form(const char *name, bool labelled)
                    .pod_count = 9000,
                    .gang_size = 3,
                    .class_count = 4,
-                   .labelled = labelled },
+                   .labelled = labelled,
+                   .inferred = inferred },
         .runs = 11,
     };
     if (mst_bench_reduced())
@@ -259,12 +277,17 @@ static void gang_form(const char *name, bool labelled)
 
 static void gang_native(void)
 {
-    gang_form("gang-native-5k", false);
+    gang_form("gang-native-5k", false, false);
 }
 
 static void gang_labels(void)
 {
-    gang_form("gang-labels-5k", true);
+    gang_form("gang-labels-5k", true, false);
+}
+
+static void gang_inferred(void)
+{
+    gang_form("gang-inferred-5k", false, true);
 }
 
 static void gang_big(void)
@@ -362,6 +385,6 @@ static void rack_gang_huge(void)
 
 MST_BENCH_MAIN(B("basic-5k", basic), B("gang-small-5k", gang_small),
                B("gang-native-5k", gang_native), B("gang-labels-5k", gang_labels),
-               B("gang-big-5k", gang_big), B("distinct-5k", distinct), B("huge-100k", huge),
-               B("rack-gangs-5k", rack_gangs), B("rack-trees-5k", rack_trees),
-               B("rack-gang-100k", rack_gang_huge))
+               B("gang-inferred-5k", gang_inferred), B("gang-big-5k", gang_big),
+               B("distinct-5k", distinct), B("huge-100k", huge), B("rack-gangs-5k", rack_gangs),
+               B("rack-trees-5k", rack_trees), B("rack-gang-100k", rack_gang_huge))

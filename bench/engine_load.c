@@ -156,8 +156,19 @@ static mst_sym team(struct mst_load *load, uint32_t group)
     return numbered_sym(load, "team-", (load->shape.trees ? group / 2 : group) % TEAMS);
 }
 
+static const struct mst_object *load_job(struct mst_load *load, uint32_t i)
+{
+    load->object = (struct mst_object){ .kind = MST_KIND_PYTORCH_JOB, .source = load->job };
+    load->object.u.meta.name = numbered(load->name, "job-", i, 5);
+    load->object.u.meta.uid = uid(load, 2, i);
+    load->object.u.meta.namespace_ = team(load, i);
+    return &load->object;
+}
+
 const struct mst_object *mst_load_group(struct mst_load *load, uint32_t i)
 {
+    if (load->shape.inferred)
+        return load_job(load, i);
     load->object = (struct mst_object){ .kind = MST_KIND_POD_GROUP };
     struct mst_pod_group *group = &load->object.u.group;
     group->meta.name = numbered(load->name, "job-", i, 5);
@@ -234,6 +245,17 @@ const struct mst_object *mst_load_pod(struct mst_load *load, uint32_t i)
     load->object = (struct mst_object){ .kind = MST_KIND_POD };
     struct mst_pod *pod = &load->object.u.pod;
     pod->meta.name = numbered(load->name, "worker-6d4cf56db6-", i, 7);
+    if (load->shape.inferred) {
+        const struct mst_str job = uid(load, 2, group);
+        load->owners[0] =
+            (struct mst_owner){ .api_version = MST_STR("kubeflow.org/v1"),
+                                .kind = MST_STR("PyTorchJob"),
+                                .name = numbered(load->group, "job-", group, 5),
+                                .uid = { memcpy(load->owner_uid, job.p, job.n), job.n },
+                                .controller = { .set = true, .value = true } };
+        pod->meta.owners.v = load->owners;
+        pod->meta.owners.n = 1;
+    }
     pod->meta.uid = uid(load, 3, i);
     pod->meta.namespace_ = team(load, group);
     pod->meta.generation = 1;
@@ -258,7 +280,7 @@ const struct mst_object *mst_load_pod(struct mst_load *load, uint32_t i)
                                 mst_sym_of(load->syms,
                                            numbered(load->group, "", load->shape.gang_size, 1)) };
         pod->meta.labels.n = 3;
-    } else if (load->shape.gang_size) {
+    } else if (load->shape.gang_size && !load->shape.inferred) {
         spec->group_set = true;
         spec->group_name = numbered(load->group, "job-", group, 5);
     }

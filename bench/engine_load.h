@@ -21,6 +21,7 @@ struct mst_load_shape {
     bool gpu;             /* every pod asks for one GPU */
     uint32_t rack_size;   /* not 0: nodes per rack, and every group needs one rack */
     bool labelled;        /* gangs are declared by two pod labels, not by PodGroups */
+    bool inferred;        /* gangs are inferred from PyTorchJobs, which take the place of groups */
     bool trees;           /* two groups each share a CompositePodGroup that needs one block */
 };
 
@@ -33,6 +34,9 @@ struct mst_load {
     struct mst_object object;
     char name[MST_LOAD_TEXT], uid[MST_LOAD_TEXT], group[MST_LOAD_TEXT];
     struct mst_label labels[MST_LOAD_LISTS], selector[1];
+    struct mst_owner owners[1];
+    char owner_uid[MST_LOAD_TEXT];
+    const struct mst_value *job; /* with `inferred`: the manifest of each, set by the user */
     struct mst_taint taints[1];
     struct mst_toleration tolerations[1];
     struct mst_resource resources[MST_LOAD_LISTS];
