@@ -32,6 +32,7 @@ struct mst_gang_member {
     bool never_preempts, gated, deleting, bound, lost, succeeded;
     bool awaits_name;            /* by its status, a scheduler holds it with MST_HOLD_FOR_NAME */
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
+    bool has_claims;             /* it names ResourceClaims or their templates */
     bool initializer;            /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     struct mst_owner_link workload;

@@ -275,6 +275,7 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_
     struct mst_gang_member *m = member_new(a, &pod->meta);
     m->settings = settings;
     m->shared_device = mst_koordinator_device(a->o.syms, pod);
+    m->has_claims = pod->spec.claims.n > 0;
     take_state(a, m, pod);
     const bool native = pod->spec.group_name.n > 0;
     if (native)

@@ -153,7 +153,8 @@ static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
 
 /*
  * A minimum of 1 requires nothing of a placement, but lets a large pod reserve. That must not cost
- * a member its priority, its scheduler or the gang of another system.
+ * a member its priority, its preemption policy, its scheduler or the gang of another system. Nor
+ * may it wait for a sibling's ResourceClaim, as the members of a group do.
  */
 static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
 {
@@ -163,11 +164,15 @@ static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst
         (adapter != &mst_adapter_labels && adapter != &mst_adapter_coscheduling &&
          adapter != &mst_adapter_koordinator))
         return false;
+    const struct mst_gang_member *newest = l->newest;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
+        if (m->succeeded)
+            continue;
         const uint32_t foreign = m->ref_count - (m->refs[0].gang->adapter == MST_NATIVE);
-        if (!m->succeeded && (foreign > 1 || m->priority != l->newest->priority ||
-                              m->scheduler != l->newest->scheduler))
+        if (foreign > 1 || m->priority != newest->priority ||
+            m->never_preempts != newest->never_preempts || m->scheduler != newest->scheduler ||
+            (m != newest && (m->has_claims || newest->has_claims)))
             return false;
     }
     return true;

@@ -172,6 +172,16 @@ starts 'gang of one, labels' hero=20
   object scheduling.x-k8s.io/v1alpha1 PodGroup 'name: hero' 'spec: {minMember: 1}'; } >in.yaml
 starts 'gang of one, Coscheduling' hero=20
 
+# web NAME CPU [SPEC] - a member of a gang with a minimum of 1
+web() { pod "$1" 60 600 "$2" "${3:-}" | sed "s|job: web|$one|"; }
+{ node n0 a; web web-1 1 'resourceClaims: [{name: c, resourceClaimName: missing}]'; web web-2 1; } >in.yaml
+starts "gang of one, a sibling's claim" web-1= web-2=1
+
+{ object scheduling.k8s.io/v1 PriorityClass 'name: urgent' 'value: 50'
+  object scheduling.k8s.io/v1 PriorityClass 'name: polite' 'value: 50, preemptionPolicy: Never'
+  node n0 a; pod batch 0 9000 8; web web-1 8 "$urgent"; web web-2 8 'priorityClassName: polite'; } >in.yaml
+starts "gang of one, a sibling's preemption policy" web-1=1
+
 volcano() { object scheduling.volcano.sh/v1beta1 PodGroup 'name: v' "spec: {minMember: $1}"; }
 { stream; hero '' 'scheduling.k8s.io/group-name: v'; volcano 1; } >in.yaml
 starts "Volcano's group of one" hero=35
