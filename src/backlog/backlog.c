@@ -227,7 +227,9 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
     const struct mst_ref entity = mst_group_ref(&engine->cluster, t->group);
     if (!refusal.p && (t->code == MST_SUCCESS || !t->member_count)) {
         struct mst_waiter *done = mst_waiter_find(engine, entity);
-        if (done) {
+        if (done && t->member_count && mst_branch_still_waits(engine, done)) {
+            engine->backlog->keeps_turn = true;
+        } else if (done) {
             mst_reservation_withdraw(engine, done,
                                      t->member_count ? MST_RESERVATION_STARTED
                                                      : MST_RESERVATION_WITHDRAWN);
@@ -257,13 +259,15 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
     }
 }
 
-void mst_backlog_end_attempt(struct mst_engine *engine)
+void mst_backlog_end_attempt(struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_backlog *b = engine->backlog;
     if (b->current && b->current->need.count)
         mst_waiter_park(engine, b->current);
+    if (b->keeps_turn && mst_waiter_find(engine, entity))
+        mst_queue_keep_turn(engine->queue, entity.row);
     b->current = NULL;
-    b->repeated = false;
+    b->repeated = b->keeps_turn = false;
 }
 
 /* ---- updates ---- */

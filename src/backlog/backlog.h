@@ -20,7 +20,7 @@ int64_t mst_backlog_deadline(const struct mst_engine *engine);
 void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_try *t,
                              struct mst_str refusal);
 /* After every attempt, once the entity is back in the queue. */
-void mst_backlog_end_attempt(struct mst_engine *engine);
+void mst_backlog_end_attempt(struct mst_engine *engine, struct mst_ref entity);
 
 /* True if the member has been notified of this cause before; `*message` may become the old one. */
 bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,

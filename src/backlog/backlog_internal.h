@@ -101,6 +101,7 @@ struct mst_backlog {
     MST_VEC(struct mst_waiter *) by_entity; /* by mst_entity_slot; NULL: not waiting */
     struct mst_waiter *current;             /* whose failure is being submitted */
     bool repeated;                          /* with the same cause as before */
+    bool keeps_turn;                        /* the attempt succeeded, but a branch still waits */
     uint64_t key_before;                    /* of the pod or group that is being updated */
 
     /* backlog_park.c */
@@ -224,6 +225,8 @@ void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
  * not. It may be the root. MST_ROW_NONE begins and ends the walk.
  */
 uint32_t mst_short_branch(const struct mst_cluster *c, uint32_t root, uint32_t after);
+/* Before a success is submitted: true if a branch keeps the waiter's place and reservation. */
+bool mst_branch_still_waits(const struct mst_engine *engine, const struct mst_waiter *w);
 /* Those of a queued root's pods that are in such branches; there may be none. */
 struct mst_popped mst_short_members(const struct mst_cluster *c, const struct mst_popped *popped,
                                     struct mst_arena *arena);

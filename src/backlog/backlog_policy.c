@@ -78,9 +78,8 @@ static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *
 
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
-    (void)entity;
     if (engine->backlog)
-        mst_backlog_end_attempt(engine);
+        mst_backlog_end_attempt(engine, entity);
 }
 
 static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,

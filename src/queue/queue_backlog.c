@@ -64,6 +64,11 @@ void mst_q_unpark(struct mst_queue *queue, uint32_t group)
         mst_q_enter_heap(queue, mst_q_group_id(group), MST_STORE_ERROR_BACKOFF);
 }
 
+void mst_queue_keep_turn(struct mst_queue *queue, uint32_t group)
+{
+    queue->groups.v[group].e.keeps_turn = queue->o.config->behaviour.groups_keep_turn;
+}
+
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns)
 {
     struct mst_entity *e = &queue->groups.v[group].e;

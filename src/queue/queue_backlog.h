@@ -32,6 +32,8 @@ bool mst_queue_moved(const struct mst_queue *queue, uint32_t i, struct mst_ref *
 void mst_queue_clear_moved(struct mst_queue *queue);
 /* Parks a group that is in backoff. False: it is somewhere else, and stays there. */
 bool mst_queue_park(struct mst_queue *queue, uint32_t group);
+/* Lets a queued group keep its place although its last attempt succeeded. */
+void mst_queue_keep_turn(struct mst_queue *queue, uint32_t group);
 /* Sets the time from which a queued group counts as waiting. */
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns);
 /* Since when the oldest active entity has waited; INT64_MAX without one. O(active entities). */

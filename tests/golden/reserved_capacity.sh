@@ -154,6 +154,11 @@ tree() {
 { tree; child hero 360 2 2 4 60; } >in.yaml
 starts 'new child' hero-1=20 hero-2=20
 
+# Other pods of the tree start meanwhile, more often than reserveAfter.
+{ tree; child hero 360 2 2 4 60
+  for n in $(seq 2 20); do pod "base-$n" $((n * 110)) 60 0 'schedulingGroup: {podGroupName: base}'; done; } >in.yaml
+starts 'new child, busy sibling' hero-1=20 hero-2=20 base-8=14
+
 # Neither a spare pod nor a child that lacks pods reserves.
 { tree; pod base-2 360 60 8 'schedulingGroup: {podGroupName: base}'; child half 360 2 1 8 60; } >in.yaml
 expect 3 FailedScheduling simulate -f in.yaml --until 20m -o effects
