@@ -157,6 +157,9 @@ mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str
 /* Until then, leaves the status of this adapter's objects to the system's own scheduler. */
 void mst_adapters_yield(struct mst_adapters *a, uint32_t adapter, int64_t now_ns, int64_t until_ns);
 
+/* Whether finished pods may go unreported from now on. */
+void mst_adapters_successes_stale(struct mst_adapters *a, bool stale, int64_t now_ns);
+
 /* For snapshots: without a policy for placeholders, a gang gets those that its condition lists. */
 void mst_adapters_observe(struct mst_adapters *a);
 

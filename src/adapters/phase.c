@@ -95,10 +95,19 @@ static mst_gang_phase phase_for(const struct tally *t, int64_t min, mst_gang_pha
     return t->unschedulable ? MST_PHASE_UNKNOWN : now;
 }
 
-static void update_phase(struct mst_foreign_gang *gang, struct mst_layout *l, mst_gang_phase phase)
+void mst_adapters_successes_stale(struct mst_adapters *a, bool stale, int64_t now_ns)
+{
+    a->successes_known_ns = stale ? INT64_MAX : now_ns;
+}
+
+static void update_phase(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                         struct mst_layout *l, mst_gang_phase phase)
 {
     const bool leaves = gang->phase == MST_PHASE_RUNNING && phase != MST_PHASE_RUNNING;
     gang->unsettled_ns = leaves ? MST_MIN(gang->unsettled_ns, l->now_ns) : INT64_MAX;
+    /* A missing member may have succeeded. Only a leader is told how current that watch is. */
+    const int64_t known_ns = a->leading ? MST_MIN(a->successes_known_ns, l->now_ns) : l->now_ns;
+    gang->unsettled_ns = MST_MAX(gang->unsettled_ns, known_ns);
     if (phase == gang->phase || (leaves && mst_layout_before(l, gang->unsettled_ns + SETTLE_NS)))
         return;
     gang->new_condition = gang->phase != MST_PHASE_PENDING || phase != MST_PHASE_INQUEUE;
@@ -140,7 +149,7 @@ void mst_phase_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
     const struct tally t = count_members(gang);
     const int64_t declared = mst_layout_count(l, l->spec, "minMember", 0);
     const int64_t min = MST_MAX(declared, (int64_t)1);
-    update_phase(gang, l, phase_for(&t, min, gang->phase));
+    update_phase(a, gang, l, phase_for(&t, min, gang->phase));
     update_counts(gang, l, t.counts);
     gang->below_minimum = t.bound + t.counts.succeeded < min;
     l->uses_bindings |= gang->below_minimum;

@@ -419,7 +419,11 @@ void mst_engine_event(struct mst_engine *engine, const struct mst_event *event, 
     case MST_EVENT_SET:
     case MST_EVENT_REMOVE: dispatch(engine, event); break;
     case MST_EVENT_SUCCEEDED: MST_CALL_HOOKS(pod_finished, engine, &event->object->u.pod); break;
-    case MST_EVENT_SUCCESS_WATCH: MST_CALL_HOOKS(success_watch, engine, event->gone); break;
+    case MST_EVENT_SUCCESS_WATCH:
+        MST_CALL_HOOKS(success_watch, engine, event->gone);
+        if (engine->adapters)
+            mst_adapters_successes_stale(engine->adapters, event->gone, now_ns);
+        break;
     case MST_EVENT_EFFECT_DONE:
     case MST_EVENT_EFFECT_FAILED: mst_engine_answer(engine, event); break;
     }

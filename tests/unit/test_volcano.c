@@ -184,6 +184,27 @@ static void test_inqueue_when_none_is_bound(struct mst_test *t)
     host_free(h);
 }
 
+static void set_stale(struct host *h, bool stale)
+{
+    const struct mst_event event = { .kind = MST_EVENT_SUCCESS_WATCH, .gone = stale };
+    mst_engine_event(h->engine, &event, h->now);
+}
+
+/* The missing member may have succeeded, and Unknown would restart a healthy job. */
+static void test_running_while_successes_are_unknown(struct mst_test *t)
+{
+    struct host *h = running_pair(t);
+    set_stale(h, true);
+    host_remove(h, MST_KIND_POD, "b");
+    foreign_node(h, "n0", 1);
+    foreign_pods(h, "c", MEMBER, OURS);
+    t_str(t, status_after(h, 15), "Running Scheduled 1/0/0");
+    set_stale(h, false);
+    t_str(t, status_after(h, 9), "Running Scheduled 1/0/0");
+    t_str(t, status_after(h, 2), "Unknown Unschedulable 1/0/0");
+    host_free(h);
+}
+
 static void test_completed(struct mst_test *t)
 {
     struct host *h = running_pair(t);
@@ -204,4 +225,4 @@ MST_TEST_MAIN(T(test_pods_wait_for_their_annotation), T(test_a_group_of_one_ends
               T(test_own_priority_decides_who_starts), T(test_index_decides_who_starts),
               T(test_unknown_while_the_minimum_does_not_fit),
               T(test_a_replacement_that_fits_keeps_running), T(test_inqueue_when_none_is_bound),
-              T(test_completed))
+              T(test_running_while_successes_are_unknown), T(test_completed))
