@@ -155,7 +155,8 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
     const char *annotation = state->set->group_annotation;
     const struct mst_str group =
         annotation ? mst_meta_annotation(&pod->meta, annotation) : pod->spec.group_name;
-    if (!state->serial)
+    /* An older pod without the annotation is no reason to withhold the group from new ones. */
+    if (!state->serial && (group.n || !annotation))
         state->group = group.n ? group : MST_STR("");
     state->started = true;
     mst_reconciler_enqueue(r, state->workload);

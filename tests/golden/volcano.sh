@@ -22,6 +22,10 @@ all_or_none batch/v1 Job "$job"
 all_or_none apps/v1 StatefulSet "spec: {podManagementPolicy: Parallel, $replicas}"
 all_or_none apps/v1 Deployment "spec: {$replicas}"
 round_trip 4
+object apps/v1 Deployment 'name: w' "spec: {replicas: 2, selector: {matchLabels: {app: w}}, template: $ours}" >in.yaml
+"$MUSTER" simulate -f in.yaml --nodes 4:cpu=1 -o yaml >dump.yaml 2>out
+object apps/v1 Deployment "$(minimum 2)" "spec: {$replicas}" >in.yaml
+expect 0 'pods: 4 bound, 0 pending' simulate -f in.yaml -f dump.yaml
 object batch/v1 Job "$(minimum four)" "$job" >in.yaml
 sim 3 'pods: 3 bound' 3
 has 'Volcano ignores a group-min-member'
