@@ -148,6 +148,9 @@ const struct mst_command mst_command_preflight = {
              "feature gates and renamed metrics. Each problem comes with a remedy, and a check\n"
              "that could not run is listed as unchecked. Nothing in the cluster is changed.\n"
              "\n"
+             "For a switch from Volcano it lists Queues that are missing, have limits or are not\n"
+             "open, and reports a waiting job that could evict a running one.\n"
+             "\n"
              "With -f it reads files instead; add --kubeconfig or --context to read both.\n"
              "\n"
              "Exit code 0: no blocker. 3: a blocker. 2: bad input. 1: the cluster is unreachable.",

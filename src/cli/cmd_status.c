@@ -90,7 +90,8 @@ const struct mst_command mst_command_status = {
     .usage = "[-n NAMESPACE|-A] [flags]",
     .about = "Prints one line per PodGroup with its member counts and state, then the pending\n"
              "standalone pods. The state comes from the API objects; to run a scheduling attempt,\n"
-             "use muster explain.\n"
+             "use muster explain. Volcano's Queues follow if they have limits or are not open,\n"
+             "because muster enforces neither.\n"
              "\n"
              "  Running        all members are running\n"
              "  Scheduled      all members are bound\n"

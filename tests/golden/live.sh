@@ -140,6 +140,11 @@ done
 expect 3 'team-a      serve     basic' status -A --context old
 expect 3 'Missing' status -A --context plain
 expect 3 'warning: podgroups cannot be listed (403 Forbidden)' status --context guest
+count=$((count + 1))
+if grep -q queues "$work/out"; then
+    failed=$((failed + 1))
+    echo "status: warns of Volcano's Queues on a cluster without Volcano"
+fi
 expect 3 'Unknown' status -A --context guest
 expect 3 'may not list podgroups.scheduling.k8s.io' explain pod/train-0 --context guest
 "$MUSTER" snapshot --redact --context guest >"$work/guest.json" 2>/dev/null

@@ -10,7 +10,7 @@ What is odd is chosen by the prefix of the server's address, so that one server 
     /old        groups in v1alpha3 only
     /plain      no groups at all
     /denied     nodes are forbidden
-    /guest      groups and priority classes are forbidden
+    /guest      groups, priority classes and Volcano's Queues are forbidden
     /busy       every first question is answered with 503
     /generic    lists of kind List, whose items carry their type
     /html       no API server at all
@@ -46,7 +46,8 @@ def answer(objects, prefix, path, query):
         path = path.replace("/v1alpha3/", "/v1beta1/")
     if (prefix == "plain" and groups) or name == "compositepodgroups":
         return status(404, "NotFound", "the server could not find the requested resource")
-    if (prefix == "denied" and name == "nodes") or (prefix == "guest" and path.startswith(GROUPS)):
+    private = path.startswith(GROUPS) or name == "queues"
+    if (prefix == "denied" and name == "nodes") or (prefix == "guest" and private):
         return status(403, "Forbidden", name + ' is forbidden: User "bob" cannot list it')
     if prefix == "busy" and path not in asked:
         asked.add(path)
