@@ -118,7 +118,13 @@ static bool may_run(struct sim *s, int group, struct tally t)
         return true;
     if (sim_suffice(g, placed))
         return true;
-    if (sim_suffice(g, sim_plus(placed, m.succeeded))) {
+    /* Successes make up for absent members, not for pending ones. */
+    struct sim_roles credited = placed;
+    for (int role = 0; role < SIM_ROLES; role++)
+        if (!t.binds || t.decided < s->steps ||
+            placed.n[role] + m.succeeded.n[role] >= existing(s, group, m).n[role])
+            credited.n[role] += m.succeeded.n[role];
+    if (sim_suffice(g, credited)) {
         s->counts[SIM_COUNT_AFTER_SUCCESS] += t.binds;
         return true;
     }

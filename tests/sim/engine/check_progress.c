@@ -47,17 +47,17 @@ static bool need_of(const struct trial *t, int group, struct sim_roles *need)
     const struct sim_members m = sim_members_of(t->s, group);
     const struct sim_roles present = sim_plus(m.live, m.waiting);
     /*
-     * A gang without live members first waits for more to be created. If a native one's have no
-     * owner, enough successes may be an earlier run's. Successes replace only absent members.
+     * Successes make up for absent members. A gang without live members first waits for more to be
+     * created. In a native gang without an owner, enough successes may be an earlier run's.
      */
     const bool credits =
         (t->stage != SIM_EARLY || sim_total(m.live)) &&
         (g->form != SIM_NATIVE || sim_has_job(group) || !sim_suffice(g, m.succeeded));
     for (int role = 0; role < SIM_ROLES; role++) {
-        const int min = sim_role_min(g, role);
-        const int absent = MST_MAX(0, min - present.n[role]);
-        const int credit = credits ? MST_MIN(m.succeeded.n[role], absent) : 0;
-        need->n[role] = MST_MAX(0, min - m.live.n[role] - credit);
+        int min = sim_role_min(g, role);
+        if (credits && present.n[role] + m.succeeded.n[role] >= min)
+            min = MST_MIN(min, present.n[role]);
+        need->n[role] = MST_MAX(0, min - m.live.n[role]);
     }
     if (g->form == SIM_YUNIKORN && t->stage == SIM_DRAINED && !g->hard)
         *need = (struct sim_roles){ 0 }; /* at the latest after its timeout */

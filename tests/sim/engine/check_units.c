@@ -94,9 +94,9 @@ static void check_blow(struct sim *s, const struct sim_blow *blow)
             survivor = i;
     }
     if (survivor != SIM_NONE && !sim_suffice(&blow->gang, left))
-        sim_fail(s,
-                 "p%d runs on, although preemption left g%d with %d members, below its minimum %d",
-                 survivor, blow->group, sim_total(left), blow->gang.min);
+        sim_fail(s, "p%d runs on, although preemption left g%d with %d members%s of minimum %d",
+                 survivor, blow->group, sim_total(left),
+                 blow->gang.roles ? ", short of a role," : "", blow->gang.min);
 }
 
 /* What a gang needs is known only while its minimum stays. */
