@@ -203,14 +203,14 @@ static int64_t add_roles(struct mst_layout *l, int64_t min_member)
 }
 
 /*
- * Adds the other running members of each role to its leaf, so that any of them can be the spare
- * one. The leaves of roles are the parts from `first` on.
+ * Adds the other members of each role to its leaf, so that any of them can make up its minimum or
+ * be the spare one. The leaves of roles are the parts from `first` on.
  */
-static void add_running_to_roles(struct mst_layout *l, uint32_t first)
+static void add_rest_to_roles(struct mst_layout *l, uint32_t first)
 {
     for (uint32_t i = 0; i < l->member_count && first < l->parts.n; i++) {
         struct mst_gang_member *m = l->members[i];
-        if (m->part || !m->bound || m->succeeded)
+        if (m->part || m->succeeded)
             continue;
         const uint32_t part = mst_layout_find(l, role_of(l, m));
         if (part != MST_PART_NONE && part >= first)
@@ -246,7 +246,7 @@ static void add_parts(struct mst_layout *l, int64_t min_member)
     const uint32_t first_role = l->parts.n;
     missing -= add_roles(l, min_member);
     if (missing <= 0) /* else they count towards the remainder */
-        add_running_to_roles(l, first_role);
+        add_rest_to_roles(l, first_role);
     if (l->parts.n > 1 && missing > 0)
         missing -= add_others(l, missing, n == 0);
     for (uint32_t i = 0; i < n && missing > 0; i++) {

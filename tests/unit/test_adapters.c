@@ -203,6 +203,19 @@ static void test_volcano_roles(struct mst_test *t)
     }
 }
 
+static void test_any_pod_of_a_volcano_role_will_do(struct mst_test *t)
+{
+    for (int first_fits = 0; first_fits < 2; first_fits++) {
+        struct host *h = foreign_cluster(3);
+        foreign_group(h, VOLCANO, "{minMember: 2, minTaskMember: {w: 1, x: 1}}");
+        foreign_pods(h, "a", ROLE("x"), "");
+        foreign_pods(h, "b", ROLE("w"), first_fits ? "" : "nodeSelector: {rack: none}");
+        foreign_pods(h, "c", ROLE("w"), first_fits ? "nodeSelector: {rack: none}" : "");
+        t_str(t, foreign_after(h, 0), first_fits ? "ab" : "ac");
+        host_free(h);
+    }
+}
+
 static void test_volcano_subgroups(struct mst_test *t)
 {
     struct host *h = foreign_cluster(3);
@@ -372,7 +385,7 @@ MST_TEST_MAIN(T(test_second_scheduler), T(test_restart_continues_a_release),
               T(test_forbidden), T(test_succeeded_members_count),
               T(test_an_earlier_run_does_not_count), T(test_initializers_run_first),
               T(test_restart), T(test_priority_of_the_group), T(test_victims), T(test_kai_delays),
-              T(test_volcano_roles), T(test_volcano_subgroups),
-              T(test_koordinator_gangs_start_together), T(test_yunikorn_timeout),
-              T(test_a_gang_per_label_value), T(test_opting_out),
+              T(test_volcano_roles), T(test_any_pod_of_a_volcano_role_will_do),
+              T(test_volcano_subgroups), T(test_koordinator_gangs_start_together),
+              T(test_yunikorn_timeout), T(test_a_gang_per_label_value), T(test_opting_out),
               T(test_malformed_input_holds_only_its_group))
