@@ -151,6 +151,19 @@ static bool some_go(const struct mst_engine *engine, uint32_t group, struct trac
     return any;
 }
 
+/* The group's patch waits behind the evictions, so the condition may be on a survivor alone. */
+static bool is_marked(const struct mst_engine *engine, uint32_t group, struct trace *ret_trace)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (is_ours(engine, &c->groups.v[group].disruption, ret_trace))
+        return true;
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        if (runs(&c->pods.v[pod]) && is_ours(engine, &c->pods.v[pod].disruption, ret_trace))
+            return true;
+    return false;
+}
+
 /* A gang that goes whole only below its minimum may just have lost a spare member. */
 static bool is_highest_short(const struct mst_cluster *c, uint32_t group)
 {
@@ -171,7 +184,7 @@ static bool is_protected(const struct mst_cluster *c, uint32_t group)
 }
 
 /*
- * Of members that are gone only the group's own condition tells. That is also there before the
+ * Of members that are gone only the conditions of the rest tell. Those are also there before the
  * first eviction, so it counts that fewer are left than the gang needs.
  */
 static void evict_left(struct mst_engine *engine, uint32_t group)
@@ -183,7 +196,7 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
     if (!by_minimum && g->tree.victim_unit != group)
         return;
     const bool going = some_go(engine, group, &trace);
-    if (!going && (g->policy != MST_POLICY_GANG || !is_ours(engine, &g->disruption, &trace)))
+    if (!going && (g->policy != MST_POLICY_GANG || !is_marked(engine, group, &trace)))
         return;
     if (by_minimum && (!is_highest_short(c, group) || is_protected(c, group)))
         return;

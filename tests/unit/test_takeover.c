@@ -224,6 +224,18 @@ static void test_what_is_left_follows(struct mst_test *t)
     host_free(h);
 }
 
+/* The evicted members are gone, and the group's own condition was never written. */
+static void test_marked_survivor_shows_an_eviction(struct mst_test *t)
+{
+    for (int is_short = 0; is_short < 2; is_short++) {
+        struct host *h = start(false, is_short ? GROUP(WHOLE(3), "") : GROUP(WHOLE(2), ""));
+        host_apply(h, MEMBER("a", "", "", MARK(OURS)) BOUND("b"));
+        host_run(h);
+        t_int(t, host_count(h, "evict "), is_short ? 2 : 0);
+        host_free(h);
+    }
+}
+
 static void test_partly_bound_gang_goes_first(struct mst_test *t)
 {
     static const struct {
@@ -248,9 +260,9 @@ static void test_partly_bound_gang_goes_first(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_partly_bound_gang_goes_first), T(test_says_that_a_group_was_scheduled),
-              T(test_only_at_the_start), T(test_success_stays),
-              T(test_success_is_restored_after_a_late_patch),
+MST_TEST_MAIN(T(test_marked_survivor_shows_an_eviction), T(test_partly_bound_gang_goes_first),
+              T(test_says_that_a_group_was_scheduled), T(test_only_at_the_start),
+              T(test_success_stays), T(test_success_is_restored_after_a_late_patch),
               T(test_success_outlives_an_older_object), T(test_success_goes_with_the_group),
               T(test_half_evicted_units), T(test_new_pods_of_the_unit_stay),
               T(test_what_is_left_follows))
