@@ -229,6 +229,32 @@ static void attach(struct mst_devices *d, uint32_t row, struct mst_hold *hold)
     mst_pod_claims_count(d, pod, +1);
 }
 
+static bool is_held(const struct mst_devices *d, const struct mst_claim *claim)
+{
+    for (uint32_t k = 0; claim->held && k < claim->users.n; k++) {
+        const struct mst_hold *hold = d->pods.v[claim->users.v[k]]->hold;
+        for (uint32_t i = 0; hold && i < hold->count; i++)
+            if (hold->grants[i] == claim->assumed)
+                return true;
+    }
+    return false;
+}
+
+/*
+ * An allocation that was never sent ends with its last hold, even if the claim has writes in flight
+ * or other holds. A trial may have made it from the devices of pods that it had removed.
+ */
+static void drop_unsent(struct mst_devices *d, const struct mst_pod_claims *pod,
+                        const struct mst_hold *hold)
+{
+    for (uint32_t i = 0; i < hold->count; i++) {
+        struct mst_claim *claim = hold->grants[i] ? pod->uses.v[i].claim : NULL;
+        if (claim && claim->assumed == hold->grants[i] && !claim->allocation_sent &&
+            !is_held(d, claim))
+            mst_grant_set(d, &claim->assumed, NULL);
+    }
+}
+
 static struct mst_hold *detach(struct mst_devices *d, struct mst_pod_claims *pod)
 {
     struct mst_hold *hold = pod ? pod->hold : NULL;
@@ -237,6 +263,7 @@ static struct mst_hold *detach(struct mst_devices *d, struct mst_pod_claims *pod
     mst_grant_charge(d, hold->blocked, NULL, false);
     mst_pod_claims_count(d, pod, -1);
     pod->hold = NULL;
+    drop_unsent(d, pod, hold);
     mst_pod_claims_count(d, pod, +1);
     return hold;
 }

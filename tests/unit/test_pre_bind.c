@@ -161,6 +161,34 @@ static void test_shared_claim_is_not_kept_by_pending_pods(struct mst_test *t)
     }
 }
 
+#define ALLOCATED(results)                                                                         \
+    "status: {allocation: {devices: {results: [" results "]}}, reservedFor: [{resource: pods, "    \
+    "name: v, uid: v}]}\n"
+#define RESULT(device) "{request: r, driver: d.io, pool: p, device: " device "},"
+
+/* The claim is deallocated while its reservation for `first` is in flight. */
+static void test_dry_run_leaves_no_allocation(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    add_cluster(h);
+    host_apply(h,
+               CLAIM("a") ALLOCATED(RESULT("d9")) CLAIM("b") ALLOCATED(RESULT("d0") RESULT("d1")));
+    host_apply(
+        h, "{apiVersion: v1, kind: Pod, metadata: {name: v, uid: v}, spec: {nodeName: n1, " USES(
+               "b") ", containers: [{name: c, image: i}]}}");
+    host_add(h, (struct host_pod_spec){ .name = "first", .priority = 9, .more = USES("a") });
+    host_run(h);
+    host_apply(h, CLAIM("a"));
+    host_add(h, (struct host_pod_spec){ .name = "second", .priority = 9, .more = USES("a") });
+    host_run(h);
+    t_ok(t, host_saw(h, "evict default/v*"));
+    host_forget(h);
+    host_add(h, (struct host_pod_spec){ .name = "third", .priority = 9, .more = USES("a") });
+    host_run(h);
+    t_ok(t, !host_saw(h, "update a"));
+    host_free(h);
+}
+
 static void test_devices_stay_taken_until_the_watch_catches_up(struct mst_test *t)
 {
     uint64_t ids[2];
@@ -205,5 +233,6 @@ MST_TEST_MAIN(T(test_gang_waits_for_claims_but_not_volumes),
               T(test_loss_during_pre_bind_binds_nobody), T(test_gang_that_falls_short_binds_nobody),
               T(test_member_without_claims_loses_its_node),
               T(test_shared_claim_is_not_kept_by_pending_pods),
+              T(test_dry_run_leaves_no_allocation),
               T(test_devices_stay_taken_until_the_watch_catches_up),
               T(test_failing_reserve_releases_earlier_plugins))
