@@ -109,6 +109,7 @@ const struct mst_policy mst_backlog_policy = {
     .group_changing = group_changing,
     .group_set = group_set,
     .group_removed = mst_backlog_invalidate,
+    .gang_adapted = mst_reservation_gang_adapted,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
     .group_decided = mst_backlog_note_result,

@@ -25,6 +25,10 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
 
 /* Before the first attempt: takes waiting times and reservations from the groups' conditions. */
 void mst_reservations_take_over(struct mst_engine *engine);
+struct mst_adapted_root;
+/* A foreign gang that gets a new row has lost its reservation, which a member may still report. */
+void mst_reservation_gang_adapted(struct mst_engine *engine, uint32_t row,
+                                  const struct mst_adapted_root *root);
 /* The same for an engine on a snapshot: as of its newest timestamp, and publishing nothing. */
 void mst_reservations_load(struct mst_engine *engine);
 

@@ -201,6 +201,13 @@ static void restore_group(struct mst_engine *engine, const struct mst_popped *po
     mst_reservation_consider(engine, w, true);
 }
 
+/* For an entity whose condition has outlived its waiter. */
+static void publish_end(struct mst_engine *engine, struct mst_ref entity)
+{
+    (void)mst_backlog_of(engine);
+    mst_reservation_publish(engine, &(struct mst_waiter){ .entity = entity }, "Ended", MST_STR(""));
+}
+
 void mst_reservations_take_over(struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -212,12 +219,21 @@ void mst_reservations_take_over(struct mst_engine *engine)
         struct mst_popped popped;
         if (queued.queued && !queued.gated && mst_queue_look(engine->queue, &ref, &popped)) {
             restore_group(engine, &popped, now_ns);
-        } else if (c->groups.v[root].reserved.status.n && c->groups.v[root].member_count) {
-            (void)mst_backlog_of(engine);
-            mst_reservation_publish(engine, &(struct mst_waiter){ .entity = ref }, "Ended",
-                                    MST_STR(""));
+        } else if (c->groups.v[root].reserved.status.n &&
+                   mst_tree_first_pod(c, root) != MST_ROW_NONE) {
+            publish_end(engine, ref);
         }
     }
+}
+
+void mst_reservation_gang_adapted(struct mst_engine *engine, uint32_t row,
+                                  const struct mst_adapted_root *root)
+{
+    const struct mst_ref ref = mst_group_ref(&engine->cluster, row);
+    (void)root;
+    if (engine->begun && mst_str_is(engine->cluster.groups.v[row].reserved.status, "True") &&
+        !(engine->backlog && mst_waiter_find(engine, ref)))
+        publish_end(engine, ref);
 }
 
 void mst_reservations_load(struct mst_engine *engine)

@@ -216,6 +216,27 @@ static void test_any_pod_of_a_volcano_role_will_do(struct mst_test *t)
     }
 }
 
+static void test_held_gang_reports_no_reservation(struct mst_test *t)
+{
+    for (int restarts = 0; restarts < 2; restarts++) {
+        struct host *h = foreign_cluster(2);
+        host_add(h, (struct host_pod_spec){ .name = "z", .more = "nodeName: n0" });
+        foreign_group(h, KAI, "{subGroups: [{name: s, minMember: 2}]}");
+        foreign_pods(h, "ab", SUBGROUP("s"), "");
+        host_wait(h, 310);
+        t_int(t, host_count(h, "True Waiting"), 1);
+        if (!restarts)
+            host_remove(h, MST_KIND_KAI_GROUP, "g");
+        foreign_group(h, KAI,
+                      restarts ? "{subGroups: [{name: s, minMember: 3}]}" : "{minMember: 3}");
+        if (restarts)
+            host_restart(h);
+        host_wait(h, 10);
+        t_int(t, host_count(h, "False Ended"), 1);
+        host_free(h);
+    }
+}
+
 static void test_volcano_subgroups(struct mst_test *t)
 {
     struct host *h = foreign_cluster(3);
@@ -386,6 +407,7 @@ MST_TEST_MAIN(T(test_second_scheduler), T(test_restart_continues_a_release),
               T(test_an_earlier_run_does_not_count), T(test_initializers_run_first),
               T(test_restart), T(test_priority_of_the_group), T(test_victims), T(test_kai_delays),
               T(test_volcano_roles), T(test_any_pod_of_a_volcano_role_will_do),
-              T(test_volcano_subgroups), T(test_koordinator_gangs_start_together),
-              T(test_yunikorn_timeout), T(test_a_gang_per_label_value), T(test_opting_out),
+              T(test_held_gang_reports_no_reservation), T(test_volcano_subgroups),
+              T(test_koordinator_gangs_start_together), T(test_yunikorn_timeout),
+              T(test_a_gang_per_label_value), T(test_opting_out),
               T(test_malformed_input_holds_only_its_group))
