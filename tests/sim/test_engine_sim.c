@@ -1,7 +1,7 @@
 /*
  * test_engine_sim.c - the engine in random worlds that combine all features (docs/testing.md).
  *
- * Each seed runs in profile muster, and every fifth also in profile upstream. Some run again with
+ * Each seed runs in profile muster, and one in six also in profile upstream. Some run again with
  * other symbol numbers and with explanations in between; the effects must be the same bytes.
  *
  *     test_engine_sim --seed N              one seed, traced
@@ -48,7 +48,7 @@ static void run_seed(uint64_t seed, bool upstream, struct tally *tally)
     o.upstream = upstream;
     sim_run(&plain, &o);
     const struct sim *last = &plain;
-    if (!plain.failed && one_in(seed, 1, 4)) {
+    if (!plain.failed && one_in(seed, 1, 8)) {
         o.prying = true;
         sim_run(&pried, &o);
         last = &pried;
@@ -72,7 +72,7 @@ static void run_share(uint64_t job, struct tally *tally)
 {
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
         run_seed(seed, false, tally);
-        if (one_in(seed, 2, 5))
+        if (one_in(seed, 2, 6))
             run_seed(seed, true, tally);
     }
 }

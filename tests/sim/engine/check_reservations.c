@@ -99,6 +99,18 @@ static void add_missing_members(const struct sim *s, int group, struct mst_str m
     }
 }
 
+/* Such a gang holds only what there is, and its condition may take a minute to show it. */
+static bool awaits_nodes(const struct sim_world *w, int group)
+{
+    for (uint32_t k = 0; k < w->orders.n; k++) {
+        const struct sim_order *o = &w->orders.v[k];
+        if (o->live && mst_str_is(o->answer.type, "Provisioned") &&
+            sim_group_of_order(w, o) == group)
+            return true;
+    }
+    return false;
+}
+
 static void rest(struct sim *s, enum sim_stage stage)
 {
     const struct sim_world *w = &s->world;
@@ -108,8 +120,7 @@ static void rest(struct sim *s, enum sim_stage stage)
     (void)stage;
     for (int group = 0; group < SIM_GROUPS; group++) {
         const struct mst_condition *c = reservation_of(w, group);
-        /* A gang that waits for provisioned nodes holds only what there is. */
-        if (!c || sim_may_be_dissolved(s, group) ||
+        if (!c || awaits_nodes(w, group) || sim_may_be_dissolved(s, group) ||
             !mst_str_has_prefix(c->message, "estimated start"))
             continue;
         add_missing_members(s, group, c->message, &x);

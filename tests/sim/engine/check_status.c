@@ -46,6 +46,17 @@ static bool awaits_victims(const struct sim_world *w, int pod)
     return nominated & freeing;
 }
 
+/* A group's backoff after an error grows with its size, to 70 s here, and new members share it. */
+static bool joins_backoff(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    bool error = false;
+    for (int i = 0; i < SIM_PODS; i++)
+        error |= sim_together(w, i, pod) && w->pods[i].live && w->pods[i].cond.set &&
+                 mst_str_is(w->pods[i].cond.c.reason, "SchedulerError");
+    return error && s->now / SIM_SECOND - w->pods[pod].created_s <= 70;
+}
+
 static void check_orders(struct sim *s)
 {
     const struct sim_world *w = &s->world;
@@ -54,7 +65,7 @@ static void check_orders(struct sim *s)
         const struct sim_order *o = &w->orders.v[k];
         if (!o->live || o->kind != MST_KIND_PROVISIONING_REQUEST)
             continue;
-        const int group = o->owner_kind == 'p' ? w->pods[o->owner].group : o->owner;
+        const int group = sim_group_of_order(w, o);
         bool waits = false;
         for (int i = 0; i < SIM_PODS; i++)
             waits |= sim_waits(&w->pods[i]) &&
@@ -77,7 +88,7 @@ static void rest(struct sim *s, enum sim_stage stage)
         const struct sim_pod *p = &w->pods[i];
         if (!sim_waits(p) || p->gated)
             continue;
-        if (!p->cond.set)
+        if (!p->cond.set && !joins_backoff(s, i))
             sim_fail(s, "p%d is pending without a condition", i);
         if (p->nominated != SIM_NONE && !p->nominated_outside && !awaits_victims(w, i))
             sim_fail(s, "p%d stays nominated to n%d, with no victim to wait for: %.*s", i,

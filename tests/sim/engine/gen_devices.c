@@ -293,10 +293,14 @@ static const char *write(struct sim *s, const struct sim_write *write)
 
 /* ---- hooks ---- */
 
-/* A world has two kinds of requests, so that pods compete for them. */
+/* A world has one or two main kinds of requests, so that pods compete for them. */
 static void design(struct sim *s, struct sim_extras *extras)
 {
     struct sim_world *w = &s->world;
+    if (s->o.seed % 17 < 3) {
+        extras->device = SIM_NETWORK;
+        return;
+    }
     if (sim_chance(w, 45))
         return;
     const int first = (int)(s->o.seed / 2 % (SIM_DEVICE_KINDS - 1));

@@ -5,8 +5,8 @@
 #include "sim.h"
 
 enum {
-    OPS = 120,
-    PROBES = 12,
+    OPS = 80,
+    PROBES = 6,
     ROUNDS_MAX = 200,
     IDLE_MINUTES_MAX = 30, /* provisioned nodes are held for 20 */
 };

@@ -146,6 +146,7 @@ static void note_attempt(struct sim *s, const struct mst_effect *e)
         s->attempted = sim_index(e->pods.n ? e->pods.v[k] : e->name);
         s->attempts[s->attempted].step = s->steps;
         s->attempts[s->attempted].preparing = true;
+        s->attempts[s->attempted].alone = !e->pods.n;
         s->world.pods[s->attempted].nominated_outside = false;
     }
 }

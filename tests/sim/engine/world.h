@@ -253,6 +253,12 @@ static inline int64_t sim_node_gpus(const struct sim_world *w, const struct sim_
     return !w->gpus || n->memory < 30 ? 0 : n->memory < 60 ? 4 : 8;
 }
 
+/* For a tree, the index of its root. */
+static inline int sim_group_of_order(const struct sim_world *w, const struct sim_order *o)
+{
+    return o->owner_kind == 'p' ? w->pods[o->owner].group : o->owner;
+}
+
 static inline bool sim_pool_reaches(const struct sim_world *w, int pool, int node)
 {
     if (pool != SIM_NETWORK_POOL)
