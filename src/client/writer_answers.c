@@ -177,6 +177,7 @@ struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_r
     case MST_STAGE_MARK: return judge_mark(work, reply);
     case MST_STAGE_CHECK: return judge_check(work, reply);
     case MST_STAGE_MAIN: break;
+    case MST_STAGE_VERSION:
     case MST_STAGE_READ:
     case MST_STAGE_UPDATE: mst_assert(!"only claims are updated");
     }

@@ -1,9 +1,9 @@
 /*
  * writer_claims.c - what responses mean for writes with a JSON payload, those to claims above all.
  *
- * These writes are idempotent, so a lost response needs no check. A patch comes first, because it
- * needs no read and older roles allow nothing else. If the server finds it invalid, perhaps for
- * bytes that it would change, a read and an update (claim_update.h) take its place.
+ * These writes are idempotent, so a lost response needs no check. A patch comes first, because
+ * older roles allow no update. If the server finds it invalid, perhaps for bytes that it would
+ * change, a read and an update (claim_update.h) take its place.
  */
 #include "client/claim_update.h"
 #include "client/writer_internal.h"
@@ -83,6 +83,38 @@ static struct mst_work_verdict allocate(struct mst_work *work, const struct mst_
     return mst_work_go_to(work, MST_STAGE_MAIN);
 }
 
+/* ---- releases ---- */
+
+bool mst_effect_releases_claim(const struct mst_effect *effect)
+{
+    if (effect->kind != MST_EFFECT_WRITE || effect->object_kind != MST_KIND_RESOURCE_CLAIM ||
+        effect->write.op != MST_WRITE_STATUS)
+        return false;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_value *patch = parse(effect->write.json.body, &arena);
+    const struct mst_value *consumers = mst_value_at(patch, "reservedFor");
+    const struct mst_value *allocation = mst_value_get(patch, "allocation");
+    return (allocation && allocation->type == MST_NULL) ||
+           (consumers && consumers->n && mst_value_get(mst_value_first(consumers), "$patch"));
+}
+
+/*
+ * A request that was given up may still arrive, after the claim is in use again. So a release is
+ * conditional on the version before it. If the read is refused, the patch shows what is wrong.
+ */
+static struct mst_work_verdict judge_version(struct mst_work *work, const struct mst_reply *reply)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_reply_kind kind = mst_reply_classify(work, reply);
+    if (kind == MST_REPLY_AGAIN)
+        return mst_work_again(reply);
+    work->version.n = 0;
+    if (kind == MST_REPLY_DONE)
+        mst_buf_str(&work->version,
+                    mst_value_text(parse(reply->body, &arena), "metadata.resourceVersion"));
+    return mst_work_go_to(work, MST_STAGE_MAIN);
+}
+
 /* ---- patches ---- */
 
 static struct mst_work_verdict written(struct mst_work *work, struct mst_str body)
@@ -124,8 +156,9 @@ static struct mst_work_verdict judge_patch(struct mst_work *work, const struct m
     if (kind == MST_REPLY_CONFLICT && op == MST_WRITE_CREATE)
         return work->lost ? mst_work_done(false) : mst_work_failed(reply->problem);
     if (kind == MST_REPLY_CONFLICT && ++work->conflicts <= CONFLICTS_MAX)
-        return op == MST_WRITE_ALLOCATE_CLAIM ? mst_work_go_to(work, MST_STAGE_MARK)
-                                              : mst_work_again(reply);
+        return op == MST_WRITE_ALLOCATE_CLAIM             ? mst_work_go_to(work, MST_STAGE_MARK)
+               : mst_effect_releases_claim(&work->effect) ? mst_work_go_to(work, MST_STAGE_VERSION)
+                                                          : mst_work_again(reply);
     return kind == MST_REPLY_AGAIN ? mst_work_again(reply) : mst_work_failed(reply->problem);
 }
 
@@ -176,6 +209,8 @@ static struct mst_work_verdict judge_update(struct mst_work *work, const struct 
 
 struct mst_work_verdict mst_work_judge_json(struct mst_work *work, const struct mst_reply *reply)
 {
+    if (work->stage == MST_STAGE_VERSION)
+        return judge_version(work, reply);
     if (work->stage == MST_STAGE_READ || work->stage == MST_STAGE_UPDATE)
         return judge_update(work, reply);
     if (!needs_update(work, reply))

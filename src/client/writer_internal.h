@@ -18,12 +18,16 @@
 
 /* How far the work on one effect is. */
 typedef enum {
-    MST_STAGE_MARK,   /* evictions: the condition; ResourceClaims: the finalizer */
-    MST_STAGE_MAIN,   /* the request that the effect is about */
-    MST_STAGE_CHECK,  /* was it an earlier request of ours that a conflict speaks of? */
-    MST_STAGE_READ,   /* ResourceClaims: the stored bytes, after a patch was refused for them */
-    MST_STAGE_UPDATE, /* ResourceClaims: the update in that patch's place */
+    MST_STAGE_MARK,    /* evictions: the condition; ResourceClaims: the finalizer */
+    MST_STAGE_VERSION, /* ResourceClaims: the version on which a release is conditional */
+    MST_STAGE_MAIN,    /* the request that the effect is about */
+    MST_STAGE_CHECK,   /* was it an earlier request of ours that a conflict speaks of? */
+    MST_STAGE_READ,    /* ResourceClaims: the stored bytes, after a patch was refused for them */
+    MST_STAGE_UPDATE,  /* ResourceClaims: the update in that patch's place */
 } mst_work_stage;
+
+/* Whether the write takes the allocation or a consumer from a ResourceClaim. */
+bool mst_effect_releases_claim(const struct mst_effect *effect);
 
 /* One effect. Its texts lie behind the struct, in the same block. */
 struct mst_work {

@@ -336,6 +336,8 @@ static void print_json_write(const struct mst_work *work, struct mst_writer_requ
     if (work->stage == MST_STAGE_READ) {
         out->method = MST_GET;
         out->accept = MST_TYPE_PROTO;
+    } else if (work->stage == MST_STAGE_VERSION) {
+        out->method = MST_GET;
     } else if (work->stage == MST_STAGE_UPDATE) {
         out->method = MST_PUT;
         out->type = MST_TYPE_PROTO;
@@ -369,6 +371,7 @@ void mst_work_print(const struct mst_work *work, const char *const *versions,
     case MST_STAGE_MARK: patch_status(&work->effect, out); break;
     case MST_STAGE_MAIN: print_main(work, out); break;
     case MST_STAGE_CHECK: out->method = MST_GET; break;
+    case MST_STAGE_VERSION:
     case MST_STAGE_READ:
     case MST_STAGE_UPDATE: mst_assert(!"only claims are updated");
     }

@@ -71,6 +71,8 @@ struct mst_work *mst_work_new(const struct mst_writer_options *options,
     if (writes &&
         (e->write.op == MST_WRITE_ALLOCATE_CLAIM || e->write.op == MST_WRITE_DELETE_CLAIM))
         draft.stage = MST_STAGE_MARK;
+    if (mst_effect_releases_claim(effect))
+        draft.stage = MST_STAGE_VERSION;
     if (writes && mst_write_is_volume(&e->write))
         draft.resource_version =
             version_of(options, effect->object_kind, effect->ns, effect->name, effect->uid);

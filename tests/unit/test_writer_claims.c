@@ -122,14 +122,45 @@ static void test_consumers_are_changed_by_an_update(struct mst_test *t)
         struct rig r;
         start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS,
               "{\"reservedFor\":[{\"$patch\":\"delete\",\"uid\":\"old\"},{\"uid\":\"new\"}]}");
-        rig_reply(&r, 0, 422, refusals[i]);
-        serve(t, &r, 1, (struct claim){ .consumers = { "old", "other" } });
+        rig_body(&r, 0, VERSION(8) "}");
+        rig_reply(&r, 1, 422, refusals[i]);
+        serve(t, &r, 2, (struct claim){ .consumers = { "old", "other" } });
         t_ok(t,
-             sent_update(&r, 2, PATH "/status", (struct claim){ .consumers = { "other", "new" } }));
-        rig_body(&r, 2, VERSION(9) "}");
+             sent_update(&r, 3, PATH "/status", (struct claim){ .consumers = { "other", "new" } }));
+        rig_body(&r, 3, VERSION(9) "}");
         t_answers(t, &r, "done 1\n");
         rig_stop(&r, t);
     }
+}
+
+static void test_release_is_conditional(struct mst_test *t)
+{
+    static const char *const bodies[] = {
+        "{\"allocation\":null,\"devices\":null}",
+        "{\"reservedFor\":[{\"$patch\":\"delete\",\"uid\":\"old\"}]}"
+    };
+    for (size_t i = 0; i < MST_COUNT(bodies); i++) {
+        struct rig r;
+        start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS, bodies[i]);
+        t_sent(t, &r, 0, "GET " PATH);
+        rig_body(&r, 0, VERSION(8) "}");
+        t_has(t, &r, 1, "\"resourceVersion\":\"8\"");
+        rig_reply(&r, 1, 409, "modified");
+        rig_body(&r, 2, VERSION(9) "}");
+        t_has(t, &r, 3, "\"resourceVersion\":\"9\"");
+        rig_body(&r, 3, VERSION(10) "}");
+        t_answers(t, &r, "done 1\n");
+        rig_stop(&r, t);
+    }
+}
+
+static void test_release_without_permission_to_read(struct mst_test *t)
+{
+    struct rig r;
+    start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS, "{\"allocation\":null}");
+    rig_reply(&r, 0, 403, "forbidden");
+    t_has(t, &r, 1, "{\"metadata\":{\"uid\":\"u\"},\"status\":{\"allocation\":null}}");
+    rig_stop(&r, t);
 }
 
 static void test_update_is_refused(struct mst_test *t)
@@ -211,6 +242,7 @@ static void test_dropped_extended_status_fails(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_finalizer_is_added_by_an_update), T(test_finalizer_is_removed_by_an_update),
-              T(test_consumers_are_changed_by_an_update), T(test_update_is_refused),
+              T(test_consumers_are_changed_by_an_update), T(test_release_is_conditional),
+              T(test_release_without_permission_to_read), T(test_update_is_refused),
               T(test_namesake_is_not_updated), T(test_allocation_keeps_nulls_and_numbers),
               T(test_allocation_after_a_lost_response), T(test_dropped_extended_status_fails))
