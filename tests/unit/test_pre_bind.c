@@ -179,10 +179,12 @@ static void test_dry_run_leaves_no_allocation(struct mst_test *t)
     host_add(h, (struct host_pod_spec){ .name = "first", .priority = 9, .more = USES("a") });
     host_run(h);
     host_apply(h, CLAIM("a"));
-    host_add(h, (struct host_pod_spec){ .name = "second", .priority = 9, .more = USES("a") });
+    host_forget(h);
+    host_gang(h, "g", 1, "priorityClassName: p9");
+    host_add(h, (struct host_pod_spec){
+                    .name = "second", .group = "g", .priority = 9, .more = USES("a") });
     host_run(h);
     t_ok(t, host_saw(h, "evict default/v*"));
-    host_forget(h);
     host_add(h, (struct host_pod_spec){ .name = "third", .priority = 9, .more = USES("a") });
     host_run(h);
     t_ok(t, !host_saw(h, "update a"));
