@@ -151,6 +151,9 @@ struct mst_str mst_member_label(const struct mst_syms *syms, const struct mst_ga
 /* The label, else the annotation. */
 struct mst_str mst_member_text(const struct mst_syms *syms, const struct mst_gang_member *m,
                                const char *key);
+/* The adapter's annotation. Until a pending pod of its scheduler has one, a gang of its own. */
+struct mst_str mst_annotated_gang(const struct mst_adapter *adapter, const struct mst_syms *syms,
+                                  const struct mst_gang_member *pod, struct mst_arena *arena);
 /* Removes the text up to the next separator from `rest`, and returns it without outer spaces. */
 struct mst_str mst_next_item(struct mst_str *rest, char separator);
 

@@ -10,15 +10,11 @@
 #define GROUPER_WAIT_NS (10 * MST_NS_PER_S)
 enum { NON_PREEMPTIBLE_PRIORITY = 100, SUBGROUP_DEPTH_MAX = 3 };
 
-/* KAI's podgrouper annotates a pod after its creation. Until then it is in a gang of its own. */
+/* KAI's podgrouper annotates a pod after its creation. */
 static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
                               struct mst_arena *arena)
 {
-    const struct mst_str name = mst_meta_annotation(&pod->meta, GROUP_NAME);
-    if (name.n || pod->bound ||
-        !mst_str_is(mst_sym_str(syms, pod->scheduler), mst_adapter_kai.scheduler))
-        return name;
-    return mst_arena_printf(arena, "+%.*s", MST_ARG(pod->meta.name));
+    return mst_annotated_gang(&mst_adapter_kai, syms, pod, arena);
 }
 
 /* After the part's children have been added. */

@@ -20,6 +20,15 @@ struct mst_str mst_member_text(const struct mst_syms *syms, const struct mst_gan
     return label.p ? label : mst_meta_annotation(&m->meta, key);
 }
 
+struct mst_str mst_annotated_gang(const struct mst_adapter *adapter, const struct mst_syms *syms,
+                                  const struct mst_gang_member *pod, struct mst_arena *arena)
+{
+    const struct mst_str name = mst_meta_annotation(&pod->meta, adapter->annotation);
+    if (name.n || pod->bound || !mst_str_is(mst_sym_str(syms, pod->scheduler), adapter->scheduler))
+        return name;
+    return mst_arena_printf(arena, "+%.*s", MST_ARG(pod->meta.name));
+}
+
 struct mst_str mst_next_item(struct mst_str *rest, char separator)
 {
     const char *end = memchr(rest->p, separator, rest->n);

@@ -13,18 +13,11 @@
 #define ROLE "volcano.sh/task-spec"
 #define GROUP_NAME "scheduling.k8s.io/group-name"
 
-/*
- * Volcano's controller annotates the pods of other workloads after their creation. Until then each
- * is in a gang of its own.
- */
+/* Volcano's controller annotates the pods of other workloads after their creation. */
 static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
                               struct mst_arena *arena)
 {
-    const struct mst_str name = mst_meta_annotation(&pod->meta, GROUP_NAME);
-    if (name.n || pod->bound ||
-        !mst_str_is(mst_sym_str(syms, pod->scheduler), mst_adapter_volcano.scheduler))
-        return name;
-    return mst_arena_printf(arena, "+%.*s", MST_ARG(pod->meta.name));
+    return mst_annotated_gang(&mst_adapter_volcano, syms, pod, arena);
 }
 
 static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_value *owner)
