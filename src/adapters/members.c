@@ -43,14 +43,14 @@ static uint32_t matches(const mst_sym table[MST_ADAPTER_COUNT], mst_sym sym)
 }
 
 static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_meta *meta,
-                              uint32_t by_scheduler)
+                              const struct mst_owner_link *link, uint32_t by_scheduler)
 {
     uint32_t bits = by_scheduler;
     for (uint32_t i = 0; i < meta->labels.n; i++)
         bits |= matches(a->labels, meta->labels.v[i].key);
     for (uint32_t i = 0; i < meta->annotations.n; i++)
         bits |= readers_of(meta->annotations.v[i].key);
-    if (meta->owners.n && mst_owner_link_of(a->o.syms, meta).kind != MST_KIND_UNKNOWN)
+    if (link->kind != MST_KIND_UNKNOWN)
         bits |= 1u << MST_ADAPTER_OWNER;
     if (bits && meta->annotations.n &&
         mst_str_is(mst_meta_annotation(meta, MST_ANN_IGNORE_GROUP), "true"))
@@ -73,11 +73,11 @@ static void read_origin(const struct mst_adapters *a, const struct mst_meta *met
 }
 
 /* One block: the member, its annotations, its labels, then text. */
-static struct mst_gang_member *member_new(const struct mst_adapters *a, const struct mst_meta *meta)
+static struct mst_gang_member *member_new(const struct mst_adapters *a, const struct mst_meta *meta,
+                                          const struct mst_owner_link *link)
 {
     const size_t label_bytes = meta->labels.n * sizeof(struct mst_label);
-    const struct mst_owner_link link = mst_owner_link_of(a->o.syms, meta);
-    size_t bytes = label_bytes + meta->name.n + meta->uid.n + link.name.n + link.uid.n, kept = 0;
+    size_t bytes = label_bytes + meta->name.n + meta->uid.n + link->name.n + link->uid.n, kept = 0;
     for (uint32_t i = 0; i < meta->annotations.n; i++) {
         if (!mst_adapters_read(meta->annotations.v[i].key))
             continue;
@@ -92,9 +92,9 @@ static struct mst_gang_member *member_new(const struct mst_adapters *a, const st
     (void)mst_append_text(&at, (struct mst_str){ (const char *)meta->labels.v, label_bytes });
     m->meta.name = mst_append_text(&at, meta->name);
     m->meta.uid = mst_append_text(&at, meta->uid);
-    m->workload = link; /* its role and replica are the values of labels */
-    m->workload.name = mst_append_text(&at, link.name);
-    m->workload.uid = mst_append_text(&at, link.uid);
+    m->workload = *link; /* its role and replica are the values of labels */
+    m->workload.name = mst_append_text(&at, link->name);
+    m->workload.uid = mst_append_text(&at, link->uid);
     m->meta.namespace_ = meta->namespace_;
     m->meta.created = meta->created;
     for (uint32_t i = 0; m->meta.annotations.n < kept; i++) {
@@ -269,10 +269,14 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_
                                        const struct mst_adapter_settings *settings)
 {
     const uint32_t first = matches(a->schedulers, pod->spec.scheduler_name);
-    const uint32_t all = candidates_of(a, &pod->meta, first) & ~(settings ? settings->disabled : 0);
+    const struct mst_owner_link link = pod->meta.owners.n
+                                           ? mst_owner_link_of(a->o.syms, &pod->meta)
+                                           : (struct mst_owner_link){ .kind = MST_KIND_UNKNOWN };
+    const uint32_t all =
+        candidates_of(a, &pod->meta, &link, first) & ~(settings ? settings->disabled : 0);
     if (!all)
         return NULL;
-    struct mst_gang_member *m = member_new(a, &pod->meta);
+    struct mst_gang_member *m = member_new(a, &pod->meta, &link);
     m->settings = settings;
     m->shared_device = mst_koordinator_device(a->o.syms, pod);
     m->has_claims = pod->spec.claims.n > 0;
@@ -318,11 +322,12 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
 
 struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod)
 {
-    const uint32_t adapters = candidates_of(a, pod, 0);
+    const struct mst_owner_link link = mst_owner_link_of(a->o.syms, pod);
+    const uint32_t adapters = candidates_of(a, pod, &link, 0);
     struct mst_str root = MST_STR_NONE;
     if (!adapters)
         return root;
-    struct mst_gang_member *m = member_new(a, pod);
+    struct mst_gang_member *m = member_new(a, pod, &link);
     m->succeeded = m->bound = true;
     join(a, m, adapters);
     for (uint32_t i = 0; i < m->ref_count && !m->initializer && !root.n; i++)
@@ -339,7 +344,10 @@ void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *obj
         exists =
             mst_member_classify(mst_pod_facts(a->o.syms, &object->u.pod)) == MST_STATE_SUCCEEDED;
     /* A pod that exits with 0 on SIGTERM has not done its work. */
-    const uint32_t adapters = exists && !meta->deleted.set ? candidates_of(a, meta, 0) : 0;
+    const bool counts = exists && !meta->deleted.set;
+    const struct mst_owner_link link =
+        counts ? mst_owner_link_of(a->o.syms, meta) : (struct mst_owner_link){ 0 };
+    const uint32_t adapters = counts ? candidates_of(a, meta, &link, 0) : 0;
     if (!adapters && !mst_map_count(&a->succeeded))
         return;
     MST_AUTO(mst_buf) key = { 0 };
@@ -353,7 +361,7 @@ void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *obj
     }
     if (!adapters)
         return;
-    struct mst_gang_member *m = member_new(a, meta);
+    struct mst_gang_member *m = member_new(a, meta, &link);
     m->succeeded = m->bound = true;
     join(a, m, adapters);
     mst_map_set(&a->succeeded, mst_buf_span(&key), (uintptr_t)m);
