@@ -234,8 +234,7 @@ bool mst_web_source_explain(struct mst_web_source *s, bool composite, struct mst
     const mst_sym ns_sym = mst_sym_find(c->syms, ns);
     if (ns_sym == MST_SYM_NONE)
         return false;
-    const uint32_t row =
-        composite ? mst_cluster_composite(c, ns_sym, name) : mst_cluster_group(c, ns_sym, name);
+    const uint32_t row = mst_cluster_group_as(c, composite, ns_sym, name);
     if (row != MST_ROW_NONE)
         mst_web_explanation_json(&s->state->run, row, &w);
     return row != MST_ROW_NONE;

@@ -19,6 +19,13 @@ enum { MST_TREE_DEPTH_MAX = 5 }; /* levels that v1.38 allows, the PodGroups incl
 /* The row of a CompositePodGroup, known or only named as a parent; else MST_ROW_NONE. */
 uint32_t mst_cluster_composite(const struct mst_cluster *cluster, mst_sym ns, struct mst_str name);
 
+/* The row of a CompositePodGroup or of a PodGroup, or MST_ROW_NONE. */
+static inline uint32_t mst_cluster_group_as(const struct mst_cluster *c, bool composite, mst_sym ns,
+                                            struct mst_str name)
+{
+    return composite ? mst_cluster_composite(c, ns, name) : mst_cluster_group(c, ns, name);
+}
+
 /* True for a CompositePodGroup and for a PodGroup with a parent. */
 static inline bool mst_in_tree(const struct mst_group_row *group)
 {

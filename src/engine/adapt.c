@@ -35,11 +35,6 @@ const struct mst_adapter_settings *mst_engine_adapter_settings(const struct mst_
 
 /* ---- the sink ---- */
 
-static uint32_t row_of(const struct mst_cluster *c, bool composite, mst_sym ns, struct mst_str name)
-{
-    return composite ? mst_cluster_composite(c, ns, name) : mst_cluster_group(c, ns, name);
-}
-
 static void on_group(void *ctx, const struct mst_object *object, bool exists)
 {
     struct mst_engine *engine = ctx;
@@ -96,7 +91,7 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
 {
     struct mst_engine *engine = ctx;
     struct mst_cluster *c = &engine->cluster;
-    const uint32_t row = row_of(c, root->composite, root->ns, root->name);
+    const uint32_t row = mst_cluster_group_as(c, root->composite, root->ns, root->name);
     const bool changed = engine->gang_changed;
     engine->gang_changed = false;
     mst_placeholders_changed(engine, root->ns, root->name, root->has_grant);
@@ -117,7 +112,8 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     }
     if (changed && g->known)
         mst_queue_activate(engine->queue, mst_group_ref(c, row), engine->now_ns);
-    const uint32_t flat = row_of(c, false, root->ns, root->name); /* it may have become a tree */
+    const uint32_t flat =
+        mst_cluster_group_as(c, false, root->ns, root->name); /* it may have become a tree */
     if (flat != MST_ROW_NONE)
         mst_placeholders_set(engine, flat, root->expected.v, root->expected.n);
 }

@@ -23,9 +23,8 @@ static const struct {
 static uint32_t known_row(const struct mst_cluster *c, const struct mst_object *object)
 {
     const struct mst_meta *meta = &object->u.meta;
-    const uint32_t row = object->kind == MST_KIND_COMPOSITE_POD_GROUP
-                             ? mst_cluster_composite(c, meta->namespace_, meta->name)
-                             : mst_cluster_group(c, meta->namespace_, meta->name);
+    const uint32_t row = mst_cluster_group_as(c, object->kind == MST_KIND_COMPOSITE_POD_GROUP,
+                                              meta->namespace_, meta->name);
     return row != MST_ROW_NONE && c->groups.v[row].known ? row : (uint32_t)MST_ROW_NONE;
 }
 

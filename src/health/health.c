@@ -287,8 +287,7 @@ static void take_branch(struct mst_engine *engine, mst_sym ns,
                         const struct mst_adapted_branch *branch)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const uint32_t row = branch->composite ? mst_cluster_composite(c, ns, branch->name)
-                                           : mst_cluster_group(c, ns, branch->name);
+    const uint32_t row = mst_cluster_group_as(c, branch->composite, ns, branch->name);
     mst_assert(row != MST_ROW_NONE);
     struct mst_gang_health *h = gang_at(engine->health, row);
     if (branch->progress.required)

@@ -112,9 +112,8 @@ static const struct mst_served *as_served(struct mst_reporting *r, const struct 
     uint64_t entity;
     if (mst_map_get(&r->run->entities, mst_object_key(c->syms, object, &r->arena), &entity))
         served->attempts = r->run->entity_list.v[entity].attempts;
-    const uint32_t row = group->composite
-                             ? mst_cluster_composite(c, group->meta.namespace_, group->meta.name)
-                             : mst_cluster_group(c, group->meta.namespace_, group->meta.name);
+    const uint32_t row =
+        mst_cluster_group_as(c, group->composite, group->meta.namespace_, group->meta.name);
     if (row == MST_ROW_NONE)
         return served;
     add_condition(r, group, mst_scheduled_condition_type(group->composite),

@@ -88,8 +88,7 @@ static uint32_t root_of(const struct mst_cluster *c, const struct mst_provision 
     struct mst_request_id id;
     const uint32_t row = mst_name_is_adapted(r->root_name)
                              ? mst_adapted_root_row(c, r->ns, r->root_name)
-                         : r->composite ? mst_cluster_composite(c, r->ns, r->root_name)
-                                        : mst_cluster_group(c, r->ns, r->root_name);
+                             : mst_cluster_group_as(c, r->composite, r->ns, r->root_name);
     const bool same = row != MST_ROW_NONE && c->groups.v[row].tree.root == row &&
                       mst_str_eq(mst_request_id_of(&c->groups.v[row], &id), r->root_id);
     return same ? row : (uint32_t)MST_ROW_NONE;
