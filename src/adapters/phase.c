@@ -105,7 +105,7 @@ static void update_phase(const struct mst_adapters *a, struct mst_foreign_gang *
 {
     const bool leaves = gang->phase == MST_PHASE_RUNNING && phase != MST_PHASE_RUNNING;
     gang->unsettled_ns = leaves ? MST_MIN(gang->unsettled_ns, l->now_ns) : INT64_MAX;
-    /* A missing member may have succeeded. Only a leader is told how current that watch is. */
+    /* A missing member may have succeeded. Only a leader knows how current that watch is. */
     const int64_t known_ns = a->leading ? MST_MIN(a->successes_known_ns, l->now_ns) : l->now_ns;
     gang->unsettled_ns = MST_MAX(gang->unsettled_ns, known_ns);
     if (phase == gang->phase || (leaves && mst_layout_before(l, gang->unsettled_ns + SETTLE_NS)))

@@ -24,10 +24,10 @@ struct mst_bind {
     uint32_t pod;
     uint32_t profile;
     uint32_t extender;  /* who carries it out, UINT32_MAX: the API server */
-    struct mst_str uid; /* heap: the row may be somebody else's by then */
+    struct mst_str uid; /* heap: the row may be another pod's by then */
 };
 
-/* What kube-scheduler would call an event that it is told: often one label, at most a few. */
+/* kube-scheduler's labels for an event: often one label, at most a few. */
 enum { MST_EVENT_LABELS_MAX = 8 };
 struct mst_event_labels {
     const char *v[MST_EVENT_LABELS_MAX];
@@ -39,7 +39,7 @@ struct mst_engine {
     struct mst_syms *syms;
     const struct mst_log *log;
     struct mst_stats *stats;       /* NULL: nothing is counted */
-    const struct mst_marks *marks; /* NULL: nobody measures */
+    const struct mst_marks *marks; /* NULL: no timing hooks */
     struct mst_observer observer;
     struct mst_event_labels handled; /* for marks: of the event at hand */
     struct mst_cluster cluster;
@@ -72,7 +72,7 @@ struct mst_engine {
     struct mst_reserves held;
     struct mst_pre_binds *pre_binds;
     struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
-    MST_VEC(struct mst_eviction *) evictions;    /* under way, oldest first (evict.c) */
+    MST_VEC(struct mst_eviction *) evictions;    /* in flight, oldest first (evict.c) */
     MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
     struct mst_hooks hooks;
 #define MST_POLICY(name) struct mst_##name *name;

@@ -21,7 +21,7 @@ void mst_count_bind_answered(struct mst_engine *engine, uint32_t pod, uint32_t p
                              mst_code code);
 void mst_count_bound(struct mst_engine *engine, uint32_t pod, uint32_t profile);
 void mst_count_group(struct mst_engine *engine, uint32_t profile, mst_result result);
-/* Somebody looked for victims: how that ended. */
+/* The result of a search for victims. */
 void mst_count_preemption(struct mst_engine *engine, mst_entity_kind kind, mst_code code);
 void mst_count_victims(struct mst_engine *engine, mst_entity_kind kind,
                        const struct mst_victims *victims);

@@ -75,7 +75,7 @@ struct mst_effect {
     struct mst_str ns, name, uid;
     /* ATTEMPT */
     uint32_t attempt;
-    mst_strs pods; /* "ns/name" of the members in scheduling order; empty for a lone pod */
+    mst_strs pods; /* "ns/name" of the members in scheduling order; empty for a standalone pod */
     /* BIND */
     struct mst_str node;
     /* EXTENDER, and a BIND that an extender carries out, answered as EXTENDER is; else NULL */

@@ -56,7 +56,7 @@ void mst_nominees_pop(struct mst_devices *d, uint32_t kept)
     }
 }
 
-/* The shared devices that nobody uses. */
+/* The shared devices that are not in use. */
 static struct mst_grant *free_devices(struct mst_devices *d)
 {
     MST_VEC(struct mst_device_result) results = { 0 };

@@ -11,7 +11,7 @@ struct mst_eviction;
 struct mst_preemptor {
     struct mst_ref entity;
     const struct mst_framework *fw;
-    struct mst_str fit_text; /* of a lone pod: why it fits nowhere */
+    struct mst_str fit_text; /* of a standalone pod: why it fits nowhere */
     bool same_nodes;         /* of a group: no member is nominated to a new node */
 };
 /*
@@ -51,7 +51,7 @@ void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, ui
 /* A preemption is decided: what its preemptor has to wait for. */
 void mst_eviction_await(struct mst_engine *engine, const struct mst_preemptor *preemptor,
                         const struct mst_preemption *preemption);
-/* Pods or storage objects have changed: waits that are over end. Nothing when nobody waits. */
+/* Pods or storage objects have changed: waits that are over end. No effect without any. */
 void mst_awaited_changed(struct mst_engine *engine);
 /* Gives up waits whose time is up; when that will be. */
 void mst_awaited_poll(struct mst_engine *engine);
