@@ -27,6 +27,8 @@ struct mst_move_counts {
 };
 struct mst_move_counts mst_move_counts_of(const struct mst_engine *engine);
 
+/* No further move begins: for commands that explain a moment, where a plan is a remedy. */
+void mst_consolidation_suspend(struct mst_engine *engine);
 /* Whether a move is in progress, or may begin as time passes. */
 bool mst_consolidation_may_act(const struct mst_engine *engine);
 /* The workloads that have been moved lately; NULL if the policy is off. */

@@ -227,6 +227,12 @@ const struct mst_policy mst_consolidation_policy = {
     .check = mst_move_check,
 };
 
+void mst_consolidation_suspend(struct mst_engine *engine)
+{
+    if (engine->consolidation)
+        engine->consolidation->earliest_ns = INT64_MAX;
+}
+
 /* ---- views ---- */
 
 struct mst_move_counts mst_move_counts_of(const struct mst_engine *engine)

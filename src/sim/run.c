@@ -62,6 +62,8 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
     struct mst_engine *engine = mst_engine_new(&engine_options, err);
     if (!engine)
         return mst_wrap(err, "the scheduler cannot be made");
+    if (options->moves_nothing)
+        mst_consolidation_suspend(engine);
     *run = (struct mst_run){ .options = *options, .engine = engine };
     mst_clock_init(&run->clock);
     run->change_ns = run->attempt_ns = run->clock.now_ns;

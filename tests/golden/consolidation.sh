@@ -43,6 +43,9 @@ check 'a destination is held for the moved pod' grep -q 'placeholders of Pod def
 sed -E "s/name: ([a-z]+), annot/uid: \1, resourceVersion: '1', creationTimestamp: '2020-01-01T00:00:00Z', &/" \
     in.yaml >stored.yaml
 expect 3 '"consolidate"' explain -f stored.yaml pod/big -o json
+args 'consolidateAfter: 0s, moveMinRuntime: 0s'
+expect 3 'move 1 pod: default/small' explain -f stored.yaml --config config.yaml pod/big
+absent 'terminating'
 
 # Rack a lacks one move, and rack b two. The pod goes to the other rack.
 {
