@@ -47,6 +47,7 @@ void mst_backlog_free(struct mst_backlog *backlog)
     mst_vec_done(&backlog->log);
     mst_domain_tally_done(&backlog->tally);
     mst_vec_done(&backlog->extra);
+    mst_vec_done(&backlog->has_candidate);
     mst_vec_done(&backlog->index);
     mst_vec_done(&backlog->holders);
     mst_vec_done(&backlog->applied);
@@ -251,7 +252,7 @@ uint32_t mst_backlog_first_waiters(struct mst_engine *engine,
         const struct mst_entity_meta meta = mst_ref_meta(&engine->cluster, w->entity);
         if (w->plan.holds.n)
             priority = MST_MAX(priority, meta.priority);
-        if (meta.priority < priority || !mst_failed_plans_admit(&listed, meta.ns))
+        if (w->nominee || meta.priority < priority || !mst_failed_plans_admit(&listed, meta.ns))
             continue;
         out[listed.n] = w->entity;
         listed.ns[listed.n++] = meta.ns;

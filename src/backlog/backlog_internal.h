@@ -90,6 +90,7 @@ struct mst_waiter {
 
     /* Of a standalone pod. */
     int64_t quiet_ns; /* the same cause gets no Event for so long after the last one */
+    bool nominee;     /* it awaits victims on its nominated node, and so evicts no others */
     struct mst_line *line;
     struct mst_waiter *ahead, *behind; /* in the line */
     struct mst_turn overtaker;         /* the last in order that took capacity which it lacks */
@@ -167,6 +168,7 @@ struct mst_backlog {
     int32_t priority_min; /* no running pod has a lower one */
     struct mst_domain_tally tally;
     MST_VEC(uint32_t) extra;
+    MST_VEC(bool) has_candidate;
     MST_VEC(struct mst_indexed_hold) index;
     bool index_stale;
 
@@ -217,7 +219,7 @@ static inline bool mst_waiter_is_pod(const struct mst_waiter *w)
 uint32_t mst_waiter_root(const struct mst_waiter *w);
 /* True if it has something to reserve for. */
 bool mst_waiter_lacks_minimum(const struct mst_cluster *c, const struct mst_waiter *w);
-/* False while one of its pods is nominated or a victim. */
+/* False while one of its pods is a victim, or nominated without being `nominee`. */
 bool mst_waiter_is_settled(const struct mst_cluster *c, const struct mst_waiter *w);
 /* Unparks it, and shortens the backoff of a group. */
 void mst_waiter_requeue(struct mst_engine *engine, const struct mst_waiter *w);
@@ -246,6 +248,8 @@ void mst_backlog_tidy(struct mst_engine *engine);
 /* ---- backlog_pods.c ---- */
 
 /* False if the profile of the standalone pod leaves it to the queue's events alone. */
+/* Whether it is nominated to a node that one of its victims is still leaving. */
+bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod);
 bool mst_pod_waits_like_gang(const struct mst_engine *engine, uint32_t pod);
 /* When the queued standalone pod began to wait; INT64_MAX if it has always been gated. */
 int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod);

@@ -214,32 +214,47 @@ static void index_holds(struct mst_engine *engine)
     b->index_stale = false;
 }
 
-static int64_t room_on(struct mst_engine *engine, const struct mst_waiter *w, uint32_t holders,
-                       uint32_t row)
+/* One count for a waiter. */
+struct count {
+    struct mst_waiter *w;
+    bool knows_holders; /* few counts find room on a reserved node, and need them */
+    uint32_t holders;
+    bool kept_off; /* a reservation takes all the room of the last node */
+};
+
+static int64_t room_on(struct mst_engine *engine, struct count *count, uint32_t row)
 {
     struct mst_backlog *b = engine->backlog;
-    b->extra.n = 0;
-    for (uint32_t i = holders ? b->nodes.v[row].first_hold : 0; i; i = b->index.v[i - 1].next)
-        if (holders >> b->index.v[i - 1].holder & 1)
-            mst_vec_push(&b->extra, b->index.v[i - 1].pod);
+    const struct mst_waiter *w = count->w;
     const int64_t now = mst_need_room(&w->need, &engine->cluster, row, NULL, 0);
-    if (!now || !b->extra.n)
+    count->kept_off = false;
+    if (!now || !b->nodes.v[row].first_hold || w->held)
+        return now;
+    if (!count->knows_holders)
+        count->holders = mst_reservations_against(engine, &w->applicant);
+    count->knows_holders = true;
+    b->extra.n = 0;
+    for (uint32_t i = b->nodes.v[row].first_hold; i; i = b->index.v[i - 1].next)
+        if (count->holders >> b->index.v[i - 1].holder & 1)
+            mst_vec_push(&b->extra, b->index.v[i - 1].pod);
+    if (!b->extra.n)
         return now;
     const int64_t later = mst_need_room(&w->need, &engine->cluster, row, b->extra.v, b->extra.n);
+    count->kept_off = !later;
     return MST_MIN(now, later);
 }
 
 /* Makes w->room and w->rows exact. */
-static void recount(struct mst_engine *engine, struct mst_waiter *w, uint32_t holders)
+static void recount(struct mst_engine *engine, struct count *count)
 {
+    struct mst_waiter *w = count->w;
     struct mst_backlog *b = engine->backlog;
     uint32_t kept = 0;
     b->visits++;
     mst_domain_tally_reset(&b->tally, &engine->cluster.nodes, w->need.domain_key);
     for (uint32_t i = 0; i < w->rows.n; i++) {
         const uint32_t row = w->rows.v[i];
-        const int64_t room =
-            b->nodes.v[row].visit == b->visits ? 0 : room_on(engine, w, holders, row);
+        const int64_t room = b->nodes.v[row].visit == b->visits ? 0 : room_on(engine, count, row);
         b->nodes.v[row].visit = b->visits;
         mst_domain_tally_add(&b->tally, row, room);
         if (room)
@@ -249,13 +264,30 @@ static void recount(struct mst_engine *engine, struct mst_waiter *w, uint32_t ho
     w->room = b->tally.max;
 }
 
+/* By row; NULL: any node may have a pod that the waiter may evict. */
+static const bool *candidate_rows(struct mst_engine *engine, const struct mst_need *need)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (!engine->cluster.victim_rule || !need->preempts || need->device_class)
+        return NULL;
+    while (b->has_candidate.n < b->nodes.n)
+        mst_vec_push(&b->has_candidate, false);
+    return mst_candidate_rows(&engine->cluster, need->entity, b->has_candidate.v)
+               ? b->has_candidate.v
+               : NULL;
+}
+
 /* Catches up with the changed nodes, or with all. True: the need is met. */
 static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
 {
     struct mst_backlog *b = engine->backlog;
+    if (w->nominee && !mst_pod_awaits_victim(&engine->cluster, w->entity.row)) {
+        mst_need_done(&w->need);
+        return true;
+    }
     if (b->index_stale)
         index_holds(engine);
-    const uint32_t holders = w->held ? 0 : mst_reservations_against(engine, &w->applicant);
+    struct count count = { .w = w };
     w->need.preempts = w->may_preempt &&
                        mst_may_evict_some(&engine->cluster, w->applicant.entity, b->priority_min);
     const mst_rights rights = mst_rights_of(&engine->cluster, w->applicant.entity);
@@ -265,20 +297,23 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     if (all)
         w->room = w->rows.n = 0;
     const uint32_t end = all ? b->nodes.n : b->log.n;
+    const bool *has_candidate = all ? candidate_rows(engine, &w->need) : NULL;
     for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
         const uint32_t row = all ? i : b->log.v[i];
-        const int64_t room = room_on(engine, w, holders, row);
+        if (has_candidate)
+            w->need.preempts = has_candidate[row];
+        const int64_t room = room_on(engine, &count, row);
         w->room += room;
         if (!all && mst_waiter_is_pod(w))
             mst_pod_waiter_watch(engine, w, row);
         if (room)
             mst_vec_push(&w->rows, row);
-        else if (b->extra.n && !w->met_reservation)
-            w->met_reservation = room_on(engine, w, 0, row) > 0;
+        w->met_reservation |= count.kept_off;
     }
+    w->need.preempts |= has_candidate != NULL;
     w->seen = log_end(b);
     if (w->room >= w->need.count)
-        recount(engine, w, holders);
+        recount(engine, &count);
     return w->room >= w->need.count;
 }
 

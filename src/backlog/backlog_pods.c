@@ -4,10 +4,12 @@
  * A pod keeps its turn only while it is parked or has a reservation. One that fails for another
  * cause than capacity goes to the back, so that many of them cannot keep new pods waiting.
  * It reserves only once it has been overtaken: equal pods are served in order without that.
+ * A pod that waits for its victims is parked too, until they are gone or it may fit elsewhere.
  *
  * Source: spec/reservations.md 4.5.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/victims.h"
 
 #define QUIET_MIN_NS (5 * MST_MINUTE_NS)
 #define QUIET_MAX_NS (40 * MST_MINUTE_NS)
@@ -22,6 +24,15 @@ bool mst_pod_waits_like_gang(const struct mst_engine *engine, uint32_t pod)
 {
     return engine->config->behaviour.pods_wait_like_gangs &&
            framework_of(engine, pod)->reservation.standalone_pods;
+}
+
+bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (p->nominated == MST_SYM_NONE || p->nominated != p->status_nominated || p->evictions)
+        return false;
+    const uint32_t row = mst_nodes_row(&c->nodes, p->nominated);
+    return row != MST_ROW_NONE && mst_victim_is_leaving(c, row, pod);
 }
 
 /* The condition is older than the queue's entry after a restart. */
@@ -67,7 +78,7 @@ void mst_backlog_note_start(struct mst_engine *engine, uint32_t pod)
 
 void mst_pod_waiter_consider(struct mst_engine *engine, struct mst_waiter *w)
 {
-    if (w->limit_ns || mst_turn_before(turn_of(engine, w->entity), w->overtaker))
+    if (w->limit_ns || (!w->nominee && mst_turn_before(turn_of(engine, w->entity), w->overtaker)))
         mst_reservation_consider(engine, w, true);
 }
 
@@ -130,7 +141,9 @@ void mst_backlog_note_rejection(struct mst_engine *engine, uint32_t pod,
     mst_queue_pod_keep_turn(engine->queue, pod, mst_pod_waits_since(engine, pod));
     mst_backlog_tidy(engine);
     note_cause(engine, w, no->failure.slots);
-    w->may_preempt = mst_pod_may_preempt(engine, pod);
+    w->nominee = no->failure.nominated == MST_NNN_KEEP && !w->limit_ns &&
+                 mst_pod_awaits_victim(&engine->cluster, pod);
+    w->may_preempt = !w->nominee && mst_pod_may_preempt(engine, pod);
     w->held = engine->backlog->held;
     w->applicant =
         mst_applicant_of(engine,

@@ -38,6 +38,8 @@ struct mst_victim_rule {
     bool (*evicts_from_teams)(void *ctx, struct mst_ref preemptor);
     /* False if it has no candidates but those of lower priority. */
     bool (*reclaims)(void *ctx, struct mst_ref preemptor);
+    /* Sets rows[row] for each node with a pod that it may evict now. */
+    void (*mark_rows)(void *ctx, struct mst_ref preemptor, bool *rows);
     /* Takes the place of a candidate's priority in the search. */
     int32_t (*importance)(void *ctx, struct mst_ref preemptor, uint32_t victim);
     /* Whether pods may be evicted for this pending member. */

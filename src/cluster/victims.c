@@ -24,3 +24,29 @@ int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref pre
         return rule->evictable_from(rule->ctx, preemptor, victim);
     return mst_outranks(cluster, preemptor, victim) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
 }
+
+bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row, uint32_t pod)
+{
+    const struct mst_pod_row *pods = cluster->pods.v;
+    for (uint32_t i = cluster->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
+        if (mst_pod_preempted(&pods[i]) && mst_may_evict(cluster, mst_pod_ref(pod), i))
+            return true;
+    return false;
+}
+
+bool mst_candidate_rows(const struct mst_cluster *cluster, struct mst_ref preemptor, bool *rows)
+{
+    const struct mst_victim_rule *rule = mst_victim_rule_for(cluster, preemptor);
+    if (!rule || !cluster->nodes.count)
+        return false;
+    memset(rows, 0, cluster->nodes.count * sizeof(*rows));
+    rule->mark_rows(rule->ctx, preemptor, rows);
+#ifdef MST_SLOW_ASSERTS
+    for (uint32_t pod = 0; pod < cluster->pods.n; pod++) {
+        const struct mst_pod_row *p = &cluster->pods.v[pod];
+        mst_assert(!p->live || p->node == MST_ROW_NONE || rows[p->node] ||
+                   !mst_may_evict(cluster, preemptor, pod));
+    }
+#endif
+    return true;
+}

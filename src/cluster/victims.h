@@ -78,6 +78,15 @@ static inline bool mst_may_evict(const struct mst_cluster *cluster, struct mst_r
     return mst_outranks(cluster, preemptor, victim);
 }
 
+/* Whether a pod that the standalone pod may evict is leaving the row because of a preemption. */
+bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row, uint32_t pod);
+
+/*
+ * Sets rows[row] for each node with a candidate, and clears it for the others; O(pods), but much
+ * faster than asking for each. False, with `rows` unchanged, if priority decides.
+ */
+bool mst_candidate_rows(const struct mst_cluster *cluster, struct mst_ref preemptor, bool *rows);
+
 /* The lowest priority of a preemptor that outranks the pod. */
 static inline int64_t mst_priority_to_evict(const struct mst_cluster *cluster, uint32_t victim)
 {

@@ -205,7 +205,7 @@ static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_
                              MST_ARG(name)));
     else
         say(out, mst_preempt_extended(x, seats->v[0].a.pod) ? MST_SUCCESS : MST_UNRESOLVABLE,
-            MST_STR("No preemption victims found for incoming pod"));
+            MST_STR(MST_NO_VICTIMS_TEXT));
 }
 
 /* Counters that followed the pods about see them where they were again. */
@@ -244,7 +244,7 @@ void mst_dry_run(const struct mst_preempt *x, struct mst_seats *seats, uint32_t 
     if (refuse_unknown(x, units.unknown_node, out))
         return;
     if (!units.n) {
-        say(out, MST_UNRESOLVABLE, MST_STR("No preemption victims found for incoming pod"));
+        say(out, MST_UNRESOLVABLE, MST_STR(MST_NO_VICTIMS_TEXT));
         return;
     }
     uint64_t change = mst_nodes_change_end(&c->nodes), stamp = c->nodes.stamp[row];

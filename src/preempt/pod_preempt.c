@@ -6,18 +6,10 @@
  *             (preemption.go), plugins/defaultpreemption.
  */
 #include "base/vector.h"
+#include "dra/devices.h"
 #include "preempt/preempt_internal.h"
 
 /* ---- may it? ---- */
-
-/* Somebody of lower priority is leaving the row because of a preemption. */
-static bool victim_is_leaving(const struct mst_cluster *c, uint32_t row, uint32_t pod)
-{
-    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
-        if (mst_pod_preempted(&c->pods.v[i]) && mst_may_evict(c, mst_pod_ref(pod), i))
-            return true;
-    return false;
-}
 
 /*
  * Nothing but volumes that victims left attached keeps the pod off the row: evicting somebody else
@@ -69,7 +61,7 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
                                   : pick->code == MST_UNRESOLVABLE;
     if (hopeless)
         return true;
-    if (victim_is_leaving(c, row, pod))
+    if (mst_victim_is_leaving(c, row, pod))
         *ret_why = MST_STR("not eligible due to a terminating pod on the nominated node.");
     else if (volumes_are_leaving(x, pod, pick, row))
         *ret_why = MST_STR("not eligible due to volumes of preempted pods that are still attached "
@@ -87,7 +79,7 @@ static bool awaits_victims(const struct mst_preempt *x, uint32_t pod, const stru
     const uint32_t row =
         node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
     return row != MST_ROW_NONE &&
-           (victim_is_leaving(c, row, pod) || volumes_are_leaving(x, pod, pick, row));
+           (mst_victim_is_leaving(c, row, pod) || volumes_are_leaving(x, pod, pick, row));
 }
 
 /* ---- which nodes are tried ---- */
@@ -129,6 +121,7 @@ struct search {
     struct mst_candidate *clean, *violating; /* `want` of each at most */
     uint32_t clean_count, violating_count, want;
     struct mst_dry_cache *cache;    /* NULL: none for this class */
+    const bool *has_candidate;      /* [row]; NULL: any may have one */
     MST_VEC(struct refused) fresh;  /* refusals that were not kept before, in list order */
     MST_VEC(struct mst_str) errors; /* each once */
     bool refused_all;               /* by extenders */
@@ -212,7 +205,7 @@ static void search_rows(struct search *s)
         if (i == n)
             break;
         uint32_t row = order[i];
-        if (!may_help(s->verdict[row]))
+        if (!may_help(s->verdict[row]) || (s->has_candidate && !s->has_candidate[row]))
             continue;
         uint8_t known = cache ? cache->state[row] : MST_DRY_UNKNOWN;
         const struct mst_dry_run *run = NULL;
@@ -257,11 +250,15 @@ static uint32_t count_refusals(struct search *s, struct mst_reason_counts *why_n
 {
     struct mst_nodes *nodes = s->x->fw->view.nodes;
     const uint32_t *order = mst_evals_list_order(s->x->evals, nodes);
-    uint32_t n = 0;
+    uint32_t n = 0, bare = 0;
     for (uint32_t i = 0, fresh = 0; s->verdict && i < nodes->count; i++) {
         uint32_t row = order[i];
         if (!may_help(s->verdict[row]))
             continue;
+        if (s->has_candidate && !s->has_candidate[row]) {
+            bare++;
+            continue;
+        }
         bool is_fresh = fresh < s->fresh.n && s->fresh.v[fresh].row == row;
         const struct mst_dry_run *run = is_fresh ? s->fresh.v[fresh++].run : s->cache->run[row];
         for (uint32_t k = 0; k < run->reasons.n; k++)
@@ -270,7 +267,9 @@ static uint32_t count_refusals(struct search *s, struct mst_reason_counts *why_n
             note_error(s, mst_reasons_joined(&run->reasons, s->x->arena));
         n++;
     }
-    return n;
+    if (bare)
+        mst_reason_count(why_not, MST_STR(MST_NO_VICTIMS_TEXT), bare);
+    return n + bare;
 }
 
 static void not_found(struct search *s, struct mst_preemption *out)
@@ -322,6 +321,17 @@ static void choose(struct search *s, struct mst_preemption *out)
         not_found(s, out);
 }
 
+/* The holder of a device can be on another node than the one that it blocks. */
+static const bool *candidate_rows(const struct search *s, uint32_t pod, const struct mst_eval *eval)
+{
+    const struct mst_cluster *c = s->x->fw->view.cluster;
+    if (!c->victim_rule || s->trials ||
+        mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
+        return NULL;
+    bool *rows = MST_NEW_N(s->x->arena, bool, c->nodes.count);
+    return mst_candidate_rows(c, mst_pod_ref(pod), rows) ? rows : NULL;
+}
+
 /* With at least one node that may help. */
 static void search(struct search *s, uint32_t pod, struct mst_eval *eval,
                    struct mst_preemption *out)
@@ -334,6 +344,7 @@ static void search(struct search *s, uint32_t pod, struct mst_eval *eval,
     /* What a node without victims means depends on the pod's extenders, not on its class. */
     if (x->cache && !mst_preempt_extended(x, pod) && mst_dry_cache_begin(x->cache, x, eval, pod))
         s->cache = x->cache;
+    s->has_candidate = candidate_rows(s, pod, eval);
     search_rows(s);
     /* The violating ones come after the others; there is room for all. */
     for (uint32_t i = 0; i < s->violating_count; i++)

@@ -146,6 +146,7 @@ typedef enum {
 } mst_loss;
 #define MST_STARVED_TEXT                                                                           \
     "attempt budget exhausted while selecting victims; raise attemptBudget of GangScheduling"
+#define MST_NO_VICTIMS_TEXT "No preemption victims found for incoming pod"
 #define MST_PROTECTED_TEXT "Preemption would take a non-preemptible gang below its minimum"
 /*
  * Replaces linked victims by what they amount to: a gang that goes whole becomes one unit, and

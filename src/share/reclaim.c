@@ -135,6 +135,42 @@ static int64_t evictable_from(void *ctx, struct mst_ref preemptor, uint32_t vict
                                                                 : MST_EVICTABLE_NEVER;
 }
 
+static bool has_candidates(struct mst_reclaim *r, const struct mst_standing *standing,
+                           uint32_t leaf)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    if (leaf == standing->leaf)
+        return mst_leaf_priority_min(r, leaf) < standing->priority;
+    return l->tree->teams.v[leaf].leaf && yields_to(r, l, leaf, standing->leaf);
+}
+
+static void mark_row(struct mst_reclaim *r, const struct mst_ledger *l,
+                     const struct mst_standing *standing, uint32_t pod, bool *rows)
+{
+    const struct mst_pod_row *p = &r->engine->cluster.pods.v[pod];
+    if (p->live && p->node != MST_ROW_NONE && !rows[p->node])
+        rows[p->node] = candidate_from(r, l, standing, pod) == MST_EVICTABLE_NOW;
+}
+
+/* Most running pods are in a leaf without candidates, and are not looked at. */
+static void mark_rows(void *ctx, struct mst_ref preemptor, bool *rows)
+{
+    struct mst_reclaim *r = ctx;
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    const struct mst_standing standing = mst_standing_of(r, preemptor);
+    const bool beyond = mst_standing_reclaims(l, &standing);
+    const uint32_t end = beyond ? l->tree->teams.n : standing.leaf + 1;
+    for (uint32_t leaf = beyond ? 0 : standing.leaf; leaf < end; leaf++)
+        if (has_candidates(r, &standing, leaf))
+            for (uint32_t i = 0; i < l->accounts[leaf].pods.n; i++)
+                mark_row(r, l, &standing, l->accounts[leaf].pods.v[i], rows);
+    for (uint32_t pod = 0; pod < r->engine->cluster.pods.n; pod++) {
+        const struct mst_pod_charge charge = mst_ledger_charge(l, pod);
+        if (charge.leaf == MST_TEAM_NONE || charge.state == MST_CHARGE_TERMINATING)
+            mark_row(r, l, &standing, pod, rows);
+    }
+}
+
 static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member)
 {
     return mst_job_claims(ctx, preemptor, member);
@@ -177,20 +213,12 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .evictable_from = evictable_from,
                                      .evicts_from_teams = evicts_from_teams,
                                      .reclaims = reclaims,
+                                     .mark_rows = mark_rows,
                                      .importance = importance,
                                      .evicts_for = evicts_for };
 }
 
 /* ---- room under a limit ---- */
-
-static bool has_candidates(struct mst_reclaim *r, const struct mst_standing *standing,
-                           uint32_t leaf)
-{
-    const struct mst_ledger *l = mst_reclaim_ledger(r);
-    if (leaf == standing->leaf)
-        return mst_leaf_priority_min(r, leaf) < standing->priority;
-    return l->tree->teams.v[leaf].leaf && yields_to(r, l, leaf, standing->leaf);
-}
 
 bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t team,
                       uint32_t counter, int64_t amount)
