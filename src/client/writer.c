@@ -22,6 +22,7 @@ enum {
     RETRY_MAX_MS = 5000,
     RETRY_AFTER_MAX_S = 30,
     GROUP_PAUSE_MS = 30000,
+    LATE_MS = 30000, /* the time limit of a request */
 };
 
 struct mst_writer {
@@ -52,6 +53,7 @@ struct mst_writer *mst_writer_new(const struct mst_writer_options *options)
     o->retry_min_ms = o->retry_min_ms ? o->retry_min_ms : RETRY_MIN_MS;
     o->retry_max_ms = o->retry_max_ms ? o->retry_max_ms : RETRY_MAX_MS;
     o->group_pause_ms = o->group_pause_ms ? o->group_pause_ms : GROUP_PAUSE_MS;
+    o->late_ms = o->late_ms ? o->late_ms : LATE_MS;
     mst_queues_init(&writer->queues, o);
     writer->patch_due = evtimer_new(o->loop, on_patch_due, writer);
     mst_assert(writer->patch_due);
@@ -336,7 +338,7 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
     if (verdict.fate == MST_WORK_AGAIN) {
         work->tries++;
         if (!goes_on(writer, work, reply))
-            verdict.fate = MST_WORK_FAILED;
+            verdict = mst_work_abandon(work, verdict.problem);
         else if (work->tries == writer->options.tries_max)
             log_failure(writer, work, verdict.problem);
     }
@@ -348,6 +350,7 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
         writer->stats.retries++;
         pause_queue(queue, pause_ms(writer, work, reply));
         break;
+    case MST_WORK_WAIT: pause_queue(queue, writer->options.late_ms); break;
     case MST_WORK_DONE:
     case MST_WORK_FAILED: finish(queue, &verdict); break;
     }
@@ -420,17 +423,20 @@ static void withdraw(struct mst_writer *writer, const struct mst_withdrawal *bin
     struct mst_work *before = NULL, *work = queue ? queue->first : NULL;
     for (; work && work->effect.id != bind->effect_id; work = work->next)
         before = work;
-    if (!work)
-        return; /* an extender binds this pod */
+    if (!work || work->stage == MST_STAGE_CHECK)
+        return; /* an extender binds this pod, or no further binding is sent anyway */
     const struct mst_work_verdict verdict = { .fate = MST_WORK_FAILED, .problem = bind->reason };
     if (before) {
         before->next = work->next;
         queue->last = queue->last == work ? before : queue->last;
         conclude(writer, work, &verdict);
-    } else if (stop_first(writer, queue)) {
-        finish(queue, &verdict);
-    } else {
+    } else if (!stop_first(writer, queue)) {
         work->tries = writer->options.tries_max; /* too late, but it is not repeated */
+    } else if (mst_work_abandon(work, bind->reason).fate == MST_WORK_NEXT) {
+        queue->state = MST_QUEUE_IDLE; /* it has left its line */
+        mst_queues_line_up(&writer->queues, queue);
+    } else {
+        finish(queue, &verdict);
     }
 }
 

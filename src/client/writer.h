@@ -38,6 +38,7 @@ struct mst_writer_options {
     int64_t retry_max_ms;              /* 0: 5,000 */
     uint32_t tries_max;                /* of one request; 0: 10 */
     int64_t group_pause_ms;            /* between later tries of PodGroup patches; 0: 30,000 */
+    int64_t late_ms;                   /* in which a lost binding may still arrive; 0: 30,000 */
     int64_t (*now_unix_ns)(void *ctx); /* wall clock, for Events */
     /*
      * The newest object known, or NULL: for the whole-object updates of volumes and the base of
@@ -59,7 +60,7 @@ void mst_writer_free(struct mst_writer *writer);
 void mst_writer_effect(struct mst_writer *writer, const struct mst_effect *effect,
                        struct mst_str scheduler_name);
 
-/* Answers those of the bindings that are not on the wire as failed, instead of sending them. */
+/* Sends none of the bindings any more. Each fails, unless an earlier request has bound its pod. */
 void mst_writer_withdraw(struct mst_writer *writer, mst_withdrawals binds);
 
 /*

@@ -3,6 +3,8 @@
  *
  * Invariants: an effect that may have been carried out without our knowing (an answer was lost) is
  *             not called refused because of a conflict before the object was looked at.
+ *             A binding fails, and so frees its capacity, only if no request for it can still
+ *             arrive.
  * Source:     spec/scheduling.md 2.7, 4.7; spec/preemption.md 8; kubernetes v1.37
  *             pkg/scheduler/util (Retriable, RetriableWithConflict, BindPod), client-go rest
  *             (429 and Retry-After).
@@ -43,7 +45,10 @@ mst_reply_kind mst_reply_classify(struct mst_work *work, const struct mst_reply 
 {
     bool lost;
     if (mst_reply_is_retriable(reply, &lost)) {
+        /* A gateway's error, or the server's timeout, does not end the request behind it. */
+        const bool open = reply->net != MST_NET_OK || reply->status == 502 || reply->status == 504;
         work->lost |= lost;
+        work->may_arrive |= lost && open && work->stage == MST_STAGE_MAIN;
         return MST_REPLY_AGAIN;
     }
     if (reply->status >= 200 && reply->status < 300)
@@ -89,33 +94,55 @@ static bool shows_effect(const struct mst_effect *e, const struct mst_value *obj
             mst_str_eq(TEXT_AT(object, "spec", "claimRef", "namespace"), e->write.pv.claim_ns));
 }
 
-static bool body_shows_effect(const struct mst_effect *e, struct mst_str body)
+/* Whether the object, which may be NULL, rules out that a binding takes effect. */
+static bool excludes_binding(const struct mst_effect *e, const struct mst_value *pod)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    const struct mst_value *object;
-    struct mst_err err;
-    return !mst_json_parse(body, NULL, &arena, NULL, &object, &err) && shows_effect(e, object);
+    const struct mst_str uid = TEXT_AT(pod, "metadata", "uid");
+    return TEXT_AT(pod, "spec", "nodeName").n || (uid.n && e->uid.n && !mst_str_eq(uid, e->uid));
 }
 
 /* A conflict after a lost answer: perhaps the request before this one got through. */
-static struct mst_work_verdict doubt(struct mst_work *work, const struct mst_reply *reply)
+static struct mst_work_verdict doubt(struct mst_work *work, struct mst_str problem)
 {
     if (!work->lost)
-        return mst_work_failed(reply->problem);
+        return mst_work_failed(problem);
     work->problem.n = 0;
-    mst_buf_str(&work->problem, reply->problem);
+    mst_buf_str(&work->problem, problem);
     return mst_work_go_to(work, MST_STAGE_CHECK);
+}
+
+/* Updates of volumes need no such wait: they are conditional on a version. */
+static struct mst_work_verdict fail_unless_late(struct mst_work *work)
+{
+    if (work->effect.kind != MST_EFFECT_BIND || !work->may_arrive)
+        return mst_work_failed(mst_buf_span(&work->problem));
+    work->may_arrive = false;
+    work->tries = 0;
+    return (struct mst_work_verdict){ .fate = MST_WORK_WAIT };
+}
+
+struct mst_work_verdict mst_work_abandon(struct mst_work *work, struct mst_str problem)
+{
+    if (work->effect.kind != MST_EFFECT_BIND)
+        return mst_work_failed(problem);
+    return work->stage == MST_STAGE_CHECK ? fail_unless_late(work) : doubt(work, problem);
 }
 
 static struct mst_work_verdict judge_check(struct mst_work *work, const struct mst_reply *reply)
 {
+    MST_AUTO(mst_arena) arena = { 0 };
     const mst_reply_kind kind = mst_reply_classify(work, reply);
-    if (kind == MST_REPLY_DONE && body_shows_effect(&work->effect, reply->body))
-        return mst_work_done(false);
-    struct mst_work_verdict verdict = mst_work_failed(mst_buf_span(&work->problem));
+    const struct mst_value *object = NULL;
+    struct mst_err err;
     if (kind == MST_REPLY_AGAIN)
-        verdict.fate = MST_WORK_AGAIN;
-    return verdict;
+        return (struct mst_work_verdict){ MST_WORK_AGAIN, .problem = mst_buf_span(&work->problem) };
+    if (kind != MST_REPLY_DONE || mst_json_parse(reply->body, NULL, &arena, NULL, &object, &err))
+        object = NULL;
+    if (object && shows_effect(&work->effect, object))
+        return mst_work_done(false);
+    if (kind == MST_REPLY_GONE || excludes_binding(&work->effect, object))
+        work->may_arrive = false;
+    return fail_unless_late(work);
 }
 
 /* ---- one kind of request each ---- */
@@ -126,10 +153,10 @@ static struct mst_work_verdict judge_update(struct mst_work *work, const struct 
     switch (mst_reply_classify(work, reply)) {
     case MST_REPLY_DONE: return mst_work_done(false);
     case MST_REPLY_AGAIN: return mst_work_again(reply);
-    case MST_REPLY_CONFLICT: return doubt(work, reply);
+    case MST_REPLY_CONFLICT: return doubt(work, reply->problem);
+    case MST_REPLY_REFUSED: return mst_work_abandon(work, reply->problem);
     case MST_REPLY_GONE:
-    case MST_REPLY_ANOTHER:
-    case MST_REPLY_REFUSED: break;
+    case MST_REPLY_ANOTHER: break;
     }
     return mst_work_failed(reply->problem);
 }

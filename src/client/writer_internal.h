@@ -38,6 +38,7 @@ struct mst_work {
     mst_work_stage stage;
     uint32_t tries;          /* requests of this stage that ended without a decision */
     bool lost;               /* one of them may have been carried out all the same */
+    bool may_arrive;         /* or may still be: the server did not end it */
     struct mst_buf problem;  /* what led to CHECK or READ */
     struct mst_buf version;  /* ResourceClaims: the resourceVersion of the last reply */
     uint32_t conflicts;      /* ResourceClaims: returns to MARK or READ */
@@ -80,6 +81,7 @@ typedef enum {
     MST_WORK_FAILED, /* for good; `problem` says why */
     MST_WORK_NEXT,   /* the stage has changed: send its request at once */
     MST_WORK_AGAIN,  /* the same request, later */
+    MST_WORK_WAIT,   /* the stage's request, once a lost one can no longer arrive */
 } mst_work_fate;
 
 struct mst_work_verdict {
@@ -119,13 +121,15 @@ typedef enum {
     MST_REPLY_REFUSED,
 } mst_reply_kind;
 
-/* Also sets the work's `lost`. */
+/* Also sets the work's `lost` and `may_arrive`. */
 mst_reply_kind mst_reply_classify(struct mst_work *work, const struct mst_reply *reply);
 /* mst_work_judge for a deletion and the patch before it. */
 struct mst_work_verdict mst_work_judge_removal(struct mst_work *work,
                                                const struct mst_reply *reply);
 /* What a reply means for the work; changes its stage, `lost` and `problem`, not its tries. */
 struct mst_work_verdict mst_work_judge(struct mst_work *work, const struct mst_reply *reply);
+/* The verdict on work that is not tried again. A binding that may have succeeded is read first. */
+struct mst_work_verdict mst_work_abandon(struct mst_work *work, struct mst_str problem);
 /* The request may be sent again: nobody said no. `ret_lost`: it may have been carried out. */
 bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost);
 

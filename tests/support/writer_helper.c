@@ -156,6 +156,7 @@ void rig_start(struct rig *r, struct mst_writer_options o)
     o.versions = preferred;
     o.retry_min_ms = o.retry_min_ms ? o.retry_min_ms : 1;
     o.retry_max_ms = o.retry_max_ms ? o.retry_max_ms : 1;
+    o.late_ms = o.late_ms ? o.late_ms : 1;
     o.tries_max = o.tries_max ? o.tries_max : 3;
     o.now_unix_ns = rig_now;
     o.lookup = rig_lookup;

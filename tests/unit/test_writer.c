@@ -321,6 +321,7 @@ static void test_writer_tries_end(struct mst_test *t)
     rig_lose(&r, 2, MST_NET_TLS);
     rig_wait(&r, 4);
     rig_reply(&r, 3, 503, "the server is currently unable to handle the request");
+    rig_body(&r, 4, "{}"); /* the pod is read, and is not bound */
     t_answers(t, &r, "failed 1: the server is currently unable to handle the request\n");
     t_int(t, mst_writer_stats_of(r.writer).bind_errors, 1);
     t_int(t, mst_writer_stats_of(r.writer).retries, 3);

@@ -2,6 +2,7 @@
 #include "writer_helper.h"
 
 #define BOUND(uid, node) "{\"metadata\":{\"uid\":\"" uid "\"},\"spec\":{\"nodeName\":\"" node "\"}}"
+#define UNBOUND "{\"metadata\":{\"uid\":\"u\"},\"spec\":{}}"
 #define WRONG_UID                                                                                  \
     "Operation cannot be fulfilled on Pod \"p\": the UID in the precondition (u) does not match "  \
     "the UID in record (u2). The object might have been deleted and then recreated"
@@ -63,7 +64,8 @@ static void test_answers_bind(struct mst_test *t)
     RUN(t, "invalid", bind, "failed 1: Binding is invalid\n", { 422, "Binding is invalid" });
     RUN(t, "refused, then done", bind, "done 1\n", { -1, NULL }, { 201, NULL });
     RUN(t, "refused, then a conflict", bind, "failed 1: c\n", { -1, NULL }, { 409, "c" });
-    RUN(t, "an error forever", bind, "failed 1: c\n", { 500, "a" }, { 500, "b" }, { 500, "c" });
+    RUN(t, "an error forever", bind, "failed 1: c\n", { 500, "a" }, { 500, "b" }, { 500, "c" },
+        { 200, UNBOUND });
 }
 
 static void test_answers_bind_lost(struct mst_test *t)
@@ -79,17 +81,49 @@ static void test_answers_bind_lost(struct mst_test *t)
     RUN(t, "a namesake", bind, "failed 1: assigned\n", { 0, NULL }, { 409, "assigned" },
         { 200, BOUND("u2", "n1") });
     RUN(t, "no node", bind, "failed 1: assigned\n", { 0, NULL }, { 409, "assigned" },
-        { 200, "{\"metadata\":{\"uid\":\"u\"},\"spec\":{}}" });
+        { 200, UNBOUND }, { 200, UNBOUND });
     RUN(t, "no JSON", bind, "failed 1: assigned\n", { 0, NULL }, { 409, "assigned" },
-        { 200, "{\"metadata\":" });
+        { 200, "{\"metadata\":" }, { 200, "{\"metadata\":" });
     RUN(t, "gone by now", bind, "failed 1: assigned\n", { 0, NULL }, { 409, "assigned" },
         { 404, "pods \"p\" not found" });
     RUN(t, "the look is tried again", bind, "done 1\n", { 0, NULL }, { 409, "assigned" },
         { 503, "away" }, { 0, NULL }, { 200, BOUND("u", "n1") });
     RUN(t, "the look never ends", bind, "failed 1: assigned\n", { 0, NULL }, { 409, "assigned" },
-        { -1, NULL }, { -1, NULL }, { -1, NULL });
+        { -1, NULL }, { -1, NULL }, { -1, NULL }, { -1, NULL }, { -1, NULL }, { -1, NULL });
     RUN(t, "the precondition fails after a loss", bind, "failed 1: " BINDING_UID "\n", { 0, NULL },
         { 409, BINDING_UID });
+}
+
+/* A failure frees the capacity, so it is reported only when the lost request cannot arrive. */
+static void test_answers_bind_arrives_late(struct mst_test *t)
+{
+    const struct mst_effect bind = rig_bind(1, "p", "n1");
+    RUN(t, "after a conflict", bind, "done 1\n", { 0, NULL }, { 409, "c" }, { 200, UNBOUND },
+        { 200, BOUND("u", "n1") });
+    RUN(t, "after a refusal", bind, "done 1\n", { 0, NULL }, { 403, "no" }, { 200, UNBOUND },
+        { 200, BOUND("u", "n1") });
+    RUN(t, "after the last try", bind, "done 1\n", { 429, "a" }, { 429, "b" }, { 504, "timeout" },
+        { 200, UNBOUND }, { 200, BOUND("u", "n1") });
+    RUN(t, "not after the server's own error", bind, "failed 1: no\n", { 500, "a" }, { 403, "no" },
+        { 200, UNBOUND });
+}
+
+static void test_answers_withdrawn_bind_arrives_late(struct mst_test *t)
+{
+    struct mst_withdrawal bind = { 1, MST_STR("ns"), MST_STR("p"), MST_STR("withdrawn") };
+    struct rig r;
+    rig_start(&r, (struct mst_writer_options){ 0 });
+    rig_want(&r, rig_bind(1, "p", "n1"));
+    rig_lose(&r, 0, MST_NET_BROKEN);
+    for (uint32_t i = 1; i <= 2; i++) {
+        mst_writer_withdraw(r.writer, (mst_withdrawals){ &bind, 1 });
+        rig_wait(&r, i + 1);
+        t_has(t, &r, i, "GET ");
+        t_int(t, r.answers.n, 0);
+        rig_body(&r, i, UNBOUND);
+    }
+    t_answers(t, &r, "failed 1: withdrawn\n");
+    rig_stop(&r, t);
 }
 
 static void test_answers_evict(struct mst_test *t)
@@ -202,6 +236,7 @@ static void test_answers_failed_patch_is_logged(struct mst_test *t)
     rig_stop(&r, t);
 }
 
-MST_TEST_MAIN(T(test_answers_bind), T(test_answers_bind_lost), T(test_answers_evict),
+MST_TEST_MAIN(T(test_answers_bind), T(test_answers_bind_lost), T(test_answers_bind_arrives_late),
+              T(test_answers_withdrawn_bind_arrives_late), T(test_answers_evict),
               T(test_answers_status), T(test_answers_volumes),
               T(test_answers_failed_patch_is_logged))
