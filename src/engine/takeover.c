@@ -140,6 +140,16 @@ static uint32_t left_count(const struct mst_cluster *c, uint32_t group, const vo
     return n;
 }
 
+/* A member that was created after the eviction is bound, so the gang has been placed again. */
+static bool has_restarted(const struct mst_cluster *c, uint32_t group, const struct trace *trace)
+{
+    uint32_t pod = mst_tree_first_pod(c, group);
+    while (pod != MST_ROW_NONE &&
+           !(runs(&c->pods.v[pod]) && c->pods.v[pod].created.unix_s > trace->since_s))
+        pod = mst_tree_next_pod(c, group, pod);
+    return pod != MST_ROW_NONE;
+}
+
 /* The latest eviction of members that are on their way out. False: there are none. */
 static bool some_go(const struct mst_engine *engine, uint32_t group, struct trace *ret_trace)
 {
@@ -210,8 +220,8 @@ static void evict_left(struct mst_engine *engine, uint32_t group)
         return;
     if (by_minimum && (!is_highest_short(c, group) || is_protected(c, group)))
         return;
-    /* A victim's binding may have been in flight. In a complete gang it may be a new start's. */
-    if (!mst_tree_satisfied(c, group, NULL, NULL))
+    /* A victim's binding may have been in flight. Otherwise it is a new start's. */
+    if (!mst_tree_satisfied(c, group, NULL, NULL) && !has_restarted(c, group, &trace))
         trace.start_delay_s = START_DELAY_S;
     const uint32_t n = left_count(c, group, &trace);
     if (!n || (!going && mst_tree_satisfied(c, group, left_count, &trace)))

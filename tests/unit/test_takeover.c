@@ -262,6 +262,22 @@ static void test_marked_survivor_shows_an_eviction(struct mst_test *t)
     }
 }
 
+/* `a` was pending at the eviction. It is bound with a replacement, and the leader ends again. */
+static void test_a_new_start_is_no_rest_of_an_eviction(struct mst_test *t)
+{
+    for (int restarted = 0; restarted < 2; restarted++) {
+        struct host *h = start(false, GROUP(WHOLE(3), MARK(OURS)));
+        host_apply(h, MEMBER("a", "", "", "startTime: '2023-11-14T22:00:30Z'"));
+        if (restarted)
+            host_apply(h, "{apiVersion: v1, kind: Pod, metadata: {name: b, namespace: default, "
+                          "creationTimestamp: '" SOON "'}, spec: {schedulingGroup: {podGroupName: "
+                          "g}, nodeName: n1, containers: [{name: c, image: i}]}}");
+        host_run(h);
+        t_int(t, host_count(h, "evict "), !restarted);
+        host_free(h);
+    }
+}
+
 static void test_partly_bound_gang_goes_first(struct mst_test *t)
 {
     static const struct {
@@ -291,4 +307,5 @@ MST_TEST_MAIN(T(test_marked_survivor_shows_an_eviction), T(test_partly_bound_gan
               T(test_success_stays), T(test_success_is_restored_after_a_late_patch),
               T(test_late_patch_while_no_member_runs), T(test_success_outlives_an_older_object),
               T(test_success_goes_with_the_group), T(test_half_evicted_units),
-              T(test_new_pods_of_the_unit_stay), T(test_what_is_left_follows))
+              T(test_new_pods_of_the_unit_stay), T(test_what_is_left_follows),
+              T(test_a_new_start_is_no_rest_of_an_eviction))
