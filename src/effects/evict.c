@@ -32,6 +32,8 @@ static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_p
 static bool is_on_its_way(const struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    if (p->succeeded) /* its row is about to go, and its object is the record of its result */
+        return true;
     if (p->deleting || !p->evictions || !engine->cluster.victim_rule)
         return p->deleting;
     for (uint32_t i = 0; i < engine->evictions.n; i++) {

@@ -137,6 +137,23 @@ static void test_who_may_reclaim(struct mst_test *t)
     }
 }
 
+/* The watch of succeeded pods is ahead of the one that takes them off their nodes. */
+static void test_a_succeeded_pod_is_not_evicted(struct mst_test *t)
+{
+    struct host *h = start(2, QUEUE("a", 2, "reclaimable: false") QUEUE("b", 0, ""));
+    add_gang(h, 2, 2, (struct pod){ .name = "a", .node = 1 });
+    host_run(h);
+    struct mst_object ended = *host_get(h, MST_KIND_POD, "a1");
+    ended.u.pod.status.phase = mst_sym_of(h->syms, MST_STR("Succeeded"));
+    host_send(h, MST_EVENT_SUCCEEDED, &ended);
+    add(h, (struct pod){ .name = "b", .priority = 1 });
+    t_terminating(t, h, "");
+    host_remove(h, MST_KIND_POD, "a1");
+    host_wait(h, 2);
+    t_ok(t, runs(h, "b"));
+    host_free(h);
+}
+
 static void test_victims_learn_who_reclaimed(struct mst_test *t)
 {
     struct host *h = start(4, EQUALS);
@@ -654,7 +671,7 @@ MST_TEST_MAIN(
     T(test_a_job_that_becomes_entitled_is_requeued), T(test_the_victims_demand_holds),
     T(test_only_a_deletion_that_is_due_is_awaited), T(test_a_slow_victim_is_awaited_for_an_hour),
     T(test_a_lingering_pod_uses_the_share), T(test_a_pod_lingers_across_an_edit),
-    T(test_a_spare_exempt_member_leaves_no_broken_gang),
+    T(test_a_succeeded_pod_is_not_evicted), T(test_a_spare_exempt_member_leaves_no_broken_gang),
     T(test_a_marked_member_without_requests_protects_no_gang),
     T(test_a_borrower_is_not_nominated_for_a_lingering_pod),
     T(test_a_preemptor_is_requeued_when_its_old_claim_is_gone))
