@@ -96,7 +96,8 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
     const struct mst_backlog *b = engine->backlog;
     uint32_t holders = 0;
     if (b->holders.n && engine->cluster.victim_rule &&
-        keeps_nomination(&engine->cluster, a->entity))
+        (keeps_nomination(&engine->cluster, a->entity) ||
+         (mst_ref_is_group(a->entity) && mst_queue_is_first(engine->queue, a->entity.row))))
         return 0;
     for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
         if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&

@@ -121,17 +121,22 @@ uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
 
 /*
  * The previous leader may have ended between two bindings of a gang. Its other members go first
- * within their priority, before anything else takes the capacity that was meant for them.
+ * within their priority, before anything else takes the capacity that was meant for them. Priorities
+ * do not order team queues, so with those they go ahead of everything, for one attempt.
  */
 static void take_over(struct mst_engine *engine)
 {
     const int64_t oldest_ns = mst_queue_oldest(engine->queue);
     if (!engine->config->behaviour.repair_on_takeover || oldest_ns == INT64_MAX)
         return;
-    for (uint32_t root = 0; root < engine->cluster.groups.n; root++)
-        if (mst_queue_group(engine->queue, root).queued &&
-            find_incomplete(&engine->cluster, root) != MST_ROW_NONE)
-            mst_queue_set_since(engine->queue, root, oldest_ns - 1);
+    for (uint32_t root = 0; root < engine->cluster.groups.n; root++) {
+        if (!mst_queue_group(engine->queue, root).queued ||
+            find_incomplete(&engine->cluster, root) == MST_ROW_NONE)
+            continue;
+        mst_queue_set_since(engine->queue, root, oldest_ns - 1);
+        if (engine->cluster.victim_rule)
+            mst_queue_set_first(engine->queue, root, true);
+    }
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)

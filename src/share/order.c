@@ -21,7 +21,7 @@ mst_roster_kind mst_roster_of(const struct mst_share *s, uint32_t slot, uint32_t
     const struct mst_queued_group queued = mst_queue_entity(s->engine->queue, entity);
     const struct mst_share_job *job = mst_pending_job(s, slot);
     const bool competes = job && job->leaf != MST_TEAM_NONE && job->hold == MST_TEAM_ADMITTED;
-    /* Members that take over from placeholders are ahead of every queue. */
+    /* See mst_queue_set_first: such a group is ahead of every queue. */
     *ret_team = competes && queued.priority != INT32_MAX ? job->leaf : MST_TEAM_ROOT;
     *ret_entry = (struct mst_roster_entry){ queued.since_ns, queued.since_serial, queued.priority,
                                             slot, job ? job->shape : 0 };
