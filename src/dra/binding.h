@@ -37,6 +37,8 @@ typedef MST_LIST(struct mst_unplaced_pod) mst_unplaced_pods;
 
 /* Whether a claim of the pod is allocated although none of its users is on a node. */
 bool mst_devices_have_idle(const struct mst_devices *devices, uint32_t pod);
+/* Whether a claim is reserved for the pending pod, or was created for its extended resources. */
+bool mst_devices_have_left_over(const struct mst_devices *devices, uint32_t pod);
 /* kube-scheduler's step for one pod. Returns its message, or NULL if nothing is released. */
 const char *mst_devices_release_one(const struct mst_devices *devices,
                                     const struct mst_unplaced_pod *pod, struct mst_writes *out);

@@ -38,6 +38,17 @@ bool mst_devices_have_idle(const struct mst_devices *d, uint32_t row)
     return false;
 }
 
+bool mst_devices_have_left_over(const struct mst_devices *d, uint32_t row)
+{
+    const struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
+        const struct mst_use *use = &pod->uses.v[i];
+        if (use->claim && (use->extended || (use->listed && !use->for_group)))
+            return true;
+    }
+    return false;
+}
+
 static bool is_unavailable(const struct mst_devices *d, const struct mst_unplaced_pod *pod,
                            const struct mst_claim *claim)
 {

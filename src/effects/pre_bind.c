@@ -72,20 +72,6 @@ void mst_engine_send_writes(struct mst_engine *engine, const struct mst_writes *
         send_write(engine, &writes->v[i], MST_ROW_NONE, NULL);
 }
 
-void mst_engine_release_claims(struct mst_engine *engine, const uint32_t *rows, uint32_t count)
-{
-    if (!engine->config->behaviour.release_unused_claims)
-        return;
-    const mst_unplaced_pods pods = { MST_NEW_N(&engine->arena, struct mst_unplaced_pod, count),
-                                     count };
-    struct mst_writes writes = { .arena = &engine->arena };
-    for (uint32_t i = 0; i < count; i++)
-        pods.v[i].pod = rows[i];
-    mst_devices_unreserve(engine->cluster.devices, pods, &writes);
-    mst_devices_release_all(engine->cluster.devices, pods, false, &writes);
-    mst_engine_send_writes(engine, &writes);
-}
-
 /* ---- leaving PreBind ---- */
 
 static void make_due(struct mst_pre_binds *all, struct mst_barrier *barrier)
@@ -468,6 +454,8 @@ static void poll_waiters(struct mst_engine *engine)
 void mst_pre_bind_poll(struct mst_engine *engine)
 {
     struct mst_pre_binds *all = engine->pre_binds;
+    if (engine->now_ns >= all->release_ns)
+        mst_claim_releases_retry(engine);
     if (engine->now_ns < all->poll_ns && !all->due.n)
         return;
     if (engine->now_ns >= all->poll_ns)
@@ -523,13 +511,13 @@ bool mst_pre_binds_due(const struct mst_pre_binds *all)
 
 int64_t mst_pre_binds_deadline(const struct mst_pre_binds *all)
 {
-    return all->poll_ns;
+    return MST_MIN(all->poll_ns, all->release_ns);
 }
 
 struct mst_pre_binds *mst_pre_binds_new(void)
 {
     struct mst_pre_binds *all = mst_calloc(1, sizeof(*all));
-    all->poll_ns = INT64_MAX;
+    all->poll_ns = all->release_ns = INT64_MAX;
     return all;
 }
 
@@ -547,6 +535,7 @@ void mst_pre_binds_free(struct mst_pre_binds *all)
     for (uint32_t i = 0; i < all->due.n; i++)
         barrier_free(all->due.v[i]);
     mst_vec_done(&all->due);
+    mst_group_log_done(&all->unreleased);
     mst_map_done(&all->waiters);
     mst_map_done(&all->writes);
     mst_free(all);

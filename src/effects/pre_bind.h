@@ -41,6 +41,8 @@ void mst_pre_binds_check(const struct mst_engine *engine);
 void mst_engine_send_writes(struct mst_engine *engine, const struct mst_writes *writes);
 /* Releases what failed bindings have left of the claims of pods that are not attempted. */
 void mst_engine_release_claims(struct mst_engine *engine, const uint32_t *rows, uint32_t count);
+/* A claim of the pending pod has changed. If it gets no attempt, the release is tried again. */
+void mst_claim_releases_note(struct mst_engine *engine, uint32_t pod);
 /* False: the answer is not that of a write. */
 bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event *event);
 

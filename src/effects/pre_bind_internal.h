@@ -22,6 +22,8 @@ struct mst_pre_binds {
     struct mst_barrier *forming;
     MST_VEC(struct mst_barrier *) due; /* complete, or a member has dropped out */
     int64_t poll_ns;                   /* no later than any waiter's next poll */
+    struct mst_group_log unreleased;   /* rows of pods; see claim_releases.c */
+    int64_t release_ns;                /* their next try */
 };
 
 struct waiter {
@@ -48,6 +50,10 @@ static inline struct waiter *member_of(const struct mst_engine *engine,
     struct waiter *w = waiter_of(engine, barrier->members.v[i]);
     return w && w->barrier == barrier ? w : NULL;
 }
+
+/* ---- claim_releases.c ---- */
+
+void mst_claim_releases_retry(struct mst_engine *engine);
 
 /* ---- pre_bind_quorum.c ---- */
 

@@ -96,6 +96,8 @@ void mst_engine_claim_changed(struct mst_engine *engine, const struct mst_claim_
             MST_CALL_HOOKS(claims_changed, engine, change->users[i]);
         if (user->assumed)
             mst_pre_bind_wake(engine, change->users[i]);
+        else if (!user->assigned)
+            mst_claim_releases_note(engine, change->users[i]);
     }
     const struct mst_cluster_event event = {
         .resource = MST_ON_RESOURCE_CLAIM,

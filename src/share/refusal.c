@@ -4,6 +4,7 @@
 #include "cluster/job_queue.h"
 #include "context/counts.h"
 #include "effects/failure.h"
+#include "effects/pre_bind.h"
 #include "placement/solver.h"
 #include "share/share_internal.h"
 
@@ -119,6 +120,7 @@ void mst_refuse_if_stopped(struct mst_engine *engine, const struct mst_popped *p
         mst_queue_group_done(engine->queue, entity.row, MST_GROUP_REJECTED, engine->now_ns);
     }
     s->refusing = false;
+    mst_engine_release_claims(engine, popped->pods, popped->pod_count);
     mst_queue_stop(engine->queue, entity);
     mst_room_consider(s, slot);
 }

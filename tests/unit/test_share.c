@@ -481,6 +481,71 @@ static void test_a_full_queue_reserves_no_nodes(struct mst_test *t)
     host_free(h);
 }
 
+/* The last leader ended between two bindings. Queue b is entitled, and its gang may reserve. */
+static void test_a_partly_bound_gang_goes_before_other_queues(struct mst_test *t)
+{
+    for (int reserves = 0; reserves < 2; reserves++) {
+        struct host *h =
+            start("", "{name: a, " ANY "}, {name: b, guarantee: {cpu: 2}, " ANY "}", 2);
+        gang(h, "b", 1 + reserves, 1 + reserves);
+        pod(h, "a0", 2, "nodeName: n1");
+        host_wait(h, reserves ? MINUTES(6) : 1);
+        t_bool(t, host_saw(h, "group default/b True Waiting*"), reserves);
+        host_remove(h, MST_KIND_POD, "a0");
+        gang(h, "a", 2, 1);
+        pod(h, "a-bound", 1, "nodeName: n1, schedulingGroup: {podGroupName: a}");
+        host_restart(h);
+        host_wait(h, 2);
+        t_ok(t, host_saw(h, "bind default/a-0 n1"));
+        t_int(t, host_count(h, "bind "), 1);
+        host_free(h);
+    }
+}
+
+static void count_release(struct host *h, const struct mst_effect *e)
+{
+    if (e->object_kind != MST_KIND_RESOURCE_CLAIM)
+        return;
+    mst_buf_printf(&h->log, "write %.*s\n", MST_ARG(e->write.json.body));
+    host_answer(h, e->id, "refused");
+}
+
+/* A failed binding has left the claim allocated, and its pod is stopped by a limit, or held. */
+static void test_claims_are_released_without_an_attempt(struct mst_test *t)
+{
+    for (int held = 0; held < 2; held++) {
+        struct host *h = start("", "{name: a, limit: {cpu: 1}, " ANY "}", 9);
+        h->write = count_release;
+        pod(h, "a0", 1, "nodeName: n1");
+        host_gang(h, "g", 1 + held, NULL);
+        pod(h, "a1", 1,
+            "schedulingGroup: {podGroupName: g}, resourceClaims: [{name: d, resourceClaimName: "
+            "c}]");
+        host_apply(
+            h, TEXT(h,
+                    DRA_KIND
+                    "ResourceClaim\nmetadata: {name: c, namespace: default}\n"
+                    "spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}\n"
+                    "status: {allocation: {devices: {results: [{request: r, driver: d.io, pool: p, "
+                    "device: d0}]}}, "
+                    "reservedFor: [{resource: pods, name: a1, uid: '%.*s'}]}",
+                    MST_ARG(host_get(h, MST_KIND_POD, "a1")->u.meta.uid)));
+        host_wait(h, 1);
+        t_int(t, host_count(h, "\"allocation\":null"), !held);
+        host_wait(h, 14);
+        for (int round = 0; round < 2; round++) {
+            host_forget(h);
+            host_wait(h, 10);
+            t_int(t, host_count(h, "\"allocation\":null"), 1);
+        }
+        device_host_deallocate(h, "c");
+        host_forget(h);
+        host_wait(h, 60);
+        t_int(t, host_count(h, "write "), 0);
+        host_free(h);
+    }
+}
+
 static void test_each_leaf_gets_a_first_reservation(struct mst_test *t)
 {
     struct host *h = start("", "{name: a, " ANY "}, {name: b, " ANY "}, {name: c, " ANY "}", 30);
@@ -577,4 +642,6 @@ MST_TEST_MAIN(
     T(test_a_gang_reserves_room_under_its_limit), T(test_a_full_queue_reserves_no_nodes),
     T(test_nodes_are_reserved_only_while_a_job_can_backfill),
     T(test_each_leaf_gets_a_first_reservation), T(test_members_above_the_minimum_take_turns),
-    T(test_reservations_do_not_undo_weights), T(test_random_trees))
+    T(test_a_partly_bound_gang_goes_before_other_queues),
+    T(test_claims_are_released_without_an_attempt), T(test_reservations_do_not_undo_weights),
+    T(test_random_trees))
