@@ -1,5 +1,5 @@
 /*
- * claim_releases.c - frees what failed bindings have left of the claims of pods that get no attempt.
+ * claim_releases.c - frees the claims that failed bindings leave to pods that get no attempt.
  *
  * A failed attempt releases such claims itself. A pod that is held, or that its team queue stops,
  * may get none for hours, while others wait for the devices.

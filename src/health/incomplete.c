@@ -121,8 +121,8 @@ uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
 
 /*
  * The previous leader may have ended between two bindings of a gang. Its other members go first
- * within their priority, before anything else takes the capacity that was meant for them. Priorities
- * do not order team queues, so with those they go ahead of everything, for one attempt.
+ * within their priority, before anything else takes the capacity that was meant for them.
+ * Priorities do not order team queues, so with those they go ahead of everything, for one attempt.
  */
 static void take_over(struct mst_engine *engine)
 {
