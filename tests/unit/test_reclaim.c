@@ -140,8 +140,8 @@ static void test_who_may_reclaim(struct mst_test *t)
 /* The watch of succeeded pods is ahead of the one that takes them off their nodes. */
 static void test_a_succeeded_pod_is_not_evicted(struct mst_test *t)
 {
-    struct host *h = start(2, QUEUE("a", 2, "reclaimable: false") QUEUE("b", 0, ""));
-    add_gang(h, 2, 2, (struct pod){ .name = "a", .node = 1 });
+    struct host *h = start(1, QUEUE("a", 0, "reclaimable: false") QUEUE("b", 2, ""));
+    add_gang(h, 1, 1, (struct pod){ .name = "a", .node = 1 });
     host_run(h);
     struct mst_object ended = *host_get(h, MST_KIND_POD, "a1");
     ended.u.pod.status.phase = mst_sym_of(h->syms, MST_STR("Succeeded"));
