@@ -168,10 +168,14 @@ static void score_feasible(const struct mst_eval *eval, uint32_t slot, uint32_t 
                            int64_t *raw)
 {
     const struct mst_slot *s = &eval->fw->slots[slot];
-    for (uint32_t row = begin; row < end; row++) {
-        raw[row] = 0;
-        if (eval->verdict[row] == MST_VERDICT_OK)
-            s->plugin->score(&eval->fw->view, s->instance, eval->score_state[slot], row, row + 1,
+    for (uint32_t row = begin; row < end;) {
+        for (; row < end && eval->verdict[row] != MST_VERDICT_OK; row++)
+            raw[row] = 0;
+        const uint32_t first = row;
+        while (row < end && eval->verdict[row] == MST_VERDICT_OK)
+            row++;
+        if (first < row)
+            s->plugin->score(&eval->fw->view, s->instance, eval->score_state[slot], first, row,
                              raw);
     }
 }

@@ -243,11 +243,6 @@ bool mst_packed_class_takes(const struct mst_packed_class *k)
     return k->appetite.takes.n || k->claims;
 }
 
-bool mst_packed_class_has_claims(const struct mst_packed_class *k)
-{
-    return k->claims != NULL;
-}
-
 void mst_packer_costs(struct mst_packed_class *k, uint32_t begin, uint32_t end, int64_t *cost)
 {
     const struct mst_packer *p = k->packer;

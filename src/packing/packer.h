@@ -33,7 +33,6 @@ void mst_packer_costs(struct mst_packed_class *klass, uint32_t begin, uint32_t e
 
 /* Whether the class requests extended resources that count, or has claims. */
 bool mst_packed_class_takes(const struct mst_packed_class *klass);
-bool mst_packed_class_has_claims(const struct mst_packed_class *klass);
 /* About how many pods of the class fit on the row, if some of its accelerators are in use. */
 int64_t mst_packer_gap(struct mst_packed_class *klass, uint32_t row);
 

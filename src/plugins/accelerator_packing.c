@@ -91,7 +91,7 @@ static void pre_score(const struct mst_view *view, const void *instance,
     (void)view;
     out->state = mst_packer_compile((void *)instance, klass, arena);
     out->code = out->state ? MST_SUCCESS : MST_SKIP;
-    out->costly = out->state && mst_packed_class_has_claims(out->state); /* selectors run */
+    out->costly = out->state && mst_packed_class_takes(out->state);
 }
 
 static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
