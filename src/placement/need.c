@@ -166,14 +166,8 @@ void mst_need_done(struct mst_need *need)
     *need = (struct mst_need){ 0 };
 }
 
-/* Unsigned, because the sums of a node wrap. */
-struct free_capacity {
-    uint64_t amounts[MST_NEED_RESOURCES_MAX];
-    int64_t pods;
-};
-
 static void account(const struct mst_need *need, const struct mst_cluster *c, uint32_t pod,
-                    int64_t sign, struct free_capacity *left)
+                    int64_t sign, struct mst_need_freed *left)
 {
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     left->pods += sign;
@@ -183,7 +177,7 @@ static void account(const struct mst_need *need, const struct mst_cluster *c, ui
                 left->amounts[k] += (uint64_t)(sign * usage->amounts.v[i].amount);
 }
 
-static bool fits_one(const struct mst_need *need, const struct free_capacity *left)
+static bool fits_one(const struct mst_need *need, const struct mst_need_freed *left)
 {
     for (uint32_t k = 0; k < need->request_count; k++)
         if ((int64_t)left->amounts[k] < need->requests[k].amount)
@@ -198,18 +192,28 @@ static bool is_own(const struct mst_need *need, const struct mst_cluster *c, uin
     return (mst_ref_is_group(need->entity) ? mst_pod_root(c, pod) : pod) == need->entity.row;
 }
 
-static int64_t resource_room(const struct mst_need *need, const struct mst_cluster *cluster,
-                             uint32_t row, const uint32_t *extra, uint32_t extra_count)
+/* Pods beside those that the cluster has on a node, or that do not count. */
+struct difference {
+    const uint32_t *extra;
+    uint32_t extra_count;
+    const struct mst_need_freed *freed;
+};
+
+static inline int64_t resource_room(const struct mst_need *need, const struct mst_cluster *cluster,
+                                    uint32_t row, struct difference d)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
     const struct mst_pod_row *pods = cluster->pods.v;
     if (!mst_need_allows(need, row))
         return 0;
-    struct free_capacity left = { .pods = nodes->pods_allowed[row] - nodes->pod_count[row] };
+    struct mst_need_freed left = { .pods = nodes->pods_allowed[row] - nodes->pod_count[row] };
     for (uint32_t k = 0; k < need->request_count; k++) {
         const uint32_t r = need->requests[k].resource;
         left.amounts[k] = (uint64_t)nodes->allocatable[r][row] - (uint64_t)nodes->requested[r][row];
     }
+    left.pods += d.freed ? d.freed->pods : 0;
+    for (uint32_t k = 0; d.freed && k < need->request_count; k++)
+        left.amounts[k] += d.freed->amounts[k];
     uint32_t pod = need->preempts ? nodes->first_pod[row] : (uint32_t)MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
         if (mst_may_evict(cluster, need->entity, pod))
@@ -222,11 +226,11 @@ static int64_t resource_room(const struct mst_need *need, const struct mst_clust
              mst_nomination_binds(cluster, pod, need->entity)) &&
             !is_own(need, cluster, pod))
             account(need, cluster, pod, -1, &left);
-    for (uint32_t i = 0; i < extra_count; i++)
-        if (pods[extra[i]].node == MST_ROW_NONE)
-            account(need, cluster, extra[i], -1, &left);
-        else if (!need->preempts || !mst_may_evict(cluster, need->entity, extra[i]))
-            account(need, cluster, extra[i], +1, &left);
+    for (uint32_t i = 0; i < d.extra_count; i++)
+        if (pods[d.extra[i]].node == MST_ROW_NONE)
+            account(need, cluster, d.extra[i], -1, &left);
+        else if (!need->preempts || !mst_may_evict(cluster, need->entity, d.extra[i]))
+            account(need, cluster, d.extra[i], +1, &left);
     if (!fits_one(need, &left))
         return 0;
     if (need->repel_key != MST_SYM_NONE &&
@@ -238,10 +242,24 @@ static int64_t resource_room(const struct mst_need *need, const struct mst_clust
     return room;
 }
 
+void mst_need_free(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t pod,
+                   struct mst_need_freed *freed)
+{
+    account(need, cluster, pod, +1, freed);
+}
+
+int64_t mst_need_room_after(const struct mst_need *need, const struct mst_cluster *cluster,
+                            uint32_t row, const struct mst_need_freed *freed)
+{
+    mst_assert(!need->preempts);
+    return resource_room(need, cluster, row, (struct difference){ .freed = freed });
+}
+
 int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
                       const uint32_t *extra, uint32_t extra_count)
 {
-    const int64_t room = resource_room(need, cluster, row, extra, extra_count);
+    const int64_t room =
+        resource_room(need, cluster, row, (struct difference){ extra, extra_count, NULL });
     if (!room || !need->device_class)
         return room;
     const struct mst_pod_row *example = &cluster->pods.v[need->pod];
@@ -258,7 +276,7 @@ bool mst_need_competes(const struct mst_need *need, const struct mst_cluster *cl
 {
     const struct mst_nodes *nodes = &cluster->nodes;
     const uint32_t row = cluster->pods.v[pod].node;
-    struct free_capacity taken = { 0 };
+    struct mst_need_freed taken = { 0 };
     if (!mst_need_allows(need, row))
         return false;
     account(need, cluster, pod, +1, &taken);

@@ -49,6 +49,17 @@ static inline bool mst_need_allows(const struct mst_need *need, uint32_t row)
 int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
                       const uint32_t *extra, uint32_t extra_count);
 
+/* What pods give up on one node, by the need's requests. Unsigned, because sums of a node wrap. */
+struct mst_need_freed {
+    uint64_t amounts[MST_NEED_RESOURCES_MAX];
+    int64_t pods;
+};
+void mst_need_free(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t pod,
+                   struct mst_need_freed *freed);
+/* mst_need_room without the running pods that `freed` stands for. It ignores devices. */
+int64_t mst_need_room_after(const struct mst_need *need, const struct mst_cluster *cluster,
+                            uint32_t row, const struct mst_need_freed *freed);
+
 /* True if the running pod takes some of what its node has too little of for one more. */
 bool mst_need_competes(const struct mst_need *need, const struct mst_cluster *cluster,
                        uint32_t pod);

@@ -2,10 +2,12 @@
  * domain_choice.c - see domain_choice.h.
  *
  * Invariants: an estimate handles only the units of its domain, so one level costs about as much
- *             as one selection of victims on the whole cluster.
+ *             as one selection of victims on the whole cluster. Bounds only save estimates: of
+ *             equally cheap domains the first wins, in whatever order they were estimated.
  */
 #include "preempt/domain_choice.h"
 
+#include "base/sort.h"
 #include "placement/domains.h"
 
 bool mst_has_domain_choice(const struct mst_preempting_group *g)
@@ -75,31 +77,81 @@ static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost
            mst_unit_compare(x, MST_AS_MUSTER, a->victims.v, b->victims.v) > 0;
 }
 
-struct mst_domain_cost mst_cheapest_domain(const struct mst_preempt *x,
-                                           const struct mst_preempting_group *g,
-                                           const struct mst_units *units,
-                                           mst_domain_estimator *estimate, void *ctx)
+/* ---- the choice ---- */
+
+static int by_bound(const void *a, const void *b, void *ctx)
+{
+    const struct mst_domain_cost *const *u = a, *const *v = b;
+    const int order = mst_domain_bound_compare(ctx, &(*u)->bound, &(*v)->bound);
+    return order ? order : (*u > *v) - (*u < *v);
+}
+
+/* The most promising domains first. `bounder` may be NULL. */
+static struct mst_domain_cost **order_of(const struct mst_preempt *x,
+                                         struct mst_domain_bounder *bounder,
+                                         struct mst_domain_cost *costs, uint32_t n)
+{
+    struct mst_domain_cost **order = MST_NEW_N(x->arena, struct mst_domain_cost *, n);
+    for (uint32_t d = 0; d < n; d++) {
+        order[d] = &costs[d];
+        if (bounder)
+            costs[d].bound = mst_domain_bound_of(bounder, costs[d].nodes, &costs[d].units);
+    }
+    mst_sort(order, n, sizeof(struct mst_domain_cost *), by_bound, (void *)x);
+    return order;
+}
+
+static bool is_ruled_out(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                         const struct mst_domain_cost *cost, const struct mst_domain_cost *best)
+{
+    return cost->bound.hopeless || (best->placed == g->attempt->member_count && !best->violations &&
+                                    mst_domain_bound_exceeds(x, &cost->bound, &best->victims));
+}
+
+static struct mst_domain_cost cheapest(const struct mst_preempt *x,
+                                       const struct mst_preempting_group *g,
+                                       const struct mst_units *units,
+                                       const struct mst_domain_survey *survey,
+                                       struct mst_domain_bounder *bounder)
 {
     const int64_t *steps = g->placer->steps, reserved = *steps / 2;
-    struct mst_domain_cost best = { .code = MST_UNSCHEDULABLE };
+    const struct mst_domain_cost none = { .code = MST_UNSCHEDULABLE }, *best = &none;
     struct mst_placements placements = { .preferred = true };
-    for (uint32_t tier = 0, best_tier = 0; placements.preferred; tier++) {
+    for (uint32_t tier = 0; placements.preferred; tier++) {
         placements = mst_placements_of(g->placer, g->attempt->group, NULL, tier);
-        struct mst_domain_cost *costs = domains_of(x, &placements, units);
-        for (uint32_t d = 0; d<placements.n && * steps> reserved; d++) {
-            struct mst_domain_cost *cost = &costs[d];
-            estimate(ctx, x->fw->preemption.search_steps / placements.n, cost);
+        struct mst_domain_cost **order =
+            order_of(x, bounder, domains_of(x, &placements, units), placements.n);
+        bool same_tier = false;
+        for (uint32_t d = 0; d < placements.n && reserved < *steps; d++) {
+            struct mst_domain_cost *cost = order[d];
+            if (is_ruled_out(x, g, cost, best))
+                continue;
+            survey->estimate(survey->ctx, x->fw->preemption.search_steps / placements.n, cost);
             if (cost->code == MST_WAIT)
                 return *cost;
             if (cost->code != MST_SUCCESS ||
                 (placements.preferred && cost->placed < g->attempt->member_count))
                 continue;
             normalize(x, &cost->victims);
-            if (is_cheaper(x, cost, &best, tier == best_tier)) {
-                best = *cost;
-                best_tier = tier;
+            mst_assert_slow(!mst_domain_bound_exceeds(x, &cost->bound, &cost->victims));
+            if (is_cheaper(x, cost, best, same_tier) ||
+                (same_tier && cost < best && !is_cheaper(x, best, cost, true))) {
+                best = cost;
+                same_tier = true;
             }
         }
     }
+    return *best;
+}
+
+struct mst_domain_cost mst_cheapest_domain(const struct mst_preempt *x,
+                                           const struct mst_preempting_group *g,
+                                           const struct mst_units *units,
+                                           const struct mst_domain_survey *survey)
+{
+    struct mst_domain_bounder bounder = { 0 };
+    const bool bounded = survey->units_present && mst_domain_bounder_init(&bounder, x, g);
+    const struct mst_domain_cost best = cheapest(x, g, units, survey, bounded ? &bounder : NULL);
+    mst_domain_bounder_done(&bounder);
     return best;
 }

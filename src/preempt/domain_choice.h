@@ -6,11 +6,12 @@
 #ifndef MST_DOMAIN_CHOICE_H
 #define MST_DOMAIN_CHOICE_H
 
-#include "preempt/preempt_internal.h"
+#include "preempt/domain_bound.h"
 
 struct mst_domain_cost {
     const struct mst_node_set *nodes; /* NULL: the whole cluster */
     struct mst_units units;           /* the candidate victims with a pod there */
+    struct mst_domain_bound bound;
     /* The estimate. */
     mst_code code;
     uint32_t placed, violations;
@@ -20,6 +21,12 @@ struct mst_domain_cost {
 
 /* Selects victims among cost->units for a placement in cost->nodes, in about `steps` steps. */
 typedef void mst_domain_estimator(void *ctx, int64_t steps, struct mst_domain_cost *cost);
+
+struct mst_domain_survey {
+    mst_domain_estimator *estimate;
+    void *ctx;
+    bool units_present; /* between estimates; this allows bounds */
+};
 
 /* True if the group has several domains, or levels, to choose from. */
 bool mst_has_domain_choice(const struct mst_preempting_group *g);
@@ -32,6 +39,6 @@ bool mst_has_domain_choice(const struct mst_preempting_group *g);
 struct mst_domain_cost mst_cheapest_domain(const struct mst_preempt *x,
                                            const struct mst_preempting_group *g,
                                            const struct mst_units *units,
-                                           mst_domain_estimator *estimate, void *ctx);
+                                           const struct mst_domain_survey *survey);
 
 #endif

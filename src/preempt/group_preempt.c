@@ -11,7 +11,8 @@
 #include "placement/tree.h"
 #include "preempt/domain_choice.h"
 
-enum { RANKED_SHARE = 4 }; /* of the steps, for the second beginning of a search */
+enum { RANKED_SHARE = 4 };  /* of the steps, for the second beginning of a search */
+enum { FAMILIES_MAX = 16 }; /* of members, for which the links of all candidates are checked */
 
 /* ---- may it? ---- */
 
@@ -395,6 +396,9 @@ static void estimate_domain(void *ctx, int64_t steps, struct mst_domain_cost *co
     if (placed.code != MST_SUCCESS)
         return;
     mst_seats_set(&s->seats, placed.v, placed.n);
+    /* Counters catch up here. In a large cluster that would take all of the domain's steps. */
+    if (!s->seats.all_local)
+        (void)mst_seats_hold(&s->seats, NULL);
     steps = s->x->fw->preemption.improve ? steps : 0;
     const struct result r = choose_better(s, &steps);
     cost->code =
@@ -403,6 +407,46 @@ static void estimate_domain(void *ctx, int64_t steps, struct mst_domain_cost *co
     cost->violations = r.violations;
     cost->victims = (struct mst_units){ .v = r.victims, .n = r.victim_count };
     cost->local = s->seats.all_local && !s->seats.limited;
+}
+
+/* An mst_domain_estimator for units that matter only on their own nodes, and are all present. */
+static void estimate_domain_alone(void *ctx, int64_t steps, struct mst_domain_cost *cost)
+{
+    struct search *s = ctx;
+    struct mst_cluster *c = s->x->fw->view.cluster;
+    const uint32_t savepoint = mst_txn_begin(c);
+    s->units = cost->units;
+    take_all(s);
+    estimate_domain(s, steps, cost);
+    cost->local = true;
+    mst_txn_rollback(c, savepoint);
+    mst_seats_follow(&s->seats, &s->units);
+}
+
+static bool look_alike(const struct mst_pod_row *a, const struct mst_pod_row *b)
+{
+    return a->labels == b->labels && a->affinity == b->affinity && a->deleting == b->deleting;
+}
+
+/* True if no unit matters to a member, whose classes are known, beyond the unit's own nodes. */
+static bool are_unlinked(struct search *s)
+{
+    struct mst_probe *probe = &s->seats.probe;
+    const struct mst_pod_row *pods = s->x->fw->view.cluster->pods.v;
+    if (s->seats.limited || probe->families.n > FAMILIES_MAX)
+        return false;
+    for (uint32_t i = 0; i < s->g->attempt->member_count; i++)
+        if (mst_probe_class(probe, s->g->attempt->members[i].pod)->stateful)
+            return false;
+    for (uint32_t f = 0; f < probe->families.n; f++)
+        for (uint32_t u = 0; u < s->units.n && probe->families.v[f]->eval->counting; u++) {
+            const uint32_t *v = s->units.v[u].pods;
+            for (uint32_t i = 0; i < s->units.v[u].n; i++)
+                if ((!i || !look_alike(&pods[v[i]], &pods[v[i - 1]])) &&
+                    mst_probe_links(probe, probe->families.v[f], v[i])->n)
+                    return false;
+        }
+    return true;
 }
 
 static void begin_seats(struct search *s)
@@ -420,10 +464,13 @@ static bool choose_domain(struct search *s)
     begin_seats(&survey);
     for (uint32_t i = 0; i < s->g->attempt->member_count; i++)
         mst_seats_know(&survey.seats, s->g->attempt->members[i].pod);
-    take_all(&survey);
+    const bool unlinked = are_unlinked(&survey);
+    const struct mst_domain_survey how = { unlinked ? estimate_domain_alone : estimate_domain,
+                                           &survey, unlinked };
+    if (!unlinked)
+        take_all(&survey);
     survey.ranking = mst_ranking_of(s->x, &s->units);
-    const struct mst_domain_cost best =
-        mst_cheapest_domain(s->x, s->g, &s->units, estimate_domain, &survey);
+    const struct mst_domain_cost best = mst_cheapest_domain(s->x, s->g, &s->units, &how);
     mst_seats_done(&survey.seats);
     mst_txn_rollback(c, savepoint);
     s->nodes = best.nodes;
@@ -480,9 +527,13 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     struct mst_cluster *c = x->fw->view.cluster;
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
+    /* Upstream reports a member on an unknown node before anything else. */
+    const bool may_err = !x->fw->view.behaviour.evict_on_unknown_nodes;
+    if (!may_err && answer_early(x, g, out))
+        return;
     struct mst_units units;
     mst_units_find(x, MST_ROW_NONE, mst_group_ref(c, g->attempt->group), &units);
-    if (units.unknown_node != MST_SYM_NONE && !x->fw->view.behaviour.evict_on_unknown_nodes) {
+    if (units.unknown_node != MST_SYM_NONE && may_err) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,
             mst_arena_printf(x->arena,
@@ -491,7 +542,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
                              MST_ARG(name), MST_ARG(name)));
         return;
     }
-    if (answer_early(x, g, out))
+    if (may_err && answer_early(x, g, out))
         return;
     g = units.n ? narrowed(x, g) : g;
     if (!units.n || !g->attempt->member_count) {

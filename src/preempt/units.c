@@ -9,6 +9,7 @@
  */
 #include "base/sort.h"
 #include "cluster/budgets.h"
+#include "cluster/prefetch.h"
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "dra/report.h"
@@ -244,10 +245,11 @@ static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preem
             mst_devices_remote_holders(c->devices, preemptor.row, row, find_pod, &f);
     } else {
         f.met = mst_arena_zalloc(x->arena, c->groups.n, 1);
-        uint32_t *order = mst_arena_alloc(x->arena, c->nodes.count * sizeof(*order));
-        mst_nodes_list_order(&c->nodes, order);
-        for (uint32_t i = 0; i < c->nodes.count; i++)
+        const uint32_t *order = mst_evals_list_order(x->evals, &c->nodes);
+        for (uint32_t i = 0; i < c->nodes.count; i++) {
+            mst_prefetch_pods(c, order, i);
             find_on_row(&f, order[i]);
+        }
     }
     if (c->victim_rule)
         apply_rule(&f);

@@ -430,8 +430,66 @@ static void test_topology_agrees_with_a_node_selector(struct mst_test *t)
     }
 }
 
+/* Preempts in full racks, all of them or `only`. Returns the victims, weighted by priority. */
+static int64_t loss_in(int seed, char only)
+{
+    enum { VICTIMS = 3, WEIGHT_BITS = 8 };
+    struct host *h = host_new(false);
+    struct mst_rng rng;
+    int level[NODES][VICTIMS];
+    mst_rng_init(&rng, (uint64_t)seed);
+    for (int i = 0; i < NODES; i++) {
+        int cpu = 0;
+        for (int k = 0; k < VICTIMS; k++) {
+            const int used = 1 + (int)mst_rng_below(&rng, 2);
+            level[i][k] = (int)mst_rng_below(&rng, 3);
+            cpu += used;
+            host_add(h, (struct host_pod_spec){ .name = TEXT("v%d-%d", i, k),
+                                                .cpu = TEXT("%d", used),
+                                                .priority = (int[]){ 10, 20, 200 }[level[i][k]],
+                                                .more = TEXT("nodeName: n%d", i) });
+        }
+        add_node(h, (struct node)NODE(TEXT("n%d", i), TEXT("rack: %c", 'a' + i % RACKS), cpu));
+    }
+    const char *apart = "affinity: {podAntiAffinity: "
+                        "{requiredDuringSchedulingIgnoredDuringExecution: "
+                        "[{topologyKey: host, labelSelector: {matchLabels: {app: g}}}]}},";
+    const char *spec =
+        TEXT("%s %s", seed % 2 ? apart : "", only ? TEXT("nodeSelector: {rack: %c},", only) : "");
+    add_gang(h, (struct gang){ .pods = 1 + seed % 3,
+                               .cpu = 1 + seed % 5 / 2,
+                               .required = "rack",
+                               .pod_spec = spec });
+    host_run(h);
+    int64_t loss = 0;
+    for (int i = 0; i < NODES * VICTIMS; i++) {
+        const uint32_t pod = host_pod(h, TEXT("v%d-%d", i / VICTIMS, i % VICTIMS));
+        loss += (int64_t)mst_engine_cluster(h->engine)->pods.v[pod].deleting
+                << WEIGHT_BITS * level[i / VICTIMS][i % VICTIMS];
+    }
+    host_free(h);
+    return loss;
+}
+
+/* Bounds rule most racks out; the reference preempts in each rack alone. */
+static void test_topology_preempts_in_the_cheapest_rack(struct mst_test *t)
+{
+    int preemptions = 0;
+    for (int seed = 0; seed < 30; seed++) {
+        int64_t least = 0;
+        for (int r = 0; r < RACKS; r++) {
+            const int64_t loss = loss_in(seed, (char)('a' + r));
+            least = loss && (!least || loss < least) ? loss : least;
+        }
+        t_int(t, loss_in(seed, 0), least);
+        preemptions += least > 0;
+    }
+    t_ok(t, preemptions > 20);
+}
+
 MST_TEST_MAIN(T(test_topology_cases), T(test_topology_extender_rejects_the_best_rack),
               T(test_topology_preemptor_keeps_its_rack),
+              T(test_topology_preempts_in_the_cheapest_rack),
               T(test_topology_child_of_a_tree_takes_the_cheaper_rack),
               T(test_topology_replacement_for_a_lost_node),
               T(test_topology_events_of_other_domains_requeue),
