@@ -11,10 +11,13 @@
  * Source:     spec/reservations.md 3, 4.1.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/affinity.h"
+#include "cluster/prefetch.h"
 #include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "context/work.h"
 #include "dra/binding.h"
+#include "placement/domains.h"
 #include "placement/probe.h"
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
@@ -156,6 +159,7 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
     p->order = mst_arena_alloc(p->placer.arena, running * sizeof(*p->order));
     uint32_t n = 0;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
+        mst_prefetch_pods(c, NULL, row);
         uint32_t pod = c->nodes.first_pod[row];
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
             p->order[n] = n;
@@ -179,24 +183,19 @@ static const struct mst_leaving *nth(struct planner *p, uint32_t i)
 }
 
 /* Removes pods for as long as the gang provably does not fit. */
-static void skip_hopeless(struct planner *p)
+static void remove_hopeless(struct planner *p, const struct mst_need *need)
 {
     struct mst_cluster *c = p->placer.cluster;
     struct mst_domain_tally *tally = &p->engine->backlog->tally;
-    struct mst_need need;
-    if (!(is_pod(&p->gang) ? mst_need_init_pod(&need, &p->placer, p->gang.members->pod)
-                           : mst_need_init(&need, &p->placer, &p->gang)))
-        return;
-    mst_domain_tally_reset(tally, &c->nodes, need.domain_key);
+    mst_domain_tally_reset(tally, &c->nodes, need->domain_key);
     for (uint32_t row = 0; row < c->nodes.count; row++)
-        mst_domain_tally_add(tally, row, mst_need_room(&need, c, row, NULL, 0));
-    while (tally->max < need.count && p->removed < p->leaving_count) {
+        mst_domain_tally_add(tally, row, mst_need_room(need, c, row, NULL, 0));
+    while (tally->max < need->count && p->removed < p->leaving_count) {
         const struct mst_leaving *l = nth(p, p->removed++);
-        const int64_t before = mst_need_room(&need, c, l->row, NULL, 0);
+        const int64_t before = mst_need_room(need, c, l->row, NULL, 0);
         mst_cluster_unplace(c, l->pod);
-        mst_domain_tally_add(tally, l->row, mst_need_room(&need, c, l->row, NULL, 0) - before);
+        mst_domain_tally_add(tally, l->row, mst_need_room(need, c, l->row, NULL, 0) - before);
     }
-    mst_need_done(&need);
 }
 
 static void place_pod(const struct mst_placer *placer, struct mst_group_try *t,
@@ -208,14 +207,11 @@ static void place_pod(const struct mst_placer *placer, struct mst_group_try *t,
     m->state = t->code == MST_SUCCESS ? MST_MEMBER_PLACED : MST_MEMBER_REJECTED;
 }
 
-/* Tries the gang without the first `prefix` pods. If it fails, they stay removed. */
-static bool fits_after(struct planner *p, uint32_t prefix)
+/* Leaves no trace in the cluster. */
+static const struct mst_group_try *try_gang(struct planner *p, const struct mst_node_set *nodes)
 {
     struct mst_cluster *c = p->placer.cluster;
-    const struct mst_scope scope = { .required_only = true };
-    const uint32_t removal = mst_txn_begin(c);
-    for (uint32_t i = p->removed; i < prefix; i++)
-        mst_cluster_unplace(c, nth(p, i)->pod);
+    const struct mst_scope scope = { .nodes = nodes, .required_only = true };
     struct mst_group_try *t = mst_group_try_clone(&p->gang, p->placer.arena);
     const uint32_t trial = mst_txn_begin(c);
     *p->placer.steps = p->budget;
@@ -223,6 +219,17 @@ static bool fits_after(struct planner *p, uint32_t prefix)
     mst_assert(!t->waits);
     p->engine->backlog->round_steps += p->budget - *p->placer.steps;
     mst_placer_rollback(&p->placer, scope, trial);
+    return t;
+}
+
+/* Tries the gang without the first `prefix` pods. If it fails, they stay removed. */
+static bool fits_after(struct planner *p, uint32_t prefix)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    const uint32_t removal = mst_txn_begin(c);
+    for (uint32_t i = p->removed; i < prefix; i++)
+        mst_cluster_unplace(c, nth(p, i)->pod);
+    const struct mst_group_try *t = try_gang(p, NULL);
     if (t->code == MST_SUCCESS) {
         mst_txn_rollback(c, removal);
         p->placed = t;
@@ -234,10 +241,104 @@ static bool fits_after(struct planner *p, uint32_t prefix)
     return false;
 }
 
+/* ---- a shortcut for equal members ---- */
+
+struct vacancy {
+    struct mst_need_freed freed;
+    int64_t room;
+};
+
+/* True if the need describes every member, and pods that stay can only keep them out. */
+static bool need_is_all(const struct planner *p, const struct mst_need *need)
+{
+    const struct mst_cluster *c = p->placer.cluster;
+    const struct mst_class *class = mst_cluster_class(c, c->pods.v[need->pod].class_id);
+    const struct mst_affinity *affinity = mst_cluster_affinity(c, class->affinity);
+    for (uint32_t i = 0; i < p->gang.member_count; i++)
+        if (c->pods.v[p->gang.members[i].pod].class_id != class->id)
+            return false;
+    return !p->gang.child_count && !need->device_class && !class->spread.n && !class->volumes &&
+           !(affinity && affinity->affinity.required.n + affinity->affinity.preferred.n +
+                             affinity->anti.preferred.n);
+}
+
+/* As remove_hopeless, but no pod moves. Returns the prefix, or 0 if none is needed or enough. */
+static uint32_t count_hopeless(struct planner *p, const struct mst_need *need, struct vacancy *rows)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    struct mst_domain_tally *tally = &p->engine->backlog->tally;
+    mst_domain_tally_reset(tally, &c->nodes, need->domain_key);
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        rows[row].room = mst_need_room(need, c, row, NULL, 0);
+        mst_domain_tally_add(tally, row, rows[row].room);
+    }
+    uint32_t prefix = 0;
+    while (tally->max < need->count && prefix < p->leaving_count) {
+        const struct mst_leaving *l = nth(p, prefix++);
+        struct vacancy *v = &rows[l->row];
+        const int64_t before = v->room;
+        mst_need_free(need, c, l->pod, &v->freed);
+        v->room = mst_need_room_after(need, c, l->row, &v->freed);
+        mst_domain_tally_add(tally, l->row, v->room - before);
+    }
+    return tally->max < need->count ? 0 : prefix;
+}
+
+/* The gang's topology domain with that row; NULL: all nodes. */
+static const struct mst_node_set *domain_of(const struct planner *p, uint32_t row)
+{
+    if (is_pod(&p->gang))
+        return NULL;
+    const struct mst_placements all =
+        mst_placements_of(&p->placer, p->gang.group, NULL, MST_TIER_REQUIRED);
+    for (uint32_t i = 0; i < all.n; i++)
+        if (mst_node_set_has(&p->placer.cluster->nodes, all.v[i], row))
+            return all.v[i];
+    return NULL;
+}
+
+/*
+ * Most pods of the first prefix that covers the need leave other domains, or nodes that still take
+ * no member. Returns the prefix if the gang fits although those stay, else 0.
+ */
+static uint32_t try_shortcut(struct planner *p, const struct mst_need *need)
+{
+    struct mst_cluster *c = p->placer.cluster;
+    struct vacancy *rows = MST_NEW_N(p->placer.arena, struct vacancy, c->nodes.count);
+    const uint32_t prefix = count_hopeless(p, need, rows);
+    if (!prefix)
+        return 0;
+    const struct mst_node_set *domain = domain_of(p, nth(p, prefix - 1)->row);
+    const uint32_t removal = mst_txn_begin(c);
+    for (uint32_t i = 0; i < prefix; i++) {
+        const struct mst_leaving *l = nth(p, i);
+        /* The need takes no account of the turns of reserved members. */
+        if ((rows[l->row].room || c->nodes.nominated_count[l->row]) &&
+            mst_node_set_has(&c->nodes, domain, l->row))
+            mst_cluster_unplace(c, l->pod);
+    }
+    const struct mst_group_try *t = try_gang(p, domain);
+    mst_txn_rollback(c, removal);
+    p->placed = t->code == MST_SUCCESS ? t : NULL;
+    return p->placed ? prefix : 0;
+}
+
+/* ---- the plan ---- */
+
 /* Returns the length of the prefix that p->placed needs, if that is set. */
 static uint32_t shortest_prefix(struct planner *p)
 {
-    skip_hopeless(p);
+    struct mst_need need;
+    if (is_pod(&p->gang) ? mst_need_init_pod(&need, &p->placer, p->gang.members->pod)
+                         : mst_need_init(&need, &p->placer, &p->gang)) {
+        const uint32_t prefix =
+            p->leaving_count && need_is_all(p, &need) ? try_shortcut(p, &need) : 0;
+        if (!prefix)
+            remove_hopeless(p, &need);
+        mst_need_done(&need);
+        if (prefix)
+            return prefix;
+    }
     uint32_t enough = p->removed;
     for (uint64_t step = 1; !fits_after(p, enough); step *= GROWTH) {
         if (enough == p->leaving_count || mst_work_exhausted(p->engine))
