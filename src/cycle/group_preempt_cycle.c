@@ -115,6 +115,22 @@ static void preempt(void *ctx, struct mst_status *status)
     status->reason = out->message;
 }
 
+static uint64_t rejecters_of(const struct mst_group_try *t)
+{
+    uint64_t slots = 0;
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++)
+        slots |= m->other_slots | (m->state == MST_MEMBER_REJECTED ? m->pick.slots : 0);
+    return slots;
+}
+
+/* The hints of plugins that stopped only the search for victims must requeue the group, too. */
+static void add_hidden_rejecters(struct mst_group_try *t, const struct mst_group_try *failed)
+{
+    const uint64_t known = rejecters_of(t), hidden = rejecters_of(failed) & ~known;
+    for (uint32_t i = 0; known && i < t->member_count; i++)
+        t->members[i].other_slots |= hidden;
+}
+
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
                                 struct mst_preemption *out)
 {
@@ -160,6 +176,8 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
     }
     for (uint32_t i = 0; engine->post_filtered.keep_nominations && i < t->member_count; i++)
         t->members[i].nominated = MST_NNN_KEEP;
+    if (out->failed && engine->config->behaviour.complete_hints)
+        add_hidden_rejecters(t, out->failed);
     t->evicting = out->code == MST_SUCCESS;
     if (t->evicting)
         take_seats(engine, t, out);

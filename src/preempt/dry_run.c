@@ -49,6 +49,8 @@ static bool fits_when_all_gone(struct mst_seats *seats, uint32_t row, const stru
         return false;
     }
     out->code = verdict & MST_VERDICT_UNRESOLVABLE ? MST_UNRESOLVABLE : MST_UNSCHEDULABLE;
+    if (mst_verdict_slot(verdict) < MST_SLOTS_MAX)
+        out->rejecter = UINT64_C(1) << mst_verdict_slot(verdict);
     mst_eval_reasons(eval, row, verdict, &out->reasons);
     return false;
 }

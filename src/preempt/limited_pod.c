@@ -57,6 +57,7 @@ static void search(struct mst_seats *seats, const struct mst_placer *placer, uin
     struct mst_pick pick;
     mst_placer_pick(placer, pod, scope, &pick);
     if (pick.code != MST_SUCCESS) {
+        out->rejecters = pick.slots;
         refuse(out, pick.code,
                pick.limited ? MST_STR("evictions would not make enough room under the limit.")
                             : pick.message);

@@ -125,6 +125,7 @@ struct search {
     MST_VEC(struct refused) fresh;  /* refusals that were not kept before, in list order */
     MST_VEC(struct mst_str) errors; /* each once */
     bool refused_all;               /* by extenders */
+    uint64_t rejecters;
     mst_preempt_trials *trials;
 };
 
@@ -263,6 +264,7 @@ static uint32_t count_refusals(struct search *s, struct mst_reason_counts *why_n
         const struct mst_dry_run *run = is_fresh ? s->fresh.v[fresh++].run : s->cache->run[row];
         for (uint32_t k = 0; k < run->reasons.n; k++)
             mst_reason_count(why_not, run->reasons.v[k], 1);
+        s->rejecters |= run->rejecter;
         if (run->code == MST_ERROR)
             note_error(s, mst_reasons_joined(&run->reasons, s->x->arena));
         n++;
@@ -281,6 +283,7 @@ static void not_found(struct search *s, struct mst_preemption *out)
         mst_reason_count(&why_not, MST_STR("Preemption is not helpful for scheduling"),
                          nodes - refused);
     out->message = mst_fit_text(&why_not, nodes);
+    out->rejecters = s->rejecters;
     out->clears_nomination = !s->errors.n;
     if (!s->errors.n)
         return;

@@ -59,6 +59,7 @@ struct mst_preemption {
     bool proven;            /* nobody better could go instead, as far as the order says */
     bool ongoing;           /* a group's: victims of before are still going; nobody else goes */
     bool limited;           /* the victims also make room under a limit */
+    uint64_t rejecters;     /* a standalone pod's: slots that reject it without all candidates */
     struct mst_victims victims;
     /* The group does not fit even without all candidates: that attempt, in place of `message`. */
     const struct mst_group_try *failed;

@@ -318,6 +318,7 @@ struct mst_dry_run {
     struct mst_unit *units; /* the same as units, by importance; without those that leave anyway */
     uint32_t unit_count;
     struct mst_reasons reasons;
+    uint64_t rejecter; /* the bit of the slot that gave them, if one did */
     bool lasting; /* follows from the row's own pods and nominations, and from budgets */
     bool proven; /* nothing better on this node; always true for profile upstream, which asks not */
 };

@@ -60,22 +60,6 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
         engine->reclaim->exposure.v[row] = 0;
 }
 
-/*
- * A claim may have stopped only the search for victims. DynamicResources is then not among the
- * plugins that rejected the job, and its hint is not asked.
- */
-static void claims_changed(struct mst_engine *engine, uint32_t pod)
-{
-    const struct mst_reclaim *r = engine->reclaim;
-    const uint32_t slot = mst_pod_slot(&engine->cluster, pod);
-    if (slot >= r->waiting_at.n || !r->waiting_at.v[slot])
-        return;
-    const struct mst_ref job = mst_slot_entity(engine->share, slot);
-    const struct mst_queued_group queued = mst_queue_entity(engine->queue, job);
-    if (queued.queued && !queued.parked && !queued.stopped)
-        mst_queue_requeue(engine->queue, job, engine->now_ns);
-}
-
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
     struct mst_reclaim *r = engine->reclaim;
@@ -140,7 +124,6 @@ const struct mst_policy mst_reclaim_policy = {
     .done = done,
     .deadline = deadline,
     .pod_removed = pod_removed,
-    .claims_changed = claims_changed,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
     .group_decided = group_decided,
