@@ -22,11 +22,14 @@ struct mst_cond {
     struct mst_time last_transition;
 };
 
-/* Of a pending pod's binding and PreBind writes (effects/write_failures.h). */
-struct mst_write_failures {
-    int64_t resume_ns;          /* with `suspensions`: it may not preempt before then */
-    uint8_t count, suspensions; /* both saturate */
-    bool preempted;             /* since its last suspension */
+/* What has kept a pending pod from starting (effects/setbacks.h). The counts saturate. */
+struct mst_setbacks {
+    int64_t resume_ns; /* with `suspensions`: it may not preempt before then */
+    uint8_t suspensions;
+    uint8_t write_failures; /* of its binding and PreBind */
+    uint8_t preemptions;    /* whose victims were all evicted */
+    bool preempted;         /* since its last suspension */
+    bool by_writes;         /* the cause of that */
 };
 
 struct mst_pod_row {
@@ -87,7 +90,7 @@ struct mst_pod_row {
     uint64_t run; /* of a native group's member; see mst_pod_run */
     struct mst_time created, start_time;
     struct mst_runtime runtime;
-    struct mst_write_failures write_failures;
+    struct mst_setbacks setbacks;
     struct mst_cond scheduled;  /* PodScheduled */
     struct mst_cond disruption; /* DisruptionTarget */
     struct mst_cond *reserved;  /* heap, or NULL: MST_COND_RESERVED, kept by the backlog */

@@ -14,7 +14,7 @@
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
-#include "effects/write_failures.h"
+#include "effects/setbacks.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
 #include "engine/rivals.h"

@@ -11,7 +11,7 @@
 #include "effects/evict.h"
 #include "effects/extender_calls.h"
 #include "effects/pre_bind.h"
-#include "effects/write_failures.h"
+#include "effects/setbacks.h"
 
 /* Ids grow, so the list is sorted; answers come mostly in order, so the front is taken off at
  * times. */
@@ -82,7 +82,7 @@ static void bind_done(struct mst_engine *engine, const struct mst_bind *bind)
 
 static void bind_refused(struct mst_engine *engine, uint32_t pod, struct mst_str message)
 {
-    mst_write_failures_add(engine, pod, message);
+    mst_setbacks_write_failed(engine, pod, message);
     mst_engine_bind_failed(engine, pod, message);
 }
 

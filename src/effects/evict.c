@@ -18,7 +18,7 @@
 #include "effects/effects.h"
 #include "effects/evict_internal.h"
 #include "effects/pre_bind.h"
-#include "effects/write_failures.h"
+#include "effects/setbacks.h"
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
 {
@@ -69,7 +69,7 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
 {
     bool any = live_count(engine, &preemption->victims) > 0;
     if (any) {
-        mst_write_failures_preempts(engine, p->entity);
+        mst_setbacks_preempts(engine, p->entity);
         MST_CALL_HOOKS(victims_chosen, engine, p->entity, &preemption->victims);
     }
     /* A pod that is being resized has its volumes already. */
@@ -144,6 +144,7 @@ struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, str
                                           .uid = mst_arena_str(&e->arena, v->uid),
                                           .pod = pod,
                                           .unit = mst_pod_victim_unit(&engine->cluster, pod) };
+    victim.foreign = v->group != MST_ROW_NONE && engine->cluster.groups.v[v->group].adapted;
     mst_victim_mark(engine, &victim);
     return victim;
 }
@@ -356,10 +357,25 @@ static bool expects_deletion(const struct mst_engine *engine, const struct mst_e
     return false;
 }
 
+static void note_completion(struct mst_engine *engine, const struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    uint32_t *pods = MST_NEW_N(&engine->arena, uint32_t, e->promise_count), n = 0;
+    for (uint32_t i = 0; i < e->promise_count; i++) {
+        const uint32_t pod = e->promises[i].pod; /* a member's row may be another pod's by now */
+        if (c->pods.v[pod].live &&
+            (!mst_ref_is_group(e->entity) || mst_pod_root(c, pod) == e->entity.row))
+            pods[n++] = pod;
+    }
+    mst_setbacks_evicted(engine, pods, n);
+}
+
 static void finish(struct mst_engine *engine, struct mst_eviction *e)
 {
     mst_count_eviction(engine, e->entity.kind, e->failed, e->began_ns);
     mst_preemptor_end(&engine->cluster, e->uid);
+    if (!e->failed && mst_eviction_preemptor_lives(engine, e))
+        note_completion(engine, e);
     if (e->sync && holds_preemptors(engine))
         e->silent_end = !expects_deletion(engine, e);
     if (e->sync && e->failed && mst_eviction_preemptor_lives(engine, e))

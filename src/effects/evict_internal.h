@@ -16,6 +16,7 @@ struct mst_eviction_victim {
     bool marked;        /* counted in the pod row, to be undone unless it is evicted */
     bool gone;          /* evicted, or needs not be any more */
     bool in_memory;     /* its binding was cancelled, and the pod stays */
+    bool foreign;       /* it was a member of a foreign gang when it was chosen */
     bool reclaimed;     /* it belongs to another team than the preemptor */
 };
 

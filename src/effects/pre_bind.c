@@ -12,7 +12,7 @@
 #include "effects/failure.h"
 #include "effects/pre_bind_internal.h"
 #include "effects/requeue.h"
-#include "effects/write_failures.h"
+#include "effects/setbacks.h"
 
 #define POLL_NS MST_NS_PER_S
 
@@ -349,7 +349,7 @@ bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event
     if (w && event->effect_id >= w->first_effect) {
         sent.state->unanswered--;
         if (failed) {
-            mst_write_failures_add(engine, sent.pod, event->reason);
+            mst_setbacks_write_failed(engine, sent.pod, event->reason);
             give_up(engine, sent.pod, sent.state, event->reason);
         } else {
             advance(engine, w, false);

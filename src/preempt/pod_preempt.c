@@ -29,9 +29,11 @@ struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    if (p->write_failures.suspensions && x->now_ns < p->write_failures.resume_ns && !p->assigned)
-        return mst_arena_printf(x->arena, "not eligible because binding pod %.*s keeps failing.",
-                                MST_ARG(p->name));
+    if (p->setbacks.suspensions && x->now_ns < p->setbacks.resume_ns && !p->assigned)
+        return mst_arena_printf(x->arena, "not eligible because %s pod %.*s %s.",
+                                p->setbacks.by_writes ? "binding" : "earlier evictions for",
+                                MST_ARG(p->name),
+                                p->setbacks.by_writes ? "keeps failing" : "did not let it start");
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))
         return MST_STR_NONE;
     return mst_arena_printf(x->arena, "not eligible because %s.",

@@ -1,4 +1,4 @@
-/* A preemptor whose own writes keep failing, while its victims are replaced. */
+/* A preemptor that does not start, while its victims are replaced. */
 #include "device_host.h"
 #include "tap.h"
 
@@ -85,5 +85,63 @@ static void test_profile_upstream_goes_on(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_evictions_stop), T(test_repaired_pod_preempts_again),
+static void add_replica(struct host *h, int i)
+{
+    host_apply(h, mst_arena_printf(&h->arena,
+                                   "{apiVersion: v1, kind: Pod, metadata: {name: v%d, namespace: "
+                                   "default, labels: {app: v}}, spec: {containers: [{name: c, "
+                                   "image: i}]}}",
+                                   i)
+                      .p);
+    host_run(h);
+}
+
+/* Replaces each victim while it terminates, as a ReplicaSet does. Returns the newest replica. */
+static int replace_victims(struct host *h, int replica, int seconds)
+{
+    for (int elapsed = 0; elapsed < seconds; elapsed += 10) {
+        const char *name = mst_arena_printf(&h->arena, "v%d", replica).p;
+        host_wait(h, 10);
+        if (!mst_engine_cluster(h->engine)->pods.v[host_pod(h, name)].deleting)
+            continue;
+        add_replica(h, ++replica);
+        host_remove(h, MST_KIND_POD, name);
+    }
+    return replica;
+}
+
+/* The nomination keeps the replacement off one node, but not out of the zone. */
+static void test_futile_preemptions_stop(struct mst_test *t)
+{
+    for (int gang = 0; gang < 2; gang++) {
+        struct host *h = host_new(false);
+        for (int i = 1; i <= 2; i++)
+            host_apply(h, mst_arena_printf(&h->arena,
+                                           "{apiVersion: v1, kind: Node, metadata: {name: n%d, "
+                                           "labels: {zone: z}}, status: {allocatable: {cpu: 8, "
+                                           "pods: 9}}}",
+                                           i)
+                              .p);
+        add_replica(h, 0);
+        if (gang)
+            host_gang(h, "g", 1, "priorityClassName: p7");
+        host_add(h, (struct host_pod_spec){
+                        "a", "1", gang ? "g" : NULL,
+                        "affinity: {podAntiAffinity: "
+                        "{requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, "
+                        "labelSelector: {matchLabels: {app: v}}}]}}",
+                        .priority = 7 });
+        t_int(t, replace_victims(h, 0, 280), 3);
+        t_int(t, host_count(h, "PreemptionSuspended"), 1);
+        t_ok(t, host_count(h, "not eligible because earlier evictions for pod a did not let it"));
+        /* One victim after each of the suspensions of 5, 10 and 20 minutes. */
+        t_int(t, replace_victims(h, 3, 3600), 6);
+        host_remove(h, MST_KIND_POD, "v6");
+        host_wait(h, 11);
+        t_ok(t, host_saw(h, "bind default/a *"));
+        host_free(h);
+    }
+}
+
+MST_TEST_MAIN(T(test_futile_preemptions_stop), T(test_evictions_stop), T(test_repaired_pod_preempts_again),
               T(test_profile_upstream_goes_on))
