@@ -4,7 +4,7 @@
  * A half-evicted group is of no use to anybody. Its other pods go, too, once evictions work again,
  * whether or not the preemptor still needs their room.
  *
- * Invariants: profile muster alone; only pods that are still of the group and not on their way out.
+ * Invariants: profile muster alone; only pods that are not on their way out.
  * Not here:   which units were broken before the process was started (takeover.c).
  * Source:     spec/preemption.md 8, 14.
  */
@@ -20,10 +20,9 @@ static bool is_over(const struct mst_engine *engine, const struct mst_eviction *
     const struct mst_cluster *c = &engine->cluster;
     if (v->gone || !mst_eviction_same_pod(engine, v) || c->pods.v[v->pod].deleting)
         return true;
-    /* The units and rows of a foreign gang change as it shrinks or grows. For a team or a move,
-     * any gang can be a unit. */
-    const uint32_t group = c->pods.v[v->pod].group;
-    if (group != MST_ROW_NONE && (c->groups.v[group].adapted || e->for_team || e->move))
+    /* As a foreign gang shrinks or grows, its units and rows change, and it may have no group for a
+     * while. For a team or a move, any gang can be a unit. */
+    if (v->foreign || e->for_team || e->move)
         return false;
     return mst_pod_victim_unit(c, v->pod) != v->unit;
 }

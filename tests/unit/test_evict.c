@@ -646,6 +646,51 @@ static void test_a_broken_unit_heals(struct mst_test *t)
     host_free(h);
 }
 
+/* The pod may be a member again a moment later. */
+static void test_a_broken_foreign_gang_goes_on_without_its_group(struct mst_test *t)
+{
+    struct host *h = foreign_cluster(2);
+    foreign_pods(h, "ab", "labels: {" NAME ": g, " MIN ": '2'}", "nodeName: n0");
+    want(h, "2");
+    h->evictions = HOST_BINDS_HANG;
+    host_run(h);
+    host_delete(h, "a");
+    host_answer(h, h->last_eviction, NULL);
+    host_run(h);
+    t_int(t, host_count(h, "evict default/b"), 1);
+    host_remove(h, MST_KIND_POD, "high");
+    foreign_pods(h, "b", "labels: {}", "nodeName: n0");
+    host_run(h);
+    host_answer(h, h->last_eviction, "the server said no");
+    host_wait(h, 2);
+    t_int(t, host_count(h, "evict default/b"), 2);
+    host_free(h);
+}
+
+/* NodeResourcesFit rejects the node first, and does not care for new pods. */
+static void test_the_hints_of_a_hidden_rejecter_count(struct mst_test *t)
+{
+    for (int gang = 0; gang < 2; gang++) {
+        struct host *h = full(false, 1);
+        if (gang)
+            host_gang(h, "g", 1, "priorityClassName: p9");
+        host_add(h, (struct host_pod_spec){
+                        "high", "1", gang ? "g" : NULL,
+                        "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+                        "[{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: "
+                        "{app: db}}}]}}",
+                        .priority = 9 });
+        host_wait(h, 100);
+        t_bool(t, host_saw(h, "evict *"), false);
+        host_apply(h, "{apiVersion: v1, kind: Pod, metadata: {name: db, namespace: default, "
+                      "labels: {app: db}}, spec: {nodeName: n1, priorityClassName: p9, "
+                      "containers: [{name: c, image: i}]}}");
+        host_wait(h, 1);
+        t_ok(t, host_saw(h, "evict default/v0 *"));
+        host_free(h);
+    }
+}
+
 /* A unit of which nobody went stays as it is until somebody needs its room. */
 static void test_a_whole_unit_stays(struct mst_test *t)
 {
@@ -675,4 +720,4 @@ MST_TEST_MAIN(T(test_the_last_victim_goes_last), T(test_one_victim_is_the_last),
               T(test_the_last_victims_group_goes), T(test_the_wait_for_a_victim_ends),
               T(test_sync_failure), T(test_sync_failure_of_a_group), T(test_the_group_is_marked),
               T(test_lone_pods_mark_nothing), T(test_a_broken_unit_goes_on),
-              T(test_a_broken_unit_heals), T(test_a_whole_unit_stays))
+              T(test_a_broken_unit_heals), T(test_a_whole_unit_stays), T(test_a_broken_foreign_gang_goes_on_without_its_group), T(test_the_hints_of_a_hidden_rejecter_count))
