@@ -9,11 +9,18 @@ uint32_t mst_job_team(const struct mst_cluster *cluster, struct mst_ref job)
         return MST_ROW_NONE;
     if (!mst_ref_is_group(job))
         return mst_pod_team(cluster, job.row);
-    uint32_t team = MST_ROW_NONE, pod = mst_tree_first_pod(cluster, job.row);
-    for (; pod != MST_ROW_NONE && team == MST_ROW_NONE;
-         pod = mst_tree_next_pod(cluster, job.row, pod))
-        team = mst_pod_team(cluster, pod);
-    return team;
+    /* A pending member speaks for the job. Those of an earlier run may be in another queue. */
+    uint32_t started_in = MST_ROW_NONE, pod = mst_tree_first_pod(cluster, job.row);
+    for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(cluster, job.row, pod)) {
+        const bool pending = !cluster->pods.v[pod].assigned && !cluster->pods.v[pod].assumed;
+        if (!pending && started_in != MST_ROW_NONE)
+            continue;
+        const uint32_t team = mst_pod_team(cluster, pod);
+        if (pending && team != MST_ROW_NONE)
+            return team;
+        started_in = pending ? started_in : team;
+    }
+    return started_in;
 }
 
 int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref preemptor,

@@ -255,7 +255,8 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
         l->accounts[team].usage_generation = l->generation;
         for (uint32_t r = 0; r < l->counters.n; r++) {
             /* Once an unlent amount is in use, the jobs that it stopped lack nodes instead. */
-            if (l->accounts[team].of[r].usage < l->accounts[team].of[r].unlent)
+            const struct mst_balance *before = &l->accounts[team].of[r];
+            if (before->usage - before->lingering < before->unlent)
                 mst_group_log_add(&s->loosened, MST_TEAM_ROOT);
             const struct mst_load *load = &s->teams[team].loads[r];
             l->accounts[team].of[r].usage = load->used + load->lingering;

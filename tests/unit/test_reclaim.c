@@ -339,6 +339,37 @@ static void test_a_lingering_pod_uses_the_share(struct mst_test *t)
     host_free(h);
 }
 
+/* Once the unlent amount is in use, the job lacks nodes, and autoscalers must learn that. */
+static void test_a_lingering_pod_uses_no_unlent_amount(struct mst_test *t)
+{
+    struct host *h = start(3, QUEUE("a", 2, "unlent: {cpu: 1}") QUEUE("b", 0, ""));
+    add(h, (struct pod){ "a1", .node = 1 });
+    due_in(h, "a1", YEAR_S);
+    add(h, (struct pod){ "b", .requests = "cpu: 3" });
+    host_wait(h, 20);
+    t_ok(t, host_saw(h, "pod default/b NotReadyForScheduling: *"));
+    add(h, (struct pod){ .name = "a2" });
+    host_wait(h, 20);
+    t_ok(t, runs(h, "a2") && host_saw(h, "pod default/b Unschedulable: *"));
+    host_free(h);
+}
+
+static void test_a_restarted_gang_belongs_to_its_new_queue(struct mst_test *t)
+{
+    struct host *h = start(4, QUEUE("a", 2, "") QUEUE("b", 2, "") QUEUE("c", 0, ""));
+    host_gang(h, "g", 1, NULL);
+    add_many(h, 2, (struct pod){ .name = "c", .node = 3 });
+    add(h, (struct pod){ "a1", "g", .node = 1 });
+    add(h, (struct pod){ "b", "g", .spec = "schedulingGates: [{name: g}]" });
+    add(h, (struct pod){ "a2", "g", .node = 2 });
+    due_in(h, "a1", YEAR_S);
+    due_in(h, "a2", YEAR_S);
+    add(h, (struct pod){ "b", .group = "g" });
+    host_wait(h, 2);
+    t_ok(t, host_saw(h, "event default/c2 Preempted: Reclaimed by queue \"b\" for podgroup *"));
+    host_free(h);
+}
+
 static void test_a_pod_lingers_across_an_edit(struct mst_test *t)
 {
     struct host *h = start(4, EQUALS);
@@ -657,7 +688,7 @@ static void test_a_preemptor_is_requeued_when_its_old_claim_is_gone(struct mst_t
 
 MST_TEST_MAIN(
     T(test_who_may_reclaim), T(test_victims_learn_who_reclaimed),
-    T(test_unshared_resources_give_no_right), T(test_system_pods_preempt_by_priority),
+    T(test_a_restarted_gang_belongs_to_its_new_queue), T(test_unshared_resources_give_no_right), T(test_system_pods_preempt_by_priority),
     T(test_order_of_victims), T(test_the_largest_borrower_yields_first),
     T(test_a_borrower_spares_covered_units), T(test_one_teams_refusal_is_not_reused_for_another),
     T(test_a_disruption_budget_comes_before_the_order), T(test_only_entitled_members_evict),
@@ -670,7 +701,7 @@ MST_TEST_MAIN(
     T(test_only_entitled_jobs_ignore_a_reservation),
     T(test_a_job_that_becomes_entitled_is_requeued), T(test_the_victims_demand_holds),
     T(test_only_a_deletion_that_is_due_is_awaited), T(test_a_slow_victim_is_awaited_for_an_hour),
-    T(test_a_lingering_pod_uses_the_share), T(test_a_pod_lingers_across_an_edit),
+    T(test_a_lingering_pod_uses_the_share), T(test_a_lingering_pod_uses_no_unlent_amount), T(test_a_pod_lingers_across_an_edit),
     T(test_a_succeeded_pod_is_not_evicted), T(test_a_spare_exempt_member_leaves_no_broken_gang),
     T(test_a_marked_member_without_requests_protects_no_gang),
     T(test_a_borrower_is_not_nominated_for_a_lingering_pod),
