@@ -92,14 +92,28 @@ static int by_end(const void *a, const void *b, void *ctx)
     return (x->at_ns > y->at_ns) - (x->at_ns < y->at_ns);
 }
 
-/* What the job lacks under the team's limit, by counter. Returns in how many it lacks some. */
+/* What the queues below `team` and beside the leaf's path neither use nor lend. */
+static int64_t unlent_beside(const struct mst_share *s, uint32_t leaf, uint32_t team, uint32_t r)
+{
+    int64_t sum = 0;
+    for (uint32_t child = leaf; child != team; child = mst_parent_team(s, child))
+        sum += s->teams[mst_parent_team(s, child)].loads[r].idle_below -
+               s->teams[child].loads[r].idle;
+    return sum;
+}
+
+/* What the job lacks under the team's ceiling, by counter. Returns in how many it lacks some. */
 static uint32_t find_lack(const struct mst_share *s, uint32_t slot, uint32_t team, int64_t *lack)
 {
     const int64_t *next = s->jobs.v[slot].next;
     uint32_t count = 0;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         const struct mst_balance *b = &s->ledger.accounts[team].of[r];
-        lack[r] = next[r] && b->limit != MST_TEAM_UNLIMITED ? next[r] + b->usage - b->limit : 0;
+        const int64_t kept = s->has_unlent ? unlent_beside(s, s->jobs.v[slot].leaf, team, r) : 0;
+        const int64_t bound = team == MST_TEAM_ROOT && kept
+                                  ? MST_MIN(b->limit, s->ledger.counters.v[r].capacity)
+                                  : b->limit;
+        lack[r] = next[r] && bound != MST_TEAM_UNLIMITED ? next[r] + b->usage + kept - bound : 0;
         count += lack[r] > 0;
     }
     return count;
@@ -132,6 +146,15 @@ static int64_t estimate(struct mst_share *s, uint32_t slot, uint32_t team)
     }
     mst_vec_done(&ends);
     return lacking ? INT64_MAX : start_ns;
+}
+
+/* Room is of no use to a job that another ceiling on its path stops for good. */
+static int64_t estimate_start(struct mst_share *s, uint32_t slot, uint32_t team)
+{
+    MST_EACH_ANCESTOR (other, s, s->jobs.v[slot].leaf)
+        if (other != team && estimate(s, slot, other) == INT64_MAX)
+            return INT64_MAX;
+    return estimate(s, slot, team);
 }
 
 /* ---- reviews ---- */
@@ -212,7 +235,7 @@ static void review(struct mst_share *s, uint32_t team)
     }
     if (best.holder != MST_SLOT_NONE || old.holder != MST_SLOT_NONE)
         review_at(s, team, engine->now_ns + REVIEW_NS);
-    best.start_ns = best.holder == MST_SLOT_NONE ? INT64_MAX : estimate(s, best.holder, team);
+    best.start_ns = best.holder == MST_SLOT_NONE ? INT64_MAX : estimate_start(s, best.holder, team);
     best.holder = best.start_ns == INT64_MAX ? MST_SLOT_NONE : best.holder;
     best.review_ns = room->review_ns;
     *room = best;

@@ -439,6 +439,29 @@ static void test_a_gang_reserves_room_under_its_limit(struct mst_test *t)
     host_free(h);
 }
 
+/* The gang fits its own limit and its parent's, but never beside what `b` does not lend. */
+static void test_a_gang_that_unlent_amounts_stop_reserves_no_room(struct mst_test *t)
+{
+    static const char *const limits[][2] = { { "3", "9" }, { "9", "3" } };
+    for (size_t i = 0; i < MST_COUNT(limits); i++) {
+        struct host *h = start("", NULL, 4);
+        set_queues(h, TEXT(h,
+                           "{name: p, limit: {cpu: %s}, " ANY "}, "
+                           "{name: a, parent: p, limit: {cpu: %s}}, "
+                           "{name: b, parent: p, guarantee: {cpu: 2}, unlent: {cpu: 2}}",
+                           limits[i][0], limits[i][1]));
+        pods(h, "a", 1, "activeDeadlineSeconds: 3000");
+        host_run(h);
+        gang(h, "a-big", 3, 3);
+        host_wait(h, MINUTES(6));
+        end(h, "a0");
+        pod(h, "a-long", 1, "");
+        host_wait(h, 2);
+        t_ok(t, host_saw(h, "bind default/a-long n1"));
+        host_free(h);
+    }
+}
+
 static void test_nodes_are_reserved_only_while_a_job_can_backfill(struct mst_test *t)
 {
     struct host *h = start("", "{name: a, limit: {cpu: 4}, " ANY "}", 3);
@@ -639,7 +662,7 @@ MST_TEST_MAIN(
     T(test_an_edit_keeps_node_agents_exempt), T(test_devices_count_once_and_as_allocated),
     T(test_freed_capacity_goes_by_share), T(test_entitlement_then_queue_priority_outrank_pods),
     T(test_history_orders_and_survives_a_restart), T(test_the_history_of_the_largest_tree_is_read),
-    T(test_a_gang_reserves_room_under_its_limit), T(test_a_full_queue_reserves_no_nodes),
+    T(test_a_gang_reserves_room_under_its_limit), T(test_a_gang_that_unlent_amounts_stop_reserves_no_room), T(test_a_full_queue_reserves_no_nodes),
     T(test_nodes_are_reserved_only_while_a_job_can_backfill),
     T(test_each_leaf_gets_a_first_reservation), T(test_members_above_the_minimum_take_turns),
     T(test_a_partly_bound_gang_goes_before_other_queues),
