@@ -5,6 +5,7 @@
  *             transaction is open.
  */
 #include "engine/engine.h"
+#include "backlog/backlog.h"
 #include "base/sort.h"
 #include "config/adapter_args.h"
 #include "context/counts.h"
@@ -275,7 +276,8 @@ bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effec
     end_step(engine);
     /* A gang that gave up placeholders makes the others' quota due for review. */
     const bool adapts = engine->adapters && mst_adapters_deadline(engine->adapters) <= now_ns;
-    return tried || adapts || out->list.n > 0;
+    /* The choice of the next job follows the planning of reservations, and can make that due. */
+    return tried || adapts || out->list.n > 0 || mst_backlog_deadline(engine) <= now_ns;
 }
 
 void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effects *out)

@@ -157,9 +157,24 @@ static bool take_option(const char *flag, const char *value)
     return true;
 }
 
+/* Faults that no smaller test shows. A change of the generators gives a seed another world. */
+static void test_past_failures(struct mst_test *t)
+{
+    static const uint64_t seeds[] = {
+        6505, /* a step made the planning of reservations due, and reported no work */
+    };
+    struct tally tally = { 0 };
+    const bool known = take_option("--with", "queues");
+    mst_assert(known);
+    for (size_t i = 0; i < MST_COUNT(seeds); i++)
+        run_seed(seeds[i], false, &tally);
+    t_int(t, tally.failures, 0);
+}
+
 int main(int argc, char **argv)
 {
-    static const struct mst_test_entry tests[] = { T(test_engine_sim) };
+    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_past_failures) };
+    const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);
     (void)signal(SIGSEGV, say_seed);
@@ -170,5 +185,5 @@ int main(int argc, char **argv)
                 argv[1], argv[2]);
         return 2;
     }
-    return mst_test_main(argc, argv, tests, MST_COUNT(tests));
+    return mst_test_main(argc, argv, tests, count);
 }
