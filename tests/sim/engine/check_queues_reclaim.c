@@ -17,14 +17,33 @@ static struct sim_preemption *find_preemption(const struct sim *s, uint32_t cycl
     return NULL;
 }
 
-bool sim_may_be_victim(const struct sim *s, int pod)
+static bool was_candidate(const struct sim *s, const struct sim_preemption *x, int pod)
 {
-    for (uint32_t k = 0; k < s->evictions.n; k++) {
-        const struct sim_preemption *x = find_preemption(s, s->evictions.v[k].cycle);
-        if (x && x->step < s->steps && x->pods[pod].uid == s->world.pods[pod].uid &&
-            !x->pods[pod].protection)
+    return x && x->step < s->steps && x->pods[pod].uid == s->world.pods[pod].uid &&
+           !x->pods[pod].protection;
+}
+
+/* The last victim of a broken gang waits for a retry if an eviction before it has failed. */
+static bool may_follow_its_gang(const struct sim *s, int pod)
+{
+    const int group = s->world.pods[pod].group;
+    for (uint32_t k = 0; k < s->parts.n; k++) {
+        if (!s->parts.v[k].went || s->parts.v[k].group != group)
+            continue;
+        const struct sim_preemption *x = find_preemption(s, s->parts.v[k].cycle);
+        if (was_candidate(s, x, pod) && x->failed && (x->spare[group] <= 0 || x->spare[group] > SIM_PODS))
             return true;
     }
+    return false;
+}
+
+bool sim_may_be_victim(const struct sim *s, int pod)
+{
+    for (uint32_t k = 0; k < s->evictions.n; k++)
+        if (was_candidate(s, find_preemption(s, s->evictions.v[k].cycle), pod))
+            return true;
+    if (may_follow_its_gang(s, pod))
+        return true;
     return s->world.queues.on && (s->attempts[pod].victim || s->attempts[pod].released);
 }
 
@@ -136,4 +155,11 @@ static void effect(struct sim *s, const struct mst_effect *e)
     w->queues.evicted_ns = s->now;
 }
 
-const struct sim_check sim_check_queues_reclaim = { .effect = effect };
+static void answered(struct sim *s, mst_effect_kind kind, const struct sim_request *r, bool done)
+{
+    struct sim_preemption *x = kind == MST_EFFECT_EVICT ? find_preemption(s, r->cycle) : NULL;
+    if (x)
+        x->failed |= !done;
+}
+
+const struct sim_check sim_check_queues_reclaim = { .effect = effect, .answered = answered };

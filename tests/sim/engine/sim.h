@@ -93,6 +93,7 @@ struct sim_preemption {
     uint32_t cycle;
     uint64_t step;
     int preemptor;
+    bool failed;           /* one of its evictions did not happen */
     int spare[SIM_GROUPS]; /* the members that each gang can still lose */
     struct sim_candidate {
         uint32_t uid;           /* 0: it did not run */
