@@ -116,7 +116,7 @@ static bool fail(struct mst_engine *engine, uint32_t pod, const struct mst_frame
     if (no.asked)
         mst_count_preemption(engine, MST_ENTITY_POD, no.preemption.code);
     MST_CALL_HOOKS(pod_rejected, engine, pod, &no);
-    /* A node reports only its first rejecter. The hints of those behind it matter to a preemptor. */
+    /* A node reports only its first rejecter, but a preemptor needs the hints of the others. */
     if (no.failure.slots && engine->config->behaviour.complete_hints)
         no.failure.slots |= no.preemption.rejecters;
     if (no.preemption.code == MST_SUCCESS)

@@ -319,7 +319,7 @@ struct mst_dry_run {
     uint32_t unit_count;
     struct mst_reasons reasons;
     uint64_t rejecter; /* the bit of the slot that gave them, if one did */
-    bool lasting; /* follows from the row's own pods and nominations, and from budgets */
+    bool lasting;      /* follows from the row's own pods and nominations, and from budgets */
     bool proven; /* nothing better on this node; always true for profile upstream, which asks not */
 };
 /*

@@ -97,8 +97,8 @@ static int64_t unlent_beside(const struct mst_share *s, uint32_t leaf, uint32_t 
 {
     int64_t sum = 0;
     for (uint32_t child = leaf; child != team; child = mst_parent_team(s, child))
-        sum += s->teams[mst_parent_team(s, child)].loads[r].idle_below -
-               s->teams[child].loads[r].idle;
+        sum +=
+            s->teams[mst_parent_team(s, child)].loads[r].idle_below - s->teams[child].loads[r].idle;
     return sum;
 }
 

@@ -720,4 +720,6 @@ MST_TEST_MAIN(T(test_the_last_victim_goes_last), T(test_one_victim_is_the_last),
               T(test_the_last_victims_group_goes), T(test_the_wait_for_a_victim_ends),
               T(test_sync_failure), T(test_sync_failure_of_a_group), T(test_the_group_is_marked),
               T(test_lone_pods_mark_nothing), T(test_a_broken_unit_goes_on),
-              T(test_a_broken_unit_heals), T(test_a_whole_unit_stays), T(test_a_broken_foreign_gang_goes_on_without_its_group), T(test_the_hints_of_a_hidden_rejecter_count))
+              T(test_a_broken_unit_heals), T(test_a_whole_unit_stays),
+              T(test_a_broken_foreign_gang_goes_on_without_its_group),
+              T(test_the_hints_of_a_hidden_rejecter_count))

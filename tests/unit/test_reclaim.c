@@ -688,9 +688,10 @@ static void test_a_preemptor_is_requeued_when_its_old_claim_is_gone(struct mst_t
 
 MST_TEST_MAIN(
     T(test_who_may_reclaim), T(test_victims_learn_who_reclaimed),
-    T(test_a_restarted_gang_belongs_to_its_new_queue), T(test_unshared_resources_give_no_right), T(test_system_pods_preempt_by_priority),
-    T(test_order_of_victims), T(test_the_largest_borrower_yields_first),
-    T(test_a_borrower_spares_covered_units), T(test_one_teams_refusal_is_not_reused_for_another),
+    T(test_a_restarted_gang_belongs_to_its_new_queue), T(test_unshared_resources_give_no_right),
+    T(test_system_pods_preempt_by_priority), T(test_order_of_victims),
+    T(test_the_largest_borrower_yields_first), T(test_a_borrower_spares_covered_units),
+    T(test_one_teams_refusal_is_not_reused_for_another),
     T(test_a_disruption_budget_comes_before_the_order), T(test_only_entitled_members_evict),
     T(test_nothing_is_evicted_for_a_part), T(test_a_minimum_goes_with_its_surplus),
     T(test_a_tree_loses_its_spare_child), T(test_a_half_evicted_gang_is_completed),
@@ -701,8 +702,9 @@ MST_TEST_MAIN(
     T(test_only_entitled_jobs_ignore_a_reservation),
     T(test_a_job_that_becomes_entitled_is_requeued), T(test_the_victims_demand_holds),
     T(test_only_a_deletion_that_is_due_is_awaited), T(test_a_slow_victim_is_awaited_for_an_hour),
-    T(test_a_lingering_pod_uses_the_share), T(test_a_lingering_pod_uses_no_unlent_amount), T(test_a_pod_lingers_across_an_edit),
-    T(test_a_succeeded_pod_is_not_evicted), T(test_a_spare_exempt_member_leaves_no_broken_gang),
+    T(test_a_lingering_pod_uses_the_share), T(test_a_lingering_pod_uses_no_unlent_amount),
+    T(test_a_pod_lingers_across_an_edit), T(test_a_succeeded_pod_is_not_evicted),
+    T(test_a_spare_exempt_member_leaves_no_broken_gang),
     T(test_a_marked_member_without_requests_protects_no_gang),
     T(test_a_borrower_is_not_nominated_for_a_lingering_pod),
     T(test_a_preemptor_is_requeued_when_its_old_claim_is_gone))

@@ -143,5 +143,5 @@ static void test_futile_preemptions_stop(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_futile_preemptions_stop), T(test_evictions_stop), T(test_repaired_pod_preempts_again),
-              T(test_profile_upstream_goes_on))
+MST_TEST_MAIN(T(test_futile_preemptions_stop), T(test_evictions_stop),
+              T(test_repaired_pod_preempts_again), T(test_profile_upstream_goes_on))

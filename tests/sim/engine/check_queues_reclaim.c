@@ -31,7 +31,8 @@ static bool may_follow_its_gang(const struct sim *s, int pod)
         if (!s->parts.v[k].went || s->parts.v[k].group != group)
             continue;
         const struct sim_preemption *x = find_preemption(s, s->parts.v[k].cycle);
-        if (was_candidate(s, x, pod) && x->failed && (x->spare[group] <= 0 || x->spare[group] > SIM_PODS))
+        if (was_candidate(s, x, pod) && x->failed &&
+            (x->spare[group] <= 0 || x->spare[group] > SIM_PODS))
             return true;
     }
     return false;
