@@ -64,6 +64,15 @@ static bool holds_preemptors(const struct mst_engine *engine)
     return is_async(engine) || engine->config->behaviour.account_for_victims;
 }
 
+/* Lower nominations were made beside this pod's, and would only be made again. */
+static bool waits_as_before(const struct mst_engine *engine, const struct mst_preemptor *p,
+                            const struct mst_preemption *preemption)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    return engine->config->behaviour.clear_lower_nominations && !mst_ref_is_group(p->entity) &&
+           c->pods.v[p->entity.row].nominated == c->nodes.name[preemption->victims.node];
+}
+
 void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preemptor *p,
                             const struct mst_preemption *preemption)
 {
@@ -81,7 +90,8 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
         return;
     if (any)
         mst_eviction_sync_begin(engine, p, preemption);
-    mst_eviction_clear_lower(engine, p, preemption); /* also when all victims leave anyway */
+    if (any || !waits_as_before(engine, p, preemption))
+        mst_eviction_clear_lower(engine, p, preemption); /* also when all victims leave anyway */
 }
 
 /* What is said about every victim. */

@@ -3,6 +3,7 @@
  */
 #include "health/release.h"
 
+#include "backlog/backlog.h"
 #include "cluster/budgets.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
@@ -67,6 +68,8 @@ void mst_release(struct mst_engine *engine, uint32_t group, uint32_t profile, st
          pod = mst_tree_next_pod(c, group, pod)) {
         if (is_victim(c, pod)) {
             mst_eviction_rest_add(engine, e, pod);
+            if (c->victim_rule) /* parked jobs of other team queues may wait for it from now on */
+                mst_backlog_recount_node(engine, c->pods.v[pod].node);
         } else if (c->pods.v[pod].nominated != MST_SYM_NONE) {
             mst_engine_end_nomination(engine, pod);
         }
