@@ -223,6 +223,10 @@ static void step(struct sim *s)
         struct tally t = tally_of(s, i);
         const struct sim_members m = sim_members_of(s, i);
         t.have = may_run(s, i, t) ? INT32_MAX : 0;
+        /* Members that rightly join a running foreign gang singly outlast its PodGroup. */
+        t.overtaken |= t.have && t.decided < s->steps && !w->groups[i].live &&
+                       w->groups[i].form != SIM_NATIVE &&
+                       !sim_suffice(&w->groups[i], sim_plus(m.live, m.preparing));
         check(s, &w->groups[i],
               mst_arena_printf(&w->event, "g%d (%d live, %d succeeded, minimum %d)", i,
                                sim_total(m.live), sim_total(m.succeeded), w->groups[i].min),
