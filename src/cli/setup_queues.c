@@ -220,7 +220,12 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
         mst_doc_set_str(&arena, queues, "reclaim", mst_str_of(reclaim));
     if (!off)
         put_argument(root, queues, &arena);
-    return replace_config(setup, root) ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+    if (!replace_config(setup, root))
+        return MST_EXIT_BAD_INPUT;
+    if (!off && mst_config_queues(&setup->config).source == MST_TEAMS_OFF)
+        return mst_usage_error(args->command, "flag --queues: team queues need the plugin "
+                                              "GangScheduling, which the first profile lacks");
+    return MST_EXIT_OK;
 }
 
 int mst_setup_queues_apply(struct mst_setup *setup, const struct mst_args *args)

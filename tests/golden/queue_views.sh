@@ -152,6 +152,8 @@ plain 0 'profile upstream ignores them' simulate -f system.yaml --profile upstre
 plain 3 'limit 8' explain -f system.yaml --config config.yaml --queues ConfigMap
 sed 's/}$/, profiles: [null]}/' config.yaml >null.yaml
 plain 3 'limit 8' explain -f system.yaml --config null.yaml --queues ConfigMap
+sed 's/}$/, profiles: [{plugins: {multiPoint: {disabled: [{name: GangScheduling}]}}}]}/' config.yaml >plain.yaml
+plain 2 'team queues need the plugin GangScheduling' simulate --config plain.yaml --queues open.yaml
 plain 3 'all jobs are held' simulate --queues ConfigMap
 plain 2 'profile upstream has no team queues' simulate --profile upstream --queues open.yaml
 plain 2 'needs --queues' simulate --reclaim Share
