@@ -7,6 +7,9 @@
     {{- range $object.subjects }}
       {{- $_ := set . "namespace" $.Release.Namespace }}
     {{- end }}
+    {{- if and (eq $queues.source "KAI") (eq $object.kind "ClusterRole") }}
+      {{- $_ := set $object "rules" (slice $object.rules 0 1) }}
+    {{- end }}
     {{- if or (ne $queues.source "ConfigMap") (not (hasPrefix "Cluster" $object.kind)) }}
       {{- include "muster.object" (list $ $object $namespace) }}
     {{- end }}

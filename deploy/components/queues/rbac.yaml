@@ -29,7 +29,7 @@ subjects:
   name: muster
   namespace: kube-system
 ---
-# Only for the sources Volcano and KAI.
+# Only for the sources Volcano and KAI; the second rule only for Volcano.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
