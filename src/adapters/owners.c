@@ -199,9 +199,7 @@ static void regroup(struct mst_adapters *a, const struct mst_known_owner *owner)
 
 static void keep(struct mst_known_owner *owner, struct mst_buf *to, struct mst_str text)
 {
-    to->n = 0;
-    if (text.n)
-        mst_buf_str(to, text);
+    mst_buf_set(to, text);
     owner->version = mst_hash_mix(owner->version, text.n ? mst_hash(text.p, text.n) : 0);
 }
 

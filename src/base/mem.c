@@ -250,6 +250,13 @@ void mst_buf_str(struct mst_buf *buf, struct mst_str s)
     mst_buf_add(buf, s.p, s.n);
 }
 
+void mst_buf_set(struct mst_buf *buf, struct mst_str s)
+{
+    buf->n = 0;
+    if (s.n)
+        mst_buf_str(buf, s);
+}
+
 void mst_buf_text(struct mst_buf *buf, const char *text)
 {
     mst_buf_add(buf, text, strlen(text));

@@ -93,6 +93,8 @@ struct mst_buf {
 void mst_buf_done(struct mst_buf *buf);
 void mst_buf_add(struct mst_buf *buf, const void *bytes, size_t n);
 void mst_buf_str(struct mst_buf *buf, struct mst_str s);
+/* Replaces the contents. `s` may be absent, and must not lie in the buffer. */
+void mst_buf_set(struct mst_buf *buf, struct mst_str s);
 void mst_buf_text(struct mst_buf *buf, const char *text);
 /* Makes room for n more bytes, for writers that fill buf->p + buf->n themselves. */
 void mst_buf_reserve(struct mst_buf *buf, size_t n);

@@ -35,7 +35,8 @@ static void emit_write(struct mst_engine *engine, const struct mst_object_name *
                               .write = { .op = op, .json.body = keep(engine, json) } });
 }
 
-void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history)
+void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history,
+                            struct mst_str document)
 {
     const struct mst_queue_args given = mst_config_queues(engine->config);
     MST_AUTO(mst_buf) args = { 0 };
@@ -52,6 +53,8 @@ void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history)
     mst_cfg_put_text(&w, MST_QUEUE_ARGS_KEY, mst_buf_span(&args));
     if (history.p)
         mst_cfg_put_text(&w, MST_QUEUE_USAGE_KEY, history);
+    if (document.p)
+        mst_cfg_put_text(&w, MST_QUEUES_VALID_KEY, document);
     mst_jw_object_end(&w);
     mst_jw_object_end(&w);
     const struct mst_object_name object = { .kind = MST_KIND_CONFIG_MAP,

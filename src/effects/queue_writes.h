@@ -14,10 +14,11 @@ struct mst_object_name {
 };
 
 /*
- * Writes the ConfigMap MST_QUEUE_USAGE_NAME: the history, unless it is absent, and the argument
- * `queues`. The effect has no namespace; the driver knows it.
+ * Writes the ConfigMap MST_QUEUE_USAGE_NAME: the argument `queues`, and the history and the last
+ * valid document unless they are absent. The effect has no namespace; the driver knows it.
  */
-void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history);
+void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history,
+                            struct mst_str document);
 /* A merge patch of a Queue's status. */
 void mst_effect_queue_status(struct mst_engine *engine, const struct mst_object_name *queue,
                              struct mst_str json);

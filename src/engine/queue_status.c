@@ -2,6 +2,7 @@
  * queue_status.c - what the leader reports on the objects of team queues.
  *
  * Commands cannot read the scheduler's configuration, so it publishes the argument `queues`.
+ * Beside it goes a copy of the last valid document.
  */
 #include "adapters/admission.h"
 #include "api/queue_objects.h"
@@ -13,7 +14,8 @@
 #include "share/report.h"
 
 struct mst_queue_status {
-    struct mst_buf args, history;    /* of the usage ConfigMap, until the takeover */
+    struct mst_buf args, history, copy; /* of the usage ConfigMap, as of the takeover */
+    uint64_t generation; /* of the tree, plus 1, when `args` and `copy` were last compared */
     struct mst_allocated *allocated; /* both NULL unless the source is Volcano */
     struct mst_enqueue *enqueue;
     int64_t deadline_ns;
@@ -21,10 +23,7 @@ struct mst_queue_status {
 
 static void keep_key(struct mst_buf *to, const struct mst_value *data, const char *key)
 {
-    const struct mst_str text = mst_value_text(mst_value_member(data, mst_str_of(key)), "");
-    to->n = 0;
-    if (text.n)
-        mst_buf_str(to, text);
+    mst_buf_set(to, mst_value_text(mst_value_member(data, mst_str_of(key)), ""));
 }
 
 static void other_object(struct mst_engine *engine, const struct mst_object *object, bool exists)
@@ -34,6 +33,7 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
         mst_str_is(object->u.meta.name, MST_QUEUE_USAGE_NAME)) {
         keep_key(&s->args, exists ? object->u.foreign.spec : NULL, MST_QUEUE_ARGS_KEY);
         keep_key(&s->history, exists ? object->u.foreign.spec : NULL, MST_QUEUE_USAGE_KEY);
+        keep_key(&s->copy, exists ? object->u.foreign.spec : NULL, MST_QUEUES_VALID_KEY);
     }
     if (s->allocated) {
         mst_allocated_object(s->allocated, engine->syms, object, exists);
@@ -41,20 +41,32 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
     }
 }
 
-static void take_over(struct mst_engine *engine)
+static void publish(struct mst_engine *engine)
 {
     struct mst_queue_status *s = engine->queue_status;
+    const uint64_t generation = mst_team_store_generation(mst_share_store(engine)) + 1;
+    if (s->generation == generation)
+        return;
+    s->generation = generation;
     const struct mst_queue_args args = mst_config_queues(engine->config);
+    const struct mst_str copy = mst_team_store_copy(mst_share_store(engine));
     MST_AUTO(mst_buf) text = { 0 };
     mst_queue_args_write(&args, &(struct mst_json_writer){ .out = &text });
-    if (!mst_str_eq(mst_buf_span(&text), mst_buf_span(&s->args)))
-        mst_effect_queue_usage(engine, s->history.n ? mst_buf_span(&s->history) : MST_STR_NONE);
+    if (mst_str_eq(mst_buf_span(&text), mst_buf_span(&s->args)) &&
+        mst_str_eq(copy, mst_buf_span(&s->copy)))
+        return;
+    mst_buf_set(&s->args, mst_buf_span(&text));
+    mst_buf_set(&s->copy, copy);
+    const struct mst_str own = mst_share_stored_history(engine);
+    const struct mst_str history = own.n ? own : mst_buf_span(&s->history);
+    mst_effect_queue_usage(engine, history.n ? history : MST_STR_NONE, copy);
 }
 
 static void poll(struct mst_engine *engine)
 {
     struct mst_queue_status *s = engine->queue_status;
     struct mst_team_warning w;
+    publish(engine);
     while (mst_team_store_next_warning(mst_share_store(engine), &w))
         mst_effect_warning(engine, &(struct mst_object_name){ w.kind, w.ns, w.name, w.uid },
                            w.reason, w.note);
@@ -92,6 +104,7 @@ static void done(struct mst_engine *engine)
     struct mst_queue_status *s = engine->queue_status;
     mst_buf_done(&s->args);
     mst_buf_done(&s->history);
+    mst_buf_done(&s->copy);
     mst_allocated_free(s->allocated);
     mst_enqueue_free(s->enqueue);
     mst_free(s);
@@ -101,7 +114,7 @@ const struct mst_policy mst_queue_status_policy = {
     .init = init,
     .done = done,
     .other_object = other_object,
-    .take_over = take_over,
+    .take_over = publish,
     .poll = poll,
     .deadline = deadline,
 };

@@ -92,8 +92,8 @@ static void follow_usage(struct mst_share *s)
 
 static void store(struct mst_share *s)
 {
-    MST_AUTO(mst_buf) text = { 0 };
-    struct mst_json_writer w = { .out = &text };
+    struct mst_json_writer w = { .out = &s->history.written };
+    s->history.written.n = 0;
     mst_jw_object_begin(&w);
     mst_jw_key(&w, "time");
     mst_jw_int(&w, s->history.at_s);
@@ -111,7 +111,8 @@ static void store(struct mst_share *s)
     }
     mst_jw_object_end(&w);
     mst_jw_object_end(&w);
-    mst_effect_queue_usage(s->engine, mst_buf_span(&text));
+    mst_effect_queue_usage(s->engine, mst_buf_span(&s->history.written),
+                           mst_team_store_copy(s->store));
     s->history.written_ns = s->engine->now_ns;
     s->history.write_ns = INT64_MAX;
 }

@@ -14,6 +14,11 @@ struct mst_team_store *mst_share_store(const struct mst_engine *engine)
     return engine->share ? engine->share->store : NULL;
 }
 
+struct mst_str mst_share_stored_history(const struct mst_engine *engine)
+{
+    return mst_buf_span(&engine->share->history.written);
+}
+
 static struct mst_share_queue describe(struct mst_share *s, uint32_t team, struct mst_arena *arena)
 {
     const struct mst_ledger *l = &s->ledger;

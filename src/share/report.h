@@ -13,6 +13,8 @@
 bool mst_share_is_on(const struct mst_engine *engine);
 /* NULL if queues are off. */
 struct mst_team_store *mst_share_store(const struct mst_engine *engine);
+/* The history that this leader has stored last; empty if it has stored none. */
+struct mst_str mst_share_stored_history(const struct mst_engine *engine);
 
 struct mst_share_resource {
     struct mst_str name; /* "cpu", "nvidia.com/gpu", "deviceclass/NAME" */

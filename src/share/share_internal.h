@@ -218,6 +218,7 @@ struct mst_share {
         int64_t ranked_s, factor; /* the second of the last poll, and the decay until then */
         uint64_t generation, capacity_generation;
         int64_t write_ns, written_ns;
+        struct mst_buf written;                  /* the stored form, as of then */
         MST_VEC(struct mst_usage_record) stored; /* read, and not applied yet */
         int64_t stored_s;
         bool unreadable;

@@ -45,6 +45,7 @@ static void done(struct mst_engine *engine)
     mst_vec_done(&s->trial.pods);
     mst_vec_done(&s->trial.amounts);
     mst_vec_done(&s->history.stored);
+    mst_buf_done(&s->history.written);
     mst_map_done(&s->closed_nodes);
     mst_map_done(&s->node_amounts);
     mst_arena_done(&s->scratch);

@@ -12,6 +12,8 @@
 #include "teams/document.h"
 #include "teams/draft.h"
 
+enum { COPY_MAX = 256 << 10 }; /* it shares a ConfigMap of 1 MiB with the history */
+
 struct source_object {
     mst_sym ns;
     struct mst_buf name, uid, text;
@@ -28,6 +30,9 @@ struct mst_team_store {
     bool stale;          /* foreign objects have changed since `tree` was built */
     uint32_t warning_at; /* the iteration over `objects` for warnings; UINT32_MAX: none is due */
     struct mst_buf error;
+    struct mst_buf valid; /* the document of `next`, else of `tree` */
+    struct mst_buf copy;  /* the last valid one of some leader */
+    bool has_key;         /* the ConfigMap has MST_QUEUES_KEY */
 };
 
 static struct source_object *object_at(uint64_t value)
@@ -44,13 +49,6 @@ mst_kind mst_team_source_kind(mst_team_source source)
     case MST_TEAMS_KAI: return MST_KIND_KAI_QUEUE;
     }
     return MST_KIND_UNKNOWN;
-}
-
-static void assign(struct mst_buf *to, struct mst_str text)
-{
-    to->n = 0;
-    if (text.n)
-        mst_buf_str(to, text);
 }
 
 static void report_absence(struct mst_team_store *store)
@@ -95,6 +93,8 @@ void mst_team_store_free(struct mst_team_store *store)
     mst_team_tree_free(store->tree);
     mst_team_tree_free(store->previous);
     mst_buf_done(&store->error);
+    mst_buf_done(&store->valid);
+    mst_buf_done(&store->copy);
     mst_free(store);
 }
 
@@ -102,7 +102,7 @@ static void warn(struct source_object *o, const char *reason, struct mst_str not
 {
     if (mst_str_eq(mst_buf_span(&o->warning), note))
         return;
-    assign(&o->warning, note);
+    mst_buf_set(&o->warning, note);
     o->reason = note.n ? reason : NULL;
 }
 
@@ -120,20 +120,31 @@ static void describe_errors(struct mst_team_store *store, const struct mst_diags
         mst_buf_printf(&store->error, " (and %u more)", diags->error_count - 1);
 }
 
-static void read_document(struct mst_team_store *store, struct source_object *o, bool has_key)
+static bool adopt(struct mst_team_store *store, struct mst_str document, struct mst_diags *diags)
+{
+    struct mst_team_tree *tree = mst_team_document_read(store->syms, document, diags);
+    if (!tree)
+        return false;
+    mst_team_tree_free(store->next);
+    store->next = tree;
+    mst_buf_set(&store->valid, document);
+    return true;
+}
+
+static void read_document(struct mst_team_store *store, struct source_object *o)
 {
     MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_team_tree *tree =
-        has_key ? mst_team_document_read(store->syms, mst_buf_span(&o->text), &diags) : NULL;
     store->error.n = 0;
-    if (tree) {
-        mst_team_tree_free(store->next);
-        store->next = tree;
+    if (store->has_key && adopt(store, mst_buf_span(&o->text), &diags)) {
         warn(o, NULL, MST_STR(""));
         return;
     }
+    if (!store->next && !store->tree && store->copy.n) {
+        MST_AUTO(mst_diags) ignored = { 0 };
+        (void)adopt(store, mst_buf_span(&store->copy), &ignored);
+    }
     mst_buf_text(&store->error, "the ConfigMap " MST_QUEUES_NAME " is invalid: ");
-    if (has_key)
+    if (store->has_key)
         describe_errors(store, &diags);
     else
         mst_buf_text(&store->error, "data has no key " MST_QUEUES_KEY);
@@ -142,6 +153,26 @@ static void read_document(struct mst_team_store *store, struct source_object *o,
                           store->next || store->tree ? "the last valid queues stay in force"
                                                      : "jobs are held",
                           MST_ARG(mst_buf_span(&store->error))));
+}
+
+/* Returns whether the copy may have replaced an invalid document. */
+static bool take_copy(struct mst_team_store *store, const struct mst_value *data)
+{
+    uint64_t o;
+    mst_buf_set(&store->copy,
+                mst_value_text(mst_value_member(data, MST_STR(MST_QUEUES_VALID_KEY)), ""));
+    if (store->next || store->tree || !store->copy.n ||
+        !mst_map_get(&store->objects, MST_STR(MST_QUEUES_NAME), &o))
+        return false;
+    store->warning_at = 0;
+    read_document(store, object_at(o));
+    return true;
+}
+
+struct mst_str mst_team_store_copy(const struct mst_team_store *store)
+{
+    const struct mst_buf *document = store->next || store->tree ? &store->valid : &store->copy;
+    return document->n && document->n <= COPY_MAX ? mst_buf_span(document) : MST_STR_NONE;
 }
 
 /* ---- foreign Queues ---- */
@@ -239,9 +270,11 @@ bool mst_team_store_object(struct mst_team_store *store, const struct mst_object
 {
     const struct mst_foreign_group *given = &object->u.foreign;
     const bool native = store->source == MST_TEAMS_CONFIG_MAP;
-    if (object->kind != mst_team_source_kind(store->source) ||
-        (native && !mst_str_is(given->meta.name, MST_QUEUES_NAME)))
+    if (object->kind != mst_team_source_kind(store->source))
         return false;
+    if (native && !mst_str_is(given->meta.name, MST_QUEUES_NAME))
+        return mst_str_is(given->meta.name, MST_QUEUE_USAGE_NAME) &&
+               take_copy(store, exists ? given->spec : NULL);
     store->warning_at = 0;
     if (!exists)
         return remove_object(store, &given->meta);
@@ -249,7 +282,7 @@ bool mst_team_store_object(struct mst_team_store *store, const struct mst_object
     const struct mst_str document =
         mst_value_text(mst_value_member(given->spec, MST_STR(MST_QUEUES_KEY)), "");
     if (native)
-        assign(&text, document);
+        mst_buf_set(&text, document);
     else
         write_queue(given, &text);
     uint64_t found;
@@ -257,14 +290,15 @@ bool mst_team_store_object(struct mst_team_store *store, const struct mst_object
     struct source_object *o = known ? object_at(found) : mst_calloc(1, sizeof(*o));
     mst_map_set(&store->objects, given->meta.name, (uintptr_t)o);
     o->ns = given->meta.namespace_;
-    assign(&o->name, given->meta.name);
-    assign(&o->uid, given->meta.uid);
+    mst_buf_set(&o->name, given->meta.name);
+    mst_buf_set(&o->uid, given->meta.uid);
     if (known && text.n && mst_str_eq(mst_buf_span(&o->text), mst_buf_span(&text)))
         return false;
-    assign(&o->text, mst_buf_span(&text));
+    mst_buf_set(&o->text, mst_buf_span(&text));
     store->stale = !native;
+    store->has_key = document.p != NULL;
     if (native)
-        read_document(store, o, document.p != NULL);
+        read_document(store, o);
     return true;
 }
 

@@ -35,6 +35,12 @@ uint64_t mst_team_store_generation(struct mst_team_store *store);
  */
 struct mst_str mst_team_store_error(struct mst_team_store *store);
 
+/*
+ * The document to store as MST_QUEUES_VALID_KEY, for a scheduler that starts while the ConfigMap
+ * is invalid. An absent span if there is none, or if it is too large. Valid until the next object.
+ */
+struct mst_str mst_team_store_copy(const struct mst_team_store *store);
+
 #define MST_REASON_INVALID_QUEUE "InvalidQueue"
 
 /* A warning about an object, for an Event. Valid until the next call of the store. */

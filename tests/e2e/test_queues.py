@@ -17,6 +17,7 @@ CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps"
 LONG_LEASE = ("--leader-elect-lease-duration=120s", "--leader-elect-renew-deadline=100s",
               "--leader-elect-retry-period=1s")
 LABEL = "scheduling.muster/queue"
+KAI_QUEUES = ("scheduling.run.ai", "v2")
 
 
 def set_document(env: Env, text: str) -> None:
@@ -125,7 +126,7 @@ def queues_leader_killed(env: Env) -> None:
         env.check_room()
 
 
-@test("queues are edited live; an invalid edit and a changed label leave the limit in force")
+@test("queues are edited live; an invalid edit and a changed label leave the limit in force, also after a restart")
 def queues_edited(env: Env) -> None:
     def invalid_events() -> list[str]:
         events = env.api.items("/apis/events.k8s.io/v1/namespaces/kube-system/events")
@@ -154,9 +155,13 @@ def queues_edited(env: Env) -> None:
             wait_held(env, "three", "limit 8")
         with env.scheduler():
             add_pod(env, "four", "a")
-            wait_held(env, "four", "line 2 of queues.yaml")
-            set_queues(env, a={"limit": nodes(2)}, b={})
             wait_held(env, "four", "used 8")
+        env.api.delete(f"{CONFIG_MAPS}/muster-queue-usage")
+        with env.scheduler():
+            add_pod(env, "five", "a")
+            wait_held(env, "five", "line 2 of queues.yaml")
+            set_queues(env, a={"limit": nodes(2)}, b={})
+            wait_held(env, "five", "used 8")
             assert len(env.bound()) == 2
         env.check_permissions()
 
@@ -197,3 +202,27 @@ def queues_of_volcano(env: Env) -> None:
         finally:
             for plural in ("queues", "podgroups"):
                 env.plane.kubectl("delete", "crd", f"{plural}.{VOLCANO[0]}", "--ignore-not-found")
+
+
+@test("KAI's Queues: a limit holds a pod until the Queue is edited")
+def queues_of_kai(env: Env) -> None:
+    def resources(count: int) -> dict[str, Any]:
+        unlimited = {"quota": -1, "limit": -1}
+        return {"resources": {"cpu": {"quota": 0, "limit": 1000 * count * CPU}, "memory": unlimited, "gpu": unlimited}}
+
+    with team_queues(env):
+        try:
+            queues = install(env, *KAI_QUEUES, "Queue", "Cluster")
+            env.api.create(queues, {"apiVersion": "/".join(KAI_QUEUES), "kind": "Queue", "metadata": {"name": "q"},
+                                    "spec": resources(1)})
+            env.configuration = env.configuration.replace("source: ConfigMap", "source: KAI")
+            with env.scheduler():
+                add_pod(env, "one", "q")
+                env.wait_bound(1)
+                add_pod(env, "two", "q")
+                wait_held(env, "two", "limit 4")
+                env.api.patch(f"{queues}/q", {"spec": resources(2)})
+                env.wait_bound(1, "two")
+            env.check_permissions()
+        finally:
+            env.plane.kubectl("delete", "crd", f"queues.{KAI_QUEUES[0]}", "--ignore-not-found")

@@ -231,6 +231,39 @@ static void test_teams_last_valid_document_stays(struct mst_test *t)
     fixture_done(&f);
 }
 
+static bool set_copy(struct fixture *f, const char *document)
+{
+    return send(f,
+                mst_arena_printf(&f->arena,
+                                 "{apiVersion: v1, kind: ConfigMap, metadata: {name: "
+                                 "muster-queue-usage}, data: {last-valid.yaml: '%s'}}",
+                                 document),
+                true);
+}
+
+static void test_teams_stored_copy_replaces_an_invalid_document(struct mst_test *t)
+{
+    for (int copy_first = 0; copy_first < 2; copy_first++) {
+        struct fixture f = fixture_of(MST_TEAMS_CONFIG_MAP);
+        if (copy_first)
+            t_ok(t, !set_copy(&f, "[{name: old}]") && !mst_team_store_tree(f.store));
+        t_ok(t, set_document(&f, "[{}]"));
+        if (!copy_first) {
+            t_ok(t, set_copy(&f, "[{}]") && !mst_team_store_tree(f.store));
+            t_ok(t, set_copy(&f, "[{name: old}]"));
+        }
+        t_ok(t, team(&f, "old") && mst_team_store_error(f.store).n);
+        t_str(t, warnings(&f),
+              "InvalidQueue: the last valid queues stay in force, because the ConfigMap "
+              "muster-queues is invalid: line 1 of queues.yaml: name: required\n");
+        t_ok(t, set_document(&f, "[{name: new}]"));
+        t_ok(t, !set_copy(&f, "[{name: old}]") && set_document(&f, "[1]"));
+        t_ok(t, team(&f, "new") && !team(&f, "old"));
+        t_ok(t, mst_str_is(mst_team_store_copy(f.store), "[{name: new}]"));
+        fixture_done(&f);
+    }
+}
+
 struct access_case {
     const char *ns, *named, *label, *leaf;
     mst_team_hold hold;
@@ -353,5 +386,6 @@ static void test_teams_kai(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_teams_document), T(test_teams_document_errors), T(test_teams_depth_is_limited),
-              T(test_teams_last_valid_document_stays), T(test_teams_access), T(test_teams_volcano),
-              T(test_teams_kai))
+              T(test_teams_last_valid_document_stays),
+              T(test_teams_stored_copy_replaces_an_invalid_document), T(test_teams_access),
+              T(test_teams_volcano), T(test_teams_kai))

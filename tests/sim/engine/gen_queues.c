@@ -4,6 +4,7 @@
  *
  * Jobs mostly name q0 to q2. The queues q3 and q4 are their parents, if they have any.
  */
+#include "codec/doc.h"
 #include "queues.h"
 
 #define LABEL "scheduling.muster/queue"
@@ -121,6 +122,11 @@ static const char *const faults[] = {
     "- {name: a\\n",
 };
 
+static struct mst_str data_of(const struct mst_object *map, const char *key)
+{
+    return mst_value_text(mst_value_member(map->u.foreign.spec, mst_str_of(key)), "");
+}
+
 static void send_document(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -135,13 +141,19 @@ static void send_document(struct sim *s)
     }
     mst_buf_text(&text, all->fault ? all->fault : text.n ? "" : "[]");
     sim_trace(s, "  %s queues %s\n", all->deleted ? "remove" : "set", all->fault ? all->fault : "");
-    if (!all->fault && !all->deleted)
+    struct mst_object *map =
+        sim_object(w,
+                   "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'muster-queues'},"
+                   "'data':{'queues.yaml':'%.*s'}}",
+                   MST_ARG(mst_buf_span(&text)));
+    if (!all->fault && !all->deleted) {
+        struct sim_queue_version version = { .text = mst_arena_str(&w->arena,
+                                                                   data_of(map, "queues.yaml")) };
+        memcpy(version.declared, all->declared, sizeof(version.declared));
+        mst_vec_push(&all->versions, version);
         sim_queues_enforce(w, all->declared);
-    sim_send(s, all->deleted ? MST_EVENT_REMOVE : MST_EVENT_SET,
-             sim_object(w,
-                        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'muster-queues'},"
-                        "'data':{'queues.yaml':'%.*s'}}",
-                        MST_ARG(mst_buf_span(&text))));
+    }
+    sim_send(s, all->deleted ? MST_EVENT_REMOVE : MST_EVENT_SET, map);
 }
 
 static void adopt_orphans(struct sim_queue *v)
@@ -338,10 +350,15 @@ static void send_history(struct sim *s)
     struct mst_object *o = sim_object(
         w, "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'muster-queue-usage'}}");
     o->u.foreign.spec = mst_value_get(body, "data");
+    const struct mst_str copy = data_of(o, "last-valid.yaml");
+    const struct sim_queues *all = &w->queues;
+    for (uint32_t i = 0; all->fault && !all->in_force && i < all->versions.n; i++)
+        if (mst_str_eq(copy, all->versions.v[i].text))
+            sim_queues_enforce(w, all->versions.v[i].declared);
     sim_send(s, MST_EVENT_SET, o);
 }
 
-/* A new leader has no last valid document. */
+/* A new leader has only the stored copy of the last valid document. */
 static void list(struct sim *s)
 {
     struct sim_queues *all = &s->world.queues;

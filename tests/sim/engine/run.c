@@ -101,6 +101,7 @@ void sim_done(struct sim *s)
     mst_vec_done(&s->preemptions);
     mst_vec_done(&s->world.claims);
     mst_vec_done(&s->world.orders);
+    mst_vec_done(&s->world.queues.versions);
     mst_arena_done(&s->world.arena);
     mst_arena_done(&s->world.event);
     mst_arena_done(&s->pry_arena);

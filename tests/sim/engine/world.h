@@ -221,6 +221,11 @@ struct sim_queue {
 
 enum sim_reclaim { SIM_RECLAIM_NEVER, SIM_RECLAIM_GUARANTEE, SIM_RECLAIM_SHARE };
 
+struct sim_queue_version {
+    struct mst_str text;
+    struct sim_queue declared[SIM_CLUSTER];
+};
+
 struct sim_queues {
     bool on, recreates;
     enum sim_reclaim reclaim;
@@ -230,6 +235,7 @@ struct sim_queues {
     struct sim_queue declared[SIM_CLUSTER];
     const char *fault; /* lines that make it invalid, or NULL */
     bool deleted;
+    MST_VEC(struct sim_queue_version) versions; /* the valid ones */
     /* The last valid document that this scheduler has seen, with all that is inherited. */
     bool in_force;
     struct sim_queue v[SIM_CLUSTER + 1];
