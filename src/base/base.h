@@ -65,6 +65,22 @@ static inline bool mst_str_has_prefix(struct mst_str s, const char *prefix)
     return s.n >= n && (n == 0 || memcmp(s.p, prefix, n) == 0);
 }
 
+/* The first occurrence of `part`, or NULL. */
+static inline const char *mst_str_find(struct mst_str s, const char *part)
+{
+    return s.n ? memmem(s.p, s.n, part, strlen(part)) : NULL;
+}
+
+static inline bool mst_str_contains(struct mst_str s, const char *part)
+{
+    return mst_str_find(s, part) != NULL;
+}
+
+static inline const char *mst_plural(uint64_t n)
+{
+    return n == 1 ? "" : "s";
+}
+
 #define MST_COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define MST_MIN(a, b) ((a) < (b) ? (a) : (b))
 #define MST_MAX(a, b) ((a) > (b) ? (a) : (b))

@@ -149,8 +149,8 @@ static bool holds_a_pod(const struct mst_scenario *scenario, const char *words)
             doc->object.kind == MST_KIND_POD && doc->origin != MST_DOC_WRITTEN
                 ? mst_pod_refusal(&doc->object.u.pod)
                 : NULL;
-        if (refusal && mst_str_is(refusal->reason, "NotReadyForScheduling") && refusal->message.n &&
-            memmem(refusal->message.p, refusal->message.n, words, strlen(words)))
+        if (refusal && mst_str_is(refusal->reason, "NotReadyForScheduling") &&
+            mst_str_contains(refusal->message, words))
             return true;
     }
     return false;

@@ -25,18 +25,13 @@ bool mst_reply_is_retriable(const struct mst_reply *reply, bool *ret_lost)
     return reply->status == 429 || reply->status >= 500;
 }
 
-static bool contains(struct mst_str text, const char *part)
-{
-    return text.n && memmem(text.p, text.n, part, strlen(part));
-}
-
 /* Of a conflict, or of a patch that says another UID than the object's. */
 static bool speaks_of_uid(const struct mst_reply *reply)
 {
     static const char *const parts[] = { "UID in precondition", "UID in the precondition",
                                          "uid mismatch", "metadata.uid" };
     for (size_t i = 0; i < MST_COUNT(parts); i++)
-        if (contains(reply->problem, parts[i]))
+        if (mst_str_contains(reply->problem, parts[i]))
             return true;
     return false;
 }

@@ -11,11 +11,6 @@
 /* A scheduler or controller that runs acts on a new object well within this time. */
 enum { MST_REACTION_S = 60 };
 
-static inline const char *mst_plural(uint32_t n)
-{
-    return n == 1 ? "" : "s";
-}
-
 /* ---- holds.c ---- */
 
 /*

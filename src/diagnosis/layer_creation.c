@@ -44,11 +44,6 @@ static uint32_t wanted_pods(const struct mst_plan *plan)
     return n;
 }
 
-static bool contains(struct mst_str text, const char *part)
-{
-    return text.n && memmem(text.p, text.n, part, strlen(part));
-}
-
 /* ---- quotas ---- */
 
 /*
@@ -108,7 +103,8 @@ static struct mst_str resources_field(struct mst_diagnosis *d, const struct mst_
 static struct mst_str quota_advice(struct mst_diagnosis *d, const struct mst_hold *hold,
                                    struct mst_str refusal)
 {
-    if (!contains(refusal, ", which requires ") && !contains(refusal, ": must specify "))
+    if (!mst_str_contains(refusal, ", which requires ") &&
+        !mst_str_contains(refusal, ": must specify "))
         return MST_STR("meet or raise the quota, or wait for other pods of the namespace to end");
     return TEXT(d,
                 "set what the quota requires in %s, or add a LimitRange with such defaults to the "
@@ -196,8 +192,8 @@ static struct mst_str replica_failure(const struct mst_value *object)
 /* The two errors of the admission plugin ResourceQuota. */
 static bool is_by_quota(struct mst_str refusal)
 {
-    return contains(refusal, "is forbidden: exceeded quota: ") ||
-           contains(refusal, "is forbidden: failed quota: ");
+    return mst_str_contains(refusal, "is forbidden: exceeded quota: ") ||
+           mst_str_contains(refusal, "is forbidden: failed quota: ");
 }
 
 static void add_refusal(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_str message)

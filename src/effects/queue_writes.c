@@ -8,8 +8,6 @@
 #include "config/queue_args.h"
 #include "context/context.h"
 
-enum { NOTE_MAX = 1024 };
-
 static struct mst_str keep(const struct mst_engine *engine, struct mst_str text)
 {
     return mst_arena_str(&engine->out->arena, text);
@@ -71,13 +69,10 @@ void mst_effect_queue_status(struct mst_engine *engine, const struct mst_object_
 void mst_effect_warning(struct mst_engine *engine, const struct mst_object_name *object,
                         const char *reason, struct mst_str note)
 {
-    size_t n = MST_MIN(note.n, (size_t)NOTE_MAX);
-    while (n && n < note.n && (note.p[n] & 0xc0) == 0x80) /* not inside a character */
-        n--;
     emit(engine, object,
          (struct mst_effect){ .kind = MST_EFFECT_EVENT,
                               .type = MST_STR("Warning"),
                               .reason = mst_str_of(reason),
                               .action = MST_STR("Scheduling"),
-                              .note = keep(engine, (struct mst_str){ note.p, n }) });
+                              .note = keep(engine, note) });
 }

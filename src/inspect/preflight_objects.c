@@ -26,11 +26,6 @@ const struct mst_value *mst_preflight_list(const struct mst_value *v, const char
     return list && list->type == MST_ARRAY ? list : empty;
 }
 
-static const char *find(struct mst_str text, const char *part)
-{
-    return text.n ? memmem(text.p, text.n, part, strlen(part)) : NULL;
-}
-
 static struct mst_str keep(const struct inspection *in, struct mst_str text)
 {
     return text.n ? mst_arena_str(&in->p->findings.arena, text) : MST_STR("");
@@ -225,11 +220,12 @@ static void inspect_pod(const struct inspection *in, const struct mst_value *pod
 
 static bool served_in(const struct mst_document *d, uint32_t minor)
 {
-    if (find(d->api_version, "/v1alpha1"))
+    if (mst_str_find(d->api_version, "/v1alpha1"))
         return minor == 35;
-    if (find(d->api_version, "/v1alpha2"))
+    if (mst_str_find(d->api_version, "/v1alpha2"))
         return minor == 36;
-    const bool beta_tree = mst_str_is(d->kind, "CompositePodGroup") && find(d->api_version, "beta");
+    const bool beta_tree =
+        mst_str_is(d->kind, "CompositePodGroup") && mst_str_find(d->api_version, "beta");
     return minor >= (beta_tree ? 38 : 37);
 }
 
@@ -339,8 +335,8 @@ static void check_metrics(const struct inspection *in, const struct mst_value *r
         p->monitors += query.n > 0;
         for (size_t i = 0; query.n && i < MST_COUNT(RENAMED); i++) {
             const char *name = RENAMED[i].name, *label = RENAMED[i].label;
-            if (reported[i] || p->to < RENAMED[i].since || !find(query, name) ||
-                (label && (!find(query, label) || find(query, "muster-metrics"))))
+            if (reported[i] || p->to < RENAMED[i].since || !mst_str_find(query, name) ||
+                (label && (!mst_str_find(query, label) || mst_str_find(query, "muster-metrics"))))
                 continue;
             reported[i] = true;
             MST_PREFLIGHT_ADD(p, WARNING, "metrics", in->object,
@@ -395,7 +391,8 @@ static bool inspect_config(void *ctx, const struct mst_document *d)
 {
     if (mst_str_is(d->kind, "KubeSchedulerConfiguration"))
         inspect_scheduler_config(ctx, d->value);
-    else if (find(d->api_version, "kubeadm.k8s.io/") || find(d->api_version, "kind.x-k8s.io/") ||
+    else if (mst_str_find(d->api_version, "kubeadm.k8s.io/") ||
+             mst_str_find(d->api_version, "kind.x-k8s.io/") ||
              mst_str_is(d->kind, "KubeletConfiguration"))
         check_gates(ctx, d->value);
     else

@@ -49,15 +49,10 @@ void mst_report_span(int64_t ns, struct mst_buf *out)
     mst_duration_print_short((ns + 500000) / 1000000 * 1000000, out);
 }
 
-static const char *find_text(struct mst_str text, const char *part)
-{
-    return text.n ? memmem(text.p, text.n, part, strlen(part)) : NULL;
-}
-
 /* The text after `mark`, or all of it. */
 static struct mst_str after(struct mst_str text, const char *mark)
 {
-    const char *at = find_text(text, mark);
+    const char *at = mst_str_find(text, mark);
     const size_t skip = at ? (size_t)(at - text.p) + strlen(mark) : 0;
     return at ? (struct mst_str){ text.p + skip, text.n - skip } : text;
 }
@@ -66,11 +61,11 @@ struct mst_str mst_report_short(struct mst_str reason)
 {
     static const char *const tails[] = { ", pod group preemption:", " preemption: ",
                                          " no new claims to deallocate", "; proven infeasible" };
-    const char *child = find_text(reason, "; child ");
+    const char *child = mst_str_find(reason, "; child ");
     if (child)
         return (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
     for (size_t i = 0; i < MST_COUNT(tails); i++) {
-        const char *tail = find_text(reason, tails[i]);
+        const char *tail = mst_str_find(reason, tails[i]);
         reason.n = tail ? (size_t)(tail - reason.p) : reason.n;
     }
     reason = after(after(reason, "pod group is unschedulable, "), "first placement status: ");

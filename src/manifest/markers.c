@@ -110,11 +110,6 @@ static struct mst_str suffix_of(struct mst_str key)
     return slash ? (struct mst_str){ slash + 1, key.n - (size_t)(slash + 1 - key.p) } : key;
 }
 
-static bool contains(struct mst_str text, const char *part)
-{
-    return text.n && memmem(text.p, text.n, part, strlen(part));
-}
-
 /* The marker that an unknown key was meant to be, or NULL. */
 static const struct marker *meant_by(struct mst_str key)
 {
@@ -122,7 +117,7 @@ static const struct marker *meant_by(struct mst_str key)
     for (const struct marker *m = markers; prefix.n && m < markers + MST_COUNT(markers); m++) {
         const struct mst_str known = mst_str_of(m->key);
         if (mst_edit_distance(key, known, TYPOS_MAX) <= TYPOS_MAX ||
-            (mst_str_has_prefix(known, MUSTER) && contains(prefix, "muster") &&
+            (mst_str_has_prefix(known, MUSTER) && mst_str_contains(prefix, "muster") &&
              !mst_str_is(prefix, MST_SCENARIO_PREFIX) && mst_str_eq(suffix, suffix_of(known))))
             return m;
     }

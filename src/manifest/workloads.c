@@ -42,11 +42,6 @@ static bool has_pod_spec(const struct mst_value *manifest)
     return false;
 }
 
-static bool mentions(struct mst_str text, const char *part)
-{
-    return memmem(text.p, text.n, part, strlen(part)) != NULL;
-}
-
 /* Requests or limits of anything but storage, which alone describes a claim. */
 static bool asks_for_compute(const struct mst_value *resources)
 {
@@ -67,7 +62,7 @@ static bool requests_resources(const struct mst_value *manifest)
             continue;
         MST_EACH_MEMBER (key, spec + i) {
             const struct mst_str name = mst_value_str(key);
-            if ((mst_str_has_prefix(name, "resource") || mentions(name, "Resource")) &&
+            if ((mst_str_has_prefix(name, "resource") || mst_str_contains(name, "Resource")) &&
                 asks_for_compute(key + 1))
                 return true;
         }
@@ -92,9 +87,10 @@ static bool is_irrelevant(const struct mst_other_doc *doc)
     const struct mst_str version = doc->api_version;
     if (mst_word_in(doc->kind, irrelevant) || mst_word_in(doc->kind, passive))
         return true;
-    return mentions(version, ".") && !mentions(version, "scheduling") &&
-           !mentions(version, "kueue") && !mentions(version, "resource.k8s.io") &&
-           !mentions(version, "storage.k8s.io") && !mentions(version, "node.k8s.io");
+    return mst_str_contains(version, ".") && !mst_str_contains(version, "scheduling") &&
+           !mst_str_contains(version, "kueue") && !mst_str_contains(version, "resource.k8s.io") &&
+           !mst_str_contains(version, "storage.k8s.io") &&
+           !mst_str_contains(version, "node.k8s.io");
 }
 
 bool mst_manifest_is_stored(const struct mst_value *manifest)
@@ -237,7 +233,7 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
         mst_vec_push(&scenario->unexpanded,
                      (struct mst_unexpanded){ doc->api_version, doc->kind, ns, name,
                                               mst_manifest_is_stored(doc->source) });
-        taken = mentions(doc->api_version, "."); /* the warning corrects a misspelt kind */
+        taken = mst_str_contains(doc->api_version, "."); /* the warning corrects a misspelt kind */
     } else if (is_irrelevant(doc)) {
         count_ignored(scenario, doc->kind);
     } else {

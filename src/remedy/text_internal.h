@@ -20,11 +20,6 @@ struct mst_writing {
     MST_VEC(struct mst_field) fields;
 };
 
-static inline const char *mst_plural(uint64_t n)
-{
-    return n == 1 ? "" : "s";
-}
-
 /* As a JSON string, which is YAML too. */
 const char *mst_write_quoted(struct mst_writing *w, struct mst_str text);
 /* Appends "a, b, c and 5 more" to the text. */
