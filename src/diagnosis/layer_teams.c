@@ -5,6 +5,7 @@
  */
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "share/ledger.h"
 
 static void hold_pod(struct mst_diagnosis *d, uint32_t index, struct mst_ref entity,
                      const struct mst_team_explanation *t)
@@ -67,17 +68,16 @@ struct mst_str mst_diagnosis_limits_of(struct mst_diagnosis *d, struct mst_str q
 {
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) text = { 0 };
-    const struct mst_share_report report = mst_share_report(d->options.run->engine, &arena);
-    uint32_t at = report.queues.n ? report.queues.n - 1 : MST_TEAM_ROOT;
-    while (at != MST_TEAM_ROOT && !mst_str_eq(report.queues.v[at].name, queue))
-        at--;
-    for (; at != MST_TEAM_ROOT; at = report.queues.v[at].team->parent)
-        for (uint32_t r = 0; r < report.resources.n; r++) {
-            const struct mst_share_amounts *a = &report.queues.v[at].amounts[r];
-            const struct mst_str name = report.resources.v[r].name;
+    const struct mst_ledger *l = mst_ledger_of(d->options.run->engine);
+    const struct mst_team_tree *tree = l ? l->tree : NULL;
+    uint32_t at = tree ? mst_team_find(tree, mst_sym_find(tree->syms, queue)) : MST_TEAM_NONE;
+    for (; at != MST_TEAM_NONE && at != MST_TEAM_ROOT; at = tree->teams.v[at].parent)
+        for (uint32_t r = 0; r < l->counters.n; r++) {
+            const struct mst_balance *a = &l->accounts[at].of[r];
+            const struct mst_str name = mst_sym_str(tree->syms, l->counters.v[r].name);
             if (a->limit != MST_TEAM_UNLIMITED)
                 mst_buf_printf(&text, "; %.*s uses %s of its limit of %s %.*s",
-                               MST_ARG(report.queues.v[at].name),
+                               MST_ARG(mst_sym_str(tree->syms, tree->teams.v[at].name)),
                                mst_share_amount_text(name, a->usage, &arena).p,
                                mst_share_amount_text(name, a->limit, &arena).p, MST_ARG(name));
         }
