@@ -248,7 +248,7 @@ void mst_writer_pump(struct mst_writer *writer)
     for (struct mst_queue *queue; (queue = mst_queues_take(&writer->queues));)
         send_request(queue);
     const int64_t patch_ms = mst_queues_patch_wait_ms(&writer->queues);
-    if (patch_ms > 0 && !evtimer_pending(writer->patch_due, NULL))
+    if (patch_ms > 0)
         mst_arm(writer->patch_due, patch_ms);
     mst_event_recorder_pump(writer->recorder, mst_queues_under_way(&writer->queues),
                             mst_queues_wait(&writer->queues));

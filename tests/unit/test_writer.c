@@ -210,9 +210,10 @@ static void want_groups(struct rig *r, int n, const char *status)
 /* That groups were scheduled is told with a budget beside other work, in full when it is quiet. */
 static void test_writer_success_yields(struct mst_test *t)
 {
-    enum { AT_ONCE = 1, GROUPS = 10 };
+    enum { AT_ONCE = 1, GROUPS = 10, DAY_MS = 86400000 }; /* so only the quiet can release them */
     struct rig r;
-    rig_start(&r, (struct mst_writer_options){ .parallel = 50, .success_qps = 0.01 });
+    rig_start(&r, (struct mst_writer_options){
+                      .parallel = 50, .success_qps = 1e-6, .success_wait_ms = DAY_MS });
     rig_want(&r, rig_bind(1, "a", "n"));
     want_groups(&r, GROUPS, "True");
     t_int(t, r.client.sent.n, 1 + AT_ONCE);
