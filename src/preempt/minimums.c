@@ -191,6 +191,34 @@ bool mst_choice_closed(const struct mst_choice *choice, uint32_t decided)
     return closed;
 }
 
+static bool includes(const struct mst_cluster *c, const struct mst_unit *whole,
+                     const struct mst_unit *unit)
+{
+    if (!unit->n || unit->n > whole->n ||
+        mst_pod_root(c, unit->pods[0]) != mst_group_root(c, whole->group))
+        return false;
+    uint32_t i = 0;
+    while (i < whole->n && whole->pods[i] != unit->pods[0])
+        i++;
+    return i < whole->n;
+}
+
+/* A group without a minimum does not link its pods to the tree that they go with. */
+static void drop_included(const struct mst_cluster *c, struct mst_units *victims)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const struct mst_unit *whole = &victims->v[i];
+        for (uint32_t k = 0; whole->rank == MST_UNIT_COMPOSITE && k < victims->n; k++)
+            if (k != i && includes(c, whole, &victims->v[k]))
+                victims->v[k].n = 0;
+    }
+    for (uint32_t i = 0; i < victims->n; i++)
+        if (victims->v[i].n)
+            victims->v[kept++] = victims->v[i];
+    victims->n = kept;
+}
+
 mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims)
 {
     if (!mst_units_linked(victims))
@@ -222,6 +250,8 @@ mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims
         for (struct mst_minimum *m = before.v[i].minimum; m; m = m->parent)
             m->visited = false;
     }
+    if (loss != MST_LOSS_NONE)
+        drop_included(x->fw->view.cluster, victims);
     mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
     return loss;
 }

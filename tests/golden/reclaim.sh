@@ -157,4 +157,20 @@ for source in ConfigMap Volcano KAI; do
     gives 'priority gives no right over another team' 'a=2 b=2' ''
 done
 
+# The pod of h is a victim of its own, and again with the tree that loses its minimum.
+source=ConfigMap ref='workloadRef: {workloadName: w, templateName: t}'
+begin 3; queue a 0; queue b 24; job b b 10 3 3
+object scheduling.k8s.io/v1alpha3 CompositePodGroup 'name: t, labels: {scheduling.muster/queue: a}' \
+    "spec: {schedulingPolicy: {gang: {minGroupCount: 2}}, $ref}"
+for group in 'g gang: {minCount: 2}' 'h basic: {}'; do
+    object scheduling.k8s.io/v1beta1 PodGroup "name: ${group%% *}" \
+        "spec: {schedulingPolicy: {${group#* }}, parentCompositePodGroupName: t, $ref}"
+done
+for pod in g-1 g-2 h-1; do
+    object v1 Pod "name: a-$pod" "spec: {schedulingGroup: {podGroupName: ${pod%-*}},
+  containers: [{name: c, image: i, resources: {limits: $(gpus 8)}}]}"
+done
+gives 'a tree with a basic group is evicted once' b=3 a=3
+check 'each victim counts once' grep -q 'preempting 3 victims' out
+
 finish
