@@ -19,8 +19,9 @@ static struct sim_preemption *find_preemption(const struct sim *s, uint32_t cycl
 
 static bool was_candidate(const struct sim *s, const struct sim_preemption *x, int pod)
 {
-    return x && x->step < s->steps && x->pods[pod].uid == s->world.pods[pod].uid &&
-           !x->pods[pod].protection;
+    const uint32_t uid = s->world.pods[pod].uid;
+    return x && x->step < s->steps &&
+           (x->pods[pod].lost_uid == uid || (x->pods[pod].uid == uid && !x->pods[pod].protection));
 }
 
 /* The last victim of a broken gang waits for a retry if an eviction before it has failed. */
@@ -95,6 +96,8 @@ static void note_protection(struct sim *s, uint32_t cycle)
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
         struct sim_candidate *c = &x.pods[i];
+        if (p->live && p->group != SIM_NONE && p->node != SIM_NONE && !w->nodes[p->node].live)
+            c->lost_uid = p->uid;
         if (!sim_is_live(s, i) || sim_may_be_victim(s, i) || !p->charge.maybe)
             continue;
         c->uid = p->uid;

@@ -97,6 +97,7 @@ struct sim_preemption {
     int spare[SIM_GROUPS]; /* the members that each gang can still lose */
     struct sim_candidate {
         uint32_t uid;           /* 0: it did not run */
+        uint32_t lost_uid;      /* instead, of a member on a deleted node; it goes with its gang */
         bool rival, young;      /* of another leaf; within its minimum runtime */
         const char *protection; /* any other, or NULL */
     } pods[SIM_PODS];
