@@ -175,10 +175,13 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     return fit;
 }
 
-/* The replacements may come first, and then count in the job's spreading and anti-affinity. */
+/*
+ * The replacements may come first, and then count in the job's spreading and anti-affinity. With
+ * team queues they may also have ignored a nomination that binds the job.
+ */
 static bool fits_after_replacements(struct mst_mover *m, mst_pod_rows pods, mst_pod_nodes moves)
 {
-    if (!m->cluster->pods_matter)
+    if (!m->cluster->pods_matter && !m->cluster->victim_rule)
         return true;
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     take_off(m, pods);

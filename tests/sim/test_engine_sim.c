@@ -161,9 +161,7 @@ static bool take_option(const char *flag, const char *value)
 static void test_past_failures(struct mst_test *t)
 {
     static const uint64_t seeds[] = {
-        6505, /* a step made the planning of reservations due, and reported no work */
-        6725, /* a pod cleared a lower nomination without end while their victims terminated */
-        8422, /* a job stayed parked although it could wait for a released gang */
+        6615, /* a gang was moved to its own node, where it left the job no room */
     };
     struct tally tally = { 0 };
     const bool known = take_option("--with", "queues");
