@@ -479,6 +479,46 @@ static void test_a_half_evicted_gang_is_completed(struct mst_test *t)
     }
 }
 
+/* The deletion is not answered, so only the decision can wake the parked pod. */
+static void test_a_released_gang_is_awaited_at_once(struct mst_test *t)
+{
+    struct host *h = start(2, QUEUE("a", 0, "reclaimable: false") QUEUE("b", 2, ""));
+    host_apply(h, "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: a, "
+                  "namespace: default, annotations: {scheduling.muster/release-broken-after: 1m}}, "
+                  "spec: {priorityClassName: p0, schedulingPolicy: {gang: {minCount: 2}}}}");
+    add_many(h, 2, (struct pod){ .name = "a", .group = "a" });
+    host_wait(h, 2);
+    host_remove(h, MST_KIND_NODE, "n2");
+    host_remove(h, MST_KIND_POD, "a2");
+    add(h, (struct pod){ .name = "b" });
+    h->evictions = HOST_BINDS_HANG;
+    host_wait(h, 30);
+    t_ok(t, mst_engine_cluster(h->engine)->pods.v[host_pod(h, "b")].nominated == MST_SYM_NONE);
+    host_wait(h, 90);
+    t_int(t, host_count(h, "GangReleased"), 1);
+    t_ok(t, mst_engine_cluster(h->engine)->pods.v[host_pod(h, "b")].nominated != MST_SYM_NONE);
+    host_free(h);
+}
+
+/* Both pods only wait for pods that their owner has deleted. */
+static void test_a_waiting_preemptor_keeps_lower_nominations(struct mst_test *t)
+{
+    struct host *h = host_with(false, NULL, "SchedulerAsyncPreemption=false");
+    host_node(h, "n1", "cpu: 2, memory: 1Gi", NULL);
+    add(h, (struct pod){ .name = "old", .node = 1, .requests = "cpu: 2" });
+    add(h, (struct pod){ .name = "tiny", .node = 1, .requests = "memory: 1Mi", .priority = 9 });
+    host_delete(h, "old");
+    add(h, (struct pod){ .name = "high", .priority = 9 });
+    add(h, (struct pod){ .name = "low", .priority = 5 });
+    host_wait(h, 20);
+    host_forget(h);
+    host_remove(h, MST_KIND_POD, "tiny");
+    host_wait(h, 60);
+    t_int(t, host_count(h, "try default/high"), 1);
+    t_int(t, host_count(h, "low nominated []"), 0);
+    host_free(h);
+}
+
 static void test_minimum_runtime_protects_only_the_minimum(struct mst_test *t)
 {
     struct host *h = start(3, QUEUE("a", 0, "minRuntime: 1m") QUEUE("b", 3, ""));
@@ -694,7 +734,8 @@ MST_TEST_MAIN(
     T(test_one_teams_refusal_is_not_reused_for_another),
     T(test_a_disruption_budget_comes_before_the_order), T(test_only_entitled_members_evict),
     T(test_nothing_is_evicted_for_a_part), T(test_a_minimum_goes_with_its_surplus),
-    T(test_a_tree_loses_its_spare_child), T(test_a_half_evicted_gang_is_completed),
+    T(test_a_tree_loses_its_spare_child), T(test_a_released_gang_is_awaited_at_once),
+    T(test_a_waiting_preemptor_keeps_lower_nominations), T(test_a_half_evicted_gang_is_completed),
     T(test_minimum_runtime_protects_only_the_minimum), T(test_non_preemptible_gangs_stay),
     T(test_evictions_make_room_under_a_limit), T(test_one_victim_serves_node_and_limit),
     T(test_reclaim_under_a_common_limit), T(test_no_eviction_if_the_limit_would_still_stop_it),
