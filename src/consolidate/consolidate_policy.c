@@ -7,6 +7,7 @@
 #include "cluster/budgets.h"
 #include "consolidate/consolidate_internal.h"
 #include "queue/queue_backlog.h"
+#include "share/report.h"
 
 #define HOUR_NS (3600 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (60 * MST_NS_PER_S)
@@ -74,6 +75,9 @@ static int64_t consider(struct mst_engine *engine, struct mst_ref entity)
     const struct mst_move_rules rules = { engine->now_ns, options->move_min_runtime_ns,
                                           allowance(engine, options), &s->workloads };
     if (!rules.pods_max)
+        return look_steps;
+    /* The queue may admit it for the sake of victims, but a move makes no room under a limit. */
+    if (mst_share_verdict(engine, entity, &arena).stop != MST_STOP_NONE)
         return look_steps;
     struct mst_preview preview;
     struct mst_effects calls = { 0 };
