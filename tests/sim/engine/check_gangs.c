@@ -150,6 +150,32 @@ static bool leader_may_run(struct sim *s, int group, struct sim_members m, struc
     return sim_total(sim_plus(m.live, m.preparing)) + done >= exist;
 }
 
+/* Before the bindings of this step. */
+static bool was_running(const struct sim *s, int group)
+{
+    bool running = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        const int node =
+            p->group == group && !s->attempts[i].bound_now ? sim_node_of(s, i) : SIM_NONE;
+        running |= node != SIM_NONE && s->world.nodes[node].live && !p->deleting;
+    }
+    return running;
+}
+
+/* Such a member is bound even if the last running one goes while its claims are written. */
+static void note_singles(struct sim *s)
+{
+    for (int i = 0; i < SIM_PODS; i++) {
+        const int group = s->world.pods[i].group;
+        if (group == SIM_NONE || !s->attempts[i].preparing || s->attempts[i].step != s->steps)
+            continue;
+        const struct sim_group *g = &s->world.groups[group];
+        s->attempts[i].alone |= g->form != SIM_NATIVE && was_running(s, group) &&
+                                !sim_suffice(g, existing(s, group, sim_members_of(s, group)));
+    }
+}
+
 /* Whether the group reaches its minimum, or may run without. */
 static bool may_run(struct sim *s, int group, struct tally t)
 {
@@ -175,14 +201,7 @@ static bool may_run(struct sim *s, int group, struct tally t)
         !sim_suffice(g, existing(s, group, m)))
         return true;
     /* A running foreign gang that lacks members for good has its pending ones scheduled singly. */
-    bool running = false;
-    for (int i = 0; i < SIM_PODS; i++) {
-        const struct sim_pod *p = &s->world.pods[i];
-        const int node =
-            p->group == group && !s->attempts[i].bound_now ? sim_node_of(s, i) : SIM_NONE;
-        running |= node != SIM_NONE && s->world.nodes[node].live && !p->deleting;
-    }
-    return g->form != SIM_NATIVE && running &&
+    return g->form != SIM_NATIVE && was_running(s, group) &&
            (t.decided < s->steps || !sim_suffice(g, existing(s, group, m)));
 }
 
@@ -216,6 +235,7 @@ static void step(struct sim *s)
     struct tally composites[SIM_COMPOSITES] = { { .decided = UINT64_MAX },
                                                 { .decided = UINT64_MAX } };
     bool any = false;
+    note_singles(s);
     for (int i = 0; i < SIM_PODS; i++)
         any |= s->attempts[i].bound_now;
     for (int i = 0; i < SIM_GROUPS && any; i++) {
