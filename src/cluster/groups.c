@@ -195,6 +195,7 @@ void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row)
 {
     mst_arena_reset(&cluster->scratch);
     forget_object(&cluster->groups.v[row]);
+    mst_journal_group(cluster, row);
     set_parent(cluster, row, MST_STR_NONE);
     drop_if_unused(cluster, row);
 }

@@ -44,14 +44,22 @@ static bool waits(const struct mst_share *s, uint32_t slot)
     return queued.queued && !queued.gated;
 }
 
+/* What a job reads of a group. */
+static uint64_t terms_of(const struct mst_group_row *g)
+{
+    const int64_t parts[] = { g->min_count, g->priority, g->preemption_policy };
+    return mst_hash(parts, sizeof(parts));
+}
+
 void mst_job_review(struct mst_share *s, uint32_t slot)
 {
     const struct mst_cluster *c = &s->engine->cluster;
     const struct mst_group_row *g = slot & 1 ? &c->groups.v[slot / 2] : NULL;
     struct mst_share_job *job = mst_share_job(s, slot);
-    if (g && g->live && g->min_count != job->min_count)
+    const uint64_t terms = g ? terms_of(g) : 0;
+    if (g && g->live && terms != job->terms)
         mst_group_log_add(&s->changed_jobs, 2 * mst_group_root(c, slot / 2) + 1);
-    job->min_count = g ? g->min_count : 0;
+    job->terms = terms;
     if (job->waits != waits(s, slot))
         mst_group_log_add(&s->changed_jobs, slot);
     mst_group_log_add(&s->moved_jobs, slot);
@@ -286,7 +294,7 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
     const struct mst_share_job old = *job;
     *job = (struct mst_share_job){ .leaf = MST_TEAM_NONE,
                                    .waits = waits(s, slot),
-                                   .min_count = old.min_count,
+                                   .terms = old.terms,
                                    .entry = old.entry,
                                    .roster_team = old.roster_team,
                                    .roster = old.roster };
