@@ -80,6 +80,17 @@ static void members_changed(struct mst_engine *engine, uint32_t node, bool lost)
     }
 }
 
+/* No plugin has rejected a pod that found no nodes at all, so it backs off as after an error. */
+static void end_backoffs(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    bool gated;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        if (c->pods.v[pod].live && c->pods.v[pod].group == MST_ROW_NONE &&
+            mst_queue_store_of(engine->queue, pod, &gated) == MST_STORE_ERROR_BACKOFF)
+            mst_queue_activate(engine->queue, mst_pod_ref(pod), engine->now_ns);
+}
+
 void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *object)
 {
     struct mst_node labelled = object->u.node;
@@ -107,6 +118,8 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
         members_changed(engine, row, false);
         mst_engine_handles(engine, e.label);
         mst_queue_event(engine->queue, &e, engine->now_ns);
+        if (nodes->count == 1 && engine->config->behaviour.complete_hints)
+            end_backoffs(engine);
     }
 }
 

@@ -161,9 +161,10 @@ static bool take_option(const char *flag, const char *value)
 static void test_past_failures(struct mst_test *t)
 {
     static const uint64_t seeds[] = {
-        6615, /* a gang was moved to its own node, where it left the job no room */
-        7698, /* pods were moved for a job at the limit of its queue */
-        9572, /* the ledger missed the deletion of a basic group */
+        6615,  /* a gang was moved to its own node, where it left the job no room */
+        7698,  /* pods were moved for a job at the limit of its queue */
+        9572,  /* the ledger missed the deletion of a basic group */
+        17272, /* a pod sat out its backoff after the first node had come */
     };
     struct tally tally = { 0 };
     const bool known = take_option("--with", "queues");
