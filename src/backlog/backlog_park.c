@@ -73,9 +73,14 @@ static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
     return hash;
 }
 
+static bool is_nominated_to(const struct mst_cluster *c, const struct mst_waiter *w, uint32_t row)
+{
+    return w->nominee && c->pods.v[w->entity.row].nominated == c->nodes.name[row];
+}
+
 /*
- * Unparks the waiters that the node's properties excluded; with MST_ROW_NONE, all. A pod only loses
- * its need: then one attempt can answer for its whole line.
+ * Unparks the waiters that the node's properties excluded, and its nominees, which they may exclude
+ * now; with MST_ROW_NONE, all. A pod only loses its need: then one attempt can answer for its line.
  */
 static void unpark(struct mst_engine *engine, uint32_t row)
 {
@@ -83,7 +88,8 @@ static void unpark(struct mst_engine *engine, uint32_t row)
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
         if (!mst_queue_entity(engine->queue, w->entity).parked || !w->need.count ||
-            (row != MST_ROW_NONE && mst_need_allows(&w->need, row)))
+            (row != MST_ROW_NONE && mst_need_allows(&w->need, row) &&
+             !is_nominated_to(&engine->cluster, w, row)))
             continue;
         if (mst_waiter_is_pod(w))
             mst_need_done(&w->need);

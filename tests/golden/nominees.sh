@@ -37,4 +37,12 @@ run 'a nomination is lost'
 saw '"op":"bind".*higher' 300
 check 'one of the two still starts' [ "$(grep -cE '"op":"bind".*(first|second)' out)" = 1 ]
 
+{
+    world | sed '/name: second/,+1d'
+    node n2 "$AT: 100s" | sed 's/status:/spec: {unschedulable: true}, &/'
+} >in.yaml
+run 'the nominated node is cordoned'
+saw "$EVICT" '0 100'
+saw '"op":"bind".*first.*"n1"' 400
+
 finish
