@@ -247,9 +247,9 @@ void mst_backlog_tidy(struct mst_engine *engine);
 
 /* ---- backlog_pods.c ---- */
 
-/* False if the profile of the standalone pod leaves it to the queue's events alone. */
-/* Whether it is nominated to a node that one of its victims is still leaving. */
+/* Whether the pod is nominated to a node that one of its victims is still leaving. */
 bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod);
+/* False if the profile of the standalone pod leaves it to the queue's events alone. */
 bool mst_pod_waits_like_gang(const struct mst_engine *engine, uint32_t pod);
 /* When the queued standalone pod began to wait; INT64_MAX if it has always been gated. */
 int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod);

@@ -32,7 +32,7 @@ bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod)
     if (p->nominated == MST_SYM_NONE || p->nominated != p->status_nominated || p->evictions)
         return false;
     const uint32_t row = mst_nodes_row(&c->nodes, p->nominated);
-    return row != MST_ROW_NONE && mst_victim_is_leaving(c, row, pod);
+    return row != MST_ROW_NONE && mst_victim_is_leaving(c, row, mst_pod_ref(pod));
 }
 
 /* The condition is older than the queue's entry after a restart. */

@@ -32,11 +32,12 @@ int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref pre
     return mst_outranks(cluster, preemptor, victim) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
 }
 
-bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row, uint32_t pod)
+bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row,
+                           struct mst_ref preemptor)
 {
     const struct mst_pod_row *pods = cluster->pods.v;
     for (uint32_t i = cluster->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
-        if (mst_pod_preempted(&pods[i]) && mst_may_evict(cluster, mst_pod_ref(pod), i))
+        if (mst_pod_preempted(&pods[i]) && mst_may_evict(cluster, preemptor, i))
             return true;
     return false;
 }

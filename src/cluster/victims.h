@@ -78,8 +78,9 @@ static inline bool mst_may_evict(const struct mst_cluster *cluster, struct mst_r
     return mst_outranks(cluster, preemptor, victim);
 }
 
-/* Whether a pod that the standalone pod may evict is leaving the row because of a preemption. */
-bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row, uint32_t pod);
+/* Whether a pod that the preemptor may evict is leaving the row because of a preemption. */
+bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row,
+                           struct mst_ref preemptor);
 
 /*
  * Sets rows[row] for each node with a candidate, and clears it for the others; O(pods), but much

@@ -14,7 +14,7 @@
 #include "share/report.h"
 
 struct mst_queue_status {
-    struct mst_buf args, history, copy; /* of the usage ConfigMap, as of the takeover */
+    struct mst_buf args, history, copy; /* of the usage ConfigMap; `history` as of the takeover */
     uint64_t generation; /* of the tree, plus 1, when `args` and `copy` were last compared */
     struct mst_allocated *allocated; /* both NULL unless the source is Volcano */
     struct mst_enqueue *enqueue;

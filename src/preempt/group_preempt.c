@@ -28,10 +28,8 @@ static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_
         mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
         uint32_t row =
             name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
-        uint32_t pod = row == MST_ROW_NONE ? (uint32_t)MST_ROW_NONE : c->nodes.first_pod[row];
-        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
-            if (mst_pod_preempted(&c->pods.v[pod]) && mst_may_evict(c, preemptor, pod))
-                return true;
+        if (row != MST_ROW_NONE && mst_victim_is_leaving(c, row, preemptor))
+            return true;
         if (row != MST_ROW_NONE && view->behaviour.await_volume_detach &&
             mst_awaits_volumes(view, c->groups.v[g->attempt->group].uid, name))
             return true;

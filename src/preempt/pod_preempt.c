@@ -63,7 +63,7 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
                                   : pick->code == MST_UNRESOLVABLE;
     if (hopeless)
         return true;
-    if (mst_victim_is_leaving(c, row, pod))
+    if (mst_victim_is_leaving(c, row, mst_pod_ref(pod)))
         *ret_why = MST_STR("not eligible due to a terminating pod on the nominated node.");
     else if (volumes_are_leaving(x, pod, pick, row))
         *ret_why = MST_STR("not eligible due to volumes of preempted pods that are still attached "
@@ -80,8 +80,8 @@ static bool awaits_victims(const struct mst_preempt *x, uint32_t pod, const stru
     const mst_sym node = c->pods.v[pod].status_nominated;
     const uint32_t row =
         node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
-    return row != MST_ROW_NONE &&
-           (mst_victim_is_leaving(c, row, pod) || volumes_are_leaving(x, pod, pick, row));
+    return row != MST_ROW_NONE && (mst_victim_is_leaving(c, row, mst_pod_ref(pod)) ||
+                                   volumes_are_leaving(x, pod, pick, row));
 }
 
 /* ---- which nodes are tried ---- */
