@@ -5,7 +5,10 @@
 #   cmake --build --preset debug --target test_json      one test
 
 cmake_minimum_required(VERSION 3.25)
-project(muster VERSION 0.1.0 LANGUAGES C DESCRIPTION "A workload-aware scheduler for Kubernetes")
+file(STRINGS VERSION version)
+project(muster VERSION ${version} LANGUAGES C
+        DESCRIPTION "A workload-aware scheduler for Kubernetes")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
 
 set(MST_SANITIZE "" CACHE STRING "value of -fsanitize=, for example address,undefined")
 option(MST_SLOW_ASSERTS "also check assertions that cost O(n) or more" OFF)
@@ -244,7 +247,11 @@ endif()
 # --- install --------------------------------------------------------------------------------------
 
 file(GLOB man_pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/man/*.1)
-install(FILES ${man_pages} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+foreach(page IN LISTS man_pages)
+  cmake_path(GET page FILENAME name)
+  configure_file(${page} man/${name} @ONLY)
+  install(FILES ${PROJECT_BINARY_DIR}/man/${name} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+endforeach()
 foreach(kept "muster.bash;muster;bash-completion/completions" "_muster;_muster;zsh/site-functions")
   list(GET kept 0 file)
   list(GET kept 1 as)

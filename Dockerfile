@@ -1,7 +1,7 @@
 # muster in an image: built on Debian 12, run on Debian 12 without a shell's worth of extras.
 #
-#   docker build -t muster:0.1.0 .
-#   docker run --rm --read-only muster:0.1.0 version
+#   docker build -t muster .
+#   docker run --rm --read-only muster version
 #
 # The build context is the checkout; .dockerignore leaves out what is built in it. With .git in the
 # context `muster version` names the commit.
