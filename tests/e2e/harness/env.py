@@ -46,9 +46,9 @@ class Env:
         self.deploy("second-scheduler")
         return self
 
-    def deploy(self, overlay):
+    def deploy(self, overlay, root=None):
         """Applies an overlay, its Deployment scaled to none: here the tests are the kubelet."""
-        self.plane.kubectl("apply", "-k", os.path.join(self.root, "deploy", "overlays", overlay))
+        self.plane.kubectl("apply", "-k", os.path.join(root or self.root, "deploy", "overlays", overlay))
         self.plane.kubectl("-n", "kube-system", "scale", "deployment/muster", "--replicas=0")
         deployed = self.api.get("/apis/apps/v1/namespaces/kube-system/deployments/muster")
         volume = deployed["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"]

@@ -21,7 +21,7 @@ MEMORY_MB = 64  # a cluster of ten nodes takes some 20
 class Scheduler:
     """One instance. With `supervised` it is started again when it ends, as a kubelet would."""
 
-    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None):
+    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None, command=None):
         self.env, self.name, self.supervised = env, name, supervised
         self.directory = os.path.join(env.plane.directory, "schedulers", name)
         os.makedirs(self.directory, exist_ok=True)
@@ -39,7 +39,7 @@ class Scheduler:
             f.write(text.replace(
                 "clientConnection:\n", f"clientConnection:\n  kubeconfig: {kubeconfig}\n", 1))
         self.program = procs.Program(name, [
-            *env.command, "--config", config, "--bind-address", "127.0.0.1",
+            *(command or env.command), "--config", config, "--bind-address", "127.0.0.1",
             "--secure-port", str(self.port), "--feature-gates", SCHEDULER_GATES,
             "--authentication-kubeconfig", kubeconfig, "--authorization-kubeconfig", kubeconfig,
             "-v", "2", *flags], os.path.join(self.directory, "log"))

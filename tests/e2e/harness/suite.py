@@ -17,12 +17,15 @@ def main(description: str, start: Callable[[Env], object]) -> int:
     """Runs the program's own tests, not those of modules that it imports. Returns the exit code."""
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="a part of a test function's name; default: all")
-    names = parser.parse_args().names or [""]
+    return run(parser, own_tests(parser, parser.parse_args().names), start)
+
+
+def own_tests(parser: argparse.ArgumentParser, names: list[str]) -> list[tuple[str, Callable[[Env], None]]]:
     tests = [(text, function) for text, function in tap.TESTS
-             if function.__module__ == "__main__" and any(name in function.__name__ for name in names)]
+             if function.__module__ == "__main__" and any(name in function.__name__ for name in names or [""])]
     if not tests:
         parser.error("no test of that name")
-    return run(parser, tests, start)
+    return tests
 
 
 def programs(parser: argparse.ArgumentParser) -> tuple[str, str]:
