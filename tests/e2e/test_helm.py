@@ -73,6 +73,8 @@ def helm_queues(env):
     volcano = render("mode=replace-volcano", "queues.source=Volcano")
     assert '"queues":{"source":"Volcano"}' in volcano and "queues/status" in volcano
     assert "queues.yaml: " not in volcano
+    kai = render("queues.source=KAI")
+    assert "scheduling.run.ai" in kai and "queues/status" not in kai
 
 
 def schedules_as(env, name):
