@@ -12,26 +12,28 @@ from .env import Env
 
 PROGRAMS = ("vc-controller-manager", "vc-webhook-manager", "vc-scheduler")
 MANIFEST = "volcano-development.yaml"
-CONTENTS = f"{', '.join(PROGRAMS)} and {MANIFEST} (from Volcano's folder installer)"
+SCHEDULING = "scheduling.volcano.sh/v1beta1"
+QUEUES = f"/apis/{SCHEDULING}/queues"
 
 
-def checked_folder(name: str) -> Path:
+def checked_folder(name: str, programs: tuple[str, ...] = PROGRAMS, option: str = "VOLCANO") -> Path:
     """Exits with a list of what is missing."""
+    contents = f"{', '.join(programs)} and {MANIFEST} (from Volcano's folder installer)"
     if not name:
-        sys.exit(f"VOLCANO is not set. Run `make volcano VOLCANO=FOLDER`, with a folder that has {CONTENTS}.")
+        sys.exit(f"{option} is not set. Give {option}=FOLDER, with a folder that has {contents}.")
     folder = Path(name).expanduser().resolve()
-    problems = [f"{file} is missing" for file in (*PROGRAMS, MANIFEST) if not (folder / file).is_file()]
-    problems += [f"{file} is not executable" for file in PROGRAMS
+    problems = [f"{file} is missing" for file in (*programs, MANIFEST) if not (folder / file).is_file()]
+    problems += [f"{file} is not executable" for file in programs
                  if (folder / file).is_file() and not os.access(folder / file, os.X_OK)]
     if not folder.is_dir():
         problems = ["not a folder"]
     if problems:
-        sys.exit(f"VOLCANO={name}: {'; '.join(problems)}.\nThe folder needs {CONTENTS}.")
+        sys.exit(f"{option}={name}: {'; '.join(problems)}.\nThe folder needs {contents}.")
     return folder
 
 
 class Volcano:
-    """Installs the CRDs, and starts the webhooks and the controllers. The scheduler is left to the tests."""
+    """Installs the CRDs. The caller starts the programs."""
 
     def __init__(self, env: Env, folder: Path) -> None:
         self.env, self.folder = env, folder
@@ -41,13 +43,23 @@ class Volcano:
         for namespace in self._find("Namespace"):
             env.api.create("/api/v1/namespaces", namespace)
         env.plane.kubectl("wait", "--for=condition=Established", "crd", "--all")
-        self._start_webhooks()
-        self.controllers = self._program("vc-controller-manager", "--leader-elect=false").start()
+        self.controllers = self._program("vc-controller-manager", "--leader-elect=false")
         configuration = Path(env.plane.path("volcano", "volcano-scheduler.conf"))
         configuration.parent.mkdir()  # the scheduler reloads on any change in this folder
         configuration.write_text(self._find("ConfigMap", "volcano-scheduler-configmap")[0]["data"][configuration.name])
         self.scheduler = self._program("vc-scheduler", "--leader-elect=false", f"--scheduler-conf={configuration}",
                                        "--cache-dumper=false")
+
+    def start_controllers(self) -> None:
+        self._start_webhooks()
+        self.controllers.start()
+
+    def open_queues(self) -> None:
+        """In place of the controllers, without which the scheduler finds no open queue."""
+        for name, spec in (("root", {}), ("default", {"parent": "root"})):
+            self.env.api.create(QUEUES, {"apiVersion": SCHEDULING, "kind": "Queue", "metadata": {"name": name},
+                                         "spec": {"weight": 1, **spec}})
+            self.env.api.patch(f"{QUEUES}/{name}/status", {"status": {"state": "Open"}})
 
     def _find(self, kind: str, name: str = "") -> list[dict]:
         found = [o for o in self.objects if o["kind"] == kind and name in ("", o["metadata"]["name"])]

@@ -39,7 +39,7 @@ import (
 type options struct {
 	kubeconfig, shape, scheduler, label string
 	nodes, pods, size, workers          int
-	while, ceiling                      bool
+	while, ceiling, volcano             bool
 	limit, settle                       time.Duration
 }
 
@@ -55,6 +55,7 @@ func parse() options {
 	flag.IntVar(&o.workers, "workers", 64, "requests at a time")
 	flag.BoolVar(&o.while, "while", false, "create while the scheduler runs")
 	flag.BoolVar(&o.ceiling, "ceiling", false, "bind without a scheduler")
+	flag.BoolVar(&o.volcano, "volcano", false, "singles and gangs: use Volcano's PodGroups")
 	flag.DurationVar(&o.limit, "limit", 20*time.Minute, "stop waiting")
 	flag.DurationVar(&o.settle, "settle", 5*time.Second, "with -while: time for the scheduler's start")
 	flag.Parse()
@@ -75,6 +76,9 @@ func parse() options {
 	}
 	if o.ceiling && (o.shape == "evict" || o.shape == "backlog") {
 		fail(fmt.Errorf("-ceiling: -shape %s needs a scheduler", o.shape))
+	}
+	if o.volcano && o.shape != "singles" && o.shape != "gangs" {
+		fail(fmt.Errorf("-volcano: want -shape singles or gangs"))
 	}
 	if o.ceiling {
 		o.scheduler = "nobody"

@@ -142,7 +142,7 @@ func (w *world) bind(pod, node string) error {
 // create makes the groups, then the pods, all of one gang near each other in time; `then` follows the
 // creation of each, if it is given.
 func (w *world) create(then func(i int) error) error {
-	if w.options.shape != "singles" {
+	if w.options.shape != "singles" || w.options.volcano {
 		if err := w.each(w.options.pods/w.options.size, w.createGroup); err != nil {
 			return err
 		}
@@ -156,6 +156,9 @@ func (w *world) create(then func(i int) error) error {
 }
 
 func (w *world) createGroup(i int) error {
+	if w.options.volcano {
+		return w.createVolcanoGroup(i)
+	}
 	group := &scheduling.PodGroup{ObjectMeta: meta.ObjectMeta{Name: gangName(i)}}
 	group.Spec.SchedulingPolicy.Gang = &scheduling.GangSchedulingPolicy{MinCount: int32(w.options.size)}
 	if w.options.shape == "evict" {
@@ -190,6 +193,9 @@ func (w *world) createPod(i int) error {
 		name := gangName(i / w.options.size)
 		p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
 	}
+	if w.options.volcano {
+		joinVolcanoGroup(p, gangName(i/w.options.size))
+	}
 	_, err := w.client.CoreV1().Pods(w.ns).Create(w.ctx, p, meta.CreateOptions{})
 	w.mu.Lock()
 	w.made[i] = time.Now()
@@ -223,6 +229,9 @@ func (w *world) clean() error {
 	})
 	if err != nil {
 		return err
+	}
+	if w.options.volcano {
+		return w.cleanVolcanoGroups(ctx)
 	}
 	if w.options.shape == "claims" {
 		if err := w.cleanDevices(ctx); err != nil {
