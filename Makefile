@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: agreement cluster kueue operators volcano queue-seeds daemon-seeds device-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: upgrade-test image-test deps-image agreement cluster kueue operators volcano queue-seeds daemon-seeds device-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -42,6 +42,9 @@ volcano: release deps-e2e ## test muster behind Volcano's real controllers (VOLC
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
 
+upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=ebe6682; ten minutes)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
+
 ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and headless Chromium
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/ui/run
 
@@ -63,8 +66,8 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (an 
 lint: deps-build deps-tests deps-lint ## check formatting and run static analysis on C, Python, shell and Go
 	@tools/lint
 
-conformance: release ## compare with the real kube-scheduler, and run its own tests (tools/conformance, tools/upstream-suite)
-	@tools/conformance
+conformance: release deps-e2e ## compare with the real kube-scheduler, and run its own tests (SEED=1; tools/conformance, tools/upstream-suite)
+	@tools/conformance --seed $(or $(SEED),1)
 	@tools/upstream-suite
 
 cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kubernetes' compiler
@@ -88,19 +91,22 @@ brute-force: deps-build deps-tests ## compare group placement with brute force (
 	@tools/build debug $(BUILD)/debug test_search_random
 	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
 
-device-brute-force: release ## compare preemption for devices with brute force (CLUSTERS=1000)
+device-brute-force: release deps-tests ## compare preemption for devices with brute force (CLUSTERS=1000)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices_brute_force.py $(or $(CLUSTERS),1000)
 
-agreement: release ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
+agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
 	@python3 tests/golden/agreement.py $(BUILD)/release/muster --count $(or $(DUMPS),500)
 
-remedies: release ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
+remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tools/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
 
 first-run: deps-first-run ## test `make run` and the Debian package in a minimal Debian root (as root)
 	@tests/first-run
 
-fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, for FUZZ_SECONDS each
+image-test: deps-image ## build the Dockerfile with buildah on a bare Debian root, and run the image (as root)
+	@tests/image
+
+fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, for FUZZ_SECONDS of CPU time each
 	@tools/fuzz $(FUZZ_SECONDS) $(FUZZ)
 
 install: release ## install to $(DESTDIR)$(PREFIX)
@@ -109,7 +115,7 @@ install: release ## install to $(DESTDIR)$(PREFIX)
 clean: ## remove everything that was built
 	@rm -rf $(BUILD)
 
-deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-ui: deps-%:
+deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-image deps-ui: deps-%:
 	@tools/deps --install $*
 
 help: ## list the targets
