@@ -10,7 +10,7 @@ extraSchedulerNames: []
 dedicatedNodes: {}
 
 image:
-  # Required. README.md shows how to build and push the image.
+  # Required unless a release has set it. README.md shows how to build and push the image.
   repository: ""
   # Default: the chart's appVersion.
   tag: ""

@@ -30,9 +30,9 @@ version 0 10.20.31 --set 10.20.31
 grep -rF --include='*.yaml' "$current" deploy >out || true
 check "no copy is left behind" [ ! -s out ]
 
-printf '## Unreleased\n\n## 10.20.31\n' >CHANGELOG.md
+printf '## Unreleased\n\n## 10.20.31 (2030-01-31)\n' >CHANGELOG.md
 version 1 "CHANGELOG.md: the first section" --tag v10.20.31
-echo '## 10.20.31' >CHANGELOG.md
+echo '## 10.20.31 (2030-01-31)' >CHANGELOG.md
 version 1 "needs 'v10.20.31'" --tag v10.20.3
 version 0 10.20.31 --tag v10.20.31
 finish

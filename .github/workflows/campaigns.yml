@@ -1,0 +1,38 @@
+name: Campaigns
+on:
+  schedule:
+  - cron: 17 2 * * 6
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  make:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    # debootstrap, buildah and the operators' network namespace need privileges.
+    container: {image: "debian:12", options: --init --privileged}
+    strategy:
+      fail-fast: false
+      matrix:
+        targets:
+        - seeds queue-seeds daemon-seeds
+        - brute-force device-brute-force agreement remedies
+        - conformance cel-conformance
+        - fuzz
+        - failover upgrade-test
+        - operators
+        - kueue
+        - image-test
+    steps:
+    - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        fetch-depth: 0 # upgrade-test builds an earlier release
+        persist-credentials: false
+    - uses: ./.github/actions/tools
+    - run: make --keep-going ${{ matrix.targets }} FUZZ_SECONDS=300 SEED=${{ github.run_number }}
+    - if: failure() && matrix.targets == 'fuzz'
+      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      with:
+        name: fuzz-inputs
+        path: build/fuzz/failed-*
