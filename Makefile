@@ -60,7 +60,7 @@ coverage: deps-build deps-tests ## report line and branch coverage of the tests
 bench: deps-tests release ## run the benchmarks; prints one JSON line each
 	@bench/run
 
-compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (an hour; shorter: bench/compare --quick)
+compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one to two hours; shorter: bench/compare --quick)
 	@MUSTER=$(abspath $(BUILD))/release/muster bench/compare
 
 lint: deps-build deps-tests deps-lint ## check formatting and run static analysis on C, Python, shell and Go
