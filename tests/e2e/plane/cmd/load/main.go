@@ -176,6 +176,7 @@ func schedule(w *world, result map[string]any) error {
 	if err := command.Start(); err != nil {
 		return err
 	}
+	peak := peakMemory(command.Process.Pid)
 	ended := make(chan error, 1)
 	go func() { ended <- command.Wait() }()
 	var failed error
@@ -212,7 +213,7 @@ func schedule(w *world, result map[string]any) error {
 	}
 	if use, ok := command.ProcessState.SysUsage().(*syscall.Rusage); ok {
 		result["cpu_s"] = time.Duration(use.Utime.Nano() + use.Stime.Nano()).Seconds()
-		result["rss_max_mib"] = float64(use.Maxrss) / 1024
 	}
+	result["rss_max_mib"] = <-peak
 	return nil
 }
