@@ -13,10 +13,15 @@ from .env import Env
 E2E = Path(__file__).resolve().parents[1]
 
 
-def main(description: str, start: Callable[[Env], object]) -> int:
-    """Runs the program's own tests, not those of modules that it imports. Returns the exit code."""
+def arguments(description: str) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="a part of a test function's name; default: all")
+    return parser
+
+
+def main(description: str, start: Callable[[Env], object]) -> int:
+    """Runs the program's own tests, not those of modules that it imports. Returns the exit code."""
+    parser = arguments(description)
     return run(parser, own_tests(parser, parser.parse_args().names), start)
 
 

@@ -54,11 +54,14 @@ class Volcano:
         self._start_webhooks()
         self.controllers.start()
 
+    def add_queue(self, name: str, **spec: object) -> None:
+        self.env.api.create(QUEUES, {"apiVersion": SCHEDULING, "kind": "Queue", "metadata": {"name": name},
+                                     "spec": spec})
+
     def open_queues(self) -> None:
         """In place of the controllers, without which the scheduler finds no open queue."""
         for name, spec in (("root", {}), ("default", {"parent": "root"})):
-            self.env.api.create(QUEUES, {"apiVersion": SCHEDULING, "kind": "Queue", "metadata": {"name": name},
-                                         "spec": {"weight": 1, **spec}})
+            self.add_queue(name, weight=1, **spec)
             self.env.api.patch(f"{QUEUES}/{name}/status", {"status": {"state": "Open"}})
 
     def _find(self, kind: str, name: str = "") -> list[dict]:

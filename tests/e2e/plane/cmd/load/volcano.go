@@ -20,7 +20,6 @@ func (w *world) createVolcanoGroup(i int) error {
 }
 
 func joinVolcanoGroup(p *v1.Pod, name string) {
-	p.Spec.SchedulingGroup = nil
 	p.Annotations = map[string]string{"scheduling.k8s.io/group-name": name}
 }
 

@@ -190,8 +190,9 @@ func (w *world) createPod(i int) error {
 		p.Spec.NodeSelector = map[string]string{evictLabel: "true"}
 		fallthrough
 	case "gangs", "racks", "claims", "backlog":
-		name := gangName(i / w.options.size)
-		p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
+		if name := gangName(i / w.options.size); !w.options.volcano {
+			p.Spec.SchedulingGroup = &v1.PodSchedulingGroup{PodGroupName: &name}
+		}
 	}
 	if w.options.volcano {
 		joinVolcanoGroup(p, gangName(i/w.options.size))
