@@ -124,7 +124,17 @@ static void pre_filter(const struct mst_view *view, const void *instance,
         *out = (struct mst_pre_filter){ .code = MST_SUCCESS, .state = state };
 }
 
-/* Whether a claim is in use is the same for every node: when that changes, a class is asked anew.
+static bool is_taken(const struct mst_view *view, const struct mst_pod_volume *v)
+{
+    if (v->source != MST_VOLUME_PVC || !mst_claim_uses(view->cluster, v->claim_key))
+        return false;
+    const struct mst_stored *pvc = mst_volumes_get(view->cluster, MST_VOL_PVC, v->claim_key);
+    return pvc && is_once_per_pod(view, &pvc->object.u.pvc);
+}
+
+/*
+ * Whether a ReadWriteOncePod claim is in use is the same for every node: when that changes, a class
+ * is asked anew. Other claims must not count, or one in use would hide the change.
  */
 static uint64_t generation(const struct mst_view *view, const struct mst_class *klass)
 {
@@ -133,8 +143,7 @@ static uint64_t generation(const struct mst_view *view, const struct mst_class *
         return 0;
     uint64_t in_use = 0;
     for (uint32_t i = 0; i < volumes->list.n && !in_use; i++)
-        if (volumes->list.v[i].source == MST_VOLUME_PVC)
-            in_use = mst_claim_uses(view->cluster, volumes->list.v[i].claim_key) > 0;
+        in_use = is_taken(view, &volumes->list.v[i]);
     return mst_volumes_generation(view->cluster) << 1 | in_use;
 }
 
