@@ -95,7 +95,9 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     know_class(evals, class_id);
     struct mst_eval *eval = evals->by_class.v[class_id];
     if (!eval && evals->seen.v[class_id] == serial)
-        eval = place_for(evals, class_id, current(evals->probation, fw, class_id, serial));
+        eval = place_for(evals, class_id,
+                         current(evals->probation, fw, class_id, serial) &&
+                             !fw->view.behaviour.replays_before_4); /* they compiled anew */
     else if (!eval)
         eval = evals->probation;
     evals->seen.v[class_id] = serial;

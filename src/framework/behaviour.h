@@ -18,6 +18,8 @@ struct mst_behaviour {
      * resource claims, and the replay must do the same.
      */
     bool replays_version_2;
+    /* Set to replay version 2 or 3, whose engines had defects that a replay must repeat. */
+    bool replays_before_4;
 };
 
 /* Every flag is off in profile upstream and on in profile muster. */

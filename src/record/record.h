@@ -23,7 +23,8 @@
 
 /*
  * Older versions have the same lines. The engine of version 3 parked neither standalone pods nor
- * for shared devices; that of version 2 also lacked topology, trees and devices.
+ * for shared devices, and had the defects that `replays_before_4` marks; that of version 2 also
+ * lacked topology, trees and devices.
  */
 enum { MST_RECORD_VERSION = 4, MST_RECORD_VERSION_MIN = 2 };
 

@@ -254,6 +254,7 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
     if (rc)
         return rc;
     r->config.behaviour.replays_version_2 = version == 2;
+    r->config.behaviour.replays_before_4 = version < 4;
     r->config.behaviour.pods_wait_like_gangs &= version > 3;
     r->config.behaviour.park_for_shares &= version > 3;
     struct mst_engine_options options = { .config = &r->config,
