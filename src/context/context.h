@@ -73,7 +73,7 @@ struct mst_engine {
     struct mst_pre_binds *pre_binds;
     struct mst_post_filter_result post_filtered; /* of the attempt at hand, in `arena` */
     MST_VEC(struct mst_eviction *) evictions;    /* in flight, oldest first (evict.c) */
-    MST_VEC(uint32_t) freed; /* pods whose nomination this cycle cleared in the API */
+    MST_VEC(uint32_t) freed; /* pods whose nomination was cleared in the API, until told */
     struct mst_hooks hooks;
 #define MST_POLICY(name) struct mst_##name *name;
 #include "context/policies.def"

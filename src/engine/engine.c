@@ -272,6 +272,8 @@ bool mst_engine_step(struct mst_engine *engine, int64_t now_ns, struct mst_effec
 {
     begin_step(engine, now_ns, out);
     MST_CALL_STEP_HOOKS(before_pop, engine);
+    if (!engine->config->behaviour.replays_before_4)
+        mst_engine_tell_freed(engine); /* of nominations that ended between attempts */
     bool tried = attempt(engine);
     end_step(engine);
     /* A gang that gave up placeholders makes the others' quota due for review. */

@@ -1,5 +1,5 @@
 #!/bin/sh
-# volumes.sh - a ReadWriteOncePod claim goes to one pod at a time, whichever other claims its pods share.
+# volumes.sh - ReadWriteOncePod claims, and bindings that wait for a volume in vain.
 set -eu
 . tests/support/expect.sh
 
@@ -28,6 +28,7 @@ pod() {
     for name; do echo "  - {name: $name, persistentVolumeClaim: {claimName: $name}}"; done
 }
 
+# One pod at a time, whichever other claims the pods share.
 for claims in "once" "once shared" "shared once"; do
     {
         claim once ReadWriteOncePod
@@ -40,4 +41,43 @@ for claims in "once" "once shared" "shared once"; do
         expect 3 "pods: 2 bound, 2 pending" simulate -f in.yaml --nodes 4:cpu=4 --profile $profile
     done
 done
+
+# A binding that times out frees the node and ends a nomination. Pod b is tried once for both, as by kube-scheduler.
+cat >in.yaml <<END
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: late}
+provisioner: kubernetes.io/no-provisioner
+volumeBindingMode: WaitForFirstConsumer
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: stuck}
+spec:
+  {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, storageClassName: late, nfs: {server: s, path: /},
+   claimRef: {namespace: default, name: stuck}}
+status: {phase: Bound}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: stuck}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: late}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: a}
+spec: {containers: [{name: c, image: i}], volumes: [{name: v, persistentVolumeClaim: {claimName: stuck}}]}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: b}
+spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 5}}}]}
+END
+cat >config.yaml <<END
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles: [{pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: 2}}]}]
+END
+expect 3 "deadline exceeded" simulate -f in.yaml --config config.yaml --nodes 1:cpu=4 --profile upstream -o effects --until 3s
+check "b is tried at its arrival and after the timeout" [ "$(grep -c '"attempt".*default/b' out)" -eq 2 ]
 finish
