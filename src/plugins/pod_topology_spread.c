@@ -8,7 +8,7 @@
  *         pkg/scheduler/framework/plugins/podtopologyspread/plugin.go, filtering.go
  *
  * Differs: the minimum over the domains is exact in both profiles. Upstream keeps the two smallest
- * counts only, which tells a difference when several domains change at once: with group victims.
+ * counts only, chosen at random among equals, and misses a domain when victims return to several.
  */
 #include "framework/links.h"
 #include "plugins/pod_topology_spread_internal.h"
@@ -256,11 +256,11 @@ static bool row_changed(const struct mst_view *view, const void *instance, void 
 }
 
 MST_VECTOR
-static uint32_t smallest(const uint32_t *sum, const uint32_t *eligible_rows, uint32_t n)
+static int32_t smallest(const uint32_t *sum, const uint32_t *eligible_rows, uint32_t n)
 {
-    uint32_t min = UINT32_MAX;
+    int32_t min = INT32_MAX;
     for (uint32_t i = 0; i < n; i++) {
-        const uint32_t value = eligible_rows[i] ? sum[i] : UINT32_MAX;
+        const int32_t value = eligible_rows[i] ? (int32_t)sum[i] : INT32_MAX;
         min = value < min ? value : min;
     }
     return min;
@@ -279,7 +279,7 @@ static void find_bound(struct spread_constraint *c)
         return;
     c->bound = bound;
     for (uint32_t d = 1; d < c->index.count; d++)
-        c->verdict[d] = c->sum[d] > bound ? SPREAD_SKEW : SPREAD_OK;
+        c->verdict[d] = mst_spread_skewed(c, d) ? SPREAD_SKEW : SPREAD_OK;
 }
 
 static void begin_pick(const struct mst_view *view, const void *instance, void *state_)
@@ -421,6 +421,8 @@ const struct mst_plugin mst_plugin_pod_topology_spread = {
     .pre_score = pre_score,
     .score = score,
     .row_changed = row_changed,
+    .dry_begin = mst_spread_dry_begin,
+    .dry_end = mst_spread_dry_end,
     .begin_pick = begin_pick,
     .pre_score_pick = pre_score_pick,
     .normalize_pick = normalize_pick,

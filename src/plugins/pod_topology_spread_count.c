@@ -168,7 +168,7 @@ static void refresh(struct spread_constraint *c, uint32_t domain)
     if (c->verdict) {
         c->min_stale = true;
         if (domain)
-            c->verdict[domain] = c->sum[domain] > c->bound ? SPREAD_SKEW : SPREAD_OK;
+            c->verdict[domain] = mst_spread_skewed(c, domain) ? SPREAD_SKEW : SPREAD_OK;
     } else {
         mst_spread_part(c, domain);
     }
@@ -243,13 +243,15 @@ static void count_pod(const struct mst_view *view, struct spread_state *state,
                       const struct mst_pod_row *pod, uint32_t row)
 {
     const bool trial = is_nominated_trial(view, pod, row);
-    if (pod->deleting && !trial)
-        return;
     const uint64_t *bits = matches_of(view, state, pod->labels);
     for (uint32_t i = 0; i < state->hard.n; i++) {
         const struct spread_constraint *c = &state->hard.v[i];
-        state->now[c->bit] +=
-            (bits[c->bit / 64] >> c->bit % 64 & 1) && (trial || !c->counts_nothing);
+        if (!(bits[c->bit / 64] >> c->bit % 64 & 1))
+            continue;
+        if (trial || (!pod->deleting && !c->counts_nothing))
+            state->now[c->bit]++;
+        else if (pod->assigned || pod->assumed)
+            state->uncounted_now[c->bit]++;
     }
     for (uint32_t i = 0; i < state->soft.n && !pod->deleting; i++) {
         const struct spread_constraint *c = &state->soft.v[i];
@@ -261,10 +263,35 @@ static void count_row(const struct mst_view *view, struct spread_state *state, u
 {
     const struct mst_cluster *cluster = view->cluster;
     memset(state->now, 0, (state->hard.n + state->soft.n) * sizeof(*state->now));
+    memset(state->uncounted_now, 0, state->hard.n * sizeof(*state->uncounted_now));
     for (uint32_t i = view->nodes->first_pod[row]; i != MST_ROW_NONE;
          i = cluster->pods.v[i].node_next)
         if (cluster->pods.v[i].ns == state->ns)
             count_pod(view, state, &cluster->pods.v[i], row);
+    for (uint32_t i = 0; state->dry && i < state->hard.n; i++)
+        state->now[i] += state->uncounted_now[i] - state->hard.v[i].uncounted[row];
+}
+
+void mst_spread_dry_begin(const struct mst_view *view, void *state_)
+{
+    struct spread_state *state = state_;
+    if (state->dry || !state->hard.n || view->behaviour.replays_before_4)
+        return;
+    for (uint32_t i = 0; i < state->hard.n; i++)
+        if (!state->hard.v[i].uncounted)
+            state->hard.v[i].uncounted = MST_NEW_N(state->arena, uint32_t, state->row_count);
+    for (uint32_t row = 0; row < state->row_count; row++) {
+        count_row(view, state, row);
+        for (uint32_t i = 0; i < state->hard.n; i++)
+            state->hard.v[i].uncounted[row] = state->uncounted_now[i];
+    }
+    state->dry = true;
+}
+
+void mst_spread_dry_end(void *state_)
+{
+    struct spread_state *state = state_;
+    state->dry = false;
 }
 
 /* ---- rows ---- */
@@ -385,6 +412,7 @@ struct spread_state *mst_spread_state_new(const struct mst_view *view,
     state->label_set = MST_NEW_N(arena, uint32_t, state->row_count);
     state->taint_set = MST_NEW_N(arena, uint32_t, state->row_count);
     state->now = MST_NEW_N(arena, uint32_t, hard + soft);
+    state->uncounted_now = MST_NEW_N(arena, uint32_t, hard + soft);
     state->sizes = MST_NEW_N(arena, uint32_t, soft);
     return state;
 }

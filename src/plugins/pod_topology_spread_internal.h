@@ -50,7 +50,8 @@ struct spread_constraint {
     int64_t self, min, bound; /* a domain with more than `bound` breaks the constraint */
     uint32_t domain_count;    /* domains with an eligible row */
     bool min_stale;
-    uint32_t *verdict; /* [domain] SPREAD_* */
+    uint32_t *verdict;   /* [domain] SPREAD_* */
+    uint32_t *uncounted; /* [row] matching pods that `count` leaves out, when the dry run began */
 
     /* Score */
     bool by_node;             /* kubernetes.io/hostname: every node is its own domain */
@@ -84,8 +85,16 @@ struct spread_state {
     struct mst_compiled_terms required;
     uint32_t *label_set, *taint_set; /* [row] as last seen, plus one */
     uint32_t *now;                   /* [bit] scratch of one row */
+    uint32_t *uncounted_now;         /* [bit] likewise */
+    bool dry;                        /* see mst_spread_dry_begin */
     uint32_t *sizes;                 /* [soft constraint] scratch of one pick */
 };
+
+/* The sum of a hard constraint is negative if victims left that were never counted. */
+static inline bool mst_spread_skewed(const struct spread_constraint *c, uint32_t domain)
+{
+    return (int32_t)c->sum[domain] > c->bound;
+}
 
 /* pod_topology_spread_count.c */
 /* NULL when the class has no constraint of either kind. */
@@ -93,6 +102,12 @@ struct spread_state *mst_spread_state_new(const struct mst_view *view,
                                           const struct spread_instance *instance,
                                           const struct mst_class *klass, struct mst_arena *arena);
 bool mst_spread_row_changed(const struct mst_view *view, struct spread_state *state, uint32_t row);
+/*
+ * Profile upstream: in a dry run a victim changes the count as it leaves or returns, even one that
+ * was not counted because it is terminating or the selector is empty.
+ */
+void mst_spread_dry_begin(const struct mst_view *view, void *state);
+void mst_spread_dry_end(void *state);
 /*
  * Describes the constraints of one action that apply to the class; `out` has room for all of the
  * class's and the profile's. Returns how many.
