@@ -4,7 +4,8 @@
 usage: tools/conformance_spreading.py --seed N --count N --out DIR
 
 A third of the running pods are terminating and a third of the selectors are empty: kube-scheduler
-does not count such pods at first, but counts them when they leave or return as victims.
+does not count such pods at first, but counts them when they leave or return as victims, or are nominated.
+In a third of the snapshots some preemptors are nominated from the start.
 """
 import argparse
 import json
@@ -57,6 +58,16 @@ def preemptors(rng: random.Random) -> Iterator[Json]:
         yield pod(rng, f"p{i}", "high", rng.randint(1, 3), **spec)
 
 
+def snapshot(rng: random.Random) -> list[Json]:
+    objects, pending = list(cluster(rng)), list(preemptors(rng))
+    nodes = [x["metadata"]["name"] for x in objects if x["kind"] == "Node"]
+    if rng.random() < 1 / 3:
+        for x in pending:
+            if x["kind"] == "Pod" and rng.random() < 2 / 3:
+                x["status"] = {"nominatedNodeName": rng.choice(nodes)}
+    return objects + pending
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("--seed", type=int, default=1)
@@ -65,9 +76,8 @@ def main() -> None:
     args = parser.parse_args()
     for i in range(args.count):
         name = f"v{args.seed}-{i:04}"
-        rng = random.Random(name)
         with open(os.path.join(args.out, name + ".yaml"), "w") as out:
-            out.writelines(f"---\n{json.dumps(x)}\n" for x in [*cluster(rng), *preemptors(rng)])
+            out.writelines(f"---\n{json.dumps(x)}\n" for x in snapshot(random.Random(name)))
 
 
 if __name__ == "__main__":

@@ -72,6 +72,7 @@ struct mst_pod_row {
     mst_sym status_nominated; /* as in the API, as far as we know */
     uint64_t lost_ports;      /* see ports_as_set; bit i: the usage's port i */
     bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
+    bool as_nominee;  /* on its nominated node while another pod is filtered there */
     bool reserving;   /* its nomination stands for a reservation (backlog/reservation.h) */
     bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
     bool stand_in;    /* a placeholder that is only ever nominated (movable.h) */

@@ -28,11 +28,21 @@ static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint3
                    mst_nominee_precedes(cluster, i, pod,
                                         view->behaviour.ignore_sibling_nominations)) {
             mst_cluster_place(cluster, i, row);
+            cluster->pods.v[i].as_nominee = true;
             placed++;
         }
     }
     *ret_ghosts = ghosts;
     return placed + ghosts;
+}
+
+/* Undoes place_nominated, and whatever else was done since the savepoint. */
+static void roll_back(struct mst_cluster *cluster, uint32_t savepoint, uint32_t row)
+{
+    mst_txn_rollback(cluster, savepoint);
+    uint32_t i = mst_cluster_nominated_first(cluster, row);
+    for (; i != MST_ROW_NONE; i = cluster->pods.v[i].nominated_next)
+        cluster->pods.v[i].as_nominee = false;
 }
 
 /* The counters of plugins that count pods see the row as it is now. */
@@ -65,7 +75,7 @@ static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t
         verdict = mst_eval_row_verdict(eval, slots, row);
     }
     cluster->nodes.pod_count[row] -= ghosts;
-    mst_txn_rollback(cluster, mark);
+    roll_back(cluster, mark, row);
     mst_nodes_forget_changes(&cluster->nodes, change);
     cluster->nodes.stamp[row] = stamp;
     if (with)
@@ -96,7 +106,7 @@ static bool spares_devices(struct mst_eval *eval, uint32_t pod, uint32_t row)
         if (c->pods.v[i].reserving &&
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[i].class_id)))
             spared = spared && mst_devices_reserve(c->devices, i);
-    mst_txn_rollback(c, savepoint);
+    roll_back(c, savepoint, row);
     mst_nodes_forget_changes(&c->nodes, change);
     c->nodes.stamp[row] = stamp;
     return spared;

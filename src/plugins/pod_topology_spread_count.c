@@ -230,11 +230,14 @@ static const uint64_t *matches_of(const struct mst_view *view, struct spread_sta
 
 /*
  * A pod that is put on its nominated node for a trial: upstream adds it to the finished counts of
- * Filter without asking whether it is terminating or the selector is empty.
+ * Filter without asking whether it is terminating or the selector is empty. A member of the same
+ * gang that has been given its nominated node is no such pod.
  */
 static bool is_nominated_trial(const struct mst_view *view, const struct mst_pod_row *pod,
                                uint32_t row)
 {
+    if (!view->behaviour.replays_before_4)
+        return pod->as_nominee;
     return !pod->assigned && !pod->assumed && pod->nominated != MST_SYM_NONE &&
            pod->nominated == view->nodes->name[row];
 }
