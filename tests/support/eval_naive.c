@@ -65,6 +65,7 @@ mst_verdict naive_both(struct rig *r, struct naive *n, uint32_t pod, uint32_t ro
             p->priority < c->pods.v[pod].priority)
             continue;
         mst_cluster_place(c, i, row);
+        c->pods.v[i].as_nominee = true;
         placed++;
     }
     struct naive then = *n; /* the plugins that count pods count the nominated ones */
@@ -74,6 +75,8 @@ mst_verdict naive_both(struct rig *r, struct naive *n, uint32_t pod, uint32_t ro
         then.skips = 0;
     mst_verdict with = placed ? naive_verdict(r, &then, row) : MST_VERDICT_OK;
     mst_txn_rollback(c, mark);
+    for (uint32_t i = 0; i < c->pods.n; i++)
+        c->pods.v[i].as_nominee = false;
     return with != MST_VERDICT_OK ? with : naive_verdict(r, n, row);
 }
 

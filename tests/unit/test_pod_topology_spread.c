@@ -149,7 +149,7 @@ static void test_empty_selector_by_profile(struct mst_test *t)
 
 /*
  * A nominated pod is put on its node for a trial and taken off again. Upstream counts it then even
- * if it is terminating, and under an empty selector.
+ * if it is terminating, and under an empty selector. As a member it counts like any pod.
  */
 static void test_nominated_pod_in_a_trial(struct mst_test *t)
 {
@@ -170,13 +170,16 @@ static void test_nominated_pod_in_a_trial(struct mst_test *t)
         mst_cluster_nominate(&f->cluster, guest, f->cluster.nodes.name[n1]);
         domain_run_pick(run, NULL);
         t_str(t, domain_run_verdict(run, "n1"), OK);
-        const uint32_t mark = mst_txn_begin(&f->cluster);
-        mst_cluster_place(&f->cluster, guest, n1);
-        domain_run_pick(run, NULL);
-        t_str(t, domain_run_verdict(run, "n1"), NO);
-        mst_txn_rollback(&f->cluster, mark);
-        domain_run_pick(run, NULL);
-        t_str(t, domain_run_verdict(run, "n1"), OK);
+        for (uint32_t as_nominee = 0; as_nominee < 2; as_nominee++) {
+            const uint32_t mark = mst_txn_begin(&f->cluster);
+            mst_cluster_place(&f->cluster, guest, n1);
+            f->cluster.pods.v[guest].as_nominee = as_nominee;
+            domain_run_pick(run, NULL);
+            t_str(t, domain_run_verdict(run, "n1"), as_nominee || i == 0 ? NO : OK);
+            mst_txn_rollback(&f->cluster, mark);
+            domain_run_pick(run, NULL);
+            t_str(t, domain_run_verdict(run, "n1"), OK);
+        }
         domain_run_free(run);
         fixture_plugin_done(&p);
         fixture_free(f);
