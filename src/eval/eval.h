@@ -317,12 +317,15 @@ bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row);
 bool mst_eval_is_error(const struct mst_eval *eval, mst_verdict verdict);
 /* How many pods of the class the row takes at most, as it is; INT64_MAX: nobody says. */
 int64_t mst_eval_room(const struct mst_eval *eval, uint32_t row);
-/* The plugin's words for a verdict. */
-void mst_eval_reasons(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
+/*
+ * The plugin's words for a verdict. `pod`: against whom nominated pods were counted for it;
+ * MST_ROW_NONE for a verdict of the row as it is.
+ */
+void mst_eval_reasons(const struct mst_eval *eval, uint32_t pod, uint32_t row, mst_verdict verdict,
                       struct mst_reasons *out);
 /* A failure as the attempt that ends with it says it. */
-struct mst_str mst_eval_error_text(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
-                                   struct mst_arena *arena);
+struct mst_str mst_eval_error_text(const struct mst_eval *eval, uint32_t pod, uint32_t row,
+                                   mst_verdict verdict, struct mst_arena *arena);
 /* The name that the oracle gives the rejecting plugin. */
 const char *mst_eval_rejecter(const struct mst_eval *eval, mst_verdict verdict);
 /* Nodes per reason, in order of first appearance. */
@@ -334,7 +337,7 @@ void mst_reason_count(struct mst_reason_counts *counts, struct mst_str reason, u
 /* "0/N nodes are available: COUNT REASON, ...", sorted as text. Ends the counts. */
 struct mst_str mst_fit_text(struct mst_reason_counts *counts, uint32_t node_count);
 /* Upstream's FitError for the verdicts as they stand; ret_slots gets who rejected. */
-struct mst_str mst_eval_message(struct mst_eval *eval, struct mst_arena *arena,
+struct mst_str mst_eval_message(struct mst_eval *eval, uint32_t pod, struct mst_arena *arena,
                                 uint64_t *ret_slots);
 /* Score of one plugin on a feasible row: raw, normalised over the feasible rows. False: skipped. */
 bool mst_eval_score(struct mst_eval *eval, uint32_t slot, uint32_t row, int64_t *ret_raw,

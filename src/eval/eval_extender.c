@@ -330,7 +330,7 @@ static void explain_failure(struct extended *x, bool rejected, struct mst_pick *
         out->slots |= UINT64_C(1) << slot;
     explain_rows(x, &texts, &forced);
     eval->filter_state[slot] = &texts;
-    out->message = mst_eval_message(eval, x->arena, &ignored);
+    out->message = mst_eval_message(eval, x->pod, x->arena, &ignored);
     out->verdict = mst_pick_verdicts(eval, x->arena);
     eval->filter_state[slot] = NULL;
     eval->more_reasons.n = 0;

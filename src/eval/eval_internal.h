@@ -15,6 +15,13 @@ uint64_t mst_eval_generation(const struct mst_framework *fw, const struct mst_cl
 /* "node(s) didn't satisfy plugin(s) [A B]" */
 struct mst_str mst_eval_restrict_reason(const struct mst_eval *eval, struct mst_arena *arena);
 
+/* eval_message.c: the plugin's words for its verdict, from the row as it is. */
+void mst_eval_explain(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
+                      struct mst_reasons *out);
+/* eval_nominated.c: the same from the row as the filter saw it, with its nominated pods. */
+void mst_eval_explain_with_nominated(const struct mst_eval *eval, uint32_t pod, uint32_t row,
+                                     mst_verdict verdict, struct mst_reasons *out);
+
 /* eval.c */
 struct mst_eval *mst_eval_new(struct mst_evals *owner);
 /* Forgets the class; keeps the memory. */

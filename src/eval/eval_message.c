@@ -22,7 +22,7 @@ bool mst_eval_is_error(const struct mst_eval *eval, mst_verdict verdict)
            eval->fw->slots[slot].plugin->errs && (verdict & MST_VERDICT_ERROR) == MST_VERDICT_ERROR;
 }
 
-void mst_eval_reasons(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
+void mst_eval_reasons(const struct mst_eval *eval, uint32_t pod, uint32_t row, mst_verdict verdict,
                       struct mst_reasons *out)
 {
     uint32_t slot = mst_verdict_slot(verdict);
@@ -30,6 +30,18 @@ void mst_eval_reasons(const struct mst_eval *eval, uint32_t row, mst_verdict ver
         mst_reason_add(out, mst_eval_restrict_reason(eval, out->arena));
         return;
     }
+    const struct mst_view *view = &eval->fw->view;
+    if (verdict & MST_VERDICT_PER_ROW && pod != MST_ROW_NONE && view->nodes->nominated_count[row] &&
+        !view->behaviour.replays_before_4)
+        mst_eval_explain_with_nominated(eval, pod, row, verdict, out);
+    else
+        mst_eval_explain(eval, row, verdict, out);
+}
+
+void mst_eval_explain(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
+                      struct mst_reasons *out)
+{
+    const uint32_t slot = mst_verdict_slot(verdict);
     const struct mst_slot *s = &eval->fw->slots[slot];
     s->plugin->explain(&eval->fw->view, s->instance, eval->filter_state[slot], row, verdict, out);
 }
@@ -41,11 +53,11 @@ void mst_reason_count(struct mst_reason_counts *counts, struct mst_str reason, u
     mst_map_set(&counts->map, reason, n + nodes);
 }
 
-static void count_reasons(struct mst_reason_counts *h, const struct mst_eval *eval, uint32_t row,
-                          mst_verdict verdict, uint64_t nodes)
+static void count_reasons(struct mst_reason_counts *h, const struct mst_eval *eval, uint32_t pod,
+                          uint32_t row, mst_verdict verdict, uint64_t nodes)
 {
     struct mst_reasons reasons = { .arena = h->arena };
-    mst_eval_reasons(eval, row, verdict, &reasons);
+    mst_eval_reasons(eval, pod, row, verdict, &reasons);
     for (uint32_t i = 0; i < reasons.n; i++)
         mst_reason_count(h, reasons.v[i], nodes);
 }
@@ -86,7 +98,8 @@ static uint32_t count_reserved(struct mst_eval *eval, uint32_t begin, uint32_t e
 }
 
 /* Verdicts are few; each distinct one is put into words once. */
-static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint64_t *slots)
+static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint32_t pod,
+                       uint64_t *slots)
 {
     struct mst_map distinct = { 0 }; /* verdict -> first row << 32 | nodes */
     const struct mst_node_set *set = eval->owner->pick.nodes;
@@ -102,7 +115,7 @@ static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint6
         if (reserved == end - i) {
             *slots |= (uint64_t)1 << mst_verdict_slot(v);
         } else if (alone) {
-            count_reasons(h, eval, row, v, 1);
+            count_reasons(h, eval, pod, row, v, 1);
             *slots |= (uint64_t)1 << mst_verdict_slot(v);
         } else if (v != MST_VERDICT_OK) {
             struct mst_str key = { (const char *)&v, sizeof(v) };
@@ -115,7 +128,7 @@ static void count_rows(struct mst_reason_counts *h, struct mst_eval *eval, uint6
     for (uint32_t at = 0; mst_map_next(&distinct, &at, &e);) {
         mst_verdict v;
         memcpy(&v, e->key, sizeof(v));
-        count_reasons(h, eval, (uint32_t)(e->value >> 32), v, (uint32_t)e->value);
+        count_reasons(h, eval, pod, (uint32_t)(e->value >> 32), v, (uint32_t)e->value);
         if (mst_verdict_slot(v) < MST_SLOTS_MAX)
             *slots |= (uint64_t)1 << mst_verdict_slot(v);
     }
@@ -141,7 +154,8 @@ struct mst_str mst_fit_text(struct mst_reason_counts *h, uint32_t node_count)
     return mst_arena_str(h->arena, mst_buf_span(&text));
 }
 
-struct mst_str mst_eval_message(struct mst_eval *eval, struct mst_arena *arena, uint64_t *ret_slots)
+struct mst_str mst_eval_message(struct mst_eval *eval, uint32_t pod, struct mst_arena *arena,
+                                uint64_t *ret_slots)
 {
     uint32_t node_count = mst_pick_size(eval);
     *ret_slots = eval->restricting;
@@ -152,7 +166,7 @@ struct mst_str mst_eval_message(struct mst_eval *eval, struct mst_arena *arena, 
                                 MST_ARG(eval->pre_reason));
     }
     struct mst_reason_counts h = { .arena = arena };
-    count_rows(&h, eval, ret_slots);
+    count_rows(&h, eval, pod, ret_slots);
     for (uint32_t i = 0; i < eval->more_reasons.n; i++)
         mst_reason_count(&h, eval->more_reasons.v[i], 1);
     return mst_fit_text(&h, node_count);

@@ -151,6 +151,19 @@ mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
     return mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row);
 }
 
+void mst_eval_explain_with_nominated(const struct mst_eval *eval, uint32_t pod, uint32_t row,
+                                     mst_verdict verdict, struct mst_reasons *out)
+{
+    struct mst_cluster *c = eval->fw->view.cluster;
+    const uint64_t change = mst_nodes_change_end(&c->nodes), stamp = c->nodes.stamp[row];
+    uint32_t savepoint = mst_txn_begin(c), ghosts;
+    (void)place_nominated(&eval->fw->view, pod, row, ALL_AT_ONCE, &ghosts);
+    mst_eval_explain(eval, row, verdict, out);
+    roll_back(c, savepoint, row);
+    mst_nodes_forget_changes(&c->nodes, change);
+    c->nodes.stamp[row] = stamp;
+}
+
 bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row)
 {
     const struct mst_cluster *c = eval->fw->view.cluster;

@@ -200,11 +200,11 @@ static bool any_error(const struct mst_eval *eval)
     return false;
 }
 
-struct mst_str mst_eval_error_text(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
-                                   struct mst_arena *arena)
+struct mst_str mst_eval_error_text(const struct mst_eval *eval, uint32_t pod, uint32_t row,
+                                   mst_verdict verdict, struct mst_arena *arena)
 {
     struct mst_reasons reasons = { .arena = arena };
-    mst_eval_reasons(eval, row, verdict, &reasons);
+    mst_eval_reasons(eval, pod, row, verdict, &reasons);
     return mst_arena_printf(arena, "running \"%s\" filter plugin: %.*s",
                             mst_eval_rejecter(eval, verdict), MST_ARG(reasons.v[0]));
 }
@@ -213,8 +213,8 @@ struct mst_str mst_eval_error_text(const struct mst_eval *eval, uint32_t row, ms
  * Profile upstream: looking at the nodes in order, a plugin fails before enough nodes are found.
  * The first failure ends the attempt, whatever the other nodes said.
  */
-static bool fails(struct mst_evals *evals, struct mst_eval *eval, struct mst_arena *arena,
-                  struct mst_pick *out)
+static bool fails(struct mst_evals *evals, struct mst_eval *eval, uint32_t pod,
+                  struct mst_arena *arena, struct mst_pick *out)
 {
     const struct mst_framework *fw = eval->fw;
     if (fw->view.behaviour.filter_error_rejects_node || !eval->may_err || !any_error(eval))
@@ -228,7 +228,7 @@ static bool fails(struct mst_evals *evals, struct mst_eval *eval, struct mst_are
             continue;
         out->code = MST_ERROR;
         out->feasible = 0;
-        out->message = mst_eval_error_text(eval, row, eval->verdict[row], arena);
+        out->message = mst_eval_error_text(eval, pod, row, eval->verdict[row], arena);
         evals->next_start = (evals->next_start + i) % mst_pick_size(eval);
         return true;
     }
@@ -338,10 +338,10 @@ static void leave_lowest(struct mst_evals *evals, struct mst_eval *eval)
     mst_eval_refilter(eval);
 }
 
-static void pick_any(struct mst_evals *evals, struct mst_eval *eval, struct mst_rng *rng,
-                     struct mst_arena *arena, struct mst_pick *out)
+static void pick_any(struct mst_evals *evals, struct mst_eval *eval, uint32_t pod,
+                     struct mst_rng *rng, struct mst_arena *arena, struct mst_pick *out)
 {
-    if (eval->pre_code == MST_SUCCESS && fails(evals, eval, arena, out))
+    if (eval->pre_code == MST_SUCCESS && fails(evals, eval, pod, arena, out))
         return;
     if (eval->pre_code == MST_SUCCESS && evals->pick.ranker && eval->feasible_count)
         leave_lowest(evals, eval);
@@ -356,7 +356,7 @@ static void pick_any(struct mst_evals *evals, struct mst_eval *eval, struct mst_
         out->message = mst_arena_str(arena, eval->pre_reason);
         return;
     }
-    out->message = mst_eval_message(eval, arena, &out->slots);
+    out->message = mst_eval_message(eval, pod, arena, &out->slots);
     if (eval->pre_code == MST_SUCCESS)
         out->verdict = mst_pick_verdicts(eval, arena);
 }
@@ -460,7 +460,7 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
             tell_batch(evals, eval, out->node);
     } else if (!fast) {
         mst_pick_with_nominated(eval, pod, &forced);
-        pick_any(evals, eval, rng, arena, out);
+        pick_any(evals, eval, pod, rng, arena, out);
     }
     mst_eval_restore(eval, &forced);
     tell_points(evals, eval, extenders != 0, out);

@@ -140,7 +140,7 @@ void mst_subset_pick(struct mst_eval *eval, uint32_t pod, struct mst_arena *aren
     if (!out->feasible) {
         swap_verdicts(eval, verdict);
         out->code = MST_UNSCHEDULABLE;
-        out->message = mst_eval_message(eval, arena, &out->slots);
+        out->message = mst_eval_message(eval, pod, arena, &out->slots);
         out->verdict = mst_pick_verdicts(eval, arena);
         swap_verdicts(eval, verdict);
         return;

@@ -168,7 +168,7 @@ static int compare_reasons(const void *a, const void *b, void *ctx)
 }
 
 /* Which nodes say no, and why, in order of their names; a reason has room for `max` of them. */
-static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval,
+static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval, uint32_t pod,
                          const struct mst_node_set *set, uint32_t max,
                          struct mst_class_explanation *ce)
 {
@@ -183,7 +183,7 @@ static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval,
         if (mst_eval_is_reserved(eval, row))
             mst_reason_add(&reasons, MST_STR(MST_REASON_RESERVED));
         else
-            mst_eval_reasons(eval, row, v, &reasons);
+            mst_eval_reasons(eval, pod, row, v, &reasons);
         for (uint32_t k = 0; k < reasons.n; k++) {
             struct mst_reason_nodes *r =
                 reason_entry(ce, reasons.v[k], mst_eval_rejecter(eval, v), max, t->arena);
@@ -258,7 +258,8 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
     for (uint32_t i = 0; i < ce->node_count && eval->pre_code == MST_SUCCESS; i++)
         ce->feasible += eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK;
     if (ce->message.p && eval->pre_code == MST_SUCCESS) {
-        fill_reasons(t, eval, set, max, ce);
+        fill_reasons(t, eval, c->reservations_applied ? example : (uint32_t)MST_ROW_NONE, set, max,
+                     ce);
         ce->devices = diagnose_devices(t, eval, example, set);
     }
     mst_eval_restore(eval, &forced);

@@ -128,7 +128,7 @@ static void fill_trials(const struct look *l, const mst_preempt_trials *trials)
 }
 
 /* Nodes that were not tried: nobody's going changes what they say. */
-static void fill_hopeless(const struct look *l, const struct mst_pick *pick)
+static void fill_hopeless(const struct look *l, uint32_t pod, const struct mst_pick *pick)
 {
     struct mst_preempt_answer *out = l->out;
     const struct mst_nodes *nodes = &l->placer->cluster->nodes;
@@ -137,7 +137,7 @@ static void fill_hopeless(const struct look *l, const struct mst_pick *pick)
         if (!(pick->verdict[row] & MST_VERDICT_UNRESOLVABLE))
             continue;
         struct mst_reasons reasons = { .arena = l->arena };
-        mst_eval_reasons(pick->eval, row, pick->verdict[row], &reasons);
+        mst_eval_reasons(pick->eval, pod, row, pick->verdict[row], &reasons);
         out->hopeless.v[out->hopeless.n++] =
             (struct mst_preempt_refusal){ .node = node_name(l, row),
                                           .why = mst_reasons_joined(&reasons, l->arena) };
@@ -196,7 +196,7 @@ static void look_for_pod(struct look *l, uint32_t pod)
     mst_vec_done(&trials);
     if (!no.asked)
         return;
-    fill_hopeless(l, &pick);
+    fill_hopeless(l, pod, &pick);
     struct mst_preempt x = mst_engine_preempt(engine, l->placer->fw);
     struct mst_str why;
     if (!mst_preempt_eligible(&x, pod, &pick, &why))

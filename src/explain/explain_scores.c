@@ -59,8 +59,9 @@ static void fill_scores(struct mst_eval *eval, uint32_t row, struct mst_arena *a
 }
 
 /* `alone`: what the plugin itself says, not what the framework makes of it. */
-static void fill_rejection(const struct mst_eval *eval, uint32_t row, mst_verdict verdict,
-                           bool alone, struct mst_arena *arena, struct mst_rejection *out)
+static void fill_rejection(const struct mst_eval *eval, uint32_t pod, uint32_t row,
+                           mst_verdict verdict, bool alone, struct mst_arena *arena,
+                           struct mst_rejection *out)
 {
     const bool failed =
         !eval->fw->view.behaviour.filter_error_rejects_node && mst_eval_is_error(eval, verdict);
@@ -72,9 +73,9 @@ static void fill_rejection(const struct mst_eval *eval, uint32_t row, mst_verdic
         return; /* the restriction speaks for itself */
     struct mst_reasons reasons = { .arena = arena };
     if (failed && !alone)
-        mst_reason_add(&reasons, mst_eval_error_text(eval, row, verdict, arena));
+        mst_reason_add(&reasons, mst_eval_error_text(eval, pod, row, verdict, arena));
     else
-        mst_eval_reasons(eval, row, verdict, &reasons);
+        mst_eval_reasons(eval, pod, row, verdict, &reasons);
     out->reasons = new_strs(arena, reasons.n);
     for (uint32_t i = 0; i < reasons.n; i++)
         add_str(&out->reasons, reasons.v[i]);
@@ -89,12 +90,14 @@ static void fill_all(struct mst_eval *eval, uint32_t row, struct mst_arena *aren
     for (uint32_t i = 0; i < fw->filter_count; i++) {
         mst_verdict verdict = mst_eval_plugin_verdict(eval, fw->filter[i], row);
         if (verdict != MST_VERDICT_OK)
-            fill_rejection(eval, row, verdict, true, arena, &out->all.v[out->all.n++]);
+            fill_rejection(eval, MST_ROW_NONE, row, verdict, true, arena,
+                           &out->all.v[out->all.n++]);
     }
 }
 
-static void fill_node(struct mst_eval *eval, uint32_t row, bool all, struct mst_arena *arena,
-                      struct mst_pod_answer *answer, struct mst_node_answer *out)
+static void fill_node(struct mst_eval *eval, uint32_t pod, uint32_t row, bool all,
+                      struct mst_arena *arena, struct mst_pod_answer *answer,
+                      struct mst_node_answer *out)
 {
     out->node = mst_sym_str(eval->fw->view.syms, eval->fw->view.nodes->name[row]);
     if (answer->pre_filter != MST_SUCCESS) {
@@ -110,7 +113,7 @@ static void fill_node(struct mst_eval *eval, uint32_t row, bool all, struct mst_
         add_str(&answer->feasible, out->node);
         return;
     }
-    fill_rejection(eval, row, verdict, false, arena, &out->first);
+    fill_rejection(eval, pod, row, verdict, false, arena, &out->first);
 }
 
 static void fill_pre_filter(const struct mst_eval *eval, struct mst_arena *arena,
@@ -200,7 +203,7 @@ bool mst_explain_scores(struct mst_engine *engine, uint32_t pod, bool all, struc
     for (uint32_t row = 0; row < nodes->count; row++)
         row_at[rank[row]] = row;
     for (uint32_t i = 0; i < nodes->count; i++)
-        fill_node(eval, row_at[i], all, arena, out, &out->nodes.v[i]);
+        fill_node(eval, pod, row_at[i], all, arena, out, &out->nodes.v[i]);
     find_best(arena, out);
     mst_eval_restore(eval, &forced);
     mst_eval_close(eval, &frame);

@@ -40,18 +40,19 @@ static bool fits_when_all_gone(struct mst_seats *seats, uint32_t row, const stru
     struct mst_eval *eval = seats->v[0].eval;
     for (uint32_t i = 0; i < units->n; i++)
         mst_seats_take(seats, &units->v[i]);
-    mst_verdict verdict = mst_eval_verdict(eval, seats->v[0].a.pod, row);
+    const uint32_t pod = seats->v[0].a.pod;
+    mst_verdict verdict = mst_eval_verdict(eval, pod, row);
     if (verdict == MST_VERDICT_OK)
         return true;
     if (!seats->x->fw->view.behaviour.filter_error_rejects_node &&
         mst_eval_is_error(eval, verdict)) {
-        say(out, MST_ERROR, mst_eval_error_text(eval, row, verdict, seats->x->arena));
+        say(out, MST_ERROR, mst_eval_error_text(eval, pod, row, verdict, seats->x->arena));
         return false;
     }
     out->code = verdict & MST_VERDICT_UNRESOLVABLE ? MST_UNRESOLVABLE : MST_UNSCHEDULABLE;
     if (mst_verdict_slot(verdict) < MST_SLOTS_MAX)
         out->rejecter = UINT64_C(1) << mst_verdict_slot(verdict);
-    mst_eval_reasons(eval, row, verdict, &out->reasons);
+    mst_eval_reasons(eval, pod, row, verdict, &out->reasons);
     return false;
 }
 

@@ -253,7 +253,7 @@ static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, stru
             continue;
         struct mst_reasons reasons = { .arena = &a->arena };
         if (v != MST_VERDICT_OK) {
-            mst_eval_reasons(eval, row, v, &reasons);
+            mst_eval_reasons(eval, MST_ROW_NONE, row, v, &reasons);
             s->reason = mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
         } else if (a->cluster->nodes.nominated_count[row]) {
             s->reason = held_text(a->cluster, mst_cluster_nominated_first(a->cluster, row));
