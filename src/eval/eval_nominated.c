@@ -36,13 +36,28 @@ static uint32_t place_nominated(const struct mst_view *view, uint32_t pod, uint3
     return placed + ghosts;
 }
 
-/* Undoes place_nominated, and whatever else was done since the savepoint. */
-static void roll_back(struct mst_cluster *cluster, uint32_t savepoint, uint32_t row)
+/* What roll_back needs so that no cache notices a trial on the row. */
+struct row_savepoint {
+    uint64_t change, stamp;
+    uint32_t txn;
+};
+
+static struct row_savepoint save_row(struct mst_cluster *cluster, uint32_t row)
 {
-    mst_txn_rollback(cluster, savepoint);
+    const uint64_t change = mst_nodes_change_end(&cluster->nodes),
+                   stamp = cluster->nodes.stamp[row];
+    return (struct row_savepoint){ change, stamp, mst_txn_begin(cluster) };
+}
+
+/* Undoes place_nominated, and whatever else was done since the savepoint. */
+static void roll_back(struct mst_cluster *cluster, struct row_savepoint savepoint, uint32_t row)
+{
+    mst_txn_rollback(cluster, savepoint.txn);
     uint32_t i = mst_cluster_nominated_first(cluster, row);
     for (; i != MST_ROW_NONE; i = cluster->pods.v[i].nominated_next)
         cluster->pods.v[i].as_nominee = false;
+    mst_nodes_forget_changes(&cluster->nodes, savepoint.change);
+    cluster->nodes.stamp[row] = savepoint.stamp;
 }
 
 /* The counters of plugins that count pods see the row as it is now. */
@@ -63,8 +78,8 @@ static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t
     uint64_t slots = eval->fw->view.behaviour.refilter_for_nominees
                          ? eval->counting & ~eval->skipped
                          : mst_eval_domain_filters(eval);
-    uint64_t change = mst_nodes_change_end(&cluster->nodes), stamp = cluster->nodes.stamp[row];
-    uint32_t mark = mst_txn_begin(cluster), ghosts;
+    const struct row_savepoint savepoint = save_row(cluster, row);
+    uint32_t ghosts;
     if (turn != ALL_AT_ONCE)
         mst_row_vacate(cluster, row, turn);
     const bool with = place_nominated(&eval->fw->view, pod, row, turn, &ghosts) > 0;
@@ -75,9 +90,7 @@ static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t
         verdict = mst_eval_row_verdict(eval, slots, row);
     }
     cluster->nodes.pod_count[row] -= ghosts;
-    roll_back(cluster, mark, row);
-    mst_nodes_forget_changes(&cluster->nodes, change);
-    cluster->nodes.stamp[row] = stamp;
+    roll_back(cluster, savepoint, row);
     if (with)
         recount_row(eval, row);
     return verdict;
@@ -94,8 +107,7 @@ static bool spares_devices(struct mst_eval *eval, uint32_t pod, uint32_t row)
         return true;
     if (c->pods.v[pod].node != MST_ROW_NONE)
         return false;
-    const uint64_t change = mst_nodes_change_end(&c->nodes), stamp = c->nodes.stamp[row];
-    const uint32_t savepoint = mst_txn_begin(c);
+    const struct row_savepoint savepoint = save_row(c, row);
     bool spared = true;
     mst_cluster_place(c, pod, row);
     for (uint32_t turn = 0, ghosts; (turn = mst_row_next_turn(c, row, turn));) {
@@ -107,8 +119,6 @@ static bool spares_devices(struct mst_eval *eval, uint32_t pod, uint32_t row)
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[i].class_id)))
             spared = spared && mst_devices_reserve(c->devices, i);
     roll_back(c, savepoint, row);
-    mst_nodes_forget_changes(&c->nodes, change);
-    c->nodes.stamp[row] = stamp;
     return spared;
 }
 
@@ -155,13 +165,11 @@ void mst_eval_explain_with_nominated(const struct mst_eval *eval, uint32_t pod, 
                                      mst_verdict verdict, struct mst_reasons *out)
 {
     struct mst_cluster *c = eval->fw->view.cluster;
-    const uint64_t change = mst_nodes_change_end(&c->nodes), stamp = c->nodes.stamp[row];
-    uint32_t savepoint = mst_txn_begin(c), ghosts;
+    const struct row_savepoint savepoint = save_row(c, row);
+    uint32_t ghosts;
     (void)place_nominated(&eval->fw->view, pod, row, ALL_AT_ONCE, &ghosts);
     mst_eval_explain(eval, row, verdict, out);
     roll_back(c, savepoint, row);
-    mst_nodes_forget_changes(&c->nodes, change);
-    c->nodes.stamp[row] = stamp;
 }
 
 bool mst_eval_is_reserved(struct mst_eval *eval, uint32_t row)
