@@ -127,8 +127,9 @@ static void sync_counters(struct mst_probe *probe, struct mst_probe_class *class
     probe->steps += n;
 }
 
+/* `excused`: a slot whose refusal does not count, or MST_ROW_NONE. */
 static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
-                   uint32_t row, uint64_t ignored)
+                   uint32_t row, uint64_t ignored, uint32_t excused)
 {
     struct mst_eval *eval = class->eval;
     probe->steps += 1 + 2 * (int64_t)probe->placer.cluster->nodes.nominated_count[row];
@@ -147,32 +148,45 @@ static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint3
     eval->counting &= ~ignored;
     const mst_verdict verdict = mst_eval_verdict(eval, pod, row);
     eval->counting = counting;
-    if (verdict != MST_VERDICT_OK)
-        class->rejecters |= UINT64_C(1) << mst_verdict_slot(verdict);
-    return verdict == MST_VERDICT_OK;
+    if (verdict == MST_VERDICT_OK || mst_verdict_slot(verdict) == excused)
+        return true;
+    class->rejecters |= UINT64_C(1) << mst_verdict_slot(verdict);
+    return false;
 }
 
 bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                     uint32_t row)
 {
-    return passes(probe, class, pod, row, 0);
+    return passes(probe, class, pod, row, 0, MST_ROW_NONE);
 }
 
 bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                             uint32_t row)
 {
-    return passes(probe, class, pod, row, class->shared);
+    return passes(probe, class, pod, row, class->shared, MST_ROW_NONE);
+}
+
+bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
+                                    uint32_t pod, uint32_t row)
+{
+    return passes(probe, class, pod, row, class->shared,
+                  mst_framework_slot(probe->placer.fw, "DynamicResources"));
+}
+
+void mst_probe_push_unreserved(struct mst_probe *probe, uint32_t pod, uint32_t row)
+{
+    (void)mst_txn_begin(probe->placer.cluster);
+    mst_cluster_place(probe->placer.cluster, pod, row);
+    mst_probe_row_changed(probe, row);
 }
 
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
                     uint32_t row, const struct mst_device_choice *devices)
 {
     const struct mst_placer *placer = &probe->placer;
-    (void)mst_txn_begin(placer->cluster);
-    mst_cluster_place(placer->cluster, pod, row);
+    mst_probe_push_unreserved(probe, pod, row);
     if (devices)
         mst_devices_choose(placer->cluster->devices, pod, devices);
-    mst_probe_row_changed(probe, row);
     probe->steps += class->stateful ? RESERVE_STEPS : 1;
     if (!class->stateful ||
         mst_reserve(placer->reserves, placer->fw, pod, placer->arena).code == MST_SUCCESS)

@@ -57,6 +57,9 @@ bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint
 /* The same without inter-pod affinity and spreading. */
 bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                             uint32_t row);
+/* Locally, and a refusal by DynamicResources does not count. */
+bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
+                                    uint32_t pod, uint32_t row);
 
 /* Reports a move that the caller made. */
 void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
@@ -67,6 +70,8 @@ void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
  */
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
                     uint32_t row, const struct mst_device_choice *devices);
+/* The same without Reserve. */
+void mst_probe_push_unreserved(struct mst_probe *probe, uint32_t pod, uint32_t row);
 /* Undoes the latest push, which was to `row`. */
 void mst_probe_pop(struct mst_probe *probe, uint32_t row);
 

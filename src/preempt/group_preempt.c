@@ -173,13 +173,7 @@ static void place_group(struct search *s, const struct mst_ranking *ranking, str
     *out = (struct trial){ .code = t->waits ? MST_WAIT : t->code,
                            .attempt = t,
                            .v = MST_NEW_N(placer->arena, struct mst_assignment, t->member_count) };
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        const struct mst_member *m = &t->members[i];
-        if (m->state == MST_MEMBER_PLACED ||
-            (mst_member_fitted(m) && !placer->fw->view.behaviour.no_victims_for_failed_branches))
-            out->v[out->n++] = (struct mst_assignment){ m->pod, m->pick.node, m->pick.skips,
-                                                        m->nodes, m->pick.devices };
-    }
+    out->n = mst_assignments_of(&placer->fw->view, t, out->v);
 }
 
 static void fail(const struct trial *trial, struct mst_preemption *out)

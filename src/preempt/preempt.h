@@ -98,6 +98,7 @@ struct mst_assignment {
     uint64_t skips;                          /* mst_pick.skips */
     const struct mst_node_set *nodes;        /* where it may be moved */
     const struct mst_device_choice *devices; /* mst_pick.devices */
+    uint32_t unseen; /* earlier ones that their failed branch had taken back by then */
 };
 
 struct mst_preempting_group {

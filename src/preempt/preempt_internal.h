@@ -168,6 +168,12 @@ void mst_units_reprieve(const struct mst_preempt *x, const struct mst_units *uni
 /* Leaves out enough members of each protected gang for its minimum. */
 void mst_units_exclude_protected(const struct mst_preempt *x, struct mst_units *units);
 
+/* ---- what a trial placed (assignments.c) ---- */
+
+/* Fills `v`, which has room for every member; returns how many there are. */
+uint32_t mst_assignments_of(const struct mst_view *view, const struct mst_group_try *t,
+                            struct mst_assignment *v);
+
 /* ---- places of several pods at once (seats.c) ---- */
 
 struct mst_seat {

@@ -1,0 +1,46 @@
+#!/bin/sh
+# failed_branches.sh - the victims of a tree whose first child places a pod and then fails.
+# shellcheck source=tests/support/gangs.sh
+. "$(dirname "$0")/../support/gangs.sh"
+
+# victims PROFILE NAMES
+victims() {
+    "$MUSTER" simulate -f in.yaml --profile "$1" -o effects --feature-gates \
+        GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true >out 2>&1
+    got=$(sed -n 's|.*"op":"delete".*"object":"default/\([a-z]*\)".*|\1|p' out | sort | xargs)
+    check "profile $1 evicts [$got], want [$2]" [ "$got" = "$2" ]
+}
+low() { pod "$1" '' "nodeName: $2, priorityClassName: low" 'phase: Running'; }
+
+# g-1 takes n1 until g-2 fails; then h-1 does. kube-scheduler wants room for both, so nobody is reprieved.
+{
+    object scheduling.k8s.io/v1 PriorityClass 'name: low' 'value: -1'
+    nodes 3
+    low first n1 && low second n2 && low elsewhere n3
+    tree 1
+    pod g-1 '' 'nodeSelector: {rack: r-n1}'
+    pod g-2 '' 'nodeSelector: {rack: none}'
+    pod h-1 '' 'nodeSelector: {rack: r-n1}'
+    pod h-2 '' 'nodeSelector: {rack: r-n2}'
+} >in.yaml
+victims upstream 'elsewhere first second'
+victims muster 'first second'
+
+# With CPU for both on n1, the one device that both want does not count: the pod elsewhere stays.
+claim() {
+    object resource.k8s.io/v1 ResourceClaim "name: $1" \
+        'spec: {devices: {requests: [{name: r, exactly: {deviceClassName: any}}]}}'
+}
+{
+    sed -e '/name: n1,/s/cpu: "1"/cpu: "2"/' \
+        -e '/value: g-1/s/nodeSelector/resourceClaims: [{name: c, resourceClaimName: g}], &/' \
+        -e '/value: h-1/s/nodeSelector/resourceClaims: [{name: c, resourceClaimName: h}], &/' in.yaml
+    object resource.k8s.io/v1 DeviceClass 'name: any' 'spec: {}'
+    object resource.k8s.io/v1 ResourceSlice 'name: s' 'spec: {driver: d.example.com, nodeName: n1,
+  pool: {name: p, generation: 1, resourceSliceCount: 1}, devices: [{name: d}]}'
+    claim g && claim h
+} >devices.yaml
+mv devices.yaml in.yaml
+victims upstream 'first second'
+
+finish
