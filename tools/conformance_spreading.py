@@ -11,7 +11,7 @@ import argparse
 import json
 import os
 import random
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 Json = dict[str, Any]
@@ -68,8 +68,8 @@ def snapshot(rng: random.Random) -> list[Json]:
     return objects + pending
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(usage=__doc__)
+def write_snapshots(usage: str, draw: Callable[[random.Random], list[Json]]) -> None:
+    parser = argparse.ArgumentParser(usage=usage)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=1)
     parser.add_argument("--out", required=True)
@@ -77,8 +77,8 @@ def main() -> None:
     for i in range(args.count):
         name = f"v{args.seed}-{i:04}"
         with open(os.path.join(args.out, name + ".yaml"), "w") as out:
-            out.writelines(f"---\n{json.dumps(x)}\n" for x in snapshot(random.Random(name)))
+            out.writelines(f"---\n{json.dumps(x)}\n" for x in draw(random.Random(name)))
 
 
 if __name__ == "__main__":
-    main()
+    write_snapshots(__doc__, snapshot)
