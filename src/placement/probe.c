@@ -127,9 +127,9 @@ static void sync_counters(struct mst_probe *probe, struct mst_probe_class *class
     probe->steps += n;
 }
 
-/* `excused`: a slot whose refusal does not count, or MST_ROW_NONE. */
+/* `unasked`: the slot of a node-local filter that is left out, or MST_ROW_NONE. */
 static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
-                   uint32_t row, uint64_t ignored, uint32_t excused)
+                   uint32_t row, uint64_t ignored, uint32_t unasked)
 {
     struct mst_eval *eval = class->eval;
     probe->steps += 1 + 2 * (int64_t)probe->placer.cluster->nodes.nominated_count[row];
@@ -146,9 +146,11 @@ static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint3
         sync_counters(probe, class->counters);
     const uint64_t counting = eval->counting;
     eval->counting &= ~ignored;
-    const mst_verdict verdict = mst_eval_verdict(eval, pod, row);
+    const mst_verdict verdict = unasked == MST_ROW_NONE
+                                    ? mst_eval_verdict(eval, pod, row)
+                                    : mst_eval_verdict_without(eval, unasked, pod, row);
     eval->counting = counting;
-    if (verdict == MST_VERDICT_OK || mst_verdict_slot(verdict) == excused)
+    if (verdict == MST_VERDICT_OK)
         return true;
     class->rejecters |= UINT64_C(1) << mst_verdict_slot(verdict);
     return false;

@@ -57,7 +57,7 @@ bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint
 /* The same without inter-pod affinity and spreading. */
 bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                             uint32_t row);
-/* Locally, and a refusal by DynamicResources does not count. */
+/* Locally, without asking DynamicResources. */
 bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
                                     uint32_t pod, uint32_t row);
 

@@ -3,12 +3,14 @@
 # shellcheck source=tests/support/gangs.sh
 . "$(dirname "$0")/../support/gangs.sh"
 
-# victims PROFILE NAMES
+# victims PROFILE NAMES [OPTION...]
 victims() {
-    "$MUSTER" simulate -f in.yaml --profile "$1" -o effects --feature-gates \
+    profile=$1 want=$2
+    shift 2
+    "$MUSTER" simulate -f in.yaml --profile "$profile" "$@" -o effects --feature-gates \
         GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true >out 2>&1
     got=$(sed -n 's|.*"op":"delete".*"object":"default/\([a-z]*\)".*|\1|p' out | sort | xargs)
-    check "profile $1 evicts [$got], want [$2]" [ "$got" = "$2" ]
+    check "profile $profile $* evicts [$got], want [$want]" [ "$got" = "$want" ]
 }
 low() { pod "$1" '' "nodeName: $2, priorityClassName: low" 'phase: Running'; }
 
@@ -42,5 +44,15 @@ claim() {
 } >devices.yaml
 mv devices.yaml in.yaml
 victims upstream 'first second'
+
+# Without CPU for both, nobody is reprieved, whichever filter is asked first.
+sed -i '/name: n1,/s/cpu: "2"/cpu: "1"/' in.yaml
+cat >config.yaml <<'END'
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles: [{plugins: {filter: {enabled: [{name: DynamicResources}]}}}]
+END
+victims upstream 'elsewhere first second'
+victims upstream 'elsewhere first second' --config config.yaml
 
 finish
