@@ -43,15 +43,16 @@ claim() {
     claim g && claim h
 } >devices.yaml
 mv devices.yaml in.yaml
-victims upstream 'first second'
-
-# Without CPU for both, nobody is reprieved, whichever filter is asked first.
-sed -i '/name: n1,/s/cpu: "2"/cpu: "1"/' in.yaml
 cat >config.yaml <<'END'
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles: [{plugins: {filter: {enabled: [{name: DynamicResources}]}}}]
 END
+victims upstream 'first second'
+victims upstream 'first second' --config config.yaml
+
+# Without CPU for both, nobody is reprieved, whichever filter is asked first.
+sed -i '/name: n1,/s/cpu: "2"/cpu: "1"/' in.yaml
 victims upstream 'elsewhere first second'
 victims upstream 'elsewhere first second' --config config.yaml
 
