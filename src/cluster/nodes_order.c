@@ -43,10 +43,16 @@ static int compare_arrival(const void *a, const void *b, void *ctx)
     return (x > y) - (x < y);
 }
 
+/* As in kube-scheduler, the deprecated label wins, even if empty; empty then counts as none. */
 static mst_sym label_or(const struct mst_nodes *nodes, uint32_t row, mst_sym key, mst_sym old_key)
 {
-    mst_sym value = mst_nodes_label_of(nodes, row, key);
-    return value != MST_SYM_NONE ? value : mst_nodes_label_of(nodes, row, old_key);
+    const mst_sym value = mst_nodes_label_of(nodes, row, key);
+    const mst_sym old = mst_nodes_label_of(nodes, row, old_key);
+    if (nodes->replays_before_4)
+        return value != MST_SYM_NONE ? value : old;
+    if (old != MST_SYM_NONE)
+        return old;
+    return value != MST_SYM_NONE ? value : MST_SYM_EMPTY;
 }
 
 /* The zones in order of their first row in `rows`. Fills next[row] for all but the last of each. */

@@ -52,6 +52,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->random_ties = options->random_ties;
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
+    engine->cluster.nodes.replays_before_4 = engine->config->behaviour.replays_before_4;
     engine->cluster.groups_enabled = engine->config->gates.on[MST_GATE_GenericWorkload];
     engine->cluster.trees_enabled = engine->config->gates.on[MST_GATE_CompositePodGroup] ||
                                     engine->config->behaviour.replays_version_2;

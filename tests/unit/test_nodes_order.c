@@ -83,6 +83,21 @@ static void test_nodes_order_zones_take_turns(struct mst_test *t)
     rows_free(r);
 }
 
+static void test_nodes_order_deprecated_labels_win(struct mst_test *t)
+{
+    struct rows *r = rows_new("");
+    node(r, "a1", "topology.kubernetes.io/zone: a");
+    node(r, "a2", "topology.kubernetes.io/zone: b, failure-domain.beta.kubernetes.io/zone: a");
+    node(r, "r1", "topology.kubernetes.io/region: r");
+    node(r, "r2", "topology.kubernetes.io/region: s, failure-domain.beta.kubernetes.io/region: r");
+    node(r, "none1", "");
+    node(r, "none2", "topology.kubernetes.io/zone: ''");
+    node(r, "none3", "topology.kubernetes.io/zone: c, failure-domain.beta.kubernetes.io/zone: ''");
+    node(r, "d1", "topology.kubernetes.io/zone: d");
+    t_str(t, list_order(r), "a1 r1 none1 d1 a2 r2 none2 none3");
+    rows_free(r);
+}
+
 static void test_nodes_order_of_nothing(struct mst_test *t)
 {
     struct rows *r = rows_new("");
@@ -92,4 +107,5 @@ static void test_nodes_order_of_nothing(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_nodes_order_rank_is_bytewise), T(test_nodes_order_rank_twin),
-              T(test_nodes_order_zones_take_turns), T(test_nodes_order_of_nothing))
+              T(test_nodes_order_zones_take_turns), T(test_nodes_order_deprecated_labels_win),
+              T(test_nodes_order_of_nothing))
