@@ -371,7 +371,7 @@ static void review_holders(struct mst_engine *engine)
     const struct mst_backlog *b = engine->backlog;
     for (uint32_t h = 0; h < b->holders.n; h++) {
         struct mst_waiter *w = b->holders.v[h];
-        const bool entitled = mst_rights_of(&engine->cluster, w->entity) == MST_RIGHTS_ENTITLED;
+        const bool entitled = mst_rights_of(&engine->cluster, w->entity) >= MST_RIGHTS_ENTITLED;
         for (uint32_t i = 0; w->held_entitled && !entitled && i < w->plan.holds.n; i++)
             mst_backlog_recount_node(engine, mst_nodes_row(&engine->cluster.nodes,
                                                            w->plan.holds.v[i].node));

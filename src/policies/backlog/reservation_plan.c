@@ -39,7 +39,8 @@ static bool outlives_protection(const struct mst_cluster *c, const struct mst_ou
     const struct mst_waiter *w = o->waiter;
     const int64_t from_ns =
         w->may_preempt ? mst_evictable_from(c, w->entity, pod) : MST_EVICTABLE_NEVER;
-    if (from_ns == MST_EVICTABLE_NOW || from_ns > o->now_ns + w->args->horizon_ns)
+    if (from_ns == MST_EVICTABLE_NOW || from_ns > o->now_ns + w->args->horizon_ns ||
+        mst_victim_is_rationed(c, w->entity, pod))
         return false;
     const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
     if (limit_ns && limit_ns < from_ns - mst_runtime_start(c, pod, o->now_ns))
@@ -62,7 +63,8 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         return false;
     } else if (c->victim_rule && !p->stand_in && outlives_protection(c, o, pod, &evictable_ns)) {
         out->end_ns = evictable_ns;
-    } else if (!w->may_preempt || p->stand_in || !mst_may_evict(c, w->entity, pod)) {
+    } else if (!w->may_preempt || p->stand_in || !mst_may_evict(c, w->entity, pod) ||
+               mst_victim_is_rationed(c, w->entity, pod)) {
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
         const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
         /* No reservation keeps such pods out, so more of them will come. */

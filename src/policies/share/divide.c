@@ -97,6 +97,21 @@ static void divide_surplus(int64_t amount, struct mst_claimant *claimants, uint3
     }
 }
 
+/* The weights are the guarantees that are asked for, which exceed `amount`. */
+static void divide_shortage(int64_t amount, struct part *parts, uint32_t n)
+{
+    mst_sort(parts, n, sizeof(*parts), by_priority, NULL);
+    for (uint32_t first = 0, end = 0; first < n; first = end) {
+        while (end < n && parts[end].of->priority == parts[first].of->priority)
+            end++;
+        const __int128 wanted = weight_of(parts + first, end - first);
+        const int64_t given = (int64_t)MST_MIN(wanted, (__int128)amount);
+        if (given)
+            apportion(given, parts + first, end - first);
+        amount -= given;
+    }
+}
+
 void mst_divide(int64_t total, struct mst_claimant *claimants, uint32_t count,
                 struct mst_arena *arena)
 {
@@ -110,7 +125,7 @@ void mst_divide(int64_t total, struct mst_claimant *claimants, uint32_t count,
     for (uint32_t i = 0; i < count; i++)
         claimants[i].share = guaranteed > total ? 0 : parts[i].weight;
     if (guaranteed > total)
-        apportion(total, parts, count);
+        divide_shortage(total, parts, count);
     else
         divide_surplus(total - (int64_t)guaranteed, claimants, count, parts);
 }

@@ -13,9 +13,9 @@ struct mst_claimant {
 };
 
 /*
- * Each gets the smaller of guarantee and demand, shrunk proportionally if `total` is too small. The
- * rest goes by priority, then in proportion to weight, up to each demand. What rounding leaves
- * goes to the largest remainders, then to the first claimants. `arena` is for scratch.
+ * Each gets the smaller of guarantee and demand; if `total` is too small, by priority and then in
+ * proportion. The rest goes by priority, then in proportion to weight, up to each demand. What
+ * rounding leaves goes to the largest remainders, then to the first claimants.
  */
 void mst_divide(int64_t total, struct mst_claimant *claimants, uint32_t count,
                 struct mst_arena *arena);

@@ -2,19 +2,17 @@
  * reclaim.c - the victim rule of team queues (cluster/victim_rule.h).
  *
  * In its own leaf a job evicts lower priorities, and covered units only if it would be covered. An
- * entitled job also evicts what other leaves have borrowed, whatever its priority.
+ * entitled job also evicts what other leaves can lose (lending.c), whatever its priority.
  *
- * Invariants: with constant shares, evictions end. Removing a borrowed unit uncovers none, and a
- *             covered unit gives way only to a covered one that is earlier in its own leaf. That
- *             needs the preemptor to get the capacity: see keeps_out.
+ * Invariants: with constant shares, evictions end. Removing a borrowed unit uncovers none, and in
+ *             its own leaf a covered unit gives way only to an earlier one. That needs the
+ *             preemptor to get the capacity: see keeps_out. So a cycle needs a leaf that cedes
+ *             covered units to another and then takes some itself. Such reversals are counted,
+ *             and end at MST_REVERSALS_MAX.
  */
 #include "backlog/backlog.h"
 #include "cluster/job_queue.h"
 #include "share/reclaim_internal.h"
-
-/* Victims are preferred in this order. Each tier has a quarter of the values of an importance. */
-enum { TIER_DISPLACED, TIER_OTHER_LEAF, TIER_OWN_LEAF, TIER_EXEMPT };
-#define TIER_SIZE (INT64_C(1) << (MST_RANK_BITS + MST_DEPTH_BITS))
 
 static uint32_t team_of(void *ctx, uint32_t pod)
 {
@@ -53,7 +51,7 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
 
 bool mst_standing_reclaims(const struct mst_ledger *l, const struct mst_standing *standing)
 {
-    return standing->rights == MST_RIGHTS_ENTITLED && l->args.reclaim != MST_RECLAIM_NEVER;
+    return standing->rights >= MST_RIGHTS_ENTITLED && l->args.reclaim != MST_RECLAIM_NEVER;
 }
 
 /* A nominated job keeps waiting for its victims, whatever has become of the shares. */
@@ -66,19 +64,6 @@ static bool reclaims(void *ctx, struct mst_ref preemptor)
 {
     const struct mst_standing standing = mst_standing_of(ctx, preemptor);
     return awaits_others(mst_reclaim_ledger(ctx), &standing);
-}
-
-/* Whether the borrowed units of `leaf` are candidates for an entitled job of another leaf. */
-static bool yields_to(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf,
-                      uint32_t other)
-{
-    if (!mst_team_is_over(r, l, leaf))
-        return false;
-    for (uint32_t team = leaf; l->tree->teams.v[team].reclaimable;
-         team = l->tree->teams.v[team].parent)
-        if (mst_team_within(l->tree, other, l->tree->teams.v[team].parent))
-            return mst_team_is_over(r, l, team);
-    return false;
 }
 
 static bool evicts_from_teams(void *ctx, struct mst_ref preemptor)
@@ -115,11 +100,11 @@ static int64_t candidate_from(struct mst_reclaim *r, const struct mst_ledger *l,
         return waits_for(r, l, standing, victim, lower) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
     if (charge.state != MST_CHARGE_RUNNING ||
         !(own ? lower
-              : mst_standing_reclaims(l, standing) && yields_to(r, l, charge.leaf, standing->leaf)))
+              : mst_standing_reclaims(l, standing) && mst_lending_offers(r, l, standing, victim)))
         return MST_EVICTABLE_NEVER;
     const struct mst_share_unit *unit = mst_unit_of_pod(r, victim);
     if (unit->non_preemptible ||
-        (unit->covered && !(own && standing->rights >= MST_RIGHTS_COVERED)))
+        (own && mst_unit_covered(unit, MST_BOUND_OWN) && standing->rights < MST_RIGHTS_COVERED))
         return MST_EVICTABLE_NEVER;
     return mst_unit_protected_until(r, &l->tree->teams.v[charge.leaf], unit);
 }
@@ -147,7 +132,10 @@ static bool has_candidates(struct mst_reclaim *r, const struct mst_standing *sta
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     if (leaf == standing->leaf)
         return mst_leaf_priority_min(r, leaf) < standing->priority;
-    return l->tree->teams.v[leaf].leaf && yields_to(r, l, leaf, standing->leaf);
+    if (!l->accounts[leaf].pods.n)
+        return false;
+    const struct mst_demand_on d = mst_demand_on(r, l, standing, leaf);
+    return d.branch != MST_TEAM_NONE && (d.unshared || mst_team_is_over(r, l, leaf, d.bound));
 }
 
 static void mark_row(struct mst_reclaim *r, const struct mst_ledger *l,
@@ -182,31 +170,25 @@ static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member)
     return mst_job_claims(ctx, preemptor, member);
 }
 
-/* ---- their order ---- */
-
-static int32_t in_tier(int tier, int64_t value)
+static bool permits(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count)
 {
-    return (int32_t)(INT32_MIN + tier * TIER_SIZE + MST_MAX(0, MST_MIN(value, TIER_SIZE - 1)));
+    const struct mst_standing standing = mst_standing_of(ctx, preemptor);
+    return mst_lending_permits(ctx, &standing, victims, count);
 }
 
-static int32_t importance(void *ctx, struct mst_ref preemptor, uint32_t victim)
+static bool is_rationed(void *ctx, struct mst_ref preemptor, uint32_t victim)
 {
-    struct mst_reclaim *r = ctx;
-    const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), victim);
-    if (charge.leaf == MST_TEAM_NONE)
-        return in_tier(TIER_EXEMPT,
-                       TIER_SIZE / 2 + mst_pod_victim_priority(&r->engine->cluster, victim) / 4);
-    if (charge.state != MST_CHARGE_RUNNING)
-        return INT32_MIN;
-    if (charge.leaf == mst_standing_of(r, preemptor).leaf) {
-        const bool displaced = mst_job_displaces(r, preemptor, victim);
-        return in_tier(displaced ? TIER_DISPLACED : TIER_OWN_LEAF,
-                       TIER_SIZE - 1 - mst_unit_of_pod(r, victim)->position);
-    }
-    const struct mst_share_unit *unit = mst_unit_of_pod(r, victim);
-    const int64_t rank = r->leaves.v[charge.leaf].rank;
-    return in_tier(TIER_OTHER_LEAF,
-                   ((rank + 1) << MST_DEPTH_BITS) - 1 - (unit->covered ? 0 : unit->depth));
+    const struct mst_ledger *l = mst_reclaim_ledger(ctx);
+    const struct mst_standing standing = mst_standing_of(ctx, preemptor);
+    const struct mst_pod_charge charge = mst_ledger_charge(l, victim);
+    if (charge.state != MST_CHARGE_RUNNING || charge.leaf == standing.leaf)
+        return false;
+    const struct mst_unit_source s = mst_unit_source_of(ctx, charge.leaf);
+    const struct mst_unit_list *list = mst_leaf_units(ctx, charge.leaf);
+    const struct mst_share_unit *u = mst_unit_of_pod(ctx, victim);
+    return mst_unit_covered(u, mst_demand_on(ctx, l, &standing, charge.leaf).bound) &&
+           (u->leads || u->elastic ||
+            mst_unit_requests_shared(&s, list, (uint32_t)(u - list->units.v)));
 }
 
 struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
@@ -220,8 +202,46 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .evicts_from_teams = evicts_from_teams,
                                      .reclaims = reclaims,
                                      .mark_rows = mark_rows,
-                                     .importance = importance,
+                                     .permits = permits,
+                                     .is_rationed = is_rationed,
+                                     .importance = mst_preference_of,
                                      .evicts_for = evicts_for };
+}
+
+/* ---- reversals ---- */
+
+void mst_reclaim_note_victims(struct mst_reclaim *r, uint32_t leaf, const uint32_t *victims,
+                              uint32_t count)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    struct mst_leaf_units *own = &r->leaves.v[leaf];
+    bool takes = false;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct mst_pod_charge charge = mst_ledger_charge(l, victims[i]);
+        if (charge.state == MST_CHARGE_RUNNING && charge.leaf != leaf &&
+            mst_unit_covered(mst_unit_of_pod(r, victims[i]), MST_BOUND_OWN))
+            takes = r->leaves.v[charge.leaf].ceded = true;
+    }
+    if (!takes || !own->ceded)
+        return;
+    own->ceded = false;
+    own->reversals++;
+    mst_units_touch(r->engine->share, leaf);
+}
+
+/* Demand has changed, so what was a cycle may be none any more. */
+void mst_reclaim_note_end(struct mst_reclaim *r, uint32_t pod)
+{
+    const struct mst_ledger *l = &r->engine->share->ledger;
+    const struct mst_pod_row *p = &r->engine->cluster.pods.v[pod];
+    const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+    if (leaf == MST_TEAM_NONE || r->layout != l->layout || p->placeholder || p->evictions ||
+        mst_pod_preempted(p))
+        return;
+    if (r->leaves.v[leaf].reversals)
+        mst_units_touch(r->engine->share, leaf);
+    r->leaves.v[leaf].ceded = false;
+    r->leaves.v[leaf].reversals = 0;
 }
 
 /* ---- room under a limit ---- */
@@ -241,9 +261,18 @@ bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t
         if (!has_candidates(r, &standing, leaf))
             continue;
         const struct mst_team_account *account = &l->accounts[leaf];
-        for (uint32_t i = 0; i < account->pods.n && freed < amount; i++)
-            if (candidate_from(r, l, &standing, account->pods.v[i]) == MST_EVICTABLE_NOW)
-                freed += mst_ledger_amounts(l, account->pods.v[i])[counter];
+        const bool own = leaf == standing.leaf;
+        const mst_bound bound = own ? MST_BOUND_OWN : mst_demand_on(r, l, &standing, leaf).bound;
+        __int128 offered = 0, most = 0; /* Another leaf loses no more than it has uncovered. */
+        for (uint32_t i = 0; i < account->pods.n && freed + MST_MIN(offered, most) < amount; i++) {
+            const uint32_t pod = account->pods.v[i];
+            if (candidate_from(r, l, &standing, pod) == MST_EVICTABLE_NOW)
+                offered += mst_ledger_amounts(l, pod)[counter];
+            if (own || !l->counters.v[counter].shared ||
+                !mst_unit_covered(mst_unit_of_pod(r, pod), bound))
+                most += mst_ledger_amounts(l, pod)[counter];
+        }
+        freed += MST_MIN(offered, most);
     }
     return freed >= amount && mst_queued_may_preempt(engine, entity);
 }

@@ -17,14 +17,49 @@ struct mst_reclaim_stamp {
     uint64_t preview;    /* 0: outside of one */
 };
 
+/* How much of a resource a queue keeps against a job: its guarantee, changed by these bits. */
+enum {
+    MST_BOUND_GUARANTEE = 0,
+    MST_BOUND_SHARE = 1,     /* It keeps its share too. */
+    MST_BOUND_OUTRANKED = 2, /* The job's queue has priority, so a shortage cuts the guarantee. */
+    MST_BOUND_BACKED = 4,    /* The guarantee counts only as far as its ancestors' back it. */
+    MST_BOUND_OWN = MST_BOUND_SHARE | MST_BOUND_BACKED, /* This one holds within a leaf. */
+    MST_BOUNDS = 8,
+};
+typedef uint8_t mst_bound;
+
+/* What a job may take from another leaf. */
+struct mst_demand_on {
+    mst_bound bound;
+    bool any;        /* Covered units may go too, while the leaf keeps the bound. */
+    bool unshared;   /* Units that request no shared resource may go. */
+    uint32_t branch; /* The leaf's ancestor below the common one; MST_TEAM_NONE: nothing may go. */
+};
+
+/* What a set of victims takes from a queue, of one shared counter. */
+struct mst_loss_of {
+    int64_t total;
+    int64_t overshoot; /* The largest uncovered unit has this much. */
+    bool covered;      /* Some of it is covered. */
+};
+
 struct mst_leaf_units {
     struct mst_unit_list list;
+    MST_VEC(int64_t) spare; /* By bound and shared counter: what it may lose if covered units go. */
+    bool overbooked;        /* Its children's guarantees exceed the backed part of its own. */
+    uint32_t loss_at;       /* An index into mst_reclaim.losses, plus 1. */
+    /* See reclaim.c. Both start again when one of its pods ends without an eviction. */
+    bool ceded;
+    uint32_t reversals;
     struct mst_reclaim_stamp listed, covered, scanned;
     int32_t priority_min; /* of its running pods as victims; see `scanned` */
     uint32_t rank;        /* of its queue priority among the leaves, from the lowest */
     /* As of the last search for new candidates (reclaim_wake.c). */
     uint64_t seen_generation;
-    uint32_t seen_excess;    /* see excess_of */
+    uint64_t seen_excess; /* see excess_of */
+    uint64_t reviewed_generation;
+    bool skipped;            /* Its pods' exposure is out of date. */
+    bool has_claimant;       /* Some failed job of it may evict from other leaves. */
     int32_t seen_lowest;     /* see review_terminating */
     int64_t protected_until; /* the next end of a minimum runtime; INT64_MAX: none */
     bool has_waiter;         /* some job of mst_reclaim.waiting is in it */
@@ -53,9 +88,15 @@ struct mst_reclaim {
     uint64_t layout; /* of the ledger, for all that is indexed by team or counter */
     MST_VEC(uint32_t) shared;
     MST_VEC(struct mst_leaf_units) leaves;  /* by team */
-    MST_VEC(uint32_t) unit_of;              /* by row of the pod, in the list of its leaf */
+    MST_VEC(int64_t) backed;                /* by team and shared counter; see MST_BOUND_BACKED */
+    MST_VEC(uint32_t) member_of;            /* by row of the pod, in the list of its leaf */
     MST_VEC(struct mst_standing) standings; /* by mst_entity_slot */
     uint64_t preview, previews;
+    struct mst_heads heads;
+
+    /* lending.c: the set of victims at hand. */
+    MST_VEC(struct mst_loss_of) losses;
+    MST_VEC(uint32_t) losers, lost_pods;
 
     struct {
         uint64_t generation; /* of the ledger, plus 1 */
@@ -72,29 +113,70 @@ struct mst_reclaim {
 
     /* reclaim_wake.c */
     uint64_t seen_layout, seen_generation, seen_prospects;
-    int64_t protected_until;   /* the earliest of the leaves' */
-    MST_VEC(uint8_t) exposure; /* by row of the pod */
+    int64_t protected_until;    /* the earliest of the leaves' */
+    MST_VEC(uint32_t) exposure; /* by row of the pod */
     MST_VEC(struct mst_reclaim_waiter) waiting;
     MST_VEC(uint32_t) waiting_at; /* by mst_entity_slot: index into `waiting`, plus 1 */
-    bool may_wait;                /* the attempt at hand has left pods pending */
-    bool common_ceiling;          /* some limit or unlent amount binds more than one leaf */
+    bool seen_claimed;   /* The last search for candidates was also for jobs of other leaves. */
+    bool may_wait;       /* the attempt at hand has left pods pending */
+    bool common_ceiling; /* some limit or unlent amount binds more than one leaf */
 };
 
-/* ---- entitlement.c ---- */
+/* ---- running_units.c ---- */
 
 /* The ledger, with everything here fitted to its layout. */
 const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r);
 void mst_reclaim_forget(struct mst_reclaim *r);
-/* The units of a leaf, with `covered` and `depth`. */
+struct mst_unit_source mst_unit_source_of(struct mst_reclaim *r, uint32_t leaf);
+bool mst_stamp_is_current(const struct mst_reclaim *r, struct mst_reclaim_stamp stamp,
+                          uint64_t generation);
+/* The units of a leaf, with `covered` and their preference. */
 struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf);
 /* The unit of a running or nominated pod. */
 const struct mst_share_unit *mst_unit_of_pod(struct mst_reclaim *r, uint32_t pod);
-/* Whether it uses more than its share of some shared resource. If not, a leaf borrows nothing. */
-bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team);
+static inline bool mst_unit_covered(const struct mst_share_unit *unit, mst_bound bound)
+{
+    return unit->covered >> bound & 1;
+}
 /* When the minimum runtime of a unit ends; MST_EVICTABLE_NOW if it has, or if there is none. */
 int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_team *leaf,
                                  const struct mst_share_unit *unit);
 int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf);
+
+/* ---- lending.c ---- */
+
+/* Sets `backed` and `overbooked` for a new layout. */
+void mst_lending_lay_out(struct mst_reclaim *r, const struct mst_ledger *l);
+/* `out` is by shared counter. */
+void mst_bounds_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                   mst_bound bound, int64_t *out);
+/* Whether the queue uses more than the bound of some shared resource. */
+bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                      mst_bound bound);
+/* Sets `covered` of the leaf's units, and its `spare`. */
+void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s);
+struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst_ledger *l,
+                                   const struct mst_standing *standing, uint32_t leaf);
+/* Whether the leaf keeps the bound without this member of a covered unit. */
+bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                        mst_bound bound, const struct mst_unit_member *m);
+/* False if no permitted set has this running pod of another leaf. */
+bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
+                        const struct mst_standing *standing, uint32_t pod);
+/* O(victims and their dependents). */
+bool mst_lending_permits(struct mst_reclaim *r, const struct mst_standing *standing,
+                         const uint32_t *victims, uint32_t count);
+
+/* ---- preference.c ---- */
+
+/* Sets `rank` for a new layout. */
+void mst_preference_rank_leaves(struct mst_reclaim *r, const struct mst_team_tree *tree);
+/* Sets `grade`, `position` and `depth` of the leaf's units, from `covered`. */
+void mst_preference_order(struct mst_reclaim *r, const struct mst_unit_source *s);
+/* The hook `importance` of the victim rule. */
+int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim);
+
+/* ---- entitlement.c ---- */
 
 /* Of a pending job or one of its members, or of a running pod. `leaf` is none if it is exempt. */
 struct mst_standing mst_standing_of(struct mst_reclaim *r, struct mst_ref job);
@@ -103,18 +185,22 @@ bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member);
 /* Whether a running pod of the job's leaf would be borrowed once those units have started. */
 bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod);
 
-enum { MST_DEPTH_BITS = 21, MST_RANK_BITS = 9 };
-
 /* ---- reclaim.c ---- */
 
+/* After so many reversals, a leaf counts only on its guarantee; then it takes no covered unit. */
+enum { MST_REVERSALS_WITHOUT_SHARE = 1, MST_REVERSALS_MAX = 3 };
+
 struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r);
+void mst_reclaim_note_victims(struct mst_reclaim *r, uint32_t leaf, const uint32_t *victims,
+                              uint32_t count);
+void mst_reclaim_note_end(struct mst_reclaim *r, uint32_t pod);
 bool mst_standing_reclaims(const struct mst_ledger *l, const struct mst_standing *standing);
 
 /* ---- reclaim_wake.c ---- */
 
 /* Requeues the jobs that have new rights or candidates. O(1) if nothing has changed. */
 void mst_reclaim_wake(struct mst_reclaim *r);
-/* After an attempt of the job. */
+/* Does the same after a failed attempt, and then watches the job. */
 void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job);
 
 #endif

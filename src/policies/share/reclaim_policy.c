@@ -31,7 +31,12 @@ static void done(struct mst_engine *engine)
     mst_reclaim_forget(r);
     mst_vec_done(&r->shared);
     mst_vec_done(&r->leaves);
-    mst_vec_done(&r->unit_of);
+    mst_vec_done(&r->member_of);
+    mst_vec_done(&r->backed);
+    mst_vec_done(&r->heads.pods);
+    mst_vec_done(&r->losses);
+    mst_vec_done(&r->losers);
+    mst_vec_done(&r->lost_pods);
     mst_vec_done(&r->standings);
     mst_unit_list_done(&r->job_units);
     mst_map_done(&r->claimed);
@@ -56,8 +61,17 @@ int64_t mst_reclaim_next_change(const struct mst_engine *engine)
     return MST_MIN(release_ns, MST_MIN(engine->reclaim->protected_until, engine->share->held_ns));
 }
 
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
+                    bool added)
+{
+    if (added)
+        mst_heads_set(&engine->reclaim->heads, engine->syms, row, &pod->u.meta);
+}
+
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
+    mst_heads_set(&engine->reclaim->heads, engine->syms, row, NULL);
+    mst_reclaim_note_end(engine->reclaim, row);
     if (row < engine->reclaim->exposure.n)
         engine->reclaim->exposure.v[row] = 0;
 }
@@ -80,7 +94,6 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
     if (!engine->reclaim->may_wait)
         return;
     engine->reclaim->may_wait = false;
-    mst_reclaim_wake(engine->reclaim);
     mst_reclaim_watch(engine->reclaim, entity);
 }
 
@@ -102,6 +115,8 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
 {
     const struct mst_ledger *l = mst_reclaim_ledger(engine->reclaim);
     const uint32_t own = mst_standing_of(engine->reclaim, preemptor).leaf;
+    if (own != MST_TEAM_NONE)
+        mst_reclaim_note_victims(engine->reclaim, own, victims->pods, victims->n);
     for (uint32_t i = 0; i < victims->n; i++) {
         const struct mst_pod_charge charge = mst_ledger_charge(l, victims->pods[i]);
         if (charge.state != MST_CHARGE_RUNNING)
@@ -125,6 +140,7 @@ const struct mst_policy mst_reclaim_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
+    .pod_set = pod_set,
     .pod_removed = pod_removed,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,

@@ -1,33 +1,55 @@
 /*
  * reclaim_wake.c - requeues jobs when they gain rights or candidates, which no cluster event tells.
  *
- * A pod becomes a candidate when it starts, when its unit becomes borrowed, when its branch exceeds
- * its share, or when its minimum runtime ends. Parked jobs then count its node again, and those
- * that a limit has stopped are tested again. The other failed jobs are kept in a list here.
+ * A pod becomes a candidate when it starts, when its leaf can lose it, when its branch exceeds a
+ * bound, or when its minimum runtime ends. Parked jobs then count its node again, and those that a
+ * limit has stopped are tested again. The other failed jobs are kept in a list here.
  */
 #include "backlog/backlog.h"
 #include "queue/queue_backlog.h"
 #include "share/reclaim_internal.h"
 
-enum { EXPOSED_RUNS = 1, EXPOSED_BORROWED = 2 }; /* unless it is protected */
+/* Of a pod that nothing protects. The lower bits say by bound if it is uncovered, or can be spared. */
+enum {
+    EXPOSED_UNSHARED = 1 << 2 * MST_BOUNDS,
+    EXPOSED_RUNS = 2 * EXPOSED_UNSHARED,
+    EXPOSED_TO_OTHERS = EXPOSED_RUNS - 1,
+};
 
-/* A bit for each queue from the leaf upwards that exceeds its share; 0 if the leaf does not. */
-static uint32_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf)
+/* Returns a hash of the bounds that the leaf's ancestors exceed, or 0 if they exceed none. */
+static uint64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf)
 {
-    uint32_t bits = 0;
-    for (uint32_t team = leaf; team != MST_TEAM_ROOT && (bits || team == leaf);
+    uint64_t hash = 0;
+    for (uint32_t team = l->tree->teams.v[leaf].parent; team != MST_TEAM_ROOT;
          team = l->tree->teams.v[team].parent)
-        bits |= (uint32_t)mst_team_is_over(r, l, team) << l->tree->teams.v[team].depth;
+        for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+            if (mst_team_is_over(r, l, team, bound))
+                hash = mst_hash_mix(hash, team * MST_BOUNDS + bound);
+    return hash;
+}
+
+static uint32_t exposure_of(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                            const struct mst_unit_member *m)
+{
+    const struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
+    uint32_t bits =
+        EXPOSED_RUNS | (mst_unit_requests_shared(s, list, m->unit) ? 0 : EXPOSED_UNSHARED);
+    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++) {
+        const bool uncovered = !mst_unit_covered(&list->units.v[m->unit], bound);
+        bits |= (uint32_t)uncovered << bound;
+        bits |= (uint32_t)(uncovered || mst_leaf_can_spare(r, s, bound, m)) << (MST_BOUNDS + bound);
+    }
     return bits;
 }
 
 /* Returns the exposure that some pod has gained. */
-static uint8_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf, bool wider)
+static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf, bool wider)
 {
     const struct mst_cluster *c = &r->engine->cluster;
     const struct mst_unit_list *list = mst_leaf_units(r, leaf);
     struct mst_leaf_units *units = &r->leaves.v[leaf];
-    uint8_t any = 0;
+    const struct mst_unit_source source = mst_unit_source_of(r, leaf);
+    uint32_t any = 0;
     while (r->exposure.n < c->pods.n)
         mst_vec_push(&r->exposure, 0);
     for (uint32_t i = 0; i < list->units.n; i++) {
@@ -38,10 +60,9 @@ static uint8_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next) {
             const uint32_t pod = list->members.v[m].pod, row = c->pods.v[pod].node;
             const bool open = from_ns == MST_EVICTABLE_NOW && !u->non_preemptible;
-            const uint8_t now = !open || row == MST_ROW_NONE ? 0
-                                : u->covered                 ? EXPOSED_RUNS
-                                                             : EXPOSED_RUNS | EXPOSED_BORROWED;
-            const uint8_t gained = now & (~r->exposure.v[pod] | (wider ? EXPOSED_BORROWED : 0));
+            const uint32_t now =
+                open && row != MST_ROW_NONE ? exposure_of(r, &source, &list->members.v[m]) : 0;
+            const uint32_t gained = now & (~r->exposure.v[pod] | (wider ? EXPOSED_TO_OTHERS : 0));
             r->exposure.v[pod] = now;
             if (gained)
                 mst_backlog_recount_node(r->engine, row);
@@ -58,11 +79,13 @@ static void review_parked(struct mst_reclaim *r, uint32_t leaf)
     struct mst_share *s = r->engine->share;
     const struct mst_roster *parked = &s->teams[leaf].rosters[MST_ROSTER_PARKED];
     mst_rights rights = MST_RIGHTS_EXEMPT;
+    r->leaves.v[leaf].has_claimant = false;
     for (uint32_t i = 0; i < parked->n; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
         const struct mst_ref job = mst_slot_entity(s, e->slot);
         if (!i || e->shape != mst_roster_at(parked, i - 1)->shape)
             rights = mst_standing_of(r, job).rights;
+        r->leaves.v[leaf].has_claimant |= rights >= MST_RIGHTS_ENTITLED;
         if (mst_backlog_note_rights(r->engine, job, rights))
             mst_order_rescan(s, leaf, MST_ROSTER_PARKED);
     }
@@ -95,27 +118,48 @@ static void review_terminating(struct mst_reclaim *r, const struct mst_ledger *l
     }
 }
 
-static uint8_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf)
+/* Returns whether some failed job may evict from other leaves. */
+static bool review_failed_jobs(struct mst_reclaim *r, const struct mst_ledger *l)
+{
+    bool claimed = false;
+    for (uint32_t leaf = 0; leaf < r->leaves.n; leaf++) {
+        struct mst_leaf_units *units = &r->leaves.v[leaf];
+        const uint64_t generation = mst_account_generation(&l->accounts[leaf]);
+        if (l->tree->teams.v[leaf].leaf && units->reviewed_generation != generation) {
+            units->reviewed_generation = generation;
+            review_parked(r, leaf);
+            review_terminating(r, l, leaf);
+        }
+        claimed |=
+            units->has_claimant ||
+            (r->common_ceiling && r->engine->share->teams[leaf].rosters[MST_ROSTER_STOPPED].n);
+    }
+    for (uint32_t at = 0; at < r->waiting.n && !claimed; at++)
+        claimed = r->waiting.v[at].rights >= MST_RIGHTS_ENTITLED;
+    return claimed && l->args.reclaim != MST_RECLAIM_NEVER;
+}
+
+static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf,
+                             bool claimed)
 {
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     const uint64_t generation = mst_account_generation(&l->accounts[leaf]);
-    const bool same = units->seen_generation == generation;
-    if (same && !units->seen_excess && units->protected_until > r->engine->now_ns)
+    const uint64_t excess =
+        claimed && l->accounts[leaf].pods.n ? excess_of(r, l, leaf) : units->seen_excess;
+    if (units->seen_generation == generation && excess == units->seen_excess &&
+        units->protected_until > r->engine->now_ns)
         return 0;
-    const uint32_t excess = excess_of(r, l, leaf), before = units->seen_excess;
-    if (same && excess == before && units->protected_until > r->engine->now_ns)
+    const bool wider = units->skipped || excess != units->seen_excess;
+    /* To its own jobs such pods are covered from their start, and the start changes their node. */
+    units->skipped = !claimed && !units->has_waiter && !l->tree->teams.v[leaf].min_runtime_ns &&
+                     !mst_team_is_over(r, l, leaf, MST_BOUND_OWN);
+    if (units->skipped)
         return 0;
-    if (!same) {
-        review_parked(r, leaf);
-        review_terminating(r, l, leaf);
-    }
     units->seen_generation = generation;
     units->seen_excess = excess;
     units->protected_until = INT64_MAX;
-    /* Otherwise its pods are covered from their start, and the start changes their node. */
-    if (!excess && !before && !units->has_waiter && !l->tree->teams.v[leaf].min_runtime_ns)
-        return 0;
-    return expose(r, l, leaf, (excess & ~before) != 0);
+    const uint32_t gained = expose(r, l, leaf, wider);
+    return gained && excess ? gained | EXPOSED_TO_OTHERS : gained; /* Its branch can lose more. */
 }
 
 /* Whether evictions below the queue can make room for a job of another leaf than the victim's. */
@@ -145,24 +189,6 @@ static void unwatch(struct mst_reclaim *r, uint32_t at)
     r->waiting.v[at] = r->waiting.v[--r->waiting.n];
     if (at < r->waiting.n)
         r->waiting_at.v[mst_entity_slot(r->waiting.v[at].job)] = at + 1;
-}
-
-void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job)
-{
-    const struct mst_queued_group queued = mst_queue_entity(r->engine->queue, job);
-    if (!queued.queued || queued.parked || queued.stopped)
-        return;
-    const struct mst_standing standing = mst_standing_of(r, job);
-    const uint32_t slot = mst_entity_slot(job);
-    if (standing.leaf == MST_TEAM_NONE)
-        return;
-    while (r->waiting_at.n <= slot)
-        mst_vec_push(&r->waiting_at, 0);
-    if (r->waiting_at.v[slot])
-        unwatch(r, r->waiting_at.v[slot] - 1);
-    mst_vec_push(&r->waiting, (struct mst_reclaim_waiter){ job, standing.rights });
-    r->waiting_at.v[slot] = r->waiting.n;
-    r->leaves.v[standing.leaf].has_waiter = true;
 }
 
 static void requeue_waiting(struct mst_reclaim *r, const struct mst_ledger *l, bool borrowed,
@@ -204,13 +230,14 @@ static void start_over(struct mst_reclaim *r)
     }
 }
 
-void mst_reclaim_wake(struct mst_reclaim *r)
+/* With `claimed`, a job that may evict from other leaves has just failed. */
+static void wake(struct mst_reclaim *r, bool claimed)
 {
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     const bool new_layout = r->seen_layout != l->layout;
     const bool new_prospect = r->seen_prospects != r->engine->share->prospect_generation;
-    if (!new_layout && !new_prospect && r->seen_generation == l->generation &&
-        r->protected_until > r->engine->now_ns)
+    if (!new_layout && !new_prospect && (!claimed || r->seen_claimed) &&
+        r->seen_generation == l->generation && r->protected_until > r->engine->now_ns)
         return;
     r->seen_layout = l->layout;
     r->seen_prospects = r->engine->share->prospect_generation;
@@ -223,14 +250,15 @@ void mst_reclaim_wake(struct mst_reclaim *r)
         r->common_ceiling = has_common_ceiling(l);
     }
     bool borrowed = false;
+    r->seen_claimed = review_failed_jobs(r, l) || claimed;
     for (uint32_t team = 0; team < r->leaves.n; team++) {
         if (!l->tree->teams.v[team].leaf)
             continue;
         struct mst_leaf_units *units = &r->leaves.v[team];
-        const uint8_t gained = look_at_leaf(r, l, team);
+        const uint32_t gained = look_at_leaf(r, l, team, r->seen_claimed);
         units->has_candidate = gained != 0;
         units->has_waiter = false;
-        borrowed |= (gained & EXPOSED_BORROWED) != 0;
+        borrowed |= (gained & EXPOSED_TO_OTHERS) != 0;
         r->protected_until = MST_MIN(r->protected_until, units->protected_until);
         if (gained)
             mst_ledger_retest(r->engine, team);
@@ -238,4 +266,29 @@ void mst_reclaim_wake(struct mst_reclaim *r)
     if ((borrowed || new_prospect) && r->common_ceiling && l->args.reclaim != MST_RECLAIM_NEVER)
         mst_ledger_retest(r->engine, MST_TEAM_NONE);
     requeue_waiting(r, l, borrowed, new_layout || new_prospect);
+}
+
+void mst_reclaim_wake(struct mst_reclaim *r)
+{
+    wake(r, false);
+}
+
+void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job)
+{
+    const struct mst_standing standing = mst_standing_of(r, job);
+    wake(r, mst_standing_reclaims(mst_reclaim_ledger(r), &standing));
+    const struct mst_queued_group queued = mst_queue_entity(r->engine->queue, job);
+    const uint32_t slot = mst_entity_slot(job);
+    if (!queued.queued || standing.leaf == MST_TEAM_NONE)
+        return;
+    r->leaves.v[standing.leaf].has_claimant |= standing.rights >= MST_RIGHTS_ENTITLED;
+    if (queued.parked || queued.stopped)
+        return;
+    while (r->waiting_at.n <= slot)
+        mst_vec_push(&r->waiting_at, 0);
+    if (r->waiting_at.v[slot])
+        unwatch(r, r->waiting_at.v[slot] - 1);
+    mst_vec_push(&r->waiting, (struct mst_reclaim_waiter){ job, standing.rights });
+    r->waiting_at.v[slot] = r->waiting.n;
+    r->leaves.v[standing.leaf].has_waiter = true;
 }

@@ -77,6 +77,7 @@ static int compare_members(const void *u, const void *v, void *ctx)
     for (uint32_t k = s->shared_count; !order && k-- > 0;) /* accelerators before CPU */
         order = order_of(mst_ledger_amounts(s->ledger, x)[s->shared[k]],
                          mst_ledger_amounts(s->ledger, y)[s->shared[k]]);
+    order = order ? order : order_of(mst_kin_of(s->heads, y).role, mst_kin_of(s->heads, x).role);
     order = order ? order : order_of(start_of(b, x), start_of(b, y));
     return order ? order : mst_str_cmp(p->name, q->name);
 }
@@ -93,6 +94,8 @@ static uint32_t add_unit(struct builder *b, uint32_t needs)
                                                         .priority = INT32_MIN });
     for (uint32_t k = 0; k < b->source->shared_count; k++)
         mst_vec_push(&list->amounts, 0);
+    if (needs != MST_NO_UNIT)
+        list->units.v[needs].elastic = true;
     return list->units.n - 1;
 }
 
@@ -104,7 +107,10 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
     *(u->first_pod == MST_NO_UNIT ? &u->first_pod : &list->members.v[u->last_pod].next) =
         list->members.n;
     u->last_pod = list->members.n;
-    mst_vec_push(&list->members, (struct mst_unit_member){ pod, MST_NO_UNIT });
+    mst_vec_push(&list->members,
+                 (struct mst_unit_member){
+                     .pod = pod, .next = MST_NO_UNIT, .unit = unit, .dependent = MST_NO_UNIT });
+    u->size++;
     const int64_t start_ns = start_of(b, pod);
     const int32_t priority = mst_pod_victim_priority(s->cluster, pod);
     u->start_ns = MST_MIN(u->start_ns, start_ns);
@@ -271,8 +277,6 @@ static void finish(struct builder *b)
     for (uint32_t i = 0; i < list->units.n; i++)
         mst_vec_push(&list->order, i);
     mst_sort(list->order.v, list->order.n, sizeof(*list->order.v), compare_indices, b);
-    for (uint32_t i = 0; i < list->order.n; i++)
-        list->units.v[list->order.v[i]].position = i;
     mst_vec_done(&b->pods);
 }
 
@@ -293,6 +297,7 @@ void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_lis
         previous = root;
     }
     finish(&b);
+    mst_heads_link(source->heads, out);
 }
 
 void mst_units_of_job(const struct mst_unit_source *source, struct mst_ref job,
@@ -305,6 +310,15 @@ void mst_units_of_job(const struct mst_unit_source *source, struct mst_ref job,
 }
 
 /* ---- what fits ---- */
+
+bool mst_unit_requests_shared(const struct mst_unit_source *source,
+                              const struct mst_unit_list *list, uint32_t unit)
+{
+    for (uint32_t k = 0; k < source->shared_count; k++)
+        if (mst_unit_amounts(source, list, unit)[k] > 0)
+            return true;
+    return false;
+}
 
 static void try_unit(const struct mst_unit_source *s, struct mst_unit_list *list, uint32_t unit,
                      int64_t *left)
@@ -324,11 +338,8 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
     struct mst_unit_list *leaf = trial->leaf, *job = trial->job;
     const uint32_t own_count = job ? job->order.n : 0;
     int64_t left[MST_COUNTERS_MAX];
-    for (uint32_t k = 0; k < source->shared_count; k++) {
-        const struct mst_balance *b = &of[source->shared[k]];
-        const int64_t bound = trial->by_guarantee ? b->guarantee : b->share;
-        left[k] = MST_MAX(bound - b->lingering, (int64_t)0);
-    }
+    for (uint32_t k = 0; k < source->shared_count; k++)
+        left[k] = MST_MAX(trial->bounds[k] - of[source->shared[k]].lingering, (int64_t)0);
     for (uint32_t i = 0, own = 0; own < own_count || (trial->whole && i < leaf->order.n);) {
         struct mst_share_unit *u = i < leaf->order.n ? &leaf->units.v[leaf->order.v[i]] : NULL;
         struct mst_share_unit *v = own < own_count ? &job->units.v[job->order.v[own]] : NULL;

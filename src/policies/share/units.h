@@ -1,5 +1,5 @@
 /*
- * units.h - the units of a leaf queue, their order, and which of them its share covers.
+ * units.h - the units of a leaf queue, their order, and which of them fit into an amount.
  *
  * A unit is a standalone pod, the minimum of a gang, or what a gang has above its minimum: a
  * member, or the minimum of a child group. A group with disruptionMode all is never divided.
@@ -10,6 +10,7 @@
 #ifndef MST_SHARE_UNITS_H
 #define MST_SHARE_UNITS_H
 
+#include "share/heads.h"
 #include "share/ledger.h"
 
 #define MST_NO_UNIT UINT32_MAX
@@ -22,20 +23,28 @@ struct mst_share_unit {
     int64_t start_ns; /* of its oldest member */
     struct mst_ref job;
     uint32_t first_pod, last_pod; /* indices into mst_unit_list.members */
-    uint32_t needs;               /* the minimum that it is above, or MST_NO_UNIT */
+    uint32_t size;
+    uint32_t needs; /* the minimum that it is above, or MST_NO_UNIT */
     int32_t priority;
     bool non_preemptible;
-    bool waits; /* some member does not run yet */
+    bool waits;   /* some member does not run yet */
+    bool elastic; /* Other units need it. */
     /* For the users of a list. */
-    bool covered;      /* by the share, as the leaf is */
-    bool fits;         /* by the latest mst_units_try */
-    uint8_t rights;    /* mst_rights, of a unit that waits */
-    uint32_t position; /* in the order */
-    uint32_t depth;    /* of a borrowed unit: grows with the excess up to it */
+    bool fits;       /* by the latest mst_units_try */
+    bool leads;      /* It is a head (heads.h) whose dependents are other jobs. */
+    uint8_t rights;  /* mst_rights, of a unit that waits */
+    uint8_t covered; /* It has a bit for each mst_bound that the unit fits into. */
+    uint8_t grade;   /* See preference.c for these three. */
+    uint32_t position, depth;
+    uint32_t lost; /* lending.c counts victims here. */
 };
 
 struct mst_unit_member {
     uint32_t pod, next; /* next: of the same unit, or MST_NO_UNIT */
+    uint32_t unit;
+    uint32_t dependent; /* It links a head to its dependents, and ends in MST_NO_UNIT. */
+    bool head;
+    bool lost; /* lending.c marks victims here. */
 };
 
 /* Zero-initialised is empty. */
@@ -53,6 +62,7 @@ struct mst_unit_source {
     const uint32_t *shared; /* the shared counters */
     uint32_t shared_count;
     uint32_t leaf;
+    const struct mst_heads *heads;
 };
 
 /* Replaces the list by the leaf's running and nominated units. O(n log n) in its pods. */
@@ -67,10 +77,13 @@ static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *sour
     return list->amounts.v + (size_t)unit * source->shared_count;
 }
 
+bool mst_unit_requests_shared(const struct mst_unit_source *source,
+                              const struct mst_unit_list *list, uint32_t unit);
+
 struct mst_unit_trial {
     struct mst_unit_list *leaf;
     struct mst_unit_list *job; /* replaces that job's units in `leaf`; may be NULL */
-    bool by_guarantee;         /* in place of the share */
+    const int64_t *bounds;     /* by shared counter */
     bool whole;                /* else it ends with the job's last unit */
     uint8_t rights_min;        /* the job's waiting units with less are left out */
 };

@@ -49,10 +49,10 @@ struct mst_units mst_choice_victims(const struct mst_preempt *x, const struct ms
 uint32_t mst_choice_violations(const struct mst_preempt *x, const struct mst_choice *choice)
 {
     const struct mst_budgets *budgets = x->fw->view.cluster->budgets;
-    if ((!budgets || !budgets->list.n) && !mst_units_linked(choice->units))
+    if ((!budgets || !budgets->list.n) && !mst_units_linked(choice->units) && !x->rule)
         return 0;
     struct mst_units victims = mst_choice_victims(x, choice);
-    if (mst_units_settle(x, &victims) == MST_LOSS_PROTECTED)
+    if (mst_units_settle(x, &victims) >= MST_LOSS_PROTECTED)
         return MST_FORBIDDEN;
     return mst_units_violations(x, &victims);
 }

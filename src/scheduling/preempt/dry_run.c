@@ -155,8 +155,8 @@ static bool settle(struct mst_seats *seats, uint32_t row, struct mst_units *vict
 {
     const struct mst_preempt *x = seats->x;
     const mst_loss loss = mst_units_settle(x, victims);
-    if (loss == MST_LOSS_PROTECTED) {
-        say(out, MST_UNRESOLVABLE, MST_STR(MST_PROTECTED_TEXT));
+    if (loss >= MST_LOSS_PROTECTED) {
+        say(out, MST_UNRESOLVABLE, mst_loss_text(loss));
         return false;
     }
     if (loss == MST_LOSS_NONE || !seats->lent->counting)

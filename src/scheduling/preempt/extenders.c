@@ -162,11 +162,13 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
             all.v[all.n++] = *unit;
     }
     mst_units_link(x, preemptor, &all);
-    if (mst_units_settle(x, &all) == MST_LOSS_PROTECTED) {
-        t->error = mst_arena_printf(x->arena,
-                                    "extender: %.*s names victims on node: %.*s that take a "
-                                    "non-preemptible gang below its minimum",
-                                    MST_ARG(t->extender->url_prefix), MST_ARG(kept->node));
+    const mst_loss loss = mst_units_settle(x, &all);
+    if (loss >= MST_LOSS_PROTECTED) {
+        t->error =
+            mst_arena_printf(x->arena, "extender: %.*s names victims on node: %.*s that take a %s",
+                             MST_ARG(t->extender->url_prefix), MST_ARG(kept->node),
+                             loss == MST_LOSS_GUARANTEE ? "queue below its guarantee"
+                                                        : "non-preemptible gang below its minimum");
         return false;
     }
     mst_units_sort(x, MST_AS_MUSTER, all.v, all.n);

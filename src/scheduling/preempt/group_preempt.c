@@ -97,7 +97,7 @@ struct search {
     struct mst_unit *victims;
     uint32_t victim_count, violations;
     bool proven;
-    bool forbidden; /* the victims are MST_LOSS_PROTECTED */
+    bool forbidden; /* the victims are MST_LOSS_PROTECTED, or worse */
 };
 
 static void found(struct search *s, struct mst_preemption *out)
@@ -105,9 +105,10 @@ static void found(struct search *s, struct mst_preemption *out)
     const struct mst_preempt *x = s->x;
     struct mst_units victims = { .v = s->victims, .n = s->victim_count };
     mst_units_sort(x, mst_manner_of(x), victims.v, victims.n);
-    s->forbidden = mst_units_settle(x, &victims) == MST_LOSS_PROTECTED;
+    const mst_loss loss = mst_units_settle(x, &victims);
+    s->forbidden = loss >= MST_LOSS_PROTECTED;
     if (s->forbidden) {
-        say(out, MST_UNSCHEDULABLE, MST_STR(MST_PROTECTED_TEXT));
+        say(out, MST_UNSCHEDULABLE, mst_loss_text(loss));
         return;
     }
     mst_units_victims(x, victims.v, victims.n, MST_ROW_NONE, &out->victims);
@@ -528,20 +529,47 @@ static void prefer_compact(const struct search *first, struct mst_preemption *ou
         *out = other;
 }
 
-/* False if the victims that it found are protected. */
-static bool search(const struct mst_preempt *x, const struct mst_preempting_group *g,
-                   const struct mst_units *units, struct mst_preemption *out)
+/* Returns the victims that it found if they may not go together. */
+static struct mst_units search(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                               const struct mst_units *units, struct mst_preemption *out)
 {
     struct search s = { .x = x, .g = g, .units = *units };
+    const uint32_t savepoint = mst_txn_begin(x->fw->view.cluster);
     if (x->fw->view.behaviour.domain_by_victims && mst_has_domain_choice(g) &&
-        !choose_domain(&s, (struct mst_domain_survey){ 0 })) {
+        !choose_domain(&s, (struct mst_domain_survey){ 0 }))
         out->code = MST_WAIT;
-        return true;
-    }
-    select_victims(&s, out);
+    else
+        select_victims(&s, out);
     if (out->code == MST_SUCCESS)
         prefer_compact(&s, out);
-    return !s.forbidden;
+    mst_txn_rollback(x->fw->view.cluster, savepoint);
+    return (struct mst_units){ .v = s.victims, .n = s.forbidden ? s.victim_count : 0 };
+}
+
+/* Fewer members, or members elsewhere, may do without the victims that may not go. */
+static void search_permitted(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                             const struct mst_units *units, struct mst_preemption *out)
+{
+    struct mst_ration ration = { .candidates = *units };
+    struct mst_units forbidden = search(x, g, units, out);
+    const struct mst_preemption first = *out;
+    if (!forbidden.n)
+        return;
+    while (forbidden.n && mst_ration_narrow(x, &ration, &forbidden))
+        forbidden = search(x, g, &ration.candidates, out);
+    if (out->code == MST_SUCCESS || out->code == MST_WAIT)
+        return;
+    /* What is left now may all go, unless it is too much for the parent of a team. */
+    struct mst_units rest = { .v = units->v };
+    for (uint32_t i = 0; i < units->n; i++)
+        if (!x->rule || !x->rule->is_rationed(x->rule->ctx, x->preemptor, units->v[i].pods[0]))
+            rest.v[rest.n++] = units->v[i];
+    mst_units_exclude_protected(x, &rest);
+    *out = first;
+    if (rest.n)
+        (void)search(x, g, &rest, out);
+    if (x->rule && out->code == MST_UNSCHEDULABLE)
+        *out = first;
 }
 
 /* Under a rule, pods may be evicted for only some of the members. */
@@ -594,17 +622,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
         say(out, MST_UNRESOLVABLE, MST_STR("No preemption victims found for incoming preemptor"));
         return;
     }
-    uint32_t mark = mst_txn_begin(c);
-    const bool allowed = search(x, g, &units, out);
-    mst_txn_rollback(c, mark);
-    if (allowed)
-        return;
-    /* Fewer members, or members elsewhere, may do without the protected minimums. */
-    mst_units_exclude_protected(x, &units);
-    mark = mst_txn_begin(c);
-    if (units.n)
-        (void)search(x, g, &units, out);
-    mst_txn_rollback(c, mark);
+    search_permitted(mst_preempt_for(x, mst_group_ref(c, g->attempt->group)), g, &units, out);
 }
 
 bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,

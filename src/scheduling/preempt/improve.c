@@ -204,7 +204,7 @@ static struct mst_preempt asking(const struct task *t)
 
 static uint32_t violations_of(const struct task *t, bool *evicted)
 {
-    if (!t->linked && !t->seats->x->fw->view.cluster->budgets)
+    if (!t->linked && !t->seats->x->rule && !t->seats->x->fw->view.cluster->budgets)
         return 0;
     struct mst_preempt x = asking(t);
     uint32_t n = mst_choice_violations(&x, &(struct mst_choice){ t->units, evicted, 0 });
@@ -220,6 +220,8 @@ static bool is_promising(const struct task *t, const struct walk *w)
     if (t->linked && !mst_choice_closed(&partial, w->depth))
         return false;
     partial.violations = violations_of(t, w->evicted);
+    if (x.rule && partial.violations == MST_FORBIDDEN)
+        return false;
     bool better = mst_choice_compare(&x, t->order, &partial, &w->best) < 0;
     mst_arena_reset(t->scratch);
     return better;

@@ -13,8 +13,9 @@ static void refuse(struct mst_preemption *out, mst_code code, struct mst_str mes
     out->clears_nomination = code != MST_WAIT;
 }
 
-/* All units are removed, and the seat holds. */
-static void choose(struct mst_seats *seats, struct mst_units *units, struct mst_preemption *out)
+/* All units are removed, and the seat holds. `forbidden` gets victims that may not go together. */
+static void choose(struct mst_seats *seats, struct mst_units *units, struct mst_units *forbidden,
+                   struct mst_preemption *out)
 {
     const struct mst_preempt *x = seats->x;
     struct mst_units victims = { .v = MST_NEW_N(x->arena, struct mst_unit, units->n) };
@@ -25,8 +26,11 @@ static void choose(struct mst_seats *seats, struct mst_units *units, struct mst_
         refuse(out, MST_UNSCHEDULABLE, MST_STR(MST_STARVED_TEXT));
         return;
     }
-    if (mst_units_settle(x, &victims) == MST_LOSS_PROTECTED) {
-        refuse(out, MST_UNRESOLVABLE, MST_STR(MST_PROTECTED_TEXT));
+    const struct mst_units chosen = victims;
+    const mst_loss loss = mst_units_settle(x, &victims);
+    if (loss >= MST_LOSS_PROTECTED) {
+        *forbidden = chosen;
+        refuse(out, MST_UNRESOLVABLE, mst_loss_text(loss));
         return;
     }
     if (!victims.n) { /* the limit is exceeded only by the devices that it would get */
@@ -38,6 +42,7 @@ static void choose(struct mst_seats *seats, struct mst_units *units, struct mst_
     out->victims.violations = violations;
     out->code = MST_SUCCESS;
     out->limited = true;
+    out->clears_nomination = false;
     out->message =
         mst_arena_printf(x->arena,
                          "found a potential placement for pod on node %.*s, preempting %u victims",
@@ -47,7 +52,7 @@ static void choose(struct mst_seats *seats, struct mst_units *units, struct mst_
 }
 
 static void search(struct mst_seats *seats, const struct mst_placer *placer, uint32_t pod,
-                   struct mst_units *units, struct mst_preemption *out)
+                   struct mst_units *units, struct mst_units *forbidden, struct mst_preemption *out)
 {
     mst_seats_know(seats, pod);
     for (uint32_t i = 0; i < units->n; i++)
@@ -65,7 +70,7 @@ static void search(struct mst_seats *seats, const struct mst_placer *placer, uin
     }
     const struct mst_assignment seat = { .pod = pod, .node = pick.node, .skips = pick.skips };
     mst_seats_set(seats, &seat, 1);
-    choose(seats, units, out);
+    choose(seats, units, forbidden, out);
 }
 
 void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_placer *placer,
@@ -80,13 +85,18 @@ void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_place
         refuse(out, MST_UNSCHEDULABLE, why);
         return;
     }
-    struct mst_units units;
-    mst_units_find(x, MST_ROW_NONE, mst_pod_ref(pod), &units);
-    struct mst_seats seats;
-    const uint32_t savepoint = mst_txn_begin(c);
-    mst_seats_begin(&seats, x, placer);
-    mst_seats_limit(&seats, &(struct mst_member){ .pod = pod }, 1);
-    search(&seats, placer, pod, &units, out);
-    mst_seats_done(&seats);
-    mst_txn_rollback(c, savepoint);
+    x = mst_preempt_for(x, mst_pod_ref(pod));
+    struct mst_ration ration = { 0 };
+    struct mst_units forbidden;
+    mst_units_find(x, MST_ROW_NONE, mst_pod_ref(pod), &ration.candidates);
+    do {
+        struct mst_seats seats;
+        const uint32_t savepoint = mst_txn_begin(c);
+        forbidden = (struct mst_units){ 0 };
+        mst_seats_begin(&seats, x, placer);
+        mst_seats_limit(&seats, &(struct mst_member){ .pod = pod }, 1);
+        search(&seats, placer, pod, &ration.candidates, &forbidden, out);
+        mst_seats_done(&seats);
+        mst_txn_rollback(c, savepoint);
+    } while (forbidden.n && mst_ration_narrow(x, &ration, &forbidden));
 }

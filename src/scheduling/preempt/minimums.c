@@ -137,6 +137,7 @@ const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst
     *m->whole = mst_unit_of_group(&lasting, m->group);
     if (mst_victim_rule_for(x->fw->view.cluster, m->preemptor)) {
         m->is_protected = !mst_unit_apply_rule(x, m->preemptor, m->whole);
+        m->is_guaranteed = !mst_units_permitted(x, m->whole, 1);
         return m->whole;
     }
     for (uint32_t i = 0; i < m->whole->n; i++)
@@ -146,7 +147,7 @@ const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst
 
 bool mst_minimum_protected(const struct mst_preempt *x, struct mst_minimum *m)
 {
-    return m->goes_whole && mst_minimum_whole(x, m) && m->is_protected;
+    return m->goes_whole && mst_minimum_whole(x, m) && (m->is_protected || m->is_guaranteed);
 }
 
 /* ---- counting ---- */
@@ -219,10 +220,8 @@ static void drop_included(const struct mst_cluster *c, struct mst_units *victims
     victims->n = kept;
 }
 
-mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims)
+static mst_loss settle_linked(const struct mst_preempt *x, struct mst_units *victims)
 {
-    if (!mst_units_linked(victims))
-        return MST_LOSS_NONE;
     const struct mst_units before = *victims;
     mst_loss loss = MST_LOSS_NONE;
     victims->v = MST_NEW_N(x->arena, struct mst_unit, before.n);
@@ -254,4 +253,10 @@ mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims
         drop_included(x->fw->view.cluster, victims);
     mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
     return loss;
+}
+
+mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims)
+{
+    const mst_loss loss = mst_units_linked(victims) ? settle_linked(x, victims) : MST_LOSS_NONE;
+    return !x->rule || mst_units_permitted(x, victims->v, victims->n) ? loss : MST_LOSS_GUARANTEE;
 }

@@ -369,6 +369,7 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
             x->fw->view.behaviour.clear_stale_nominations && !awaits_victims(x, pod, pick);
         return;
     }
+    x = mst_preempt_for(x, mst_pod_ref(pod));
     struct search s = {
         .x = x, .verdict = pick->verdict, .steps = x->fw->preemption.search_steps, .trials = trials
     };

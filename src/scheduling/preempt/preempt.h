@@ -28,6 +28,9 @@ struct mst_preempt {
     int64_t now_ns;                 /* the start time of pods that have none */
     struct mst_arena *arena;
     struct mst_dry_cache *cache; /* NULL: none */
+    /* The search sets these for a preemptor that may evict from other teams. */
+    const struct mst_victim_rule *rule;
+    struct mst_ref preemptor;
 };
 
 /* Who goes, in order of importance; each unit's pods by name. */

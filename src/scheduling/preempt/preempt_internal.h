@@ -109,6 +109,7 @@ struct mst_minimum {
     /* Made on demand, in `arena`. */
     struct mst_unit *whole;
     bool is_protected;
+    bool is_guaranteed; /* Its team may not lose all of it. */
     struct mst_ref preemptor;
     struct mst_arena *arena;
     /* For the function at work. */
@@ -143,16 +144,38 @@ typedef enum {
     MST_LOSS_NONE,
     MST_LOSS_MINIMUM,   /* a gang whose members seemed spare does not keep its minimum */
     MST_LOSS_PROTECTED, /* and may not be evicted whole: these victims are no option */
+    MST_LOSS_GUARANTEE, /* Neither are they if their teams may not lose them all. */
 } mst_loss;
 #define MST_STARVED_TEXT                                                                           \
     "attempt budget exhausted while selecting victims; raise attemptBudget of GangScheduling"
 #define MST_NO_VICTIMS_TEXT "No preemption victims found for incoming pod"
-#define MST_PROTECTED_TEXT "Preemption would take a non-preemptible gang below its minimum"
+static inline struct mst_str mst_loss_text(mst_loss loss)
+{
+    return mst_str_of(loss == MST_LOSS_GUARANTEE
+                          ? "Preemption would take another queue below its guarantee or share"
+                          : "Preemption would take a non-preemptible gang below its minimum");
+}
 /*
  * Replaces linked victims by what they amount to: a gang that goes whole becomes one unit, and
  * `spare` is final. If there were any, the list is a new one, sorted by importance.
  */
 mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims);
+
+/* ---- what other teams may lose (ration.c) ---- */
+
+/* Returns `x`, with the rule that limits the preemptor's victims if there is one. */
+const struct mst_preempt *mst_preempt_for(const struct mst_preempt *x, struct mst_ref preemptor);
+/* Whether that rule lets these settled units go together. */
+bool mst_units_permitted(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n);
+
+struct mst_ration {
+    struct mst_units candidates;
+    struct mst_units granted; /* The next search is expected to take these again. */
+    uint32_t rounds;
+};
+/* Narrows the candidates after a search has found `forbidden`. False: no other search is due. */
+bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
+                       const struct mst_units *forbidden);
 
 /* ---- a greedy pass (reprieve.c) ---- */
 
@@ -251,7 +274,7 @@ struct mst_choice {
     bool *evicted;       /* [unit] */
     uint32_t violations; /* of budgets, charged on this set alone */
 };
-#define MST_FORBIDDEN UINT32_MAX /* as violations: MST_LOSS_PROTECTED */
+#define MST_FORBIDDEN UINT32_MAX /* as violations: MST_LOSS_PROTECTED, or worse */
 /* Copies of the evicted units. */
 struct mst_units mst_choice_victims(const struct mst_preempt *x, const struct mst_choice *choice);
 /* Among the first `decided` units, none stays whose gang goes whole. */

@@ -14,9 +14,12 @@
 /* What a job may do for the unit that it would start next. Each includes those before it. */
 typedef enum {
     MST_RIGHTS_EXEMPT,   /* the rule does not apply to it: priority decides */
-    MST_RIGHTS_BORROWED, /* beyond its team's share */
+    MST_RIGHTS_BORROWED, /* beyond its team's share and guarantee */
     MST_RIGHTS_COVERED,
-    MST_RIGHTS_ENTITLED,
+    MST_RIGHTS_ENTITLED,         /* It takes what other teams have beyond share and guarantee. */
+    MST_RIGHTS_GUARANTEED,       /* It takes what they have beyond their guarantee. */
+    MST_RIGHTS_WITHIN_SHARE,     /* It takes any pods of a team that keeps its share. */
+    MST_RIGHTS_WITHIN_GUARANTEE, /* It takes any pods of a team that keeps its guarantee. */
 } mst_rights;
 
 #define MST_EVICTABLE_NOW INT64_MIN
@@ -40,6 +43,10 @@ struct mst_victim_rule {
     bool (*reclaims)(void *ctx, struct mst_ref preemptor);
     /* Sets rows[row] for each node with a pod that it may evict now. */
     void (*mark_rows)(void *ctx, struct mst_ref preemptor, bool *rows);
+    /* Whether these candidates may go together. A pod may be listed twice. */
+    bool (*permits)(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count);
+    /* Whether the pod is a candidate only while other pods of its team stay. */
+    bool (*is_rationed)(void *ctx, struct mst_ref preemptor, uint32_t victim);
     /* Takes the place of a candidate's priority in the search. */
     int32_t (*importance)(void *ctx, struct mst_ref preemptor, uint32_t victim);
     /* Whether pods may be evicted for this pending member. */

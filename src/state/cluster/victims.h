@@ -78,6 +78,14 @@ static inline bool mst_may_evict(const struct mst_cluster *cluster, struct mst_r
     return mst_outranks(cluster, preemptor, victim);
 }
 
+/* Whether the pod is a candidate only while other pods of its team stay. */
+static inline bool mst_victim_is_rationed(const struct mst_cluster *cluster,
+                                          struct mst_ref preemptor, uint32_t victim)
+{
+    const struct mst_victim_rule *rule = mst_victim_rule_for(cluster, preemptor);
+    return rule && rule->is_rationed(rule->ctx, preemptor, victim);
+}
+
 /* Whether a pod that the preemptor may evict is leaving the row because of a preemption. */
 bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row,
                            struct mst_ref preemptor);
@@ -133,7 +141,7 @@ static inline uint32_t mst_rights_key(const struct mst_cluster *cluster, uint32_
     const uint32_t meek = cluster->restart_holds && cluster->pods.v[pod].never_preempts;
     if (!cluster->victim_rule)
         return meek;
-    return (mst_pod_team(cluster, pod) + 1) << 3 | meek << 2 |
+    return (mst_pod_team(cluster, pod) + 1) << 4 | meek << 3 |
            mst_rights_of(cluster, mst_pod_ref(pod));
 }
 

@@ -1,0 +1,314 @@
+/*
+ * lending.c - what a queue may lose to a job of another one.
+ *
+ * A leaf may lose the units that its bound does not cover. To a job that is within its own bound,
+ * it may instead lose any units, as long as it keeps the bound. Each of its ancestors below the
+ * common one keeps its bound too, apart from the overshoot of one uncovered unit.
+ *
+ * Invariants: every part of a permitted set is permitted.
+ */
+#include "share/reclaim_internal.h"
+
+/* ---- bounds ---- */
+
+/* Where children are promised more than their parent, they have that in proportion. */
+static void back_children(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                          uint32_t k)
+{
+    const int64_t own = r->backed.v[team * r->shared.n + k];
+    __int128 sum = 0;
+    MST_EACH_CHILD_TEAM (child, l->tree, team)
+        sum += MST_MIN(r->backed.v[child * r->shared.n + k], own);
+    MST_EACH_CHILD_TEAM (child, l->tree, team) {
+        int64_t *backed = &r->backed.v[child * r->shared.n + k];
+        const int64_t most = MST_MIN(*backed, own);
+        const int64_t part = sum > own ? (int64_t)((__int128)most * own / sum) : most;
+        r->leaves.v[team].overbooked |= part < *backed;
+        *backed = part;
+    }
+}
+
+void mst_lending_lay_out(struct mst_reclaim *r, const struct mst_ledger *l)
+{
+    r->backed.n = 0;
+    for (uint32_t team = 0; team < l->tree->teams.n; team++)
+        for (uint32_t k = 0; k < r->shared.n; k++)
+            mst_vec_push(&r->backed, l->accounts[team].of[r->shared.v[k]].guarantee);
+    for (uint32_t team = MST_TEAM_ROOT + 1; team < l->tree->teams.n; team++)
+        for (uint32_t k = 0; k < r->shared.n; k++)
+            if (r->backed.v[team * r->shared.n + k] < MST_TEAM_AMOUNT_MAX)
+                back_children(r, l, team, k);
+}
+
+static int64_t bound_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                        mst_bound bound, uint32_t k)
+{
+    const struct mst_balance *b = &l->accounts[team].of[r->shared.v[k]];
+    int64_t amount = bound & MST_BOUND_BACKED ? r->backed.v[team * r->shared.n + k] : b->guarantee;
+    if (bound & MST_BOUND_OUTRANKED && b->share < b->usage)
+        amount = MST_MIN(amount, b->share);
+    return bound & MST_BOUND_SHARE ? MST_MAX(amount, b->share) : amount;
+}
+
+static int64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                         mst_bound bound, uint32_t k)
+{
+    return l->accounts[team].of[r->shared.v[k]].usage - bound_of(r, l, team, bound, k);
+}
+
+void mst_bounds_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                   mst_bound bound, int64_t *out)
+{
+    for (uint32_t k = 0; k < r->shared.n; k++)
+        out[k] = bound_of(r, l, team, bound, k);
+}
+
+bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                      mst_bound bound)
+{
+    for (uint32_t k = 0; k < r->shared.n; k++)
+        if (excess_of(r, l, team, bound, k) > 0)
+            return true;
+    return false;
+}
+
+/* ---- a leaf's units ---- */
+
+/*
+ * Of a resource that it uses less of than the bound, the leaf keeps what its covered units have.
+ * Otherwise a generous guarantee of CPU would protect the GPUs of all old pods.
+ */
+static int64_t spare_of(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                        mst_bound bound, uint32_t k)
+{
+    const struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
+    const int64_t excess = excess_of(r, s->ledger, s->leaf, bound, k);
+    int64_t uncovered = 0;
+    for (uint32_t i = 0; excess <= 0 && i < list->units.n; i++)
+        uncovered += list->units.v[i].fits ? 0 : mst_unit_amounts(s, list, i)[k];
+    return MST_MAX(excess, uncovered);
+}
+
+/* Returns a bit for each bound that has these amounts. Mostly there are one or two kinds. */
+static unsigned equal_bounds(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                             const int64_t *amounts)
+{
+    unsigned equal = (1u << MST_BOUNDS) - 1;
+    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+        for (uint32_t k = 0; k < s->shared_count; k++)
+            if (bound_of(r, s->ledger, s->leaf, bound, k) != amounts[k])
+                equal &= ~(1u << bound);
+    return equal;
+}
+
+void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s)
+{
+    struct mst_leaf_units *leaf = &r->leaves.v[s->leaf];
+    struct mst_unit_list *list = &leaf->list;
+    int64_t amounts[MST_COUNTERS_MAX];
+    unsigned done = 0;
+    while (leaf->spare.n < MST_BOUNDS * s->shared_count)
+        mst_vec_push(&leaf->spare, 0);
+    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++) {
+        if (done >> bound & 1)
+            continue;
+        mst_bounds_of(r, s->ledger, s->leaf, bound, amounts);
+        mst_units_try(s,
+                      &(struct mst_unit_trial){ .leaf = list, .bounds = amounts, .whole = true });
+        const unsigned equal = equal_bounds(r, s, amounts);
+        for (uint32_t i = 0; i < list->units.n; i++)
+            list->units.v[i].covered =
+                (uint8_t)((list->units.v[i].covered & done) | (list->units.v[i].fits ? equal : 0));
+        for (uint32_t k = 0; k < s->shared_count; k++) {
+            const int64_t spare = spare_of(r, s, bound, k);
+            for (mst_bound same = bound; same < MST_BOUNDS; same++)
+                if (equal >> same & 1)
+                    leaf->spare.v[same * s->shared_count + k] = spare;
+        }
+        done |= equal;
+    }
+}
+
+bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                        mst_bound bound, const struct mst_unit_member *m)
+{
+    const struct mst_leaf_units *leaf = &r->leaves.v[s->leaf];
+    const int64_t *whole = mst_unit_amounts(s, &leaf->list, m->unit);
+    bool lends = false;
+    for (uint32_t k = 0; k < s->shared_count; k++) {
+        const int64_t spare = leaf->spare.v[bound * s->shared_count + k];
+        if ((leaf->list.units.v[m->unit].elastic
+                 ? mst_ledger_amounts(s->ledger, m->pod)[s->shared[k]]
+                 : whole[k]) > spare)
+            return false;
+        lends |= whole[k] && spare;
+    }
+    return lends;
+}
+
+/* ---- one victim ---- */
+
+struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst_ledger *l,
+                                   const struct mst_standing *standing, uint32_t leaf)
+{
+    const struct mst_team *teams = l->tree->teams.v;
+    const mst_rights rights = standing->rights;
+    const bool by_share = rights == MST_RIGHTS_ENTITLED || rights == MST_RIGHTS_WITHIN_SHARE;
+    struct mst_demand_on d = { .bound = by_share ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE,
+                               .any = rights >= MST_RIGHTS_WITHIN_SHARE,
+                               .unshared = rights > MST_RIGHTS_ENTITLED,
+                               .branch = leaf };
+    while (teams[d.branch].reclaimable &&
+           !mst_team_within(l->tree, standing->leaf, teams[d.branch].parent)) {
+        d.branch = teams[d.branch].parent;
+        d.bound |= r->leaves.v[d.branch].overbooked ? MST_BOUND_BACKED : 0;
+    }
+    if (!teams[d.branch].reclaimable || !mst_standing_reclaims(l, standing))
+        return (struct mst_demand_on){ .branch = MST_TEAM_NONE };
+    uint32_t own = standing->leaf;
+    while (teams[own].parent != teams[d.branch].parent)
+        own = teams[own].parent;
+    if (teams[own].priority > teams[d.branch].priority &&
+        r->leaves.v[standing->leaf].reversals < MST_REVERSALS_MAX)
+        d.bound |= MST_BOUND_OUTRANKED;
+    return d;
+}
+
+static mst_bound bound_at(const struct mst_demand_on *d, uint32_t team)
+{
+    return (mst_bound)(team == d->branch ? d->bound & ~MST_BOUND_BACKED : d->bound);
+}
+
+bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
+                        const struct mst_standing *standing, uint32_t pod)
+{
+    const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+    const struct mst_demand_on d = mst_demand_on(r, l, standing, leaf);
+    if (d.branch == MST_TEAM_NONE)
+        return false;
+    bool over = true, requests = false;
+    for (uint32_t team = leaf; over && team >= d.branch; team = l->tree->teams.v[team].parent)
+        over = mst_team_is_over(r, l, team, bound_at(&d, team));
+    for (uint32_t k = 0; k < r->shared.n; k++)
+        requests |= mst_ledger_amounts(l, pod)[r->shared.v[k]] > 0;
+    if (!over && (requests || !d.unshared))
+        return false; /* Most pods end here, and their leaf is not listed. */
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    const struct mst_unit_list *list = mst_leaf_units(r, leaf);
+    const struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
+    if (d.unshared && !mst_unit_requests_shared(&s, list, m->unit))
+        return true;
+    return over && (!mst_unit_covered(&list->units.v[m->unit], d.bound) ||
+                    (d.any && mst_leaf_can_spare(r, &s, d.bound, m)));
+}
+
+/* ---- a set of victims ---- */
+
+static struct mst_loss_of *losses_of(struct mst_reclaim *r, uint32_t team)
+{
+    if (!r->leaves.v[team].loss_at) {
+        r->leaves.v[team].loss_at = r->losses.n + 1;
+        mst_vec_push(&r->losers, team);
+        for (uint32_t k = 0; k < r->shared.n; k++)
+            mst_vec_push(&r->losses, (struct mst_loss_of){ 0 });
+    }
+    return r->losses.v + r->leaves.v[team].loss_at - 1;
+}
+
+static void lose(struct mst_reclaim *r, const struct mst_unit_source *s,
+                 const struct mst_demand_on *d, struct mst_unit_member *m)
+{
+    struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
+    struct mst_share_unit *u = &list->units.v[m->unit];
+    if (m->lost)
+        return;
+    m->lost = true;
+    u->lost++;
+    mst_vec_push(&r->lost_pods, m->pod);
+    for (uint32_t team = s->leaf; team >= d->branch; team = s->ledger->tree->teams.v[team].parent) {
+        struct mst_loss_of *loss = losses_of(r, team);
+        for (uint32_t k = 0; k < s->shared_count; k++) {
+            const int64_t amount = mst_ledger_amounts(s->ledger, m->pod)[s->shared[k]];
+            const int64_t unit =
+                u->lost == u->size || !u->elastic ? mst_unit_amounts(s, list, m->unit)[k] : amount;
+            loss[k].total += amount;
+            if (mst_unit_covered(u, d->bound))
+                loss[k].covered |= amount > 0;
+            else
+                loss[k].overshoot = MST_MAX(loss[k].overshoot, unit);
+        }
+    }
+}
+
+/* A covered head costs its dependents. An uncovered one must not hide behind them. */
+static void add_victim(struct mst_reclaim *r, const struct mst_standing *standing, uint32_t leaf,
+                       uint32_t pod)
+{
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    const struct mst_demand_on d = mst_demand_on(r, s.ledger, standing, leaf);
+    struct mst_unit_list *list = mst_leaf_units(r, leaf);
+    struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
+    lose(r, &s, &d, m);
+    if (m->head && mst_unit_covered(&list->units.v[m->unit], d.bound))
+        for (uint32_t i = m->dependent; i != MST_NO_UNIT; i = list->members.v[i].dependent)
+            lose(r, &s, &d, &list->members.v[i]);
+}
+
+/* An ancestor must have had too much of some resource that the pod's unit requests. */
+static bool ancestor_bears(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
+                           mst_bound bound, const int64_t *requests)
+{
+    const struct mst_loss_of *loss = losses_of(r, team);
+    bool unshared = true;
+    for (uint32_t k = 0; k < r->shared.n; k++) {
+        const int64_t excess = excess_of(r, l, team, bound, k);
+        if (requests[k] && excess > 0 &&
+            (loss[k].total <= excess || loss[k].total - loss[k].overshoot < excess))
+            return true;
+        unshared &= !requests[k];
+    }
+    return unshared;
+}
+
+static bool path_bears(struct mst_reclaim *r, const struct mst_standing *standing, uint32_t leaf,
+                       uint32_t unit)
+{
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    const struct mst_demand_on d = mst_demand_on(r, s.ledger, standing, leaf);
+    const struct mst_leaf_units *units = &r->leaves.v[leaf];
+    const struct mst_team *teams = s.ledger->tree->teams.v;
+    const struct mst_loss_of *loss = losses_of(r, leaf);
+    bool bears = d.branch != MST_TEAM_NONE;
+    for (uint32_t k = 0; k < s.shared_count; k++)
+        bears &= !loss[k].covered ||
+                 (d.any && loss[k].total <= units->spare.v[d.bound * s.shared_count + k]);
+    for (uint32_t team = teams[leaf].parent; bears && team >= d.branch; team = teams[team].parent)
+        bears = ancestor_bears(r, s.ledger, team, bound_at(&d, team),
+                               mst_unit_amounts(&s, &units->list, unit));
+    return bears;
+}
+
+bool mst_lending_permits(struct mst_reclaim *r, const struct mst_standing *standing,
+                         const uint32_t *victims, uint32_t count)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    bool permitted = true;
+    for (uint32_t i = 0; i < count && r->shared.n; i++) {
+        const struct mst_pod_charge charge = mst_ledger_charge(l, victims[i]);
+        if (charge.state == MST_CHARGE_RUNNING && charge.leaf != standing->leaf)
+            add_victim(r, standing, charge.leaf, victims[i]);
+    }
+    while (r->lost_pods.n) {
+        const uint32_t pod = r->lost_pods.v[--r->lost_pods.n],
+                       leaf = mst_ledger_charge(l, pod).leaf;
+        struct mst_unit_list *list = &r->leaves.v[leaf].list;
+        struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
+        m->lost = false;
+        if (!--list->units.v[m->unit].lost && permitted)
+            permitted = path_bears(r, standing, leaf, m->unit);
+    }
+    while (r->losers.n)
+        r->leaves.v[r->losers.v[--r->losers.n]].loss_at = 0;
+    r->losses.n = 0;
+    return permitted;
+}

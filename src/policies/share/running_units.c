@@ -1,0 +1,137 @@
+/*
+ * running_units.c - the cache of each leaf's running and nominated units.
+ */
+#include "share/reclaim_internal.h"
+
+void mst_reclaim_forget(struct mst_reclaim *r)
+{
+    while (r->leaves.n) {
+        mst_unit_list_done(&r->leaves.v[--r->leaves.n].list);
+        mst_vec_done(&r->leaves.v[r->leaves.n].spare);
+    }
+    r->shared.n = r->standings.n = 0;
+    r->job_standing = (struct mst_standing){ 0 };
+    r->asked.generation = 0;
+}
+
+const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r)
+{
+    const struct mst_ledger *l = mst_ledger_of(r->engine);
+    if (r->layout == l->layout)
+        return l;
+    r->layout = l->layout;
+    mst_reclaim_forget(r);
+    if (!l->tree)
+        return l;
+    for (uint32_t k = 0; k < l->counters.n; k++)
+        if (l->counters.v[k].shared)
+            mst_vec_push(&r->shared, k);
+    while (r->leaves.n < l->tree->teams.n)
+        mst_vec_push(&r->leaves, (struct mst_leaf_units){ .seen_lowest = INT32_MAX,
+                                                          .protected_until = INT64_MAX });
+    mst_preference_rank_leaves(r, l->tree);
+    mst_lending_lay_out(r, l);
+    return l;
+}
+
+struct mst_unit_source mst_unit_source_of(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    return (struct mst_unit_source){ &r->engine->cluster, l,    r->shared.v,
+                                     r->shared.n,         leaf, &r->heads };
+}
+
+bool mst_stamp_is_current(const struct mst_reclaim *r, struct mst_reclaim_stamp stamp,
+                          uint64_t generation)
+{
+    return stamp.generation == generation && (!stamp.preview || stamp.preview == r->preview);
+}
+
+/* True if it was not current. */
+static bool renew(const struct mst_reclaim *r, struct mst_reclaim_stamp *stamp, uint64_t generation)
+{
+    if (mst_stamp_is_current(r, *stamp, generation))
+        return false;
+    *stamp = (struct mst_reclaim_stamp){ generation, r->preview };
+    return true;
+}
+
+static void index_pods(struct mst_reclaim *r, const struct mst_unit_list *list)
+{
+    while (r->member_of.n < r->engine->cluster.pods.n)
+        mst_vec_push(&r->member_of, MST_NO_UNIT);
+    for (uint32_t m = 0; m < list->members.n; m++)
+        r->member_of.v[list->members.v[m].pod] = m;
+}
+
+struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    const struct mst_team_account *account = &s.ledger->accounts[leaf];
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    struct mst_unit_list *list = &units->list;
+    const bool listed = renew(r, &units->listed, account->usage_generation + 1);
+    if (listed) {
+        mst_units_of_leaf(&s, list);
+        index_pods(r, list);
+    }
+    if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)
+        return list;
+    mst_lending_cover(r, &s);
+    mst_preference_order(r, &s);
+    return list;
+}
+
+const struct mst_share_unit *mst_unit_of_pod(struct mst_reclaim *r, uint32_t pod)
+{
+    const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), pod);
+    mst_assert(charge.state == MST_CHARGE_RUNNING || charge.state == MST_CHARGE_NOMINATED);
+    const struct mst_unit_list *list = mst_leaf_units(r, charge.leaf);
+    mst_assert(r->member_of.v[pod] < list->members.n);
+    return &list->units.v[list->members.v[r->member_of.v[pod]].unit];
+}
+
+int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_team *leaf,
+                                 const struct mst_share_unit *unit)
+{
+    const int64_t now_ns = r->engine->now_ns;
+    if (!leaf->min_runtime_ns || unit->needs != MST_NO_UNIT)
+        return MST_EVICTABLE_NOW;
+    int64_t end_ns;
+    if (__builtin_add_overflow(unit->start_ns < MST_START_ASSUMED ? unit->start_ns : now_ns,
+                               leaf->min_runtime_ns, &end_ns))
+        return MST_EVICTABLE_NEVER;
+    return end_ns > now_ns ? end_ns : MST_EVICTABLE_NOW;
+}
+
+int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    const struct mst_team_account *account = &l->accounts[leaf];
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    if (!renew(r, &units->scanned, account->usage_generation + 1))
+        return units->priority_min;
+    units->priority_min = INT32_MAX;
+    for (uint32_t i = 0; i < account->pods.n; i++) {
+        const int32_t priority = mst_pod_victim_priority(&r->engine->cluster, account->pods.v[i]);
+        if (mst_ledger_charge(l, account->pods.v[i]).state == MST_CHARGE_RUNNING)
+            units->priority_min = MST_MIN(units->priority_min, priority);
+    }
+    return units->priority_min;
+}
+
+int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t counter)
+{
+    struct mst_reclaim *r = engine->reclaim;
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    const mst_bound bound =
+        l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE;
+    if (!mst_team_is_over(r, l, leaf, bound))
+        return 0;
+    const struct mst_team_account *account = &l->accounts[leaf];
+    __int128 sum = 0;
+    for (uint32_t i = 0; i < account->pods.n; i++)
+        if (!mst_unit_covered(mst_unit_of_pod(r, account->pods.v[i]), bound))
+            sum += mst_ledger_amounts(l, account->pods.v[i])[counter];
+    return (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
+}
