@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue operators volcano queue-seeds daemon-seeds device-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue operators volcano queue-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -93,6 +93,9 @@ brute-force: deps-build deps-tests ## compare group placement with brute force (
 
 device-brute-force: release deps-tests ## compare preemption for devices with brute force (CLUSTERS=1000)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices_brute_force.py $(or $(CLUSTERS),1000)
+
+queue-brute-force: release deps-tests ## check the guarantees of team queues by brute force (CLUSTERS=2000)
+	@tests/golden/guarantees_brute_force.py $(BUILD)/release/muster --count $(or $(CLUSTERS),2000)
 
 agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
 	@python3 tests/golden/agreement.py $(BUILD)/release/muster --count $(or $(DUMPS),500)

@@ -16,7 +16,7 @@ jobs:
       matrix:
         targets:
         - seeds queue-seeds daemon-seeds
-        - brute-force device-brute-force agreement remedies
+        - brute-force device-brute-force queue-brute-force agreement remedies
         - conformance cel-conformance
         - fuzz
         - failover upgrade-test
