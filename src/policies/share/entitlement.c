@@ -198,18 +198,28 @@ static struct mst_standing list_job(struct mst_reclaim *r, struct mst_ref job)
     return standing;
 }
 
-bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member)
+static void list_claimed(struct mst_reclaim *r, const struct mst_standing *standing)
 {
-    const mst_rights rights = list_job(r, job).rights;
+    const struct mst_unit_source s = mst_unit_source_of(r, standing->leaf);
     const struct mst_unit_list *list = &r->job_units;
-    if (mst_map_count(&r->claimed))
-        return mst_map_has(&r->claimed, KEY(member));
-    for (const struct mst_share_unit *u = list->units.v; u && u < list->units.v + list->units.n;
-         u++)
-        for (uint32_t m = u->first_pod; m != MST_NO_UNIT && u->rights >= rights;
-             m = list->members.v[m].next)
-            mst_map_set(&r->claimed, KEY(list->members.v[m].pod), 0);
-    return mst_map_has(&r->claimed, KEY(member));
+    bool later = false;
+    for (uint32_t i = 0; i < list->order.n; i++) {
+        const struct mst_share_unit *u = &list->units.v[list->order.v[i]];
+        if (u->rights < standing->rights)
+            continue;
+        for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next)
+            mst_map_set(&r->claimed, KEY(list->members.v[m].pod), later);
+        later |= u->waits && mst_unit_requests_shared(&s, list, list->order.v[i]);
+    }
+}
+
+bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member, bool least)
+{
+    const struct mst_standing standing = list_job(r, job);
+    uint64_t later;
+    if (!mst_map_count(&r->claimed))
+        list_claimed(r, &standing);
+    return mst_map_get(&r->claimed, KEY(member), &later) && !(least && later);
 }
 
 bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod)

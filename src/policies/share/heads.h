@@ -1,5 +1,5 @@
 /*
- * heads.h - the pods on which others depend: a Spark driver, a Ray head, a gang's rank 0, or any pod
+ * heads.h - the pods on which others depend: a Spark driver, a Ray head, a gang's rank 0, or a pod
  * that owns pods.
  *
  * Tenants write these labels. So being a head only orders the pods of one leaf, and protects no

@@ -76,17 +76,22 @@ bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, u
 
 /*
  * Of a resource that it uses less of than the bound, the leaf keeps what its covered units have.
- * Otherwise a generous guarantee of CPU would protect the GPUs of all old pods.
+ * Otherwise a generous guarantee of CPU would protect the GPUs of all old pods. What it keeps
+ * must run: a nomination or a stand-in may come to nothing.
  */
 static int64_t spare_of(const struct mst_reclaim *r, const struct mst_unit_source *s,
                         mst_bound bound, uint32_t k)
 {
     const struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
     const int64_t excess = excess_of(r, s->ledger, s->leaf, bound, k);
-    int64_t uncovered = 0;
-    for (uint32_t i = 0; excess <= 0 && i < list->units.n; i++)
-        uncovered += list->units.v[i].fits ? 0 : mst_unit_amounts(s, list, i)[k];
-    return MST_MAX(excess, uncovered);
+    int64_t spare = MST_MAX(excess, (int64_t)0);
+    for (uint32_t i = 0; i < list->members.n; i++) {
+        const struct mst_unit_member *m = &list->members.v[i];
+        const int64_t amount = mst_ledger_amounts(s->ledger, m->pod)[s->shared[k]];
+        spare += excess <= 0 && !list->units.v[m->unit].fits ? amount : 0;
+        spare -= mst_ledger_charge(s->ledger, m->pod).state == MST_CHARGE_RUNNING ? 0 : amount;
+    }
+    return MST_MAX(spare, (int64_t)0);
 }
 
 /* Returns a bit for each bound that has these amounts. Mostly there are one or two kinds. */

@@ -165,9 +165,9 @@ static void mark_rows(void *ctx, struct mst_ref preemptor, bool *rows)
     }
 }
 
-static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member)
+static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member, bool least)
 {
-    return mst_job_claims(ctx, preemptor, member);
+    return mst_job_claims(ctx, preemptor, member, least);
 }
 
 static bool permits(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count)

@@ -108,7 +108,7 @@ struct mst_reclaim {
     struct mst_ref job;
     struct mst_standing job_standing;
     struct mst_unit_list job_units;
-    struct mst_map claimed;  /* the pods of the units that have its rights */
+    struct mst_map claimed;  /* the pods of the units that have its rights; 1 after the first */
     MST_VEC(bool) displaced; /* by unit of its leaf; empty until it is needed */
 
     /* reclaim_wake.c */
@@ -180,8 +180,8 @@ int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim);
 
 /* Of a pending job or one of its members, or of a running pod. `leaf` is none if it is exempt. */
 struct mst_standing mst_standing_of(struct mst_reclaim *r, struct mst_ref job);
-/* Whether the member belongs to a unit that has the job's rights. */
-bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member);
+/* Whether the member belongs to a unit that has the job's rights; with `least`, to the first. */
+bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member, bool least);
 /* Whether a running pod of the job's leaf would be borrowed once those units have started. */
 bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod);
 

@@ -9,7 +9,7 @@
 #include "queue/queue_backlog.h"
 #include "share/reclaim_internal.h"
 
-/* Of a pod that nothing protects. The lower bits say by bound if it is uncovered, or can be spared. */
+/* Unless a pod is protected, the lower bits say by bound if it is uncovered, or can be spared. */
 enum {
     EXPOSED_UNSHARED = 1 << 2 * MST_BOUNDS,
     EXPOSED_RUNS = 2 * EXPOSED_UNSHARED,

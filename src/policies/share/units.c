@@ -72,7 +72,9 @@ static int compare_members(const void *u, const void *v, void *ctx)
     const struct mst_unit_source *s = b->source;
     const uint32_t x = *(const uint32_t *)u, y = *(const uint32_t *)v;
     const struct mst_pod_row *p = &s->cluster->pods.v[x], *q = &s->cluster->pods.v[y];
-    int order = order_of(state_of(b, y), state_of(b, x)); /* running, nominated, pending */
+    int order = order_of(p->lost, q->lost); /* A lost member needs a replacement. */
+    order =
+        order ? order : order_of(state_of(b, y), state_of(b, x)); /* running, nominated, pending */
     order = order ? order : order_of(q->non_preemptible, p->non_preemptible);
     for (uint32_t k = s->shared_count; !order && k-- > 0;) /* accelerators before CPU */
         order = order_of(mst_ledger_amounts(s->ledger, x)[s->shared[k]],

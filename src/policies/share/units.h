@@ -77,6 +77,7 @@ static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *sour
     return list->amounts.v + (size_t)unit * source->shared_count;
 }
 
+/* Returns whether the unit has any amount of a shared counter. */
 bool mst_unit_requests_shared(const struct mst_unit_source *source,
                               const struct mst_unit_list *list, uint32_t unit);
 

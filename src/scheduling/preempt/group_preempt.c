@@ -546,21 +546,21 @@ static struct mst_units search(const struct mst_preempt *x, const struct mst_pre
     return (struct mst_units){ .v = s.victims, .n = s.forbidden ? s.victim_count : 0 };
 }
 
-/* Fewer members, or members elsewhere, may do without the victims that may not go. */
-static void search_permitted(const struct mst_preempt *x, const struct mst_preempting_group *g,
+/* Members elsewhere may do without the victims that may not go. False: those stop the group. */
+static bool search_permitted(const struct mst_preempt *x, const struct mst_preempting_group *g,
                              const struct mst_units *units, struct mst_preemption *out)
 {
     struct mst_ration ration = { .candidates = *units };
     struct mst_units forbidden = search(x, g, units, out);
     const struct mst_preemption first = *out;
     if (!forbidden.n)
-        return;
+        return true;
     while (forbidden.n && mst_ration_narrow(x, &ration, &forbidden))
         forbidden = search(x, g, &ration.candidates, out);
     if (out->code == MST_SUCCESS || out->code == MST_WAIT)
-        return;
+        return true;
     /* What is left now may all go, unless it is too much for the parent of a team. */
-    struct mst_units rest = { .v = units->v };
+    struct mst_units rest = { .v = MST_NEW_N(x->arena, struct mst_unit, units->n) };
     for (uint32_t i = 0; i < units->n; i++)
         if (!x->rule || !x->rule->is_rationed(x->rule->ctx, x->preemptor, units->v[i].pods[0]))
             rest.v[rest.n++] = units->v[i];
@@ -570,11 +570,12 @@ static void search_permitted(const struct mst_preempt *x, const struct mst_preem
         (void)search(x, g, &rest, out);
     if (x->rule && out->code == MST_UNSCHEDULABLE)
         *out = first;
+    return out->code != MST_UNSCHEDULABLE;
 }
 
 /* Under a rule, pods may be evicted for only some of the members. */
 static const struct mst_preempting_group *narrowed(const struct mst_preempt *x,
-                                                   const struct mst_preempting_group *g)
+                                                   const struct mst_preempting_group *g, bool least)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_ref preemptor = mst_group_ref(c, g->attempt->group);
@@ -584,7 +585,7 @@ static const struct mst_preempting_group *narrowed(const struct mst_preempt *x,
     struct mst_group_try *t = mst_group_try_clone(g->attempt, x->arena);
     t->member_count = 0;
     for (uint32_t i = 0; i < g->attempt->member_count; i++)
-        if (rule->evicts_for(rule->ctx, preemptor, t->members[i].pod))
+        if (rule->evicts_for(rule->ctx, preemptor, t->members[i].pod, least))
             t->members[t->member_count++] = t->members[i];
     if (t->child_count)
         mst_group_try_expand(c, t, x->arena);
@@ -617,12 +618,17 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     }
     if (may_err && answer_early(x, g, out))
         return;
-    g = units.n ? narrowed(x, g) : g;
+    g = units.n ? narrowed(x, g, false) : g;
     if (!units.n || !g->attempt->member_count) {
         say(out, MST_UNRESOLVABLE, MST_STR("No preemption victims found for incoming preemptor"));
         return;
     }
-    search_permitted(mst_preempt_for(x, mst_group_ref(c, g->attempt->group)), g, &units, out);
+    x = mst_preempt_for(x, mst_group_ref(c, g->attempt->group));
+    if (search_permitted(x, g, &units, out) || !x->rule)
+        return;
+    const struct mst_preempting_group *least = narrowed(x, g, true);
+    if (least->attempt->member_count && least->attempt->member_count < g->attempt->member_count)
+        (void)search_permitted(x, least, &units, out);
 }
 
 bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,

@@ -100,6 +100,26 @@ static bool trim(const struct mst_preempt *x, struct mst_ration *ration, struct 
     return kept->n < all.n;
 }
 
+/* The last unit of a node is its most important one. */
+static int by_cost(const void *a, const void *b, void *x)
+{
+    const struct mst_units *u = a, *v = b;
+    return mst_unit_compare(x, MST_AS_MUSTER, &v->v[v->n - 1], &u->v[u->n - 1]);
+}
+
+static void grant(const struct mst_preempt *x, struct mst_ration *ration,
+                  const struct mst_units *victims, struct mst_arena *scratch)
+{
+    const struct mst_units all = sorted_by_row(x, victims);
+    struct mst_units *nodes = MST_NEW_N(x->arena, struct mst_units, all.n);
+    uint32_t count = 0;
+    for (uint32_t from = 0; from < all.n; from += nodes[count++].n)
+        nodes[count] = (struct mst_units){ .v = all.v + from, .n = row_end(&all, from) - from };
+    mst_sort(nodes, count, sizeof(*nodes), by_cost, (void *)x);
+    for (uint32_t i = 0; i < count; i++)
+        (void)try_add(x, &ration->granted, nodes[i].v, nodes[i].n, scratch);
+}
+
 bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
                        const struct mst_units *forbidden)
 {
@@ -111,10 +131,6 @@ bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
         if (trim(x, ration, &scratch))
             return ration->candidates.n > 0;
     }
-    const struct mst_units wanted = sorted_by_row(x, forbidden);
-    for (uint32_t from = 0, to; from < wanted.n; from = to) {
-        to = row_end(&wanted, from);
-        (void)try_add(x, &ration->granted, wanted.v + from, to - from, &scratch);
-    }
+    grant(x, ration, forbidden, &scratch);
     return trim(x, ration, &scratch) && ration->candidates.n;
 }

@@ -49,8 +49,8 @@ struct mst_victim_rule {
     bool (*is_rationed)(void *ctx, struct mst_ref preemptor, uint32_t victim);
     /* Takes the place of a candidate's priority in the search. */
     int32_t (*importance)(void *ctx, struct mst_ref preemptor, uint32_t victim);
-    /* Whether pods may be evicted for this pending member. */
-    bool (*evicts_for)(void *ctx, struct mst_ref preemptor, uint32_t member);
+    /* Whether pods may be evicted for this pending member; with `least`, to start just one unit. */
+    bool (*evicts_for)(void *ctx, struct mst_ref preemptor, uint32_t member, bool least);
 };
 
 #endif
