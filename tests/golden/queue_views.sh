@@ -55,8 +55,8 @@ EOF
 
 run 0 QUEUE top queues
 has 'QUEUE RESOURCE USED GUARANTEE SHARE LIMIT BORROWED RUNNING PENDING' \
-    "research $GPU 24 16 24 24 0 2 1" "speech $GPU 8 8 8 8 0 1 1" "vision $GPU 16 8 16 - 0 1 0" \
-    "old (closed) $GPU 0 - 0 - 0 0 0" "(cluster) $GPU 24 32 - 32 0 2 1" \
+    "research $GPU 24 16 24 24 16 2 1" "speech $GPU 8 8 8 8 0 1 1" "vision $GPU 16 8 16 - 16 1 0" \
+    "old (closed) $GPU 0 - 0 - 0 0 0" "(cluster) $GPU 24 32 - 32 16 2 1" \
     'queues: source ConfigMap, reclaim Guarantee'
 absent default
 run 0 'DEMAND' top queues -o wide --reclaim Share
@@ -75,7 +75,7 @@ run 3 'Blocked before placement' status
 has 'default pod/more teamQueue' "speech $GPU 8 8 8 8 0 1 1"
 run 3 '"teamQueues"' status -o json
 run 3 'pods: 3 bound, 1 pending' simulate --record run.jsonl
-has "research $GPU 24 16 24 24 0 2 1"
+has "research $GPU 24 16 24 24 16 2 1"
 expect 0 'same effects' simulate --replay run.jsonl
 
 # ---- explanations ----

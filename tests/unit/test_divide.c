@@ -17,7 +17,8 @@ static void test_examples(struct mst_test *t)
     } cases[] = {
         { "by weight", 64, { { 0, 64, 1, 0, 16 }, { 0, 64, 3, 0, 48 } } },
         { "an idle guarantee is lent", 32, { { 16, 40, 1, 0, 28 }, { 16, 4, 1, 0, 4 } } },
-        { "guarantees shrink", 12, { { 16, 99, 9, 5, 8 }, { 8, 99, 1, 0, 4 } } },
+        { "guarantees shrink", 12, { { 16, 99, 9, 0, 8 }, { 8, 99, 1, 0, 4 } } },
+        { "priority in a shortage", 20, { { 16, 99, 1, 5, 16 }, { 8, 99, 1, 0, 4 } } },
         { "priority first", 10, { { 2, 9, 1, 0, 3 }, { 0, 7, 1, 1, 7 } } },
         { "no weight, no surplus", 10, { { 2, 9, 0, 1, 2 }, { 0, 3, 1, 0, 3 } } },
         { "the largest remainder", 1, { { 0, 5, 1, 0, 0 }, { 0, 5, 100, 0, 1 } } },
@@ -63,12 +64,15 @@ static double pour(double left, const struct mst_claimant *v, uint32_t n, int32_
 static void reference(int64_t total, const struct mst_claimant *v, uint32_t n, double *out)
 {
     double left = (double)total;
-    for (uint32_t i = 0; i < n; i++) {
-        out[i] = (double)MST_MIN(v[i].guarantee, v[i].demand);
-        left -= out[i];
+    for (int32_t priority = PRIORITIES - 1; priority >= 0; priority--) {
+        double wanted = 0;
+        for (uint32_t i = 0; i < n; i++)
+            if (v[i].priority == priority)
+                wanted += out[i] = (double)MST_MIN(v[i].guarantee, v[i].demand);
+        for (uint32_t i = 0; wanted > left && i < n; i++)
+            out[i] *= v[i].priority == priority ? left / wanted : 1;
+        left = MST_MAX(left - wanted, 0.0);
     }
-    for (uint32_t i = 0; left < 0 && i < n; i++)
-        out[i] *= (double)total / ((double)total - left);
     for (int32_t priority = PRIORITIES - 1; priority >= 0 && left > 0; priority--)
         left = pour(left, v, n, priority, out);
 }

@@ -65,8 +65,15 @@ static bool exceeds_guarantee(const struct sim_world *w, int pod, int leaf)
     return all;
 }
 
-/* Why the attempted job, of another leaf, may not evict the pod; or NULL. */
-static const char *protection_of(const struct sim *s, const struct sim_books *b, int pod)
+static bool requests_shared(const struct sim_world *w, int pod)
+{
+    return !sim_is_within(sim_request_of(w, &w->pods[pod]).low, (struct sim_amounts){ 0 },
+                          w->queues.shared);
+}
+
+/* Why the attempted job, of another leaf, may not evict the pod; or NULL. It also sets `excess`. */
+static const char *protection_of(const struct sim *s, const struct sim_books *b,
+                                 struct sim_preemption *x, int pod)
 {
     const struct sim_world *w = &s->world;
     const int own = sim_leaf_of(&w->pods[s->attempted]), leaf = sim_leaf_of(&w->pods[pod]);
@@ -75,12 +82,21 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
         return "reclaim is off";
     if (!sim_is_reclaimable(w, leaf, branch))
         return "its queue is not reclaimable";
-    if (sim_is_covered(s, b, pod))
-        return "the share of its queue covers it";
-    if (sim_is_within_share(w, b, branch))
-        return "its branch is within its share";
-    if (w->queues.reclaim == SIM_RECLAIM_GUARANTEE && exceeds_guarantee(w, s->attempted, own))
+    const bool by_share = exceeds_guarantee(w, s->attempted, own);
+    if (w->queues.reclaim == SIM_RECLAIM_GUARANTEE && by_share)
         return "the preemptor exceeds its guarantee";
+    if (!requests_shared(w, pod) ||
+        (s->now <= s->restart_holds_until_ns && s->restart_leaves >> branch & 1))
+        return NULL;
+    const struct sim_amounts kept = sim_kept_by(w, b, leaf, own, by_share).low;
+    x->pods[pod].covered = sim_is_covered(s, b, pod, kept);
+    x->excess[leaf] = b->usage[leaf].high;
+    sim_amounts_add(&x->excess[leaf], kept, -1);
+    if (sim_is_within(b->usage[leaf].high, kept, w->queues.shared))
+        return "its queue is within what it keeps";
+    if (sim_is_within(b->usage[branch].high, sim_kept_by(w, b, branch, own, by_share).low,
+                      w->queues.shared))
+        return "its branch is within what it keeps";
     return NULL;
 }
 
@@ -106,10 +122,26 @@ static void note_protection(struct sim *s, uint32_t cycle)
         if (sim_is_marked(w, p) && w->groups[p->group].live)
             c->protection = "it is non-preemptible";
         else if (c->rival)
-            c->protection = protection_of(s, &b, i);
+            c->protection = protection_of(s, &b, &x, i);
         s->counts[SIM_COUNT_PROTECTED] += c->young || c->protection;
     }
     mst_vec_push(&s->preemptions, x);
+}
+
+/* A covered pod goes only if its leaf keeps its bound. With several resources that is not known. */
+static void check_rest(struct sim *s, struct sim_preemption *x, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const int leaf = sim_leaf_of(&w->pods[pod]);
+    if (!x->pods[pod].rival || leaf == SIM_NONE || x->step != s->steps ||
+        __builtin_popcount(w->queues.shared) != 1)
+        return;
+    sim_amounts_add(&x->excess[leaf], sim_request_of(w, &w->pods[pod]).low, -1);
+    s->counts[SIM_COUNT_RECLAIMED_OLD] += x->pods[pod].covered;
+    if (x->pods[pod].covered &&
+        !sim_is_within((struct sim_amounts){ 0 }, x->excess[leaf], w->queues.shared))
+        sim_fail(s, "p%d is evicted for p%d, and q%d falls below what it keeps", pod, x->preemptor,
+                 leaf);
 }
 
 static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
@@ -124,6 +156,7 @@ static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
         c->rival && group != SIM_NONE && !needed && x->spare[group] < SIM_PODS;
     if (c->protection)
         sim_fail(s, "p%d is evicted for p%d, although %s", pod, x->preemptor, c->protection);
+    check_rest(s, x, pod);
     if (c->young && needed)
         sim_fail(s, "p%d is evicted for p%d before its minimum runtime", pod, x->preemptor);
 }
@@ -157,6 +190,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
     for (int i = 0; i < SIM_PODS && s->attempted != SIM_NONE; i++)
         s->attempts[i].unsettled |= sim_together(w, i, s->attempted);
     w->queues.evicted_ns = s->now;
+    if (x && sim_may_be_rivals(&w->pods[x->preemptor], &w->pods[pod])) {
+        w->queues.reversed |= w->queues.lost & w->pods[x->preemptor].charge.maybe;
+        w->queues.lost |= w->pods[pod].charge.maybe;
+    }
 }
 
 static void answered(struct sim *s, mst_effect_kind kind, const struct sim_request *r, bool done)

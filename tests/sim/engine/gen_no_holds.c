@@ -14,6 +14,7 @@ void sim_note_loss(struct sim *s, int pod)
     if (s->o.upstream || s->no_restart_holds || !p->live || p->group == SIM_NONE ||
         p->node == SIM_NONE)
         return;
+    s->restart_leaves |= p->disrupted ? 0 : p->charge.maybe;
     const int64_t hold_s = MST_MIN(s->now / SIM_SECOND + 1 - SIM_START_S, (int64_t)HOLD_MAX_S);
     /* The jobs that it kept out need their initial backoff. */
     s->restart_holds_until_ns =

@@ -2,7 +2,7 @@
  * queue_rights.c - which running pods certainly are covered or borrowed, and which waiting jobs
  * certainly are entitled.
  *
- * The order of a leaf's units is known only in part. A unit is covered if the share holds it with
+ * The order of a leaf's units is known only in part. A unit is covered if a bound holds it with
  * all that may come before it, and borrowed if it does not hold it with the covered ones that do.
  */
 #include "queues.h"
@@ -71,8 +71,7 @@ static struct sim_amounts usage_up_to(const struct sim *s, const struct sim_book
     return sum;
 }
 
-/* The shared resources that some pod of the job requests. */
-static unsigned shared_by(const struct sim_world *w, int pod)
+unsigned sim_shared_by(const struct sim_world *w, int pod)
 {
     unsigned set = 0;
     for (int i = 0; i < SIM_PODS; i++) {
@@ -87,7 +86,7 @@ static unsigned shared_by(const struct sim_world *w, int pod)
            w->queues.shared;
 }
 
-static bool is_within(struct sim_amounts amounts, struct sim_amounts bound, unsigned resources)
+bool sim_is_within(struct sim_amounts amounts, struct sim_amounts bound, unsigned resources)
 {
     for (int r = 0; r < SIM_COUNTERS; r++)
         if (resources >> r & 1 && amounts.n[r] > bound.n[r])
@@ -97,21 +96,54 @@ static bool is_within(struct sim_amounts amounts, struct sim_amounts bound, unsi
 
 /* ---- protection ---- */
 
-bool sim_is_covered(const struct sim *s, const struct sim_books *b, int pod)
+/* Whether the children of some ancestor are promised more than that is. */
+static bool is_overbooked(const struct sim_queues *all, int queue, int r)
 {
-    const struct sim_world *w = &s->world;
-    const int leaf = sim_leaf_of(&w->pods[pod]);
-    return leaf != SIM_NONE &&
-           is_within(usage_up_to(s, b, pod), sim_share_of(w, b, leaf).low, shared_by(w, pod));
+    for (int q = all->v[queue].parent; q != SIM_CLUSTER; q = all->v[q].parent) {
+        int64_t left = all->v[q].guarantee.n[r];
+        for (int i = 0; i < SIM_CLUSTER; i++)
+            left -= all->v[i].live && all->v[i].parent == q ? all->v[i].guarantee.n[r] : 0;
+        if (left < 0)
+            return true;
+    }
+    return false;
 }
 
-bool sim_is_within_share(const struct sim_world *w, const struct sim_books *b, int queue)
+/* Usage above a limit is no demand, so the share may be lower than sim_share_of says. */
+static bool exceeds_a_limit(const struct sim_queues *all, const struct sim_books *b, int queue,
+                            int r)
 {
-    for (int i = 0; i < queue; i++) /* usage above a limit is no demand */
-        if (w->queues.v[i].live && w->queues.v[i].path >> queue & 1 &&
-            !is_within(b->usage[i].high, w->queues.v[i].limit, w->queues.shared))
-            return false;
-    return is_within(b->usage[queue].high, sim_share_of(w, b, queue).low, w->queues.shared);
+    for (int i = 0; i < queue; i++)
+        if (all->v[i].live && all->v[i].path >> queue & 1 &&
+            b->usage[i].high.n[r] > all->v[i].limit.n[r])
+            return true;
+    return false;
+}
+
+struct sim_range sim_kept_by(const struct sim_world *w, const struct sim_books *b, int queue,
+                             int own, bool by_share)
+{
+    const struct sim_queues *all = &w->queues;
+    const struct sim_range share = sim_share_of(w, b, queue);
+    const bool outranked = queue != own && all->v[sim_branch_of(w, own, queue)].priority >
+                                               all->v[sim_branch_of(w, queue, own)].priority;
+    struct sim_range kept = { all->v[queue].guarantee, all->v[queue].guarantee };
+    for (int r = 0; r < SIM_COUNTERS; r++) {
+        const int64_t least = exceeds_a_limit(all, b, queue, r) ? 0 : share.low.n[r];
+        if (is_overbooked(all, queue, r))
+            kept.low.n[r] = 0;
+        if (outranked ? by_share || least < kept.low.n[r] : by_share && least > kept.low.n[r])
+            kept.low.n[r] = least;
+        if (by_share)
+            kept.high.n[r] = MST_MAX(kept.high.n[r], share.high.n[r]);
+    }
+    return kept;
+}
+
+bool sim_is_covered(const struct sim *s, const struct sim_books *b, int pod,
+                    struct sim_amounts bound)
+{
+    return sim_is_within(usage_up_to(s, b, pod), bound, sim_shared_by(&s->world, pod));
 }
 
 bool sim_is_young(const struct sim *s, int pod)
@@ -153,7 +185,7 @@ static unsigned without_cards(unsigned resources)
 }
 
 /* Whether the minimum of an exposed job is borrowed. `covered` has a bit for each pod. */
-static bool is_borrowed(const struct sim *s, const struct sim_books *b, uint64_t covered, int pod)
+static bool is_borrowed(const struct sim *s, uint64_t covered, int pod, struct sim_amounts bound)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod];
@@ -166,26 +198,48 @@ static bool is_borrowed(const struct sim *s, const struct sim_books *b, uint64_t
     for (int i = 0; i < SIM_PODS; i++)
         if (covered >> i & 1 && sim_leaf_of(&w->pods[i]) == leaf && precedes(rank_of(s, i), rank))
             sim_amounts_add(&sum, sim_request_of(w, &w->pods[i]).low, 1);
-    return !is_within(sum, sim_share_of(w, b, leaf).high, without_cards(shared_by(w, pod)));
+    return !sim_is_within(sum, bound, without_cards(sim_shared_by(w, pod)));
 }
 
-static uint64_t borrowed_by_others(const struct sim *s, const struct sim_books *b, int own)
+/* Whether each queue above the pod's leaf is above its bound, even without the pods in `gone`. */
+static bool parents_yield(const struct sim *s, const struct sim_books *b, int pod, uint64_t gone,
+                          int own, bool by_share)
 {
     const struct sim_world *w = &s->world;
-    uint64_t covered = 0, found = 0;
-    for (int i = 0; i < SIM_PODS; i++)
-        if (sim_is_live(s, i) && !s->attempts[i].victim && sim_leaf_of(&w->pods[i]) != own)
-            covered |= (uint64_t)sim_is_covered(s, b, i) << i;
+    for (int q = sim_leaf_of(&w->pods[pod]), branch = sim_branch_of(w, q, own); q != branch;) {
+        q = w->queues.v[q].parent;
+        struct sim_amounts left = b->usage[q].low;
+        for (int i = 0; i < SIM_PODS; i++)
+            if (gone >> i & 1 && i != pod && w->pods[i].charge.maybe >> q & 1)
+                sim_amounts_add(&left, sim_request_of(w, &w->pods[i]).high, -1);
+        if (sim_is_within(left, sim_kept_by(w, b, q, own, by_share).high,
+                          without_cards(sim_shared_by(w, pod))))
+            return false;
+    }
+    return true;
+}
+
+static uint64_t borrowed_by_others(const struct sim *s, const struct sim_books *b, int own,
+                                   bool by_share)
+{
+    const struct sim_world *w = &s->world;
+    uint64_t covered = 0, borrowed = 0, found = 0;
     for (int i = 0; i < SIM_PODS; i++) {
         const int leaf = sim_leaf_of(&w->pods[i]);
-        if (leaf == own || covered >> i & 1 || !is_exposed(s, i))
-            continue;
-        const int branch = sim_branch_of(w, leaf, own);
-        if (sim_is_reclaimable(w, leaf, branch) && is_borrowed(s, b, covered, i) &&
-            !is_within(b->usage[branch].low, sim_share_of(w, b, branch).high,
-                       without_cards(w->queues.shared)))
-            found |= UINT64_C(1) << i;
+        if (sim_is_live(s, i) && !s->attempts[i].victim && leaf != own && leaf != SIM_NONE)
+            covered |= (uint64_t)sim_is_covered(s, b, i, sim_kept_by(w, b, leaf, own, by_share).low)
+                       << i;
     }
+    for (int i = 0; i < SIM_PODS; i++) {
+        const int leaf = sim_leaf_of(&w->pods[i]);
+        if (leaf != own && !(covered >> i & 1) && is_exposed(s, i) &&
+            sim_is_reclaimable(w, leaf, sim_branch_of(w, leaf, own)) &&
+            is_borrowed(s, covered, i, sim_kept_by(w, b, leaf, own, by_share).high))
+            borrowed |= UINT64_C(1) << i;
+    }
+    for (int i = 0; i < SIM_PODS; i++)
+        if (borrowed >> i & 1 && parents_yield(s, b, i, borrowed, own, by_share))
+            found |= UINT64_C(1) << i;
     return found;
 }
 
@@ -197,12 +251,17 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
     if (leaf == SIM_NONE || !p->charge.admitted || sim_is_marked(w, p))
         return 0;
     const struct sim_plan plan = sim_plan_of(s, false);
-    const unsigned shared = shared_by(w, pod);
+    const unsigned shared = sim_shared_by(w, pod);
     struct sim_books b = sim_books_of(s, &plan, pod);
     struct sim_amounts wanted = { 0 }, needed = usage_up_to(s, &b, pod);
     sim_amounts_add(&wanted, sim_request_of(w, p).low, count);
     sim_amounts_add(&needed, sim_request_of(w, p).high, count);
-    if (!is_within(needed, sim_share_of(w, &b, leaf).low, shared))
+    const bool reversed = w->queues.reversed >> leaf & 1;
+    const bool guaranteed =
+        without_cards(shared) &&
+        sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, false).low, shared);
+    if (!guaranteed &&
+        (reversed || !sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, true).low, shared)))
         return 0;
     uint64_t found = 0;
     for (int i = 0; i < SIM_PODS; i++)
@@ -211,8 +270,10 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
             found |= UINT64_C(1) << i;
     if (w->queues.reclaim == SIM_RECLAIM_NEVER || !without_cards(shared) ||
         (w->queues.reclaim == SIM_RECLAIM_GUARANTEE &&
-         !is_within(needed, w->queues.v[leaf].guarantee, shared)))
+         !sim_is_within(needed, w->queues.v[leaf].guarantee, shared)))
         return found;
     sim_books_want(w, &b, leaf, wanted);
-    return found | borrowed_by_others(s, &b, leaf);
+    return found |
+           borrowed_by_others(s, &b, leaf,
+                              !guaranteed || reversed || w->queues.reclaim == SIM_RECLAIM_SHARE);
 }

@@ -73,8 +73,14 @@ bool sim_may_be_victim(const struct sim *s, int pod);
 
 /* ---- queue_rights.c: each is true only if it is certain ---- */
 
-bool sim_is_covered(const struct sim *s, const struct sim_books *b, int pod);
-bool sim_is_within_share(const struct sim_world *w, const struct sim_books *b, int queue);
+/* Returns what the queue keeps against a job of the leaf `own`, which claims its share or not. */
+struct sim_range sim_kept_by(const struct sim_world *w, const struct sim_books *b, int queue,
+                             int own, bool by_share);
+/* Returns the shared resources that some pod of the job requests. */
+unsigned sim_shared_by(const struct sim_world *w, int pod);
+bool sim_is_within(struct sim_amounts amounts, struct sim_amounts bound, unsigned resources);
+bool sim_is_covered(const struct sim *s, const struct sim_books *b, int pod,
+                    struct sim_amounts bound);
 /* Whether the pod's job began less than the leaf's minimum runtime ago. */
 bool sim_is_young(const struct sim *s, int pod);
 /* The members that a running flat gang can lose; INT32_MAX if that is not known. */

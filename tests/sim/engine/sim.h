@@ -97,12 +97,14 @@ struct sim_preemption {
     uint32_t cycle;
     uint64_t step;
     int preemptor;
-    bool failed;           /* one of its evictions did not happen */
-    int spare[SIM_GROUPS]; /* the members that each gang can still lose */
+    bool failed;                            /* one of its evictions did not happen */
+    int spare[SIM_GROUPS];                  /* the members that each gang can still lose */
+    struct sim_amounts excess[SIM_CLUSTER]; /* What each leaf has at most above what it keeps. */
     struct sim_candidate {
         uint32_t uid;           /* 0: it did not run */
         uint32_t lost_uid;      /* instead, of a member on a deleted node; it goes with its gang */
         bool rival, young;      /* of another leaf; within its minimum runtime */
+        bool covered;           /* Its leaf must keep its guarantee without it. */
         const char *protection; /* any other, or NULL */
     } pods[SIM_PODS];
 };
@@ -163,6 +165,7 @@ struct sim {
         refused_until_ns[SIM_PODS]; /* Until then, this engine knows what has refused the pod. */
     bool any_refused;
     bool no_restart_holds;
+    unsigned restart_leaves;        /* These queues may have had stand-ins, which count as usage. */
     int64_t restart_holds_until_ns; /* No hold for a restart may last longer. */
     struct mst_rng pry;
     struct mst_arena pry_arena;

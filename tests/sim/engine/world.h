@@ -241,8 +241,9 @@ struct sim_queues {
     bool in_force;
     struct sim_queue v[SIM_CLUSTER + 1];
     int namespace_label;
-    int64_t evicted_ns;     /* when the last victim was chosen */
-    struct mst_str history; /* the stored ConfigMap, in JSON */
+    unsigned lost, reversed; /* These leaves may have lost pods; and then evicted some. */
+    int64_t evicted_ns;      /* when the last victim was chosen */
+    struct mst_str history;  /* the stored ConfigMap, in JSON */
 };
 
 enum sim_placeholders { SIM_NEVER, SIM_ALWAYS, SIM_WITHIN_QUOTA };
