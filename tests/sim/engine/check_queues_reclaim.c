@@ -137,7 +137,7 @@ static void check_rest(struct sim *s, struct sim_preemption *x, int pod)
         __builtin_popcount(w->queues.shared) != 1)
         return;
     sim_amounts_add(&x->excess[leaf], sim_request_of(w, &w->pods[pod]).low, -1);
-    s->counts[SIM_COUNT_RECLAIMED_OLD] += x->pods[pod].covered;
+
     if (x->pods[pod].covered &&
         !sim_is_within((struct sim_amounts){ 0 }, x->excess[leaf], w->queues.shared))
         sim_fail(s, "p%d is evicted for p%d, and q%d falls below what it keeps", pod, x->preemptor,
@@ -151,6 +151,7 @@ static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
     const bool needed = group == SIM_NONE || --x->spare[group] < 0;
     c->uid = 0; /* its eviction may be retried */
     s->counts[SIM_COUNT_RECLAIMED] += c->rival;
+    s->counts[SIM_COUNT_RECLAIMED_OLD] += c->covered;
     s->counts[SIM_COUNT_RECLAIMED_GANG] += c->rival && group != SIM_NONE && needed;
     s->counts[SIM_COUNT_RECLAIMED_SPARE] +=
         c->rival && group != SIM_NONE && !needed && x->spare[group] < SIM_PODS;
