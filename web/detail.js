@@ -63,6 +63,14 @@ function explanationParts(view, gang, { text, cause, data }) {
   return [...parts, disclosure("full", "Full explanation", el("pre", "", text))];
 }
 
+/** A group in a tree has the position of its root. @param {View} view @param {Gang} gang */
+function positionText({ model, gangs }, gang) {
+  const root = gangs.find(({ id }) => id === gang.rootId) ?? gang;
+  if (root.bound >= root.members) return undefined;
+  const job = model.status.waiting?.find(({ kind, namespace, name }) => kind === root.kind && namespace === root.namespace && name === root.name);
+  return job && `${job.position} of ${job.waitingJobs} in queue ${job.queue}`;
+}
+
 /** @param {View} view @param {Gang} gang */
 function gangFacts(view, gang) {
   const { model } = view;
@@ -77,6 +85,7 @@ function gangFacts(view, gang) {
     ["minCount", gang.minCount],
     ["minGroupCount", gang.minGroupCount],
     ["Priority", gang.priority],
+    ["Position", positionText(view, gang)],
     ["Notes", gang.notes],
     ["Started at", start && formatDuration(start.from)],
     ["Wait", gang.wait ? formatDuration(gang.wait) : undefined],

@@ -36,6 +36,7 @@
  *   resources: Record<string, QueueAmounts>,
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
+ * @typedef {Named & {kind: string, queue: string, position: number, waitingJobs: number}} Waiting
  *
  * @typedef {object} Model
  * @property {"cluster" | "files" | "simulation"} mode
@@ -46,7 +47,7 @@
  * @property {{name: string, cordoned: boolean, fault?: string}[]} nodes
  * @property {Level[]} levels
  * @property {Resource[]} resources
- * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues}} status
+ * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues, waiting?: Waiting[]}} status
  * @property {Record<string, Record<string, string>>} annotations by gang id
  * @property {Record<string, string>} jobs "job/NAME" by gang id
  * @property {Record<string, Cause>} causes by gang id

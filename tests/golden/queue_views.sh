@@ -224,4 +224,38 @@ printf 'submit,duration,gpus,team\n0,2h,8,private\n1,2h,24,private\n1h,1h,16,ser
 expect 0 'Evictions' simulate --trace jobs.csv --nodes $NODES --queues queues.yaml \
     --compare reclaim=Never --compare queues=none
 has 'Evictions 1 0 0' 'Lost GPU hours 24.0'
+
+# ---- positions ----
+
+# refused MINUTE - the status of a pod that has waited since then
+refused() {
+    echo "conditions: [{type: PodScheduled, status: 'False', reason: NotReadyForScheduling,
+  lastTransitionTime: '2026-08-01T00:0$1:00Z'}]"
+}
+echo "[{name: a, limit: {$GPU: 8}, namespaces: ['*']}, {name: b, namespaces: ['*']}]" >queues.yaml
+{
+    object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 9, preemptionPolicy: Never'
+    pod runs a 'nodeName: node-0'
+    gang fresh a -
+    pod newer a '' 'namespace: other' "$(refused 2)"
+    pod older a '' '' "$(refused 1)"
+    pod urgent a 'priorityClassName: high' '' "$(refused 3)"
+    pod gated a 'schedulingGates: [{name: wait}]'
+    pod held missing
+    for n in $(seq 12); do pod "b$n" b; done
+} >in.yaml
+run 3 'Waiting in team queues' status
+has 'pod/urgent a 1 of 4' 'pod/older a 2 of 4' 'pod/newer a 3 of 4' 'fresh a 4 of 4' \
+    'pod/b10 b 10 of 12' '-o wide shows 2 more pods'
+absent pod/b11
+run 3 '12 of 12' status -o wide
+run 3 '"waiting"' status -n other -o json
+check 'other namespaces count, but are not listed' python3 -c '
+import json
+assert json.load(open("out"))["waiting"] == [
+    dict(kind="Pod", namespace="other", name="newer", queue="a", position=3, waitingJobs=4)]'
+run 3 'position 2 of 4 waiting in this queue' explain pod/older
+run 3 '"position":4,"waitingJobs":4' explain podgroup/fresh -o json
+run 3 missing explain pod/held
+absent position
 finish

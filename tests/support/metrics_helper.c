@@ -23,7 +23,7 @@ void print(struct world *w)
 {
     mst_sched_metrics_take(w->m, w->h->engine, &w->stats, 0.003);
     w->text.n = 0;
-    mst_sched_metrics_print(w->m, w->h->engine, &w->text);
+    mst_sched_metrics_print(w->m, w->h->engine, w->h->now, &w->text);
     mst_buf_char(&w->text, '\0');
 }
 

@@ -130,6 +130,8 @@ test("the table of teams shows the tree, who borrows, and an invalid document", 
   assert.deepEqual(await row("vision").locator(".meter i").evaluateAll((parts) => parts.map((part) => [part.className, part.style.width])),
     [["running", "50%"], ["borrowed", "25%"]]);
   await see(page, "#rows tr:has-text('late')", "limit");
+  await page.click("#rows tr:has-text('late')");
+  await see(page, "#detail dl", "1 of 1 in queue speech");
   manifest(...objects, queues({ name: "a", "<img src=x onerror=alert(1)>": 1 }));
   await see(page, "#queues-problem", 'unknown field "<img');
   assert.equal(await count(page, "#queue-rows tr"), 0);

@@ -315,7 +315,7 @@ static void test_gates(struct mst_test *t)
     const struct mst_marks *marks = mst_sched_metrics_marks(m);
     MST_AUTO(mst_buf) text = { 0 };
     marks->sample(marks->ctx, MST_PART_PREEMPTION, &(struct mst_sample){ .code = MST_SUCCESS });
-    mst_sched_metrics_print(m, h->engine, &text);
+    mst_sched_metrics_print(m, h->engine, h->now, &text);
     mst_buf_char(&text, '\0');
     t_ok(t, !strstr(text.p, "preemption_evaluation"));
     mst_sched_metrics_free(m);

@@ -67,6 +67,54 @@ static void test_amounts_follow_the_document(struct mst_test *t)
     stop(&w);
 }
 
+#define SECONDS(queue, resource, value)                                                            \
+    "\nmuster_queue_usage_seconds_total{queue=\"" queue "\",resource=\"" resource "\"} " value "\n"
+#define AMD "amd.com/gpu"
+#define MIG "nvidia.com/mig-1g.10gb"
+#define TREE(parent)                                                                               \
+    "[{name: p}, {name: q}, {name: b, limit: {" MIG ": 1}}, {name: a, parent: " parent             \
+    ", guarantee: {" AMD ": 1}, namespaces: [default]}]"
+
+/* No step runs meanwhile, as in a quiet cluster. */
+static void scrape_after(struct world *w, int64_t seconds)
+{
+    w->h->now += seconds * HOST_SECOND;
+    print(w);
+}
+
+static void test_gpu_seconds(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, CONFIG);
+    host_start(w.h);
+    host_node(w.h, "n1", "cpu: 8, " AMD ": 8, " MIG ": 7", "");
+    host_apply(w.h,
+               "{apiVersion: v1, kind: Pod, metadata: {name: train, namespace: default}, spec: "
+               "{containers: [{name: c, image: i, resources: {limits: {" AMD ": 4, " MIG
+               ": 2}}}]}}");
+    set_queues(&w, TREE("p"));
+    scrape_after(&w, 10);
+    has(t, &w, SECONDS("a", AMD, "40"));
+    has(t, &w, SECONDS("a", MIG, "20"));
+    has(t, &w, SECONDS("b", AMD, "0"));
+
+    set_queues(&w, TREE("q"));
+    scrape_after(&w, 5);
+    has(t, &w, SECONDS("a", AMD, "60"));
+    has(t, &w, SECONDS("p", AMD, "40"));
+    has(t, &w, SECONDS("q", AMD, "20"));
+
+    host_restart(w.h); /* It is a standby until its first step. */
+    scrape_after(&w, 100);
+    has(t, &w, SECONDS("a", AMD, "0"));
+    host_wait(w.h, 3);
+    host_remove(w.h, MST_KIND_POD, "train");
+    host_run(w.h);
+    scrape_after(&w, 100);
+    has(t, &w, SECONDS("a", AMD, "12"));
+    stop(&w);
+}
+
 static void test_absent_without_queues(struct mst_test *t)
 {
     struct world w;
@@ -79,7 +127,7 @@ static void test_absent_without_queues(struct mst_test *t)
 
 static void test_series_are_bounded(struct mst_test *t)
 {
-    enum { QUEUES = 4000, SERIES_EACH = 6 };
+    enum { QUEUES = 4000, SERIES_EACH = 7 };
     MST_AUTO(mst_arena) arena = { 0 };
     struct world w = { 0 };
     const struct mst_team leaf = { .leaf = true, .depth = 1 };
@@ -99,7 +147,7 @@ static void test_series_are_bounded(struct mst_test *t)
         labelled += w.text.p[i] == '{';
     mst_buf_char(&w.text, '\0');
     t_ok(t, labelled == MST_QUEUE_SERIES_MAX / SERIES_EACH * SERIES_EACH);
-    has(t, &w, "\nmuster_queues_omitted 667\n");
+    has(t, &w, "\nmuster_queues_omitted 429\n");
     mst_buf_done(&w.text);
 }
 
@@ -120,11 +168,17 @@ static void test_scheduler_explains_a_limit(struct mst_test *t)
         "remedy   wait until jobs of queue a release 1 cpu, or have its limit raised to 3\n");
     has(t, &w, "then     the pod would fit\n");
     has(t, &w, "queue    a uses 1500m cpu (guarantee 1, share 2, limit 2)\n");
+    has(t, &w, "position 1 of 1 waiting in this queue\n");
+    host_add(w.h, (struct host_pod_spec){ .name = "later", .cpu = "1500m" });
+    host_add(w.h, (struct host_pod_spec){ .name = "urgent", .cpu = "3", .priority = 10 });
+    host_wait(w.h, 600);
     explain_second(&w, true);
+    has(t, &w, "\"position\":2,\"waitingJobs\":3");
     has(t, &w, "\"feasible\":false,\"layer\":\"teamQueue\",\"advice\":\"wait until");
     has(t, &w, "\"requested\":1500,\"used\":1500,\"kept\":0,\"bound\":2000");
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_amounts_follow_the_document), T(test_absent_without_queues),
-              T(test_series_are_bounded), T(test_scheduler_explains_a_limit))
+MST_TEST_MAIN(T(test_amounts_follow_the_document), T(test_gpu_seconds),
+              T(test_absent_without_queues), T(test_series_are_bounded),
+              T(test_scheduler_explains_a_limit))

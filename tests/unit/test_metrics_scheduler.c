@@ -216,7 +216,7 @@ static void test_gates(struct mst_test *t)
     struct host *h = host_with(true, NULL, "GenericWorkload=false,SchedulerAsyncPreemption=false");
     struct mst_sched_metrics *m = mst_sched_metrics_new(&h->config);
     MST_AUTO(mst_buf) text = { 0 };
-    mst_sched_metrics_print(m, h->engine, &text);
+    mst_sched_metrics_print(m, h->engine, h->now, &text);
     mst_buf_char(&text, '\0');
     t_ok(t, !strstr(text.p, "podgroup_scheduling"));
     t_ok(t, !strstr(text.p, "workload_preemption"));

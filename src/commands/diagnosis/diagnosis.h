@@ -47,7 +47,9 @@ struct mst_diagnosis_options {
 struct mst_diagnosis {
     struct mst_facts facts;
     MST_VEC(struct mst_hold) holds;
+    mst_share_positions positions; /* They are those of the input, before any attempt. */
     /* Private. */
+    struct mst_arena positions_arena;
     struct mst_diagnosis_options options;
     struct mst_arena arena;
     struct mst_map hold_by_key;

@@ -253,6 +253,8 @@ void mst_diagnosis_init(struct mst_diagnosis *d, const struct mst_diagnosis_opti
     d->evictions = mst_calloc(1, sizeof(*d->evictions));
     mst_facts_init(&d->facts, options->run ? &options->run->server : options->server,
                    options->simulation);
+    if (options->run)
+        d->positions = mst_share_all_positions(options->run->engine, &d->positions_arena);
     collect(d);
 }
 
@@ -274,5 +276,6 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     forget(d);
     mst_victim_log_done(d->evictions);
     mst_free(d->evictions);
+    mst_arena_done(&d->positions_arena);
     mst_facts_done(&d->facts);
 }

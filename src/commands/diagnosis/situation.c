@@ -417,6 +417,12 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     if (hold)
         (void)mst_hold_forecast(d, hold);
     mst_run_explain(d->options.run, entity, arena, out);
+    /* Attempts on the virtual clock have lost the order in which the cluster's jobs wait. */
+    for (uint32_t i = 0; out->team.place.position && i < d->positions.n; i++) {
+        const struct mst_ref job = d->positions.v[i].entity;
+        if (job.kind == out->team.place.entity.kind && job.row == out->team.place.entity.row)
+            out->team.place = d->positions.v[i];
+    }
     apply(d, entity, hold, arena, out);
 }
 

@@ -469,6 +469,27 @@ static void finish(struct counting *c)
     mst_gangs_done(&c->gangs);
 }
 
+static void collect_teams(struct mst_status_list *list, const struct mst_run *run,
+                          const struct mst_ns_scope *scope)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    const mst_share_positions all = list->diagnosis->positions;
+    list->teams = mst_queues_view_of(run->engine, run->options.config, &list->arena);
+    list->waiting.v = MST_NEW_N(&list->arena, struct mst_waiting_job, all.n);
+    for (uint32_t i = 0; i < all.n; i++) {
+        const uint32_t row = all.v[i].entity.row;
+        const bool group = mst_ref_is_group(all.v[i].entity);
+        const struct mst_waiting_job job = {
+            .ns = mst_sym_str(c->syms, group ? c->groups.v[row].ns : c->pods.v[row].ns),
+            .name = group ? c->groups.v[row].name : c->pods.v[row].name,
+            .queue = list->teams.report.queues.v[all.v[i].leaf].name,
+            .place = all.v[i],
+        };
+        if (mst_scope_has(scope, job.ns))
+            list->waiting.v[list->waiting.n++] = job;
+    }
+}
+
 void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis *d,
                               const struct mst_ns_scope *scope)
 {
@@ -479,8 +500,7 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
     list->diagnosis = d;
     list->levels = list->run ? mst_run_levels(list->run) : NULL;
     if (d->options.run)
-        list->teams = mst_queues_view_of(d->options.run->engine, d->options.run->options.config,
-                                         &list->arena);
+        collect_teams(list, d->options.run, scope);
     mst_gang_listing_init(&c.adapted, list->syms, mst_spark_executors, &list->arena);
     c.gangs = (struct mst_gangs){ .syms = list->syms, .arena = &list->arena };
     mst_gangs_add_served_nodes(&c.gangs, server);

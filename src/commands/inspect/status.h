@@ -48,6 +48,12 @@ struct mst_queue_status {
     struct mst_str name, rules;
 };
 
+/* A standalone pod or a root group that waits in a team queue. */
+struct mst_waiting_job {
+    struct mst_str ns, name, queue;
+    struct mst_share_position place;
+};
+
 struct mst_status_list {
     const struct mst_run *run; /* The caller sets it to get `levels` and the extents. */
     const struct mst_levels *levels;
@@ -59,6 +65,7 @@ struct mst_status_list {
     MST_VEC(struct mst_queue_status) queues;
     struct mst_queues_view teams;             /* only with a run */
     MST_VEC(const struct mst_hold *) blocked; /* jobs, except those that only have gates */
+    MST_LIST(struct mst_waiting_job) waiting; /* They are sorted by queue and position. */
     struct mst_diagnosis *diagnosis;
     struct mst_status_source *source;  /* what the list has made for itself, or NULL */
     const struct mst_forest_row *rows; /* the groups in tree order */

@@ -8,6 +8,8 @@
 #include "view/job_words.h"
 #include "view/output.h"
 
+enum { PODS_PER_QUEUE = 10 };
+
 static const char *policy_of(const struct mst_group_status *group)
 {
     if (!group->object)
@@ -192,6 +194,47 @@ static void print_blocked(const struct mst_status_list *list, bool wide, bool co
     mst_table_done(&table);
 }
 
+/* Each group has a row, as in the first table. Standalone pods can be thousands. */
+static void print_waiting(struct mst_status_list *list, bool wide, bool colours,
+                          struct mst_buf *out)
+{
+    static const struct mst_column columns[] = {
+        { "NAMESPACE", false, 0 },
+        { "JOB", false, 0 },
+        { "QUEUE", false, 0 },
+        { "POSITION", true, 0 },
+    };
+    struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
+    uint32_t pods = 0, hidden = 0;
+    if (!list->waiting.n)
+        return;
+    for (uint32_t i = 0; i < list->waiting.n; i++) {
+        const struct mst_waiting_job *job = &list->waiting.v[i];
+        const mst_entity_kind kind = job->place.entity.kind;
+        if (i && job->place.leaf != list->waiting.v[i - 1].place.leaf)
+            pods = 0;
+        if (kind == MST_ENTITY_POD && !wide && ++pods > PODS_PER_QUEUE) {
+            hidden++;
+            continue;
+        }
+        mst_table_add(&table, MST_STYLE_PLAIN, job->ns);
+        if (kind == MST_ENTITY_POD)
+            mst_table_addf(&table, MST_STYLE_PLAIN, "pod/%.*s", MST_ARG(job->name));
+        else
+            mst_table_add(&table, MST_STYLE_PLAIN,
+                          mst_group_cell(list->scenario, kind != MST_ENTITY_GROUP, job->ns,
+                                         job->name, &list->arena));
+        mst_table_add(&table, MST_STYLE_PLAIN, job->queue);
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%u of %u", job->place.position,
+                       job->place.waiting);
+    }
+    mst_buf_text(out, "\nWaiting in team queues:\n");
+    mst_table_print(&table, colours, out);
+    mst_table_done(&table);
+    if (hidden)
+        mst_buf_printf(out, "-o wide shows %u more pod%s\n", hidden, hidden == 1 ? "" : "s");
+}
+
 void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bool colours,
                       struct mst_buf *out)
 {
@@ -207,6 +250,7 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
     }
     print_lone(list, out);
     print_blocked(list, wide, colours, out);
+    print_waiting(list, wide, colours, out);
     if (list->teams.source) {
         mst_buf_char(out, '\n');
         mst_queues_print(&list->teams, (struct mst_queues_printing){ colours, wide, true }, out);
@@ -335,6 +379,25 @@ static void blocked_json(const struct mst_status_list *list, struct mst_json_wri
     mst_jw_array_end(w);
 }
 
+static void waiting_json(const struct mst_status_list *list, struct mst_json_writer *w)
+{
+    mst_jw_put_array(w, "waiting");
+    for (uint32_t i = 0; i < list->waiting.n; i++) {
+        const struct mst_waiting_job *job = &list->waiting.v[i];
+        const mst_entity_kind kind = job->place.entity.kind;
+        mst_jw_object_begin(w);
+        mst_jw_put_nonempty(w, "kind", mst_str_of(mst_entity_kind_name(kind)));
+        mst_jw_put_nonempty(w, "namespace", job->ns);
+        mst_jw_put_nonempty(w, "name", job->name);
+        mst_jw_put_nonempty(w, "job", mst_job_of_entity(list->scenario, kind, job->ns, job->name));
+        mst_jw_put_nonempty(w, "queue", job->queue);
+        mst_jw_put_int(w, "position", job->place.position);
+        mst_jw_put_int(w, "waitingJobs", job->place.waiting);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
@@ -345,6 +408,7 @@ void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf
     if (list->teams.source) {
         mst_jw_key(&w, "teamQueues");
         mst_queues_json(&list->teams, &w);
+        waiting_json(list, &w);
     }
     blocked_json(list, &w);
     mst_jw_put_object(&w, "podsWithoutGroup");

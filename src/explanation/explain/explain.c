@@ -415,7 +415,7 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
         t.entity = mst_group_ref(c, mst_group_root(c, t.entity.row));
     struct mst_team_explanation team = mst_explain_team(t.engine, t.entity, t.arena);
     if (t.remedies)
-        mst_explain_team_amounts(t.engine, &team);
+        mst_explain_team_amounts(t.engine, t.entity, &team);
     struct mst_preview preview;
     mst_preview_begin(&preview, t.engine, t.entity);
     const bool stopped = team.verdict.stop && preview.ready;

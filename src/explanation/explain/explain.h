@@ -94,6 +94,7 @@ struct mst_team_explanation {
     struct mst_share_amounts amounts;
     bool shared;
     bool reclaims; /* reclaim is on */
+    struct mst_share_position place;
 };
 
 struct mst_explanation {

@@ -29,7 +29,8 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
                        struct mst_explanation *out);
 
 /* Adds the amounts. Not in a preview. */
-void mst_explain_team_amounts(struct mst_engine *engine, struct mst_team_explanation *t);
+void mst_explain_team_amounts(struct mst_engine *engine, struct mst_ref entity,
+                              struct mst_team_explanation *t);
 /* Makes the stop in e->team the cause, and the result of the trial a forecast. */
 void mst_explain_team_stop(struct mst_explanation *e, struct mst_arena *arena);
 

@@ -93,7 +93,8 @@ struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct m
     return t;
 }
 
-void mst_explain_team_amounts(struct mst_engine *engine, struct mst_team_explanation *t)
+void mst_explain_team_amounts(struct mst_engine *engine, struct mst_ref entity,
+                              struct mst_team_explanation *t)
 {
     const struct mst_share_verdict *v = &t->verdict;
     const struct mst_str resource = v->resource.n ? v->resource : v->borrowed_resource;
@@ -101,6 +102,7 @@ void mst_explain_team_amounts(struct mst_engine *engine, struct mst_team_explana
     if (!v->leaf.n || v->stop == MST_STOP_HELD)
         return;
     const struct mst_share_report report = mst_share_report(engine, &arena);
+    t->place = mst_share_position(engine, job_of(mst_engine_cluster(engine), entity));
     t->reclaims = mst_config_queues(engine->config).reclaim != MST_RECLAIM_NEVER;
     for (uint32_t r = 0; r < report.resources.n; r++)
         for (uint32_t i = 0;

@@ -305,6 +305,11 @@ void mst_explanation_queue_print(const struct mst_explanation *e, bool colours, 
     mst_explain_label(out, colours, "queue");
     mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&line));
     mst_buf_char(out, '\n');
+    if (e->team.place.position) {
+        mst_explain_label(out, colours, "position");
+        mst_buf_printf(out, "%u of %u waiting in this queue\n", e->team.place.position,
+                       e->team.place.waiting);
+    }
     if (!v->borrowers.n)
         return;
     const mst_strs names = { MST_NEW_N(&arena, struct mst_str, v->borrowers.n), v->borrowers.n };
@@ -363,6 +368,10 @@ void mst_explanation_queue_json(const struct mst_explanation *e, struct mst_json
     mst_jw_put_nonempty(w, "resource", e->team.resource);
     if (e->team.resource.n)
         amounts_json(&e->team.amounts, e->team.shared, w);
+    if (e->team.place.position) {
+        mst_jw_put_int(w, "position", e->team.place.position);
+        mst_jw_put_int(w, "waitingJobs", e->team.place.waiting);
+    }
     if (v->stop)
         stop_json(v, w);
     mst_jw_put_array(w, "borrowers");

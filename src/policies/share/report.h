@@ -25,7 +25,8 @@ struct mst_share_resource {
 /* Descendants included. */
 struct mst_share_amounts {
     int64_t usage, terminating, demand, guarantee, unlent, share, borrowed;
-    int64_t limit; /* MST_TEAM_UNLIMITED: none */
+    int64_t limit;        /* MST_TEAM_UNLIMITED: none */
+    double usage_seconds; /* Only mst_share_read_meters sets it. */
 };
 
 struct mst_share_queue {
@@ -45,6 +46,9 @@ struct mst_share_report {
 };
 /* Empty if queues are off. `team` is valid until the next event. */
 struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_arena *arena);
+/* Adds to a fresh report the usage, summed over the time from the first step until `now_ns`. */
+void mst_share_read_meters(const struct mst_engine *engine, int64_t now_ns,
+                           struct mst_share_report *report);
 
 /* Whether a resource is worth showing for a queue. */
 static inline bool mst_share_concerns(const struct mst_share_report *report,
@@ -60,6 +64,18 @@ static inline bool mst_share_concerns(const struct mst_share_report *report,
  * MST_TEAM_NONE if it is exempt, has no pods, or there is no tree.
  */
 uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity);
+
+/* A job's place among the waiting jobs of its leaf. Gated, held and exempt jobs have none. */
+struct mst_share_position {
+    struct mst_ref entity; /* It is a standalone pod or a root group. */
+    uint32_t leaf;
+    uint32_t position, waiting; /* The first job has 1, and a job without a place has 0. */
+};
+typedef MST_LIST(struct mst_share_position) mst_share_positions;
+/* It takes O(jobs). */
+struct mst_share_position mst_share_position(struct mst_engine *engine, struct mst_ref entity);
+/* The list is sorted by leaf and position. */
+mst_share_positions mst_share_all_positions(struct mst_engine *engine, struct mst_arena *arena);
 
 typedef enum {
     MST_STOP_NONE,

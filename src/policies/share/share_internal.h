@@ -165,6 +165,17 @@ struct mst_usage_record {
     struct mst_team_history history;
 };
 
+struct mst_meter {
+    __int128 amount_ns; /* This is the sum until `at_ns`, and `usage` holds from then on. */
+    int64_t at_ns, usage;
+};
+
+struct mst_meters {
+    struct mst_map index;
+    MST_VEC(struct mst_meter) all;
+    uint64_t layout, generation; /* The ledger had these at the last update. */
+};
+
 struct mst_share {
     struct mst_ledger ledger;
     struct mst_engine *engine;
@@ -226,6 +237,7 @@ struct mst_share {
         bool unreadable;
         mst_sym ns; /* of the ConfigMap */
     } history;
+    struct mst_meters meters;
 };
 
 static inline struct mst_ref mst_slot_entity(const struct mst_share *s, uint32_t slot)
@@ -419,6 +431,12 @@ void mst_team_history_read(struct mst_share *s, const struct mst_object *object)
 void mst_team_history_restore(struct mst_share *s);
 /* Follows usage, and stores the history when that is due. */
 void mst_team_history_poll(struct mst_share *s);
+
+/* ---- meters.c ---- */
+
+/* Follows usage. The ledger must be up to date. */
+void mst_meters_poll(struct mst_share *s);
+void mst_meters_done(struct mst_meters *meters);
 
 /* ---- share_check.c ---- */
 

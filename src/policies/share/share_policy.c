@@ -44,6 +44,7 @@ static void done(struct mst_engine *engine)
     mst_vec_done(&s->jobs);
     mst_vec_done(&s->trial.pods);
     mst_vec_done(&s->trial.amounts);
+    mst_meters_done(&s->meters);
     mst_vec_done(&s->history.stored);
     mst_buf_done(&s->history.written);
     mst_map_done(&s->closed_nodes);
@@ -232,6 +233,7 @@ static void poll(struct mst_engine *engine)
     mst_shares_poll(s);
     (void)mst_ledger_of(engine);
     mst_team_history_poll(s);
+    mst_meters_poll(s);
     mst_room_poll(s);
     mst_sweep_poll(s);
     requeue(s);

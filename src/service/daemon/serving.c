@@ -120,7 +120,8 @@ static void print_metrics(void *ctx, struct mst_buf *out)
     pthread_mutex_unlock(&s->lock);
     if (!s->scheduler)
         return;
-    mst_sched_metrics_print(s->metrics, mst_scheduler_engine(s->scheduler), out);
+    mst_sched_metrics_print(s->metrics, mst_scheduler_engine(s->scheduler),
+                            mst_scheduler_now(s->scheduler), out);
     if (mst_scheduler_shadow(s->scheduler))
         print_shadow(mst_scheduler_shadow(s->scheduler), out);
 }

@@ -5,7 +5,7 @@
 
 #include "metrics/metrics.h"
 
-enum { USAGE, SHARE, GUARANTEE, LIMIT, PENDING, RECLAIMED, VALID, OMITTED, FAMILIES };
+enum { USAGE, SHARE, GUARANTEE, LIMIT, SECONDS, PENDING, RECLAIMED, VALID, OMITTED, FAMILIES };
 enum { PER_RESOURCE = PENDING, PER_QUEUE = VALID - PENDING };
 
 #define FAMILY(name_, type_, help_, ...)                                                           \
@@ -23,6 +23,9 @@ static const struct mst_metric_family families[FAMILIES] = {
     [SHARE] = AMOUNT("share", "What a team queue is due at the present demand"),
     [GUARANTEE] = AMOUNT("guarantee", "The guarantee of a team queue"),
     [LIMIT] = AMOUNT("limit", "The limit of a team queue"),
+    [SECONDS] =
+        FAMILY("queue_usage_seconds_total", COUNTER,
+               "Usage of a team queue over time, such as GPU seconds.", "queue", "resource"),
     [PENDING] = FAMILY("queue_pending_jobs", GAUGE, "Pending jobs of a team queue.", "queue"),
     [RECLAIMED] = FAMILY("queue_reclaimed_pods_total", COUNTER,
                          "Pods of a leaf queue that were evicted for other queues.", "queue"),
@@ -48,6 +51,8 @@ static void add_queue(struct mst_metrics *m, const struct mst_share_report *repo
         const struct mst_share_amounts *a = &q->amounts[r];
         const struct mst_label_values labels = MST_LABEL_VALUES(q->name, resource->name);
         const double unit = mst_str_is(resource->name, "cpu") ? 1000 : 1;
+        if (mst_share_concerns(report, q, r) || a->usage_seconds > 0)
+            set(m, SECONDS, labels, a->usage_seconds / unit);
         if (!mst_share_concerns(report, q, r))
             continue;
         set(m, USAGE, labels, (double)a->usage / unit);
@@ -69,7 +74,8 @@ void mst_queue_metrics_print(const struct mst_share_report *report, struct mst_b
         valid &= !q->team->invalid.n;
         series += PER_QUEUE;
         for (uint32_t r = 0; r < report->resources.n; r++)
-            series += mst_share_concerns(report, q, r) ? PER_RESOURCE : 0;
+            series +=
+                mst_share_concerns(report, q, r) ? PER_RESOURCE : q->amounts[r].usage_seconds > 0;
         if (series > MST_QUEUE_SERIES_MAX)
             omitted++;
         else

@@ -9,7 +9,7 @@
 #include "share/report.h"
 
 /* A queue whose series would exceed this total is counted in muster_queues_omitted. */
-enum { MST_QUEUE_SERIES_MAX = 20000 };
+enum { MST_QUEUE_SERIES_MAX = 25000 };
 
 void mst_queue_metrics_print(const struct mst_share_report *report, struct mst_buf *out);
 

@@ -499,7 +499,7 @@ static void look_at_apis(struct mst_sched_metrics *m, struct mst_engine *engine)
     m->apis = *apis;
 }
 
-void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *engine,
+void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *engine, int64_t now_ns,
                              struct mst_buf *out)
 {
     look(m, engine);
@@ -513,7 +513,8 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     mst_metrics_print(m->registry, out);
     if (mst_share_is_on(engine)) {
         MST_AUTO(mst_arena) arena = { 0 };
-        const struct mst_share_report report = mst_share_report(engine, &arena);
+        struct mst_share_report report = mst_share_report(engine, &arena);
+        mst_share_read_meters(engine, now_ns, &report);
         mst_queue_metrics_print(&report, out);
     }
 }

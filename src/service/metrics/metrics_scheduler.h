@@ -34,7 +34,7 @@ const struct mst_marks *mst_sched_metrics_marks(const struct mst_sched_metrics *
 void mst_sched_metrics_set_clock(struct mst_sched_metrics *m, int64_t (*now_ns)(void *ctx),
                                  void *ctx);
 /* Looks at the engine for the gauges and prints all. O(pods and groups). */
-void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *engine,
+void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *engine, int64_t now_ns,
                              struct mst_buf *out);
 /* DELETE /metrics. */
 void mst_sched_metrics_reset(struct mst_sched_metrics *m);
