@@ -90,7 +90,8 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
         return NULL;
     const struct sim_amounts kept = sim_kept_by(w, b, leaf, own, by_share).low;
     x->pods[pod].covered = sim_is_covered(s, b, pod, kept);
-    x->excess[leaf] = b->usage[leaf].high;
+    x->pods[pod].in_share = sim_is_covered(s, b, pod, sim_share_of(w, b, leaf).low);
+x->excess[leaf] = b->usage[leaf].high;
     sim_amounts_add(&x->excess[leaf], kept, -1);
     if (sim_is_within(b->usage[leaf].high, kept, w->queues.shared))
         return "its queue is within what it keeps";
@@ -151,7 +152,7 @@ static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
     const bool needed = group == SIM_NONE || --x->spare[group] < 0;
     c->uid = 0; /* its eviction may be retried */
     s->counts[SIM_COUNT_RECLAIMED] += c->rival;
-    s->counts[SIM_COUNT_RECLAIMED_OLD] += c->covered;
+    s->counts[SIM_COUNT_RECLAIMED_OLD] += c->in_share;
     s->counts[SIM_COUNT_RECLAIMED_GANG] += c->rival && group != SIM_NONE && needed;
     s->counts[SIM_COUNT_RECLAIMED_SPARE] +=
         c->rival && group != SIM_NONE && !needed && x->spare[group] < SIM_PODS;

@@ -104,7 +104,8 @@ struct sim_preemption {
         uint32_t uid;           /* 0: it did not run */
         uint32_t lost_uid;      /* instead, of a member on a deleted node; it goes with its gang */
         bool rival, young;      /* of another leaf; within its minimum runtime */
-        bool covered;           /* Its leaf must keep its guarantee without it. */
+        bool in_share;
+bool covered;           /* Its leaf must keep its guarantee without it. */
         const char *protection; /* any other, or NULL */
     } pods[SIM_PODS];
 };
