@@ -6,6 +6,7 @@
  *             before, a deleted pod has left its node and group but its row can still be read.
  * Source:     spec/scheduling.md 1.2, 1.7, 2.7; kubernetes v1.37 pkg/scheduler/eventhandlers.go.
  */
+#include "backlog/backlog.h"
 #include "cluster/reclaim.h"
 #include "context/engine_marks.h"
 #include "cycle/batching.h"
@@ -400,6 +401,9 @@ static void dispatch(struct mst_engine *engine, const struct mst_event *event)
         handler(engine, event->object);
     else
         MST_CALL_HOOKS(other_object, engine, event->object, event->kind == MST_EVENT_SET);
+    /* The backlog's hooks judge these kinds, whose status it writes itself. */
+    if (kind != MST_KIND_POD && handlers[kind].set != mst_engine_group_set)
+        mst_backlog_note_change(engine);
     if (engine->quotas)
         mst_quotas_object(engine->quotas, event->object, event->kind == MST_EVENT_SET);
     if (engine->adapters)

@@ -131,6 +131,8 @@ static uint32_t mark_moved(struct mst_engine *engine, waiter_vec *out)
             mst_vec_push(out, w);
         listed += !w->moved && w->listed;
         w->moved = true;
+        if (w->candidate)
+            mst_backlog_note_change(engine);
         if (!mst_waiter_find(engine, entity))
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
         else if (mst_waiter_is_pod(w))
@@ -438,6 +440,12 @@ uint64_t mst_backlog_group_key(const struct mst_engine *engine, uint32_t group)
     return mst_hash(parts, sizeof(parts));
 }
 
+void mst_backlog_note_change(struct mst_engine *engine)
+{
+    if (engine->backlog)
+        engine->backlog->version++;
+}
+
 void mst_backlog_invalidate_pod(struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_waiter *w = mst_waiter_find(engine, mst_pod_entity(&engine->cluster, pod));
@@ -451,6 +459,7 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
     if (!engine->backlog || !engine->backlog->waiters.n)
         return;
     const uint32_t root = mst_group_root(c, group);
+    mst_backlog_note_change(engine);
     if (mst_waiter_find(engine, mst_group_ref(c, root)))
         engine->backlog->changed = true;
     if (mst_queue_group(engine->queue, root).parked)

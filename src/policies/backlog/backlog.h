@@ -74,6 +74,8 @@ bool mst_backlog_group_knows(const struct mst_engine *engine, const struct mst_c
 /* Hashes of all that parking relies on. An update that changes one must unpark the entity. */
 uint64_t mst_backlog_member_key(const struct mst_engine *engine, uint32_t pod);
 uint64_t mst_backlog_group_key(const struct mst_engine *engine, uint32_t group);
+/* Something has changed on which a plan for a reservation may depend. */
+void mst_backlog_note_change(struct mst_engine *engine);
 /* The pending pod or its claims have changed. */
 void mst_backlog_invalidate_pod(struct mst_engine *engine, uint32_t pod);
 /* The group has changed or is about to be removed. */

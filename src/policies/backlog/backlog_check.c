@@ -143,6 +143,32 @@ static void check_holders(const struct mst_engine *engine, struct mst_arena *are
             mst_assert(!sums[row][r] || sums[row][r] <= c->nodes.allocatable[r][row]);
 }
 
+/* Clusters with devices are left out, because a plan would use up a namespace's budget. */
+bool mst_skipped_plans_agree(struct mst_engine *engine)
+{
+    const struct mst_backlog *b = engine->backlog;
+    const int64_t now_ns = mst_backlog_now(engine);
+    bool agree = true;
+    mst_assert(!b->applied.n);
+    for (uint32_t i = 0; i < b->waiters.n && !engine->cluster.pod_moved && !engine->asks.open;
+         i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        if (!w->candidate || now_ns < w->plan_ns || now_ns >= mst_plan_due(b, w) ||
+            now_ns < w->verified_ns + MST_MINUTE_NS ||
+            !mst_queue_entity(engine->queue, w->entity).parked ||
+            mst_reservation_loser(engine, w) == w)
+            continue;
+        struct mst_start_plan plan;
+        (void)mst_reservation_plan(engine, w, false, &plan);
+        agree &= plan.holds.n == w->plan.holds.n;
+        if (plan.holds.n && plan.patience_ns == w->plan.patience_ns)
+            agree &= plan.start_ns == w->plan.start_ns;
+        w->verified_ns = now_ns;
+        mst_vec_done(&plan.holds);
+    }
+    return agree;
+}
+
 void mst_backlog_check(struct mst_engine *engine)
 {
     if (!engine->backlog)

@@ -50,6 +50,7 @@ struct mst_start_plan {
     int64_t start_ns;
     int64_t patience_ns;
     int64_t review_ns; /* a pod in the way is no longer expected to end */
+    int64_t valid_ns;  /* Time alone does not change the result before then, even without a plan. */
     bool assumed;      /* a pod in the way declares no run time */
     bool immediate;    /* no pod has to end */
     bool partial;      /* the other members wait for new nodes */
@@ -121,7 +122,10 @@ struct mst_waiter {
     MST_VEC(struct mst_replaced) replaced;
     uint64_t members_key;       /* of the pods of the plan */
     int64_t began_ns, limit_ns; /* of the reservation; 0: it has none */
-    int64_t plan_ns;            /* when it plans next, at the latest */
+    int64_t plan_ns;            /* when it plans next, unless it rests */
+    /* It rests until valid_ns, as long as `version` is that of the backlog. */
+    uint64_t version;
+    int64_t valid_ns, verified_ns;
     int64_t published_ns;
 };
 
@@ -183,6 +187,8 @@ struct mst_backlog {
     bool changed;       /* pods or nodes, since the last round of planning */
     bool nodes_changed; /* added or given other properties, since the last poll */
     int64_t round_ns, earliest_round_ns;
+    uint64_t version, round_version; /* See mst_backlog_note_change. */
+    int64_t retry_ns;                /* The next round is due then if those two differ. */
     int64_t round_steps;
     int64_t takeover_ns;
     bool read_only;  /* see mst_reservations_load */
@@ -297,12 +303,18 @@ bool mst_backlog_knows_nodes(const struct mst_engine *engine);
 
 /* Asserts the invariants of the waiters and their reservations. O(pods + nodes). */
 void mst_backlog_check(struct mst_engine *engine);
+/* Makes the plans that were skipped, and returns true if they have the results that were kept. */
+bool mst_skipped_plans_agree(struct mst_engine *engine);
 
 /* ---- reservation.c ---- */
 
 /* Of the members that the plan still counts on; it is out of date unless this is `members_key`. */
 uint64_t mst_reservation_members_key(const struct mst_engine *engine, const struct mst_waiter *w);
 
+static inline int64_t mst_plan_due(const struct mst_backlog *b, const struct mst_waiter *w)
+{
+    return w->version == b->version ? MST_MAX(w->plan_ns, w->valid_ns) : w->plan_ns;
+}
 /* When the next round of planning is due. */
 int64_t mst_reservations_deadline(const struct mst_engine *engine);
 /* Ends the reservations that are no longer wanted, and runs a round of planning if one is due. */
@@ -352,7 +364,7 @@ bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
                      const struct mst_member_hold *hold);
 void mst_reservations_count_backfill(struct mst_engine *engine);
 
-/* ---- reservation_plan.c ---- */
+/* ---- outlook.c ---- */
 
 /* How a gang judges the running pods. */
 struct mst_outlook {
@@ -364,11 +376,15 @@ struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct 
 struct mst_leaving {
     uint32_t pod, row;
     int64_t end_ns, until_ns; /* expected end; from when on it counts as staying */
+    int64_t
+        known_ns; /* Its declared end comes within the horizon then. A staying pod has it too. */
     bool assumed;
 };
 /* False: the pod, which is on a node, is not expected to end. */
 bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
                     struct mst_leaving *out);
+
+/* ---- reservation_plan.c ---- */
 
 /* The setting in which a waiter's members are tried: no extenders, and no trace in the engine. */
 struct mst_plan_trial {
@@ -409,6 +425,6 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w);
 /* One Warning for each pod that outlives its declared run time on a node that the holder awaits. */
-void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w);
+void mst_reservation_report_overruns(struct mst_engine *engine, struct mst_waiter *w);
 
 #endif

@@ -32,6 +32,7 @@ void mst_backlog_recount_node(struct mst_engine *engine, uint32_t row)
     struct mst_backlog *b = engine->backlog;
     if (!b || !b->waiters.n || row >= b->nodes.n)
         return;
+    mst_backlog_note_change(engine);
     b->changed = true;
     mst_backlog_log(b, row);
 }
@@ -122,6 +123,7 @@ static void start_over(struct mst_engine *engine)
     b->log_first = log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
     b->priority_min = INT32_MAX;
+    mst_backlog_note_change(engine);
     b->index_stale = b->changed = b->nodes_changed = true;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         const struct mst_watched_node node = { .properties = properties_hash(&c->nodes, row),
@@ -159,6 +161,7 @@ static void sync_row(struct mst_engine *engine, uint32_t row)
     b->nodes_changed |= properties != node->properties;
     node->properties = properties;
     node->pods = pods;
+    mst_backlog_note_change(engine);
     b->changed = true;
     mst_backlog_log(b, row);
 }

@@ -41,6 +41,10 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     const struct mst_backlog *b = engine->backlog;
     if (pod->u.pod.status.conditions.n)
         read_reservation(engine, row, &pod->u.pod);
+    /* The hash of its node leaves out its labels and times. */
+    if (engine->cluster.pods.v[row].assigned ||
+        engine->cluster.pods.v[row].nominated != MST_SYM_NONE)
+        mst_backlog_note_change(engine);
     if (b && !added && b->key_before && b->key_before != mst_backlog_member_key(engine, row))
         mst_backlog_invalidate_pod(engine, row);
 }

@@ -3,6 +3,7 @@
  *
  * Candidates plan in rounds, in queue order. The pause after a round grows with the work that it
  * took, so planning uses about the same small share of a CPU on a cluster of any size.
+ * A candidate rests while nothing changes, until the time at which its result could differ.
  *
  * Invariants: a waiter is among the holders exactly while its plan has holds.
  * Source:     spec/reservations.md 4.1, 4.3.
@@ -72,6 +73,7 @@ static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reserva
         if (other->displaced && why != MST_RESERVATION_DISPLACED)
             b->round_ns = other->plan_ns = mst_backlog_now(engine);
     }
+    mst_backlog_note_change(engine);
     b->changed = true;
 }
 
@@ -99,6 +101,7 @@ void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, b
     if (w->plan.immediate)
         w->plan_ns = mst_backlog_now(engine);
     w->candidate = true;
+    w->valid_ns = 0;
     engine->backlog->round_ns = MST_MIN(engine->backlog->round_ns, w->plan_ns);
 }
 
@@ -135,6 +138,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
     const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
     struct mst_waiter *w = mst_waiter_of(engine, ref, &engine->frameworks[profile]);
     w->expedited = true;
+    w->valid_ns = 0;
     engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
     if (mst_queue_entity(engine->queue, ref).parked) /* it may have overtaken a holder */
         mst_waiter_requeue(engine, w);
@@ -144,6 +148,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
 static void plan_now(struct mst_engine *engine, struct mst_waiter *w)
 {
     struct mst_backlog *b = engine->backlog;
+    w->valid_ns = 0;
     b->earliest_round_ns = b->round_ns = w->plan_ns = mst_backlog_now(engine);
 }
 
@@ -167,6 +172,7 @@ static void lapse(struct mst_engine *engine, struct mst_waiter *w)
     const int64_t now_ns = mst_backlog_now(engine);
     w->plan_ns = now_ns + MST_MAX(now_ns - w->began_ns, w->args->after_ns);
     w->lapsed = true;
+    w->valid_ns = 0;
     release(engine, w, MST_RESERVATION_LAPSED);
     mst_reservation_publish_lapse(engine, w);
 }
@@ -191,11 +197,9 @@ uint64_t mst_reservation_members_key(const struct mst_engine *engine, const stru
     return key;
 }
 
-/* True if the new plan may admit an entity that the old one refused. */
-static bool relaxes(const struct mst_start_plan *old, const struct mst_start_plan *next,
-                    int64_t now_ns)
+static bool moves(const struct mst_start_plan *old, const struct mst_start_plan *next)
 {
-    bool same = old->holds.n == next->holds.n && next->start_ns <= MST_MAX(old->start_ns, now_ns);
+    bool same = old->holds.n == next->holds.n;
     for (uint32_t i = 0; i < old->holds.n && same; i++)
         same = old->holds.v[i].pod == next->holds.v[i].pod &&
                old->holds.v[i].node == next->holds.v[i].node;
@@ -214,7 +218,11 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         w->began_ns = now_ns;
         w->limit_ns = plan->start_ns + plan->patience_ns;
     }
-    if (relaxes(&w->plan, plan, now_ns))
+    const bool moved = moves(&w->plan, plan);
+    if (moved)
+        mst_backlog_note_change(engine);
+    /* The new plan may admit an entity that the old one refused. */
+    if (moved || plan->start_ns > MST_MAX(w->plan.start_ns, now_ns))
         wake_others(engine, w);
     mst_vec_done(&w->plan.holds);
     w->plan = *plan;
@@ -225,6 +233,7 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     w->members_key = mst_reservation_members_key(engine, w);
     w->plan_ns = MST_MIN(w->plan_ns, plan->review_ns);
     w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
+    w->valid_ns = MST_MIN(w->valid_ns, w->limit_ns);
     if (!plan->immediate)
         mst_reservation_publish_plan(engine, w);
     mst_reservation_report_overruns(engine, w);
@@ -237,8 +246,10 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     bool others_ahead = false;
     for (uint32_t h = 0; h < b->holders.n; h++)
         others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
-    if (others_ahead)
+    if (others_ahead) {
         reason = mst_reservation_plan(engine, w, true, &alone);
+        w->valid_ns = MST_MIN(w->valid_ns, alone.valid_ns);
+    }
     if (alone.holds.n)
         displace(engine, w);
     else if (w->limit_ns)
@@ -256,6 +267,8 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
 {
     const int64_t now_ns = mst_backlog_now(engine);
     w->plan_ns = now_ns + MST_MINUTE_NS;
+    /* The shares of team queues change with time and demand, of which the backlog hears nothing. */
+    w->valid_ns = engine->cluster.victim_rule || w->awaits_nodes ? 0 : INT64_MAX;
     w->displaced = false;
     if (w->awaits_nodes && now_ns >= w->limit_ns) /* the request has a deadline of its own */
         w->limit_ns = 0;
@@ -269,6 +282,7 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     }
     struct mst_start_plan next;
     const struct mst_str reason = mst_reservation_plan(engine, w, false, &next);
+    w->valid_ns = MST_MIN(w->valid_ns, next.valid_ns);
     /* A holder that fits keeps its nodes until its attempt. If that fails, waiting cannot help. */
     const bool futile =
         (!w->limit_ns && !w->awaits_nodes) || (w->plan.immediate && w->failed_since_plan);
@@ -308,7 +322,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     const int64_t now_ns = mst_backlog_now(engine);
     if (w->candidate && !still_waits(engine, w))
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
-    if (!w->candidate || (w->plan_ns > now_ns && !(w->limit_ns && b->changed)))
+    if (!w->candidate || (mst_plan_due(b, w) > now_ns && !(w->limit_ns && b->changed)))
         return;
     if (!w->plan.holds.n && !may_reserve(engine, w)) {
         w->plan_ns = now_ns + MST_MINUTE_NS;
@@ -320,6 +334,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     if (!admitted && !w->limit_ns && loser != w)
         return;
     plan(engine, w, loser);
+    w->version = b->version;
     if (admitted && loser != w && !w->plan.holds.n)
         failed->ns[failed->n++] = ns;
     b->changed |= w->plan.holds.n > 0; /* the holders behind must keep clear of it */
@@ -354,10 +369,14 @@ static void run_round(struct mst_engine *engine)
             take_turn(engine, b->waiters.v[i], &failed);
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = false;
-    b->round_ns = INT64_MAX;
-    for (uint32_t i = 0; i < b->waiters.n; i++)
-        if (b->waiters.v[i]->candidate)
-            b->round_ns = MST_MIN(b->round_ns, b->waiters.v[i]->plan_ns);
+    b->round_version = b->version;
+    b->round_ns = b->retry_ns = INT64_MAX;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        if (!b->waiters.v[i]->candidate)
+            continue;
+        b->round_ns = MST_MIN(b->round_ns, mst_plan_due(b, b->waiters.v[i]));
+        b->retry_ns = MST_MIN(b->retry_ns, b->waiters.v[i]->plan_ns);
+    }
     const int64_t pause_ns = MST_MIN(b->round_steps * PAUSE_PER_STEP_NS, MST_MINUTE_NS);
     if (b->round_steps)
         b->earliest_round_ns = now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
@@ -368,8 +387,10 @@ int64_t mst_reservations_deadline(const struct mst_engine *engine)
     const struct mst_backlog *b = engine->backlog;
     if (!b->waiters.n || engine->asks.open)
         return INT64_MAX;
-    const int64_t due_ns = b->changed && b->holders.n ? b->earliest_round_ns
-                                                      : MST_MAX(b->round_ns, b->earliest_round_ns);
+    const int64_t round_ns =
+        b->version == b->round_version ? b->round_ns : MST_MIN(b->round_ns, b->retry_ns);
+    const int64_t due_ns =
+        b->changed && b->holders.n ? b->earliest_round_ns : MST_MAX(round_ns, b->earliest_round_ns);
     return due_ns == INT64_MAX ? due_ns : due_ns - b->skew_ns;
 }
 
@@ -386,6 +407,7 @@ void mst_reservations_poll(struct mst_engine *engine)
         } else if (w->members_key != mst_reservation_members_key(engine, w)) {
             w->members_key = mst_reservation_members_key(engine, w);
             wake_others(engine, w);
+            mst_backlog_note_change(engine);
             b->changed = true;
         }
     }
@@ -399,5 +421,6 @@ void mst_reservations_poll(struct mst_engine *engine)
     for (uint32_t h = 0; h < b->holders.n; h++)
         if (mst_reservation_find_replaced(engine, b->holders.v[h], false))
             wake_others(engine, b->holders.v[h]);
+    mst_assert_slow(mst_skipped_plans_agree(engine));
     mst_arena_reset(&engine->arena);
 }

@@ -22,75 +22,6 @@
 
 enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
 
-struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w)
-{
-    struct mst_outlook o = { .waiter = w,
-                             .now_ns = mst_backlog_now(engine),
-                             .since_ns = mst_queue_entity(engine->queue, w->entity).since_ns };
-    o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, (o.now_ns - o.since_ns) / 2);
-    o.patience_ns = MST_MIN(o.patience_ns, w->args->horizon_ns);
-    return o;
-}
-
-/* True if the pod becomes a candidate within the horizon, and may still run then. */
-static bool outlives_protection(const struct mst_cluster *c, const struct mst_outlook *o,
-                                uint32_t pod, int64_t *ret_ns)
-{
-    const struct mst_waiter *w = o->waiter;
-    const int64_t from_ns =
-        w->may_preempt ? mst_evictable_from(c, w->entity, pod) : MST_EVICTABLE_NEVER;
-    if (from_ns == MST_EVICTABLE_NOW || from_ns > o->now_ns + w->args->horizon_ns ||
-        mst_victim_is_rationed(c, w->entity, pod))
-        return false;
-    const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
-    if (limit_ns && limit_ns < from_ns - mst_runtime_start(c, pod, o->now_ns))
-        return false;
-    *ret_ns = from_ns;
-    return true;
-}
-
-bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
-                    struct mst_leaving *out)
-{
-    const struct mst_waiter *w = o->waiter;
-    const struct mst_pod_row *p = &c->pods.v[pod];
-    const int64_t horizon_ns = o->now_ns + w->args->horizon_ns;
-    int64_t evictable_ns;
-    *out = (struct mst_leaving){ .pod = pod, .row = p->node, .end_ns = o->now_ns };
-    if (p->deleting) {
-        out->end_ns = mst_clamped_ns(p->runtime.deleted_s, horizon_ns);
-    } else if (mst_waiter_is(w, mst_pod_entity(c, pod))) {
-        return false;
-    } else if (c->victim_rule && !p->stand_in && outlives_protection(c, o, pod, &evictable_ns)) {
-        out->end_ns = evictable_ns;
-    } else if (!w->may_preempt || p->stand_in || !mst_may_evict(c, w->entity, pod) ||
-               mst_victim_is_rationed(c, w->entity, pod)) {
-        const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
-        const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
-        /* No reservation keeps such pods out, so more of them will come. */
-        if (w->lapsed && start_ns > o->since_ns &&
-            (p->priority > mst_ref_meta(c, w->entity).priority || !p->known_profile))
-            return false;
-        out->assumed = !limit_ns || limit_ns > horizon_ns - start_ns;
-        if (out->assumed && p->runtime.service)
-            return false;
-        out->end_ns = start_ns + (out->assumed ? o->patience_ns : limit_ns);
-    }
-    out->until_ns = out->end_ns + (out->assumed ? 0 : o->patience_ns);
-    out->end_ns = MST_MAX(out->end_ns, o->now_ns);
-    return out->until_ns > o->now_ns;
-}
-
-int64_t mst_expected_end(struct mst_engine *engine, struct mst_ref entity,
-                         const struct mst_reservation_args *args, uint32_t pod)
-{
-    (void)mst_backlog_of(engine);
-    const struct mst_waiter w = { .entity = entity, .args = args };
-    const struct mst_outlook outlook = mst_outlook_of(engine, &w);
-    struct mst_leaving leaving;
-    return mst_pod_leaves(&engine->cluster, &outlook, pod, &leaving) ? leaving.end_ns : INT64_MAX;
-}
-
 void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
                           const struct mst_waiter *w, bool alone)
 {
@@ -127,6 +58,7 @@ struct planner {
     struct mst_group_try gang;
     struct mst_leaving *leaving;
     uint32_t leaving_count;
+    int64_t known_ns;     /* This is the earliest of all running pods. */
     struct mst_heap rest; /* sorted on demand: most plans need a short prefix */
     uint32_t *order;
     uint32_t sorted;
@@ -174,7 +106,9 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
         uint32_t pod = c->nodes.first_pod[row];
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
             p->order[n] = n;
-            n += mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
+            const bool leaves = mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
+            p->known_ns = MST_MIN(p->known_ns, p->leaving[n].known_ns);
+            n += leaves;
         }
         /* The stand-in of a lost member is expected to stay as that pod would have. */
         pod = c->restart_holds && p->gang.member_count ? mst_cluster_nominated_first(c, row)
@@ -530,6 +464,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     struct planner p = { .engine = engine,
                          .placer = trial->placer,
                          .budget = trial->budget,
+                         .known_ns = INT64_MAX,
                          .awaits_claims = trial->awaits_claims };
     const struct mst_str refusal = find_members(trial, w, &p.gang);
     if (refusal.p)
@@ -548,6 +483,9 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
         describe(&p, prefix, out);
     }
     mst_heap_done(&p.rest);
+    const int64_t ends_ns = MST_MIN(out->start_ns, out->review_ns);
+    if (!mst_work_exhausted(engine) && !p.awaits_claims)
+        out->valid_ns = p.placed ? MST_MIN(p.known_ns, ends_ns) : p.known_ns;
     if (mst_work_exhausted(engine) && !p.placed)
         return MST_STR(MST_DEVICE_BUDGET_TEXT);
     return p.failed ? reason_of(p.failed) : MST_STR("");

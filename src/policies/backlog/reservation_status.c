@@ -35,9 +35,12 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
         return;
     const int64_t interval_ns = (mst_waiter_is_pod(w) ? 15 : 1) * MST_MINUTE_NS;
     /* Only an estimate is kept up to date; counts in other messages are not worth a write. */
-    if (same && (!holds || mst_str_eq(old->message, message) ||
-                 engine->now_ns - w->published_ns < interval_ns))
+    if (same && (!holds || mst_str_eq(old->message, message)))
         return;
+    if (same && engine->now_ns - w->published_ns < interval_ns) {
+        w->valid_ns = MST_MIN(w->valid_ns, w->published_ns + interval_ns);
+        return;
+    }
     if (mst_str_is(old->reason, "Lapsed") && !holds && !mst_str_is(why, "Ended"))
         return;
     w->published_ns = engine->now_ns;
@@ -81,7 +84,7 @@ void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter 
                                              time_text(w->plan_ns, &engine->arena).p));
 }
 
-void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst_waiter *w)
+void mst_reservation_report_overruns(struct mst_engine *engine, struct mst_waiter *w)
 {
     struct mst_cluster *c = &engine->cluster;
     const int64_t now_ns = engine->now_ns;
@@ -94,9 +97,12 @@ void mst_reservation_report_overruns(struct mst_engine *engine, const struct mst
             struct mst_pod_row *p = &c->pods.v[pod];
             const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
             const int64_t age_ns = now_ns - mst_runtime_start(c, pod, now_ns);
-            if (!limit_ns || age_ns - MST_USUAL_GRACE_S * MST_NS_PER_S <= limit_ns ||
-                p->runtime.overran || p->deleting || p->placeholder)
+            if (!limit_ns || p->runtime.overran || p->deleting || p->placeholder)
                 continue;
+            if (age_ns - MST_USUAL_GRACE_S * MST_NS_PER_S <= limit_ns) {
+                w->valid_ns = now_ns + MST_MIN(w->valid_ns - now_ns, limit_ns - age_ns);
+                continue;
+            }
             p->runtime.overran = true;
             mst_effect_event(engine, pod, true, "RuntimeExceeded", "Scheduling",
                              MST_STR("the pod has outlived its declared run time on a node that is "
