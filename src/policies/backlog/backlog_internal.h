@@ -58,7 +58,7 @@ struct mst_start_plan {
 
 /* A place in the queue among entities of one priority. */
 struct mst_turn {
-    int64_t since_ns;
+    int64_t since_ns; /* It includes the delay for size. */
     uint64_t serial;
 };
 
@@ -126,6 +126,7 @@ struct mst_waiter {
     /* It rests until valid_ns, as long as `version` is that of the backlog. */
     uint64_t version;
     int64_t valid_ns, verified_ns;
+    int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
     int64_t published_ns;
 };
 
@@ -365,6 +366,10 @@ bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
 void mst_reservations_count_backfill(struct mst_engine *engine);
 
 /* ---- outlook.c ---- */
+
+/* Returns the wait after which the assumed run time grows for these members. O(nodes + members). */
+int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
+                       const struct mst_group_try *t);
 
 /* How a gang judges the running pods. */
 struct mst_outlook {

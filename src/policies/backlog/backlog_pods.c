@@ -69,7 +69,7 @@ int64_t mst_rest_waits_since(const struct mst_engine *engine, const struct mst_g
 static struct mst_turn turn_of(const struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_queued_group queued = mst_queue_entity(engine->queue, entity);
-    return (struct mst_turn){ queued.since_ns, queued.since_serial };
+    return (struct mst_turn){ queued.since_ns + queued.delay_ns, queued.since_serial };
 }
 
 void mst_backlog_note_start(struct mst_engine *engine, uint32_t pod)
@@ -120,8 +120,9 @@ void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint3
     /* Nor does age, if the waiter was too large to compete in the fair order. */
     const bool by_age = start->priority == w->need.priority &&
                         (!foreign || mst_need_room(&w->need, c, row, &pod, 1));
+    const int64_t delay_ns = mst_queue_entity(engine->queue, w->entity).delay_ns;
     const struct mst_turn turn =
-        by_age ? start->turn : (struct mst_turn){ start->at_ns, UINT64_MAX };
+        by_age ? start->turn : (struct mst_turn){ start->at_ns + delay_ns, UINT64_MAX };
     if (!mst_turn_before(w->overtaker, turn) || !mst_need_competes(&w->need, c, pod))
         return;
     w->overtaker = turn;

@@ -62,6 +62,7 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 
 static void claims_changed(struct mst_engine *engine, uint32_t pod)
 {
+    mst_queue_weigh_pod(engine->queue, pod);
     if (engine->cluster.pods.v[pod].group != MST_ROW_NONE)
         mst_backlog_invalidate(engine, engine->cluster.pods.v[pod].group);
     else
@@ -130,6 +131,14 @@ static void group_reporting(struct mst_engine *engine, const struct mst_cond *ol
     *skip = *skip || mst_backlog_group_knows(engine, old, next);
 }
 
+/* Pods may have been listed before the nodes and devices that tell their size. */
+static void take_over(struct mst_engine *engine)
+{
+    for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++)
+        mst_queue_weigh_pod(engine->queue, pod);
+    mst_reservations_take_over(engine);
+}
+
 static void before_pop(struct mst_engine *engine)
 {
     if (engine->backlog)
@@ -156,7 +165,7 @@ const struct mst_policy mst_backlog_policy = {
     .attempt_ended = attempt_ended,
     .pod_failing = pod_failing,
     .group_reporting = group_reporting,
-    .take_over = mst_reservations_take_over,
+    .take_over = take_over,
     .before_pop = before_pop,
     .check = mst_backlog_check,
 };

@@ -7,13 +7,76 @@
  */
 #include "backlog/backlog_internal.h"
 #include "cluster/victims.h"
+#include "packing/accelerators.h"
+
+enum { WHOLE = 1 << 16 }; /* This is a share of 1 in fixed point. */
+
+struct demand {
+    __int128 *amounts; /* They are by resource column. */
+    __int128 cards;    /* Only pods with claims count here. */
+};
+
+/* Adds the members that the minimum lacks. The tree's depth bounds the recursion. */
+static void add_demand(const struct mst_engine *engine, const struct mst_group_try *t,
+                       struct demand *out)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *g = t->group == MST_ROW_NONE ? NULL : &c->groups.v[t->group];
+    const int64_t missing = g ? MST_MAX((int64_t)g->min_count - g->scheduled_count, (int64_t)1) : 1;
+    for (uint32_t i = 0; i < t->child_count; i++)
+        add_demand(engine, &t->children[i], out);
+    for (uint32_t i = 0; i < t->member_count && i < missing && !t->child_count; i++) {
+        const uint32_t pod = t->members[i].pod;
+        const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
+        for (uint32_t k = 0; k < usage->amounts.n; k++)
+            if (usage->amounts.v[k].resource < c->nodes.resource_count)
+                out->amounts[usage->amounts.v[k].resource] += usage->amounts.v[k].amount;
+        if (mst_devices_pod_has_claims(c->devices, pod))
+            out->cards += mst_queue_pod_cards(engine->queue, pod);
+    }
+}
+
+static __int128 cards_offered(const struct mst_cluster *c, const struct mst_framework *fw)
+{
+    const struct mst_accelerators all = mst_accelerators_find(c, mst_framework_accelerators(fw));
+    __int128 count = 0;
+    for (uint32_t i = 0; i < all.n; i++)
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            count += mst_accelerator_cards(c, &all.v[i], row).total;
+    return count * MST_CARD;
+}
+
+static int64_t share_of_half(__int128 part, __int128 total)
+{
+    return total > 0 ? (int64_t)MST_MIN(2 * part * WHOLE / total, (__int128)WHOLE) : 0;
+}
+
+/* The share is squared, because a larger job both holds more nodes and takes longer to get them. */
+int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
+                       const struct mst_group_try *t)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (w->args->drain_ns == INT64_MAX)
+        return INT64_MAX;
+    struct demand demand = { MST_NEW_N(&engine->arena, __int128, c->nodes.resource_count), 0 };
+    add_demand(engine, t, &demand);
+    int64_t share = demand.cards ? share_of_half(demand.cards, cards_offered(c, t->fw)) : 0;
+    for (uint32_t r = 0; r < c->nodes.resource_count; r++) {
+        __int128 total = 0;
+        for (uint32_t row = 0; demand.amounts[r] && row < c->nodes.count; row++)
+            total += c->nodes.allocatable[r][row];
+        share = MST_MAX(share, share_of_half(demand.amounts[r], total));
+    }
+    return (int64_t)((__int128)w->args->drain_ns * share * share / WHOLE / WHOLE);
+}
 
 struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w)
 {
     struct mst_outlook o = { .waiter = w,
                              .now_ns = mst_backlog_now(engine),
                              .since_ns = mst_queue_entity(engine->queue, w->entity).since_ns };
-    o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, (o.now_ns - o.since_ns) / 2);
+    const int64_t overdue_ns = MST_MAX(o.now_ns - o.since_ns, w->drain_ns) - w->drain_ns;
+    o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, overdue_ns / 2);
     o.patience_ns = MST_MIN(o.patience_ns, w->args->horizon_ns);
     return o;
 }

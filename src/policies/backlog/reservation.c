@@ -187,7 +187,8 @@ static void displace(struct mst_engine *engine, struct mst_waiter *w)
 uint64_t mst_reservation_members_key(const struct mst_engine *engine, const struct mst_waiter *w)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint64_t key = (uint64_t)mst_ref_meta(c, w->entity).priority;
+    uint64_t key = (uint64_t)mst_ref_meta(c, w->entity).priority +
+                   (uint64_t)mst_queue_entity(engine->queue, w->entity).delay_ns;
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
         const struct mst_member_hold *hold = &w->plan.holds.v[i];
         if (mst_hold_counts(c, w, hold))

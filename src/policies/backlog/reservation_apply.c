@@ -53,7 +53,8 @@ static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *h
     const int32_t holder_priority = mst_ref_meta(c, holder->entity).priority;
     if (priority != holder_priority)
         return priority < holder_priority;
-    return mst_ref_is_group(entity) || mst_queue_entity(engine->queue, holder->entity).since_ns <=
+    const struct mst_queued_group held = mst_queue_entity(engine->queue, holder->entity);
+    return mst_ref_is_group(entity) || held.since_ns + held.delay_ns - queued.delay_ns <=
                                            mst_pod_waits_since(engine, entity.row);
 }
 

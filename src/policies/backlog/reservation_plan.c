@@ -457,10 +457,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
 {
     struct mst_engine *engine = trial->engine;
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_outlook outlook = mst_outlook_of(engine, w);
-    *out = (struct mst_start_plan){ .start_ns = outlook.now_ns,
-                                    .patience_ns = outlook.patience_ns,
-                                    .review_ns = INT64_MAX };
+    *out = (struct mst_start_plan){ .start_ns = mst_backlog_now(engine), .review_ns = INT64_MAX };
     struct planner p = { .engine = engine,
                          .placer = trial->placer,
                          .budget = trial->budget,
@@ -469,6 +466,9 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     const struct mst_str refusal = find_members(trial, w, &p.gang);
     if (refusal.p)
         return refusal;
+    w->drain_ns = mst_drain_wait(engine, w, &p.gang);
+    const struct mst_outlook outlook = mst_outlook_of(engine, w);
+    out->patience_ns = outlook.patience_ns;
     struct mst_whatif whatif = { .cluster = c };
     if (partial)
         lower_minimums(&whatif, mst_waiter_root(w));

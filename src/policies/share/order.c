@@ -23,8 +23,9 @@ mst_roster_kind mst_roster_of(const struct mst_share *s, uint32_t slot, uint32_t
     const bool competes = job && job->leaf != MST_TEAM_NONE && job->hold == MST_TEAM_ADMITTED;
     /* See mst_queue_set_first: such a group is ahead of every queue. */
     *ret_team = competes && queued.priority != INT32_MAX ? job->leaf : MST_TEAM_ROOT;
-    *ret_entry = (struct mst_roster_entry){ queued.since_ns, queued.since_serial, queued.priority,
-                                            slot, job ? job->shape : 0 };
+    *ret_entry =
+        (struct mst_roster_entry){ queued.since_ns,      queued.since_serial, queued.priority, slot,
+                                   job ? job->shape : 0, queued.delay_ns };
     if (queued.active)
         return MST_ROSTER_READY;
     if (queued.stopped)

@@ -12,6 +12,7 @@ struct mst_roster_entry {
     int32_t priority;
     uint32_t slot;  /* of the job */
     uint64_t shape; /* equal for jobs that queues treat alike */
+    int64_t delay_ns;
 };
 
 /* Zero-initialised is empty. */
@@ -26,8 +27,8 @@ static inline bool mst_roster_before(const struct mst_roster_entry *a,
 {
     if (a->priority != b->priority)
         return a->priority > b->priority;
-    if (a->since_ns != b->since_ns)
-        return a->since_ns < b->since_ns;
+    if (a->since_ns + a->delay_ns != b->since_ns + b->delay_ns)
+        return a->since_ns + a->delay_ns < b->since_ns + b->delay_ns;
     return a->serial != b->serial ? a->serial < b->serial : a->slot < b->slot;
 }
 

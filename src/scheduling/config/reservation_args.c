@@ -36,12 +36,16 @@ struct mst_reservation_args mst_reservation_args_read(const struct mst_reading *
                                         .after_ns = 300 * MST_NS_PER_S,
                                         .assumed_runtime_ns = HOUR_NS,
                                         .horizon_ns = 24 * HOUR_NS,
+                                        .drain_ns = 168 * HOUR_NS,
                                         .standalone_pods = true };
     if (!args)
         return out;
     out.enabled = read_duration(rd, args, path, "reserveAfter", true, &out.after_ns);
     (void)read_duration(rd, args, path, "assumedRuntime", false, &out.assumed_runtime_ns);
     (void)read_duration(rd, args, path, "horizon", false, &out.horizon_ns);
+    if (!read_duration(rd, args, path, "drainAfter", true, &out.drain_ns))
+        out.drain_ns = INT64_MAX;
+    (void)read_duration(rd, args, path, "smallJobsFirst", true, &out.delay_max_ns);
     (void)mst_cfg_bool(rd, args, path, "trustRuntimes", &out.trusts_runtimes);
     (void)mst_cfg_bool(rd, args, path, "standalonePods", &out.standalone_pods);
     if (out.assumed_runtime_ns > out.horizon_ns)
@@ -58,7 +62,12 @@ void mst_reservation_args_print(const struct mst_reservation_args *args, struct 
     else
         mst_jw_put_str(w, "reserveAfter", MST_STR("Never"));
     mst_cfg_put_duration(w, "assumedRuntime", args->assumed_runtime_ns);
+    if (args->drain_ns != INT64_MAX)
+        mst_cfg_put_duration(w, "drainAfter", args->drain_ns);
+    else
+        mst_jw_put_str(w, "drainAfter", MST_STR("Never"));
     mst_cfg_put_duration(w, "horizon", args->horizon_ns);
     mst_jw_put_bool(w, "trustRuntimes", args->trusts_runtimes);
     mst_jw_put_bool(w, "standalonePods", args->standalone_pods);
+    mst_cfg_put_duration(w, "smallJobsFirst", args->delay_max_ns);
 }

@@ -1,5 +1,5 @@
 /*
- * reservation_args.h - the arguments of GangScheduling that tune reservations.
+ * reservation_args.h - the arguments of GangScheduling that tune reservations and the order.
  */
 #ifndef MST_RESERVATION_ARGS_H
 #define MST_RESERVATION_ARGS_H
@@ -7,11 +7,14 @@
 #include "config/config_values.h"
 
 #define MST_RESERVATION_FIELDS                                                                     \
-    "reserveAfter", "assumedRuntime", "horizon", "trustRuntimes", "standalonePods"
+    "reserveAfter", "assumedRuntime", "drainAfter", "horizon", "trustRuntimes", "standalonePods",  \
+        "smallJobsFirst"
 
 struct mst_reservation_args {
     bool enabled; /* reserveAfter is not Never */
     int64_t after_ns, assumed_runtime_ns, horizon_ns;
+    int64_t drain_ns; /* After this wait, the assumed run time grows for the largest jobs too. */
+    int64_t delay_max_ns; /* This is smallJobsFirst; 0 keeps the order of arrival. */
     bool trusts_runtimes; /* those that nothing enforces: annotated and assumed ones */
     bool standalone_pods; /* they are parked and reserve too */
 };

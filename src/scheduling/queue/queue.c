@@ -11,6 +11,7 @@
  * Source:     spec/scheduling.md 1.1, 1.2.
  */
 #include "cluster/tree.h"
+#include "queue/queue_backlog.h"
 #include "queue/queue_internal.h"
 
 static const struct mst_entity ENTITY_NONE = {
@@ -178,6 +179,7 @@ void mst_q_join(struct mst_queue *queue, uint32_t group, uint32_t pod)
     g->any_unschedulable |= p->e.unschedulable;
     g->any_pending |= p->e.pending;
     mst_q_members_insert(queue, &g->members, pod);
+    mst_q_weigh_group(queue, group);
     if (mst_q_member(&g->members, g->members.n - 1) != pod)
         g->marked = 0;
 }
@@ -221,6 +223,7 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     pod_reset(p);
     p->group = mst_pod_root(queue->o.cluster, pod);
     p->e.priority = row->priority;
+    p->e.delay_ns = mst_q_pod_delay(queue, pod);
     p->member_order = row->member_order;
     mst_q_stamp(queue, &p->e, now_ns);
     if (p->group != MST_ROW_NONE) {
@@ -249,10 +252,12 @@ void mst_q_detach_member(struct mst_queue *queue, uint32_t pod)
 
 void mst_q_members_left(struct mst_queue *queue, uint32_t group, int64_t now_ns)
 {
-    if (queue->groups.v[group].members.n == 0)
+    if (queue->groups.v[group].members.n == 0) {
         mst_q_drop_group_entity(queue, group);
-    else
-        mst_q_put_back(queue, group, MST_ROW_NONE, now_ns);
+        return;
+    }
+    mst_q_weigh_group(queue, group);
+    mst_q_put_back(queue, group, MST_ROW_NONE, now_ns);
 }
 
 /* Out of wherever it is; its own queueing data stay. */
@@ -339,6 +344,7 @@ void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
         if (group != MST_ROW_NONE)
             queue->groups.v[group].marked = 0;
         refresh_pod(queue, pod);
+        mst_queue_weigh_pod(queue, pod);
         text_changed(queue, pod);
         return;
     }
@@ -374,6 +380,7 @@ static void enter_incomplete(struct mst_queue *queue, uint32_t group, int64_t no
     }
     mst_q_new_group_entity(queue, group, first);
     mst_q_members_fill(queue, &g->members, pods, n);
+    mst_q_weigh_group(queue, group);
     for (uint32_t i = 0; i < n; i++) {
         struct mst_q_pod *p = &queue->pods.v[pods[i]];
         p->at = MST_AT_ENTITY;

@@ -26,6 +26,7 @@ struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct m
                                       .keeps_turn = e->keeps_turn,
                                       .overtaken = e->overtaken,
                                       .since_ns = e->since_ns,
+                                      .delay_ns = e->delay_ns,
                                       .since_serial = e->since_serial };
 }
 

@@ -20,6 +20,7 @@ struct mst_queued_group {
     bool overtaken;
     int32_t priority; /* in the order */
     int64_t since_ns;
+    int64_t delay_ns;      /* The order adds it to since_ns (queue_delay.c). */
     uint64_t since_serial; /* orders equal times */
 };
 /* Of a standalone pod or a root group. */
@@ -57,6 +58,10 @@ void mst_queue_keep_turn(struct mst_queue *queue, uint32_t group);
 void mst_queue_set_overtaken(struct mst_queue *queue, struct mst_ref entity, bool overtaken);
 /* Sets the time from which a queued group counts as waiting. */
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns);
+/* Computes the delay of a pod again, because its claims or their devices have changed. */
+void mst_queue_weigh_pod(struct mst_queue *queue, uint32_t pod);
+/* Returns the accelerators that a pending pod asks for, in units of MST_CARD. */
+int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod);
 /* Puts an active group ahead of every priority until its next attempt ends, or takes that back. */
 void mst_queue_set_first(struct mst_queue *queue, uint32_t group, bool first);
 bool mst_queue_is_first(const struct mst_queue *queue, uint32_t group);

@@ -97,6 +97,7 @@ static void check_group(const struct mst_queue *queue, uint32_t group)
     mst_assert(g->incomplete.n == 0);
     mst_assert(g->e.store != MST_STORE_UNSCHEDULABLE || g->e.gated != g->e.parked);
     mst_assert(g->e.store != MST_STORE_BACKOFF);
+    __int128 delay_ns = 0;
     bool gate_found = g->e.gate_pod == MST_ROW_NONE;
     for (uint32_t i = 0; i < g->members.n; i++) {
         uint32_t pod = mst_q_member(&g->members, i);
@@ -104,11 +105,13 @@ static void check_group(const struct mst_queue *queue, uint32_t group)
         mst_assert(p->at == MST_AT_ENTITY && p->group == group);
         mst_assert((p->e.unschedulable & ~g->any_unschedulable) == 0);
         mst_assert((p->e.pending & ~g->any_pending) == 0);
+        delay_ns += p->e.delay_ns;
         gate_found |= pod == g->e.gate_pod;
         if (i > 0)
             mst_assert(mst_q_member_before(queue, mst_q_member(&g->members, i - 1), pod));
     }
     mst_assert(gate_found);
+    mst_assert(delay_ns == g->members.delay_sum_ns);
 }
 
 static void check_heap(const struct mst_heap *heap)

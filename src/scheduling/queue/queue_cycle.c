@@ -334,6 +334,7 @@ void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end
         g->any_pending |= p->e.pending;
     }
     mst_q_members_fill(queue, &g->members, g->pending.v, n);
+    mst_q_weigh_group(queue, group);
     mst_vec_done(&g->pending);
     /* Priority of the object as it is now: it may have been replaced since the pop. */
     const int32_t priority = queue->o.cluster->groups.v[group].priority;

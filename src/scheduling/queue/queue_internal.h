@@ -32,6 +32,7 @@ struct mst_entity {
     int64_t since_ns;  /* upstream's Timestamp, as the key of the order */
     int64_t queued_ns; /* the same as the start of backoff and timeout; never kept */
     uint64_t since_serial;
+    int64_t delay_ns;                /* The order adds it to since_ns (queue_delay.c). */
     int64_t initial_ns;              /* first entry to the active store */
     uint64_t unschedulable, pending; /* slots that rejected a pod; groups: always 0 (1.1) */
     uint32_t attempts, unschedulable_count, errors_count;
@@ -81,6 +82,8 @@ struct mst_q_pod {
 struct mst_q_members {
     uint32_t *v;
     uint32_t begin, n, cap;
+    int64_t delay_most_ns; /* It includes the members that have left since the last attempt. */
+    __int128 delay_sum_ns;
 };
 
 struct mst_q_group {
@@ -251,6 +254,18 @@ static inline uint32_t mst_q_member(const struct mst_q_members *members, uint32_
 {
     return members->v[members->begin + i];
 }
+
+static inline void mst_q_members_add_delay(struct mst_q_members *members, int64_t delay_ns)
+{
+    members->delay_sum_ns += delay_ns;
+    members->delay_most_ns = MST_MAX(members->delay_most_ns, delay_ns);
+}
+
+/* ---- queue_delay.c ---- */
+
+int64_t mst_q_pod_delay(const struct mst_queue *queue, uint32_t pod);
+/* Takes the delay of a group from its members, of which it must have one. */
+void mst_q_weigh_group(struct mst_queue *queue, uint32_t group);
 
 /* ---- queue_store.c ---- */
 

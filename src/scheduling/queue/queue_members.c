@@ -66,7 +66,9 @@ static void make_room(struct mst_q_members *m, bool front)
     if (m->n)
         memcpy(v + begin, m->v + m->begin, m->n * sizeof(*v));
     mst_free(m->v);
-    *m = (struct mst_q_members){ .v = v, .begin = begin, .n = m->n, .cap = cap };
+    m->v = v;
+    m->begin = begin;
+    m->cap = cap;
 }
 
 void mst_q_members_insert(struct mst_queue *queue, struct mst_q_members *m, uint32_t pod)
@@ -84,6 +86,7 @@ void mst_q_members_insert(struct mst_queue *queue, struct mst_q_members *m, uint
     }
     m->v[m->begin + at] = pod;
     m->n++;
+    mst_q_members_add_delay(m, queue->pods.v[pod].e.delay_ns);
 }
 
 void mst_q_members_remove(struct mst_queue *queue, struct mst_q_members *m, uint32_t pod)
@@ -99,6 +102,7 @@ void mst_q_members_remove(struct mst_queue *queue, struct mst_q_members *m, uint
         memmove(gap, gap + 1, (m->n - at - 1) * sizeof(*m->v));
     }
     m->n--;
+    m->delay_sum_ns -= queue->pods.v[pod].e.delay_ns;
 }
 
 void mst_q_members_fill(struct mst_queue *queue, struct mst_q_members *m, const uint32_t *pods,
@@ -111,6 +115,9 @@ void mst_q_members_fill(struct mst_queue *queue, struct mst_q_members *m, const 
     }
     m->begin = 0;
     m->n = n;
+    m->delay_sum_ns = m->delay_most_ns = 0;
+    for (uint32_t i = 0; i < n; i++)
+        mst_q_members_add_delay(m, queue->pods.v[pods[i]].e.delay_ns);
     if (n == 0)
         return;
     memmove(m->v, pods, n * sizeof(*m->v));

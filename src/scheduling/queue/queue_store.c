@@ -20,8 +20,8 @@ bool mst_q_active_before(const void *ctx, uint32_t a, uint32_t b)
     const struct mst_entity *x = mst_q_entity(ctx, a), *y = mst_q_entity(ctx, b);
     if (x->priority != y->priority)
         return x->priority > y->priority;
-    if (x->since_ns != y->since_ns)
-        return x->since_ns < y->since_ns;
+    if (x->since_ns + x->delay_ns != y->since_ns + y->delay_ns)
+        return x->since_ns + x->delay_ns < y->since_ns + y->delay_ns;
     if (x->since_serial != y->since_serial)
         return x->since_serial < y->since_serial;
     return a < b;
