@@ -131,7 +131,10 @@ static uint32_t mark_moved(struct mst_engine *engine, waiter_vec *out)
             mst_vec_push(out, w);
         listed += !w->moved && w->listed;
         w->moved = true;
+        w->valid_ns = 0;
         if (w->candidate)
+            engine->backlog->round_ns = MST_MIN(engine->backlog->round_ns, w->plan_ns);
+        if (w->plan.holds.n)
             mst_backlog_note_change(engine);
         if (!mst_waiter_find(engine, entity))
             mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);

@@ -162,7 +162,7 @@ bool mst_skipped_plans_agree(struct mst_engine *engine)
         (void)mst_reservation_plan(engine, w, false, &plan);
         agree &= plan.holds.n == w->plan.holds.n;
         if (plan.holds.n && plan.patience_ns == w->plan.patience_ns)
-            agree &= plan.start_ns == w->plan.start_ns;
+            agree &= plan.start_ns / MST_NS_PER_S == w->plan.start_ns / MST_NS_PER_S;
         w->verified_ns = now_ns;
         mst_vec_done(&plan.holds);
     }

@@ -126,6 +126,7 @@ struct mst_waiter {
     /* It rests until valid_ns, as long as `version` is that of the backlog. */
     uint64_t version;
     int64_t valid_ns, verified_ns;
+    bool current;     /* Its result was up to date after its turn in this round. */
     int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
     int64_t published_ns;
 };
@@ -140,7 +141,8 @@ struct mst_start {
 
 struct mst_watched_node {
     uint64_t properties, pods; /* hashes */
-    uint32_t first_hold;       /* index + 1 into `index` */
+    uint64_t added; /* This is what harmless starts have added to `pods` since the last sync. */
+    uint32_t first_hold; /* index + 1 into `index` */
     uint64_t visit;
     struct mst_start started; /* the last one here */
 };
@@ -163,6 +165,7 @@ struct mst_backlog {
     int64_t turn_ns;     /* Unless this is 0, the rest of the group counts as waiting since then. */
     bool held;           /* of the entity being attempted */
     uint64_t key_before; /* of the pod or group that is being updated */
+    uint64_t times_before; /* Likewise, this hashes what tells the end of a running pod. */
 
     struct mst_map lines;      /* by key */
     struct mst_heap reminders; /* rows of the parked pods, by event_ns */
@@ -292,6 +295,8 @@ void mst_line_leave(struct mst_engine *engine, struct mst_waiter *w);
 
 /* Logs the nodes that have changed. No reservation may be applied. */
 void mst_backlog_sync(struct mst_engine *engine);
+/* Notes a start, which changes no plan unless it reaches a reserved node or another pod's rules. */
+void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod);
 void mst_backlog_log(struct mst_backlog *b, uint32_t row);
 /* Parks it and returns true if its need is not met. */
 bool mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w);
@@ -381,8 +386,7 @@ struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct 
 struct mst_leaving {
     uint32_t pod, row;
     int64_t end_ns, until_ns; /* expected end; from when on it counts as staying */
-    int64_t
-        known_ns; /* Its declared end comes within the horizon then. A staying pod has it too. */
+    int64_t known_ns; /* The end may differ from then on. It is set for a staying pod too. */
     bool assumed;
 };
 /* False: the pod, which is on a node, is not expected to end. */
@@ -409,7 +413,8 @@ void mst_plan_trial_end(const struct mst_plan_trial *trial);
 
 /*
  * Finds the earliest placement, `alone` or around the reservations ahead. Without one, returns the
- * reason in the engine's arena. The caller frees out->holds.
+ * reason in the engine's arena, which may be empty unless it will be published.
+ * The caller frees out->holds.
  */
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out);
@@ -427,6 +432,8 @@ bool mst_reservation_find_replaced(struct mst_engine *engine, struct mst_waiter 
 
 void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, const char *reason,
                              struct mst_str message);
+/* Returns false if the message of CannotFit would not be written. */
+bool mst_reservation_wants_reason(const struct mst_cluster *c, const struct mst_waiter *w);
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w);
 /* One Warning for each pod that outlives its declared run time on a node that the holder awaits. */

@@ -7,6 +7,7 @@
  */
 #include "backlog/backlog_internal.h"
 #include "cluster/victims.h"
+#include "dra/cards.h"
 #include "dra/supply.h"
 
 enum { LOG_MIN = 1024 };
@@ -46,6 +47,17 @@ static uint64_t pod_hash(const struct mst_cluster *c, uint32_t pod, int32_t prio
         hash =
             mst_hash_mix(hash + usage->amounts.v[i].resource, (uint64_t)usage->amounts.v[i].amount);
     return hash;
+}
+
+void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (!c->pods_matter && !c->victim_rule && !mst_devices_pod_has_claims(c->devices, pod) &&
+        !mst_cluster_class(c, p->class_id)->volumes &&
+        !mst_reservations_have_node(engine, p->node_name, INT64_MAX))
+        engine->backlog->nodes.v[p->node].added +=
+            pod_hash(c, pod, mst_pod_victim_priority(c, pod));
 }
 
 static uint64_t pods_hash(struct mst_backlog *b, const struct mst_cluster *c, uint32_t row)
@@ -154,6 +166,8 @@ static void sync_row(struct mst_engine *engine, uint32_t row)
     const uint64_t properties = properties_hash(nodes, row),
                    pods = pods_hash(b, &engine->cluster, row);
     b->stamps.v[row] = nodes->stamp[row];
+    const bool harmless = properties == node->properties && pods == node->pods + node->added;
+    node->added = 0;
     if (properties != node->properties)
         unpark(engine, row);
     else if (pods == node->pods)
@@ -161,8 +175,9 @@ static void sync_row(struct mst_engine *engine, uint32_t row)
     b->nodes_changed |= properties != node->properties;
     node->properties = properties;
     node->pods = pods;
-    mst_backlog_note_change(engine);
-    b->changed = true;
+    if (!harmless)
+        mst_backlog_note_change(engine);
+    b->changed |= !harmless;
     mst_backlog_log(b, row);
 }
 

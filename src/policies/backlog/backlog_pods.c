@@ -84,6 +84,7 @@ void mst_backlog_note_start(struct mst_engine *engine, uint32_t pod)
         mst_reservation_withdraw(engine, w, MST_RESERVATION_STARTED);
     if (p->runtime.daemon || p->node >= b->nodes.n) /* no reservation would keep it out */
         return;
+    mst_backlog_expect_pod(engine, pod);
     const struct mst_ref entity = mst_pod_entity(c, pod);
     b->nodes.v[p->node].started = (struct mst_start){ .pod = pod + 1,
                                                       .priority = mst_ref_meta(c, entity).priority,

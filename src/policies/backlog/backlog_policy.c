@@ -16,11 +16,22 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 
 /* ---- updates ---- */
 
+static uint64_t times_key(const struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_runtime *r = &engine->cluster.pods.v[row].runtime;
+    const int64_t parts[] = { mst_runtime_start(&engine->cluster, row, engine->now_ns) /
+                                  MST_NS_PER_S,
+                              r->declared_ns, r->deadline_s, r->deleted_s, r->service };
+    return mst_hash(parts, sizeof(parts));
+}
+
 static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
 {
     (void)pod;
-    if (engine->backlog)
-        engine->backlog->key_before = mst_backlog_member_key(engine, row);
+    if (!engine->backlog)
+        return;
+    engine->backlog->key_before = mst_backlog_member_key(engine, row);
+    engine->backlog->times_before = times_key(engine, row);
 }
 
 /* A leader's row is ahead of the pod's status. */
@@ -41,9 +52,10 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     const struct mst_backlog *b = engine->backlog;
     if (pod->u.pod.status.conditions.n)
         read_reservation(engine, row, &pod->u.pod);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     /* The hash of its node leaves out its labels and times. */
-    if (engine->cluster.pods.v[row].assigned ||
-        engine->cluster.pods.v[row].nominated != MST_SYM_NONE)
+    if (b && (p->node != MST_ROW_NONE || p->nominated != MST_SYM_NONE) &&
+        (engine->cluster.pods_matter || b->times_before != times_key(engine, row)))
         mst_backlog_note_change(engine);
     if (b && !added && b->key_before && b->key_before != mst_backlog_member_key(engine, row))
         mst_backlog_invalidate_pod(engine, row);

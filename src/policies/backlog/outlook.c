@@ -98,6 +98,14 @@ static bool outlives_protection(const struct mst_cluster *c, const struct mst_ou
     return true;
 }
 
+/* Returns the age at which a pod overtakes the assumed run time, which grows half as fast. */
+static int64_t age_limit(const struct mst_outlook *o, int64_t start_ns)
+{
+    const struct mst_waiter *w = o->waiter;
+    const int64_t overdue_ns = MST_MAX(start_ns - o->since_ns, w->drain_ns) - w->drain_ns;
+    return MST_MIN(MST_MAX(w->args->assumed_runtime_ns, overdue_ns), w->args->horizon_ns);
+}
+
 bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
                     struct mst_leaving *out)
 {
@@ -128,8 +136,13 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         if (out->assumed && p->runtime.service)
             return false;
         out->end_ns = start_ns + (out->assumed ? o->patience_ns : limit_ns);
+        out->until_ns = start_ns + age_limit(o, start_ns);
     }
-    out->until_ns = out->end_ns + (out->assumed ? 0 : o->patience_ns);
+    /* The end moves with the clock while a binding is in flight, or the horizon cuts it off. */
+    if (!p->assigned || out->end_ns == horizon_ns)
+        out->known_ns = o->now_ns;
+    if (!out->assumed)
+        out->until_ns = out->end_ns + o->patience_ns;
     out->end_ns = MST_MAX(out->end_ns, o->now_ns);
     return out->until_ns > o->now_ns;
 }

@@ -167,10 +167,19 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
 
 /* ---- planning ---- */
 
+/* Until then, smaller jobs may arrive ahead of it. Returns 0 if it has no delay. */
+static int64_t delay_end(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
+    return queued.delay_ns ? queued.since_ns + queued.delay_ns : 0;
+}
+
 static void lapse(struct mst_engine *engine, struct mst_waiter *w)
 {
     const int64_t now_ns = mst_backlog_now(engine);
     w->plan_ns = now_ns + MST_MAX(now_ns - w->began_ns, w->args->after_ns);
+    if (now_ns < delay_end(engine, w))
+        w->plan_ns = MST_MIN(w->plan_ns, delay_end(engine, w));
     w->lapsed = true;
     w->valid_ns = 0;
     release(engine, w, MST_RESERVATION_LAPSED);
@@ -220,6 +229,7 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         w->limit_ns = plan->start_ns + plan->patience_ns;
     }
     const bool moved = moves(&w->plan, plan);
+    engine->backlog->changed |= moved; /* The holders behind must keep clear of it. */
     if (moved)
         mst_backlog_note_change(engine);
     /* The new plan may admit an entity that the old one refused. */
@@ -273,6 +283,12 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     w->displaced = false;
     if (w->awaits_nodes && now_ns >= w->limit_ns) /* the request has a deadline of its own */
         w->limit_ns = 0;
+    /* A reservation that outlasts the delay gets one new limit. */
+    const bool renews = w->began_ns < delay_end(engine, w) && delay_end(engine, w) <= now_ns;
+    if (renews && now_ns >= w->limit_ns && w->plan.holds.n) {
+        w->began_ns = now_ns;
+        w->limit_ns = MST_MAX(w->plan.start_ns, now_ns) + w->plan.patience_ns;
+    }
     if (w->limit_ns && now_ns >= w->limit_ns) {
         lapse(engine, w);
         return;
@@ -338,7 +354,6 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     w->version = b->version;
     if (admitted && loser != w && !w->plan.holds.n)
         failed->ns[failed->n++] = ns;
-    b->changed |= w->plan.holds.n > 0; /* the holders behind must keep clear of it */
 }
 
 static void take_turns_by_policy(struct mst_engine *engine, struct mst_failed_plans *failed)
@@ -356,6 +371,22 @@ static void take_turns_by_policy(struct mst_engine *engine, struct mst_failed_pl
     mst_vec_done(&due);
 }
 
+/* A plan does not depend on what the waiters behind it do, unless they displace a holder. */
+static void take_turns_in_order(struct mst_engine *engine, struct mst_failed_plans *failed)
+{
+    const struct mst_backlog *b = engine->backlog;
+    const uint64_t displaced = b->counts.ended[MST_RESERVATION_DISPLACED];
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        take_turn(engine, w, failed);
+        w->current = w->version == b->version && !w->displaced;
+    }
+    for (uint32_t i = 0;
+         i < b->waiters.n && displaced == b->counts.ended[MST_RESERVATION_DISPLACED]; i++)
+        if (b->waiters.v[i]->current)
+            b->waiters.v[i]->version = b->version;
+}
+
 static void run_round(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
@@ -366,8 +397,7 @@ static void run_round(struct mst_engine *engine)
     if (engine->hooks.order_reservers[0])
         take_turns_by_policy(engine, &failed);
     else
-        for (uint32_t i = 0; i < b->waiters.n; i++)
-            take_turn(engine, b->waiters.v[i], &failed);
+        take_turns_in_order(engine, &failed);
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = false;
     b->round_version = b->version;

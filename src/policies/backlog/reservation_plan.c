@@ -66,6 +66,7 @@ struct planner {
     const struct mst_levels *levels; /* They are NULL unless the gang prefers to be compact. */
     const int64_t *liking;           /* It is by row, or NULL. */
     bool awaits_claims;              /* of pods that have ended */
+    bool wants_reason;               /* A gang that provably does not fit is tried all the same. */
     const struct mst_group_try *failed, *placed;
 };
 
@@ -298,12 +299,14 @@ static uint32_t shortest_prefix(struct planner *p)
     struct mst_need need;
     if (is_pod(&p->gang) ? mst_need_init_pod(&need, &p->placer, p->gang.members->pod)
                          : mst_need_init(&need, &p->placer, &p->gang)) {
-        const uint32_t prefix =
-            p->leaving_count && need_is_all(p, &need) ? try_shortcut(p, &need) : 0;
-        if (!prefix)
+        const struct mst_domain_tally *tally = &p->engine->backlog->tally;
+        const bool counted = p->leaving_count && need_is_all(p, &need);
+        const uint32_t prefix = counted ? try_shortcut(p, &need) : 0;
+        if (!counted || (!prefix && (p->wants_reason || tally->max >= need.count)))
             remove_hopeless(p, &need);
+        const bool hopeless = tally->max < need.count;
         mst_need_done(&need);
-        if (prefix)
+        if (prefix || (hopeless && !p->wants_reason))
             return prefix;
     }
     uint32_t enough = p->removed;
@@ -462,6 +465,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
                          .placer = trial->placer,
                          .budget = trial->budget,
                          .known_ns = INT64_MAX,
+                         .wants_reason = mst_reservation_wants_reason(c, w),
                          .awaits_claims = trial->awaits_claims };
     const struct mst_str refusal = find_members(trial, w, &p.gang);
     if (refusal.p)

@@ -52,6 +52,13 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
         mst_waiter_event(engine, w, lapsed, holds ? "Reserved" : "ReservationLapsed", message);
 }
 
+bool mst_reservation_wants_reason(const struct mst_cluster *c, const struct mst_waiter *w)
+{
+    const struct mst_cond *old = mst_waiter_condition(c, w);
+    return old && !w->limit_ns && (old->status.n || !mst_waiter_is_pod(w)) &&
+           !mst_str_is(old->reason, "CannotFit") && !mst_str_is(old->reason, "Lapsed");
+}
+
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)
 {
     const uint32_t free_count = mst_start_plan_free_count(&w->plan);
