@@ -173,9 +173,10 @@ static void test_past_failures(struct mst_test *t)
         17272, /* a pod sat out its backoff after the first node had come */
     };
     struct tally tally = { 0 };
-    t_ok(t, take_option("--without", "no_holds"));
+    t_ok(t, take_option("--without", "no_holds") && take_option("--without", "small_first"));
     run_seed(1356, MUSTER, &tally); /* A nominee counted as the lowest priority of its queue. */
     common.without = 0;
+    t_ok(t, take_option("--without", "small_first"));
     t_ok(t, take_option("--with", "no_holds") && take_option("--with", "racks"));
     run_seed(51552, MUSTER, &tally); /* A failed deallocation of a claim was not repeated. */
     run_seed(54575, MUSTER, &tally); /* A pod was moved onto the nomination of its sibling. */

@@ -13,6 +13,8 @@ static void configure(struct sim *s, struct mst_buf *args)
     mst_buf_printf(args, "reserveAfter: 2s, assumedRuntime: %s, horizon: %s, trustRuntimes: %s, ",
                    brief ? "150s" : "20m", brief ? "5m" : "1h",
                    sim_chance(w, 40) ? "true" : "false");
+    if (s->o.seed % 3)
+        mst_buf_printf(args, "drainAfter: %s, ", s->o.seed % 3 == 1 ? "0s" : "5m");
     if (sim_chance(w, 10))
         mst_buf_text(args, "standalonePods: false, ");
 }

@@ -21,7 +21,7 @@ static uint32_t choose_features(const struct sim_options *o)
         mst_rng_init(&rng, o->seed ^ mst_hash(feature->name, strlen(feature->name)));
         if (o->crashes)
             break;
-        if (o->stream && feature != &sim_feature_queues)
+        if (o->stream && feature != &sim_feature_queues && feature != &sim_feature_small_first)
             continue;
         if (((int)mst_rng_below(&rng, 100) < (o->stream ? 65 : feature->percent) ||
              o->with >> f & 1) &&

@@ -8,6 +8,7 @@
 
 enum { SMALL_CPU = 1000, PER_NODE = 4, BACKLOG = 2, SLACK_S = 60 };
 enum { SMALL_GROUP = 3, LARGE_GROUP = 5, PARENT_QUEUE = 3 };
+enum { LARGE_MEMORY = 25 }; /* With smallJobsFirst, this gives the large pods GPUs, and a delay. */
 enum job_kind { STANDALONE, PLAIN_JOB, GANG, JOB_KINDS };
 
 struct stream {
@@ -28,7 +29,7 @@ void sim_add_plain_pod(struct sim *s, int group, int64_t cpu, int queue)
     mst_assert(i < SIM_PODS - 1);
     w->pods[i] = (struct sim_pod){ .group = group,
                                    .cpu = cpu,
-                                   .memory = 5,
+                                   .memory = w->delay_max_s && cpu > SMALL_CPU ? LARGE_MEMORY : 5,
                                    .zone = SIM_NONE,
                                    .extras.queue = w->queues.on ? queue + 1 : 0 };
     sim_recreate_pod(s, i);
@@ -125,7 +126,9 @@ void sim_run_stream(struct sim *s)
                           x.rivals);
     /* The backlog starts, one pod overtakes, and all end. A plain Job repeats that for each pod. */
     const int rounds = x.kind == PLAIN_JOB ? x.large_count : 1;
-    const int bound_s = w->reserve_after_s + rounds * (BACKLOG + 2 + x.slots) * x.tick_s;
+    const int gpus = (int)sim_gpus(w, LARGE_MEMORY) * (x.kind == GANG ? x.large_count : 1);
+    const int bound_s = w->reserve_after_s + w->delay_max_s * gpus / 64 +
+                        rounds * (BACKLOG + 2 + x.slots) * x.tick_s;
     for (int waited_s = 0; count_waiting(w, PER_NODE * SMALL_CPU) && !s->failed;
          waited_s += x.tick_s) {
         if (waited_s > bound_s)

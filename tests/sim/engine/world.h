@@ -274,6 +274,7 @@ struct sim_world {
     struct sim_queues queues;
     int release_after_s; /* 0: never */
     struct sim_moves moves;
+    int delay_max_s; /* This is smallJobsFirst. */
     int reserve_after_s;
     int timers_s; /* how long a feature's own timers can delay a binding or an eviction */
     enum sim_placeholders placeholders;
