@@ -46,7 +46,7 @@ static bool is_reserved_against(const struct sim_world *w, int member, int pod)
 /* Whether the member may matter to the pod by more than its requests. */
 static bool interferes(const struct sim_world *w, const struct sim_pod *m, const struct sim_pod *p)
 {
-    if (m->extras.device && p->extras.device)
+    if ((m->extras.device && p->extras.device) || (m->port && m->port == p->port))
         return true;
     return w->domains && ((m->wish == SIM_APART && m->from == p->app) ||
                           (p->wish == SIM_APART && p->from == m->app) ||
