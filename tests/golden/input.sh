@@ -52,7 +52,7 @@ simulated 2 'render it first' guard.yaml
 { echo '```yaml' && yaml_pod a; } >fenced.yaml
 simulated 2 'Markdown code fence' fenced.yaml
 tr '\n' '\r' <two.yaml >cr.yaml
-simulated 2 'not in CR alone' cr.yaml
+simulated 0 'default/b' cr.yaml -o effects
 { echo '// pods' && json_pod a | sed 's/:/: /'; } >comment.json
 simulated 2 '// comments' comment.json
 yaml_pod a | sed '1s/ /\xc2\xa0/' >pasted.yaml

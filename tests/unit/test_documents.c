@@ -95,6 +95,7 @@ static const struct list {
       "{}],\"kind\":\"PodList\"}", false },
     { "kubectl YAML", "# dump\n---\napiVersion: v1\nitems:\n", YAML_POD, "kind: List\n---\na: 1\n",
       true },
+    { "CR", "# c\rkind: List\ritems:\r", "- kind: Pod\r  apiVersion: v1\r", "", true },
     { "indented CRLF", "kind: List\r\nitems:\r\n",
       "  -\r\n    kind: Pod\r\n# c\r\n    apiVersion: v1\r\n", "", true },
     { "anchor", "kind: List\nitems:\n- &p " JSON_POD "\n", YAML_POD, "- *p\n", false },

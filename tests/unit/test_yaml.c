@@ -284,9 +284,9 @@ static void test_documents(struct mst_test *t)
           "{\"a\":\"x\\n\"}\n{\"b\":2}\n" },
         { "aliases do not cross documents", "a: &x 1\n---\nb: *x\n",
           "{\"a\":1}\n!3:4: unknown anchor \"x\"\n" },
-        { "carriage returns alone hide a marker", "a: 1\r---\rb: 2\r",
-          "!1:6: a second document needs a line that starts with \"---\"; lines must end in LF "
-          "or CRLF, not in CR alone\n" },
+        { "CR", "# note\ra: 1\r---\rb: |\r  x\r", "{\"a\":1}\n{\"b\":\"x\\n\"}\n" },
+        { "CR counts lines", "a: 1\r---\r\nb: 2\rc: *x\r",
+          "{\"a\":1}\n!4:4: unknown anchor \"x\"\n" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         t_case(t, cases[i].name);

@@ -43,6 +43,15 @@ static struct mst_str window(const struct reader *r)
     return (struct mst_str){ r->text.p + r->at, r->text.n - r->at };
 }
 
+/* Turns each CR without an LF into one. A CR at the end waits for the next piece of the input. */
+static void replace_lone_crs(struct reader *r, size_t from)
+{
+    const char *end = r->text.p + r->text.n;
+    for (char *p = r->text.p + from; (p = memchr(p, '\r', (size_t)(end - p))) != NULL; p++)
+        if ((r->ended || p + 1 < end) && mst_text_ends_line(p, end))
+            *p = '\n';
+}
+
 /* Reads until the window has `want` bytes or the input ends. Invalidates spans into the text. */
 static void fill(struct reader *r, size_t want)
 {
@@ -56,8 +65,10 @@ static void fill(struct reader *r, size_t want)
         r->line_at = 0;
     }
     while (!r->ended && window(r).n < want) {
+        const size_t last = r->text.n ? r->text.n - 1 : 0;
         r->ended = !r->options->read(r->options->ctx, &r->raw);
         mst_text_convert(&r->charset, &r->raw, r->ended, &r->text);
+        replace_lone_crs(r, last);
     }
 }
 

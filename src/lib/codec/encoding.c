@@ -80,6 +80,18 @@ void mst_text_to_utf8(struct mst_buf *text)
     *text = converted;
 }
 
+struct mst_str mst_text_take_line(struct mst_str *rest)
+{
+    struct mst_str line = { rest->p, 0 };
+    while (line.n < rest->n && line.p[line.n] != '\n' && line.p[line.n] != '\r')
+        line.n++;
+    size_t taken = line.n;
+    if (taken < rest->n)
+        taken += mst_text_ends_line(line.p + taken, line.p + rest->n) ? 1 : 2;
+    *rest = (struct mst_str){ rest->p + taken, rest->n - taken };
+    return line;
+}
+
 void mst_text_escape(struct mst_str text, bool layout, struct mst_buf *out)
 {
     for (size_t i = 0; i < text.n;) {

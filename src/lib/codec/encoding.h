@@ -22,6 +22,14 @@ void mst_text_convert(mst_charset *charset, struct mst_buf *raw, bool last, stru
 /* The same for a whole text, in place. */
 void mst_text_to_utf8(struct mst_buf *text);
 
+/* Takes the first line off `rest`, and returns it without its LF, CRLF or CR. */
+struct mst_str mst_text_take_line(struct mst_str *rest);
+/* Returns true if `p` is the last byte of a line break in a text that ends at `end`. */
+static inline bool mst_text_ends_line(const char *p, const char *end)
+{
+    return *p == '\n' || (*p == '\r' && (p + 1 == end || p[1] != '\n'));
+}
+
 /*
  * Appends `text` with control characters, and those that are invisible or reorder text, written as
  * \uXXXX, which keeps JSON valid and equal. With `layout`, newlines and tabs stay.

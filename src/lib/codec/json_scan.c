@@ -52,14 +52,15 @@ const char *mst_json_space_slow(struct mst_json *js, const char *p)
     const char *end = js->end;
     while (p < end) {
         switch (*p) {
+        case '\r':
         case '\n':
+            p += *p == '\r' && p + 1 < end && p[1] == '\n';
             js->line++;
             js->line_begin = p + 1;
             p = skip_blanks(p + 1, end);
             break;
         case ' ':
-        case '\t':
-        case '\r': p++; break;
+        case '\t': p++; break;
         default: return p;
         }
     }

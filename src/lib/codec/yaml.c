@@ -13,6 +13,7 @@
 #include "codec/yaml.h"
 
 #include "base/map.h"
+#include "codec/encoding.h"
 #include "codec/yaml_internal.h"
 
 #include <stdarg.h>
@@ -60,8 +61,8 @@ struct loader {
 static const char *hint(const struct loader *l)
 {
     const char *end = l->text.p + l->text.n, *p = l->line_begin;
-    const char *newline = memchr(p, '\n', (size_t)(end - p));
-    end = newline ? newline : end;
+    struct mst_str rest = { p, (size_t)(end - p) };
+    end = p + mst_text_take_line(&rest).n;
     while (p < end && *p == ' ')
         p++;
     if (p < end && *p == '\t')
@@ -70,8 +71,6 @@ static const char *hint(const struct loader *l)
         return "; this looks like a template: render it first, for example with \"helm template\"";
     if (mst_str_has_prefix((struct mst_str){ p, (size_t)(end - p) }, "```"))
         return "; remove the Markdown code fence";
-    if (end - p > 1 && memchr(p, '\r', (size_t)(end - p - 1)))
-        return "; lines must end in LF or CRLF, not in CR alone";
     if (mst_str_has_prefix(l->text, "//"))
         return "; neither JSON nor YAML has // comments";
     if (memmem(l->text.p, (size_t)(end - l->text.p), "\xC2\xA0", 2))
@@ -96,7 +95,7 @@ __attribute__((format(printf, 3, 4))) static bool fail(struct loader *l, mst_rc 
 
 static void step_byte(struct loader *l)
 {
-    if (*l->at++ == '\n') {
+    if (mst_text_ends_line(l->at++, l->text.p + l->text.n)) {
         l->line++;
         l->line_begin = l->at;
     }
@@ -516,7 +515,7 @@ static bool load_json(const struct loader *l, const struct mst_value **out)
     uint32_t line = l->first_line;
     const char *line_begin = p;
     for (bool marker_seen = false; p < end; p++) {
-        if (*p == '\n') {
+        if (mst_text_ends_line(p, end)) {
             line++;
             line_begin = p + 1;
         } else if (!marker_seen && end - p > 3 && memcmp(p, "---", 3) == 0 && p == line_begin) {

@@ -6,6 +6,7 @@
  * Invariants: a line that begins with "---" or "..." and then a blank or its end is a marker
  *             wherever it stands; YAML forbids it inside scalars, so cutting there is exact.
  */
+#include "codec/encoding.h"
 #include "codec/yaml_internal.h"
 
 typedef enum { LINE_BLANK, LINE_DIRECTIVE, LINE_CONTENT, LINE_BEGIN, LINE_END } line_kind;
@@ -13,7 +14,7 @@ typedef enum { LINE_BLANK, LINE_DIRECTIVE, LINE_CONTENT, LINE_BEGIN, LINE_END } 
 /* A blank line, also one with a comment only; "%..."; "---"; "..."; anything else. */
 static line_kind classify_line(const char *p, const char *end)
 {
-    if (end - p >= 3 && (end - p == 3 || memchr(" \t\r", p[3], 3))) {
+    if (end - p >= 3 && (end - p == 3 || memchr(" \t", p[3], 2))) {
         if (memcmp(p, "---", 3) == 0)
             return LINE_BEGIN;
         if (memcmp(p, "...", 3) == 0)
@@ -21,7 +22,7 @@ static line_kind classify_line(const char *p, const char *end)
     }
     if (p < end && *p == '%')
         return LINE_DIRECTIVE;
-    while (p < end && (*p == ' ' || *p == '\t' || *p == '\r'))
+    while (p < end && (*p == ' ' || *p == '\t'))
         p++;
     return p == end || *p == '#' ? LINE_BLANK : LINE_CONTENT;
 }
@@ -35,12 +36,13 @@ struct mst_str mst_yaml_take(struct mst_yaml_reader *r, uint32_t *line)
     bool started = false, ended = false, blank = true;
     *line = r->line;
     while (p < end && !ended) {
-        const char *newline = memchr(p, '\n', (size_t)(end - p));
-        line_kind kind = classify_line(p, newline ? newline : end);
+        struct mst_str rest = { p, (size_t)(end - p) };
+        const char *line_end = p + mst_text_take_line(&rest).n;
+        line_kind kind = classify_line(p, line_end);
         if (kind == LINE_BEGIN && started)
             break;
-        p = newline ? newline + 1 : end;
-        r->line += newline != NULL;
+        p = rest.p;
+        r->line += line_end < end;
         ended = kind == LINE_END && started;
         blank = blank && (kind == LINE_BLANK || kind == LINE_END);
         if (kind == LINE_BEGIN || kind == LINE_CONTENT)
