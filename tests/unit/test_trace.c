@@ -67,7 +67,7 @@ static void test_layouts(struct mst_test *t)
         E(HEAD "20,5,2\n10,7,1", "0+7 0x1; 10+5 0x2"),
         E("GPUs ; Run Time ;SUBMIT_TIME;\r\n\r\n;;;\r\n 1; 7;10;\r\n", "0+7 0x1"),
         E("submit\tduration\tgpus\r0\t7\t1\r5\t7\t\r",
-          "0+7 0x1; 5+7 0x0 [1@3 no GPUs given, read as 0]"),
+          "0+7 0x1; 5+7 0x0 [1@3 no GPUs given, read as 0] [1@3 the job requests nothing]"),
         E("Jobs of March\nDate,2026-04-01\n\n" HEAD "0,7,1\n# note\n" HEAD "Total,7,1\n",
           "0+7 0x1 [2@1 above the header] [1@6 comment] [1@7 repeated header] [1@8 total]"),
         E("submit_days,start,end,gpus,team\n46085,46085,46085.5,1,LLM\n46086,46086,46087,1,llm",
@@ -78,7 +78,8 @@ static void test_layouts(struct mst_test *t)
           "run time]"),
         E("submit,start,end,gpus,user,account\n5,15,75,1,u,a\nNA,1,2,1,u,a\n",
           "0+60 0x1 a waited10 [1@3 no submit time]"),
-        E("submit,duration,gpus,priority,time_limit\n0,90,1,-5,1m\n", "0+90 0x1 p-5 max90"),
+        E("submit,duration,gpus,priority,time_limit\n0,90,1,-5,1m\n",
+          "0+90 0x1 p-5 max90 [1@2 time limit raised to the run time]"),
         E("submit,start,end,gpus\n1772614800,0,1772614860,1\n1772614800,1772614801,1772614803,1\n",
           "0+2 0x1 waited1 [1@2 never started]"),
         E("submit,start,end,gpus\n2026-03-04,1970-01-01 01:00,2026-03-05,1\n"
@@ -185,6 +186,96 @@ static void test_sacct(struct mst_test *t)
           "0+60 0x2 [1@2 never started]"),
         E("JobID|Submit|Elapsed|TotalCPU|ReqCPUS\n1|" T0 "|00:00:05|00:19.500|4\n",
           "0+5 0x0/4000/0"),
+    };
+    check_all(t, examples, MST_COUNT(examples), false);
+}
+
+#define TABLE                                                                                      \
+    "id_job;id_user;priority;timelimit;time_submit;time_eligible;time_start;time_end;tres_alloc\n"
+#define TWO_IDS TABLE "1;7;9;0;100;100;100;160;4=1,1001=2,1002=3\n"
+
+static void test_slurm_table(struct mst_test *t)
+{
+    const struct mst_str ids[] = { MST_STR("gpus=1001"), MST_STR("gpus=1002"), MST_STR("gpus=1003"),
+                                   MST_STR("ignore=1001") };
+    const struct example examples[] = {
+        E(TABLE "1;7;900;2;100;0;105;165;1=4,2=1024,3=18446744073709551614,4=2,5=9,1002=6\n"
+                "2.0;8;950;4294967295.0;100;110;110;120;1=1,4=1\n3;8;1;5;100;4294967295;0;130;\n4;"
+                "8;1;5;100;100;120;0;1=1\n",
+          "0+60 2x6/4000/" GIB
+          " 7 max120 waited5; 10+10 1x0/1000/0 8 [1@2 TRES 1002 read as GPUs; if sacctmgr show "
+          "tres disagrees, add --trace-column ignore=1002] [1@4 never started] [1@5 no run time]"),
+        E("time_submit,time_start,time_end,nodes_alloc,cpus_req,timelimit\n0,0,9,2,8,1",
+          "0+9 2x0/8000/0 max60"),
+        { TWO_IDS, "0+60 1x3 7", { .renames = ids + 1, .rename_count = 1 } },
+        { TWO_IDS, "0+60 1x5 7", { .renames = ids, .rename_count = 2 } },
+        { TABLE "1;7;9;0;100;100;100;160;1=1,1001=2",
+          "0+60 0x0/1000/0 7",
+          { .renames = ids + 3, .rename_count = 1 } },
+    };
+    const struct example errors[] = {
+        E(TWO_IDS, "2:25: error: column tres_alloc: \"4=1,1001=2,1002=3\" has the id 1002, and the "
+                   "file also 1001"),
+        { TWO_IDS,
+          "error: --trace-column gpus=1003: no job has this TRES id",
+          { .renames = ids + 2, .rename_count = 1 } },
+    };
+    check_all(t, examples, MST_COUNT(examples), false);
+    check_all(t, errors, MST_COUNT(errors), true);
+}
+
+#define SWF_END " 7 3 -1 1 1 -1 -1"
+#define SWF_JOB "1 40000 5 60 4 -1 -1 2 90 -1 1" SWF_END
+
+static void test_swf(struct mst_test *t)
+{
+    const struct mst_str renames[] = { MST_STR("gpus=processors"), MST_STR("team=group_id") };
+    const struct example examples[] = {
+        E("; Note: submit, duration, gpus\r\r  " SWF_JOB "\r1 40000 5 30 4 -1 -1 2 90 -1 2" SWF_END
+          "\r\n2\t40010 -1 1.500 -1 -1 -1 8 -1.0 -1 0" SWF_END
+          "\n3 40020 9 0 1 -1 -1 1 9 -1 5" SWF_END "\n4 40020 9 5 0 -1 -1 -1 9 -1 1" SWF_END,
+          "0+60 0x0/4000/0 7 max90 waited5; 10+1.5 0x0/8000/0 7 [1@4 partial execution (status 2 "
+          "to 4)] [1@5 no allocated processors given, read as those requested] [1@6 never started] "
+          "[1@7 no processors]"),
+        { SWF_JOB, "0+60 0x4 3 max90 waited5", { .renames = renames, .rename_count = 2 } },
+    };
+    static const struct example errors[] = {
+        E("; Version: 2\n1 0 0 5 1\n", "2: error: the row has 5 fields, and the Standard Workload"),
+        E(SWF_JOB "\n2 0 5 60 x -1 -1 2 90 -1 1" SWF_END,
+          "2:10: error: column processors: \"x\" is not a number"),
+    };
+    check_all(t, examples, MST_COUNT(examples), false);
+    check_all(t, errors, MST_COUNT(errors), true);
+}
+
+#define QUEUE "user,queue,submit,start,duration,gpus\n"
+
+static void test_doubtful_columns(struct mst_test *t)
+{
+    const struct mst_str renames[] = { MST_STR("team=queue"), MST_STR("ignore=gpu_cards") };
+    const struct example examples[] = {
+        E(QUEUE "a,3,0,3,9,1\nb,0,1,1,9,1", "0+9 0x1 a waited3; 1+9 0x1 b [2@2 queue holds the "
+                                            "wait in seconds, so it is not read as the team]"),
+        { QUEUE "a,3,0,3,9,1\nb,0,1,1,9,1",
+          "0+9 0x1 3 waited3; 1+9 0x1 0",
+          { .renames = renames, .rename_count = 1 } },
+        E(QUEUE "a,3,0,3,9,1\nb,1,1,1,9,1", "0+9 0x1 3 waited3; 1+9 0x1 1"),
+        E(QUEUE "a,0,0,0,9,1\nb,0,1,1,9,1", "0+9 0x1 0; 1+9 0x1 0"),
+        E("submit,run_time,wallclock_req,nodes_req,processors_req,gpus_req\n0,9,60.0,2,8,4",
+          "0+9 2x4/8000/0 max60"),
+        E("submit,duration,gpus,timelimit\n0,90,1,2\n0,90,1,4294967295",
+          "0+90 0x1 max90; 0+90 0x1 [1@2 time limit raised to the run time; if limits are minutes, "
+          "add --trace-column time_limit_min=TITLE]"),
+        E("submit,duration,cpus,gpu_cards\n0,9,1,4",
+          "0+9 0x0/1000/0 [1@2 no GPUs read; if the column gpu_cards gives them, add "
+          "--trace-column gpus=TITLE]"),
+        { "submit,duration,cpus,gpu_cards\n0,9,1,4",
+          "0+9 0x0/1000/0",
+          { .renames = renames + 1, .rename_count = 1 } },
+        E("JobName|Submit|Elapsed|ReqCPUS|ReqMem|Timelimit|Priority\nrun.sh|" T0
+          "|00:09|4|256Mc|01:00|70\nbatch|" T0 "|00:09|4|256Mc||\n",
+          "0+9 0x0/4000/" GIB " max60 [1@3 job step] [1@2 no JobID, so steps may count as jobs "
+          "unless sacct ran with -X]"),
     };
     check_all(t, examples, MST_COUNT(examples), false);
 }
@@ -298,5 +389,6 @@ static void test_slices_keep_their_sum(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_layouts), T(test_resources), T(test_numbers_and_durations), T(test_dates),
-              T(test_sacct), T(test_renames), T(test_errors), T(test_waits_by_nearest_rank),
+              T(test_sacct), T(test_slurm_table), T(test_swf), T(test_doubtful_columns),
+              T(test_renames), T(test_errors), T(test_waits_by_nearest_rank),
               T(test_slices_keep_their_sum))

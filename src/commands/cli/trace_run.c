@@ -225,9 +225,11 @@ static void on_progress(void *ctx, const struct mst_outcome *so_far)
 {
     struct replay *r = ctx;
     const uint64_t ended = so_far->finished + so_far->never_fit;
+    const int64_t passed_ns = *r->variants[so_far - r->outcomes].setup.now_ns - MST_SIM_START_NS;
     mst_status_line_show(&r->progress,
-                         "run %d of %u: %d%% of %u jobs ended, %u running, %u waiting",
+                         "run %d of %u, day %d: %d%% of %u jobs ended, %u running, %u waiting",
                          (int)(so_far - r->outcomes) + 1, r->count,
+                         (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
                          (int)(ended * 100 / r->trace.jobs.n), r->trace.jobs.n, so_far->running,
                          so_far->waiting);
 }

@@ -10,8 +10,10 @@
     { .name = "trace",                                                                             \
       .arg = "FILE|-",                                                                             \
       .file = true,                                                                                \
-      .help = "replay a history of jobs and summarise their waits: a CSV file with columns\n"      \
-              "such as submit,duration,pods,gpus, or the output of Slurm's sacct -P" },            \
+      .help =                                                                                      \
+          "replay a history of jobs and summarise their waits: a CSV file with columns\n"          \
+          "such as submit,duration,pods,gpus, the output of Slurm's sacct -P or sacct --json,\n"   \
+          "Slurm's job table, or the Standard Workload Format (SWF)" },                            \
         { .name = "compare",                                                                       \
           .arg = "KEY=VALUE,...",                                                                  \
           .repeats = true,                                                                         \
@@ -32,7 +34,8 @@
           .arg = "NAME=TITLE",                                                                     \
           .repeats = true,                                                                         \
           .help = "read the trace's column TITLE as NAME, as in duration_min=Length or\n"          \
-                  "ignore=priority; may be given more than once" },                                \
+                  "ignore=priority; gpus=1001 names the TRES id of GPUs in Slurm's job table;\n"   \
+                  "may be given more than once" },                                                 \
     {                                                                                              \
         .name = "trace-format", .arg = "HOW", .repeats = true,                                     \
         .values = "day-first|month-first|decimal-point|decimal-comma",                             \

@@ -5,9 +5,7 @@
  */
 #include "trace/reader_internal.h"
 
-enum { HEADER_LINES_MAX = 50, TITLE_BYTES_MAX = 64, COLUMNS_MAX = 1000 };
-
-#define SACCT_COMMAND "sacct -a -X -P -o JobID,Account,Submit,Start,Elapsed,Timelimit,AllocTRES"
+enum { HEADER_LINES_MAX = 50, TITLE_BYTES_MAX = 64, COLUMNS_MAX = 1000, FIELDS_MIN = 3 };
 
 /* Titles without case and punctuation. '|' separates synonyms, and a space lower ranks. */
 static const struct {
@@ -19,8 +17,9 @@ static const struct {
                    "submit|submittime|submitted|submittedat|submittedtime|submitdate|submission|"
                    "submissiontime|timesubmit|arrival|arrivaltime|arrive|arriveat|arrives "
                    "created|createdat|creationtime|createtime|creationtimestamp|queued|queuedat "
-                   "time|timestamp|date" },
-    [F_ELIGIBLE] = { "submit time where known", MST_UNITS_TIME, "eligible|eligibletime" },
+                   "time|timestamp|date timesubmission" },
+    [F_ELIGIBLE] = { "submit time where known", MST_UNITS_TIME,
+                     "eligible|eligibletime timeeligible" },
     [F_START] = { "recorded start", MST_UNITS_TIME,
                   "start|starttime|started|startedat|timestart scheduledtime|scheduledat" },
     [F_END] = { "recorded end", MST_UNITS_TIME,
@@ -28,32 +27,42 @@ static const struct {
                 "completiontime|completedat deletiontime" },
     [F_DURATION] = { "run time", MST_UNITS_TIME,
                      "elapsedraw duration|runtime|runfor|elapsed|elapsedtime "
-                     "estduration|estimatedduration" },
+                     "estduration|estimatedduration timeelapsed wallclockused" },
     [F_LIMIT] = { "time limit", MST_UNITS_TIME,
-                  "timelimit|maxruntime|walltimelimit|activedeadline timelimitraw" },
+                  "timelimit|maxruntime|walltimelimit|activedeadline timelimitraw "
+                  "wallclockreq wallclockrequested walltimereq reqwalltime requestedwalltime" },
+    [F_WAIT] = { "recorded wait", MST_UNITS_TIME, "recordedwait" },
     [F_GPUS] = { "GPUs", MST_UNITS_NONE,
                  "gpus|gpu|ngpus|numgpu|numgpus|gpunum|gpucount|gpurequest|requestedgpus "
-                 "gpulimit" },
+                 "gpulimit gpusalloc allocgpus gpusreq gpusrequested reqgpus" },
     [F_CPU] = { "CPUs", MST_UNITS_CPU,
                 "alloccpus ncpus cpu|cpus|cores|cpucores|vcpus|numcpu|numcpus|cpunum|cpucount|"
-                "cpurequest|requestedcpus reqcpus|cpulimit" },
+                "cpurequest|requestedcpus reqcpus|cpulimit "
+                "cpusalloc processors cpusreq cpusrequested processorsreq" },
     [F_MEMORY] = { "memory", MST_UNITS_BYTES,
                    "memory|mem|ram|memoryrequest|requestedmemory|reqmem memorylimit" },
     [F_PODS] = { "pods", MST_UNITS_NONE,
                  "pods|numpods|podcount|replicas|numreplicas|workers|numworkers|gangsize" },
     [F_NODES] = { "pods", MST_UNITS_NONE,
-                  "allocnodes nodes|nnodes|numnodes|nodenum|nodecount reqnodes" },
+                  "allocnodes nodes|nnodes|numnodes|nodenum|nodecount reqnodes "
+                  "nodesalloc nodesreq nodesrequested requestednodes" },
     [F_PRIORITY] = { "priority", MST_UNITS_NONE, "priority|prio priorityclass|priorityclassname" },
     [F_TEAM] = { "team", MST_UNITS_NONE,
-                 "team account tenant project vc namespace queue group user|username" },
-    [F_ID] = { "job name", MST_UNITS_NONE, "jobid jobidraw id job name jobname" },
-    [F_ALLOC_TRES] = { "resources per job", MST_UNITS_NONE, "alloctres" },
-    [F_REQ_TRES] = { "requested resources per job", MST_UNITS_NONE, "reqtres" },
+                 "team account tenant project vc namespace queue group user|username iduser" },
+    [F_ID] = { "job name", MST_UNITS_NONE, "jobid jobidraw id job idjob name jobname" },
+    [F_ALLOC_TRES] = { "resources per job", MST_UNITS_NONE, "alloctres tresalloc|tresallocated" },
+    [F_REQ_TRES] = { "requested resources per job", MST_UNITS_NONE,
+                     "reqtres tresreq|tresrequested" },
 };
 
 static bool is_resource(uint32_t field)
 {
     return field >= F_GPUS && field <= F_MEMORY;
+}
+
+static bool has_tres(const struct mst_trace_reader *r)
+{
+    return r->sources[F_ALLOC_TRES].present || r->sources[F_REQ_TRES].present;
 }
 
 /* ---- one title ---- */
@@ -174,9 +183,9 @@ static int count_fields(const struct mst_csv *csv, const struct mst_trace_option
     return __builtin_popcount(found & ~(1U << FIELDS));
 }
 
-/* Reads the line, and takes the separator, that name the most fields. False if none names one. */
-static bool find_header(struct mst_trace_reader *r, struct mst_str text,
-                        const struct mst_trace_options *options)
+/* Reads the line, and takes the separator, that name the most fields. Returns their number. */
+static int find_header(struct mst_trace_reader *r, struct mst_str text,
+                       const struct mst_trace_options *options)
 {
     int best = 0;
     for (const char *separator = ",;\t|"; *separator; separator++) {
@@ -193,13 +202,24 @@ static bool find_header(struct mst_trace_reader *r, struct mst_str text,
         }
     }
     if (!best)
-        return false;
+        return 0;
     MST_AUTO(mst_csv) above = { .rest = { text.p, text.n - r->csv.rest.n },
                                 .separator = r->csv.separator };
     while (mst_csv_next(&above))
         if (above.cells.v[0].text.n || above.cells.v[above.cells.n - 1].text.n)
             mst_trace_remark(r->trace, "above the header", true, above.cells.v[0].line);
-    return mst_csv_next(&r->csv);
+    return mst_csv_next(&r->csv) ? best : 0;
+}
+
+/* Beside a column of TRES, "gpus=1001" and "ignore=1001" refer to an id in its cells. */
+static bool name_site_tres(struct mst_trace_reader *r, struct mst_str name, struct mst_str id)
+{
+    const bool gpus = mst_trace_word_in(name, "gpus|gpu");
+    if (!has_tres(r) || !mst_trace_is_site_tres(id) || (!gpus && !mst_str_is(name, "ignore")))
+        return false;
+    mst_vec_push(&r->site_tres, (struct mst_site_tres){ .id = id, .gpus = gpus });
+    r->gpu_tres_given |= gpus;
+    return true;
 }
 
 static void check_renames(struct mst_trace_reader *r, const struct mst_trace_options *options)
@@ -212,6 +232,8 @@ static void check_renames(struct mst_trace_reader *r, const struct mst_trace_opt
             (!mst_str_is(name, "ignore") && field_of(name, &source) == FIELDS))
             problem = "expected NAME=TITLE, with a NAME such as submit, duration_min, pods, gpus, "
                       "cpu, memory_gib, priority, team or ignore";
+        else if (name_site_tres(r, name, title))
+            problem = NULL;
         else
             for (uint32_t k = 0; k < r->csv.cells.n; k++)
                 problem = same_title(title, r->csv.cells.v[k].text) ? NULL : problem;
@@ -219,6 +241,22 @@ static void check_renames(struct mst_trace_reader *r, const struct mst_trace_opt
             mst_diag_add_at(r->diags, MST_DIAG_ERROR, r->csv.lines, 0, "--trace-column %.*s: %s",
                             MST_ARG(options->renames[i]), problem);
     }
+}
+
+/* Keeps what doubts.c needs to know of the columns that may stay unused. */
+static void note_candidate(struct mst_trace_reader *r, uint32_t field,
+                           const struct mst_trace_source *source)
+{
+    char text[TITLE_BYTES_MAX];
+    const struct mst_str title = r->trace->columns.v[source->column].title,
+                         name = normalise(title, text);
+    if (field == F_TEAM && !mst_str_is(name, "queue") &&
+        (!r->other_team.present || source->rank < r->other_team.rank))
+        r->other_team = *source;
+    if (field == FIELDS && source->rank && !r->gpu_title.n &&
+        (mst_str_contains(name, "gpu") ||
+         mst_trace_word_in(name, "gres|allocgres|reqgres|gresalloc|gresreq")))
+        r->gpu_title = title;
 }
 
 static void assign_columns(struct mst_trace_reader *r, const struct mst_trace_options *options)
@@ -230,11 +268,12 @@ static void assign_columns(struct mst_trace_reader *r, const struct mst_trace_op
             return;
     for (uint32_t i = 0; i < r->csv.cells.n; i++) {
         const struct mst_str title = mst_trace_text(r, r->csv.cells.v[i].text);
-        struct mst_trace_source source = { 0 };
+        struct mst_trace_source source = { .rank = 1 };
         const uint32_t field = renamed_field_of(title, options, &source);
         mst_vec_push(&trace->columns,
                      (struct mst_trace_column){ .title = mst_arena_str(&trace->arena, title) });
         source.column = i;
+        note_candidate(r, field, &source);
         if (source.rank && r->csv.separator == '|' && mst_str_is(title, "TotalCPU"))
             continue; /* in sacct, a time */
         if (field < FIELDS &&
@@ -257,25 +296,40 @@ static void assign_columns(struct mst_trace_reader *r, const struct mst_trace_op
     }
 }
 
-static bool is_slurm(const struct mst_trace_reader *r)
+static bool has_title(const struct mst_trace_reader *r, const char *titles)
 {
-    bool id = false, own = false;
+    char text[TITLE_BYTES_MAX];
+    for (uint32_t i = 0; i < r->csv.cells.n; i++)
+        if (mst_trace_word_in(normalise(r->csv.cells.v[i].text, text), titles))
+            return true;
+    return false;
+}
+
+/* The titles of sacct count only without punctuation, since other files have job_id or n_cpus. */
+static mst_trace_format format_of_header(const struct mst_trace_reader *r)
+{
+    bool id = false, own = false, common = false, elapsed = false;
+    if (has_title(r, "timesubmit") && has_title(r, "idjob|tresalloc|tresreq|nodesalloc|cpusreq"))
+        return MST_TRACE_SLURM_TABLE;
     for (uint32_t i = 0; i < r->csv.cells.n; i++) {
         const struct mst_str title = r->csv.cells.v[i].text;
         id |= mst_trace_word_in(title, "jobid|jobidraw");
-        own |= mst_trace_word_in(title, "alloccpus|reqcpus|reqmem|ncpus|nnodes|elapsedraw");
-        own |= r->csv.separator == '|' && mst_str_is(title, "Elapsed");
+        own |= mst_trace_word_in(title, "alloccpus|reqcpus|reqmem|elapsedraw");
+        common |= mst_trace_word_in(title, "ncpus|nnodes");
+        elapsed |= r->csv.separator == '|' && mst_str_is(title, "Elapsed");
     }
-    return (id && own) || r->sources[F_ALLOC_TRES].present || r->sources[F_REQ_TRES].present;
+    const bool sacct =
+        id + own + common + elapsed >= 2 || (own && has_title(r, "elapsed|timelimit"));
+    return sacct || has_tres(r) ? MST_TRACE_SACCT : MST_TRACE_CSV;
 }
 
 static void require(struct mst_trace_reader *r, bool present, const char *what, const char *name)
 {
     if (present)
         return;
-    if (r->trace->slurm)
+    if (r->trace->format == MST_TRACE_SACCT)
         mst_diag_add_at(r->diags, MST_DIAG_ERROR, r->csv.lines, 0,
-                        "no column gives the %s; export with " SACCT_COMMAND, what);
+                        "no column gives the %s; export with " MST_SACCT_COMMAND, what);
     else
         mst_diag_add_at(r->diags, MST_DIAG_ERROR, r->csv.lines, 0,
                         "no column gives the %s; title one \"%s\", or add --trace-column %s=TITLE",
@@ -286,12 +340,19 @@ static void require(struct mst_trace_reader *r, bool present, const char *what, 
 static void settle(struct mst_trace_reader *r)
 {
     struct mst_trace_source *s = r->sources;
-    r->trace->slurm = r->notation.slurm = is_slurm(r);
+    const bool sacct = r->trace->format == MST_TRACE_SACCT;
+    r->notation.slurm = sacct || mst_trace_is_raw_slurm(r->trace);
+    if (mst_trace_is_raw_slurm(r->trace) && !s[F_LIMIT].unit)
+        s[F_LIMIT].unit = 60e3;
+    /* A name neither marks a step nor identifies a repeated job. */
+    if (r->notation.slurm && s[F_ID].rank)
+        s[F_ID].present = has_title(r, "jobid|jobidraw|id|job|idjob");
+    s[F_WAIT].present &= !s[F_START].present;
     /* Slurm's priority orders its queue. As a pod's priority it would make every job preempt. */
-    if (r->trace->slurm && s[F_PRIORITY].rank)
+    if (r->notation.slurm && s[F_PRIORITY].rank)
         s[F_PRIORITY].present = false;
     s[F_NODES].present &= !s[F_PODS].present;
-    s[F_END].present &= s[F_START].present && (!s[F_DURATION].present || r->trace->slurm);
+    s[F_END].present &= s[F_START].present && (!s[F_DURATION].present || r->notation.slurm);
     for (uint32_t field = F_ELIGIBLE; field <= F_END; field++)
         s[field].unit = s[field].unit ? s[field].unit : s[F_SUBMIT].unit;
     for (uint32_t field = F_GPUS; field <= F_MEMORY; field++)
@@ -299,11 +360,9 @@ static void settle(struct mst_trace_reader *r)
             s[field].scope = s[F_PODS].present ? SCOPE_POD : SCOPE_JOB;
     require(r, s[F_SUBMIT].present || s[F_ELIGIBLE].present, "submit time", "submit");
     require(r, s[F_DURATION].present || s[F_END].present, "run time", "duration");
-    require(r,
-            s[F_GPUS].present || s[F_CPU].present || s[F_MEMORY].present ||
-                s[F_ALLOC_TRES].present || s[F_REQ_TRES].present,
+    require(r, s[F_GPUS].present || s[F_CPU].present || s[F_MEMORY].present || has_tres(r),
             "GPUs, CPUs or memory", "gpus");
-    if (r->trace->slurm)
+    if (sacct && has_tres(r) && !s[F_LIMIT].present)
         require(r, s[F_ID].present, "JobID, which tells jobs from their steps", "id");
 }
 
@@ -318,35 +377,47 @@ static void describe(struct mst_trace_reader *r)
                                            !is_resource(field)          ? ""
                                            : source->scope == SCOPE_POD ? " per pod"
                                                                         : " per job");
+        if (field == F_LIMIT && mst_trace_is_raw_slurm(r->trace) && source->unit == 60e3)
+            column->meaning = MST_STR("time limit in minutes");
         if (field == F_GPUS && mst_trace_is_gpu_resource(column->title))
             r->trace->gpu_resource = column->title;
     }
 }
 
-static const char *why_no_header(struct mst_str text)
+static bool read_titles(struct mst_trace_reader *r, const struct mst_trace_options *options)
 {
-    if (mst_str_has_prefix(text, "\x1F\x8B"))
-        return "the file is compressed; pipe zcat into --trace -";
-    if (mst_str_has_prefix(text, "PK\x03\x04") || mst_str_has_prefix(text, "\xD0\xCF\x11\xE0"))
-        return "the file is a workbook or an archive; save it as CSV";
-    if (memmem(text.p, MST_MIN(text.n, (size_t)1000), "JobID ", 6))
-        return "the columns are not separated; export with " SACCT_COMMAND;
-    return text.n ? "no header found; the first line must name the columns, as in "
-                    "submit,duration,pods,gpus"
-                  : "the file is empty";
+    const uint32_t errors = r->diags->error_count;
+    assign_columns(r, options);
+    check_renames(r, options);
+    if (r->trace->format == MST_TRACE_CSV)
+        r->trace->format = format_of_header(r);
+    settle(r);
+    describe(r);
+    return r->diags->error_count == errors;
 }
 
 bool mst_trace_header_read(struct mst_trace_reader *r, struct mst_str text,
                            const struct mst_trace_options *options)
 {
-    const uint32_t errors = r->diags->error_count;
-    if (!find_header(r, text, options) || r->csv.cells.n < 2) {
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, "%s", why_no_header(text));
-        return false;
-    }
-    check_renames(r, options);
-    assign_columns(r, options);
-    settle(r);
-    describe(r);
-    return r->diags->error_count == errors;
+    const char *problem = text.n ? mst_trace_binary_advice(text) : "the file is empty";
+    /* A row of another format may resemble a header by a value such as "gpu". */
+    if (!problem && find_header(r, text, options) < FIELDS_MIN)
+        problem = mst_trace_text_advice(text);
+    if (!problem && r->csv.cells.n < 2)
+        problem = "no header found; the first line must name the columns, as in "
+                  "submit,duration,pods,gpus";
+    if (problem)
+        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, "%s", problem);
+    return !problem && read_titles(r, options);
+}
+
+bool mst_trace_header_set(struct mst_trace_reader *r, mst_trace_format format, const char *titles,
+                          const struct mst_trace_options *options)
+{
+    r->trace->format = format;
+    r->notation.decimal = '.';
+    r->csv = (struct mst_csv){ .rest = mst_str_of(titles), .separator = ',' };
+    mst_csv_next(&r->csv);
+    r->csv.lines = 0;
+    return read_titles(r, options);
 }

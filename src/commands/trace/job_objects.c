@@ -126,11 +126,11 @@ void mst_job_maker_done(struct mst_job_maker *maker)
 
 uint32_t mst_job_pod_count(const struct mst_job_maker *maker, const struct mst_trace_job *job)
 {
-    const int64_t most = maker->largest.amounts[MST_TRACE_GPUS],
-                  gpus = job->amounts[MST_TRACE_GPUS];
+    const mst_trace_resource by = job->amounts[MST_TRACE_GPUS] ? MST_TRACE_GPUS : MST_TRACE_CPU;
+    const int64_t most = maker->largest.amounts[by], all = job->amounts[by];
     if (job->pods)
         return job->pods;
-    return most && gpus ? (uint32_t)MST_MIN((gpus - 1) / most + 1, (int64_t)MST_TRACE_PODS_MAX) : 1;
+    return most && all ? (uint32_t)MST_MIN((all - 1) / most + 1, (int64_t)MST_TRACE_PODS_MAX) : 1;
 }
 
 /* The first pods take the GPUs that remain. */

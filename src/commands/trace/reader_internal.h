@@ -4,8 +4,11 @@
 #ifndef MST_TRACE_READER_INTERNAL_H
 #define MST_TRACE_READER_INTERNAL_H
 
+#include "codec/encoding.h"
 #include "trace/csv.h"
 #include "trace/values.h"
+
+#define MST_SACCT_COMMAND "sacct -a -X -P -o JobID,Account,Submit,Start,Elapsed,Timelimit,AllocTRES"
 
 /* Times come first, and the resources are in the order of mst_trace_resource. */
 typedef enum {
@@ -15,6 +18,7 @@ typedef enum {
     F_END,
     F_DURATION,
     F_LIMIT,
+    F_WAIT,
     F_GPUS,
     F_CPU,
     F_MEMORY,
@@ -39,6 +43,18 @@ struct mst_trace_source {
     mst_trace_scope scope;
 };
 
+/* Slurm's database numbers GPUs, licences and the like from 1001, in another order at each site. */
+struct mst_site_tres {
+    struct mst_str id;
+    bool gpus, seen;
+};
+
+static inline bool mst_trace_is_site_tres(struct mst_str id)
+{
+    double number;
+    return id.n == 4 && mst_trace_bare_number(id, '.', &number) && number > 1000;
+}
+
 struct mst_trace_reader {
     struct mst_trace *trace;
     struct mst_diags *diags;
@@ -49,15 +65,52 @@ struct mst_trace_reader {
     bool cells_have_units;       /* a time is written like 11h */
     mst_moment_kind moment_kind; /* of the first time in the file */
     struct mst_buf scratch;
+    uint32_t errors_max;
+    struct mst_trace_source other_team; /* This is the best column apart from `queue`. */
+    bool queue_holds_waits;
+    struct mst_str gpu_title; /* This unknown title mentions GPUs. */
+    MST_VEC(struct mst_site_tres) site_tres;
+    bool gpu_tres_given;
+    const char *gpu_tres_guess; /* This is the remark, once an id was taken for GPUs. */
 };
+
+static inline bool mst_trace_goes_on(const struct mst_trace_reader *r)
+{
+    return r->diags->error_count < r->errors_max;
+}
+
+/* Returns true if times are as Slurm stores them: limits are minutes, and 0 is no time. */
+static inline bool mst_trace_is_raw_slurm(const struct mst_trace *trace)
+{
+    return trace->format == MST_TRACE_SACCT_JSON || trace->format == MST_TRACE_SLURM_TABLE;
+}
 
 /* Finds the header, fills `sources` and the trace's columns, and leaves `csv` after it. */
 bool mst_trace_header_read(struct mst_trace_reader *r, struct mst_str text,
                            const struct mst_trace_options *options);
+/* Does the same for a format without a header, whose `titles` are separated by commas. */
+bool mst_trace_header_set(struct mst_trace_reader *r, mst_trace_format format, const char *titles,
+                          const struct mst_trace_options *options);
 /* Turns the current row into a job, a remark or an error. */
 void mst_trace_row_read(struct mst_trace_reader *r);
 
-/* Counts a row for the remark `text`, a literal. */
+/* These formats put each job into the cells of `csv`, in the order of their titles. */
+extern const char mst_swf_titles[], mst_sacct_json_titles[];
+bool mst_swf_begins(struct mst_str text);
+void mst_swf_read(struct mst_trace_reader *r, struct mst_str text);
+bool mst_sacct_json_begins(struct mst_str text);
+void mst_sacct_json_read(struct mst_trace_reader *r, struct mst_str text);
+
+/* These name a format that is not read and the remedy, or return NULL. */
+const char *mst_trace_binary_advice(struct mst_str text);
+const char *mst_trace_text_advice(struct mst_str text);
+
+/* Takes another column for the team if `queue` holds waits. It runs before the rows are read. */
+void mst_trace_doubt_queue(struct mst_trace_reader *r);
+/* Adds remarks on whole columns. It runs before the jobs are sorted. */
+void mst_trace_doubt_jobs(struct mst_trace_reader *r);
+
+/* Counts a row for the remark `text`, which must live as long as the trace. */
 void mst_trace_remark(struct mst_trace *trace, const char *text, bool skipped, uint32_t line);
 /* `text` as UTF-8 without NULs, in `scratch`. Bytes that are not UTF-8 are taken as Latin-1. */
 struct mst_str mst_trace_text(struct mst_trace_reader *r, struct mst_str text);

@@ -29,9 +29,22 @@ static struct mst_str cell(const struct row *row, mst_trace_field field)
     return source->present ? row->r->csv.cells.v[source->column].text : MST_STR("");
 }
 
+/* Slurm stores no time as 0, and no limit or time as one of the two largest numbers of 32 bits. */
+static bool is_unset(const struct row *row, mst_trace_field field)
+{
+    const bool raw = mst_trace_is_raw_slurm(row->r->trace);
+    const bool moment = raw && field >= F_ELIGIBLE && field <= F_END;
+    double value;
+    if ((!moment && field != F_LIMIT) ||
+        !mst_trace_bare_number(cell(row, field), row->r->notation.decimal, &value))
+        return false;
+    return value == UINT32_MAX || value == UINT32_MAX - 1 ||
+           (moment && value == 0 && !mst_str_eq(cell(row, field), cell(row, F_SUBMIT)));
+}
+
 static bool has(const struct row *row, mst_trace_field field)
 {
-    return !mst_trace_is_missing(cell(row, field));
+    return !mst_trace_is_missing(cell(row, field)) && !is_unset(row, field);
 }
 
 /* Reports `problem`, unless that is NULL or the row has an error already. True without one. */
@@ -99,7 +112,9 @@ static const char *why_skipped(const struct row *row)
     const struct mst_trace_source *s = row->r->sources;
     const struct mst_str id = cell(row, F_ID);
     if (row->r->notation.slurm) {
-        if (memchr(id.p, '.', id.n))
+        const bool step = s[F_ID].present ? memchr(id.p, '.', id.n) != NULL
+                                          : s[F_LIMIT].present && !cell(row, F_LIMIT).n;
+        if (step && row->r->trace->format == MST_TRACE_SACCT)
             return "job step";
         /* Pending tasks of an array share a row, such as 12_[3-9]. */
         if (memchr(id.p, '[', id.n) || (s[F_START].present && !has(row, F_START)) ||
@@ -156,6 +171,10 @@ static void read_times(struct row *row)
     job->waited_ms = has(row, F_START) ? start_ms - job->submit_ms : -1;
     if (has(row, F_START) && job->waited_ms < 0)
         assume(row, "start before submit time, so no recorded wait");
+    if (has(row, F_WAIT) && cell(row, F_WAIT).p[0] == '-')
+        assume(row, "start before submit time, so no recorded wait");
+    else if (has(row, F_WAIT))
+        job->waited_ms = read_duration(row, F_WAIT);
     job->duration_ms =
         has(row, F_DURATION) ? read_duration(row, F_DURATION) : read_moment(row, F_END) - start_ms;
     if (job->duration_ms < 0)
@@ -165,12 +184,21 @@ static void read_times(struct row *row)
     if (row->r->sources[F_END].present && !has(row, F_END))
         assume(row, "still running, replayed with the run time so far");
     if (!has(row, F_LIMIT) ||
-        mst_trace_word_in(cell(row, F_LIMIT), "unlimited|infinite|partition_limit|invalid"))
+        mst_trace_word_in(cell(row, F_LIMIT),
+                          "unlimited|infinite|infinity|partition_limit|invalid"))
         return;
     /* Slurm lets jobs overrun a little; the recorded run time counts. */
     const int64_t limit_ms = read_duration(row, F_LIMIT);
     const int64_t limit_s = (MST_MAX(limit_ms, job->duration_ms) + 999) / 1000;
     job->limit_s = limit_ms && limit_s <= INT32_MAX ? (uint32_t)limit_s : 0;
+    if (!limit_ms || limit_ms >= job->duration_ms)
+        return;
+    double number;
+    const bool bare = row->r->trace->format != MST_TRACE_SWF && !row->r->sources[F_LIMIT].unit &&
+                      mst_trace_bare_number(cell(row, F_LIMIT), row->r->notation.decimal, &number);
+    assume(row, bare ? "time limit raised to the run time; if limits are minutes, add "
+                       "--trace-column time_limit_min=TITLE"
+                     : "time limit raised to the run time");
 }
 
 /* ---- resources ---- */
@@ -184,13 +212,47 @@ static uint32_t read_count(struct row *row, mst_trace_field field, struct mst_st
     return row->failed ? 1 : (uint32_t)count;
 }
 
+/* Unless the user names the ids of GPUs, the only id of a file is taken for them. */
+static bool counts_gpus(struct row *row, mst_trace_field field, struct mst_str id)
+{
+    struct mst_trace_reader *r = row->r;
+    bool known = false, gpus = false;
+    for (uint32_t i = 0; i < r->site_tres.n; i++) {
+        if (mst_str_eq(r->site_tres.v[i].id, id)) {
+            known = r->site_tres.v[i].seen = true;
+            gpus = r->site_tres.v[i].gpus;
+        }
+    }
+    if (known || r->gpu_tres_given || r->sources[F_GPUS].present)
+        return gpus;
+    struct mst_arena *arena = &r->trace->arena;
+    if (r->gpu_tres_guess) {
+        check(row, field,
+              mst_arena_printf(
+                  arena,
+                  "has the id %.*s, and the file also %.*s; ids from 1001 differ by site, so find "
+                  "gres/gpu with sacctmgr show tres, and add --trace-column gpus=ID",
+                  MST_ARG(id), MST_ARG(r->site_tres.v[r->site_tres.n - 1].id))
+                  .p);
+        r->errors_max = 0;
+        return false;
+    }
+    r->gpu_tres_guess = mst_arena_printf(arena,
+                                         "TRES %.*s read as GPUs; if sacctmgr show tres disagrees, "
+                                         "add --trace-column ignore=%.*s",
+                                         MST_ARG(id), MST_ARG(id))
+                            .p;
+    mst_vec_push(&r->site_tres, (struct mst_site_tres){ mst_arena_str(arena, id), true, true });
+    return true;
+}
+
 /* "cpu=16,gres/gpu:a100=4,gres/gpu=4,mem=208G,node=1". The untyped GPUs include the typed ones. */
 static void read_tres(struct row *row, mst_trace_field field)
 {
-    static const char *const names[] = { "gres/gpu", "cpu", "mem" };
+    static const char *const names[] = { "gres/gpu", "cpu|1", "mem|2" };
     const struct mst_notation notation = { .decimal = '.', .slurm = true };
     double typed = 0;
-    for (struct mst_str rest = cell(row, field); rest.n;) {
+    for (struct mst_str rest = cell(row, field); rest.n && !row->failed;) {
         const char *comma = memchr(rest.p, ',', rest.n);
         const size_t n = comma ? (size_t)(comma - rest.p) : rest.n;
         const char *equals = memchr(rest.p, '=', n);
@@ -206,9 +268,12 @@ static void read_tres(struct row *row, mst_trace_field field)
             if (mst_trace_word_in(name, names[i]))
                 check(row, field,
                       mst_trace_amount(value, &notation, resource_units[i], 0, &row->amounts[i]));
-        if (mst_str_has_prefix(name, "gres/gpu:"))
+        const bool by_id = mst_trace_is_site_tres(name) && counts_gpus(row, field, name);
+        if (by_id && row->r->gpu_tres_guess)
+            assume(row, row->r->gpu_tres_guess);
+        if (by_id || mst_str_has_prefix(name, "gres/gpu:"))
             check(row, field, mst_trace_amount(value, &notation, MST_UNITS_NONE, 0, &amount));
-        else if (mst_trace_word_in(name, "node"))
+        else if (mst_trace_word_in(name, "node|4"))
             row->job.pods = read_count(row, field, value);
         typed += amount;
         rest = (struct mst_str){ rest.p + n + !!comma, rest.n - n - !!comma };
@@ -331,6 +396,9 @@ void mst_trace_row_read(struct mst_trace_reader *r)
     const struct mst_str id = cell(&row, F_ID);
     if (r->notation.slurm && memchr(id.p, '+', id.n))
         assume(&row, "part of a heterogeneous job, replayed as a job of its own");
+    if (!row.job.amounts[MST_TRACE_GPUS] && !row.job.amounts[MST_TRACE_CPU] &&
+        !row.job.amounts[MST_TRACE_MEMORY])
+        assume(&row, "the job requests nothing");
     row.job.team = intern(&row, &trace->teams, F_TEAM);
     row.job.id = (uint32_t)trace->ids.n;
     mst_buf_str(&trace->ids, mst_trace_text(r, id));

@@ -72,7 +72,7 @@ static bool is_blank(const struct mst_csv *csv)
     for (uint32_t i = 0; i < csv->cells.n; i++) {
         const struct mst_str text = csv->cells.v[i].text;
         for (size_t k = 0; k < text.n; k++)
-            if (!text.p[k] || !strchr("-=` \x1A", text.p[k]))
+            if (!text.p[k] || !strchr("-+=` \x1A", text.p[k]))
                 return false;
     }
     return true;
@@ -106,8 +106,9 @@ static void read_row(struct mst_trace_reader *r)
         mst_diag_add_at(r->diags, MST_DIAG_ERROR, last->line, last->col,
                         "the row has %u cells and the header %u; %s", csv->cells.n, columns,
                         csv->cells.n < columns ? "complete or remove the row"
-                        : r->trace->slurm      ? "export without free text such as JobName"
-                                               : "quote the cell that contains the separator");
+                        : r->trace->format == MST_TRACE_SACCT
+                            ? "export without free text such as JobName"
+                            : "quote the cell that contains the separator");
     } else if (repeats_header(r)) {
         mst_trace_remark(r->trace, "repeated header", true, line);
     } else {
@@ -175,15 +176,25 @@ static void order_jobs(struct mst_trace_reader *r)
 {
     struct mst_trace *trace = r->trace;
     if (!trace->jobs.n) {
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, "no jobs below the header");
+        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, "no jobs %s",
+                        trace->format == MST_TRACE_SWF || trace->format == MST_TRACE_SACCT_JSON
+                            ? "in the file"
+                            : "below the header");
         for (uint32_t i = 0; i < trace->remarks.n; i++)
             mst_diag_add_at(r->diags, MST_DIAG_WARNING, trace->remarks.v[i].first_line, 0,
                             "skipped, %u in all: %s", trace->remarks.v[i].rows,
                             trace->remarks.v[i].text);
         return;
     }
+    for (uint32_t i = 0; i < r->site_tres.n; i++)
+        if (r->site_tres.v[i].gpus && !r->site_tres.v[i].seen)
+            mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0,
+                            "--trace-column gpus=%.*s: no job has this TRES id; sacctmgr show tres "
+                            "lists the ids",
+                            MST_ARG(r->site_tres.v[i].id));
+    mst_trace_doubt_jobs(r);
     mst_sort(trace->jobs.v, trace->jobs.n, sizeof(*trace->jobs.v), by_submit, NULL);
-    if (trace->slurm)
+    if (r->notation.slurm)
         merge_repeated_jobs(trace);
     check_span(r);
     const int64_t origin_ms = trace->jobs.v[0].submit_ms;
@@ -197,14 +208,22 @@ bool mst_trace_read(struct mst_trace *trace, struct mst_str text,
     struct mst_trace_reader r = {
         .trace = trace,
         .diags = diags,
+        .errors_max = diags->error_count + ERRORS_MAX,
         .notation = { .order = options->order,
                       .order_given = options->order != MST_ORDER_UNKNOWN,
                       .decimal = options->decimal },
     };
     const uint32_t before = diags->error_count;
-    if (mst_trace_header_read(&r, text, options)) {
+    if (text.n && mst_sacct_json_begins(text)) {
+        if (mst_trace_header_set(&r, MST_TRACE_SACCT_JSON, mst_sacct_json_titles, options))
+            mst_sacct_json_read(&r, text);
+    } else if (mst_swf_begins(text)) {
+        if (mst_trace_header_set(&r, MST_TRACE_SWF, mst_swf_titles, options))
+            mst_swf_read(&r, text);
+    } else if (mst_trace_header_read(&r, text, options)) {
         survey(&r);
-        while (diags->error_count - before < ERRORS_MAX && mst_csv_next(&r.csv))
+        mst_trace_doubt_queue(&r);
+        while (mst_trace_goes_on(&r) && mst_csv_next(&r.csv))
             if (!is_blank(&r.csv))
                 read_row(&r);
     }
@@ -212,6 +231,7 @@ bool mst_trace_read(struct mst_trace *trace, struct mst_str text,
         order_jobs(&r);
     mst_csv_done(&r.csv);
     mst_buf_done(&r.scratch);
+    mst_vec_done(&r.site_tres);
     return diags->error_count == before;
 }
 

@@ -1,5 +1,5 @@
 /*
- * trace.h - a history of jobs, read from a CSV file or the output of Slurm's `sacct -P`.
+ * trace.h - a history of jobs, read from CSV, SWF, the output of `sacct` or Slurm's job table.
  *
  * Owns:       the jobs and all their text; nothing points into the file.
  * Invariants: jobs are ordered by submit time, then by line, and the first is submitted at 0. Each
@@ -23,7 +23,7 @@ struct mst_trace_job {
     int64_t submit_ms, duration_ms;
     int64_t waited_ms;                    /* as the file records it; negative: unknown */
     int64_t amounts[MST_TRACE_RESOURCES]; /* of the whole job: GPUs, milli-CPU, bytes */
-    uint32_t pods;                        /* 0: as few as the nodes' GPUs allow */
+    uint32_t pods;                        /* 0: as few as the nodes allow */
     uint32_t limit_s;                     /* declared run time; 0: none */
     int32_t priority;
     uint32_t priority_class; /* index into `classes` + 1; 0: `priority` counts */
@@ -55,6 +55,14 @@ struct mst_trace_column {
     struct mst_str meaning; /* "GPUs per pod"; absent: not used */
 };
 
+typedef enum {
+    MST_TRACE_CSV,
+    MST_TRACE_SACCT,
+    MST_TRACE_SACCT_JSON,
+    MST_TRACE_SLURM_TABLE,
+    MST_TRACE_SWF,
+} mst_trace_format;
+
 /* Zero-initialised is valid and empty. */
 struct mst_trace {
     MST_VEC(struct mst_trace_job) jobs;
@@ -62,7 +70,7 @@ struct mst_trace {
     MST_VEC(struct mst_trace_remark) remarks;
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */
-    bool slurm;
+    mst_trace_format format;
     struct mst_buf ids;
     struct mst_arena arena;
 };

@@ -65,7 +65,12 @@ static void put_input(struct mst_json_writer *w, const struct mst_trace_report *
 {
     const struct mst_trace *trace = report->trace;
     put_text(w, "file", report->file);
-    put_text(w, "format", mst_str_of(trace->slurm ? "sacct" : "csv"));
+    static const char *const formats[] = { [MST_TRACE_CSV] = "csv",
+                                           [MST_TRACE_SACCT] = "sacct",
+                                           [MST_TRACE_SACCT_JSON] = "sacct-json",
+                                           [MST_TRACE_SLURM_TABLE] = "slurm-table",
+                                           [MST_TRACE_SWF] = "swf" };
+    put_text(w, "format", mst_str_of(formats[trace->format]));
     mst_jw_put_int(w, "jobs", trace->jobs.n);
     put_real(w, "lastSubmitSeconds", (double)trace->jobs.v[trace->jobs.n - 1].submit_ms / 1e3);
     mst_jw_put_array(w, "columns");

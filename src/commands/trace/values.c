@@ -192,6 +192,12 @@ const char *mst_trace_number(struct mst_str text, char decimal, double *out,
     return NULL;
 }
 
+bool mst_trace_bare_number(struct mst_str text, char decimal, double *out)
+{
+    struct mst_str suffix;
+    return text.n && !mst_trace_number(text, decimal, out, &suffix) && !suffix.n;
+}
+
 /* ---- durations ---- */
 
 /* [HH:]MM:SS[.fff]. `leading` is the unit of the first of two parts; 0: unknown. */

@@ -30,6 +30,8 @@ char mst_trace_decimal_of(struct mst_str text);
 /* A signed number with optional digit groups. `ret_suffix` is the trimmed text after it. */
 const char *mst_trace_number(struct mst_str text, char decimal, double *out,
                              struct mst_str *ret_suffix);
+/* Returns true if `text` is such a number and nothing else. */
+bool mst_trace_bare_number(struct mst_str text, char decimal, double *out);
 /* "90", "1h30m", "1.5 hours", "2-03:00:00". `unit` is that of a bare number; 0: seconds. */
 const char *mst_trace_duration(struct mst_str text, const struct mst_notation *notation,
                                double unit, int64_t *ret_ms);

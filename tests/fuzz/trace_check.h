@@ -1,0 +1,52 @@
+/* trace_check.h - any text as a trace gives errors, or ordered jobs within their limits. */
+#ifndef MST_TRACE_CHECK_H
+#define MST_TRACE_CHECK_H
+
+#include "trace/outcome.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static inline void check_trace(const struct mst_trace *trace)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_wait_summary recorded;
+    mst_assert(trace->jobs.n && trace->jobs.v[0].submit_ms == 0);
+    for (uint32_t i = 0; i < trace->jobs.n; i++) {
+        const struct mst_trace_job *job = &trace->jobs.v[i];
+        mst_assert(!i || job->submit_ms >= job[-1].submit_ms);
+        mst_assert(job->duration_ms >= 0 && job->duration_ms <= INT64_MAX / MST_NS_PER_MS);
+        mst_assert(job->pods <= MST_TRACE_PODS_MAX && job->team < trace->teams.list.n);
+        mst_assert(job->priority_class <= trace->classes.list.n && job->id < trace->ids.n);
+        mst_assert(!job->limit_s || job->limit_s * 1000LL >= job->duration_ms);
+        for (uint32_t k = 0; k < MST_TRACE_RESOURCES; k++)
+            mst_assert(job->amounts[k] >= 0);
+    }
+    mst_waits_recorded(trace, &arena, &recorded);
+    mst_assert(recorded.all.jobs == trace->jobs.n);
+    mst_assert(recorded.all.median_ms <= recorded.all.p99_ms);
+}
+
+/* Reads `head` and then `data`, without and with options. The head selects a format's reader. */
+static inline void fuzz_trace(const char *head, const uint8_t *data, size_t size,
+                              struct mst_str rename)
+{
+    const struct mst_trace_options options[] = { { 0 },
+                                                 { MST_ORDER_DAY_FIRST, ',', &rename, size % 2 } };
+    const struct mst_str first = mst_str_of(head);
+    const size_t n = first.n + size;
+    char *text = mst_calloc(n ? n : 1, 1); /* The exact size exposes a read past the end. */
+    memcpy(text, first.p, first.n);
+    if (size)
+        memcpy(text + first.n, data, size);
+    for (size_t i = 0; i < MST_COUNT(options); i++) {
+        MST_AUTO(mst_trace) trace = { 0 };
+        MST_AUTO(mst_diags) diags = { 0 };
+        const bool ok = mst_trace_read(&trace, (struct mst_str){ text, n }, &options[i], &diags);
+        mst_assert(ok == !diags.error_count);
+        if (ok)
+            check_trace(&trace);
+    }
+    mst_free(text);
+}
+
+#endif
