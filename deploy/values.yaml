@@ -44,6 +44,10 @@ queues:
   resources: []
   # A duration such as 168h: teams that have used less go first.
   usageHalfLife: ""
+  # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/node-pools.md).
+  poolLabel: ""
+  # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.
+  exemptNamespaces: []
 # Grants the permissions for ProvisioningRequests; docs/autoscalers.md shows how to enable them.
 provisioningRBAC: false
 # Other top-level fields of the KubeSchedulerConfiguration.

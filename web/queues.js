@@ -24,18 +24,24 @@ function queueAmounts({ resources }, resource) {
   return Object.hasOwn(resources, resource) ? resources[resource] : { usage: 0, guarantee: 0 };
 }
 
-/** @param {Queue} queue @param {string} resource @param {number} scale */
-function queueRow(queue, resource, scale) {
-  const amounts = queueAmounts(queue, resource);
+/** @param {Queue} queue @param {string} counted @param {number} scale */
+function queueRow(queue, counted, scale) {
+  const [resource, pool] = counted.split("@");
+  const amounts = queueAmounts(queue, counted);
   const { usage, guarantee, share, limit, borrowed } = amounts;
   /** @param {number | undefined} amount @param {string} style */
   const cell = (amount, style = "") => el("td", `number ${style}`, amount === undefined ? NOTHING : formatAmount(resource, amount));
+  /** @param {number} count */
+  const jobs = (count) => (pool === undefined ? formatNumber(count) : "");
   const name = el("td", queue.depth ? "child" : "", queue.name, el("span", "dim", queue.closed ? " (closed)" : ""));
+  if (pool !== undefined) name.append(el("span", "dim", ` @${pool}`));
   if (queue.depth) name.style.paddingLeft = `${INDENT_PX * queue.depth}px`;
-  return el("tr", "", name, el("td", "wide", queueMeter(amounts, scale)),
+  // The guarantees are then those of the pools, so a bar for the total would show all as borrowed.
+  const byPool = share === undefined && Object.keys(queue.resources).some((each) => each.startsWith(`${counted}@`));
+  return el("tr", "", name, el("td", "wide", byPool ? "" : queueMeter(amounts, scale)),
     cell(usage), cell(guarantee || undefined), cell(share, "wide"), cell(limit, usage >= (limit ?? Infinity) ? "bad" : ""),
     cell(borrowed, "wide"),
-    el("td", "number wide", formatNumber(queue.runningJobs)), el("td", "number", formatNumber(queue.pendingJobs)));
+    el("td", "number wide", jobs(queue.runningJobs)), el("td", "number", jobs(queue.pendingJobs)));
 }
 
 /** @param {Model} model */
@@ -44,7 +50,8 @@ function renderQueues(model) {
   byId("queues").hidden = !teams;
   if (!teams) return;
   const resource = queueResource(model, teams);
-  const scale = teams.queues.map((queue) => queueAmounts(queue, resource))
+  const shown = [resource, ...Object.keys(teams.capacity).filter((name) => name.startsWith(`${resource}@`))];
+  const scale = teams.queues.flatMap((queue) => shown.map((name) => queueAmounts(queue, name)))
     .reduce((most, { usage, guarantee }) => Math.max(most, usage, guarantee), 1);
   byId("queues-title").textContent = hasTimeline(model) ? "Teams at the end" : "Teams";
   byId("queues-unit").textContent = `Amounts of ${resource}`;
@@ -52,5 +59,5 @@ function renderQueues(model) {
   update(byId("queues-problem"), [new Text(teams.error ?? "")]);
   update(byId("queue-rows"), teams.queues
     .filter(({ implicit, runningJobs, pendingJobs }) => !implicit || runningJobs || pendingJobs)
-    .map((queue) => queueRow(queue, resource, scale)));
+    .flatMap((queue) => shown.map((name) => queueRow(queue, name, scale))));
 }

@@ -64,6 +64,8 @@
 {{- end }}
 {{- if and $given.list (ne $source "ConfigMap") }}
   {{- fail "queues.list needs queues.source=ConfigMap" }}
+{{- else if and (not $given.poolLabel) (regexMatch "@|\"pools\":" (toJson $given.list)) }}
+  {{- fail "queues.list uses pools: set queues.poolLabel" }}
 {{- else if and $args (not $source) }}
   {{- fail "queues: set queues.list or queues.source" }}
 {{- else if and $args (ne .Values.profile "muster") }}

@@ -232,6 +232,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    simulate:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
     simulate:--reclaim)
         COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
         return
@@ -332,6 +336,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    explain:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
     explain:--reclaim)
         COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
         return
@@ -389,6 +397,10 @@ _muster() {
         return
         ;;
     doctor:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--pool-label)
         COMPREPLY=()
         return
         ;;
@@ -456,6 +468,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    status:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
     status:--reclaim)
         COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
         return
@@ -504,6 +520,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    top:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
     top:--reclaim)
         COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
         return
@@ -537,6 +557,10 @@ _muster() {
         return
         ;;
     ui:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    ui:--pool-label)
         COMPREPLY=()
         return
         ;;
@@ -639,12 +663,12 @@ _muster() {
     esac
     case $command in
     scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
-    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --record --replay --trace --compare --movable --move-cost --trace-column --trace-format --help" ;;
-    explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --output -o --help" ;;
-    doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --output -o --help" ;;
-    status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --config --output -o --help" ;;
-    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --config --output -o nodes groups queues --help" ;;
-    ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
+    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --record --replay --trace --compare --movable --move-cost --trace-column --trace-format --help" ;;
+    explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --output -o --help" ;;
+    doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --output -o --help" ;;
+    status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --help" ;;
+    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups queues --help" ;;
+    ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --help" ;;
     preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;

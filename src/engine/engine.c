@@ -12,6 +12,7 @@
 #include "context/work.h"
 #include "cycle/batching.h"
 #include "cycle/cycles.h"
+#include "cycle/pool_passes.h"
 #include "cycle/tree_cycle.h"
 #include "cycle/trial.h"
 #include "effects/effects.h"
@@ -185,11 +186,7 @@ static bool run_cycle(struct mst_engine *engine, const struct mst_popped *popped
     mst_engine_find_ghosts(engine);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, popped->entity, popped->pod_count, false);
-    const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_ATTEMPT, popped);
-    const bool over = mst_ref_is_group(popped->entity) ? mst_engine_group_cycle(engine, popped)
-                                                       : mst_engine_pod_cycle(engine, popped);
-    mst_trial_end(engine, &trial);
-    return over;
+    return mst_engine_run_passes(engine, popped);
 }
 
 static bool attempt(struct mst_engine *engine)

@@ -23,6 +23,7 @@ def helm_values(env):
         "dedicatedNodes.a=b,pluginConfig[0].name=NodeAffinity": "exclude each other",
         "queues.source=Kueue": "source", "queues.list[0].name=a,queues.list[0].limits.cpu=1": "limits",
         "queues.source=KAI,queues.list[0].name=a": "needs queues.source=ConfigMap",
+        "queues.list[0].name=a,queues.list[0].pools[0]=T4": "set queues.poolLabel",
         "queues.reclaim=Share": "set queues.list", "queues.source=KAI,profile=upstream": "profile=muster",
     }.items():
         output = helm(env, "template", *chart(env, value), check=False)

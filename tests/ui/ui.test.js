@@ -108,6 +108,17 @@ test("timeline, utilisation and waits match the scenario", async (t) => {
   await see(page, "#count", "No job matches");
 });
 
+test("the table of teams has a row for each pool", async (t) => {
+  const list = [{ name: "vision", namespaces: ["cv"], guarantee: { "nvidia.com/gpu@": 8, "nvidia.com/gpu@T4": 4 } }];
+  const path = manifest(node("a"), gang("big", 1, { namespace: "cv" }), {
+    apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-queues", namespace: "kube-system" },
+    data: { "queues.yaml": JSON.stringify(list) },
+  });
+  const page = await open(t, (await serve(t, "-f", path, "--pool-label", "model")).url);
+  assert.deepEqual(await texts(page, "#queue-rows td:first-child"), ["vision", "vision @", "vision @T4"]);
+  assert.deepEqual(await texts(page, "#queue-rows td:nth-child(3)"), ["8", "8", "0"]);
+});
+
 test("the table of teams shows the tree, who borrows, and an invalid document", async (t) => {
   const gpus = (count) => ({ "nvidia.com/gpu": count });
   const queues = (...list) => ({

@@ -8,7 +8,7 @@
 
 #define CONFIG                                                                                     \
     "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: "    \
-    "[{pluginConfig: [{name: GangScheduling, args: {queues: {source: ConfigMap}}}]}]}"
+    "[{pluginConfig: [{name: GangScheduling, args: {queues: {poolLabel: model}}}]}]}"
 
 static void set_queues(struct world *w, const char *list)
 {
@@ -179,6 +179,16 @@ static void test_scheduler_explains_a_limit(struct mst_test *t)
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_amounts_follow_the_document), T(test_gpu_seconds),
+static void test_amounts_of_a_pool(struct mst_test *t)
+{
+    struct world w;
+    start_limited(&w);
+    set_queues(&w, "[{name: a, limit: {cpu@: 2, cpu@H: 1}, namespaces: [default]}]");
+    has(t, &w, "\nmuster_queue_usage{queue=\"a\",resource=\"cpu@\"} 1.5\n");
+    has(t, &w, "\nmuster_queue_limit{queue=\"a\",resource=\"cpu@H\"} 1\n");
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_amounts_of_a_pool), T(test_amounts_follow_the_document), T(test_gpu_seconds),
               T(test_absent_without_queues), T(test_series_are_bounded),
               T(test_scheduler_explains_a_limit))

@@ -352,6 +352,8 @@ static void test_teams_volcano(struct mst_test *t)
     t_int(t, cpu.weight, 3000);
     t_int(t, amounts(&f, "a", GPU).guarantee, 4);
     t_str(t, warnings(&f),
+          "QueuePartlySupported: queue \"root\": ignored: spec.capability; set it on a queue "
+          "between root and the others\n"
           "QueuePartlySupported: queue \"a\": ignored: spec.capability[\"cores.deviceclass/x\"], "
           "spec.dequeueStrategy\n"
           "InvalidQueue: queue \"lost\": parent: \"gone\" is not a queue; its jobs are held\n");

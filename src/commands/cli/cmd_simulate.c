@@ -247,23 +247,11 @@ static void done(struct simulation *s)
 
 static int replay(const struct mst_args *args, const char *path)
 {
-    static const char *const others[] = { "filename",
-                                          "kubeconfig",
-                                          "context",
-                                          "config",
-                                          "profile",
-                                          "feature-gates",
-                                          "seed",
-                                          "until",
-                                          "max-attempts",
-                                          "record",
-                                          "explain",
-                                          "output",
-                                          "deletions",
-                                          "nodes",
-                                          "queues",
-                                          "reclaim",
-                                          "scheduler-namespace" };
+    static const char *const others[] = {
+        "filename",  "kubeconfig", "context",      "config",  "profile",    "feature-gates",
+        "seed",      "until",      "max-attempts", "record",  "explain",    "output",
+        "deletions", "nodes",      "queues",       "reclaim", "pool-label", "scheduler-namespace"
+    };
     for (size_t i = 0; i < MST_COUNT(others); i++)
         if (mst_args_has(args, others[i]))
             return mst_usage_error(args->command,

@@ -72,6 +72,7 @@ struct mst_setup {
     struct mst_syms *syms;
     struct mst_registry registry;
     struct mst_config config;
+    bool queues_use_pools;      /* The file of --queues does. */
     bool configured;            /* --config was given */
     struct mst_buf config_text; /* the file of --config, or name_profiles.h; p == NULL: none */
     struct mst_log log;

@@ -50,6 +50,7 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
     mst_setup_show_diags(setup);
     if (!tree)
         return MST_EXIT_BAD_INPUT;
+    setup->queues_use_pools = tree->pools_line != 0;
     mst_team_tree_free(tree);
     mst_queue_maps_add(&setup->scenario, mst_str_of(path), mst_buf_span(&text));
     return MST_EXIT_OK;
@@ -197,16 +198,18 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
     const char *source =
         mst_setup_queues_file(args) ? "ConfigMap" : mst_args_text(args, "queues", NULL);
     const char *reclaim = mst_args_text(args, "reclaim", NULL);
+    const char *label = mst_args_text(args, "pool-label", NULL);
     const bool configured = mst_config_queues(&setup->config).source != MST_TEAMS_OFF;
     const bool off = source && strcmp(source, "none") == 0;
     struct mst_doc *observed = observed_argument(&setup->scenario, &arena);
     if (!source && !configured && (!observed || setup->configured || setup->config.upstream)) {
-        if (reclaim)
-            return mst_usage_error(args->command, "flag --reclaim: needs --queues");
+        if (reclaim || label)
+            return mst_usage_error(args->command, "flag --%s: needs --queues",
+                                   reclaim ? "reclaim" : "pool-label");
         warn_unused(setup, observed != NULL);
         return MST_EXIT_OK;
     }
-    if (configured ? !source && !reclaim : off)
+    if (configured ? !source && !reclaim && !label : off)
         return MST_EXIT_OK;
     struct mst_doc *root =
         parse(setup->config_text.n ? mst_buf_span(&setup->config_text) : MST_STR(DEFAULT_CONFIG),
@@ -218,6 +221,8 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
         mst_doc_set_str(&arena, queues, "source", mst_str_of(source));
     if (reclaim)
         mst_doc_set_str(&arena, queues, "reclaim", mst_str_of(reclaim));
+    if (label)
+        mst_doc_set_str(&arena, queues, "poolLabel", mst_str_of(label));
     if (!off)
         put_argument(root, queues, &arena);
     if (!replace_config(setup, root))
@@ -231,6 +236,10 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
 int mst_setup_queues_apply(struct mst_setup *setup, const struct mst_args *args)
 {
     const int code = configure(setup, args);
+    if (!code && setup->queues_use_pools && !mst_config_queues(&setup->config).pool_label.n)
+        return mst_usage_error(
+            args->command, "flag --queues: %s uses pools; name their node label with --pool-label",
+            mst_setup_queues_file(args));
     if (!code)
         setup->scenario.queue_kind = mst_team_source_kind(mst_config_queues(&setup->config).source);
     return code;

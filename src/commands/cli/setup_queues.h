@@ -20,6 +20,9 @@
           .arg = "NAMESPACE",                                                                      \
           .help = "where the cluster's scheduler has its Lease and its queues (default "           \
                   "kube-system)" },                                                                \
+        { .name = "pool-label",                                                                    \
+          .arg = "KEY",                                                                            \
+          .help = "the node label whose values are the pools of the queues" },                     \
     {                                                                                              \
         .name = "reclaim", .arg = "MODE", .values = "Never|Guarantee|Share",                       \
         .help = "up to what a queue may evict the borrowing jobs of others"                        \

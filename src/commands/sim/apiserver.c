@@ -187,6 +187,20 @@ void mst_apiserver_finish(struct mst_apiserver *server, struct mst_served *serve
     count_member(server, served, -1);
 }
 
+/* A pod that was already terminating on a node that is not ready stays as overdue as it was. */
+static bool keeps_deletion_time(struct mst_apiserver *server, const struct mst_served *served)
+{
+    if (served->object.kind != MST_KIND_POD || !served->object.u.meta.deleted.set ||
+        served->object.u.pod.spec.node_name == MST_SYM_NONE)
+        return false;
+    const struct mst_served *node =
+        mst_apiserver_find(server, MST_KIND_NODE, MST_STR(""),
+                           mst_sym_str(server->syms, served->object.u.pod.spec.node_name));
+    const struct mst_condition *ready =
+        node ? mst_condition_find(&node->object.u.node.conditions, "Ready") : NULL;
+    return ready && !mst_str_is(ready->status, "True");
+}
+
 /*
  * Running pods get their grace period; everything else goes at once, or when its members did.
  * `at_ns` is the time that the scenario says, without ticks.
@@ -211,7 +225,8 @@ static void delete_object(struct mst_apiserver *server, struct mst_served *serve
     }
     served->deleting = true;
     int64_t end_ns = at_ns + grace_s * MST_NS_PER_S;
-    meta->deleted = (struct mst_time){ .unix_s = end_ns / MST_NS_PER_S, .set = true };
+    if (!keeps_deletion_time(server, served) || meta->deleted.unix_s > end_ns / MST_NS_PER_S)
+        meta->deleted = (struct mst_time){ .unix_s = end_ns / MST_NS_PER_S, .set = true };
     meta->deletion_grace_s = (struct mst_opt_int){ .value = grace_s, .set = true };
     server->change_count++;
     mst_apiserver_publish(server, served);

@@ -5,10 +5,12 @@
  * put back: looking never changes a later decision.
  */
 #include "cluster/tree.h"
+#include "context/context.h"
 #include "explain/explain_internal.h"
 #include "health/health.h"
 #include "health/successes.h"
 #include "remedy/advise.h"
+#include "share/pools.h"
 
 #include "base/sort.h"
 #include "cluster/fit.h"
@@ -407,12 +409,10 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
 }
 
 /* `t` holds the question: engine, entity, arena and remedies. */
-static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
-                    struct mst_effects *calls)
+static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
+                            struct mst_effects *calls)
 {
     const struct mst_cluster *c = mst_engine_cluster(t.engine);
-    if (mst_ref_is_group(t.entity))
-        t.entity = mst_group_ref(c, mst_group_root(c, t.entity.row));
     struct mst_team_explanation team = mst_explain_team(t.engine, t.entity, t.arena);
     if (t.remedies)
         mst_explain_team_amounts(t.engine, t.entity, &team);
@@ -444,6 +444,47 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
     if (out->team.verdict.stop)
         mst_explain_team_stop(out, t.arena);
     return mst_preview_end(&preview, calls);
+}
+
+/* Extenders are asked only about the pool that is explained in full. */
+static struct mst_explanation look_at_pool(struct mst_trial t, int64_t now_ns, uint32_t pool,
+                                           struct mst_effects *calls)
+{
+    struct mst_asks *asks = t.engine->evals.asks;
+    struct mst_explanation e;
+    t.engine->evals.asks = NULL;
+    t.remedies = false;
+    mst_pool_choose(t.engine, t.entity, pool);
+    (void)explain_in_pool(t, now_ns, &e, calls);
+    t.engine->evals.asks = asks;
+    return e;
+}
+
+/* Explains the job in the first pool in which it fits, else in the best one that admits it. */
+static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
+                    struct mst_effects *calls)
+{
+    const struct mst_cluster *c = mst_engine_cluster(t.engine);
+    if (mst_ref_is_group(t.entity))
+        t.entity = mst_group_ref(c, mst_group_root(c, t.entity.row));
+    const struct mst_pool_list possible = mst_possible_pools(t.engine, t.entity);
+    const mst_pool_explanations pools = {
+        MST_NEW_N(t.arena, struct mst_pool_explanation, possible.n), possible.n
+    };
+    uint32_t best = possible.n ? mst_open_pools(t.engine, t.entity).v[0] : MST_POOL_ANY;
+    for (uint32_t i = possible.n; i-- > 0;) {
+        const struct mst_explanation e = look_at_pool(t, now_ns, possible.v[i], calls);
+        pools.v[i] =
+            (struct mst_pool_explanation){ mst_arena_str(t.arena,
+                                                         mst_pool_name(t.engine, possible.v[i])),
+                                           e.cause, e.feasible, e.team.verdict.entitled };
+        best = e.feasible ? possible.v[i] : best;
+    }
+    mst_pool_choose(t.engine, t.entity, best);
+    const bool complete = explain_in_pool(t, now_ns, out, calls);
+    mst_pool_choose(t.engine, t.entity, MST_POOL_ANY);
+    out->team.pools = pools;
+    return complete;
 }
 
 bool mst_explain_with(struct mst_engine *engine, const struct mst_question *q,

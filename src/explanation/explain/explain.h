@@ -85,6 +85,12 @@ struct mst_protected_pods {
     mst_strs pods; /* "ns/name", sorted */
 };
 
+struct mst_pool_explanation {
+    struct mst_str name, cause;
+    bool fits, entitled;
+};
+typedef MST_LIST(struct mst_pool_explanation) mst_pool_explanations;
+
 /* Zero-initialised: no team queue applies. */
 struct mst_team_explanation {
     struct mst_share_verdict verdict;
@@ -95,6 +101,7 @@ struct mst_team_explanation {
     bool shared;
     bool reclaims; /* reclaim is on */
     struct mst_share_position place;
+    mst_pool_explanations pools; /* These are its possible pools, the best first. */
 };
 
 struct mst_explanation {

@@ -5,6 +5,8 @@
  *             of nodes and the generator of ties are put back: looking never changes a decision.
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
+#include "context/context.h"
+#include "cycle/pool_passes.h"
 #include "cycle/preview.h"
 #include "cycle/tree_cycle.h"
 #include "engine/engine.h"
@@ -322,8 +324,9 @@ static void begin(const struct look *l, struct mst_ref entity)
     out->priority = meta.priority;
 }
 
-bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
-                         struct mst_preempt_answer *out, struct mst_effects *calls)
+static bool preempt_in_pool(struct mst_engine *engine, struct mst_ref entity,
+                            struct mst_arena *arena, struct mst_preempt_answer *out,
+                            struct mst_effects *calls)
 {
     const struct mst_share_verdict team = mst_explain_team(engine, entity, arena).verdict;
     struct mst_preview preview;
@@ -348,4 +351,28 @@ bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struc
         out->message = MST_STR(MST_DEVICE_BUDGET_TEXT);
     }
     return mst_preview_end(&preview, calls);
+}
+
+/* As an attempt does, it prefers a pool that needs no victims. That choice asks no extender. */
+bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
+                         struct mst_preempt_answer *out, struct mst_effects *calls)
+{
+    const struct mst_pool_list open = mst_open_pools(engine, entity);
+    struct mst_asks *asks = engine->evals.asks;
+    uint32_t best = open.v[0];
+    bool fits = false;
+    engine->evals.asks = NULL;
+    for (uint32_t i = open.n; open.n > 1 && i-- > 0;) {
+        mst_pool_choose(engine, entity, open.v[i]);
+        (void)preempt_in_pool(engine, entity, arena, out, calls);
+        fits |= out->result == MST_PREEMPT_SCHEDULED;
+        if (fits ? out->result == MST_PREEMPT_SCHEDULED
+                 : out->result == MST_PREEMPT_PREEMPTING && !(open.spared >> i & 1))
+            best = open.v[i];
+    }
+    engine->evals.asks = asks;
+    mst_pool_choose(engine, entity, best);
+    const bool complete = preempt_in_pool(engine, entity, arena, out, calls);
+    mst_pool_choose(engine, entity, MST_POOL_ANY);
+    return complete;
 }

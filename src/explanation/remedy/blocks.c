@@ -86,7 +86,9 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
         uint8_t blocks = of_set[nodes->taint_set[row]];
         if (nodes->unschedulable[row] && rejects(eval, cordon, row))
             blocks |= MST_BLOCK_CORDON;
-        if (rejects(eval, selector, row))
+        if (!mst_class_has_pool_of(mst_advisor_class(a, s->member->pod), nodes, row))
+            blocks |= MST_BLOCK_FINAL;
+        else if (rejects(eval, selector, row))
             blocks |= MST_BLOCK_SELECTOR;
         for (uint32_t i = 0; i < s->usage.amounts.n; i++)
             blocks |= size_block(a, &s->usage.amounts.v[i], row);

@@ -3,6 +3,7 @@
  */
 #include "view/queue_print.h"
 
+#include "share/pools.h"
 #include "view/explain_print.h"
 #include "view/forest.h"
 #include "view/table.h"
@@ -15,7 +16,8 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
     if (!mst_share_is_on(engine))
         return (struct mst_queues_view){ 0 };
     const struct mst_queue_args args = mst_config_queues(config);
-    return (struct mst_queues_view){ args.source, args.reclaim, mst_share_report(engine, arena) };
+    return (struct mst_queues_view){ args.source, args.reclaim, mst_share_report(engine, arena),
+                                     mst_pools_warning(engine, arena) };
 }
 
 /* ---- the table ---- */
@@ -194,6 +196,7 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
     mst_buf_char(out, '\n');
     print_note(report->queues.n ? "the last valid queues apply" : "all jobs are held", MST_STR(""),
                report->error, how.colours, out);
+    print_note("warning", MST_STR(""), view->warning, how.colours, out);
     for (uint32_t i = MST_TEAM_ROOT + 1; i < report->queues.n; i++) {
         const struct mst_share_queue *q = &report->queues.v[i];
         if (!report->queues.v[q->team->parent].team->invalid.n)
@@ -257,6 +260,7 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
     mst_jw_put_nonempty(w, "source", mst_str_of(mst_team_source_name(view->source)));
     mst_jw_put_nonempty(w, "reclaim", mst_str_of(mst_reclaim_mode_name(view->reclaim)));
     mst_jw_put_nonempty(w, "error", report->error);
+    mst_jw_put_nonempty(w, "warning", view->warning);
     mst_jw_put_object(w, "capacity");
     for (uint32_t r = 0; r < report->resources.n; r++) {
         mst_jw_key_str(w, report->resources.v[r].name);
@@ -293,6 +297,33 @@ static void print_standing(const struct mst_team_explanation *t, struct mst_aren
                                                 : "; this job would borrow, so it cannot reclaim");
 }
 
+static void print_pools(const struct mst_team_explanation *t, bool colours, struct mst_buf *out)
+{
+    for (uint32_t i = 0; i < t->pools.n; i++) {
+        const struct mst_pool_explanation *pool = &t->pools.v[i];
+        MST_AUTO(mst_buf) line = { 0 };
+        mst_buf_printf(&line, "%s (%s): %.*s", pool->name.n ? pool->name.p : "\"\"",
+                       pool->entitled ? "entitled" : "would borrow", MST_ARG(pool->cause));
+        mst_explain_label(out, colours, "pool");
+        mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&line));
+        mst_buf_char(out, '\n');
+    }
+}
+
+static void pools_json(mst_pool_explanations pools, struct mst_json_writer *w)
+{
+    mst_jw_put_array(w, "pools");
+    for (uint32_t i = 0; i < pools.n; i++) {
+        mst_jw_object_begin(w);
+        mst_jw_put_str(w, "name", pools.v[i].name);
+        mst_jw_put_bool(w, "fits", pools.v[i].fits);
+        mst_jw_put_bool(w, "entitled", pools.v[i].entitled);
+        mst_jw_put_str(w, "cause", pools.v[i].cause);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 void mst_explanation_queue_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     const struct mst_share_verdict *v = &e->team.verdict;
@@ -310,6 +341,7 @@ void mst_explanation_queue_print(const struct mst_explanation *e, bool colours, 
         mst_buf_printf(out, "%u of %u waiting in this queue\n", e->team.place.position,
                        e->team.place.waiting);
     }
+    print_pools(&e->team, colours, out);
     if (!v->borrowers.n)
         return;
     const mst_strs names = { MST_NEW_N(&arena, struct mst_str, v->borrowers.n), v->borrowers.n };
@@ -374,6 +406,8 @@ void mst_explanation_queue_json(const struct mst_explanation *e, struct mst_json
     }
     if (v->stop)
         stop_json(v, w);
+    if (e->team.pools.n)
+        pools_json(e->team.pools, w);
     mst_jw_put_array(w, "borrowers");
     for (uint32_t i = 0; i < v->borrowers.n; i++) {
         mst_jw_object_begin(w);

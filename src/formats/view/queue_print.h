@@ -13,6 +13,7 @@ struct mst_queues_view {
     mst_team_source source;
     mst_reclaim_mode reclaim;
     struct mst_share_report report;
+    struct mst_str warning;
 };
 struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
                                           const struct mst_config *config, struct mst_arena *arena);

@@ -143,7 +143,7 @@ struct mst_adapter {
     bool has_phase;
     const char *protection;         /* names its marker for non-preemptible pods */
     const char *label, *annotation; /* either marks a pod as a possible member */
-    const char *reads[2];           /* prefixes of the other annotations it needs */
+    const char *reads[3];           /* prefixes of the other annotations it needs */
     /* The name of the pod's gang, or an empty span. NULL: the value of the label or annotation. */
     struct mst_str (*gang_of)(struct mst_syms *syms, const struct mst_gang_member *pod,
                               struct mst_arena *arena);

@@ -7,6 +7,7 @@
 #include "base/time_text.h"
 
 #define GROUP_NAME "pod-group-name"
+#define PER_CONTAINER "nvidia.com/container."
 #define GROUPER_WAIT_NS (10 * MST_NS_PER_S)
 enum { NON_PREEMPTIBLE_PRIORITY = 100, SUBGROUP_DEPTH_MAX = 3 };
 
@@ -57,9 +58,11 @@ static void read_preemption(struct mst_layout *l)
         l->non_preemptible_from = NON_PREEMPTIBLE_PRIORITY;
     else if (mst_str_is(mode, "non-preemptible"))
         l->non_preemptible_from = INT64_MIN;
+    else if (mst_str_is(mode, "semi-preemptible"))
+        mst_layout_note(l, MST_STR("semi-preemptible is treated as preemptible"));
     else if (!mst_str_is(mode, "preemptible"))
         mst_layout_invalid(l, mst_value_get(l->spec, "preemptibility"),
-                           "preemptible or non-preemptible");
+                           "preemptible, semi-preemptible or non-preemptible");
     const struct mst_value *delay = mst_layout_get(l, l->spec, "preemptionDelay", MST_STRING);
     int64_t delay_ns;
     struct mst_err err;
@@ -72,18 +75,24 @@ static void read_preemption(struct mst_layout *l)
         l->never_preempts = mst_layout_before(l, created_s * MST_NS_PER_S + delay_ns);
 }
 
-static void refuse_gpu_sharing(struct mst_layout *l, const char *key)
+static bool shares_gpu(struct mst_str key)
 {
-    for (uint32_t i = 0; i < l->member_count; i++)
-        if (!l->members[i]->bound && mst_meta_annotation(&l->members[i]->meta, key).n)
-            mst_layout_invalid_key(l, l->members[i], key,
+    return mst_str_is(key, "gpu-fraction") || mst_str_is(key, "gpu-memory") ||
+           (mst_str_has_prefix(key, PER_CONTAINER) && mst_str_contains(key, ".gpu-memory."));
+}
+
+static void refuse_gpu_sharing(struct mst_layout *l, const struct mst_gang_member *m)
+{
+    for (uint32_t i = 0; !m->bound && i < m->meta.annotations.n; i++)
+        if (shares_gpu(m->meta.annotations.v[i].key) && m->meta.annotations.v[i].value.n)
+            mst_layout_invalid_key(l, m, mst_arena_str(l->arena, m->meta.annotations.v[i].key).p,
                                    "no GPU sharing, which needs kai-scheduler's binder");
 }
 
 static void lay_out(struct mst_layout *l)
 {
-    refuse_gpu_sharing(l, "gpu-fraction");
-    refuse_gpu_sharing(l, "gpu-memory");
+    for (uint32_t i = 0; i < l->member_count; i++)
+        refuse_gpu_sharing(l, l->members[i]);
     if (!l->object) {
         l->needs_object = mst_meta_annotation(&l->newest->meta, GROUP_NAME).n > 0;
         if (!l->needs_object && mst_layout_before(l, l->seen_ns + GROUPER_WAIT_NS))
@@ -105,7 +114,7 @@ const struct mst_adapter mst_adapter_kai = {
     .kind = MST_KIND_KAI_GROUP,
     .protection = "KAI's preemptibility",
     .annotation = GROUP_NAME,
-    .reads = { "gpu-fraction", "gpu-memory" },
+    .reads = { "gpu-fraction", "gpu-memory", PER_CONTAINER },
     .gang_of = gang_of,
     .lay_out = lay_out,
 };

@@ -17,7 +17,7 @@ static uint32_t readers_of(struct mst_str key)
     for (uint32_t i = 0; i < MST_ADAPTER_OWNER; i++) {
         const struct mst_adapter *adapter = mst_adapter_list[i];
         if (starts_with(key, adapter->annotation) || starts_with(key, adapter->reads[0]) ||
-            starts_with(key, adapter->reads[1]))
+            starts_with(key, adapter->reads[1]) || starts_with(key, adapter->reads[2]))
             readers |= 1u << i;
     }
     return readers;

@@ -202,7 +202,7 @@ static void add_resource(const struct builder *b, uint32_t team, const struct ms
         return;
     }
     if (r == MST_TEAM_NONE) {
-        const struct mst_str name = text_of(b, e->resource);
+        const struct mst_str name = mst_amount_resource(text_of(b, e->resource));
         const size_t skip = strlen(MST_DEVICE_CLASS_PREFIX);
         r = tree->resources.n++;
         tree->resources.v[r].name = e->resource;
@@ -284,6 +284,64 @@ static void add_amounts(const struct builder *b, uint32_t team)
     tree->teams.v[team].amounts = amounts;
 }
 
+/* ---- pools ---- */
+
+static void name_pool(const struct builder *b, uint32_t team, mst_sym pool,
+                      const struct mst_value *at)
+{
+    mst_sym_list *all = &b->tree->pools;
+    const uint32_t i = mst_pool_position(*all, pool);
+    if (i == MST_TEAM_POOLS_MAX)
+        mst_team_fault(b->drafts, draft_of(b, team), at, "%s: the queues name more than %d pools",
+                       quoted(b, pool), MST_TEAM_POOLS_MAX);
+    else if (i == all->n)
+        all->v[all->n++] = pool;
+}
+
+static void check_pooled_amount(const struct builder *b, uint32_t team,
+                                const struct mst_team_entry *e)
+{
+    struct mst_team_tree *tree = b->tree;
+    const struct mst_str name = text_of(b, e->resource);
+    if (!mst_amount_pool(name).p)
+        return;
+    const mst_sym resource = mst_sym_of(tree->syms, mst_amount_resource(name));
+    const uint32_t total = mst_team_resource_find(tree, resource);
+    tree->pools_line = e->at->line;
+    name_pool(b, team, mst_sym_of(tree->syms, mst_amount_pool(name)), e->at);
+    if (e->field == MST_GUARANTEE && total != MST_TEAM_NONE && tree->resources.v[total].guaranteed)
+        mst_team_fault(b->drafts, draft_of(b, team), e->at,
+                       "guarantee[%s]: %s is also guaranteed in total; name a pool in all of its "
+                       "guarantees, or in none",
+                       quoted(b, e->resource), quoted(b, resource));
+}
+
+/* In Volcano, the list of a child replaces that of its parent. */
+static void add_pools(const struct builder *b, uint32_t t)
+{
+    struct mst_team_draft *d = draft_of(b, t);
+    struct mst_team *team = &b->tree->teams.v[t];
+    const struct mst_team *above = &b->tree->teams.v[team->parent];
+    for (uint32_t i = 0; i < d->entries.n; i++)
+        check_pooled_amount(b, t, &d->entries.v[i]);
+    team->lists_pools = d->pools_at || above->lists_pools;
+    team->pools = above->pools;
+    if (!d->pools_at)
+        return;
+    b->tree->pools_line = MST_MAX(d->pools_at->line, 1u);
+    team->pools = (mst_sym_list){ MST_NEW_N(&b->tree->arena, mst_sym, d->pools.n), d->pools.n };
+    for (uint32_t i = 0; i < d->pools.n; i++) {
+        const mst_sym pool = team->pools.v[i] = d->pools.v[i];
+        name_pool(b, t, pool, d->pools_at);
+        if (b->drafts->diags && above->lists_pools &&
+            mst_pool_position(above->pools, pool) == above->pools.n)
+            mst_team_fault(
+                b->drafts, d, d->pools_at,
+                "pools: its parent %s may not use %s; add the pool there, or remove it here",
+                quoted(b, above->name), quoted(b, pool));
+    }
+}
+
 /* ---- access ---- */
 
 /* Each list is walked for its first two leaves only, however many inherit it. */
@@ -327,7 +385,9 @@ struct mst_team_tree *mst_team_tree_build(struct mst_team_drafts *drafts)
     add_resources(&b);
     for (uint32_t team = tree->teams.n; team-- > 0;)
         add_amounts(&b, team);
+    tree->pools.v = MST_NEW_N(&tree->arena, mst_sym, MST_TEAM_POOLS_MAX);
     for (uint32_t t = 1; t < tree->teams.n; t++) {
+        add_pools(&b, t);
         struct mst_team *team = &tree->teams.v[t];
         const struct mst_str own = draft_of(&b, t)->invalid;
         team->invalid =

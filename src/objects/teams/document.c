@@ -10,7 +10,7 @@
 
 static const char *const FIELDS[] = {
     "name",     "parent",     "guarantee",   "unlent", "limit",      "weight",
-    "priority", "minRuntime", "reclaimable", "closed", "namespaces",
+    "priority", "minRuntime", "reclaimable", "closed", "namespaces", "pools",
 };
 
 static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
@@ -31,7 +31,7 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
     else
         mst_team_fault(drafts, draft, key,
                        "unknown field %s; a queue has name, parent, guarantee, unlent, limit, "
-                       "weight, priority, minRuntime, reclaimable, closed and namespaces",
+                       "weight, priority, minRuntime, reclaimable, closed, namespaces and pools",
                        mst_team_quote(drafts, name));
 }
 
@@ -82,6 +82,7 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     (void)mst_team_read_bool(field(drafts, draft, "reclaimable"), &reclaimable);
     (void)mst_team_read_bool(field(drafts, draft, "closed"), &draft->closed);
     read_namespaces(field(drafts, draft, "namespaces"));
+    mst_team_read_pools(field(drafts, draft, "pools"), true);
     draft->protected_ = !reclaimable;
 }
 

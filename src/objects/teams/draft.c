@@ -15,8 +15,10 @@ enum { QUOTED_MAX = 80, FAULT_MAX = 600, IGNORED_MAX = 400 };
 
 void mst_team_drafts_done(struct mst_team_drafts *drafts)
 {
-    for (uint32_t i = 0; i < drafts->list.n; i++)
+    for (uint32_t i = 0; i < drafts->list.n; i++) {
         mst_vec_done(&drafts->list.v[i].entries);
+        mst_vec_done(&drafts->list.v[i].pools);
+    }
     mst_vec_done(&drafts->list);
     mst_arena_done(&drafts->arena);
 }
@@ -165,7 +167,7 @@ bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out)
 static void read_amount(struct mst_team_input in, struct mst_str resource, mst_team_field field)
 {
     struct mst_quantity q = { 0 };
-    const mst_resource_class class = mst_resource_classify(resource);
+    const mst_resource_class class = mst_resource_classify(mst_amount_resource(resource));
     const mst_nano unit = class == MST_RESOURCE_CPU ? 1000000 : 1000000000;
     const bool counted = class != MST_RESOURCE_CPU && class != MST_RESOURCE_MEMORY &&
                          class != MST_RESOURCE_EPHEMERAL;
@@ -187,7 +189,11 @@ void mst_team_read_amounts(struct mst_team_input in, mst_team_field field)
         const char *path = mst_arena_printf(&in.drafts->arena, "%s[%s]", in.field,
                                             mst_team_quote(in.drafts, resource))
                                .p;
-        if (mst_team_resource_ok(resource))
+        const struct mst_str pool = mst_amount_pool(resource);
+        if (in.drafts->diags && pool.n && !mst_name_ok(MST_NAME_LABEL_VALUE, pool))
+            mst_team_fault(in.drafts, in.draft, key,
+                           "%s: expected a value of the nodes' poolLabel after \"@\"", path);
+        else if (mst_team_resource_ok(in.drafts->diags ? mst_amount_resource(resource) : resource))
             read_amount((struct mst_team_input){ in.drafts, in.draft, path, key + 1 }, resource,
                         field);
         else if (in.drafts->diags)
@@ -209,4 +215,27 @@ void mst_team_add_namespace(struct mst_team_input in, struct mst_str name)
         mst_team_fault(in.drafts, in.draft, in.value,
                        "%s: expected a namespace's name or \"*\", got %s", in.field,
                        mst_team_quote(in.drafts, name));
+}
+
+void mst_team_read_pools(struct mst_team_input in, bool allowed)
+{
+    struct mst_team_draft *d = in.draft;
+    if (!is_given(in) ||
+        !mst_team_expect(in, in.value->type == MST_ARRAY && in.value->n <= MST_TEAM_POOLS_MAX,
+                         "a list of at most 63 pools, such as [H100, T4]"))
+        return;
+    d->pools_at = in.value;
+    MST_EACH_ELEMENT (name, in.value) {
+        if (!mst_team_expect((struct mst_team_input){ in.drafts, d, in.field, name },
+                             is_scalar(name) &&
+                                 mst_name_ok(MST_NAME_LABEL_VALUE, mst_value_str(name)),
+                             "a value of the nodes' poolLabel"))
+            continue;
+        const mst_sym pool = mst_sym_of(in.drafts->syms, mst_value_str(name));
+        const uint32_t at = mst_pool_position((mst_sym_list){ d->pools.v, d->pools.n }, pool);
+        if (allowed && at == d->pools.n)
+            mst_vec_push(&d->pools, pool);
+        else if (!allowed && at < d->pools.n)
+            memmove(d->pools.v + at, d->pools.v + at + 1, (--d->pools.n - at) * sizeof(pool));
+    }
 }

@@ -26,6 +26,8 @@ struct mst_team_draft {
     bool protected_, closed;
     bool lists_namespaces, any_namespace;
     mst_sym_list namespaces;
+    const struct mst_value *pools_at; /* It is NULL if the queue lists no pools. */
+    MST_VEC(mst_sym) pools;
     struct mst_str invalid, ignored;
 };
 
@@ -36,6 +38,7 @@ struct mst_team_drafts {
      * subtree, guarantees are cut to limits, and a queue without a list admits every namespace.
      */
     struct mst_diags *diags;
+    bool node_groups; /* The pools are Volcano's node groups. */
     MST_VEC(struct mst_team_draft) list;
     struct mst_arena arena;
 };
@@ -71,6 +74,8 @@ bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out);
 void mst_team_read_amounts(struct mst_team_input in, mst_team_field field);
 /* Adds "*" or a name to draft->namespaces, which must have room. */
 void mst_team_add_namespace(struct mst_team_input in, struct mst_str name);
+/* Appends a list of names to draft->pools, or removes them from it. */
+void mst_team_read_pools(struct mst_team_input in, bool allowed);
 void mst_team_ignore(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
                      struct mst_str what);
 

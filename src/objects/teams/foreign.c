@@ -68,11 +68,28 @@ static void read_volcano_guarantee(struct mst_team_drafts *drafts, struct mst_te
     }
 }
 
+#define GROUPS(kind, strength)                                                                     \
+    "spec.affinity.nodeGroup" kind "." strength "DuringSchedulingIgnoredDuringExecution"
+
+static void read_node_groups(struct mst_team_drafts *drafts, struct mst_team_draft *draft)
+{
+    if (!drafts->node_groups && mst_value_at(draft->at, "spec.affinity"))
+        mst_team_ignore(drafts, draft,
+                        MST_STR("spec.affinity (unless poolLabel is " MST_LABEL_NODE_GROUP ")"));
+    if (!drafts->node_groups || !has_object(field(drafts, draft, "spec.affinity")))
+        return;
+    mst_team_read_pools(field(drafts, draft, GROUPS("Affinity", "required")), true);
+    mst_team_read_pools(field(drafts, draft, GROUPS("Affinity", "preferred")), true);
+    mst_team_read_pools(field(drafts, draft, GROUPS("AntiAffinity", "required")), false);
+    /* The groups that the queue prefers to avoid move to the end. */
+    mst_team_read_pools(field(drafts, draft, GROUPS("AntiAffinity", "preferred")), false);
+    mst_team_read_pools(field(drafts, draft, GROUPS("AntiAffinity", "preferred")), true);
+}
+
 void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
                            const struct mst_value *queue)
 {
-    static const char *const unsupported[] = { "spec.affinity", "spec.extendClusters",
-                                               "spec.type" };
+    static const char *const unsupported[] = { "spec.extendClusters", "spec.type" };
     if (mst_str_is(name, "root"))
         return;
     struct mst_team_draft *draft = mst_team_draft_add(drafts, name, queue);
@@ -92,6 +109,7 @@ void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
     (void)mst_team_read_priority(field(drafts, draft, "spec.priority"));
     (void)mst_team_read_bool(field(drafts, draft, "spec.reclaimable"), &reclaimable);
     draft->protected_ = !reclaimable;
+    read_node_groups(drafts, draft);
     for (size_t i = 0; i < MST_COUNT(unsupported); i++)
         if (mst_value_at(queue, unsupported[i]))
             mst_team_ignore(drafts, draft, mst_str_of(unsupported[i]));

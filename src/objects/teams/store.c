@@ -32,7 +32,8 @@ struct mst_team_store {
     struct mst_buf error;
     struct mst_buf valid; /* the document of `next`, else of `tree` */
     struct mst_buf copy;  /* the last valid one of some leader */
-    bool has_key;         /* the ConfigMap has MST_QUEUES_KEY */
+    bool lacks_pool_label, node_groups;
+    bool has_key; /* the ConfigMap has MST_QUEUES_KEY */
 };
 
 static struct source_object *object_at(uint64_t value)
@@ -72,6 +73,12 @@ struct mst_team_store *mst_team_store_new(struct mst_syms *syms, mst_team_source
     return store;
 }
 
+void mst_team_store_set_pool_label(struct mst_team_store *store, struct mst_str label)
+{
+    store->lacks_pool_label = !label.n;
+    store->node_groups = mst_str_is(label, MST_LABEL_NODE_GROUP);
+}
+
 static void free_object(struct source_object *o)
 {
     mst_buf_done(&o->name);
@@ -108,6 +115,16 @@ static void warn(struct source_object *o, const char *reason, struct mst_str not
 
 /* ---- the ConfigMap ---- */
 
+void mst_team_store_warn(struct mst_team_store *store, const char *reason, struct mst_str note)
+{
+    uint64_t o;
+    if (store->source != MST_TEAMS_CONFIG_MAP || store->error.n ||
+        !mst_map_get(&store->objects, MST_STR(MST_QUEUES_NAME), &o))
+        return;
+    warn(object_at(o), reason, note);
+    store->warning_at = 0;
+}
+
 static void describe_errors(struct mst_team_store *store, const struct mst_diags *diags)
 {
     const struct mst_diag *first = &diags->list.v[0];
@@ -125,6 +142,12 @@ static bool adopt(struct mst_team_store *store, struct mst_str document, struct 
     struct mst_team_tree *tree = mst_team_document_read(store->syms, document, diags);
     if (!tree)
         return false;
+    if (tree->pools_line && store->lacks_pool_label) {
+        mst_diag_add_at(diags, MST_DIAG_ERROR, tree->pools_line, 1,
+                        "pools need the argument queues.poolLabel, such as nvidia.com/gpu.product");
+        mst_team_tree_free(tree);
+        return false;
+    }
     mst_team_tree_free(store->next);
     store->next = tree;
     mst_buf_set(&store->valid, document);
@@ -194,12 +217,19 @@ static void write_queue(const struct mst_foreign_group *queue, struct mst_buf *o
 }
 
 static void add_draft(const struct mst_team_store *store, struct mst_team_drafts *drafts,
-                      const struct source_object *o)
+                      struct source_object *o)
 {
     const struct mst_value *queue = NULL;
     struct mst_err err;
     if (mst_json_parse(mst_buf_span(&o->text), NULL, &drafts->arena, NULL, &queue, &err))
         return; /* nested too deeply: its jobs are held, as if it did not exist */
+    const struct mst_value *capability = mst_value_at(queue, "spec.capability");
+    if (store->source == MST_TEAMS_VOLCANO && mst_str_is(mst_buf_span(&o->name), "root"))
+        warn(o, "QueuePartlySupported",
+             mst_str_of(capability && capability->n
+                            ? "queue \"root\": ignored: spec.capability; set it on a queue between "
+                              "root and the others"
+                            : ""));
     if (store->source == MST_TEAMS_VOLCANO)
         mst_team_read_volcano(drafts, mst_buf_span(&o->name), queue);
     else
@@ -228,7 +258,7 @@ static void warn_of_drafts(const struct mst_team_store *store, struct mst_team_d
 
 static struct mst_team_tree *build_foreign(struct mst_team_store *store)
 {
-    MST_AUTO(mst_team_drafts) drafts = { .syms = store->syms };
+    MST_AUTO(mst_team_drafts) drafts = { .syms = store->syms, .node_groups = store->node_groups };
     const struct mst_map_entry *e;
     const uint32_t count = mst_map_count(&store->objects);
     store->error.n = 0;

@@ -11,6 +11,8 @@
 struct mst_team_store;
 struct mst_team_store *mst_team_store_new(struct mst_syms *syms, mst_team_source source);
 void mst_team_store_free(struct mst_team_store *store);
+/* Precedes the first object. With an empty label, a document that uses pools is invalid. */
+void mst_team_store_set_pool_label(struct mst_team_store *store, struct mst_str label);
 
 /* The kind of the source's objects; MST_KIND_UNKNOWN for MST_TEAMS_OFF. */
 mst_kind mst_team_source_kind(mst_team_source source);
@@ -50,6 +52,8 @@ struct mst_team_warning {
     struct mst_str name, uid, note;
     const char *reason;
 };
+/* Adds a warning about a valid ConfigMap, unless it is empty or repeats the last one. */
+void mst_team_store_warn(struct mst_team_store *store, const char *reason, struct mst_str note);
 /* Takes the next warning that has not been returned yet. */
 bool mst_team_store_next_warning(struct mst_team_store *store, struct mst_team_warning *out);
 

@@ -46,6 +46,28 @@ bool mst_team_resource_ok(struct mst_str name)
            !memmem(name.p, name.n, capacity, strlen(capacity));
 }
 
+struct mst_str mst_amount_resource(struct mst_str name)
+{
+    const char *at = name.n ? memchr(name.p, '@', name.n) : NULL;
+    return (struct mst_str){ name.p, at ? (size_t)(at - name.p) : name.n };
+}
+
+struct mst_str mst_amount_pool(struct mst_str name)
+{
+    const size_t skip = mst_amount_resource(name).n + 1;
+    if (skip > name.n)
+        return MST_STR_NONE;
+    return (struct mst_str){ name.p + skip, name.n - skip };
+}
+
+uint32_t mst_pool_position(mst_sym_list pools, mst_sym pool)
+{
+    uint32_t i = 0;
+    while (i < pools.n && pools.v[i] != pool)
+        i++;
+    return i;
+}
+
 /* ---- access ---- */
 
 static bool is_set(mst_sym name)
@@ -128,6 +150,7 @@ struct mst_str mst_team_hold_text(const struct mst_team_tree *tree, struct mst_t
     const char *ns = mst_team_quote(&scratch, mst_sym_str(tree->syms, request.ns));
     const char *by = choice.wanted == request.named ? "" : ", which the namespace's label names,";
     switch (choice.hold) {
+    case MST_TEAM_NO_POOL: /* Its text depends on the nodes. */
     case MST_TEAM_ADMITTED: break;
     case MST_TEAM_MISSING:
         return mst_arena_printf(arena, "queue %s%s does not exist; create it, or name another",

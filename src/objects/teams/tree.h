@@ -18,6 +18,7 @@
 #define MST_LABEL_QUEUE "scheduling.muster/queue"
 /* On a foreign Queue: who may submit to it. */
 #define MST_ANN_NAMESPACES "scheduling.muster/namespaces"
+#define MST_LABEL_NODE_GROUP "volcano.sh/nodegroup-name"
 #define MST_TEAM_DEFAULT "default"
 #define MST_DEVICE_CLASS_PREFIX "deviceclass/"
 #define MST_TEAM_RESOURCES                                                                         \
@@ -32,6 +33,7 @@ enum {
     MST_TEAMS_MAX = 10000,
     MST_TEAM_DEPTH_MAX = 16, /* of a leaf; the cluster has depth 0 */
     MST_TEAM_RESOURCES_MAX = 64,
+    MST_TEAM_POOLS_MAX = 63,
     MST_TEAM_WEIGHT_ONE = 1000, /* weights are in thousandths */
     MST_TEAM_WEIGHT_MAX = 1000000 * MST_TEAM_WEIGHT_ONE,
 };
@@ -44,7 +46,7 @@ typedef enum {
 } mst_team_source;
 
 struct mst_team_resource {
-    mst_sym name;         /* "cpu", "nvidia.com/gpu", "deviceclass/NAME" */
+    mst_sym name;         /* "cpu", "nvidia.com/gpu", "deviceclass/NAME"; each may end in "@POOL" */
     mst_sym device_class; /* NAME, or MST_SYM_NONE */
     bool guaranteed;      /* some guarantee names it, so it is shared by default */
 };
@@ -71,6 +73,8 @@ struct mst_team {
     bool closed;             /* it or an ancestor */
     bool any_namespace;      /* "*", or a foreign Queue that has no list */
     mst_sym_list namespaces; /* its own, or inherited; without "*" */
+    bool lists_pools;        /* Otherwise it may use all nodes. */
+    mst_sym_list pools;      /* They are its own or inherited, and the best comes first. */
     struct mst_str invalid;  /* why it or an ancestor is invalid; absent: neither is */
     struct mst_str ignored;  /* the fields of its object that have no effect, or absent */
 };
@@ -79,6 +83,8 @@ struct mst_team_tree {
     struct mst_syms *syms;
     MST_LIST(struct mst_team) teams;
     MST_LIST(struct mst_team_resource) resources; /* all that some team names, by name */
+    mst_sym_list pools;                           /* Some team names each of these. */
+    uint32_t pools_line;                          /* This line uses pools; it is 0 if none does. */
     uint32_t fallback;                            /* the leaf of namespaces without a team */
     bool fallback_open;                           /* it has no list of namespaces */
     struct mst_map by_name, by_namespace;         /* private */
@@ -103,6 +109,11 @@ uint32_t mst_team_find(const struct mst_team_tree *tree, mst_sym name);
 uint32_t mst_team_resource_find(const struct mst_team_tree *tree, mst_sym name);
 /* Whether a queue may name this resource. */
 bool mst_team_resource_ok(struct mst_str name);
+/* Both return a part of RESOURCE@POOL. Without the "@", the pool is an absent span. */
+struct mst_str mst_amount_resource(struct mst_str name);
+struct mst_str mst_amount_pool(struct mst_str name);
+/* Returns the length of the list if the pool is not in it. */
+uint32_t mst_pool_position(mst_sym_list pools, mst_sym pool);
 
 /* ---- access ---- */
 
@@ -119,7 +130,8 @@ typedef enum {
     MST_TEAM_FORBIDDEN,
     MST_TEAM_AMBIGUOUS, /* it names none, and several leaves list its namespace */
     MST_TEAM_INVALID,
-    MST_TEAM_CLOSED, /* holds only jobs that have not started */
+    MST_TEAM_CLOSED,  /* holds only jobs that have not started */
+    MST_TEAM_NO_POOL, /* The job selects only nodes outside the pools of its queue. */
 } mst_team_hold;
 
 struct mst_team_choice {

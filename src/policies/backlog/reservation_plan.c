@@ -16,6 +16,7 @@
 #include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "context/work.h"
+#include "cycle/pool_passes.h"
 #include "dra/binding.h"
 #include "placement/domains.h"
 #include "placement/probe.h"
@@ -498,10 +499,24 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
 static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                 bool partial, struct mst_start_plan *out)
 {
-    struct mst_plan_trial trial;
-    mst_plan_trial_begin(&trial, engine, w, alone);
-    const struct mst_str reason = plan_in(&trial, w, partial, out);
-    mst_plan_trial_end(&trial);
+    const struct mst_pool_list pools = mst_open_pools(engine, w->entity);
+    struct mst_str reason = MST_STR_NONE;
+    *out = (struct mst_start_plan){ 0 };
+    for (uint32_t i = 0; i < pools.n; i++) {
+        struct mst_plan_trial trial;
+        struct mst_start_plan plan;
+        mst_pool_choose(engine, w->entity, pools.v[i]);
+        mst_plan_trial_begin(&trial, engine, w, alone);
+        reason = plan_in(&trial, w, partial, &plan);
+        mst_plan_trial_end(&trial);
+        const bool better =
+            !out->holds.n ||
+            (partial ? plan.holds.n > out->holds.n : plan.holds.n && plan.start_ns < out->start_ns);
+        mst_vec_done(better ? &out->holds : &plan.holds);
+        if (better)
+            *out = plan;
+    }
+    mst_pool_choose(engine, w->entity, MST_POOL_ANY);
     return reason;
 }
 

@@ -7,6 +7,7 @@
 #include "cluster/budgets.h"
 #include "consolidate/consolidate_internal.h"
 #include "queue/queue_backlog.h"
+#include "share/pools.h"
 #include "share/report.h"
 
 #define HOUR_NS (3600 * MST_NS_PER_S)
@@ -76,20 +77,28 @@ static int64_t consider(struct mst_engine *engine, struct mst_ref entity)
                                           allowance(engine, options), &s->workloads };
     if (!rules.pods_max)
         return look_steps;
-    /* The queue may admit it for the sake of victims, but a move makes no room under a limit. */
-    if (mst_share_verdict(engine, entity, &arena).stop != MST_STOP_NONE)
-        return look_steps;
-    struct mst_preview preview;
-    struct mst_effects calls = { 0 };
-    mst_preview_begin(&preview, engine, entity);
-    const struct mst_move_plan plan = mst_plan_moves(&preview, &rules, &arena);
-    const bool complete = mst_preview_end(&preview, &calls);
-    mst_assert(complete);
-    mst_effects_done(&calls);
-    retry_at(s, plan.retry_ns);
+    const struct mst_pool_list pools = mst_open_pools(engine, entity);
+    struct mst_move_plan plan = { 0 };
+    int64_t steps = look_steps;
+    for (uint32_t i = 0; i < pools.n && !plan.moves.n; i++) {
+        mst_pool_choose(engine, entity, pools.v[i]);
+        /* The queue may admit it because of victims, but a move makes no room under a limit. */
+        if (mst_share_verdict(engine, entity, &arena).stop != MST_STOP_NONE)
+            continue;
+        struct mst_preview preview;
+        struct mst_effects calls = { 0 };
+        mst_preview_begin(&preview, engine, entity);
+        plan = mst_plan_moves(&preview, &rules, &arena);
+        const bool complete = mst_preview_end(&preview, &calls);
+        mst_assert(complete);
+        mst_effects_done(&calls);
+        retry_at(s, plan.retry_ns);
+        steps += plan.steps;
+    }
+    mst_pool_choose(engine, entity, MST_POOL_ANY);
     if (plan.moves.n)
         mst_move_begin(engine, entity, &plan);
-    return look_steps + plan.steps;
+    return steps;
 }
 
 static uint64_t budget_generation(const struct mst_engine *engine)

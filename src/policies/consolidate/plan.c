@@ -10,6 +10,7 @@
 #include "cluster/movable.h"
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
+#include "share/pools.h"
 
 enum { STEPS_MAX = 200000, PLACEMENT_STEPS = 20000, DOMAINS_MAX = 4 };
 
@@ -167,8 +168,11 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     /* Team queues would remember these pods as pending; priority judges nominations instead. */
     const struct mst_victim_rule *rule = m->cluster->victim_rule;
     m->cluster->victim_rule = NULL;
-    for (uint32_t i = 0; i < pods.n; i++)
+    uint32_t *classes = MST_NEW_N(m->placer.arena, uint32_t, pods.n);
+    for (uint32_t i = 0; i < pods.n; i++) {
+        classes[i] = mst_pool_keep(m->engine, pods.v[i]);
         mst_movable_set_pending(m->cluster, pods.v[i], true);
+    }
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     bool fit = true;
     for (uint32_t i = 0; i < units.n && fit; i++) {
@@ -181,8 +185,11 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     for (uint32_t i = 0; i < pods.n && fit && rule; i++) /* It may bind the replacement. */
         fit = !passes_nominee(m->cluster, pods.v[i]);
     mst_placer_rollback(&m->placer, everywhere, savepoint);
-    for (uint32_t i = 0; i < pods.n; i++)
+    for (uint32_t i = 0; i < pods.n; i++) {
         mst_movable_set_pending(m->cluster, pods.v[i], false);
+        if (classes[i] != MST_ROW_NONE)
+            mst_class_restore(m->cluster, pods.v[i], classes[i]);
+    }
     m->cluster->victim_rule = rule;
     return fit;
 }

@@ -16,11 +16,22 @@ bool mst_node_is_open(const struct mst_share *s, uint32_t row)
             !mst_map_has(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row])));
 }
 
+bool mst_node_is_unready(const struct mst_share *s, uint32_t row)
+{
+    uint64_t unready;
+    return row != MST_ROW_NONE &&
+           mst_map_get(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row]), &unready) &&
+           unready;
+}
+
 static void note_pods(struct mst_share *s, uint32_t row)
 {
     const struct mst_cluster *c = &s->engine->cluster;
     for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].node_next)
+        mst_group_log_add(&s->journal.pods, pod);
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].nominated_next)
         mst_group_log_add(&s->journal.pods, pod);
     s->devices_changed = true;
 }
@@ -51,9 +62,10 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
 {
     const struct mst_condition *ready = mst_condition_find(&node->conditions, "Ready");
     const mst_sym name = s->engine->cluster.nodes.name[row];
-    const bool closed = node->unschedulable || (ready && !mst_str_is(ready->status, "True"));
-    const bool flipped = closed ? mst_map_set(&s->closed_nodes, KEY(name), 0)
-                                : mst_map_delete(&s->closed_nodes, KEY(name));
+    const bool unready = ready && !mst_str_is(ready->status, "True");
+    bool flipped = mst_pools_note_node(s, row, true) || unready != mst_node_is_unready(s, row);
+    flipped |= node->unschedulable || unready ? mst_map_set(&s->closed_nodes, KEY(name), unready)
+                                              : mst_map_delete(&s->closed_nodes, KEY(name));
     if (added || flipped)
         note_pods(s, row);
     if (note_amounts(s, row) || added || flipped ||
@@ -63,33 +75,102 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
 
 void mst_capacity_node_removed(struct mst_share *s, uint32_t row)
 {
+    (void)mst_pools_note_node(s, row, false);
     (void)mst_map_delete(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row]));
     (void)mst_map_delete(&s->node_amounts, KEY(s->engine->cluster.nodes.name[row]));
     note_pods(s, row);
     s->stale = s->nodes_changed = true;
 }
 
+/* KAI counts a MIG device as one GPU for each of its compute slices: 3 for mig-3g.20gb. */
+static int64_t gpus_in(const struct mst_share *s, mst_sym resource)
+{
+    static const char mig[] = "nvidia.com/mig-";
+    const size_t at = strlen(mig);
+    const struct mst_str name = mst_sym_str(s->engine->syms, resource);
+    if (mst_str_has_prefix(name, mig) && name.n > at + 1 && name.p[at] >= '1' &&
+        name.p[at] <= '9' && name.p[at + 1] == 'g')
+        return name.p[at] - '0';
+    const mst_sym provider = mst_devices_provider(s->engine->cluster.devices, resource);
+    for (uint32_t i = 0; i < s->gpu_classes.n; i++)
+        if (s->gpu_classes.v[i] == provider)
+            return 1;
+    return mst_str_is(name, "nvidia.com/gpu") || mst_str_is(name, "amd.com/gpu");
+}
+
+int64_t mst_counter_weight(const struct mst_share *s, const struct mst_team_counter *counter,
+                           mst_sym resource)
+{
+    if (counter->all_gpus)
+        return gpus_in(s, resource);
+    if (counter->device_class == MST_SYM_NONE)
+        return resource == counter->resource;
+    return mst_devices_provider(s->engine->cluster.devices, resource) == counter->device_class;
+}
+
+mst_sym_list mst_counter_classes(const struct mst_share *s, const struct mst_team_counter *counter)
+{
+    if (counter->all_gpus)
+        return (mst_sym_list){ s->gpu_classes.v, s->gpu_classes.n };
+    return (mst_sym_list){ (mst_sym *)&counter->device_class,
+                           counter->device_class != MST_SYM_NONE };
+}
+
+/* Returns what each node has of the counter apart from devices. It resets the scratch arena. */
+static const int64_t *allocatable_of(struct mst_share *s, const struct mst_team_counter *of)
+{
+    const struct mst_nodes *nodes = &s->engine->cluster.nodes;
+    const uint32_t column = of->resource == MST_SYM_NONE
+                                ? (uint32_t)MST_RES_NONE
+                                : mst_nodes_resource_find(nodes, of->resource);
+    mst_arena_reset(&s->scratch);
+    if (of->resource == s->pods_name)
+        return nodes->pods_allowed;
+    int64_t *amounts = MST_NEW_N(&s->scratch, int64_t, nodes->count);
+    for (uint32_t r = 0; r < nodes->resource_count; r++) {
+        const int64_t weight = r == column    ? 1
+                               : of->all_gpus ? gpus_in(s, nodes->resource_name[r])
+                                              : 0;
+        for (uint32_t row = 0; weight && row < nodes->count; row++)
+            if (nodes->allocatable[r][row] > 0)
+                amounts[row] += weight * MST_MIN(nodes->allocatable[r][row], NODE_AMOUNT_MAX);
+    }
+    return amounts;
+}
+
+uint64_t mst_pools_offering(struct mst_share *s, const struct mst_team_counter *counter)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const int64_t *amounts = allocatable_of(s, counter);
+    const mst_sym_list classes = mst_counter_classes(s, counter);
+    bool *rows = MST_NEW_N(&s->scratch, bool, c->nodes.count);
+    uint64_t pools = 0;
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        pools |= amounts[row] > 0 ? mst_pool_of_node(s, row) : 0;
+    for (uint64_t rest = classes.n ? s->pools.present & ~pools : 0; rest; rest &= rest - 1) {
+        const uint64_t pool = rest & -rest;
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            rows[row] = mst_pool_of_node(s, row) == pool;
+        pools |= mst_devices_total(c->devices, classes, rows) ? pool : 0;
+    }
+    return pools;
+}
+
 void mst_supply_count(struct mst_share *s, uint32_t counter, bool devices, struct mst_supply *out)
 {
     struct mst_cluster *c = &s->engine->cluster;
     const struct mst_team_counter *of = &s->ledger.counters.v[counter];
-    const uint32_t column = of->resource == MST_SYM_NONE
-                                ? (uint32_t)MST_RES_NONE
-                                : mst_nodes_resource_find(&c->nodes, of->resource);
-    const int64_t *amounts = of->resource == s->pods_name ? c->nodes.pods_allowed
-                             : column == MST_RES_NONE     ? NULL
-                                                          : c->nodes.allocatable[column];
-    mst_arena_reset(&s->scratch);
+    const int64_t *amounts = allocatable_of(s, of);
     bool *by_driver = MST_NEW_N(&s->scratch, bool, c->nodes.count); /* and not by a device plugin */
     out->nodes = 0;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
-        if (!mst_node_is_open(s, row))
+        if (!mst_node_is_open(s, row) || (of->pool && of->pool != mst_pool_of_node(s, row)))
             continue;
-        by_driver[row] = !amounts || amounts[row] <= 0;
+        by_driver[row] = amounts[row] <= 0;
         out->nodes += by_driver[row] ? 0 : MST_MIN(amounts[row], NODE_AMOUNT_MAX);
     }
-    if (devices && of->device_class != MST_SYM_NONE)
-        out->devices = mst_devices_total(c->devices, of->device_class, by_driver);
+    if (devices)
+        out->devices = mst_devices_total(c->devices, mst_counter_classes(s, of), by_driver);
 }
 
 static void recount_jobs(struct mst_share *s)

@@ -118,12 +118,39 @@ struct mst_stop mst_amounts_stop(struct mst_share *s, uint32_t slot, const int64
                asked);
 }
 
-struct mst_stop mst_job_stop(struct mst_share *s, uint32_t slot)
+struct mst_stop mst_job_stop_in_view(struct mst_share *s, uint32_t slot)
 {
     struct test t = {
         .s = s, .slot = slot, .job = mst_pending_job(s, slot), .weighs_victims = true
     };
     return t.job ? run(&t, t.job->next, t.job->next) : t.stop;
+}
+
+/* The lower it is, the sooner the job can start. */
+static int severity(struct mst_stop stop)
+{
+    return stop.kind == MST_STOP_NONE ? 0
+           : stop.may_evict           ? 1
+           : stop.passing             ? 2
+                                      : 3 + is_final(stop.kind);
+}
+
+struct mst_stop mst_job_stop(struct mst_share *s, uint32_t slot)
+{
+    struct mst_stop best = mst_job_stop_in_view(s, slot);
+    const struct mst_share_job *job = mst_pending_job(s, slot);
+    if (!job || !job->pools || s->pools.chosen == slot + 1)
+        return best;
+    const struct mst_pool_list options = job->pools->options;
+    const uint64_t view = job->pools->view;
+    for (uint32_t i = 0; options.n > 1 && i < options.n && severity(best); i++) {
+        mst_pools_view(s, slot, MST_POOL_BIT(options.v[i]));
+        const struct mst_stop stop = mst_job_stop_in_view(s, slot);
+        if (!i || severity(stop) < severity(best))
+            best = stop;
+    }
+    mst_pools_view(s, slot, view);
+    return best;
 }
 
 bool mst_job_is_admitted(struct mst_share *s, uint32_t slot)

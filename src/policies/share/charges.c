@@ -71,15 +71,26 @@ static bool is_node_agent(const struct mst_share *s, uint32_t pod)
     return choice.leaf == tree->fallback && choice.hold != MST_TEAM_AMBIGUOUS;
 }
 
+static bool is_exempt_namespace(const struct mst_share *s, mst_sym ns)
+{
+    if (s->ledger.args.exempt_namespaces)
+        MST_EACH_ELEMENT (name, s->ledger.args.exempt_namespaces)
+            if (mst_str_eq(mst_value_str(name), mst_sym_str(s->engine->syms, ns)))
+                return true;
+    return false;
+}
+
 mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
-    if (p->for_restart && p->stands_for == MST_ROW_NONE && p->priority <= MST_USER_PRIORITY_MAX)
+    if (p->for_restart && p->stands_for == MST_ROW_NONE && p->priority <= MST_USER_PRIORITY_MAX &&
+        !is_exempt_namespace(s, p->ns))
         return MST_CHARGE_NOMINATED; /* Once its replacement exists, that is charged instead. */
     if (!p->live || p->stand_in || p->succeeded || (leaving && !placed))
         return MST_CHARGE_NONE;
-    if (!p->known_profile || is_node_agent(s, pod) || (pod < s->pods.n && s->pods.v[pod].critical))
+    if (!p->known_profile || is_node_agent(s, pod) || is_exempt_namespace(s, p->ns) ||
+        (pod < s->pods.n && s->pods.v[pod].critical))
         return MST_CHARGE_EXEMPT;
     if (placed)
         return leaving ? MST_CHARGE_TERMINATING : MST_CHARGE_RUNNING;
@@ -91,18 +102,26 @@ void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, 
 {
     const struct mst_cluster *c = &s->engine->cluster;
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
+    const uint64_t pools = s->pools.on ? mst_pools_of_pod(s, pod, in_trial) : 0;
+    /* No kubelet will confirm its end. On a ready node it may still run, and so it counts. */
+    if (pod < s->pods.n && s->pods.v[pod].prospect == MST_GONE_OVERDUE &&
+        mst_node_is_unready(s, c->pods.v[pod].node)) {
+        memset(out, 0, s->ledger.counters.n * sizeof(*out));
+        return;
+    }
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         const struct mst_team_counter *counter = &s->ledger.counters.v[r];
-        const bool has_class = counter->device_class != MST_SYM_NONE;
-        int64_t sum = has_class
-                          ? mst_devices_charged(c->devices, counter->device_class, pod, in_trial)
-                          : counter->resource == s->pods_name;
-        for (uint32_t i = 0; i < usage->amounts.n; i++) {
-            const struct mst_amount *a = &usage->amounts.v[i];
-            if (has_class ? mst_devices_provider(c->devices, a->name) == counter->device_class
-                          : a->name == counter->resource)
-                sum += MST_MIN(a->amount, MST_POD_AMOUNT_MAX);
+        if (counter->pool) {
+            out[r] = counter->pool & pools ? out[counter->total] : 0;
+            continue;
         }
+        const mst_sym_list classes = mst_counter_classes(s, counter);
+        int64_t sum = counter->resource == s->pods_name;
+        for (uint32_t i = 0; i < classes.n; i++)
+            sum += mst_devices_charged(c->devices, classes.v[i], pod, in_trial);
+        for (uint32_t i = 0; i < usage->amounts.n; i++)
+            sum += mst_counter_weight(s, counter, usage->amounts.v[i].name) *
+                   MST_MIN(usage->amounts.v[i].amount, MST_POD_AMOUNT_MAX);
         out[r] = MST_MIN(sum, MST_POD_AMOUNT_MAX);
     }
 }
@@ -130,10 +149,11 @@ static void note_pod(void *ctx, uint32_t pod)
 
 void mst_note_sharers(struct mst_share *s, uint32_t pod)
 {
-    for (uint32_t r = 0; s->has_classes && r < s->ledger.counters.n; r++)
-        if (s->ledger.counters.v[r].device_class != MST_SYM_NONE)
-            mst_devices_sharers(s->engine->cluster.devices, s->ledger.counters.v[r].device_class,
-                                pod, note_pod, s);
+    for (uint32_t r = 0; s->has_classes && r < s->ledger.counters.n; r++) {
+        const mst_sym_list classes = mst_counter_classes(s, &s->ledger.counters.v[r]);
+        for (uint32_t i = 0; i < classes.n; i++)
+            mst_devices_sharers(s->engine->cluster.devices, classes.v[i], pod, note_pod, s);
+    }
 }
 
 /* Without its amounts, which another pod can change. */
@@ -142,22 +162,27 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
     const struct mst_cluster *c = &s->engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const mst_charge_state state = mst_charge_state_of(s, pod);
-    const int64_t parts[] = { state,
-                              capacity_sign(s, pod, state),
-                              lingers(s, pod, state),
-                              mst_pod_slot(c, pod),
-                              p->group,
-                              p->priority,
-                              p->non_preemptible | p->never_preempts << 1 | p->lost << 2 |
-                                  (p->gates.n > 0) << 3 | p->deleting << 4 |
-                                  (p->evictions > 0) << 5,
-                              p->started_in,
-                              p->foreign_queue,
-                              s->pods.v[pod].label,
-                              p->runtime.deadline_s,
-                              p->runtime.declared_ns,
-                              (int64_t)mst_hash(p->uid.n ? p->uid.p : "", p->uid.n),
-                              p->ns };
+    const bool selects = s->pools.on && mst_charge_is_pending(state);
+    const int64_t parts[] = {
+        state,
+        selects ? (int64_t)mst_cluster_class(c, p->class_id)->serial : 0,
+        s->pools.on ? p->usage : 0,
+        selects && state == MST_CHARGE_NOMINATED ? (int64_t)mst_pools_of_pod(s, pod, false) : 0,
+        capacity_sign(s, pod, state),
+        lingers(s, pod, state),
+        mst_pod_slot(c, pod),
+        p->group,
+        p->priority,
+        p->non_preemptible | p->never_preempts << 1 | p->lost << 2 | (p->gates.n > 0) << 3 |
+            p->deleting << 4 | (p->evictions > 0) << 5,
+        p->started_in,
+        p->foreign_queue,
+        s->pods.v[pod].label,
+        p->runtime.deadline_s,
+        p->runtime.declared_ns,
+        (int64_t)mst_hash(p->uid.n ? p->uid.p : "", p->uid.n),
+        p->ns
+    };
     return mst_hash(parts, sizeof(parts)) | 1;
 }
 

@@ -245,3 +245,12 @@ bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod)
     }
     return r->displaced.v[unit - r->leaves.v[standing.leaf].list.units.v];
 }
+
+void mst_standing_forget(struct mst_engine *engine, struct mst_ref entity)
+{
+    struct mst_reclaim *r = engine->reclaim;
+    if (mst_entity_slot(entity) < r->standings.n)
+        r->standings.v[mst_entity_slot(entity)] = (struct mst_standing){ 0 };
+    r->job_standing = (struct mst_standing){ 0 };
+    r->asked.generation = 0;
+}

@@ -34,9 +34,6 @@ uint32_t mst_job_next_pod(const struct mst_share *s, uint32_t slot, uint32_t pod
     return is_job ? mst_tree_first_pod(c, row) : (uint32_t)MST_ROW_NONE;
 }
 
-#define EACH_POD(pod, s, slot)                                                                     \
-    for (uint32_t pod = MST_ROW_NONE; (pod = mst_job_next_pod(s, slot, pod)) != MST_ROW_NONE;)
-
 static bool waits(const struct mst_share *s, uint32_t slot)
 {
     const struct mst_queued_group queued =
@@ -90,6 +87,15 @@ static int64_t least_sum(int64_t *v, uint32_t n, int64_t count)
     return sum;
 }
 
+/* A nominated pod is charged in one pool, but may be tried in another. */
+static int64_t amount_in_view(const struct mst_share *s, uint32_t pod, uint32_t r)
+{
+    const struct mst_team_counter *counter = &s->ledger.counters.v[r];
+    if (counter->pool && !(counter->pool & s->pods.v[pod].pools.view))
+        return 0;
+    return mst_ledger_amounts(&s->ledger, pod)[counter->pool ? counter->total : r];
+}
+
 struct least {
     bool satisfied;
     int64_t amount; /* to reach the minimum or, if satisfied, to start more; NEVER: it cannot */
@@ -105,7 +111,7 @@ static struct least least_of_pods(struct mst_share *s, const struct mst_group_ro
         const struct mst_pod_row *p = &c->pods.v[pod];
         const mst_charge_state state = s->ledger.charges.v[pod].state;
         if (mst_charge_is_pending(state))
-            amounts[n++] = mst_ledger_amounts(&s->ledger, pod)[counter];
+            amounts[n++] = amount_in_view(s, pod, counter);
         else if (state == MST_CHARGE_EXEMPT && !p->assigned && !p->assumed)
             amounts[n++] = 0;
     }
@@ -138,7 +144,13 @@ static struct least least_of(struct mst_share *s, uint32_t group, uint32_t count
 static void find_next(struct mst_share *s, uint32_t slot, struct mst_share_job *job)
 {
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
-        job->next[r] = job->pending[r] + job->nominations[r];
+        job->next[r] = job->pending[r] = 0;
+        MST_EACH_JOB_POD (pod, s, slot) {
+            const mst_charge_state state = s->ledger.charges.v[pod].state;
+            const int64_t amount = mst_charge_is_pending(state) ? amount_in_view(s, pod, r) : 0;
+            job->next[r] += amount;
+            job->pending[r] += state == MST_CHARGE_PENDING ? amount : 0;
+        }
         if (!(slot & 1) || !job->waits)
             continue;
         mst_arena_reset(&s->scratch);
@@ -149,21 +161,22 @@ static void find_next(struct mst_share *s, uint32_t slot, struct mst_share_job *
 
 /* ---- demand ---- */
 
-static bool can_ever_start(struct mst_share *s, const struct mst_share_job *job)
+static bool can_ever_start(struct mst_share *s, const struct mst_share_job *job,
+                           const int64_t *next)
 {
     const struct mst_ledger *l = &s->ledger;
     for (uint32_t r = 0; s->teams[job->leaf].bounded && r < l->counters.n; r++)
         MST_EACH_ANCESTOR (team, s, job->leaf)
-            if (job->next[r] > l->accounts[team].of[r].limit)
+            if (next[r] > l->accounts[team].of[r].limit)
                 return false;
     for (uint32_t r = 0; r < l->counters.n; r++) {
-        if (job->next[r] <= l->counters.v[r].capacity)
+        if (next[r] <= l->counters.v[r].capacity)
             continue;
-        s->supplies[r].uncounted_min = MST_MIN(s->supplies[r].uncounted_min, job->next[r]);
+        s->supplies[r].uncounted_min = MST_MIN(s->supplies[r].uncounted_min, next[r]);
         return false;
     }
     for (uint32_t r = 0; r < l->counters.n; r++)
-        s->supplies[r].counted_max = MST_MAX(s->supplies[r].counted_max, job->next[r]);
+        s->supplies[r].counted_max = MST_MAX(s->supplies[r].counted_max, next[r]);
     return true;
 }
 
@@ -177,10 +190,27 @@ static void set_counted(struct mst_share *s, struct mst_share_job *job, bool cou
     mst_group_log_add(&s->changed_leaves, job->leaf);
 }
 
-static bool counts(struct mst_share *s, const struct mst_share_job *job)
+/* A job with options asks for its amounts in each viable pool, and once in total. */
+static bool counts(struct mst_share *s, struct mst_share_job *job)
 {
-    return job->leaf != MST_TEAM_NONE && job->waits && job->hold == MST_TEAM_ADMITTED &&
-           can_ever_start(s, job);
+    struct mst_job_pools *pools = job->pools;
+    const size_t n = s->ledger.counters.n;
+    if (job->leaf == MST_TEAM_NONE || !job->waits || job->hold != MST_TEAM_ADMITTED)
+        return false;
+    if (!pools || !pools->options.n)
+        return can_ever_start(s, job, job->next);
+    set_counted(s, job, false);
+    memset(job->pending, 0, n * sizeof(*job->pending));
+    pools->viable = 0;
+    for (uint32_t i = 0; i < pools->options.n; i++) {
+        const int64_t *next = pools->amounts + 2 * n * i;
+        if (!can_ever_start(s, job, next))
+            continue;
+        pools->viable |= MST_POOL_BIT(pools->options.v[i]);
+        for (uint32_t r = 0; r < n; r++)
+            job->pending[r] = MST_MAX(job->pending[r], next[n + r]);
+    }
+    return pools->viable != 0;
 }
 
 void mst_job_recount(struct mst_share *s, struct mst_share_job *job)
@@ -203,7 +233,7 @@ static void choose_leaf(struct mst_share *s, uint32_t slot, struct mst_share_job
 {
     const struct mst_cluster *c = &s->engine->cluster;
     uint32_t speaker = MST_ROW_NONE, pending = MST_ROW_NONE;
-    EACH_POD (pod, s, slot) {
+    MST_EACH_JOB_POD (pod, s, slot) {
         const mst_charge_state state = mst_charge_state_of(s, pod);
         if (state == MST_CHARGE_NONE || state == MST_CHARGE_EXEMPT)
             continue;
@@ -245,8 +275,8 @@ static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool nominated = s->ledger.charges.v[pod].state == MST_CHARGE_NOMINATED;
-    for (uint32_t r = 0; r < s->ledger.counters.n; r++)
-        (nominated ? job->nominations : job->pending)[r] += mst_ledger_amounts(&s->ledger, pod)[r];
+    for (uint32_t r = 0; nominated && r < s->ledger.counters.n; r++)
+        job->nominations[r] += mst_ledger_amounts(&s->ledger, pod)[r];
     job->nominated |= nominated;
     job->adds_work |= !s->pods.v[pod].replaces;
     job->profile = p->profile;
@@ -268,14 +298,43 @@ static uint64_t shape_of(const struct mst_share *s, uint32_t slot, const struct 
     return mst_hash(parts, sizeof(parts)) | 1;
 }
 
-static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_job *job)
+/* Returns a hash of the options. The last one stays in view. */
+static uint64_t measure_options(struct mst_share *s, uint32_t slot, struct mst_share_job *job)
+{
+    struct mst_job_pools *pools = job->pools;
+    const size_t n = 2 * (size_t)s->ledger.counters.n;
+    for (uint32_t i = 0; i < pools->options.n; i++) {
+        mst_options_show(s, slot, job, MST_POOL_BIT(pools->options.v[i]));
+        find_next(s, slot, job);
+        memcpy(pools->amounts + n * i, job->next, n * sizeof(*job->next));
+    }
+    return pools->key + mst_hash(pools->amounts, n * pools->options.n * sizeof(*job->next));
+}
+
+/* The job keeps the view of `old`, which may be NULL. */
+static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_job *job,
+                         const struct mst_job_pools *old)
 {
     uint64_t pods = 0;
-    EACH_POD (pod, s, slot)
+    MST_EACH_JOB_POD (pod, s, slot)
         if (mst_charge_is_pending(s->ledger.charges.v[pod].state))
             pods += mst_hash_mix(1, add_pending(s, pod, job));
-    find_next(s, slot, job);
+    if (s->pools.on)
+        mst_options_find(s, slot, job);
+    if (job->pools && job->pools->options.n)
+        pods += measure_options(s, slot, job);
+    else
+        find_next(s, slot, job);
     job->shape = shape_of(s, slot, job, pods);
+    if (!job->pools)
+        return;
+    if (old) {
+        job->pools->seen = old->seen;
+        job->pools->resting = old->resting;
+    }
+    mst_options_show(s, slot, job,
+                     s->pools.chosen == slot + 1 && old ? old->view : job->pools->resting);
+    mst_group_log_add(&s->pools.watched, slot);
 }
 
 void mst_units_touch(struct mst_share *s, uint32_t leaf)
@@ -299,10 +358,10 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
                                    .roster_team = old.roster_team,
                                    .roster = old.roster };
     choose_leaf(s, slot, job);
-    EACH_POD (pod, s, slot)
+    MST_EACH_JOB_POD (pod, s, slot)
         mst_pod_recharge(s, pod, job->leaf);
     if (job->next) {
-        read_pending(s, slot, job);
+        read_pending(s, slot, job, old.pools);
         job->pause_ns = old.pause_ns;
         job->spared = old.spared;
         mst_job_recount(s, job);
@@ -321,7 +380,10 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
     if (old.next &&
         (!job->next || job->leaf != old.leaf || job->hold != old.hold || job->wanted != old.wanted))
         mst_group_log_add(&s->requeues, slot);
+    if (old.pools && job->pools && job->pools->reached & ~old.pools->reached)
+        mst_group_log_add(&s->requeues, slot);
     mst_free(old.next);
+    mst_free(old.pools);
     mst_group_log_add(&s->moved_jobs, slot);
 }
 
@@ -331,9 +393,12 @@ void mst_job_check(struct mst_share *s, uint32_t slot)
     struct mst_share_job fresh = { .leaf = MST_TEAM_NONE, .waits = waits(s, slot) };
     choose_leaf(s, slot, &fresh);
     if (fresh.next)
-        read_pending(s, slot, &fresh);
+        read_pending(s, slot, &fresh, job->pools);
     mst_assert(fresh.leaf == job->leaf && fresh.hold == job->hold && fresh.waits == job->waits);
     mst_assert(fresh.running == job->running && fresh.shape == job->shape);
     mst_assert(job->counted == (fresh.next && counts(s, &fresh)));
+    for (uint32_t r = 0; job->counted && r < s->ledger.counters.n; r++)
+        mst_assert(fresh.pending && fresh.pending[r] == job->pending[r]);
     mst_free(fresh.next);
+    mst_free(fresh.pools);
 }

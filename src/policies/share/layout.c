@@ -18,14 +18,19 @@ struct counters {
 static struct mst_team_counter counter_named(const struct mst_share *s, mst_sym name)
 {
     const struct mst_devices *devices = s->engine->cluster.devices;
-    const struct mst_str text = mst_sym_str(s->engine->syms, name);
+    const struct mst_str text = mst_amount_resource(mst_sym_str(s->engine->syms, name));
+    const struct mst_str pool = mst_amount_pool(mst_sym_str(s->engine->syms, name));
     const size_t prefix = strlen(MST_DEVICE_CLASS_PREFIX);
-    struct mst_team_counter counter = { .name = name, .resource = name };
+    struct mst_team_counter counter = { .name = name,
+                                        .resource = mst_sym_of(s->engine->syms, text) };
+    counter.all_gpus = s->ledger.args.source == MST_TEAMS_KAI && mst_str_is(text, "nvidia.com/gpu");
+    if (pool.p)
+        counter.pool = mst_pool_named(s, mst_sym_of(s->engine->syms, pool));
     if (mst_str_has_prefix(text, MST_DEVICE_CLASS_PREFIX))
         counter.device_class =
             mst_sym_of(s->engine->syms, (struct mst_str){ text.p + prefix, text.n - prefix });
     else
-        counter.device_class = mst_devices_provider(devices, name);
+        counter.device_class = mst_devices_provider(devices, counter.resource);
     if (counter.device_class != MST_SYM_NONE)
         counter.resource = mst_devices_provided(devices, counter.device_class);
     return counter;
@@ -35,21 +40,73 @@ static uint32_t index_of(const struct mst_team_counter *v, uint32_t n,
                          struct mst_team_counter counter)
 {
     uint32_t i = 0;
-    while (i < n &&
-           (v[i].resource != counter.resource || v[i].device_class != counter.device_class))
+    while (i < n && (v[i].resource != counter.resource || v[i].pool != counter.pool ||
+                     v[i].device_class != counter.device_class))
         i++;
     return i;
 }
 
-static void add(const struct mst_share *s, struct counters *all, mst_sym name, bool shared)
+static uint32_t put(struct counters *all, struct mst_team_counter counter, bool shared)
 {
-    const struct mst_team_counter counter = counter_named(s, name);
     const uint32_t i = index_of(all->v, all->n, counter);
     if (i == MST_COUNTERS_MAX)
-        return;
+        return i;
     if (i == all->n)
         all->v[all->n++] = counter;
     all->v[i].shared |= shared;
+    return i;
+}
+
+/* Returns the counter of the resource's total, which is the one that gets `shared`. */
+static uint32_t add(const struct mst_share *s, struct counters *all, mst_sym name, bool shared)
+{
+    struct mst_syms *syms = s->engine->syms;
+    struct mst_team_counter counter = counter_named(s, name);
+    const mst_sym resource = mst_sym_of(syms, mst_amount_resource(mst_sym_str(syms, name)));
+    counter.total = put(all, counter_named(s, resource), shared);
+    if (counter.pool)
+        (void)put(all, counter, false);
+    return counter.total;
+}
+
+/* A resource that is guaranteed in one pool is shared in each that has it, and not in total. */
+static void share_by_pool(struct mst_share *s, struct counters *all, uint32_t total)
+{
+    struct mst_team_counter counter = all->v[total];
+    counter.total = total;
+    for (uint64_t rest = s->pools.offering[total]; rest; rest &= rest - 1) {
+        const uint32_t pool = (uint32_t)__builtin_ctzll(rest);
+        counter.pool = MST_POOL_BIT(pool);
+        counter.name =
+            mst_sym_of(s->engine->syms,
+                       mst_arena_printf(&s->scratch, "%.*s@%.*s",
+                                        MST_ARG(mst_sym_str(s->engine->syms, all->v[total].name)),
+                                        MST_ARG(mst_pool_name(s->engine, pool))));
+        (void)put(all, counter, true);
+    }
+    all->v[total].shared = false;
+    for (uint32_t r = total; r < all->n; r++)
+        all->v[r].shared |= all->v[r].pool && all->v[r].total == total;
+}
+
+/* KAI takes a class for one of GPUs if its name says so. Returns whether the list has changed. */
+static bool find_gpu_classes(struct mst_share *s)
+{
+    const struct mst_devices *devices = s->engine->cluster.devices;
+    const mst_sym_list classes = mst_devices_classes(s->engine->cluster.devices, &s->scratch);
+    const mst_sym provider =
+        mst_devices_provider(devices, mst_sym_of_text(s->engine->syms, "nvidia.com/gpu"));
+    const uint64_t before = s->gpu_classes_hash;
+    s->gpu_classes_hash = s->gpu_classes.n = 0;
+    for (uint32_t i = 0; i < classes.n; i++) {
+        if (classes.v[i] != provider &&
+            !mst_str_contains(mst_sym_str(s->engine->syms, classes.v[i]), "gpu"))
+            continue;
+        mst_vec_push(&s->gpu_classes, classes.v[i]);
+        s->gpu_classes_hash +=
+            mst_hash_mix(classes.v[i], mst_devices_provided(devices, classes.v[i]));
+    }
+    return s->gpu_classes_hash != before;
 }
 
 /* CPU, memory, and the extended resources that a node or a class offers. */
@@ -72,20 +129,31 @@ static void add_defaults(const struct mst_share *s, struct counters *all)
             add(s, all, mst_devices_provided(c->devices, classes.v[i]), true);
 }
 
-static void find_counters(const struct mst_share *s, const struct mst_team_tree *tree,
+static void find_counters(struct mst_share *s, const struct mst_team_tree *tree,
                           struct counters *all)
 {
     const struct mst_queue_args *args = &s->ledger.args;
-    bool guaranteed = false;
+    bool guaranteed = false, pooled[MST_COUNTERS_MAX] = { 0 }, by_pool[MST_COUNTERS_MAX] = { 0 };
     for (uint32_t i = 0; i < tree->resources.n; i++) {
         const struct mst_team_resource *r = &tree->resources.v[i];
-        add(s, all, r->name, r->guaranteed && !args->resource_count);
+        const uint32_t total = add(s, all, r->name, r->guaranteed && !args->resource_count);
+        const bool has_pool = counter_named(s, r->name).pool != 0;
+        mst_assert(total < MST_COUNTERS_MAX);
+        pooled[total] |= has_pool;
+        by_pool[total] |= has_pool && r->guaranteed;
         guaranteed |= r->guaranteed;
     }
     for (uint32_t i = 0; i < args->resource_count; i++)
         add(s, all, mst_sym_of(s->engine->syms, args->resources[i]), true);
     if (!guaranteed && !args->resource_count)
         add_defaults(s, all);
+    for (uint32_t r = 0; r < all->n; r++) {
+        const uint64_t offering = pooled[r] ? mst_pools_offering(s, &all->v[r]) : 0;
+        s->pools.nodes_changed |= offering != s->pools.offering[r];
+        s->pools.offering[r] = offering;
+        if (by_pool[r] && all->v[r].shared)
+            share_by_pool(s, all, r);
+    }
 }
 
 static bool has_counters(const struct mst_ledger *l, const struct counters *all)
@@ -171,7 +239,7 @@ static void make_teams(struct mst_share *s)
     s->has_unlent = s->has_classes = false;
     for (uint32_t r = 0; r < n; r++) {
         s->supplies[r].uncounted_min = INT64_MAX;
-        s->has_classes |= l->counters.v[r].device_class != MST_SYM_NONE;
+        s->has_classes |= mst_counter_classes(s, &l->counters.v[r]).n > 0;
     }
     s->held_ns = s->sweep_ns = s->review_ns = INT64_MAX;
     if (l->tree)
@@ -191,8 +259,10 @@ static struct mst_team_state *drop_teams(struct mst_share *s)
         mst_free(s->teams->loads);
         mst_free(s->teams->wants);
     }
-    for (uint32_t slot = 0; slot < s->jobs.n; slot++)
+    for (uint32_t slot = 0; slot < s->jobs.n; slot++) {
         mst_free(s->jobs.v[slot].next);
+        mst_free(s->jobs.v[slot].pools);
+    }
     mst_free(s->ledger.accounts);
     mst_free(s->ranks);
     mst_free(s->supplies);
@@ -250,11 +320,15 @@ void mst_layout_update(struct mst_share *s)
     const uint64_t generation = mst_team_store_generation(s->store);
     struct counters all = { .n = 0 };
     mst_arena_reset(&s->scratch);
+    bool changed = mst_pools_list(s, tree);
+    changed |= s->ledger.args.source == MST_TEAMS_KAI && find_gpu_classes(s);
     if (tree)
         find_counters(s, tree, &all);
-    if (!s->team_count || generation != s->tree_generation || !has_counters(&s->ledger, &all))
+    if (changed || !s->team_count || generation != s->tree_generation ||
+        !has_counters(&s->ledger, &all))
         rebuild(s, tree, &all);
     s->tree_generation = generation;
+    mst_pools_note_jobs(s);
 }
 
 void mst_layout_done(struct mst_share *s)

@@ -18,6 +18,9 @@ struct mst_team_counter {
     mst_sym resource;     /* in requests and allocatable; MST_SYM_NONE: only claims ask for it */
     mst_sym device_class; /* whose devices count as well, or MST_SYM_NONE */
     bool shared;
+    bool all_gpus;  /* As in KAI, it counts GPUs of every kind. */
+    uint64_t pool;  /* RESOURCE@POOL has the bit of its pool here (pools_internal.h), others 0. */
+    uint32_t total; /* This is the counter of RESOURCE, which comes earlier. */
     int64_t capacity;
 };
 
@@ -110,6 +113,8 @@ bool mst_job_is_entitled(struct mst_engine *engine, struct mst_ref entity);
  */
 bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t team,
                       uint32_t counter, int64_t amount);
+/* Drops what is cached about a pending job, because its amounts are now those of another pool. */
+void mst_standing_forget(struct mst_engine *engine, struct mst_ref entity);
 /* The amount of a shared counter that the borrowed units of a leaf have. */
 int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t counter);
 

@@ -14,6 +14,7 @@
 struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                                      struct mst_arena *arena)
 {
+    resource = mst_amount_resource(resource);
     const bool bytes = mst_str_is(resource, "memory") ||
                        mst_str_is(resource, "ephemeral-storage") ||
                        mst_str_has_prefix(resource, "hugepages-");
@@ -28,6 +29,8 @@ static struct mst_str hold_text(const struct mst_share *s, uint32_t slot, struct
     if (!s->ledger.tree)
         return mst_arena_printf(arena, "no valid team queues are defined: %.*s",
                                 MST_ARG(mst_team_store_error(s->store)));
+    if (job->hold == MST_TEAM_NO_POOL)
+        return mst_no_pool_text(s->engine->share, slot, arena);
     uint32_t pod = MST_ROW_NONE;
     do
         pod = mst_job_next_pod(s, slot, pod);
@@ -102,6 +105,7 @@ void mst_refuse_if_stopped(struct mst_engine *engine, const struct mst_popped *p
     const struct mst_ref entity = popped->entity;
     const uint32_t slot = mst_entity_slot(entity);
     (void)mst_ledger_of(engine);
+    mst_pools_begin_attempt(s, slot);
     const struct mst_stop stop = mst_job_stop(s, slot);
     s->trial.may_evict = stop.may_evict;
     if (*refused || stop.kind == MST_STOP_NONE || stop.may_evict)
@@ -154,10 +158,12 @@ void mst_refusal_pod_failing(struct mst_engine *engine, uint32_t pod,
 {
     const struct mst_share *s = engine->share;
     const struct mst_cond *old = &engine->cluster.pods.v[pod].scheduled;
-    const bool rejected = engine->cluster.limits && !s->trial.may_evict && !failure->error &&
+    const bool rejected = engine->cluster.limits && !s->trial.may_evict &&
+                          !engine->pass.other_pools && !failure->error &&
                           failure->nominated != MST_NNN_SET &&
                           mst_str_has_prefix(failure->message, PREFIX);
-    if (engine->cluster.limits && mst_str_is(failure->message, MST_DEFERRED_TEXT))
+    if (s->pools.continues ||
+        (engine->cluster.limits && mst_str_is(failure->message, MST_DEFERRED_TEXT)))
         *report = (struct mst_pod_report){ .silent = true };
     if (!s->refusing && !rejected)
         return;

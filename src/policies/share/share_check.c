@@ -46,7 +46,8 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
             sums->capacity[r] += has_leaf ? amounts[r] : -amounts[r];
         if (!has_leaf)
             continue;
-        if (charge.state == MST_CHARGE_PENDING && s->jobs.v[s->pods.v[pod].slot].counted)
+        if (charge.state == MST_CHARGE_PENDING && s->jobs.v[s->pods.v[pod].slot].counted &&
+            !l->counters.v[r].pool)
             sums->pending[charge.leaf * n + r] += amounts[r];
         if (uses && p->non_preemptible && l->args.reclaim != MST_RECLAIM_NEVER)
             sums->fixed[charge.leaf * n + r] += amounts[r];
@@ -172,6 +173,13 @@ void mst_share_check(struct mst_engine *engine)
     }
     for (uint32_t group = 0; group < c->groups.n; group++)
         rostered += check_job(s, 2 * group + 1);
+    for (uint32_t slot = 0; slot < s->jobs.n; slot++) {
+        const struct mst_share_job *job = &s->jobs.v[slot];
+        for (uint32_t r = 0; job->counted && r < l->counters.n; r++)
+            if (l->counters.v[r].pool)
+                sums.pending[job->leaf * l->counters.n + r] += job->pending[r];
+    }
+    mst_assert(!s->pools.chosen && !s->pools.confined.n);
     for (uint32_t r = 0; r < l->counters.n; r++)
         check_counter(s, r, &sums);
     for (uint32_t team = 0; team < s->team_count; team++) {

@@ -15,6 +15,7 @@
 #include "context/context.h"
 #include "queue/queue_backlog.h"
 #include "share/ledger.h"
+#include "share/pools_internal.h"
 #include "share/report.h"
 #include "share/roster.h"
 
@@ -117,6 +118,7 @@ struct mst_share_pod {
     int8_t capacity; /* it adds its amounts to the capacity (+1) or takes them (-1) */
     bool moved;      /* within a trial: a member that is placed, or a running pod that is not */
     bool in_trial;   /* it is in mst_share.trial.pods */
+    struct mst_pod_pools pools;
 };
 
 struct mst_share_job {
@@ -136,6 +138,7 @@ struct mst_share_job {
     int64_t pause_ns;      /* it reserves no room before then */
     /* Heap, by counter; all NULL unless it has pending pods that are not exempt. */
     int64_t *next, *pending, *nominations;
+    struct mst_job_pools *pools; /* It is on the heap, or NULL if pools do not concern the job. */
     uint64_t shape;
     bool served; /* of a holder of nodes: the jobs ahead of it use its leaf's share */
     uint64_t served_generation;
@@ -198,9 +201,12 @@ struct mst_share {
     struct mst_team_state *teams; /* without a tree, only the cluster */
     struct mst_rank *ranks;
     struct mst_supply *supplies;
-    struct mst_map closed_nodes; /* by symbol: cordoned or not ready */
+    struct mst_map closed_nodes; /* by symbol: cordoned (0) or not ready (1) */
     struct mst_map node_amounts; /* by symbol: a hash of what it has */
     bool has_unlent, has_classes;
+    MST_VEC(mst_sym) gpu_classes; /* Their devices count for a counter with `all_gpus`. */
+    uint64_t gpu_classes_hash;
+    struct mst_pools pools;
     uint64_t capacity_generation;
 
     int64_t held_ns, sweep_ns, review_ns; /* not later than any team's */
@@ -281,6 +287,14 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
                            bool added);
 void mst_capacity_node_removed(struct mst_share *s, uint32_t row);
 bool mst_node_is_open(const struct mst_share *s, uint32_t row);
+bool mst_node_is_unready(const struct mst_share *s, uint32_t row);
+/* Returns how much one unit of a requested or allocatable resource adds to the counter. */
+int64_t mst_counter_weight(const struct mst_share *s, const struct mst_team_counter *counter,
+                           mst_sym resource);
+/* Returns the classes whose devices the counter counts. */
+mst_sym_list mst_counter_classes(const struct mst_share *s, const struct mst_team_counter *counter);
+/* Returns the pools in which some node, open or not, has the counter's resource. */
+uint64_t mst_pools_offering(struct mst_share *s, const struct mst_team_counter *counter);
 /* The `nodes` and, if asked for, the `devices` of a counter's supply. */
 void mst_supply_count(struct mst_share *s, uint32_t counter, bool devices, struct mst_supply *out);
 /* After the pods are charged. */
@@ -315,6 +329,8 @@ void mst_leaving_poll(struct mst_share *s);
 struct mst_share_job *mst_share_job(struct mst_share *s, uint32_t slot);
 /* The job's pods, then MST_ROW_NONE, which also begins the walk. */
 uint32_t mst_job_next_pod(const struct mst_share *s, uint32_t slot, uint32_t pod);
+#define MST_EACH_JOB_POD(pod, s, slot)                                                             \
+    for (uint32_t pod = MST_ROW_NONE; (pod = mst_job_next_pod(s, slot, pod)) != MST_ROW_NONE;)
 /* The leaf's units may have changed although no sum has. */
 void mst_units_touch(struct mst_share *s, uint32_t leaf);
 /* Notes a job from the journal. */
@@ -340,6 +356,8 @@ void mst_shares_poll(struct mst_share *s);
 
 /* Whether the job's next unit may start, and what evictions could change. */
 struct mst_stop mst_job_stop(struct mst_share *s, uint32_t slot);
+/* The former gives the best result among its pools, and this one that of the pool in view. */
+struct mst_stop mst_job_stop_in_view(struct mst_share *s, uint32_t slot);
 /* False if an attempt would be refused. */
 bool mst_job_is_admitted(struct mst_share *s, uint32_t slot);
 /* Whether the job may add these amounts, in the counters for which `asked` is positive. */

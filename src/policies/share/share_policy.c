@@ -18,6 +18,9 @@ static bool init(struct mst_engine *engine)
     s->engine = engine;
     s->ledger.args = args;
     s->store = mst_team_store_new(engine->syms, args.source);
+    mst_team_store_set_pool_label(s->store, args.pool_label);
+    if (args.pool_label.n)
+        s->pools.key = mst_sym_of(engine->syms, args.pool_label);
     s->label_key = mst_sym_of(engine->syms, MST_STR(MST_LABEL_QUEUE));
     s->pods_name = mst_sym_of(engine->syms, MST_STR("pods"));
     s->stale = true;
@@ -37,6 +40,8 @@ static void done(struct mst_engine *engine)
     for (size_t i = 0; i < MST_COUNT(logs); i++)
         mst_group_log_done(logs[i]);
     mst_layout_done(s);
+    mst_pools_done(&s->pools);
+    mst_vec_done(&s->gpu_classes);
     mst_vec_done(&s->ledger.counters);
     mst_vec_done(&s->ledger.charges);
     mst_vec_done(&s->ledger.amounts);
@@ -176,6 +181,7 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
     s->trial.open = true;
     s->trial.started = false;
     s->trial.entity = trial->popped->entity;
+    mst_pools_confine(s, trial->popped);
     if (trial->kind != MST_WORK_PREVIEW)
         mst_trial_limits_begin(s, s->trial.entity, trial->kind == MST_WORK_ATTEMPT);
 }
@@ -189,10 +195,24 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     s->trial.started = true;
 }
 
+static void group_decided(struct mst_engine *engine, const struct mst_group_try *t,
+                          struct mst_str refusal)
+{
+    (void)t, (void)refusal;
+    mst_pools_narrow_need(engine->share);
+}
+
+static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct mst_pod_no *no)
+{
+    (void)pod, (void)no;
+    mst_pools_narrow_need(engine->share);
+}
+
 static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
     (void)trial;
     mst_trial_limits_end(engine->share);
+    mst_pools_release(engine->share);
     engine->share->trial.open = false;
 }
 
@@ -235,6 +255,7 @@ static void poll(struct mst_engine *engine)
     mst_team_history_poll(s);
     mst_meters_poll(s);
     mst_room_poll(s);
+    mst_pools_poll(s);
     mst_sweep_poll(s);
     requeue(s);
 }
@@ -295,6 +316,8 @@ const struct mst_policy mst_share_policy = {
     .other_object = other_object,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
+    .group_decided = group_decided,
+    .pod_rejected = pod_rejected,
     .pod_assumed = pod_assumed,
     .entity_popped = mst_refuse_if_stopped,
     .may_reserve = mst_share_may_reserve,

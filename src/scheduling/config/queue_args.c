@@ -3,6 +3,7 @@
  */
 #include "config/queue_args.h"
 
+#include "api/names.h"
 #include "base/time_text.h"
 #include "config/plugin_args.h"
 
@@ -95,10 +96,26 @@ static void read_resources(const struct reading *r, struct mst_queue_args *out)
     }
 }
 
+static const struct mst_value *read_exempt_namespaces(const struct reading *r)
+{
+    const struct mst_value *list = mst_cfg_list(&r->rd, r->queues, r->path, "exemptNamespaces");
+    uint32_t i = 0;
+    if (!list || !list->n)
+        return NULL;
+    MST_EACH_ELEMENT (name, list) {
+        const struct mst_str path =
+            mst_at_index(&r->rd, mst_at_key(&r->rd, r->path, "exemptNamespaces"), i++);
+        if (name->type != MST_STRING || !mst_name_ok(MST_NAME_LABEL, mst_value_str(name)))
+            mst_cfg_error(&r->rd, name, "%.*s: must be the name of a namespace", MST_ARG(path));
+    }
+    return list;
+}
+
 struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
                                           const struct mst_value *args)
 {
-    static const char *const fields[] = { "source", "reclaim", "resources", "usageHalfLife" };
+    static const char *const fields[] = { "source",        "reclaim",   "resources",
+                                          "usageHalfLife", "poolLabel", "exemptNamespaces" };
     struct mst_queue_args out = { 0 };
     struct reading r = { mst_args_reading(reader),
                          args ? mst_value_get(args, "queues") : NULL,
@@ -113,6 +130,10 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
     out.source = read_source(&r);
     out.reclaim = read_reclaim(&r, out.source);
     read_resources(&r, &out);
+    out.exempt_namespaces = read_exempt_namespaces(&r);
+    if (mst_cfg_str(&r.rd, r.queues, r.path, "poolLabel", &out.pool_label) && out.pool_label.n &&
+        !mst_name_ok(MST_NAME_LABEL_KEY, out.pool_label))
+        invalid(&r, "poolLabel", "must be the key of a node label, such as nvidia.com/gpu.product");
     if (mst_cfg_str(&r.rd, r.queues, r.path, "usageHalfLife", &text) &&
         (mst_duration_parse(text, &out.half_life_ns, &err) ||
          (out.half_life_ns && out.half_life_ns < MST_NS_PER_S)))
@@ -128,6 +149,11 @@ void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_wri
     if (args->resource_count)
         mst_jw_put_strs(w, "resources", args->resources, args->resource_count);
     mst_cfg_put_duration(w, "usageHalfLife", args->half_life_ns);
+    mst_jw_put_nonempty(w, "poolLabel", args->pool_label);
+    if (args->exempt_namespaces) {
+        mst_jw_key(w, "exemptNamespaces");
+        mst_jw_value(w, args->exempt_namespaces);
+    }
     mst_jw_object_end(w);
 }
 
@@ -167,12 +193,24 @@ struct mst_queue_args mst_config_queues(const struct mst_config *config)
     return args;
 }
 
+static bool has_node_affinity(const struct mst_cfg_profile *profile)
+{
+    for (uint32_t i = 0; i < profile->points[MST_CFG_FILTER].n; i++)
+        if (!strcmp(profile->points[MST_CFG_FILTER].v[i].plugin->name, "NodeAffinity"))
+            return true;
+    return false;
+}
+
 void mst_queue_args_check(const struct mst_config *config, struct mst_diags *diags)
 {
     MST_AUTO(mst_buf) first = { 0 };
     for (uint32_t i = 0; i < config->profiles.n; i++) {
         MST_AUTO(mst_buf) text = { 0 };
         const struct mst_queue_args args = of_profile(config, i);
+        if (!has_node_affinity(&config->profiles.v[i]) && mst_config_queues(config).pool_label.n)
+            mst_diag_add_at(
+                diags, MST_DIAG_ERROR, 0, 0,
+                "profiles[%u]: queues.poolLabel needs the filter NodeAffinity; enable it", i);
         if (args.source == MST_TEAMS_OFF)
             continue;
         mst_queue_args_write(&args, &(struct mst_json_writer){ .out = first.n ? &text : &first });

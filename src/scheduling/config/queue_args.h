@@ -13,9 +13,11 @@ typedef enum { MST_RECLAIM_NEVER, MST_RECLAIM_GUARANTEE, MST_RECLAIM_SHARE } mst
 
 struct mst_queue_args {
     mst_team_source source;
-    mst_reclaim_mode reclaim; /* with the source's default applied */
-    int64_t half_life_ns;     /* usageHalfLife; 0: no history */
-    uint32_t resource_count;  /* 0: the default */
+    mst_reclaim_mode reclaim;                  /* with the source's default applied */
+    int64_t half_life_ns;                      /* usageHalfLife; 0: no history */
+    struct mst_str pool_label;                 /* It is empty if there are no pools. */
+    const struct mst_value *exempt_namespaces; /* It is a list of names, or NULL. */
+    uint32_t resource_count;                   /* 0: the default */
     /* The shared resources, borrowed from the configuration. */
     struct mst_str resources[MST_TEAM_RESOURCES_MAX];
 };

@@ -34,6 +34,16 @@ struct mst_event_labels {
     uint32_t n;
 };
 
+/* An attempt makes one pass, unless its job has several node pools (cycle/pool_passes.h). */
+struct mst_pass {
+    bool tentative; /* If it achieves nothing, it has no effect, and sets `failed`. */
+    bool failed;
+    bool picky;  /* It fails rather than use a node that the job avoids (placement/avoid.h). */
+    bool spares; /* It looks for no victims. */
+    uint32_t other_pools; /* They share the budget with this one. */
+    uint64_t rejecters;   /* These plugins have rejected the job in earlier passes. */
+};
+
 struct mst_engine {
     const struct mst_config *config;
     struct mst_syms *syms;
@@ -58,6 +68,7 @@ struct mst_engine {
     struct mst_rng rng;
     bool random_ties;
     int64_t steps; /* left of the current group attempt's budget */
+    struct mst_pass pass;
     int64_t now_ns;
     bool begun;                            /* there was a step */
     uint32_t cycle;                        /* attempts so far */

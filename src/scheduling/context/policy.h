@@ -14,6 +14,7 @@ struct mst_failure;
 struct mst_group_try;
 struct mst_pod_no;
 struct mst_pod_report;
+struct mst_pool_list;
 struct mst_trial_scope;
 struct mst_victims;
 

@@ -36,6 +36,9 @@ bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
                                 struct mst_preemption *out);
 
+/* Returns the plugins that have rejected some member. */
+uint64_t mst_group_rejecters(const struct mst_group_try *t);
+
 /* The texts of scheduling.md 4.2. */
 struct mst_group_texts {
     struct mst_str condition, untried, placed;

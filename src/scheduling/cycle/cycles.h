@@ -17,4 +17,7 @@ void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framewor
 /* Sets the conditions of a group whose members have been submitted. */
 void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_group_try *t);
 
+/* The pass has found neither nodes nor victims. Returns true if the next one takes its place. */
+bool mst_pass_is_dropped(struct mst_engine *engine, uint64_t rejecters);
+
 #endif

@@ -16,6 +16,7 @@
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/pre_bind.h"
+#include "placement/avoid.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
@@ -27,7 +28,7 @@ struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct ms
     };
     for (uint32_t i = 0; i < popped->pod_count; i++)
         t.members[i].pod = popped->pods[i];
-    engine->steps = t.fw->budgets.attempt;
+    engine->steps = t.fw->budgets.attempt / (1 + engine->pass.other_pools);
     if (popped->entity.kind == MST_ENTITY_COMPOSITE)
         mst_group_try_expand(&engine->cluster, &t, &engine->arena);
     return t;
@@ -325,7 +326,10 @@ static void try_members(struct mst_engine *engine, struct mst_group_try *t)
     const struct mst_scope everywhere = { 0 };
     const uint32_t savepoint = mst_txn_begin(&engine->cluster);
     mst_place(&placer, t, everywhere);
-    if (t->code == MST_SUCCESS && !t->waits && !mst_work_exhausted(engine))
+    const bool placed = t->code == MST_SUCCESS && !t->waits && !mst_work_exhausted(engine);
+    if (placed &&
+        !(engine->pass.picky && mst_uses_avoided_node(&placer, t->members, t->member_count) &&
+          mst_pass_is_dropped(engine, 0)))
         mst_txn_commit(&engine->cluster, savepoint);
     else
         mst_placer_rollback(&placer, everywhere, savepoint);
@@ -369,12 +373,19 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     if (!mst_group_preempts_first(engine, &t, &preemption)) {
         if (t.member_count)
             try_members(engine, &t);
+        if (engine->pass.failed)
+            return true;
         mst_group_nominations(engine, &t);
         if (!t.waits && t.member_count && t.code == MST_UNSCHEDULABLE)
             mst_group_look_for_victims(engine, &t, &preemption);
     }
     if (t.waits)
         return false; /* nothing may have happened yet */
+    if (t.code == MST_UNSCHEDULABLE && !t.evicting &&
+        mst_pass_is_dropped(engine, mst_group_rejecters(&t)))
+        return true;
+    for (uint32_t i = 0; i < t.member_count; i++)
+        t.members[i].other_slots |= engine->pass.rejecters;
     for (uint32_t i = 0; i < popped->pod_count; i++)
         (void)mst_engine_skip_deleting(engine, popped->pods[i]);
     count_search(engine, &t.search);

@@ -115,7 +115,7 @@ static void preempt(void *ctx, struct mst_status *status)
     status->reason = out->message;
 }
 
-static uint64_t rejecters_of(const struct mst_group_try *t)
+uint64_t mst_group_rejecters(const struct mst_group_try *t)
 {
     uint64_t slots = 0;
     for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++)
@@ -126,7 +126,7 @@ static uint64_t rejecters_of(const struct mst_group_try *t)
 /* The hints of plugins that stopped only the search for victims must requeue the group, too. */
 static void add_hidden_rejecters(struct mst_group_try *t, const struct mst_group_try *failed)
 {
-    const uint64_t known = rejecters_of(t), hidden = rejecters_of(failed) & ~known;
+    const uint64_t known = mst_group_rejecters(t), hidden = mst_group_rejecters(failed) & ~known;
     for (uint32_t i = 0; known && i < t->member_count; i++)
         t->members[i].other_slots |= hidden;
 }
@@ -134,7 +134,8 @@ static void add_hidden_rejecters(struct mst_group_try *t, const struct mst_group
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
                                 struct mst_preemption *out)
 {
-    if (!t->fw->group_post_filter_count || is_pointless(engine, t) || mst_work_exhausted(engine))
+    if (!t->fw->group_post_filter_count || engine->pass.spares || is_pointless(engine, t) ||
+        mst_work_exhausted(engine))
         return;
     struct mst_failed_pod *pods = MST_NEW_N(&engine->arena, struct mst_failed_pod, t->member_count);
     for (uint32_t i = 0; i < t->member_count; i++) {

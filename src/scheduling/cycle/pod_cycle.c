@@ -91,7 +91,7 @@ void mst_pod_no_of(struct mst_engine *engine, uint32_t pod, const struct mst_fra
         .trials = trials,
     };
     if (!out->failure.error && (pick->eval || pick->limited) && fw->post_filter_count &&
-        !mst_work_exhausted(engine))
+        !engine->pass.spares && !mst_work_exhausted(engine))
         post_filter(engine, pod, fw, pick, out);
     if (!mst_work_exhausted(engine) || out->preemption.code == MST_WAIT)
         return;
@@ -112,6 +112,10 @@ static bool fail(struct mst_engine *engine, uint32_t pod, const struct mst_frame
     mst_pod_no_of(engine, pod, fw, pick, NULL, &no);
     if (no.preemption.code == MST_WAIT)
         return false;
+    if (!no.failure.error && no.preemption.code != MST_SUCCESS &&
+        mst_pass_is_dropped(engine, no.failure.slots | no.preemption.rejecters))
+        return true;
+    no.failure.slots |= no.failure.slots ? engine->pass.rejecters : 0;
     if (mst_work_exhausted(engine))
         mst_work_give_up(engine);
     if (no.asked)
@@ -140,6 +144,11 @@ bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *po
     mst_pick_avoiding(&placer, pod, &pick);
     if (pick.code == MST_WAIT)
         return false;
+    if (engine->pass.picky && pick.code == MST_SUCCESS) {
+        const struct mst_member placed = { .pod = pod, .state = MST_MEMBER_PLACED, .pick = pick };
+        if (mst_uses_avoided_node(&placer, &placed, 1) && mst_pass_is_dropped(engine, 0))
+            return true;
+    }
     if (pick.code == MST_SUCCESS && !mst_work_exhausted(engine) &&
         mst_placer_assume(&placer, pod, everywhere, &pick)) {
         mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile, MST_SUCCESS);

@@ -108,6 +108,8 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
 
     calls->list.n = 0;
     mst_arena_reset(&calls->arena);
+    if (!engine->evals.asks) /* The answers that have arrived are for another preview. */
+        return true;
     if (!engine->asks.open) {
         mst_asks_end(&engine->asks);
         return true;

@@ -64,6 +64,17 @@ static uint32_t position_of(avoided_nodes avoided, uint32_t row)
     return i;
 }
 
+bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
+                           uint32_t count)
+{
+    const avoided_nodes avoided = avoided_by(placer, members, count);
+    for (uint32_t i = 0; i < count; i++)
+        if (members[i].state == MST_MEMBER_PLACED &&
+            position_of(avoided, members[i].pick.node) < avoided.n)
+            return true;
+    return false;
+}
+
 /* Filters, the measures of domains and the search all respect a node's limit of pods. */
 static void set_full(struct mst_nodes *nodes, avoided_nodes avoided, bool full)
 {

@@ -19,4 +19,8 @@ void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst
 void mst_place_root(const struct mst_placer *placer, struct mst_group_try *t,
                     struct mst_scope scope);
 
+/* Returns whether a placed member has had to take a node that it avoids. */
+bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
+                           uint32_t count);
+
 #endif

@@ -1,7 +1,7 @@
 /*
  * NodeAffinity - keeps the nodes that the pod's nodeSelector and required node affinity match, and
  * prefers those that its preferred terms match.
- * Reads: class->node_selector, node_affinity; the label columns of their keys, nodes->name.
+ * Reads: class->node_selector, node_affinity, pools; their label columns, nodes->name.
  * Requeue on: node added, labels changed.
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go
  */
@@ -10,7 +10,7 @@
 #include "plugins/node_selector.h"
 #include "plugins/registry.h"
 
-enum { ENFORCED = 1, POD = 2 };
+enum { ENFORCED = 1, POD = 2, POOL = 3 };
 
 struct mst_node_affinity_args {
     struct mst_node_affinity added; /* `set` false: none */
@@ -24,7 +24,8 @@ struct affinity_instance {
 };
 
 struct affinity_state {
-    struct mst_compiled_term pairs; /* nodeSelector */
+    const struct mst_class *confined; /* It is NULL if all pools are allowed. */
+    struct mst_compiled_term pairs;   /* nodeSelector */
     bool required_set;
     struct mst_compiled_terms required;
 };
@@ -282,11 +283,13 @@ static void pre_filter(const struct mst_view *view, const void *instance_,
     const struct mst_node_selector *required = &klass->node_affinity.required;
     const bool required_set = klass->node_affinity.set && required->set;
     *out = (struct mst_pre_filter){ .code = MST_SKIP };
-    if (!required_set && !instance->args.added.required.set && !klass->node_selector_set)
+    if (!required_set && !instance->args.added.required.set && !klass->node_selector_set &&
+        klass->pool_key == MST_SYM_NONE)
         return;
     struct affinity_state *state = MST_NEW(arena, struct affinity_state);
     mst_term_compile_pairs(&klass->node_selector, arena, &state->pairs);
     state->required_set = required_set;
+    state->confined = klass->pool_key == MST_SYM_NONE ? NULL : klass;
     if (required_set)
         mst_terms_compile(view->syms, required, arena, &state->required);
     *out = (struct mst_pre_filter){ .code = MST_SUCCESS, .state = state };
@@ -333,6 +336,11 @@ static void filter(const struct mst_view *view, const void *instance_, void *sta
             memset(match, 1, n);
         mst_term_and(view->nodes, &state->pairs, at, n, match);
         reject_where(match, reject | POD | MST_VERDICT_UNRESOLVABLE, verdict + at, n);
+        if (!state->confined)
+            continue;
+        for (uint32_t i = 0; i < n; i++)
+            match[i] = mst_class_has_pool_of(state->confined, view->nodes, at + i);
+        reject_where(match, reject | POOL | MST_VERDICT_UNRESOLVABLE, verdict + at, n);
     }
 }
 
@@ -343,6 +351,10 @@ static void explain(const struct mst_view *view, const void *instance, const voi
     (void)instance;
     (void)state;
     (void)row;
+    if ((verdict & MST_VERDICT_DETAIL) == POOL) {
+        mst_reason_add(out, MST_STR("node(s) were in another pool"));
+        return;
+    }
     mst_reason_add(out, (verdict & MST_VERDICT_DETAIL) == ENFORCED
                             ? MST_STR("node(s) didn't match scheduler-enforced node affinity")
                             : MST_STR("node(s) didn't match Pod's node affinity/selector"));

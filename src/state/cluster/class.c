@@ -9,6 +9,7 @@
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
 #include "cluster/volumes.h"
+#include "teams/tree.h"
 
 enum { IDLE_MAX = 1024 };
 
@@ -81,7 +82,10 @@ static void class_key(const struct mst_class *c, struct mst_buf *key)
     mst_put_u32(key, c->usage);
     mst_put_u32(key, c->needs);
     mst_put_u32(key, c->node_name);
-    mst_put_u32(key, c->scalar_key | c->node_selector_set << 1);
+    mst_put_u32(key, c->scalar_key | c->node_selector_set << 1 |
+                         (c->pool_key != MST_SYM_NONE) << 2 | c->pools.n << 3);
+    for (uint32_t i = 0; i < c->pools.n; i++)
+        mst_put_u32(key, c->pools.v[i]);
     mst_put_u32(key, c->image_slots);
     mst_put_u32(key, c->images.n);
     for (uint32_t i = 0; i < c->images.n; i++)
@@ -105,6 +109,7 @@ static void own(struct mst_class *c)
 {
     struct mst_arena *arena = &c->arena;
     c->images = mst_copy_syms(arena, c->images);
+    c->pools = mst_copy_syms(arena, c->pools);
     c->score_amounts.v =
         mst_copy_bytes(arena, c->score_amounts.v, c->score_amounts.n * sizeof(struct mst_amount));
     c->balance_amounts.v = mst_copy_bytes(arena, c->balance_amounts.v,
@@ -393,6 +398,36 @@ void mst_class_set_demand(struct mst_cluster *cluster, uint32_t pod,
     draft.demand = demand;
     draft.demand_serial = serial;
     replace_class(cluster, pod, draft);
+}
+
+bool mst_class_has_pool_of(const struct mst_class *c, const struct mst_nodes *nodes, uint32_t row)
+{
+    if (c->pool_key == MST_SYM_NONE)
+        return true;
+    const mst_sym pool = mst_nodes_label_of(nodes, row, c->pool_key);
+    return mst_pool_position(c->pools, pool == MST_SYM_NONE ? (mst_sym)MST_SYM_EMPTY : pool) <
+           c->pools.n;
+}
+
+uint32_t mst_class_confine(struct mst_cluster *cluster, uint32_t pod, mst_sym key,
+                           mst_sym_list pools)
+{
+    const uint32_t id = cluster->pods.v[pod].class_id;
+    struct mst_class draft = *cluster->classes.v[id];
+    cluster->classes.v[id]->refs++;
+    draft.pool_key = key;
+    draft.pools = pools;
+    replace_class(cluster, pod, draft);
+    return id;
+}
+
+/* The pod's claims may have changed meanwhile. */
+void mst_class_restore(struct mst_cluster *cluster, uint32_t pod, uint32_t own)
+{
+    const struct mst_class *confined = cluster->classes.v[cluster->pods.v[pod].class_id];
+    cluster->pods.v[pod].class_id = own;
+    mst_class_set_demand(cluster, pod, confined->demand, confined->demand_serial);
+    mst_class_unref(cluster, confined->id);
 }
 
 static void drop(struct mst_cluster *cluster, struct mst_class *c)

@@ -69,6 +69,8 @@ struct mst_class {
     bool node_selector_set;
     mst_labels node_selector;
     struct mst_node_affinity node_affinity;
+    mst_sym pool_key; /* See mst_class_confine; MST_SYM_NONE allows all nodes. */
+    mst_sym_list pools;
     /*
      * What pods say about each other. `labels` and `affinity` hold a reference; while nothing in
      * the cluster speaks about pods (cluster->pods_matter) labels is UINT32_MAX for everybody, so
@@ -94,6 +96,8 @@ uint64_t mst_class_role(const struct mst_class *c);
 /* Returns whether both have the same preferred node affinity. */
 bool mst_classes_prefer_alike(const struct mst_syms *syms, const struct mst_class *a,
                               const struct mst_class *b);
+/* Returns false if the class is confined to other pools than that of the node. */
+bool mst_class_has_pool_of(const struct mst_class *c, const struct mst_nodes *nodes, uint32_t row);
 /* Appends all that inter-pod affinity and spreading read of a class. */
 void mst_class_peer_key(const struct mst_class *c, struct mst_buf *key);
 

@@ -386,6 +386,13 @@ void mst_class_unref(struct mst_cluster *cluster, uint32_t id);
 /* Moves a pending pod to the class with these claims. Updating the pod resets them. */
 void mst_class_set_demand(struct mst_cluster *cluster, uint32_t pod,
                           const struct mst_demand *demand, uint64_t serial);
+/*
+ * Moves a pod to a class that accepts only nodes with one of these values of the label; a missing
+ * label counts as empty. Returns its own class, for mst_class_restore before the next event.
+ */
+uint32_t mst_class_confine(struct mst_cluster *cluster, uint32_t pod, mst_sym key,
+                           mst_sym_list pools);
+void mst_class_restore(struct mst_cluster *cluster, uint32_t pod, uint32_t own);
 uint32_t mst_usage_of(struct mst_cluster *cluster, const struct mst_pod *pod,
                       uint32_t request_mode);
 void mst_usage_unref(struct mst_cluster *cluster, uint32_t id);

@@ -10,8 +10,8 @@
 mst_sym mst_devices_provider(const struct mst_devices *devices, mst_sym resource);
 /* The extended resource that the class declares and provides, or MST_SYM_NONE. */
 mst_sym mst_devices_provided(const struct mst_devices *devices, mst_sym class_name);
-/* The devices of a class that the marked rows reach, each once. O(devices). */
-int64_t mst_devices_total(struct mst_devices *devices, mst_sym class_name, const bool *rows);
+/* The devices of the classes that the marked rows reach, each once. O(devices). */
+int64_t mst_devices_total(struct mst_devices *devices, mst_sym_list classes, const bool *rows);
 
 /*
  * The devices of a class in the pod's claims: those allocated, else the fewest that could be. Admin

@@ -102,6 +102,7 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
     print_amounts(out, "guarantee", q->guarantee, 0);
     print_amounts(out, "unlent", q->unlent, 0);
     print_amounts(out, "limit", q->limit, SIM_UNLIMITED);
+    mst_buf_text(out, w->queues.pools ? w->queues.pools : "");
     if (q->weight != 1)
         mst_buf_printf(out, ", weight: %d", q->weight);
     if (q->priority)
@@ -302,8 +303,7 @@ static void configure(struct sim *s, struct mst_buf *args)
     all->configured = sim_chance(w, 15) ? 1u << SIM_CPU : 0;
     all->recreates = sim_chance(w, 85);
     w->timers_s = SIM_DEMAND_HOLD_S + RUNTIME_MAX_S;
-    mst_buf_printf(args,
-                   "trustNonPreemptible: true, queues: {source: ConfigMap, reclaim: %s%s%s}, ",
+    mst_buf_printf(args, "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s}, ",
                    modes[all->reclaim], all->configured ? ", resources: [cpu]" : "",
                    sim_chance(w, 20) ? ", usageHalfLife: 2m" : "");
 }

@@ -229,6 +229,7 @@ struct sim_queue_version {
 
 struct sim_queues {
     bool on, recreates;
+    const char *pools; /* Each queue has this field too, unless it is NULL (gen_pools.c). */
     enum sim_reclaim reclaim;
     unsigned contested, configured, shared; /* resources, a bit each */
     int64_t since_ns;

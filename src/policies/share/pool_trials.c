@@ -1,0 +1,302 @@
+/*
+ * pool_trials.c - confines a trial to a pool, and follows what a waiting job may do in each.
+ */
+#include "backlog/backlog.h"
+#include "backlog/confinement.h"
+#include "cluster/victims.h"
+#include "cycle/attempt.h"
+#include "share/share_internal.h"
+
+enum { STANDINGS_KEPT = 128 };
+
+static struct mst_job_pools *pools_of(const struct mst_share *s, uint32_t slot)
+{
+    return slot < s->jobs.n ? s->jobs.v[slot].pools : NULL;
+}
+
+void mst_pools_view(struct mst_share *s, uint32_t slot, uint64_t view)
+{
+    if (!pools_of(s, slot) || pools_of(s, slot)->view == view)
+        return;
+    mst_options_show(s, slot, &s->jobs.v[slot], view);
+    mst_standing_forget(s->engine, mst_slot_entity(s, slot));
+}
+
+/* ---- the standing in each pool ---- */
+
+/* Its rights are then those of another pool, where its victims may be terminating. */
+static bool is_nominated_elsewhere(const struct mst_share *s, uint32_t slot)
+{
+    MST_EACH_JOB_POD (pod, s, slot)
+        if (s->ledger.charges.v[pod].state == MST_CHARGE_NOMINATED && s->pods.v[pod].pools.pooled &&
+            !(mst_pools_of_pod(s, pod, false) & s->pods.v[pod].pools.view))
+            return true;
+    return false;
+}
+
+static struct mst_pool_standing standing_of(struct mst_share *s, uint32_t slot)
+{
+    const struct mst_pool_list options = pools_of(s, slot)->options;
+    const uint64_t view = pools_of(s, slot)->view;
+    struct mst_pool_standing out = { 0 };
+    for (uint32_t i = 0; i < options.n; i++) {
+        const uint64_t pool = MST_POOL_BIT(options.v[i]);
+        mst_pools_view(s, slot, pool);
+        const struct mst_stop stop = mst_job_stop_in_view(s, slot);
+        /* A nominee goes on waiting for the victims that make room under its limit. */
+        const bool preempts = !is_nominated_elsewhere(s, slot);
+        if (stop.kind != MST_STOP_NONE && !stop.may_evict &&
+            !(stop.passing && preempts && s->jobs.v[slot].nominated))
+            continue;
+        out.open |= pool;
+        if (!preempts)
+            continue;
+        const mst_rights rights = mst_rights_of(&s->engine->cluster, mst_slot_entity(s, slot));
+        out.preempts |= pool;
+        for (uint32_t k = 0; k <= rights; k++)
+            out.rights[k] |= pool;
+    }
+    mst_pools_view(s, slot, view);
+    return out;
+}
+
+static void rest(struct mst_share *s, uint32_t slot, struct mst_pool_standing now)
+{
+    struct mst_job_pools *pools = pools_of(s, slot);
+    const uint32_t leaf = s->jobs.v[slot].leaf;
+    uint64_t best = now.open ? now.open : pools->viable;
+    for (size_t k = 0; k < MST_COUNT(now.rights) && now.rights[k]; k++)
+        best = now.rights[k];
+    pools->seen = now;
+    if (pools->resting == best)
+        return;
+    pools->resting = best;
+    mst_pools_view(s, slot, best);
+    s->teams[leaf].entitlement.generation = s->jobs.v[slot].served_generation = 0;
+    mst_order_rescan(s, leaf, MST_ROSTER_STOPPED);
+    MST_EACH_ANCESTOR (team, s, leaf)
+        if (s->teams[team].room.holder == slot)
+            mst_group_log_add(&s->loosened, team);
+}
+
+/* Jobs with the same key have the same standing. */
+static uint64_t standing_key(const struct mst_share *s, uint32_t slot)
+{
+    const struct mst_share_job *job = &s->jobs.v[slot];
+    uint64_t key = mst_hash_mix(job->shape, (uint64_t)job->leaf << 8 | job->hold);
+    MST_EACH_ANCESTOR (team, s, job->leaf) {
+        const uint32_t holder = s->teams[team].room.holder;
+        if (holder != MST_SLOT_NONE)
+            key = mst_hash_mix(key, holder == slot
+                                        ? 2
+                                        : mst_roster_before(&job->entry, &s->jobs.v[holder].entry));
+    }
+    return key;
+}
+
+static bool may_hold(const struct mst_engine *engine, uint32_t pod, uint32_t row)
+{
+    const struct mst_share *s = engine->share;
+    const struct mst_share_job *job = &s->jobs.v[s->pods.v[pod].slot];
+    return !job->pools || !job->pools->seen.open ||
+           s->ledger.charges.v[pod].state == MST_CHARGE_EXEMPT ||
+           mst_member_pools(s, job, pod, job->pools->seen.open) & mst_pool_of_node(s, row);
+}
+
+static void review_jobs(struct mst_share *s)
+{
+    struct {
+        uint64_t key;
+        struct mst_pool_standing standing;
+    } kept[STANDINGS_KEPT] = { 0 };
+    MST_VEC(uint32_t) gainers = { 0 };
+    for (uint32_t i = 0; i < s->pools.watched.rows.n; i++) {
+        const uint32_t slot = s->pools.watched.rows.v[i];
+        if (!pools_of(s, slot) || !s->jobs.v[slot].waits)
+            continue;
+        const uint64_t key = standing_key(s, slot), at = key % STANDINGS_KEPT;
+        if (kept[at].key != key)
+            kept[at].standing = standing_of(s, slot);
+        kept[at].key = key;
+        const struct mst_pool_standing old = pools_of(s, slot)->seen, now = kept[at].standing;
+        uint64_t gained = now.open & ~old.open;
+        for (size_t k = 0; k < MST_COUNT(now.rights); k++)
+            gained |= now.rights[k] & ~old.rights[k];
+        if ((gained && pools_of(s, slot)->options.n > 1) || now.preempts & old.open & ~old.preempts)
+            mst_vec_push(&gainers, slot);
+        rest(s, slot, now);
+    }
+    for (uint32_t i = 0; i < gainers.n; i++)
+        mst_backlog_widen(s->engine, mst_slot_entity(s, gainers.v[i]));
+    mst_vec_done(&gainers);
+}
+
+void mst_pools_poll(struct mst_share *s)
+{
+    struct mst_engine *engine = s->engine;
+    struct mst_ref holder;
+    if (!s->pools.on)
+        return;
+    (void)mst_ledger_of(engine);
+    review_jobs(s);
+    for (uint32_t i = 0; mst_backlog_holder(engine, i, &holder); i++)
+        mst_backlog_confine_holder(engine, holder, may_hold);
+    (void)mst_ledger_of(engine);
+}
+
+struct mst_pool_list mst_possible_pools(struct mst_engine *engine, struct mst_ref entity)
+{
+    const struct mst_job_pools *pools =
+        mst_ledger_of(engine) ? pools_of(engine->share, mst_entity_slot(entity)) : NULL;
+    if (!pools || pools->spans || mst_ledger_job(engine, entity).held)
+        return (struct mst_pool_list){ 0 };
+    return pools->options;
+}
+
+static void list_pools(struct mst_engine *engine, struct mst_ref entity, struct mst_pool_list *open)
+{
+    struct mst_share *s = engine->share;
+    const uint32_t slot = mst_entity_slot(entity);
+    (void)mst_ledger_of(engine);
+    if (!pools_of(s, slot))
+        return;
+    const struct mst_pool_standing standing = standing_of(s, slot);
+    const struct mst_pool_list *options = &pools_of(s, slot)->options;
+    for (uint32_t i = 0; i < options->n; i++) {
+        if (!(standing.open >> options->v[i] & 1))
+            continue;
+        open->spared |= (~standing.preempts >> options->v[i] & 1) << open->n;
+        open->v[open->n++] = options->v[i];
+    }
+}
+
+void mst_pools_begin_attempt(struct mst_share *s, uint32_t slot)
+{
+    if (pools_of(s, slot))
+        rest(s, slot, standing_of(s, slot));
+}
+
+/* ---- trials ---- */
+
+static void pool_chosen(struct mst_engine *engine, struct mst_ref entity, uint32_t pool)
+{
+    struct mst_share *s = engine->share;
+    const uint32_t slot = mst_entity_slot(entity);
+    s->pools.chosen = pool == MST_POOL_ANY ? 0 : slot + 1;
+    if (pools_of(s, slot))
+        mst_pools_view(s, slot,
+                       pool == MST_POOL_ANY ? pools_of(s, slot)->resting : MST_POOL_BIT(pool));
+}
+
+static uint32_t confine(struct mst_share *s, uint32_t pod, uint64_t pools)
+{
+    mst_arena_reset(&s->scratch);
+    return mst_class_confine(&s->engine->cluster, pod, s->pools.key,
+                             mst_pool_names(s, pools, &s->scratch));
+}
+
+void mst_pools_confine(struct mst_share *s, const struct mst_popped *popped)
+{
+    for (uint32_t i = 0; s->pools.on && i < popped->pod_count; i++) {
+        const uint32_t pod = popped->pods[i], slot = s->pods.v[pod].slot;
+        if (!pools_of(s, slot) || !mst_charge_is_pending(s->ledger.charges.v[pod].state))
+            continue;
+        uint64_t pools = mst_member_pools(s, &s->jobs.v[slot], pod,
+                                          s->pools.chosen ? pools_of(s, slot)->view : UINT64_MAX);
+        /* Its own selectors do the rest, and a remedy may then propose to change them. */
+        const uint64_t allowed = mst_pools_of_team(s, s->jobs.v[slot].leaf);
+        if (!(mst_reach_of(s, pod)->selected & allowed & ~pools))
+            pools = allowed;
+        if (s->pools.present & ~pools)
+            mst_vec_push(&s->pools.confined,
+                         (struct mst_confined_pod){ pod, confine(s, pod, pools) });
+    }
+}
+
+void mst_pools_release(struct mst_share *s)
+{
+    while (s->pools.confined.n) {
+        const struct mst_confined_pod last = s->pools.confined.v[--s->pools.confined.n];
+        mst_class_restore(&s->engine->cluster, last.pod, last.own_class);
+    }
+}
+
+uint32_t mst_pool_keep(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_share *s = engine->share;
+    const struct mst_cluster *c = &engine->cluster;
+    if (!s || !s->pools.on || s->ledger.charges.v[pod].leaf == MST_TEAM_NONE)
+        return MST_ROW_NONE;
+    return confine(s, pod,
+                   mst_pool_of_node(s, mst_nodes_row(&c->nodes, c->pods.v[pod].node_name)) &
+                       mst_pools_of_team(s, s->ledger.charges.v[pod].leaf));
+}
+
+void mst_pools_narrow_need(struct mst_share *s)
+{
+    struct mst_need *need = mst_backlog_current_need(s->engine);
+    const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(s->trial.entity));
+    if (!need || !job || !job->pools ||
+        !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
+        return;
+    const uint64_t pools = mst_member_pools(s, job, need->pod, job->pools->seen.open);
+    for (uint32_t row = 0; row < s->engine->cluster.nodes.count; row++)
+        if (!(pools & mst_pool_of_node(s, row)))
+            need->eligible[row / 64] &= ~(UINT64_C(1) << row % 64);
+    const uint64_t no_domain = mst_pool_named(s, MST_SYM_EMPTY) | MST_POOL_BIT(MST_TEAM_POOLS_MAX);
+    if (need->domain_key == MST_SYM_NONE && s->pods.v[need->pod].pools.pooled &&
+        !(pools & no_domain))
+        need->domain_key = s->pools.key;
+}
+
+/* ---- the policy ---- */
+
+static bool init(struct mst_engine *engine)
+{
+    return mst_config_queues(engine->config).pool_label.n > 0;
+}
+
+static void group_decided(struct mst_engine *engine, const struct mst_group_try *t,
+                          struct mst_str refusal)
+{
+    struct mst_share *s = engine->share;
+    const uint32_t slot = mst_entity_slot(s->trial.entity);
+    if (refusal.p || t->code != MST_SUCCESS) {
+        mst_pools_release(s);
+    } else if (t->placed < t->member_count && engine->pass.other_pools) {
+        s->pools.continues = true;
+        mst_group_log_add(&s->requeues, slot);
+    }
+}
+
+static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct mst_pod_no *no)
+{
+    (void)pod, (void)no;
+    mst_pools_release(engine->share);
+}
+
+static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
+{
+    (void)entity;
+    engine->share->pools.continues = false;
+}
+
+static void poll(struct mst_engine *engine)
+{
+    struct mst_share *s = engine->share;
+    MST_AUTO(mst_arena) arena = { 0 };
+    (void)mst_ledger_of(engine);
+    if (s->pools.warning_due)
+        mst_team_store_warn(s->store, "EmptyPool", mst_pools_warning(engine, &arena));
+    s->pools.warning_due = false;
+}
+
+const struct mst_policy mst_pool_trials_policy = {
+    .init = init,
+    .list_pools = list_pools,
+    .pool_chosen = pool_chosen,
+    .group_decided = group_decided,
+    .pod_rejected = pod_rejected,
+    .attempt_ended = attempt_ended,
+    .poll = poll,
+};

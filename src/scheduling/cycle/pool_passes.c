@@ -1,0 +1,63 @@
+/*
+ * pool_passes.c - see pool_passes.h.
+ */
+#include "cycle/pool_passes.h"
+
+#include "cluster/refusals.h"
+#include "context/context.h"
+#include "cycle/cycles.h"
+#include "cycle/trial.h"
+
+struct mst_pool_list mst_open_pools(struct mst_engine *engine, struct mst_ref entity)
+{
+    struct mst_pool_list open = { 0 };
+    MST_CALL_HOOKS(list_pools, engine, entity, &open);
+    if (!open.n)
+        open.v[open.n++] = MST_POOL_ANY;
+    return open;
+}
+
+void mst_pool_choose(struct mst_engine *engine, struct mst_ref entity, uint32_t pool)
+{
+    MST_CALL_HOOKS(pool_chosen, engine, entity, pool);
+}
+
+bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *popped)
+{
+    const struct mst_pool_list open = mst_open_pools(engine, popped->entity);
+    uint8_t passes[3 * MST_POOLS_MAX];
+    const struct mst_cluster *c = &engine->cluster;
+    const bool avoids = c->restart_holds || (c->refusals && c->refusals->list.n);
+    const uint32_t picky = open.n > 1 && avoids ? open.n : 0;
+    const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
+    uint32_t count = sparing;
+    bool over = true;
+    for (uint32_t i = 0; i < sparing; i++)
+        passes[i] = open.v[i % open.n];
+    for (uint32_t i = 0; i < open.n; i++)
+        if (!(open.spared >> i & 1))
+            passes[count++] = open.v[i];
+    for (uint32_t i = 0; i < count && (!i || engine->pass.failed); i++) {
+        engine->pass = (struct mst_pass){ .tentative = i + 1 < count,
+                                          .picky = i < picky,
+                                          .spares = i < sparing,
+                                          .other_pools = open.n - 1,
+                                          .rejecters = engine->pass.rejecters };
+        mst_pool_choose(engine, popped->entity, passes[i]);
+        const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_ATTEMPT, popped);
+        over = mst_ref_is_group(popped->entity) ? mst_engine_group_cycle(engine, popped)
+                                                : mst_engine_pod_cycle(engine, popped);
+        mst_trial_end(engine, &trial);
+    }
+    mst_pool_choose(engine, popped->entity, MST_POOL_ANY);
+    engine->pass = (struct mst_pass){ 0 };
+    return over;
+}
+
+bool mst_pass_is_dropped(struct mst_engine *engine, uint64_t rejecters)
+{
+    engine->pass.failed = engine->pass.tentative && !engine->post_filtered.writes.n &&
+                          !mst_devices_exhausted(engine->cluster.devices);
+    engine->pass.rejecters |= engine->pass.failed ? rejecters : 0;
+    return engine->pass.failed;
+}
