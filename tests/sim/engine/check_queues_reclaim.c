@@ -91,7 +91,7 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
     const struct sim_amounts kept = sim_kept_by(w, b, leaf, own, by_share).low;
     x->pods[pod].covered = sim_is_covered(s, b, pod, kept);
     x->pods[pod].in_share = sim_is_covered(s, b, pod, sim_share_of(w, b, leaf).low);
-x->excess[leaf] = b->usage[leaf].high;
+    x->excess[leaf] = b->usage[leaf].high;
     sim_amounts_add(&x->excess[leaf], kept, -1);
     if (sim_is_within(b->usage[leaf].high, kept, w->queues.shared))
         return "its queue is within what it keeps";

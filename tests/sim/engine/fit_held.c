@@ -36,10 +36,12 @@ static bool crowds_out(struct search *x, int first, int end, struct sim_load use
 }
 
 /* A reservation does not keep out pods of higher priority, unless they are another team's. */
-static bool is_reserved_against(const struct sim_world *w, int member, int pod)
+static bool is_reserved_against(const struct sim *s, int member, int pod)
 {
+    const struct sim_world *w = &s->world;
     const struct sim_pod *m = &w->pods[member], *p = &w->pods[pod];
-    return sim_waits(m) && sim_reserves(w, m) && !sim_together(w, member, pod) &&
+    return sim_waits(m) && sim_reserves(w, m) && member != pod &&
+           (!sim_together(w, member, pod) || sim_may_be_dissolved(s, p->group)) &&
            (m->priority >= sim_least_priority(w, p) || sim_may_be_rivals(m, p));
 }
 
@@ -80,7 +82,7 @@ bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int 
     struct search x = { .capacity = sim_capacity_of(w, node) };
     x.newcomers = sim_load_add(sim_load_of(w, p), sim_load_add(all, wanted, -1), 1);
     for (int i = 0; i < SIM_PODS; i++) {
-        if (!is_reserved_against(w, i, pod))
+        if (!is_reserved_against(s, i, pod))
             continue;
         if (interferes(w, &w->pods[i], p))
             return false;

@@ -101,11 +101,11 @@ struct sim_preemption {
     int spare[SIM_GROUPS];                  /* the members that each gang can still lose */
     struct sim_amounts excess[SIM_CLUSTER]; /* What each leaf has at most above what it keeps. */
     struct sim_candidate {
-        uint32_t uid;           /* 0: it did not run */
-        uint32_t lost_uid;      /* instead, of a member on a deleted node; it goes with its gang */
-        bool rival, young;      /* of another leaf; within its minimum runtime */
+        uint32_t uid;      /* 0: it did not run */
+        uint32_t lost_uid; /* instead, of a member on a deleted node; it goes with its gang */
+        bool rival, young; /* of another leaf; within its minimum runtime */
         bool in_share;
-bool covered;           /* Its leaf must keep its guarantee without it. */
+        bool covered;           /* Its leaf must keep its guarantee without it. */
         const char *protection; /* any other, or NULL */
     } pods[SIM_PODS];
 };
