@@ -199,13 +199,19 @@ class Cluster:
 
 # ---- the promises ----
 
+def counted(leaf, amounts):
+    """A guarantee comes with the CPU and memory that it does not name."""
+    named = any(leaf.guarantee[r] for r in amounts)
+    return Counter({r: n for r, n in amounts.items() if GPU in r or leaf.guarantee[r] or not named})
+
+
 def covered_units(c, leaf, guarantee):
     """Returns a (job, is spare, pods) for each covered unit."""
     units = [(j, False, j.pods[:j.minimum]) for j in c.jobs(leaf)]
     units += [(j, True, [p]) for j in c.jobs(leaf) for p in j.pods[j.minimum:]]
     covered, used = [], Counter()
     for job, spare, pods in sorted(units, key=lambda unit: (-unit[0].priority, unit[1])):
-        amounts = c.charge(pods)
+        amounts = counted(leaf, c.charge(pods))
         if amounts and within(amounts, used, guarantee) and (not spare or any(u[0] is job for u in covered)):
             covered.append((job, spare, pods))
             used += amounts
@@ -257,7 +263,7 @@ class Rules:
         self.least = {q: guarantee_towards_job(c, q, pool, True) for q in others}
         self.most = {q: guarantee_towards_job(c, q, pool, False) for q in others}
         self.usage = {q: c.charge(c.pods(q)) for q in c.queues}
-        self.need = c.charge(c.job.pods[:c.job.minimum], pool)
+        self.need = counted(c.job.leaf, c.charge(c.job.pods[:c.job.minimum], pool))
         self.covers = {q: [covered_pods(c, q, g) for g in self.guarantees(q)] for q in self.leaves}
         self.covered = {p for covers in self.covers.values() for pods in covers for p in pods}
 
@@ -323,6 +329,11 @@ class Rules:
             yield "a job beyond its guarantee reclaims", c.job.leaf.name
         for leaf in self.leaves:
             left = c.charge(set(c.pods(leaf)) - victims)
+            # Borrowed GPUs take along the CPU and memory that the guarantee does not name or has to spare.
+            for unit in map(c.charge, self.lost_units(leaf, victims)):
+                if any(GPU in r and self.usage[leaf][r] > self.least[leaf][r] for r in unit):
+                    left += {r: n for r, n in unit.items()
+                             if GPU not in r and not 0 < leaf.guarantee[r] < self.usage[leaf][r]}
             if not any(c.charge(pods) <= left for pods in [*self.covers[leaf], covered_pods(c, leaf, leaf.guarantee)]):
                 yield ("a queue within its guarantee loses a pod" if self.usage[leaf] <= leaf.guarantee
                        else "a queue keeps less than its covered units"), f"{leaf.name} keeps {dict(left)}"

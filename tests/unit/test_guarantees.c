@@ -126,6 +126,93 @@ static void test_a_generous_second_guarantee_protects_nobody(struct mst_test *t)
     host_free(h);
 }
 
+#define GPU(n) "example.com/gpu: " #n
+#define TEAM(name, amounts) "{name: " name ", " ANY ", guarantee: {" amounts "}}, "
+
+static struct host *start_with_gpus(const char *queues)
+{
+    struct host *h = start(0, queues);
+    host_node(h, "n1", "cpu: 64, " GPU(2), NULL);
+    host_node(h, "n2", "cpu: 64, " GPU(2), NULL);
+    return h;
+}
+
+static void test_a_guarantee_of_gpus_comes_with_cpu(struct mst_test *t)
+{
+    for (int own = 0; own < 2; own++) {
+        struct host *h =
+            start_with_gpus(own ? TEAM("a", GPU(2)) TEAM("b", GPU(2) ", cpu: 8") TEAM("c", "")
+                                : TEAM("a", GPU(2)) TEAM("b", GPU(2)) TEAM("c", "cpu: 8"));
+        add(h, (struct pod){ "c", .node = 1, .requests = "cpu: 1, " GPU(2) });
+        add(h, (struct pod){ "a", .node = 2, .requests = "cpu: 9, " GPU(2) });
+        add(h, (struct pod){ "b1", .requests = "cpu: 1, " GPU(2), .spec = ON(2) });
+        t_evicts(t, h, "");
+        add(h, (struct pod){ "b2", .requests = "cpu: 1, " GPU(2) });
+        t_evicts(t, h, "c");
+        host_free(h);
+    }
+}
+
+static void test_unused_cpu_protects_no_borrowed_gpus(struct mst_test *t)
+{
+    struct host *h = start_with_gpus(TEAM("a", GPU(2) ", cpu: 99") TEAM("b", GPU(2) ", cpu: 9"));
+    add_many(h, 2, (struct pod){ "aold", .node = 1, .requests = "cpu: 8, " GPU(1) });
+    add_many(h, 2, (struct pod){ "anew", .node = 1, .requests = "cpu: 1, " GPU(1) });
+    add(h, (struct pod){ "b", .requests = "cpu: 1, " GPU(2) });
+    t_evicts(t, h, "aold2 anew2");
+    host_free(h);
+}
+
+static void test_a_small_pod_of_lower_priority_costs_no_rights(struct mst_test *t)
+{
+    struct host *h = start_sized(2, 2, EQUALS, "Guarantee");
+    host_node(h, "n3", "cpu: 1", NULL);
+    add_many(h, 2, (struct pod){ .name = "aold", .node = 1 });
+    add_many(h, 2, (struct pod){ .name = "anew", .node = 1 });
+    add(h, (struct pod){ "blow", .node = 3 });
+    add(h, (struct pod){ "b", .requests = "cpu: 2", .priority = 9 });
+    t_evicts(t, h, "aold2 anew2");
+    host_free(h);
+}
+
+static void test_a_guaranteed_gang_reserves_without_a_drain_wait(struct mst_test *t)
+{
+    for (int guaranteed = 0; guaranteed < 2; guaranteed++) {
+        struct host *h =
+            start_with(2, guaranteed ? EQUALS : QUEUE("a", 2, "") QUEUE("b", 0, ""), "Never");
+        add(h, (struct pod){ "a1", .node = 1 });
+        add_gang(h, 2, 2, (struct pod){ .name = "b" });
+        host_wait(h, 6 * 3600);
+        add(h, (struct pod){ "a2", .node = 2 });
+        host_wait(h, 2 * 3600);
+        host_remove(h, MST_KIND_POD, "a1");
+        host_wait(h, 120);
+        add(h, (struct pod){ .name = "a3" });
+        host_wait(h, 2);
+        t_bool(t, runs(h, "a3"), !guaranteed);
+        t_bool(t, mst_str_is(mst_engine_cluster(h->engine)->groups.v[0].reserved.status, "True"),
+               guaranteed);
+        host_free(h);
+    }
+}
+
+static void test_a_new_leader_keeps_the_order_under_a_limit(struct mst_test *t)
+{
+    struct host *h = start(4, QUEUE("a", 0, "limit: {cpu: 1}"));
+    add(h, (struct pod){ "a0", .node = 1 });
+    add(h, (struct pod){ "a1", .spec = "schedulingGates: [{name: g}]" }); /* It is listed first. */
+    add(h, (struct pod){ .name = "a2" });
+    host_wait(h, 20);
+    add(h, (struct pod){ .name = "a1" });
+    host_wait(h, 20);
+    host_restart(h);
+    host_wait(h, 20);
+    host_remove(h, MST_KIND_POD, "a0");
+    host_wait(h, 20);
+    t_ok(t, runs(h, "a2") && !runs(h, "a1"));
+    host_free(h);
+}
+
 /* There are too many units for backtracking, and the cheapest nodes are all one queue's. */
 static void test_a_gang_takes_from_each_queue_what_it_can_lose(struct mst_test *t)
 {
@@ -291,13 +378,18 @@ static void test_a_full_queue_takes_no_guaranteed_pod(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_lost_members_do_not_stand_for_their_replacements),
-              T(test_a_shortage_evicts_only_for_a_higher_queue),
+MST_TEST_MAIN(T(test_a_shortage_evicts_only_for_a_higher_queue),
+              T(test_lost_members_do_not_stand_for_their_replacements),
               T(test_old_pods_go_while_the_guarantee_stays),
               T(test_the_oldest_pod_leaves_the_only_suitable_node),
               T(test_a_start_elsewhere_wakes_the_waiting_job),
               T(test_capacity_that_the_job_cannot_use_protects_nobody),
               T(test_a_generous_second_guarantee_protects_nobody),
+              T(test_a_guarantee_of_gpus_comes_with_cpu),
+              T(test_unused_cpu_protects_no_borrowed_gpus),
+              T(test_a_small_pod_of_lower_priority_costs_no_rights),
+              T(test_a_guaranteed_gang_reserves_without_a_drain_wait),
+              T(test_a_new_leader_keeps_the_order_under_a_limit),
               T(test_a_gang_takes_from_each_queue_what_it_can_lose),
               T(test_an_elastic_job_starts_with_what_others_can_lose),
               T(test_a_parent_keeps_its_guarantee),

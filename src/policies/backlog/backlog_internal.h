@@ -265,6 +265,8 @@ void mst_backlog_tidy(struct mst_engine *engine);
 bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod);
 /* False if the profile of the standalone pod leaves it to the queue's events alone. */
 bool mst_pod_waits_like_gang(const struct mst_engine *engine, uint32_t pod);
+/* Returns whether the condition is that of a job that waits for nodes or for its team queue. */
+bool mst_cond_is_wait(const struct mst_cond *cond);
 /* When the queued standalone pod began to wait; INT64_MAX if it has always been gated. */
 int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod);
 /* Parks a pod that has just failed, or lets it yield its turn. */

@@ -35,6 +35,14 @@ bool mst_pod_awaits_victim(const struct mst_cluster *c, uint32_t pod)
     return row != MST_ROW_NONE && mst_victim_is_leaving(c, row, mst_pod_ref(pod));
 }
 
+bool mst_cond_is_wait(const struct mst_cond *cond)
+{
+    return mst_str_is(cond->reason, "Unschedulable") ||
+           mst_str_is(cond->reason, "WaitingForCapacity") ||
+           (mst_str_is(cond->reason, "NotReadyForScheduling") &&
+            mst_str_has_prefix(cond->message, "queue "));
+}
+
 /* The condition is older than the queue's entry after a restart. */
 int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod)
 {
@@ -44,7 +52,7 @@ int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod)
         return INT64_MAX;
     const int64_t since_ns = queued_ns + engine->backlog->skew_ns;
     if (queued_ns > engine->backlog->takeover_ns || !cond->last_transition.set ||
-        !mst_str_is(cond->reason, "Unschedulable"))
+        !mst_cond_is_wait(cond))
         return since_ns;
     return mst_clamped_ns(cond->last_transition.unix_s + 1, since_ns);
 }

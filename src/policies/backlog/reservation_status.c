@@ -178,9 +178,7 @@ struct mst_str mst_reservation_estimate(struct mst_str message)
 
 static int64_t failed_since(const struct mst_cond *cond, int64_t max_ns)
 {
-    const bool failed = (mst_str_is(cond->reason, "Unschedulable") ||
-                         mst_str_is(cond->reason, "WaitingForCapacity")) &&
-                        cond->last_transition.set;
+    const bool failed = mst_cond_is_wait(cond) && cond->last_transition.set;
     return failed ? mst_clamped_ns(cond->last_transition.unix_s, max_ns) : max_ns;
 }
 
@@ -242,8 +240,7 @@ static void restore_pod(struct mst_engine *engine, uint32_t pod, int64_t now_ns)
     if (!mst_queue_look(engine->queue, &ref, &popped))
         return;
     if (mst_pod_waits_like_gang(engine, pod) && !mst_queue_entity(engine->queue, ref).gated &&
-        (p->reserved || mst_str_is(p->scheduled.reason, "Unschedulable") ||
-         now_ns != engine->now_ns)) {
+        (p->reserved || mst_cond_is_wait(&p->scheduled) || now_ns != engine->now_ns)) {
         mst_backlog_of(engine)->takeover_ns = engine->now_ns;
         mst_queue_pod_keep_turn(engine->queue, pod, mst_pod_waits_since(engine, pod));
         restore_reservation(engine, &popped, now_ns);

@@ -67,6 +67,19 @@ static bool grant(struct mst_reclaim *r, const struct mst_unit_source *s, mst_ri
     return any;
 }
 
+/* Returns whether the leaf has some of its guarantee left, of all that the unit requests. */
+static bool is_short_of_guarantee(const struct mst_reclaim *r, const struct mst_unit_source *s,
+                                  uint32_t unit)
+{
+    int64_t bounds[MST_COUNTERS_MAX];
+    mst_bounds_of(r, s->ledger, s->leaf, MST_BOUND_BACKED, bounds);
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        if (mst_unit_amounts(s, &r->job_units, unit)[k] &&
+            s->ledger->accounts[s->leaf].of[s->shared[k]].usage >= bounds[k])
+            return false;
+    return true;
+}
+
 static void grant_rights(struct mst_reclaim *r, const struct mst_unit_source *s)
 {
     const uint32_t reversals = r->leaves.v[s->leaf].reversals;
@@ -89,6 +102,10 @@ static void grant_rights(struct mst_reclaim *r, const struct mst_unit_source *s)
     if (!grant(r, s, MST_RIGHTS_ENTITLED, middle))
         return;
     try_totals(r, s, MST_BOUND_BACKED);
+    /* Its leaf then exceeds the guarantee by less than this unit, so nobody can take it back. */
+    if (!by_share)
+        r->job_units.units.v[r->job_units.order.v[0]].fits |=
+            is_short_of_guarantee(r, s, r->job_units.order.v[0]);
     (void)grant(r, s, middle, MST_RIGHTS_WITHIN_GUARANTEE);
 }
 

@@ -76,8 +76,7 @@ bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, u
 
 /*
  * Of a resource that it uses less of than the bound, the leaf keeps what its covered units have.
- * Otherwise a generous guarantee of CPU would protect the GPUs of all old pods. What it keeps
- * must run: a nomination or a stand-in may come to nothing.
+ * What it keeps must run: a nomination or a stand-in may come to nothing.
  */
 static int64_t spare_of(const struct mst_reclaim *r, const struct mst_unit_source *s,
                         mst_bound bound, uint32_t k)
@@ -134,6 +133,18 @@ void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s)
     }
 }
 
+/* A guarantee of CPU that the leaf does not use up protects no GPUs of which it has too many. */
+static bool protects(const struct mst_reclaim *r, const struct mst_unit_source *s, mst_bound bound,
+                     const int64_t *unit, uint32_t k)
+{
+    if (!unit[k] || s->devices[k] || excess_of(r, s->ledger, s->leaf, bound, k) > 0)
+        return unit[k] > 0;
+    for (uint32_t i = 0; i < s->shared_count; i++)
+        if (s->devices[i] && unit[i] && excess_of(r, s->ledger, s->leaf, bound, i) > 0)
+            return false;
+    return true;
+}
+
 bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_source *s,
                         mst_bound bound, const struct mst_unit_member *m)
 {
@@ -142,11 +153,13 @@ bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_sourc
     bool lends = false;
     for (uint32_t k = 0; k < s->shared_count; k++) {
         const int64_t spare = leaf->spare.v[bound * s->shared_count + k];
+        if (!protects(r, s, bound, whole, k))
+            continue;
         if ((leaf->list.units.v[m->unit].elastic
                  ? mst_ledger_amounts(s->ledger, m->pod)[s->shared[k]]
                  : whole[k]) > spare)
             return false;
-        lends |= whole[k] && spare;
+        lends |= spare > 0;
     }
     return lends;
 }
@@ -238,7 +251,8 @@ static void lose(struct mst_reclaim *r, const struct mst_unit_source *s,
                 u->lost == u->size || !u->elastic ? mst_unit_amounts(s, list, m->unit)[k] : amount;
             loss[k].total += amount;
             if (mst_unit_covered(u, d->bound))
-                loss[k].covered |= amount > 0;
+                loss[k].covered |=
+                    amount > 0 && protects(r, s, d->bound, mst_unit_amounts(s, list, m->unit), k);
             else
                 loss[k].overshoot = MST_MAX(loss[k].overshoot, unit);
         }
@@ -293,27 +307,51 @@ static bool path_bears(struct mst_reclaim *r, const struct mst_standing *standin
     return bears;
 }
 
+static struct mst_unit_member *member_of(struct mst_reclaim *r, uint32_t pod, uint32_t *ret_leaf)
+{
+    *ret_leaf = mst_ledger_charge(&r->engine->share->ledger, pod).leaf;
+    return &r->leaves.v[*ret_leaf].list.members.v[r->member_of.v[pod]];
+}
+
+/* Takes the latest victims back, until so many pods and queues are left. */
+static void restore(struct mst_reclaim *r, uint32_t pods, uint32_t losers)
+{
+    for (uint32_t leaf; r->lost_pods.n > pods;) {
+        struct mst_unit_member *m = member_of(r, r->lost_pods.v[--r->lost_pods.n], &leaf);
+        m->lost = false;
+        r->leaves.v[leaf].list.units.v[m->unit].lost--;
+    }
+    while (r->losers.n > losers)
+        r->leaves.v[r->losers.v[--r->losers.n]].loss_at = 0;
+    r->losses.n = losers * r->shared.n;
+    for (uint32_t i = 0; i < r->losses.n; i++)
+        r->losses.v[i] = r->saved_losses.v[i];
+}
+
 bool mst_lending_permits(struct mst_reclaim *r, const struct mst_standing *standing,
-                         const uint32_t *victims, uint32_t count)
+                         const uint32_t *victims, uint32_t count, bool grant)
 {
     const struct mst_ledger *l = mst_reclaim_ledger(r);
+    const uint32_t pods = r->lost_pods.n, losers = r->losers.n;
     bool permitted = true;
+    r->saved_losses.n = 0;
+    for (uint32_t i = 0; i < r->losses.n; i++)
+        mst_vec_push(&r->saved_losses, r->losses.v[i]);
     for (uint32_t i = 0; i < count && r->shared.n; i++) {
         const struct mst_pod_charge charge = mst_ledger_charge(l, victims[i]);
         if (charge.state == MST_CHARGE_RUNNING && charge.leaf != standing->leaf)
             add_victim(r, standing, charge.leaf, victims[i]);
     }
-    while (r->lost_pods.n) {
-        const uint32_t pod = r->lost_pods.v[--r->lost_pods.n],
-                       leaf = mst_ledger_charge(l, pod).leaf;
-        struct mst_unit_list *list = &r->leaves.v[leaf].list;
-        struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
-        m->lost = false;
-        if (!--list->units.v[m->unit].lost && permitted)
-            permitted = path_bears(r, standing, leaf, m->unit);
+    for (uint32_t i = pods, leaf; permitted && i < r->lost_pods.n; i++) {
+        const uint32_t unit = member_of(r, r->lost_pods.v[i], &leaf)->unit;
+        permitted = path_bears(r, standing, leaf, unit);
     }
-    while (r->losers.n)
-        r->leaves.v[r->losers.v[--r->losers.n]].loss_at = 0;
-    r->losses.n = 0;
+    if (!permitted || !grant)
+        restore(r, pods, losers);
     return permitted;
+}
+
+void mst_lending_revoke(void *ctx)
+{
+    restore(ctx, 0, 0);
 }

@@ -170,10 +170,11 @@ static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member, boo
     return mst_job_claims(ctx, preemptor, member, least);
 }
 
-static bool permits(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count)
+static bool permits(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count,
+                    bool grant)
 {
     const struct mst_standing standing = mst_standing_of(ctx, preemptor);
-    return mst_lending_permits(ctx, &standing, victims, count);
+    return mst_lending_permits(ctx, &standing, victims, count, grant);
 }
 
 static bool is_rationed(void *ctx, struct mst_ref preemptor, uint32_t victim)
@@ -203,6 +204,7 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .reclaims = reclaims,
                                      .mark_rows = mark_rows,
                                      .permits = permits,
+                                     .revoke = mst_lending_revoke,
                                      .is_rationed = is_rationed,
                                      .importance = mst_preference_of,
                                      .evicts_for = evicts_for };

@@ -58,6 +58,7 @@ struct mst_leaf_units {
     uint64_t seen_generation;
     uint64_t seen_excess; /* see excess_of */
     uint64_t reviewed_generation;
+    __int128 seen_spare;     /* the sum of `spare` */
     bool skipped;            /* Its pods' exposure is out of date. */
     bool has_claimant;       /* Some failed job of it may evict from other leaves. */
     int32_t seen_lowest;     /* see review_terminating */
@@ -87,6 +88,7 @@ struct mst_reclaim {
     struct mst_engine *engine;
     uint64_t layout; /* of the ledger, for all that is indexed by team or counter */
     MST_VEC(uint32_t) shared;
+    bool devices[MST_COUNTERS_MAX];         /* See mst_unit_source. */
     MST_VEC(struct mst_leaf_units) leaves;  /* by team */
     MST_VEC(int64_t) backed;                /* by team and shared counter; see MST_BOUND_BACKED */
     MST_VEC(uint32_t) member_of;            /* by row of the pod, in the list of its leaf */
@@ -95,7 +97,7 @@ struct mst_reclaim {
     struct mst_heads heads;
 
     /* lending.c: the set of victims at hand. */
-    MST_VEC(struct mst_loss_of) losses;
+    MST_VEC(struct mst_loss_of) losses, saved_losses;
     MST_VEC(uint32_t) losers, lost_pods;
 
     struct {
@@ -163,9 +165,10 @@ bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_sourc
 /* False if no permitted set has this running pod of another leaf. */
 bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
                         const struct mst_standing *standing, uint32_t pod);
-/* O(victims and their dependents). */
+/* See mst_victim_rule.permits. O(victims and their dependents). */
 bool mst_lending_permits(struct mst_reclaim *r, const struct mst_standing *standing,
-                         const uint32_t *victims, uint32_t count);
+                         const uint32_t *victims, uint32_t count, bool grant);
+void mst_lending_revoke(void *ctx);
 
 /* ---- preference.c ---- */
 

@@ -35,6 +35,7 @@ static void done(struct mst_engine *engine)
     mst_vec_done(&r->backed);
     mst_vec_done(&r->heads.pods);
     mst_vec_done(&r->losses);
+    mst_vec_done(&r->saved_losses);
     mst_vec_done(&r->losers);
     mst_vec_done(&r->lost_pods);
     mst_vec_done(&r->standings);

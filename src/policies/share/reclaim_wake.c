@@ -159,7 +159,12 @@ static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, 
     units->seen_excess = excess;
     units->protected_until = INT64_MAX;
     const uint32_t gained = expose(r, l, leaf, wider);
-    return gained && excess ? gained | EXPOSED_TO_OTHERS : gained; /* Its branch can lose more. */
+    const __int128 before = units->seen_spare;
+    units->seen_spare = 0;
+    for (uint32_t i = 0; i < units->spare.n; i++)
+        units->seen_spare += units->spare.v[i];
+    const bool can_lose_more = units->seen_spare > before || (gained && excess);
+    return can_lose_more ? gained | EXPOSED_TO_OTHERS : gained;
 }
 
 /* Whether evictions below the queue can make room for a job of another leaf than the victim's. */

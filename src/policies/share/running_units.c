@@ -26,6 +26,9 @@ const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r)
     for (uint32_t k = 0; k < l->counters.n; k++)
         if (l->counters.v[k].shared)
             mst_vec_push(&r->shared, k);
+    for (uint32_t k = 0; k < r->shared.n; k++)
+        r->devices[k] =
+            mst_str_contains(mst_sym_str(r->engine->syms, l->counters.v[r->shared.v[k]].name), "/");
     while (r->leaves.n < l->tree->teams.n)
         mst_vec_push(&r->leaves, (struct mst_leaf_units){ .seen_lowest = INT32_MAX,
                                                           .protected_until = INT64_MAX });
@@ -37,7 +40,7 @@ const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r)
 struct mst_unit_source mst_unit_source_of(struct mst_reclaim *r, uint32_t leaf)
 {
     const struct mst_ledger *l = mst_reclaim_ledger(r);
-    return (struct mst_unit_source){ &r->engine->cluster, l,    r->shared.v,
+    return (struct mst_unit_source){ &r->engine->cluster, l,    r->shared.v, r->devices,
                                      r->shared.n,         leaf, &r->heads };
 }
 

@@ -273,11 +273,29 @@ static struct builder begin(const struct mst_unit_source *source, struct mst_uni
     return (struct builder){ .source = source, .list = list };
 }
 
+/*
+ * A guarantee of GPUs comes with the CPU and memory that it does not name. Otherwise one queue's
+ * guarantee of CPU would void those of all others. In KAI, an absent quota does mean zero.
+ */
+static void waive_unnamed(const struct mst_unit_source *s, int64_t *amounts)
+{
+    const struct mst_balance *of = s->ledger->accounts[s->leaf].of;
+    bool guaranteed = false;
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        guaranteed |= amounts[k] && of[s->shared[k]].guarantee;
+    for (uint32_t k = 0; guaranteed && k < s->shared_count; k++)
+        if (!s->devices[k] && !of[s->shared[k]].guarantee &&
+            s->ledger->args.source != MST_TEAMS_KAI)
+            amounts[k] = 0;
+}
+
 static void finish(struct builder *b)
 {
     struct mst_unit_list *list = b->list;
     for (uint32_t i = 0; i < list->units.n; i++)
         mst_vec_push(&list->order, i);
+    for (size_t i = 0; b->source->shared_count > 1 && i < list->units.n; i++)
+        waive_unnamed(b->source, list->amounts.v + i * b->source->shared_count);
     mst_sort(list->order.v, list->order.n, sizeof(*list->order.v), compare_indices, b);
     mst_vec_done(&b->pods);
 }

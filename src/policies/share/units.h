@@ -60,6 +60,7 @@ struct mst_unit_source {
     const struct mst_cluster *cluster;
     const struct mst_ledger *ledger;
     const uint32_t *shared; /* the shared counters */
+    const bool *devices;    /* It says of each whether it is no basic resource such as CPU. */
     uint32_t shared_count;
     uint32_t leaf;
     const struct mst_heads *heads;

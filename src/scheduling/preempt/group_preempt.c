@@ -550,12 +550,12 @@ static struct mst_units search(const struct mst_preempt *x, const struct mst_pre
 static bool search_permitted(const struct mst_preempt *x, const struct mst_preempting_group *g,
                              const struct mst_units *units, struct mst_preemption *out)
 {
-    struct mst_ration ration = { .candidates = *units };
+    struct mst_ration ration = { .candidates = *units, .steps = g->placer->steps };
     struct mst_units forbidden = search(x, g, units, out);
     const struct mst_preemption first = *out;
     if (!forbidden.n)
         return true;
-    while (forbidden.n && mst_ration_narrow(x, &ration, &forbidden))
+    while (out->code == MST_UNSCHEDULABLE && mst_ration_narrow(x, &ration, &forbidden))
         forbidden = search(x, g, &ration.candidates, out);
     if (out->code == MST_SUCCESS || out->code == MST_WAIT)
         return true;

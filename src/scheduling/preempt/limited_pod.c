@@ -86,7 +86,7 @@ void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_place
         return;
     }
     x = mst_preempt_for(x, mst_pod_ref(pod));
-    struct mst_ration ration = { 0 };
+    struct mst_ration ration = { .steps = placer->steps };
     struct mst_units forbidden;
     mst_units_find(x, MST_ROW_NONE, mst_pod_ref(pod), &ration.candidates);
     do {
@@ -98,5 +98,6 @@ void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_place
         search(&seats, placer, pod, &ration.candidates, &forbidden, out);
         mst_seats_done(&seats);
         mst_txn_rollback(c, savepoint);
-    } while (forbidden.n && mst_ration_narrow(x, &ration, &forbidden));
+    } while (out->code != MST_SUCCESS && out->code != MST_WAIT &&
+             mst_ration_narrow(x, &ration, &forbidden));
 }

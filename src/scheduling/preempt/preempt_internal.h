@@ -152,7 +152,7 @@ typedef enum {
 static inline struct mst_str mst_loss_text(mst_loss loss)
 {
     return mst_str_of(loss == MST_LOSS_GUARANTEE
-                          ? "Preemption would take another queue below its guarantee or share"
+                          ? "No victims found that leave the other queues their guarantee or share"
                           : "Preemption would take a non-preemptible gang below its minimum");
 }
 /*
@@ -170,10 +170,12 @@ bool mst_units_permitted(const struct mst_preempt *x, const struct mst_unit *v, 
 
 struct mst_ration {
     struct mst_units candidates;
+    struct mst_units offered; /* These are the candidates before anything is granted. */
     struct mst_units granted; /* The next search is expected to take these again. */
-    uint32_t rounds;
+    const int64_t *steps;     /* They are those of the attempt. */
+    uint32_t rounds, depth;   /* The latter counts those since the last beginning. */
 };
-/* Narrows the candidates after a search has found `forbidden`. False: no other search is due. */
+/* Narrows the candidates after a failure, which may have found victims. False: it is final. */
 bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
                        const struct mst_units *forbidden);
 

@@ -4,12 +4,12 @@
  * Among few units, backtracking finds a permitted set (improve.c). Among many, the search is
  * repeated. First each node offers only what may go if nothing else does. After each further
  * failure, the nodes whose victims may go together are granted, and the others offer only what may
- * go with those.
+ * go with those. If that leads nowhere, all begins again without the first granted unit.
  */
 #include "base/sort.h"
 #include "preempt/preempt_internal.h"
 
-enum { ROUNDS_MAX = 12 };
+enum { DEPTH_MAX = 12, ROUNDS_MAX = 200, VISITS_MAX = 50000 /* rounds times candidates */ };
 
 const struct mst_preempt *mst_preempt_for(const struct mst_preempt *x, struct mst_ref preemptor)
 {
@@ -23,38 +23,48 @@ const struct mst_preempt *mst_preempt_for(const struct mst_preempt *x, struct ms
     return ruled;
 }
 
-bool mst_units_permitted(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n)
+static bool ask(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n, bool grant)
 {
     struct mst_victims victims;
-    if (!x->rule)
-        return true;
     mst_units_victims(x, v, n, MST_ROW_NONE, &victims);
-    return x->rule->permits(x->rule->ctx, x->preemptor, victims.pods, victims.n);
+    return x->rule->permits(x->rule->ctx, x->preemptor, victims.pods, victims.n, grant);
 }
 
-static bool has(const struct mst_units *set, const struct mst_unit *unit)
+bool mst_units_permitted(const struct mst_preempt *x, const struct mst_unit *v, uint32_t n)
 {
-    for (uint32_t i = 0; i < set->n; i++)
-        if (set->v[i].pods == unit->pods)
-            return true;
-    return false;
+    return !x->rule || ask(x, v, n, false);
 }
 
-/* Adds the units to the set, if all of it may go then. */
-static bool try_add(const struct mst_preempt *x, struct mst_units *set, const struct mst_unit *v,
-                    uint32_t n, struct mst_arena *scratch)
+/* During a round, the rule and the minimums count the granted units as gone. */
+struct round {
+    const struct mst_preempt *x;
+    struct mst_ration *ration;
+    struct mst_map granted; /* by first pod */
+    struct mst_arena scratch;
+};
+
+#define KEY(unit) ((struct mst_str){ (const char *)(unit).pods, sizeof(uint32_t) })
+
+/* Returns whether the units may go with the granted ones. */
+static bool try_units(struct round *r, const struct mst_unit *v, uint32_t n, bool grant)
 {
-    struct mst_preempt asking = *x;
-    struct mst_units more = *set;
+    struct mst_preempt asking = *r->x;
+    asking.arena = &r->scratch;
+    mst_arena_reset(&r->scratch);
+    struct mst_units more = { .v = MST_NEW_N(&r->scratch, struct mst_unit, n) };
     for (uint32_t i = 0; i < n; i++)
-        if (!has(set, &v[i]))
+        if (!mst_map_has(&r->granted, KEY(v[i])))
             more.v[more.n++] = v[i];
-    const uint32_t count = more.n;
-    asking.arena = scratch;
-    const bool permitted = mst_units_settle(&asking, &more) < MST_LOSS_PROTECTED;
-    mst_arena_reset(scratch);
-    set->n = permitted ? count : set->n;
-    return permitted;
+    struct mst_units settled = more;
+    if (mst_units_settle(&asking, &settled) >= MST_LOSS_PROTECTED ||
+        (grant && !ask(&asking, settled.v, settled.n, true)))
+        return false;
+    for (uint32_t i = 0; grant && i < more.n; i++) {
+        mst_map_set(&r->granted, KEY(more.v[i]), 0);
+        mst_minimums_count(&more.v[i], -1);
+        r->ration->granted.v[r->ration->granted.n++] = more.v[i];
+    }
+    return true;
 }
 
 /* On each node the least important unit comes first. */
@@ -84,18 +94,18 @@ static uint32_t row_end(const struct mst_units *units, uint32_t from)
 }
 
 /* Returns whether it has removed a candidate. */
-static bool trim(const struct mst_preempt *x, struct mst_ration *ration, struct mst_arena *scratch)
+static bool trim(struct round *r)
 {
-    const struct mst_units all = sorted_by_row(x, &ration->candidates);
-    struct mst_units *kept = &ration->candidates;
+    struct mst_units *kept = &r->ration->candidates;
+    const struct mst_units all = sorted_by_row(r->x, kept);
     *kept = (struct mst_units){ .v = all.v };
     for (uint32_t from = 0, to; from < all.n; from = to) {
-        struct mst_units set = ration->granted;
         to = row_end(&all, from);
-        const bool whole = try_add(x, &set, all.v + from, to - from, scratch);
-        for (uint32_t i = from; i < to; i++)
-            if (whole || try_add(x, &set, &all.v[i], 1, scratch))
-                kept->v[kept->n++] = all.v[i];
+        const bool whole = try_units(r, all.v + from, to - from, false);
+        for (uint32_t i = from, first = kept->n; i < to; i++) {
+            kept->v[kept->n] = all.v[i];
+            kept->n += whole || try_units(r, kept->v + first, kept->n + 1 - first, false);
+        }
     }
     return kept->n < all.n;
 }
@@ -107,9 +117,9 @@ static int by_cost(const void *a, const void *b, void *x)
     return mst_unit_compare(x, MST_AS_MUSTER, &v->v[v->n - 1], &u->v[u->n - 1]);
 }
 
-static void grant(const struct mst_preempt *x, struct mst_ration *ration,
-                  const struct mst_units *victims, struct mst_arena *scratch)
+static void grant(struct round *r, const struct mst_units *victims)
 {
+    const struct mst_preempt *x = r->x;
     const struct mst_units all = sorted_by_row(x, victims);
     struct mst_units *nodes = MST_NEW_N(x->arena, struct mst_units, all.n);
     uint32_t count = 0;
@@ -117,20 +127,61 @@ static void grant(const struct mst_preempt *x, struct mst_ration *ration,
         nodes[count] = (struct mst_units){ .v = all.v + from, .n = row_end(&all, from) - from };
     mst_sort(nodes, count, sizeof(*nodes), by_cost, (void *)x);
     for (uint32_t i = 0; i < count; i++)
-        (void)try_add(x, &ration->granted, nodes[i].v, nodes[i].n, scratch);
+        (void)try_units(r, nodes[i].v, nodes[i].n, true);
+}
+
+/* Grants what it can of `wanted`, which may be NULL. Returns whether a search is worth it. */
+static bool run_round(const struct mst_preempt *x, struct mst_ration *ration,
+                      const struct mst_units *wanted)
+{
+    struct round r = { .x = x, .ration = ration };
+    const uint32_t before = ration->granted.n;
+    ration->granted.n = 0;
+    (void)try_units(&r, ration->granted.v, before, true);
+    if (wanted)
+        grant(&r, wanted);
+    const bool narrowed = trim(&r);
+    for (uint32_t i = 0; i < ration->granted.n; i++)
+        mst_minimums_count(&ration->granted.v[i], +1);
+    x->rule->revoke(x->rule->ctx);
+    mst_map_done(&r.granted);
+    mst_arena_done(&r.scratch);
+    return narrowed && ration->candidates.n;
+}
+
+static bool begin(const struct mst_preempt *x, struct mst_ration *ration)
+{
+    /* Whether a gang may go whole is kept, so it must not depend on what is granted. */
+    for (uint32_t i = 0; i < ration->candidates.n; i++)
+        for (struct mst_minimum *m = ration->candidates.v[i].minimum; m; m = m->parent)
+            (void)mst_minimum_protected(x, m);
+    ration->granted.v = MST_NEW_N(x->arena, struct mst_unit, ration->candidates.n);
+    const bool narrowed = run_round(x, ration, NULL);
+    ration->offered = ration->candidates;
+    return narrowed;
+}
+
+static bool begin_again(struct mst_ration *ration)
+{
+    struct mst_units *offered = &ration->offered;
+    if (!ration->granted.n || ration->rounds > ROUNDS_MAX || *ration->steps <= 0 ||
+        (uint64_t)ration->rounds * offered->n > VISITS_MAX)
+        return false;
+    for (uint32_t i = 0; i < offered->n; i++)
+        if (offered->v[i].pods == ration->granted.v->pods)
+            offered->v[i] = offered->v[--offered->n];
+    ration->candidates = *offered;
+    ration->granted.n = ration->depth = 0;
+    return offered->n > 0;
 }
 
 bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
                        const struct mst_units *forbidden)
 {
-    MST_AUTO(mst_arena) scratch = { 0 };
-    if (!x->rule || ++ration->rounds > ROUNDS_MAX)
+    if (!x->rule || (!ration->rounds && !forbidden->n))
         return false;
-    if (!ration->granted.v) {
-        ration->granted.v = MST_NEW_N(x->arena, struct mst_unit, ration->candidates.n);
-        if (trim(x, ration, &scratch))
-            return ration->candidates.n > 0;
-    }
-    grant(x, ration, forbidden, &scratch);
-    return trim(x, ration, &scratch) && ration->candidates.n;
+    if (!ration->rounds++ && begin(x, ration))
+        return true;
+    return (forbidden->n && ration->depth++ < DEPTH_MAX && run_round(x, ration, forbidden)) ||
+           begin_again(ration);
 }

@@ -43,8 +43,13 @@ struct mst_victim_rule {
     bool (*reclaims)(void *ctx, struct mst_ref preemptor);
     /* Sets rows[row] for each node with a pod that it may evict now. */
     void (*mark_rows)(void *ctx, struct mst_ref preemptor, bool *rows);
-    /* Whether these candidates may go together. A pod may be listed twice. */
-    bool (*permits)(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count);
+    /*
+     * Whether these candidates may go together, and with those granted. With `grant` they are then
+     * granted too, until `revoke`, which must come before anything changes.
+     */
+    bool (*permits)(void *ctx, struct mst_ref preemptor, const uint32_t *victims, uint32_t count,
+                    bool grant);
+    void (*revoke)(void *ctx);
     /* Whether the pod is a candidate only while other pods of its team stay. */
     bool (*is_rationed)(void *ctx, struct mst_ref preemptor, uint32_t victim);
     /* Takes the place of a candidate's priority in the search. */

@@ -52,6 +52,8 @@ bool sim_may_be_victim(const struct sim *s, int pod)
 /* Whether each waiting pod of the job is too large for its guarantee. */
 static bool exceeds_guarantee(const struct sim_world *w, int pod, int leaf)
 {
+    const bool guaranteed =
+        !sim_is_within(w->queues.v[leaf].guarantee, (struct sim_amounts){ 0 }, w->queues.shared);
     bool all = true;
     for (int i = 0; i < SIM_PODS; i++) {
         if (!sim_waits(&w->pods[i]) || !sim_together(w, i, pod))
@@ -59,7 +61,9 @@ static bool exceeds_guarantee(const struct sim_world *w, int pod, int leaf)
         const struct sim_amounts request = sim_request_of(w, &w->pods[i]).low;
         bool exceeds = false;
         for (int r = 0; r < SIM_RESOURCES; r++)
-            exceeds |= w->queues.shared >> r & 1 && request.n[r] > w->queues.v[leaf].guarantee.n[r];
+            exceeds |= w->queues.shared >> r & 1 &&
+                       (w->queues.v[leaf].guarantee.n[r] || !guaranteed) &&
+                       request.n[r] > w->queues.v[leaf].guarantee.n[r];
         all &= exceeds;
     }
     return all;

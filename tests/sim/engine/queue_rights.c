@@ -86,6 +86,16 @@ unsigned sim_shared_by(const struct sim_world *w, int pod)
            w->queues.shared;
 }
 
+/* Leaves out the CPU and memory that may come with a guarantee that does not name them. */
+static unsigned counted_for(const struct sim_world *w, int pod)
+{
+    const struct sim_amounts guarantee = w->queues.v[sim_leaf_of(&w->pods[pod])].guarantee;
+    unsigned named = 0;
+    for (int r = 0; r < SIM_COUNTERS; r++)
+        named |= (unsigned)(guarantee.n[r] > 0) << r;
+    return sim_shared_by(w, pod) & (sim_shared_by(w, pod) & named ? named : ~0u);
+}
+
 bool sim_is_within(struct sim_amounts amounts, struct sim_amounts bound, unsigned resources)
 {
     for (int r = 0; r < SIM_COUNTERS; r++)
@@ -198,7 +208,7 @@ static bool is_borrowed(const struct sim *s, uint64_t covered, int pod, struct s
     for (int i = 0; i < SIM_PODS; i++)
         if (covered >> i & 1 && sim_leaf_of(&w->pods[i]) == leaf && precedes(rank_of(s, i), rank))
             sim_amounts_add(&sum, sim_request_of(w, &w->pods[i]).low, 1);
-    return !sim_is_within(sum, bound, without_cards(sim_shared_by(w, pod)));
+    return !sim_is_within(sum, bound, without_cards(counted_for(w, pod)));
 }
 
 /* Whether each queue above the pod's leaf is above its bound, even without the pods in `gone`. */
@@ -213,7 +223,7 @@ static bool parents_yield(const struct sim *s, const struct sim_books *b, int po
             if (gone >> i & 1 && i != pod && w->pods[i].charge.maybe >> q & 1)
                 sim_amounts_add(&left, sim_request_of(w, &w->pods[i]).high, -1);
         if (sim_is_within(left, sim_kept_by(w, b, q, own, by_share).high,
-                          without_cards(sim_shared_by(w, pod))))
+                          without_cards(counted_for(w, pod))))
             return false;
     }
     return true;
