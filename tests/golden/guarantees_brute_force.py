@@ -9,6 +9,7 @@ guarantee beside the covered units ahead. A leaf must keep as much as its covere
 set that has only uncovered units, or that leaves it its guarantee. Between these bounds, both results pass.
 """
 import argparse
+import copy
 import itertools
 import json
 import random
@@ -17,7 +18,7 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 GPU, POOL_LABEL, PRIORITIES = "nvidia.com/gpu", "example.com/model", (0, 10, 20)
@@ -352,14 +353,23 @@ def names(pods):
     return " ".join(sorted(f"{p.name}@{p.node.name}" for p in pods)) or "none"
 
 
-def judge(c, victims, bound):
+def objections_in_turn(c, pool, rounds):
+    """An elastic job may reclaim several times. Each set of victims is judged on what the earlier ones left."""
+    c = copy.copy(c)
+    for victims in rounds:
+        yield from Rules(c, pool).objections(victims)
+        c.running = [replace(j, pods=left) for j in c.running if (left := [p for p in j.pods if p not in victims])]
+
+
+def judge(c, rounds, bound):
     """Returns the faults of a result as (kind, detail), and the situations that the cluster exercises."""
+    victims = set().union(*rounds)
     rules = [Rules(c, pool) for pool in c.pools]
     fits = any(c.fits(pool, ()) for pool in c.pools)
     witness = None if fits else next(filter(None, (r.witness() for r in rules)), None)
     starts = len(bound) >= c.job.minimum
     pools = {node.pool for pod, node in bound.items() if pod.request[GPU]}
-    faults = min((list(r.objections(victims)) for r in rules if r.pool in (pools or c.pools)), key=len)
+    faults = min((list(objections_in_turn(c, pool, rounds)) for pool in sorted(pools) or c.pools), key=len)
     free = c.free(victims)
     if len(pools) > 1 or bound and not starts or not all(
             n in free and total(p.request for p in bound if bound[p] is n) <= free[n] for n in bound.values()):
@@ -474,8 +484,10 @@ def check(muster, c, manifest, config):
     effects = [json.loads(line) for line in done.stdout.splitlines()]
     pods = {f"{j.leaf.name}/{p.name}": p for j in [*c.running, c.job] for p in j.pods}
     nodes = {n.name: n for n in c.nodes}
-    victims = {pods[e["object"]] for e in effects if e["op"] == "delete"}
-    faults, situations = judge(c, victims, {pods[e["object"]]: nodes[e["node"]] for e in effects if e["op"] == "bind"})
+    cycles = itertools.groupby((e for e in effects if e["op"] == "delete"), lambda e: e["cycle"])
+    rounds = [{pods[e["object"]] for e in deletions} for _, deletions in cycles]
+    victims = set().union(*rounds)
+    faults, situations = judge(c, rounds, {pods[e["object"]]: nodes[e["node"]] for e in effects if e["op"] == "bind"})
     return command, [(kind, f"{detail}; evicted: {names(victims)}") for kind, detail in faults], situations
 
 
