@@ -187,7 +187,7 @@ struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst
     while (teams[own].parent != teams[d.branch].parent)
         own = teams[own].parent;
     if (teams[own].priority > teams[d.branch].priority &&
-        r->leaves.v[standing->leaf].reversals < MST_REVERSALS_MAX)
+        d.any)
         d.bound |= MST_BOUND_OUTRANKED;
     return d;
 }

@@ -59,8 +59,8 @@ struct mst_leaf_units {
     uint64_t seen_excess; /* see excess_of */
     uint64_t reviewed_generation;
     __int128 seen_spare;     /* the sum of `spare` */
-    bool skipped;            /* Its pods' exposure is out of date. */
-    bool has_claimant;       /* Some failed job of it may evict from other leaves. */
+    bool seen_over;          /* It was above its share. */
+    bool has_claimant;       /* An entitled job has failed since it last had no pending one. */
     int32_t seen_lowest;     /* see review_terminating */
     int64_t protected_until; /* the next end of a minimum runtime; INT64_MAX: none */
     bool has_waiter;         /* some job of mst_reclaim.waiting is in it */

@@ -32,6 +32,8 @@ static uint32_t exposure_of(const struct mst_reclaim *r, const struct mst_unit_s
                             const struct mst_unit_member *m)
 {
     const struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
+    if (!r->seen_claimed)
+        return EXPOSED_RUNS | (~(uint32_t)list->units.v[m->unit].covered & 1u << MST_BOUND_OWN);
     uint32_t bits =
         EXPOSED_RUNS | (mst_unit_requests_shared(s, list, m->unit) ? 0 : EXPOSED_UNSHARED);
     for (mst_bound bound = 0; bound < MST_BOUNDS; bound++) {
@@ -79,7 +81,7 @@ static void review_parked(struct mst_reclaim *r, uint32_t leaf)
     struct mst_share *s = r->engine->share;
     const struct mst_roster *parked = &s->teams[leaf].rosters[MST_ROSTER_PARKED];
     mst_rights rights = MST_RIGHTS_EXEMPT;
-    r->leaves.v[leaf].has_claimant = false;
+
     for (uint32_t i = 0; i < parked->n; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
         const struct mst_ref job = mst_slot_entity(s, e->slot);
@@ -118,7 +120,10 @@ static void review_terminating(struct mst_reclaim *r, const struct mst_ledger *l
     }
 }
 
-/* Returns whether some failed job may evict from other leaves. */
+/*
+ * Returns whether some failed job may evict from other leaves. That must not depend on how often
+ * this runs, since an explanation can advance the generations.
+ */
 static bool review_failed_jobs(struct mst_reclaim *r, const struct mst_ledger *l)
 {
     bool claimed = false;
@@ -130,40 +135,39 @@ static bool review_failed_jobs(struct mst_reclaim *r, const struct mst_ledger *l
             review_parked(r, leaf);
             review_terminating(r, l, leaf);
         }
-        claimed |=
-            units->has_claimant ||
-            (r->common_ceiling && r->engine->share->teams[leaf].rosters[MST_ROSTER_STOPPED].n);
+        units->has_claimant &= l->accounts[leaf].pending_jobs > 0;
+        claimed |= units->has_claimant || (r->common_ceiling && l->accounts[leaf].pending_jobs);
     }
-    for (uint32_t at = 0; at < r->waiting.n && !claimed; at++)
-        claimed = r->waiting.v[at].rights >= MST_RIGHTS_ENTITLED;
     return claimed && l->args.reclaim != MST_RECLAIM_NEVER;
 }
 
 static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf,
-                             bool claimed)
+                             bool first_claim)
 {
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     const uint64_t generation = mst_account_generation(&l->accounts[leaf]);
     const uint64_t excess =
-        claimed && l->accounts[leaf].pods.n ? excess_of(r, l, leaf) : units->seen_excess;
-    if (units->seen_generation == generation && excess == units->seen_excess &&
+        r->seen_claimed && l->accounts[leaf].pods.n ? excess_of(r, l, leaf) : units->seen_excess;
+    const bool wider = first_claim || excess != units->seen_excess, was_over = units->seen_over;
+    if (units->seen_generation == generation && !wider &&
         units->protected_until > r->engine->now_ns)
-        return 0;
-    const bool wider = units->skipped || excess != units->seen_excess;
-    /* To its own jobs such pods are covered from their start, and the start changes their node. */
-    units->skipped = !claimed && !units->has_waiter && !l->tree->teams.v[leaf].min_runtime_ns &&
-                     !mst_team_is_over(r, l, leaf, MST_BOUND_OWN);
-    if (units->skipped)
         return 0;
     units->seen_generation = generation;
     units->seen_excess = excess;
+    units->seen_over = mst_team_is_over(r, l, leaf, MST_BOUND_OWN);
     units->protected_until = INT64_MAX;
+    /* To its own jobs such pods are covered from their start, and the start changes their node. */
+    if (!r->seen_claimed && !units->seen_over && !was_over && !units->has_waiter &&
+        !l->tree->teams.v[leaf].min_runtime_ns)
+        return 0;
     const uint32_t gained = expose(r, l, leaf, wider);
+    if (!r->seen_claimed)
+        return gained;
     const __int128 before = units->seen_spare;
     units->seen_spare = 0;
     for (uint32_t i = 0; i < units->spare.n; i++)
         units->seen_spare += units->spare.v[i];
-    const bool can_lose_more = units->seen_spare > before || (gained && excess);
+    const bool can_lose_more = first_claim || units->seen_spare > before || (gained && excess);
     return can_lose_more ? gained | EXPOSED_TO_OTHERS : gained;
 }
 
@@ -255,12 +259,13 @@ static void wake(struct mst_reclaim *r, bool claimed)
         r->common_ceiling = has_common_ceiling(l);
     }
     bool borrowed = false;
-    r->seen_claimed = review_failed_jobs(r, l) || claimed;
+    const bool was_claimed = r->seen_claimed;
+    r->seen_claimed = review_failed_jobs(r, l);
     for (uint32_t team = 0; team < r->leaves.n; team++) {
         if (!l->tree->teams.v[team].leaf)
             continue;
         struct mst_leaf_units *units = &r->leaves.v[team];
-        const uint32_t gained = look_at_leaf(r, l, team, r->seen_claimed);
+        const uint32_t gained = look_at_leaf(r, l, team, r->seen_claimed && !was_claimed);
         units->has_candidate = gained != 0;
         units->has_waiter = false;
         borrowed |= (gained & EXPOSED_TO_OTHERS) != 0;
@@ -281,14 +286,15 @@ void mst_reclaim_wake(struct mst_reclaim *r)
 void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job)
 {
     const struct mst_standing standing = mst_standing_of(r, job);
-    wake(r, mst_standing_reclaims(mst_reclaim_ledger(r), &standing));
+    const bool claims = mst_standing_reclaims(mst_reclaim_ledger(r), &standing);
+    if (claims)
+        r->leaves.v[standing.leaf].has_claimant = true;
+    wake(r, claims);
     const struct mst_queued_group queued = mst_queue_entity(r->engine->queue, job);
     const uint32_t slot = mst_entity_slot(job);
-    if (!queued.queued || standing.leaf == MST_TEAM_NONE)
+    if (!queued.queued || queued.parked || queued.stopped || standing.leaf == MST_TEAM_NONE)
         return;
-    r->leaves.v[standing.leaf].has_claimant |= standing.rights >= MST_RIGHTS_ENTITLED;
-    if (queued.parked || queued.stopped)
-        return;
+
     while (r->waiting_at.n <= slot)
         mst_vec_push(&r->waiting_at, 0);
     if (r->waiting_at.v[slot])
