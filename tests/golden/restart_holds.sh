@@ -125,6 +125,13 @@ bound small 2100
 run 'a higher priority takes a stand-in, which ends all'
 bound '(urgent|small)' '605 605'
 saw "$EVICT" ''
+{
+    nodes 2; gang g 1; pod g-1 "$DELETE: 10m" 'nodeName: n1, terminationGracePeriodSeconds: 300'
+    pod g-2 "$AT: 605s" "$NOW"; pod small "$AT: 12m"
+    high; pod urgent "$AT: 11m" 'priorityClassName: high, nodeSelector: {rack: r-n2}'
+} >in.yaml
+run 'a preempted gang gets no hold from an earlier member that ends late'
+bound small 900
 # job ANNOTATIONS [SPEC]
 job() {
     object batch/v1 Job "name: j, annotations: {scheduling.muster/gang: 'true', $1}" "spec: {parallelism: 2, completions: 2, ${2-}

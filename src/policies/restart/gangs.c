@@ -219,11 +219,13 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
     if (!gang)
         return;
     const struct mst_restart_part *part = &gang->parts.v[s->members.v[pod].part];
+    /* Members that are still terminating do not make a victim a surplus member. */
+    const int64_t leaving = gang->terminating - s->members.v[pod].terminating;
+    gang->entitled &= !was_evicted(p) || part->count > part->minimum + leaving;
     if (part->count <= part->minimum && s->members.v[pod].succeeded) {
         mst_restart_complete(gang, s->members.v[pod].part);
     } else if (part->count <= part->minimum) {
-        gang->entitled &=
-            p->group != MST_ROW_NONE && !was_evicted(p) && !is_out_of_time(engine, pod);
+        gang->entitled &= p->group != MST_ROW_NONE && !is_out_of_time(engine, pod);
         if (gang->entitled && !gang->ended && p->class_id != UINT32_MAX && p->node != MST_ROW_NONE)
             mst_restart_hold_add(engine, pod, with_node);
     }
