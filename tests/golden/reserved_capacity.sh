@@ -112,6 +112,14 @@ done
   gang first 1 1 1 "$(claim any8), nodeSelector: {kubernetes.io/hostname: n0}"; } >in.yaml
 expect 3 'capacity for 0 of 1 pods is free' simulate -f in.yaml --until 10m -o effects
 
+# While first's node is held for a restart, the devices that it waits for are still its own.
+on() { echo "nodeSelector: {kubernetes.io/hostname: $1}"; }
+{ devices 'allNodes: true'; pod long 0 1800 1 "$(claim any8), $(on n1)"
+  gang lost 0 2 4 "$(on n0)" | sed 's/run-for/delete-at/'
+  gang first 1 1 8 "$(claim any8), $(on n0)"; gang second 2 1 1 "$(claim any8), $(on n1)"; } >in.yaml
+expect 3 '"reason":"Queued"' simulate -f in.yaml --until 20m -o effects
+check 'second reserves nothing' [ "$(grep -c 'default/second.*"reason":"Waiting"' out)" = 0 ]
+
 # ---- anti-affinity holds the whole domain ----
 
 # avoids JOBS

@@ -134,9 +134,10 @@ static bool held_by_victim(const struct mst_cluster *c, const struct mst_account
 /*
  * A nominated pod that does not fit yet keeps every free device it could use, as it keeps all free
  * CPU. Otherwise other pods would take the devices of its victims one by one. The victims' devices
- * are included, because a later preemption may remove those pods while this hold lasts.
+ * are included, because a later preemption may remove those pods while this hold lasts. The plan of
+ * a reservation may remove any pod, so against that a reserved member keeps `all` it could use.
  */
-static struct mst_grant *blockade(struct mst_devices *d, const struct mst_allocator *a)
+static struct mst_grant *blockade(struct mst_devices *d, const struct mst_allocator *a, bool all)
 {
     MST_VEC(struct mst_device_result) results = { 0 };
     const struct mst_offer *offer;
@@ -145,7 +146,7 @@ static struct mst_grant *blockade(struct mst_devices *d, const struct mst_alloca
     for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));
          i++) {
         const bool obtainable =
-            !offer->account->exclusive || held_by_victim(d->cluster, offer->account);
+            all || !offer->account->exclusive || held_by_victim(d->cluster, offer->account);
         /* Without budget for its selectors, it keeps the node's own devices. */
         if (obtainable && (selectable ? selectable[i] : offer->account->pool->node != MST_SYM_NONE))
             mst_vec_push(&results, (struct mst_device_result){ .id = offer->account->id });
@@ -187,7 +188,7 @@ static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t n
         mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
     const struct mst_meter outer = mst_budget_enter(d, row);
     if (!allocate(q, node, choice, &a))
-        mst_grant_set(d, &hold->blocked, blockade(d, &a));
+        mst_grant_set(d, &hold->blocked, blockade(d, &a, d->anticipates && p->reserving));
     mst_budget_leave(d, &outer);
     if (hold->blocked)
         return hold;
