@@ -82,8 +82,10 @@ static void state_describe(struct mst_web_state *state, const struct mst_web_sou
     const struct mst_equal_pods equal = mst_equal_pods_of(cluster, &state->setup.scenario, &arena);
     const uint32_t rows = cluster->pods.n;
     const bool simulated = has_written_pods(&state->diagnosis.facts);
-    if (simulated)
+    if (simulated) {
         mst_diagnosis_attempt(&state->diagnosis);
+        mst_diagnosis_drop_started(&state->diagnosis);
+    }
     mst_history_sample(&history, cluster, 0);
     mst_buf_str(&state->messages, mst_buf_span(&s->unwatched));
     const struct mst_web_model model = {

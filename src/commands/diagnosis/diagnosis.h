@@ -64,6 +64,8 @@ struct mst_diagnosis {
 void mst_diagnosis_init(struct mst_diagnosis *d, const struct mst_diagnosis_options *options);
 /* In place of mst_run_go, for a run that stays at time zero. Pointers to holds become invalid. */
 void mst_diagnosis_attempt(struct mst_diagnosis *d);
+/* Takes the jobs that the attempt has started out of `positions`; the others move up. */
+void mst_diagnosis_drop_started(struct mst_diagnosis *d);
 /* Before the run is freed. Zero-initialised is valid. */
 void mst_diagnosis_done(struct mst_diagnosis *d);
 

@@ -268,6 +268,30 @@ void mst_diagnosis_attempt(struct mst_diagnosis *d)
     collect(d);
 }
 
+void mst_diagnosis_drop_started(struct mst_diagnosis *d)
+{
+    const mst_share_positions now =
+        mst_share_all_positions(d->options.run->engine, &d->positions_arena);
+    MST_AUTO(mst_map) counts = { 0 };
+    uint32_t slot, kept = 0;
+    const struct mst_str key = { (const char *)&slot, sizeof(slot) };
+    for (uint32_t i = 0; i < now.n; i++) {
+        slot = mst_entity_slot(now.v[i].entity);
+        mst_map_set(&counts, key, now.v[i].waiting);
+    }
+    struct mst_share_position *v = d->positions.v;
+    for (uint32_t i = 0; i < d->positions.n; i++) {
+        uint64_t waiting;
+        slot = mst_entity_slot(v[i].entity);
+        if (!mst_map_get(&counts, key, &waiting))
+            continue;
+        v[i].position = kept && v[kept - 1].leaf == v[i].leaf ? v[kept - 1].position + 1 : 1;
+        v[i].waiting = (uint32_t)waiting;
+        v[kept++] = v[i];
+    }
+    d->positions.n = kept;
+}
+
 void mst_diagnosis_done(struct mst_diagnosis *d)
 {
     if (!d->evictions)
