@@ -170,6 +170,18 @@ class Placement(unittest.TestCase):
         assert "NotReadyForScheduling" not in r.text and "EmptyPool" in r.text
         assert (r.pools("p"), r.times["p"]) == ("x", 60)
 
+    def test_autoscalers_do_not_see_a_job_that_may_not_use_an_empty_pool(self):
+        for pool, held in (("H", "limit 8"), ("X", "selects nodes in another pool"), ("T", "")):
+            terms = [{"matchExpressions": [{"key": "model", "operator": "In", "values": [pool]}]}]
+            needs = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
+            for how in ({"pool": pool}, {"affinity": needs}):
+                r = Run(queues(limit={H: 8}), *gang("a/g", **how), nodes=[node("c1", {})])
+                assert held in r.text and ("NotReadyForScheduling" in r.text) == bool(held), how
+
+    def test_a_member_with_other_requests_prefers_the_pool_of_its_gang(self):
+        master = pod("a/master", wants={GPU: 8, "cpu": 1}, schedulingGroup={"podGroupName": "g"})
+        assert Run(queues(), *gang("a/g", 1, minimum=2, nodeName="t1"), master).pools("master") == "t"
+
     def test_order(self):
         term = {"weight": 1, "preference": {"matchExpressions": [{"key": "model", "operator": "In", "values": ["T"]}]}}
         likes = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}
@@ -231,6 +243,11 @@ class Commands(unittest.TestCase):
         lines = [x for x in r.ask("explain", "-n", "a", "podgroup/g").splitlines() if x.split()[:1] == ["pool"]]
         assert len(lines) == 2 and "limit 8" in lines[0] and "T (would borrow)" in lines[1], lines
 
+    def test_a_nominee_is_not_called_entitled_in_other_pools(self):
+        running = [pod(f"{ns}/{n}", nodeName=n) for ns, n in (("a", "h1"), ("b", "t1"), ("b", "t2"))]
+        text = Run(queues(limit={H: 8}), *running, pod("a/p")).ask("explain", "-n", "a", "pod/p")
+        assert "T (entitled)" in text and "H (entitled)" not in text, text
+
     def test_units_and_warning(self):
         Run(queues(limit={"cpu@H": "1500m", "memory@X": "2Gi"}))
         text = muster("top", "queues", "-f", "in.yaml", "--pool-label", "model")
@@ -278,9 +295,28 @@ class Counting(unittest.TestCase):
         assert Run(queue, *(pod(f"a/{n}") for n in "pqrs"), **how).pools(*"pqrs") == "zyx-"
         assert set(Run(queue, *gang("a/g"), **how).pools("g0", "g1")) == set("zy")
 
-    def test_the_capability_of_root_is_reported(self):
-        r = Run(volcano("root", capability={GPU: 1}), volcano("default"), pod("a/p"), source="Volcano")
-        assert "ignored: spec.capability" in r.text
+    def test_the_capability_of_root_limits_all_queues(self):
+        root, late = volcano("root", capability={GPU: 8}), pod("a/q", at=5)
+        late["metadata"]["labels"] = {"scheduling.muster/queue": "own"}
+        r = Run(root, volcano("own", parent="root"), pod("a/p", run=60), late, source="Volcano")
+        assert r.times == {"p": 0, "q": 60} and "requested 8, used 8, limit 8" in r.text
+        r = Run(root, volcano("own", deserved={GPU: 8}), pod("a/p"), late, source="Volcano", reclaim="Guarantee")
+        assert r.evicted == ["p"] and "q" in r.nodes
+
+    def test_semi_preemptible_protects_the_minimum(self):
+        tree = {"minSubGroup": 1, "subGroups": [{"name": n, "minMember": 1} for n in "wxyz"]}
+        high = make("PriorityClass", "high", "scheduling.k8s.io/v1", value=9)
+        one, two = {"minMember": 1}, {"minMember": 2}
+        for shape, quota, started, evicted in ((one, 8, 4, 3), (two, 16, 4, 2), (two, 8, 0, 0), (tree, 8, 4, 3)):
+            spec = shape | {"preemptibility": "semi-preemptible"}
+            job = [make("PodGroup", "a/g", "scheduling.run.ai/v2alpha2", spec=spec), *(pod(f"a/{n}") for n in "wxyz")]
+            for meta in (o["metadata"] for o in job[1:]):
+                meta["annotations"]["pod-group-name"] = "g"
+                meta["labels"] = {"kai.scheduler/subgroup-name": meta["name"]} if shape is tree else {}
+            teams = document([{"name": "a", "namespaces": ["a"], "guarantee": {GPU: quota}}])
+            rivals = [pod(f"a/r{i}", at=60 * i, priorityClassName="high") for i in (1, 2, 3, 4)]
+            r = Run(teams, high, *job, *rivals, gang_args={"trustNonPreemptible": True})
+            assert (sum(r.times.get(n, 99) < 60 for n in "wxyz"), len(r.evicted)) == (started, evicted), shape
 
     def test_kai_counts_all_gpus(self):
         amounts = {name: {"quota": n, "limit": n} for name, n in (("gpu", 13), ("cpu", -1), ("memory", -1))}
@@ -292,6 +328,7 @@ class Counting(unittest.TestCase):
         r = Run(queue, *pods, *dra, nodes=nodes, source="KAI")
         assert (set(r.nodes), r.amounts("default", "usage")[GPU]) == (set("namd"), 13)
         assert r.report()["capacity"][GPU] == 21
+        assert "memory 0 unlimited" in " ".join(r.ask("top", "queues").split())
 
     def test_markers_of_kai(self):
         spec = {"minMember": 1, "preemptibility": "semi-preemptible"}

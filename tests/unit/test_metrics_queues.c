@@ -186,6 +186,9 @@ static void test_amounts_of_a_pool(struct mst_test *t)
     set_queues(&w, "[{name: a, limit: {cpu@: 2, cpu@H: 1}, namespaces: [default]}]");
     has(t, &w, "\nmuster_queue_usage{queue=\"a\",resource=\"cpu@\"} 1.5\n");
     has(t, &w, "\nmuster_queue_limit{queue=\"a\",resource=\"cpu@H\"} 1\n");
+    scrape_after(&w, 10);
+    has(t, &w, SECONDS("a", "cpu@", "15"));
+    has(t, &w, SECONDS("a", "cpu@H", "0"));
     stop(&w);
 }
 

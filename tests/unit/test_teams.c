@@ -339,7 +339,7 @@ static void test_teams_volcano(struct mst_test *t)
     };
     struct fixture f = fixture_of(MST_TEAMS_VOLCANO);
     t_ok(t, !set_document(&f, "[]") && !mst_team_store_tree(f.store));
-    set_queue(&f, VOLCANO, "name: root", "spec: {capability: {cpu: 1}}");
+    set_queue(&f, VOLCANO, "name: root", "spec: {deserved: {cpu: 1}}");
     set_queue(&f, VOLCANO, "name: default", "status: {state: Open}");
     set_queue(&f, VOLCANO, "name: a", spec);
     set_queue(&f, VOLCANO, "name: own, annotations: {scheduling.muster/namespaces: 'cv, nlp'}",
@@ -352,8 +352,6 @@ static void test_teams_volcano(struct mst_test *t)
     t_int(t, cpu.weight, 3000);
     t_int(t, amounts(&f, "a", GPU).guarantee, 4);
     t_str(t, warnings(&f),
-          "QueuePartlySupported: queue \"root\": ignored: spec.capability; set it on a queue "
-          "between root and the others\n"
           "QueuePartlySupported: queue \"a\": ignored: spec.capability[\"cores.deviceclass/x\"], "
           "spec.dequeueStrategy\n"
           "InvalidQueue: queue \"lost\": parent: \"gone\" is not a queue; its jobs are held\n");

@@ -45,7 +45,10 @@ static void add_amounts(struct printer *p, const struct mst_share_queue *q, uint
     const int64_t limit = total ? resource->capacity : a->limit;
     mst_table_add(&p->table, MST_STYLE_PLAIN, resource->name);
     add_amount(p, r, a->usage, true);
-    add_amount(p, r, a->guarantee, a->guarantee > 0);
+    if (a->guarantee >= MST_TEAM_AMOUNT_MAX)
+        mst_table_add(&p->table, MST_STYLE_PLAIN, MST_STR("unlimited"));
+    else
+        add_amount(p, r, a->guarantee, a->guarantee > 0);
     add_amount(p, r, a->share, resource->shared && !total);
     add_amount(p, r, limit, limit != MST_TEAM_UNLIMITED);
     if (!total && a->usage >= limit)

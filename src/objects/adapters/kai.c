@@ -59,7 +59,7 @@ static void read_preemption(struct mst_layout *l)
     else if (mst_str_is(mode, "non-preemptible"))
         l->non_preemptible_from = INT64_MIN;
     else if (mst_str_is(mode, "semi-preemptible"))
-        mst_layout_note(l, MST_STR("semi-preemptible is treated as preemptible"));
+        l->marks_minimum = l->uses_bindings = true;
     else if (!mst_str_is(mode, "preemptible"))
         mst_layout_invalid(l, mst_value_get(l->spec, "preemptibility"),
                            "preemptible, semi-preemptible or non-preemptible");
@@ -73,6 +73,32 @@ static void read_preemption(struct mst_layout *l)
         mst_layout_invalid(l, delay, "a duration such as 5m");
     else
         l->never_preempts = mst_layout_before(l, created_s * MST_NS_PER_S + delay_ns);
+}
+
+/* Counts one more pod of a leaf, unless the leaf or a group above it has its minimum without it. */
+static bool join_minimum(const struct mst_layout *l, int64_t *taken, uint32_t leaf)
+{
+    const struct mst_gang_part *parts = l->parts.v;
+    for (uint32_t at = leaf;; at = parts[at].parent) {
+        if (parts[at].min != MST_ALL_CHILDREN && taken[at] >= parts[at].min)
+            return false;
+        if (!at || taken[at])
+            break;
+    }
+    for (uint32_t at = leaf; !taken[at]++ && at;)
+        at = parts[at].parent;
+    return true;
+}
+
+/* The bound members come first. */
+static void mark_minimum(struct mst_layout *l)
+{
+    int64_t *taken = MST_NEW_N(l->arena, int64_t, l->parts.n);
+    for (uint32_t i = 0; i < 2 * l->member_count; i++) {
+        struct mst_gang_member *m = l->members[i % l->member_count];
+        if (m->bound == (i < l->member_count) && mst_gang_member_counts(m) && !m->succeeded)
+            m->marked = !l->parts.v[m->part].composite && join_minimum(l, taken, m->part);
+    }
 }
 
 static bool shares_gpu(struct mst_str key)
@@ -106,6 +132,8 @@ static void lay_out(struct mst_layout *l)
     read_preemption(l);
     mst_layout_spec_queue(l);
     mst_layout_ignored(l, (const char *const[]){ "stalenessGracePeriod", NULL });
+    if (l->marks_minimum && !l->hold.p)
+        mark_minimum(l);
 }
 
 const struct mst_adapter mst_adapter_kai = {

@@ -235,7 +235,7 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
         pod.group = aside_name(p);
     } else if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
-        pod.non_preemptible = m->marked || takes_marked(p, m);
+        pod.non_preemptible = m->marked || (!p->l->marks_minimum && takes_marked(p, m));
         pod.order = m->order;
         pod.group = p->names[m->part];
         mst_assert(pod.group.n);

@@ -84,6 +84,8 @@ static void find_parents(const struct builder *b)
     }
     for (uint32_t i = 0; i < b->cluster; i++) {
         uint64_t parent = b->cluster;
+        if (list[i].parent == MST_SYM_NONE && list[i].name != b->drafts->top)
+            list[i].parent = b->drafts->top;
         if (list[i].parent != MST_SYM_NONE &&
             !mst_map_get(&declared, mst_team_key(&list[i].parent), &parent))
             fault_of_parent(b, i, "is not a queue");

@@ -38,6 +38,7 @@ struct mst_team_drafts {
      * subtree, guarantees are cut to limits, and a queue without a list admits every namespace.
      */
     struct mst_diags *diags;
+    mst_sym top; /* Unless it is MST_SYM_NONE, this is the parent of the queues that name none. */
     bool node_groups; /* The pools are Volcano's node groups. */
     MST_VEC(struct mst_team_draft) list;
     struct mst_arena arena;

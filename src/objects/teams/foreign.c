@@ -86,12 +86,26 @@ static void read_node_groups(struct mst_team_drafts *drafts, struct mst_team_dra
     mst_team_read_pools(field(drafts, draft, GROUPS("AntiAffinity", "preferred")), true);
 }
 
+/* Only its capability counts, because Volcano's scheduler writes its other amounts. */
+static void read_volcano_root(struct mst_team_drafts *drafts, const struct mst_value *queue)
+{
+    const struct mst_value *capability = mst_value_at(queue, "spec.capability");
+    if (!capability || !capability->n)
+        return;
+    struct mst_team_draft *draft = mst_team_draft_add(drafts, MST_STR("root"), queue);
+    drafts->top = draft->name;
+    mst_team_read_amounts(field(drafts, draft, "spec.capability"), MST_LIMIT);
+    drop_zero_limits(drafts->syms, draft);
+}
+
 void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
                            const struct mst_value *queue)
 {
     static const char *const unsupported[] = { "spec.extendClusters", "spec.type" };
-    if (mst_str_is(name, "root"))
+    if (mst_str_is(name, "root")) {
+        read_volcano_root(drafts, queue);
         return;
+    }
     struct mst_team_draft *draft = mst_team_draft_add(drafts, name, queue);
     const struct mst_str state = mst_value_text(queue, "state");
     bool reclaimable = true;

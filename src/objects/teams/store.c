@@ -217,19 +217,12 @@ static void write_queue(const struct mst_foreign_group *queue, struct mst_buf *o
 }
 
 static void add_draft(const struct mst_team_store *store, struct mst_team_drafts *drafts,
-                      struct source_object *o)
+                      const struct source_object *o)
 {
     const struct mst_value *queue = NULL;
     struct mst_err err;
     if (mst_json_parse(mst_buf_span(&o->text), NULL, &drafts->arena, NULL, &queue, &err))
         return; /* nested too deeply: its jobs are held, as if it did not exist */
-    const struct mst_value *capability = mst_value_at(queue, "spec.capability");
-    if (store->source == MST_TEAMS_VOLCANO && mst_str_is(mst_buf_span(&o->name), "root"))
-        warn(o, "QueuePartlySupported",
-             mst_str_of(capability && capability->n
-                            ? "queue \"root\": ignored: spec.capability; set it on a queue between "
-                              "root and the others"
-                            : ""));
     if (store->source == MST_TEAMS_VOLCANO)
         mst_team_read_volcano(drafts, mst_buf_span(&o->name), queue);
     else

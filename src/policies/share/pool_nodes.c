@@ -166,11 +166,32 @@ static bool tolerates(const struct mst_engine *engine, const struct mst_class *c
 }
 
 /* A pool that is selected by name counts without nodes too, since an autoscaler may add some. */
+static struct mst_reach reach_by_name(const struct mst_share *s, const struct mst_class *class)
+{
+    const struct mst_node_selector *required = &class->node_affinity.required;
+    const mst_sym selected = mst_labels_get(class->node_selector, s->pools.key);
+    if (selected != MST_SYM_NONE)
+        return (struct mst_reach){ .selected = mst_pool_named(s, selected), .by_name = true };
+    struct mst_reach reach = { .by_name = required->terms.n > 0 };
+    for (uint32_t i = 0; i < required->terms.n; i++) {
+        bool names = false;
+        for (uint32_t k = 0; k < required->terms.v[i].match_expressions.n; k++) {
+            const struct mst_requirement *r = &required->terms.v[i].match_expressions.v[k];
+            if (r->key != s->pools.key || r->op != MST_OP_IN)
+                continue;
+            names = true;
+            for (uint32_t value = 0; value < r->values.n; value++)
+                reach.selected |= mst_pool_named(s, r->values.v[value]);
+        }
+        reach.by_name &= names;
+    }
+    return reach;
+}
+
 static struct mst_reach find_reach(const struct mst_share *s, const struct mst_class *class)
 {
     const struct mst_cluster *c = &s->engine->cluster;
-    struct mst_reach reach = { .selected = mst_pool_named(s, mst_labels_get(class->node_selector,
-                                                                            s->pools.key)) };
+    struct mst_reach reach = reach_by_name(s, class);
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         if (!selects(c, class, row))
             continue;
@@ -247,10 +268,12 @@ struct mst_str mst_no_pool_text(struct mst_share *s, uint32_t slot, struct mst_a
             selected |= mst_reach_of(s, pod)->selected;
     return mst_arena_printf(arena,
                             "queue \"%.*s\" may use the pools [%s], but the job selects nodes in "
-                            "[%s]; select other nodes, or have the pool added to the queue",
+                            "%s; select other nodes, or have the pool added to the queue",
                             MST_ARG(mst_sym_str(s->engine->syms, s->teams[leaf].name)),
                             list_text(s, mst_pools_of_team(s, leaf), arena),
-                            list_text(s, selected, arena));
+                            selected
+                                ? mst_arena_printf(arena, "[%s]", list_text(s, selected, arena)).p
+                                : "another pool");
 }
 
 struct mst_str mst_pools_warning(struct mst_engine *engine, struct mst_arena *arena)

@@ -29,7 +29,7 @@ struct survey {
     uint64_t allowed;              /* The queue may use these. */
     struct mst_map pins;           /* It maps a role to the pools of its running members. */
     uint64_t any, fixed, flexible; /* The last two are of pooled members with one, or more. */
-    uint64_t nominated;
+    uint64_t nominated, running;   /* Pooled members are in these. */
     int64_t liking[MST_POOLS_MAX];
     bool pooled;
     int64_t members, excluded;
@@ -48,6 +48,14 @@ static uint64_t pins_of(const struct survey *v, uint64_t role)
     return pools;
 }
 
+static bool is_pooled(const struct mst_ledger *l, uint32_t pod)
+{
+    for (uint32_t r = 0; r < l->counters.n; r++)
+        if (l->counters.v[r].pool && mst_ledger_amounts(l, pod)[l->counters.v[r].total])
+            return true;
+    return false;
+}
+
 /* The pods of a group that is no gang do not work together, and pin nothing. */
 static void find_pins(struct survey *v, uint32_t slot)
 {
@@ -55,9 +63,11 @@ static void find_pins(struct survey *v, uint32_t slot)
     MST_EACH_JOB_POD (pod, v->s, slot) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         const uint64_t role = role_of(p);
-        if (v->s->ledger.charges.v[pod].state == MST_CHARGE_RUNNING &&
-            c->groups.v[p->group].policy == MST_POLICY_GANG)
-            mst_map_set(&v->pins, KEY(role), pins_of(v, role) | mst_pool_of_node(v->s, p->node));
+        if (v->s->ledger.charges.v[pod].state != MST_CHARGE_RUNNING ||
+            c->groups.v[p->group].policy != MST_POLICY_GANG || !is_pooled(&v->s->ledger, pod))
+            continue;
+        v->running |= mst_pool_of_node(v->s, p->node);
+        mst_map_set(&v->pins, KEY(role), pins_of(v, role) | mst_pool_of_node(v->s, p->node));
     }
 }
 
@@ -93,11 +103,9 @@ static void add_member(struct survey *v, uint32_t pod)
     for (uint32_t pool = 0; pool < MST_POOLS_MAX; pool++)
         v->liking[pool] += reach->liking[pool];
     /* An autoscaler has to see a pod that may suit a pool without nodes. */
-    const bool certain = !(v->allowed & ~s->pools.present) ||
-                         mst_labels_get(mst_cluster_class(c, p->class_id)->node_selector,
-                                        s->pools.key) != MST_SYM_NONE;
+    const bool certain = reach->by_name || (reach->selected && !(v->allowed & ~s->pools.present));
     v->members++;
-    v->excluded += !own->possible && reach->selected && certain;
+    v->excluded += !own->possible && v->team->lists_pools && certain;
 }
 
 static int best_first(const void *a, const void *b, void *ctx)
@@ -109,6 +117,8 @@ static int best_first(const void *a, const void *b, void *ctx)
         return v->nominated >> x & 1 ? -1 : 1;
     if (v->liking[x] != v->liking[y])
         return v->liking[x] > v->liking[y] ? -1 : 1;
+    if ((v->running >> x ^ v->running >> y) & 1)
+        return v->running >> x & 1 ? -1 : 1;
     if (v->team->lists_pools)
         return (int)mst_pool_position(v->team->pools, names[x]) -
                (int)mst_pool_position(v->team->pools, names[y]);

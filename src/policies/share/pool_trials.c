@@ -150,7 +150,11 @@ struct mst_pool_list mst_possible_pools(struct mst_engine *engine, struct mst_re
         mst_ledger_of(engine) ? pools_of(engine->share, mst_entity_slot(entity)) : NULL;
     if (!pools || pools->spans || mst_ledger_job(engine, entity).held)
         return (struct mst_pool_list){ 0 };
-    return pools->options;
+    struct mst_pool_list options = pools->options;
+    /* The rights of a nominee are known only in the pool of its nomination, which comes first. */
+    if (options.n && engine->share->jobs.v[mst_entity_slot(entity)].nominated)
+        options.n = 1;
+    return options;
 }
 
 static void list_pools(struct mst_engine *engine, struct mst_ref entity, struct mst_pool_list *open)

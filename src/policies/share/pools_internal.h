@@ -24,6 +24,7 @@ struct mst_share_job;
 /* This is what the nodes mean to the selectors and tolerations of a class. */
 struct mst_reach {
     uint64_t selected, tolerated;  /* The second is a part of the first. */
+    bool by_name;                  /* It names its pools, so no new node can add another. */
     int32_t liking[MST_POOLS_MAX]; /* Each is the best preferred affinity of a node. */
 };
 
