@@ -31,7 +31,7 @@ static void add_demand(const struct mst_engine *engine, const struct mst_group_t
         for (uint32_t k = 0; k < usage->amounts.n; k++)
             if (usage->amounts.v[k].resource < c->nodes.resource_count)
                 out->amounts[usage->amounts.v[k].resource] += usage->amounts.v[k].amount;
-        if (mst_devices_pod_has_claims(c->devices, pod))
+        if (mst_devices_pod_declares_claims(c->devices, pod))
             out->cards += mst_queue_pod_cards(engine->queue, pod);
     }
 }

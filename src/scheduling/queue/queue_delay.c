@@ -16,7 +16,7 @@ enum { CARDS_MAX = 64, RUNTIME_MAX_S = 24 * 3600 };
 
 static int64_t claimed_cards(const struct mst_cluster *c, uint32_t pod, mst_sym_list wanted)
 {
-    MST_AUTO(mst_takes_memo) memo = { 0 };
+    MST_AUTO(mst_takes_memo) memo = { .declared_only = true };
     struct mst_takes takes = { 0 };
     mst_devices_pod_takes(c->devices, pod, &memo, &takes);
     int64_t cards = takes.n ? 0 : MST_CARD; /* Only an allocation would tell their size. */
@@ -32,7 +32,8 @@ int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
     const struct mst_cluster *c = queue->o.cluster;
     const mst_sym_list wanted = mst_framework_accelerators(mst_q_framework(queue, pod));
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
-    int64_t cards = mst_devices_pod_has_claims(c->devices, pod) ? claimed_cards(c, pod, wanted) : 0;
+    int64_t cards =
+        mst_devices_pod_declares_claims(c->devices, pod) ? claimed_cards(c, pod, wanted) : 0;
     for (uint32_t i = 0; i < usage->amounts.n; i++) {
         const struct mst_amount *a = &usage->amounts.v[i];
         if (a->resource >= c->nodes.resource_count || !c->nodes.resource_extended[a->resource])

@@ -154,6 +154,12 @@ bool mst_devices_pod_has_claims(const struct mst_devices *d, uint32_t pod)
     return claims && claims->uses.n;
 }
 
+bool mst_devices_pod_declares_claims(const struct mst_devices *d, uint32_t pod)
+{
+    const struct mst_pod_claims *claims = mst_pod_claims(d, pod);
+    return claims && claims->uses.n && !claims->uses.v[0].extended;
+}
+
 void mst_takes_memo_done(struct mst_takes_memo *memo)
 {
     mst_map_done(&memo->plans);
@@ -219,6 +225,8 @@ void mst_devices_pod_takes(struct mst_devices *d, uint32_t pod, struct mst_takes
     const uint32_t row = d->cluster->pods.v[pod].node;
     for (uint32_t i = 0; claims && i < claims->uses.n; i++) {
         const struct mst_claim *claim = claims->uses.v[i].claim;
+        if (memo->declared_only && claims->uses.v[i].extended)
+            continue;
         if (!claim || !claim->plan || claim->users.v[0] != pod)
             continue; /* a shared claim counts for one of its pods */
         const uintptr_t plan = (uintptr_t)claim->plan;

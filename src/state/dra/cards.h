@@ -45,9 +45,12 @@ struct mst_cards mst_devices_cards(struct mst_devices *devices, uint32_t row, ms
 /* Adds what the unallocated claims would take on the row. Runs selectors, but no search. */
 void mst_query_takes(struct mst_device_query *query, uint32_t row, struct mst_takes *out);
 bool mst_devices_pod_has_claims(const struct mst_devices *devices, uint32_t pod);
+/* Likewise, but the claim that is made for its extended resources does not count. */
+bool mst_devices_pod_declares_claims(const struct mst_devices *devices, uint32_t pod);
 
 /* Remembers results during one pass over the pods. Zero-initialised it is empty. */
 struct mst_takes_memo {
+    bool declared_only; /* It leaves out the claim that is made for extended resources. */
     struct mst_map plans, classes;
     struct mst_arena arena;
 };
