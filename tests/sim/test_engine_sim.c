@@ -173,6 +173,10 @@ static void test_past_failures(struct mst_test *t)
         17272, /* a pod sat out its backoff after the first node had come */
     };
     struct tally tally = { 0 };
+    t_ok(t, take_option("--with", "queues"));
+    run_seed(576, MUSTER, &tally);  /* The claim for an extended resource doubled a pod's delay. */
+    run_seed(2993, MUSTER, &tally); /* Spare members of a tree used up the limit. */
+    common.with = 0;
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "small_first"));
     run_seed(1356, MUSTER, &tally); /* A nominee counted as the lowest priority of its queue. */
     common.without = 0;

@@ -186,8 +186,7 @@ struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst
     uint32_t own = standing->leaf;
     while (teams[own].parent != teams[d.branch].parent)
         own = teams[own].parent;
-    if (teams[own].priority > teams[d.branch].priority &&
-        d.any)
+    if (teams[own].priority > teams[d.branch].priority && d.any)
         d.bound |= MST_BOUND_OUTRANKED;
     return d;
 }

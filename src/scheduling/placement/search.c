@@ -310,25 +310,39 @@ static mst_search_result decide(struct search *s, struct mst_str *ret_proof)
 
 /* ---- applying a solution ---- */
 
-/* False, with nothing assumed, only if the budget for devices ran out or a limit is exceeded. */
-static bool assume_solution(const struct search *s)
+/*
+ * False, with nothing assumed, only if the budget for devices ran out or a limit is exceeded. The
+ * solver may have placed spare members, which `minimal` leaves out.
+ */
+static bool assume_solution(const struct search *s, bool minimal)
 {
     const struct slot *root = s->slots.v;
     const uint32_t savepoint = mst_txn_begin(s->placer->cluster);
     for (uint32_t i = 0; i < root->t->member_count; i++)
         root->t->members[i] = (struct mst_member){ .pod = root->pods[i], .order = UINT32_MAX };
+    bool picks = false; /* The moves no longer hold, because one was left out. */
+    uint32_t *taken = MST_NEW_N(s->placer->arena, uint32_t, s->quorums.n);
     for (uint32_t i = 0; i < s->solution.move_count; i++) {
         const struct mst_move *move = &s->solution.moves[i];
         const struct mst_quorum *quorum = &s->quorums.v[move->quorum];
+        if (minimal && taken[move->quorum]++ >= quorum->need) {
+            picks = s->solution.order_matters;
+            continue;
+        }
         struct mst_member *m = &root->t->members[quorum->pods - root->pods + move->member];
         m->pick = (struct mst_pick){ .code = MST_SUCCESS, .node = move->node, .feasible = 1 };
         m->pick.devices = mst_device_choice_copy(move->devices, s->placer->arena);
         m->state = MST_MEMBER_PLACED;
         m->order = i;
-        if (mst_placer_assume(s->placer, m->pod, s->scope, &m->pick))
+        if (picks) {
+            struct mst_scope scope = s->scope;
+            scope.nodes = quorum->nodes;
+            mst_placer_pick(s->placer, m->pod, scope, &m->pick);
+        }
+        if (m->pick.code == MST_SUCCESS && mst_placer_assume(s->placer, m->pod, s->scope, &m->pick))
             continue;
         /* The solver made the same moves from the same state. */
-        mst_assert(m->pick.limited || mst_devices_cut_off(s->placer->cluster->devices));
+        mst_assert(picks || m->pick.limited || mst_devices_cut_off(s->placer->cluster->devices));
         m->state = MST_MEMBER_REJECTED;
         mst_placer_rollback(s->placer, s->scope, savepoint);
         return false;
@@ -458,7 +472,8 @@ static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
     outcome.steps = s->probe.steps;
     mst_placer_charge(placer, outcome.steps);
     if (mst_devices_exhausted(c->devices) ||
-        (outcome.result == MST_SEARCH_PLACED && !assume_solution(s)))
+        (outcome.result == MST_SEARCH_PLACED && !assume_solution(s, false) &&
+         !(c->limits && assume_solution(s, true))))
         outcome.result = MST_SEARCH_EXHAUSTED;
     if (outcome.result == MST_SEARCH_PLACED) {
         complete(s, root);

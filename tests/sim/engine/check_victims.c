@@ -108,7 +108,10 @@ static void check_alternatives(struct sim *s, int victim)
     s->counts[SIM_COUNT_VICTIM_JUDGED]++;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
-        if (violates && suffices(s, i))
+        /* The order of pools, which are zones here, comes before the choice of victims. */
+        if (violates && suffices(s, i) &&
+            (!w->queues.pools ||
+             (v->node != SIM_NONE && w->nodes[o->node].zone == w->nodes[v->node].zone)))
             sim_fail(s, "p%d is evicted for p%d against its budget, although p%d would do", victim,
                      s->attempted, i);
         if (breaks && surplus_of(s, i) > 0 && o->priority <= victim_priority(w, v) &&

@@ -160,6 +160,8 @@ bool sim_is_young(const struct sim *s, int pod)
 {
     const int leaf = sim_leaf_of(&s->world.pods[pod]);
     const int runtime_s = leaf == SIM_NONE ? 0 : s->world.queues.v[leaf].min_runtime_s;
+    if (runtime_s && s->world.pods[pod].group != SIM_NONE && s->restart_leaves >> leaf & 1)
+        return false; /* A replacement keeps the start of the member that was lost. */
     return runtime_s && rank_of(s, pod).start_s > s->now / SIM_SECOND - runtime_s;
 }
 
