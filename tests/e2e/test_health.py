@@ -156,7 +156,7 @@ def provisioning_whole_gang(env):
             env.check_binds()
 
 
-@test("an unmet request is reported and expires; the next leader keeps the members Unschedulable")
+@test("with the fallback, a refused request expires; the next leader keeps the members Unschedulable")
 def provisioning_unmet(env):
     env.namespace()
     grant(env)
@@ -170,7 +170,7 @@ def provisioning_unmet(env):
             event, = procs.until("the answer is reported", 30, lambda: env.events("NotProvisioned"))
             assert "CapacityIsNotFound" in event["note"], event
             wait_reason(env, "WaitingForCapacity")
-        with gang_args(env, f"provisioningClassName: {CLASS}, provisioningTimeout: 1s"):
+        with gang_args(env, f"provisioningClassName: {CLASS}, provisioningTimeout: 1s, provisioningFallback: true"):
             with env.scheduler():
                 wait_reason(env, "Unschedulable")
                 procs.until("the request is deleted", 20, lambda: not env.api.items(requests))

@@ -175,6 +175,41 @@ run 'a pinned domain'
 saw "$TEMPLATE.*\"rack\":\"r-n2\"" 0
 saw "$REQUEST.*\"count\":1" 0
 
+refusal() { answer "$1" "$2" Provisioned | sed 's/"True"/"False", reason: CapacityIsNotFound/'; }
+in_rack() { gang g 3 '' 'schedulingConstraints: {topology: [{key: rack}]}'; pods g-1 g-2; pod g-3 '' "${1-}"; }
+{ nodes 3 | sed s/r-n3/r-n2/; in_rack; refusal 1 1m; refusal 2 2m; refusal 3 3m; } >in.yaml
+run 'one domain after another'
+saw "$TEMPLATE.*podAffinity.*\"topologyKey\":\"rack\"" '0 60 120'
+saw '"NotIn","values":\["r-n1"\]' 0
+saw '"NotIn","values":\["r-n2"\]' 60
+saw '"NotIn","values":\["r-n2","r-n1"\]' 120
+state 4m
+expect 3 'no node group can grow enough within one rack' doctor -f state.yaml
+
+{ nodes 1; in_rack 'affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution:
+  [{topologyKey: zone, labelSelector: {matchLabels: {app: cache}}}]}}'; } >in.yaml
+run 'pod affinity of its own'
+saw "$TEMPLATE" '0 0'
+saw "$TEMPLATE.*\"topologyKey\":\"rack\"" 0
+
+args ''
+{ nodes 3; in_rack; } >in.yaml
+state 1m
+expect 3 unschedulable doctor -f state.yaml
+absent autoscaler
+node k | sed 's|labels: {|&karpenter.sh/nodepool: gpu, |' >karpenter.yaml
+expect 3 'does not see that it needs one rack' doctor -f state.yaml -f karpenter.yaml
+
+args 'provisioningClassName: atomic.example.com, provisioningTimeout: 20m'
+{ short; refusal 1 1m; } >in.yaml
+run 'a refusal'
+saw "$REQUEST" '0 1200'
+saw ProvisioningFailed ''
+{ short '' 'nodeSelector: {a: b}'; refusal 1 1m; } >in.yaml
+run 'a refusal of members for two node groups'
+saw 'ProvisioningFailed.*marked Unschedulable' 1200
+
+args 'provisioningClassName: atomic.example.com, provisioningTimeout: 1h'
 { nodes 1; tree 1; pods g-1 g-2 h-1 h-2; } >in.yaml
 run 'the minimum of a tree'
 saw "$REQUEST.*\"count\":2" 0

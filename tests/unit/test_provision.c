@@ -27,15 +27,25 @@ static void serve(struct host *h, const struct mst_effect *e)
     }
 }
 
-static void answer(struct host *h, const char *type, const char *status)
+static void answer_with(struct host *h, const char *type, const char *status, const char *reason)
 {
     host_get(h, MST_KIND_PROVISIONING_REQUEST, request)->u.provisioning.conditions =
         host_conditions(h, &(struct mst_condition){ .type = mst_str_of(type),
                                                     .status = mst_str_of(status),
-                                                    .reason = MST_STR("Why"),
+                                                    .reason = mst_str_of(reason),
                                                     .message = MST_STR("because") });
     host_update(h, MST_KIND_PROVISIONING_REQUEST, request);
     host_run(h);
+}
+
+static void answer(struct host *h, const char *type, const char *status)
+{
+    answer_with(h, type, status, "Why");
+}
+
+static void refuse(struct host *h)
+{
+    answer_with(h, "Provisioned", "False", "CapacityIsNotFound");
 }
 
 /* A gang of three that has a request. */
@@ -205,6 +215,63 @@ static void test_reserved_nodes_are_freed_with_the_request(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_unmet_request_expires), T(test_failed_request_hides_nothing),
+static void test_refused_gang_stays_hidden(struct mst_test *t)
+{
+    struct host *h = waiting_gang();
+    host_node(h, "free", "cpu: 1", NULL);
+    for (int i = 0; i < 8; i++) {
+        refuse(h);
+        if (i == 2)
+            host_restart(h);
+        t_str(t, reason_after(h, 310), WAITING);
+        t_ok(t, request[0]);
+    }
+    t_int(t, host_count(h, "g0 Unschedulable"), 0);
+    t_str(t, reason_after(h, 300), UNSCHEDULABLE); /* The autoscaler has stopped answering. */
+    host_free(h);
+}
+
+static int unschedulable_after(struct host *h, int64_t seconds)
+{
+    static const char *const names[] = { "g0", "g1", "g2" };
+    int count = 0;
+    host_wait(h, seconds);
+    for (size_t i = 0; i < MST_COUNT(names); i++)
+        count += mst_str_is(host_get(h, MST_KIND_POD, names[i])->u.pod.status.conditions.v->reason,
+                            UNSCHEDULABLE);
+    return count;
+}
+
+static void test_refused_gang_keeps_its_free_nodes(struct mst_test *t)
+{
+    struct host *h = waiting_gang();
+    for (int i = 0; i < 3; i++) {
+        const char *name = mst_arena_printf(&h->arena, "busy%d", i).p;
+        host_node(h, name, "cpu: 1", NULL);
+        host_add(h,
+                 (struct host_pod_spec){
+                     .name = name, .more = mst_arena_printf(&h->arena, "nodeName: %s", name).p });
+    }
+    refuse(h);
+    t_int(t, unschedulable_after(h, 30), 0);
+    host_remove(h, MST_KIND_POD, "busy0");
+    t_int(t, unschedulable_after(h, 30), 1);
+    t_text(t, request, "");
+    host_remove(h, MST_KIND_POD, "busy1");
+    t_int(t, unschedulable_after(h, 30), 2);
+    t_int(t, unschedulable_after(h, 280), 0);
+    refuse(h);
+    t_int(t, unschedulable_after(h, 1), 2);
+    host_restart(h);
+    t_int(t, unschedulable_after(h, 1), 0);
+    refuse(h);
+    t_int(t, unschedulable_after(h, 3), 2);
+    host_remove(h, MST_KIND_NODE, "busy0");
+    t_int(t, unschedulable_after(h, 30), 0);
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_refused_gang_stays_hidden), T(test_refused_gang_keeps_its_free_nodes),
+              T(test_unmet_request_expires), T(test_failed_request_hides_nothing),
               T(test_new_leader_deletes_a_superseded_request), T(test_arriving_nodes_are_reserved),
               T(test_reserved_nodes_are_freed_with_the_request))

@@ -9,6 +9,7 @@
 #include "api/kinds.h"
 #include "api/queue_objects.h"
 #include "controllers/plan.h"
+#include "manifest/failure_events.h"
 #include "view/status_line.h"
 
 enum {
@@ -87,7 +88,7 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
 
 /* ---- reading ---- */
 
-enum { EXTRA_KINDS_MAX = 18, RUNTIME_KINDS = 2, TEAM_KINDS = 4, KUEUE_KINDS = 2 };
+enum { EXTRA_KINDS_MAX = 20, HINT_KINDS = 3, RUNTIME_KINDS = 2, TEAM_KINDS = 4, KUEUE_KINDS = 2 };
 
 static struct mst_kind_info optional_kind(const char *group, const char *version,
                                           const char *plural)
@@ -135,6 +136,14 @@ static uint32_t extra_kinds(const struct mst_live *live, bool adds, struct mst_a
         out[n++] = kueue_kind("localqueues");
         out[n] = optional_kind("", "v1", "events");
         out[n++].query = "fieldSelector=reason%3DFailedCreate";
+        out[n] = optional_kind("", "v1", "events");
+        out[n++].query = "fieldSelector=reason%3DNotTriggerScaleUp";
+    }
+    if (live->creations && live->history) { /* The history includes Karpenter's Events. */
+        out[n++] = config_map_kind("fieldSelector=metadata.name%3D" MST_AUTOSCALER_STATUS_NAME);
+    } else if (live->creations) {
+        out[n] = optional_kind("", "v1", "events");
+        out[n++].query = "fieldSelector=reason%3DFailedScheduling,source%3Dkarpenter";
     }
     if (live->creations && !adds) /* their defaults count towards a quota */
         out[n++] = optional_kind("", "v1", "limitranges");
@@ -180,9 +189,9 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
         /*
          * A server denies queues even where their system is not installed. Only a TrainJob needs a
          * runtime, and it reports a missing one itself. Events and LimitRanges only refine why a
-         * job lacks pods.
+         * job lacks pods or nodes.
          */
-        .quiet_count = TEAM_KINDS + (live->creations ? KUEUE_KINDS + 1U : 0) +
+        .quiet_count = TEAM_KINDS + (live->creations ? (uint32_t)KUEUE_KINDS + HINT_KINDS : 0) +
                        (adds_objects(args) ? RUNTIME_KINDS : (uint32_t)live->creations),
         .loop = live->loop,
         .client = live->client,

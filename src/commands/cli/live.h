@@ -42,7 +42,7 @@ struct mst_live {
     bool successes;                           /* likewise: succeeded pods */
     bool history;                             /* likewise: finished pods, FailedScheduling events */
     bool watches;   /* likewise: connections that fall silent are probed and closed */
-    bool creations; /* likewise: FailedCreate events */
+    bool creations; /* likewise: FailedCreate events, and those of autoscalers */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

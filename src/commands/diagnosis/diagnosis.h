@@ -97,4 +97,8 @@ void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
 void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
                                 struct mst_explanation *out);
 
+/* Returns the newest Event in which an autoscaler refuses a node to a pending member, or NULL. */
+const struct mst_failure_event *mst_refused_scale_up(const struct mst_diagnosis *d,
+                                                     struct mst_ref entity);
+
 #endif

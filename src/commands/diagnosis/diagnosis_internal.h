@@ -42,8 +42,8 @@ struct mst_str mst_diagnosis_queue_of(const struct mst_diagnosis *d, struct mst_
 /* Each adds to the explanation of pods that do not fit. `index` is that of a stored pending pod. */
 void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
                       struct mst_explanation *e); /* rollouts.c */
-void mst_note_scale_up(const struct mst_diagnosis *d, uint32_t index, struct mst_arena *arena,
-                       struct mst_explanation *e); /* scale_ups.c */
+void mst_note_scale_up(const struct mst_diagnosis *d, struct mst_ref entity, uint32_t index,
+                       struct mst_arena *arena, struct mst_explanation *e); /* scale_ups.c */
 void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
                     struct mst_explanation *e); /* ahead.c */
 

@@ -407,7 +407,7 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
         return;
     if (!mst_ref_is_group(entity))
         mst_note_rollout(d, entity.row, arena, e);
-    mst_note_scale_up(d, t.stored - 1, arena, e);
+    mst_note_scale_up(d, entity, t.stored - 1, arena, e);
 }
 
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,

@@ -141,6 +141,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
         if (i < d.group_count && d.cluster->groups.v[i].live && root_of(&d, s)->selected)
             mst_doctor_check_group(&d, s);
     }
+    mst_doctor_check_autoscalers(&d);
     mst_doctor_check_nominations(&d);
     mst_doctor_check_events(&d);
     selected += mst_doctor_check_refusals(&d);

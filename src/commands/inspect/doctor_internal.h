@@ -119,6 +119,8 @@ static inline bool is_held(struct doctor *d, const struct subject *s)
     return hold && hold->layer != MST_LAYER_GATES;
 }
 
+/* doctor_autoscalers.c */
+void mst_doctor_check_autoscalers(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
 /* doctor_refusals.c; it returns the number of its findings. */

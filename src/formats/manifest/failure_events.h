@@ -20,4 +20,6 @@ struct mst_failure_event {
 bool mst_failure_event_read(const struct mst_value *event, struct mst_syms *syms,
                             struct mst_arena *arena, struct mst_failure_event *out);
 
+#define MST_AUTOSCALER_STATUS_NAME "cluster-autoscaler-status"
+
 #endif

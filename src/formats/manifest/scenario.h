@@ -86,7 +86,8 @@ struct mst_scenario {
     MST_VEC(struct mst_runtime_doc) runtimes;
     MST_VEC(struct mst_queue_doc) queues;
     MST_VEC(struct mst_failure_event) failures, failed_creates, failed_scale_ups;
-    struct mst_map ignored; /* kind -> number of documents */
+    bool has_autoscaler_status; /* The input has Cluster Autoscaler's ConfigMap. */
+    struct mst_map ignored;     /* kind -> number of documents */
     uint32_t workload_count;
     uint64_t expanded_pods, expanded_values;
     struct mst_job_names *job_names; /* see job_names.h */

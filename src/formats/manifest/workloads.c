@@ -201,6 +201,8 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
         name = MST_STR("(unnamed)");
     if (!ns.n)
         ns = MST_STR("default");
+    scenario->has_autoscaler_status |=
+        mst_str_is(doc->kind, "ConfigMap") && mst_str_is(name, MST_AUTOSCALER_STATUS_NAME);
     const bool creates_pods = !kind && !mst_word_in(doc->kind, passive) &&
                               (mst_word_in(doc->kind, active) || has_pod_spec(doc->source) ||
                                requests_resources(doc->source));

@@ -10,12 +10,15 @@
 #include "api/devices_internal.h"
 #include "api/kinds.h"
 #include "api/operator_labels.h"
+#include "api/scale_down.h"
 #include "api/schema_fields.h"
 
 /* An entry that ends in '/' is a prefix. */
 static const char *const kept_annotations[] = {
     "simulate.muster/",
     "scheduling.muster/",
+    MST_ANN_SAFE_TO_EVICT,
+    MST_ANN_DO_NOT_DISRUPT,
     "pv.kubernetes.io/bind-completed",
     "pv.kubernetes.io/bound-by-controller",
     "volume.kubernetes.io/selected-node",

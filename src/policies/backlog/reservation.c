@@ -122,6 +122,17 @@ void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, bool yields)
     w->yields = yields;
 }
 
+uint32_t mst_reservation_free_members(struct mst_engine *engine, uint32_t root, uint32_t **ret_pods)
+{
+    const struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(&engine->cluster, root));
+    uint32_t n = 0;
+    *ret_pods = MST_NEW_N(&engine->arena, uint32_t, w ? w->plan.holds.n : 0);
+    for (uint32_t i = 0; w && !w->plan.partial && i < w->plan.holds.n; i++)
+        if (w->plan.holds.v[i].free && mst_hold_counts(&engine->cluster, w, &w->plan.holds.v[i]))
+            (*ret_pods)[n++] = w->plan.holds.v[i].pod;
+    return n;
+}
+
 bool mst_reservation_is_held(const struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_waiter *w = mst_waiter_find(engine, entity);

@@ -30,6 +30,9 @@ void mst_reservations_lift_domains(struct mst_engine *engine);
 
 /* Whether nodes are reserved for the entity. */
 bool mst_reservation_is_held(const struct mst_engine *engine, struct mst_ref entity);
+/* Lists the members of a root gang whose reserved capacity is free, in the engine's arena. */
+uint32_t mst_reservation_free_members(struct mst_engine *engine, uint32_t root,
+                                      uint32_t **ret_pods);
 /* When a queued entity that evicts nothing expects the pod to end; INT64_MAX: never. */
 int64_t mst_expected_end(struct mst_engine *engine, struct mst_ref entity,
                          const struct mst_reservation_args *args, uint32_t pod);

@@ -8,7 +8,9 @@
 #include "cluster/tree.h"
 
 #define CONSUME "autoscaling.x-k8s.io/consume-provisioning-request"
-#define TERMS "requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
+#define REQUIRED "requiredDuringSchedulingIgnoredDuringExecution"
+#define TERMS REQUIRED ".nodeSelectorTerms"
+#define TIE_LABEL "scheduling.muster/same-domain"
 
 static const char *const SPEC_FIELDS[] = {
     "affinity",
@@ -104,6 +106,7 @@ struct collecting {
     struct mst_arena *arena;
     struct mst_pod_sets *out;
     bool ineligible;
+    bool ties_children;
 };
 
 static uint32_t occupied_node(const struct mst_cluster *c, uint32_t group)
@@ -132,22 +135,40 @@ static struct mst_str pinned_domains(const struct collecting *x, uint32_t leaf)
     return mst_pod_set_json(labels, x->arena);
 }
 
-static void add_member(struct mst_pod_sets *sets, const struct mst_pod_shape *shape,
-                       struct mst_str domains)
+/* Pod affinity ties only the widest level. The labels of HyperNodes exist only in muster. */
+static struct mst_domain_tie tie_of(const struct collecting *x, uint32_t leaf)
 {
+    const struct mst_cluster *c = x->cluster;
+    struct mst_domain_tie tie = { MST_ROW_NONE, MST_SYM_NONE };
+    for (uint32_t g = leaf; g != MST_ROW_NONE; g = c->groups.v[g].tree.parent) {
+        const mst_sym_list keys = c->groups.v[g].topology_keys;
+        if (keys.n && (x->ties_children || c->groups.v[g].tree.root == g) &&
+            !mst_str_has_prefix(mst_sym_str(c->syms, keys.v[0]), "hypernode.muster/") &&
+            occupied_node(c, g) == MST_ROW_NONE)
+            tie = (struct mst_domain_tie){ g, keys.v[0] };
+    }
+    return tie;
+}
+
+static void add_member(struct collecting *x, uint32_t pod, struct mst_str domains,
+                       struct mst_domain_tie tie)
+{
+    struct mst_pod_sets *sets = x->out;
+    const struct mst_pod_shape *shape = &x->shapes->v[pod];
     sets->hash +=
         mst_hash_mix(mst_hash(shape->spec.p, shape->spec.n), mst_hash(domains.p, domains.n));
     if (shape->claim_templates)
         sets->obstacle = "the autoscaler does not expand the members' ResourceClaimTemplates";
     for (uint32_t i = 0; i < sets->n; i++) {
         struct mst_pod_set *set = &sets->v[i];
-        if (mst_str_eq(set->shape->spec, shape->spec) && mst_str_eq(set->domains, domains)) {
+        if (mst_str_eq(set->shape->spec, shape->spec) && mst_str_eq(set->domains, domains) &&
+            set->tie.group == tie.group) {
             set->count++;
             return;
         }
     }
     if (sets->n < MST_POD_SETS_MAX)
-        sets->v[sets->n++] = (struct mst_pod_set){ shape, domains, 1 };
+        sets->v[sets->n++] = (struct mst_pod_set){ shape, domains, 1, pod, tie };
     else
         sets->obstacle = "the members need more than 32 pod templates";
 }
@@ -169,8 +190,9 @@ static void collect_members(struct collecting *x, uint32_t leaf)
     x->ineligible |= missing > n;
     mst_tree_sort_pods(c, pods, n); /* the order of arrival differs after a restart */
     const struct mst_str domains = pinned_domains(x, leaf);
+    const struct mst_domain_tie tie = tie_of(x, leaf);
     for (uint32_t i = 0; i < missing && i < n; i++)
-        add_member(x->out, &x->shapes->v[pods[i]], domains);
+        add_member(x, pods[i], domains, tie);
 }
 
 /* MST_TREE_DEPTH_MAX bounds the recursion. */
@@ -199,9 +221,14 @@ void mst_pod_sets_of(const struct mst_cluster *cluster, const mst_pod_shapes *sh
                      struct mst_arena *arena, struct mst_pod_sets *out)
 {
     mst_assert(cluster->groups.v[root].tree.root == root && !cluster->txn_depth);
-    struct collecting x = { cluster, shapes, arena, out, false };
+    struct collecting x = { cluster, shapes, arena, out, false, true };
     *out = (struct mst_pod_sets){ 0 };
     collect(&x, root);
+    if (out->obstacle) { /* Children without ties can share templates. */
+        x.ties_children = false;
+        *out = (struct mst_pod_sets){ 0 };
+        collect(&x, root);
+    }
     if (x.ineligible)
         *out = (struct mst_pod_sets){ 0 };
 }
@@ -267,4 +294,58 @@ void mst_pod_set_template(const struct mst_pod_set *set, const struct mst_value 
         struct mst_doc *to = mst_doc_at(arena, object, "template.spec.nodeSelector", MST_OBJECT);
         mst_doc_make(arena, to, label->key, MST_STRING)->text = label->text;
     }
+}
+
+static void exclude_domains(struct mst_str key, mst_strs domains, struct mst_arena *arena,
+                            struct mst_doc *object)
+{
+    struct mst_doc *terms = mst_doc_new(arena, MST_ARRAY);
+    struct mst_doc *term = mst_doc_append(arena, terms, MST_OBJECT);
+    struct mst_doc *rule =
+        mst_doc_append(arena, mst_doc_at(arena, term, "matchExpressions", MST_ARRAY), MST_OBJECT);
+    mst_doc_set_str(arena, rule, "key", key);
+    mst_doc_set_str(arena, rule, "operator", MST_STR("NotIn"));
+    struct mst_doc *values = mst_doc_at(arena, rule, "values", MST_ARRAY);
+    for (uint32_t i = 0; i < domains.n; i++)
+        mst_doc_append(arena, values, MST_STRING)->text = domains.v[i];
+    intersect_terms(mst_doc_at(arena, object, "template.spec.affinity.nodeAffinity." TERMS,
+                               MST_ARRAY),
+                    terms, arena);
+}
+
+void mst_pod_set_tie(const struct mst_cluster *cluster, const struct mst_pod_set *set,
+                     mst_strs excluded, struct mst_arena *arena, struct mst_doc *object)
+{
+    if (set->tie.key == MST_SYM_NONE)
+        return;
+    const struct mst_str key = mst_sym_str(cluster->syms, set->tie.key);
+    const struct mst_group_row *g = &cluster->groups.v[set->tie.group];
+    const struct mst_str id =
+        mst_arena_printf(arena, "%016llx",
+                         (unsigned long long)mst_hash(g->name.p, g->name.n) + g->composite);
+    if (excluded.n)
+        exclude_domains(key, excluded, arena, object);
+    mst_doc_set_str(arena, mst_doc_at(arena, object, "template.metadata.labels", MST_OBJECT),
+                    TIE_LABEL, id);
+    struct mst_doc *terms =
+        mst_doc_at(arena, object, "template.spec.affinity.podAffinity." REQUIRED, MST_ARRAY);
+    if (terms->first) /* A peer must match all terms, so ours would rule out the pod's own peers. */
+        return;
+    struct mst_doc *term = mst_doc_append(arena, terms, MST_OBJECT);
+    mst_doc_set_str(arena, term, "topologyKey", key);
+    mst_doc_set_str(arena, mst_doc_at(arena, term, "labelSelector.matchLabels", MST_OBJECT),
+                    TIE_LABEL, id);
+}
+
+bool mst_pod_sets_alike(const struct mst_pod_set *a, const struct mst_pod_set *b,
+                        struct mst_arena *arena)
+{
+    static const char *const fields[] = { "nodeSelector", "affinity.nodeAffinity", "tolerations" };
+    const struct mst_value *x = parse(a->shape->spec, arena), *y = parse(b->shape->spec, arena);
+    for (size_t i = 0; i < MST_COUNT(fields); i++) {
+        const struct mst_value *u = mst_value_at(x, fields[i]), *v = mst_value_at(y, fields[i]);
+        if (u && v ? !mst_value_equal(u, v) : u != v)
+            return false;
+    }
+    return a->tie.group == b->tie.group && mst_str_eq(a->domains, b->domains);
 }

@@ -15,6 +15,8 @@
 #define NOT_BEFORE "; next ProvisioningRequest not before "
 #define MINUTE_NS (60 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (30 * MINUTE_NS)
+#define REVIEW_NS (15 * MST_NS_PER_S) /* Scale-down takes a minute or more. */
+#define ROW_KEY(row) ((struct mst_str){ (const char *)&(row), sizeof(row) })
 #define ARRIVAL_NS (15 * MINUTE_NS) /* the autoscaler's default --max-node-provision-time */
 
 struct mst_provisioner *mst_provisioner_new(const struct mst_config *config)
@@ -59,6 +61,7 @@ static void forget(struct mst_provisioner *p, struct mst_provision *r)
                                       &r->body,      &r->failure, &r->delay };
     for (size_t i = 0; i < MST_COUNT(texts); i++)
         mst_text_free(texts[i]);
+    mst_map_done(&r->keepers);
     mst_free(r);
 }
 
@@ -118,8 +121,10 @@ static int64_t expiry_of(const struct mst_provision *r)
 /* Ends the try. The next comes after a pause that doubles, and lasts at least `pause_min_ns`. */
 static void back_off(struct mst_engine *engine, struct mst_provision *r, int64_t pause_min_ns)
 {
-    mst_assert(r->number > 0);
-    const int64_t pause_ns = r->number > 5 ? PAUSE_MAX_NS : MINUTE_NS << (r->number - 1);
+    mst_assert(r->number > r->replaced);
+    const uint32_t failures = r->number - r->replaced;
+    const int64_t pause_ns = failures > 5 ? PAUSE_MAX_NS : MINUTE_NS << (failures - 1);
+    r->turn = 0;
     r->active = false;
     r->retry_ns = engine->now_ns + MST_MAX(pause_ns, pause_min_ns);
     check_at(engine, r, r->retry_ns);
@@ -130,8 +135,8 @@ static void fail(struct mst_engine *engine, struct mst_provision *r, uint32_t ro
 {
     MST_AUTO(mst_buf) text = { 0 };
     back_off(engine, r, pause_min_ns);
-    mst_buf_printf(&text, "%.*s; members are marked Unschedulable; next request in ",
-                   MST_ARG(cause));
+    mst_buf_printf(&text, "%.*s%s; next request in ", MST_ARG(cause),
+                   r->declined ? "" : "; members are marked Unschedulable");
     mst_duration_print_short(r->retry_ns - engine->now_ns, &text);
     report(engine, r, true, "ProvisioningFailed", mst_buf_span(&text));
     mst_reservation_await_nodes(engine, root, false);
@@ -159,6 +164,7 @@ static void refuse(struct mst_engine *engine, struct mst_provision *r, uint32_t 
                                                 "are marked Unschedulable: %.*s",
                                                 MST_ARG(cause)));
     r->refused = true;
+    r->declined = false;
     mst_provision_delete(engine, r);
 }
 
@@ -190,6 +196,7 @@ void mst_provision_rejected(struct mst_engine *engine, const struct mst_group_tr
     } else if (engine->now_ns < r->retry_ns) {
         check_at(engine, r, r->retry_ns);
     } else {
+        mst_provision_steer(engine, r, &sets, t->fw);
         mst_provision_create(engine, r, &sets, t->fw);
         check_at(engine, r, expiry_of(r));
     }
@@ -237,6 +244,7 @@ static void expire(struct mst_engine *engine, struct mst_provision *r, uint32_t 
     const char *cause = r->provisioned ? "provisioned, but the gang still does not fit"
                         : r->delay.p   ? "not provisioned within provisioningTimeout"
                                        : "no answer within provisioningTimeout";
+    r->declined = false;
     fail(engine, r, root, mst_str_of(cause), r->timeout_ns);
     mst_provision_delete(engine, r);
 }
@@ -245,6 +253,7 @@ static void report_progress(struct mst_engine *engine, struct mst_provision *r, 
 {
     if (r->provisioned && !r->announced) {
         r->announced = true;
+        r->declined = false;
         report(engine, r, false, "Provisioned", MST_STR("capacity is available"));
         mst_reservation_await_nodes(engine, root, true);
         activate(engine, root);
@@ -252,6 +261,57 @@ static void report_progress(struct mst_engine *engine, struct mst_provision *r, 
         r->delay_reported = true;
         report(engine, r, true, "NotProvisioned", r->delay);
     }
+}
+
+/* Ends a refused try. The next attempt after the pause makes a new request. */
+static void replace(struct mst_engine *engine, struct mst_provision *r, uint32_t root,
+                    int64_t pause_ns)
+{
+    mst_provision_delete(engine, r);
+    r->replaced++;
+    r->turn = r->more_turns ? r->turn + 1 : 0;
+    r->retry_ns = engine->now_ns + pause_ns;
+    r->due_ns = engine->now_ns + (pause_ns ? MST_MIN(pause_ns, REVIEW_NS) : REVIEW_NS);
+    activate(engine, root);
+}
+
+/* Returns whether they have changed. */
+static bool update_keepers(struct mst_engine *engine, struct mst_provision *r, uint32_t root)
+{
+    uint32_t *pods;
+    const uint32_t n = mst_reservation_free_members(engine, root, &pods);
+    struct mst_map next = { 0 };
+    bool changed = false;
+    for (uint32_t i = 0; i < n; i++) {
+        changed |= !mst_map_delete(&r->keepers, ROW_KEY(pods[i]));
+        mst_map_set(&next, ROW_KEY(pods[i]), 0);
+    }
+    changed |= mst_map_count(&r->keepers) > 0;
+    mst_map_done(&r->keepers);
+    r->keepers = next;
+    return changed;
+}
+
+/*
+ * A refused gang can only wait for existing nodes. The autoscaler keeps a free one for an
+ * Unschedulable pod that fits it. It would count that pod on top of a request, so they alternate.
+ */
+static void respect_refusal(struct mst_engine *engine, struct mst_provision *r, uint32_t root)
+{
+    const bool first = !r->declined;
+    r->declined = true;
+    report_progress(engine, r, root);
+    if (first) {
+        mst_reservation_expedite(engine, root);
+        activate(engine, root);
+    }
+    (void)update_keepers(engine, r, root);
+    if (!r->more_turns && mst_map_count(&r->keepers))
+        replace(engine, r, root, r->timeout_ns);
+    else if (r->more_turns || engine->now_ns >= expiry_of(r))
+        replace(engine, r, root, 0);
+    else
+        r->due_ns = MST_MIN(expiry_of(r), engine->now_ns + (first ? 2 * MST_NS_PER_S : REVIEW_NS));
 }
 
 /* False: the gang needs no request any more. */
@@ -269,17 +329,23 @@ static bool reconcile(struct mst_engine *engine, struct mst_provision *r)
     mst_pod_sets_of(&engine->cluster, &engine->provisioner->shapes, root, &engine->arena, &sets);
     r->due_ns = INT64_MAX;
     if (!r->active && engine->now_ns < r->retry_ns) {
-        r->due_ns = r->retry_ns;
+        r->due_ns = r->declined ? MST_MIN(r->retry_ns, engine->now_ns + REVIEW_NS) : r->retry_ns;
+        if (r->declined && update_keepers(engine, r, root))
+            activate(engine, root);
     } else if (!r->active) {
         if (r->retry_ns)
             activate(engine, root);
         r->retry_ns = 0;
         return sets.n > 0;
     } else if (r->failure.p) {
+        r->declined = false;
         fail(engine, r, root, r->failure, 0); /* the object stays, for operators to see */
     } else if (!mst_str_eq(r->hash, mst_provision_hash(engine, &sets))) {
         fail(engine, r, root, MST_STR("the missing members have changed"), 0);
         mst_provision_delete(engine, r);
+    } else if (r->not_found && !r->provisioned &&
+               (r->more_turns || !(r->falls_back || r->spans_groups))) {
+        respect_refusal(engine, r, root);
     } else if (engine->now_ns >= expiry_of(r)) {
         expire(engine, r, root);
     } else {
@@ -348,7 +414,12 @@ static struct mst_provision *request_of_group(const struct mst_engine *engine, u
 const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_provision *r = request_of_group(engine, engine->cluster.pods.v[pod].group);
-    return r && r->active && !r->refused ? "WaitingForCapacity" : "Unschedulable";
+    uint64_t unused;
+    if (!r || r->refused)
+        return "Unschedulable";
+    const bool keeps =
+        engine->now_ns < r->retry_ns && mst_map_get(&r->keepers, ROW_KEY(pod), &unused);
+    return r->active || (r->declined && !keeps) ? "WaitingForCapacity" : "Unschedulable";
 }
 
 struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
@@ -358,9 +429,13 @@ struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
         return message;
     const struct mst_provision *r = request_of_group(engine, engine->cluster.pods.v[pod].group);
     const char *old = memmem(message.p, message.n, NOT_BEFORE, strlen(NOT_BEFORE));
+    if (!old)
+        old = memmem(message.p, message.n, MST_REQUEST_DECLINED, strlen(MST_REQUEST_DECLINED));
     MST_AUTO(mst_buf) text = { 0 };
     mst_buf_add(&text, message.p, old ? (size_t)(old - message.p) : message.n);
-    if (r && !r->refused && engine->now_ns < r->retry_ns) {
+    if (r && r->declined) {
+        mst_buf_text(&text, MST_REQUEST_DECLINED);
+    } else if (r && !r->refused && engine->now_ns < r->retry_ns) {
         mst_buf_text(&text, NOT_BEFORE);
         mst_time_print(r->retry_ns / MST_NS_PER_S, 0, &text);
     }
@@ -438,6 +513,8 @@ static void read_status(struct mst_engine *engine, struct mst_provision *r,
         if (mst_str_is(c->type, "Provisioned") && mst_str_is(c->status, "False"))
             mst_text_set(&r->delay, mst_arena_printf(&engine->arena, "%.*s: %.*s",
                                                      MST_ARG(c->reason), MST_ARG(c->message)));
+        if (mst_str_is(c->type, "Provisioned"))
+            r->not_found |= mst_str_is(c->reason, "CapacityIsNotFound");
         if (!mst_str_is(c->status, "True"))
             continue;
         r->provisioned |= mst_str_is(c->type, "Provisioned");
@@ -477,6 +554,7 @@ void mst_provision_request_set(struct mst_engine *engine, const struct mst_objec
         r->created_ns = meta->created.set ? mst_clamped_ns(meta->created.unix_s, engine->now_ns)
                                           : engine->now_ns;
         r->timeout_ns = creator->provisioning_timeout_ns;
+        r->falls_back = creator->provisioning_fallback;
         r->template_count = object->u.provisioning.pod_sets.n;
         r->hash = mst_text_copy(mst_meta_annotation(meta, MST_ANN_REQUEST_HASH));
     } else if (creator && number < r->number && !engine->begun) {

@@ -2,8 +2,8 @@
  * provision.h - one ProvisioningRequest for each gang that does not fit.
  *
  * Invariants: a gang has at most one request, which is created after its templates; only a failed
- *             attempt creates one. Members are hidden from ordinary scale-up only during a try,
- *             and every try has a deadline.
+ *             attempt creates one. Members are hidden from ordinary scale-up only during a try
+ *             or after the autoscaler has refused one, and every try has a deadline.
  * Source:     spec/reservations.md 6.
  */
 #ifndef MST_PROVISION_H

@@ -35,6 +35,14 @@ struct mst_provision {
     bool provisioned, announced, delay_reported;
     int64_t created_ns, timeout_ns; /* of the latest try */
     int64_t due_ns, retry_ns;
+
+    bool not_found; /* The autoscaler has answered CapacityIsNotFound to this try. */
+    bool declined;  /* That was its last word, so members stay hidden between tries too. */
+    bool falls_back, spans_groups; /* Either lets ordinary scale-up follow that answer. */
+    bool more_turns;               /* Other domains remain to be tried (steering.c). */
+    uint32_t turn;
+    uint32_t replaced;      /* So many tries have ended without lengthening the pause. */
+    struct mst_map keepers; /* These pod rows are Unschedulable only to keep their free nodes. */
 };
 
 struct mst_provisioner {
@@ -44,6 +52,12 @@ struct mst_provisioner {
     struct mst_str owner_versions[2]; /* apiVersion as served, by `composite` */
     int64_t due_ns;
 };
+
+/* ---- steering.c ---- */
+
+/* Sets `sets->excluded`, `r->more_turns` and `r->spans_groups` for a try in turn `r->turn`. */
+void mst_provision_steer(struct mst_engine *engine, struct mst_provision *r,
+                         struct mst_pod_sets *sets, const struct mst_framework *fw);
 
 /* ---- provision_objects.c ---- */
 

@@ -52,7 +52,7 @@ void mst_provision_delete(struct mst_engine *engine, struct mst_provision *r)
     for (uint32_t i = 0; i < r->template_count; i++)
         write_object(engine, r, MST_KIND_POD_TEMPLATE, template_name(engine, r, i), MST_STR_NONE);
     r->template_count = r->unanswered = 0;
-    r->active = r->provisioned = r->announced = r->delay_reported = false;
+    r->active = r->provisioned = r->announced = r->delay_reported = r->not_found = false;
     mst_text_set(&r->delay, MST_STR_NONE);
     mst_text_set(&r->body, MST_STR_NONE);
     mst_text_set(&r->failure, MST_STR_NONE);
@@ -120,6 +120,7 @@ void mst_provision_create(struct mst_engine *engine, struct mst_provision *r,
     r->active = true;
     r->created_ns = engine->now_ns;
     r->timeout_ns = engine->gang_options[fw->profile].provisioning_timeout_ns;
+    r->falls_back = engine->gang_options[fw->profile].provisioning_fallback;
     r->template_count = sets->n;
     mst_text_set(&r->hash, mst_provision_hash(engine, sets));
     struct mst_doc *doc =
@@ -135,6 +136,7 @@ void mst_provision_create(struct mst_engine *engine, struct mst_provision *r,
         const struct mst_str name = template_name(engine, r, i);
         struct mst_doc *object = new_object(engine, r, MST_KIND_POD_TEMPLATE, name);
         mst_pod_set_template(&sets->v[i], added_affinity(engine, fw), arena, object);
+        mst_pod_set_tie(&engine->cluster, &sets->v[i], sets->excluded, arena, object);
         write_object(engine, r, MST_KIND_POD_TEMPLATE, name, mst_pod_set_json(object, arena));
         struct mst_doc *set =
             mst_doc_append(arena, mst_doc_at(arena, doc, "spec.podSets", MST_ARRAY), MST_OBJECT);

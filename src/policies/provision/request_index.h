@@ -10,6 +10,8 @@
 
 /* A request is named "muster-<id>-<try>". */
 #define MST_REQUEST_PREFIX "muster-"
+/* This ends the message of the members of a gang whose request the autoscaler has refused. */
+#define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
 
 struct mst_request_id {
     char text[17];

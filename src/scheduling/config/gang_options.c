@@ -62,6 +62,7 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                     .consolidate_after_ns = INT64_MAX,
                                     .move_min_runtime_ns = 600 * MST_NS_PER_S,
                                     .moves_per_hour = 60,
+                                    .protects_from_scale_down = true,
                                     .hold_for_restart_ns = 120 * MST_NS_PER_S };
     struct mst_str delay;
     struct mst_err err;
@@ -80,6 +81,8 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
         !mst_release_delay_parse(delay, &out.release_after_ns))
         invalid(r, args, "releaseBrokenAfter", "must be Never or a duration such as 5m");
     (void)mst_cfg_bool(&rd, args, r->path, "partialSuccess", &out.partial_success);
+    (void)mst_cfg_bool(&rd, args, r->path, "provisioningFallback", &out.provisioning_fallback);
+    (void)mst_cfg_bool(&rd, args, r->path, "protectFromScaleDown", &out.protects_from_scale_down);
     if (mst_cfg_str(&rd, args, r->path, "holdForRestart", &delay) &&
         (mst_duration_parse(delay, &out.hold_for_restart_ns, &err) ||
          out.hold_for_restart_ns > MST_RESTART_HOLD_MAX_NS))
@@ -103,6 +106,8 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
     const struct mst_gang_options given = mst_gang_options_read(r, args);
     mst_jw_put_str(w, "provisioningClassName", given.provisioning_class);
     mst_cfg_put_duration(w, "provisioningTimeout", given.provisioning_timeout_ns);
+    mst_jw_put_bool(w, "provisioningFallback", given.provisioning_fallback);
+    mst_jw_put_bool(w, "protectFromScaleDown", given.protects_from_scale_down);
     put_delay(w, "releaseBrokenAfter", given.release_after_ns);
     mst_jw_put_bool(w, "partialSuccess", given.partial_success);
     put_delay(w, "consolidateAfter", given.consolidate_after_ns);

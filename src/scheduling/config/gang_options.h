@@ -10,7 +10,8 @@
 
 #define MST_GANG_OPTION_FIELDS                                                                     \
     "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess",        \
-        "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart"
+        "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart",                 \
+        "provisioningFallback", "protectFromScaleDown"
 
 #define MST_RESTART_HOLD_MAX_NS (900 * MST_NS_PER_S)
 
@@ -20,6 +21,8 @@ struct mst_gang_options {
     struct mst_str provisioning_class; /* borrowed from the configuration; empty: off */
     int64_t release_after_ns;          /* INT64_MAX: never */
     bool partial_success;
+    bool protects_from_scale_down;
+    bool provisioning_fallback;      /* Ordinary scale-up follows a refused request too. */
     int64_t provisioning_timeout_ns; /* for Provisioned=True */
     int64_t consolidate_after_ns;    /* INT64_MAX: never */
     int64_t move_min_runtime_ns;

@@ -79,6 +79,7 @@ struct mst_effect {
     mst_strs pods; /* "ns/name" of the members in scheduling order; empty for a standalone pod */
     /* BIND */
     struct mst_str node;
+    uint8_t protections; /* Bit i adds the annotation mst_protection_from(i). */
     /* EXTENDER, and a BIND that an extender carries out, answered as EXTENDER is; else NULL */
     const struct mst_extender_call *call;
     struct mst_str url;

@@ -38,6 +38,8 @@ static struct mst_effect *send_bind(struct mst_engine *engine, uint32_t pod, uin
     mst_count_bind_sent(engine, pod);
     if (extender != UINT32_MAX)
         mst_engine_bind_by_extender(engine, pod, extender, e);
+    else
+        MST_CALL_HOOKS(pod_binding, engine, pod, e);
     return e;
 }
 

@@ -11,6 +11,7 @@
  */
 #include "api/devices.h"
 #include "api/kinds.h"
+#include "api/scale_down.h"
 #include "base/time_text.h"
 #include "client/writer_internal.h"
 #include "codec/json.h"
@@ -39,7 +40,8 @@ static void path_of(const struct mst_effect *e, const char *const *versions, str
 static void print_binding(const struct mst_effect *e, struct mst_buf *out)
 {
     enum { UNKNOWN_TYPE = 1, UNKNOWN_RAW = 2, API_VERSION = 1, KIND = 2 };
-    enum { METADATA = 1, META_NAME = 1, META_NAMESPACE = 3, META_UID = 5 };
+    enum { METADATA = 1, META_NAME = 1, META_NAMESPACE = 3, META_UID = 5, META_ANNOTATIONS = 12 };
+    enum { ENTRY_KEY = 1, ENTRY_VALUE = 2 };
     enum { TARGET = 2, TARGET_KIND = 1, TARGET_NAME = 3 };
     mst_buf_add(out, "k8s", 4); /* with its zero byte */
     const size_t type = mst_proto_begin(out, UNKNOWN_TYPE);
@@ -51,6 +53,14 @@ static void print_binding(const struct mst_effect *e, struct mst_buf *out)
     mst_proto_put_str(out, META_NAME, e->name);
     mst_proto_put_str(out, META_NAMESPACE, e->ns);
     mst_proto_put_str(out, META_UID, e->uid);
+    for (uint32_t i = 0; i < MST_AUTOSCALERS; i++) {
+        if (!(e->protections >> i & 1))
+            continue;
+        const size_t entry = mst_proto_begin(out, META_ANNOTATIONS);
+        mst_proto_put_str(out, ENTRY_KEY, mst_protection_from(i).key);
+        mst_proto_put_str(out, ENTRY_VALUE, mst_protection_from(i).value);
+        mst_proto_end(out, entry);
+    }
     mst_proto_end(out, metadata);
     const size_t target = mst_proto_begin(out, TARGET);
     mst_proto_put_str(out, TARGET_KIND, MST_STR("Node"));

@@ -51,6 +51,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (!p->live || p->uid != (uint32_t)sim_index(e->uid) || p->gated || p->other_scheduler ||
         ((sim_node_of(s, pod) != SIM_NONE || p->deleting) && decided == s->steps))
         sim_fail(s, "p%d must not be bound", pod);
+    if (e->protections && (s->o.upstream || p->group == SIM_NONE) && decided == s->steps)
+        sim_fail(s, "p%d must not be protected from scale-down", pod);
     if (!decided)
         sim_fail(s, "p%d is bound without an attempt", pod);
     if (!w->nodes[node].live)

@@ -1,5 +1,5 @@
 /*
- * gen_provisioning.c - ProvisioningRequests, and an autoscaler that adds nodes, fails or is silent.
+ * gen_provisioning.c - ProvisioningRequests, and an autoscaler that adds nodes, refuses or fails.
  */
 #include "api/availability.h"
 #include "codec/doc.h"
@@ -85,10 +85,12 @@ static void op(struct sim *s)
     struct sim_order *o = &w->orders.v[sim_draw(w, (int)w->orders.n)];
     if (!o->live || o->kind != MST_KIND_PROVISIONING_REQUEST)
         return;
-    const bool provisioned = !o->answer.type.n && sim_chance(w, 70);
+    const bool answers = !mst_str_is(o->answer.status, "True") && sim_chance(w, 80);
+    const bool refuses = answers && sim_chance(w, 35), provisioned = answers && !refuses;
     o->answer = (struct mst_condition){
-        .type = provisioned ? MST_STR("Provisioned") : MST_STR("Failed"),
-        .status = MST_STR("True"),
+        .type = mst_str_of(answers ? "Provisioned" : "Failed"),
+        .status = mst_str_of(refuses ? "False" : "True"),
+        .reason = mst_str_of(refuses ? "CapacityIsNotFound" : "Done"),
         .last_transition = { .unix_s = s->now / SIM_SECOND, .set = true },
     };
     o->dirty = true;
