@@ -116,6 +116,8 @@ static int run(const struct mst_args *args)
     mst_vec_done(&p.schedulers);
     mst_vec_done(&p.permissions);
     mst_vec_done(&p.rbac);
+    mst_vec_done(&p.daemons);
+    mst_map_done(&p.adopted);
     mst_vec_done(&p.queues);
     mst_vec_done(&p.volcano.groups);
     mst_map_done(&p.volcano.group_ids);
@@ -150,6 +152,8 @@ const struct mst_command mst_command_preflight = {
              "other schedulers with the same name or nodes, obsolete group objects, removed\n"
              "feature gates and renamed metrics. Each problem comes with a remedy, and a check\n"
              "that could not run is listed as unchecked. Nothing in the cluster is changed.\n"
+             "\n"
+             "It warns of DaemonSets that the taint of dedicated nodes excludes.\n"
              "\n"
              "It lists the levels of compact placement: the node labels that divide the nodes\n"
              "with accelerators into racks, zones and models.\n"

@@ -6,6 +6,7 @@
 
 #include <event2/event.h>
 
+#include "api/installation.h"
 #include "api/kinds.h"
 #include "api/queue_objects.h"
 #include "controllers/plan.h"
@@ -88,7 +89,13 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
 
 /* ---- reading ---- */
 
-enum { EXTRA_KINDS_MAX = 20, HINT_KINDS = 3, RUNTIME_KINDS = 2, TEAM_KINDS = 4, KUEUE_KINDS = 2 };
+enum {
+    EXTRA_KINDS_MAX = 21,
+    HINT_KINDS = 3,
+    RUNTIME_KINDS = 2,
+    SETTINGS_KINDS = 5,
+    KUEUE_KINDS = 2
+};
 
 static struct mst_kind_info optional_kind(const char *group, const char *version,
                                           const char *plural)
@@ -121,12 +128,13 @@ static bool adds_objects(const struct mst_args *args)
     return false;
 }
 
-/* Those of team queues; then what only some commands need, for added objects or the target. */
+/* The installation and the queues come first, then what only some commands need. */
 static uint32_t extra_kinds(const struct mst_live *live, bool adds, struct mst_arena *arena,
                             struct mst_kind_info *out)
 {
     const struct mst_workload_kind *w = live->workload;
     uint32_t n = 0;
+    out[n++] = config_map_kind("fieldSelector=metadata.name%3D" MST_INSTALLATION_NAME);
     out[n++] = config_map_kind("fieldSelector=metadata.name%3D" MST_QUEUES_NAME);
     out[n++] = config_map_kind("fieldSelector=metadata.name%3D" MST_QUEUE_USAGE_NAME);
     out[n++] = *mst_kind_info(MST_KIND_VOLCANO_QUEUE);
@@ -191,7 +199,7 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
          * runtime, and it reports a missing one itself. Events and LimitRanges only refine why a
          * job lacks pods or nodes.
          */
-        .quiet_count = TEAM_KINDS + (live->creations ? (uint32_t)KUEUE_KINDS + HINT_KINDS : 0) +
+        .quiet_count = SETTINGS_KINDS + (live->creations ? (uint32_t)KUEUE_KINDS + HINT_KINDS : 0) +
                        (adds_objects(args) ? RUNTIME_KINDS : (uint32_t)live->creations),
         .loop = live->loop,
         .client = live->client,

@@ -59,28 +59,54 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
     for (uint32_t i = 0; i < scenario->workloads.n; i++) {
         const struct mst_plan *plan = &scenario->workloads.v[i].plan;
         for (uint32_t k = 0; k < plan->sets.n; k++)
-            add_name(scenario->syms, mst_value_text(plan->sets.v[k].pod, "spec.schedulerName"),
+            add_name(scenario->syms,
+                     mst_admission_scheduler(&scenario->admission, scenario->syms,
+                                             plan->head.meta.namespace_, plan->sets.v[k].pod),
                      out);
     }
 }
 
-static void add_profile(struct mst_json_writer *w, struct mst_str name)
+static void add_affinity(struct mst_json_writer *w, const struct mst_syms *syms, mst_labels labels)
+{
+    static const char path[] =
+        "args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms";
+    MST_AUTO(mst_arena) a = { 0 };
+    struct mst_doc *plugin = mst_doc_new(&a, MST_OBJECT);
+    struct mst_doc *term = mst_doc_append(&a, mst_doc_at(&a, plugin, path, MST_ARRAY), MST_OBJECT);
+    mst_doc_set_str(&a, plugin, "name", MST_STR("NodeAffinity"));
+    for (uint32_t i = 0; i < labels.n; i++) {
+        struct mst_doc *e =
+            mst_doc_append(&a, mst_doc_at(&a, term, "matchExpressions", MST_ARRAY), MST_OBJECT);
+        mst_doc_set_str(&a, e, "key", mst_sym_str(syms, labels.v[i].key));
+        mst_doc_set_str(&a, e, "operator", MST_STR("In"));
+        mst_doc_append(&a, mst_doc_at(&a, e, "values", MST_ARRAY), MST_STRING)->text =
+            mst_sym_str(syms, labels.v[i].value);
+    }
+    mst_jw_put_array(w, "pluginConfig");
+    mst_doc_write(plugin, w);
+    mst_jw_array_end(w);
+}
+
+static void add_profile(struct mst_json_writer *w, const struct mst_scenario *s,
+                        struct mst_str name)
 {
     mst_jw_object_begin(w);
     mst_jw_put_str(w, "schedulerName", name);
+    if (mst_installation_confines(&s->admission.installation, name))
+        add_affinity(w, s->syms, s->admission.installation.nodes);
     mst_jw_object_end(w);
 }
 
-static void write_document(const struct mst_syms *syms, const names *list, struct mst_buf *out)
+static void write_document(const struct mst_scenario *s, const names *list, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out };
     mst_jw_object_begin(&w);
     mst_jw_put_text(&w, "apiVersion", "kubescheduler.config.k8s.io/v1");
     mst_jw_put_text(&w, "kind", "KubeSchedulerConfiguration");
     mst_jw_put_array(&w, "profiles");
-    add_profile(&w, MST_STR("default-scheduler"));
+    add_profile(&w, s, MST_STR("default-scheduler"));
     for (uint32_t i = 0; i < list->n; i++)
-        add_profile(&w, mst_sym_str(syms, list->v[i]));
+        add_profile(&w, s, mst_sym_str(s->syms, list->v[i]));
     mst_jw_array_end(&w);
     mst_jw_object_end(&w);
     mst_buf_char(out, '\n');
@@ -91,11 +117,11 @@ void mst_name_profiles(struct mst_config *config, const struct mst_registry *reg
 {
     names list = { 0 };
     collect(scenario, config->behaviour.adapt_foreign_gangs, &list);
-    if (list.n) {
+    if (list.n || scenario->admission.installation.nodes.n) {
         MST_AUTO(mst_diags) diags = { 0 };
         const bool upstream = config->upstream;
         const struct mst_gates gates = config->gates;
-        write_document(scenario->syms, &list, ret_text);
+        write_document(scenario, &list, ret_text);
         mst_config_done(config);
         *config = (struct mst_config){ .upstream = upstream, .gates = gates };
         const bool read =

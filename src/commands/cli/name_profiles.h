@@ -4,6 +4,7 @@
  * Who asks why a pod of a cluster waits seldom has the configuration of its scheduler at hand. So
  * without one, every spec.schedulerName that pods which wait name counts as a profile of its own,
  * with the default plugins, beside default-scheduler.
+ * Those that the installation confines to dedicated nodes get that node affinity.
  *
  * The names in the pod templates of workloads count too. Of hand-written pods without any stored
  * object, only the name "muster" counts: other names belong to other schedulers.

@@ -40,6 +40,8 @@ struct mst_str mst_diagnosis_limits_of(struct mst_diagnosis *d, struct mst_str q
 struct mst_str mst_diagnosis_queue_of(const struct mst_diagnosis *d, struct mst_ref entity);
 
 /* Each adds to the explanation of pods that do not fit. `index` is that of a stored pending pod. */
+void mst_note_dedicated(const struct mst_diagnosis *d, mst_sym scheduler, struct mst_arena *arena,
+                        struct mst_explanation *e); /* dedicated_nodes.c */
 void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
                       struct mst_explanation *e); /* rollouts.c */
 void mst_note_scale_up(const struct mst_diagnosis *d, struct mst_ref entity, uint32_t index,

@@ -22,6 +22,7 @@ struct mst_tally {
     uint32_t outside;      /* pending, but gated, and so no member in the engine yet */
     uint32_t stored;       /* index + 1 of a stored pending pod, if possible one with a refusal */
     uint32_t last;         /* index + 1 of the last pod counted; parents may form a cycle */
+    mst_sym scheduler;     /* A pending pod names it. */
     struct mst_hold *hold;
 };
 
@@ -77,6 +78,7 @@ static void count_pod(const struct mst_diagnosis *d, uint32_t index, uint32_t ro
     if (state > MST_STATE_GATED || (!stored && (!p || p->assumed)))
         return;
     t->pending++;
+    t->scheduler = object->u.pod.spec.scheduler_name;
     if (p && (p->assigned || p->assumed)) {
         t->would_bind++;
         t->on_added_node |= is_added_node(d, p->node_name);
@@ -325,7 +327,10 @@ static void describe_fitting(const struct mst_tally *t, struct mst_arena *arena,
     e->cause = mst_arena_printf(arena, "pending: it fits, but its scheduler %.*s %s",
                                 MST_ARG(s->scheduler),
                                 s->reported.n ? "has refused it" : "has not reported on it yet");
-    if (s->reported.n)
+    if (s->reported.n && mst_str_contains(s->reported, "scheduler-enforced node affinity"))
+        s->advice = MST_STR("that scheduler uses only nodes with certain labels (dedicatedNodes or "
+                            "addedAffinity); unless they have changed since, pass its --config");
+    else if (s->reported.n)
         s->advice = MST_STR("if the cluster has changed since that message, wait for the next "
                             "attempt; otherwise that scheduler has a rule of its own, such as a "
                             "queue, a plugin or an extender");
@@ -403,6 +408,8 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     else if (stop.layer && t.pending && !s->evicts.n)
         apply_stop(&stop, e);
     mst_note_ahead(d, arena, e);
+    if (!hold && t.pending && !e->feasible && !s->evicts.n)
+        mst_note_dedicated(d, t.scheduler, arena, e);
     if (hold || !t.stored || e->feasible || s->evicts.n)
         return;
     if (!mst_ref_is_group(entity))

@@ -87,6 +87,13 @@ static void assign_pod(struct doctor *d, uint32_t index)
     s->unseen |= unseen;
     s = root_of(d, s);
     s->selected |= named;
+    const bool predates_adoption = pod->spec.node_name > MST_SYM_EMPTY &&
+                                   !server->scenario->api.upstream &&
+                                   mst_map_has(&server->scenario->admission.adopted,
+                                               mst_sym_str(server->syms, pod->meta.namespace_)) &&
+                                   !mst_is_adopted(server->syms, pod->meta.labels);
+    if (predates_adoption)
+        return;
     if (unfinished && !s->first)
         s->first = pod;
     else if (unfinished && pod->spec.scheduler_name != s->first->spec.scheduler_name)

@@ -23,7 +23,10 @@ static void check_undeclared(struct doctor *d, const struct mst_plan *plan, stru
 {
     const mst_kind kind = mst_owner_kind(mst_value_text(plan->owner, "apiVersion"),
                                          mst_value_text(plan->owner, "kind"));
-    const struct mst_inference in = mst_infer(kind, plan->owner, &d->out->arena);
+    struct mst_inference in = mst_infer(kind, plan->owner, &d->out->arena);
+    if (mst_map_has(&d->run->server.scenario->admission.adopted,
+                    mst_sym_str(d->run->server.syms, plan->head.meta.namespace_)))
+        mst_inference_adopt(&in);
     const int64_t pods = mst_inference_largest(&in);
     const bool joins = mst_inference_joins_jobs(&in);
     if (in.declined || (pods < 2 && !joins) || !mst_engine_adapters(d->run->engine) ||

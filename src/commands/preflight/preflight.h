@@ -5,6 +5,7 @@
 #ifndef MST_PREFLIGHT_H
 #define MST_PREFLIGHT_H
 
+#include "api/installation.h"
 #include "base/map.h"
 #include "client/client.h"
 #include "codec/doc.h"
@@ -52,6 +53,11 @@ struct mst_defined_queue {
     struct mst_str object, rules;
 };
 
+struct mst_daemon {
+    struct mst_str object;
+    const struct mst_pod_spec *spec;
+};
+
 /* Texts live in findings.arena. The maps are sets unless noted. */
 struct mst_preflight {
     bool live;
@@ -72,6 +78,9 @@ struct mst_preflight {
     struct mst_volcano_facts volcano;
     struct mst_cluster cluster; /* It has only nodes and their devices. */
     struct mst_levels levels;
+    struct mst_installation installation;
+    struct mst_map adopted; /* These namespaces have the label. */
+    MST_VEC(struct mst_daemon) daemons;
     MST_VEC(struct mst_other_scheduler) schedulers;
     MST_VEC(struct mst_permission) permissions;
     MST_VEC(const struct mst_value *) rbac; /* roles and bindings from files */
@@ -87,6 +96,14 @@ const struct mst_value *mst_preflight_list(const struct mst_value *v, const char
 void mst_preflight_serve(struct mst_preflight *p, struct mst_str group, struct mst_str version,
                          struct mst_str plural);
 void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *document);
+/* Returns a copy that outlives the document. */
+const struct mst_value *mst_preflight_keep(struct mst_preflight *p, const struct mst_value *object);
+
+/* Fills p->installation, p->adopted and p->daemons. */
+void mst_preflight_inspect_dedicated(struct mst_preflight *p, const struct mst_document *document,
+                                     struct mst_str object);
+/* Reports on those, after all of the input. */
+void mst_preflight_check_dedicated(struct mst_preflight *p);
 
 /* Fill p->queue_sources from a scheduler profile, and p->queues. */
 void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value *profile);

@@ -269,6 +269,11 @@ static void read_objects(struct session *s)
     discover(s);
     inspect_groups(s);
     inspect_volcano(s);
+    inspect_config_map(s, "dedicated-nodes", MST_STR("kube-system"),
+                       MST_STR(MST_INSTALLATION_NAME));
+    inspect_list(s, "dedicated-nodes", "/apis/apps/v1/daemonsets?limit=100", "DaemonSet");
+    inspect_list(s, "adoption", "/api/v1/namespaces?limit=500&labelSelector=" MST_LABEL_ADOPT,
+                 "Namespace");
     inspect_owners(s);
     inspect_list(s, "schedulers", "/api/v1/pods?limit=500", "Pod");
     for (uint32_t i = 0; i < p->schedulers.n; i++)

@@ -273,7 +273,9 @@ static void inspect_group(const struct inspection *in, const struct mst_document
 static void inspect_owner(struct inspection *in, mst_kind kind, const struct mst_value *workload)
 {
     struct mst_preflight *p = in->p;
-    const struct mst_inference gang = mst_infer(kind, workload, &in->scratch);
+    struct mst_inference gang = mst_infer(kind, workload, &in->scratch);
+    if (p->installation.adopts && mst_map_has(&p->adopted, in->ns))
+        mst_inference_adopt(&gang);
     const int64_t pods =
         MST_MAX(gang.wanted ? mst_inference_largest(&gang) : 0, mst_inference_largest_job(&gang));
     if (pods < 2 || mst_workload_has_ended(workload) ||
@@ -301,11 +303,12 @@ static void inspect_train_job(struct inspection *in, const struct mst_value *job
 {
     struct mst_preflight *p = in->p;
     if (!mst_workload_has_ended(job))
-        MST_PREFLIGHT_ADD(
-            p, OK, "gangs", in->object,
-            MST_PREFLIGHT_TEXT(p, "becomes a gang if its runtime has schedulerName: %.*s",
-                               MST_ARG(p->scheduler_name)),
-            MST_STR_NONE);
+        MST_PREFLIGHT_ADD(p, OK, "gangs", in->object,
+                          MST_PREFLIGHT_TEXT(p,
+                                             "becomes a gang if its runtime has schedulerName: "
+                                             "%.*s, or its namespace is adopted",
+                                             MST_ARG(p->scheduler_name)),
+                          MST_STR_NONE);
 }
 
 /* ---- metrics ---- */
@@ -454,7 +457,7 @@ static void inspect_crd(struct mst_preflight *p, const struct mst_value *crd)
     }
 }
 
-static void keep_rbac(struct mst_preflight *p, const struct mst_value *object)
+const struct mst_value *mst_preflight_keep(struct mst_preflight *p, const struct mst_value *object)
 {
     struct mst_value *copy = MST_NEW_N(&p->findings.arena, struct mst_value, object->span);
     for (uint32_t i = 0; i < object->span; i++) {
@@ -462,7 +465,7 @@ static void keep_rbac(struct mst_preflight *p, const struct mst_value *object)
         if (copy[i].type == MST_STRING || copy[i].type == MST_NUMBER)
             copy[i].p = mst_arena_str(&p->findings.arena, mst_value_str(&object[i])).p;
     }
-    mst_vec_push(&p->rbac, copy);
+    return copy;
 }
 
 void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d)
@@ -483,6 +486,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
         (void)mst_value_int(replicas, &count);
     mst_preflight_inspect_volcano(p, d);
     mst_preflight_inspect_queue(p, d);
+    mst_preflight_inspect_dedicated(p, d, in.object);
     if (mst_str_is(d->kind, "Pod"))
         inspect_pod(&in, d->value);
     else if (mst_str_is(d->api_version, "apps/v1") && count > 0)
@@ -499,7 +503,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
     else if (mst_str_is(d->kind, "CustomResourceDefinition"))
         inspect_crd(p, d->value);
     else if (mst_str_is(d->api_version, "rbac.authorization.k8s.io/v1"))
-        keep_rbac(p, d->value);
+        mst_vec_push(&p->rbac, mst_preflight_keep(p, d->value));
     else if (mst_str_has_prefix(d->api_version, "scheduling.k8s.io/") &&
              !mst_str_is(d->kind, "PriorityClass"))
         inspect_group(&in, d);

@@ -221,6 +221,7 @@ void mst_preflight_conclude(struct mst_preflight *p)
             MST_STR("kube-scheduler may run outside the cluster's pods"),
             MST_STR("if you cannot stop it, as on a managed cluster, give muster another name"));
     check_nodes(p);
+    mst_preflight_check_dedicated(p);
     mst_preflight_check_levels(p);
     mst_preflight_check_queues(p);
     mst_preflight_check_volcano(p);

@@ -52,6 +52,7 @@ static const struct marker {
     { MST_ANN_RELEASE_AFTER, ANNOTATION | OF_GANG },
     { MST_ANN_MAX_RUNTIME, ANNOTATION },
     { MUSTER "queue", LABEL | ON_POD },
+    { MST_LABEL_ADOPT, LABEL | ON_POD },
     { MST_ANN_MOVABLE, ANNOTATION | ON_POD },
     { KUEUE "queue-name", LABEL | ON_WORKLOAD },
     { KUEUE "pod-group-name", LABEL | ANNOTATION | ON_POD },
@@ -315,12 +316,15 @@ static void check_replicas(struct check *c, const struct mst_plan *plan)
 
 static void check_workload(struct check *c, const struct mst_plan *plan)
 {
-    const struct mst_inference in = inference_of(c, plan);
+    struct mst_inference in = inference_of(c, plan);
+    if (mst_map_has(&c->scenario->admission.adopted, mst_sym_str(c->scenario->syms, c->subject.ns)))
+        mst_inference_adopt(&in);
     const bool inferred = (in.wanted && !in.obstacle.n) || mst_inference_largest_job(&in);
     struct pod_view all = { .gang = inferred };
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
-        all.scheduler = mst_value_text(set->pod, "spec.schedulerName");
+        all.scheduler = mst_admission_scheduler(&c->scenario->admission, c->scenario->syms,
+                                                c->subject.ns, set->pod);
         all.gang |= declares_gang(set);
         if (!i || set->template != set[-1].template)
             check_pod_view(c, &(struct pod_view){

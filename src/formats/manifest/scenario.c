@@ -455,6 +455,23 @@ static mst_sym find_default_storage_class(const struct mst_scenario *scenario)
     return best ? mst_sym_of(scenario->syms, best->name) : MST_SYM_NONE;
 }
 
+/* A written label asks what adoption would do. A stored one works only with the chart's policy. */
+static void note_adoption(struct mst_scenario *scenario, const struct mst_scenario_doc *doc,
+                          struct mst_diags *diags)
+{
+    const struct mst_meta *meta = &doc->object.u.meta;
+    if (doc->object.kind != MST_KIND_NAMESPACE || !meta->name.n ||
+        !mst_is_adopted(scenario->syms, meta->labels))
+        return;
+    if (doc->origin == MST_DOC_WRITTEN || scenario->admission.installation.adopts)
+        mst_map_set(&scenario->admission.adopted, meta->name, 0);
+    else
+        mst_diag_add(diags, MST_DIAG_WARNING, doc->object.source,
+                     "the label " MST_LABEL_ADOPT
+                     " is not applied; set the Helm value adoptNamespaces, or include the "
+                     "ConfigMap kube-system/" MST_INSTALLATION_NAME);
+}
+
 /* Extends the first error about each missing PriorityClass with a manifest that defines it. */
 static void suggest_class(struct mst_scenario *scenario, const struct mst_object *object,
                           struct mst_diags *diags)
@@ -571,6 +588,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
         set_place(scenario, &scenario->docs.v[i], diags);
         fill_in_created(&scenario->docs.v[i], i);
         note_class(scenario, i, diags);
+        note_adoption(scenario, &scenario->docs.v[i], diags);
     }
     scenario->default_storage_class = find_default_storage_class(scenario);
     struct mst_map last = { 0 };

@@ -240,7 +240,9 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
                                               mst_manifest_is_stored(doc->source) });
         taken = mst_str_contains(doc->api_version, "."); /* the warning corrects a misspelt kind */
     } else if (is_irrelevant(doc)) {
-        count_ignored(scenario, doc->kind);
+        if (!mst_str_is(doc->kind, "ConfigMap") ||
+            !mst_installation_read(api, doc->source, &scenario->admission.installation))
+            count_ignored(scenario, doc->kind);
     } else {
         taken = false;
     }

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "adapters/adapter_internal.h"
+#include "api/installation.h"
 #include "api/operator_labels.h"
 
 #define KUBEFLOW "training.kubeflow.org/"
@@ -48,6 +49,8 @@ static int64_t members_of(struct reading *r, const struct mst_value *template, i
     struct mst_str scheduler = mst_value_text(template, "spec.schedulerName");
     if (!scheduler.n || mst_str_is(scheduler, "default-scheduler"))
         scheduler = MST_STR("");
+    r->out.names_other |= scheduler.n ? !mst_str_is(scheduler, MST_ADOPTER)
+                                      : mst_str_is(mst_adopt_label(template), "false");
     if (r->out.scheduler.p && !mst_str_eq(r->out.scheduler, scheduler))
         r->out.obstacle = MST_STR("its pod templates differ in schedulerName");
     if (!r->out.scheduler.n)
@@ -61,6 +64,14 @@ void mst_inference_add_late(struct mst_inference *inference, struct mst_late_mem
     if (late.first && late.template && members_of(&r, late.first, 1) &&
         members_of(&r, late.template, late.count) && !r.out.obstacle.n)
         inference->late = late;
+}
+
+void mst_inference_adopt(struct mst_inference *inference)
+{
+    if (inference->names_other)
+        return;
+    inference->scheduler = MST_STR(MST_ADOPTER);
+    inference->obstacle = MST_STR_NONE;
 }
 
 /* ---- Kubeflow ---- */

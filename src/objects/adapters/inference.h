@@ -55,10 +55,11 @@ struct mst_inference {
     bool has_followers; /* the same for any of its pods, even if they name a gang of their own */
     const struct mst_value *templates; /* with leader_first, if it has one for each; else NULL */
     struct mst_str scheduler;          /* of the templates that count; empty if they name none */
-    bool wanted;                       /* by default, or by the annotation */
-    bool declined;                     /* by the annotation */
-    struct mst_str obstacle;           /* why it cannot be a gang, or absent */
-    struct mst_str invalid;            /* what is wrong with the annotation, or absent */
+    bool names_other;        /* A template names a scheduler that adoption leaves alone. */
+    bool wanted;             /* by default, or by the annotation */
+    bool declined;           /* by the annotation */
+    struct mst_str obstacle; /* why it cannot be a gang, or absent */
+    struct mst_str invalid;  /* what is wrong with the annotation, or absent */
 };
 
 /* `kind` has MST_FETCH_OWNER. Texts are in `arena`, or borrowed from the manifest. */
@@ -66,6 +67,8 @@ struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
                                struct mst_arena *arena);
 /* Adds late members, unless their template keeps them out of the gang of the others. */
 void mst_inference_add_late(struct mst_inference *inference, struct mst_late_members late);
+/* Adjusts it to an adopted namespace, where a template without a scheduler gets muster. */
+void mst_inference_adopt(struct mst_inference *inference);
 /* The most pods that one of its gangs needs, if it is wanted. */
 int64_t mst_inference_largest(const struct mst_inference *inference);
 /* The same for the gangs of its exclusive roles. */

@@ -151,6 +151,7 @@ static void join(struct mst_adapters *a, struct mst_gang_member *m, uint32_t ada
         if (i == MST_ADAPTER_OWNER) {
             /* A declared group wins, and the pods of other schedulers are not ours to group. */
             if (!declares_group(m) && (!m->settings || mst_gang_member_is_ours(m)) &&
+                !mst_member_declines_adoption(a, m) &&
                 (!m->succeeded || mst_owner_counts_successes(a, m)))
                 add_ref(a, m, mst_owner_gang(a, m));
             continue;
@@ -217,6 +218,7 @@ const char *mst_adapters_protection(const struct mst_adapters *a, uint32_t id)
 
 void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id)
 {
+    mst_owner_remove_outsider(a, id);
     if (!mst_adapters_has_pod(a, id))
         return;
     member_free(a, a->pods.v[id]);
@@ -275,7 +277,8 @@ static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const 
 }
 
 /* NULL if the pod names no gang. */
-static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_pod *pod,
+static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
+                                       const struct mst_pod *pod,
                                        const struct mst_adapter_settings *settings)
 {
     const uint32_t first = matches(a->schedulers, pod->spec.scheduler_name);
@@ -301,6 +304,8 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, const struct mst_
     join(a, m, all & ~first);
     if (m->ref_count > (uint32_t)native || lends)
         return m;
+    if ((all >> MST_ADAPTER_OWNER & 1) && !declares_group(m) && !m->deleting)
+        mst_owner_add_outsider(a, id, m);
     member_free(a, m);
     return NULL;
 }
@@ -312,7 +317,8 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
     if (old && same_metadata(&old->meta, &pod->meta)) {
         take_state(a, old, pod);
     } else {
-        m = add_pod(a, pod, settings);
+        mst_owner_remove_outsider(a, id);
+        m = add_pod(a, id, pod, settings);
         for (int type = 0; old && m && type < MST_CARRIED_COUNT; type++)
             if (old->carried[type] && !m->carried[type])
                 (void)mst_carrier_read(m, &(mst_conditions){ old->carried[type], 1 });
@@ -323,7 +329,8 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
                           &(struct mst_adapted_pod){ .group = pod->spec.group_name,
                                                      .priority = old->priority,
                                                      .never_preempts = old->never_preempts });
-        mst_adapters_pod_remove(a, id);
+        if (old)
+            mst_adapters_pod_remove(a, id);
     }
     if (!m)
         return MST_STR_NONE;

@@ -13,6 +13,7 @@
 #include <ctype.h>
 
 #include "adapters/followers.h"
+#include "api/installation.h"
 #include "api/operator_labels.h"
 
 /* How far the watch of the owners may lag behind that of the pods. */
@@ -28,10 +29,13 @@ struct mst_known_owner {
     uint64_t version;  /* a hash of what follows; 0: the object does not exist */
     uint64_t ordinary; /* as in a->ordinary, or 0; the version is 0 then */
     bool wanted, declined, leader_first, joins_jobs;
+    bool split;     /* One of its pods has declined adoption. */
+    bool adoptable; /* Its obstacle does not hold for adopted pods. */
     int64_t min, masters, late, finished, restarts, jobs, finished_jobs;
     MST_VEC(struct mst_later_role) roles; /* Their names are only in the maps. */
     struct mst_map later;                 /* role -> index in `roles` */
     struct mst_map exclusive;             /* the same */
+    struct mst_map outsiders; /* It maps a pod's id to the symbols of its role and replica. */
     struct mst_buf uid, obstacle, invalid;
     struct mst_buf templates; /* see mst_follower_rule */
     mst_sym revision;         /* the one that they probably belong to */
@@ -74,6 +78,7 @@ static void release(struct mst_known_owner *owner)
     mst_vec_done(&owner->roles);
     mst_map_done(&owner->later);
     mst_map_done(&owner->exclusive);
+    mst_map_done(&owner->outsiders);
     mst_buf_done(&owner->templates);
     mst_buf_done(&owner->uid);
     mst_buf_done(&owner->obstacle);
@@ -84,7 +89,7 @@ static void release(struct mst_known_owner *owner)
 
 static void forget_if_unused(struct mst_adapters *a, struct mst_known_owner *owner)
 {
-    if (owner->version || owner->gangs.n)
+    if (owner->version || owner->gangs.n || mst_map_count(&owner->outsiders))
         return;
     mst_map_delete(&a->owners, owner->key);
     release(owner);
@@ -97,6 +102,7 @@ void mst_owners_done(struct mst_adapters *a)
         release((struct mst_known_owner *)(uintptr_t)e->value);
     mst_map_done(&a->owners);
     mst_map_done(&a->ordinary);
+    mst_map_done(&a->outsiders);
 }
 
 /* ---- membership ---- */
@@ -271,6 +277,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     struct mst_inference in = mst_infer(object->kind, object->source, &a->scratch);
     const bool wanted = in.wanted || (a->o.gang_kinds & MST_KIND_BIT(object->kind));
     struct mst_late_members executors;
+    owner->adoptable = in.obstacle.n && !in.names_other;
     if (object->kind == MST_KIND_SPARK_APPLICATION && wanted && a->o.executors) {
         if (a->o.executors(object, a->o.syms, &a->scratch, &executors))
             mst_inference_add_late(&in, executors);
@@ -314,7 +321,8 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     owner->jobs = in.jobs;
     owner->finished_jobs = in.finished_jobs;
     owner->joins_jobs = wanted && mst_inference_joins_jobs(&in) && !a->o.no_trees;
-    owner->version = mst_hash_mix(owner->version, owner->joins_jobs);
+    owner->version =
+        mst_hash_mix(owner->version, (uint64_t)owner->adoptable << 1 | owner->joins_jobs);
     owner->roles.n = 0;
     keep_roles(owner, &owner->later, in.later.v, in.later.n);
     owner->version = mst_hash_mix(owner->version, in.exclusive.n);
@@ -339,6 +347,58 @@ void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, b
         regroup(a, owner);
     forget_if_unused(a, owner);
     mst_arena_reset(&a->scratch);
+}
+
+/* ---- outsiders: an adopted job can have pods that kube-scheduler has bound ---- */
+
+bool mst_member_declines_adoption(const struct mst_adapters *a, const struct mst_gang_member *m)
+{
+    return mst_str_is(mst_sym_str(a->o.syms, m->scheduler), "default-scheduler") &&
+           mst_str_is(mst_member_label(a->o.syms, m, MST_LABEL_ADOPT), "false");
+}
+
+void mst_owner_add_outsider(struct mst_adapters *a, uint32_t id, const struct mst_gang_member *m)
+{
+    const struct mst_owner_link *link = &m->workload;
+    const struct mst_str key = { (const char *)&id, sizeof(id) };
+    struct mst_known_owner *owner = record_of(a, link->kind, m->meta.namespace_, link->name);
+    const uint64_t role = mst_sym_of(a->o.syms, link->role);
+    owner->split |= mst_member_declines_adoption(a, m);
+    mst_map_set(&a->outsiders, key, (uintptr_t)owner);
+    mst_map_set(&owner->outsiders, key, role << 32 | mst_sym_of(a->o.syms, link->replica));
+    for (uint32_t i = 0; i < owner->gangs.n; i++)
+        mst_gang_touch(a, owner->gangs.v[i]);
+}
+
+void mst_owner_remove_outsider(struct mst_adapters *a, uint32_t id)
+{
+    const struct mst_str key = { (const char *)&id, sizeof(id) };
+    uint64_t found;
+    if (!mst_map_count(&a->outsiders) || !mst_map_get(&a->outsiders, key, &found))
+        return;
+    struct mst_known_owner *owner = (struct mst_known_owner *)(uintptr_t)found;
+    mst_map_delete(&a->outsiders, key);
+    mst_map_delete(&owner->outsiders, key);
+    for (uint32_t i = 0; i < owner->gangs.n; i++)
+        mst_gang_touch(a, owner->gangs.v[i]);
+    forget_if_unused(a, owner);
+}
+
+/* Counts those that the gang would wait for in vain. */
+static int64_t count_outsiders(const struct mst_known_owner *owner, const struct mst_layout *l)
+{
+    const struct mst_later_role *own = role_of(owner, &l->newest->workload);
+    const mst_sym replica = mst_sym_of(l->syms, l->newest->workload.replica);
+    const struct mst_map_entry *e;
+    int64_t count = 0;
+    for (uint32_t at = 0; mst_map_next(&owner->outsiders, &at, &e);) {
+        const struct mst_owner_link link = { .role =
+                                                 mst_sym_str(l->syms, (mst_sym)(e->value >> 32)) };
+        const struct mst_later_role *role = role_of(owner, &link);
+        count += (mst_sym)e->value == replica &&
+                 (role == own || (is_in_tree(owner, role) && is_in_tree(owner, own)));
+    }
+    return count;
 }
 
 /* ---- layout ---- */
@@ -548,7 +608,8 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     const bool exclusive = is_exclusive(owner, &l->newest->workload);
     const bool wanted = owner->version && (owner->wanted || owner->joins_jobs ||
                                            ((listed || exclusive) && !owner->declined));
-    const bool is_gang = wanted && !owner->obstacle.n;
+    const bool adopted = mst_is_adopted(l->syms, l->newest->meta.labels);
+    const bool is_gang = wanted && (!owner->obstacle.n || (adopted && owner->adoptable));
     const bool waits = has_pending(l) && (!owner->version || (is_gang && has_strangers(owner, l)));
     gang->awaits_owner_ns = waits ? MST_MIN(gang->awaits_owner_ns, l->now_ns) : INT64_MAX;
     l->uses_bindings |= waits;
@@ -559,7 +620,7 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
                  (int)(OWNER_WAIT_NS / MST_NS_PER_S), title_of(l).p);
     if (owner->version && owner->invalid.n)
         MST_HOLD(l, "%s: %.*s", title_of(l).p, MST_ARG(mst_buf_span(&owner->invalid)));
-    else if (wanted && owner->obstacle.n)
+    else if (wanted && !is_gang)
         MST_NOTE(l, NO_GANG "%.*s", MST_ARG(mst_buf_span(&owner->obstacle)));
     if (!is_gang)
         return;
@@ -568,7 +629,13 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     const struct mst_later_role *role = role_of(owner, &l->newest->workload);
     if (owner->kind == MST_KIND_JOB_SET && has_current_status(owner, l))
         l->parts.v[0].finished = (uint32_t)(role ? role->finished : owner->finished);
-    if (is_in_tree(owner, role))
+    const int64_t outsiders = adopted || owner->split ? count_outsiders(owner, l) : 0;
+    if (outsiders && (exclusive || owner->leader_first || is_in_tree(owner, role))) {
+        l->parts.v[0] = (struct mst_gang_part){ 0 };
+        MST_NOTE(l, NO_GANG "another scheduler has some of its pods");
+    } else if (outsiders)
+        l->parts.v[0].min = MST_MAX(l->parts.v[0].min - outsiders, (int64_t)1);
+    else if (is_in_tree(owner, role))
         join_jobs(a, gang, role && role->waits ? role : NULL, l);
     else if (exclusive || owner->leader_first)
         expect_followers(a, gang, l);

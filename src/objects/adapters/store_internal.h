@@ -125,8 +125,9 @@ struct mst_adapters {
     struct mst_map gangs, timed, unreported; /* key -> gang */
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
     struct mst_map owners;                   /* namespace, kind and name -> known owner */
-    struct mst_map ordinary; /* the same -> hash of the UID of one that is no gang */
-    struct mst_map pod_sets; /* namespace, Kueue Workload and index -> admitted gang */
+    struct mst_map ordinary;  /* the same -> hash of the UID of one that is no gang */
+    struct mst_map outsiders; /* It maps a pod's id to the owner that has it as an outsider. */
+    struct mst_map pod_sets;  /* namespace, Kueue Workload and index -> admitted gang */
     MST_VEC(struct mst_foreign_gang *) dirty;
     uint64_t syncs;                  /* that have ended */
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
@@ -194,6 +195,11 @@ void mst_member_move(struct mst_adapters *a, struct mst_gang_member *m,
 void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
 /* Finds or creates the inferred gang of a member that has a workload. */
 struct mst_foreign_gang *mst_owner_gang(struct mst_adapters *a, const struct mst_gang_member *m);
+/* Such a pod is an outsider even in the offline commands, which stand in for kube-scheduler. */
+bool mst_member_declines_adoption(const struct mst_adapters *a, const struct mst_gang_member *m);
+/* An outsider would be a member of an inferred gang, if another scheduler did not have it. */
+void mst_owner_add_outsider(struct mst_adapters *a, uint32_t id, const struct mst_gang_member *m);
+void mst_owner_remove_outsider(struct mst_adapters *a, uint32_t id);
 /* Whether the succeeded pods of a workload can matter. */
 bool mst_owner_counts_successes(struct mst_adapters *a, const struct mst_gang_member *m);
 /* Sets l->annotations to those of an inferred gang's workload. */

@@ -1,5 +1,5 @@
 /*
- * admission.c - the admission plugins RuntimeClass and LimitRanger, applied to pod manifests.
+ * admission.c - see admission.h.
  */
 #include "controllers/admission.h"
 
@@ -11,6 +11,7 @@ void mst_admission_done(struct mst_admission *admission)
     mst_vec_done(&admission->runtime_classes);
     mst_vec_done(&admission->limit_ranges);
     mst_map_done(&admission->missing);
+    mst_map_done(&admission->adopted);
 }
 
 /* ---- input ---- */
@@ -186,6 +187,64 @@ static void apply_runtime_class(struct mst_arena *arena, struct mst_doc *pod,
         mst_doc_assign(arena, mst_doc_append(arena, list, MST_NULL), toleration);
 }
 
+static bool accepts_nodes(const struct mst_value *pod, const struct mst_syms *syms,
+                          mst_labels nodes)
+{
+    for (uint32_t i = 0; i < nodes.n; i++) {
+        const struct mst_value *own = mst_value_member(mst_value_at(pod, "spec.nodeSelector"),
+                                                       mst_sym_str(syms, nodes.v[i].key));
+        if (own && !mst_str_eq(mst_value_text(own, ""), mst_sym_str(syms, nodes.v[i].value)))
+            return false;
+    }
+    return true;
+}
+
+/* These are the conditions of deploy/templates/adoption.yaml. */
+static bool adopts(const struct mst_admission *admission, const struct mst_syms *syms, mst_sym ns,
+                   const struct mst_value *pod)
+{
+    if (!mst_map_has(&admission->adopted, mst_sym_str(syms, ns)))
+        return false;
+    const struct mst_str name = mst_value_text(pod, "spec.schedulerName");
+    const struct mst_value *owners = mst_value_at(pod, "metadata.ownerReferences");
+    for (uint32_t i = 0; owners && i < owners->span; i++)
+        if (mst_str_is(mst_value_text(owners + i, "kind"), "DaemonSet"))
+            return false;
+    return (!name.n || mst_word_in(name, "default-scheduler " MST_ADOPTER)) &&
+           !mst_value_text(pod, "spec.nodeName").n && !mst_str_is(mst_adopt_label(pod), "false");
+}
+
+struct mst_str mst_admission_scheduler(const struct mst_admission *admission,
+                                       const struct mst_syms *syms, mst_sym ns,
+                                       const struct mst_value *pod)
+{
+    if (adopts(admission, syms, ns, pod) && accepts_nodes(pod, syms, admission->installation.nodes))
+        return MST_STR(MST_ADOPTER);
+    return mst_value_text(pod, "spec.schedulerName");
+}
+
+static void adopt(struct mst_arena *arena, struct mst_doc *pod, const struct mst_syms *syms,
+                  mst_labels nodes)
+{
+    const bool accepts = accepts_nodes(mst_doc_tape(pod, arena), syms, nodes);
+    mst_doc_set_str(arena, mst_doc_at(arena, pod, "metadata.labels", MST_OBJECT), MST_LABEL_ADOPT,
+                    mst_str_of(accepts ? "true" : "false"));
+    if (!accepts)
+        return;
+    mst_doc_at(arena, pod, "spec.schedulerName", MST_STRING)->text = MST_STR(MST_ADOPTER);
+    for (uint32_t i = 0; i < nodes.n; i++) {
+        const struct mst_str key = mst_sym_str(syms, nodes.v[i].key);
+        const struct mst_str value = mst_sym_str(syms, nodes.v[i].value);
+        struct mst_doc *selector = mst_doc_at(arena, pod, "spec.nodeSelector", MST_OBJECT);
+        struct mst_doc *toleration =
+            mst_doc_append(arena, mst_doc_at(arena, pod, "spec.tolerations", MST_ARRAY),
+                           MST_OBJECT);
+        mst_doc_make(arena, selector, key, MST_STRING)->text = value;
+        mst_doc_set_str(arena, toleration, "key", key);
+        mst_doc_set_str(arena, toleration, "value", value);
+    }
+}
+
 /* The first decoding has reported the warnings; an error can only come from a RuntimeClass. */
 static bool decode_again(const struct mst_api *api, const struct mst_doc *edited,
                          struct mst_object *pod)
@@ -200,6 +259,7 @@ static bool decode_again(const struct mst_api *api, const struct mst_doc *edited
         return false;
     }
     pod->source = result->source;
+    pod->u.meta.labels = result->u.meta.labels;
     pod->u.pod.spec = result->u.pod.spec;
     return true;
 }
@@ -223,6 +283,10 @@ bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
         if (!doc)
             doc = mst_doc_of(&scratch, pod->source);
         apply_limit_range(&scratch, doc, admission->limit_ranges.v[i]);
+    }
+    if (adopts(admission, api->syms, pod->u.meta.namespace_, pod->source)) {
+        doc = doc ? doc : mst_doc_of(&scratch, pod->source);
+        adopt(&scratch, doc, api->syms, admission->installation.nodes);
     }
     if (!doc)
         return true;

@@ -1,5 +1,5 @@
 /*
- * admission.h - the admission plugins RuntimeClass and LimitRanger, applied to pod manifests.
+ * admission.h - the admission plugins RuntimeClass and LimitRanger, and the chart's adoption.
  *
  * They edit the manifest, so that output and recordings show the pod as a server would store it.
  *
@@ -9,7 +9,7 @@
 #ifndef MST_ADMISSION_H
 #define MST_ADMISSION_H
 
-#include "api/api.h"
+#include "api/installation.h"
 #include "base/map.h"
 
 /* Zero-initialised is valid and empty. */
@@ -17,6 +17,8 @@ struct mst_admission {
     MST_VEC(const struct mst_value *) runtime_classes;
     MST_VEC(const struct mst_value *) limit_ranges;
     struct mst_map missing; /* RuntimeClasses that a warning has named */
+    struct mst_installation installation;
+    struct mst_map adopted; /* It holds the names of the adopted namespaces. */
 };
 
 void mst_admission_done(struct mst_admission *admission);
@@ -26,6 +28,10 @@ void mst_admission_add_runtime_class(struct mst_admission *admission,
 /* The same for a LimitRange. */
 void mst_admission_add_limit_range(struct mst_admission *admission,
                                    const struct mst_value *manifest, struct mst_diags *diags);
+/* Returns the schedulerName that a new pod of this manifest gets. It may be absent. */
+struct mst_str mst_admission_scheduler(const struct mst_admission *admission,
+                                       const struct mst_syms *syms, mst_sym ns,
+                                       const struct mst_value *pod);
 /* Edits a decoded pod before it is defaulted. False, with an error, when it is refused. */
 bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
                           struct mst_object *pod);

@@ -336,18 +336,17 @@ static void replace_lost(struct sync *s, struct mst_set_state *state)
 
 /* ---- DaemonSets ---- */
 
-static bool selects_node(struct mst_syms *syms, const struct mst_pod_spec *spec,
-                         const struct mst_known_node *node)
+bool mst_daemon_selects_node(struct mst_syms *syms, const struct mst_pod_spec *spec,
+                             mst_labels labels, mst_sym name)
 {
     const struct mst_node_selector *required = &spec->node_affinity.required;
-    if (spec->node_name > MST_SYM_EMPTY && spec->node_name != node->name)
+    if (spec->node_name > MST_SYM_EMPTY && spec->node_name != name)
         return false;
     for (uint32_t i = 0; i < spec->node_selector.n; i++)
-        if (mst_labels_get(node->labels, spec->node_selector.v[i].key) !=
-            spec->node_selector.v[i].value)
+        if (mst_labels_get(labels, spec->node_selector.v[i].key) != spec->node_selector.v[i].value)
             return false;
     for (uint32_t i = 0; i < required->terms.n; i++)
-        if (mst_node_term_matches(syms, &required->terms.v[i], node->labels, node->name))
+        if (mst_node_term_matches(syms, &required->terms.v[i], labels, name))
             return true;
     return !required->set;
 }
@@ -375,7 +374,8 @@ static void cover_nodes(struct sync *s, struct mst_set_state *state)
         const struct mst_slot *slot = mst_slot_at(state, i);
         if (s->workload->status.settled && node->settled && !slot->lost)
             continue;
-        if (!node->live || !selects_node(r->api.syms, &pod->spec, node) ||
+        if (!node->live ||
+            !mst_daemon_selects_node(r->api.syms, &pod->spec, node->labels, node->name) ||
             !tolerates(&r->api, &pod->spec, node, "NoExecute"))
             delete_pod(s, state, i);
         else if (slot->state == MST_SLOT_FREE &&

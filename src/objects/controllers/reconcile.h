@@ -77,4 +77,8 @@ struct mst_workload_status {
 /* The state of a workload as of its last sync. */
 struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);
 
+/* Returns whether a DaemonSet with this pod is meant for a node, whatever its taints. */
+bool mst_daemon_selects_node(struct mst_syms *syms, const struct mst_pod_spec *spec,
+                             mst_labels labels, mst_sym name);
+
 #endif

@@ -6,6 +6,8 @@
  *             or rolled back whole.
  * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
+#include "api/installation.h"
+#include "cluster/affinity.h"
 #include "context/counts.h"
 #include "context/engine_marks.h"
 #include "context/work.h"
@@ -78,13 +80,22 @@ static const char *never_text(bool never)
     return never ? "Never" : "PreemptLowerPriority";
 }
 
+/* A job that ran before its namespace was adopted has members that kube-scheduler has bound. */
+static bool may_join_others(const struct mst_engine *engine, const struct mst_pod_row *p)
+{
+    const struct mst_label_set set = mst_cluster_labels(&engine->cluster, p->labels)->set;
+    return engine->config->behaviour.infer_gangs &&
+           mst_is_adopted(engine->syms, (mst_labels){ (struct mst_label *)set.v, set.n });
+}
+
 /* The text of the first rule that the pod breaks, or an absent span. */
 static struct mst_str check_member(struct mst_engine *engine, uint32_t group, uint32_t pod,
                                    const struct reference *ref)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod], *first = &c->pods.v[ref->first];
-    if (p->scheduler_name != first->scheduler_name)
+    if (p->scheduler_name != first->scheduler_name &&
+        !(p->assigned && may_join_others(engine, first)))
         return mst_arena_printf(&engine->arena,
                                 "all pods in a single pod group should have the same "
                                 ".spec.schedulerName set, got: \"%.*s\" and \"%.*s\"",

@@ -91,17 +91,21 @@ static void pod_added(struct sim *s, int pod)
 static void decorate(struct sim *s, const struct sim_pod *p, struct mst_pod *pod)
 {
     struct sim_world *w = &s->world;
-    if (p->group == SIM_NONE || w->groups[p->group].form != SIM_OWNER)
+    /* Another scheduler's pod must change nothing for a gang that is not adopted. */
+    const bool outsider = p->group == SIM_NONE && p->other_scheduler && !p->succeeded;
+    const int group = outsider ? (int)(p->uid % SIM_GROUPS) : p->group;
+    if (group == SIM_NONE || w->groups[group].form != SIM_OWNER)
         return;
-    const int k = w->groups[p->group].owner_kind;
-    w->groups[p->group].sent_step = s->steps;
+    const int k = w->groups[group].owner_kind;
+    if (!outsider)
+        w->groups[group].sent_step = s->steps;
     pod->meta.owners.v = MST_NEW(&w->event, struct mst_owner);
     pod->meta.owners.n = 1;
     pod->meta.owners.v[0] =
         (struct mst_owner){ .api_version = mst_str_of(owners[k].api_version),
                             .kind = mst_str_of(owners[k].kind),
-                            .name = sim_name(&w->event, 'g', p->group),
-                            .uid = mst_arena_printf(&w->event, "g%d-%d", p->group, p->owner_life),
+                            .name = sim_name(&w->event, 'g', group),
+                            .uid = mst_arena_printf(&w->event, "g%d-%d", group, p->owner_life),
                             .controller = { true, true } };
 }
 

@@ -1,0 +1,36 @@
+/*
+ * installation.h - what the chart tells the commands in the ConfigMap muster-installation.
+ *
+ * The scheduler never reads it. Only the one in kube-system counts, since a tenant can create one
+ * in its own namespace.
+ */
+#ifndef MST_INSTALLATION_H
+#define MST_INSTALLATION_H
+
+#include "api/api.h"
+
+#define MST_INSTALLATION_NAME "muster-installation"
+/* It is "true" on an adopted namespace and its adopted pods. A pod opts out with "false". */
+#define MST_LABEL_ADOPT "scheduling.muster/adopt"
+#define MST_ADOPTER "muster" /* Adopted pods get this schedulerName. */
+
+/* Zero-initialised, it says that the input has no such ConfigMap. */
+struct mst_installation {
+    bool found, adopts;
+    struct mst_str schedulers; /* Spaces separate the names, and a NUL follows them. */
+    mst_labels nodes;          /* Dedicated nodes have all of these labels. */
+    struct mst_str nodes_text; /* It has the same labels as "a=b c=d". */
+};
+
+/* Returns false for any other ConfigMap. An invalid one is an error, and leaves `out` as it was. */
+bool mst_installation_read(const struct mst_api *api, const struct mst_value *config_map,
+                           struct mst_installation *out);
+/* Returns whether the pods of this scheduler get only dedicated nodes. */
+bool mst_installation_confines(const struct mst_installation *in, struct mst_str scheduler);
+bool mst_installation_has_node(const struct mst_installation *in, mst_labels node);
+/* The labels are those of a namespace or a pod. */
+bool mst_is_adopted(const struct mst_syms *syms, mst_labels labels);
+/* Returns the value of MST_LABEL_ADOPT in a manifest, or an absent span. */
+struct mst_str mst_adopt_label(const struct mst_value *manifest);
+
+#endif
