@@ -8,6 +8,9 @@ mode: second-scheduler
 extraSchedulerNames: []
 # Node labels. If set, muster places pods only on nodes that have all of them.
 dedicatedNodes: {}
+# Gives muster the new pods of namespaces labelled scheduling.muster/adopt=true, with the selector
+# and tolerations for dedicatedNodes. Needs Kubernetes v1.36.
+adoptNamespaces: false
 
 image:
   # Required unless a release has set it. README.md shows how to build and push the image.

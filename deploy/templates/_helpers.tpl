@@ -6,7 +6,7 @@
 {{- $labels := dict "app.kubernetes.io/name" "muster" "app.kubernetes.io/instance" $root.Release.Name
       "app.kubernetes.io/version" $root.Chart.AppVersion "app.kubernetes.io/managed-by" $root.Release.Service }}
 {{- $_ := merge $object.metadata (dict "labels" $labels) }}
-{{- if not (hasPrefix "Cluster" $object.kind) }}
+{{- if and (index . 2) (not (hasPrefix "Cluster" $object.kind)) }}
   {{- $_ := set $object.metadata "namespace" (index . 2) }}
 {{- end }}
 ---
@@ -21,6 +21,15 @@
   {{- $_ := set $out $key (kindIs "float64" $value | ternary (int64 $value) $value | toString) }}
 {{- end }}
 {{- toJson $out }}
+{{- end }}
+
+{{/* Prints dedicatedNodes as "a=b c=d". */}}
+{{- define "muster.nodeLabels" -}}
+{{- $pairs := list }}
+{{- range $key, $value := include "muster.strings" .Values.dedicatedNodes | fromJson }}
+  {{- $pairs = append $pairs (printf "%s=%s" $key $value) }}
+{{- end }}
+{{- join " " $pairs }}
 {{- end }}
 
 {{- define "muster.image" -}}

@@ -20,6 +20,10 @@
 
 {{- $_ = set $deployment.spec "replicas" .Values.replicas }}
 {{- $_ = set $pod.metadata "annotations" (merge (dict "checksum/config" (sha256sum $config)) (include "muster.strings" .Values.podAnnotations | fromJson)) }}
+{{- if .Values.adoptNamespaces }}
+  {{- /* muster cannot schedule its own first pod. */}}
+  {{- $_ := set $pod.metadata.labels "scheduling.muster/adopt" "false" }}
+{{- end }}
 {{- $_ = set $pod.spec "priorityClassName" .Values.priorityClassName }}
 {{- $_ = set $pod.spec "tolerations" (concat $pod.spec.tolerations .Values.tolerations) }}
 {{- range $key, $value := set (pick .Values "affinity" "imagePullSecrets") "nodeSelector" (include "muster.strings" .Values.nodeSelector | fromJson) }}

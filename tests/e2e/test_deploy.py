@@ -151,6 +151,7 @@ def dedicated_nodes(env):
         env.plane.scheduler.stop()
         env.api.patch("/api/v1/nodes/node-0", {"metadata": {"labels": {"scheduler": None}},
                                                "spec": {"taints": None}})
+        env.api.delete("/api/v1/namespaces/kube-system/configmaps/muster-installation")
         env.deploy("second-scheduler")
 
 

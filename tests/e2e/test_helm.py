@@ -21,6 +21,7 @@ def helm_values(env):
         "config.leaderElection.leaderElect=false": "the chart sets",
         "extraSchedulerNames={default-scheduler}": "mode=replace-kube-scheduler",
         "dedicatedNodes.a=b,pluginConfig[0].name=NodeAffinity": "exclude each other",
+        "adoptNamespaces=true,mode=replace-kube-scheduler": "schedules these pods already",
         "queues.source=Kueue": "source", "queues.list[0].name=a,queues.list[0].limits.cpu=1": "limits",
         "queues.source=KAI,queues.list[0].name=a": "needs queues.source=ConfigMap",
         "queues.list[0].name=a,queues.list[0].pools[0]=T4": "set queues.poolLabel",
@@ -28,6 +29,9 @@ def helm_values(env):
     }.items():
         output = helm(env, "template", *chart(env, value), check=False)
         assert "Error" in output and message in output, f"{value}: {output[:500]}"
+    old = helm(env, "template", "--kube-version=1.35.2", *chart(env, "adoptNamespaces=true"), check=False)
+    assert "needs Kubernetes v1.36" in old, old[:500]
+    assert "Mutating" not in helm(env, "template", *chart(env, "dedicatedNodes.a=b"))
 
 
 @test("the chart takes a digest, a subchart's switch, and labels that --set does not make strings")

@@ -9,3 +9,7 @@ configMapGenerator:
 - name: muster-config
   files:
   - scheduler.yaml
+# This tells explain and preflight about the label in scheduler.yaml.
+- name: muster-installation
+  options: {disableNameSuffixHash: true}
+  literals: [schedulerNames=muster, dedicatedNodes=scheduler=muster]
