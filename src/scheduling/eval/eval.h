@@ -300,6 +300,14 @@ void mst_eval_dry_renew(struct mst_eval *eval);
 void mst_eval_dry_row_changed(struct mst_eval *eval, uint32_t row);
 void mst_eval_dry_end(struct mst_eval *eval);
 
+/* Returns whether some filter of the class now depends on the pods of other nodes. */
+bool mst_eval_counts_pods(struct mst_eval *eval);
+/* Returns whether the verdict refuses the node whatever pods come or go. */
+static inline bool mst_verdict_excludes(const struct mst_framework *fw, mst_verdict verdict)
+{
+    return verdict != MST_VERDICT_OK && mst_verdict_slot(verdict) < MST_SLOTS_MAX &&
+           fw->slots[mst_verdict_slot(verdict)].plugin->ignores_pods;
+}
 /* False for a row that PreFilter left out. */
 bool mst_eval_allows(const struct mst_eval *eval, uint32_t row);
 /* The Filter plugins' verdict with the nominated pods that count against this pod (plugins.md 2.2).

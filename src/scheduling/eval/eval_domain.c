@@ -179,6 +179,12 @@ uint64_t mst_eval_domain_filters(const struct mst_eval *eval)
     return eval->counting & ~eval->skipped & ~eval->skips_now;
 }
 
+bool mst_eval_counts_pods(struct mst_eval *eval)
+{
+    mst_domain_begin(eval);
+    return mst_eval_domain_filters(eval) != 0;
+}
+
 /* Does any of them score, as far as can be told before the filters? */
 bool mst_domain_may_score(struct mst_eval *eval)
 {

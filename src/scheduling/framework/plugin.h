@@ -213,6 +213,7 @@ struct mst_plugin {
     const char *name;
     uint32_t points; /* MST_POINT_*; the others follow from the functions below */
     mst_reads reads;
+    bool ignores_pods; /* Its filter gives the same verdict whatever runs on the node. */
     mst_normalize normalize;
     int64_t default_weight; /* in the default set; 0 where nothing is scored */
     const char *gate;       /* part of the default set only with this feature gate, NULL: always */

@@ -92,6 +92,7 @@ static const struct mst_event_registration events[] = {
 const struct mst_plugin mst_plugin_node_unschedulable = {
     .name = "NodeUnschedulable",
     .reads = MST_READS_NODE,
+    .ignores_pods = true,
     .signs = MST_SIGNS_TOLERATIONS,
     .pre_filter = pre_filter,
     .filter = filter,

@@ -34,6 +34,7 @@ void mst_dry_cache_free(struct mst_dry_cache *cache)
         return;
     mst_arena_done(&cache->arena);
     free_columns(cache);
+    mst_vec_done(&cache->floors);
     mst_free(cache);
 }
 
@@ -98,6 +99,7 @@ bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *
     bool same = cache->compiled == eval->compiled && cache->budgets == budgets &&
                 cache->priority == priority && cache->rows == c->nodes.count &&
                 cache->arena.bytes < BYTES_MAX;
+    cache->warm = same;
     if (!same) {
         cache->compiled = eval->compiled;
         cache->budgets = budgets;

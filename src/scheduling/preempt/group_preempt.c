@@ -606,7 +606,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     if (!may_err && answer_early(x, g, out))
         return;
     struct mst_units units;
-    mst_units_find(x, MST_ROW_NONE, mst_group_ref(c, g->attempt->group), &units);
+    mst_units_find_on(x, mst_victim_rows_for(x, g), mst_group_ref(c, g->attempt->group), &units);
     if (units.unknown_node != MST_SYM_NONE && may_err) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,

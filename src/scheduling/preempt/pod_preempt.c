@@ -6,7 +6,7 @@
  *             (preemption.go), plugins/defaultpreemption.
  */
 #include "base/vector.h"
-#include "dra/devices.h"
+#include "dra/nominees.h"
 #include "preempt/preempt_internal.h"
 
 /* ---- may it? ---- */
@@ -327,14 +327,14 @@ static void choose(struct search *s, struct mst_preemption *out)
 }
 
 /* The holder of a device can be on another node than the one that it blocks. */
-static const bool *candidate_rows(const struct search *s, uint32_t pod, const struct mst_eval *eval)
+static const bool *candidate_rows(const struct search *s, uint32_t pod)
 {
     const struct mst_cluster *c = s->x->fw->view.cluster;
-    if (!c->victim_rule || s->trials ||
-        mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
+    if (s->trials || mst_devices_may_be_remote(c->devices, pod))
         return NULL;
-    bool *rows = MST_NEW_N(s->x->arena, bool, c->nodes.count);
-    return mst_candidate_rows(c, mst_pod_ref(pod), rows) ? rows : NULL;
+    /* A cache that knows this class skips the same rows faster. */
+    return s->cache && s->cache->warm && !c->victim_rule ? NULL
+                                                         : mst_victim_rows(s->x, mst_pod_ref(pod));
 }
 
 /* With at least one node that may help. */
@@ -349,7 +349,7 @@ static void search(struct search *s, uint32_t pod, struct mst_eval *eval,
     /* What a node without victims means depends on the pod's extenders, not on its class. */
     if (x->cache && !mst_preempt_extended(x, pod) && mst_dry_cache_begin(x->cache, x, eval, pod))
         s->cache = x->cache;
-    s->has_candidate = candidate_rows(s, pod, eval);
+    s->has_candidate = candidate_rows(s, pod);
     search_rows(s);
     /* The violating ones come after the others; there is room for all. */
     for (uint32_t i = 0; i < s->violating_count; i++)

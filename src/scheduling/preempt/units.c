@@ -231,9 +231,12 @@ static void apply_rule(struct finding *f)
     f->list.n = kept;
 }
 
-/* `remote`: also the holders of devices that the preemptor, a pod, needs on the row. */
+/*
+ * `remote`: also the holders of devices that the preemptor, a pod, needs on the row.
+ * `rows`: without a row, those to look at; NULL: all.
+ */
 static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preemptor, bool remote,
-                 struct mst_units *out)
+                 const bool *rows, struct mst_units *out)
 {
     struct mst_cluster *c = x->fw->view.cluster;
     struct finding f = {
@@ -247,8 +250,10 @@ static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preem
         f.met = mst_arena_zalloc(x->arena, c->groups.n, 1);
         const uint32_t *order = mst_evals_list_order(x->evals, &c->nodes);
         for (uint32_t i = 0; i < c->nodes.count; i++) {
-            mst_prefetch_pods(c, order, i);
-            find_on_row(&f, order[i]);
+            if (!rows)
+                mst_prefetch_pods(c, order, i);
+            if (!rows || rows[order[i]])
+                find_on_row(&f, order[i]);
         }
     }
     if (c->victim_rule)
@@ -268,13 +273,19 @@ static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preem
 void mst_units_find(const struct mst_preempt *x, uint32_t row, struct mst_ref preemptor,
                     struct mst_units *out)
 {
-    find(x, row, preemptor, false, out);
+    find(x, row, preemptor, false, NULL, out);
+}
+
+void mst_units_find_on(const struct mst_preempt *x, const bool *rows, struct mst_ref preemptor,
+                       struct mst_units *out)
+{
+    find(x, MST_ROW_NONE, preemptor, false, rows, out);
 }
 
 void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
                         struct mst_units *out)
 {
-    find(x, row, mst_pod_ref(pod), true, out);
+    find(x, row, mst_pod_ref(pod), true, NULL, out);
 }
 
 /* ---- importance ---- */
@@ -358,7 +369,9 @@ void mst_units_sort(const struct mst_preempt *x, mst_manner manner, struct mst_u
 bool mst_budgets_charge(const struct mst_preempt *x, mst_manner manner, uint32_t pod, int64_t *left)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
-    for (uint32_t i = 0; i < c->budgets->list.n; i++)
+    const mst_sym ns = c->pods.v[pod].ns;
+    for (uint32_t i = mst_budgets_first(c, ns);
+         i < c->budgets->list.n && c->budgets->list.v[i].ns == ns; i++)
         if (mst_budget_covers(c, &c->budgets->list.v[i], pod, manner == MST_AS_MUSTER) &&
             --left[i] < 0)
             return true;

@@ -27,6 +27,11 @@ static uint32_t place_of(const struct mst_cluster *cluster, mst_sym ns, struct m
     return lo;
 }
 
+uint32_t mst_budgets_first(const struct mst_cluster *cluster, mst_sym ns)
+{
+    return place_of(cluster, ns, MST_STR(""));
+}
+
 static bool is_at(const struct mst_cluster *cluster, uint32_t at, mst_sym ns, struct mst_str name)
 {
     return at < cluster->budgets->list.n &&

@@ -29,6 +29,9 @@ void mst_cluster_budget_set(struct mst_cluster *cluster, const struct mst_pdb *p
 void mst_cluster_budget_remove(struct mst_cluster *cluster, mst_sym ns, struct mst_str name);
 void mst_budgets_done(struct mst_cluster *cluster);
 
+/* Returns the index of the namespace's first budget, or of where that would be. */
+uint32_t mst_budgets_first(const struct mst_cluster *cluster, mst_sym ns);
+
 /* Charges a new victim to the budgets that cover it, until their status changes. */
 void mst_cluster_budgets_charge(struct mst_cluster *cluster, uint32_t pod);
 /* Returns one charge to each budget that covers the pod: it was spared, or replaces a victim. */

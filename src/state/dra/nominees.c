@@ -16,7 +16,7 @@ static const struct mst_class *class_of(const struct mst_cluster *c, uint32_t po
 
 bool mst_devices_may_be_remote(const struct mst_devices *d, uint32_t pod)
 {
-    if (!mst_devices_needed(d, class_of(d->cluster, pod)))
+    if (!d || !mst_devices_needed(d, class_of(d->cluster, pod)))
         return false;
     const struct mst_meter outer = mst_budget_enter(d, pod);
     const bool remote = mst_uses_remote_pools(d, class_of(d->cluster, pod));
