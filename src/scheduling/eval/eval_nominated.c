@@ -69,6 +69,13 @@ static void recount_row(struct mst_eval *eval, uint32_t row)
     mst_domain_begin(eval);
 }
 
+static bool precedes_counters(const struct mst_eval *eval, mst_verdict verdict)
+{
+    return verdict != MST_VERDICT_OK &&
+           (!eval->domain_filter_count || eval->filter_place[mst_verdict_slot(verdict)] <
+                                              eval->filter_place[eval->domain_filters[0]]);
+}
+
 /* The row's verdict in that turn; OK if no nominated pod counts against this one. */
 static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t row, uint32_t turn)
 {
@@ -85,13 +92,17 @@ static mst_verdict verdict_in_turn(struct mst_eval *eval, uint32_t pod, uint32_t
     const bool with = place_nominated(&eval->fw->view, pod, row, turn, &ghosts) > 0;
     cluster->nodes.pod_count[row] += ghosts;
     mst_verdict verdict = MST_VERDICT_OK;
-    if (with) {
+    /* Most nodes with a nominee are full, which needs no counters. */
+    if (with && eval->counting && eval->fw->view.behaviour.refilter_for_nominees)
+        verdict = mst_eval_row_verdict(eval, 0, row);
+    const bool recounts = with && !precedes_counters(eval, verdict);
+    if (recounts) {
         recount_row(eval, row);
         verdict = mst_eval_row_verdict(eval, slots, row);
     }
     cluster->nodes.pod_count[row] -= ghosts;
     roll_back(cluster, savepoint, row);
-    if (with)
+    if (recounts)
         recount_row(eval, row);
     return verdict;
 }
@@ -141,10 +152,40 @@ static mst_verdict verdict_in_every_turn(struct mst_eval *eval, uint32_t pod, ui
     return verdict != MST_VERDICT_OK || spares_devices(eval, pod, row) ? verdict : all_at_once;
 }
 
-/* The row's verdict with the nominated pods that count against this one; without any, OK. */
+/* Returns whether neither the filter that refuses nor one before it looks at pods. */
+static bool stands_with_any_pods(const struct mst_eval *eval, mst_verdict verdict)
+{
+    for (uint32_t i = 0; i < eval->filter_count && verdict != MST_VERDICT_OK &&
+                         eval->fw->slots[eval->filters[i]].plugin->ignores_pods;
+         i++)
+        if (eval->filters[i] == mst_verdict_slot(verdict))
+            return precedes_counters(eval, verdict);
+    return false;
+}
+
+/* Nominees take their devices only if the pod could want them. */
+static mst_verdict verdict_all_at_once(struct mst_eval *eval, uint32_t pod, uint32_t row,
+                                       mst_verdict alone)
+{
+    struct mst_cluster *c = eval->fw->view.cluster;
+    const __auto_type pod_moved = c->pod_moved;
+    if (pod_moved && (alone != MST_VERDICT_OK ||
+                      !mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id))))
+        c->pod_moved = NULL;
+    const mst_verdict verdict = verdict_in_turn(eval, pod, row, ALL_AT_ONCE);
+    c->pod_moved = pod_moved;
+    return verdict;
+}
+
+/* The row's verdict with the nominees that count against this pod; OK if they change nothing. */
 static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {
-    const mst_verdict verdict = verdict_in_turn(eval, pod, row, ALL_AT_ONCE);
+    const mst_verdict alone = eval->fw->view.behaviour.refilter_for_nominees
+                                  ? mst_eval_row_verdict(eval, 0, row)
+                                  : MST_VERDICT_OK;
+    if (stands_with_any_pods(eval, alone))
+        return MST_VERDICT_OK;
+    const mst_verdict verdict = verdict_all_at_once(eval, pod, row, alone);
     return verdict != MST_VERDICT_OK && eval->fw->view.cluster->reservations_applied
                ? verdict_in_every_turn(eval, pod, row, verdict)
                : verdict;
