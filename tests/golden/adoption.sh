@@ -61,6 +61,40 @@ labelled 3 nodeName n1
 sim 0 'pods: 4 bound' 1
 asks 0 '"blocker": 0' doctor
 
+# Followers will get the toleration, even if only their leader's template has it written.
+tolerant=$(template 'tolerations: [{key: pool, value: gpu}],')
+dedicated() { adopted && installed pool=gpu && node n1 'pool: gpu' "$(taint pool gpu)"; }
+# mpi WORKER_TEMPLATE LAUNCHER_TEMPLATE
+mpi() {
+    object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {launcherCreationPolicy: WaitForWorkersReady,
+  mpiReplicaSpecs: {Worker: {replicas: 2, template: $1}, Launcher: {template: $2}}}"
+}
+# lws LEADER_TEMPLATE WORKER_TEMPLATE
+lws() {
+    object leaderworkerset.x-k8s.io/v1 LeaderWorkerSet 'name: w' "spec: {startupPolicy: LeaderReady,
+  leaderWorkerTemplate: {size: 3, leaderTemplate: $1, workerTemplate: $2}}"
+}
+{ dedicated && lws "$tolerant" "$pod"; } >in.yaml
+sim 0 'pods: 3 bound' 1
+{ dedicated && mpi "$tolerant" "$pod"; } >in.yaml
+sim 0 'pods: 3 bound' 1
+
+# The workers hold no dedicated node for a late launcher that runs elsewhere.
+{ dedicated && node n2 'pool: cpu' && mpi "$pod" "{metadata: {labels: {$ADOPT: 'false'}},
+  spec: {nodeSelector: {pool: cpu}, containers: [$container]}}"; } >in.yaml
+sim 0 'pods: 3 bound' 1
+{ dedicated && node n2 'pool: cpu' && mpi "$pod" "$(template 'nodeSelector: {pool: cpu},')"; } >in.yaml
+sim 0 'pods: 3 bound' 1
+has 'mpijob/w +gang +2 +2/2'
+{ dedicated && node n2 'pool: cpu' && lws "$pod" "$(template 'nodeSelector: {pool: cpu},')"; } >in.yaml
+sim 0 'pods: 3 bound' 1
+# They still wait for one that muster will get, and that fits nowhere.
+{ dedicated && mpi "$pod" "$(template 'nodeSelector: {disk: ssd},')"; } >in.yaml
+sim 3 'pods: 0 bound' 1
+{ dedicated && node n2 'pool: cpu' && mpi "$(template 'schedulerName: muster,')" \
+    "$(template 'schedulerName: muster, nodeSelector: {pool: cpu},')"; } >in.yaml
+sim 3 'pods: 0 bound' 1
+
 # A job ran before the label: two of its four pods are kube-scheduler's, and the others start together.
 echo '{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
   profiles: [{schedulerName: muster}]}' >config.yaml
@@ -82,6 +116,21 @@ for flag in --config=config.yaml --profile=muster; do
 done
 half_old "$(at delete-at 1s)" "$(at arrive-at 5m)" >in.yaml
 sim 3 'pods: 1 bound, 2 pending' 4 --no-expand --config config.yaml
+# The pods of an earlier job of that name do not lower the minimum.
+half_old | sed '/{name: [ab],/{n;s/uid: u/uid: earlier/;}' >in.yaml
+sim 3 'pods: 2 bound, 2 pending' 4 --no-expand --config config.yaml
+# Nor does a worker of the previous revision let a new leader start alone.
+# revised NAME WORKER_INDEX REVISION [SPEC]
+revised() {
+    key=leaderworkerset.sigs.k8s.io
+    object v1 Pod "name: $1, ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: w, uid: s,
+  controller: true}], labels: {$key/name: w, $key/group-index: '0', $key/worker-index: '$2',
+  $key/template-revision-hash: $3}" "spec: {containers: [$container], ${4-}}"
+}
+{ adopted && lws "$pod" "$pod" && revised w-0 0 new && revised w-0-1 1 old 'nodeName: node-0'; } >in.yaml
+sim 3 'pods: 1 bound, 1 pending' 2 --no-expand --config config.yaml
+sed -i 's/hash: old/hash: new/' in.yaml
+sim 0 'pods: 2 bound' 2 --no-expand --config config.yaml
 
 # ---- dedicated nodes ----
 

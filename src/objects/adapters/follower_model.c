@@ -7,6 +7,7 @@
  * Invariants: it depends only on fields that recordings and redacted snapshots keep.
  */
 #include "adapters/followers.h"
+#include "api/installation.h"
 #include "api/operator_labels.h"
 #include "api/redact.h"
 #include "api/unmodelled.h"
@@ -103,6 +104,8 @@ void mst_follower_write_templates(const struct mst_value *first, const struct ms
     mst_doc_put(&arena, doc, "spec", worker);
     if (list_at(template, "spec.resourceClaims")->n)
         mst_doc_set_str(&arena, doc, "claims", MST_STR("true"));
+    if (mst_str_is(mst_value_text(template, "spec.schedulerName"), MST_ADOPTER))
+        mst_doc_set_str(&arena, doc, "namesAdopter", MST_STR("true"));
     mst_doc_put(&arena, doc, "leaderTolerations", mst_value_at(leader, "tolerations"));
     mst_doc_write(doc, &(struct mst_json_writer){ .out = out });
 }
@@ -161,6 +164,45 @@ static void assume_admission(struct mst_arena *arena, struct mst_doc *pod,
     }
 }
 
+static const struct mst_value *selected(const struct mst_value *spec, struct mst_str key)
+{
+    return key.n ? mst_value_member(mst_value_at(spec, "nodeSelector"), key) : NULL;
+}
+
+/* Adoption adds a toleration without an effect for each node label that it selects. */
+static bool mirrors_selector(const struct mst_value *toleration, const struct mst_value *spec)
+{
+    const struct mst_value *value = selected(spec, mst_value_text(toleration, "key"));
+    return value && !mst_value_text(toleration, "effect").n &&
+           mst_str_eq(mst_value_text(value, ""), mst_value_text(toleration, "value"));
+}
+
+/*
+ * Adds the tolerations that adoption gave the leader, even those that its template has too.
+ * Returns false if the followers will not be adopted, and so go to kube-scheduler.
+ */
+static bool assume_adoption(struct mst_arena *arena, struct mst_doc *pod,
+                            const struct mst_value *templates, const struct mst_value *leader)
+{
+    const struct mst_value *admitted = list_at(leader, "tolerations");
+    const struct mst_value *written = list_at(templates, "leaderTolerations");
+    const struct mst_value *spec = mst_value_at(templates, "spec");
+    bool adopted = !mst_str_is(mst_adopt_label(mst_doc_tape(pod, arena)), "false");
+    MST_AUTO(mst_map) own = { 0 };
+    MST_EACH_ELEMENT (toleration, written)
+        if (mirrors_selector(toleration, leader))
+            mst_map_set(&own, mst_value_text(toleration, "key"), 0);
+    MST_EACH_ELEMENT (toleration, admitted) {
+        const struct mst_str key = mst_value_text(toleration, "key");
+        if (!mirrors_selector(toleration, leader) || mst_map_delete(&own, key))
+            continue;
+        adopted &= !selected(spec, key) || mirrors_selector(toleration, spec);
+        if (adopted)
+            mst_doc_assign(arena, add_toleration(arena, pod), toleration);
+    }
+    return adopted || mst_value_at(templates, "namesAdopter");
+}
+
 static void copy_labels(const struct mst_layout *l, struct mst_doc *pod, bool only_operators)
 {
     const mst_labels labels = l->declarer->meta.labels;
@@ -217,6 +259,11 @@ const struct mst_object *mst_follower_model(struct mst_layout *l, struct mst_str
     copy_labels(l, pod, written != NULL);
     if (written)
         assume_admission(arena, pod, written, admitted);
+    if (written && mst_is_adopted(l->syms, leader->meta.labels) &&
+        !assume_adoption(arena, pod, written, admitted)) {
+        *ret_reason = MST_STR("adoption leaves them to kube-scheduler");
+        return NULL;
+    }
     confine(l, pod, topology);
     MST_AUTO(mst_diags) diags = { 0 };
     struct mst_api api = { .syms = l->syms, .arena = arena, .diags = &diags, .comparison = true };

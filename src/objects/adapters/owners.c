@@ -35,7 +35,7 @@ struct mst_known_owner {
     MST_VEC(struct mst_later_role) roles; /* Their names are only in the maps. */
     struct mst_map later;                 /* role -> index in `roles` */
     struct mst_map exclusive;             /* the same */
-    struct mst_map outsiders; /* It maps a pod's id to the symbols of its role and replica. */
+    struct mst_map outsiders; /* It maps a pod's id to its role's symbol and its origin_of. */
     struct mst_buf uid, obstacle, invalid;
     struct mst_buf templates; /* see mst_follower_rule */
     mst_sym revision;         /* the one that they probably belong to */
@@ -357,6 +357,15 @@ bool mst_member_declines_adoption(const struct mst_adapters *a, const struct mst
            mst_str_is(mst_member_label(a->o.syms, m, MST_LABEL_ADOPT), "false");
 }
 
+/* Hashes the replica and revision of a pod, with the UID that it has for its workload, if any. */
+static uint32_t origin_of(struct mst_syms *syms, const struct mst_gang_member *m,
+                          struct mst_str uid)
+{
+    const uint64_t facts[] = { uid_hash(uid), uid_hash(m->workload.replica),
+                               uid_hash(mst_member_label(syms, m, LWS_REVISION)) };
+    return (uint32_t)mst_hash(facts, sizeof(facts));
+}
+
 void mst_owner_add_outsider(struct mst_adapters *a, uint32_t id, const struct mst_gang_member *m)
 {
     const struct mst_owner_link *link = &m->workload;
@@ -365,7 +374,7 @@ void mst_owner_add_outsider(struct mst_adapters *a, uint32_t id, const struct ms
     const uint64_t role = mst_sym_of(a->o.syms, link->role);
     owner->split |= mst_member_declines_adoption(a, m);
     mst_map_set(&a->outsiders, key, (uintptr_t)owner);
-    mst_map_set(&owner->outsiders, key, role << 32 | mst_sym_of(a->o.syms, link->replica));
+    mst_map_set(&owner->outsiders, key, role << 32 | origin_of(a->o.syms, m, link->uid));
     for (uint32_t i = 0; i < owner->gangs.n; i++)
         mst_gang_touch(a, owner->gangs.v[i]);
 }
@@ -384,18 +393,21 @@ void mst_owner_remove_outsider(struct mst_adapters *a, uint32_t id)
     forget_if_unused(a, owner);
 }
 
-/* Counts those that the gang would wait for in vain. */
-static int64_t count_outsiders(const struct mst_known_owner *owner, const struct mst_layout *l)
+/* Counts those that the gang would wait for in vain. Late members are not in owner->min. */
+static int64_t count_outsiders(const struct mst_known_owner *owner, const struct mst_layout *l,
+                               bool with_late)
 {
     const struct mst_later_role *own = role_of(owner, &l->newest->workload);
-    const mst_sym replica = mst_sym_of(l->syms, l->newest->workload.replica);
+    const uint32_t with_uid = origin_of(l->syms, l->newest, mst_buf_span(&owner->uid));
+    const uint32_t without_uid = origin_of(l->syms, l->newest, MST_STR_NONE);
     const struct mst_map_entry *e;
     int64_t count = 0;
     for (uint32_t at = 0; mst_map_next(&owner->outsiders, &at, &e);) {
         const struct mst_owner_link link = { .role =
                                                  mst_sym_str(l->syms, (mst_sym)(e->value >> 32)) };
         const struct mst_later_role *role = role_of(owner, &link);
-        count += (mst_sym)e->value == replica &&
+        count += ((uint32_t)e->value == with_uid || (uint32_t)e->value == without_uid) &&
+                 (with_late || !owner->late || !link.role.n) &&
                  (role == own || (is_in_tree(owner, role) && is_in_tree(owner, own)));
     }
     return count;
@@ -629,13 +641,14 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     const struct mst_later_role *role = role_of(owner, &l->newest->workload);
     if (owner->kind == MST_KIND_JOB_SET && has_current_status(owner, l))
         l->parts.v[0].finished = (uint32_t)(role ? role->finished : owner->finished);
-    const int64_t outsiders = adopted || owner->split ? count_outsiders(owner, l) : 0;
+    const bool outsiders = (adopted || owner->split) && count_outsiders(owner, l, true);
     if (outsiders && (exclusive || owner->leader_first || is_in_tree(owner, role))) {
         l->parts.v[0] = (struct mst_gang_part){ 0 };
         MST_NOTE(l, NO_GANG "another scheduler has some of its pods");
-    } else if (outsiders)
-        l->parts.v[0].min = MST_MAX(l->parts.v[0].min - outsiders, (int64_t)1);
-    else if (is_in_tree(owner, role))
+    } else if (outsiders) {
+        const int64_t rest = l->parts.v[0].min - count_outsiders(owner, l, false);
+        l->parts.v[0].min = MST_MAX(rest, (int64_t)1);
+    } else if (is_in_tree(owner, role))
         join_jobs(a, gang, role && role->waits ? role : NULL, l);
     else if (exclusive || owner->leader_first)
         expect_followers(a, gang, l);
