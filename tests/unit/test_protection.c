@@ -25,6 +25,8 @@ static void test_bindings(struct mst_test *t)
         const char *config;
     } cases[] = {
         { "job", OWNER("Job"), "OnFailure", .want = BOTH },
+        { "parameter server", OWNER("TFJob"), "Always", .want = BOTH },
+        { "task of a Volcano Job", OWNER("Job"), "Always", .want = BOTH },
         { "no controller", "", "Always", .want = BOTH },
         { "service", OWNER("StatefulSet"), "Always", .want = 0 },
         { "RayJob", OWNER("RayCluster"), "Always", .want = BOTH },

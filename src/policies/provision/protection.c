@@ -13,6 +13,13 @@ struct mst_protection {
     MST_VEC(uint8_t) unset; /* This is unset_on by pod row, for pending pods. */
 };
 
+/* A TFJob or a Volcano Job ends, even if its pods restart always. */
+static bool is_job_kind(struct mst_str kind)
+{
+    const struct mst_str job = MST_STR("Job");
+    return kind.n >= job.n && mst_str_eq((struct mst_str){ kind.p + kind.n - job.n, job.n }, job);
+}
+
 /* Nothing would replace a pod without a controller. A RayJob's pods restart like a RayService's. */
 static bool is_service(const struct mst_syms *syms, const struct mst_pod *pod)
 {
@@ -20,6 +27,8 @@ static bool is_service(const struct mst_syms *syms, const struct mst_pod *pod)
         const struct mst_owner *owner = &pod->meta.owners.v[i];
         if (!owner->controller.value)
             continue;
+        if (is_job_kind(owner->kind))
+            return false;
         if (mst_str_is(owner->kind, "RayCluster"))
             return mst_labels_get(pod->meta.labels, mst_sym_find(syms, MST_STR("ray.io/serve"))) !=
                    MST_SYM_NONE;
