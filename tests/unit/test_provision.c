@@ -231,6 +231,26 @@ static void test_refused_gang_stays_hidden(struct mst_test *t)
     host_free(h);
 }
 
+/* A new leader knows the number of the try, but not how many were renewals. */
+static void test_refused_gang_that_shrinks_asks_again_soon(struct mst_test *t)
+{
+    struct host *h = waiting_gang();
+    for (int i = 0; i < 6; i++) {
+        refuse(h);
+        host_wait(h, 310);
+    }
+    refuse(h);
+    host_restart(h);
+    host_wait(h, 10);
+    host_get(h, MST_KIND_POD_GROUP, "g")->u.group.spec.min_count = 2;
+    host_update(h, MST_KIND_POD_GROUP, "g");
+    host_wait(h, 10);
+    t_text(t, request, "");
+    host_wait(h, 60);
+    t_ok(t, request[0]);
+    host_free(h);
+}
+
 static int unschedulable_after(struct host *h, int64_t seconds)
 {
     static const char *const names[] = { "g0", "g1", "g2" };
@@ -272,6 +292,7 @@ static void test_refused_gang_keeps_its_free_nodes(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_refused_gang_stays_hidden), T(test_refused_gang_keeps_its_free_nodes),
-              T(test_unmet_request_expires), T(test_failed_request_hides_nothing),
-              T(test_new_leader_deletes_a_superseded_request), T(test_arriving_nodes_are_reserved),
+              T(test_refused_gang_that_shrinks_asks_again_soon), T(test_unmet_request_expires),
+              T(test_failed_request_hides_nothing), T(test_new_leader_deletes_a_superseded_request),
+              T(test_arriving_nodes_are_reserved),
               T(test_reserved_nodes_are_freed_with_the_request))

@@ -341,6 +341,8 @@ static bool reconcile(struct mst_engine *engine, struct mst_provision *r)
         r->declined = false;
         fail(engine, r, root, r->failure, 0); /* the object stays, for operators to see */
     } else if (!mst_str_eq(r->hash, mst_provision_hash(engine, &sets))) {
+        if (r->declined) /* The members stay hidden during the pause, so it is the shortest. */
+            r->replaced = r->number - 1;
         fail(engine, r, root, MST_STR("the missing members have changed"), 0);
         mst_provision_delete(engine, r);
     } else if (r->not_found && !r->provisioned &&
