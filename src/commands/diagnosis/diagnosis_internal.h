@@ -44,6 +44,9 @@ void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *a
                       struct mst_explanation *e); /* rollouts.c */
 void mst_note_scale_up(const struct mst_diagnosis *d, uint32_t index, struct mst_arena *arena,
                        struct mst_explanation *e); /* scale_ups.c */
+/* Gives advice if autoscalers cannot see what the gang of that pod lacks. */
+void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
+                            struct mst_explanation *e);
 void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
                     struct mst_explanation *e); /* ahead.c */
 

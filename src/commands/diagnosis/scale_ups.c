@@ -1,7 +1,31 @@
 /*
  * scale_ups.c - an autoscaler's reason for adding no node for a stored pod.
  */
+#include "api/conditions.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "share/purchases.h"
+
+void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
+                            struct mst_explanation *e)
+{
+    const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, index);
+    const struct mst_condition *refusal = mst_pod_refusal(pod);
+    const struct mst_condition *placeholders =
+        mst_condition_find(&pod->status.conditions, MST_COND_PLACEHOLDERS);
+    if (!refusal || e->situation.advice.n)
+        return;
+    if (mst_str_contains(refusal->message, MST_NO_MORE_NODES))
+        e->situation.advice =
+            MST_STR("autoscalers do not see it, because gangs that wait for nodes fill its queue's "
+                    "limit: wait for them, or have the limit raised");
+    else if (placeholders && mst_str_is(placeholders->reason, "Waiting") &&
+             mst_str_is(refusal->reason, "Unschedulable") && e->would_fit &&
+             !mst_meta_annotation(&pod->meta, "yunikorn.apache.org/task-groups").n)
+        e->situation.advice =
+            MST_STR("autoscalers do not see followers that do not exist yet: if the cluster has "
+                    "one, give the scheduler clusterGrows: Always (one leader at a time starts "
+                    "alone), provisioningClassName or placeholders: Never");
+}
 
 void mst_note_scale_up(const struct mst_diagnosis *d, uint32_t index, struct mst_arena *arena,
                        struct mst_explanation *e)

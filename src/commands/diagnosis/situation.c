@@ -408,6 +408,7 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     if (!mst_ref_is_group(entity))
         mst_note_rollout(d, entity.row, arena, e);
     mst_note_scale_up(d, t.stored - 1, arena, e);
+    mst_note_unseen_demand(d, t.stored - 1, e);
 }
 
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,

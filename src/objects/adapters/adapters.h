@@ -200,6 +200,15 @@ bool mst_adapters_grant(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                         struct mst_grant_view *out);
 /* Returns MST_COND_PLACEHOLDERS as the pod's own status has it, or NULL. */
 const struct mst_condition *mst_adapters_pod_grant(const struct mst_adapters *a, uint32_t id);
+/* Both times are INT64_MAX if the gang has no such leader. */
+struct mst_leader_view {
+    int64_t alone_from_ns; /* From then on, a pending leader can do without its placeholders. */
+    int64_t bound_ns;      /* A leader was bound then, and its followers have not all been. */
+};
+struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, struct mst_str root);
+/* Suspends the placeholders of the gang's pending leaders until they are bound, or for seconds. */
+void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                              int64_t now_ns);
 /* Has the next sync describe the gang to the sink again, if it exists. */
 void mst_adapters_resend(struct mst_adapters *a, mst_sym ns, struct mst_str root);
 /* The marker by which a pod asks not to be preempted, whether it is honoured or not; else NULL. */

@@ -15,6 +15,9 @@
 
 /* For the garbage collector to delete the workers of a leader that is gone. */
 #define COLLECTION_WAIT_NS (30 * MST_NS_PER_S)
+/* A leader has this long to start alone, and pauses if it fails to. */
+#define ALONE_NS (10 * MST_NS_PER_S)
+#define ALONE_PAUSE_NS (120 * MST_NS_PER_S)
 
 static bool is_job(const struct mst_gang_member *m)
 {
@@ -107,6 +110,7 @@ static void watch_leader(const struct mst_adapters *a, struct mst_followers *f,
     const uint64_t uid = leader->meta.uid.n ? mst_hash(leader->meta.uid.p, leader->meta.uid.n) : 0;
     if (f->leader != (uid | 1))
         *f = (struct mst_followers){ .leader = uid | 1, .seen_ns = now_ns, .bound_ns = INT64_MAX };
+    f->precedes = false;
     if (!leader->bound)
         return;
     f->bound_ns = MST_MIN(f->bound_ns, now_ns);
@@ -181,6 +185,9 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
     l->followers = true;
     l->holding_ns = expected.holding_ns = f->bound_ns;
     struct mst_str obstacle = a->o.for_display ? MST_STR_NONE : obstacle_of(a, l, leader, rule);
+    f->precedes = !obstacle.n && !leader->bound && !expected.keeps_minimum;
+    if (f->precedes && f->alone_ns && mst_layout_before(l, f->alone_ns + ALONE_NS))
+        obstacle = MST_STR("an autoscaler adds nodes for them only once they exist");
     if (!obstacle.n && !a->o.for_display) {
         const struct mst_str topology = topology_of(leader);
         const struct mst_str own = mst_layout_annotation(l, MST_ANN_TOPOLOGY_KEY);
@@ -271,6 +278,38 @@ void mst_followers_lay_out_late(const struct mst_adapters *a, struct mst_foreign
     l->declarer = leader;
     expect(a, f, l, &(struct mst_follower_rule){ .templates = templates },
            (struct mst_expected_pods){ .count = (uint32_t)(count - present) });
+}
+
+/* ---- leaders that start alone ---- */
+
+/* The leaders of a tree keep their own state. The gang's comes after that of its members. */
+static struct mst_followers *state_at(struct mst_foreign_gang *gang, uint32_t i)
+{
+    return i < gang->members.n ? &gang->members.v[i]->followers : &gang->followers;
+}
+
+struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, struct mst_str root)
+{
+    struct mst_foreign_gang *gang = mst_gang_named(a, ns, root);
+    struct mst_leader_view view = { INT64_MAX, INT64_MAX };
+    for (uint32_t i = 0; gang && gang->owner && i <= gang->members.n; i++) {
+        const struct mst_followers *f = state_at(gang, i);
+        if (f->precedes && gang->grant.count)
+            view.alone_from_ns = f->alone_ns ? f->alone_ns + ALONE_PAUSE_NS : 0;
+        if (f->leader && !f->arrived)
+            view.bound_ns = MST_MIN(view.bound_ns, f->bound_ns);
+    }
+    return view;
+}
+
+void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                              int64_t now_ns)
+{
+    struct mst_foreign_gang *gang = mst_gang_named(a, ns, root);
+    mst_assert(gang);
+    for (uint32_t i = 0; i <= gang->members.n; i++)
+        state_at(gang, i)->alone_ns = now_ns;
+    mst_gang_touch(a, gang);
 }
 
 /* ---- trees of Jobs ---- */

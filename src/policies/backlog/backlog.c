@@ -1,7 +1,7 @@
 /*
  * backlog.c - the list of waiters, and what is reported when one fails again.
  */
-#include "backlog/backlog_internal.h"
+#include "backlog/growth.h"
 #include "cluster/journal.h"
 #include "effects/effects.h"
 
@@ -210,6 +210,7 @@ void mst_backlog_poll(struct mst_engine *engine)
     if (!engine->backlog->waiters.n)
         return;
     mst_backlog_sync(engine);
+    mst_growth_poll(engine);
     mst_reservations_poll(engine);
     mst_reminders_poll(engine);
     /*

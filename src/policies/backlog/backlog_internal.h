@@ -129,6 +129,11 @@ struct mst_waiter {
     bool current;     /* Its result was up to date after its turn in this round. */
     int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
     int64_t published_ns;
+
+    /* growth.c keeps these for a gang. Each time may be 0. */
+    mst_grows grows;
+    int64_t failed_ns, asks_ns; /* It first failed then, and has been Unschedulable since then. */
+    int64_t arriving_ns;        /* Until then, `awaits_nodes` is set without a request. */
 };
 
 /* A pod that got a node, and the place that its entity had in the queue. */

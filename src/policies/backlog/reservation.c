@@ -157,6 +157,8 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
     if (ordered)
         mst_reservation_expedite(engine, root);
     struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(&engine->cluster, root));
+    if (w)
+        w->arriving_ns = 0;
     if (!w || w->awaits_nodes == ordered)
         return;
     w->awaits_nodes = ordered;
@@ -442,7 +444,7 @@ void mst_reservations_poll(struct mst_engine *engine)
             b->changed = true;
         }
     }
-    for (uint32_t i = 0; b->nodes_changed && engine->provisioner && i < b->waiters.n; i++)
+    for (uint32_t i = 0; b->nodes_changed && i < b->waiters.n; i++)
         if (b->waiters.v[i]->awaits_nodes && b->waiters.v[i]->candidate)
             plan_now(engine, b->waiters.v[i]);
     b->nodes_changed = false;

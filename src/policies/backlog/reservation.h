@@ -11,6 +11,9 @@
 
 #include "cycle/attempt.h"
 
+/* Nodes come within this time or not at all; it is Cluster Autoscaler's default limit. */
+#define MST_NODES_DUE_NS (900 * MST_NS_PER_S)
+
 /* Around an attempt or a preview, outside of any transaction. */
 void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped);
 void mst_reservations_lift(struct mst_engine *engine);

@@ -5,12 +5,13 @@
  * Source: spec/reservations.md 5.
  */
 #include "api/api.h"
-#include "backlog/backlog_internal.h"
+#include "backlog/growth.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "effects/effects.h"
 
 #define ESTIMATE "estimated start "
+#define PARTIAL "waiting for provisioned nodes"
 #define HELD_UNTIL "held until "
 #define NOT_BEFORE "next not before "
 #define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
@@ -67,9 +68,8 @@ void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *
             engine, w, "Waiting",
             mst_arena_printf(
                 &engine->arena,
-                "waiting for provisioned nodes; capacity for %u pod(s) is free; " HELD_UNTIL
-                "%s at most",
-                free_count, time_text(w->limit_ns, &engine->arena).p));
+                PARTIAL "; capacity for %u pod(s) is free; " HELD_UNTIL "%s at most", free_count,
+                time_text(w->arriving_ns ? w->arriving_ns : w->limit_ns, &engine->arena).p));
         return;
     }
     mst_reservation_publish(
@@ -203,6 +203,8 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
     w->expedited = true;
     if (engine->backlog->read_only && !mst_waiter_is_pod(w)) /* no provisioner acts on a snapshot */
         MST_CALL_HOOKS(nodes_ordered, engine, mst_waiter_root(w), &w->awaits_nodes);
+    if (!w->singly && mst_str_has_prefix(cond->message, PARTIAL))
+        mst_growth_restore(engine, w);
     mst_backlog_tidy(engine);
     mst_waiter_list(engine, w);
     mst_reservation_consider(engine, w, true);

@@ -3,6 +3,7 @@
  */
 #include "context/context.h"
 #include "provision/provision.h"
+#include "share/purchases.h"
 
 static bool init(struct mst_engine *engine)
 {
@@ -58,7 +59,7 @@ static void group_decided(struct mst_engine *engine, const struct mst_group_try 
 {
     if (refusal.p || !t->member_count)
         return;
-    if (t->code == MST_SUCCESS)
+    if (t->code == MST_SUCCESS || mst_purchase_defer(engine, t))
         mst_provision_scheduled(engine, t->group);
     else if (!mst_members_lack(t->fw, t->members, t->member_count)) /* new nodes would not help */
         mst_provision_rejected(engine, t);

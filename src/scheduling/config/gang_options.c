@@ -11,6 +11,8 @@
 
 enum { MOVES_MAX = 10000 };
 
+static const char *const GROWS[] = { "Detect", "Always", "Never" };
+
 bool mst_release_delay_parse(struct mst_str text, int64_t *ret_ns)
 {
     struct mst_err err;
@@ -52,6 +54,19 @@ static void read_consolidation(const struct mst_args_reader *r, const struct mst
                             "must be from 1 to 10000; consolidateAfter: Never turns moves off");
 }
 
+static mst_grows read_grows(const struct mst_args_reader *r, const struct mst_value *args)
+{
+    const struct mst_reading rd = mst_args_reading(r);
+    struct mst_str word;
+    if (!mst_cfg_str(&rd, args, r->path, "clusterGrows", &word))
+        return MST_GROWS_DETECT;
+    for (size_t i = 0; i < MST_COUNT(GROWS); i++)
+        if (mst_str_is(word, GROWS[i]))
+            return (mst_grows)i;
+    invalid(r, args, "clusterGrows", "must be Detect, Always or Never");
+    return MST_GROWS_DETECT;
+}
+
 struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                               const struct mst_value *args)
 {
@@ -86,6 +101,7 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
         invalid(r, args, "holdForRestart",
                 "must be a duration up to 15m, such as 2m; 0s turns holds off");
     read_consolidation(r, args, &out);
+    out.grows = read_grows(r, args);
     return out;
 }
 
@@ -105,6 +121,7 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
     mst_cfg_put_duration(w, "provisioningTimeout", given.provisioning_timeout_ns);
     put_delay(w, "releaseBrokenAfter", given.release_after_ns);
     mst_jw_put_bool(w, "partialSuccess", given.partial_success);
+    mst_jw_put_str(w, "clusterGrows", mst_str_of(GROWS[given.grows]));
     put_delay(w, "consolidateAfter", given.consolidate_after_ns);
     mst_cfg_put_duration(w, "moveMinRuntime", given.move_min_runtime_ns);
     mst_jw_put_int(w, "maxMovesPerHour", given.moves_per_hour);

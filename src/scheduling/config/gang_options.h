@@ -10,13 +10,16 @@
 
 #define MST_GANG_OPTION_FIELDS                                                                     \
     "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess",        \
-        "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart"
+        "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart", "clusterGrows"
 
 #define MST_RESTART_HOLD_MAX_NS (900 * MST_NS_PER_S)
 
 struct mst_args_reader;
 
+typedef enum { MST_GROWS_DETECT, MST_GROWS_ALWAYS, MST_GROWS_NEVER } mst_grows;
+
 struct mst_gang_options {
+    mst_grows grows;
     struct mst_str provisioning_class; /* borrowed from the configuration; empty: off */
     int64_t release_after_ns;          /* INT64_MAX: never */
     bool partial_success;

@@ -1,0 +1,282 @@
+/*
+ * growth.c - collects the evidence that a cluster grows, and holds new nodes for waiting gangs.
+ *
+ * Invariants: a hold ends at most MST_NODES_DUE_NS + HOLD_NS after the gang became Unschedulable.
+ */
+#include "backlog/growth.h"
+
+#include "api/unmodelled.h"
+#include "base/time_text.h"
+
+/* A node needs minutes to become ready, and the nodes of one purchase come minutes apart. */
+#define HOLD_NS (10 * MST_MINUTE_NS)
+#define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
+
+/* ---- nodes ---- */
+
+static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
+{
+    const mst_sym pool = mst_sym_find(syms, MST_STR("karpenter.sh/nodepool"));
+    bool managed = pool != MST_SYM_NONE && mst_labels_get(node->meta.labels, pool) != MST_SYM_NONE;
+    for (uint32_t i = 0; i < node->taints.n; i++)
+        managed |=
+            mst_word_in(mst_sym_str(syms, node->taints.v[i].key),
+                        "DeletionCandidateOfClusterAutoscaler ToBeDeletedByClusterAutoscaler");
+    return managed;
+}
+
+static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
+                     bool added)
+{
+    struct mst_growth *g = engine->growth;
+    const struct mst_str key = KEY_OF(engine->cluster.nodes.name[row]);
+    /* The mark stays, because Cluster Autoscaler removes its taint once a pending pod fits. */
+    if (is_managed(engine->syms, node))
+        mst_map_set(&g->managed, key, 0);
+    if (!added || !node->meta.created.set)
+        return;
+    const int64_t at_ns =
+        engine->begun ? engine->now_ns : mst_clamped_ns(node->meta.created.unix_s, engine->now_ns);
+    mst_map_set(&g->arrivals, key, (uint64_t)at_ns);
+    g->newest_ns = MST_MAX(g->newest_ns, at_ns);
+}
+
+static void node_removed(struct mst_engine *engine, uint32_t row)
+{
+    mst_map_delete(&engine->growth->managed, KEY_OF(engine->cluster.nodes.name[row]));
+    mst_map_delete(&engine->growth->arrivals, KEY_OF(engine->cluster.nodes.name[row]));
+}
+
+/* ---- prospects ---- */
+
+/* Among members with equally many accelerators, it prefers a placeholder. */
+static uint32_t largest_member(const struct mst_engine *engine, const struct mst_popped *popped)
+{
+    uint32_t best = 0;
+    int64_t most = 0;
+    for (uint32_t i = 0; i < popped->pod_count; i++) {
+        const int64_t cards = mst_queue_pod_cards(engine->queue, popped->pods[i]);
+        if (!i || cards > most || (cards == most && !engine->cluster.pods.v[best].placeholder)) {
+            most = cards;
+            best = popped->pods[i];
+        }
+    }
+    return best;
+}
+
+/* Returns whether the member could use the node if it were empty. */
+static bool suits(const struct mst_cluster *c, const struct mst_need *need, uint32_t row)
+{
+    bool large = need->count && mst_need_allows(need, row);
+    for (uint32_t k = 0; k < need->request_count && large; k++)
+        large = c->nodes.allocatable[need->requests[k].resource][row] >= need->requests[k].amount;
+    return large;
+}
+
+/*
+ * Lone leaders could fill a node group that is at its maximum, and wait for each other for ever.
+ * One whose followers never fit must not stop the scale-ups of other namespaces for good, though.
+ */
+static int64_t behind_until(const struct mst_engine *engine, const struct mst_waiter *w,
+                            const struct mst_need *need)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t until_ns = 0;
+    for (uint32_t i = 0; i < engine->backlog->waiters.n; i++) {
+        const struct mst_waiter *other = engine->backlog->waiters.v[i];
+        const int64_t bound_ns = mst_waiter_leader(engine, other).bound_ns;
+        if (other == w || bound_ns == INT64_MAX)
+            continue;
+        const bool sibling = mst_ref_meta(c, other->entity).ns == mst_ref_meta(c, w->entity).ns;
+        for (uint32_t pod = mst_tree_first_pod(c, other->entity.row); pod != MST_ROW_NONE;
+             pod = mst_tree_next_pod(c, other->entity.row, pod))
+            if (c->pods.v[pod].node != MST_ROW_NONE && suits(c, need, c->pods.v[pod].node))
+                until_ns = sibling ? INT64_MAX : MST_MAX(until_ns, bound_ns + MST_NODES_DUE_NS);
+    }
+    return until_ns;
+}
+
+struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_growth *g = engine->growth;
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_plan_trial trial;
+    struct mst_need need;
+    mst_plan_trial_begin(&trial, engine, w, true);
+    (void)mst_need_init_pod(&need, &trial.placer, largest_member(engine, &trial.popped));
+    need.entity = w->entity;
+    struct mst_prospects out = { .grows = w->grows == MST_GROWS_ALWAYS };
+    bool any = false;
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        uint64_t joined = 0;
+        if (!suits(c, &need, row))
+            continue;
+        (void)mst_map_get(&g->arrivals, KEY_OF(c->nodes.name[row]), &joined);
+        const int64_t at_ns = (int64_t)joined;
+        any = true;
+        out.grows |= at_ns > w->failed_ns || mst_map_has(&g->managed, KEY_OF(c->nodes.name[row]));
+        if (at_ns > MST_MAX(w->asks_ns, out.arrived_ns) && at_ns <= w->asks_ns + MST_NODES_DUE_NS &&
+            mst_need_room(&need, c, row, NULL, 0))
+            out.arrived_ns = at_ns;
+    }
+    /* Its node group may be at zero, and then only the others can tell. */
+    out.grows |= !any && (mst_map_count(&g->managed) || g->newest_ns > w->failed_ns);
+    if (mst_waiter_leader(engine, w).alone_from_ns != INT64_MAX)
+        out.behind_ns = behind_until(engine, w, &need);
+    mst_need_done(&need);
+    mst_plan_trial_end(&trial);
+    return out;
+}
+
+/* ---- gangs ---- */
+
+/* Returns a member that autoscalers act on, or NULL. */
+static const struct mst_pod_row *visible_member(const struct mst_cluster *c, uint32_t root)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->placeholder && !p->assigned && !p->assumed && p->known_profile &&
+            p->nominated == MST_SYM_NONE && mst_str_is(p->scheduled.reason, "Unschedulable"))
+            return p;
+    }
+    return NULL;
+}
+
+bool mst_waiter_asks(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    return w->asks_ns && mst_waiter_find(engine, w->entity) &&
+           !mst_queue_entity(engine->queue, w->entity).gated;
+}
+
+static void note_reason(struct mst_engine *engine, struct mst_waiter *w)
+{
+    const struct mst_pod_row *p = visible_member(&engine->cluster, mst_waiter_root(w));
+    const int64_t since_ns = mst_queue_entity(engine->queue, w->entity).since_ns;
+    const bool inherited = !w->failed_ns && since_ns < engine->backlog->takeover_ns &&
+                           engine->now_ns < engine->backlog->takeover_ns + MST_MINUTE_NS;
+    const int64_t from_ns = inherited ? since_ns : engine->now_ns;
+    if (!w->failed_ns)
+        w->failed_ns = from_ns;
+    w->grows = p ? engine->gang_options[p->profile].grows : MST_GROWS_NEVER;
+    if (w->grows == MST_GROWS_NEVER)
+        w->asks_ns = 0;
+    else if (!w->asks_ns)
+        w->asks_ns = from_ns;
+    if (inherited && w->asks_ns && engine->growth->newest_ns > w->asks_ns)
+        engine->growth->holds_ns = engine->now_ns;
+}
+
+static void watch_leaders(struct mst_engine *engine)
+{
+    struct mst_growth *g = engine->growth;
+    if (g->has_leaders)
+        g->leaders_ns = MST_MIN(g->leaders_ns, engine->now_ns + MST_LEADER_PAUSE_NS);
+}
+
+static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
+{
+    if (!mst_ref_is_group(entity))
+        return;
+    struct mst_waiter *w = mst_waiter_find(engine, entity);
+    if (w && !w->singly) {
+        note_reason(engine, w);
+        engine->growth->has_leaders |= mst_waiter_leader(engine, w).alone_from_ns != INT64_MAX;
+    }
+    watch_leaders(engine);
+}
+
+void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w)
+{
+    note_reason(engine, w);
+    if (!w->asks_ns || w->awaits_nodes)
+        return;
+    w->awaits_nodes = true;
+    w->arriving_ns = MST_MIN(w->limit_ns, mst_backlog_now(engine) + HOLD_NS);
+    engine->growth->holds_ns = engine->now_ns;
+}
+
+static void review_holds(struct mst_engine *engine)
+{
+    struct mst_growth *g = engine->growth;
+    const struct mst_backlog *b = engine->backlog;
+    struct mst_failed_plans seen = { 0 };
+    g->holds_ns = INT64_MAX;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        struct mst_waiter *w = b->waiters.v[i];
+        const mst_sym ns = mst_ref_meta(&engine->cluster, w->entity).ns;
+        int64_t until_ns = w->arriving_ns;
+        if (mst_waiter_asks(engine, w) && w->args->enabled && (until_ns || !w->awaits_nodes) &&
+            g->newest_ns > w->asks_ns && mst_failed_plans_admit(&seen, ns) &&
+            engine->now_ns < MST_MIN(g->newest_ns, w->asks_ns + MST_NODES_DUE_NS) + HOLD_NS) {
+            const struct mst_prospects p = mst_prospects_of(engine, w);
+            seen.ns[seen.n++] = ns;
+            if (p.behind_ns > engine->now_ns)
+                until_ns = 0;
+            else if (p.arrived_ns)
+                until_ns = MST_MAX(until_ns, p.arrived_ns + HOLD_NS);
+        }
+        const bool holds = until_ns > engine->now_ns;
+        if (holds != (w->arriving_ns != 0))
+            mst_reservation_await_nodes(engine, mst_waiter_root(w), holds);
+        if (!holds)
+            continue;
+        mst_assert(until_ns <= engine->now_ns + HOLD_NS);
+        w->arriving_ns = until_ns;
+        g->holds_ns = MST_MIN(g->holds_ns, until_ns);
+    }
+}
+
+void mst_growth_poll(struct mst_engine *engine)
+{
+    struct mst_growth *g = engine->growth;
+    const struct mst_backlog *b = engine->backlog;
+    if (!g || b->read_only)
+        return;
+    if (b->nodes_changed)
+        g->holds_ns = engine->now_ns;
+    if (engine->asks.open)
+        return;
+    if (g->holds_ns <= engine->now_ns)
+        review_holds(engine);
+    if (g->leaders_ns <= engine->now_ns)
+        g->leaders_ns = mst_leaders_review(engine);
+    else if (g->version != b->version)
+        watch_leaders(engine);
+    g->version = b->version;
+}
+
+/* ---- the policy ---- */
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.reserve_capacity)
+        return false;
+    engine->growth = mst_calloc(1, sizeof(*engine->growth));
+    engine->growth->holds_ns = engine->growth->leaders_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_map_done(&engine->growth->arrivals);
+    mst_map_done(&engine->growth->managed);
+    mst_free(engine->growth);
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    const int64_t due_ns = MST_MIN(engine->growth->holds_ns, engine->growth->leaders_ns);
+    return mst_backlog_has_waiters(engine) && !engine->backlog->read_only && !engine->asks.open
+               ? MST_MAX(due_ns, now_ns)
+               : INT64_MAX;
+}
+
+const struct mst_policy mst_growth_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .node_set = node_set,
+    .node_removed = node_removed,
+    .attempt_ended = attempt_ended,
+};

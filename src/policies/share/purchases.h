@@ -1,0 +1,18 @@
+/*
+ * purchases.h - gangs that wait for nodes count against the limits of their queues.
+ *
+ * A gang beyond a limit is deferred: autoscalers do not see it, but it is attempted, preempts and
+ * reserves as before. So a gang that can never start keeps no job off the present nodes.
+ */
+#ifndef MST_PURCHASES_H
+#define MST_PURCHASES_H
+
+#include "cycle/attempt.h"
+
+/* The condition of a deferred gang's members has these words. */
+#define MST_NO_MORE_NODES "asks for no more nodes"
+
+/* Decides whether the gang of this attempt must not ask for nodes. It is idempotent. */
+bool mst_purchase_defer(struct mst_engine *engine, const struct mst_group_try *t);
+
+#endif
