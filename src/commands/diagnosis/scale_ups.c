@@ -1,5 +1,5 @@
 /*
- * scale_ups.c - an autoscaler's reason for adding no node for a stored pod.
+ * scale_ups.c - why an autoscaler adds no node for a stored pod.
  */
 #include "api/conditions.h"
 #include "diagnosis/diagnosis_internal.h"

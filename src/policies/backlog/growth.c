@@ -12,6 +12,13 @@
 #define HOLD_NS (10 * MST_MINUTE_NS)
 #define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
 
+static void watch_leaders(struct mst_engine *engine)
+{
+    struct mst_growth *g = engine->growth;
+    if (g->has_leaders)
+        g->leaders_ns = MST_MIN(g->leaders_ns, engine->now_ns + MST_LEADER_PAUSE_NS);
+}
+
 /* ---- nodes ---- */
 
 static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
@@ -30,6 +37,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
 {
     struct mst_growth *g = engine->growth;
     const struct mst_str key = KEY_OF(engine->cluster.nodes.name[row]);
+    watch_leaders(engine);
     /* The mark stays, because Cluster Autoscaler removes its taint once a pending pod fits. */
     if (is_managed(engine->syms, node))
         mst_map_set(&g->managed, key, 0);
@@ -167,11 +175,17 @@ static void note_reason(struct mst_engine *engine, struct mst_waiter *w)
         engine->growth->holds_ns = engine->now_ns;
 }
 
-static void watch_leaders(struct mst_engine *engine)
+static void row_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
+                    bool added)
 {
-    struct mst_growth *g = engine->growth;
-    if (g->has_leaders)
-        g->leaders_ns = MST_MIN(g->leaders_ns, engine->now_ns + MST_LEADER_PAUSE_NS);
+    (void)row, (void)object, (void)added;
+    watch_leaders(engine);
+}
+
+static void row_removed(struct mst_engine *engine, uint32_t row)
+{
+    (void)row;
+    watch_leaders(engine);
 }
 
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
@@ -241,9 +255,6 @@ void mst_growth_poll(struct mst_engine *engine)
         review_holds(engine);
     if (g->leaders_ns <= engine->now_ns)
         g->leaders_ns = mst_leaders_review(engine);
-    else if (g->version != b->version)
-        watch_leaders(engine);
-    g->version = b->version;
 }
 
 /* ---- the policy ---- */
@@ -276,6 +287,10 @@ const struct mst_policy mst_growth_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
+    .pod_set = row_set,
+    .pod_removed = row_removed,
+    .group_set = row_set,
+    .group_removed = row_removed,
     .node_set = node_set,
     .node_removed = node_removed,
     .attempt_ended = attempt_ended,

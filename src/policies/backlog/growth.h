@@ -13,7 +13,6 @@ struct mst_growth {
     struct mst_map managed;       /* These nodes have had an autoscaler's label or taint. */
     int64_t newest_ns;            /* No node has joined later. */
     int64_t holds_ns, leaders_ns; /* The next reviews are due then. */
-    uint64_t version;             /* The backlog had it at the last poll. */
     bool has_leaders;             /* Some leader may be waiting for room for its followers. */
 };
 

@@ -19,7 +19,6 @@ struct mst_purchases {
     MST_VEC(struct buyer) buyers;          /* They are indexed by slot. */
     struct mst_group_log asking, deferred; /* Both may have slots that no longer belong there. */
     struct mst_str text;                   /* It says why the attempt at hand is deferred. */
-    uint64_t generation;
     int64_t review_ns;
 };
 
@@ -152,6 +151,25 @@ static void review_soon(struct mst_engine *engine)
         p->review_ns = MST_MIN(p->review_ns, engine->now_ns + MST_NS_PER_S);
 }
 
+static void row_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
+                    bool added)
+{
+    (void)row, (void)object, (void)added;
+    review_soon(engine);
+}
+
+static void row_removed(struct mst_engine *engine, uint32_t row)
+{
+    (void)row;
+    review_soon(engine);
+}
+
+static void other_object(struct mst_engine *engine, const struct mst_object *object, bool exists)
+{
+    (void)object, (void)exists;
+    review_soon(engine);
+}
+
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_purchases *p = engine->purchases;
@@ -174,14 +192,9 @@ static void poll(struct mst_engine *engine)
 {
     struct mst_purchases *p = engine->purchases;
     struct mst_share *s = engine->share;
-    if (!p->deferred.rows.n)
-        return;
-    const uint64_t generation = mst_ledger_of(engine)->generation;
-    if (generation + s->tree_generation != p->generation)
-        review_soon(engine);
-    p->generation = generation + s->tree_generation;
     if (engine->now_ns < p->review_ns)
         return;
+    (void)mst_ledger_of(engine);
     /* A gang whose wait has changed must not keep a reason that nothing reviews. */
     for (uint32_t i = 0; i < p->deferred.rows.n; i++) {
         const uint32_t slot = p->deferred.rows.v[i];
@@ -225,6 +238,11 @@ const struct mst_policy mst_purchases_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
+    .pod_set = row_set,
+    .pod_removed = row_removed,
+    .group_set = row_set,
+    .group_removed = row_removed,
+    .other_object = other_object,
     .group_decided = group_decided,
     .pod_failing = pod_failing,
     .attempt_ended = attempt_ended,
