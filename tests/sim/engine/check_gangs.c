@@ -145,7 +145,13 @@ static bool leader_may_run(struct sim *s, int group, struct sim_members m, struc
     if (!g->live || !sim_has_leader(w, group) || exist >= g->min)
         return false;
     s->counts[SIM_COUNT_LEADER] += starts;
-    if (starts && !g->placed && !w->leaders_alone && room_for_executors(s, g) < g->min - done)
+    const bool alone =
+        starts && !g->placed && !w->leaders_alone && room_for_executors(s, g) < g->min - done;
+    bool grew = w->always_grows;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        grew |= w->grows && p->live && p->group == group && p->created_s <= w->newest_node_s;
+    s->counts[SIM_COUNT_LONE_LEADER] += alone;
+    if (alone && !grew)
         sim_fail(s, "g%d starts without room for its %d followers", group, g->min - exist);
     return sim_total(sim_plus(m.live, m.preparing)) + done >= exist;
 }

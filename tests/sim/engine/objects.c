@@ -127,6 +127,7 @@ struct mst_object *sim_node_object(struct sim_world *w, int i)
     struct mst_node *node = &o->u.node;
     node->meta.name = sim_name(&w->event, 'n', i);
     node->meta.uid = node->meta.name;
+    node->meta.created = (struct mst_time){ .unix_s = n->created_s, .set = w->grows };
     node->meta.labels.v = MST_NEW_N(&w->event, struct mst_label, 2);
     node->meta.labels.v[0] =
         (struct mst_label){ sim_sym(w, "zone"),

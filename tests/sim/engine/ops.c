@@ -15,6 +15,7 @@ void sim_add_node(struct sim *s, int i)
                                      .zone = sim_draw(w, SIM_ZONES),
                                      .unschedulable = sim_chance(w, 10),
                                      .tainted = sim_chance(w, 20) };
+    w->newest_node_s = w->nodes[i].created_s = s->now / SIM_SECOND;
     sim_changed(s, i, SIM_NONE);
     sim_send_node(s, i);
 }

@@ -27,6 +27,7 @@ struct sim_node {
     bool live, unschedulable, tainted;
     int64_t cpu, memory, pods; /* milli, bytes */
     int zone;
+    int64_t created_s;
 };
 
 struct sim_cond {
@@ -279,6 +280,8 @@ struct sim_world {
     int reserve_after_s;
     int timers_s; /* how long a feature's own timers can delay a binding or an eviction */
     enum sim_placeholders placeholders;
+    bool grows, always_grows;
+    int64_t newest_node_s;
     bool leaders_alone;         /* placeholders: Never is set, and not just the default */
     int quota_hard, quota_used; /* pods */
     int64_t quota_ns;           /* when it last became tighter */

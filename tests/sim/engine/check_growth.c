@@ -1,0 +1,44 @@
+/*
+ * check_growth.c - holds of new nodes are bounded, and a gang is hidden only behind another.
+ */
+#include "backlog/reservation.h"
+#include "members.h"
+#include "share/purchases.h"
+
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    const struct sim_world *w = &s->world;
+    s->counts[SIM_COUNT_DEFERRED] += e->kind == MST_EFFECT_POD_STATUS &&
+                                     mst_str_contains(e->condition.message, MST_NO_MORE_NODES);
+    if (e->kind != MST_EFFECT_GROUP_STATUS || !e->condition_set || w->orders.n ||
+        !mst_str_has_prefix(e->condition.message, "waiting for provisioned nodes"))
+        return;
+    s->counts[SIM_COUNT_NEW_NODES_HELD]++;
+    if (!w->grows || mst_message_time(e->condition.message, "held until ", INT64_MAX) >
+                         (w->newest_node_s + 601) * SIM_SECOND)
+        sim_fail(s, "%.*s holds nodes that are not new", MST_ARG(e->name));
+}
+
+static bool is_deferred(const struct sim_pod *p)
+{
+    return sim_waits(p) && p->cond.set && mst_str_contains(p->cond.c.message, MST_NO_MORE_NODES);
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    const struct sim_world *w = &s->world;
+    for (int i = 0; i < SIM_PODS && stage == SIM_LATE; i++) {
+        if (!is_deferred(&w->pods[i]))
+            continue;
+        bool behind = false;
+        for (int k = 0; k < SIM_PODS; k++) {
+            const struct sim_pod *o = &w->pods[k];
+            behind |= o->live && o->group != SIM_NONE && !sim_together(w, i, k) &&
+                      !is_deferred(o) && (sim_waits(o) || sim_placeholders_max(s, o->group));
+        }
+        if (!behind)
+            sim_fail(s, "p%d is hidden from autoscalers, although no other gang waits", i);
+    }
+}
+
+const struct sim_check sim_check_growth = { .effect = effect, .rest = rest };
