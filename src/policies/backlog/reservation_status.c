@@ -5,12 +5,13 @@
  * Source: spec/reservations.md 5.
  */
 #include "api/api.h"
-#include "backlog/backlog_internal.h"
+#include "backlog/growth.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "effects/effects.h"
 
 #define ESTIMATE "estimated start "
+#define PARTIAL "waiting for provisioned nodes"
 #define HELD_UNTIL "held until "
 #define NOT_BEFORE "next not before "
 #define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
@@ -37,7 +38,10 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
     /* Only an estimate is kept up to date; counts in other messages are not worth a write. */
     if (same && (!holds || mst_str_eq(old->message, message)))
         return;
-    if (same && engine->now_ns - w->published_ns < interval_ns) {
+    /* A new leader learns of a hold of new nodes only from the message. */
+    const bool switches =
+        mst_str_has_prefix(message, PARTIAL) && !mst_str_has_prefix(old->message, PARTIAL);
+    if (same && !switches && engine->now_ns - w->published_ns < interval_ns) {
         w->valid_ns = MST_MIN(w->valid_ns, w->published_ns + interval_ns);
         return;
     }
@@ -67,9 +71,8 @@ void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *
             engine, w, "Waiting",
             mst_arena_printf(
                 &engine->arena,
-                "waiting for provisioned nodes; capacity for %u pod(s) is free; " HELD_UNTIL
-                "%s at most",
-                free_count, time_text(w->limit_ns, &engine->arena).p));
+                PARTIAL "; capacity for %u pod(s) is free; " HELD_UNTIL "%s at most", free_count,
+                time_text(w->arriving_ns ? w->arriving_ns : w->limit_ns, &engine->arena).p));
         return;
     }
     mst_reservation_publish(
@@ -203,6 +206,8 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
     w->expedited = true;
     if (engine->backlog->read_only && !mst_waiter_is_pod(w)) /* no provisioner acts on a snapshot */
         MST_CALL_HOOKS(nodes_ordered, engine, mst_waiter_root(w), &w->awaits_nodes);
+    if (!w->singly && mst_str_has_prefix(cond->message, PARTIAL))
+        mst_growth_restore(engine, w);
     mst_backlog_tidy(engine);
     mst_waiter_list(engine, w);
     mst_reservation_consider(engine, w, true);
