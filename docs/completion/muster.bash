@@ -667,7 +667,7 @@ _muster() {
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --output -o --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --help" ;;
-    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups queues --help" ;;
+    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups namespaces queues --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --help" ;;
     preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;

@@ -33,6 +33,25 @@ named() {
     run 0 "\"job\": \"$1\"" top groups -o json
 }
 
+# ---- top ----
+
+{
+    object batch/v1 Job "name: w, uid: u-w, $gang" "spec: {parallelism: 2, $template}"
+    object scheduling.k8s.io/v1beta1 PodGroup "name: w-pgt-0, $(owned batch/v1 Job w)" 'spec: {schedulingPolicy: {basic: {}}}'
+    for i in 0 1; do
+        object v1 Pod "name: w-$i, $(owned batch/v1 Job w)" "spec: {schedulingGroup: {podGroupName: w-pgt-0}, $container}"
+    done
+    object v1 Node 'name: big' 'status: {allocatable: {cpu: "4", pods: "10"}}'
+    for ns in default other; do object v1 Pod "name: lone, namespace: $ns" "spec: {nodeName: big, $container}"; done
+} >in.yaml
+expect 0 job/w top groups -f in.yaml
+lines '^default' 1
+expect 0 NAMESPACE top namespaces -f in.yaml
+has '^default +1 +1/3 +10% +1/3 +25%'
+has '^other +1 +1/1 +10% +1/1 +25%'
+expect 0 '"namespaces"' top namespaces -f in.yaml -n other -o json
+lines '"name"' 1
+
 # ---- simulated workloads ----
 
 object batch/v1 Job 'name: w' "spec: {parallelism: 3, $native, $template}" >in.yaml

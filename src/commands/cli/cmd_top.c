@@ -93,13 +93,15 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     top.levels = shows(args, "nodes") ? mst_run_levels(run) : NULL;
     if (shows(args, "groups"))
         mst_top_groups(&top, cluster, &scope);
+    else if (shows(args, "namespaces"))
+        mst_top_namespaces(&top, cluster, &scope);
     else
         mst_top_nodes(&top, cluster);
     const mst_holdings held = mst_holdings_of(run->engine, &top.arena);
     top.held.v = held.v;
     for (uint32_t i = 0; i < held.n; i++)
-        if (!top.groups ||
-            (mst_ref_is_group(held.v[i].holder) && mst_scope_has(&scope, held.v[i].ns)))
+        if (!top.groups || ((top.namespaces || mst_ref_is_group(held.v[i].holder)) &&
+                            mst_scope_has(&scope, held.v[i].ns)))
             top.held.v[top.held.n++] = held.v[i];
     const int code = mst_top_sort(&top, mst_args_text(args, "sort-by", "name"))
                          ? print(&top, args)
@@ -115,14 +117,14 @@ static int run(const struct mst_args *args)
     struct mst_err err;
     const struct mst_setup_words words = { .level = -1,
                                            .config = mst_args_text(args, "config", NULL) };
-    const bool groups = shows(args, "groups"), queues = shows(args, "queues");
+    const bool queues = shows(args, "queues");
     const bool scoped = mst_args_has(args, "namespace") || mst_args_has(args, "all-namespaces");
     if (queues && (scoped || mst_args_has(args, "by") || mst_args_has(args, "sort-by")))
         return mst_usage_error(args->command,
                                "queues are shown as one tree, without -n, -A, --by or --sort-by");
     if (!queues && strcmp(mst_args_text(args, "output", ""), "wide") == 0)
         return mst_usage_error(args->command, "flag --output: wide is only for top queues");
-    if (!groups && scoped)
+    if (shows(args, "nodes") && scoped)
         return mst_usage_error(args->command, "nodes have no namespace; did you mean top groups?");
     const char *key = mst_args_text(args, "by", NULL);
     if (key && !mst_name_ok(MST_NAME_LABEL_KEY, mst_str_of(key)))
@@ -176,8 +178,8 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_top = {
     .name = "top",
-    .summary = "show resource requests by node, PodGroup or team queue",
-    .usage = "[nodes|groups|queues] [flags]",
+    .summary = "show resource requests by node, PodGroup, namespace or team queue",
+    .usage = "[nodes|groups|namespaces|queues] [flags]",
     .about =
         "Shows resource requests, which the scheduler counts, rather than actual usage.\n"
         "\n"
@@ -188,21 +190,23 @@ const struct mst_command mst_command_top = {
         "                   levels of compact placement: racks, zones and GPU models\n"
         "  groups           requests of bound members/of all members, and the bound members'\n"
         "                   share of the cluster\n"
+        "  namespaces       the same for all pods of each namespace, in a group or not\n"
         "  queues           each team queue's usage, guarantee, present share and limit, what\n"
         "                   it borrows, and its running and pending jobs\n"
         "\n"
-        "After nodes and groups come placeholders, nominations and reservations, each with\n"
+        "Except for queues, placeholders, nominations and reservations follow, each with\n"
         "its holder.\n"
         "\n"
         "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,
-    .words = "nodes|groups|queues",
+    .words = "nodes|groups|namespaces|queues",
     .examples = "  muster top\n"
                 "  muster top nodes --sort-by nvidia.com/gpu\n"
                 "  muster top --by topology.kubernetes.io/zone\n"
                 "  muster top groups -A --sort-by cpu\n"
+                "  muster top namespaces -A\n"
                 "  muster top queues\n"
                 "  muster top queues --queues new-queues.yaml\n"
                 "  muster top -f snapshot.yaml -o json\n",

@@ -222,16 +222,12 @@ static uint32_t count_distinct(mst_sym *nodes, uint32_t n)
     return distinct;
 }
 
-static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
-                      const struct mst_group_row *group)
+static void sum_pods(const struct mst_top *top, const struct mst_cluster *cluster,
+                     const uint32_t *pods, uint32_t count, struct mst_top_row *row)
 {
-    struct mst_top_row *row = add_row(top);
     MST_VEC(mst_sym) nodes = { 0 };
-    row->ns = mst_sym_str(cluster->syms, group->ns);
-    row->name = group->name;
-    row->shown = mst_group_cell(top->scenario, false, row->ns, row->name, &top->arena);
-    row->job = mst_job_of(top->scenario, MST_KIND_POD_GROUP, row->ns, row->name);
-    for (uint32_t p = group->first_pod; p != MST_ROW_NONE; p = cluster->pods.v[p].group_next) {
+    for (uint32_t i = 0; i < count; i++) {
+        const uint32_t p = pods[i];
         const struct mst_pod_row *pod = &cluster->pods.v[p];
         for (uint32_t c = 0; c < top->resources.n; c++) {
             const int64_t amount = mst_top_request(top, cluster, top->resources.v[c], p);
@@ -255,6 +251,26 @@ static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
     mst_vec_done(&nodes);
 }
 
+static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
+                      const struct mst_group_row *group)
+{
+    const struct mst_str ns = mst_sym_str(cluster->syms, group->ns);
+    const struct mst_str job = mst_job_of(top->scenario, MST_KIND_POD_GROUP, ns, group->name);
+    /* Every Job may get a basic PodGroup, which stays empty if its pods form another gang. */
+    if (job.n && group->policy != MST_POLICY_GANG && group->first_pod == MST_ROW_NONE)
+        return;
+    struct mst_top_row *row = add_row(top);
+    MST_VEC(uint32_t) pods = { 0 };
+    row->ns = ns;
+    row->name = group->name;
+    row->shown = mst_group_cell(top->scenario, false, ns, row->name, &top->arena);
+    row->job = job;
+    for (uint32_t p = group->first_pod; p != MST_ROW_NONE; p = cluster->pods.v[p].group_next)
+        mst_vec_push(&pods, p);
+    sum_pods(top, cluster, pods.v, pods.n, row);
+    mst_vec_done(&pods);
+}
+
 void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
                     const struct mst_ns_scope *scope)
 {
@@ -265,6 +281,36 @@ void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
         if (group->live && !group->composite &&
             mst_scope_has(scope, mst_sym_str(cluster->syms, group->ns)))
             add_group(top, cluster, group);
+    }
+    sort_by_name(top);
+}
+
+/* ---- namespaces ---- */
+
+static int by_namespace(const void *a, const void *b, void *ctx)
+{
+    const struct mst_pod_row *pods = ctx;
+    return by_symbol(&pods[*(const uint32_t *)a].ns, &pods[*(const uint32_t *)b].ns, NULL);
+}
+
+void mst_top_namespaces(struct mst_top *top, const struct mst_cluster *cluster,
+                        const struct mst_ns_scope *scope)
+{
+    struct mst_pod_row *all = cluster->pods.v;
+    uint32_t *pods = MST_NEW_N(&top->arena, uint32_t, cluster->pods.n), n = 0;
+    top->groups = top->namespaces = true;
+    mst_top_columns(top, cluster);
+    for (uint32_t p = 0; p < cluster->pods.n; p++)
+        if (all[p].live && !all[p].placeholder &&
+            mst_scope_has(scope, mst_sym_str(cluster->syms, all[p].ns)))
+            pods[n++] = p;
+    mst_sort(pods, n, sizeof(*pods), by_namespace, all);
+    for (uint32_t first = 0, end = 0; first < n; first = end) {
+        while (end < n && all[pods[end]].ns == all[pods[first]].ns)
+            end++;
+        struct mst_top_row *row = add_row(top);
+        row->ns = row->name = mst_sym_str(cluster->syms, all[pods[first]].ns);
+        sum_pods(top, cluster, pods + first, end - first, row);
     }
     sort_by_name(top);
 }

@@ -44,6 +44,7 @@ struct mst_top_block {
 
 struct mst_top {
     bool groups;
+    bool namespaces;    /* With `groups`, each row has all pods of a namespace. */
     struct mst_str key; /* input, may be absent: the node label that defines domains */
     const struct mst_scenario *scenario; /* input, for groups: names their jobs */
     mst_holdings held;                   /* input */
@@ -70,6 +71,8 @@ int64_t mst_top_request(const struct mst_top *top, const struct mst_cluster *clu
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster);
 void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
                     const struct mst_ns_scope *scope);
+void mst_top_namespaces(struct mst_top *top, const struct mst_cluster *cluster,
+                        const struct mst_ns_scope *scope);
 /*
  * By name, or by a column's name: what is fuller first. False when there is no such column.
  */

@@ -45,7 +45,8 @@ static void add_row(struct mst_top *top, const struct mst_top_row *row, struct m
 {
     if (top->groups) {
         mst_table_add(table, MST_STYLE_PLAIN, row->ns);
-        mst_table_add(table, MST_STYLE_PLAIN, row->shown);
+        if (!top->namespaces)
+            mst_table_add(table, MST_STYLE_PLAIN, row->shown);
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", row->nodes);
     } else {
         mst_table_addf(table, row->cordoned ? MST_STYLE_DIM : MST_STYLE_PLAIN, "%.*s%s",
@@ -126,12 +127,15 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
 {
     MST_VEC(struct mst_column) columns = { 0 };
     if (!top->rows.n) {
-        mst_buf_text(out, top->groups ? "no PodGroups\n" : "no nodes\n");
+        mst_buf_text(out, top->namespaces ? "no pods\n"
+                          : top->groups   ? "no PodGroups\n"
+                                          : "no nodes\n");
         return;
     }
     if (top->groups) {
         mst_vec_push(&columns, (struct mst_column){ "NAMESPACE", false, 0 });
-        mst_vec_push(&columns, (struct mst_column){ "NAME", false, 0 });
+        if (!top->namespaces)
+            mst_vec_push(&columns, (struct mst_column){ "NAME", false, 0 });
         mst_vec_push(&columns, (struct mst_column){ "NODES", true, 0 });
     } else {
         mst_vec_push(&columns, (struct mst_column){ top->key.n ? "DOMAIN" : "NODE", false, 0 });
@@ -185,7 +189,7 @@ static void row_json(const struct mst_top *top, const struct mst_top_row *row,
                      struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
-    if (top->groups)
+    if (top->groups && !top->namespaces)
         mst_jw_put_str(w, "namespace", row->ns);
     mst_jw_put_str(w, "name", row->name);
     if (row->job.n)
@@ -243,7 +247,10 @@ void mst_top_json(struct mst_top *top, struct mst_buf *out)
     mst_jw_object_begin(&w);
     if (top->key.n)
         mst_jw_put_str(&w, "key", top->key);
-    mst_jw_key(&w, top->groups ? "groups" : top->key.n ? "domains" : "nodes");
+    mst_jw_key(&w, top->namespaces ? "namespaces"
+                   : top->groups   ? "groups"
+                   : top->key.n    ? "domains"
+                                   : "nodes");
     mst_jw_array_begin(&w);
     for (uint32_t i = 0; i < top->rows.n; i++)
         row_json(top, &top->rows.v[i], &w);
