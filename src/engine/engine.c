@@ -51,6 +51,7 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
     engine->marks = options->marks;
     engine->observer = options->observer;
     engine->random_ties = options->random_ties;
+    engine->live = options->live;
     mst_rng_init(&engine->rng, options->seed);
     mst_cluster_init(&engine->cluster, engine->syms);
     engine->cluster.nodes.replays_before_4 = engine->config->behaviour.replays_before_4;
@@ -197,7 +198,9 @@ static bool attempt(struct mst_engine *engine)
     if (engine->asks.open)
         return false;
     mst_work_postpone_paused(engine);
-    if (!mst_queue_pop(engine->queue, engine->now_ns, &popped))
+    bool allowed = true;
+    MST_CALL_HOOKS(may_pop, engine, &allowed);
+    if (!allowed || !mst_queue_pop(engine->queue, engine->now_ns, &popped))
         return false;
     engine->cycle++;
     engine->post_filtered.writes.n = 0;

@@ -89,8 +89,10 @@ static void pod_added(struct mst_engine *engine, const struct mst_object *object
     const struct mst_pod *pod = &object->u.pod;
     uint32_t profile = profile_of(engine, pod);
     bool assigned = pod->spec.node_name != MST_SYM_NONE;
-    if (!assigned && profile == UINT32_MAX)
+    if (!assigned && profile == UINT32_MAX) {
+        MST_CALL_HOOKS(foreign_pod, engine, pod);
         return;
+    }
     uint32_t row = mst_cluster_pod_add(&engine->cluster, pod, profile);
     if (engine->adapters)
         mst_adapt_pod(engine, row, object, true);

@@ -103,4 +103,25 @@ expect 0 'was refused by the kubelet of node a1: TopologyAffinityError' doctor -
 check 'each owner, node and reason has one finding' [ "$(grep -c 'was refused' out)" -eq 2 ]
 expect 0 'device plugins' doctor -f in.yaml pod/three
 absent TopologyAffinityError
+
+# raced SCHEDULER NODE TIME - a pod was refused at 10:00:00, and another started at TIME
+raced() {
+    gpu_nodes a1 a2
+    gpu_pod lost 4 '' 'nodeName: a1, schedulerName: muster' \
+        'phase: Failed, reason: UnexpectedAdmissionError, startTime: "2026-01-01T10:00:00Z"'
+    gpu_pod won 8 '' "nodeName: $2, schedulerName: $1" "phase: Running, startTime: '2026-01-01T$3Z'"
+}
+raced default-scheduler a1 09:59:59 >in.yaml
+expect 0 'a second scheduler, default-scheduler, put pod default/won there' doctor -f in.yaml -o json
+absent 'device plugins'
+for row in 'muster a1 09:59:59' 'default-scheduler a2 09:59:59' 'default-scheduler a1 09:00:00'; do
+    # shellcheck disable=SC2086
+    raced $row >in.yaml
+    expect 0 'device plugins' doctor -f in.yaml -o json
+    absent 'second scheduler'
+done
+for wait in 31s -1s soon; do
+    args "waitForOtherSchedulers: $wait"
+    expect 2 'must be a duration up to 30s' config check config.yaml
+done
 finish

@@ -4,6 +4,7 @@
  * Each seed runs in profile muster, and one in six also in profile upstream. Some run again with
  * other symbol numbers and with explanations in between; the effects must be the same bytes.
  * Each also checks for starvation (engine/stream.c), or a crash loop (engine/crashes.c).
+ * One in four shares a node with another scheduler (engine/races.c).
  *
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
@@ -43,7 +44,7 @@ static bool one_in(uint64_t seed, uint64_t salt, uint64_t n)
     return mst_rng_below(&rng, n) == 0;
 }
 
-enum world { MUSTER, UPSTREAM, STREAM, CRASHES };
+enum world { MUSTER, UPSTREAM, STREAM, CRASHES, RACES };
 
 static void run_seed(uint64_t seed, enum world world, struct tally *tally)
 {
@@ -53,6 +54,7 @@ static void run_seed(uint64_t seed, enum world world, struct tally *tally)
     o.upstream = world == UPSTREAM;
     o.stream = world == STREAM;
     o.crashes = world == CRASHES;
+    o.races = world == RACES;
     sim_run(&plain, &o);
     const struct sim *last = &plain;
     if (!plain.failed && one_in(seed, 1, 8)) {
@@ -80,6 +82,8 @@ static void run_share(uint64_t job, struct tally *tally)
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
         run_seed(seed, MUSTER, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
+        if (one_in(seed, 4, 4))
+            run_seed(seed, RACES, tally);
         if (one_in(seed, 2, 6) && !common.with)
             run_seed(seed, UPSTREAM, tally);
     }
@@ -173,6 +177,7 @@ static void test_past_failures(struct mst_test *t)
         17272, /* a pod sat out its backoff after the first node had come */
     };
     struct tally tally = { 0 };
+    t_ok(t, take_option("--without", "rivals"));
     t_ok(t, take_option("--with", "queues"));
     run_seed(576, MUSTER, &tally);  /* The claim for an extended resource doubled a pod's delay. */
     run_seed(2993, MUSTER, &tally); /* Spare members of a tree used up the limit. */
@@ -180,6 +185,7 @@ static void test_past_failures(struct mst_test *t)
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "small_first"));
     run_seed(1356, MUSTER, &tally); /* A nominee counted as the lowest priority of its queue. */
     common.without = 0;
+    t_ok(t, take_option("--without", "rivals"));
     t_ok(t, take_option("--without", "small_first"));
     t_ok(t, take_option("--with", "no_holds") && take_option("--with", "racks"));
     run_seed(51552, MUSTER, &tally); /* A failed deallocation of a claim was not repeated. */

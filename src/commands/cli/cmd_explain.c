@@ -50,7 +50,7 @@ static int load(struct explaining *x)
         !mst_explain_target_read(x->args, MST_STR_NONE, &x->target))
         return MST_EXIT_BAD_INPUT;
     x->setup.live.workload = x->target.other.name ? NULL : x->target.workload;
-    x->setup.live.successes = x->setup.live.creations = true;
+    x->setup.live.successes = x->setup.live.failures = x->setup.live.creations = true;
     const int loaded = mst_setup_load(&x->setup, x->args, true);
     /* What the target's namespace is without -n, the context says. */
     if (loaded ||

@@ -176,6 +176,7 @@ static bool begin_recording(struct starting *x)
         .config = x->setup.config_text.p ? mst_buf_span(&x->setup.config_text) : MST_STR_NONE,
         .random_ties = x->setup.random_ties,
         .seed = (uint64_t)x->setup.seed,
+        .live = true,
     };
     mst_recorder_begin(&x->recorder, x->record, path, x->setup.syms, &head);
     return true;

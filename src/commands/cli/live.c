@@ -170,7 +170,7 @@ static uint32_t extra_kinds(const struct mst_live *live, bool adds, struct mst_a
         out[n] = optional_kind("", "v1", "pods");
         out[n++].query = "fieldSelector=status.phase%3DSucceeded";
     }
-    if (live->history) {
+    if (live->history || live->failures) {
         out[n] = optional_kind("", "v1", "pods");
         out[n++].query = "fieldSelector=status.phase%3DFailed";
     }

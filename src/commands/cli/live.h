@@ -40,6 +40,7 @@ struct mst_live {
     bool read;                                /* a cluster was */
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
     bool successes;                           /* likewise: succeeded pods */
+    bool failures;                            /* likewise: failed pods */
     bool history;                             /* likewise: finished pods, FailedScheduling events */
     bool watches;   /* likewise: connections that fall silent are probed and closed */
     bool creations; /* likewise: FailedCreate events, and those of autoscalers */

@@ -7,6 +7,7 @@
 #include "api/members.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "diagnosis/refused.h"
 #include "engine/adapt.h"
 #include "manifest/job_names.h"
 
@@ -414,6 +415,8 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
         return;
     if (!mst_ref_is_group(entity))
         mst_note_rollout(d, entity.row, arena, e);
+    else if (t.bound)
+        mst_note_refusal(&d->facts, t.stored - 1, arena, e);
     mst_note_scale_up(d, entity, t.stored - 1, arena, e);
 }
 

@@ -73,6 +73,8 @@ void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *p
     mst_jw_put_str(&w, "gates", mst_buf_span(&gates));
     if (head->config.p)
         mst_jw_put_str(&w, "config", head->config);
+    if (head->live)
+        mst_jw_put_str(&w, "cluster", MST_STR("live"));
     if (head->random_ties)
         mst_jw_put_int(&w, "seed", (int64_t)head->seed);
     mst_jw_object_end(&w);

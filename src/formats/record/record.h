@@ -6,7 +6,7 @@
  * enough to say where a replay first differs.
  *
  *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
- *    "seed":7}
+ *    "cluster":"live","seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
  *   {"at":NS,"step":N,"effects":COUNT,"hash":"..."}
@@ -56,6 +56,7 @@ struct mst_recording_head {
     struct mst_str config; /* text of the configuration file, absent: the default one */
     bool random_ties;
     uint64_t seed;
+    bool live; /* See mst_engine_options. */
 };
 
 void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *path,

@@ -2,6 +2,7 @@
  * pool_nodes.c - which pools exist, and which of them the selectors of a pod reach.
  */
 #include "base/sort.h"
+#include "cluster/eligible.h"
 #include "share/share_internal.h"
 
 #define KEY(name) ((struct mst_str){ (const char *)&(name), sizeof(name) })
@@ -136,35 +137,6 @@ uint64_t mst_pools_of_team(const struct mst_share *s, uint32_t team)
 
 /* ---- selectors ---- */
 
-static bool selects(const struct mst_cluster *c, const struct mst_class *class, uint32_t row)
-{
-    const struct mst_node_selector *required = &class->node_affinity.required;
-    const mst_labels labels = labels_of(&c->nodes, row);
-    for (uint32_t i = 0; i < class->node_selector.n; i++)
-        if (mst_labels_get(labels, class->node_selector.v[i].key) !=
-            class->node_selector.v[i].value)
-            return false;
-    for (uint32_t i = 0; i < required->terms.n; i++)
-        if (mst_node_term_matches(c->syms, &required->terms.v[i], labels, c->nodes.name[row]))
-            return true;
-    return !required->set;
-}
-
-static bool tolerates(const struct mst_engine *engine, const struct mst_class *class, uint32_t row)
-{
-    const struct mst_nodes *nodes = &engine->cluster.nodes;
-    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
-    const bool compares = engine->config->gates.on[MST_GATE_TaintTolerationComparisonOperators];
-    bool ok = true;
-    for (uint32_t i = 0; ok && i < taints.n; i++) {
-        ok = mst_str_is(mst_sym_str(engine->syms, taints.v[i].effect), "PreferNoSchedule");
-        for (uint32_t k = 0; !ok && k < class->tolerations.n; k++)
-            ok = mst_toleration_tolerates(engine->syms, &class->tolerations.v[k], &taints.v[i],
-                                          compares);
-    }
-    return ok;
-}
-
 /* A pool that is selected by name counts without nodes too, since an autoscaler may add some. */
 static struct mst_reach reach_by_name(const struct mst_share *s, const struct mst_class *class)
 {
@@ -192,12 +164,13 @@ static struct mst_reach find_reach(const struct mst_share *s, const struct mst_c
 {
     const struct mst_cluster *c = &s->engine->cluster;
     struct mst_reach reach = reach_by_name(s, class);
+    const bool compares = s->engine->config->gates.on[MST_GATE_TaintTolerationComparisonOperators];
     for (uint32_t row = 0; row < c->nodes.count; row++) {
-        if (!selects(c, class, row))
+        if (!mst_class_selects(class, &c->nodes, row))
             continue;
         const uint64_t pool = mst_pool_of_node(s, row);
         reach.selected |= pool;
-        if (!tolerates(s->engine, class, row))
+        if (!mst_class_tolerates(class, &c->nodes, row, compares))
             continue;
         reach.tolerated |= pool;
         int32_t liking = 0, *best = &reach.liking[__builtin_ctzll(pool)];

@@ -63,6 +63,7 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                     .move_min_runtime_ns = 600 * MST_NS_PER_S,
                                     .moves_per_hour = 60,
                                     .protects_from_scale_down = true,
+                                    .wait_for_others_ns = MST_NS_PER_S,
                                     .hold_for_restart_ns = 120 * MST_NS_PER_S };
     struct mst_str delay;
     struct mst_err err;
@@ -88,6 +89,11 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
          out.hold_for_restart_ns > MST_RESTART_HOLD_MAX_NS))
         invalid(r, args, "holdForRestart",
                 "must be a duration up to 15m, such as 2m; 0s turns holds off");
+    if (mst_cfg_str(&rd, args, r->path, "waitForOtherSchedulers", &delay) &&
+        (mst_duration_parse(delay, &out.wait_for_others_ns, &err) ||
+         out.wait_for_others_ns > MST_WAIT_FOR_OTHERS_MAX_NS))
+        invalid(r, args, "waitForOtherSchedulers",
+                "must be a duration up to 30s, such as 1s; 0s turns the wait off");
     read_consolidation(r, args, &out);
     return out;
 }
@@ -114,6 +120,7 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
     mst_cfg_put_duration(w, "moveMinRuntime", given.move_min_runtime_ns);
     mst_jw_put_int(w, "maxMovesPerHour", given.moves_per_hour);
     mst_cfg_put_duration(w, "holdForRestart", given.hold_for_restart_ns);
+    mst_cfg_put_duration(w, "waitForOtherSchedulers", given.wait_for_others_ns);
 }
 
 struct mst_gang_options mst_gang_options_of(const struct mst_config *config, uint32_t profile)

@@ -11,9 +11,10 @@
 #define MST_GANG_OPTION_FIELDS                                                                     \
     "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess",        \
         "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart",                 \
-        "provisioningFallback", "protectFromScaleDown"
+        "provisioningFallback", "protectFromScaleDown", "waitForOtherSchedulers"
 
 #define MST_RESTART_HOLD_MAX_NS (900 * MST_NS_PER_S)
+#define MST_WAIT_FOR_OTHERS_MAX_NS (30 * MST_NS_PER_S)
 
 struct mst_args_reader;
 
@@ -28,6 +29,7 @@ struct mst_gang_options {
     int64_t move_min_runtime_ns;
     uint32_t moves_per_hour;     /* pods */
     int64_t hold_for_restart_ns; /* 0 turns restart holds off. */
+    int64_t wait_for_others_ns;  /* With 0, gangs do not wait for other schedulers. */
 };
 
 /* Errors go to the reader's diagnostics. `args` may be NULL. */

@@ -466,6 +466,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         .syms = options->syms,
         .random_ties = options->random_ties,
         .seed = options->seed,
+        .live = true,
         .log = options->log,
         .stats = options->stats,
         .marks = options->marks,

@@ -56,6 +56,9 @@ static void check_parked(struct sim *s, struct mst_ref entity)
 
 void sim_check_parked(struct sim *s)
 {
+    struct mst_ref next;
+    if (mst_queue_next(mst_engine_queue(s->engine), &next))
+        return; /* The queue pauses, and parked jobs are activated only when it is their turn. */
     const struct mst_cluster *c = mst_engine_cluster(s->engine);
     for (uint32_t row = 0; row < c->groups.n; row++)
         check_parked(s, mst_group_ref(c, row));

@@ -19,7 +19,7 @@ static uint32_t choose_features(const struct sim_options *o)
         const struct sim_feature *feature = sim_features[f];
         struct mst_rng rng;
         mst_rng_init(&rng, o->seed ^ mst_hash(feature->name, strlen(feature->name)));
-        if (o->crashes)
+        if (o->crashes || o->races)
             break;
         if (o->stream && feature != &sim_feature_queues && feature != &sim_feature_small_first)
             continue;
@@ -245,6 +245,10 @@ static void drain(struct sim *s)
 void sim_run(struct sim *s, const struct sim_options *options)
 {
     start(s, options);
+    if (options->races) {
+        sim_run_races(s);
+        return;
+    }
     if (options->stream || options->crashes) {
         (options->stream ? sim_run_stream : sim_run_crashes)(s);
         return;

@@ -115,6 +115,7 @@ struct sim_options {
     bool upstream;
     bool stream;  /* The world is that of stream.c. */
     bool crashes; /* The world is that of crashes.c. */
+    bool races;   /* The world is that of races.c. */
     bool prying;  /* explain, and step early: none of it may change a decision */
     bool trace;
     uint32_t with, without; /* a bit for each feature that is always on, or stays off */
@@ -165,6 +166,7 @@ struct sim {
     int64_t
         refused_until_ns[SIM_PODS]; /* Until then, this engine knows what has refused the pod. */
     bool any_refused;
+    bool has_rivals;
     bool no_restart_holds;
     unsigned restart_leaves;        /* These queues may have had stand-ins, which count as usage. */
     int64_t restart_holds_until_ns; /* No hold for a restart may last longer. */
@@ -316,6 +318,11 @@ void sim_run_stream(struct sim *s);
 /* Does the same for a gang that keeps losing members. */
 void sim_run_crashes(struct sim *s);
 
+/* ---- races.c ---- */
+
+/* Does the same for gangs that share a node with another scheduler. */
+void sim_run_races(struct sim *s);
+
 /* ---- run.c ---- */
 
 /* A whole run. The result is in `failed`, `failure`, `hash` and `counts`. */
@@ -337,6 +344,8 @@ const struct mst_value *sim_leader_source(struct sim_world *w, const struct sim_
 bool sim_has_leader(const struct sim_world *w, int group);
 /* gen_devices.c: the claim that a pod names or owns, or NULL. */
 const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod);
+/* gen_rivals.c: adds a pending pod of another scheduler; returns it, or SIM_NONE. */
+int sim_add_rival(struct sim *s, struct sim_pod shape);
 /* gen_no_holds.c: notes that the pod is leaving its node, and may get a stand-in. */
 void sim_note_loss(struct sim *s, int pod);
 /* check_cache.c: explains something at random; checks that no parked group could start. */

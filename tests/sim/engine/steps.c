@@ -74,11 +74,13 @@ void sim_wait(struct sim *s, int64_t ns)
 
 void sim_new_engine(struct sim *s)
 {
+    const bool live = s->has_rivals || s->o.races;
     struct mst_err err;
     s->engine = mst_engine_new(&(struct mst_engine_options){ .config = &s->config,
                                                              .registry = &s->registry,
                                                              .syms = s->world.syms,
                                                              .random_ties = s->random_ties,
+                                                             .live = live,
                                                              .seed = s->o.seed },
                                &err);
     mst_assert(s->engine);

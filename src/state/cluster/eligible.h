@@ -1,0 +1,15 @@
+/*
+ * eligible.h - whether a node's labels and taints admit a pod class, without running the plugins.
+ */
+#ifndef MST_ELIGIBLE_H
+#define MST_ELIGIBLE_H
+
+#include "cluster/class.h"
+
+/* Returns whether the node matches the node selector and the required node affinity. */
+bool mst_class_selects(const struct mst_class *class, const struct mst_nodes *nodes, uint32_t row);
+/* `compares` is the gate TaintTolerationComparisonOperators. */
+bool mst_class_tolerates(const struct mst_class *class, const struct mst_nodes *nodes, uint32_t row,
+                         bool compares);
+
+#endif

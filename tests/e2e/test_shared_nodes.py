@@ -1,0 +1,136 @@
+"""muster and the real kube-scheduler compete for the GPUs of one node."""
+import contextlib
+import time
+
+from harness import hollow, procs
+from harness.env import PODS
+from harness.tap import Skip, test
+
+GPU, NODE, NODE_GPUS = "nvidia.com/gpu", "node-0", 8
+JOBS = "/apis/batch/v1/namespaces/{}/jobs"
+CAMPAIGN_ROUNDS = 20
+
+
+def spec(gpus, **more):
+    return {"restartPolicy": "Never", "terminationGracePeriodSeconds": 0, **more,
+            "containers": [{"name": "c", "image": "pause", "resources": {"limits": {GPU: str(gpus)}}}]}
+
+
+def add_pod(env, name, gpus, **more):
+    env.api.create(PODS.format(env.ns), {"metadata": {"name": name}, "spec": spec(gpus, **more)})
+
+
+def remove_pod(env, name):
+    env.api.delete(f"{PODS.format(env.ns)}/{name}", 0)
+
+
+def add_gang(env, name):
+    env.api.create(JOBS.format(env.ns), {
+        "metadata": {"name": name, "annotations": {"scheduling.muster/gang": "true"}},
+        "spec": {"parallelism": 2, "completions": 2, "completionMode": "Indexed",
+                 "template": {"spec": spec(4, schedulerName="muster")}}})
+
+
+def wait_running(env, prefix, count):
+    def running():
+        pods = [p for p in env.pods(prefix) if p["status"]["phase"] == "Running"]
+        return len(pods) == count and pods
+    return procs.until(f"{count} pods {prefix}* run", 90, running)
+
+
+def wait_unschedulable(env, count):
+    procs.until(f"{count} pods are unschedulable", 90, lambda: count == sum(
+        c.get("reason") == "Unschedulable" for p in env.pods() for c in p["status"].get("conditions", [])))
+
+
+def refuse(env, name, at):
+    env.api.patch(f"{PODS.format(env.ns)}/{name}/status",
+                  {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": at}})
+
+
+@contextlib.contextmanager
+def gpu_node(env):
+    def offer(count):
+        env.api.patch(f"/api/v1/nodes/{NODE}/status",
+                      {"status": {"capacity": {GPU: count}, "allocatable": {GPU: count}}})
+    if env.stand_in:
+        raise Skip("kube-scheduler does not wait for other schedulers")
+    env.namespace()
+    configuration = env.configuration
+    offer(str(NODE_GPUS))
+    try:
+        yield
+    finally:
+        env.configuration = configuration
+        offer(None)
+
+
+def last_bound(env, version):
+    """Of the three pods that were bound after this version, a kubelet would refuse the last."""
+    names = set()
+    for _, pod in env.api.watch(PODS.format(env.ns), version):
+        if pod["spec"].get("nodeName") and pod["metadata"]["name"] != "blocker":
+            names.add(pod["metadata"]["name"])
+        if len(names) == 3:
+            return pod["metadata"]["name"]
+    raise AssertionError(f"the watch has ended after {names}")
+
+
+def race(env, gang):
+    """Returns the name of the pod that was too much for the node, or None. The gang must run in the end."""
+    add_pod(env, "blocker", NODE_GPUS, nodeName=NODE)
+    wait_running(env, "blocker", 1)
+    add_gang(env, gang)
+    add_pod(env, "rival", 1)
+    wait_unschedulable(env, 3)
+    version = env.api.get(PODS.format(env.ns))["metadata"]["resourceVersion"]
+    remove_pod(env, "blocker")
+    procs.until("a scheduler has used the node", 60, lambda: env.bound("rival") or len(env.bound(gang)) == 2)
+    time.sleep(0.5)  # Bindings that are in flight arrive.
+    excess = last_bound(env, version) if env.bound("rival") and env.bound(gang) else None
+    if excess:
+        wait_running(env, excess, 1)
+        refuse(env, excess, hollow.now())
+    remove_pod(env, "rival")
+    wait_running(env, gang, 2)
+    env.api.call("DELETE", f"{JOBS.format(env.ns)}/{gang}", {"propagationPolicy": "Background"})
+    procs.until("the gang is gone", 60, lambda: not env.pods())
+    return excess
+
+
+@test("a gang and a pod of kube-scheduler wait for one node, and do not both get it")
+def shared_node_race(env):
+    with gpu_node(env):
+        if env.rounds < CAMPAIGN_ROUNDS:  # Only the campaign depends on how fast kube-scheduler is.
+            env.configuration += "  pluginConfig: [{name: GangScheduling, args: {waitForOtherSchedulers: 30s}}]\n"
+        recording = env.plane.path("shared.jsonl")
+        env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
+        env.plane.scheduler.start()
+        try:
+            with env.scheduler(flags=("--record", recording)):
+                refused = [name for i in range(env.rounds) if (name := race(env, f"gang{i}"))]
+        finally:
+            env.plane.scheduler.stop()
+        result = (f"{len(refused)} of {env.rounds} rounds overcommitted the node; "
+                  f"{sum(name != 'rival' for name in refused)} gangs lost a member and recovered")
+        env.note(result)
+        assert len(refused) <= env.rounds // CAMPAIGN_ROUNDS, result
+        procs.run([env.command[0], "simulate", "--replay", recording])
+
+
+@test("a pod without a scheduler stops no gang; a refused member is replaced, and the commands name the cause")
+def shared_node_refusal(env):
+    with gpu_node(env), env.scheduler():
+        add_pod(env, "orphan", 1, schedulerName="made-up")
+        add_gang(env, "gang")
+        member = wait_running(env, "gang", 2)[0]["metadata"]["name"]
+        add_pod(env, "rival", 1, nodeName=NODE)
+        refuse(env, member, wait_running(env, "rival", 1)[0]["status"]["startTime"])
+        wait_unschedulable(env, 1)
+        for command in ("doctor", "explain"):
+            said = procs.run([env.command[0], command, "job/gang", "-n", env.ns,
+                              "--kubeconfig", env.plane.kubeconfig], check=False)
+            assert (f"was refused by the kubelet of node {NODE}: UnexpectedAdmissionError, just as a second "
+                    f"scheduler, default-scheduler, put pod {env.ns}/rival there") in " ".join(said.split()), said
+        remove_pod(env, "rival")
+        wait_running(env, "gang", 2)

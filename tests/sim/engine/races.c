@@ -1,0 +1,96 @@
+/*
+ * races.c - a world in which gangs and a pod of another scheduler wait for the same node.
+ *
+ * The gangs must start at an exact time: at once if that pod cannot take the node, when it is bound
+ * or deleted, and otherwise after one second, however many gangs and such pods there are.
+ */
+#include "sim.h"
+
+enum { NODE_CPU = 4000, MEMBER_CPU = 1000, GANG = 5, NEXT_GANG = 3, MEMBERS = 4, ROUNDS = 4 };
+enum { SHARED_NODE, UNKNOWN_NODE };
+enum { TICKS = 10, TICK_NS = SIM_SECOND / TICKS };
+enum rival {
+    TOO_LARGE,
+    OTHER_ZONE,
+    GATED,
+    STALE,
+    WINS,
+    GOES_ELSEWHERE,
+    DELETED,
+    IDLE,
+    FLOOD,
+    RIVALS
+};
+
+static void expect_members(struct sim *s, int want, enum rival kind, int tick)
+{
+    int n = 0;
+    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
+        n += p->live && p->group != SIM_NONE && p->node != SIM_NONE;
+    if (n != want)
+        sim_fail(s, "%d members run instead of %d, with rival %d at tick %d", n, want, kind, tick);
+}
+
+static void bind_rival(struct sim *s, int pod, int node)
+{
+    s->world.pods[pod].node = node;
+    sim_send_pod(s, pod);
+}
+
+static void add_members(struct sim *s)
+{
+    for (int i = 0; i < MEMBERS; i++)
+        sim_add_plain_pod(s, i % 2 ? GANG : NEXT_GANG, MEMBER_CPU, 0);
+}
+
+static void race(struct sim *s, enum rival kind)
+{
+    const struct sim_pod shape = { .cpu = kind == TOO_LARGE ? NODE_CPU + 1 : MEMBER_CPU,
+                                   .zone = kind == OTHER_ZONE ? 1 : SIM_NONE,
+                                   .gated = kind == GATED };
+    const int blocker = sim_add_rival(s, (struct sim_pod){ .cpu = NODE_CPU, .zone = SIM_NONE });
+    bind_rival(s, blocker, SHARED_NODE);
+    const int rival = sim_add_rival(s, shape);
+    if (kind != STALE)
+        add_members(s);
+    sim_wait(s, 20 * SIM_SECOND);
+    sim_remove_pod(s, blocker);
+    if (kind == STALE) {
+        sim_wait(s, SIM_SECOND);
+        add_members(s);
+    }
+    const int ticks = kind <= STALE ? 0 : kind >= IDLE ? TICKS : sim_draw(&s->world, TICKS);
+    for (int tick = 0; tick < ticks; tick++) {
+        sim_wait(s, TICK_NS - 1);
+        expect_members(s, 0, kind, tick);
+        if (kind == FLOOD)
+            (void)sim_add_rival(s, shape);
+        sim_wait(s, 1);
+    }
+    if (kind == WINS || kind == GOES_ELSEWHERE)
+        bind_rival(s, rival, kind == WINS ? SHARED_NODE : UNKNOWN_NODE);
+    if (kind == DELETED)
+        sim_remove_pod(s, rival);
+    sim_wait(s, 0);
+    expect_members(s, kind == WINS ? MEMBERS / 2 : MEMBERS, kind, ticks);
+    s->counts[SIM_COUNT_RIVAL_FIRST] += kind == WINS;
+    s->counts[SIM_COUNT_RIVAL_FLOOD] += kind == FLOOD;
+}
+
+void sim_run_races(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    s->calm = true;
+    w->nodes[SHARED_NODE] =
+        (struct sim_node){ .live = true, .cpu = NODE_CPU, .memory = 100, .pods = 20 };
+    sim_send_node(s, SHARED_NODE);
+    sim_add_plain_group(s, GANG, MEMBERS / 2);
+    sim_add_plain_group(s, NEXT_GANG, MEMBERS / 2);
+    for (int round = 0; round < ROUNDS && !s->failed; round++) {
+        race(s, (enum rival)sim_draw(w, RIVALS));
+        for (int i = 0; i < SIM_PODS; i++)
+            if (w->pods[i].live)
+                sim_remove_pod(s, i);
+        sim_wait(s, 20 * SIM_SECOND);
+    }
+}
