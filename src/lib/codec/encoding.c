@@ -83,8 +83,15 @@ void mst_text_to_utf8(struct mst_buf *text)
 struct mst_str mst_text_take_line(struct mst_str *rest)
 {
     struct mst_str line = { rest->p, 0 };
-    while (line.n < rest->n && line.p[line.n] != '\n' && line.p[line.n] != '\r')
-        line.n++;
+    /* It looks at a piece at a time, since a long text may have only one kind of line end. */
+    for (const char *end = NULL; !end && line.n < rest->n;) {
+        const char *from = line.p + line.n;
+        const size_t n = MST_MIN(rest->n - line.n, (size_t)256);
+        const char *lf = memchr(from, '\n', n),
+                   *cr = memchr(from, '\r', lf ? (size_t)(lf - from) : n);
+        end = cr ? cr : lf;
+        line.n += end ? (size_t)(end - from) : n;
+    }
     size_t taken = line.n;
     if (taken < rest->n)
         taken += mst_text_ends_line(line.p + taken, line.p + rest->n) ? 1 : 2;

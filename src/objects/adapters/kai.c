@@ -95,7 +95,7 @@ static void mark_minimum(struct mst_layout *l)
 {
     int64_t *taken = MST_NEW_N(l->arena, int64_t, l->parts.n);
     for (uint32_t i = 0; i < 2 * l->member_count; i++) {
-        struct mst_gang_member *m = l->members[i % l->member_count];
+        struct mst_gang_member *m = l->members[i < l->member_count ? i : i - l->member_count];
         if (m->bound == (i < l->member_count) && mst_gang_member_counts(m) && !m->succeeded)
             m->marked = !l->parts.v[m->part].composite && join_minimum(l, taken, m->part);
     }

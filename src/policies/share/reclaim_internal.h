@@ -26,7 +26,7 @@ enum {
     MST_BOUND_OWN = MST_BOUND_SHARE | MST_BOUND_BACKED, /* This one holds within a leaf. */
     MST_BOUNDS = 8,
 };
-typedef uint8_t mst_bound;
+typedef uint32_t mst_bound;
 
 /* What a job may take from another leaf. */
 struct mst_demand_on {

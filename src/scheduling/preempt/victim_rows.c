@@ -78,8 +78,7 @@ const bool *mst_victim_rows_for(const struct mst_preempt *x, const struct mst_pr
     /* For a job that reclaims, marking the rows costs as much as searching them. */
     const bool *rows =
         mst_rights_of(c, preemptor) < MST_RIGHTS_ENTITLED ? mst_victim_rows(x, preemptor) : NULL;
-    bool *eligible =
-        !rows || memchr(rows, true, c->nodes.count) ? eligible_rows(x, g->attempt) : NULL;
+    bool *eligible = !rows || memchr(rows, 1, c->nodes.count) ? eligible_rows(x, g->attempt) : NULL;
     for (uint32_t row = 0; rows && eligible && row < c->nodes.count; row++)
         eligible[row] &= rows[row];
     return eligible ? eligible : rows;
