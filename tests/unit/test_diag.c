@@ -79,13 +79,15 @@ static void test_file_copied_once(struct mst_test *t)
 static void test_limit(struct mst_test *t)
 {
     MST_AUTO(mst_diags) diags = { 0 };
-    for (uint32_t i = 0; i < MST_DIAGS_MAX + 5; i++)
+    for (uint32_t i = 0; i < MST_DIAGS_MAX + 500; i++)
         mst_diag_add_at(&diags, i % 2 ? MST_DIAG_ERROR : MST_DIAG_WARNING, i, 1, "text");
-    t_int(t, diags.list.n, MST_DIAGS_MAX);
-    t_int(t, diags.error_count, (MST_DIAGS_MAX + 5) / 2);
+    t_int(t, diags.list.n, MST_DIAGS_MAX + 100);
+    t_int(t, diags.error_count, (MST_DIAGS_MAX + 500) / 2);
     t_str(t, diags.list.v[MST_DIAGS_MAX - 2].text, "text");
     t_str(t, diags.list.v[MST_DIAGS_MAX - 1].text,
-          "too many messages, this one and the rest are not shown");
+          "too many messages; of the rest, only the first 100 errors are shown");
+    for (uint32_t i = 0; i < 100; i++)
+        t_int(t, diags.list.v[MST_DIAGS_MAX + i].line, MST_DIAGS_MAX - 1 + 2 * i);
 }
 
 static void test_long_text(struct mst_test *t)

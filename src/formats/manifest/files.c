@@ -156,7 +156,8 @@ static void add_directory(struct mst_files *files, const char *path, struct mst_
     MST_VEC(struct mst_str) names = { 0 };
     size_t slash = kept.n && kept.p[kept.n - 1] == '/' ? 1 : 0;
     for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
-        if (is_manifest(entry->d_name) && names.n < MST_FILES_MAX)
+        /* It keeps one name too many, which add_file reports. */
+        if (is_manifest(entry->d_name) && names.n <= MST_FILES_MAX)
             mst_vec_push(&names, mst_arena_printf(&files->arena, "%.*s/%s", (int)(kept.n - slash),
                                                   kept.p, entry->d_name));
     }

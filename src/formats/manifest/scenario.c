@@ -120,20 +120,21 @@ static void read_json(struct reading *r, struct mst_str text)
 /*
  * Whoever reads a cluster has not written it: what is odd about an object is no error of theirs,
  * and unknown fields of a newer server are none at all. Findings from number `first` on.
+ * There were `errors` errors before those.
  */
-static void soften(struct mst_diags *diags, uint32_t first, bool keep_warnings)
+static void soften(struct mst_diags *diags, uint32_t first, uint32_t errors, bool keep_warnings)
 {
     uint32_t n = first;
-    for (uint32_t i = first; i < diags->list.n; i++) {
+    for (uint32_t i = first; i < diags->list.n && n < MST_DIAGS_MAX; i++) {
         struct mst_diag *diag = &diags->list.v[i];
         const bool error = diag->level == MST_DIAG_ERROR;
         if (!error && !keep_warnings)
             continue;
         diag->level = MST_DIAG_WARNING;
-        diags->error_count -= error;
         diags->list.v[n++] = *diag;
     }
     diags->list.n = n;
+    diags->error_count = errors;
 }
 
 static void read_files(struct reading *r)
@@ -154,7 +155,7 @@ static void read_files(struct reading *r)
                                                  scenario->loader.read_empty_list ||
                                                  mst_str_is(file->path, "/dev/null"));
         if (file->served)
-            soften(r->diags, first, false);
+            soften(r->diags, first, errors, false);
         else if (scenario->docs.n == before && !r->others && r->diags->error_count == errors) {
             r->diags->object = MST_STR_NONE;
             mst_diag_add_at(r->diags, MST_DIAG_WARNING, 0, 0, "no object in this file");
@@ -419,9 +420,9 @@ static void set_place(struct mst_scenario *scenario, const struct mst_scenario_d
 /* An object that a server has: it was admitted when it was created, by what held then. */
 static void complete_stored(const struct mst_scenario_doc *doc, struct mst_api *api)
 {
-    const uint32_t first = api->diags->list.n;
+    const uint32_t first = api->diags->list.n, errors = api->diags->error_count;
     if (doc->origin == MST_DOC_STORED && !mst_api_validate(api, &doc->object))
-        soften(api->diags, first, true);
+        soften(api->diags, first, errors, true);
 }
 
 /* ---- admission ---- */
@@ -595,6 +596,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     for (uint32_t i = 0; i < scenario->docs.n; i++)
         complete(scenario, &r.api, i, &last);
     mst_map_done(&last);
+    mst_check_node_resources(scenario, diags);
     mst_workloads_complete(scenario, gates, diags);
     diags->file = diags->object = MST_STR_NONE;
     return diags->error_count == 0;

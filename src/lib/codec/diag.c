@@ -2,8 +2,8 @@
  * diag.c - what the readers have to say about places in files.
  *
  * Owns:       copies of every text, file and object name, in the list's arena.
- * Invariants: error_count counts every error, also those that are not kept; the list never holds
- *             more than MST_DIAGS_MAX, and when it is full its last entry says so.
+ * Invariants: error_count counts every error, also those that are not kept; entry number
+ *             MST_DIAGS_MAX says that the list is full, and only errors follow it.
  */
 #include "codec/tape.h"
 
@@ -12,7 +12,8 @@
 
 #include "codec/encoding.h"
 
-enum { TEXT_MAX = 1000 }; /* bytes of one message; longer ones end in "..." */
+enum { TEXT_MAX = 1000 };       /* bytes of one message; longer ones end in "..." */
+enum { LATE_ERRORS_MAX = 100 }; /* They have space of their own, which warnings cannot take. */
 
 void mst_diags_done(struct mst_diags *diags)
 {
@@ -50,7 +51,14 @@ __attribute__((format(printf, 5, 0))) static void add(struct mst_diags *diags, m
 {
     if (level == MST_DIAG_ERROR)
         diags->error_count++;
-    if (diags->list.n == MST_DIAGS_MAX)
+    if (diags->list.n == MST_DIAGS_MAX - 1) {
+        const struct mst_str text =
+            mst_arena_printf(&diags->arena,
+                             "too many messages; of the rest, only the first %d errors are shown",
+                             LATE_ERRORS_MAX);
+        mst_vec_push(&diags->list, (struct mst_diag){ .level = MST_DIAG_WARNING, .text = text });
+    }
+    if (diags->list.n >= MST_DIAGS_MAX + (level == MST_DIAG_ERROR ? LATE_ERRORS_MAX : 0u))
         return;
     struct mst_str last_file = MST_STR_NONE, last_object = MST_STR_NONE;
     if (diags->list.n) {
@@ -63,11 +71,8 @@ __attribute__((format(printf, 5, 0))) static void add(struct mst_diags *diags, m
         .line = line,
         .col = col,
         .object = keep(diags, diags->object, last_object),
+        .text = format_text(diags, format, args),
     };
-    if (diags->list.n == MST_DIAGS_MAX - 1)
-        diag.text = MST_STR("too many messages, this one and the rest are not shown");
-    else
-        diag.text = format_text(diags, format, args);
     mst_vec_push(&diags->list, diag);
 }
 

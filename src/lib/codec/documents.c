@@ -231,6 +231,14 @@ static bool json_is_cut_off(const struct reader *r, const struct mst_json *js)
            !memchr(line, '\n', (size_t)(js->end - line));
 }
 
+/* This builds no tree, which can take many times the memory of its text. */
+static bool json_exceeds_window(struct reader *r)
+{
+    struct mst_json js;
+    begin_json(r, &js);
+    return !mst_json_skip(&js) && json_is_cut_off(r, &js);
+}
+
 static bool take_json_head(struct reader *r, struct list *list)
 {
     struct mst_json js;
@@ -411,9 +419,9 @@ static void read_json(struct reader *r)
     if (!root && json_is_cut_off(r, &js)) {
         mst_arena_done(&r->scratch);
         split_list(r, true);
-        do
-            root = parse_json(r, &js);
-        while (!root && !r->stopped && json_is_cut_off(r, &js) && widen(r));
+        while (!r->stopped && json_exceeds_window(r) && widen(r))
+            continue;
+        root = r->stopped ? NULL : parse_json(r, &js);
     }
     if (r->stopped)
         return;

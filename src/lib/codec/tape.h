@@ -92,7 +92,7 @@ struct mst_diags {
     struct mst_str object; /* which object the next ones are about */
 };
 
-enum { MST_DIAGS_MAX = 10000 }; /* more are counted, not kept; the last kept one says so */
+enum { MST_DIAGS_MAX = 10000 }; /* The last of them says that only some errors follow. */
 
 void mst_diags_done(struct mst_diags *diags);
 void mst_diag_add(struct mst_diags *diags, mst_diag_level level, const struct mst_value *at,
