@@ -136,8 +136,12 @@ function show(model) {
   }[model.mode];
   if (hasTimeline(model) && !view.gangs.some(isPending)) byId("gangs").before(byId("history"));
   byId("nodes-title").textContent = model.mode === "cluster" ? "Nodes" : "Nodes, simulated";
-  byId("notes").hidden = !model.notes;
-  update(byId("notes-text"), [new Text(model.notes)]);
+  const notes = model.notes + (model.causesOmitted
+    ? `To save time, the cause was omitted for ${model.causesOmitted} of the pending jobs. ${
+      model.explanations ? "muster simulate --explain covers all." : "Select one for its cause and remedies."}`
+    : "");
+  byId("notes").hidden = !notes;
+  update(byId("notes-text"), [new Text(notes)]);
   byId("clock").hidden = byId("history").hidden = byId("sizes").hidden = !hasTimeline(model);
   byId("main").hidden = false;
   const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);

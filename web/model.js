@@ -51,6 +51,7 @@
  * @property {Record<string, Record<string, string>>} annotations by gang id
  * @property {Record<string, string>} jobs "job/NAME" by gang id
  * @property {Record<string, Cause>} causes by gang id
+ * @property {number} [causesOmitted] the number of pending jobs without one
  * @property {(Status & {kind: string, label: string, requests?: Amounts})[]} ungrouped equal pending pods, and held jobs
  * @property {{name: string, used: Amounts, pending: Amounts}[]} namespaces
  * @property {Track[]} tracks

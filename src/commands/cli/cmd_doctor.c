@@ -1,6 +1,8 @@
 /*
  * cmd_doctor.c - muster doctor: finds mistakes in the groups and pods of a cluster or of manifests.
  */
+#include <stdio.h>
+
 #include "cli/explain_target.h"
 #include "cli/snapshot_run.h"
 #include "inspect/doctor.h"
@@ -32,6 +34,14 @@ static bool read_name(const struct mst_args *args, struct mst_arena *arena,
     return true;
 }
 
+static void print_blockers(struct mst_findings *findings)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    mst_findings_print_blockers(findings, mst_colours_wanted(), &out);
+    if (!ferror(stdout))
+        (void)mst_print(&out); /* The stream remembers a failure. */
+}
+
 static int examine(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)
 {
     MST_AUTO(mst_findings) findings = { .scenario = &setup->scenario };
@@ -41,6 +51,9 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
     options.lists_all = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
     if (args->words.n && !read_name(args, &findings.arena, &options))
         return MST_EXIT_BAD_INPUT;
+    const bool json = strcmp(mst_args_text(args, "output", "table"), "json") == 0;
+    options.on_unschedulable = json ? NULL : print_blockers;
+    options.all_remedies = mst_args_has(args, "all-remedies");
     options.configured = setup->configured;
     options.input_now_s = mst_setup_now(setup);
     const uint32_t selected = mst_doctor_check(run, &options, &findings);
@@ -60,11 +73,11 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
                              MST_FINDING_INFO, "members",
                              .message =
                                  mst_arena_printf(&findings.arena, "no groups or pods%s", where) });
-    if (strcmp(mst_args_text(args, "output", "table"), "json") == 0)
+    if (json)
         mst_findings_json(&findings, &out);
     else
         mst_findings_print(&findings, mst_colours_wanted(), &out);
-    const int code = mst_print(&out);
+    const int code = ferror(stdout) ? MST_EXIT_FAILED : mst_print(&out);
     return code ? code : findings.count[MST_FINDING_BLOCKER] ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
@@ -102,6 +115,8 @@ static int run_doctor(const struct mst_args *args)
 static const struct mst_flag flags[] = {
     MST_SETUP_FLAGS,
     MST_NAMESPACE_FLAGS,
+    { .name = "all-remedies",
+      .help = "search for the remedies of every pending job, however long that takes" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",

@@ -34,7 +34,8 @@ struct explaining {
     struct mst_map deadlocks;           /* those shown, by namespace and cause */
     struct mst_arena arena;
     struct mst_buf out;
-    uint32_t shown, pending;
+    uint32_t shown, pending, omitted;
+    int write_code; /* After a failed write, nothing more is explained. */
 };
 
 /* Returns an exit code. */
@@ -60,6 +61,19 @@ static int load(struct explaining *x)
     const int code = mst_snapshot_run_init(&x->run, &x->setup, x->args, &x->client);
     x->running = !code;
     return code;
+}
+
+static void flush(struct explaining *x)
+{
+    if (!x->write_code)
+        x->write_code = mst_print(&x->out);
+    x->out.n = 0;
+}
+
+static void end_entry(struct explaining *x)
+{
+    x->shown++;
+    flush(x);
 }
 
 /* ---- explanations ---- */
@@ -122,7 +136,8 @@ static void print_explanation(struct explaining *x, const struct mst_explanation
             mst_buf_char(&x->out, '\n');
         mst_job_explanation_print(e, how, &x->out);
     }
-    x->shown++;
+    x->omitted += e->fixes_omitted;
+    end_entry(x);
 }
 
 /* The entry of a pod also covers equal pods that are held for the same cause. */
@@ -143,7 +158,7 @@ static void explain_one(struct explaining *x, struct mst_ref entity)
     /* A gated pod stands alone in the engine, but its gang has been shown. */
     const bool repeats = hold && hold->layer == MST_LAYER_QUEUE && !x->json &&
                          !mst_ref_is_group(entity) && x->hold_shown[hold - x->diagnosis.holds.v];
-    if (repeats || is_represented(x, entity))
+    if (x->write_code || repeats || is_represented(x, entity))
         return;
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_explanation e = { 0 };
@@ -169,7 +184,7 @@ static void explain_one(struct explaining *x, struct mst_ref entity)
 static void explain_hold(struct explaining *x, struct mst_hold *hold)
 {
     struct mst_explanation e;
-    if (!hold || x->hold_shown[hold - x->diagnosis.holds.v])
+    if (x->write_code || !hold || x->hold_shown[hold - x->diagnosis.holds.v])
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
     print_explanation(x, &e,
@@ -293,7 +308,7 @@ static void score_one(struct explaining *x, const struct keyed *s)
             mst_buf_char(&x->out, '\n');
         mst_scores_print(s->key, &answer, x->colours, &x->out);
     }
-    x->shown++;
+    end_entry(x);
     mst_arena_done(&arena);
 }
 
@@ -314,7 +329,7 @@ static void score_all(struct explaining *x)
             mst_vec_push(&pods, keyed_of(x, &arena, row));
     }
     mst_sort(pods.v, pods.n, sizeof(*pods.v), by_key, NULL);
-    for (uint32_t i = 0; i < pods.n; i++)
+    for (uint32_t i = 0; i < pods.n && !x->write_code; i++)
         score_one(x, &pods.v[i]);
     mst_vec_done(&pods);
     mst_arena_done(&arena);
@@ -324,7 +339,7 @@ static void score_all(struct explaining *x)
 
 static void preempt_one(struct explaining *x, struct mst_ref entity)
 {
-    if (is_represented(x, entity))
+    if (x->write_code || is_represented(x, entity))
         return;
     struct mst_arena arena = { 0 };
     struct mst_preempt_answer answer;
@@ -340,7 +355,7 @@ static void preempt_one(struct explaining *x, struct mst_ref entity)
         const struct mst_job_printing how = printing_of(x, entity, &arena);
         mst_job_preempt_print(&answer, &e, &how, &x->out);
     }
-    x->shown++;
+    end_entry(x);
     x->pending += answer.result != MST_PREEMPT_SCHEDULED;
     mst_arena_done(&arena);
 }
@@ -411,6 +426,11 @@ static void summarise(struct explaining *x, const struct mst_workload_filter *fi
     x->pending += attempted ? incomplete : 0;
     if (!x->shown && !x->json && !filter->kind && !incomplete)
         say_nothing(x);
+    if (x->omitted && !x->json)
+        mst_buf_printf(&notes,
+                       "To save time, the search for remedies was omitted for %u of %u entries. "
+                       "Name a job, or pass --all-remedies.\n",
+                       x->omitted, x->shown);
     if (x->shown && notes.n)
         mst_buf_char(&x->out, '\n');
     mst_buf_str(&x->out, mst_buf_span(&notes));
@@ -494,6 +514,7 @@ static int answer(struct explaining *x)
     if (x->merges)
         x->equal = mst_equal_pods_among(mst_engine_cluster(x->run.engine), &x->setup.scenario,
                                         filter.kind ? &x->members.pods : NULL, &x->arena);
+    x->run.limits_remedies = x->target.any && !mst_args_has(x->args, "all-remedies");
     if (scores)
         score_all(x);
     else if (preempts)
@@ -510,8 +531,8 @@ static int answer(struct explaining *x)
     }
     if (x->target.any || filter.kind)
         summarise(x, &filter, !scores && !preempts);
-    int code = mst_print(&x->out);
-    return code ? code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
+    flush(x);
+    return x->write_code ? x->write_code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
 static int run(const struct mst_args *args)
@@ -545,6 +566,8 @@ static const struct mst_flag flags[] = {
     { .name = "preemption",
       .help = "the victims that each pending pod or group would need, without scheduling\n"
               "anything first" },
+    { .name = "all-remedies",
+      .help = "search for the remedies of every pending job, however long that takes" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",

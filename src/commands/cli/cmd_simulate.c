@@ -156,6 +156,7 @@ static int run_scenario(struct simulation *s)
                         : effects ? EFFECT_ATTEMPTS
                                   : 0,
         .ends_at_once = strcmp(mst_args_text(s->args, "deletions", "graceful"), "instant") == 0,
+        .times_steps = mst_args_has(s->args, "timing"),
         .attempts_soft = !attempts,
         .retry_unchanged = effects || attempts,
         .send = mst_setup_send,
@@ -176,6 +177,10 @@ static int run_scenario(struct simulation *s)
     mst_status_line_init(&s->progress, PROGRESS_DELAY_MS);
     mst_run_go(&s->run);
     mst_status_line_done(&s->progress);
+    if (options.times_steps)
+        mst_print_error("%llu steps, %u attempts; the longest step took %.1f ms of CPU time\n",
+                        (unsigned long long)s->run.step_count, s->run.attempt_count,
+                        (double)s->run.longest_step_ns / MST_NS_PER_MS);
     return close_record(s) ? MST_EXIT_OK : MST_EXIT_FAILED;
 }
 
@@ -290,6 +295,9 @@ static int replay(const struct mst_args *args, const char *path)
 
 static int run(const struct mst_args *args)
 {
+    if (mst_args_has(args, "timing") && (mst_trace_wanted(args) || mst_args_has(args, "replay")))
+        return mst_usage_error(args->command,
+                               "flag --timing: does not work with --trace or --replay");
     if (mst_trace_wanted(args))
         return mst_trace_run(args);
     const char *path = mst_args_text(args, "replay", NULL);
@@ -323,6 +331,8 @@ static const struct mst_flag flags[] = {
       .values = "table|wide|json|yaml|effects|html",
       .help = "output format (default table); html is a report with a timeline" },
     { .name = "explain", .help = "also explain each pending pod or group and suggest remedies" },
+    { .name = "timing",
+      .help = "print the CPU time of the scheduler's longest step to standard error" },
     { .name = "record",
       .arg = "FILE",
       .file = true,

@@ -85,6 +85,7 @@ void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *a
                          : "",
             old.n == 1 || !one_suffices ? "; it is unavailable meanwhile" : "");
         e->fixes.n = 0;
+        e->fixes_omitted = false;
     }
     mst_vec_done(&old);
 }

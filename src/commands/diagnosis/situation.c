@@ -262,6 +262,12 @@ static void find_victims(struct mst_diagnosis *d, struct mst_ref entity, struct 
     }
 }
 
+static void drop_trial(struct mst_explanation *e)
+{
+    e->fixes.n = e->classes.n = 0;
+    e->fixes_omitted = false;
+}
+
 /* The victims are running, so there is nothing to wait for yet. */
 static void describe_preemption(const struct mst_tally *t, struct mst_arena *arena,
                                 struct mst_explanation *e)
@@ -284,7 +290,7 @@ static void describe_preemption(const struct mst_tally *t, struct mst_arena *are
             mst_arena_printf(arena, "%s, to reclaim what the queue%s %s borrow%s", e->cause.p,
                              mst_plural(s->reclaimed_from.n), joined(s->reclaimed_from, arena).p,
                              s->reclaimed_from.n == 1 ? "s" : "");
-    e->fixes.n = e->classes.n = 0;
+    drop_trial(e);
     e->message = MST_STR_NONE;
     if (t->pending)
         e->state = MST_STR("pending");
@@ -350,7 +356,7 @@ static void apply_hold(const struct mst_hold *hold, struct mst_explanation *e)
         s->reported = hold->reported;
     }
     if (lacks_pods) /* they would make do with the pods that exist */
-        e->fixes.n = e->classes.n = 0;
+        drop_trial(e);
     s->advice = !e->fixes.n || hold->schedulable ? hold->advice : MST_STR_NONE;
     if (hold->layer == MST_LAYER_GATES && !s->kind.n)
         return;
@@ -387,7 +393,7 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     if (t.stored)
         add_report(d, t.stored - 1, s);
     if (t.outside && hold) { /* the trial saw a gang that lacks members */
-        e->fixes.n = e->classes.n = 0;
+        drop_trial(e);
         e->state = e->cause = hold->cause;
         e->short_cause = hold->short_cause;
         e->feasible = false;
@@ -399,7 +405,7 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
         e->state = e->short_cause = MST_STR("scheduled");
         e->cause = mst_arena_printf(arena, "scheduled; a pending job would evict %u of its pods",
                                     t.would_evict);
-        e->fixes.n = e->classes.n = 0;
+        drop_trial(e);
     }
     find_victims(d, entity, arena, s);
     if (s->evicts.n)

@@ -17,6 +17,9 @@ struct mst_doctor_options {
     int64_t now_s;       /* 0: the time of the newest event */
     bool configured;     /* the user gave a configuration */
     int64_t input_now_s; /* the ages of objects count to it */
+    bool all_remedies;   /* A list has no limits, just as a named job has none. */
+    /* It is called after each finding that a job does not fit, and may be NULL. */
+    void (*on_unschedulable)(struct mst_findings *findings);
 };
 
 /* Checks a run that has not started. Returns how many objects were selected. */

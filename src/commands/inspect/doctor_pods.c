@@ -109,30 +109,35 @@ static void check_fitting(struct doctor *d, struct subject *s, const struct mst_
         warning(d, s, "waiting", e->cause, MST_STR("if that lasts, check that the scheduler runs"));
 }
 
-static void check_placement(struct doctor *d, struct subject *s)
+/* Returns whether the search for remedies was omitted. */
+static bool check_placement(struct doctor *d, struct subject *s)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_explanation e;
     mst_diagnosis_explain(&d->diagnosis, s->ref, &arena, &e);
     if (e.feasible || e.situation.evicts.n) {
         check_fitting(d, s, &e);
-        return;
+        return false;
     }
-    if (e.situation.layer == MST_LAYER_GATES && !e.fixes.n) {
+    if (e.situation.layer == MST_LAYER_GATES && !e.fixes.n && !e.fixes_omitted) {
         warning(d, s, "waiting", e.cause, e.situation.advice);
-        return;
+        return false;
     }
     struct mst_str remedy =
         e.fixes.n ? e.fixes.v[0].text : TEXT(d, "run %s", explain_command(d, s));
     for (uint32_t i = 1; i < e.fixes.n && i < REMEDIES_SHOWN; i++)
         remedy = TEXT(d, "%s; or %s", remedy.p, e.fixes.v[i].text.p);
     if (e.situation.layer == MST_LAYER_PLACEMENT && e.situation.advice.n)
-        remedy = e.fixes.n ? TEXT(d, "%s; %s", e.situation.advice.p, remedy.p) : e.situation.advice;
+        remedy = e.fixes.n || e.fixes_omitted ? TEXT(d, "%s; %s", e.situation.advice.p, remedy.p)
+                                              : e.situation.advice;
     if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
         (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_GATES))
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);
+    if (s->blocked && d->options->on_unschedulable)
+        d->options->on_unschedulable(d->out);
+    return e.fixes_omitted;
 }
 
 /* The first of equal pods is explained for all of them. */
@@ -161,7 +166,10 @@ static void mark_equal_pods(struct doctor *d)
 
 void mst_doctor_check_placements(struct doctor *d)
 {
-    uint32_t pending = 0;
+    d->run->limits_remedies = !d->options->name.p && !d->options->all_remedies;
+    const uint32_t explained_max = d->run->limits_remedies ? EXPLAINED_MAX : UINT32_MAX;
+    const struct mst_str way_out = MST_STR("select a namespace or a name, or pass --all-remedies");
+    uint32_t pending = 0, omitted = 0;
     if (!d->cluster->nodes.count) {
         mst_findings_add(
             d->out, (struct mst_finding){
@@ -175,12 +183,20 @@ void mst_doctor_check_placements(struct doctor *d)
     mark_equal_pods(d);
     for (struct subject *s = d->subjects; s < d->subjects + d->count; s++)
         if (s->selected && !s->blocked && mst_ref_exists(d->cluster, s->ref, s->uid) &&
-            is_pending(d, s->ref) && !is_held(d, s) && ++pending <= EXPLAINED_MAX)
-            check_placement(d, s);
-    if (pending > EXPLAINED_MAX)
+            is_pending(d, s->ref) && !is_held(d, s) && ++pending <= explained_max)
+            omitted += check_placement(d, s);
+    if (omitted)
+        mst_findings_add(d->out, (struct mst_finding){
+                                     MST_FINDING_UNCHECKED, "remedies",
+                                     .message = TEXT(d,
+                                                     "to save time, the search for remedies was "
+                                                     "omitted for %u of the groups and pods",
+                                                     omitted),
+                                     .remedy = way_out });
+    if (pending > explained_max)
         mst_findings_add(d->out, (struct mst_finding){
                                      MST_FINDING_UNCHECKED, "unschedulable",
                                      .message = TEXT(d, "%u more groups and pods are pending",
-                                                     pending - EXPLAINED_MAX),
-                                     .remedy = MST_STR("select a namespace or a name") });
+                                                     pending - explained_max),
+                                     .remedy = way_out });
 }

@@ -238,11 +238,22 @@ static void ungrouped_json(struct pending *p, struct mst_json_writer *w)
 
 static void causes_json(const struct pending *p, struct mst_json_writer *w)
 {
+    struct mst_status_line progress;
+    uint32_t omitted = 0;
+    mst_status_line_init(&progress, PROGRESS_DELAY_MS);
     mst_jw_put_object(w, "causes");
-    for (uint32_t i = 0; i < p->entries.n; i++)
+    for (uint32_t i = 0; i < p->entries.n; i++) {
+        mst_status_line_show(&progress, "finding causes: pending job %u of %u", i + 1,
+                             p->entries.n);
         if (i < CAUSES_MAX || p->entries.v[i].subject.hold)
             mst_web_cause_json(p->diagnosis, p->entries.v[i].subject, w);
+        else
+            omitted++;
+    }
     mst_jw_object_end(w);
+    if (omitted)
+        mst_jw_put_int(w, "causesOmitted", omitted);
+    mst_status_line_done(&progress);
 }
 
 static void explanations_json(const struct pending *p, struct mst_json_writer *w)

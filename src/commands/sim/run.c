@@ -1,6 +1,8 @@
 /*
  * run.c - a scenario from its first moment to its last: the engine, the API server and the clock.
  */
+#include <time.h>
+
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "consolidate/consolidate.h"
@@ -145,10 +147,21 @@ static void take_effects(struct mst_run *run)
         take_effect(run, &run->effects.list.v[i]);
 }
 
+static int64_t cpu_ns(const struct mst_run *run)
+{
+    struct timespec used = { 0 };
+    if (run->options.times_steps)
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return used.tv_sec * MST_NS_PER_S + used.tv_nsec;
+}
+
 /* One step of the engine and what follows from it. False when there was nothing to do. */
 static bool work(struct mst_run *run)
 {
+    const int64_t began_ns = cpu_ns(run);
     bool any = mst_engine_step(run->engine, run->clock.now_ns, &run->effects);
+    const int64_t took_ns = cpu_ns(run) - began_ns;
+    run->longest_step_ns = MST_MAX(run->longest_step_ns, took_ns);
     run->step_count++;
     if (run->options.recorder)
         mst_recorder_step(run->options.recorder, &run->effects, run->clock.now_ns);

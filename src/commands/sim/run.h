@@ -28,6 +28,7 @@ struct mst_run_options {
     uint32_t attempts_max; /* of one entity; 0: no limit */
     bool ends_at_once;     /* deleted pods go without their grace period */
     bool moves_nothing;    /* consolidation begins no move */
+    bool times_steps;      /* It measures each step; no decision depends on that. */
     bool attempts_soft;    /* the limit counts only while nothing of the scenario is to come */
     /*
      * Also go on when every waiting entity has failed since the last change: for output that shows
@@ -81,6 +82,10 @@ struct mst_run {
     uint64_t uses_change; /* change_count when they were taken */
     mst_run_end end;
     struct mst_nodes_trials *nodes_trials; /* nodes_trial.h; NULL: none yet */
+    int64_t longest_step_ns; /* It is the engine's CPU time, and needs options.times_steps. */
+    /* A command that lists jobs sets this, so that its explanations share one budget. */
+    bool limits_remedies;
+    int64_t remedy_steps; /* All explanations so far took this many. */
 };
 
 mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, struct mst_err *err)

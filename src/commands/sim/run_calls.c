@@ -81,6 +81,9 @@ void mst_run_call(struct mst_run *run, const struct mst_effect *effect, mst_watc
 
 /* ---- looking ---- */
 
+/* A search that has begun is finished, so a list never shows other remedies than one job does. */
+enum { LIST_STEPS_MAX = 10000000 };
+
 static void answer_only(void *ctx, const struct mst_event *event)
 {
     struct mst_run *run = ctx;
@@ -99,10 +102,12 @@ void mst_run_explain(struct mst_run *run, struct mst_ref entity, struct mst_aren
 {
     struct mst_effects calls = { 0 };
     const struct mst_catalog catalog = mst_run_catalog(run);
-    const struct mst_question question = { entity, run->clock.now_ns, &catalog };
+    const bool brief = run->limits_remedies && run->remedy_steps >= LIST_STEPS_MAX;
+    const struct mst_question question = { entity, run->clock.now_ns, &catalog, brief };
     while (!mst_explain_with(run->engine, &question, arena, out, &calls))
         answer_all(run, &calls);
     mst_effects_done(&calls);
+    run->remedy_steps += out->fix_steps;
     mst_nodes_remedy(run, entity, arena, out);
     out->job = mst_job_of_entity(run->server.scenario, out->kind, out->ns, out->name);
 }

@@ -495,6 +495,7 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *q,
                                  .entity = q->entity,
                                  .arena = arena,
                                  .remedies = true,
+                                 .brief = q->brief,
                                  .catalog = q->catalog };
     if (!explain(t, q->now_ns, out, calls))
         return false;
@@ -505,8 +506,8 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *q,
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
 {
-    return mst_explain_with(engine, &(struct mst_question){ entity, now_ns, NULL }, arena, out,
-                            calls);
+    return mst_explain_with(engine, &(struct mst_question){ entity, now_ns, NULL, false }, arena,
+                            out, calls);
 }
 
 bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,

@@ -134,7 +134,9 @@ struct mst_explanation {
     struct mst_request_view request;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
-    mst_fixes fixes; /* alternatives, in the order of advice */
+    mst_fixes fixes;    /* alternatives, in the order of advice */
+    bool fixes_omitted; /* The question was brief, and a search might find more. */
+    int64_t fix_steps;  /* The trials for the cause and the remedies took this many. */
     struct mst_team_explanation team;
     struct mst_situation situation; /* from diagnosis/diagnosis.h, or if its team queue stops it */
 };
@@ -152,6 +154,7 @@ struct mst_question {
     struct mst_ref entity;
     int64_t now_ns;
     const struct mst_catalog *catalog;
+    bool brief; /* It asks only for the remedies that need no search. */
 };
 bool mst_explain_with(struct mst_engine *engine, const struct mst_question *question,
                       struct mst_arena *arena, struct mst_explanation *out,

@@ -16,12 +16,15 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
                                           .subject = subject,
                                           .catalog = t->catalog,
                                           .remedies = t->remedies,
+                                          .brief = t->brief,
                                           .arena = t->arena };
     struct mst_advice advice;
     for (uint32_t i = 0; i < out->classes.n && !request.finding; i++)
         request.finding = out->classes.v[i].devices.n ? out->classes.v[i].devices.v : NULL;
     mst_advise(&request, &advice);
     out->fixes = advice.fixes;
+    out->fixes_omitted = advice.omitted;
+    out->fix_steps = advice.steps;
     out->cause = advice.cause;
     out->short_cause = advice.short_cause;
     if (mst_str_is(out->short_cause, MST_CAUSE_STAGES)) /* the note only guesses at it */

@@ -16,6 +16,7 @@ struct mst_trial {
     struct mst_str refusal;       /* why the group is not tried at all; absent if it is */
     bool refusal_is_error;
     bool remedies;                     /* search for them */
+    bool brief;                        /* See struct mst_question. */
     const struct mst_catalog *catalog; /* may be NULL */
     struct mst_ref entity;
     struct mst_member *members;

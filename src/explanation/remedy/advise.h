@@ -17,12 +17,15 @@ struct mst_advice_request {
     const struct mst_catalog *catalog;        /* may be NULL */
     const struct mst_device_finding *finding; /* the first of the failed attempt, or NULL */
     bool remedies;                            /* false: only the cause */
+    bool brief;                               /* See struct mst_question. */
     struct mst_arena *arena;                  /* of the result */
 };
 
 struct mst_advice {
     struct mst_str cause, short_cause; /* empty if none is known */
     mst_fixes fixes;                   /* with space for MST_FIXES_MAX */
+    bool omitted;                      /* A brief request has left out a search. */
+    int64_t steps;                     /* The trials took this many. */
 };
 
 /* No transaction may be open. */

@@ -58,6 +58,7 @@ struct mst_advisor {
     struct mst_ref subject;   /* a standalone pod or a root group */
     mst_row_list pending;
     int64_t steps;       /* left for all trials */
+    bool brief, omitted; /* See advise.h. */
     bool approximate;    /* trials leave something out */
     uint32_t node_count; /* without hypothetical nodes */
     int64_t **daemons;   /* [resource][row]: requests of per-node pods; NULL where there are none */

@@ -205,6 +205,9 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
     mst_draft_diagnose(a, base, &s);
     if (causes)
         mst_remedy_cause(a, &s);
+    a->omitted = a->brief && remedies && a->node_count;
+    if (a->omitted)
+        return;
     if (remedies && a->node_count)
         search(a, *base, &s);
     if (remedies && deadlocked)
@@ -294,6 +297,7 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
                              .placer = *r->placer,
                              .subject = r->subject,
                              .steps = STEPS_MAX,
+                             .brief = r->brief,
                              .node_count = c->nodes.count,
                              .whatif.cluster = c };
     out->fixes = (mst_fixes){ MST_NEW_N(r->arena, struct mst_fix, MST_FIXES_MAX), 0 };
@@ -304,6 +308,8 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, NULL);
     for (uint32_t i = 0; r->remedies && i < a.offer_count && i < MST_FIXES_MAX; i++)
         out->fixes.v[out->fixes.n++] = mst_draft_describe(&a, &a.offers[i], r->arena);
+    out->omitted = a.omitted;
+    out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));
     out->short_cause = mst_arena_str(r->arena, a.short_cause);
     mst_whatif_done(&a.whatif);

@@ -129,7 +129,7 @@ static void print_row(const struct mst_findings *findings, uint32_t index, int c
     const struct mst_str level = mst_str_of(levels[f->level].name);
     const int indent = LEVEL_WIDTH + check_width;
     mst_styled(out, colours, levels[f->level].style, level);
-    mst_buf_printf(out, "%*s%-*s", LEVEL_WIDTH - (int)level.n, "", check_width, f->check);
+    mst_buf_printf(out, "%*s%-*s ", LEVEL_WIDTH - (int)level.n, "", check_width - 1, f->check);
     print_wrapped(f->object, f->message, indent, out);
     if (!f->remedy.n)
         return;
@@ -137,17 +137,36 @@ static void print_row(const struct mst_findings *findings, uint32_t index, int c
     print_wrapped(MST_STR("Remedy"), f->remedy, indent, out);
 }
 
-void mst_findings_print(const struct mst_findings *findings, bool colours, struct mst_buf *out)
+/* Prints the heading unless the table has one, and returns the width of the column of checks. */
+static int begin_table(const struct mst_findings *findings, struct mst_buf *out)
 {
-    const uint32_t *count = findings->count;
+    if (findings->check_width)
+        return findings->check_width;
     size_t longest = strlen("CHECK");
     for (uint32_t i = 0; i < findings->list.n; i++)
         longest = MST_MAX(longest, strlen(findings->list.v[i].check));
     const int width = (int)longest + COLUMN_GAP;
     if (findings->list.n)
         mst_buf_printf(out, "%-*s%-*sFINDING\n", LEVEL_WIDTH, "LEVEL", width, "CHECK");
+    return width;
+}
+
+void mst_findings_print_blockers(struct mst_findings *findings, bool colours, struct mst_buf *out)
+{
+    mst_assert(findings->list.n);
+    findings->check_width = begin_table(findings, out);
+    for (; findings->printed < findings->list.n; findings->printed++)
+        if (findings->list.v[findings->printed].level == MST_FINDING_BLOCKER)
+            print_row(findings, findings->printed, findings->check_width, colours, out);
+}
+
+void mst_findings_print(const struct mst_findings *findings, bool colours, struct mst_buf *out)
+{
+    const uint32_t *count = findings->count;
+    const int width = begin_table(findings, out);
     for (uint32_t level = 0; level < MST_FINDING_LEVELS; level++)
-        for (uint32_t i = 0; i < findings->list.n; i++)
+        for (uint32_t i = level == MST_FINDING_BLOCKER ? findings->printed : 0;
+             i < findings->list.n; i++)
             if (findings->list.v[i].level == level)
                 print_row(findings, i, width, colours, out);
     mst_buf_printf(out, "%s%u blocker%s, %u warning%s", findings->list.n ? "\n" : "",

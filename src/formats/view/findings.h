@@ -34,10 +34,17 @@ struct mst_findings {
     struct mst_arena arena;
     const struct mst_scenario *scenario; /* if set, objects are named by their jobs */
     struct mst_map equal;                /* the `object` of a pod -> the pods that it stands for */
+    uint32_t printed;                    /* The table already has the blockers before this index. */
+    int check_width;                     /* It is 0 until the table has begun. */
 };
 
 /* Copies the texts. */
 void mst_findings_add(struct mst_findings *findings, struct mst_finding finding);
+/*
+ * Prints the blockers that are new since the last call; no later finding can precede them. The
+ * first call fixes the width of the columns, and mst_findings_print finishes the table.
+ */
+void mst_findings_print_blockers(struct mst_findings *findings, bool colours, struct mst_buf *out);
 /* Both print the worst level first, each level in the order of insertion, and then the totals. */
 void mst_findings_print(const struct mst_findings *findings, bool colours, struct mst_buf *out);
 void mst_findings_json(const struct mst_findings *findings, struct mst_buf *out);

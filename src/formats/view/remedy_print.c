@@ -14,6 +14,19 @@ static void print_detail(struct mst_str line, struct mst_buf *out)
     mst_buf_char(out, '\n');
 }
 
+static void print_omission(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) target = { 0 };
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_printf(&target, "%s/%.*s/%.*s", mst_entity_label(e->kind), MST_ARG(e->ns),
+                   MST_ARG(e->name));
+    mst_buf_text(&text, "the search for remedies; run muster explain");
+    mst_shell_word(&text, mst_buf_span(&target));
+    mst_explain_label(out, colours, "omitted");
+    mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&text));
+    mst_buf_char(out, '\n');
+}
+
 void mst_remedies_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     for (uint32_t i = 0; i < e->fixes.n; i++) {
@@ -34,6 +47,8 @@ void mst_remedies_print(const struct mst_explanation *e, bool colours, struct ms
             else
                 print_detail(MST_STR("# -o json has the command"), out);
     }
+    if (e->fixes_omitted)
+        print_omission(e, colours, out);
 }
 
 static void optional_str(struct mst_json_writer *w, const char *key, struct mst_str text)
@@ -127,6 +142,8 @@ void mst_remedies_json(const struct mst_explanation *e, struct mst_json_writer *
 {
     optional_str(w, "cause", e->cause);
     optional_str(w, "shortCause", e->short_cause);
+    if (e->fixes_omitted)
+        mst_jw_put_bool(w, "fixesOmitted", true);
     mst_jw_put_array(w, "fixes");
     for (uint32_t i = 0; i < e->fixes.n; i++)
         fix_json(&e->fixes.v[i], w);

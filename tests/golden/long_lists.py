@@ -1,0 +1,111 @@
+"""Lists print as they go, say what they omit, and omit nothing of a job that is selected."""
+import json
+import os
+import socket
+import subprocess
+import tempfile
+import unittest
+import urllib.request
+from pathlib import Path
+
+MUSTER = os.environ["MUSTER"]
+NOWHERE = {"pool": "none"}
+
+
+def node(name):
+    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name},
+            "status": {"allocatable": {"cpu": "1", "pods": "9"}}}
+
+
+def pod(name, millicores, **spec):
+    container = {"name": "c", "image": "i", "resources": {"requests": {"cpu": f"{millicores}m"}}}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": {"containers": [container], **spec}}
+
+
+class LongListTest(unittest.TestCase):
+    def cluster(self, nodes, pods, *more):
+        """No two pods are equal. Each is larger than a node and selects none, so its remedies take many trials."""
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.file = Path(directory.name, "in.json")
+        pending = [pod(f"p{i}", 2000 + i, nodeSelector=NOWHERE) for i in range(pods)]
+        objects = [*(node(f"n{i}") for i in range(nodes)), *pending, *more]
+        self.file.write_text("\n".join(map(json.dumps, objects)))
+
+    def muster(self, *args):
+        done = subprocess.run([MUSTER, *args, "-f", self.file], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 3, done.stderr)
+        return done.stdout
+
+    def entries(self, *args):
+        return [json.loads(line) for line in self.muster("explain", "-o", "json", *args).splitlines()]
+
+    def findings(self, *args):
+        return json.loads(self.muster("doctor", "-o", "json", *args))["findings"]
+
+    def test_explain_omits_only_searches(self):
+        self.cluster(2, 1100, pod("gated", 1, schedulingGates=[{"name": "example.com/gate"}]))
+        listed, full = self.entries("-A"), self.entries("-A", "--all-remedies")
+        first = next(i for i, entry in enumerate(listed) if "fixesOmitted" in entry)
+        self.assertGreater(first, 100)
+        self.assertTrue(all(entry["fixes"] and "fixesOmitted" not in entry for entry in full))
+        brief = [entry | {"fixes": [], "fixesOmitted": True} for entry in full[first:-1]]
+        self.assertTrue(listed == [*full[:first], *brief, full[-1]])
+        self.assertEqual(self.entries("pod/default/p1099"), [full[1099]])
+        text = self.muster("explain", "-A")
+        self.assertIn("  omitted  the search for remedies; run muster explain pod/default/p1099\n", text)
+        self.assertIn(f"omitted for {len(brief)} of 1101 entries", text)
+
+    def test_a_named_job_has_no_limit(self):
+        template = {"metadata": {"labels": {"app": "w"}}, "spec": pod("", 2000, nodeSelector=NOWHERE)["spec"]}
+        self.cluster(2, 0, {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "wide"},
+                            "spec": {"replicas": 1100, "selector": {"matchLabels": {"app": "w"}},
+                                     "template": template}})
+        self.assertIn("fixesOmitted", self.entries("-A")[-1])
+        self.assertEqual(sum(bool(entry["fixes"]) for entry in self.entries("deployment/wide")), 1100)
+        for args, count in ("-A", 200), ("deployment/wide", 1100), ("--all-remedies", 1100):
+            self.assertEqual(sum(f["level"] == "blocker" for f in self.findings(args)), count)
+
+    def test_doctor_keeps_its_verdicts(self):
+        self.cluster(9000, 199, pod("gated", 5000, schedulingGates=[{"name": "example.com/gate"}]))
+        *blockers, note = self.findings("-A")
+        self.assertEqual([f["level"] for f in blockers], ["blocker"] * 200)
+        self.assertEqual((note["level"], note["check"]), ("unchecked", "remedies"))
+        self.assertIn(f"for {sum('run muster explain' in f['remedy'] for f in blockers)} of", note["message"])
+        alone = self.findings("gated")[0]
+        self.assertNotIn("muster explain", alone["remedy"])
+        self.assertEqual(blockers[-1], alone | {"remedy": "run muster explain pod/default/gated"})
+
+    def test_each_entry_is_a_write_of_its_own(self):
+        self.cluster(1, 3)
+        for command in "explain", "doctor":
+            ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
+            with ours, theirs:
+                subprocess.run([MUSTER, command, "-f", self.file], stdout=theirs, check=False)
+                theirs.close()
+                self.assertEqual([ours.recv(65536).count(b"Pod default/p") for _ in range(4)], [1, 1, 1, 0])
+
+    def test_a_failed_write_is_reported_once(self):
+        self.cluster(1, 3)
+        for command in "explain", "doctor":
+            with Path("/dev/full").open("w") as full:
+                done = subprocess.run([MUSTER, command, "-f", self.file], stdout=full, stderr=subprocess.PIPE,
+                                      check=False)
+            self.assertEqual((done.returncode, done.stderr), (1, b"muster: standard output cannot be written\n"))
+
+    def test_ui_counts_omitted_causes_and_explains_a_selected_job(self):
+        self.cluster(2, 1100)
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with subprocess.Popen([MUSTER, "ui", "-f", self.file], stdout=subprocess.PIPE, text=True) as server:
+            try:
+                base, token = server.stdout.readline().strip().split("?")
+                model = json.load(opener.open(f"{base}state?{token}"))["model"]
+                answer = json.load(opener.open(f"{base}explain?{token}&kind=Pod&namespace=default&name=p1099"))
+            finally:
+                server.terminate()
+        self.assertEqual((len(model["causes"]), model["causesOmitted"]), (1000, 100))
+        self.assertEqual(answer["data"]["fixes"], self.entries("pod/p1099")[0]["fixes"])
+
+
+if __name__ == "__main__":
+    unittest.main()
