@@ -62,14 +62,14 @@ static void test_freed_capacity_wakes_as_many_as_it_holds(struct mst_test *t)
     host_free(h);
 }
 
-static void test_a_new_node_costs_one_failed_attempt(struct mst_test *t)
+static void test_a_new_node_costs_no_failed_attempt(struct mst_test *t)
 {
     struct host *h = full_node("");
     add_pods(h, "p", 20, "1");
     host_forget(h);
     host_node(h, "n2", "cpu: 3", NULL);
     host_wait(h, 2);
-    t_int(t, host_count(h, "try "), 4);
+    t_int(t, host_count(h, "try "), 3);
     t_ok(t, host_saw(h, "bind default/p2 n2"));
     end_pod(h, "r0");
     t_ok(t, host_saw(h, "bind default/p3 n1"));
@@ -255,7 +255,7 @@ static void test_repeated_events_back_off(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_freed_capacity_wakes_as_many_as_it_holds),
-              T(test_a_new_node_costs_one_failed_attempt),
+              T(test_a_new_node_costs_no_failed_attempt),
               T(test_unequal_pods_and_gangs_start_in_queue_order),
               T(test_a_pod_that_changes_leaves_its_line), T(test_a_parked_pod_preempts_a_newcomer),
               T(test_an_overtaken_pod_reserves), T(test_a_new_leader_keeps_the_order),

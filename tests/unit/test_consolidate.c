@@ -1,5 +1,6 @@
 /* Consolidation: plans, holds, limits, and what happens when a move goes wrong. */
-#include "consolidate/consolidate.h"
+#include "backlog/backlog.h"
+#include "consolidate/consolidate_internal.h"
 #include "engine_helper.h"
 #include "tap.h"
 
@@ -406,6 +407,27 @@ static void test_new_leader_holds_the_destination(struct mst_test *t)
     host_free(h);
 }
 
+static void test_round_goes_on_after_a_spent_budget(struct mst_test *t)
+{
+    struct host *h = cluster(2, "moveMinRuntime: 0s");
+    add(h, (struct running){ "a", "n1", .cpu = "2" });
+    add_fixed(h, "fixed", "n2", "2");
+    submit(h, "hopeless", "5");
+    host_add(h, (struct host_pod_spec){ .name = "big", .cpu = "4" });
+    host_run(h);
+    while (mst_backlog_may_plan(h->engine))
+        mst_backlog_charge_plan(h->engine, 1);
+    mst_backlog_charge_plan(h->engine, -1);
+    h->engine->now_ns = h->now += 10 * HOST_SECOND;
+    mst_consolidation_policy.before_pop(h->engine);
+    t_int(t, h->engine->consolidation->next_job, 1);
+    t_int(t, h->engine->consolidation->holds.n, 0);
+    h->now += HOST_SECOND / 1000;
+    host_run(h);
+    t_ok(t, host_saw(h, "evict default/a *"));
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_both_nodes_are_held), T(test_who_is_not_moved),
               T(test_fewest_pods_that_fit_elsewhere), T(test_terminating_pods_are_awaited),
               T(test_holds_end_without_a_replacement), T(test_victim_that_never_ends),
@@ -415,4 +437,4 @@ MST_TEST_MAIN(T(test_both_nodes_are_held), T(test_who_is_not_moved),
               T(test_half_evicted_gang_is_completed), T(test_waiting_gang),
               T(test_nothing_moves_for_a_refused_gang), T(test_replacements_count_in_spreading),
               T(test_replacement_is_not_parked_behind_an_equal_pod),
-              T(test_new_leader_holds_the_destination))
+              T(test_new_leader_holds_the_destination), T(test_round_goes_on_after_a_spent_budget))

@@ -141,6 +141,7 @@ static void test_engine_transition_time_and_note(struct mst_test *t)
     struct mst_str message = h->out.list.v[2].condition.message, note = h->out.list.v[1].note;
     t_ok(t, message.n < 1024 || note.n <= 1024);
     host_remove(h, MST_KIND_NODE, "n7");
+    mst_queue_activate(mst_engine_queue(h->engine), mst_pod_ref(host_pod(h, "a")), h->now);
     host_wait(h, 400); /* looked at again: another text, the same status */
     const struct mst_cond *c = &mst_engine_cluster(h->engine)->pods.v[host_pod(h, "a")].scheduled;
     t_ok(t, mst_str_has_prefix(c->message, "0/59 nodes"));

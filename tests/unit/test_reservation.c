@@ -1,7 +1,7 @@
 /*
  * test_reservation.c - parking, reservations and backfill. A pod fills a node; times are minutes.
  */
-#include "backlog/reservation.h"
+#include "backlog/backlog_internal.h"
 #include "engine_helper.h"
 #include "tap.h"
 
@@ -267,6 +267,12 @@ static void test_parked_gang_is_attempted_when_it_fits(struct mst_test *t)
     host_free(h);
 }
 
+static void retry(struct host *h, const char *gang)
+{
+    mst_backlog_invalidate(h->engine, host_group(h, gang));
+    host_wait(h, 5);
+}
+
 static void test_repeated_failure_is_reported_on_the_group(struct mst_test *t)
 {
     struct host *h = cluster_of(1, NULL);
@@ -275,15 +281,33 @@ static void test_repeated_failure_is_reported_on_the_group(struct mst_test *t)
     host_forget(h);
     for (int i = 0; i < 3; i++) {
         host_node(h, mst_arena_printf(&h->arena, "tiny%d", i).p, "cpu: 1m", NULL);
-        host_wait(h, 5);
+        retry(h, "g");
     }
     t_int(t, host_count(h, "try default/g"), 3);
     t_int(t, host_count(h, "pod default/") + host_count(h, "group default/"), 0);
     t_int(t, host_count(h, "event default/"), 1);
     t_ok(t, host_saw(h, "event default/g FailedScheduling*"));
     host_node(h, "cordoned", "cpu: 1", "unschedulable: true");
-    host_wait(h, 5);
+    retry(h, "g");
     t_ok(t, host_count(h, "pod default/g1 Unschedulable: 0/5 nodes"));
+    host_free(h);
+}
+
+static void test_round_goes_on_in_the_next_step(struct mst_test *t)
+{
+    static const char *const gangs[] = { "f", "g", "h" };
+    struct host *h = cluster_of(6, NULL);
+    submit(h, &(struct job){ "running", .limit = 30, .size = 6 }, false);
+    host_run(h);
+    for (size_t i = 0; i < MST_COUNT(gangs); i++)
+        submit(h, &(struct job){ gangs[i], .size = 2 }, false);
+    host_wait(h, 5);
+    h->engine->now_ns = h->now += 10 * MST_MINUTE_NS;
+    mst_backlog_charge_plan(h->engine, INT32_MAX);
+    mst_reservations_poll(h->engine);
+    t_int(t, mst_reservation_counts_of(h->engine).active, 1);
+    host_run(h);
+    t_int(t, mst_reservation_counts_of(h->engine).active, 3);
     host_free(h);
 }
 
@@ -294,6 +318,7 @@ int main(int argc, char **argv)
         T(test_reservation_ends_with_its_gang),
         T(test_grace_period_counts_for_backfill),
         T(test_parked_gang_is_attempted_when_it_fits),
+        T(test_round_goes_on_in_the_next_step),
         T(test_repeated_failure_is_reported_on_the_group),
     };
     return mst_test_main(argc, argv, tests, MST_COUNT(tests));

@@ -44,6 +44,7 @@ void mst_backlog_free(struct mst_backlog *backlog)
     mst_vec_done(&backlog->by_entity);
     mst_vec_done(&backlog->nodes);
     mst_vec_done(&backlog->stamps);
+    mst_vec_done(&backlog->altered);
     mst_vec_done(&backlog->log);
     mst_domain_tally_done(&backlog->tally);
     mst_vec_done(&backlog->extra);
@@ -206,6 +207,7 @@ struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entit
 
 void mst_backlog_poll(struct mst_engine *engine)
 {
+    engine->backlog->plan_steps = 0;
     mst_backlog_tidy(engine);
     if (!engine->backlog->waiters.n)
         return;

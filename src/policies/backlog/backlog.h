@@ -27,6 +27,13 @@ uint32_t mst_backlog_first_waiters(struct mst_engine *engine,
                                    struct mst_ref out[MST_FIRST_WAITERS_MAX]);
 
 /*
+ * Plans for reservations and for moves share a budget in each step of the engine. Once it is spent,
+ * the next plan waits for the next step. A plan that has begun is never cut short.
+ */
+bool mst_backlog_may_plan(const struct mst_engine *engine);
+void mst_backlog_charge_plan(struct mst_engine *engine, int64_t steps);
+
+/*
  * Returns from when on a queued job may reserve, whether nodes or a part of its queue's limit, or
  * INT64_MAX. A gang must be below its minimum. Pods that run singly must have been overtaken for
  * either (mst_queue_set_overtaken), because equal ones are served in order anyway.

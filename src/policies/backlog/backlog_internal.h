@@ -5,6 +5,7 @@
 #define MST_BACKLOG_INTERNAL_H
 
 #include "backlog/backlog.h"
+#include "backlog/confinement.h"
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "context/context.h"
@@ -156,6 +157,13 @@ struct mst_indexed_hold {
     uint32_t pod, holder, row, next;
 };
 
+/* The namespaces of the plans of a round that gave no reservation. Zero-initialised is valid. */
+enum { MST_FAILED_PLANS_MAX = 16 };
+struct mst_failed_plans {
+    mst_sym ns[2 * MST_FAILED_PLANS_MAX];
+    uint32_t n;
+};
+
 struct mst_backlog {
     /*
      * In queue order, except for mst_queue_moved: every waiting group, the first pod of each line,
@@ -179,7 +187,10 @@ struct mst_backlog {
     MST_VEC(struct mst_watched_node) nodes;
     MST_VEC(uint64_t) stamps;
     uint64_t stamps_given, change_end, set_generation, namespace_generation, inventory_version;
-    MST_VEC(uint32_t) log; /* changed nodes; log.v[0] has position log_first */
+    uint64_t cleanings;
+    mst_need_narrower *narrow; /* It may be NULL. */
+    MST_VEC(uint32_t) altered; /* These rows have got other properties in this sync. */
+    MST_VEC(uint32_t) log;     /* changed nodes; log.v[0] has position log_first */
     uint64_t log_first, scanned, visits;
     int32_t priority_min; /* no running pod has a lower one */
     struct mst_domain_tally tally;
@@ -199,6 +210,10 @@ struct mst_backlog {
     uint64_t version, round_version; /* See mst_backlog_note_change. */
     int64_t retry_ns;                /* The next round is due then if those two differ. */
     int64_t round_steps;
+    int64_t plan_steps; /* See mst_backlog_may_plan. */
+    bool progressed;    /* A candidate that could have waited has planned in this step. */
+    bool unfinished;    /* The round goes on in the next step of the engine. */
+    struct mst_failed_plans failed;
     int64_t takeover_ns;
     bool read_only;  /* see mst_reservations_load */
     int64_t skew_ns; /* added to the engine's time then */
@@ -355,12 +370,6 @@ struct mst_popped mst_short_members(const struct mst_cluster *c, const struct ms
 /* Who goes without a reservation if `w` wants one: `w`, a holder, or NULL if there are enough. */
 struct mst_waiter *mst_reservation_loser(struct mst_engine *engine, struct mst_waiter *w);
 
-/* The namespaces of the plans of a round that gave no reservation. Zero-initialised is valid. */
-enum { MST_FAILED_PLANS_MAX = 16 };
-struct mst_failed_plans {
-    mst_sym ns[2 * MST_FAILED_PLANS_MAX];
-    uint32_t n;
-};
 /* False: a candidate of that namespace plans in a later round. */
 bool mst_failed_plans_admit(const struct mst_failed_plans *failed, mst_sym ns);
 

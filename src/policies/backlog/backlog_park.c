@@ -2,6 +2,7 @@
  * backlog_park.c - parks waiters whose need (placement/need.h) is not met, and activates them.
  *
  * Changes are found by comparing nodes with a hash of their last state, so no event can be missed.
+ * A row that another node has taken over counts as a changed node.
  * Parked ones are checked in queue order and only until one may fit: the others are checked after
  * its attempt, when the capacity is usually gone.
  */
@@ -77,7 +78,8 @@ static uint64_t pods_hash(struct mst_backlog *b, const struct mst_cluster *c, ui
 
 static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
 {
-    const int64_t parts[] = { nodes->label_set[row], nodes->taint_set[row], nodes->feature_set[row],
+    const int64_t parts[] = { nodes->name[row],          nodes->label_set[row],
+                              nodes->taint_set[row],     nodes->feature_set[row],
                               nodes->unschedulable[row], nodes->pods_allowed[row] };
     uint64_t hash = mst_hash(parts, sizeof(parts));
     for (uint32_t r = 0; r < nodes->resource_count; r++)
@@ -86,47 +88,99 @@ static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
     return hash;
 }
 
-static bool is_nominated_to(const struct mst_cluster *c, const struct mst_waiter *w, uint32_t row)
+/* Returns how often set_generation has moved without a node being added or removed. */
+static uint64_t cleanings_of(const struct mst_nodes *nodes)
 {
-    return w->nominee && c->pods.v[w->entity.row].nominated == c->nodes.name[row];
+    const uint64_t removals = nodes->arrivals - nodes->count;
+    return nodes->set_generation - nodes->arrivals - removals;
+}
+
+/* Brings its need up to date with the rows. Returns false if it is due an attempt anyway. */
+static bool review_need(struct mst_engine *engine, struct mst_waiter *w,
+                        struct mst_changed_rows rows, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[w->need.pod];
+    const bool had_nodes = mst_need_allows_any(&w->need);
+    if (!p->live || p->assigned || w->awaits_nodes ||
+        !mst_need_review(&w->need, &engine->frameworks[p->profile], rows, arena) ||
+        (engine->backlog->narrow && !engine->backlog->narrow(engine, &w->need, rows)))
+        return false;
+    for (uint32_t i = 0; w->nominee && i < rows.n; i++)
+        if (p->nominated == c->nodes.name[rows.v[i]])
+            return false;
+    /* Its message must tell a lack of capacity from a lack of suitable nodes. */
+    return had_nodes == mst_need_allows_any(&w->need) &&
+           (!w->nominee || mst_pod_awaits_victim(c, w->entity.row));
 }
 
 /*
- * Unparks the waiters that the node's properties excluded, and its nominees, which they may exclude
- * now; with MST_ROW_NONE, all. A pod only loses its need: then one attempt can answer for its line.
+ * Unparks the waiters whose needs cannot follow the altered rows, or `all`. A pod only loses its
+ * need: then one attempt can answer for its line.
  */
-static void unpark(struct mst_engine *engine, uint32_t row)
+static void review_needs(struct mst_engine *engine, bool all)
 {
     struct mst_backlog *b = engine->backlog;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_changed_rows rows = { b->altered.v, b->altered.n,
+                                           mst_calloc(b->nodes.n + 1, sizeof(mst_verdict)) };
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        if (!mst_queue_entity(engine->queue, w->entity).parked || !w->need.count ||
-            (row != MST_ROW_NONE && mst_need_allows(&w->need, row) &&
-             !is_nominated_to(&engine->cluster, w, row)))
+        /* The first of a line hands its need on, even after it was activated. */
+        if (!w->need.count || !(w->line || mst_queue_entity(engine->queue, w->entity).parked))
+            continue;
+        mst_arena_reset(&arena);
+        if (!all && review_need(engine, w, rows, &arena))
             continue;
         if (mst_waiter_is_pod(w))
             mst_need_done(&w->need);
         else
             mst_waiter_requeue(engine, w);
     }
+    mst_free(rows.verdict);
+    b->altered.n = 0;
     b->scanned = UINT64_MAX;
+    b->changed = b->nodes_changed = true;
+    mst_backlog_note_change(engine);
+}
+
+static void clear_index(struct mst_backlog *b)
+{
+    while (b->index.n)
+        b->nodes.v[b->index.v[--b->index.n].row].first_hold = 0;
+    b->index_stale = true;
+}
+
+/* The log and the rows of waiters may go on naming rows that are gone. */
+static void resize(struct mst_backlog *b, const struct mst_nodes *nodes)
+{
+    clear_index(b);
+    b->set_generation = nodes->set_generation;
+    while (b->nodes.n < nodes->count) {
+        mst_vec_push(&b->nodes, (struct mst_watched_node){ 0 });
+        mst_vec_push(&b->stamps, UINT64_MAX);
+    }
+    b->nodes.n = b->stamps.n = nodes->count;
 }
 
 void mst_backlog_nodes_restored(struct mst_engine *engine, uint64_t set_generation)
 {
     struct mst_backlog *b = engine->backlog;
+    if (b) /* A preview takes its arrivals back, so they would look like cleanings. */
+        b->cleanings += engine->cluster.nodes.set_generation - set_generation;
     if (!b || b->set_generation != set_generation)
         return;
     mst_assert(b->nodes.n == engine->cluster.nodes.count);
     b->set_generation = engine->cluster.nodes.set_generation;
 }
 
-/* Rows have new numbers, or selectors match other namespaces or devices. */
+/* The tables of the nodes were cleaned, or selectors match other namespaces or devices. */
 static void start_over(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     const struct mst_cluster *c = &engine->cluster;
-    unpark(engine, MST_ROW_NONE);
+    review_needs(engine, true);
+    b->cleanings = cleanings_of(&c->nodes);
     b->set_generation = c->nodes.set_generation;
     b->namespace_generation = c->namespace_generation;
     b->inventory_version = mst_devices_inventory_version(c->devices);
@@ -135,8 +189,7 @@ static void start_over(struct mst_engine *engine)
     b->log_first = log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
     b->priority_min = INT32_MAX;
-    mst_backlog_note_change(engine);
-    b->index_stale = b->changed = b->nodes_changed = true;
+    b->index_stale = true;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         const struct mst_watched_node node = { .properties = properties_hash(&c->nodes, row),
                                                .pods = pods_hash(b, c, row) };
@@ -169,10 +222,9 @@ static void sync_row(struct mst_engine *engine, uint32_t row)
     const bool harmless = properties == node->properties && pods == node->pods + node->added;
     node->added = 0;
     if (properties != node->properties)
-        unpark(engine, row);
+        mst_vec_push(&b->altered, row);
     else if (pods == node->pods)
         return;
-    b->nodes_changed |= properties != node->properties;
     node->properties = properties;
     node->pods = pods;
     if (!harmless)
@@ -187,16 +239,18 @@ void mst_backlog_sync(struct mst_engine *engine)
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_nodes *nodes = &c->nodes;
     mst_assert(!b->applied.n && !c->txn_depth);
-    if (b->set_generation != nodes->set_generation ||
-        b->namespace_generation != c->namespace_generation ||
+    if (b->cleanings != cleanings_of(nodes) || b->namespace_generation != c->namespace_generation ||
         b->inventory_version != mst_devices_inventory_version(c->devices))
         start_over(engine);
-    if (b->stamps_given == nodes->stamps)
+    const bool resized = b->set_generation != nodes->set_generation;
+    if (resized)
+        resize(b, nodes);
+    else if (b->stamps_given == nodes->stamps)
         return;
     /* If every new stamp has an entry in the log of the nodes, the other rows need no visit. */
     const uint64_t first = b->change_end, end = mst_nodes_change_end(nodes);
     const bool logged =
-        first >= nodes->change_first && end - first == nodes->stamps - b->stamps_given;
+        !resized && first >= nodes->change_first && end - first == nodes->stamps - b->stamps_given;
     b->stamps_given = nodes->stamps;
     b->change_end = end;
     for (uint64_t i = first; logged && i < end; i++)
@@ -204,6 +258,9 @@ void mst_backlog_sync(struct mst_engine *engine)
     for (uint32_t row = logged ? nodes->count : mst_nodes_next_stale(nodes, b->stamps.v, 0);
          row < nodes->count; row = mst_nodes_next_stale(nodes, b->stamps.v, row + 1))
         sync_row(engine, row);
+    if (resized || b->altered.n)
+        review_needs(engine, false);
+    mst_assert_slow(!resized || mst_backlog_knows_nodes(engine));
     mst_assert_slow(mst_nodes_next_stale(nodes, b->stamps.v, 0) == nodes->count);
 }
 
@@ -219,8 +276,7 @@ static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint
 static void index_holds(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
-    while (b->index.n)
-        b->nodes.v[b->index.v[--b->index.n].row].first_hold = 0;
+    clear_index(b);
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
         for (uint32_t i = 0; i < w->plan.holds.n; i++) {
@@ -278,6 +334,8 @@ static void recount(struct mst_engine *engine, struct count *count)
     mst_domain_tally_reset(&b->tally, &engine->cluster.nodes, w->need.domain_key);
     for (uint32_t i = 0; i < w->rows.n; i++) {
         const uint32_t row = w->rows.v[i];
+        if (row >= b->nodes.n)
+            continue;
         const int64_t room = b->nodes.v[row].visit == b->visits ? 0 : room_on(engine, count, row);
         b->nodes.v[row].visit = b->visits;
         mst_domain_tally_add(&b->tally, row, room);
@@ -324,6 +382,8 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     const bool *has_candidate = all ? candidate_rows(engine, &w->need) : NULL;
     for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
         const uint32_t row = all ? i : b->log.v[i];
+        if (row >= b->nodes.n)
+            continue;
         if (has_candidate)
             w->need.preempts = has_candidate[row];
         const int64_t room = room_on(engine, &count, row);

@@ -5,9 +5,11 @@
 
 #include "backlog/backlog_internal.h"
 
-struct mst_need *mst_backlog_current_need(struct mst_engine *engine)
+struct mst_need *mst_backlog_current_need(struct mst_engine *engine, mst_need_narrower *again)
 {
     struct mst_waiter *w = engine->backlog ? engine->backlog->current : NULL;
+    if (w)
+        engine->backlog->narrow = again;
     return w && w->need.count ? &w->need : NULL;
 }
 

@@ -7,8 +7,11 @@
 #include "context/protocol.h"
 #include "placement/need.h"
 
+/* Narrows a parked job's need on rows that have changed. If it returns false, the job is woken. */
+typedef bool mst_need_narrower(struct mst_engine *engine, struct mst_need *need,
+                               struct mst_changed_rows rows);
 /* Returns the need of the job whose attempt has just failed, or NULL. The caller may narrow it. */
-struct mst_need *mst_backlog_current_need(struct mst_engine *engine);
+struct mst_need *mst_backlog_current_need(struct mst_engine *engine, mst_need_narrower *again);
 /* The job may use more nodes or victims than its last attempt could, and so gets another. */
 void mst_backlog_widen(struct mst_engine *engine, struct mst_ref entity);
 /* Ends the job's reservation if it holds a node that is not allowed any more. */

@@ -11,7 +11,7 @@
 #include "backlog/backlog_internal.h"
 #include "effects/requeue.h"
 
-enum { PAUSE_PER_STEP_NS = 100000 };
+enum { PAUSE_PER_STEP_NS = 100000, PLAN_STEPS_MAX = 200000 };
 
 /* Lets the entities that the plan kept off its nodes try again. */
 static void wake_others(struct mst_engine *engine, const struct mst_waiter *w)
@@ -345,6 +345,16 @@ static bool may_reserve(struct mst_engine *engine, const struct mst_waiter *w)
     return allowed;
 }
 
+bool mst_backlog_may_plan(const struct mst_engine *engine)
+{
+    return engine->backlog->plan_steps < PLAN_STEPS_MAX || engine->backlog->read_only;
+}
+
+void mst_backlog_charge_plan(struct mst_engine *engine, int64_t steps)
+{
+    engine->backlog->plan_steps += steps;
+}
+
 static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
                       struct mst_failed_plans *failed)
 {
@@ -363,7 +373,16 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     const bool admitted = mst_failed_plans_admit(failed, ns);
     if (!admitted && !w->limit_ns && loser != w)
         return;
+    /* Holders and new nodes cannot wait, because the next attempt could take their capacity. */
+    const bool urgent = w->limit_ns || w->awaits_nodes;
+    if (!urgent && loser != w && b->progressed && !mst_backlog_may_plan(engine)) {
+        b->unfinished = true;
+        return;
+    }
+    const int64_t steps_before = b->round_steps;
     plan(engine, w, loser);
+    mst_backlog_charge_plan(engine, b->round_steps - steps_before);
+    b->progressed |= !urgent && loser != w;
     w->version = b->version;
     if (admitted && loser != w && !w->plan.holds.n)
         failed->ns[failed->n++] = ns;
@@ -404,13 +423,14 @@ static void run_round(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     const int64_t now_ns = mst_backlog_now(engine);
-    struct mst_failed_plans failed = { 0 };
     mst_backlog_tidy(engine);
-    b->round_steps = 0;
+    if (!b->unfinished)
+        b->round_steps = b->failed.n = 0;
+    b->unfinished = b->progressed = false;
     if (engine->hooks.order_reservers[0])
-        take_turns_by_policy(engine, &failed);
+        take_turns_by_policy(engine, &b->failed);
     else
-        take_turns_in_order(engine, &failed);
+        take_turns_in_order(engine, &b->failed);
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = false;
     b->round_version = b->version;
@@ -422,7 +442,9 @@ static void run_round(struct mst_engine *engine)
         b->retry_ns = MST_MIN(b->retry_ns, b->waiters.v[i]->plan_ns);
     }
     const int64_t pause_ns = MST_MIN(b->round_steps * PAUSE_PER_STEP_NS, MST_MINUTE_NS);
-    if (b->round_steps)
+    if (b->unfinished)
+        b->round_ns = now_ns;
+    else if (b->round_steps)
         b->earliest_round_ns = now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
 }
 

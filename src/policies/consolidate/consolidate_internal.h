@@ -37,6 +37,8 @@ struct mst_consolidation {
     bool changed;
     uint64_t budget_generation;
     int64_t earliest_ns, retry_ns;
+    uint32_t next_job; /* Unless this is 0, a round was interrupted before that waiter. */
+    int64_t round_steps;
     struct mst_move_counts counts;
 };
 

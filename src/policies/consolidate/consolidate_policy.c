@@ -12,6 +12,7 @@
 
 #define HOUR_NS (3600 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (60 * MST_NS_PER_S)
+#define YIELD_NS (MST_NS_PER_S / 1000)
 
 enum { PAUSE_PER_STEP_NS = 100000 };
 
@@ -111,7 +112,7 @@ static int64_t plan_deadline(const struct mst_engine *engine)
     const struct mst_consolidation *s = engine->consolidation;
     if (s->holds.n || engine->asks.open || !mst_backlog_has_waiters(engine))
         return INT64_MAX;
-    return s->changed || s->budget_generation != budget_generation(engine)
+    return s->changed || s->next_job || s->budget_generation != budget_generation(engine)
                ? s->earliest_ns
                : MST_MAX(s->earliest_ns, s->retry_ns);
 }
@@ -129,17 +130,31 @@ static void plan(struct mst_engine *engine)
     struct mst_consolidation *s = engine->consolidation;
     struct mst_ref jobs[MST_FIRST_WAITERS_MAX];
     const uint32_t n = mst_backlog_first_waiters(engine, jobs);
-    int64_t steps = 0;
-    s->changed = false;
-    s->budget_generation = budget_generation(engine);
-    s->retry_ns = INT64_MAX;
-    for (uint32_t i = 0; i < n && !s->holds.n && !has_ready_ahead(engine, jobs[i]); i++) {
-        steps += consider(engine, jobs[i]);
+    const uint32_t first = s->next_job;
+    s->earliest_ns = engine->now_ns + YIELD_NS;
+    if (!mst_backlog_may_plan(engine))
+        return;
+    if (!first) {
+        s->changed = false;
+        s->budget_generation = budget_generation(engine);
+        s->retry_ns = INT64_MAX;
+        s->round_steps = 0;
+    }
+    s->next_job = 0;
+    for (uint32_t i = first; i < n && !s->holds.n && !has_ready_ahead(engine, jobs[i]); i++) {
+        if (!mst_backlog_may_plan(engine)) {
+            s->next_job = i;
+            break;
+        }
+        const int64_t steps = consider(engine, jobs[i]);
+        mst_backlog_charge_plan(engine, steps);
+        s->round_steps += steps;
         if (mst_queue_entity(engine->queue, jobs[i]).requeued)
             break;
     }
-    const int64_t pause_ns = MST_MIN(steps * PAUSE_PER_STEP_NS, PAUSE_MAX_NS);
-    s->earliest_ns = engine->now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
+    const int64_t pause_ns = MST_MIN(s->round_steps * PAUSE_PER_STEP_NS, PAUSE_MAX_NS);
+    if (!s->next_job)
+        s->earliest_ns = engine->now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
     mst_arena_reset(&engine->arena);
 }
 

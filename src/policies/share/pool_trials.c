@@ -236,9 +236,23 @@ uint32_t mst_pool_keep(struct mst_engine *engine, uint32_t pod)
                        mst_pools_of_team(s, s->ledger.charges.v[pod].leaf));
 }
 
+static bool narrow_again(struct mst_engine *engine, struct mst_need *need,
+                         struct mst_changed_rows rows)
+{
+    struct mst_share *s = engine->share;
+    (void)mst_ledger_of(engine);
+    const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(need->entity));
+    if (!job || !job->pools || !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
+        return !need->pools;
+    for (uint32_t i = 0; i < rows.n; i++)
+        if (!(need->pools & mst_pool_of_node(s, rows.v[i])))
+            mst_need_exclude(need, rows.v[i]);
+    return !(mst_member_pools(s, job, need->pod, job->pools->seen.open) & ~need->pools);
+}
+
 void mst_pools_narrow_need(struct mst_share *s)
 {
-    struct mst_need *need = mst_backlog_current_need(s->engine);
+    struct mst_need *need = mst_backlog_current_need(s->engine, narrow_again);
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(s->trial.entity));
     if (!need || !job || !job->pools ||
         !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
@@ -246,7 +260,8 @@ void mst_pools_narrow_need(struct mst_share *s)
     const uint64_t pools = mst_member_pools(s, job, need->pod, job->pools->seen.open);
     for (uint32_t row = 0; row < s->engine->cluster.nodes.count; row++)
         if (!(pools & mst_pool_of_node(s, row)))
-            need->eligible[row / 64] &= ~(UINT64_C(1) << row % 64);
+            mst_need_exclude(need, row);
+    need->pools = pools;
     const uint64_t no_domain = mst_pool_named(s, MST_SYM_EMPTY) | MST_POOL_BIT(MST_TEAM_POOLS_MAX);
     if (need->domain_key == MST_SYM_NONE && s->pods.v[need->pod].pools.pooled &&
         !(pools & no_domain))

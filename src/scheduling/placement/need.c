@@ -83,13 +83,17 @@ static void read_requests(struct mst_need *need, const struct mst_eval *eval)
     }
 }
 
+static bool reads_only_node(const struct mst_plugin *plugin)
+{
+    return plugin->reads == MST_READS_NODE && !plugin->generation && !plugin->reserve;
+}
+
 /* True for a rejection that only a change of the node itself can lift. */
 static bool is_static(const struct mst_eval *eval, mst_verdict verdict)
 {
     if (!(verdict & MST_VERDICT_UNRESOLVABLE) || mst_verdict_slot(verdict) >= MST_SLOTS_MAX)
         return false;
-    const struct mst_plugin *plugin = eval->fw->slots[mst_verdict_slot(verdict)].plugin;
-    return plugin->reads == MST_READS_NODE && !plugin->generation && !plugin->reserve;
+    return reads_only_node(eval->fw->slots[mst_verdict_slot(verdict)].plugin);
 }
 
 static mst_sym repel_key_of(const struct mst_placer *placer, uint32_t pod)
@@ -122,6 +126,7 @@ static bool init(struct mst_need *need, const struct mst_placer *placer, struct 
     if (!need->request_count && !need->device_class)
         return false;
     need->pod = shape.pod;
+    need->class_serial = class->serial;
     need->entity = entity;
     need->count = shape.count;
     need->priority = mst_ref_meta(c, entity).priority;
@@ -164,6 +169,59 @@ void mst_need_done(struct mst_need *need)
 {
     mst_free(need->eligible);
     *need = (struct mst_need){ 0 };
+}
+
+static void resize(struct mst_need *need, uint32_t row_count)
+{
+    const uint32_t words = row_count / 64 + 1;
+    if (words > need->eligible_words) {
+        uint64_t *grown = mst_calloc(words, sizeof(*grown));
+        memcpy(grown, need->eligible, need->eligible_words * sizeof(*grown));
+        mst_free(need->eligible);
+        need->eligible = grown;
+    }
+    need->eligible_words = words;
+    need->eligible[words - 1] &= (UINT64_C(1) << row_count % 64) - 1;
+}
+
+bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,
+                     struct mst_changed_rows rows, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = fw->view.cluster;
+    const struct mst_class *class = mst_cluster_class(c, c->pods.v[need->pod].class_id);
+    if (class->serial != need->class_serial)
+        return false;
+    resize(need, c->nodes.count);
+    for (uint32_t i = 0; i < rows.n; i++)
+        rows.verdict[rows.v[i]] = MST_VERDICT_OK;
+    for (uint32_t f = 0; f < fw->filter_count && rows.n; f++) {
+        const struct mst_slot *s = &fw->slots[fw->filter[f]];
+        struct mst_pre_filter answer = { .code = MST_SUCCESS };
+        if (!reads_only_node(s->plugin))
+            continue;
+        if (s->plugin->pre_filter)
+            s->plugin->pre_filter(&fw->view, s->instance, class, arena, &answer);
+        for (uint32_t i = 0, n; answer.code == MST_SUCCESS && i < rows.n; i += n) {
+            for (n = 1; i + n < rows.n && rows.v[i + n] == rows.v[i] + n;)
+                n++;
+            s->plugin->filter(&fw->view, s->instance, answer.state, rows.v[i], rows.v[i] + n,
+                              (fw->filter[f] + 1u) << MST_VERDICT_SLOT_SHIFT, rows.verdict);
+        }
+    }
+    for (uint32_t i = 0; i < rows.n; i++)
+        if (rows.verdict[rows.v[i]] & MST_VERDICT_UNRESOLVABLE)
+            mst_need_exclude(need, rows.v[i]);
+        else
+            need->eligible[rows.v[i] / 64] |= UINT64_C(1) << rows.v[i] % 64;
+    return true;
+}
+
+bool mst_need_allows_any(const struct mst_need *need)
+{
+    for (uint32_t i = 0; i < need->eligible_words; i++)
+        if (need->eligible[i])
+            return true;
+    return false;
 }
 
 static void account(const struct mst_need *need, const struct mst_cluster *c, uint32_t pod,

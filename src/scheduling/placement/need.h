@@ -5,7 +5,7 @@
  * It is much cheaper to evaluate than an attempt, and can be updated node by node.
  *
  * Invariants: counts are never too low, so an unmet need proves that an attempt would fail.
- *             It is valid while the entity and the set of nodes are unchanged.
+ *             It is valid while the entity is unchanged and mst_need_review sees each changed node.
  */
 #ifndef MST_NEED_H
 #define MST_NEED_H
@@ -22,11 +22,13 @@ struct mst_need {
     mst_sym domain_key;    /* MST_SYM_NONE: the whole cluster */
     mst_sym repel_key;     /* a node with this label takes one pod at most */
     uint32_t pod;          /* an example, for its devices */
+    uint64_t class_serial; /* The example had this class. */
     uint64_t device_class; /* serial + 1 of its class; 0: it needs no devices */
     uint32_t request_count;
     struct mst_amount requests[MST_NEED_RESOURCES_MAX];
     uint64_t *eligible; /* heap; a bit per node */
     uint32_t eligible_words;
+    uint64_t pools; /* A policy that narrows `eligible` notes its node pools here. */
 };
 
 /* False if none can be derived; `need` is then zeroed. O(nodes + members). */
@@ -36,6 +38,25 @@ bool mst_need_init_pod(struct mst_need *need, const struct mst_placer *placer, u
 /* The need of a standalone pod, for an equal one. */
 struct mst_need mst_need_copy(const struct mst_need *need, uint32_t pod);
 void mst_need_done(struct mst_need *need);
+
+/* These rows are new, or hold another node or other properties than before. */
+struct mst_changed_rows {
+    const uint32_t *v;
+    uint32_t n;
+    mst_verdict *verdict; /* This is scratch space for all rows of the cluster. */
+};
+/*
+ * Runs the static filters on those rows, and forgets the rows that are gone. Returns false if the
+ * need must be derived anew. `fw` is that of the example, which must exist.
+ */
+bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,
+                     struct mst_changed_rows rows, struct mst_arena *arena);
+bool mst_need_allows_any(const struct mst_need *need);
+
+static inline void mst_need_exclude(struct mst_need *need, uint32_t row)
+{
+    need->eligible[row / 64] &= ~(UINT64_C(1) << row % 64);
+}
 
 static inline bool mst_need_allows(const struct mst_need *need, uint32_t row)
 {
