@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue operators volcano queue-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue karpenter cluster-autoscaler operators volcano queue-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -35,6 +35,12 @@ endif
 
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
+
+karpenter: release deps-e2e ## test muster with the real Karpenter (builds it once; needs Go 1.26.11)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/karpenter
+
+cluster-autoscaler: release deps-e2e ## test muster with the real Cluster Autoscaler (AUTOSCALER=FOLDER; see tests/e2e/README.md)
+	@MUSTER=$(abspath $(BUILD))/release/muster AUTOSCALER='$(AUTOSCALER)' tests/e2e/cluster-autoscaler
 
 volcano: release deps-e2e ## test muster behind Volcano's real controllers (VOLCANO=FOLDER; see tests/e2e/README.md)
 	@MUSTER=$(abspath $(BUILD))/release/muster VOLCANO='$(VOLCANO)' tests/e2e/volcano

@@ -22,6 +22,7 @@ jobs:
         - failover upgrade-test
         - operators
         - kueue
+        - karpenter
         - other-builds first-run
         - image-test
     steps:

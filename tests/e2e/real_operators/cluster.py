@@ -38,6 +38,8 @@ class Nodes(Hollow):
 
 
 class Cluster(Env):
+    racks = RACKS
+
     def start_operators(self, addons, names, kubelet):
         self.kubelet, self.examples, self.submitted, self.rests = kubelet, {}, [], []
         self.replaced = []
@@ -48,7 +50,7 @@ class Cluster(Env):
         # After the CRDs: the garbage collector looks for new kinds only every 30 s.
         self.plane.controllers.start()
         self.hollow = (Kubelets(self.plane) if kubelet else Nodes(self.api)).start()
-        for rack, count in RACKS.items():
+        for rack, count in self.racks.items():
             self.hollow.add_nodes(count, rack, labels={RACK: rack}, **MACHINE)
         self.api.create("/apis/scheduling.k8s.io/v1/priorityclasses", URGENT)
         self.deploy("second-scheduler")
