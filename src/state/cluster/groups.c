@@ -104,13 +104,19 @@ static void drop_if_unused(struct mst_cluster *cluster, uint32_t row)
     mst_vec_push(&cluster->free_groups, row);
 }
 
-static void set_parent(struct mst_cluster *cluster, uint32_t row, struct mst_str name)
+/* With `reranks`, or under another parent, its pods may have another priority as victims. */
+static void set_parent(struct mst_cluster *cluster, uint32_t row, struct mst_str name, bool reranks)
 {
     const uint32_t before = cluster->groups.v[row].tree.parent;
     uint32_t parent = MST_ROW_NONE;
     if (name.n && cluster->trees_enabled)
         parent = row_of(cluster, true, cluster->groups.v[row].ns, name);
     mst_tree_update(cluster, row, parent);
+    if (reranks || before != parent)
+        for (uint32_t pod = mst_tree_first_pod(cluster, row); pod != MST_ROW_NONE;
+             pod = mst_tree_next_pod(cluster, row, pod))
+            if (cluster->pods.v[pod].node != MST_ROW_NONE)
+                mst_nodes_restamp(&cluster->nodes, cluster->pods.v[pod].node);
     if (before != MST_ROW_NONE && before != row)
         drop_if_unused(cluster, before);
 }
@@ -145,6 +151,8 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     uint32_t row = row_of(cluster, group->composite, group->meta.namespace_, group->meta.name);
     struct mst_group_row *g = &cluster->groups.v[row];
     const struct mst_group_spec *spec = &group->spec;
+    const int32_t priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
+    const bool reranks = !g->known || g->priority != priority;
     g->known = true;
     g->policy = spec->policy;
     const int64_t declared = spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
@@ -152,7 +160,7 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
         g->min_count = g->declared_min_count = declared;
     if (cluster->group_log)
         mst_group_log_add(cluster->group_log, row);
-    g->priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
+    g->priority = priority;
     g->preemption_policy = spec->preemption_policy;
     g->disrupted_whole = spec->disruption == MST_DISRUPT_ALL;
     g->topology_preferred = mst_topology_preferred(cluster->syms, &group->meta);
@@ -181,7 +189,7 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
         mst_cond_set(&g->reserved, &group->conditions, MST_COND_RESERVED);
     }
     g->max_runtime_ns = mst_runtime_declared(&group->meta);
-    set_parent(cluster, row, spec->parent);
+    set_parent(cluster, row, spec->parent, reranks);
     return row;
 }
 
@@ -196,7 +204,7 @@ void mst_cluster_group_remove(struct mst_cluster *cluster, uint32_t row)
     mst_arena_reset(&cluster->scratch);
     forget_object(&cluster->groups.v[row]);
     mst_journal_group(cluster, row);
-    set_parent(cluster, row, MST_STR_NONE);
+    set_parent(cluster, row, MST_STR_NONE, true);
     drop_if_unused(cluster, row);
 }
 
