@@ -18,6 +18,7 @@ enum { COMPARISONS_MAX = 100000 };
 
 struct contender {
     uint32_t class_id;
+    int32_t priority;
     int64_t since_ns;
 };
 
@@ -72,7 +73,10 @@ static void foreign_pod(struct mst_engine *engine, const struct mst_pod *pod)
     }
     const struct mst_str key = key_of(engine, &pod->meta);
     struct contender *added = mst_calloc(1, sizeof(*added));
-    *added = (struct contender){ mst_class_of(&engine->cluster, pod, 0), engine->now_ns };
+    *added = (struct contender){ .class_id = mst_class_of(&engine->cluster, pod, 0),
+                                 .priority =
+                                     pod->spec.priority.set ? (int32_t)pod->spec.priority.value : 0,
+                                 .since_ns = engine->now_ns };
     uint64_t old;
     if (mst_map_get(&all->contenders, key, &old)) {
         if (contender_at(old)->class_id == added->class_id)
@@ -136,6 +140,7 @@ struct search {
     const struct mst_engine *engine;
     MST_VEC(uint32_t) classes; /* The gang's pending members have these. */
     int64_t stale_ns;          /* The other scheduler has had its time for what is this old. */
+    int32_t priority_min;      /* The gang does not wait for contenders below this. */
     uint64_t comparisons;
 };
 
@@ -171,7 +176,8 @@ static int64_t contested_since(struct search *s, uint32_t node)
         const int64_t since_ns = MST_MAX(freed_ns, other->since_ns);
         if (++s->comparisons > COMPARISONS_MAX)
             return newest_ns;
-        if (since_ns <= s->stale_ns || other->class_id == misfit)
+        if (since_ns <= s->stale_ns || other->class_id == misfit ||
+            other->priority < s->priority_min)
             continue;
         if (may_fit(s, other->class_id, node))
             return since_ns;
@@ -191,13 +197,18 @@ static int64_t pause_for(const struct mst_engine *engine, struct mst_ref job)
         return 0;
     const int64_t allowance_ns =
         engine->gang_options[c->pods.v[queued.pods[0]].profile].wait_for_others_ns;
-    struct search s = { .engine = engine, .stale_ns = engine->now_ns - allowance_ns };
+    struct search s = { .engine = engine,
+                        .stale_ns = engine->now_ns - allowance_ns,
+                        .priority_min = INT32_MIN };
     if (all->spent_ns >= allowance_ns || MST_MAX(all->arrived_ns, all->freed_ns) <= s.stale_ns)
         return 0;
     for (uint32_t i = 0; i < queued.pod_count; i++) {
-        const uint32_t class_id = c->pods.v[queued.pods[i]].class_id;
-        if (!i || class_id != s.classes.v[s.classes.n - 1])
-            mst_vec_push(&s.classes, class_id);
+        const struct mst_pod_row *p = &c->pods.v[queued.pods[i]];
+        if (!i || p->class_id != s.classes.v[s.classes.n - 1])
+            mst_vec_push(&s.classes, p->class_id);
+        /* Other schedulers ignore its nomination, so a victim's replacement would always win. */
+        if (p->nominated != MST_SYM_NONE && (p->setbacks.preempted || p->setbacks.preemptions))
+            s.priority_min = mst_ref_meta(c, job).priority;
     }
     int64_t since_ns = INT64_MIN;
     for (uint32_t node = 0; since_ns == INT64_MIN && node < c->nodes.count; node++)

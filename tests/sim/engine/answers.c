@@ -125,7 +125,8 @@ void sim_answer_eviction(struct sim *s, uint32_t k)
     }
     answer(s, r.effect_id, failure, (struct mst_event){ .gone = gone });
     SIM_CHECKS(s, answered, MST_EFFECT_EVICT, &r, happens);
-    if (happens && (s->calm || sim_chance(&s->world, 50)))
+    /* The world of races.c ends the grace period itself. */
+    if (happens && !s->o.races && (s->calm || sim_chance(&s->world, 50)))
         sim_remove_pod(s, r.pod);
 }
 

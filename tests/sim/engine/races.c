@@ -77,6 +77,25 @@ static void race(struct sim *s, enum rival kind)
     s->counts[SIM_COUNT_RIVAL_FLOOD] += kind == FLOOD;
 }
 
+/* A gang that has evicted a pod does not wait for its replacement, but does for its own equal. */
+static void race_after_preemption(struct sim *s, bool equal)
+{
+    struct sim_pod shape = { .cpu = NODE_CPU, .zone = SIM_NONE, .priority = -1 };
+    const int victim = sim_add_rival(s, shape);
+    bind_rival(s, victim, SHARED_NODE);
+    shape.priority += equal;
+    (void)sim_add_rival(s, shape);
+    for (int i = 0; i < MEMBERS / 2; i++)
+        sim_add_plain_pod(s, GANG, MEMBER_CPU, 0);
+    sim_wait(s, 20 * SIM_SECOND);
+    sim_remove_pod(s, victim);
+    sim_wait(s, 0);
+    expect_members(s, equal ? 0 : MEMBERS / 2, IDLE, 0);
+    sim_wait(s, SIM_SECOND);
+    expect_members(s, MEMBERS / 2, IDLE, TICKS);
+    s->counts[SIM_COUNT_RIVAL_OUTRANKED] += !equal;
+}
+
 void sim_run_races(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -93,4 +112,5 @@ void sim_run_races(struct sim *s)
                 sim_remove_pod(s, i);
         sim_wait(s, 20 * SIM_SECOND);
     }
+    race_after_preemption(s, sim_chance(w, 30));
 }
