@@ -125,4 +125,28 @@ args ''
 run 'a late node was not bought for the gang'
 saw "$(bound small)" 960
 
+# ---- refused requests ----
+
+# refusal GANG - the autoscaler answers its first request after a minute
+refusal() {
+    object autoscaling.x-k8s.io/v1 ProvisioningRequest "name: muster-$1-1, annotations: {$AT: 1m}" \
+        'status: {conditions: [{type: Provisioned, status: "False", reason: CapacityIsNotFound}]}'
+}
+busy() { pod "on$1" "$RUN: 20m" "nodeName: $1, activeDeadlineSeconds: 1200"; }
+args "$REQUESTS"
+{
+    nodes 3 && busy n2 && busy n3 && gang g 3 && pods g-1 g-2 g-3 && refusal g
+    node n4 "$AT: 5m" && pod short "$AT: 6m, $RUN: 1m" 'activeDeadlineSeconds: 60'
+} >in.yaml
+run 'a node was not bought for a refused gang'
+saw "$(bound short)" 360
+saw "$(bound g-)" '1200 1200 1200'
+
+{ nodes 3 | karpenter && busy n3 && lws w 3; } >in.yaml
+run 'the request of a leader'
+refusal "$(sed -n '/"create".*podSets/s/.*"object":"default\/muster-\([^"]*\)-1".*/\1/p' out)" >>in.yaml
+run 'a refused leader does not start alone'
+saw '"reason":"NotProvisioned"' 60
+saw "$(bound w-)" '1200 1200 1200'
+
 finish

@@ -138,14 +138,15 @@ struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct ms
 
 /* ---- gangs ---- */
 
-/* Returns a member that autoscalers act on, or NULL. */
+/* Returns a member that autoscalers buy for, or NULL. Those of a refused gang only keep nodes. */
 static const struct mst_pod_row *visible_member(const struct mst_cluster *c, uint32_t root)
 {
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod)) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!p->placeholder && !p->assigned && !p->assumed && p->known_profile &&
-            p->nominated == MST_SYM_NONE && mst_str_is(p->scheduled.reason, "Unschedulable"))
+            p->nominated == MST_SYM_NONE && mst_str_is(p->scheduled.reason, "Unschedulable") &&
+            !mst_str_contains(p->scheduled.message, MST_REQUEST_DECLINED))
             return p;
     }
     return NULL;

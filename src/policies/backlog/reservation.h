@@ -11,6 +11,9 @@
 
 #include "cycle/attempt.h"
 
+/* This ends the message of the members of a gang whose request the autoscaler has refused. */
+#define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
+
 /* Nodes come within this time or not at all; it is Cluster Autoscaler's default limit. */
 #define MST_NODES_DUE_NS (900 * MST_NS_PER_S)
 

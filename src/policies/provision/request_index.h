@@ -6,13 +6,11 @@
 #ifndef MST_REQUEST_INDEX_H
 #define MST_REQUEST_INDEX_H
 
+#include "backlog/reservation.h"
 #include "context/protocol.h"
 
 /* A request is named "muster-<id>-<try>". */
 #define MST_REQUEST_PREFIX "muster-"
-/* This ends the message of the members of a gang whose request the autoscaler has refused. */
-#define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
-
 struct mst_request_id {
     char text[17];
 };
