@@ -384,6 +384,9 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
     out->immediate = !prefix && !p->awaits_claims;
     for (uint32_t i = 0; i < prefix; i++) {
         const struct mst_leaving *l = nth(p, i);
+        /* Through affinity or spread, the plan may need the end of a pod on any node. */
+        if (c->pods_matter)
+            p->known_ns = MST_MIN(p->known_ns, l->until_ns);
         if (!held[l->row] && i + 1 < prefix)
             continue;
         out->start_ns = l->end_ns;

@@ -56,14 +56,18 @@ void mst_engine_end_nomination(struct mst_engine *engine, uint32_t pod)
 
 /*
  * What the API server tells everybody once the cycle's patches have arrived. A pod that has got its
- * node by then has taken the room that it was promised, or other room: nothing is free by that.
+ * node by then usually frees its old room when its binding arrives.
  */
 void mst_engine_tell_freed(struct mst_engine *engine)
 {
-    for (uint32_t i = 0; i < engine->freed.n; i++)
-        if (engine->cluster.pods.v[engine->freed.v[i]].live &&
-            !engine->cluster.pods.v[engine->freed.v[i]].assumed)
+    for (uint32_t i = 0; i < engine->freed.n; i++) {
+        const struct mst_pod_row *p = &engine->cluster.pods.v[engine->freed.v[i]];
+        /* PreBind has named another node, so the binding will not show that it left the first. */
+        const bool moved =
+            engine->config->behaviour.complete_hints && p->status_nominated != MST_SYM_NONE;
+        if (p->live && (!p->assumed || moved))
             mst_engine_nomination_freed(engine, engine->freed.v[i]);
+    }
     engine->freed.n = 0;
 }
 
