@@ -113,6 +113,7 @@ static void test_event_during_initial_backoff(struct mst_test *t)
 {
     struct host *h = waiting_gang();
     host_node(h, "n2", "cpu: 1", NULL);
+    ADD(h, .name = "d", .group = "g"); /* The node alone is too little for an attempt. */
     host_run(h);
     host_forget(h);
     h->now += HOST_SECOND / 4;

@@ -7,6 +7,7 @@
 #include "placement/search.h"
 
 #include "placement/domains.h"
+#include "placement/need.h"
 #include "placement/solver.h"
 #include "placement/tree.h"
 
@@ -440,6 +441,32 @@ static const char *greedy_proof(struct search *s, const struct mst_group_try *t)
     return "the pods are identical, so no other order or choice of nodes fits more";
 }
 
+/*
+ * The solver finds a lack of devices only by trying, which a search for victims would repeat in
+ * every domain. Other callers want the solver's words for what is missing.
+ */
+static bool lacks_devices(const struct search *s, const struct mst_group_try *t)
+{
+    const struct mst_cluster *c = s->placer->cluster;
+    const uint32_t last = t->members[t->member_count - 1].pod;
+    struct mst_domain_tally tally = { 0 };
+    struct mst_need need;
+    if (!s->scope.required_only ||
+        !mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[last].class_id)) ||
+        !mst_need_init(&need, s->placer, t))
+        return false;
+    mst_domain_tally_reset(&tally, s->placer->fw->view.nodes, need.domain_key);
+    for (uint32_t i = 0; i < mst_node_set_size(s->scope.nodes, &c->nodes) && tally.max < need.count;
+         i++) {
+        const uint32_t row = mst_node_set_row(s->scope.nodes, i);
+        mst_domain_tally_add(&tally, row, mst_need_room(&need, c, row, NULL, 0));
+    }
+    const bool lacks = tally.max < need.count;
+    mst_need_done(&need);
+    mst_domain_tally_done(&tally);
+    return lacks;
+}
+
 /* The search was blocked by other plugins than the greedy pass, whose events requeue too. */
 static void note_rejecters(struct search *s, struct mst_group_try *t)
 {
@@ -498,6 +525,8 @@ void mst_search(const struct mst_placer *placer, struct mst_group_try *t, struct
     mst_probe_init(&s.probe, placer);
     s.probe.limit = MST_MIN(placer->fw->budgets.search, *placer->steps / 2);
     const char *proof = greedy_proof(&s, t);
+    if (!proof && lacks_devices(&s, t))
+        proof = "too few nodes have room and free devices";
     struct mst_search_outcome outcome = { .result = MST_SEARCH_INFEASIBLE };
     if (proof)
         outcome.text = mst_arena_printf(placer->arena, "proven infeasible: %s", proof);
