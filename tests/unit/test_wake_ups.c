@@ -109,18 +109,16 @@ static struct host *waiting_gang(void)
     return h;
 }
 
-static void test_event_during_initial_backoff(struct mst_test *t)
+static void test_only_the_last_missing_node_wakes_a_gang(struct mst_test *t)
 {
     struct host *h = waiting_gang();
-    host_node(h, "n2", "cpu: 1", NULL);
-    ADD(h, .name = "d", .group = "g"); /* The node alone is too little for an attempt. */
-    host_run(h);
     host_forget(h);
+    host_node(h, "n2", "cpu: 1", NULL);
+    host_run(h);
+    t_ok(t, !host_saw(h, "try *"));
     h->now += HOST_SECOND / 4;
     host_node(h, "n3", "cpu: 1", NULL);
     host_run(h);
-    t_ok(t, !host_saw(h, "try *"));
-    host_wait(h, 2);
     t_ok(t, host_saw(h, "bind default/c *"));
     host_free(h);
 }
@@ -165,5 +163,5 @@ static void test_preemptor_sees_a_new_node(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_preemptor_sees_a_new_node), T(test_changes_that_upstream_misses),
-              T(test_event_during_initial_backoff), T(test_lower_min_count_ends_backoff),
+              T(test_only_the_last_missing_node_wakes_a_gang), T(test_lower_min_count_ends_backoff),
               T(test_gang_keeps_its_turn))
