@@ -352,7 +352,7 @@ void mst_engine_check(struct mst_engine *engine)
     MST_CALL_STEP_HOOKS(check, engine);
     for (uint32_t i = 0; i < engine->cluster.pods.n; i++) {
         const struct mst_pod_row *p = &engine->cluster.pods.v[i];
-        if (!p->live || p->stand_in)
+        if (!p->live || mst_pod_stands_in(p))
             continue;
         bool gated;
         mst_store store = mst_queue_store_of(engine->queue, i, &gated);

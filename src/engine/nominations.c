@@ -20,7 +20,7 @@ static bool is_stranded(struct mst_engine *engine, uint32_t pod)
     const struct mst_cluster *c = &engine->cluster;
     const uint32_t root = mst_pod_root(c, pod);
     bool gated;
-    if (c->pods.v[pod].stand_in) /* its hold has a deadline of its own */
+    if (mst_pod_stands_in(&c->pods.v[pod])) /* its hold has a deadline of its own */
         return false;
     if (mst_queue_store_of(engine->queue, pod, &gated) == MST_STORE_NONE)
         return true;

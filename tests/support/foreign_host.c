@@ -58,7 +58,7 @@ int foreign_placeholders(struct host *h)
     const struct mst_cluster *c = mst_engine_cluster(h->engine);
     int n = 0;
     for (uint32_t i = 0; i < c->pods.n; i++)
-        n += c->pods.v[i].live && c->pods.v[i].placeholder && !c->pods.v[i].stand_in;
+        n += c->pods.v[i].live && c->pods.v[i].placeholder && !mst_pod_stands_in(&c->pods.v[i]);
     return n;
 }
 

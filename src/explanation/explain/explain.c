@@ -14,6 +14,7 @@
 
 #include "base/sort.h"
 #include "cluster/fit.h"
+#include "cluster/nominees.h"
 #include "placement/solver.h"
 
 enum { ROOM_MAX = 100000 };
@@ -182,9 +183,9 @@ static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval, uint3
         if (v == MST_VERDICT_OK)
             continue;
         struct mst_reasons reasons = { .arena = t->arena };
-        const mst_kept_for kept = mst_eval_kept_for(eval, row);
+        const mst_nominee_kind kept = mst_eval_kept_for(eval, row);
         if (kept)
-            mst_reason_add(&reasons, mst_kept_reason(kept));
+            mst_reason_add(&reasons, mst_str_of(mst_nominee_texts[kept].reason));
         else
             mst_eval_reasons(eval, pod, row, v, &reasons);
         for (uint32_t k = 0; k < reasons.n; k++) {

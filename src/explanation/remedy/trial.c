@@ -3,6 +3,7 @@
  *
  * Invariants: every transaction is rolled back before a function returns.
  */
+#include "cluster/nominees.h"
 #include "placement/avoid.h"
 #include "remedy/remedy_internal.h"
 
@@ -236,13 +237,10 @@ static void find_scarce(const struct mst_advisor *a, struct mst_shortfall *s)
 
 static struct mst_str held_text(const struct mst_cluster *c, uint32_t nominee)
 {
-    if (c->pods.v[nominee].for_restart)
-        return MST_STR("the free capacity is held for a restarting gang");
-    if (!c->pods.v[nominee].reserving)
-        return MST_STR("the free capacity is held for nominated pods");
-    return mst_pod_root(c, nominee) == MST_ROW_NONE
+    const mst_nominee_kind kind = c->pods.v[nominee].nominee;
+    return kind == MST_NOMINEE_RESERVED && mst_pod_root(c, nominee) == MST_ROW_NONE
                ? MST_STR("the free capacity is reserved for a pod ahead of it")
-               : MST_STR("the free capacity is reserved for a gang ahead of it");
+               : mst_str_of(mst_nominee_texts[kind].cause);
 }
 
 /* A rejection by a node that has the capacity explains more than one by a full node. */
@@ -268,7 +266,7 @@ static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, stru
             const struct mst_pod_row *p = &a->cluster->pods.v[nominee];
             s->reason = held_text(a->cluster, nominee);
             s->obstacle = s->reason.p;
-            s->label = p->reserving && !p->for_restart ? "capacity reserved" : s->reason.p;
+            s->label = p->nominee == MST_NOMINEE_RESERVED ? "capacity reserved" : s->reason.p;
         }
     }
 }

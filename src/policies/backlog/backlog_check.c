@@ -80,7 +80,7 @@ static void check_lifted(const struct mst_engine *engine)
     mst_assert(!engine->backlog->applied.n && !engine->backlog->current);
     mst_assert(!c->reservations_applied);
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        mst_assert(!c->pods.v[pod].reserving && !c->pods.v[pod].turn &&
+        mst_assert(c->pods.v[pod].nominee != MST_NOMINEE_RESERVED && !c->pods.v[pod].turn &&
                    !c->pods.v[pod].reserves_domain);
 }
 

@@ -35,12 +35,12 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
 {
     const struct mst_cluster *c = s->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    const bool taken = p->stand_in && p->stands_for != MST_ROW_NONE;
+    const bool taken = mst_pod_stands_in(p) && p->stands_for != MST_ROW_NONE;
     struct mst_ref holder = mst_pod_entity(c, taken ? p->stands_for : pod);
     struct mst_entity_meta meta = mst_ref_meta(c, holder);
-    if (p->stand_in && !taken)
+    if (mst_pod_stands_in(p) && !taken)
         meta.name = mst_stand_in_holder(p);
-    if (p->for_restart) {
+    if (p->nominee == MST_NOMINEE_RESTART) {
         const uint32_t root = mst_adapted_root_row(c, p->ns, meta.name);
         holder = root == MST_ROW_NONE ? (struct mst_ref){ MST_ENTITY_GROUP, root }
                                       : mst_group_ref(c, root);
@@ -56,7 +56,7 @@ static void collect(struct survey *s, const struct mst_engine *engine)
     const bool any = c->nominated_pod_count || engine->adapters;
     for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (p->for_restart)
+        if (p->nominee == MST_NOMINEE_RESTART)
             add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
         else if (p->live && p->placeholder)
             add_item(s, MST_HOLDING_PLACEHOLDERS, pod, p->assumed ? p->node_name : p->nominated);

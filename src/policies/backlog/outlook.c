@@ -122,9 +122,10 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         out->end_ns = mst_clamped_ns(p->runtime.deleted_s, horizon_ns);
     } else if (mst_waiter_is(w, mst_pod_entity(c, pod))) {
         return false;
-    } else if (c->victim_rule && !p->stand_in && outlives_protection(c, o, pod, &evictable_ns)) {
+    } else if (c->victim_rule && !mst_pod_stands_in(p) &&
+               outlives_protection(c, o, pod, &evictable_ns)) {
         out->end_ns = evictable_ns;
-    } else if (!w->may_preempt || p->stand_in || !mst_may_evict(c, w->entity, pod) ||
+    } else if (!w->may_preempt || mst_pod_stands_in(p) || !mst_may_evict(c, w->entity, pod) ||
                mst_victim_is_rationed(c, w->entity, pod)) {
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
         const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);

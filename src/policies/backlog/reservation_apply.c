@@ -74,7 +74,7 @@ static bool ends_in_time(const struct mst_engine *engine, const struct mst_waite
 static bool has_nomination(const struct mst_cluster *c, uint32_t pod)
 {
     const struct mst_pod_row *p = &c->pods.v[pod];
-    return p->nominated != MST_SYM_NONE && !p->reserving && !p->placeholder;
+    return p->nominated != MST_SYM_NONE && p->nominee != MST_NOMINEE_RESERVED && !p->placeholder;
 }
 
 /*
@@ -151,7 +151,8 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
         if (!mst_hold_counts(c, w, hold))
             continue;
         mst_cluster_nominate(c, hold->pod, hold->node);
-        c->pods.v[hold->pod].reserving = c->reservations_applied = true;
+        c->pods.v[hold->pod].nominee = MST_NOMINEE_RESERVED;
+        c->reservations_applied = true;
         c->pods.v[hold->pod].turn = turn;
         if (applicant_repels || mst_pod_repels_in_domain(c, hold->pod))
             set_reserves_domain(c, hold->pod, true);
@@ -211,9 +212,9 @@ void mst_reservations_lift(struct mst_engine *engine)
         const uint32_t pod = b->applied.v[--b->applied.n];
         if (c->pods.v[pod].reserves_domain)
             set_reserves_domain(c, pod, false);
-        if (c->pods.v[pod].reserving)
+        if (c->pods.v[pod].nominee == MST_NOMINEE_RESERVED)
             mst_cluster_nominate(c, pod, MST_SYM_NONE);
-        c->pods.v[pod].reserving = false;
+        c->pods.v[pod].nominee = MST_NOMINEE_POD;
         c->pods.v[pod].turn = 0;
     }
     c->reservations_applied = false;

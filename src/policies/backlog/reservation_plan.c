@@ -12,8 +12,8 @@
  */
 #include "backlog/backlog_internal.h"
 #include "cluster/affinity.h"
+#include "cluster/nominees.h"
 #include "cluster/prefetch.h"
-#include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "context/work.h"
 #include "cycle/pool_passes.h"
@@ -122,7 +122,7 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
         pod = c->restart_holds && p->gang.member_count ? mst_cluster_nominated_first(c, row)
                                                        : (uint32_t)MST_ROW_NONE;
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
-            if (c->pods.v[pod].for_restart &&
+            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART &&
                 mst_nominee_precedes(c, pod, p->gang.members->pod, false) &&
                 mst_pod_leaves(c, outlook, pod, &p->leaving[n])) {
                 p->order[n] = n;
@@ -151,7 +151,7 @@ static const struct mst_leaving *nth(struct planner *p, uint32_t i)
 
 static void vacate(struct mst_cluster *c, uint32_t pod)
 {
-    if (c->pods.v[pod].for_restart)
+    if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART)
         mst_cluster_nominate(c, pod, MST_SYM_NONE);
     else
         mst_cluster_unplace(c, pod);

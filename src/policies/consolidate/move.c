@@ -49,11 +49,11 @@ static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node, int3
 {
     struct mst_consolidation *s = engine->consolidation;
     struct mst_cluster *c = &engine->cluster;
-    struct mst_move_hold hold = {
-        .stand_in = { .row = mst_stand_in_add(c, pod, c->pods.v[pod].name), .node = node },
-        .gang = MST_ROW_NONE,
-        .victim = MST_ROW_NONE
-    };
+    struct mst_move_hold hold = { .stand_in = { .row = mst_stand_in_add(c, MST_NOMINEE_MOVE, pod,
+                                                                        c->pods.v[pod].name),
+                                                .node = node },
+                                  .gang = MST_ROW_NONE,
+                                  .victim = MST_ROW_NONE };
     const struct mst_pod_row *p = &c->pods.v[pod];
     c->pods.v[hold.stand_in.row].priority = priority;
     mst_cluster_nominate(c, hold.stand_in.row, node);
@@ -371,7 +371,7 @@ void mst_move_check(struct mst_engine *engine)
     uint32_t stand_ins = 0;
     bool members = false;
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        stand_ins += c->pods.v[pod].live && c->pods.v[pod].stand_in && !c->pods.v[pod].for_restart;
+        stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_MOVE;
     EACH_HOLD(h, s)
     {
         const uint32_t pod = pod_of(engine, h);

@@ -149,8 +149,8 @@ static int largest_first(const void *a, const void *b, void *ctx)
 static bool passes_nominee(const struct mst_cluster *c, uint32_t pod)
 {
     uint32_t other = mst_cluster_nominated_first(c, c->pods.v[pod].node);
-    while (other != MST_ROW_NONE &&
-           (c->pods.v[other].reserving || c->pods.v[other].priority >= c->pods.v[pod].priority))
+    while (other != MST_ROW_NONE && (c->pods.v[other].nominee == MST_NOMINEE_RESERVED ||
+                                     c->pods.v[other].priority >= c->pods.v[pod].priority))
         other = c->pods.v[other].nominated_next;
     return other != MST_ROW_NONE;
 }

@@ -28,7 +28,7 @@ void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod, bool with_nod
     const struct mst_restart_member *m = &engine->restarts->members.v[pod];
     struct mst_restart_gang *gang = m->gang;
     struct mst_restart_part *part = &gang->parts.v[m->part];
-    const uint32_t row = mst_stand_in_add(c, pod, gang->name);
+    const uint32_t row = mst_stand_in_add(c, MST_NOMINEE_RESTART, pod, gang->name);
     const struct mst_pod_row *p = &c->pods.v[pod];
     const struct mst_levels *levels = mst_framework_levels(&engine->frameworks[p->profile]);
     struct mst_restart_hold hold = { .stand_in = { .row = row, .node = p->node_name },
@@ -44,7 +44,6 @@ void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod, bool with_nod
     for (uint32_t i = 0; levels && i < levels->n; i++)
         note_place(&hold, &c->nodes, p->node, levels->keys[i]);
     struct mst_pod_row *held = &c->pods.v[row];
-    held->for_restart = true;
     held->priority = m->priority;
     held->lineage = p->lineage;
     held->started_in = p->started_in;
@@ -74,7 +73,7 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
         return;
     struct mst_pod_row *p = &c->pods.v[changed];
     held->stands_for = pod;
-    p->restarts =
+    p->inherits =
         pod != MST_ROW_NONE && (hold->had_claims || !mst_devices_pod_has_claims(c->devices, pod)) &&
         mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage));
     p->runtime.first_start_ns =

@@ -18,7 +18,7 @@ static bool has_room(const struct mst_cluster *c, uint32_t stand_in, uint32_t ro
         __int128 left = mst_nodes_free(&c->nodes, resource, row);
         for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
              pod = c->pods.v[pod].nominated_next)
-            if (c->pods.v[pod].for_restart)
+            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART)
                 left -= mst_usage_amount(mst_cluster_usage(c, c->pods.v[pod].usage), resource);
         if (left < 0 && usage->amounts.v[i].amount > 0 && c->nodes.allocatable[resource][row] > 0)
             return false;

@@ -136,7 +136,7 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
     if (!engine->cluster.restart_holds || !mst_ref_is_group(trial->popped->entity))
         return;
     for (uint32_t i = 0; i < trial->popped->pod_count; i++)
-        covered += engine->cluster.pods.v[trial->popped->pods[i]].restarts;
+        covered += engine->cluster.pods.v[trial->popped->pods[i]].inherits;
     if (covered && covered == trial->popped->pod_count && trial->kind != MST_WORK_PLAN)
         mst_reservations_lift_domains(engine);
     EACH_OPEN (gang, engine)
@@ -171,8 +171,8 @@ static void check(struct mst_engine *engine)
     const struct mst_cluster *c = &engine->cluster;
     uint32_t stand_ins = 0, replacements = 0;
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        stand_ins += c->pods.v[pod].for_restart;
-        replacements += c->pods.v[pod].restarts;
+        stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_RESTART;
+        replacements += c->pods.v[pod].inherits;
     }
     mst_assert(stand_ins == engine->cluster.restart_holds);
     EACH_OPEN (gang, engine) {
@@ -184,7 +184,7 @@ static void check(struct mst_engine *engine)
             const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
             mst_assert(h->used || held->nominated == h->stand_in.node);
             replacements -=
-                held->stands_for != MST_ROW_NONE && c->pods.v[held->stands_for].restarts;
+                held->stands_for != MST_ROW_NONE && c->pods.v[held->stands_for].inherits;
             stand_ins--;
         }
     }

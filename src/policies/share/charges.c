@@ -84,18 +84,19 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
-    if (p->for_restart && p->stands_for == MST_ROW_NONE && p->priority <= MST_USER_PRIORITY_MAX &&
-        !is_exempt_namespace(s, p->ns))
+    if (p->nominee == MST_NOMINEE_RESTART && p->stands_for == MST_ROW_NONE &&
+        p->priority <= MST_USER_PRIORITY_MAX && !is_exempt_namespace(s, p->ns))
         return MST_CHARGE_NOMINATED; /* Once its replacement exists, that is charged instead. */
-    if (!p->live || p->stand_in || p->succeeded || (leaving && !placed))
+    if (!p->live || mst_pod_stands_in(p) || p->succeeded || (leaving && !placed))
         return MST_CHARGE_NONE;
     if (!p->known_profile || is_node_agent(s, pod) || is_exempt_namespace(s, p->ns) ||
         (pod < s->pods.n && s->pods.v[pod].critical))
         return MST_CHARGE_EXEMPT;
     if (placed)
         return leaving ? MST_CHARGE_TERMINATING : MST_CHARGE_RUNNING;
-    return p->restarts || (p->nominated != MST_SYM_NONE && !p->reserving) ? MST_CHARGE_NOMINATED
-                                                                          : MST_CHARGE_PENDING;
+    return p->inherits || (p->nominated != MST_SYM_NONE && p->nominee != MST_NOMINEE_RESERVED)
+               ? MST_CHARGE_NOMINATED
+               : MST_CHARGE_PENDING;
 }
 
 void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, int64_t *out)

@@ -239,7 +239,8 @@ static void choose_leaf(struct mst_share *s, uint32_t slot, struct mst_share_job
             continue;
         job->running |= state == MST_CHARGE_RUNNING;
         speaker = speaker == MST_ROW_NONE ? pod : speaker;
-        pending = mst_charge_is_pending(state) && !c->pods.v[pod].stand_in ? pod : pending;
+        pending =
+            mst_charge_is_pending(state) && !mst_pod_stands_in(&c->pods.v[pod]) ? pod : pending;
     }
     if (pending != MST_ROW_NONE) {
         const size_t n = s->ledger.counters.n;

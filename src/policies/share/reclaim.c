@@ -39,7 +39,7 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
     const struct mst_ledger *l = mst_reclaim_ledger(ctx);
     const struct mst_cluster *c = &((const struct mst_reclaim *)ctx)->engine->cluster;
     /* A stand-in keeps its queue when its charge passes to the replacement. */
-    const uint32_t leaf = c->pods.v[nominee].for_restart && l->tree
+    const uint32_t leaf = c->pods.v[nominee].nominee == MST_NOMINEE_RESTART && l->tree
                               ? mst_team_choose(l->tree, mst_job_queue_request(c, nominee)).leaf
                               : mst_ledger_charge(l, nominee).leaf;
     const struct mst_standing standing = mst_standing_of(ctx, job);

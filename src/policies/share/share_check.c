@@ -27,7 +27,8 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
     if (charge.state == MST_CHARGE_NONE)
         return;
     mst_assert(!s->pods.v[pod].moved && s->pods.v[pod].slot == mst_pod_slot(c, pod));
-    mst_assert(!mst_charge_is_pending(charge.state) || s->engine->cluster.pods.v[pod].stand_in ||
+    mst_assert(!mst_charge_is_pending(charge.state) ||
+               mst_pod_stands_in(&s->engine->cluster.pods.v[pod]) ||
                mst_pending_job(s, s->pods.v[pod].slot));
     if (has_leaf)
         mst_assert(charge.leaf == mst_team_choose(l->tree, mst_job_queue_request(c, pod)).leaf);

@@ -12,8 +12,8 @@
  *             pkg/scheduler/framework/preemption/executor.go
  */
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "cluster/preemptors.h"
-#include "cluster/victims.h"
 #include "context/counts.h"
 #include "effects/effects.h"
 #include "effects/evict_internal.h"
@@ -469,13 +469,11 @@ bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event
 static void clear_lower(struct mst_engine *engine, uint32_t node, struct mst_ref preemptor)
 {
     struct mst_cluster *c = &engine->cluster;
-    const int32_t priority = mst_ref_meta(c, preemptor).priority;
     uint32_t pod = mst_cluster_nominated_first(c, node), next;
     for (; pod != MST_ROW_NONE; pod = next) {
         next = c->pods.v[pod].nominated_next;
-        if (c->pods.v[pod].priority >= priority ||
-            c->pods.v[pod].status_nominated == MST_SYM_NONE ||
-            mst_nomination_binds(c, pod, preemptor))
+        if (c->pods.v[pod].status_nominated == MST_SYM_NONE ||
+            mst_nominee_blocks(c, pod, preemptor))
             continue;
         mst_cluster_nominate(c, pod, MST_SYM_NONE);
         mst_effect_nominate(engine, pod, MST_SYM_NONE);

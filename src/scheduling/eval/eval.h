@@ -325,13 +325,11 @@ mst_verdict mst_eval_verdict_without(struct mst_eval *eval, uint32_t slot, uint3
 mst_verdict mst_eval_row_verdict(struct mst_eval *eval, uint64_t slots, uint32_t row);
 /* The same of one Filter plugin alone; MST_VERDICT_OK of one that skips. Between open and close. */
 mst_verdict mst_eval_plugin_verdict(struct mst_eval *eval, uint32_t slot, uint32_t row);
-typedef enum { MST_NOT_KEPT, MST_KEPT_RESERVED, MST_KEPT_FOR_RESTART } mst_kept_for;
-/* Returns what the row is kept for, if it is rejected only with the nominated pods added. */
-mst_kept_for mst_eval_kept_for(struct mst_eval *eval, uint32_t row);
-static inline struct mst_str mst_kept_reason(mst_kept_for kept)
-{
-    return kept == MST_KEPT_RESERVED ? MST_STR(MST_REASON_RESERVED) : MST_STR(MST_REASON_HELD);
-}
+/*
+ * Returns what the row is kept for, if it is rejected only with the nominated pods added and their
+ * kind has a reason of its own. Otherwise it returns MST_NOMINEE_POD.
+ */
+mst_nominee_kind mst_eval_kept_for(struct mst_eval *eval, uint32_t row);
 /* Whether the plugin failed instead of answering. */
 bool mst_eval_is_error(const struct mst_eval *eval, mst_verdict verdict);
 /* How many pods of the class the row takes at most, as it is; INT64_MAX: nobody says. */

@@ -7,6 +7,7 @@
 
 #include "base/sort.h"
 #include "base/vector.h"
+#include "cluster/nominees.h"
 
 const char *mst_eval_rejecter(const struct mst_eval *eval, mst_verdict verdict)
 {
@@ -93,13 +94,15 @@ static uint32_t count_kept(struct mst_reason_counts *h, struct mst_eval *eval, u
                            uint32_t end)
 {
     const struct mst_cluster *c = eval->fw->view.cluster;
-    uint32_t n[MST_KEPT_FOR_RESTART + 1] = { 0 };
+    uint32_t n[MST_NOMINEE_KINDS] = { 0 }, sum = 0;
     for (uint32_t i = begin; (c->reservations_applied || c->restart_holds) && i < end; i++)
         n[mst_eval_kept_for(eval, mst_node_set_row(eval->owner->pick.nodes, i))]++;
-    for (mst_kept_for kept = MST_KEPT_RESERVED; kept <= MST_KEPT_FOR_RESTART; kept++)
+    for (int kept = MST_NOMINEE_POD + 1; kept < MST_NOMINEE_KINDS; kept++) {
         if (n[kept])
-            mst_reason_count(h, mst_kept_reason(kept), n[kept]);
-    return n[MST_KEPT_RESERVED] + n[MST_KEPT_FOR_RESTART];
+            mst_reason_count(h, mst_str_of(mst_nominee_texts[kept].reason), n[kept]);
+        sum += n[kept];
+    }
+    return sum;
 }
 
 /* Verdicts are few; each distinct one is put into words once. */

@@ -7,7 +7,7 @@
  * Invariants: what is kept is about one priority and group, and about no class that counts pods.
  * Source:     spec/plugins.md 2.2.
  */
-#include "cluster/victims.h"
+#include "cluster/nominees.h"
 #include "dra/binding.h"
 #include "eval/eval_internal.h"
 
@@ -126,7 +126,7 @@ static bool spares_devices(struct mst_eval *eval, uint32_t pod, uint32_t row)
         (void)place_nominated(&eval->fw->view, pod, row, turn, &ghosts);
     }
     for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
-        if (c->pods.v[i].reserving &&
+        if (c->pods.v[i].nominee == MST_NOMINEE_RESERVED &&
             mst_devices_needed(c->devices, mst_cluster_class(c, c->pods.v[i].class_id)))
             spared = spared && mst_devices_reserve(c->devices, i);
     roll_back(c, savepoint, row);
@@ -230,21 +230,21 @@ void mst_eval_explain_with_nominated(const struct mst_eval *eval, uint32_t pod, 
     roll_back(c, savepoint, row);
 }
 
-mst_kept_for mst_eval_kept_for(struct mst_eval *eval, uint32_t row)
+mst_nominee_kind mst_eval_kept_for(struct mst_eval *eval, uint32_t row)
 {
     const struct mst_cluster *c = eval->fw->view.cluster;
     if (!c->nodes.nominated_count[row] || eval->verdict[row] == MST_VERDICT_OK ||
         !mst_eval_allows(eval, row))
-        return MST_NOT_KEPT;
-    mst_kept_for kept = MST_NOT_KEPT;
-    for (uint32_t pod = mst_cluster_nominated_first(c, row);
-         pod != MST_ROW_NONE && kept != MST_KEPT_FOR_RESTART; pod = c->pods.v[pod].nominated_next)
-        if (c->pods.v[pod].reserving || c->pods.v[pod].for_restart)
-            kept = c->pods.v[pod].reserving ? MST_KEPT_RESERVED : MST_KEPT_FOR_RESTART;
+        return MST_NOMINEE_POD;
+    mst_nominee_kind kept = MST_NOMINEE_POD;
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].nominated_next)
+        if (mst_nominee_texts[c->pods.v[pod].nominee].reason)
+            kept = MST_MAX(kept, (mst_nominee_kind)c->pods.v[pod].nominee);
     return kept && mst_verdict_slot(eval->verdict[row]) != eval->fw->extender_slot &&
                    mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row) == MST_VERDICT_OK
                ? kept
-               : MST_NOT_KEPT;
+               : MST_NOMINEE_POD;
 }
 
 /* What stands in the end: the node refuses with its promises, or as it is. */

@@ -3,8 +3,8 @@
  */
 #include "placement/avoid.h"
 
+#include "cluster/nominees.h"
 #include "cluster/refusals.h"
-#include "cluster/victims.h"
 #include "placement/domains_internal.h"
 
 enum { BUDGET_SHARE = 2 };
@@ -20,8 +20,8 @@ static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t ro
 {
     uint32_t held = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
                                                   : (uint32_t)MST_ROW_NONE;
-    while (held != MST_ROW_NONE &&
-           (!c->pods.v[held].for_restart || mst_nominee_precedes(c, held, pod, false)))
+    while (held != MST_ROW_NONE && (c->pods.v[held].nominee != MST_NOMINEE_RESTART ||
+                                    mst_nominee_precedes(c, held, pod, false)))
         held = c->pods.v[held].nominated_next;
     return held != MST_ROW_NONE;
 }

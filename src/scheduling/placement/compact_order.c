@@ -34,7 +34,8 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
                                                       : (uint32_t)MST_ROW_NONE;
          pod != MST_ROW_NONE && room; pod = c->pods.v[pod].nominated_next)
         room -= mst_pod_root(c, pod) != mst_pod_root(c, own) &&
-                (c->pods.v[pod].reserving || c->pods.v[pod].priority >= c->pods.v[own].priority) &&
+                (c->pods.v[pod].nominee == MST_NOMINEE_RESERVED ||
+                 c->pods.v[pod].priority >= c->pods.v[own].priority) &&
                 mst_levels_concern(demand->levels, c, pod);
     return demand->one_per_node ? room > 0 : room;
 }

@@ -4,7 +4,7 @@
 #include "placement/need.h"
 
 #include "cluster/fit.h"
-#include "cluster/victims.h"
+#include "cluster/nominees.h"
 #include "dra/nominees.h"
 #include "dra/supply.h"
 #include "framework/links.h"
@@ -270,6 +270,13 @@ static bool fits_one(const struct mst_need *need, const struct mst_need_freed *l
     return left->pods > 0;
 }
 
+/* Filters judge nominees by the pod, which may outrank its group (preempt/domain_bound.c). */
+static struct mst_ref strongest(const struct mst_need *need, const struct mst_cluster *cluster)
+{
+    return need->priority > mst_preemptor_priority(cluster, need->entity) ? mst_pod_ref(need->pod)
+                                                                          : need->entity;
+}
+
 /* Pods beside those that the cluster has on a node, or that do not count. */
 struct difference {
     const uint32_t *extra;
@@ -300,8 +307,7 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
-        if ((pods[pod].priority >= need->priority ||
-             mst_nomination_binds(cluster, pod, need->entity)) &&
+        if (mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
             !mst_nominee_is_of(cluster, pod, need->entity))
             account(need, cluster, pod, -1, &left);
     for (uint32_t i = 0; i < d.extra_count; i++)

@@ -5,6 +5,7 @@
  */
 #include "preempt/resize.h"
 
+#include "cluster/nominees.h"
 #include "preempt/preempt_internal.h"
 
 /* Wide enough for any sum of requests. */
@@ -119,7 +120,6 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     const struct mst_pod_row *p = &c->pods.v[request->pod];
     mst_assert(p->assigned && p->node != MST_ROW_NONE);
     const struct mst_ref preemptor = mst_pod_ref(request->pod);
-    const int32_t priority = mst_preemptor_priority(c, preemptor);
     struct resizing r = {
         .x = x,
         .cluster = c,
@@ -137,8 +137,7 @@ struct mst_resize_amounts mst_preempt_resize(const struct mst_preempt *x,
     }
     for (uint32_t i = mst_cluster_nominated_first(c, r.node); i != MST_ROW_NONE;
          i = c->pods.v[i].nominated_next)
-        if ((c->pods.v[i].priority >= priority || mst_nomination_binds(c, i, preemptor)) &&
-            c->pods.v[i].node == MST_ROW_NONE)
+        if (mst_nominee_blocks(c, i, preemptor) && c->pods.v[i].node == MST_ROW_NONE)
             count_pod(&r, i, +1);
     const struct mst_resize_amounts lack = lack_of(&r);
     *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE };

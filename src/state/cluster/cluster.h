@@ -32,6 +32,15 @@ struct mst_setbacks {
     bool by_writes;         /* the cause of that */
 };
 
+/* This says what a pod's nomination stands for (nominees.h). */
+typedef enum {
+    MST_NOMINEE_POD,      /* The pod itself has preempted there, or its binding has failed. */
+    MST_NOMINEE_RESERVED, /* A reservation is applied for one trial (backlog/reservation.h). */
+    MST_NOMINEE_MOVE,     /* The row is a stand-in of a move (consolidate/). */
+    MST_NOMINEE_RESTART,  /* The row is the stand-in of a lost member (restart/restart.h). */
+} mst_nominee_kind;
+enum { MST_NOMINEE_KINDS = MST_NOMINEE_RESTART + 1 };
+
 struct mst_pod_row {
     bool live;
     bool assigned;  /* the API has a nodeName */
@@ -74,11 +83,9 @@ struct mst_pod_row {
     uint64_t lost_ports;      /* see ports_as_set; bit i: the usage's port i */
     bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
     bool as_nominee;  /* on its nominated node while another pod is filtered there */
-    bool reserving;   /* its nomination stands for a reservation (backlog/reservation.h) */
+    uint8_t nominee;  /* It is an mst_nominee_kind. */
     bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
-    bool stand_in;    /* a placeholder that is only ever nominated (movable.h) */
-    bool for_restart; /* This stand-in takes the place of a lost member (restart/restart.h). */
-    bool restarts;    /* Such a stand-in holds all that this pending pod requests. */
+    bool inherits;    /* A stand-in holds all that this pending pod requests. */
     bool bind_sent;   /* of an assumed pod */
     bool patched;     /* the next update probably only confirms `scheduled` */
     uint32_t nominated_next, nominated_prev;
@@ -107,10 +114,16 @@ void mst_cond_set(struct mst_cond *to, const mst_conditions *conditions, const c
 /* Keeps a copy as the pod's `reserved`; NULL removes that. */
 void mst_pod_set_reserved(struct mst_pod_row *pod, const struct mst_cond *cond);
 
+/* A stand-in is a placeholder that is only ever nominated (movable.h). */
+static inline bool mst_pod_stands_in(const struct mst_pod_row *pod)
+{
+    return pod->nominee >= MST_NOMINEE_MOVE;
+}
+
 /* Returns the node that a pending pod tries first: its nomination, or that of its stand-in. */
 static inline mst_sym mst_pod_first_choice(const struct mst_pod_row *pod)
 {
-    return pod->restarts ? pod->nominated : pod->status_nominated;
+    return pod->inherits ? pod->nominated : pod->status_nominated;
 }
 
 /* The pod is on its way out because a scheduler evicted it for somebody else. */
@@ -228,8 +241,8 @@ struct mst_cluster {
     MST_VEC(uint32_t) unknown_head;
     MST_VEC(uint32_t) nominated_head;
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
-    uint32_t restart_holds;       /* So many rows are `for_restart`. */
-    bool reservations_applied;    /* some of them are `reserving` */
+    uint32_t restart_holds;       /* So many rows are MST_NOMINEE_RESTART. */
+    bool reservations_applied;    /* Some rows are MST_NOMINEE_RESERVED. */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
     bool trees_enabled;  /* gate CompositePodGroup, likewise; off: parents are ignored */
     /*

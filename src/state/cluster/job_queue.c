@@ -14,7 +14,7 @@ static mst_sym label_key(const struct mst_cluster *cluster)
 
 static bool is_pinned(const struct mst_pod_row *p)
 {
-    return p->started_in != MST_SYM_NONE && (p->assigned || p->assumed || p->stand_in);
+    return p->started_in != MST_SYM_NONE && (p->assigned || p->assumed || mst_pod_stands_in(p));
 }
 
 /* Started members come first, then pending ones, then those that are leaving or have no object. */

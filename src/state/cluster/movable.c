@@ -43,7 +43,8 @@ void mst_movable_set_pending(struct mst_cluster *cluster, uint32_t pod, bool pen
     cluster->groups.v[p->group].unassigned_count += pending ? 1 : UINT32_MAX;
 }
 
-uint32_t mst_stand_in_add(struct mst_cluster *cluster, uint32_t model, struct mst_str holder)
+uint32_t mst_stand_in_add(struct mst_cluster *cluster, mst_nominee_kind kind, uint32_t model,
+                          struct mst_str holder)
 {
     mst_assert(cluster->txn_depth == 0);
     mst_arena_reset(&cluster->scratch);
@@ -57,7 +58,8 @@ uint32_t mst_stand_in_add(struct mst_cluster *cluster, uint32_t model, struct ms
     struct mst_pod_row *p = &cluster->pods.v[row];
     struct mst_class *class = cluster->classes.v[from.class_id];
     mst_assert(!class->demand);
-    p->placeholder = p->stand_in = p->known_profile = p->never_preempts = true;
+    p->nominee = kind;
+    p->placeholder = p->known_profile = p->never_preempts = true;
     p->stands_for = MST_ROW_NONE;
     p->profile = from.profile;
     p->scheduler_name = from.scheduler_name;

@@ -32,7 +32,8 @@ uint32_t mst_class_of_replacement(struct mst_cluster *cluster, const struct mst_
 void mst_movable_set_pending(struct mst_cluster *cluster, uint32_t pod, bool pending);
 
 /* `model` must have a class without devices. mst_cluster_pod_remove ends the stand-in. */
-uint32_t mst_stand_in_add(struct mst_cluster *cluster, uint32_t model, struct mst_str holder);
+uint32_t mst_stand_in_add(struct mst_cluster *cluster, mst_nominee_kind kind, uint32_t model,
+                          struct mst_str holder);
 
 /* Returns the name of the pod or gang that it was made for. */
 struct mst_str mst_stand_in_holder(const struct mst_pod_row *stand_in);

@@ -30,7 +30,7 @@ void mst_row_vacate(struct mst_cluster *cluster, uint32_t row, uint32_t turn)
     const uint32_t *link = &cluster->nodes.first_pod[row];
     while (*link != MST_ROW_NONE) {
         const struct mst_pod_row *p = &cluster->pods.v[*link];
-        if (p->turn && p->turn <= turn && !p->reserving)
+        if (p->turn && p->turn <= turn && p->nominee != MST_NOMINEE_RESERVED)
             mst_cluster_unplace(cluster, *link);
         else
             link = &p->node_next;

@@ -190,7 +190,8 @@ static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t n
         mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
     const struct mst_meter outer = mst_budget_enter(d, row);
     if (!allocate(q, node, choice, &a))
-        mst_grant_set(d, &hold->blocked, blockade(d, &a, d->anticipates && p->reserving));
+        mst_grant_set(d, &hold->blocked,
+                      blockade(d, &a, d->anticipates && p->nominee == MST_NOMINEE_RESERVED));
     mst_budget_leave(d, &outer);
     if (hold->blocked)
         return hold;

@@ -5,8 +5,8 @@
  */
 #include "dra/nominees.h"
 
+#include "cluster/nominees.h"
 #include "cluster/reserved.h"
-#include "cluster/victims.h"
 #include "dra/allocator_internal.h"
 
 static const struct mst_class *class_of(const struct mst_cluster *c, uint32_t pod)

@@ -3,7 +3,7 @@
  */
 #include "dra/supply.h"
 
-#include "cluster/victims.h"
+#include "cluster/nominees.h"
 #include "dra/allocator_internal.h"
 
 enum { UNBOUNDED = INT32_MAX, PREPAID_CHECKS = 2 * MST_SLICE_DEVICES_MAX };
