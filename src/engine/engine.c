@@ -79,6 +79,11 @@ struct mst_engine *mst_engine_new(const struct mst_engine_options *options, stru
         mst_engine_free(engine);
         return NULL;
     }
+    for (uint32_t i = 0; i < engine->framework_count; i++)
+        mst_vec_push(&engine->cluster.preempts,
+                     (struct mst_profile_preempts){
+                         engine->frameworks[i].preempts_pods != MST_ROW_NONE,
+                         engine->frameworks[i].preempts_groups != MST_ROW_NONE });
     mst_engine_batches_init(engine);
     mst_adapt_init(engine);
     engine->queue = mst_queue_new(&(struct mst_queue_options){

@@ -3,7 +3,7 @@
  * holdings, and markers against preemption.
  */
 #include "base/sort.h"
-#include "cluster/victims.h"
+#include "cluster/nominees.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
 #include "explain/explain_internal.h"
@@ -14,6 +14,15 @@ static struct mst_ref whole_of(const struct mst_cluster *c, struct mst_ref entit
     const uint32_t root =
         mst_ref_is_group(entity) ? mst_group_root(c, entity.row) : mst_pod_root(c, entity.row);
     return root == MST_ROW_NONE ? entity : mst_group_ref(c, root);
+}
+
+/* Returns the job itself if it has none. */
+static struct mst_ref pending_pod_of(const struct mst_cluster *c, struct mst_ref job)
+{
+    uint32_t pod = mst_ref_is_group(job) ? mst_tree_first_pod(c, job.row) : (uint32_t)MST_ROW_NONE;
+    while (pod != MST_ROW_NONE && c->pods.v[pod].assigned)
+        pod = mst_tree_next_pod(c, job.row, pod);
+    return pod == MST_ROW_NONE ? job : mst_pod_ref(pod);
 }
 
 static bool is_same(struct mst_ref a, struct mst_ref b)
@@ -76,13 +85,14 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct m
 {
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const struct mst_ref whole = whole_of(c, entity);
-    const int32_t priority = mst_ref_meta(c, whole).priority;
+    const struct mst_ref waiter = pending_pod_of(c, whole);
     const mst_holdings all = mst_holdings_of(engine, arena);
     out->held.v = all.v;
     for (uint32_t i = 0; i < all.n; i++) {
         const struct mst_holding *h = &all.v[i];
-        const bool in_the_way = h->kind == MST_HOLDING_PLACEHOLDERS || h->priority >= priority;
-        if (is_same(h->holder, whole) || (out->queued && in_the_way))
+        const bool in_the_way = out->queued && (h->kind == MST_HOLDING_PLACEHOLDERS ||
+                                                mst_nominee_blocks(c, h->nominee, waiter));
+        if (is_same(h->holder, whole) || in_the_way)
             out->held.v[out->held.n++] = *h;
     }
     find_protections(engine, whole, arena, out);

@@ -235,6 +235,15 @@ static void find_scarce(const struct mst_advisor *a, struct mst_shortfall *s)
     }
 }
 
+/* Returns a nominee that keeps the pod out of the node, or MST_ROW_NONE. */
+static uint32_t blocker_on(const struct mst_cluster *c, uint32_t pod, uint32_t row)
+{
+    uint32_t nominee = mst_cluster_nominated_first(c, row);
+    while (nominee != MST_ROW_NONE && !mst_nominee_precedes(c, nominee, pod, true))
+        nominee = c->pods.v[nominee].nominated_next;
+    return nominee;
+}
+
 static struct mst_str held_text(const struct mst_cluster *c, uint32_t nominee)
 {
     const mst_nominee_kind kind = c->pods.v[nominee].nominee;
@@ -261,8 +270,8 @@ static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, stru
             mst_eval_reasons(eval, MST_ROW_NONE, row, v, &reasons);
             s->reason = mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
             mst_remedy_find_obstacle(a, eval, row, s);
-        } else if (a->cluster->nodes.nominated_count[row]) {
-            const uint32_t nominee = mst_cluster_nominated_first(a->cluster, row);
+        } else if (blocker_on(a->cluster, s->member->pod, row) != MST_ROW_NONE) {
+            const uint32_t nominee = blocker_on(a->cluster, s->member->pod, row);
             const struct mst_pod_row *p = &a->cluster->pods.v[nominee];
             s->reason = held_text(a->cluster, nominee);
             s->obstacle = s->reason.p;

@@ -129,7 +129,11 @@ static void amounts_json(uint32_t pods, mst_held_amounts amounts, struct mst_jso
 static void holding_json(const struct mst_holding *h, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
-    mst_jw_put_str(w, "type", mst_str_of(mst_holding_kind_name(h->kind)));
+    /* Readers of `type` know a move's holds as placeholders. */
+    const mst_holding_kind type = h->kind == MST_HOLDING_MOVE ? MST_HOLDING_PLACEHOLDERS : h->kind;
+    mst_jw_put_str(w, "type", mst_str_of(mst_holding_kind_name(type)));
+    if (h->kind == MST_HOLDING_MOVE)
+        mst_jw_put_bool(w, "move", true);
     mst_jw_put_str(w, "kind", mst_str_of(mst_entity_kind_name(h->holder.kind)));
     mst_jw_put_str(w, "namespace", h->ns);
     mst_jw_put_str(w, "name", h->name);

@@ -2,6 +2,7 @@
  * backlog_policy.c - the hooks of backlog.h and reservation.h. The state is created on first use.
  */
 #include "backlog/backlog_internal.h"
+#include "backlog/stand_in.h"
 
 static void done(struct mst_engine *engine)
 {
@@ -100,7 +101,7 @@ static void group_set(struct mst_engine *engine, uint32_t row, const struct mst_
 
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
-    if (!engine->backlog)
+    if (!engine->backlog || mst_trial_relocates(&engine->cluster, trial))
         return;
     if (trial->kind != MST_WORK_PLAN)
         mst_reservations_apply(engine, trial->popped);

@@ -6,6 +6,7 @@
 #include "backlog/backlog_internal.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "dra/report.h"
 #include "placement/solver.h"
 
@@ -27,7 +28,8 @@ struct survey {
 
 const char *mst_holding_kind_name(mst_holding_kind kind)
 {
-    static const char *const names[] = { "placeholders", "nomination", "reservation", "restart" };
+    static const char *const names[] = { "placeholders", "nomination", "reservation", "restart",
+                                         "move" };
     return names[kind];
 }
 
@@ -40,10 +42,12 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
     struct mst_entity_meta meta = mst_ref_meta(c, holder);
     if (mst_pod_stands_in(p) && !taken)
         meta.name = mst_stand_in_holder(p);
-    if (p->nominee == MST_NOMINEE_RESTART) {
+    if (p->nominee >= MST_NOMINEE_MOVE) {
         const uint32_t root = mst_adapted_root_row(c, p->ns, meta.name);
-        holder = root == MST_ROW_NONE ? (struct mst_ref){ MST_ENTITY_GROUP, root }
-                                      : mst_group_ref(c, root);
+        if (root != MST_ROW_NONE)
+            holder = mst_group_ref(c, root);
+        else if (p->nominee == MST_NOMINEE_RESTART)
+            holder = (struct mst_ref){ MST_ENTITY_GROUP, root };
     }
     if (node != MST_SYM_NONE && mst_nodes_row(&c->nodes, node) != MST_ROW_NONE)
         mst_vec_push(&s->items, (struct item){ kind, holder, mst_sym_str(c->syms, meta.ns),
@@ -56,8 +60,12 @@ static void collect(struct survey *s, const struct mst_engine *engine)
     const bool any = c->nominated_pod_count || engine->adapters;
     for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
+        if (mst_nominee_is_dormant(c, pod))
+            continue;
         if (p->nominee == MST_NOMINEE_RESTART)
             add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
+        else if (mst_pod_stands_in(p))
+            add_item(s, MST_HOLDING_MOVE, pod, p->nominated);
         else if (p->live && p->placeholder)
             add_item(s, MST_HOLDING_PLACEHOLDERS, pod, p->assumed ? p->node_name : p->nominated);
         else if (p->live && !p->assigned && !p->assumed && p->nominated != MST_SYM_NONE)
@@ -127,6 +135,7 @@ static struct mst_holding holding_of(const struct survey *s, const struct item *
                                .ns = items->ns,
                                .name = mst_arena_str(s->arena, items->name),
                                .priority = s->cluster->pods.v[items->pod].priority,
+                               .nominee = items->pod,
                                .pods = n,
                                .amounts = sum_of(s, items, n) };
     if (out.kind == MST_HOLDING_RESTART)

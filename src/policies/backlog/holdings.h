@@ -11,6 +11,7 @@ typedef enum {
     MST_HOLDING_NOMINATION,
     MST_HOLDING_RESERVATION,
     MST_HOLDING_RESTART,
+    MST_HOLDING_MOVE,
 } mst_holding_kind;
 
 struct mst_held_amount {
@@ -31,6 +32,7 @@ struct mst_holding {
     struct mst_ref holder; /* a standalone pod or a root group */
     struct mst_str ns, name;
     int32_t priority;
+    uint32_t nominee;      /* This is the row of one of its pods or stand-ins. */
     struct mst_time until; /* It is set for a restart, whose group may have no row. */
     uint32_t pods;
     mst_held_amounts amounts;
@@ -38,7 +40,7 @@ struct mst_holding {
 };
 typedef MST_LIST(struct mst_holding) mst_holdings;
 
-/* "placeholders", "nomination", "reservation" or "restart". */
+/* "placeholders", "nomination", "reservation", "restart" or "move". */
 const char *mst_holding_kind_name(mst_holding_kind kind);
 /* By kind, namespace and name; in `arena`. Not during an attempt or a preview. O(pods). */
 mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena);

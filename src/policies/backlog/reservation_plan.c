@@ -98,7 +98,7 @@ static bool ends_before(const void *ctx, uint32_t a, uint32_t b)
 static void collect(struct planner *p, const struct mst_outlook *outlook)
 {
     struct mst_cluster *c = p->placer.cluster;
-    size_t running = c->restart_holds;
+    size_t running = c->stand_ins;
     for (uint32_t row = 0; row < c->nodes.count; row++)
         running += c->nodes.pod_count[row];
     p->leaving = mst_arena_alloc(p->placer.arena, running * sizeof(*p->leaving));
@@ -118,12 +118,12 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
             p->known_ns = MST_MIN(p->known_ns, p->leaving[n].known_ns);
             n += leaves;
         }
-        /* The stand-in of a lost member is expected to stay as that pod would have. */
-        pod = c->restart_holds && p->gang.member_count ? mst_cluster_nominated_first(c, row)
-                                                       : (uint32_t)MST_ROW_NONE;
+        /* A stand-in is expected to stay as its pod would have. */
+        pod = c->stand_ins && p->gang.member_count ? mst_cluster_nominated_first(c, row)
+                                                   : (uint32_t)MST_ROW_NONE;
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
-            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART &&
-                mst_nominee_precedes(c, pod, p->gang.members->pod, false) &&
+            if (mst_pod_stands_in(&c->pods.v[pod]) &&
+                mst_nominee_blocks(c, pod, mst_pod_ref(p->gang.members->pod)) &&
                 mst_pod_leaves(c, outlook, pod, &p->leaving[n])) {
                 p->order[n] = n;
                 p->leaving[n++].row = row;
@@ -151,7 +151,7 @@ static const struct mst_leaving *nth(struct planner *p, uint32_t i)
 
 static void vacate(struct mst_cluster *c, uint32_t pod)
 {
-    if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART)
+    if (mst_pod_stands_in(&c->pods.v[pod]))
         mst_cluster_nominate(c, pod, MST_SYM_NONE);
     else
         mst_cluster_unplace(c, pod);

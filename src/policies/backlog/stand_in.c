@@ -4,9 +4,99 @@
 #include "backlog/stand_in.h"
 
 #include "backlog/backlog.h"
+#include "cluster/fit.h"
+#include "cluster/job_queue.h"
 #include "cluster/journal.h"
+#include "cluster/movable.h"
 #include "cluster/tree.h"
 #include "effects/requeue.h"
+
+struct mst_stand_in mst_stand_in_begin(struct mst_engine *engine, mst_nominee_kind kind,
+                                       uint32_t pod, mst_sym node, struct mst_str holder)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct mst_stand_in s = { .row = mst_stand_in_add(c, kind, pod, holder) };
+    s.had_claims = mst_devices_pod_has_claims(c->devices, pod);
+    struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[s.row];
+    held->priority = mst_pod_victim_priority(c, pod);
+    held->non_preemptible = p->non_preemptible;
+    held->lineage = p->lineage;
+    held->started_in = p->started_in != MST_SYM_NONE ? p->started_in : mst_pod_queue_shown(c, pod);
+    held->runtime = p->runtime;
+    held->runtime.seen_ns = mst_runtime_start(c, pod, engine->now_ns);
+    held->runtime.declared_ns = mst_runtime_limit(c, pod, true);
+    held->runtime.first_start_ns = mst_runtime_first_start(c, pod, engine->now_ns);
+    if (p->assigned) {
+        mst_assert(!p->stand_in);
+        held->follows = pod + 1;
+        p->stand_in = s.row + 1;
+        mst_journal_pod(c, pod);
+    }
+    mst_devices_copy_claims(c->devices, pod, s.row);
+    mst_stand_in_move(engine, &s, node);
+    c->stand_ins++;
+    return s;
+}
+
+void mst_stand_in_detach(struct mst_cluster *c, const struct mst_stand_in *s)
+{
+    struct mst_pod_row *held = &c->pods.v[s->row];
+    if (!held->follows)
+        return;
+    c->pods.v[held->follows - 1].stand_in = 0;
+    mst_journal_pod(c, held->follows - 1);
+    held->follows = 0;
+}
+
+void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sym node)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct mst_pod_row *held = &c->pods.v[s->row];
+    const uint32_t row =
+        node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
+    mst_cluster_nominate(c, s->row, s->node = node);
+    if (row != MST_ROW_NONE && c->pool_key != MST_SYM_NONE)
+        held->pool =
+            MST_MAX(mst_nodes_label_of(&c->nodes, row, c->pool_key), (mst_sym)MST_SYM_EMPTY);
+    if (held->stands_for != MST_ROW_NONE)
+        mst_journal_pod(c, held->stands_for);
+}
+
+/* ---- replacements ---- */
+
+bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stand_in *s,
+                          uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[s->row];
+    if (p->stand_in || held->stands_for != MST_ROW_NONE)
+        return false;
+    const bool trusted = engine->frameworks[held->profile].reservation.trusts_runtimes;
+    /* A placeholder has the run time of its leader, not that of the follower. */
+    return p->placeholder || mst_runtime_within(mst_runtime_limit(c, pod, trusted),
+                                                mst_runtime_limit(c, s->row, trusted));
+}
+
+void mst_stand_in_assign(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t pod)
+{
+    struct mst_pod_row *held = &c->pods.v[s->row];
+    const bool assigns = pod != MST_ROW_NONE;
+    const uint32_t changed = assigns ? pod : held->stands_for;
+    held->stands_for = pod;
+    if (changed == MST_ROW_NONE || held->nominee == MST_NOMINEE_VACATED)
+        return;
+    struct mst_pod_row *p = &c->pods.v[changed];
+    p->stand_in = assigns ? s->row + 1 : 0;
+    p->inherits =
+        assigns && (s->had_claims || !mst_devices_pod_has_claims(c->devices, pod)) &&
+        mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage));
+    p->runtime.first_start_ns = assigns || p->assumed ? held->runtime.first_start_ns : 0;
+    p->runtime.reclaimed |= p->inherits && held->runtime.reclaimed;
+    mst_journal_pod(c, changed);
+    mst_journal_pod(c, s->row);
+}
+
+/* ---- trials ---- */
 
 bool mst_stand_in_lift(struct mst_engine *engine, struct mst_stand_in *s,
                        const struct mst_trial_scope *trial)
@@ -44,6 +134,9 @@ void mst_stand_in_restore(struct mst_cluster *c, struct mst_stand_in *s)
 
 void mst_stand_in_end(struct mst_engine *engine, const struct mst_stand_in *s, bool requeue)
 {
+    mst_stand_in_assign(&engine->cluster, s, MST_ROW_NONE);
+    mst_stand_in_detach(&engine->cluster, s);
+    engine->cluster.stand_ins--;
     mst_cluster_nominate(&engine->cluster, s->row, MST_SYM_NONE);
     mst_journal_pod(&engine->cluster, s->row);
     if (requeue)

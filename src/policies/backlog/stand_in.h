@@ -1,5 +1,6 @@
 /*
- * stand_in.h - how a stand-in (cluster/movable.h) makes way for its own pod, and how it ends.
+ * stand_in.h - the life of a stand-in (cluster/movable.h): what it takes over from a pod, what it
+ * passes on to the replacement, how it makes way for that, and how it ends.
  *
  * Not here: who gets one, and for how long (consolidate/, restart/).
  */
@@ -13,7 +14,32 @@ struct mst_stand_in {
     mst_sym node; /* It is MST_SYM_NONE while no node has room. */
     bool lifted;  /* Its pod is in a trial. */
     bool guides;  /* That pod is nominated to the node during the trial. */
+    bool had_claims;
+    bool outranked; /* A job that may take the hold has started since the last step. */
 };
+
+/*
+ * Holds the node with the size, rank, queue and times of the pod. If that is bound, the stand-in
+ * follows it until mst_stand_in_detach, which must precede its removal.
+ */
+struct mst_stand_in mst_stand_in_begin(struct mst_engine *engine, mst_nominee_kind kind,
+                                       uint32_t pod, mst_sym node, struct mst_str holder);
+void mst_stand_in_detach(struct mst_cluster *cluster, const struct mst_stand_in *s);
+/* Gives it another node, or none. */
+void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sym node);
+
+/* Returns whether both are unassigned, and the pending pod declares no longer a run time. */
+bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stand_in *s,
+                          uint32_t pod);
+/* Gives it a replacement, or with MST_ROW_NONE takes that away. */
+void mst_stand_in_assign(struct mst_cluster *cluster, const struct mst_stand_in *s, uint32_t pod);
+
+/* Returns whether the trial finds nodes for stand-ins, which precede all reservations. */
+static inline bool mst_trial_relocates(const struct mst_cluster *c,
+                                       const struct mst_trial_scope *trial)
+{
+    return trial->popped->pod_count && mst_pod_stands_in(&c->pods.v[trial->popped->pods[0]]);
+}
 
 /* Takes it off its node if the trial is of its pod, and returns whether it is. */
 bool mst_stand_in_lift(struct mst_engine *engine, struct mst_stand_in *s,

@@ -15,8 +15,7 @@ struct mst_move_hold {
     struct mst_stand_in stand_in; /* Its pod is the member, or the replacement once that exists. */
     uint64_t owner;               /* of the moved pod; 0 for a member */
     uint32_t gang; /* The holds of pods that moved together share it; MST_ROW_NONE: it was alone. */
-    uint32_t victim; /* the moved pod, until it is gone */
-    bool over;       /* it is released in the next step */
+    bool over;     /* it is released in the next step */
 };
 
 struct mst_consolidation {

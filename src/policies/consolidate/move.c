@@ -1,8 +1,6 @@
 /*
  * move.c - carries out a plan: evictions, and holds from their beginning to their end.
  *
- * Stand-ins have the job's priority, so they keep out everything that waits behind it.
- *
  * Invariants: outside of trials every stand-in is nominated to its node, and stands for a pending
  *             pod or for none. Every hold ends by the move's deadline.
  */
@@ -10,11 +8,12 @@
 #include "backlog/reservation.h"
 #include "cluster/fit.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "consolidate/consolidate_internal.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/requeue.h"
-#include "share/report.h"
+#include "share/holds.h"
 
 #define MOVING_TO ": moving to node "
 #define ARRIVAL_NS (120 * MST_NS_PER_S) /* for replacements, after the longest grace period */
@@ -27,6 +26,11 @@
 static uint32_t pod_of(const struct mst_engine *engine, const struct mst_move_hold *hold)
 {
     return engine->cluster.pods.v[hold->stand_in.row].stands_for;
+}
+
+static bool follows(const struct mst_engine *engine, const struct mst_move_hold *hold, uint32_t pod)
+{
+    return engine->cluster.pods.v[hold->stand_in.row].follows == pod + 1;
 }
 
 static void report(struct mst_engine *engine, struct mst_ref job, bool warning, const char *reason,
@@ -45,31 +49,29 @@ uint64_t mst_move_namespace_key(const struct mst_cluster *c, mst_sym ns)
 /* ---- the beginning ---- */
 
 /* For a waiting pod, or for the replacement of a running one. */
-static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node, int32_t priority)
+static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node)
 {
     struct mst_consolidation *s = engine->consolidation;
     struct mst_cluster *c = &engine->cluster;
-    struct mst_move_hold hold = { .stand_in = { .row = mst_stand_in_add(c, MST_NOMINEE_MOVE, pod,
-                                                                        c->pods.v[pod].name),
-                                                .node = node },
-                                  .gang = MST_ROW_NONE,
-                                  .victim = MST_ROW_NONE };
+    const bool runs = c->pods.v[pod].assigned;
+    struct mst_move_hold hold = { .gang =
+                                      runs ? mst_pod_moves_with(c, pod) : (uint32_t)MST_ROW_NONE };
+    hold.stand_in =
+        mst_stand_in_begin(engine, runs ? MST_NOMINEE_MOVE : MST_NOMINEE_VACATED, pod, node,
+                           hold.gang == MST_ROW_NONE ? c->pods.v[pod].name
+                                                     : c->groups.v[hold.gang].name);
     const struct mst_pod_row *p = &c->pods.v[pod];
-    c->pods.v[hold.stand_in.row].priority = priority;
-    mst_cluster_nominate(c, hold.stand_in.row, node);
-    if (p->assigned) {
+    if (runs) {
         const int64_t grace_s =
             MST_MIN(MST_USUAL_GRACE_S + p->runtime.long_grace_s, MST_MOVE_GRACE_MAX_S);
         hold.owner = p->movable_owner;
-        hold.victim = pod;
-        hold.gang = mst_pod_moves_with(c, pod);
         mst_vec_push(&s->victims, pod);
         mst_vec_push(&s->moved_ns, engine->now_ns);
         mst_pause_begin(&s->workloads, hold.owner, engine->now_ns, WORKLOAD_PAUSE_NS);
         s->deadline_ns =
             MST_MAX(s->deadline_ns, engine->now_ns + grace_s * MST_NS_PER_S + ARRIVAL_NS);
     } else {
-        c->pods.v[hold.stand_in.row].stands_for = pod;
+        mst_stand_in_assign(c, &hold.stand_in, pod);
     }
     mst_vec_push(&s->holds, hold);
 }
@@ -95,10 +97,10 @@ void mst_move_begin(struct mst_engine *engine, struct mst_ref job, const struct 
     s->deadline_ns = engine->now_ns;
     s->counts.pods += n;
     for (const struct mst_pod_node *a = plan->members.v; a < plan->members.v + plan->members.n; a++)
-        add_hold(engine, a->pod, c->nodes.name[a->node], meta.priority);
+        add_hold(engine, a->pod, c->nodes.name[a->node]);
     struct mst_eviction *e = mst_eviction_move_new(engine, n, false);
     for (const struct mst_pod_node *a = plan->moves.v; a < plan->moves.v + n; a++) {
-        add_hold(engine, a->pod, c->nodes.name[a->node], meta.priority);
+        add_hold(engine, a->pod, c->nodes.name[a->node]);
         mst_eviction_move_add(engine, e, a->pod, moving_to(engine, a->pod, c->nodes.name[a->node]));
     }
     report(engine, job, false, "Consolidating",
@@ -122,15 +124,14 @@ static bool match(struct mst_engine *engine, uint32_t pod, uint32_t gang)
                                             : h->owner && h->owner == p->movable_owner;
         if (held->stands_for == pod || !p->known_profile)
             return false;
-        if (related && !h->over && held->stands_for == MST_ROW_NONE &&
+        if (related && !h->over && mst_stand_in_accepts(engine, &h->stand_in, pod) &&
             mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage)) &&
             (!best || (held->usage == p->usage && c->pods.v[best->stand_in.row].usage != p->usage)))
             best = h;
     }
     if (!best)
         return false;
-    c->pods.v[best->stand_in.row].stands_for = pod;
-    mst_share_note_replacement(engine, pod);
+    mst_stand_in_assign(c, &best->stand_in, pod);
     return true;
 }
 
@@ -207,7 +208,7 @@ void mst_move_take_over(struct mst_engine *engine)
         if (c->pods.v[pod].disruption.last_transition.unix_s >
                 engine->now_ns / MST_NS_PER_S - MST_MOVE_GRACE_MAX_S &&
             mst_mover_can_place(engine, pod))
-            add_hold(engine, pod, node, c->pods.v[pod].priority);
+            add_hold(engine, pod, node);
     }
     for (uint32_t pod = 0; engine->consolidation->holds.n && pod < c->pods.n; pod++)
         if (c->pods.v[pod].live && !c->pods.v[pod].assigned)
@@ -219,7 +220,7 @@ void mst_move_take_over(struct mst_engine *engine)
 static void end_hold(struct mst_engine *engine, struct mst_move_hold *hold)
 {
     hold->over = true;
-    hold->victim = engine->cluster.pods.v[hold->stand_in.row].stands_for = MST_ROW_NONE;
+    mst_stand_in_assign(&engine->cluster, &hold->stand_in, MST_ROW_NONE);
 }
 
 /* A move that starts no job was wasted, so the namespace cannot ask for the next at once. */
@@ -257,7 +258,9 @@ void mst_move_settle(struct mst_engine *engine)
     else if (s->unmatched)
         match_siblings(engine);
     for (uint32_t i = 0; i < s->holds.n; i++) {
-        const struct mst_move_hold hold = s->holds.v[i];
+        struct mst_move_hold hold = s->holds.v[i];
+        hold.over |= hold.stand_in.outranked && mst_hold_exceeds_limit(engine, hold.stand_in.row);
+        hold.stand_in.outranked = false;
         const uint32_t pod = pod_of(engine, &hold);
         if (s->vacated && !s->victims.n && pod != MST_ROW_NONE)
             mst_queue_activate(engine->queue, mst_pod_entity(&engine->cluster, pod),
@@ -276,7 +279,7 @@ int64_t mst_move_deadline(const struct mst_consolidation *s, int64_t now_ns)
 {
     bool due = s->vacated;
     EACH_HOLD(h, s)
-    due |= h->over;
+    due |= h->over || h->stand_in.outranked;
     return due ? now_ns : s->deadline_ns;
 }
 
@@ -292,6 +295,8 @@ void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
     EACH_HOLD(h, engine->consolidation)
     {
+        h->stand_in.outranked |=
+            !mst_nominee_blocks(&engine->cluster, h->stand_in.row, mst_pod_ref(pod));
         if (pod_of(engine, h) != pod)
             continue;
         if (h->owner)
@@ -317,13 +322,13 @@ void mst_move_pod_removed(struct mst_engine *engine, uint32_t pod)
     (void)forget_victim(engine->consolidation, pod);
     EACH_HOLD(h, engine->consolidation)
     {
-        if (h->victim == pod)
-            h->victim = MST_ROW_NONE;
+        if (follows(engine, h, pod))
+            mst_stand_in_detach(&engine->cluster, &h->stand_in);
         if (pod_of(engine, h) != pod)
             continue;
         engine->consolidation->unmatched = true;
         if (h->owner) /* its controller may try again */
-            engine->cluster.pods.v[h->stand_in.row].stands_for = MST_ROW_NONE;
+            mst_stand_in_assign(&engine->cluster, &h->stand_in, MST_ROW_NONE);
         else
             end_job(engine, MST_MOVE_WITHDRAWN);
     }
@@ -334,7 +339,7 @@ void mst_move_victim_spared(struct mst_engine *engine, uint32_t pod)
     if (engine->cluster.pods.v[pod].evictions || !forget_victim(engine->consolidation, pod))
         return;
     EACH_HOLD(h, engine->consolidation)
-    if (h->victim == pod)
+    if (follows(engine, h, pod))
         end_hold(engine, h);
     end_job(engine, MST_MOVE_REFUSED);
 }
@@ -371,7 +376,8 @@ void mst_move_check(struct mst_engine *engine)
     uint32_t stand_ins = 0;
     bool members = false;
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_MOVE;
+        stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_MOVE ||
+                     c->pods.v[pod].nominee == MST_NOMINEE_VACATED;
     EACH_HOLD(h, s)
     {
         const uint32_t pod = pod_of(engine, h);

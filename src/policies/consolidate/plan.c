@@ -8,6 +8,7 @@
 #include "base/sort.h"
 #include "cluster/budgets.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
 #include "share/pools.h"
@@ -150,7 +151,7 @@ static bool passes_nominee(const struct mst_cluster *c, uint32_t pod)
 {
     uint32_t other = mst_cluster_nominated_first(c, c->pods.v[pod].node);
     while (other != MST_ROW_NONE && (c->pods.v[other].nominee == MST_NOMINEE_RESERVED ||
-                                     c->pods.v[other].priority >= c->pods.v[pod].priority))
+                                     mst_nominee_blocks(c, other, mst_pod_ref(pod))))
         other = c->pods.v[other].nominated_next;
     return other != MST_ROW_NONE;
 }
@@ -182,7 +183,7 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
                         .entity = u->entity, .pods = u->pods.v, .pod_count = u->pods.n },
                     out);
     }
-    for (uint32_t i = 0; i < pods.n && fit && rule; i++) /* It may bind the replacement. */
+    for (uint32_t i = 0; i < pods.n && fit; i++) /* A move takes nothing that is held. */
         fit = !passes_nominee(m->cluster, pods.v[i]);
     mst_placer_rollback(&m->placer, everywhere, savepoint);
     for (uint32_t i = 0; i < pods.n; i++) {

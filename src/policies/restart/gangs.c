@@ -102,7 +102,7 @@ static void leave(struct mst_restarts *s, struct mst_restart_member *m)
 {
     m->gang->members--;
     m->gang->terminating -= m->terminating;
-    m->gang->parts.v[m->part].count--;
+    m->gang->parts.v[m->part].count -= !m->terminating;
     open_gang(s, m->gang);
     m->gang = NULL;
     m->terminating = false;
@@ -129,43 +129,12 @@ static uint32_t part_of(struct mst_restart_gang *gang, const struct mst_group_ro
     for (uint32_t i = 0; i < gang->parts.n; i++) {
         if (gang->parts.v[i].name == name)
             return i;
-        unused = gang->parts.v[i].count ? unused : i;
+        unused = gang->parts.v[i].count || gang->terminating ? unused : i;
     }
     if (unused == gang->parts.n)
         mst_vec_push(&gang->parts, (struct mst_restart_part){ 0 });
     gang->parts.v[unused] = (struct mst_restart_part){ .name = name };
     return unused;
-}
-
-static void review_member(struct mst_engine *engine, uint32_t pod)
-{
-    const struct mst_cluster *c = &engine->cluster;
-    const struct mst_pod_row *p = &c->pods.v[pod];
-    struct mst_restart_member *m = &engine->restarts->members.v[pod];
-    const uint32_t root = !m->eligible || p->group == MST_ROW_NONE
-                              ? (uint32_t)MST_ROW_NONE
-                              : c->groups.v[p->group].tree.root;
-    const bool is_new = !m->gang;
-    if (m->gang) {
-        m->gang->terminating += p->deleting && !m->terminating;
-        m->terminating |= p->deleting;
-        open_gang(engine->restarts, m->gang);
-    }
-    if (root == MST_ROW_NONE || p->deleting || p->lost)
-        return;
-    if (m->gang)
-        leave(engine->restarts, m);
-    if (mst_entity_runs_singly(c, mst_group_ref(c, root)))
-        return;
-    struct mst_restart_gang *gang = m->gang = gang_of(engine, &c->groups.v[root]);
-    m->part = part_of(gang, &c->groups.v[p->group]);
-    m->priority = mst_pod_victim_priority(c, pod);
-    gang->parts.v[m->part].count++;
-    gang->members++;
-    gang->workload = m->workload;
-    gang->replica = m->replica;
-    gang->ended &= !is_new;
-    open_gang(engine->restarts, gang);
 }
 
 /* ---- losses ---- */
@@ -211,29 +180,74 @@ void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part)
     gang->ended |= !gang->workload;
 }
 
+/* The member stops counting, and gets a stand-in if the minimum needs it. */
+static void depart(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    struct mst_restart_gang *gang = m->gang;
+    struct mst_restart_part *part = &gang->parts.v[m->part];
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    part->count -= !m->terminating;
+    gang->terminating += !m->terminating;
+    m->terminating = true;
+    if (part->count >= part->minimum)
+        return;
+    gang->keeps_nodes &= !was_evicted(p);
+    if (m->succeeded) {
+        mst_restart_complete(gang, m->part);
+        return;
+    }
+    gang->keeps_nodes &= p->group != MST_ROW_NONE && !is_out_of_time(engine, pod);
+    if (gang->keeps_nodes && !gang->ended && !p->stand_in && p->class_id != UINT32_MAX &&
+        p->node != MST_ROW_NONE)
+        mst_restart_hold_add(engine, pod);
+}
+
 void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
 {
     struct mst_restarts *s = engine->restarts;
     struct mst_restart_gang *gang = pod < s->members.n ? s->members.v[pod].gang : NULL;
-    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     if (!gang)
         return;
-    const struct mst_restart_part *part = &gang->parts.v[s->members.v[pod].part];
-    /* Members that are still terminating do not make a victim a surplus member. */
-    const int64_t leaving = gang->terminating - s->members.v[pod].terminating;
-    gang->entitled &= !was_evicted(p) || part->count > part->minimum + leaving;
-    if (part->count <= part->minimum && s->members.v[pod].succeeded) {
-        mst_restart_complete(gang, s->members.v[pod].part);
-    } else if (part->count <= part->minimum) {
-        gang->entitled &= p->group != MST_ROW_NONE && !is_out_of_time(engine, pod);
-        if (gang->entitled && !gang->ended && p->class_id != UINT32_MAX && p->node != MST_ROW_NONE)
-            mst_restart_hold_add(engine, pod, with_node);
-    }
+    depart(engine, pod);
+    const struct mst_pod_row *pods = engine->cluster.pods.v;
+    if (pods[pod].stand_in && pods[pods[pod].stand_in - 1].nominee == MST_NOMINEE_RESTART)
+        mst_restart_hold_detach(engine, pod, with_node);
     s->due |= gang->holds.n > 0;
     leave(s, &s->members.v[pod]);
 }
 
 /* ---- steps ---- */
+
+static void review_member(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    const uint32_t root = !m->eligible || p->group == MST_ROW_NONE
+                              ? (uint32_t)MST_ROW_NONE
+                              : c->groups.v[p->group].tree.root;
+    const bool is_new = !m->gang;
+    if (m->gang && p->deleting && !m->terminating)
+        depart(engine, pod);
+    if (m->gang)
+        open_gang(engine->restarts, m->gang);
+    if (root == MST_ROW_NONE || p->deleting || p->lost)
+        return;
+    if (m->gang)
+        leave(engine->restarts, m);
+    if (mst_entity_runs_singly(c, mst_group_ref(c, root)))
+        return;
+    struct mst_restart_gang *gang = m->gang = gang_of(engine, &c->groups.v[root]);
+    m->part = part_of(gang, &c->groups.v[p->group]);
+    m->priority = mst_pod_victim_priority(c, pod);
+    gang->parts.v[m->part].count++;
+    gang->members++;
+    gang->workload = m->workload;
+    gang->replica = m->replica;
+    gang->ended &= !is_new;
+    open_gang(engine->restarts, gang);
+}
 
 static void read_part(const struct mst_cluster *c, struct mst_restart_gang *gang, uint32_t group)
 {
@@ -285,7 +299,7 @@ static void review_gang(struct mst_engine *engine, struct mst_restart_gang *gang
     if (gang->holds.n)
         mst_restart_settle(engine, gang, root);
     if (whole) {
-        gang->entitled = true;
+        gang->keeps_nodes = true;
         gang->first_left_ns = gang->vanished_ns = 0;
     }
 }

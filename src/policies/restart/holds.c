@@ -2,9 +2,7 @@
  * holds.c - the stand-ins of one gang, from a member's loss until its replacement has a node.
  */
 
-#include "cluster/fit.h"
-#include "cluster/journal.h"
-#include "cluster/movable.h"
+#include "share/holds.h"
 #include "effects/effects.h"
 #include "health/health.h"
 #include "placement/placement.h"
@@ -22,20 +20,20 @@ static void note_place(struct mst_restart_hold *hold, const struct mst_nodes *no
         (struct mst_label){ key, mst_nodes_label_of(nodes, row, key) };
 }
 
-void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod, bool with_node)
+void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_cluster *c = &engine->cluster;
     const struct mst_restart_member *m = &engine->restarts->members.v[pod];
     struct mst_restart_gang *gang = m->gang;
     struct mst_restart_part *part = &gang->parts.v[m->part];
-    const uint32_t row = mst_stand_in_add(c, MST_NOMINEE_RESTART, pod, gang->name);
+    const struct mst_stand_in stand_in =
+        mst_stand_in_begin(engine, MST_NOMINEE_RESTART, pod, c->pods.v[pod].node_name, gang->name);
     const struct mst_pod_row *p = &c->pods.v[pod];
     const struct mst_levels *levels = mst_framework_levels(&engine->frameworks[p->profile]);
-    struct mst_restart_hold hold = { .stand_in = { .row = row, .node = p->node_name },
+    struct mst_restart_hold hold = { .stand_in = stand_in,
                                      .part = m->part,
                                      .cycle = engine->cycle,
                                      .deleted = p->deleting,
-                                     .had_claims = mst_devices_pod_has_claims(c->devices, pod),
                                      .uid = mst_restart_hash(p->uid),
                                      .index = mst_index_key(c, pod),
                                      .required_count = part->key_count };
@@ -43,20 +41,21 @@ void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod, bool with_nod
         note_place(&hold, &c->nodes, p->node, part->keys[i]);
     for (uint32_t i = 0; levels && i < levels->n; i++)
         note_place(&hold, &c->nodes, p->node, levels->keys[i]);
-    struct mst_pod_row *held = &c->pods.v[row];
-    held->priority = m->priority;
-    held->lineage = p->lineage;
-    held->started_in = p->started_in;
-    held->start_time = p->start_time;
-    held->runtime = p->runtime;
-    held->runtime.first_start_ns = mst_runtime_first_start(c, pod, engine->now_ns);
-    mst_devices_copy_claims(c->devices, pod, row);
-    mst_cluster_nominate(c, row, p->node_name);
-    if (engine->quotas && !with_node) /* A pod without a node stays charged for a while. */
-        mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
+    c->pods.v[stand_in.row].priority = m->priority; /* Its group may be gone by now. */
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
+}
+
+void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_node)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct mst_restart_gang *gang = engine->restarts->members.v[pod].gang;
+    const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[p->stand_in - 1];
+    /* A pod without a node stays charged for a while. */
+    if (engine->quotas && !with_node && held->stands_for == MST_ROW_NONE)
+        mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
+    mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
     gang->patience_ns = engine->now_ns + engine->gang_options[p->profile].hold_for_restart_ns;
 }
@@ -67,29 +66,25 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
                              uint32_t pod)
 {
     struct mst_cluster *c = &engine->cluster;
-    struct mst_pod_row *held = &c->pods.v[hold->stand_in.row];
+    const struct mst_pod_row *held = &c->pods.v[hold->stand_in.row];
     const uint32_t changed = pod == MST_ROW_NONE ? held->stands_for : pod;
     if (changed == MST_ROW_NONE)
         return;
-    struct mst_pod_row *p = &c->pods.v[changed];
-    held->stands_for = pod;
-    p->inherits =
-        pod != MST_ROW_NONE && (hold->had_claims || !mst_devices_pod_has_claims(c->devices, pod)) &&
-        mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage));
-    p->runtime.first_start_ns =
-        pod != MST_ROW_NONE || hold->used ? held->runtime.first_start_ns : 0;
-    mst_journal_pod(c, changed);
-    mst_journal_pod(c, hold->stand_in.row);
-    if (engine->quotas && pod == MST_ROW_NONE)
+    const struct mst_pod_row *p = &c->pods.v[changed];
+    mst_stand_in_assign(c, &hold->stand_in, pod);
+    if (!engine->quotas || held->follows)
+        return;
+    if (pod == MST_ROW_NONE)
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
-    else if (engine->quotas)
+    else
         mst_quotas_release(engine->quotas, p->ns, held->name);
 }
 
 /* Returns the free hold that is most like the pod: by requests, then PodGroup, then index. */
-static const struct mst_restart_hold *hold_for(const struct mst_cluster *c,
+static const struct mst_restart_hold *hold_for(const struct mst_engine *engine,
                                                const struct mst_restart_gang *gang, uint32_t pod)
 {
+    const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint64_t part = mst_restart_hash(c->groups.v[p->group].name),
                    index = mst_index_key(c, pod);
@@ -99,7 +94,7 @@ static const struct mst_restart_hold *hold_for(const struct mst_cluster *c,
         const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
         const int likeness = 4 * (held->usage == p->usage) +
                              2 * (gang->parts.v[h->part].name == part) + (h->index == index);
-        if (held->stands_for == MST_ROW_NONE && likeness > best_likeness) {
+        if (likeness > best_likeness && mst_stand_in_accepts(engine, &h->stand_in, pod)) {
             best = h;
             best_likeness = likeness;
         }
@@ -129,7 +124,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
         if (!is_pending(p))
             continue;
         const struct mst_restart_hold *hold =
-            free_holds && !p->runtime.first_start_ns ? hold_for(c, gang, pod) : NULL;
+            free_holds && !p->stand_in ? hold_for(engine, gang, pod) : NULL;
         if (hold) {
             mst_restart_hold_assign(engine, hold, pod);
             free_holds--;
@@ -148,6 +143,8 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
 
 int64_t mst_restart_end(const struct mst_restart_gang *gang)
 {
+    if (!gang->first_left_ns)
+        return INT64_MAX;
     int64_t end_ns = gang->first_left_ns + gang->credit_ns;
     if (!gang->patient)
         end_ns = MST_MIN(end_ns, gang->patience_ns);
@@ -168,17 +165,28 @@ static bool is_patient(const struct mst_cluster *c, const struct mst_restart_gan
             (gang->workload || (root != MST_ROW_NONE && c->groups.v[root].known)));
 }
 
+/* A member that is stuck in termination has no stand-in until it is gone. */
+static int64_t overdue_from(const struct mst_cluster *c, const struct mst_restart_hold *hold)
+{
+    const uint32_t old = c->pods.v[hold->stand_in.row].follows;
+    return old ? mst_clamped_ns(c->pods.v[old - 1].runtime.deleted_s, INT64_MAX / 2) +
+                     MST_OVERDUE_NS
+               : INT64_MAX;
+}
+
 static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
 {
     const struct mst_cluster *c = &engine->cluster;
     uint32_t kept = 0;
+    gang->overdue_ns = INT64_MAX;
     MST_EACH_RESTART_HOLD (h, gang) {
         const uint32_t pod = c->pods.v[h->stand_in.row].stands_for;
-        const bool ends = h->used || !gang->entitled;
+        const bool ends = h->used || !gang->keeps_nodes || engine->now_ns >= overdue_from(c, h);
         if (pod != MST_ROW_NONE && (ends || root == MST_ROW_NONE || !is_pending(&c->pods.v[pod]) ||
                                     mst_pod_root(c, pod) != root))
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
         if (!ends) {
+            gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
             gang->holds.v[kept++] = *h;
             continue;
         }
@@ -198,13 +206,18 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         gang->vanished_ns = 0;
     else if (!gang->vanished_ns)
         gang->vanished_ns = engine->now_ns;
-    gang->entitled &=
+    gang->keeps_nodes &=
         !gang->whole && !gang->ended &&
         !(gang->crowded && engine->quotas && mst_quotas_displace(engine->quotas, gang->ns));
     gang->crowded = false;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        gang->keeps_nodes &=
+            !h->stand_in.outranked || !mst_hold_exceeds_limit(engine, h->stand_in.row);
+        h->stand_in.outranked = false;
+    }
     gang->patient = is_patient(c, gang, root);
-    if (gang->entitled && engine->now_ns >= mst_restart_end(gang)) {
-        gang->entitled = false;
+    if (gang->keeps_nodes && engine->now_ns >= mst_restart_end(gang)) {
+        gang->keeps_nodes = false;
         if (root != MST_ROW_NONE && c->groups.v[root].known && engine->now_ns > gang->first_left_ns)
             mst_effect_group_event(
                 engine, root, true, "RestartHoldExpired", "Scheduling",
@@ -218,7 +231,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
     const bool moved = mst_restart_relocate(engine, gang);
     if (moved && gang->patient) /* The replacements need time for their attempt. */
         gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + VANISHED_NS);
-    if (!gang->entitled)
+    if (!gang->keeps_nodes)
         drop_holds(engine, gang, root);
     if (gang->holds.n && root != MST_ROW_NONE)
         match(engine, gang, root, moved);

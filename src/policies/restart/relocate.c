@@ -4,8 +4,8 @@
  * This precedes every attempt and ignores reservations, so the gang is ahead of all waiting jobs.
  */
 #include "cluster/fit.h"
+#include "cluster/nominees.h"
 #include "cluster/refusals.h"
-#include "context/work.h"
 #include "effects/requeue.h"
 #include "restart/restart.h"
 
@@ -18,7 +18,7 @@ static bool has_room(const struct mst_cluster *c, uint32_t stand_in, uint32_t ro
         __int128 left = mst_nodes_free(&c->nodes, resource, row);
         for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
              pod = c->pods.v[pod].nominated_next)
-            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART)
+            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART && !mst_nominee_is_dormant(c, pod))
                 left -= mst_usage_amount(mst_cluster_usage(c, c->pods.v[pod].usage), resource);
         if (left < 0 && usage->amounts.v[i].amount > 0 && c->nodes.allocatable[resource][row] > 0)
             return false;
@@ -83,44 +83,63 @@ static mst_sym best_node(struct mst_eval *eval, const struct mst_restart_hold *h
     return best;
 }
 
-/* Returns whether it has got another node. `row` is that of its present one, or MST_ROW_NONE. */
-static bool review(struct mst_engine *engine, struct mst_restart_hold *h, uint32_t row)
+static uint32_t row_of(const struct mst_nodes *nodes, const struct mst_restart_hold *h)
+{
+    return h->stand_in.node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE
+                                            : mst_nodes_row(nodes, h->stand_in.node);
+}
+
+/* Returns whether it has got another node. */
+static bool review(struct mst_engine *engine, struct mst_restart_hold *h)
 {
     struct mst_cluster *c = &engine->cluster;
-    uint32_t pod = h->stand_in.row;
+    const uint32_t pod = h->stand_in.row, row = row_of(&c->nodes, h);
     const struct mst_framework *fw = &engine->frameworks[c->pods.v[pod].profile];
     const mst_sym old = h->stand_in.node;
-    mst_work_begin(engine, MST_WORK_PLAN,
-                   &(struct mst_popped){
-                       .entity = mst_pod_ref(pod), .pods = &pod, .pod_count = 1 });
     if (row == MST_ROW_NONE || has_refused(c, pod, row) ||
         !may_stay(mst_eval_of(&engine->evals, fw, pod), h, row)) {
-        mst_cluster_nominate(c, pod, MST_SYM_NONE);
-        h->stand_in.node = best_node(mst_eval_of(&engine->evals, fw, pod), h);
-        mst_cluster_nominate(c, pod, h->stand_in.node);
+        mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
+        mst_stand_in_move(engine, &h->stand_in, best_node(mst_eval_of(&engine->evals, fw, pod), h));
     }
-    mst_work_end(engine);
     if (row != MST_ROW_NONE && h->stand_in.node != old)
         mst_engine_nomination_freed(engine, pod);
     return h->stand_in.node != old && h->stand_in.node != MST_SYM_NONE;
 }
 
+static bool is_due(const struct mst_cluster *c, const struct mst_restart_hold *h)
+{
+    const uint32_t row = row_of(&c->nodes, h);
+    if (mst_nominee_is_dormant(c, h->stand_in.row))
+        return false;
+    return row == MST_ROW_NONE ? h->stand_in.node != MST_SYM_NONE || c->nodes.stamps > h->stamp
+                               : c->nodes.stamp[row] > h->stamp;
+}
+
 bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
-    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    uint32_t *due = MST_NEW_N(&engine->arena, uint32_t, gang->holds.n), count = 0, done = 0;
     bool moved = false;
-    MST_EACH_RESTART_HOLD (h, gang) {
-        const bool has_node = h->stand_in.node != MST_SYM_NONE;
-        const uint32_t row =
-            has_node ? mst_nodes_row(nodes, h->stand_in.node) : (uint32_t)MST_ROW_NONE;
-        if (row == MST_ROW_NONE ? has_node || nodes->stamps > h->stamp
-                                : nodes->stamp[row] > h->stamp)
-            moved |= review(engine, h, row);
-        /* A pod that outranks the gang has taken its room, as it might have by an eviction. */
-        gang->entitled &= !h->contested || h->stand_in.node != MST_SYM_NONE;
-        h->contested = false;
-    }
     MST_EACH_RESTART_HOLD (h, gang)
-        h->stamp = nodes->stamps;
+        if (is_due(&engine->cluster, h))
+            due[count++] = h->stand_in.row;
+    if (count) {
+        const struct mst_popped popped = { .entity = mst_pod_ref(due[0]),
+                                           .pods = due,
+                                           .pod_count = count };
+        const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PLAN, &popped);
+        for (struct mst_restart_hold *h = gang->holds.v; done < count; h++) {
+            if (h->stand_in.row != due[done])
+                continue;
+            moved |= review(engine, h);
+            done++;
+        }
+        mst_trial_end(engine, &trial);
+    }
+    MST_EACH_RESTART_HOLD (h, gang) {
+        /* Another job has taken its room, as it might have by an eviction. */
+        gang->keeps_nodes &= !h->contested || h->stand_in.node != MST_SYM_NONE;
+        h->contested = false;
+        h->stamp = engine->cluster.nodes.stamps;
+    }
     return moved;
 }

@@ -1,11 +1,12 @@
 /*
  * restart.h - the policy that lets a gang keep the nodes of lost members for their replacements.
  *
- * Each lost member that the minimum needs gets a stand-in (cluster/movable.h). A gang is known by
- * its namespace and name, because a restart may replace all of its objects.
+ * Each lost member that the minimum needs gets a stand-in (backlog/stand_in.h), as soon as it
+ * begins to terminate. A gang is known by its namespace and name, because a restart may replace all
+ * of its objects.
  *
  * Invariants: a gang exists while it has members or is in `open`, and it is there while it has
- *             holds. A part's `count` is its members and its holds.
+ *             holds. A part's `count` is its holds, and its members that are not terminating.
  */
 #ifndef MST_RESTART_H
 #define MST_RESTART_H
@@ -36,10 +37,9 @@ struct mst_restart_hold {
     uint32_t required_count, place_count;
     uint64_t stamp; /* Its node, or without one the cluster, was last looked at then. */
 
-    bool contested; /* A pod that outranks it has come to its node. */
+    bool contested; /* A pod that may take it has come to its node. */
     bool used;      /* Its replacement has a node, or its member has succeeded. */
     bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */
-    bool had_claims;
 };
 
 struct mst_restart_gang {
@@ -51,9 +51,9 @@ struct mst_restart_gang {
     MST_VEC(struct mst_restart_part) parts;
     MST_VEC(struct mst_restart_hold) holds;
     uint32_t members, terminating;
-    bool whole;    /* It had its minimum at the last look. */
-    bool entitled; /* Lost members get stand-ins. It is set whenever the gang is found whole. */
-    bool ended;    /* Its workload makes no further pods. */
+    bool whole;       /* It had its minimum at the last look. */
+    bool keeps_nodes; /* Lost members get stand-ins. It is set whenever the gang is found whole. */
+    bool ended;       /* Its workload makes no further pods. */
     bool open;
     bool completing;   /* Successes have lowered the minimums of its parts. */
     bool patient;      /* Members still terminate, or replacements wait for a new node. */
@@ -61,6 +61,7 @@ struct mst_restart_gang {
     int64_t whole_ns;  /* It last reached its minimum then. */
     int64_t credit_ns; /* It has run for so much longer than it has held nodes. */
     int64_t first_left_ns, patience_ns; /* The latter is holdForRestart after the last loss. */
+    int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
 };
 
@@ -106,10 +107,13 @@ void mst_restart_gang_free(struct mst_restart_gang *gang);
 
 /* ---- holds.c ---- */
 
-void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod, bool with_node);
+void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod);
+/* The member, which has a hold, leaves its node or loses it. The gang's time now runs. */
+void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_node);
 /* Gives the hold a replacement, or with MST_ROW_NONE takes that away. */
 void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart_hold *hold,
                              uint32_t pod);
+/* Returns INT64_MAX until the first lost member has left its node. */
 int64_t mst_restart_end(const struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root);

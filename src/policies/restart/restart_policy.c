@@ -2,7 +2,7 @@
  * restart_policy.c - the hooks of restart.h.
  */
 #include "backlog/reservation.h"
-#include "cluster/victims.h"
+#include "cluster/nominees.h"
 #include "restart/restart.h"
 
 #define EACH_OPEN(gang, engine)                                                                    \
@@ -10,6 +10,13 @@
          at && at < (engine)->restarts->open.v + (engine)->restarts->open.n && (gang = *at); at++)
 
 /* ---- pods ---- */
+
+static bool is_replacement(const struct mst_cluster *c, uint32_t pod)
+{
+    const uint32_t held = c->pods.v[pod].stand_in;
+    return held && c->pods.v[held - 1].nominee == MST_NOMINEE_RESTART &&
+           c->pods.v[held - 1].stands_for == pod;
+}
 
 static void pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
@@ -23,8 +30,9 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
                          mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
         MST_EACH_RESTART_HOLD (h, gang) {
-            h->contested |= !own && h->stand_in.node == p->node_name &&
-                            p->priority > c->pods.v[h->stand_in.row].priority;
+            const bool takes = !own && !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
+            h->stand_in.outranked |= takes;
+            h->contested |= takes && h->stand_in.node == p->node_name;
             if (c->pods.v[h->stand_in.row].stands_for != pod)
                 continue;
             h->used = true;
@@ -44,7 +52,7 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     const struct mst_pod_row *pods = engine->cluster.pods.v;
-    if (engine->cluster.restart_holds && pods[row].runtime.first_start_ns)
+    if (engine->cluster.restart_holds && is_replacement(&engine->cluster, row))
         EACH_OPEN (gang, engine)
             MST_EACH_RESTART_HOLD (h, gang)
                 if (pods[h->stand_in.row].stands_for == row)
@@ -162,7 +170,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
         return INT64_MAX;
     EACH_OPEN (gang, engine)
         if (gang->holds.n)
-            due_ns = MST_MIN(due_ns, mst_restart_end(gang));
+            due_ns = MST_MIN(due_ns, MST_MIN(gang->overdue_ns, mst_restart_end(gang)));
     return MST_MAX(due_ns, now_ns);
 }
 
@@ -172,19 +180,18 @@ static void check(struct mst_engine *engine)
     uint32_t stand_ins = 0, replacements = 0;
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_RESTART;
-        replacements += c->pods.v[pod].inherits;
+        replacements += is_replacement(c, pod);
     }
     mst_assert(stand_ins == engine->cluster.restart_holds);
     EACH_OPEN (gang, engine) {
         int64_t count = 0;
         for (uint32_t i = 0; i < gang->parts.n; i++)
             count += gang->parts.v[i].count;
-        mst_assert(count == gang->members + gang->holds.n);
+        mst_assert(count == gang->members - gang->terminating + gang->holds.n);
         MST_EACH_RESTART_HOLD (h, gang) {
             const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
             mst_assert(h->used || held->nominated == h->stand_in.node);
-            replacements -=
-                held->stands_for != MST_ROW_NONE && c->pods.v[held->stands_for].inherits;
+            replacements -= held->stands_for != MST_ROW_NONE;
             stand_ins--;
         }
     }

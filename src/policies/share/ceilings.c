@@ -42,6 +42,8 @@ static void test_limit(struct test *t, struct mst_stop at, int64_t terminating)
                                  ? 0
                                  : mst_room_kept(t->s, t->slot, at.team, at.counter);
     at.used += terminating;
+    if (at.bound - at.used - at.requested < at.kept + reserved)
+        at.used -= mst_holds_yielding(t->s, t->slot, &at);
     const int64_t room = at.bound - at.used - at.requested;
     if (room >= at.kept + reserved)
         return;
@@ -51,6 +53,15 @@ static void test_limit(struct test *t, struct mst_stop at, int64_t terminating)
                                       : MST_STOP_RESERVED;
     at.kept += reserved;
     exceeds(t, at, terminating);
+}
+
+static void test_unlent(struct test *t, struct mst_stop at)
+{
+    if (at.requested + at.used + at.kept <= at.bound)
+        return;
+    at.used -= mst_holds_yielding(t->s, t->slot, &at);
+    if (at.requested + at.used + at.kept > at.bound)
+        exceeds(t, at, 0);
 }
 
 static void test_path(struct test *t, uint32_t counter, int64_t requested)
@@ -73,8 +84,8 @@ static void test_path(struct test *t, uint32_t counter, int64_t requested)
             test_limit(t, at, load->terminating);
         at.kind = MST_STOP_UNLENT;
         at.bound = s->ledger.counters.v[counter].capacity;
-        if (team == MST_TEAM_ROOT && at.kept && requested + at.used + at.kept > at.bound)
-            exceeds(t, at, 0);
+        if (team == MST_TEAM_ROOT && at.kept)
+            test_unlent(t, at);
         own = MST_MAX(own, b->unlent - at.used - others);
         child = load;
     }

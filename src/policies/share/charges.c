@@ -84,9 +84,9 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
-    if (p->nominee == MST_NOMINEE_RESTART && p->stands_for == MST_ROW_NONE &&
+    if (p->nominee >= MST_NOMINEE_MOVE && mst_charged_for(&s->engine->cluster, pod) == pod &&
         p->priority <= MST_USER_PRIORITY_MAX && !is_exempt_namespace(s, p->ns))
-        return MST_CHARGE_NOMINATED; /* Once its replacement exists, that is charged instead. */
+        return MST_CHARGE_NOMINATED;
     if (!p->live || mst_pod_stands_in(p) || p->succeeded || (leaving && !placed))
         return MST_CHARGE_NONE;
     if (!p->known_profile || is_node_agent(s, pod) || is_exempt_namespace(s, p->ns) ||
@@ -139,6 +139,7 @@ static int8_t capacity_sign(const struct mst_share *s, uint32_t pod, mst_charge_
 static bool lingers(const struct mst_share *s, uint32_t pod, mst_charge_state state)
 {
     return state == MST_CHARGE_TERMINATING && s->pods.v[pod].prospect >= MST_GONE_LATE &&
+           !s->engine->cluster.pods.v[pod].stand_in &&
            mst_node_is_open(s, s->engine->cluster.pods.v[pod].node);
 }
 
@@ -181,6 +182,8 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         s->pods.v[pod].label,
         p->runtime.deadline_s,
         p->runtime.declared_ns,
+        p->runtime.first_start_ns,
+        p->stand_in,
         (int64_t)mst_hash(p->uid.n ? p->uid.p : "", p->uid.n),
         p->ns
     };
@@ -203,6 +206,8 @@ void mst_pod_review(struct mst_share *s, uint32_t pod)
     struct mst_share_pod *known = mst_share_pod(s, pod);
     const uint64_t key = c->pods.v[pod].live ? key_of(s, pod) : 0;
     mst_job_review(s, 2 * pod);
+    if (mst_pod_stands_in(&c->pods.v[pod]))
+        mst_group_log_add(&s->held, pod);
     /* The confirmation of a binding dates the start. It changes no sum. */
     if (known->bound != c->pods.v[pod].assigned &&
         mst_ledger_charge(&s->ledger, pod).leaf != MST_TEAM_NONE)

@@ -149,6 +149,7 @@ static struct mst_standing standing_of_running(struct mst_reclaim *r, uint32_t p
     const bool covered = charge.state == MST_CHARGE_RUNNING &&
                          mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_OWN);
     return (struct mst_standing){
+        .job = mst_pod_ref(pod),
         .priority = mst_preemptor_priority(&r->engine->cluster, mst_pod_ref(pod)),
         .leaf = charge.leaf,
         .rights = covered ? MST_RIGHTS_COVERED : MST_RIGHTS_BORROWED,
@@ -188,6 +189,7 @@ struct mst_standing mst_standing_of(struct mst_reclaim *r, struct mst_ref job)
         return (struct mst_standing){ .leaf = leaf };
     *known = (struct mst_standing){
         .stamp = { mst_account_generation(&l->accounts[leaf]), r->preview },
+        .job = job,
         .min_count = min_count,
         .priority = priority,
         .leaf = leaf,

@@ -279,7 +279,6 @@ static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_
     for (uint32_t r = 0; nominated && r < s->ledger.counters.n; r++)
         job->nominations[r] += mst_ledger_amounts(&s->ledger, pod)[r];
     job->nominated |= nominated;
-    job->adds_work |= !s->pods.v[pod].replaces;
     job->profile = p->profile;
     job->fixed |= s->pods.v[pod].fixed;
     job->runtime_ns = MST_MAX(job->runtime_ns, runtime_of(s, pod));
@@ -293,8 +292,7 @@ static uint64_t shape_of(const struct mst_share *s, uint32_t slot, const struct 
     const struct mst_group_row *g = slot & 1 ? &s->engine->cluster.groups.v[slot / 2] : NULL;
     const uint64_t parts[] = { mst_hash(job->next, 3 * sizeof(*job->next) * s->ledger.counters.n),
                                pods, (uint64_t)job->runtime_ns,
-                               job->running || job->nominated || !job->adds_work ? slot
-                                                                                 : MST_SLOT_NONE,
+                               job->running || job->nominated ? slot : MST_SLOT_NONE,
                                g ? (uint64_t)g->priority << 32 | g->preemption_policy : 0 };
     return mst_hash(parts, sizeof(parts)) | 1;
 }

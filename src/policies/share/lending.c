@@ -215,8 +215,10 @@ bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
     const struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
     if (d.unshared && !mst_unit_requests_shared(&s, list, m->unit))
         return true;
+    /* Nothing sums up the holds that a placement takes, so the covered ones all stay. */
+    const bool runs = mst_ledger_charge(l, pod).state == MST_CHARGE_RUNNING;
     return over && (!mst_unit_covered(&list->units.v[m->unit], d.bound) ||
-                    (d.any && mst_leaf_can_spare(r, &s, d.bound, m)));
+                    (d.any && runs && mst_leaf_can_spare(r, &s, d.bound, m)));
 }
 
 /* ---- a set of victims ---- */

@@ -13,8 +13,14 @@ uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial
     const mst_charge_state state = mst_charge_state_of(s, pod);
     if (p->node != MST_ROW_NONE || !mst_charge_is_pending(state))
         return mst_pool_of_node(s, p->node);
-    if (state == MST_CHARGE_NOMINATED && !in_trial)
-        return mst_pool_of_node(s, mst_nodes_row(&c->nodes, p->nominated));
+    if (state == MST_CHARGE_NOMINATED && !in_trial) {
+        /* A hold keeps its pool while it has no node, unless the replacement preempts in another. */
+        const struct mst_pod_row *held =
+            p->inherits && p->status_nominated == MST_SYM_NONE ? &c->pods.v[p->stand_in - 1] : p;
+        return mst_pod_stands_in(held)
+                   ? mst_pool_named(s, held->pool)
+                   : mst_pool_of_node(s, mst_nodes_row(&c->nodes, p->nominated));
+    }
     return pod < s->pods.n ? s->pods.v[pod].pools.view : 0;
 }
 
@@ -54,6 +60,16 @@ static bool is_pooled(const struct mst_ledger *l, uint32_t pod)
         if (l->counters.v[r].pool && mst_ledger_amounts(l, pod)[l->counters.v[r].total])
             return true;
     return false;
+}
+
+uint64_t mst_pools_of_stand_in(const struct mst_share *s, uint32_t stand_in)
+{
+    const uint32_t pod = mst_charged_for(&s->engine->cluster, stand_in);
+    const uint32_t leaf = mst_ledger_charge(&s->ledger, pod).leaf;
+    if (leaf == MST_TEAM_NONE)
+        return UINT64_MAX;
+    const uint64_t own = mst_pool_named(s, s->engine->cluster.pods.v[stand_in].pool);
+    return mst_pools_of_team(s, leaf) & (is_pooled(&s->ledger, pod) ? own : UINT64_MAX);
 }
 
 /* The pods of a group that is no gang do not work together, and pin nothing. */

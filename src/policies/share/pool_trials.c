@@ -199,18 +199,25 @@ static uint32_t confine(struct mst_share *s, uint32_t pod, uint64_t pools)
                              mst_pool_names(s, pools, &s->scratch));
 }
 
+static uint64_t pools_in_trial(struct mst_share *s, uint32_t pod)
+{
+    const uint32_t slot = s->pods.v[pod].slot;
+    if (mst_pod_stands_in(&s->engine->cluster.pods.v[pod]))
+        return mst_pools_of_stand_in(s, pod);
+    if (!pools_of(s, slot) || !mst_charge_is_pending(s->ledger.charges.v[pod].state))
+        return UINT64_MAX;
+    const uint64_t pools = mst_member_pools(s, &s->jobs.v[slot], pod,
+                                            s->pools.chosen ? pools_of(s, slot)->view : UINT64_MAX);
+    /* Its own selectors do the rest, and a remedy may then propose to change them. */
+    const uint64_t allowed = mst_pools_of_team(s, s->jobs.v[slot].leaf);
+    return mst_reach_of(s, pod)->selected & allowed & ~pools ? pools : allowed;
+}
+
 void mst_pools_confine(struct mst_share *s, const struct mst_popped *popped)
 {
     for (uint32_t i = 0; s->pools.on && i < popped->pod_count; i++) {
-        const uint32_t pod = popped->pods[i], slot = s->pods.v[pod].slot;
-        if (!pools_of(s, slot) || !mst_charge_is_pending(s->ledger.charges.v[pod].state))
-            continue;
-        uint64_t pools = mst_member_pools(s, &s->jobs.v[slot], pod,
-                                          s->pools.chosen ? pools_of(s, slot)->view : UINT64_MAX);
-        /* Its own selectors do the rest, and a remedy may then propose to change them. */
-        const uint64_t allowed = mst_pools_of_team(s, s->jobs.v[slot].leaf);
-        if (!(mst_reach_of(s, pod)->selected & allowed & ~pools))
-            pools = allowed;
+        const uint32_t pod = popped->pods[i];
+        const uint64_t pools = pools_in_trial(s, pod);
         if (s->pools.present & ~pools)
             mst_vec_push(&s->pools.confined,
                          (struct mst_confined_pod){ pod, confine(s, pod, pools) });

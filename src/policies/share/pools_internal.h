@@ -95,6 +95,8 @@ struct mst_str mst_no_pool_text(struct mst_share *s, uint32_t slot, struct mst_a
 
 /* Returns the pools that the pod is charged in. */
 uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial);
+/* Returns where it may go: to the pools of its queue, but to no other that has its own amounts. */
+uint64_t mst_pools_of_stand_in(const struct mst_share *s, uint32_t stand_in);
 /* Sets job->pools, without amounts or a view, and holds a job that can use none. */
 void mst_options_find(struct mst_share *s, uint32_t slot, struct mst_share_job *job);
 /* Returns the pools that a pending member may use in these options. */

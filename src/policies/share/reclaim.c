@@ -11,7 +11,7 @@
  *             and end at MST_REVERSALS_MAX.
  */
 #include "backlog/backlog.h"
-#include "cluster/job_queue.h"
+#include "cluster/nominees.h"
 #include "share/reclaim_internal.h"
 
 static uint32_t team_of(void *ctx, uint32_t pod)
@@ -30,21 +30,9 @@ static mst_rights rights(void *ctx, struct mst_ref job)
     return mst_standing_of(ctx, job).rights;
 }
 
-/*
- * Only a job that could evict the nominee once it runs may take its place. Otherwise a small
- * entitled job could free capacity for a large borrowing one of its leaf, again and again.
- */
-static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
+static uint64_t generation(void *ctx)
 {
-    const struct mst_ledger *l = mst_reclaim_ledger(ctx);
-    const struct mst_cluster *c = &((const struct mst_reclaim *)ctx)->engine->cluster;
-    /* A stand-in keeps its queue when its charge passes to the replacement. */
-    const uint32_t leaf = c->pods.v[nominee].nominee == MST_NOMINEE_RESTART && l->tree
-                              ? mst_team_choose(l->tree, mst_job_queue_request(c, nominee)).leaf
-                              : mst_ledger_charge(l, nominee).leaf;
-    const struct mst_standing standing = mst_standing_of(ctx, job);
-    return leaf != MST_TEAM_NONE && standing.leaf != MST_TEAM_NONE &&
-           (leaf != standing.leaf || standing.rights < MST_RIGHTS_COVERED);
+    return mst_reclaim_ledger(ctx)->generation;
 }
 
 /* ---- candidates ---- */
@@ -78,6 +66,13 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
                       const struct mst_standing *standing, uint32_t pod, bool lower)
 {
     const mst_prospect prospect = r->engine->share->pods.v[pod].prospect;
+    const struct mst_cluster *c = &r->engine->cluster;
+    const uint32_t held = c->pods.v[pod].stand_in;
+    /* The end of a lost member frees nothing for the jobs that its stand-in keeps out. */
+    if (held && c->pods.v[held - 1].nominee == MST_NOMINEE_RESTART &&
+        !mst_nominee_is_of(c, held - 1, standing->job) &&
+        mst_nominee_blocks(c, held - 1, standing->job))
+        return false;
     /* Its nomination would keep out the job that it is then evicted for, which does not wait. */
     if (prospect >= MST_GONE_LATE && standing->rights == MST_RIGHTS_BORROWED)
         return false;
@@ -88,25 +83,67 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
                                      : prospect == MST_GONE_SLOWLY && standing->nominated;
 }
 
+/*
+ * Returns whether the job may displace a lower priority of its own leaf. What a small entitled job
+ * has reclaimed must not go to a large one that could not have.
+ */
+static bool displaces(const struct mst_standing *standing, const struct mst_share_unit *unit)
+{
+    return !mst_unit_covered(unit, MST_BOUND_OWN) ||
+           standing->rights >= (unit->reclaimed ? MST_RIGHTS_ENTITLED : MST_RIGHTS_COVERED);
+}
+
+/* The pod runs, or is charged as if it did. */
+static int64_t exposed_from(struct mst_reclaim *r, const struct mst_ledger *l,
+                            const struct mst_standing *standing, uint32_t pod, bool lower)
+{
+    const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+    const bool own = leaf == standing->leaf;
+    if (!(own ? lower
+              : mst_standing_reclaims(l, standing) && mst_lending_offers(r, l, standing, pod)))
+        return MST_EVICTABLE_NEVER;
+    const struct mst_share_unit *unit = mst_unit_of_pod(r, pod);
+    if (unit->non_preemptible || (own && !displaces(standing, unit)))
+        return MST_EVICTABLE_NEVER;
+    return mst_unit_protected_until(r, &l->tree->teams.v[leaf], unit);
+}
+
+/* Only a job that could evict the nominee once it runs may take its place. */
+static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
+{
+    struct mst_reclaim *r = ctx;
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    const struct mst_cluster *c = &r->engine->cluster;
+    const struct mst_pod_row *n = &c->pods.v[nominee];
+    const uint32_t pod = mst_charged_for(c, nominee);
+    const struct mst_pod_charge charge = mst_ledger_charge(l, pod);
+    const struct mst_standing standing = mst_standing_of(r, job);
+    const bool lower = n->priority < mst_preemptor_priority(c, job);
+    const bool own = charge.leaf == standing.leaf;
+    if (charge.leaf == MST_TEAM_NONE || standing.leaf == MST_TEAM_NONE)
+        return !lower;
+    if (own ? !lower : n->nominee == MST_NOMINEE_RESERVED || !mst_may_preempt(c, job))
+        return true;
+    if (charge.state != MST_CHARGE_NOMINATED) /* It is no part of its leaf's units yet. */
+        return own ? standing.rights < MST_RIGHTS_COVERED
+                   : !mst_standing_reclaims(l, &standing) ||
+                         rights(r, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
+    if (own && !mst_pod_stands_in(n)) /* A job that has not started has no work to protect. */
+        return !displaces(&standing, mst_unit_of_pod(r, pod));
+    return exposed_from(r, l, &standing, pod, lower) != MST_EVICTABLE_NOW;
+}
+
 static int64_t candidate_from(struct mst_reclaim *r, const struct mst_ledger *l,
                               const struct mst_standing *standing, uint32_t victim)
 {
     const struct mst_pod_charge charge = mst_ledger_charge(l, victim);
-    const bool own = charge.leaf == standing->leaf;
     const bool lower = mst_pod_victim_priority(&r->engine->cluster, victim) < standing->priority;
     if (charge.leaf == MST_TEAM_NONE)
         return lower ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
     if (charge.state == MST_CHARGE_TERMINATING)
         return waits_for(r, l, standing, victim, lower) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
-    if (charge.state != MST_CHARGE_RUNNING ||
-        !(own ? lower
-              : mst_standing_reclaims(l, standing) && mst_lending_offers(r, l, standing, victim)))
-        return MST_EVICTABLE_NEVER;
-    const struct mst_share_unit *unit = mst_unit_of_pod(r, victim);
-    if (unit->non_preemptible ||
-        (own && mst_unit_covered(unit, MST_BOUND_OWN) && standing->rights < MST_RIGHTS_COVERED))
-        return MST_EVICTABLE_NEVER;
-    return mst_unit_protected_until(r, &l->tree->teams.v[charge.leaf], unit);
+    return charge.state == MST_CHARGE_RUNNING ? exposed_from(r, l, standing, victim, lower)
+                                              : MST_EVICTABLE_NEVER;
 }
 
 static int64_t evictable_from(void *ctx, struct mst_ref preemptor, uint32_t victim)
@@ -199,6 +236,7 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .team_name = team_name,
                                      .rights = rights,
                                      .keeps_out = keeps_out,
+                                     .generation = generation,
                                      .evictable_from = evictable_from,
                                      .evicts_from_teams = evicts_from_teams,
                                      .reclaims = reclaims,

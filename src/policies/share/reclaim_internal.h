@@ -70,6 +70,7 @@ struct mst_leaf_units {
 /* The standing of a pending job. */
 struct mst_standing {
     struct mst_reclaim_stamp stamp;
+    struct mst_ref job;
     int64_t min_count; /* with `priority`: what a preview may edit */
     int32_t priority;
     uint32_t leaf;
@@ -162,7 +163,7 @@ struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst
 /* Whether the leaf keeps the bound without this member of a covered unit. */
 bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_source *s,
                         mst_bound bound, const struct mst_unit_member *m);
-/* False if no permitted set has this running pod of another leaf. */
+/* False if no permitted set has this running or nominated pod of another leaf. */
 bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
                         const struct mst_standing *standing, uint32_t pod);
 /* See mst_victim_rule.permits. O(victims and their dependents). */

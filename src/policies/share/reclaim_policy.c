@@ -116,6 +116,7 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
 {
     const struct mst_ledger *l = mst_reclaim_ledger(engine->reclaim);
     const uint32_t own = mst_standing_of(engine->reclaim, preemptor).leaf;
+    bool reclaims = false;
     if (own != MST_TEAM_NONE)
         mst_reclaim_note_victims(engine->reclaim, own, victims->pods, victims->n);
     for (uint32_t i = 0; i < victims->n; i++) {
@@ -127,9 +128,16 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
         if (row != MST_ROW_NONE)
             mst_backlog_recount_node(engine, row);
         mst_ledger_hold_demand(engine, charge.leaf, engine->now_ns + DEMAND_HOLD_NS);
-        if (own != MST_TEAM_NONE && own != charge.leaf)
-            mst_ledger_count_reclaimed(engine, charge.leaf, 1);
+        if (own == MST_TEAM_NONE || own == charge.leaf)
+            continue;
+        mst_ledger_count_reclaimed(engine, charge.leaf, 1);
+        reclaims = true;
     }
+    if (!reclaims)
+        return;
+    MST_EACH_JOB_POD (pod, engine->share, mst_entity_slot(preemptor))
+        engine->cluster.pods.v[pod].runtime.reclaimed |= !engine->cluster.pods.v[pod].assigned;
+    mst_units_touch(engine->share, own);
 }
 
 static void poll(struct mst_engine *engine)

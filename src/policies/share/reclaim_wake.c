@@ -14,6 +14,7 @@ enum {
     EXPOSED_UNSHARED = 1 << 2 * MST_BOUNDS,
     EXPOSED_RUNS = 2 * EXPOSED_UNSHARED,
     EXPOSED_TO_OTHERS = EXPOSED_RUNS - 1,
+    EXPOSED_AS_HOLD = 2 * EXPOSED_RUNS,
 };
 
 /* Returns a hash of the bounds that the leaf's ancestors exceed, or 0 if they exceed none. */
@@ -44,6 +45,17 @@ static uint32_t exposure_of(const struct mst_reclaim *r, const struct mst_unit_s
     return bits;
 }
 
+/* Returns the node that the pod is on, or that is held for it. */
+static uint32_t place_of(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const mst_sym held = p->inherits && p->nominated == MST_SYM_NONE
+                             ? c->pods.v[p->stand_in - 1].nominated
+                             : p->nominated;
+    return p->node != MST_ROW_NONE || held == MST_SYM_NONE ? p->node
+                                                           : mst_nodes_row(&c->nodes, held);
+}
+
 /* Returns the exposure that some pod has gained. */
 static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf, bool wider)
 {
@@ -60,12 +72,15 @@ static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32
         if (from_ns != MST_EVICTABLE_NOW && u->start_ns < MST_START_ASSUMED)
             units->protected_until = MST_MIN(units->protected_until, from_ns);
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next) {
-            const uint32_t pod = list->members.v[m].pod, row = c->pods.v[pod].node;
+            const uint32_t pod = list->members.v[m].pod, row = place_of(c, pod);
             const bool open = from_ns == MST_EVICTABLE_NOW && !u->non_preemptible;
             const uint32_t now =
                 open && row != MST_ROW_NONE ? exposure_of(r, &source, &list->members.v[m]) : 0;
+            const uint32_t as_hold = c->pods.v[pod].node == MST_ROW_NONE ? EXPOSED_AS_HOLD : 0;
+            if ((r->exposure.v[pod] & EXPOSED_AS_HOLD) != as_hold) /* Its start exposes it anew. */
+                r->exposure.v[pod] = 0;
             const uint32_t gained = now & (~r->exposure.v[pod] | (wider ? EXPOSED_TO_OTHERS : 0));
-            r->exposure.v[pod] = now;
+            r->exposure.v[pod] = now | as_hold;
             if (gained)
                 mst_backlog_recount_node(r->engine, row);
             if (gained && l->tree->teams.v[leaf].min_runtime_ns) /* for deferred resizes */

@@ -125,9 +125,6 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
  */
 void mst_share_limit_preview(struct mst_engine *engine);
 
-/* Capacity is held for the pending pod, so no reservation under a limit keeps it out. */
-void mst_share_note_replacement(struct mst_engine *engine, uint32_t pod);
-
 /* An amount of a resource as messages print it. */
 struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                                      struct mst_arena *arena);

@@ -65,7 +65,7 @@ int64_t mst_room_kept(struct mst_share *s, uint32_t slot, uint32_t team, uint32_
 {
     const struct mst_room *room = &s->teams[team].room;
     const struct mst_share_job *job = &s->jobs.v[slot], *holder = &s->jobs.v[room->holder];
-    if (slot == room->holder || job->nominated || !job->adds_work ||
+    if (slot == room->holder || job->nominated ||
         job->runtime_ns < room->start_ns - s->engine->now_ns)
         return 0;
     if (job->leaf == holder->leaf

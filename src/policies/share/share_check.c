@@ -35,9 +35,9 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
     const bool uses =
         has_leaf && (charge.state == MST_CHARGE_RUNNING || charge.state == MST_CHARGE_NOMINATED);
     mst_assert(!uses || l->accounts[charge.leaf].pods.v[s->pods.v[pod].at] == pod);
-    mst_assert(s->pods.v[pod].lingers ==
-               (charge.state == MST_CHARGE_TERMINATING &&
-                s->pods.v[pod].prospect >= MST_GONE_LATE && mst_node_is_open(s, p->node)));
+    mst_assert(s->pods.v[pod].lingers == (charge.state == MST_CHARGE_TERMINATING &&
+                                          s->pods.v[pod].prospect >= MST_GONE_LATE &&
+                                          !p->stand_in && mst_node_is_open(s, p->node)));
     sums->listed += uses;
     mst_pod_amounts_of(s, pod, false, amounts);
     for (uint32_t r = 0; r < l->counters.n; r++) {

@@ -112,7 +112,6 @@ struct mst_share_pod {
     bool pinned;   /* as a DaemonSet pins its pods, or it is a static pod; and it has no claims */
     bool bound;
     mst_prospect prospect;
-    bool replaces;   /* See mst_share_note_replacement. */
     bool lingers;    /* it is charged as usage although it terminates */
     bool fixed;      /* it is charged as non-preemptible */
     int8_t capacity; /* it adds its amounts to the capacity (+1) or takes them (-1) */
@@ -127,11 +126,10 @@ struct mst_share_job {
     mst_sym wanted;   /* the queue that `hold` is about */
     mst_team_hold hold;
     bool running;
-    bool waits;     /* it is queued and not gated */
-    bool counted;   /* in its leaf's demand */
-    bool repairs;   /* its queue is closed, and admits it only to regain its minimum */
-    bool spared;    /* its last refusal left its nominations, as only terminating pods stopped it */
-    bool adds_work; /* Some pending pod is no replacement. */
+    bool waits;   /* it is queued and not gated */
+    bool counted; /* in its leaf's demand */
+    bool repairs; /* its queue is closed, and admits it only to regain its minimum */
+    bool spared;  /* its last refusal left its nominations, as only terminating pods stopped it */
     bool fixed, nominated; /* some pending pod is */
     uint64_t terms;        /* a hash of its root's minimum and priority, as last seen */
     int64_t runtime_ns;    /* the longest of its pending pods; INT64_MAX: unknown */
@@ -197,6 +195,7 @@ struct mst_share {
 
     MST_VEC(struct mst_share_pod) pods;
     MST_VEC(struct mst_share_job) jobs;
+    struct mst_group_log held; /* It has the rows of all stand-ins, and some former ones. */
     uint32_t team_count;
     struct mst_team_state *teams; /* without a tree, only the cluster */
     struct mst_rank *ranks;
@@ -316,6 +315,14 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf);
 void mst_loads_add(struct mst_share *s, uint32_t pod, int sign);
 /* Derives `idle` and passes its change on to the parent. */
 void mst_load_settle(struct mst_share *s, uint32_t team, uint32_t counter);
+
+/* ---- holds.c ---- */
+
+/* Returns the row that is charged for a nominee: its own, or that of the pod that it stands for. */
+uint32_t mst_charged_for(const struct mst_cluster *c, uint32_t nominee);
+/* Returns how much of the team's usage is holds that do not keep the job out. O(stand-ins). */
+int64_t mst_holds_yielding(struct mst_share *s, uint32_t slot, const struct mst_stop *at);
+void mst_holds_tidy(struct mst_share *s);
 
 /* ---- leaving.c ---- */
 

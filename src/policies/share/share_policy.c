@@ -20,7 +20,7 @@ static bool init(struct mst_engine *engine)
     s->store = mst_team_store_new(engine->syms, args.source);
     mst_team_store_set_pool_label(s->store, args.pool_label);
     if (args.pool_label.n)
-        s->pools.key = mst_sym_of(engine->syms, args.pool_label);
+        engine->cluster.pool_key = s->pools.key = mst_sym_of(engine->syms, args.pool_label);
     s->label_key = mst_sym_of(engine->syms, MST_STR(MST_LABEL_QUEUE));
     s->pods_name = mst_sym_of(engine->syms, MST_STR("pods"));
     s->stale = true;
@@ -36,7 +36,8 @@ static void done(struct mst_engine *engine)
     struct mst_share *s = engine->share;
     struct mst_group_log *logs[] = { &s->journal.pods, &s->journal.groups, &s->changed_jobs,
                                      &s->moved_jobs,   &s->changed_leaves, &s->loosened,
-                                     &s->tightened,    &s->requeues,       &s->stopped_jobs };
+                                     &s->tightened,    &s->requeues,       &s->stopped_jobs,
+                                     &s->held };
     for (size_t i = 0; i < MST_COUNT(logs); i++)
         mst_group_log_done(logs[i]);
     mst_layout_done(s);
@@ -104,19 +105,10 @@ static void placeholder_added(struct mst_engine *engine, uint32_t row,
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_share_pod *known = mst_share_pod(engine->share, row);
-    known->key = known->key ? 2 : 0; /* no pod has this one, whichever gets the row */
-    known->replaces = false;
+    /* Real keys are odd, so the next review sees a change even if a like pod gets the row. */
+    known->key = known->key ? 2 : 0;
     mst_note_sharers(engine->share, row);
     note_pod(engine, row);
-}
-
-void mst_share_note_replacement(struct mst_engine *engine, uint32_t pod)
-{
-    if (!engine->share)
-        return;
-    mst_share_pod(engine->share, pod)->replaces = true;
-    mst_group_log_add(&engine->share->changed_jobs,
-                      mst_entity_slot(mst_pod_entity(&engine->cluster, pod)));
 }
 
 /* Its pods may get another root, minimum or queue. */
@@ -254,6 +246,7 @@ static void poll(struct mst_engine *engine)
     (void)mst_ledger_of(engine);
     mst_team_history_poll(s);
     mst_meters_poll(s);
+    mst_holds_tidy(s);
     mst_room_poll(s);
     mst_pools_poll(s);
     mst_sweep_poll(s);

@@ -4,7 +4,10 @@
 #include "share/units.h"
 
 #include "base/sort.h"
+#include "cluster/movable.h"
 #include "cluster/victims.h"
+
+#define KEY(value) ((struct mst_str){ (const char *)&(value), sizeof(value) })
 
 enum { DEPTH_MAX = 64 }; /* what is nested deeper is not divided */
 
@@ -49,12 +52,13 @@ static bool takes_part(const struct builder *b, uint32_t pod)
 static int64_t start_of(const struct builder *b, uint32_t pod)
 {
     const struct mst_pod_row *p = &b->source->cluster->pods.v[pod];
+    /* A restart neither loses the job's rank nor renews the protection of minRuntime. */
+    if (p->runtime.first_start_ns && state_of(b, pod) != MST_CHARGE_PENDING)
+        return p->runtime.first_start_ns;
     if (state_of(b, pod) != MST_CHARGE_RUNNING)
         return state_of(b, pod) == MST_CHARGE_NOMINATED ? MST_START_NOMINATED : MST_START_PENDING;
     if (!p->assigned)
         return MST_START_ASSUMED;
-    if (p->runtime.first_start_ns) /* A restart must not renew the protection of minRuntime. */
-        return p->runtime.first_start_ns;
     const int64_t seen_ns = p->runtime.seen_ns;
     const struct mst_time bound = p->scheduled.last_transition.set && !p->scheduled.reason.n
                                       ? p->scheduled.last_transition
@@ -118,6 +122,7 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
     u->start_ns = MST_MIN(u->start_ns, start_ns);
     u->priority = MST_MAX(u->priority, priority);
     u->non_preemptible |= s->cluster->pods.v[pod].non_preemptible;
+    u->reclaimed |= s->cluster->pods.v[pod].runtime.reclaimed;
     u->waits |= state_of(b, pod) != MST_CHARGE_RUNNING;
     for (uint32_t k = 0; k < s->shared_count; k++) {
         int64_t *sum = &list->amounts.v[(size_t)unit * s->shared_count + k];
@@ -300,6 +305,21 @@ static void finish(struct builder *b)
     mst_vec_done(&b->pods);
 }
 
+/* Stand-ins belong to the minimum of their gang. `minimums` has that unit for each root. */
+static void add_stand_in(struct builder *b, struct mst_map *minimums, uint32_t pod)
+{
+    const struct mst_pod_row *p = &b->source->cluster->pods.v[pod];
+    const struct mst_str holder = mst_stand_in_holder(p);
+    const uint32_t root = mst_adapted_root_row(b->source->cluster, p->ns, holder);
+    const uint64_t name[] = { p->ns, mst_hash(holder.p, holder.n) };
+    uint64_t unit;
+    if (!mst_map_get(minimums, KEY(root), &unit) && !mst_map_get(minimums, KEY(name), &unit)) {
+        b->job = mst_pod_ref(pod);
+        mst_map_set(minimums, KEY(name), unit = add_unit(b, MST_NO_UNIT));
+    }
+    add_member(b, (uint32_t)unit, pod);
+}
+
 void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_list *out)
 {
     const struct mst_cluster *c = source->cluster;
@@ -308,14 +328,20 @@ void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_lis
     MST_AUTO(mst_map) added = { 0 };
     for (uint32_t i = 0, previous = MST_ROW_NONE; i < account->pods.n; i++) {
         const uint32_t pod = account->pods.v[i], root = mst_pod_root(c, pod);
-        const struct mst_str key = { (const char *)&root, sizeof(root) };
+        uint64_t unit;
+        if (mst_pod_stands_in(&c->pods.v[pod]))
+            continue;
         if (root == MST_ROW_NONE) {
             add_job(&b, mst_pod_ref(pod));
-        } else if (root != previous && mst_map_set(&added, key, 0)) {
+        } else if (root != previous && !mst_map_get(&added, KEY(root), &unit)) {
+            mst_map_set(&added, KEY(root), out->units.n);
             add_job(&b, mst_group_ref(c, root));
         }
         previous = root;
     }
+    for (uint32_t i = 0; c->stand_ins && i < account->pods.n; i++)
+        if (mst_pod_stands_in(&c->pods.v[account->pods.v[i]]))
+            add_stand_in(&b, &added, account->pods.v[i]);
     finish(&b);
     mst_heads_link(source->heads, out);
 }

@@ -27,8 +27,9 @@ struct mst_share_unit {
     uint32_t needs; /* the minimum that it is above, or MST_NO_UNIT */
     int32_t priority;
     bool non_preemptible;
-    bool waits;   /* some member does not run yet */
-    bool elastic; /* Other units need it. */
+    bool waits;     /* some member does not run yet */
+    bool reclaimed; /* Pods of another leaf were evicted for it. */
+    bool elastic;   /* Other units need it. */
     /* For the users of a list. */
     bool fits;       /* by the latest mst_units_try */
     bool leads;      /* It is a head (heads.h) whose dependents are other jobs. */

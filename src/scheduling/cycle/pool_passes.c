@@ -27,7 +27,11 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
     const struct mst_pool_list open = mst_open_pools(engine, popped->entity);
     uint8_t passes[3 * MST_POOLS_MAX];
     const struct mst_cluster *c = &engine->cluster;
-    const bool avoids = c->restart_holds || (c->refusals && c->refusals->list.n);
+    /*
+     * Up to three rounds go through the pools. The first `picky` passes accept no avoided node
+     * (placement/avoid.h), the first `sparing` ones evict nothing, and the rest may preempt.
+     */
+    const bool avoids = c->stand_ins || (c->refusals && c->refusals->list.n);
     const uint32_t picky = open.n > 1 && avoids ? open.n : 0;
     const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
     uint32_t count = sparing;

@@ -42,8 +42,7 @@ void mst_engine_nomination_freed(struct mst_engine *engine, uint32_t pod)
     struct mst_cluster_event e =
         mst_pod_event(MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "AssignedPodDelete", pod);
     /* Otherwise it kept out some higher priorities too (mst_nominee_blocks). */
-    e.limited =
-        !engine->cluster.victim_rule && engine->cluster.pods.v[pod].nominee != MST_NOMINEE_RESTART;
+    e.limited = !engine->cluster.victim_rule && !mst_pod_stands_in(&engine->cluster.pods.v[pod]);
     e.priority_max = engine->cluster.pods.v[pod].priority;
     mst_queue_event(engine->queue, &e, engine->now_ns);
 }

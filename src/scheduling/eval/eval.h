@@ -49,7 +49,8 @@ struct mst_kept_verdicts {
     uint64_t compiled;
     int32_t priority;
     uint32_t group;
-    uint32_t rights; /* mst_rights_key */
+    uint64_t rights; /* mst_rights_key */
+    bool reclaims;   /* The pod may pass nominees of any priority. */
 };
 struct mst_batch_ask;
 

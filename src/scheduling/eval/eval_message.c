@@ -95,7 +95,7 @@ static uint32_t count_kept(struct mst_reason_counts *h, struct mst_eval *eval, u
 {
     const struct mst_cluster *c = eval->fw->view.cluster;
     uint32_t n[MST_NOMINEE_KINDS] = { 0 }, sum = 0;
-    for (uint32_t i = begin; (c->reservations_applied || c->restart_holds) && i < end; i++)
+    for (uint32_t i = begin; (c->reservations_applied || c->stand_ins) && i < end; i++)
         n[mst_eval_kept_for(eval, mst_node_set_row(eval->owner->pick.nodes, i))]++;
     for (int kept = MST_NOMINEE_POD + 1; kept < MST_NOMINEE_KINDS; kept++) {
         if (n[kept])

@@ -279,7 +279,7 @@ static void forget_kept(struct mst_eval *eval, const struct mst_pod_row *p, uint
     kept->group = root;
 }
 
-/* Only a nomination of lower priority binds some team queues and not others. */
+/* Only a nominee below this priority keeps out some such pods and not others. */
 static void forget_outranked(struct mst_eval *eval, int32_t priority)
 {
     const struct mst_cluster *c = eval->fw->view.cluster;
@@ -320,12 +320,15 @@ static const mst_verdict *kept_verdicts(struct mst_eval *eval, uint32_t pod,
     if (eval->counting || !eval->fw->view.behaviour.nominees_keep_requests)
         return NULL;
     const uint32_t root = mst_pod_root(eval->fw->view.cluster, pod);
-    const uint32_t rights = mst_rights_key(eval->fw->view.cluster, pod);
+    const uint64_t rights = mst_rights_key(eval->fw->view.cluster, pod);
+    const bool reclaims =
+        mst_rights_of(eval->fw->view.cluster, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
     if (kept->cap < nodes->count || kept->compiled != eval->compiled ||
         kept->priority != p->priority || kept->group != root)
         forget_kept(eval, p, root);
     else if (kept->rights != rights)
-        forget_outranked(eval, p->priority);
+        forget_outranked(eval, reclaims || kept->reclaims ? INT32_MAX : p->priority);
+    kept->reclaims = reclaims;
     kept->rights = rights;
     look_anew(eval, pod, forced);
     for (uint32_t row = mst_nodes_next_stale(nodes, kept->stamp, 0); row < nodes->count;

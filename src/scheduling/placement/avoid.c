@@ -15,15 +15,19 @@ struct avoided_node {
 };
 typedef MST_LIST(struct avoided_node) avoided_nodes; /* The newest refusal comes first. */
 
-/* Returns whether the pod may take what a stand-in holds there for a restart. */
+/* Returns whether the pod may take what a stand-in, or a nominee of another team, holds there. */
 static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t row)
 {
     uint32_t held = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
                                                   : (uint32_t)MST_ROW_NONE;
-    while (held != MST_ROW_NONE && (c->pods.v[held].nominee != MST_NOMINEE_RESTART ||
-                                    mst_nominee_precedes(c, held, pod, false)))
-        held = c->pods.v[held].nominated_next;
-    return held != MST_ROW_NONE;
+    for (; held != MST_ROW_NONE; held = c->pods.v[held].nominated_next) {
+        const struct mst_pod_row *n = &c->pods.v[held];
+        const bool foreign = n->nominee == MST_NOMINEE_POD && n->team != c->pods.v[pod].team;
+        if ((foreign || mst_pod_stands_in(n)) && !mst_nominee_is_dormant(c, held) &&
+            !mst_nominee_blocks(c, held, mst_pod_ref(pod)))
+            return true;
+    }
+    return false;
 }
 
 static avoided_nodes avoided_by(const struct mst_placer *placer, const struct mst_member *members,
@@ -31,6 +35,7 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
 {
     const struct mst_cluster *c = placer->cluster;
     avoided_nodes out = { 0 };
+    const uint32_t holds = count && (c->stand_ins || c->victim_rule) ? c->nominated_pod_count : 0;
     for (uint32_t i = 0; count && c->refusals && i < c->refusals->list.n; i++) {
         const struct mst_refusal *r = &c->refusals->list.v[i];
         if (r->ns != c->pods.v[members->pod].ns)
@@ -42,14 +47,13 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
         if (k == count || row == MST_ROW_NONE)
             continue;
         if (!out.v)
-            out.v = MST_NEW_N(placer->arena, struct avoided_node,
-                              c->refusals->list.n - i + c->restart_holds);
+            out.v = MST_NEW_N(placer->arena, struct avoided_node, c->refusals->list.n - i + holds);
         out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row] };
     }
-    for (uint32_t row = 0; count && c->restart_holds && row < c->nodes.count; row++) {
+    for (uint32_t row = 0; holds && row < c->nodes.count; row++) {
         if (!outranks_hold(c, members->pod, row))
             continue;
-        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, c->restart_holds);
+        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, holds);
         out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row] };
     }
     return out;

@@ -1,6 +1,6 @@
 /*
  * avoid.h - keeps pods off the nodes whose kubelets have refused their like (cluster/refusals.h),
- * and off those that a restarting gang of lower priority holds.
+ * and off those on which they would take a hold from another job.
  *
  * A placement that uses such a node is repeated while those nodes appear full. If that places fewer
  * pods, the older half of the nodes is allowed again, and so on.

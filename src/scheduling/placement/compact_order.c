@@ -8,6 +8,7 @@
  */
 #include "base/sort.h"
 #include "cluster/affinity.h"
+#include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "placement/domains_internal.h"
 
@@ -33,10 +34,8 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
     for (uint32_t pod = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
                                                       : (uint32_t)MST_ROW_NONE;
          pod != MST_ROW_NONE && room; pod = c->pods.v[pod].nominated_next)
-        room -= mst_pod_root(c, pod) != mst_pod_root(c, own) &&
-                (c->pods.v[pod].nominee == MST_NOMINEE_RESERVED ||
-                 c->pods.v[pod].priority >= c->pods.v[own].priority) &&
-                mst_levels_concern(demand->levels, c, pod);
+        room -=
+            mst_nominee_precedes(c, pod, own, true) && mst_levels_concern(demand->levels, c, pod);
     return demand->one_per_node ? room > 0 : room;
 }
 

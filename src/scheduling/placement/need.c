@@ -308,7 +308,7 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     pod = mst_cluster_nominated_first(cluster, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
         if (mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
-            !mst_nominee_is_of(cluster, pod, need->entity))
+            !mst_nominee_is_dormant(cluster, pod) && !mst_nominee_is_of(cluster, pod, need->entity))
             account(need, cluster, pod, -1, &left);
     for (uint32_t i = 0; i < d.extra_count; i++)
         if (pods[d.extra[i]].node == MST_ROW_NONE)

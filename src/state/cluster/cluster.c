@@ -51,6 +51,7 @@ void mst_cluster_done(struct mst_cluster *cluster)
             free_text(&cluster->pods.v[i]);
     mst_vec_done(&cluster->pods);
     mst_vec_done(&cluster->free_pods);
+    mst_vec_done(&cluster->preempts);
     mst_map_done(&cluster->pod_ids);
     mst_vec_done(&cluster->unknown_head);
     mst_vec_done(&cluster->nominated_head);

@@ -36,8 +36,9 @@ struct mst_setbacks {
 typedef enum {
     MST_NOMINEE_POD,      /* The pod itself has preempted there, or its binding has failed. */
     MST_NOMINEE_RESERVED, /* A reservation is applied for one trial (backlog/reservation.h). */
-    MST_NOMINEE_MOVE,     /* The row is a stand-in of a move (consolidate/). */
-    MST_NOMINEE_RESTART,  /* The row is the stand-in of a lost member (restart/restart.h). */
+    MST_NOMINEE_VACATED, /* A stand-in keeps what a move frees for the waiting job (consolidate/). */
+    MST_NOMINEE_MOVE,    /* A stand-in keeps the destination of a moved pod. */
+    MST_NOMINEE_RESTART, /* A stand-in keeps the place of a lost member (restart/restart.h). */
 } mst_nominee_kind;
 enum { MST_NOMINEE_KINDS = MST_NOMINEE_RESTART + 1 };
 
@@ -96,6 +97,9 @@ struct mst_pod_row {
     uint64_t extenders;         /* which extenders care for it, a bit each; set by the engine */
     struct mst_str gates;       /* heap: "a b", absent without scheduling gates */
     uint32_t stands_for;        /* of a stand-in: the pending pod, or MST_ROW_NONE */
+    uint32_t follows;           /* A stand-in's old pod has this row + 1 while it terminates. */
+    uint32_t stand_in;          /* That pod and its replacement have the stand-in's row + 1. */
+    mst_sym pool;               /* A stand-in's last node was in this node pool. */
     uint64_t movable_owner;     /* see movable.h; 0: it is not movable */
     int64_t generation;
     uint64_t run; /* of a native group's member; see mst_pod_run */
@@ -117,7 +121,7 @@ void mst_pod_set_reserved(struct mst_pod_row *pod, const struct mst_cond *cond);
 /* A stand-in is a placeholder that is only ever nominated (movable.h). */
 static inline bool mst_pod_stands_in(const struct mst_pod_row *pod)
 {
-    return pod->nominee >= MST_NOMINEE_MOVE;
+    return pod->nominee >= MST_NOMINEE_VACATED;
 }
 
 /* Returns the node that a pending pod tries first: its nomination, or that of its stand-in. */
@@ -223,6 +227,11 @@ typedef enum {
     MST_POD_FORGOTTEN, /* it is no longer assumed */
 } mst_pod_move;
 
+/* This says for what a profile has a preemption plugin. */
+struct mst_profile_preempts {
+    bool pods, groups;
+};
+
 struct mst_cluster {
     struct mst_syms *syms;
     struct mst_nodes nodes;
@@ -241,6 +250,7 @@ struct mst_cluster {
     MST_VEC(uint32_t) unknown_head;
     MST_VEC(uint32_t) nominated_head;
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
+    uint32_t stand_ins;           /* So many rows are stand-ins of any kind. */
     uint32_t restart_holds;       /* So many rows are MST_NOMINEE_RESTART. */
     bool reservations_applied;    /* Some rows are MST_NOMINEE_RESERVED. */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
@@ -264,6 +274,8 @@ struct mst_cluster {
     bool reads_movable;          /* profile muster, likewise: see movable.h */
     bool members_keep_class; /* A stand-in for a lost member needs the class of its replacement. */
     int32_t lent_priority_max; /* see mst_group_lends_priority */
+
+    MST_VEC(struct mst_profile_preempts) preempts; /* The index is the profile. */
 
     MST_VEC(struct mst_class *) classes; /* NULL where free */
     MST_VEC(uint32_t) free_classes;
@@ -311,7 +323,8 @@ struct mst_cluster {
     void (*pod_moved)(struct mst_cluster *cluster, uint32_t pod, mst_pod_move move);
     struct mst_journal *journal;     /* journal.h; borrowed, NULL: none is kept */
     const struct mst_limits *limits; /* limits.h; borrowed, NULL: there are none */
-    uint32_t evaluated_pod;          /* whose claims the messages about its class name */
+    mst_sym pool_key;       /* This label names the node pools of team queues, if there are any. */
+    uint32_t evaluated_pod; /* whose claims the messages about its class name */
 
     const struct mst_refusals *refusals; /* It is borrowed, and may be NULL (refusals.h). */
 

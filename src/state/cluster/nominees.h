@@ -1,6 +1,9 @@
 /*
  * nominees.h - which jobs the capacity that is held for a pod keeps out.
  *
+ * Held capacity has the rights of the pod that it stands for, so whoever could evict that pod may
+ * take it. As in kube-scheduler, a higher priority takes a nomination even if it never preempts.
+ *
  * Not here: which reservations a trial applies (backlog/reservation_apply.c).
  */
 #ifndef MST_CLUSTER_NOMINEES_H
@@ -14,17 +17,39 @@ struct mst_nominee_texts {
 };
 extern const struct mst_nominee_texts mst_nominee_texts[MST_NOMINEE_KINDS];
 
+/* Returns false for a pod whose policy or profile forbids it. A group's pods answer for it. */
+static inline bool mst_may_preempt(const struct mst_cluster *cluster, struct mst_ref job)
+{
+    if (mst_ref_is_group(job))
+        return true;
+    const struct mst_pod_row *p = &cluster->pods.v[job.row];
+    const struct mst_profile_preempts *preempts = &cluster->preempts.v[p->profile];
+    return !p->never_preempts && (p->group == MST_ROW_NONE ? preempts->pods : preempts->groups);
+}
+
 /* Returns whether the nominee keeps the job out of what it holds. */
 static inline bool mst_nominee_blocks(const struct mst_cluster *cluster, uint32_t nominee,
                                       struct mst_ref job)
 {
     const struct mst_victim_rule *rule = cluster->victim_rule;
-    if (cluster->pods.v[nominee].priority >= mst_preemptor_priority(cluster, job))
+    const struct mst_pod_row *n = &cluster->pods.v[nominee];
+    if (mst_pod_stands_in(n) && !mst_may_preempt(cluster, job))
         return true;
-    if (cluster->pods.v[nominee].nominee == MST_NOMINEE_RESTART && !mst_ref_is_group(job) &&
-        cluster->pods.v[job.row].never_preempts)
-        return true; /* It could not have evicted the lost member either. */
-    return rule && rule->keeps_out(rule->ctx, nominee, job);
+    return rule ? rule->keeps_out(rule->ctx, nominee, job)
+                : n->priority >= mst_preemptor_priority(cluster, job);
+}
+
+/* Returns whether a stand-in's old pod is still on a node, in this transaction. */
+static inline bool mst_old_pod_remains(const struct mst_cluster *c, uint32_t stand_in)
+{
+    const uint32_t old = c->pods.v[stand_in].follows;
+    return old && c->pods.v[old - 1].node != MST_ROW_NONE;
+}
+
+/* A lost member and its stand-in need the same capacity, so only one of them counts. */
+static inline bool mst_nominee_is_dormant(const struct mst_cluster *c, uint32_t nominee)
+{
+    return c->pods.v[nominee].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, nominee);
 }
 
 /* Returns whether the nominated pod belongs to the job, or stands in for a pod that does. */
@@ -47,17 +72,20 @@ static inline bool mst_nominee_precedes(const struct mst_cluster *cluster, uint3
     /* A replacement passes reservations only on the node of its own stand-in. */
     if (n->nominee == MST_NOMINEE_RESERVED && p->inherits && p->nominated == n->nominated)
         return false;
-    return nominee != pod && n->node == MST_ROW_NONE &&
-           mst_nominee_blocks(cluster, nominee, mst_pod_ref(pod));
+    return nominee != pod && n->node == MST_ROW_NONE && !mst_nominee_is_dormant(cluster, nominee) &&
+           (mst_pod_stands_in(p) || mst_nominee_blocks(cluster, nominee, mst_pod_ref(pod)));
 }
 
 /* What results about a pending pod depend on besides its priority. */
-static inline uint32_t mst_rights_key(const struct mst_cluster *cluster, uint32_t pod)
+static inline uint64_t mst_rights_key(const struct mst_cluster *cluster, uint32_t pod)
 {
-    const uint32_t meek = cluster->restart_holds && cluster->pods.v[pod].never_preempts;
-    if (!cluster->victim_rule)
+    const struct mst_victim_rule *rule = cluster->victim_rule;
+    if (!rule && !cluster->stand_ins)
+        return 0;
+    const uint64_t meek = !mst_may_preempt(cluster, mst_pod_ref(pod));
+    if (!rule)
         return meek;
-    return (mst_pod_team(cluster, pod) + 1) << 4 | meek << 3 |
+    return rule->generation(rule->ctx) << 28 | (mst_pod_team(cluster, pod) + 1) << 4 | meek << 3 |
            mst_rights_of(cluster, mst_pod_ref(pod));
 }
 

@@ -31,6 +31,8 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
         .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,
         .overran = runtime->overran,
+        .backfilled = runtime->backfilled,
+        .reclaimed = runtime->reclaimed,
     };
     for (uint32_t i = 0; i < pod->meta.owners.n; i++) {
         const struct mst_owner *owner = &pod->meta.owners.v[i];

@@ -14,6 +14,9 @@
 
 enum { MST_RUNTIME_INVALID = -1, MST_USUAL_GRACE_S = 30 };
 
+/* A pod that outlives its deletionTimestamp by this much is stuck. */
+#define MST_OVERDUE_NS (300 * MST_NS_PER_S)
+
 struct mst_runtime {
     int64_t declared_ns;    /* the annotation; 0: absent */
     int64_t deleted_s;      /* deletionTimestamp, or the end of a restart's stand-in */
@@ -22,6 +25,8 @@ struct mst_runtime {
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
     bool overran;           /* an Event has reported it */
+    bool backfilled;        /* It passed a reservation because it was to end in time. */
+    bool reclaimed;         /* Pods of another team queue were evicted for it. */
     bool service;           /* its controller keeps it running */
     bool daemon;
 };
@@ -36,6 +41,11 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod);
  * what the kubelet enforces, to within MST_USUAL_GRACE_S.
  */
 int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted);
+/* Returns whether one such limit is at most another. */
+static inline bool mst_runtime_within(int64_t limit_ns, int64_t bound_ns)
+{
+    return !bound_ns || (limit_ns && limit_ns <= bound_ns);
+}
 /* When a pod on a node started; never later than `now_ns`. */
 int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64_t now_ns);
 

@@ -1,7 +1,7 @@
 /*
  * victim_rule.h - how a policy replaces pod priority in the rule of victims.h.
  *
- * Team queues set one as mst_cluster.victim_rule. Only victims.h and preempt/ call it.
+ * Team queues set one as mst_cluster.victim_rule. Only victims.h, nominees.h and preempt/ call it.
  *
  * Invariants: results do not depend on an open transaction. The policy requeues the jobs for
  *             which they improve.
@@ -31,8 +31,10 @@ struct mst_victim_rule {
     uint32_t (*team_of)(void *ctx, uint32_t pod);
     mst_sym (*team_name)(void *ctx, uint32_t team);
     mst_rights (*rights)(void *ctx, struct mst_ref job);
-    /* Whether a nomination binds a job of higher priority. */
+    /* This takes the place of priority in mst_nominee_blocks. */
     bool (*keeps_out)(void *ctx, uint32_t nominee, struct mst_ref job);
+    /* The result changes whenever those of `keeps_out` may, unless the node gets a new stamp. */
+    uint64_t (*generation)(void *ctx);
     int64_t (*evictable_from)(void *ctx, struct mst_ref preemptor, uint32_t victim);
 
     /* The rest is for preemptors that are not exempt. */

@@ -1,0 +1,15 @@
+/*
+ * holds.h - stand-ins under the limits of team queues.
+ *
+ * A stand-in is charged like its pod. A job that could evict that pod may take its room under a
+ * limit, and the hold's owner then ends it.
+ */
+#ifndef MST_SHARE_HOLDS_H
+#define MST_SHARE_HOLDS_H
+
+#include "context/protocol.h"
+
+/* Returns whether a queue on its path is above the limit of something that it holds. */
+bool mst_hold_exceeds_limit(struct mst_engine *engine, uint32_t stand_in);
+
+#endif
