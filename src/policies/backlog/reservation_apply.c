@@ -250,7 +250,8 @@ void mst_reservations_count_backfill(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     for (uint32_t i = 0; i < b->backfilling.n; i++) {
-        const struct mst_pod_row *p = &engine->cluster.pods.v[b->backfilling.v[i]];
-        b->counts.backfilled_pods += p->assumed && has_node(b, p->node_name, true, INT64_MAX);
+        struct mst_pod_row *p = &engine->cluster.pods.v[b->backfilling.v[i]];
+        p->runtime.backfilled = p->assumed && has_node(b, p->node_name, true, INT64_MAX);
+        b->counts.backfilled_pods += p->runtime.backfilled;
     }
 }

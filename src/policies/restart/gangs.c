@@ -147,8 +147,10 @@ static bool is_out_of_time(const struct mst_engine *engine, uint32_t pod)
     const int64_t limit_ns =
         mst_runtime_limit(c, pod, engine->frameworks[p->profile].reservation.trusts_runtimes);
     const int64_t start_ns = mst_runtime_first_start(c, pod, engine->now_ns);
-    return limit_ns && (engine->now_ns - start_ns >= limit_ns ||
-                        mst_reservations_have_node(engine, p->node_name, start_ns + MST_NS_PER_S));
+    return limit_ns &&
+           (engine->now_ns - start_ns >= limit_ns ||
+            (p->runtime.backfilled &&
+             mst_reservations_have_node(engine, p->node_name, start_ns + MST_NS_PER_S)));
 }
 
 static bool was_evicted(const struct mst_pod_row *p)
