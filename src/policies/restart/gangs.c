@@ -10,6 +10,8 @@
 #include "health/health.h"
 #include "restart/restart.h"
 
+#define KEY(value) ((struct mst_str){ (const char *)&(value), sizeof(value) })
+
 static struct mst_str key_of(struct mst_engine *engine, mst_sym ns, struct mst_str name)
 {
     char *key = MST_NEW_N(&engine->arena, char, sizeof(ns) + name.n);
@@ -47,6 +49,11 @@ void mst_restart_workload(struct mst_engine *engine, const struct mst_object *ob
     const uint64_t key = workload_key(object->kind, object->u.meta.name);
     const int64_t replicas = exists ? mst_workload_replicas(object) : 0;
     const struct mst_map_entry *e;
+    const uint64_t name[] = { object->u.meta.namespace_, key };
+    if (replicas > 0)
+        mst_map_set(&engine->restarts->workloads, KEY(name), (uint64_t)replicas);
+    else
+        mst_map_delete(&engine->restarts->workloads, KEY(name));
     for (uint32_t at = 0;
          replicas != INT64_MAX && mst_map_next(&engine->restarts->gangs, &at, &e);) {
         struct mst_restart_gang *gang = (void *)(uintptr_t)e->value;
@@ -55,6 +62,13 @@ void mst_restart_workload(struct mst_engine *engine, const struct mst_object *ob
         gang->ended = gang->replica >= replicas;
         engine->restarts->due |= gang->holds.n > 0;
     }
+}
+
+bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang)
+{
+    const uint64_t name[] = { gang->ns, gang->workload };
+    uint64_t replicas;
+    return mst_map_get(&s->workloads, KEY(name), &replicas) && gang->replica < (int64_t)replicas;
 }
 
 /* ---- members ---- */
@@ -85,6 +99,8 @@ void mst_restart_pod_set(struct mst_engine *engine, uint32_t row, const struct m
     const struct mst_owner_link link = mst_owner_link_of(engine->syms, &pod->meta);
     m->workload = workload_key(link.kind, link.name);
     m->replica = replica_of(&link);
+    for (uint32_t i = 0; i < pod->meta.owners.n; i++)
+        m->of_job |= mst_str_is(pod->meta.owners.v[i].kind, "Job");
     /* Kueue keeps the quota of its workloads, and evicts them to admit others. */
     m->eligible = engine->gang_options[p->profile].hold_for_restart_ns > 0 &&
                   !mst_meta_annotation(&pod->meta, "kueue.x-k8s.io/workload").p;

@@ -57,7 +57,12 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
-    gang->patience_ns = engine->now_ns + engine->gang_options[p->profile].hold_for_restart_ns;
+    /* A Job's back-off also grows with failures that its status omits, so the longest counts. */
+    const struct mst_gang_options *options = &engine->gang_options[p->profile];
+    const bool backs_off =
+        engine->restarts->members.v[pod].of_job && mst_restart_is_wanted(engine->restarts, gang);
+    gang->patience_ns = engine->now_ns + options->hold_for_restart_ns +
+                        (backs_off ? options->hold_for_backoff_ns : 0);
 }
 
 /* ---- replacements ---- */

@@ -60,7 +60,7 @@ struct mst_restart_gang {
     bool crowded;      /* Another job of its namespace has started since the last look. */
     int64_t whole_ns;  /* It last reached its minimum then. */
     int64_t credit_ns; /* It has run for so much longer than it has held nodes. */
-    int64_t first_left_ns, patience_ns; /* The latter is holdForRestart after the last loss. */
+    int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
 };
@@ -71,10 +71,12 @@ struct mst_restart_member {
     uint32_t part;
     int32_t priority, replica;
     bool eligible, terminating, succeeded;
+    bool of_job; /* Its controller is a Job, which backs off before it replaces a pod. */
 };
 
 struct mst_restarts {
     struct mst_map gangs;
+    struct mst_map workloads; /* It has mst_workload_replicas of each that still makes pods. */
     MST_VEC(struct mst_restart_gang *) open;    /* These have changed, or have holds. */
     MST_VEC(struct mst_restart_member) members; /* The index is the pod's row. */
     struct mst_group_log changed_pods;
@@ -99,6 +101,8 @@ void mst_restart_touch(struct mst_engine *engine, uint32_t pod);
 /* The pod is about to leave its node, or to lose it. */
 void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node);
 void mst_restart_workload(struct mst_engine *engine, const struct mst_object *object, bool exists);
+/* Returns whether the gang has a workload that is watched, and that will replace its pods. */
+bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang);
 void mst_restart_success(struct mst_engine *engine, const struct mst_pod *pod);
 /* A needed member of the part has succeeded. */
 void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part);

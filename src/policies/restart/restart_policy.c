@@ -216,6 +216,7 @@ static void done(struct mst_engine *engine)
     for (uint32_t at = 0; mst_map_next(&s->gangs, &at, &e);)
         mst_restart_gang_free((void *)(uintptr_t)e->value);
     mst_map_done(&s->gangs);
+    mst_map_done(&s->workloads);
     mst_vec_done(&s->open);
     mst_vec_done(&s->members);
     mst_group_log_done(&s->changed_pods);

@@ -79,7 +79,8 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                     .moves_per_hour = 60,
                                     .protects_from_scale_down = true,
                                     .wait_for_others_ns = MST_NS_PER_S,
-                                    .hold_for_restart_ns = 120 * MST_NS_PER_S };
+                                    .hold_for_restart_ns = 120 * MST_NS_PER_S,
+                                    .hold_for_backoff_ns = 600 * MST_NS_PER_S };
     struct mst_str delay;
     struct mst_err err;
     if (!args || args->type != MST_OBJECT || !r->own_fields)
@@ -99,11 +100,13 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
     (void)mst_cfg_bool(&rd, args, r->path, "partialSuccess", &out.partial_success);
     (void)mst_cfg_bool(&rd, args, r->path, "provisioningFallback", &out.provisioning_fallback);
     (void)mst_cfg_bool(&rd, args, r->path, "protectFromScaleDown", &out.protects_from_scale_down);
-    if (mst_cfg_str(&rd, args, r->path, "holdForRestart", &delay) &&
-        (mst_duration_parse(delay, &out.hold_for_restart_ns, &err) ||
-         out.hold_for_restart_ns > MST_RESTART_HOLD_MAX_NS))
-        invalid(r, args, "holdForRestart",
-                "must be a duration up to 15m, such as 2m; 0s turns holds off");
+    static const char *const holds[] = { "holdForRestart", "holdForJobBackoff" };
+    for (size_t i = 0; i < MST_COUNT(holds); i++) {
+        int64_t *hold_ns = i ? &out.hold_for_backoff_ns : &out.hold_for_restart_ns;
+        if (mst_cfg_str(&rd, args, r->path, holds[i], &delay) &&
+            (mst_duration_parse(delay, hold_ns, &err) || *hold_ns > MST_RESTART_HOLD_MAX_NS))
+            invalid(r, args, holds[i], "must be a duration up to 15m, such as 2m; 0s turns it off");
+    }
     if (mst_cfg_str(&rd, args, r->path, "waitForOtherSchedulers", &delay) &&
         (mst_duration_parse(delay, &out.wait_for_others_ns, &err) ||
          out.wait_for_others_ns > MST_WAIT_FOR_OTHERS_MAX_NS))
@@ -137,6 +140,7 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
     mst_cfg_put_duration(w, "moveMinRuntime", given.move_min_runtime_ns);
     mst_jw_put_int(w, "maxMovesPerHour", given.moves_per_hour);
     mst_cfg_put_duration(w, "holdForRestart", given.hold_for_restart_ns);
+    mst_cfg_put_duration(w, "holdForJobBackoff", given.hold_for_backoff_ns);
     mst_cfg_put_duration(w, "waitForOtherSchedulers", given.wait_for_others_ns);
 }
 
