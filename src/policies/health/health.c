@@ -52,6 +52,9 @@ const char *mst_health_name(mst_health_state state)
 
 void mst_health_done(struct mst_health *health)
 {
+    for (uint32_t i = 0; i < health->losses.n; i++)
+        mst_losses_done(&health->losses.v[i]);
+    mst_vec_done(&health->losses);
     mst_vec_done(&health->gangs);
     mst_vec_done(&health->members);
     mst_vec_done(&health->watched);
@@ -62,6 +65,13 @@ static struct mst_gang_health *gang_at(struct mst_health *health, uint32_t group
     while (health->gangs.n <= group)
         mst_vec_push(&health->gangs, (struct mst_gang_health){ 0 });
     return &health->gangs.v[group];
+}
+
+static struct mst_losses *losses_of(struct mst_health *health, uint32_t root)
+{
+    while (health->losses.n <= root)
+        mst_vec_push(&health->losses, (struct mst_losses){ 0 });
+    return &health->losses.v[root];
 }
 
 static struct mst_member_health *member_at(struct mst_health *health, uint32_t pod)
@@ -180,6 +190,9 @@ void mst_health_pod_removed(struct mst_engine *engine, uint32_t row)
         engine->health->members.v[row] = (struct mst_member_health){ 0 };
     if (p->assigned || p->assumed)
         mst_health_touch(engine, p->group);
+    const uint32_t root = mst_pod_root(&engine->cluster, row);
+    if ((p->assigned || p->assumed) && root != MST_ROW_NONE && has_started(engine, root))
+        mst_losses_add(losses_of(engine->health, root), engine, row);
 }
 
 uint32_t mst_health_group_of_finished(struct mst_engine *engine, const struct mst_pod *pod)
@@ -318,6 +331,7 @@ void mst_health_group_removed(struct mst_engine *engine, uint32_t row)
     struct mst_gang_health *h = gang_at(engine->health, row);
     *h =
         (struct mst_gang_health){ .watched = h->watched, .overcounted = true, .due_ns = h->due_ns };
+    mst_losses_done(losses_of(engine->health, row));
     mst_health_touch(engine, parent_of(&engine->cluster, row));
 }
 
@@ -327,6 +341,17 @@ void mst_health_node_changed(struct mst_engine *engine, uint32_t node)
     for (uint32_t pod = c->nodes.first_pod[node]; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].node_next)
         mst_health_touch(engine, c->pods.v[pod].group);
+}
+
+void mst_health_take_over(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t root = 0; root < c->groups.n; root++) {
+        /* A standby makes no checks, so it has added up the losses of all restarts. */
+        mst_losses_done(losses_of(engine->health, root));
+        if (c->groups.v[root].tree.root == root && has_started(engine, root))
+            mst_losses_assume(losses_of(engine->health, root), engine, root);
+    }
 }
 
 void mst_health_successes_stale(struct mst_engine *engine, bool stale)
@@ -512,11 +537,12 @@ static bool try_release(struct mst_engine *engine, uint32_t group)
     return obstacle.p != NULL;
 }
 
-void mst_health_expedite(struct mst_engine *engine, uint32_t root, struct mst_time created)
+void mst_health_expedite(struct mst_engine *engine, uint32_t root, struct mst_time created,
+                         const struct mst_losses *lost)
 {
     const struct mst_queued_group queued = mst_queue_group(engine->queue, root);
     if (!queued.queued || queued.gated || created.unix_s < 0 ||
-        created.unix_s >= queued.since_ns / MST_NS_PER_S)
+        created.unix_s >= queued.since_ns / MST_NS_PER_S || !mst_losses_cover(lost, engine, root))
         return;
     mst_queue_set_since(engine->queue, root, created.unix_s * MST_NS_PER_S);
     mst_reservation_expedite(engine, root);
@@ -535,7 +561,10 @@ static void check(struct mst_engine *engine, uint32_t group)
     h->overcounted = live < engine->cluster.groups.v[group].scheduled_count;
     publish(engine, group, state, live);
     if (state == MST_HEALTH_BROKEN && engine->cluster.groups.v[group].tree.root == group)
-        mst_health_expedite(engine, group, engine->cluster.groups.v[group].created);
+        mst_health_expedite(engine, group, engine->cluster.groups.v[group].created,
+                            losses_of(engine->health, group));
+    if (!h->below)
+        mst_losses_done(losses_of(engine->health, group));
     h->blocked = state == MST_HEALTH_BROKEN && try_release(engine, group);
 }
 

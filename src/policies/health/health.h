@@ -9,7 +9,7 @@
 #define MST_HEALTH_H
 
 #include "adapters/adapters.h"
-#include "context/protocol.h"
+#include "health/losses.h"
 
 typedef enum {
     MST_HEALTH_RUNNING,
@@ -24,6 +24,7 @@ enum { MST_HEALTH_STATES = MST_HEALTH_NO_MEMBERS + 1 };
 struct mst_health {
     MST_VEC(struct mst_gang_health) gangs;     /* by group row, grown on demand */
     MST_VEC(struct mst_member_health) members; /* by pod row, likewise */
+    MST_VEC(struct mst_losses) losses;         /* A root has lost these since it was last whole. */
     MST_VEC(uint32_t) watched;                 /* groups with a check ahead */
     int64_t due_ns;                            /* the earliest of those checks */
     int64_t successes_known_ns;                /* from when the watch of successes is trusted */
@@ -43,8 +44,10 @@ bool mst_health_may_release(const struct mst_engine *engine);
 bool mst_health_is_whole(const struct mst_engine *engine, uint32_t root);
 /* Returns the group of a pod that may have no row, or MST_ROW_NONE. */
 uint32_t mst_health_group_of_finished(struct mst_engine *engine, const struct mst_pod *pod);
-/* Lets the queued replacements wait since the gang's creation, and reserve at once. */
-void mst_health_expedite(struct mst_engine *engine, uint32_t root, struct mst_time created);
+/* Lets replacements that need no more than was lost wait since then, and reserve at once. */
+void mst_health_expedite(struct mst_engine *engine, uint32_t root, struct mst_time created,
+                         const struct mst_losses *lost);
+void mst_health_take_over(struct mst_engine *engine);
 
 /* Inputs: `_set` after the cluster has changed, `_removed` before. */
 void mst_health_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);

@@ -62,6 +62,7 @@ const struct mst_policy mst_health_policy = {
     .node_set = node_set,
     .node_removed = mst_health_node_changed,
     .victim_spared = victim_spared,
+    .take_over = mst_health_take_over,
     .poll = mst_health_poll,
     .check = mst_health_check,
 };

@@ -140,8 +140,13 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     }
     if (waits && news)
         mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
-    if (waits && lacks_room)
-        mst_health_expedite(engine, root, gang->created);
+    if (!waits || !lacks_room)
+        return;
+    MST_AUTO(mst_losses) lost = { 0 };
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (!c->pods.v[h->stand_in.row].follows)
+            mst_losses_add(&lost, engine, h->stand_in.row);
+    mst_health_expedite(engine, root, gang->created, &lost);
 }
 
 /* ---- the end ---- */

@@ -1,0 +1,104 @@
+/*
+ * losses.c - see losses.h.
+ */
+#include "health/losses.h"
+
+#include "cluster/members.h"
+#include "cluster/tree.h"
+
+void mst_losses_done(struct mst_losses *losses)
+{
+    mst_vec_done(&losses->amounts);
+    *losses = (struct mst_losses){ 0 };
+}
+
+static __int128 *amount_of(struct mst_losses *losses, mst_sym resource)
+{
+    uint32_t i = 0;
+    while (i < losses->amounts.n && losses->amounts.v[i].resource != resource)
+        i++;
+    if (i == losses->amounts.n)
+        mst_vec_push(&losses->amounts, (struct mst_lost_amount){ resource, 0 });
+    return &losses->amounts.v[i].amount;
+}
+
+/* Adds `count` times the pod's amounts, or with `most` keeps the larger ones. */
+static void merge(struct mst_losses *to, const struct mst_engine *engine, uint32_t pod,
+                  int64_t count, bool most)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const struct mst_usage *usage = mst_cluster_usage(c, p->usage);
+    for (uint32_t i = 0; i <= usage->amounts.n; i++) {
+        const bool claims = i == usage->amounts.n;
+        __int128 *sum = amount_of(to, claims ? (mst_sym)MST_SYM_NONE : usage->amounts.v[i].name);
+        const __int128 own = (__int128)count * (claims ? mst_devices_pod_has_claims(c->devices, pod)
+                                                       : usage->amounts.v[i].amount);
+        *sum = most ? MST_MAX(*sum, own) : *sum + own;
+    }
+    const int64_t limit_ns =
+        mst_runtime_limit(c, pod,
+                          p->known_profile &&
+                              engine->frameworks[p->profile].reservation.trusts_runtimes);
+    to->runtime_ns = MST_MAX(to->runtime_ns, limit_ns ? limit_ns : INT64_MAX);
+}
+
+void mst_losses_add(struct mst_losses *losses, const struct mst_engine *engine, uint32_t pod)
+{
+    merge(losses, engine, pod, 1, false);
+}
+
+void mst_losses_assume(struct mst_losses *losses, const struct mst_engine *engine, uint32_t root)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t missing = 0;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (!c->groups.v[g].composite)
+            missing +=
+                MST_MAX(c->groups.v[g].min_count - c->groups.v[g].scheduled_count, (int64_t)0);
+    for (uint32_t pod = mst_tree_first_pod(c, root); missing && pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, root, pod))
+        if (c->pods.v[pod].assigned)
+            merge(losses, engine, pod, missing, true);
+}
+
+/* Adds the group's leaving members to `left`, subtracts its needs, and returns their run time. */
+static int64_t balance(struct mst_losses *left, const struct mst_engine *engine,
+                       const struct mst_group_row *g)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const int64_t missing = g->min_count - g->scheduled_count;
+    MST_AUTO(mst_losses) all = { 0 };
+    MST_AUTO(mst_losses) largest = { 0 };
+    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (p->assigned && !mst_member_counts(c, p))
+            merge(left, engine, pod, 1, false);
+        if (p->assigned || p->assumed || p->deleting || missing <= 0)
+            continue;
+        merge(&all, engine, pod, 1, false);
+        merge(&largest, engine, pod, missing, true);
+    }
+    for (uint32_t i = 0; i < all.amounts.n; i++)
+        *amount_of(left, all.amounts.v[i].resource) -=
+            MST_MIN(all.amounts.v[i].amount, largest.amounts.v[i].amount);
+    return all.runtime_ns;
+}
+
+bool mst_losses_cover(const struct mst_losses *gone, const struct mst_engine *engine, uint32_t root)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    MST_AUTO(mst_losses) left = { .runtime_ns = gone->runtime_ns };
+    int64_t runtime_ns = 0;
+    for (uint32_t i = 0; i < gone->amounts.n; i++)
+        mst_vec_push(&left.amounts, gone->amounts.v[i]);
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g)) {
+        const int64_t own_ns =
+            c->groups.v[g].composite ? 0 : balance(&left, engine, &c->groups.v[g]);
+        runtime_ns = MST_MAX(runtime_ns, own_ns);
+    }
+    for (uint32_t i = 0; i < left.amounts.n; i++)
+        if (left.amounts.v[i].amount < 0)
+            return false;
+    return runtime_ns <= left.runtime_ns;
+}
