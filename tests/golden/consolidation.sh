@@ -37,8 +37,8 @@ expect 3 '"consolidate"' explain -f in.yaml pod/big -o json
 absent '"movePods"'
 expect 3 'consolidation does this once they have run long enough' explain -f in.yaml --config config.yaml pod/big
 expect 3 Unschedulable simulate -f in.yaml
-expect 3 'placeholders of Pod default/big: 1 pod' simulate -f in.yaml --config config.yaml --until 610s --explain
-check 'a destination is held for the moved pod' grep -q 'placeholders of Pod default/small: 1 pod' out
+expect 3 'move for Pod default/big: 1 pod' simulate -f in.yaml --config config.yaml --until 610s --explain
+check 'a destination is held for the moved pod' grep -q 'move for Pod default/small: 1 pod' out
 
 sed -E "s/name: ([a-z]+), annot/uid: \1, resourceVersion: '1', creationTimestamp: '2020-01-01T00:00:00Z', &/" \
     in.yaml >stored.yaml

@@ -66,7 +66,8 @@ void mst_holdings_print(const struct mst_scenario *scenario, mst_holdings held, 
 static void print_holding(const struct mst_holding *h, bool colours, struct mst_buf *out)
 {
     MST_AUTO(mst_buf) line = { 0 };
-    mst_buf_printf(&line, "%s of ", mst_holding_kind_name(h->kind));
+    mst_buf_printf(&line, "%s %s ", mst_holding_kind_name(h->kind),
+                   h->kind == MST_HOLDING_MOVE ? "for" : "of");
     print_holder(h, &line);
     mst_buf_printf(&line, ": %u pod%s%s", h->pods, h->pods == 1 ? "" : "s",
                    h->amounts.n ? ", " : "");

@@ -62,10 +62,15 @@ void mst_backlog_forget(struct mst_engine *engine, struct mst_ref entity);
 
 /* For a policy with the hook wake_parked. Whether it is listed; the journal notes each change. */
 bool mst_backlog_watches(const struct mst_engine *engine, struct mst_ref entity);
+enum { MST_RESERVATIONS_MAX = 8 };
 /* The i-th holder of a reservation. False: there are fewer. */
 bool mst_backlog_holder(const struct mst_engine *engine, uint32_t i, struct mst_ref *out);
-/* Sets whether its reservation binds only the attempts of its own team queue. */
-void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, bool yields);
+/* Gets the k-th reserved member and its node's row, or returns false if there are fewer. */
+bool mst_backlog_reserved_member(const struct mst_engine *engine, uint32_t i, uint32_t k,
+                                 uint32_t *ret_pod, uint32_t *ret_row);
+/* This says which jobs of other team queues pass a reservation. */
+typedef enum { MST_YIELDS_TO_NONE, MST_YIELDS_TO_ENTITLED, MST_YIELDS_TO_ALL } mst_yields;
+void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yields);
 /* Whether a listed entity may have begun to fit since the last call. */
 bool mst_backlog_take_changes(struct mst_engine *engine);
 /* Whether that parked entity is worth an attempt. It may activate one that has news to report. */

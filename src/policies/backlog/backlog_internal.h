@@ -13,7 +13,6 @@
 #include "placement/need.h"
 #include "queue/queue_backlog.h"
 
-enum { MST_RESERVATIONS_MAX = 8 };
 #define MST_MINUTE_NS (60 * MST_NS_PER_S)
 
 /* What decides whether an entity must respect a reservation. */
@@ -107,14 +106,13 @@ struct mst_waiter {
     bool met_reservation;   /* one has kept it off a node with room */
     uint8_t rights;         /* mst_rights: the least with which `rows` were counted */
     bool outdated;          /* it has more by now */
-    bool held_entitled;     /* of a holder, when the others last counted */
     MST_VEC(uint32_t) rows; /* includes every node with room; may have duplicates */
     int64_t room;           /* no domain has more */
     uint64_t seen;          /* position in the log of changed nodes */
 
     bool candidate; /* it has something to reserve for, and preemption does not help */
     bool expedited, lapsed;
-    bool yields;            /* see mst_backlog_set_yields */
+    mst_yields yields;
     bool awaits_nodes;      /* see mst_reservation_await_nodes */
     bool nodes_changed;     /* A node that it may be able to use has changed since the last poll. */
     bool backfilled;        /* the entity being attempted may use its nodes */

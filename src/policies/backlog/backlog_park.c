@@ -460,27 +460,12 @@ bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, m
     return w && w->outdated;
 }
 
-/* Entitled jobs may use the nodes of a holder that is no longer entitled. */
-static void review_holders(struct mst_engine *engine)
-{
-    const struct mst_backlog *b = engine->backlog;
-    for (uint32_t h = 0; h < b->holders.n; h++) {
-        struct mst_waiter *w = b->holders.v[h];
-        const bool entitled = mst_rights_of(&engine->cluster, w->entity) >= MST_RIGHTS_ENTITLED;
-        for (uint32_t i = 0; w->held_entitled && !entitled && i < w->plan.holds.n; i++)
-            mst_backlog_recount_node(engine, mst_nodes_row(&engine->cluster.nodes,
-                                                           w->plan.holds.v[i].node));
-        w->held_entitled = entitled;
-    }
-}
-
 bool mst_backlog_take_changes(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     if (!b || !b->waiters.n)
         return false;
     mst_backlog_sync(engine);
-    review_holders(engine);
     const bool changed = b->scanned != log_end(b);
     b->scanned = log_end(b);
     return changed;

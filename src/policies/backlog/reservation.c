@@ -113,11 +113,23 @@ bool mst_backlog_holder(const struct mst_engine *engine, uint32_t i, struct mst_
     return exists;
 }
 
-void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, bool yields)
+bool mst_backlog_reserved_member(const struct mst_engine *engine, uint32_t i, uint32_t k,
+                                 uint32_t *ret_pod, uint32_t *ret_row)
+{
+    const struct mst_start_plan *plan = &engine->backlog->holders.v[i]->plan;
+    if (k >= plan->holds.n)
+        return false;
+    *ret_pod = plan->holds.v[k].pod;
+    *ret_row = mst_nodes_row(&engine->cluster.nodes, plan->holds.v[k].node);
+    return true;
+}
+
+void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yields)
 {
     struct mst_waiter *w = engine->backlog->holders.v[i];
-    yields &= !w->awaits_nodes; /* they were ordered for it */
-    if (yields && !w->yields)
+    if (w->awaits_nodes && yields == MST_YIELDS_TO_ALL) /* The nodes were ordered for it. */
+        yields = MST_YIELDS_TO_ENTITLED;
+    if (yields > w->yields)
         wake_others(engine, w);
     w->yields = yields;
 }

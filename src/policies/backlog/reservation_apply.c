@@ -36,8 +36,8 @@ static bool is_overruled(const struct mst_cluster *c, const struct mst_waiter *h
                          struct mst_ref entity)
 {
     return c->victim_rule && are_of_two_teams(c, holder->entity, entity) &&
-           mst_rights_of(c, holder->entity) < MST_RIGHTS_ENTITLED &&
-           (holder->yields || mst_rights_of(c, entity) >= MST_RIGHTS_ENTITLED);
+           holder->yields != MST_YIELDS_TO_NONE &&
+           (holder->yields == MST_YIELDS_TO_ALL || mst_rights_of(c, entity) >= MST_RIGHTS_ENTITLED);
 }
 
 static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *holder,

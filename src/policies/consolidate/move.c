@@ -296,6 +296,7 @@ void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
     EACH_HOLD(h, engine->consolidation)
     {
         h->stand_in.outranked |=
+            engine->cluster.pods.v[pod].assumed &&
             !mst_nominee_blocks(&engine->cluster, h->stand_in.row, mst_pod_ref(pod));
         if (pod_of(engine, h) != pod)
             continue;

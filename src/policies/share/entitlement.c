@@ -217,6 +217,35 @@ static struct mst_standing list_job(struct mst_reclaim *r, struct mst_ref job)
     return standing;
 }
 
+bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity,
+                                const int64_t *taken)
+{
+    struct mst_reclaim *r = engine->reclaim;
+    if (!mst_job_is_entitled(engine, entity))
+        return false;
+    const struct mst_unit_source s = mst_unit_source_of(r, list_job(r, entity).leaf);
+    int64_t bounds[MST_COUNTERS_MAX];
+    bool any = false;
+    mst_bounds_of(r, s.ledger, s.leaf,
+                  s.ledger->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_OWN : MST_BOUND_GUARANTEE,
+                  bounds);
+    for (uint32_t k = 0; k < s.shared_count; k++) {
+        bounds[k] -= taken[s.shared[k]];
+        any |= taken[s.shared[k]] > 0;
+    }
+    if (!any)
+        return true;
+    mst_units_try(&s, &(struct mst_unit_trial){ .leaf = mst_leaf_units(r, s.leaf),
+                                                .job = &r->job_units,
+                                                .bounds = bounds });
+    for (uint32_t i = 0; i < r->job_units.units.n; i++) {
+        const struct mst_share_unit *u = &r->job_units.units.v[i];
+        if (u->waits && u->fits && u->rights >= MST_RIGHTS_ENTITLED)
+            return true;
+    }
+    return false;
+}
+
 static void list_claimed(struct mst_reclaim *r, const struct mst_standing *standing)
 {
     const struct mst_unit_source s = mst_unit_source_of(r, standing->leaf);

@@ -107,6 +107,9 @@ void mst_ledger_retest(struct mst_engine *engine, uint32_t leaf);
 
 /* Whether the next unit of a pending job with a leaf is entitled. */
 bool mst_job_is_entitled(struct mst_engine *engine, struct mst_ref entity);
+/* Returns whether it would still be if its leaf also used these amounts, which are by counter. */
+bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity,
+                                const int64_t *taken);
 /*
  * Whether the job may evict pods at or below `team` that have at least `amount` of the counter. If
  * that holds for each ceiling in its way, it is attempted, and preemption has to make the room.

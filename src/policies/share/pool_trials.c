@@ -72,7 +72,7 @@ static void rest(struct mst_share *s, uint32_t slot, struct mst_pool_standing no
         return;
     pools->resting = best;
     mst_pools_view(s, slot, best);
-    s->teams[leaf].entitlement.generation = s->jobs.v[slot].served_generation = 0;
+    s->teams[leaf].entitlement.generation = s->jobs.v[slot].yields_key = 0;
     mst_order_rescan(s, leaf, MST_ROSTER_STOPPED);
     MST_EACH_ANCESTOR (team, s, leaf)
         if (s->teams[team].room.holder == slot)

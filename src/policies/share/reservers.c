@@ -4,6 +4,9 @@
  * Leaves take turns in fair order. A holder is not displaced for a better ratio, which changes with
  * every start: its nodes would never drain. But while its leaf has its share, it binds no other
  * leaf, or a long backlog would be served by equal numbers of reservations instead of by weight.
+ *
+ * A reservation counts like a running job against those behind it: for the limits on its path,
+ * and for its leaf's guarantee.
  */
 #include "backlog/backlog.h"
 #include "base/sort.h"
@@ -20,10 +23,94 @@ static bool is_entitled(const struct mst_share *s, struct mst_ref entity)
     return leaf_of(s, entity) == MST_TEAM_ROOT || mst_job_is_entitled(s->engine, entity);
 }
 
+/* This is a holder that queues apply to. */
+struct holder {
+    struct mst_share_job *job;
+    uint32_t slot, index;
+    uint64_t pool; /* Its nodes are in this one of its options; 0: it has no choice. */
+    const int64_t *amounts;
+};
+
+static void find_pool(const struct mst_share *s, struct holder *h)
+{
+    const struct mst_job_pools *pools = h->job->pools;
+    for (uint32_t k = 0, pod, row;
+         !h->pool && mst_backlog_reserved_member(s->engine, h->index, k, &pod, &row); k++)
+        for (uint32_t i = 0; s->pods.v[pod].pools.pooled && i < pools->options.n; i++)
+            if (mst_pool_of_node(s, row) == MST_POOL_BIT(pools->options.v[i])) {
+                h->pool = MST_POOL_BIT(pools->options.v[i]);
+                h->amounts = pools->amounts + 2 * (size_t)s->ledger.counters.n * i;
+            }
+}
+
+/* Lists them in the order in which they began to reserve, and returns how many there are. */
+static uint32_t list_holders(const struct mst_share *s, struct holder out[MST_RESERVATIONS_MAX])
+{
+    struct mst_ref entity;
+    uint32_t n = 0;
+    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &entity); i++) {
+        struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
+        if (!job || job->leaf == MST_TEAM_NONE)
+            continue;
+        out[n] = (struct holder){ job, mst_entity_slot(entity), i, 0, job->next };
+        if (job->pools && job->pools->options.n > 1 && !job->pools->spans)
+            find_pool(s, &out[n]);
+        n++;
+    }
+    return n;
+}
+
+/* Lists the holders whose reservations count before the job's, and returns how many there are. */
+static uint32_t list_ahead(const struct mst_share *s, uint32_t slot,
+                           struct holder out[MST_RESERVATIONS_MAX])
+{
+    const struct mst_share_job *job = &s->jobs.v[slot];
+    const uint32_t count = list_holders(s, out);
+    const bool entitled = count && is_entitled(s, mst_slot_entity(s, slot));
+    uint32_t n = 0;
+    bool earlier = true;
+    for (uint32_t i = 0; i < count; i++) {
+        earlier &= out[i].slot != slot;
+        const bool ahead =
+            out[i].job->leaf == job->leaf
+                ? out[i].slot != slot && mst_roster_before(&out[i].job->entry, &job->entry)
+            : is_entitled(s, mst_slot_entity(s, out[i].slot)) == entitled ? earlier
+                                                                          : !entitled;
+        if (ahead)
+            out[n++] = out[i];
+    }
+    return n;
+}
+
+static bool fits_beside_reservations(const struct mst_share *s, uint32_t slot)
+{
+    const struct mst_share_job *job = mst_pending_job(s, slot);
+    struct holder ahead[MST_RESERVATIONS_MAX];
+    if (!job || !s->teams[job->leaf].bounded)
+        return true;
+    const uint32_t count = list_ahead(s, slot, ahead);
+    MST_EACH_ANCESTOR (team, s, job->leaf)
+        for (uint32_t r = 0; s->teams[team].limited && r < s->ledger.counters.n; r++) {
+            const int64_t more = job->next[r] - job->nominations[r];
+            __int128 reserved = 0;
+            for (uint32_t i = 0; i < count; i++)
+                if (mst_team_within(s->ledger.tree, ahead[i].job->leaf, team))
+                    reserved +=
+                        MST_MAX(ahead[i].amounts[r] - ahead[i].job->nominations[r], (int64_t)0);
+            if (reserved && more > 0 &&
+                reserved + s->teams[team].loads[r].used + more >
+                    s->ledger.accounts[team].of[r].limit)
+                return false;
+        }
+    return true;
+}
+
 void mst_share_may_reserve(struct mst_engine *engine, struct mst_ref entity, bool *allowed)
 {
+    const uint32_t slot = mst_entity_slot(entity);
     (void)mst_ledger_of(engine);
-    *allowed = *allowed && mst_job_is_admitted(engine->share, mst_entity_slot(entity));
+    *allowed = *allowed && mst_job_is_admitted(engine->share, slot) &&
+               fits_beside_reservations(engine->share, slot);
 }
 
 /* The candidates of one leaf. */
@@ -158,18 +245,48 @@ static void watch_backfill(struct mst_share *s, const struct mst_share_job *job)
     }
 }
 
+/* Its guarantee covers `taken` already, for reservations of its leaf that are ahead. */
+static mst_yields yields_of(struct mst_share *s, const struct holder *h, const int64_t *taken)
+{
+    const uint64_t view = h->pool ? h->job->pools->view : 0;
+    if (h->pool)
+        mst_pools_view(s, h->slot, h->pool);
+    const mst_yields yields =
+        mst_job_is_entitled_beside(s->engine, mst_slot_entity(s, h->slot), taken)
+            ? MST_YIELDS_TO_NONE
+        : is_served(s, h->job) ? MST_YIELDS_TO_ALL
+                               : MST_YIELDS_TO_ENTITLED;
+    if (h->pool)
+        mst_pools_view(s, h->slot, view);
+    return yields;
+}
+
+static int by_queue_order(const void *a, const void *b, void *ctx)
+{
+    const struct holder *x = a, *y = b;
+    (void)ctx;
+    return mst_roster_before(&y->job->entry, &x->job->entry) -
+           mst_roster_before(&x->job->entry, &y->job->entry);
+}
+
 void mst_holders_review(struct mst_share *s)
 {
-    struct mst_ref holder;
-    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &holder); i++) {
-        struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(holder));
-        if (!job || job->leaf == MST_TEAM_NONE)
-            continue;
-        watch_backfill(s, job);
-        const uint64_t generation = mst_account_generation(&s->ledger.accounts[job->leaf]);
-        if (job->served_generation != generation)
-            job->served = is_served(s, job);
-        job->served_generation = generation;
-        mst_backlog_set_yields(s->engine, i, job->served);
+    struct holder all[MST_RESERVATIONS_MAX];
+    const uint32_t count = list_holders(s, all), counters = s->ledger.counters.n;
+    mst_sort(all, count, sizeof(*all), by_queue_order, NULL);
+    for (const struct holder *h = all; h < all + count; h++) {
+        int64_t taken[MST_COUNTERS_MAX] = { 0 };
+        for (const struct holder *ahead = all; ahead < h; ahead++)
+            if (ahead->job->leaf == h->job->leaf && ahead->job->yields == MST_YIELDS_TO_NONE)
+                for (uint32_t r = 0; r < counters; r++)
+                    taken[r] += MST_MAX(ahead->amounts[r] - ahead->job->nominations[r], (int64_t)0);
+        const uint64_t key =
+            mst_hash_mix(mst_hash(taken, counters * sizeof(*taken)) + h->pool,
+                         mst_account_generation(&s->ledger.accounts[h->job->leaf]));
+        if (h->job->yields_key != key)
+            h->job->yields = (uint8_t)yields_of(s, h, taken);
+        h->job->yields_key = key;
+        watch_backfill(s, h->job);
+        mst_backlog_set_yields(s->engine, h->index, h->job->yields);
     }
 }

@@ -138,8 +138,8 @@ struct mst_share_job {
     int64_t *next, *pending, *nominations;
     struct mst_job_pools *pools; /* It is on the heap, or NULL if pools do not concern the job. */
     uint64_t shape;
-    bool served; /* of a holder of nodes: the jobs ahead of it use its leaf's share */
-    uint64_t served_generation;
+    uint8_t yields; /* A holder of nodes has this mst_yields, while its inputs have that hash. */
+    uint64_t yields_key;
     struct mst_roster_entry entry;
     uint32_t roster_team;
     mst_roster_kind roster;

@@ -67,6 +67,12 @@ static mst_grows read_grows(const struct mst_args_reader *r, const struct mst_va
     return MST_GROWS_DETECT;
 }
 
+static bool parse_hold(struct mst_str text, int64_t *ret_ns)
+{
+    struct mst_err err;
+    return !mst_duration_parse(text, ret_ns, &err) && *ret_ns <= MST_RESTART_HOLD_MAX_NS;
+}
+
 struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
                                               const struct mst_value *args)
 {
@@ -100,13 +106,13 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
     (void)mst_cfg_bool(&rd, args, r->path, "partialSuccess", &out.partial_success);
     (void)mst_cfg_bool(&rd, args, r->path, "provisioningFallback", &out.provisioning_fallback);
     (void)mst_cfg_bool(&rd, args, r->path, "protectFromScaleDown", &out.protects_from_scale_down);
-    static const char *const holds[] = { "holdForRestart", "holdForJobBackoff" };
-    for (size_t i = 0; i < MST_COUNT(holds); i++) {
-        int64_t *hold_ns = i ? &out.hold_for_backoff_ns : &out.hold_for_restart_ns;
-        if (mst_cfg_str(&rd, args, r->path, holds[i], &delay) &&
-            (mst_duration_parse(delay, hold_ns, &err) || *hold_ns > MST_RESTART_HOLD_MAX_NS))
-            invalid(r, args, holds[i], "must be a duration up to 15m, such as 2m; 0s turns it off");
-    }
+    if (mst_cfg_str(&rd, args, r->path, "holdForRestart", &delay) &&
+        !parse_hold(delay, &out.hold_for_restart_ns))
+        invalid(r, args, "holdForRestart",
+                "must be a duration up to 15m, such as 2m; 0s turns holds off");
+    if (mst_cfg_str(&rd, args, r->path, "holdForJobBackoff", &delay) &&
+        !parse_hold(delay, &out.hold_for_backoff_ns))
+        invalid(r, args, "holdForJobBackoff", "must be a duration from 0s to 15m, such as 10m");
     if (mst_cfg_str(&rd, args, r->path, "waitForOtherSchedulers", &delay) &&
         (mst_duration_parse(delay, &out.wait_for_others_ns, &err) ||
          out.wait_for_others_ns > MST_WAIT_FOR_OTHERS_MAX_NS))

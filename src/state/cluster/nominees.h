@@ -23,8 +23,10 @@ static inline bool mst_may_preempt(const struct mst_cluster *cluster, struct mst
     if (mst_ref_is_group(job))
         return true;
     const struct mst_pod_row *p = &cluster->pods.v[job.row];
+    if (p->never_preempts || !p->known_profile)
+        return false;
     const struct mst_profile_preempts *preempts = &cluster->preempts.v[p->profile];
-    return !p->never_preempts && (p->group == MST_ROW_NONE ? preempts->pods : preempts->groups);
+    return p->group == MST_ROW_NONE ? preempts->pods : preempts->groups;
 }
 
 /* Returns whether the nominee keeps the job out of what it holds. */
