@@ -11,7 +11,8 @@
 #define MST_GANG_OPTION_FIELDS                                                                     \
     "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess",        \
         "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart",                 \
-        "provisioningFallback", "protectFromScaleDown", "clusterGrows", "waitForOtherSchedulers"
+        "holdForJobBackoff", "provisioningFallback", "protectFromScaleDown", "clusterGrows",       \
+        "waitForOtherSchedulers"
 
 #define MST_RESTART_HOLD_MAX_NS (900 * MST_NS_PER_S)
 #define MST_WAIT_FOR_OTHERS_MAX_NS (30 * MST_NS_PER_S)
