@@ -288,7 +288,7 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     }
     if (alone.holds.n)
         displace(engine, w);
-    else if (w->limit_ns)
+    else if (w->limit_ns || w->plan.holds.n) /* A holder of new nodes may be between two limits. */
         lapse(engine, w);
     else
         mst_reservation_publish(
