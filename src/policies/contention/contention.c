@@ -237,8 +237,11 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     const struct mst_contention *all = engine->contention;
     /* No job is popped while extenders are being called, and their answers bring a step. */
-    return all->until_ns > all->from_ns && !engine->asks.open ? MST_MAX(all->until_ns, now_ns)
-                                                              : INT64_MAX;
+    if (all->until_ns == all->from_ns || engine->asks.open)
+        return INT64_MAX;
+    /* With each full second, the usage history of team queues may put another job first. */
+    const int64_t second_ns = (all->from_ns / MST_NS_PER_S + 1) * MST_NS_PER_S;
+    return MST_MAX(MST_MIN(all->until_ns, second_ns), now_ns);
 }
 
 static bool init(struct mst_engine *engine)
