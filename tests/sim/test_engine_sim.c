@@ -8,6 +8,7 @@
  *
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
+ *     test_engine_sim --scenario NAME       one of engine/scenarios.c, traced
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
@@ -18,7 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "engine/sim.h"
+#include "engine/script.h"
 #include "tap.h"
 
 enum {
@@ -149,6 +150,11 @@ static bool take_option(const char *flag, const char *value)
                            value);
             return true;
         }
+    for (const struct sim_script *x = sim_scenarios; x->name && !strcmp(flag, "--scenario"); x++)
+        if (!strcmp(value, x->name)) {
+            common.script = x;
+            return true;
+        }
     if (*end || !n || *value == '-')
         return false;
     if (!strcmp(flag, "--seed")) {
@@ -211,9 +217,26 @@ static void test_past_failures(struct mst_test *t)
     t_int(t, tally.failures, 0);
 }
 
+static void test_scenarios(struct mst_test *t)
+{
+    static struct sim s;
+    for (const struct sim_script *x = sim_scenarios; x->name; x++) {
+        if (common.script && x != common.script)
+            continue;
+        running_seed = 1;
+        (void)snprintf(feature_flags, sizeof(feature_flags), " --scenario %s", x->name);
+        sim_run(&s, &(struct sim_options){ .seed = 1, .script = x, .trace = x == common.script });
+        if (s.failed)
+            printf("# %s (test_engine_sim%s)\n", s.failure, feature_flags);
+        t_ok(t, !s.failed);
+        sim_done(&s);
+    }
+}
+
 int main(int argc, char **argv)
 {
-    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_past_failures) };
+    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
+                                                   T(test_past_failures) };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);
@@ -225,5 +248,5 @@ int main(int argc, char **argv)
                 argv[1], argv[2]);
         return 2;
     }
-    return mst_test_main(argc, argv, tests, count);
+    return mst_test_main(argc, argv, common.script ? &tests[1] : tests, count);
 }

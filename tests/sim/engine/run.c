@@ -2,7 +2,7 @@
  * run.c - the phases of a run: faults, rest, single changes, and the cluster draining.
  */
 #include "plugins/registry.h"
-#include "sim.h"
+#include "script.h"
 
 enum {
     OPS = 80,
@@ -19,8 +19,10 @@ static uint32_t choose_features(const struct sim_options *o)
         const struct sim_feature *feature = sim_features[f];
         struct mst_rng rng;
         mst_rng_init(&rng, o->seed ^ mst_hash(feature->name, strlen(feature->name)));
-        if (o->crashes || o->races)
-            break;
+        for (size_t i = 0; o->script && i < MST_COUNT(o->script->features); i++)
+            features |= (uint32_t)(o->script->features[i] == feature) << f;
+        if (o->crashes || o->races || o->script)
+            continue;
         if (o->stream && feature != &sim_feature_queues && feature != &sim_feature_small_first)
             continue;
         if (((int)mst_rng_below(&rng, 100) < (o->stream ? 65 : feature->percent) ||
@@ -44,7 +46,11 @@ static void configure(struct sim *s)
     gates->on[MST_GATE_CompositePodGroup] |= s->world.trees;
     MST_AUTO(mst_buf) args = { 0 };
     MST_AUTO(mst_diags) diags = { 0 };
-    SIM_FEATURES(s, configure, &args);
+    if (s->o.script) {
+        mst_buf_text(&args, s->o.script->args ? s->o.script->args : "");
+    } else {
+        SIM_FEATURES(s, configure, &args);
+    }
     if (args.n) {
         sim_trace(s, "  GangScheduling: %.*s\n", MST_ARG(mst_buf_span(&args)));
         const struct mst_str text = mst_arena_printf(
@@ -66,7 +72,7 @@ static void start(struct sim *s, const struct sim_options *o)
     struct sim_world *w = &s->world;
     *s = (struct sim){ .o = *o,
                        .features = choose_features(o),
-                       .random_ties = o->seed % 3 == 0,
+                       .random_ties = o->seed % 3 == 0 && !o->script,
                        .now = SIM_START_S * SIM_SECOND + 123456789 };
     sim_trace(s, "  --- profile %s%s ---\n", o->upstream ? "upstream" : "muster",
               o->prying ? ", with explanations" : "");
@@ -77,11 +83,13 @@ static void start(struct sim *s, const struct sim_options *o)
             sim_trace(s, "  with %s\n", sim_features[f]->name);
     mst_rng_init(&w->rng, o->seed);
     mst_rng_init(&s->pry, ~o->seed);
-    w->domains = o->seed % 3 == 1;
-    w->restarts = o->seed % 4 == 2;
-    w->topology = o->seed % 7 < 3;
-    w->trees = o->seed % 11 < 4;
-    w->gpus = o->seed % 13 < 5;
+    if (!o->script) {
+        w->domains = o->seed % 3 == 1;
+        w->restarts = o->seed % 4 == 2;
+        w->topology = o->seed % 7 < 3;
+        w->trees = o->seed % 11 < 4;
+        w->gpus = o->seed % 13 < 5;
+    }
     w->reserve_after_s = 300;
     w->syms = mst_syms_new();
     for (int i = 0; o->prying && i < 500; i++) /* decisions must not depend on symbol numbers */
@@ -245,6 +253,12 @@ static void drain(struct sim *s)
 void sim_run(struct sim *s, const struct sim_options *options)
 {
     start(s, options);
+    if (options->script) {
+        sim_trace(s, "  script %s\n", options->script->name);
+        s->calm = s->rested = true;
+        options->script->run(s);
+        return;
+    }
     if (options->races) {
         sim_run_races(s);
         return;

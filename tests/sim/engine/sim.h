@@ -112,6 +112,7 @@ struct sim_preemption {
 
 struct sim_options {
     uint64_t seed;
+    const struct sim_script *script; /* See script.h. It may be NULL. */
     bool upstream;
     bool stream;  /* The world is that of stream.c. */
     bool crashes; /* The world is that of crashes.c. */

@@ -74,7 +74,7 @@ void sim_wait(struct sim *s, int64_t ns)
 
 void sim_new_engine(struct sim *s)
 {
-    const bool live = s->has_rivals || s->o.races;
+    const bool live = s->has_rivals || s->o.races || s->o.script;
     struct mst_err err;
     s->engine = mst_engine_new(&(struct mst_engine_options){ .config = &s->config,
                                                              .registry = &s->registry,

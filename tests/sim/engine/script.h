@@ -1,0 +1,32 @@
+/*
+ * script.h - builds the worlds that follow a script instead of random operations.
+ */
+#ifndef MST_SIM_SCRIPT_H
+#define MST_SIM_SCRIPT_H
+
+#include "queues.h"
+
+/* Its features only describe objects and answer writes. They configure nothing. */
+struct sim_script {
+    const char *name;
+    void (*run)(struct sim *s);
+    const char *args; /* These are arguments of GangScheduling, each with a final comma. */
+    const struct sim_feature *features[3];
+};
+
+/* The fixed scenarios (scenarios.c) end with one that has no name. */
+extern const struct sim_script sim_scenarios[];
+
+/* Adds a node to the first zone. */
+void sim_add_plain_node(struct sim *s, int i, int64_t cpu);
+/* Returns a pod without constraints. Its queue counts only if the world has queues. */
+struct sim_pod sim_shape(int group, int64_t cpu, int queue);
+/* Both return the new pod. */
+int sim_submit(struct sim *s, struct sim_pod shape);
+int sim_start_on(struct sim *s, struct sim_pod shape, int node);
+/* Declares and returns top-level queues without amounts. The hook `list` sends them. */
+struct sim_queue *sim_declare_teams(struct sim *s);
+/* Returns how many pods of the group have a node and are not terminating. */
+int sim_running(const struct sim_world *w, int group);
+
+#endif
