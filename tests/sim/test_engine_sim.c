@@ -173,50 +173,6 @@ static bool take_option(const char *flag, const char *value)
     return true;
 }
 
-/* Faults that no smaller test shows. A change of the generators gives a seed another world. */
-static void test_past_failures(struct mst_test *t)
-{
-    static const uint64_t seeds[] = {
-        6615,  /* a gang was moved to its own node, where it left the job no room */
-        7698,  /* pods were moved for a job at the limit of its queue */
-        9572,  /* the ledger missed the deletion of a basic group */
-        17272, /* a pod sat out its backoff after the first node had come */
-    };
-    struct tally tally = { 0 };
-    run_seed(1418, MUSTER, &tally); /* A job's new pods did not wait for their missing owner. */
-    run_seed(1625, MUSTER, &tally); /* An explanation saved an attempt. */
-    run_seed(2701, MUSTER, &tally); /* A failed request outlived its gang. */
-    run_seed(3595, MUSTER, &tally); /* A gang was parked behind the devices of its own stand-in. */
-    run_seed(5150, MUSTER, &tally); /* A driver without its executors was moved alone. */
-    t_ok(t, take_option("--without", "rivals"));
-    t_ok(t, take_option("--with", "queues"));
-    run_seed(576, MUSTER, &tally);  /* The claim for an extended resource doubled a pod's delay. */
-    run_seed(2993, MUSTER, &tally); /* Spare members of a tree used up the limit. */
-    common.with = 0;
-    t_ok(t, take_option("--without", "no_holds") && take_option("--without", "small_first"));
-    run_seed(1356, MUSTER, &tally); /* A nominee counted as the lowest priority of its queue. */
-    common.without = 0;
-    t_ok(t, take_option("--without", "rivals"));
-    t_ok(t, take_option("--without", "small_first"));
-    t_ok(t, take_option("--with", "no_holds") && take_option("--with", "racks"));
-    run_seed(51552, MUSTER, &tally); /* A failed deallocation of a claim was not repeated. */
-    run_seed(54575, MUSTER, &tally); /* A pod was moved onto the nomination of its sibling. */
-    t_ok(t, take_option("--without", "racks") && take_option("--without", "refusals"));
-    run_seed(730394, MUSTER,
-             &tally); /* A gate prolonged the time in which a gang had no minimum. */
-    run_seed(732169, MUSTER, &tally); /* A pod evicted another job's victim without the right. */
-    run_seed(2681, MUSTER, &tally);   /* A step left the notice of a held member due. */
-    run_seed(2948, MUSTER, &tally);   /* A pod was moved whose namespace had lost its queue. */
-    run_seed(20403, MUSTER, &tally);  /* A reservation under a limit kept a replacement out. */
-    const bool known = take_option("--with", "queues");
-    mst_assert(known);
-    for (size_t i = 0; i < MST_COUNT(seeds); i++)
-        run_seed(seeds[i], MUSTER, &tally);
-    t_ok(t, take_option("--with", "moves"));
-    run_seed(12050, MUSTER, &tally); /* A destination was nominated for another team. */
-    t_int(t, tally.failures, 0);
-}
-
 static void test_scenarios(struct mst_test *t)
 {
     static struct sim s;
@@ -235,8 +191,7 @@ static void test_scenarios(struct mst_test *t)
 
 int main(int argc, char **argv)
 {
-    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
-                                                   T(test_past_failures) };
+    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios) };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);

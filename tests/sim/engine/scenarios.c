@@ -70,13 +70,198 @@ static void refused_beside_kept_node(struct sim *s)
     expect_node(s, pod, 0);
 }
 
+/* The first node of a cluster ends the backoff of a pod. */
+static void first_node(struct sim *s)
+{
+    const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_wait(s, 17 * SIM_SECOND);
+    sim_add_plain_node(s, 0, 1000);
+    sim_wait(s, SIM_SECOND);
+    expect_node(s, pod, 0);
+}
+
+/* A movable pod of the second team keeps a large pod off the first node, and fits the second. */
+static int fragment(struct sim *s)
+{
+    struct sim_pod shape = sim_shape(SIM_NONE, 2000, 1);
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 4000);
+    sim_add_plain_node(s, 1, 3000);
+    s->world.moves.per_hour = 60;
+    shape.controller = 1;
+    shape.extras.movable = true;
+    const int pod = sim_start_on(s, shape, 0);
+    sim_wait(s, 5 * SIM_SECOND);
+    return pod;
+}
+
+static void expect_no_move(struct sim *s)
+{
+    struct sim_pod large = sim_shape(SIM_NONE, 4000, 0);
+    large.priority = 10;
+    (void)sim_submit(s, large);
+    sim_wait(s, 60 * SIM_SECOND);
+    if (s->counts[SIM_COUNT_MOVE])
+        sim_fail(s, "a pod is moved in vain");
+}
+
+/* The job is attempted because a victim could make room under its limit, which no move does. */
+static void no_move_at_limit(struct sim *s)
+{
+    sim_declare_teams(s)[0].limit.n[SIM_CPU] = 4000;
+    (void)fragment(s);
+    (void)sim_start_on(s, sim_shape(SIM_NONE, 1000, 0), 1);
+    expect_no_move(s);
+}
+
+/* The replacement of the pod would name a queue that does not exist. */
+static void no_move_without_queue(struct sim *s)
+{
+    (void)sim_declare_teams(s);
+    const int pod = fragment(s);
+    s->world.pods[pod].extras.queue = SIM_LABELS_MAX - 1;
+    sim_send_pod(s, pod);
+    expect_no_move(s);
+}
+
+/* The replacement of a driver whose executors never came would wait for room for all of them. */
+static void no_move_of_lone_driver(struct sim *s)
+{
+    struct sim_pod driver = sim_shape(GANG, 2000, 0);
+    s->world.groups[GANG] = (struct sim_group){ .form = SIM_YUNIKORN,
+                                                .live = true,
+                                                .gang = true,
+                                                .roles = true,
+                                                .min = 3,
+                                                .timeout_s = 45,
+                                                .cpu = driver.cpu,
+                                                .memory = driver.memory,
+                                                .zone = SIM_NONE };
+    s->world.moves.per_hour = 60;
+    sim_add_plain_node(s, 0, 4000);
+    sim_add_plain_node(s, 1, 3000);
+    s->world.placeholders = SIM_ALWAYS;
+    driver.priority = 10;
+    driver.extras.movable = true;
+    (void)sim_start_on(s, driver, 0);
+    sim_wait(s, 120 * SIM_SECOND);
+    expect_no_move(s);
+}
+
+/* A job that may reclaim from now on is not requeued for victims that its attempt has seen. */
+static void one_attempt_for_new_rights(struct sim *s)
+{
+    struct sim_queue *teams = sim_declare_teams(s);
+    struct sim_pod shape = sim_shape(SIM_NONE, 1000, 0);
+    s->world.domains = true;
+    shape.wish = SIM_NEAR;
+    shape.port = 8080;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 4000);
+    (void)sim_start_on(s, sim_shape(SIM_NONE, 3000, 1), 0);
+    (void)sim_start_on(s, shape, 0);
+    (void)sim_submit(s, shape);
+    sim_wait(s, 20 * SIM_SECOND);
+    const uint32_t before = mst_engine_cycles(s->engine);
+    teams[0].guarantee.n[SIM_CPU] = 4000;
+    SIM_FEATURES(s, list);
+    sim_wait(s, 20 * SIM_SECOND);
+    if (mst_engine_cycles(s->engine) != before + 1)
+        sim_fail(s, "the pod has %u attempts", mst_engine_cycles(s->engine) - before);
+}
+
+static void remove_pods(struct sim *s)
+{
+    for (int i = 0; i < SIM_PODS; i++)
+        if (s->world.pods[i].live)
+            sim_remove_pod(s, i);
+}
+
+/* A failed ProvisioningRequest is deleted once no pod waits for it. */
+static void failed_request_ends(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    sim_add_plain_node(s, 0, 100);
+    submit_gang(s, 2, 1000);
+    sim_wait(s, 5 * SIM_SECOND);
+    for (uint32_t i = 0; i < w->orders.n; i++) {
+        w->orders.v[i].answer =
+            (struct mst_condition){ .type = MST_STR("Failed"),
+                                    .status = MST_STR("True"),
+                                    .last_transition = { .unix_s = s->now / SIM_SECOND,
+                                                         .set = true } };
+        w->orders.v[i].dirty = w->orders.v[i].kind == MST_KIND_PROVISIONING_REQUEST;
+    }
+    sim_wait(s, SIM_SECOND);
+    remove_pods(s);
+    sim_wait(s, 20 * SIM_SECOND);
+    sim_check_status.rest(s, SIM_LATE);
+}
+
+/* A later pod of a job waits for its missing owner, as the first one did. */
+static void owner_awaited_again(struct sim *s)
+{
+    s->world.groups[GANG] = (struct sim_group){ .form = SIM_OWNER, .min = 2 };
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 4000);
+    sim_finish_pod(s, sim_start_on(s, sim_shape(GANG, 1000, 0), 0), true);
+    for (int round = 0; round < 2; round++) {
+        const int pod = sim_submit(s, sim_shape(GANG, 1000, 0));
+        sim_wait(s, 20 * SIM_SECOND);
+        expect_node(s, pod, SIM_NONE);
+        sim_remove_pod(s, pod);
+        sim_wait(s, SIM_SECOND);
+    }
+}
+
+/* The devices of a gang's own stand-in count as room for it while it is parked. */
+static void parked_beside_own_devices(struct sim *s)
+{
+    struct sim_pod member = sim_shape(GANG, 1000, 0);
+    member.extras.device = SIM_ONE_CARD;
+    for (int node = 0; node < 3; node++) {
+        s->world.pools[node] = 1;
+        sim_add_plain_node(s, node, 1000);
+    }
+    SIM_FEATURES(s, list);
+    const int blocker = sim_start_on(s, sim_shape(SIM_NONE, 1000, 0), 2);
+    sim_add_plain_group(s, GANG, 2);
+    const int members[] = { sim_submit(s, member), sim_submit(s, member) };
+    sim_wait(s, 600 * SIM_SECOND);
+    sim_remove_pod(s, members[0]);
+    s->world.groups[GANG].min = 3;
+    sim_send_group(s, GANG);
+    (void)sim_submit(s, member);
+    (void)sim_submit(s, member);
+    sim_wait(s, 20 * SIM_SECOND);
+    sim_remove_pod(s, blocker);
+    sim_wait(s, 3 * SIM_SECOND);
+    if (sim_running(&s->world, GANG) < 3)
+        sim_fail(s, "the gang stays parked");
+}
+
+#define QUEUES "queues: {reclaim: Never}, "
+#define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 #define SCENARIO(function) .name = #function, .run = function
 
 const struct sim_script sim_scenarios[] = {
     { SCENARIO(kept_node_lost), .args = "assumedRuntime: 150s, horizon: 5m, " },
     { SCENARIO(history_ends_pause), .args = "queues: {usageHalfLife: 2m}, ",
       .features = { &sim_feature_queues } },
-    { SCENARIO(refused_beside_kept_node), .args = "queues: {reclaim: Never}, ",
+    { SCENARIO(refused_beside_kept_node), .args = QUEUES,
       .features = { &sim_feature_refusals, &sim_feature_queues } },
+    { SCENARIO(first_node) },
+    { SCENARIO(no_move_at_limit), .args = QUEUES MOVES,
+      .features = { &sim_feature_queues, &sim_feature_moves } },
+    { SCENARIO(no_move_without_queue), .args = QUEUES MOVES,
+      .features = { &sim_feature_queues, &sim_feature_moves } },
+    { SCENARIO(no_move_of_lone_driver), .args = MOVES "placeholders: Always, ",
+      .features = { &sim_feature_placeholders, &sim_feature_moves } },
+    { SCENARIO(one_attempt_for_new_rights), .args = "queues: {reclaim: Guarantee}, ",
+      .features = { &sim_feature_queues } },
+    { SCENARIO(failed_request_ends), .args = "provisioningClassName: atomic, ",
+      .features = { &sim_feature_provisioning } },
+    { SCENARIO(owner_awaited_again), .features = { &sim_feature_owners } },
+    { SCENARIO(parked_beside_own_devices), .features = { &sim_feature_devices } },
     { 0 },
 };
