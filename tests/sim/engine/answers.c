@@ -135,8 +135,11 @@ void sim_answer_eviction(struct sim *s, uint32_t k)
 static const char *apply(struct sim *s, const struct sim_write *write)
 {
     for (int f = 0; sim_features[f]; f++)
-        if (s->features >> f & 1 && sim_features[f]->kinds & MST_KIND_BIT(write->kind))
-            return sim_features[f]->write(s, write);
+        if (s->features >> f & 1 && sim_features[f]->kinds & MST_KIND_BIT(write->kind)) {
+            const char *refusal;
+            SIM_AS_FEATURE(s, f, refusal = sim_features[f]->write(s, write));
+            return refusal;
+        }
     sim_fail(s, "a %s is written where there are none", mst_kind_name(write->kind));
     return "not found";
 }

@@ -33,6 +33,17 @@ static uint32_t choose_features(const struct sim_options *o)
     return features & ~o->without;
 }
 
+static void seed_generators(struct sim_world *w, uint64_t seed)
+{
+    for (int f = 0; sim_features[f]; f++) {
+        const char *name = sim_features[f]->name;
+        mst_assert(f < SIM_FEATURES_MAX);
+        mst_rng_init(&w->rngs[f], mst_hash_mix(seed, mst_hash(name, strlen(name))));
+    }
+    w->drawing = SIM_FEATURES_MAX;
+    mst_rng_init(&w->rngs[w->drawing], seed);
+}
+
 static void configure(struct sim *s)
 {
     struct mst_gates *gates = &s->config.gates;
@@ -81,7 +92,7 @@ static void start(struct sim *s, const struct sim_options *o)
     for (int f = 0; sim_features[f]; f++)
         if (s->features >> f & 1)
             sim_trace(s, "  with %s\n", sim_features[f]->name);
-    mst_rng_init(&w->rng, o->seed);
+    seed_generators(w, o->seed);
     mst_rng_init(&s->pry, ~o->seed);
     if (!o->script) {
         w->domains = o->seed % 3 == 1;

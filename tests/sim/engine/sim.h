@@ -231,11 +231,20 @@ struct sim_check {
 extern const struct sim_feature *const sim_features[];
 extern const struct sim_check *const sim_checks[];
 
+/* Runs a statement that draws from the generator of the feature `f`. */
+#define SIM_AS_FEATURE(s, f, statement)                                                            \
+    do {                                                                                           \
+        const int outer_ = (s)->world.drawing;                                                     \
+        (s)->world.drawing = (f);                                                                  \
+        statement;                                                                                 \
+        (s)->world.drawing = outer_;                                                               \
+    } while (0)
+
 /* Calls a hook of every feature of this world, or of every check. */
 #define SIM_FEATURES(s, hook, ...)                                                                 \
     for (int f_ = 0; sim_features[f_]; f_++)                                                       \
         if ((s)->features >> f_ & 1 && sim_features[f_]->hook)                                     \
-    sim_features[f_]->hook((s), ##__VA_ARGS__)
+    SIM_AS_FEATURE(s, f_, sim_features[f_]->hook((s), ##__VA_ARGS__))
 #define SIM_CHECKS(s, hook, ...)                                                                   \
     for (int c_ = 0; sim_checks[c_] && !(s)->failed; c_++)                                         \
         if (sim_checks[c_]->hook)                                                                  \

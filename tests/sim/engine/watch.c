@@ -189,7 +189,7 @@ bool sim_sync(struct sim *s, int percent)
         }
     for (int f = 0; sim_features[f]; f++)
         if (s->features >> f & 1 && sim_features[f]->sync)
-            any |= sim_features[f]->sync(s, percent);
+            SIM_AS_FEATURE(s, f, any |= sim_features[f]->sync(s, percent));
     return any;
 }
 

@@ -20,6 +20,7 @@ enum {
     SIM_APPS = 3,
     SIM_BUDGETS = 2,
     SIM_ROLES = 2,
+    SIM_FEATURES_MAX = 32,
     SIM_NONE = -1,
 };
 
@@ -254,7 +255,9 @@ struct sim_world {
     struct mst_syms *syms;
     struct mst_arena arena; /* what lives as long as the world */
     struct mst_arena event; /* what lives for one event */
-    struct mst_rng rng;
+    /* Each feature draws from its own generator, and everything else from the last one. */
+    struct mst_rng rngs[SIM_FEATURES_MAX + 1];
+    int drawing;
     uint32_t uids, version;
     bool domains;  /* pods have constraints on pods */
     bool restarts; /* the process dies at times */
@@ -289,7 +292,7 @@ struct sim_world {
 
 static inline int sim_draw(struct sim_world *w, int below)
 {
-    return (int)mst_rng_below(&w->rng, (uint64_t)below);
+    return (int)mst_rng_below(&w->rngs[w->drawing], (uint64_t)below);
 }
 
 static inline bool sim_chance(struct sim_world *w, int percent)
