@@ -118,11 +118,11 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
             p->known_ns = MST_MIN(p->known_ns, p->leaving[n].known_ns);
             n += leaves;
         }
-        /* A stand-in is expected to stay as its pod would have. */
+        /* A stand-in is expected to stay as its pod would have. Vacated room is never planned. */
         pod = c->stand_ins && p->gang.member_count ? mst_cluster_nominated_first(c, row)
                                                    : (uint32_t)MST_ROW_NONE;
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
-            if (mst_pod_stands_in(&c->pods.v[pod]) &&
+            if (c->pods.v[pod].nominee >= MST_NOMINEE_MOVE &&
                 mst_nominee_blocks(c, pod, mst_pod_ref(p->gang.members->pod)) &&
                 mst_pod_leaves(c, outlook, pod, &p->leaving[n])) {
                 p->order[n] = n;
