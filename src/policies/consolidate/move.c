@@ -259,7 +259,9 @@ void mst_move_settle(struct mst_engine *engine)
         match_siblings(engine);
     for (uint32_t i = 0; i < s->holds.n; i++) {
         struct mst_move_hold hold = s->holds.v[i];
-        hold.over |= hold.stand_in.outranked && mst_hold_exceeds_limit(engine, hold.stand_in.row);
+        /* The waiting job's holds have no room under a limit that they could lose. */
+        hold.over |= hold.owner && hold.stand_in.outranked &&
+                     mst_hold_exceeds_limit(engine, hold.stand_in.row);
         hold.stand_in.outranked = false;
         const uint32_t pod = pod_of(engine, &hold);
         if (s->vacated && !s->victims.n && pod != MST_ROW_NONE)
