@@ -7,7 +7,7 @@ SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
 
-.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue karpenter cluster-autoscaler operators volcano queue-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
+.PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue karpenter cluster-autoscaler operators volcano queue-seeds hold-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 run: release ## build muster and run a short demo (the default)
 	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
@@ -97,6 +97,11 @@ seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS rand
 queue-seeds: deps-build deps-tests ## the same with team queues in every world (QUEUE_SEEDS=10000)
 	@tools/build release $(BUILD)/release test_engine_sim
 	@$(BUILD)/release/test_engine_sim --with queues --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
+
+hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds and moves together (HOLD_SEEDS=5000)
+	@tools/build release $(BUILD)/release test_engine_sim
+	@$(BUILD)/release/test_engine_sim --with queues --with pools --with moves --without no_holds --without racks \
+		--seeds $(or $(HOLD_SEEDS),5000) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim

@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         targets:
-        - seeds queue-seeds daemon-seeds
+        - seeds queue-seeds hold-seeds daemon-seeds
         - brute-force device-brute-force queue-brute-force agreement remedies
         - conformance cel-conformance
         - fuzz

@@ -5,6 +5,7 @@
  * other symbol numbers and with explanations in between; the effects must be the same bytes.
  * Each also checks for starvation (engine/stream.c), or a crash loop (engine/crashes.c).
  * One in four shares a node with another scheduler (engine/races.c).
+ * Held capacity is contested in engine/contests.c and engine/hoards.c.
  *
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
@@ -25,6 +26,7 @@
 enum {
     SEEDS_DEFAULT = 300,
     SEEDS_LONG = 300, /* from here on, every count must be positive */
+    CONTESTS = 4,     /* Each seed has so many. */
     JOBS_MAX = 256,
 };
 
@@ -45,9 +47,30 @@ static bool one_in(uint64_t seed, uint64_t salt, uint64_t n)
     return mst_rng_below(&rng, n) == 0;
 }
 
-enum world { MUSTER, UPSTREAM, STREAM, CRASHES, RACES };
+enum world {
+    MUSTER,
+    UPSTREAM,
+    STREAM,
+    CRASHES,
+    RACES,
+    HOARD,
+    CONTEST /* Further rounds follow. */
+};
 
-static void run_seed(uint64_t seed, enum world world, struct tally *tally)
+/* With amounts by pool, an idle node that no team may use must change no decision. */
+static void compare_with_idle_pool(struct sim *plain)
+{
+    static struct sim twin;
+    struct sim_options o = plain->o;
+    o.idle_pool = true;
+    sim_run(&twin, &o);
+    if (twin.failed || twin.decisions != plain->decisions)
+        sim_fail(plain, "with an idle node in a forbidden pool, %s",
+                 twin.failed ? twin.failure : "the decisions differ");
+    sim_done(&twin);
+}
+
+static void run_seed(uint64_t seed, int world, struct tally *tally)
 {
     static struct sim plain, pried;
     struct sim_options o = common;
@@ -56,7 +79,11 @@ static void run_seed(uint64_t seed, enum world world, struct tally *tally)
     o.stream = world == STREAM;
     o.crashes = world == CRASHES;
     o.races = world == RACES;
+    o.script = world >= CONTEST ? &sim_contest : world == HOARD ? &sim_hoard : NULL;
+    o.round = MST_MAX(world - CONTEST, 0);
     sim_run(&plain, &o);
+    if (!plain.failed && world >= CONTEST && plain.world.queues.by_pool)
+        compare_with_idle_pool(&plain);
     const struct sim *last = &plain;
     if (!plain.failed && one_in(seed, 1, 8)) {
         o.prying = true;
@@ -66,8 +93,10 @@ static void run_seed(uint64_t seed, enum world world, struct tally *tally)
             sim_fail(&pried, "the effects differ from those without");
     }
     if (last->failed)
-        printf("# seed %llu, profile %s%s: %s (test_engine_sim --seed %llu%s)\n",
-               (unsigned long long)seed, o.upstream ? "upstream" : "muster",
+        printf("# seed %llu, %s%s: %s (test_engine_sim --seed %llu%s)\n", (unsigned long long)seed,
+               o.script     ? o.script->name
+               : o.upstream ? "profile upstream"
+                            : "profile muster",
                last->o.prying ? ", with explanations" : "", last->failure, (unsigned long long)seed,
                feature_flags);
     tally->failures += last->failed;
@@ -83,6 +112,10 @@ static void run_share(uint64_t job, struct tally *tally)
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
         run_seed(seed, MUSTER, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
+        for (int round = 0; round < CONTESTS; round++)
+            run_seed(seed, CONTEST + round, tally);
+        if (one_in(seed, 5, 8))
+            run_seed(seed, HOARD, tally);
         if (one_in(seed, 4, 4))
             run_seed(seed, RACES, tally);
         if (one_in(seed, 2, 6) && !common.with)

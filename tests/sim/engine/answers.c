@@ -107,6 +107,7 @@ static void evict(struct sim *s, const struct sim_request *r)
         p->disrupted_s = s->now / SIM_SECOND;
         p->released = r->release;
         p->moved = r->move;
+        p->due_s = s->grace_s ? p->disrupted_s + s->grace_s : 0;
     }
     p->deleting = p->disrupted = true;
 }
@@ -126,7 +127,7 @@ void sim_answer_eviction(struct sim *s, uint32_t k)
     answer(s, r.effect_id, failure, (struct mst_event){ .gone = gone });
     SIM_CHECKS(s, answered, MST_EFFECT_EVICT, &r, happens);
     /* The world of races.c ends the grace period itself. */
-    if (happens && !s->o.races && (s->calm || sim_chance(&s->world, 50)))
+    if (happens && !s->o.races && !s->grace_s && (s->calm || sim_chance(&s->world, 50)))
         sim_remove_pod(s, r.pod);
 }
 

@@ -158,10 +158,4 @@ static void answered(struct sim *s, mst_effect_kind kind, const struct sim_reque
         sim_fail(s, "p%d lost n%d with its failed binding", r->pod, r->node);
 }
 
-static void step(struct sim *s)
-{
-    if (mst_engine_cluster(s->engine)->restart_holds && s->now > s->restart_holds_until_ns)
-        sim_fail(s, "a hold for a restart outlives its bounds");
-}
-
-const struct sim_check sim_check_cache = { .step = step, .answered = answered, .rest = rest };
+const struct sim_check sim_check_cache = { .answered = answered, .rest = rest };

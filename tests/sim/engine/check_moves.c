@@ -5,14 +5,9 @@
  *
  * Not here: that a gang is evicted whole although evictions fail (check_units.c).
  */
-#include "members.h"
+#include "holds.h"
 
-enum { HOLD_S = 30 + 120, PAUSE_S = 1800, HOUR_S = 3600 };
-
-bool sim_may_have_stand_ins(const struct sim *s)
-{
-    return s->now <= s->move.holds_until_ns || s->now <= s->restart_holds_until_ns;
-}
+enum { PAUSE_S = 1800, HOUR_S = 3600 };
 
 /* Equal for the pods of one controller; 0 without one. */
 static uint32_t controller_of(const struct sim_world *w, const struct sim_pod *p)
@@ -43,7 +38,6 @@ static void note_job(struct sim *s, const struct mst_effect *e)
     m->judged = m->undisturbed = s->rested && m->job;
     m->last_uid = w->uids;
     m->single_ops = s->single_ops;
-    m->holds_until_ns = s->now + HOLD_S * SIM_SECOND;
     s->counts[SIM_COUNT_MOVE]++;
 }
 
@@ -92,13 +86,10 @@ static void note_binding(struct sim *s, int pod)
         s->counts[SIM_COUNT_MOVE_JUDGED] += m->judged;
         m->judged = false;
     }
-    /* No hold keeps a higher priority out, but the plan had to allow for one that was ready. */
-    const struct sim_pod *p = &s->world.pods[pod];
-    m->undisturbed &= p->priority <= m->priority || m->step == s->steps;
-    /* A move holds no part of a limit, so another job may take that. */
-    for (int q = 0; q < SIM_CLUSTER && p->uid <= m->last_uid && !(m->job >> pod & 1); q++)
-        for (int r = 0; r < SIM_COUNTERS && p->charge.maybe >> q & 1; r++)
-            m->undisturbed &= s->world.queues.v[q].limit.n[r] == SIM_UNLIMITED;
+    /* A job may take the place of a pod that it could evict, unless the plan had to allow for it. */
+    SIM_EACH_HOLD (h, &s->holds)
+        m->undisturbed &= !h->move || m->step == s->steps || m->job >> pod & 1 ||
+                          sim_hold_may_be_for(s, h, pod) || !sim_hold_may_yield(s, h, pod);
     m->judged &= m->undisturbed;
 }
 
@@ -138,13 +129,10 @@ static void step(struct sim *s)
                      w->budgets[i].allowed);
 }
 
-/* A new leader holds destinations anew, and knows only the moves that are in progress. */
+/* A new leader knows only the moves that are in progress. */
 static void restarted(struct sim *s)
 {
     s->moved.n = 0;
-    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
-        if (p->live && p->moved.p)
-            s->move.holds_until_ns = s->now + HOLD_S * SIM_SECOND;
 }
 
 /* Returns the new pods of a moved pod's controller, or 0 if it did not replace exactly those. */

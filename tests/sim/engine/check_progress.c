@@ -310,8 +310,6 @@ static void rest(struct sim *s, enum sim_stage stage)
 {
     int node;
     const int pod = find_fitting(&(struct trial){ s, stage }, &node);
-    if (stage != SIM_DRAINED && sim_may_have_stand_ins(s))
-        return;
     if (pod == SIM_NONE && s->world.queues.on)
         check_entitled(s, stage);
     if (pod == SIM_NONE)

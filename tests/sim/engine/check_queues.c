@@ -18,6 +18,8 @@ static void check_access(struct sim *s, int pod)
     if (p->charge.refused)
         sim_fail(s, "p%d starts %s", pod,
                  w->queues.in_force ? "in a queue that it may not use" : "without valid queues");
+    if (sim_is_barred(w, p->charge.surely, sim_node_of(s, pod)))
+        sim_fail(s, "p%d starts in a pool that its queue may not use", pod);
     if (p->charge.closed && !started && s->attempts[pod].step == s->steps)
         sim_fail(s, "p%d starts in a closed queue", pod);
 }

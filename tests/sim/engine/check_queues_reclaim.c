@@ -89,8 +89,7 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
     const bool by_share = exceeds_guarantee(w, s->attempted, own);
     if (w->queues.reclaim == SIM_RECLAIM_GUARANTEE && by_share)
         return "the preemptor exceeds its guarantee";
-    if (!requests_shared(w, pod) ||
-        (s->now <= s->restart_holds_until_ns && s->restart_leaves >> branch & 1))
+    if (!requests_shared(w, pod))
         return NULL;
     const struct sim_amounts kept = sim_kept_by(w, b, leaf, own, by_share).low;
     x->pods[pod].covered = sim_is_covered(s, b, pod, kept);
@@ -198,6 +197,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     w->queues.evicted_ns = s->now;
     if (x && sim_may_be_rivals(&w->pods[x->preemptor], &w->pods[pod])) {
         w->queues.reversed |= w->queues.lost & w->pods[x->preemptor].charge.maybe;
+        for (int i = 0; i < SIM_PODS; i++)
+            w->pods[i].reclaimed |= sim_together(w, i, x->preemptor);
         w->queues.lost |= w->pods[pod].charge.maybe;
     }
 }

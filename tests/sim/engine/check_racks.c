@@ -63,8 +63,7 @@ static void step(struct sim *s)
     const struct sim_world *w = &s->world;
     if (s->any_refused)
         return; /* A gang scatters rather than return to a node that has refused it. */
-    for (int group = 0; w->racks && !w->domains && !sim_may_have_stand_ins(s) && group < SIM_GROUPS;
-         group++) {
+    for (int group = 0; w->racks && !w->domains && !s->holds.n && group < SIM_GROUPS; group++) {
         const struct sim_group *g = &w->groups[group];
         if (g->form != SIM_NATIVE || !g->gang || g->one_zone || sim_parent(w, group) != SIM_NONE ||
             !sim_gpus(w, g->memory) || g->extras.device || g->extras.volume)

@@ -37,7 +37,7 @@ static bool fits_between(const struct sim *s, int pod, int first, int end)
 
 static void step(struct sim *s)
 {
-    if (!s->any_refused || sim_may_have_stand_ins(s))
+    if (!s->any_refused || s->holds.n)
         return;
     for (int i = 0; i < SIM_PODS; i++)
         if (s->attempts[i].preparing)

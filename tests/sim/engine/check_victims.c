@@ -87,9 +87,8 @@ static bool can_judge(const struct sim *s)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[s->attempted];
-    bool can = !s->o.upstream && !sim_may_have_stand_ins(s) && p->group == SIM_NONE &&
-               !s->evictions.n && !s->writes.n && !p->extras.device && !p->extras.volume &&
-               p->wish <= SIM_APART;
+    bool can = !s->o.upstream && !s->holds.n && p->group == SIM_NONE && !s->evictions.n &&
+               !s->writes.n && !p->extras.device && !p->extras.volume && p->wish <= SIM_APART;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         can &= i == s->attempted || !o->live || (!s->attempts[i].preparing && !sim_reserves(w, o));

@@ -4,25 +4,10 @@
  * The pod must start when a hold ends unused, and at no other time. A hold lasts no longer than
  * the runs before it, so a crash loop gains nothing, and no other job of the tenant inherits it.
  */
-#include "fit.h"
+#include "script.h"
 
 enum { NODE_CPU = 4000, SMALL_CPU = 1000, GANG = 5, NEXT_GANG = 3, ROUNDS = 6 };
 enum { PATIENCE_S = 120, HOLD_MAX_S = 900, SLACK_S = 3 };
-
-static int running(const struct sim_world *w, int group)
-{
-    int n = 0;
-    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
-        n += p->live && p->group == group && p->node != SIM_NONE;
-    return n;
-}
-
-static void add_node(struct sim *s, int i)
-{
-    s->world.nodes[i] =
-        (struct sim_node){ .live = true, .cpu = NODE_CPU, .memory = 100, .pods = 20 };
-    sim_send_node(s, i);
-}
 
 static void add_members(struct sim *s, int group, int count)
 {
@@ -30,27 +15,33 @@ static void add_members(struct sim *s, int group, int count)
         sim_add_plain_pod(s, group, NODE_CPU, 0);
 }
 
-/* Members fail, are deleted, or lose their node to a new one. Returns how many. */
+/* Members fail, are deleted, or lose their node to a new one. Returns how many, once all are gone. */
 static int crash(struct sim *s)
 {
     struct sim_world *w = &s->world;
     int lost = 0;
+    s->grace_s = sim_chance(w, 30) ? 1 + sim_draw(w, 2 * PATIENCE_S) : 0;
     for (int i = 0; i < SIM_PODS; i++) {
         if (!w->pods[i].live || w->pods[i].group != GANG || (lost && sim_chance(w, 40)))
             continue;
         lost++;
+        if (s->grace_s) {
+            sim_terminate(s, i);
+            continue;
+        }
         if (sim_chance(w, 30)) {
             int fresh = 0;
             while (w->nodes[fresh].live)
                 fresh++;
             sim_remove_node(s, w->pods[i].node);
-            add_node(s, fresh);
+            sim_add_plain_node(s, fresh, NODE_CPU);
         }
         if (w->pods[i].live && sim_chance(w, 50))
             sim_finish_pod(s, i, false);
         else if (w->pods[i].live)
             sim_remove_pod(s, i);
     }
+    sim_pass(s, s->grace_s);
     return lost;
 }
 
@@ -62,10 +53,10 @@ static void let_expire(struct sim *s, int hold_s, int lost)
         add_members(s, NEXT_GANG, lost);
     }
     sim_wait(s, (hold_s - SLACK_S) * SIM_SECOND);
-    if (running(&s->world, SIM_NONE) || running(&s->world, NEXT_GANG))
+    if (sim_running(&s->world, SIM_NONE) || sim_running(&s->world, NEXT_GANG))
         sim_fail(s, "another job starts before the hold of %d s has ended", hold_s);
     sim_wait(s, 2 * SLACK_S * SIM_SECOND);
-    if (!running(&s->world, SIM_NONE))
+    if (!sim_running(&s->world, SIM_NONE))
         sim_fail(s, "the oldest job still waits after the hold of %d s", hold_s);
     s->counts[tries_another ? SIM_COUNT_HOLD_NOT_INHERITED : SIM_COUNT_HOLD_EXPIRED]++;
 }
@@ -76,7 +67,7 @@ void sim_run_crashes(struct sim *s)
     const int size = 1 + sim_draw(w, 4);
     s->calm = true;
     for (int i = 0; i < size; i++)
-        add_node(s, i);
+        sim_add_plain_node(s, i, NODE_CPU);
     sim_add_plain_group(s, GANG, size);
     add_members(s, GANG, size);
     sim_wait(s, SIM_SECOND);
@@ -96,7 +87,7 @@ void sim_run_crashes(struct sim *s)
         sim_wait(s, gap_s * SIM_SECOND);
         add_members(s, GANG, lost);
         sim_wait(s, SIM_SECOND);
-        if (running(w, GANG) < size)
+        if (sim_running(w, GANG) < size)
             sim_fail(s, "a gang does not restart within its hold of %d s", hold_s);
         s->counts[SIM_COUNT_RESTARTED]++;
     }

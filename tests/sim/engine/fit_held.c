@@ -1,11 +1,11 @@
 /*
- * fit_held.c - whether a pod fits beside reservations and placeholders, wherever they are.
+ * fit_held.c - whether a pod fits beside stand-ins, reservations and placeholders.
  *
  * The API shows what holds a reservation, but neither its nodes nor the pods that it waits
  * for. A plan for a node is any set of reserved members and of pods that stay, within the node's
  * capacity. A pod that fits beside every such set fits beside the real one.
  */
-#include "queues.h"
+#include "holds.h"
 
 enum { STEPS_MAX = 2000 };
 
@@ -70,6 +70,21 @@ static bool fits_beside_placeholders(const struct sim *s, int pod, int node, str
     return sim_excess(*all, sim_capacity_of(w, node), sim_load_of(w, p)) == SIM_NONE;
 }
 
+/* Adds the stand-ins that may keep the pod out. Returns false if more than their requests may. */
+static bool add_stand_ins(const struct sim *s, int pod, int node, struct sim_load *all)
+{
+    const struct sim_pod *model;
+    SIM_EACH_HOLD (h, &s->holds) {
+        if (h->node != node || sim_hold_is_for(s, h, pod) || sim_hold_yields(s, h, pod))
+            continue;
+        for (uint32_t at = 0; (model = sim_hold_model(s, h, &at));)
+            if (interferes(&s->world, model, &s->world.pods[pod]))
+                return false;
+        *all = sim_load_add(*all, sim_hold_load(h), 1);
+    }
+    return true;
+}
+
 bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int pod, int node,
                           struct sim_load used)
 {
@@ -77,7 +92,7 @@ bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int 
     const struct sim_pod *p = &w->pods[pod];
     const struct sim_load wanted = sim_load_add(used, sim_load_of(w, p), 1);
     struct sim_load all = wanted;
-    if (!fits_beside_placeholders(s, pod, node, &all))
+    if (!add_stand_ins(s, pod, node, &all) || !fits_beside_placeholders(s, pod, node, &all))
         return false;
     struct search x = { .capacity = sim_capacity_of(w, node) };
     x.newcomers = sim_load_add(sim_load_of(w, p), sim_load_add(all, wanted, -1), 1);

@@ -128,6 +128,8 @@ static void pod_added(struct sim *s, int pod)
                            .by_zone = model->by_zone,
                            .skew = model->skew };
     p->extras.movable = model->extras.movable;
+    if (model->uid) /* A replacement that declares a longer run time would get no hold. */
+        p->extras.deadline_s = model->extras.deadline_s;
     sim_trace(s, "  p%d has cpu %lld and the controller %u instead\n", pod, (long long)p->cpu,
               p->controller);
 }
@@ -135,7 +137,8 @@ static void pod_added(struct sim *s, int pod)
 static void pod_ended(struct sim *s, int pod)
 {
     struct sim_moves *m = &s->world.moves;
-    if (s->world.pods[pod].moved.p && m->missing_count < SIM_PODS && sim_chance(&s->world, 85))
+    if (!s->o.script && s->world.pods[pod].moved.p && m->missing_count < SIM_PODS &&
+        sim_chance(&s->world, 85))
         m->missing[m->missing_count++] = s->world.pods[pod];
 }
 

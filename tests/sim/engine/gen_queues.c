@@ -77,17 +77,32 @@ static void make_implicit(struct sim_queue *q)
 /* ---- the document ---- */
 
 static void print_amounts(struct mst_buf *out, const char *field, struct sim_amounts amounts,
-                          int64_t absent)
+                          int64_t absent, bool by_pool)
 {
     bool any = false;
     for (int r = 0; r < SIM_COUNTERS; r++) {
         if (amounts.n[r] == absent)
             continue;
-        mst_buf_printf(out, ", %s%s%s: %lld%s", any ? "" : field, any ? "" : ": {",
-                       sim_counter_names[r], (long long)amounts.n[r], r == SIM_CPU ? "m" : "");
+        mst_buf_printf(out, ", %s%s%s%s: %lld%s", any ? "" : field, any ? "" : ": {",
+                       sim_counter_names[r], by_pool ? "@z0" : "", (long long)amounts.n[r],
+                       r == SIM_CPU ? "m" : "");
         any = true;
     }
+    if (by_pool && absent == SIM_UNLIMITED)
+        mst_buf_text(out, any ? ", cpu@z1: 0" : ", limit: {cpu@z1: 0}");
     mst_buf_text(out, any ? "}" : "");
+}
+
+static void print_pools(const struct sim_queues *all, int queue, struct mst_buf *out)
+{
+    const char *before = ", pools: [";
+    for (const char *digit = all->pools; *digit; digit++) {
+        if (all->barred[queue] >> (*digit - '0') & 1)
+            continue;
+        mst_buf_printf(out, "%sz%c", before, *digit);
+        before = ", ";
+    }
+    mst_buf_char(out, ']');
 }
 
 static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
@@ -99,10 +114,11 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
     mst_buf_printf(out, "- {name: %s", name_of(w, i).p);
     if (q->parent != SIM_CLUSTER)
         mst_buf_printf(out, ", parent: q%d", q->parent);
-    print_amounts(out, "guarantee", q->guarantee, 0);
-    print_amounts(out, "unlent", q->unlent, 0);
-    print_amounts(out, "limit", q->limit, SIM_UNLIMITED);
-    mst_buf_text(out, w->queues.pools ? w->queues.pools : "");
+    print_amounts(out, "guarantee", q->guarantee, 0, w->queues.by_pool);
+    print_amounts(out, "unlent", q->unlent, 0, w->queues.by_pool);
+    print_amounts(out, "limit", q->limit, SIM_UNLIMITED, w->queues.by_pool);
+    if (w->queues.pools)
+        print_pools(&w->queues, i, out);
     if (q->weight != 1)
         mst_buf_printf(out, ", weight: %d", q->weight);
     if (q->priority)

@@ -273,8 +273,9 @@ struct mst_object *sim_plain_pod_object(struct sim_world *w, int i)
     pod->meta.namespace_ = sim_sym(w, "default");
     pod->meta.created = (struct mst_time){ .unix_s = p->created_s, .set = true };
     if (p->deleting) /* some are due, others overdue */
-        pod->meta.deleted =
-            (struct mst_time){ .unix_s = MST_MAX(p->created_s, p->disrupted_s), .set = true };
+        pod->meta.deleted = (struct mst_time){
+            .unix_s = p->due_s ? p->due_s : MST_MAX(p->created_s, p->disrupted_s), .set = true
+        };
     struct mst_pod_spec *spec = &pod->spec;
     spec->containers.v = MST_NEW_N(&w->event, struct mst_container, 1);
     spec->containers.n = 1;
@@ -291,9 +292,11 @@ struct mst_object *sim_plain_pod_object(struct sim_world *w, int i)
                                                      .host_ip = MST_SYM_EMPTY };
         c->ports.n = 1;
     }
-    spec->scheduler_name = sim_sym(w, p->other_scheduler ? "other" : "default-scheduler");
+    spec->scheduler_name = sim_sym(w, p->other_scheduler ? "other"
+                                      : p->meek          ? "meek"
+                                                         : "default-scheduler");
     spec->priority = (struct mst_opt_int){ p->priority, true };
-    if (p->never)
+    if (p->never && !p->meek)
         spec->preemption_policy = sim_sym(w, "Never");
     sim_pod_wishes(w, p, spec);
     if (w->domains)

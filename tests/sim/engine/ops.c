@@ -168,6 +168,7 @@ void sim_recreate_pod(struct sim *s, int i)
                            .tolerates = old.tolerates,
                            .priority = old.priority,
                            .never = old.never,
+                           .meek = old.meek,
                            .extras = old.extras,
                            .wish = old.wish,
                            .app = old.app,

@@ -1,7 +1,7 @@
 /*
  * queue_books.c - the usage, demand and share of each queue, and what its limits let start.
  */
-#include "queues.h"
+#include "holds.h"
 
 /* ---- amounts ---- */
 
@@ -62,7 +62,7 @@ static bool may_hold(const struct sim *s, const struct sim_plan *plan, int other
 
 static bool is_schedulable(const struct sim_world *w, int node)
 {
-    return w->nodes[node].live && !w->nodes[node].unschedulable;
+    return w->nodes[node].live && !w->nodes[node].unschedulable && !sim_is_barred(w, 0, node);
 }
 
 static void book_capacity(const struct sim_world *w, struct sim_range *capacity)
@@ -92,6 +92,8 @@ static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, in
     const bool stays = placed && !p->deleting && !sim_may_be_victim(s, i);
     const bool holds = !placed && may_hold(s, plan, i, pod);
     const bool uses = (placed && !p->deleting) || holds;
+    if (placed && w->queues.by_pool && !w->nodes[plan->at[i]].live)
+        return; /* A pod whose node is gone is in no pool. */
     if (p->other_scheduler) {
         if (placed && is_schedulable(w, plan->at[i])) {
             sim_amounts_add(&b->capacity.low, request.high, -1);
@@ -141,6 +143,19 @@ static void book_placeholders(const struct sim *s, int group, struct sim_books *
         sim_amounts_add(&b->placeholders[q], all.high, maybe >> q & 1);
 }
 
+static void book_hold(const struct sim *s, const struct sim_hold *h, struct sim_books *b)
+{
+    const unsigned maybe = sim_hold_charge(s, h).maybe;
+    const struct sim_range all = { .high = h->amounts };
+    book(b->usage, 0, maybe, &all);
+    book(b->charged, 0, maybe, &all);
+    book(b->demand, 0, maybe, &all);
+    book(b->marked, 0, h->group != SIM_NONE && s->world.groups[h->group].marked ? maybe : 0, &all);
+    sim_amounts_add(&b->capacity.high, all.high, h->node == SIM_NONE);
+    for (int q = 0; q <= SIM_CLUSTER; q++)
+        sim_amounts_add(&b->placeholders[q], all.high, maybe >> q & 1);
+}
+
 struct sim_books sim_books_of(const struct sim *s, const struct sim_plan *plan, int pod)
 {
     const struct sim_world *w = &s->world;
@@ -152,6 +167,9 @@ struct sim_books sim_books_of(const struct sim *s, const struct sim_plan *plan, 
     for (int group = 0; group < SIM_GROUPS && !plan->unopposed; group++)
         if (may_have_placeholders(w, group))
             book_placeholders(s, group, &b);
+    SIM_EACH_HOLD (h, &s->holds)
+        if (!plan->unopposed && (pod == SIM_NONE || !sim_hold_is_for(s, h, pod)))
+            book_hold(s, h, &b);
     for (int q = 0; q < SIM_CLUSTER; q++)
         for (int r = 0; r < SIM_COUNTERS; r++)
             if (s->now - w->queues.evicted_ns <= (SIM_DEMAND_HOLD_S + 1) * SIM_SECOND)

@@ -13,6 +13,8 @@ struct rank {
     int priority_low, priority_high;
     int64_t start_s; /* of the job's oldest bound member; INT64_MAX: it has none */
     bool minimum;    /* the pod is part of its job's minimum, and the scheduler knows that start */
+    int64_t first_s; /* After a restart or a move, the job may rank by this earlier start. */
+    bool reclaimed;
 };
 
 static bool is_flat_gang(const struct sim *s, int group)
@@ -35,26 +37,33 @@ static struct rank rank_of(const struct sim *s, int pod)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod];
-    struct rank rank = { sim_least_priority(w, p), p->priority, INT64_MAX,
-                         p->group == SIM_NONE || !sim_spare_members(s, p->group) };
+    struct rank rank = { sim_least_priority(w, p),
+                         p->priority,
+                         INT64_MAX,
+                         p->group == SIM_NONE || !sim_spare_members(s, p->group),
+                         INT64_MAX,
+                         false };
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (!o->live || !sim_together(w, i, pod))
             continue;
         rank.priority_high = MST_MAX(rank.priority_high, o->priority);
         rank.start_s = o->node == SIM_NONE ? rank.start_s : MST_MIN(rank.start_s, o->started_s);
+        rank.first_s = o->first_start_s ? MST_MIN(rank.first_s, o->first_start_s) : rank.first_s;
+        rank.reclaimed |= o->reclaimed;
         rank.minimum &= o->charge.pinned && !o->deleting && !s->attempts[i].victim &&
                         sim_leaf_of(o) == sim_leaf_of(p);
     }
     if (sim_is_marked(w, p) || (p->group != SIM_NONE && w->groups[p->group].led))
         rank.priority_high = INT32_MAX; /* the start of a placeholder is not known */
+    rank.first_s = MST_MIN(rank.first_s, rank.start_s);
     return rank;
 }
 
 static bool precedes(struct rank a, struct rank b)
 {
     return a.priority_low > b.priority_high ||
-           (a.priority_low == b.priority_high && a.minimum && a.start_s < b.start_s);
+           (a.priority_low == b.priority_high && a.minimum && a.start_s < b.first_s);
 }
 
 /* At most: the usage of the pod's leaf down to its unit. */
@@ -160,9 +169,7 @@ bool sim_is_young(const struct sim *s, int pod)
 {
     const int leaf = sim_leaf_of(&s->world.pods[pod]);
     const int runtime_s = leaf == SIM_NONE ? 0 : s->world.queues.v[leaf].min_runtime_s;
-    if (runtime_s && s->world.pods[pod].group != SIM_NONE && s->restart_leaves >> leaf & 1)
-        return false; /* A replacement keeps the start of the member that was lost. */
-    return runtime_s && rank_of(s, pod).start_s > s->now / SIM_SECOND - runtime_s;
+    return runtime_s && rank_of(s, pod).first_s > s->now / SIM_SECOND - runtime_s;
 }
 
 /* ---- candidates ---- */
@@ -275,14 +282,16 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
     if (!guaranteed &&
         (reversed || !sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, true).low, shared)))
         return 0;
+    const bool entitled = w->queues.reclaim != SIM_RECLAIM_NEVER && without_cards(shared) &&
+                          (w->queues.reclaim == SIM_RECLAIM_SHARE ||
+                           sim_is_within(needed, w->queues.v[leaf].guarantee, shared));
     uint64_t found = 0;
     for (int i = 0; i < SIM_PODS; i++)
         if (sim_leaf_of(&w->pods[i]) == leaf && is_exposed(s, i) &&
-            rank_of(s, i).priority_high < sim_least_priority(w, p))
+            rank_of(s, i).priority_high < sim_least_priority(w, p) &&
+            (entitled || !rank_of(s, i).reclaimed))
             found |= UINT64_C(1) << i;
-    if (w->queues.reclaim == SIM_RECLAIM_NEVER || !without_cards(shared) ||
-        (w->queues.reclaim == SIM_RECLAIM_GUARANTEE &&
-         !sim_is_within(needed, w->queues.v[leaf].guarantee, shared)))
+    if (!entitled)
         return found;
     sim_books_want(w, &b, leaf, wanted);
     return found |

@@ -106,11 +106,6 @@ struct job_labels {
     bool runs; /* the scheduler knows of a bound member */
 };
 
-static int job_of(const struct sim_world *w, int group)
-{
-    return sim_parent(w, group) == SIM_NONE ? group : 0;
-}
-
 static bool has_started(const struct sim *s, int pod)
 {
     return sim_node_of(s, pod) != SIM_NONE || s->attempts[pod].preparing;
@@ -124,7 +119,7 @@ static unsigned labels_for(const struct sim *s, int pod, const struct job_labels
     if (p->group == SIM_NONE)
         return 1u << p->extras.queue;
     const struct sim_group *g = &w->groups[p->group];
-    const struct job_labels *job = &jobs[job_of(w, p->group)];
+    const struct job_labels *job = &jobs[sim_job_of(w, p->group)];
     const bool plain = g->form == SIM_NATIVE && g->live && sim_parent(w, p->group) == SIM_NONE;
     if (plain && job->runs && p->node == SIM_NONE)
         return job->of_started;
@@ -165,7 +160,7 @@ void sim_queues_charge(struct sim *s)
         const struct sim_pod *p = &w->pods[i];
         if (p->group == SIM_NONE || !(p->live || p->succeeded))
             continue;
-        struct job_labels *job = &jobs[job_of(w, p->group)];
+        struct job_labels *job = &jobs[sim_job_of(w, p->group)];
         job->of_pods |= 1u << p->extras.queue;
         job->of_started |= p->live && has_started(s, i) ? p->charge.labels : 0;
         job->runs |= p->live && p->charge.pinned && !p->deleting && !p->other_scheduler;
@@ -181,6 +176,26 @@ void sim_queues_charge(struct sim *s)
             resolve(&w->queues, choices, &c);
         p->charge = c;
     }
+}
+
+struct sim_charge sim_charge_of(const struct sim_queues *all, unsigned labels)
+{
+    struct sim_charge c = { .labels = labels };
+    struct choice choices[SIM_LABELS_MAX];
+    if (!all->in_force || !labels)
+        return c;
+    for (int label = 0; label < SIM_LABELS_MAX; label++)
+        choices[label] = choose(all, label);
+    resolve(all, choices, &c);
+    return c;
+}
+
+bool sim_is_barred(const struct sim_world *w, unsigned queues, int node)
+{
+    unsigned zones = w->queues.by_pool ? ~1u : 0;
+    for (int q = 0; q < SIM_CLUSTER; q++)
+        zones |= queues >> q & 1 ? w->queues.barred[q] : 0;
+    return zones >> w->nodes[node].zone & 1;
 }
 
 int sim_leaf_of(const struct sim_pod *p)

@@ -20,6 +20,10 @@ extern const char *const sim_counter_names[SIM_COUNTERS];
 void sim_queues_enforce(struct sim_world *w, const struct sim_queue *declared);
 /* Brings the `charge` of all pods up to date. */
 void sim_queues_charge(struct sim *s);
+/* Returns the charge of a pod that has one of these labels, which have a bit each. */
+struct sim_charge sim_charge_of(const struct sim_queues *all, unsigned labels);
+/* Returns whether one of these queues, which have a bit each, may not use the node's pool. */
+bool sim_is_barred(const struct sim_world *w, unsigned queues, int node);
 /* SIM_NONE if the pod is exempt, or if there is more than one possibility. */
 int sim_leaf_of(const struct sim_pod *p);
 /* Whether the scheduler may see the two in different leaves. */
@@ -42,7 +46,7 @@ struct sim_books {
     struct sim_range charged[SIM_CLUSTER + 1]; /* against limits: with terminating pods */
     struct sim_range marked[SIM_CLUSTER + 1];  /* of non-preemptible pods */
     struct sim_range demand[SIM_CLUSTER + 1];
-    struct sim_amounts placeholders[SIM_CLUSTER + 1]; /* at most, with lingering pods */
+    struct sim_amounts placeholders[SIM_CLUSTER + 1]; /* at most, with stand-ins and lingerers */
     struct sim_range capacity;
     uint64_t users; /* a bit for each pod that may count as usage */
 };

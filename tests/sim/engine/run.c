@@ -1,6 +1,7 @@
 /*
  * run.c - the phases of a run: faults, rest, single changes, and the cluster draining.
  */
+#include "holds.h"
 #include "plugins/registry.h"
 #include "script.h"
 
@@ -44,6 +45,21 @@ static void seed_generators(struct sim_world *w, uint64_t seed)
     mst_rng_init(&w->rngs[w->drawing], seed);
 }
 
+static struct mst_str config_text(struct sim *s, struct mst_str args)
+{
+    static const char *const profiles[] = {
+        "default-scheduler", "meek, plugins: {multiPoint: {disabled: [{name: DefaultPreemption}]}}"
+    };
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_text(&text, "apiVersion: kubescheduler.config.k8s.io/v1\n"
+                        "kind: KubeSchedulerConfiguration\nprofiles:\n");
+    for (int i = 0; i < (s->o.script && s->o.script->configure ? 2 : 1); i++)
+        mst_buf_printf(
+            &text, "- {schedulerName: %s, pluginConfig: [{name: GangScheduling, args: {%.*s}}]}\n",
+            profiles[i], MST_ARG(args));
+    return mst_arena_str(&s->world.arena, mst_buf_span(&text));
+}
+
 static void configure(struct sim *s)
 {
     struct mst_gates *gates = &s->config.gates;
@@ -59,16 +75,14 @@ static void configure(struct sim *s)
     MST_AUTO(mst_diags) diags = { 0 };
     if (s->o.script) {
         mst_buf_text(&args, s->o.script->args ? s->o.script->args : "");
+        if (s->o.script->configure)
+            s->o.script->configure(s, &args);
     } else {
         SIM_FEATURES(s, configure, &args);
     }
     if (args.n) {
         sim_trace(s, "  GangScheduling: %.*s\n", MST_ARG(mst_buf_span(&args)));
-        const struct mst_str text = mst_arena_printf(
-            &s->world.arena,
-            "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
-            "profiles: [{pluginConfig: [{name: GangScheduling, args: {%.*s}}]}]\n",
-            MST_ARG(mst_buf_span(&args)));
+        const struct mst_str text = config_text(s, mst_buf_span(&args));
         const bool valid = mst_config_read(&s->config, &s->registry, s->world.syms, text, &diags);
         mst_assert(valid);
     } else {
@@ -92,7 +106,7 @@ static void start(struct sim *s, const struct sim_options *o)
     for (int f = 0; sim_features[f]; f++)
         if (s->features >> f & 1)
             sim_trace(s, "  with %s\n", sim_features[f]->name);
-    seed_generators(w, o->seed);
+    seed_generators(w, o->seed + ((uint64_t)o->round << 48));
     mst_rng_init(&s->pry, ~o->seed);
     if (!o->script) {
         w->domains = o->seed % 3 == 1;
@@ -124,6 +138,8 @@ void sim_done(struct sim *s)
     mst_vec_done(&s->parts);
     mst_vec_done(&s->blows);
     mst_vec_done(&s->moved);
+    mst_vec_done(&s->holds);
+    mst_vec_done(&s->losses);
     mst_vec_done(&s->preemptions);
     mst_vec_done(&s->world.claims);
     mst_vec_done(&s->world.orders);
@@ -139,6 +155,7 @@ static void check_rest(struct sim *s, enum sim_stage stage)
     sim_trace(s, "  --- check %d ---\n", stage);
     for (int i = 0; i < SIM_PODS; i++)
         s->attempts[i].preparing = false;
+    sim_holds_refresh(s);
     SIM_CHECKS(s, rest, stage);
     s->rested |= stage == SIM_LATE;
     mst_arena_reset(&s->world.event);

@@ -124,6 +124,44 @@ static void no_move_without_queue(struct sim *s)
     expect_no_move(s);
 }
 
+/* A pod takes the limit of a restarting gang while pods are moved for that gang. */
+static void limit_taken_during_move(struct sim *s)
+{
+    struct sim_pod job = sim_shape(SIM_NONE, 4000, 0), urgent = sim_shape(SIM_NONE, 1000, 0);
+    sim_declare_teams(s)[0].limit.n[SIM_CPU] = job.cpu;
+    s->grace_s = 30;
+    (void)fragment(s);
+    job.group = GANG;
+    sim_add_plain_node(s, 2, job.cpu);
+    sim_add_plain_group(s, GANG, 1);
+    const int member = sim_submit(s, job);
+    sim_wait(s, 200 * SIM_SECOND);
+    sim_remove_node(s, 2);
+    sim_remove_pod(s, member);
+    (void)sim_submit(s, job);
+    sim_wait(s, 5 * SIM_SECOND);
+    urgent.priority = 10;
+    const int pod = sim_submit(s, urgent);
+    sim_pass(s, s->grace_s);
+    if (!s->counts[SIM_COUNT_MOVE] || sim_waits(&s->world.pods[pod]))
+        sim_fail(s, "no pod takes the limit during a move");
+}
+
+/* A reservation that is planned during a move leaves the vacated room to the job. */
+static void reservation_during_move(struct sim *s)
+{
+    struct sim_pod job = sim_shape(SIM_NONE, 4000, 0);
+    s->grace_s = 30;
+    (void)fragment(s);
+    sim_add_plain_node(s, 2, job.cpu);
+    (void)sim_start_on(s, job, 2);
+    submit_gang(s, 2, job.cpu);
+    sim_wait(s, 5 * SIM_SECOND);
+    const int pod = sim_submit(s, job);
+    sim_pass(s, 2 * s->grace_s);
+    expect_node(s, pod, 0);
+}
+
 /* The replacement of a driver whose executors never came would wait for room for all of them. */
 static void no_move_of_lone_driver(struct sim *s)
 {
@@ -255,6 +293,10 @@ const struct sim_script sim_scenarios[] = {
       .features = { &sim_feature_queues, &sim_feature_moves } },
     { SCENARIO(no_move_without_queue), .args = QUEUES MOVES,
       .features = { &sim_feature_queues, &sim_feature_moves } },
+    { SCENARIO(limit_taken_during_move), .args = QUEUES MOVES,
+      .features = { &sim_feature_queues, &sim_feature_moves } },
+    { SCENARIO(reservation_during_move), .args = MOVES "reserveAfter: 20s, ",
+      .features = { &sim_feature_moves } },
     { SCENARIO(no_move_of_lone_driver), .args = MOVES "placeholders: Always, ",
       .features = { &sim_feature_placeholders, &sim_feature_moves } },
     { SCENARIO(one_attempt_for_new_rights), .args = "queues: {reclaim: Guarantee}, ",

@@ -58,6 +58,28 @@ struct sim_queue *sim_declare_teams(struct sim *s)
     return all->declared;
 }
 
+void sim_terminate(struct sim *s, int pod)
+{
+    struct sim_pod *p = &s->world.pods[pod];
+    sim_trace(s, "  p%d terminates\n", pod);
+    p->deleting = true;
+    p->due_s = s->now / SIM_SECOND + s->grace_s;
+    sim_changed(s, SIM_NONE, p->group);
+    sim_send_pod(s, pod);
+}
+
+void sim_pass(struct sim *s, int seconds)
+{
+    for (int second = 0; second < seconds; second++) {
+        sim_wait(s, SIM_SECOND);
+        for (int i = 0; i < SIM_PODS; i++) {
+            const struct sim_pod *p = &s->world.pods[i];
+            if (p->live && p->deleting && p->due_s <= s->now / SIM_SECOND)
+                sim_remove_pod(s, i);
+        }
+    }
+}
+
 int sim_running(const struct sim_world *w, int group)
 {
     int n = 0;

@@ -12,10 +12,13 @@ struct sim_script {
     void (*run)(struct sim *s);
     const char *args; /* These are arguments of GangScheduling, each with a final comma. */
     const struct sim_feature *features[3];
+    /* Draws further arguments. Such a script also has the profile "meek", which cannot preempt. */
+    void (*configure)(struct sim *s, struct mst_buf *args);
 };
 
 /* The fixed scenarios (scenarios.c) end with one that has no name. */
 extern const struct sim_script sim_scenarios[];
+extern const struct sim_script sim_contest, sim_hoard;
 
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);
@@ -26,6 +29,10 @@ int sim_submit(struct sim *s, struct sim_pod shape);
 int sim_start_on(struct sim *s, struct sim_pod shape, int node);
 /* Declares and returns top-level queues without amounts. The hook `list` sends them. */
 struct sim_queue *sim_declare_teams(struct sim *s);
+/* Deletes a running pod, which then terminates for `grace_s`. */
+void sim_terminate(struct sim *s, int pod);
+/* Waits, and removes each terminating pod when its grace period ends. */
+void sim_pass(struct sim *s, int seconds);
 /* Returns how many pods of the group have a node and are not terminating. */
 int sim_running(const struct sim_world *w, int group);
 

@@ -244,6 +244,14 @@ static void take(struct sim *s, const struct mst_effect *e)
     }
 }
 
+static void note_decision(struct sim *s, const struct mst_effect *e)
+{
+    const int64_t parts[] = { s->now, e->kind, sim_index(e->name),
+                              e->node.n ? sim_index(e->node) : SIM_NONE };
+    s->decisions = mst_hash_mix(s->decisions, mst_hash(parts, sizeof(parts)));
+    s->last_placement_ns = s->now;
+}
+
 void sim_take_effects(struct sim *s)
 {
     bool prepares = false;
@@ -259,7 +267,7 @@ void sim_take_effects(struct sim *s)
         s->moves += places || writes || e->nominated_set;
         prepares |= writes && s->attempted != SIM_NONE;
         if (places)
-            s->last_placement_ns = s->now;
+            note_decision(s, e);
         sim_hash_effect(s, e);
         SIM_CHECKS(s, effect, e);
         take(s, e);

@@ -2,8 +2,8 @@
  * sim.h - one run of the engine simulation: the world, the engine and the requests in flight.
  *
  * A generator (gen_*.c, features.def) adds a feature to the world. A check (check_*.c, checks.def)
- * judges the engine from the world and the effects. Only check_cache.c looks into the engine, and
- * nothing that it sees there excuses a fault.
+ * judges the engine from the world and the effects. The API does not show where capacity is held,
+ * so holds.c and check_refusals.c ask the engine. Nothing that check_cache.c sees excuses a fault.
  */
 #ifndef MST_SIM_H
 #define MST_SIM_H
@@ -83,7 +83,6 @@ struct sim_move {
     uint32_t last_uid;              /* Later pods have a higher one. */
     uint32_t controllers[SIM_PODS]; /* These are the controllers of `pods`. */
     uint64_t single_ops;
-    int64_t holds_until_ns;
 };
 
 struct sim_moved {
@@ -110,9 +109,30 @@ struct sim_preemption {
     } pods[SIM_PODS];
 };
 
+/* A pod that has left its node or is being moved, and may have a stand-in. */
+struct sim_loss {
+    int index;
+    struct sim_pod pod;
+    int64_t until_ns;
+};
+
+/* The stand-ins of one job on one node (holds.h). */
+struct sim_hold {
+    bool move;
+    bool taken;     /* The pod that it waits for exists. */
+    bool dormant;   /* The lost pod still terminates, so the hold has no node and no amounts. */
+    int group, pod; /* The holder is one of these, and the other is SIM_NONE. */
+    int node;       /* It is SIM_NONE for a stand-in that only has room under the limits. */
+    int priority;
+    struct sim_amounts amounts;
+};
+typedef MST_VEC(struct sim_hold) sim_holds;
+
 struct sim_options {
     uint64_t seed;
     const struct sim_script *script; /* See script.h. It may be NULL. */
+    int round;                       /* Each round of a seed draws another world. */
+    bool idle_pool;                  /* The pool that no team may use has a node. */
     bool upstream;
     bool stream;  /* The world is that of stream.c. */
     bool crashes; /* The world is that of crashes.c. */
@@ -148,7 +168,8 @@ struct sim {
     /* The number of steps before the last change that an earlier attempt could not foresee. */
     uint64_t node_changed[SIM_NODES], group_changed[SIM_GROUPS], any_changed;
 
-    uint64_t hash; /* of every effect with its time */
+    uint64_t hash;      /* of every effect with its time */
+    uint64_t decisions; /* This hash has only the bindings and evictions. */
     uint64_t effects;
     uint64_t moves; /* effects that bind, evict, write, or change a nomination or reservation */
     int64_t last_supply_ns;    /* of an event about a node or its devices */
@@ -168,8 +189,10 @@ struct sim {
         refused_until_ns[SIM_PODS]; /* Until then, this engine knows what has refused the pod. */
     bool any_refused;
     bool has_rivals;
+    int grace_s; /* If it is set, the script removes terminating pods after that time. */
     bool no_restart_holds;
-    unsigned restart_leaves;        /* These queues may have had stand-ins, which count as usage. */
+    sim_holds holds; /* They were read before the latest step, or at rest. */
+    MST_VEC(struct sim_loss) losses;
     int64_t restart_holds_until_ns; /* No hold for a restart may last longer. */
     struct mst_rng pry;
     struct mst_arena pry_arena;
@@ -356,13 +379,11 @@ bool sim_has_leader(const struct sim_world *w, int group);
 const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod);
 /* gen_rivals.c: adds a pending pod of another scheduler; returns it, or SIM_NONE. */
 int sim_add_rival(struct sim *s, struct sim_pod shape);
-/* gen_no_holds.c: notes that the pod is leaving its node, and may get a stand-in. */
+/* holds.c: notes that the pod is leaving its node, and may get a stand-in. */
 void sim_note_loss(struct sim *s, int pod);
 /* check_cache.c: explains something at random; checks that no parked group could start. */
 void sim_pry(struct sim *s);
 void sim_check_parked(struct sim *s);
-/* check_moves.c: whether capacity may be held for a move or a restart, unseen by the API. */
-bool sim_may_have_stand_ins(const struct sim *s);
 /* check_progress.c: a waiting pod whose job fits the empty cluster, or SIM_NONE. */
 int sim_overdue_pod(const struct sim *s);
 

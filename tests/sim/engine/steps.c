@@ -1,12 +1,13 @@
 /*
  * steps.c - steps of the engine, the passing of time, and restarts.
  */
-#include "sim.h"
+#include "holds.h"
 
 enum { STEPS_MAX = 2000 }; /* at one moment */
 
 bool sim_step(struct sim *s)
 {
+    sim_holds_refresh(s);
     const bool more = mst_engine_step(s->engine, s->now, &s->out);
     mst_engine_check(s->engine);
     if (!more && s->out.list.n)

@@ -86,6 +86,8 @@ struct sim_pod {
     int app, from; /* label; SIM_APART: of the pods to stay away from */
     int skew;      /* SIM_SPREAD, over zones, of pods with its own label */
     bool live, gated, other_scheduler, deleting, dirty, tolerates, never;
+    bool meek;      /* With `never`, its profile forbids preemption, and not its policy. */
+    int64_t due_s;  /* Its grace period ends then, unless this is 0. */
     bool succeeded; /* not live, but its object exists */
     uint32_t uid;
     int group; /* SIM_NONE: standalone */
@@ -104,6 +106,8 @@ struct sim_pod {
     bool recreated; /* in place of a victim */
     struct sim_cond cond, carried[SIM_CARRIED];
     int64_t created_s, started_s;
+    int64_t first_start_s;    /* It may have inherited this start from a hold; else it is 0. */
+    bool reclaimed;           /* It may have evicted pods of another queue. */
     bool disrupted, released; /* evicted; and that for a broken gang */
     int64_t disrupted_s;
     struct mst_str moved; /* the message of its eviction, if that was a move */
@@ -231,7 +235,9 @@ struct sim_queue_version {
 
 struct sim_queues {
     bool on, recreates;
-    const char *pools; /* Each queue has this field too, unless it is NULL (gen_pools.c). */
+    const char *pools; /* Each queue lists the zones with these digits, unless it is NULL. */
+    unsigned barred[SIM_CLUSTER]; /* A leaf may not use these zones, which have a bit each. */
+    bool by_pool; /* All amounts are of the first zone, and a limit of 0 bars the second. */
     enum sim_reclaim reclaim;
     unsigned contested, configured, shared; /* resources, a bit each */
     int64_t since_ns;
@@ -306,6 +312,12 @@ static inline int sim_parent(const struct sim_world *w, int group)
     if (!w->trees || group == SIM_NONE || group > 2)
         return SIM_NONE;
     return group < 2 ? 1 : 0;
+}
+
+/* Returns the group, or the first group of its tree. */
+static inline int sim_job_of(const struct sim_world *w, int group)
+{
+    return sim_parent(w, group) == SIM_NONE ? group : 0;
 }
 
 /* NULL for a standalone pod. */

@@ -1,0 +1,93 @@
+/*
+ * check_holds.c - a stand-in lies where its pod may run, ends in time, and loses its place only to
+ * a job that could have evicted that pod, and never to a move.
+ *
+ * Not here: that it yields to such a job (check_progress.c), and that it exists (contests.c).
+ */
+#include "holds.h"
+
+/* Returns the load of the pods that are not leaving the node. */
+static struct sim_load staying_on(const struct sim *s, int node)
+{
+    struct sim_load load = { 0 };
+    for (int i = 0; i < SIM_PODS; i++)
+        if (sim_node_of(s, i) == node && sim_is_live(s, i) &&
+            !(s->move.step == s->steps && s->move.pods >> i & 1))
+            load = sim_load_add(load, sim_load_of(&s->world, &s->world.pods[i]), 1);
+    return load;
+}
+
+static void check_binding(struct sim *s, const sim_holds *holds, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const int node = sim_node_of(s, pod);
+    struct sim_load held = { 0 };
+    SIM_EACH_HOLD (h, holds)
+        if (h->node == node && !sim_hold_may_be_for(s, h, pod) && !sim_hold_may_yield(s, h, pod))
+            held = sim_load_add(held, sim_hold_load(h), 1);
+    if (!held.n[SIM_POD_COUNT])
+        return;
+    s->counts[SIM_COUNT_BESIDE_HOLD]++;
+    if (sim_excess(sim_load_add(staying_on(s, node), held, 1), sim_capacity_of(w, node),
+                   sim_load_of(w, &w->pods[pod])) != SIM_NONE)
+        sim_fail(s, "p%d takes a hold on n%d, although it could not have evicted its pod", pod,
+                 node);
+}
+
+static void check_destination(struct sim *s, const sim_holds *holds, const struct sim_hold *move)
+{
+    struct sim_load load = sim_load_add(staying_on(s, move->node), sim_hold_load(move), 1);
+    SIM_EACH_HOLD (h, holds)
+        if (h->node == move->node && !h->move && h->group != move->group)
+            load = sim_load_add(load, sim_hold_load(h), 1);
+    for (int i = 0; i < SIM_PODS && s->rested; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (sim_waits(p) && p->nominated == move->node && sim_node_of(s, i) == SIM_NONE &&
+            !(s->move.job >> i & 1))
+            load = sim_load_add(load, sim_load_of(&s->world, p), 1);
+    }
+    if (sim_excess(load, sim_capacity_of(&s->world, move->node), sim_hold_load(move)) != SIM_NONE)
+        sim_fail(s, "a move takes a hold or a nomination on n%d", move->node);
+}
+
+static void check_place(struct sim *s, const struct sim_hold *h)
+{
+    const struct sim_pod *p;
+    bool welcome = false;
+    for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)
+        welcome |= sim_welcome(&s->world, p, h->node);
+    if (!welcome || sim_is_barred(&s->world, sim_hold_charge(s, h).surely, h->node))
+        sim_fail(s, "a stand-in of %c%d is on n%d, which its replacement may not use",
+                 h->pod == SIM_NONE ? 'g' : 'p', MST_MAX(h->pod, h->group), h->node);
+}
+
+static void step(struct sim *s)
+{
+    sim_holds holds = { 0 };
+    sim_holds_read(s, &holds);
+    for (int i = 0; i < SIM_PODS && holds.n; i++)
+        if (s->attempts[i].bound_now && s->attempts[i].step == s->steps &&
+            sim_waits(&s->world.pods[i]))
+            check_binding(s, &holds, i);
+    SIM_EACH_HOLD (h, &holds) {
+        if (h->move && h->node != SIM_NONE && s->move.step == s->steps) {
+            check_place(s, h);
+            if (!h->taken)
+                check_destination(s, &holds, h);
+        }
+        if (!h->move && !h->dormant && s->now > s->restart_holds_until_ns)
+            sim_fail(s, "a hold for a restart outlives its bounds");
+    }
+    mst_vec_done(&holds);
+}
+
+static void rest(struct sim *s, enum sim_stage stage)
+{
+    (void)stage;
+    s->counts[SIM_COUNT_HOLD_JUDGED] += s->holds.n > 0;
+    SIM_EACH_HOLD (h, &s->holds)
+        if (!h->move && h->node != SIM_NONE)
+            check_place(s, h);
+}
+
+const struct sim_check sim_check_holds = { .step = step, .rest = rest };

@@ -1,0 +1,166 @@
+/*
+ * holds.c - reads the engine's stand-ins, and relates them to the pods that the world has lost.
+ */
+#include "holds.h"
+
+#include "backlog/holdings.h"
+#include "cluster/movable.h"
+#include "cluster/nominees.h"
+
+enum { HOLD_MAX_S = 900, BACKOFF_S = 3 };
+
+void sim_note_loss(struct sim *s, int pod)
+{
+    const struct sim_pod *p = &s->world.pods[pod];
+    if (s->o.upstream || !p->live || p->node == SIM_NONE)
+        return;
+    const bool restarts = p->group != SIM_NONE && !s->no_restart_holds;
+    if (restarts || p->extras.movable)
+        mst_vec_push(&s->losses,
+                     (struct sim_loss){ pod, *p, s->now + (HOLD_MAX_S + BACKOFF_S) * SIM_SECOND });
+    const int64_t hold_s = MST_MIN(s->now / SIM_SECOND + 1 - SIM_START_S, (int64_t)HOLD_MAX_S);
+    if (restarts)
+        s->restart_holds_until_ns = s->now + (hold_s + BACKOFF_S) * SIM_SECOND;
+}
+
+/* ---- reading ---- */
+
+/* A tree goes by its first group. */
+static struct sim_hold hold_of(const struct sim_world *w, struct mst_str holder, bool move,
+                               int priority)
+{
+    const bool pod = holder.p[0] == 'p';
+    return (struct sim_hold){ .move = move,
+                              .group = pod ? SIM_NONE : sim_job_of(w, sim_index(holder)),
+                              .pod = pod ? sim_index(holder) : SIM_NONE,
+                              .node = SIM_NONE,
+                              .priority = priority };
+}
+
+/* Returns the most that one of the hold's pods requests. */
+static struct sim_amounts largest_model(const struct sim *s, const struct sim_hold *h)
+{
+    struct sim_amounts most = { 0 };
+    const struct sim_pod *p;
+    for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)
+        for (int r = 0; r < SIM_COUNTERS; r++)
+            most.n[r] = MST_MAX(most.n[r], sim_request_of(&s->world, p).high.n[r]);
+    return most;
+}
+
+static void add_holding(const struct sim *s, const struct mst_holding *from, sim_holds *out)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    for (uint32_t i = 0; i < from->nodes.n; i++) {
+        const struct mst_held_node *node = &from->nodes.v[i];
+        struct sim_hold h =
+            hold_of(&s->world, from->name, from->kind == MST_HOLDING_MOVE, from->priority);
+        h.taken = c->pods.v[from->nominee].stands_for != MST_ROW_NONE;
+        h.node = sim_index(node->name);
+        for (uint32_t k = 0; k < node->amounts.n; k++)
+            for (int r = 0; r < SIM_RESOURCES; r++)
+                if (mst_str_is(node->amounts.v[k].resource, sim_counter_names[r]))
+                    h.amounts.n[r] = node->amounts.v[k].amount;
+        h.amounts.n[SIM_POD_COUNT] = node->pods;
+        h.amounts.n[SIM_CARDS] = node->pods * largest_model(s, &h).n[SIM_CARDS];
+        mst_vec_push(out, h);
+    }
+}
+
+void sim_holds_read(const struct sim *s, sim_holds *out)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    MST_AUTO(mst_arena) arena = { 0 };
+    bool any = false;
+    out->n = 0;
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (!p->live || !mst_pod_stands_in(p))
+            continue;
+        any = true;
+        const bool dormant = mst_nominee_is_dormant(c, row);
+        if (!dormant && p->nominated != MST_SYM_NONE &&
+            mst_nodes_row(&c->nodes, p->nominated) != MST_ROW_NONE)
+            continue;
+        /* The holdings leave out a stand-in that has no node, or whose pod is still there. */
+        struct sim_hold h = hold_of(&s->world, mst_stand_in_holder(p),
+                                    p->nominee != MST_NOMINEE_RESTART, p->priority);
+        h.dormant = dormant;
+        if (!dormant)
+            h.amounts = largest_model(s, &h);
+        mst_vec_push(out, h);
+    }
+    const mst_holdings all = any ? mst_holdings_of(s->engine, &arena) : (mst_holdings){ 0 };
+    for (uint32_t i = 0; i < all.n; i++)
+        if (all.v[i].kind == MST_HOLDING_RESTART || all.v[i].kind == MST_HOLDING_MOVE)
+            add_holding(s, &all.v[i], out);
+}
+
+/* A replacement inherits the start of its pod, and the protection of what that has reclaimed. */
+static void note_heirs(struct sim *s, const struct sim_hold *h)
+{
+    const struct sim_pod *m;
+    for (int i = 0; i < SIM_PODS; i++) {
+        struct sim_pod *p = &s->world.pods[i];
+        if (!p->live || !sim_hold_may_be_for(s, h, i))
+            continue;
+        for (uint32_t at = 0; (m = sim_hold_model(s, h, &at));) {
+            const int64_t first_s = m->first_start_s ? m->first_start_s : m->started_s;
+            if (first_s && (!p->first_start_s || first_s < p->first_start_s))
+                p->first_start_s = first_s;
+            p->reclaimed |= m->reclaimed;
+        }
+    }
+}
+
+void sim_holds_refresh(struct sim *s)
+{
+    sim_holds_read(s, &s->holds);
+    SIM_EACH_HOLD (h, &s->holds)
+        if (s->world.queues.on)
+            note_heirs(s, h);
+    if (s->losses.n && s->losses.v[s->losses.n - 1].until_ns < s->now)
+        s->losses.n = 0;
+}
+
+/* ---- what a hold stands for ---- */
+
+/* The hold of a moved pod takes the name of its replacement. */
+static bool is_model(const struct sim_world *w, const struct sim_hold *h, const struct sim_pod *p,
+                     int index)
+{
+    if (h->pod == SIM_NONE)
+        return sim_job_of(w, p->group) == h->group;
+    const struct sim_pod *holder = &w->pods[h->pod];
+    return index == h->pod ||
+           (p->moved.p && p->controller == holder->controller && p->group == holder->group);
+}
+
+const struct sim_pod *sim_hold_model(const struct sim *s, const struct sim_hold *h,
+                                     uint32_t *cursor)
+{
+    while (*cursor < SIM_PODS + s->losses.n) {
+        const int at = (int)(*cursor)++;
+        const struct sim_loss *loss = at < SIM_PODS ? NULL : &s->losses.v[at - SIM_PODS];
+        const struct sim_pod *p = loss ? &loss->pod : &s->world.pods[at];
+        if (p->live && is_model(&s->world, h, p, loss ? loss->index : at))
+            return p;
+    }
+    return NULL;
+}
+
+struct sim_charge sim_hold_charge(const struct sim *s, const struct sim_hold *h)
+{
+    unsigned labels = 0;
+    const struct sim_pod *p;
+    for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)
+        labels |= p->charge.labels;
+    return sim_charge_of(&s->world.queues, labels);
+}
+
+struct sim_load sim_hold_load(const struct sim_hold *h)
+{
+    struct sim_load load;
+    memcpy(load.n, h->amounts.n, sizeof(load.n));
+    return load;
+}

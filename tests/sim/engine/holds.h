@@ -1,0 +1,34 @@
+/*
+ * holds.h - the stand-ins of restarts and moves, and which jobs may take their place.
+ *
+ * The engine tells where they are. Their queues and rights follow from the world's own pods.
+ */
+#ifndef MST_SIM_HOLDS_H
+#define MST_SIM_HOLDS_H
+
+#include "queues.h"
+
+#define SIM_EACH_HOLD(h, holds)                                                                    \
+    for (const struct sim_hold *h = (holds)->v; h && h < (holds)->v + (holds)->n; h++)
+
+/* ---- holds.c ---- */
+
+void sim_holds_read(const struct sim *s, sim_holds *out);
+/* Brings `holds`, `losses` and what replacements inherit up to date. */
+void sim_holds_refresh(struct sim *s);
+/* Returns the next pod that the hold may stand for, or NULL. The cursor starts at 0. */
+const struct sim_pod *sim_hold_model(const struct sim *s, const struct sim_hold *h,
+                                     uint32_t *cursor);
+struct sim_charge sim_hold_charge(const struct sim *s, const struct sim_hold *h);
+struct sim_load sim_hold_load(const struct sim_hold *h);
+
+/* ---- hold_rights.c ---- */
+
+/* Returns whether the hold is certainly, or possibly, for a pod of the waiting pod's job. */
+bool sim_hold_is_for(const struct sim *s, const struct sim_hold *h, int pod);
+bool sim_hold_may_be_for(const struct sim *s, const struct sim_hold *h, int pod);
+/* Returns whether the job could certainly, or possibly, evict the held pods if they ran. */
+bool sim_hold_yields(const struct sim *s, const struct sim_hold *h, int pod);
+bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod);
+
+#endif
