@@ -151,7 +151,7 @@ static void check_scheduler(const struct survey *s, uint32_t index, const struct
              MST_ARG(mst_buf_span(&age)), MST_ARG(name));
     hold->advice =
         similar.n
-            ? TEXT(d, "did you mean %.*s? Correct spec.schedulerName and recreate the pods",
+            ? TEXT(d, "did you mean %.*s? Correct spec.schedulerName and recreate the workload",
                    MST_ARG(similar))
             : TEXT(d, "check that a scheduler named %.*s runs; it has bound or refused no pod here",
                    MST_ARG(name));

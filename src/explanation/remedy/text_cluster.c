@@ -432,7 +432,8 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
     bool *wanted = MST_NEW_N(&w->a->arena, bool, c->pods.n);
     for (uint32_t i = 0; i < c->pods.n; i++) {
         wanted[i] = !all.v[of_pod[i]].whole;
-        if (wanted[i] && mst_advisor_pod(w->a, w->edit->pods.v[i]).generated)
+        if (wanted[i] && (mst_advisor_pod(w->a, w->edit->pods.v[i]).generated ||
+                          mst_deletion_is_failure(w->a, w->edit->pods.v[i])))
             return; /* commands for the others would not be enough */
         wanted[i] &= !all.v[of_pod[i]].service;
     }

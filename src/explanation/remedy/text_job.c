@@ -216,7 +216,10 @@ void mst_write_edit_claim(struct mst_writing *w, struct mst_change *c)
         mst_buf_printf(&w->text, "remove the constraint on %s", c->key.p);
         f.path = MST_ADVICE(w->a, "spec.spec.devices.constraints[%lld]", (long long)c->amount);
     }
-    mst_buf_printf(&w->text, " of the ResourceClaimTemplate %s, and recreate the pods", c->value.p);
+    mst_buf_printf(&w->text,
+                   " of the ResourceClaimTemplate %s, and recreate the pods (for a Job, suspend "
+                   "and resume it)",
+                   c->value.p);
     mst_write_field(w, f);
     c->amount = 0;
 }
