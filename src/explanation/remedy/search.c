@@ -175,7 +175,7 @@ static void try_without_holds(struct mst_advisor *a, const struct mst_draft *bas
     const struct mst_cluster *c = a->cluster;
     mst_row_list held = { MST_NEW_N(&a->arena, uint32_t, c->restart_holds), 0 };
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART &&
+        if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART && !c->pods.v[pod].follows &&
             c->pods.v[pod].nominated != MST_SYM_NONE)
             held.v[held.n++] = pod;
     if (held.n)

@@ -9,6 +9,7 @@
 #define MST_COND_HEALTHY "scheduling.muster/Healthy"
 #define MST_COND_PLACEHOLDERS "scheduling.muster/Placeholders"
 #define MST_COND_RESERVED "scheduling.muster/Reserved"
+#define MST_COND_RESTARTING "scheduling.muster/Restarting"
 
 /* NULL if there is none of this type. */
 static inline const struct mst_condition *mst_condition_find(const mst_conditions *list,

@@ -3,6 +3,7 @@
  */
 #include "backlog/growth.h"
 #include "cluster/journal.h"
+#include "cluster/nominees.h"
 #include "effects/effects.h"
 
 #define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
@@ -309,7 +310,8 @@ bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
         mst_str_is(old->reason, "SchedulingGated"))
         return false;
     const struct mst_waiter *w = engine->backlog->current;
-    const bool own = failure->own || mst_waiter_is_pod(w);
+    const bool own = failure->own || mst_waiter_is_pod(w) ||
+                     mst_str_contains(old->message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
     if (!failure->error && (!own || wording_of(old->message) == wording_of(*message)))
         *message = old->message;
     return !mst_waiter_is_pod(w) || !engine->backlog->event_due;

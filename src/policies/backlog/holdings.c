@@ -6,7 +6,6 @@
 #include "backlog/backlog_internal.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
-#include "cluster/nominees.h"
 #include "dra/report.h"
 #include "placement/solver.h"
 
@@ -60,8 +59,6 @@ static void collect(struct survey *s, const struct mst_engine *engine)
     const bool any = c->nominated_pod_count || engine->adapters;
     for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (mst_nominee_is_dormant(c, pod))
-            continue;
         if (p->nominee == MST_NOMINEE_RESTART)
             add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
         else if (mst_pod_stands_in(p))
@@ -138,9 +135,9 @@ static struct mst_holding holding_of(const struct survey *s, const struct item *
                                .nominee = items->pod,
                                .pods = n,
                                .amounts = sum_of(s, items, n) };
-    if (out.kind == MST_HOLDING_RESTART)
-        out.until = (struct mst_time){ .unix_s = s->cluster->pods.v[items->pod].runtime.deleted_s,
-                                       .set = true };
+    const int64_t end_s = s->cluster->pods.v[items->pod].runtime.deleted_s;
+    if (out.kind == MST_HOLDING_RESTART && end_s < INT64_MAX / MST_NS_PER_S)
+        out.until = (struct mst_time){ .unix_s = end_s + s->cluster->input_ahead_s, .set = true };
     out.nodes.v = MST_NEW_N(s->arena, struct mst_held_node, MST_MIN(n, s->cluster->nodes.count));
     for (uint32_t i = 0, end = 0; i < n; i = end) {
         while (end < n && mst_str_eq(items[end].node, items[i].node))

@@ -29,11 +29,11 @@ struct mst_held_node {
 
 struct mst_holding {
     mst_holding_kind kind;
-    struct mst_ref holder; /* a standalone pod or a root group */
+    struct mst_ref holder; /* This pod or root group may have no row during a restart. */
     struct mst_str ns, name;
     int32_t priority;
     uint32_t nominee;      /* This is the row of one of its pods or stand-ins. */
-    struct mst_time until; /* It is set for a restart, whose group may have no row. */
+    struct mst_time until; /* A restart has it once a lost member has left its node. */
     uint32_t pods;
     mst_held_amounts amounts;
     MST_LIST(struct mst_held_node) nodes; /* by name */

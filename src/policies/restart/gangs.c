@@ -30,6 +30,8 @@ static void open_gang(struct mst_restarts *s, struct mst_restart_gang *gang)
 void mst_restart_gang_free(struct mst_restart_gang *gang)
 {
     mst_text_free(&gang->name);
+    mst_text_free(&gang->failed_name);
+    mst_text_free(&gang->failed_uid);
     mst_vec_done(&gang->parts);
     mst_vec_done(&gang->holds);
     mst_free(gang);
@@ -124,23 +126,30 @@ static void leave(struct mst_restarts *s, struct mst_restart_member *m)
     m->terminating = false;
 }
 
+struct mst_restart_gang *mst_restart_gang_find(struct mst_engine *engine, mst_sym ns,
+                                               struct mst_str name)
+{
+    uint64_t found;
+    return mst_map_get(&engine->restarts->gangs, key_of(engine, ns, name), &found)
+               ? (void *)(uintptr_t)found
+               : NULL;
+}
+
 static struct mst_restart_gang *gang_of(struct mst_engine *engine, const struct mst_group_row *root)
 {
-    const struct mst_str key = key_of(engine, root->ns, root->name);
-    uint64_t found;
-    if (mst_map_get(&engine->restarts->gangs, key, &found))
-        return (void *)(uintptr_t)found;
-    struct mst_restart_gang *gang = mst_calloc(1, sizeof(*gang));
+    struct mst_restart_gang *gang = mst_restart_gang_find(engine, root->ns, root->name);
+    if (gang)
+        return gang;
+    gang = mst_calloc(1, sizeof(*gang));
     *gang = (struct mst_restart_gang){ .ns = root->ns,
                                        .name = mst_text_copy(root->name),
                                        .created = root->created };
-    mst_map_set(&engine->restarts->gangs, key, (uintptr_t)gang);
+    mst_map_set(&engine->restarts->gangs, key_of(engine, root->ns, root->name), (uintptr_t)gang);
     return gang;
 }
 
-static uint32_t part_of(struct mst_restart_gang *gang, const struct mst_group_row *group)
+uint32_t mst_restart_part_of(struct mst_restart_gang *gang, uint64_t name)
 {
-    const uint64_t name = mst_restart_hash(group->name);
     uint32_t unused = gang->parts.n;
     for (uint32_t i = 0; i < gang->parts.n; i++) {
         if (gang->parts.v[i].name == name)
@@ -151,6 +160,24 @@ static uint32_t part_of(struct mst_restart_gang *gang, const struct mst_group_ro
         mst_vec_push(&gang->parts, (struct mst_restart_part){ 0 });
     gang->parts.v[unused] = (struct mst_restart_part){ .name = name };
     return unused;
+}
+
+bool mst_restart_adopt(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t part,
+                       uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    struct mst_restart_member *m =
+        pod < engine->restarts->members.n ? &engine->restarts->members.v[pod] : NULL;
+    if (!m || m->gang || !p->deleting || p->stand_in || p->class_id == UINT32_MAX ||
+        p->node == MST_ROW_NONE)
+        return false;
+    m->gang = gang;
+    m->part = part;
+    m->priority = mst_pod_victim_priority(&engine->cluster, pod);
+    m->terminating = true;
+    gang->members++;
+    gang->terminating++;
+    return true;
 }
 
 /* ---- losses ---- */
@@ -182,11 +209,10 @@ void mst_restart_success(struct mst_engine *engine, const struct mst_pod *pod)
     const uint32_t group = mst_health_group_of_finished(engine, pod);
     const struct mst_group_row *root =
         group == MST_ROW_NONE ? NULL : &c->groups.v[mst_group_root(c, group)];
-    uint64_t found;
-    if (!root ||
-        !mst_map_get(&engine->restarts->gangs, key_of(engine, root->ns, root->name), &found))
+    struct mst_restart_gang *gang =
+        root ? mst_restart_gang_find(engine, root->ns, root->name) : NULL;
+    if (!gang)
         return;
-    struct mst_restart_gang *gang = (void *)(uintptr_t)found;
     gang->ended |= !gang->workload;
     engine->restarts->due |= gang->holds.n > 0;
 }
@@ -257,7 +283,7 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
     if (mst_entity_runs_singly(c, mst_group_ref(c, root)))
         return;
     struct mst_restart_gang *gang = m->gang = gang_of(engine, &c->groups.v[root]);
-    m->part = part_of(gang, &c->groups.v[p->group]);
+    m->part = mst_restart_part_of(gang, mst_restart_hash(c->groups.v[p->group].name));
     m->priority = mst_pod_victim_priority(c, pod);
     gang->parts.v[m->part].count++;
     gang->members++;
@@ -269,7 +295,7 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
 
 static void read_part(const struct mst_cluster *c, struct mst_restart_gang *gang, uint32_t group)
 {
-    const uint32_t at = part_of(gang, &c->groups.v[group]);
+    const uint32_t at = mst_restart_part_of(gang, mst_restart_hash(c->groups.v[group].name));
     struct mst_restart_part *part = &gang->parts.v[at];
     part->minimum = MST_MAX(c->groups.v[group].min_count, (int64_t)1);
     part->key_count = 0;
@@ -277,6 +303,21 @@ static void read_part(const struct mst_cluster *c, struct mst_restart_gang *gang
          g = c->groups.v[g].tree.parent)
         if (c->groups.v[g].topology_keys.n)
             part->keys[part->key_count++] = c->groups.v[g].topology_keys.v[0];
+}
+
+struct mst_restart_gang *mst_restart_gang_open(struct mst_engine *engine, mst_sym ns,
+                                               struct mst_str name)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_restart_gang *gang =
+        gang_of(engine, &(struct mst_group_row){ .ns = ns, .name = name });
+    const uint32_t root = mst_adapted_root_row(c, ns, name);
+    for (uint32_t g = root; g != MST_ROW_NONE && c->groups.v[root].tree.root == root;
+         g = mst_tree_next(c, root, g))
+        if (!c->groups.v[g].composite)
+            read_part(c, gang, g);
+    open_gang(engine->restarts, gang);
+    return gang;
 }
 
 static bool runs_its_rest(const struct mst_restart_gang *gang)

@@ -20,31 +20,63 @@ static void note_place(struct mst_restart_hold *hold, const struct mst_nodes *no
         (struct mst_label){ key, mst_nodes_label_of(nodes, row, key) };
 }
 
-void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
+static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_restart_gang *gang,
+                                      uint32_t at, uint32_t pod, mst_sym node)
 {
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_restart_member *m = &engine->restarts->members.v[pod];
-    struct mst_restart_gang *gang = m->gang;
-    struct mst_restart_part *part = &gang->parts.v[m->part];
+    struct mst_restart_part *part = &gang->parts.v[at];
     const struct mst_stand_in stand_in =
-        mst_stand_in_begin(engine, MST_NOMINEE_RESTART, pod, c->pods.v[pod].node_name, gang->name);
+        mst_stand_in_begin(engine, MST_NOMINEE_RESTART, pod, node, gang->name);
     const struct mst_pod_row *p = &c->pods.v[pod];
     const struct mst_levels *levels = mst_framework_levels(&engine->frameworks[p->profile]);
     struct mst_restart_hold hold = { .stand_in = stand_in,
-                                     .part = m->part,
+                                     .part = at,
                                      .cycle = engine->cycle,
                                      .deleted = p->deleting,
                                      .uid = mst_restart_hash(p->uid),
                                      .index = mst_index_key(c, pod),
                                      .required_count = part->key_count };
-    for (uint32_t i = 0; i < part->key_count; i++)
-        note_place(&hold, &c->nodes, p->node, part->keys[i]);
-    for (uint32_t i = 0; levels && i < levels->n; i++)
-        note_place(&hold, &c->nodes, p->node, levels->keys[i]);
-    c->pods.v[stand_in.row].priority = m->priority; /* Its group may be gone by now. */
+    const uint32_t own = mst_nodes_row(&c->nodes, node), row = own == MST_ROW_NONE ? p->node : own;
+    for (uint32_t i = 0; row != MST_ROW_NONE && i < part->key_count; i++)
+        note_place(&hold, &c->nodes, row, part->keys[i]);
+    for (uint32_t i = 0; row != MST_ROW_NONE && levels && i < levels->n; i++)
+        note_place(&hold, &c->nodes, row, levels->keys[i]);
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
+    return &gang->holds.v[gang->holds.n - 1];
+}
+
+void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    const uint32_t row =
+        begin(engine, m->gang, m->part, pod, c->pods.v[pod].node_name)->stand_in.row;
+    c->pods.v[row].priority = m->priority; /* Its group may be gone by now. */
+}
+
+struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
+                                               struct mst_restart_gang *gang, uint32_t part,
+                                               uint32_t model, mst_sym node)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct mst_restart_hold *hold = begin(engine, gang, part, model, node);
+    mst_stand_in_detach(c, &hold->stand_in);
+    if (engine->quotas)
+        mst_quotas_stand_in(engine->quotas, gang->ns, c->pods.v[model].name,
+                            c->pods.v[hold->stand_in.row].name);
+    return hold;
+}
+
+/* A Job's back-off also grows with failures that its status omits, so the longest counts. */
+int64_t mst_restart_wait(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    const struct mst_gang_options *options =
+        &engine->gang_options[engine->cluster.pods.v[pod].profile];
+    const bool backs_off = m->of_job && mst_restart_is_wanted(engine->restarts, m->gang);
+    return options->hold_for_restart_ns + (backs_off ? options->hold_for_backoff_ns : 0);
 }
 
 void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_node)
@@ -57,12 +89,7 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
-    /* A Job's back-off also grows with failures that its status omits, so the longest counts. */
-    const struct mst_gang_options *options = &engine->gang_options[p->profile];
-    const bool backs_off =
-        engine->restarts->members.v[pod].of_job && mst_restart_is_wanted(engine->restarts, gang);
-    gang->patience_ns = engine->now_ns + options->hold_for_restart_ns +
-                        (backs_off ? options->hold_for_backoff_ns : 0);
+    gang->patience_ns = engine->now_ns + mst_restart_wait(engine, pod);
 }
 
 /* ---- replacements ---- */
@@ -207,6 +234,7 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
         engine->cluster.restart_holds--;
     }
     gang->holds.n = kept;
+    gang->carrier = kept ? gang->carrier : 0;
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)

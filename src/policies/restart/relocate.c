@@ -99,7 +99,9 @@ static bool review(struct mst_engine *engine, struct mst_restart_hold *h)
     if (row == MST_ROW_NONE || has_refused(c, pod, row) ||
         !may_stay(mst_eval_of(&engine->evals, fw, pod), h, row)) {
         mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
-        mst_stand_in_move(engine, &h->stand_in, best_node(mst_eval_of(&engine->evals, fw, pod), h));
+        if (!h->bare)
+            mst_stand_in_move(engine, &h->stand_in,
+                              best_node(mst_eval_of(&engine->evals, fw, pod), h));
     }
     if (row != MST_ROW_NONE && h->stand_in.node != old)
         mst_engine_nomination_freed(engine, pod);

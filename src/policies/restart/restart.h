@@ -40,6 +40,7 @@ struct mst_restart_hold {
     bool contested; /* A pod that may take it has come to its node. */
     bool used;      /* Its replacement has a node, or its member has succeeded. */
     bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */
+    bool bare;      /* It was restored without its constraints, so it cannot move. */
 };
 
 struct mst_restart_gang {
@@ -63,6 +64,9 @@ struct mst_restart_gang {
     int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
+
+    uint64_t carrier, written; /* These are hashes of the object and the message that store it. */
+    struct mst_str failed_name, failed_uid; /* This failed member still exists (on the heap). */
 };
 
 struct mst_restart_member {
@@ -83,6 +87,10 @@ struct mst_restarts {
 
     bool due; /* Some hold needs a step. */
 };
+
+#define MST_EACH_OPEN_GANG(gang, engine)                                                           \
+    for (struct mst_restart_gang **at = (engine)->restarts->open.v, *gang;                         \
+         at && at < (engine)->restarts->open.v + (engine)->restarts->open.n && (gang = *at); at++)
 
 #define MST_EACH_RESTART_HOLD(h, gang)                                                             \
     for (struct mst_restart_hold *h = (gang)->holds.v; h && h < (gang)->holds.v + (gang)->holds.n; \
@@ -108,10 +116,25 @@ void mst_restart_success(struct mst_engine *engine, const struct mst_pod *pod);
 void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part);
 void mst_restart_poll(struct mst_engine *engine);
 void mst_restart_gang_free(struct mst_restart_gang *gang);
+struct mst_restart_gang *mst_restart_gang_find(struct mst_engine *engine, mst_sym ns,
+                                               struct mst_str name);
+/* Finds or makes a gang whose holds are to be restored, with the parts that its groups show. */
+struct mst_restart_gang *mst_restart_gang_open(struct mst_engine *engine, mst_sym ns,
+                                               struct mst_str name);
+uint32_t mst_restart_part_of(struct mst_restart_gang *gang, uint64_t name);
+/* Makes a member of a pod that began to terminate under another leader, if it can have a hold. */
+bool mst_restart_adopt(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t part,
+                       uint32_t pod);
 
 /* ---- holds.c ---- */
 
 void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod);
+/* Adds a hold for a member that is gone, with the shape of `model`. */
+struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
+                                               struct mst_restart_gang *gang, uint32_t part,
+                                               uint32_t model, mst_sym node);
+/* Returns how long the member's controller may take to replace it. */
+int64_t mst_restart_wait(const struct mst_engine *engine, uint32_t pod);
 /* The member, which has a hold, leaves its node or loses it. The gang's time now runs. */
 void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_node);
 /* Gives the hold a replacement, or with MST_ROW_NONE takes that away. */
@@ -126,5 +149,14 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
 
 /* Moves the stand-ins whose nodes no longer take them. Returns whether one has found a new node. */
 bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *gang);
+
+/* ---- restore.c ---- */
+
+/* Appends the message of stored.h with as many stand-ins as fit, and returns whether any does. */
+bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_gang *gang,
+                          struct mst_buf *out);
+/* Adds the stand-ins that the gang still needs. The writer's clock is `shift_s` ahead. */
+void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile,
+                         struct mst_str message, int64_t shift_s);
 
 #endif

@@ -5,10 +5,6 @@
 #include "cluster/nominees.h"
 #include "restart/restart.h"
 
-#define EACH_OPEN(gang, engine)                                                                    \
-    for (struct mst_restart_gang **at = (engine)->restarts->open.v, *gang;                         \
-         at && at < (engine)->restarts->open.v + (engine)->restarts->open.n && (gang = *at); at++)
-
 /* ---- pods ---- */
 
 static bool is_replacement(const struct mst_cluster *c, uint32_t pod)
@@ -25,7 +21,7 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     if (!engine->cluster.restart_holds)
         return;
     const uint32_t root = mst_pod_root(c, pod);
-    EACH_OPEN (gang, engine) {
+    MST_EACH_OPEN_GANG (gang, engine) {
         const bool own = root != MST_ROW_NONE && p->ns == gang->ns &&
                          mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
@@ -53,7 +49,7 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     const struct mst_pod_row *pods = engine->cluster.pods.v;
     if (engine->cluster.restart_holds && is_replacement(&engine->cluster, row))
-        EACH_OPEN (gang, engine)
+        MST_EACH_OPEN_GANG (gang, engine)
             MST_EACH_RESTART_HOLD (h, gang)
                 if (pods[h->stand_in.row].stands_for == row)
                     mst_restart_hold_assign(engine, h, MST_ROW_NONE);
@@ -77,7 +73,7 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
         mst_restart_success(engine, pod);
     if (!engine->cluster.restart_holds)
         return;
-    EACH_OPEN (gang, engine)
+    MST_EACH_OPEN_GANG (gang, engine)
         MST_EACH_RESTART_HOLD (h, gang) {
             if (h->uid != uid)
                 continue;
@@ -147,7 +143,7 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
         covered += engine->cluster.pods.v[trial->popped->pods[i]].inherits;
     if (covered && covered == trial->popped->pod_count && trial->kind != MST_WORK_PLAN)
         mst_reservations_lift_domains(engine);
-    EACH_OPEN (gang, engine)
+    MST_EACH_OPEN_GANG (gang, engine)
         MST_EACH_RESTART_HOLD (h, gang)
             if (mst_stand_in_lift(engine, &h->stand_in, trial) && trial->kind != MST_WORK_PLAN)
                 mst_stand_in_guide(&engine->cluster, &h->stand_in);
@@ -156,7 +152,7 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
 static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
     (void)trial;
-    EACH_OPEN (gang, engine)
+    MST_EACH_OPEN_GANG (gang, engine)
         MST_EACH_RESTART_HOLD (h, gang)
             mst_stand_in_restore(&engine->cluster, &h->stand_in);
 }
@@ -168,7 +164,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
     int64_t due_ns = engine->restarts->due ? now_ns : INT64_MAX;
     if (!engine->cluster.restart_holds)
         return INT64_MAX;
-    EACH_OPEN (gang, engine)
+    MST_EACH_OPEN_GANG (gang, engine)
         if (gang->holds.n)
             due_ns = MST_MIN(due_ns, MST_MIN(gang->overdue_ns, mst_restart_end(gang)));
     return MST_MAX(due_ns, now_ns);
@@ -183,7 +179,7 @@ static void check(struct mst_engine *engine)
         replacements += is_replacement(c, pod);
     }
     mst_assert(stand_ins == engine->cluster.restart_holds);
-    EACH_OPEN (gang, engine) {
+    MST_EACH_OPEN_GANG (gang, engine) {
         int64_t count = 0;
         for (uint32_t i = 0; i < gang->parts.n; i++)
             count += gang->parts.v[i].count;

@@ -4,6 +4,7 @@
 #include "daemon/feeds.h"
 
 #include "adapters/adapters.h"
+#include "api/conditions.h"
 #include "api/kinds.h"
 #include "api/proto.h"
 #include "api/queue_objects.h"
@@ -80,7 +81,8 @@ static void on_set(void *ctx, const struct mst_object *object)
         (object->u.pod.spec.group_set || one->feeds->options.adapters))
         one->feeds->options.succeeded(one->feeds->options.ctx, object);
     if (one->kind == MST_KIND_FAILED_POD && one->feeds->options.refused &&
-        mst_pod_was_refused(one->feeds->options.syms, &object->u.pod))
+        (mst_pod_was_refused(one->feeds->options.syms, &object->u.pod) ||
+         mst_condition_find(&object->u.pod.status.conditions, MST_COND_RESTARTING)))
         one->feeds->options.refused(one->feeds->options.ctx, object);
     one->feeds->options.set(one->feeds->options.ctx, as_fed(one, object, &room));
 }

@@ -32,7 +32,7 @@ struct mst_feeds_options {
     void (*set)(void *ctx, const struct mst_object *object);
     void (*gone)(void *ctx, const struct mst_object *object);
     void (*succeeded)(void *ctx, const struct mst_object *pod); /* that may be in a group */
-    /* Unless this is NULL, failed pods are watched from the start. */
+    /* Unless this is NULL, failed pods are watched from the start (see MST_EVENT_REFUSED). */
     void (*refused)(void *ctx, const struct mst_object *pod);
     void (*synced)(void *ctx);
     void *ctx;

@@ -248,6 +248,9 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_BACKFILLED] =
         { .name = "muster_backfilled_pods_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Pods placed on a reserved node that are due to end before its gang starts." },
+    [MST_FAM_RESTART_HOLDS] =
+        { .name = "muster_restart_held_pods", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of lost members of gangs whose place is held for a replacement." },
     [MST_FAM_MOVED_PODS] =
         { .name = "muster_moved_pods_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Pods that consolidation has chosen to move." },

@@ -444,6 +444,7 @@ static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine 
     if (m->index[MST_FAM_RESERVATIONS] == UINT32_MAX)
         return;
     set(m, MST_FAM_RESERVATIONS, none, now.active);
+    set(m, MST_FAM_RESTART_HOLDS, none, mst_engine_cluster(engine)->restart_holds);
     add_more(m, MST_FAM_BACKFILLED, none, now.backfilled_pods, m->reservations.backfilled_pods);
     for (uint32_t i = 0; i < MST_RESERVATION_ENDS; i++)
         add_more(m, MST_FAM_RESERVATIONS_ENDED, MST_LABEL_VALUES(mst_str_of(ends[i])), now.ended[i],

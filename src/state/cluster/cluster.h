@@ -252,6 +252,7 @@ struct mst_cluster {
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
     uint32_t stand_ins;           /* So many rows are stand-ins of any kind. */
     uint32_t restart_holds;       /* So many rows are MST_NOMINEE_RESTART. */
+    int64_t input_ahead_s;        /* The clock of a snapshot with such holds is so far ahead. */
     bool reservations_applied;    /* Some rows are MST_NOMINEE_RESERVED. */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
     bool trees_enabled;  /* gate CompositePodGroup, likewise; off: parents are ignored */
