@@ -50,7 +50,7 @@ function forecastLine(text) {
 
 /** @param {Gang} gang */
 function causeCell(gang) {
-  const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) ? gang.message : undefined);
+  const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
   if (!text) return undefined;
   const forecast = gang.cause?.forecast;
   return el("div", "", Object.assign(el("div", "reason", text), { title: text }), forecast ? forecastLine(forecast) : "");

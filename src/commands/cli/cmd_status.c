@@ -6,6 +6,7 @@
 #include "cli/snapshot_run.h"
 #include "inspect/status.h"
 #include "inspect/workload_notes.h"
+#include "restart/stored.h"
 #include "view/output.h"
 
 static int print(struct mst_status_list *list, const struct mst_args *args, int64_t now_s)
@@ -36,10 +37,20 @@ static int show(struct mst_status_list *list, const struct mst_setup *setup,
     const struct mst_workload_filter filter = { .scope = mst_scope_of(&setup->live, args) };
     uint32_t incomplete = mst_workload_notes_beside(list->diagnosis, &filter, NULL);
     for (uint32_t i = 0; i < list->blocked.n; i++)
-        incomplete += !list->blocked.v[i]->deliberate;
+        incomplete += !list->blocked.v[i]->deliberate &&
+                      !mst_str_is(list->blocked.v[i]->short_cause, MST_CAUSE_RESTART);
     const int code = print(list, args, mst_setup_now(setup));
     mst_status_done(list);
     return code ? code : incomplete ? MST_EXIT_PENDING : MST_EXIT_OK;
+}
+
+/* Only the engine reads team queues and restart holds. */
+static bool needs_run(const struct mst_setup *setup)
+{
+    for (uint32_t i = 0; i < setup->scenario.docs.n; i++)
+        if (mst_stored_by(&setup->scenario.docs.v[i].object).n)
+            return true;
+    return mst_config_queues(&setup->config).source;
 }
 
 /* Usage, shares and levels are the engine's, so it loads the objects; it attempts nothing. */
@@ -50,12 +61,11 @@ static int show_with_engine(struct mst_setup *setup, const struct mst_args *args
     struct mst_status_list list = { 0 };
     struct mst_diagnosis diagnosis;
     struct mst_run world;
-    const bool queues = mst_config_queues(&setup->config).source;
     int code = mst_snapshot_run_init(&world, setup, args, &client);
     if (!code) {
         mst_run_load(&world);
         mst_diagnosis_init(&diagnosis,
-                           &(struct mst_diagnosis_options){ .run = queues ? &world : NULL,
+                           &(struct mst_diagnosis_options){ .run = needs_run(setup) ? &world : NULL,
                                                             .server = &world.server,
                                                             .now_s = mst_setup_now(setup) });
         list.run = &world;
@@ -80,7 +90,7 @@ static int run(const struct mst_args *args)
     setup.live.diagnoses = true;
     int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     const bool shows_domains = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
-    if (!code && (shows_domains || mst_config_queues(&setup.config).source)) {
+    if (!code && (shows_domains || needs_run(&setup))) {
         code = show_with_engine(&setup, args);
     } else if (!code) {
         struct mst_status_list list = { 0 };
@@ -122,6 +132,7 @@ const struct mst_command mst_command_status = {
              "  Broken         fewer than minCount members have been live for 30 s\n"
              "  NotReady       too many members have been unready for 10 min\n"
              "  Completing     below minCount because members have succeeded\n"
+             "  Restarting     the nodes of lost members are held for their replacements\n"
              "  Degraded       some members are bound, but fewer than minCount\n"
              "  Unschedulable  the scheduler found no placement\n"
              "  Error          the scheduler's attempt failed\n"

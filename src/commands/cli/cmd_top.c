@@ -133,8 +133,9 @@ static int run(const struct mst_args *args)
             "flag --by: \"%s\" is not a node label key, such as topology.kubernetes.io/zone", key);
     if (!mst_scope_check(args))
         return MST_EXIT_BAD_INPUT;
-    int code =
-        mst_setup_read(&setup, &words) ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
+    const bool valid = mst_setup_read(&setup, &words);
+    setup.live.shows_holds = true;
+    int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     const struct mst_run_options options = {
         .scenario = &setup.scenario,
         .config = &setup.config,

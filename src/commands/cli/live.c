@@ -93,6 +93,7 @@ enum {
     ALWAYS = 1,
     DIAGNOSIS = 2,
     ADDITIONS = 4, /* The command adds objects to those of the cluster. */
+    HOLDS = 8,
 };
 
 #define KUEUE                                                                                      \
@@ -125,7 +126,7 @@ static const struct extra {
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPersistentVolumeClaim") },
     { DIAGNOSIS, DIAGNOSIS, CORE("events", "type%3DWarning") },
     { DIAGNOSIS, DIAGNOSIS, CORE("pods", "status.phase%3DSucceeded") },
-    { DIAGNOSIS, DIAGNOSIS, CORE("pods", "status.phase%3DFailed") },
+    { DIAGNOSIS | HOLDS, DIAGNOSIS, CORE("pods", "status.phase%3DFailed") },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "node.k8s.io", { "v1" }, "runtimeclasses", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "", { "v1" }, "limitranges", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "apps", { "v1" }, "daemonsets", NULL },
@@ -187,7 +188,8 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
     mst_snapshot_free(live->snapshot);
     mst_arena_reset(&live->arena);
     add_extras(live,
-               ALWAYS | (live->diagnoses ? DIAGNOSIS : 0U) | (adds_objects(args) ? ADDITIONS : 0U),
+               ALWAYS | (live->shows_holds ? HOLDS : 0U) | (live->diagnoses ? DIAGNOSIS : 0U) |
+                   (adds_objects(args) ? ADDITIONS : 0U),
                &options);
     live->snapshot = mst_snapshot_new(&options);
 }

@@ -6,6 +6,7 @@
 #include "adapters/adapters.h"
 #include "codec/doc.h"
 #include "manifest/workloads.h"
+#include "restart/stored.h"
 
 enum {
     NAMES_MAX = 999, /* beside the default one, of the 1,000 that a document may have */
@@ -45,6 +46,7 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
         stored |= scenario->docs.v[i].origin != MST_DOC_WRITTEN && !scenario->docs.v[i].implied;
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_object *object = &scenario->docs.v[i].object;
+        add_name(scenario->syms, mst_stored_by(object), out);
         if (object->kind != MST_KIND_POD)
             continue;
         const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);

@@ -16,6 +16,8 @@
 
 /* This is the short cause of pods whose claim has a Warning instead of a volume. */
 #define MST_CAUSE_VOLUME "its volume cannot be provisioned"
+/* This is that of a gang whose nodes are held until its lost pods are replaced. */
+#define MST_CAUSE_RESTART "restarting"
 
 struct mst_hold {
     mst_layer layer;
@@ -59,6 +61,7 @@ struct mst_diagnosis {
     struct mst_facts facts;
     MST_VEC(struct mst_hold) holds;
     mst_share_positions positions; /* They are those of the input, before any attempt. */
+    mst_holdings held;             /* It is empty unless the run has a restarting gang. */
     /* Private. */
     struct mst_arena positions_arena;
     struct mst_diagnosis_options options;
@@ -93,6 +96,12 @@ struct mst_hold *mst_hold_of_group(const struct mst_diagnosis *d, bool composite
                                    struct mst_str name);
 /* A group stands for its tree. */
 struct mst_hold *mst_hold_of_entity(struct mst_diagnosis *d, struct mst_ref entity);
+
+/* Returns what is held for the restart of the gang with this root, or NULL. */
+const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct mst_str ns,
+                                         struct mst_str root);
+/* Returns a sentence about it, with its nodes and its end. */
+struct mst_str mst_restart_text(const struct mst_holding *held, struct mst_arena *arena);
 
 /* Whether a pod, or a pod of a tree, is pending in fact. */
 bool mst_diagnosis_is_pending(struct mst_diagnosis *d, struct mst_ref entity);

@@ -18,6 +18,8 @@ enum { MST_REACTION_S = 60 };
  * so a caller describes it only if mst_hold_claim agrees. The pointer is valid until the next call.
  */
 struct mst_hold *mst_hold_for_workload(struct mst_diagnosis *d, uint32_t workload);
+/* `fallback` describes it if no workload of the input has the name of its job. */
+struct mst_hold *mst_hold_for_job(struct mst_diagnosis *d, struct mst_hold fallback);
 /* Also adds the pod to it. */
 struct mst_hold *mst_hold_for_pod(struct mst_diagnosis *d, uint32_t index);
 /* The same for the hold of the last layer, which has been claimed. */
@@ -42,10 +44,11 @@ static inline const struct mst_plan *mst_hold_plan(const struct mst_diagnosis *d
 }
 
 /* Each adds the holds of its layers. */
-void mst_find_queued(struct mst_diagnosis *d);    /* layer_queues.c */
-void mst_find_uncreated(struct mst_diagnosis *d); /* layer_creation.c */
-void mst_find_held_pods(struct mst_diagnosis *d); /* layer_pods.c */
-void mst_find_stopped(struct mst_diagnosis *d);   /* layer_teams.c */
+void mst_find_queued(struct mst_diagnosis *d);     /* layer_queues.c */
+void mst_find_uncreated(struct mst_diagnosis *d);  /* layer_creation.c */
+void mst_find_restarting(struct mst_diagnosis *d); /* restarting.c */
+void mst_find_held_pods(struct mst_diagnosis *d);  /* layer_pods.c */
+void mst_find_stopped(struct mst_diagnosis *d);    /* layer_teams.c */
 
 /* Adds the holders to the explanation of a job that a team queue stops, and judges its wait. */
 void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct mst_explanation *e);

@@ -84,8 +84,7 @@ struct mst_hold *mst_hold_for_workload(struct mst_diagnosis *d, uint32_t workloa
     return hold;
 }
 
-/* `fallback` describes it if no workload of the input has the name of its job. */
-static struct mst_hold *hold_for_job(struct mst_diagnosis *d, struct mst_hold fallback)
+struct mst_hold *mst_hold_for_job(struct mst_diagnosis *d, struct mst_hold fallback)
 {
     MST_AUTO(mst_buf) key = { 0 };
     uint64_t at;
@@ -103,11 +102,11 @@ struct mst_hold *mst_hold_for_object(struct mst_diagnosis *d, const char *kind,
                                     .kind = mst_str_of(kind),
                                     .name = meta->name };
     owner = owner ? owner : &self;
-    return hold_for_job(d,
-                        (struct mst_hold){ .ns = ns_of(d, meta),
-                                           .kind = mst_kind_title(owner->api_version, owner->kind),
-                                           .name = owner->name,
-                                           .job = mst_owner_argument(owner, &d->arena) });
+    return mst_hold_for_job(d, (struct mst_hold){
+                                   .ns = ns_of(d, meta),
+                                   .kind = mst_kind_title(owner->api_version, owner->kind),
+                                   .name = owner->name,
+                                   .job = mst_owner_argument(owner, &d->arena) });
 }
 
 struct mst_str mst_named_group(const struct mst_diagnosis *d, const struct mst_pod *pod)
@@ -271,6 +270,7 @@ static void collect(struct mst_diagnosis *d)
     }
     mst_find_uncreated(d);
     mst_find_queued(d);
+    mst_find_restarting(d);
     mst_find_held_pods(d);
     mst_find_stopped(d);
     add_waiting_members(d);

@@ -160,10 +160,22 @@ static void report_empty(struct doctor *d, struct subject *s, const struct mst_g
                         "workload is suspended"));
 }
 
+/* A Job counts a deleted pod against its backoffLimit. */
+static bool of_job(const struct mst_pod *pod)
+{
+    for (uint32_t i = 0; i < pod->meta.owners.n; i++)
+        if (mst_str_is(pod->meta.owners.v[i].kind, "Job") &&
+            mst_str_is(pod->meta.owners.v[i].api_version, "batch/v1"))
+            return true;
+    return false;
+}
+
 static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
 {
     struct mst_gang *gang = &s->gang;
     const uint32_t *n = gang->in, present = mst_gang_present(gang);
+    const bool restarts = mst_restart_of(&d->diagnosis, mst_sym_str(d->cluster->syms, g->ns),
+                                         d->cluster->groups.v[root_of(d, s)->ref.row].name);
     if (!(present + n[MST_STATE_TERMINATING] + n[MST_STATE_LOST] + mst_gang_finished(gang))) {
         if (!is_held(d, s))
             report_empty(d, s, g);
@@ -175,15 +187,19 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
         const struct mst_pod_row *p = &d->cluster->pods.v[pod]; /* of a snapshot: nominated */
         gang->held += p->placeholder && (p->assumed || p->nominated != MST_SYM_NONE);
     }
-    if (mst_gang_is_degraded(gang, g->declared_min_count))
+    if (!restarts && mst_gang_is_degraded(gang, g->declared_min_count))
         blocker(d, s, "broken-gang",
                 TEXT(d, "only %u of its %lld required pods %s a node, holding %s",
                      n[MST_STATE_LIVE], (long long)g->declared_min_count,
                      n[MST_STATE_LIVE] == 1 ? "has" : "have", held_by(d, g)),
-                TEXT(d, "delete its pods so that they restart together, or complete it: %s",
+                TEXT(d, "%s so that they restart together, or complete it: %s",
+                     of_job(s->gang.newest)
+                         ? "suspend its job until the pods are gone, and resume it"
+                         : "delete its pods",
                      explain_command(d, s)));
-    else if (!s->unseen && g->all_count > g->scheduled_count && g->all_count < g->min_count &&
-             present < g->min_count && !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
+    else if (!restarts && !s->unseen && g->all_count > g->scheduled_count &&
+             g->all_count < g->min_count && present < g->min_count &&
+             !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
         check_min_count(d, s, g);
     const struct mst_str phases =
         TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed", present - gang->running,

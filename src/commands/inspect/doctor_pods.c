@@ -41,7 +41,7 @@ void mst_doctor_check_nominations(struct doctor *d)
             warning(d, &d->subjects[d->group_count + pod], "stale-nomination",
                     TEXT(d, "is nominated to node %s, which %s", text_of(d, p->status_nominated),
                          why),
-                    MST_STR("clear status.nominatedNodeName or recreate the pod; the nomination "
+                    MST_STR("clear status.nominatedNodeName; the nomination "
                             "keeps lower-priority pods off the node"));
     }
 }
@@ -137,7 +137,8 @@ static bool check_placement(struct doctor *d, struct subject *s)
         remedy = e.fixes.n || e.fixes_omitted ? TEXT(d, "%s; %s", e.situation.advice.p, remedy.p)
                                               : e.situation.advice;
     if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
-        (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_GATES))
+        (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_WAIT_RESTART ||
+         e.fixes.v[0].kind == MST_FIX_GATES))
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);

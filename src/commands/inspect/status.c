@@ -463,6 +463,9 @@ static void finish(struct counting *c)
         judge(list, group);
         judge_blocker(list, group);
         judge_health(group);
+        const struct mst_holding *held = mst_restart_of(list->diagnosis, group->ns, group->name);
+        if (held)
+            set_state(group, "Restarting", MST_STYLE_PLAIN, mst_restart_text(held, &list->arena));
         if (row->cycle)
             set_state(group, "Invalid", MST_STYLE_BAD, MST_STR("it is its own ancestor"));
         if (row->parent != MST_FOREST_NONE)

@@ -117,9 +117,13 @@ static void print_accelerators(struct mst_top *top, struct mst_buf *out)
 {
     for (uint32_t i = 0; i < top->accelerators.n; i++) {
         const struct mst_fragmentation *f = &top->accelerators.v[i];
-        mst_buf_printf(out, "%.*s: %u of %u node%s wholly free, %s of %s free devices stranded\n",
-                       MST_ARG(f->name), f->whole_nodes, f->nodes, f->nodes == 1 ? "" : "s",
-                       cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
+        mst_buf_printf(
+            out, "%.*s: %u of %u node%s wholly free%s, %s of %s free devices stranded\n",
+            MST_ARG(f->name), f->whole_nodes - f->held_nodes, f->nodes, f->nodes == 1 ? "" : "s",
+            f->held_nodes
+                ? mst_arena_printf(&top->arena, ", %u more held for a restart", f->held_nodes).p
+                : "",
+            cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
     }
 }
 
@@ -234,6 +238,8 @@ static void accelerators_json(const struct mst_top *top, struct mst_json_writer 
         mst_jw_put_str(w, "resource", f->name);
         mst_jw_put_int(w, "nodes", f->nodes);
         mst_jw_put_int(w, "wholeFreeNodes", f->whole_nodes);
+        if (f->held_nodes)
+            mst_jw_put_int(w, "heldForRestartNodes", f->held_nodes);
         mst_jw_put_int(w, "freeMilli", f->free_milli);
         mst_jw_put_int(w, "strandedMilli", f->stranded_milli);
         mst_jw_object_end(w);

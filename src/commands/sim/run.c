@@ -12,6 +12,7 @@
 #include "engine/placeholders.h"
 #include "health/health.h"
 #include "health/successes.h"
+#include "restart/stored.h"
 #include "share/reclaim.h"
 #include "sim/nodes_trial.h"
 #include "sim/run_internal.h"
@@ -323,13 +324,20 @@ static bool world(struct mst_run *run)
     return any;
 }
 
+/* Reads what the cluster's scheduler has stored in conditions. */
+static void load_stored(struct mst_run *run)
+{
+    mst_placeholders_load(run->engine);
+    mst_successes_load(run->engine);
+    mst_stored_holds_load(run->engine, run->options.scenario->evidence.now_s);
+    mst_reservations_load(run->engine);
+}
+
 void mst_run_load(struct mst_run *run)
 {
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
-    mst_placeholders_load(run->engine);
-    mst_successes_load(run->engine);
-    mst_reservations_load(run->engine);
+    load_stored(run);
 }
 
 const struct mst_levels *mst_run_levels(const struct mst_run *run)
@@ -387,11 +395,8 @@ void mst_run_go(struct mst_run *run)
         bool any = world(run);
         if (!run->step_count && mst_apiserver_next(&run->server) == MST_NEVER) {
             run->snapshot = true;
-            if (!run->options.recorder) { /* a replay could not repeat it */
-                mst_placeholders_load(run->engine);
-                mst_successes_load(run->engine);
-                mst_reservations_load(run->engine);
-            }
+            if (!run->options.recorder) /* a replay could not repeat it */
+                load_stored(run);
         }
         /* Only now, so that terminating pods do not turn a snapshot into a timeline. */
         if (!run->server.ends_terminating && run->options.until_ns > 0 &&

@@ -26,6 +26,16 @@ static void print_nodes(const struct mst_holding *h, struct mst_buf *out)
     mst_explain_names(out, &names);
 }
 
+void mst_holding_print_place(const struct mst_holding *h, struct mst_buf *out)
+{
+    mst_buf_text(out, " on ");
+    print_nodes(h, out);
+    if (h->until.set) {
+        mst_buf_text(out, ", until ");
+        mst_time_print(h->until.unix_s, 0, out);
+    }
+}
+
 static void print_holder(const struct mst_holding *h, struct mst_buf *out)
 {
     mst_buf_printf(out, "%s %.*s/%.*s", mst_entity_kind_name(h->holder.kind), MST_ARG(h->ns),
@@ -72,12 +82,7 @@ static void print_holding(const struct mst_holding *h, bool colours, struct mst_
     mst_buf_printf(&line, ": %u pod%s%s", h->pods, h->pods == 1 ? "" : "s",
                    h->amounts.n ? ", " : "");
     print_amounts(h, &line);
-    mst_buf_text(&line, " on ");
-    print_nodes(h, &line);
-    if (h->until.set) {
-        mst_buf_text(&line, ", until ");
-        mst_time_print(h->until.unix_s, 0, &line);
-    }
+    mst_holding_print_place(h, &line);
     mst_explain_label(out, colours, "held");
     mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&line));
     mst_buf_char(out, '\n');

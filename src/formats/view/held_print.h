@@ -18,4 +18,7 @@ void mst_explanation_held_print(const struct mst_explanation *e, bool colours, s
 /* Its members "held" and "protected", unless they are empty. */
 void mst_explanation_held_json(const struct mst_explanation *e, struct mst_json_writer *w);
 
+/* Appends " on NODES", and its end if that is known. */
+void mst_holding_print_place(const struct mst_holding *h, struct mst_buf *out);
+
 #endif

@@ -10,6 +10,14 @@ static int64_t milli(int64_t cards)
     return (cards * 1000 + MST_CARD / 2) / MST_CARD;
 }
 
+static bool is_held(const struct mst_cluster *c, uint32_t row)
+{
+    uint32_t pod = mst_cluster_nominated_first(c, row);
+    while (pod != MST_ROW_NONE && c->pods.v[pod].nominee != MST_NOMINEE_RESTART)
+        pod = c->pods.v[pod].nominated_next;
+    return pod != MST_ROW_NONE;
+}
+
 mst_fragmentations mst_fragmentation_of(const struct mst_cluster *c, mst_sym_list wanted,
                                         struct mst_arena *arena)
 {
@@ -27,6 +35,7 @@ mst_fragmentations mst_fragmentation_of(const struct mst_cluster *c, mst_sym_lis
                 continue;
             f->nodes++;
             f->whole_nodes += spare.cards.whole == spare.cards.total;
+            f->held_nodes += spare.cards.whole == spare.cards.total && is_held(c, row);
             f->free_milli += milli(mst_cards_idle(&spare.cards));
             f->stranded_milli += milli(mst_stranded(&mixes[i], &spare));
         }

@@ -10,6 +10,7 @@
 struct mst_fragmentation {
     struct mst_str name;                /* in the arena */
     uint32_t nodes, whole_nodes;        /* that have it; on which all of it is free */
+    uint32_t held_nodes;                /* So many of the latter are held for a restarting gang. */
     int64_t free_milli, stranded_milli; /* thousandths of a card; see mst_stranded */
 };
 typedef MST_LIST(struct mst_fragmentation) mst_fragmentations;

@@ -1,0 +1,67 @@
+/*
+ * restarting.c - gangs whose nodes are held until their controller has replaced lost pods.
+ */
+#include "cluster/tree.h"
+#include "diagnosis/diagnosis_internal.h"
+#include "manifest/job_names.h"
+#include "view/held_print.h"
+
+const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct mst_str ns,
+                                         struct mst_str root)
+{
+    for (uint32_t i = 0; i < d->held.n; i++)
+        if (d->held.v[i].kind == MST_HOLDING_RESTART && mst_str_eq(d->held.v[i].ns, ns) &&
+            mst_str_eq(d->held.v[i].name, root))
+            return &d->held.v[i];
+    return NULL;
+}
+
+struct mst_str mst_restart_text(const struct mst_holding *held, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) place = { 0 };
+    mst_holding_print_place(held, &place);
+    return mst_arena_printf(arena, "capacity for %u lost pod%s is held%.*s", held->pods,
+                            mst_plural(held->pods), MST_ARG(place));
+}
+
+static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
+                     const struct mst_holding *held)
+{
+    const uint32_t root = held->holder.row;
+    uint32_t pending = 0;
+    for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
+         pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
+        pending += mst_explain_is_pending(&c->pods.v[pod]);
+    if (pending >= held->pods)
+        return;
+    const mst_entity_kind kind = held->holder.kind;
+    const struct mst_str job =
+        mst_job_of_entity(d->facts.server->scenario, kind, held->ns, held->name);
+    struct mst_hold *hold =
+        mst_hold_for_job(d, (struct mst_hold){ .ns = held->ns,
+                                               .kind = mst_str_of(mst_entity_kind_name(kind)),
+                                               .name = held->name,
+                                               .job = job.n ? job
+                                                            : TEXT(d, "%s/%.*s",
+                                                                   mst_entity_label(kind),
+                                                                   MST_ARG(held->name)) });
+    if (!mst_hold_claim(hold, MST_LAYER_CREATION))
+        return;
+    hold->group = held->name;
+    hold->uncreated = held->pods - pending;
+    hold->passes = hold->has_forecast = true;
+    hold->short_cause = MST_STR(MST_CAUSE_RESTART);
+    hold->cause = TEXT(d, "restarting: %s", mst_restart_text(held, &d->arena).p);
+    hold->advice = MST_STR("wait for its controller to replace the lost pods");
+}
+
+void mst_find_restarting(struct mst_diagnosis *d)
+{
+    const struct mst_cluster *c =
+        d->options.run ? mst_engine_cluster(d->options.run->engine) : NULL;
+    d->held = c && c->restart_holds ? mst_holdings_of(d->options.run->engine, &d->arena)
+                                    : (mst_holdings){ 0 };
+    for (uint32_t i = 0; i < d->held.n; i++)
+        if (d->held.v[i].kind == MST_HOLDING_RESTART)
+            add_hold(d, c, &d->held.v[i]);
+}
