@@ -59,7 +59,7 @@ void mst_find_restarting(struct mst_diagnosis *d)
 {
     const struct mst_cluster *c =
         d->options.run ? mst_engine_cluster(d->options.run->engine) : NULL;
-    d->held = c && c->restart_holds ? mst_holdings_of(d->options.run->engine, &d->arena)
+    d->held = c && c->restart_holds ? mst_holdings_with_dormant(d->options.run->engine, &d->arena)
                                     : (mst_holdings){ 0 };
     for (uint32_t i = 0; i < d->held.n; i++)
         if (d->held.v[i].kind == MST_HOLDING_RESTART)

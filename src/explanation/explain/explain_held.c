@@ -86,7 +86,7 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct m
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const struct mst_ref whole = whole_of(c, entity);
     const struct mst_ref waiter = pending_pod_of(c, whole);
-    const mst_holdings all = mst_holdings_of(engine, arena);
+    const mst_holdings all = mst_holdings_with_dormant(engine, arena);
     out->held.v = all.v;
     for (uint32_t i = 0; i < all.n; i++) {
         const struct mst_holding *h = &all.v[i];

@@ -6,6 +6,7 @@
 #include "backlog/backlog_internal.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "dra/report.h"
 #include "placement/solver.h"
 
@@ -21,6 +22,7 @@ struct survey {
     const struct mst_cluster *cluster;
     struct mst_arena *arena;
     mst_sym_list classes;
+    bool with_dormant;
     MST_VEC(struct item) items;
     int64_t *sums; /* by resource column, then by device class */
 };
@@ -59,6 +61,8 @@ static void collect(struct survey *s, const struct mst_engine *engine)
     const bool any = c->nominated_pod_count || engine->adapters;
     for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!s->with_dormant && mst_nominee_is_dormant(c, pod))
+            continue;
         if (p->nominee == MST_NOMINEE_RESTART)
             add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
         else if (mst_pod_stands_in(p))
@@ -148,10 +152,10 @@ static struct mst_holding holding_of(const struct survey *s, const struct item *
     return out;
 }
 
-mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
+static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct mst_arena *arena)
 {
     const struct mst_cluster *c = &engine->cluster;
-    struct survey s = { .cluster = c, .arena = arena };
+    struct survey s = { .cluster = c, .arena = arena, .with_dormant = with_dormant };
     mst_assert(!c->reservations_applied && !c->txn_depth);
     collect(&s, engine);
     if (!s.items.n)
@@ -170,4 +174,14 @@ mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
     }
     mst_vec_done(&s.items);
     return out;
+}
+
+mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
+{
+    return list(engine, false, arena);
+}
+
+mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena)
+{
+    return list(engine, true, arena);
 }
