@@ -341,11 +341,13 @@ static struct mst_object *sim_any_group_object(struct sim_world *w, const struct
     group->spec.min_count = g->min;
     group->spec.priority = (struct mst_opt_int){ g->priority, true };
     group->spec.disruption = g->whole ? MST_DISRUPT_ALL : MST_DISRUPT_SINGLE;
-    group->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 4);
+    group->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 5);
     if (g->cond.set)
         group->conditions.v[group->conditions.n++] = g->cond.c;
     if (g->disruption.set)
         group->conditions.v[group->conditions.n++] = g->disruption.c;
+    if (g->restarting.set)
+        group->conditions.v[group->conditions.n++] = g->restarting.c;
     if (g->health.set)
         group->conditions.v[group->conditions.n++] = g->health.c;
     if (g->reserved.set)

@@ -96,11 +96,12 @@ static void patch_carrier(struct sim *s, const struct mst_effect *e)
     struct sim_pod *p = pod_of(s, e);
     if (!p)
         return;
-    const enum sim_carried slot = mst_str_is(e->condition.type, MST_COND_HEALTHY) ? SIM_HEALTHY
-                                  : mst_str_is(e->condition.type, MST_COND_QUEUE) ? SIM_STARTED_IN
-                                  : mst_str_is(e->condition.type, MST_COND_RESERVED)
-                                      ? SIM_RESERVED
-                                      : SIM_PLACEHOLDERS;
+    const enum sim_carried slot =
+        mst_str_is(e->condition.type, MST_COND_HEALTHY)      ? SIM_HEALTHY
+        : mst_str_is(e->condition.type, MST_COND_QUEUE)      ? SIM_STARTED_IN
+        : mst_str_is(e->condition.type, MST_COND_RESTARTING) ? SIM_RESTARTING
+        : mst_str_is(e->condition.type, MST_COND_RESERVED)   ? SIM_RESERVED
+                                                             : SIM_PLACEHOLDERS;
     p->carried[slot] = sim_keep_cond(s, &e->condition);
     p->dirty = true;
 }
@@ -138,6 +139,8 @@ static void patch_group(struct sim *s, const struct mst_effect *e)
         g->placeholders_ended = mst_str_is(c->reason, "Ended");
     } else if (mst_str_is(c->type, MST_COND_HEALTHY)) {
         kept = &g->health;
+    } else if (mst_str_is(c->type, MST_COND_RESTARTING)) {
+        kept = &g->restarting;
     } else if (mst_str_is(c->type, "DisruptionTarget")) {
         kept = &g->disruption;
     } else {

@@ -78,7 +78,14 @@ struct sim_charge {
     bool refused, closed;
 };
 
-enum sim_carried { SIM_HEALTHY, SIM_RESERVED, SIM_PLACEHOLDERS, SIM_STARTED_IN, SIM_CARRIED };
+enum sim_carried {
+    SIM_HEALTHY,
+    SIM_RESERVED,
+    SIM_PLACEHOLDERS,
+    SIM_STARTED_IN,
+    SIM_RESTARTING,
+    SIM_CARRIED
+};
 
 struct sim_pod {
     enum sim_wish wish;
@@ -143,7 +150,7 @@ struct sim_group {
     enum sim_wish wish;
     int app;
     struct sim_extras extras;
-    struct sim_cond cond, disruption, reserved, health;
+    struct sim_cond cond, disruption, reserved, health, restarting;
     /* The newest conditions, whether or not their carrier still exists. */
     bool reserves, placeholders_ended;
     /* SIM_OWNER */
