@@ -79,6 +79,10 @@ class Termination(Case):
         jobs = job("a/g", 2, crash=HOUR), job("b/loan", 2, at=60), job("a/next", 4, at=600)
         self.expect(Run(nodes(4), *jobs, teams=[team("a", 32), team("b")]), g=[0, 3650], next=[])
 
+    def test_a_member_on_a_deleted_node_counts_once(self):
+        parts = node("n0"), node("n1", delete=HOUR), members("a/g", 2), pod("b/claim", at=9)
+        self.expect(Run(*parts, teams=[team("a", 16), team("b", 8)]), claim=[])
+
     def test_a_terminating_member_counts_once(self):
         parts = nodes(1), job("a/g", 2, gpus=2, crash=HOUR), pod("a/beside", 4, at=3610)
         self.expect(Run(*parts, teams=[team("a", limit=8)]), g=[0, 3650], beside=[3610])

@@ -290,6 +290,8 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
     gang->workload = m->workload;
     gang->replica = m->replica;
     gang->ended &= !is_new;
+    for (uint32_t i = 0; is_new && p->given_up && i < gang->holds.n; i++) /* Its node is back. */
+        gang->holds.v[i].used |= gang->holds.v[i].uid == mst_restart_hash(p->uid);
     open_gang(engine->restarts, gang);
 }
 
@@ -372,9 +374,10 @@ void mst_restart_poll(struct mst_engine *engine)
     for (uint32_t i = 0; i < s->changed_pods.rows.n; i++)
         review_member(engine, s->changed_pods.rows.v[i]);
     mst_group_log_clear(&s->changed_pods);
+    for (uint32_t i = 0; i < s->open.n; i++) /* The trials of a review walk the whole list. */
+        review_gang(engine, s->open.v[i]);
     for (uint32_t i = 0; i < s->open.n; i++) {
         struct mst_restart_gang *gang = s->open.v[i];
-        review_gang(engine, gang);
         /* Its credit must outlast the bindings of the replacements. */
         gang->open = gang->holds.n > 0 || (gang->whole && !gang->members);
         if (gang->open) {

@@ -87,6 +87,7 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
     /* A pod without a node stays charged for a while. */
     if (engine->quotas && !with_node && held->stands_for == MST_ROW_NONE)
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
+    c->pods.v[pod].given_up = with_node;
     mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
     gang->patience_ns = engine->now_ns + mst_restart_wait(engine, pod);

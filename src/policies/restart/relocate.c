@@ -3,6 +3,7 @@
  *
  * This precedes every attempt and ignores reservations, so the gang is ahead of all waiting jobs.
  */
+#include "cluster/eligible.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
 #include "cluster/refusals.h"
@@ -31,7 +32,12 @@ static bool may_stay(const struct mst_eval *eval, const struct mst_restart_hold 
 {
     if (!has_room(eval->fw->view.cluster, h->stand_in.row, row))
         return false;
-    if (eval->pre_code != MST_SUCCESS || eval->verdict[row] == MST_VERDICT_OK)
+    const struct mst_nodes *nodes = eval->fw->view.nodes;
+    const struct mst_class *class = mst_cluster_class(eval->fw->view.cluster, eval->class_id);
+    if (eval->pre_code != MST_SUCCESS) /* No filter has run, because a claim has gone with it. */
+        return !nodes->unschedulable[row] && mst_class_selects(class, nodes, row) &&
+               mst_class_tolerates(class, nodes, row, true);
+    if (eval->verdict[row] == MST_VERDICT_OK)
         return true;
     const char *plugin = mst_eval_rejecter(eval, eval->verdict[row]);
     return !h->contested && (strcmp(plugin, "DynamicResources") == 0 || strstr(plugin, "Volume"));

@@ -5,6 +5,7 @@
  * constraints, ports and devices. A pending pod lends nothing, because a tenant can make any.
  */
 #include "base/sort.h"
+#include "cluster/journal.h"
 #include "config/gang_options.h"
 #include "placement/placement.h"
 #include "placement/solver.h"
@@ -259,4 +260,12 @@ void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile
         restore_hold(&r);
     while (mst_stored_next(&message, &r.stored));
     gang->keeps_nodes = gang->holds.n > 0;
+    struct mst_cluster *c = &engine->cluster;
+    const uint32_t root =
+        gang->holds.n ? mst_adapted_root_row(c, ns, gang->name) : (uint32_t)MST_ROW_NONE;
+    for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
+         pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod)) {
+        c->pods.v[pod].given_up = c->pods.v[pod].lost;
+        mst_journal_pod(c, pod);
+    }
 }

@@ -130,6 +130,11 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
                          rights(r, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
     if (own && !mst_pod_stands_in(n)) /* A job that has not started has no work to protect. */
         return !displaces(&standing, mst_unit_of_pod(r, pod));
+    /* A nomination shifts the shares, so two jobs that went by those could take turns for ever. */
+    if (!mst_pod_stands_in(n) && ((standing.rights != MST_RIGHTS_GUARANTEED &&
+                                   standing.rights != MST_RIGHTS_WITHIN_GUARANTEE) ||
+                                  mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_GUARANTEE)))
+        return true;
     return exposed_from(r, l, &standing, pod, lower) != MST_EVICTABLE_NOW;
 }
 

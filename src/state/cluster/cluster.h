@@ -48,6 +48,7 @@ struct mst_pod_row {
     bool assumed;   /* decided, binding not confirmed */
     bool deleting;  /* deletionTimestamp is set */
     bool lost;      /* node_name is no known node */
+    bool given_up;  /* It got a stand-in when its node was deleted. */
     bool succeeded; /* see mst_member_set_succeeded */
     bool never_preempts;
     bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
