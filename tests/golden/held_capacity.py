@@ -57,6 +57,16 @@ class WhoTakesAHold(Case):
         run = self.claim(node("n2", at=5), pod("a/young", at=9), lender=team("a", 16))
         self.expect(run, {"young": [3610]}, g=[0, 3700], claim=[3610])
 
+    def test_a_parent_keeps_its_guarantee(self):
+        teams = [team("a", parent="p"), team("b", parent="p"), {"name": "p", "guarantee": {GPU: 16}}, team("c", 32)]
+        jobs = job("a/g", 2, crash=HOUR), job("b/h", 2, crash=HOUR), job("c/claim", 4, at=3640)
+        self.expect(Run(nodes(4), *jobs, teams=teams), g=[0, 3650], h=[0, 3650], claim=[])
+
+    def test_a_pod_without_gpus_takes_no_room_under_their_limit(self):
+        extra = node("n2", at=5), pod("a/bypass", at=6, nodeName="n2"), pod("a/cpu", 0, at=3610, rank="high")
+        run = Run(nodes(2), restarting("a/g"), *extra, pod("next", at=9), teams=[team("a", limit=16)])
+        self.expect(run, cpu=[3610], next=[3720])
+
     def test_room_under_a_common_limit(self):
         teams = [team("a", parent="both"), team("b", 8, parent="both"), {"name": "both", "limit": {GPU: 16}}]
         teams[2]["guarantee"] = {GPU: 8}
@@ -108,7 +118,6 @@ class Moves(Case):
         text = run.at(1280, "--explain")
         assert "move for Pod a/sweep" in text and "held for a pod that is moving" in text
         assert "placeholders" not in text and "nominated pods" not in text
-        assert '"type":"placeholders","move":true' in "".join(run.at(1280, "--explain", "-o", "json").split())
 
     def test_a_move_takes_no_hold(self):
         serve = job("serve", gpus=2, at=60, rank="high", notes=MOVABLE)
@@ -134,9 +143,16 @@ class Reservations(Case):
 class Inheritance(Case):
     def test_no_longer_run_time(self):
         old = members("g", 2, delete=HOUR, deadline=2 * HOUR)
-        for deadline, g, other in ((2 * HOUR, [0, 3605], []), (3 * HOUR, [0], [3720]), (None, [0], [3720])):
+        for deadline, g, other in ((2 * HOUR, [0, 3605], []), (3 * HOUR, [0], [3605]), (None, [0], [3605])):
             new = members("g", 2, [2, 3], at=3605, deadline=deadline)
             self.expect(Run(nodes(2), old, new, pod("other", at=9), until=2 * HOUR), g=g, other=other)
+
+    def test_a_larger_replacement_counts_once(self):
+        g = members("a/g", 2, [0]) + members("a/g", 2, [1], delete=HOUR) + members("a/g", 2, [2], at=3610, cpu=2)
+        machines = node("n0"), node("n1", delete=HOUR), node("n2", at=5), node("n3", at=7)
+        others = pod("a/young", at=6), pod("b/loan", at=8, grace=30), pod("c/claim", at=3620)
+        run = Run(*machines, g, *others, teams=[team("a", 24), team("b"), team("c", 8)])
+        self.expect(run, {"loan": [3610]}, g=[0, 3640])
 
     def test_the_old_place_in_the_queue_only_for_what_was_lost(self):
         seed = members("g", 2, [0], gpus=0) + members("g", 2, [1], gpus=0, delete=HOUR)

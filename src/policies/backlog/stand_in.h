@@ -15,7 +15,7 @@ struct mst_stand_in {
     bool lifted;  /* Its pod is in a trial. */
     bool guides;  /* That pod is nominated to the node during the trial. */
     bool had_claims;
-    bool outranked; /* A job that may take the hold has started since the last step. */
+    bool outranked; /* A job may have taken its room under a limit since the last step. */
 };
 
 /*

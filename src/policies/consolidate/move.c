@@ -8,7 +8,6 @@
 #include "backlog/reservation.h"
 #include "cluster/fit.h"
 #include "cluster/movable.h"
-#include "cluster/nominees.h"
 #include "consolidate/consolidate_internal.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
@@ -297,9 +296,7 @@ void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
     EACH_HOLD(h, engine->consolidation)
     {
-        h->stand_in.outranked |=
-            engine->cluster.pods.v[pod].assumed &&
-            !mst_nominee_blocks(&engine->cluster, h->stand_in.row, mst_pod_ref(pod));
+        h->stand_in.outranked |= mst_hold_yields_room(engine, h->stand_in.row, pod);
         if (pod_of(engine, h) != pod)
             continue;
         if (h->owner)

@@ -145,7 +145,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
                   bool news)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t free_holds = 0;
+    uint32_t free_holds = 0, strangers = 0;
     bool lacks_room = false, waits = false;
     MST_EACH_RESTART_HOLD (h, gang) {
         free_holds += c->pods.v[h->stand_in.row].stands_for == MST_ROW_NONE;
@@ -164,7 +164,13 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
             news = true;
         }
 
+        strangers += !p->stand_in;
         waits = true;
+    }
+    /* The gang is complete with pods that are no replacements, which its holds would keep out. */
+    if (free_holds && strangers >= free_holds && c->groups.v[root].tree.ready) {
+        gang->keeps_nodes = false;
+        return;
     }
     if (waits && news)
         mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
@@ -219,7 +225,11 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
     gang->overdue_ns = INT64_MAX;
     MST_EACH_RESTART_HOLD (h, gang) {
         const uint32_t pod = c->pods.v[h->stand_in.row].stands_for;
-        const bool ends = h->used || !gang->keeps_nodes || engine->now_ns >= overdue_from(c, h);
+        /* A larger replacement that has preempted holds its own room, and is charged for that. */
+        const bool superseded = pod != MST_ROW_NONE && !c->pods.v[pod].inherits &&
+                                c->pods.v[pod].nominated != MST_SYM_NONE;
+        const bool ends =
+            h->used || superseded || !gang->keeps_nodes || engine->now_ns >= overdue_from(c, h);
         if (pod != MST_ROW_NONE && (ends || root == MST_ROW_NONE || !is_pending(&c->pods.v[pod]) ||
                                     mst_pod_root(c, pod) != root))
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
@@ -270,10 +280,10 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
     const bool moved = mst_restart_relocate(engine, gang);
     if (moved && gang->patient) /* The replacements need time for their attempt. */
         gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + VANISHED_NS);
+    if (gang->keeps_nodes && gang->holds.n && root != MST_ROW_NONE)
+        match(engine, gang, root, moved);
     if (!gang->keeps_nodes)
         drop_holds(engine, gang, root);
-    if (gang->holds.n && root != MST_ROW_NONE)
-        match(engine, gang, root, moved);
     gang->patient = is_patient(c, gang, root);
     MST_EACH_RESTART_HOLD (h, gang)
         c->pods.v[h->stand_in.row].runtime.deleted_s = mst_restart_end(gang) / MST_NS_PER_S;

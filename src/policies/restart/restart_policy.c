@@ -4,6 +4,7 @@
 #include "backlog/reservation.h"
 #include "cluster/nominees.h"
 #include "restart/restart.h"
+#include "share/holds.h"
 
 /* ---- pods ---- */
 
@@ -26,9 +27,10 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
                          mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
         MST_EACH_RESTART_HOLD (h, gang) {
-            const bool takes = !own && !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
-            h->stand_in.outranked |= takes;
-            h->contested |= takes && h->stand_in.node == p->node_name;
+            if (!own && !h->stand_in.outranked)
+                h->stand_in.outranked = mst_hold_yields_room(engine, h->stand_in.row, pod);
+            h->contested |= !own && h->stand_in.node == p->node_name &&
+                            !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
             if (c->pods.v[h->stand_in.row].stands_for != pod)
                 continue;
             h->used = true;

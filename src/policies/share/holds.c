@@ -50,6 +50,25 @@ int64_t mst_holds_yielding(struct mst_share *s, uint32_t slot, const struct mst_
     return absent + (weaker && mst_queued_may_preempt(s->engine, job) ? weaker : 0);
 }
 
+bool mst_hold_yields_room(const struct mst_engine *engine, uint32_t stand_in, uint32_t pod)
+{
+    const struct mst_share *s = engine->share;
+    if (!s || !s->trial.open || !engine->cluster.limits)
+        return false;
+    const struct mst_ledger *l = &s->ledger;
+    const uint32_t held = mst_charged_for(&engine->cluster, stand_in);
+    const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+    MST_EACH_ANCESTOR (team, s, mst_ledger_charge(l, held).leaf) {
+        if (leaf == MST_TEAM_NONE || !mst_team_within(l->tree, leaf, team))
+            continue;
+        for (uint32_t r = 0; r < l->counters.n; r++)
+            if (l->accounts[team].of[r].limit != MST_TEAM_UNLIMITED &&
+                mst_ledger_amounts(l, held)[r] && mst_ledger_amounts(l, pod)[r])
+                return !mst_nominee_blocks(&engine->cluster, stand_in, mst_pod_ref(pod));
+    }
+    return false;
+}
+
 bool mst_hold_exceeds_limit(struct mst_engine *engine, uint32_t stand_in)
 {
     const struct mst_ledger *l = mst_ledger_of(engine);

@@ -9,6 +9,8 @@
 
 #include "context/protocol.h"
 
+/* Returns whether the pod, which is starting, may take room that the hold has under a limit. */
+bool mst_hold_yields_room(const struct mst_engine *engine, uint32_t stand_in, uint32_t pod);
 /* Returns whether a queue on its path is above the limit of something that it holds. */
 bool mst_hold_exceeds_limit(struct mst_engine *engine, uint32_t stand_in);
 

@@ -196,6 +196,36 @@ static mst_bound bound_at(const struct mst_demand_on *d, uint32_t team)
     return (mst_bound)(team == d->branch ? d->bound & ~MST_BOUND_BACKED : d->bound);
 }
 
+/*
+ * Nothing sums up the holds that a placement takes, so all that are offered must be able to go
+ * together. Covered ones stay, and an ancestor offers the others in order until its excess is gone.
+ */
+static bool ancestor_spares_hold(struct mst_reclaim *r, const struct mst_demand_on *d,
+                                 uint32_t team, const struct mst_share_unit *held)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    __int128 offered[MST_COUNTERS_MAX] = { 0 };
+    bool found = false, spares = false;
+    for (uint32_t leaf = team; !found; leaf++) {
+        if (!l->accounts[leaf].pods.n)
+            continue;
+        const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+        const struct mst_unit_list *list = mst_leaf_units(r, leaf);
+        for (uint32_t i = list->order.n; i-- > 0 && !found;) {
+            const struct mst_share_unit *u = &list->units.v[list->order.v[i]];
+            const int64_t *amounts = mst_unit_amounts(&s, list, list->order.v[i]);
+            found = u == held;
+            for (uint32_t k = 0; k < s.shared_count && u->waits && !mst_unit_covered(u, d->bound);
+                 k++) {
+                spares |=
+                    found && amounts[k] && offered[k] < excess_of(r, l, team, bound_at(d, team), k);
+                offered[k] += amounts[k];
+            }
+        }
+    }
+    return spares;
+}
+
 bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
                         const struct mst_standing *standing, uint32_t pod)
 {
@@ -215,10 +245,14 @@ bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
     const struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
     if (d.unshared && !mst_unit_requests_shared(&s, list, m->unit))
         return true;
-    /* Nothing sums up the holds that a placement takes, so the covered ones all stay. */
-    const bool runs = mst_ledger_charge(l, pod).state == MST_CHARGE_RUNNING;
-    return over && (!mst_unit_covered(&list->units.v[m->unit], d.bound) ||
-                    (d.any && runs && mst_leaf_can_spare(r, &s, d.bound, m)));
+    const bool covered = mst_unit_covered(&list->units.v[m->unit], d.bound);
+    if (mst_ledger_charge(l, pod).state == MST_CHARGE_RUNNING)
+        return over && (!covered || (d.any && mst_leaf_can_spare(r, &s, d.bound, m)));
+    over &= !covered;
+    for (uint32_t team = l->tree->teams.v[leaf].parent; over && team >= d.branch;
+         team = l->tree->teams.v[team].parent)
+        over = ancestor_spares_hold(r, &d, team, &list->units.v[m->unit]);
+    return over;
 }
 
 /* ---- a set of victims ---- */
