@@ -5,6 +5,7 @@
  * Source:     spec/preemption.md 8, 14.
  */
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "effects/evict_internal.h"
 
 bool mst_eviction_same_pod(const struct mst_engine *engine, const struct mst_eviction_victim *v)
@@ -94,9 +95,22 @@ static bool is_in_broken_unit(const struct mst_engine *engine, const struct mst_
     return false;
 }
 
+/* It was chosen as a spare member, but its gang has since fallen below the minimum even with it. */
+static bool outlives_its_gang(const struct mst_engine *engine, const struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_eviction_victim *last = &e->victims[e->n - 1];
+    if (last->unit != MST_ROW_NONE || !mst_eviction_same_pod(engine, last))
+        return false;
+    const uint32_t group = c->pods.v[last->pod].group;
+    return group != MST_ROW_NONE && (e->for_team || mst_whole_below_min(c, group)) &&
+           c->groups.v[group].scheduled_count + 1 < c->groups.v[group].min_count;
+}
+
 bool mst_eviction_spares_last(struct mst_engine *engine, const struct mst_eviction *e)
 {
-    if (!engine->config->behaviour.spare_last_victim || is_in_broken_unit(engine, e))
+    if (!engine->config->behaviour.spare_last_victim || is_in_broken_unit(engine, e) ||
+        outlives_its_gang(engine, e))
         return false;
     return !mst_eviction_preemptor_lives(engine, e) ||
            (e->n > 1 && !e->limited && fits_already(engine, e));

@@ -208,6 +208,28 @@ static void one_attempt_for_new_rights(struct sim *s)
         sim_fail(s, "the pod has %u attempts", mst_engine_cycles(s->engine) - before);
 }
 
+/* A preemptor no longer needs its last victim, but another has evicted the rest of that gang. */
+static void last_victim_outlives_gang(struct sim *s)
+{
+    struct sim_pod preemptor = sim_shape(SIM_NONE, 2000, 0);
+    (void)sim_declare_teams(s);
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 4000);
+    submit_gang(s, 2, 1000);
+    for (int spare = 0; spare < 2; spare++)
+        (void)sim_submit(s, sim_shape(GANG, 1000, 0));
+    sim_wait(s, 5 * SIM_SECOND);
+    preemptor.priority = 10;
+    const int first = sim_submit(s, preemptor);
+    (void)sim_step(s);
+    (void)sim_submit(s, preemptor);
+    (void)sim_step(s);
+    sim_remove_pod(s, first);
+    sim_wait(s, 5 * SIM_SECOND);
+    if (sim_running(&s->world, GANG))
+        sim_fail(s, "a member outlives its evicted gang");
+}
+
 static void remove_pods(struct sim *s)
 {
     for (int i = 0; i < SIM_PODS; i++)
@@ -301,6 +323,7 @@ const struct sim_script sim_scenarios[] = {
       .features = { &sim_feature_placeholders, &sim_feature_moves } },
     { SCENARIO(one_attempt_for_new_rights), .args = "queues: {reclaim: Guarantee}, ",
       .features = { &sim_feature_queues } },
+    { SCENARIO(last_victim_outlives_gang), .args = QUEUES, .features = { &sim_feature_queues } },
     { SCENARIO(failed_request_ends), .args = "provisioningClassName: atomic, ",
       .features = { &sim_feature_provisioning } },
     { SCENARIO(owner_awaited_again), .features = { &sim_feature_owners } },
