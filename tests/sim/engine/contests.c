@@ -141,11 +141,45 @@ static void check_preemptors(struct sim *s, const struct play *x)
     }
 }
 
-static void end_turn(struct sim *s)
+/* While the gang keeps its nodes and its guarantee, no waiter may count on either. */
+static void check_claims(struct sim *s, const struct play *x)
 {
+    bool pushed_out = false; /* An uncovered gang leaves the guarantee to smaller jobs. */
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        pushed_out |=
+            x->waiters >> i & 1 && p->extras.queue == HOME + 1 && p->priority > HOME_PRIORITY;
+    }
+    for (int i = 0; i < SIM_PODS && !is_threatened(s, x, HOME_PRIORITY); i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (!(x->waiters >> i & 1))
+            continue;
+        if (p->nominated != SIM_NONE && p->nominated < x->stage.size && !x->lost_node)
+            sim_fail(s, "p%d is nominated to n%d, which the gang keeps", i, p->nominated);
+        if (p->reclaimed && !pushed_out && p->extras.queue == HOME + 1 &&
+            p->priority <= HOME_PRIORITY)
+            sim_fail(s, "p%d reclaims with a guarantee that others of its team use", i);
+    }
+}
+
+/* A new leader reads a destination from the moved pod, and relocates only like a running member. */
+static bool survives_leader(const struct sim *s, const struct play *x)
+{
+    return !s->counts[SIM_COUNT_MOVE] && (!x->lacks_node || sim_running(&s->world, GANG));
+}
+
+static void end_turn(struct sim *s, const struct play *x)
+{
+    const bool new_leader = sim_chance(&s->world, 4);
     /* The events must not depend on how many conditions the watch has delivered. */
     const struct mst_rng rng = s->world.rngs[s->world.drawing];
-    sim_pass(s, TURN_S);
+    sim_pass(s, 1);
+    sim_wait(s, 0);
+    if (new_leader && survives_leader(s, x)) {
+        s->world.restarts = true;
+        sim_restart(s);
+    }
+    sim_pass(s, TURN_S - 1);
     sim_wait(s, 0);
     s->world.rngs[s->world.drawing] = rng;
     sim_holds_refresh(s);
@@ -182,7 +216,8 @@ static void run(struct sim *s)
         if (turn < TURNS && sim_chance(w, 30) && waiters-- > 0)
             add_waiter(s, &x);
         replace(s, &x, turn < TURNS ? 15 : 100);
-        end_turn(s);
+        end_turn(s, &x);
+        check_claims(s, &x);
     }
     check_return(s, &x);
     check_preemptors(s, &x);
