@@ -86,7 +86,7 @@ static void note_binding(struct sim *s, int pod)
         s->counts[SIM_COUNT_MOVE_JUDGED] += m->judged;
         m->judged = false;
     }
-    /* A job may take the place of a pod that it could evict, unless the plan had to allow for it. */
+    /* A job may take the place of a pod that it could evict, unless the plan knew of it. */
     SIM_EACH_HOLD (h, &s->holds)
         m->undisturbed &= !h->move || m->step == s->steps || m->job >> pod & 1 ||
                           sim_hold_may_be_for(s, h, pod) || !sim_hold_may_yield(s, h, pod);

@@ -15,7 +15,7 @@ static void add_members(struct sim *s, int group, int count)
         sim_add_plain_pod(s, group, NODE_CPU, 0);
 }
 
-/* Members fail, are deleted, or lose their node to a new one. Returns how many, once all are gone. */
+/* Members fail, are deleted, or lose their node. Returns how many, once all are gone. */
 static int crash(struct sim *s)
 {
     struct sim_world *w = &s->world;
