@@ -281,11 +281,14 @@ void sim_book_reserved(const struct sim *s, const struct sim_plan *plan, int pod
     const struct sim_pod *p = &w->pods[pod];
     /* To a new leader the groups, which have no creation time here, have waited for ever. */
     const bool early = s->now - w->queues.since_ns < w->reserve_after_s * SIM_SECOND;
-    if (plan->unopposed || (early && !w->restarts))
+    if (plan->unopposed)
         return;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         const struct sim_range request = sim_request_of(w, o);
+        /* The replacements of a gang that has run reserve at once. */
+        if (early && !w->restarts && (o->group == SIM_NONE || !sim_root(w, o)->was_true))
+            continue;
         if (sim_waits(o) && (o->group != SIM_NONE || o->overtaken) && !sim_together(w, i, pod) &&
             (sim_may_be_rivals(o, p) || o->priority >= sim_least_priority(w, p)))
             book(by_queue, 0, o->charge.maybe, &request);
