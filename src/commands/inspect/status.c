@@ -280,6 +280,9 @@ static void judge_blocker(const struct mst_status_list *list, struct mst_group_s
                                                   ? "Scheduled"
                                                   : "Empty Incomplete Gated Pending"))
         group->message = group->blocker->cause;
+    /* An inferred gang without pods has no group, so the basic one of its Job stands for it. */
+    if (group->blocker && mst_str_is(group->blocker->short_cause, MST_CAUSE_RESTART))
+        group->state = "Restarting";
 }
 
 /* A gang without the condition was never unhealthy. */
