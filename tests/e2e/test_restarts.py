@@ -91,12 +91,12 @@ def restart_outlasts_leaders(env):
     texts.append(offline("explain", "pod/small"))
     for name in before:
         for text in texts:
-            assert re.search(rf"restart of \S*job/{name}: 2 pods, [^:]*, until 2", text), text
-        assert re.search(rf"job/{name} restart ", top), top
+            assert re.search(rf"restart of job/{env.ns}/{name}: 2 pods, [^:]*, until 2", text), text
+        assert f"job/{env.ns}/{name} restart " in top, top
         text = offline("explain", f"job/{name}")
         assert "restarting: capacity for 2 lost pods is held" in text, text
     status, doctor = offline("status"), offline("doctor")
-    assert status.count("restarting: ") == 3, status
+    assert status.count(" Restarting ") == 3, status
     assert "0 blockers" in doctor, doctor
 
     procs.until("the gangs run on their nodes", 90, lambda: {name: nodes_of(env, name) for name in before} == before)
