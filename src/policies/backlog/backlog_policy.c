@@ -65,8 +65,11 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
 /* At once, because the row may be another pod's before the next step. */
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
-    const struct mst_backlog *b = engine->backlog;
-    const uint32_t slot = mst_entity_slot(mst_pod_ref(row));
+    struct mst_backlog *b = engine->backlog;
+    const uint32_t slot = mst_entity_slot(mst_pod_ref(row)),
+                   node = engine->cluster.pods.v[row].node;
+    if (b && b->index.n && (node >= b->nodes.n || b->nodes.v[node].first_hold))
+        b->index_stale = true;
     if (!b || slot >= b->by_entity.n || !b->by_entity.v[slot])
         return;
     mst_pod_set_reserved(&engine->cluster.pods.v[row], NULL);

@@ -91,7 +91,8 @@ static void note_failure(struct mst_engine *engine, const struct mst_meta *pod, 
     const struct mst_restarts *s = engine->restarts;
     const uint32_t row = mst_cluster_pod(&engine->cluster, pod->namespace_, pod->name);
     const uint64_t uid = mst_restart_hash(pod->uid);
-    if (stays && row < s->members.n && s->members.v[row].gang)
+    if (stays && row < s->members.n && s->members.v[row].gang &&
+        mst_str_eq(engine->cluster.pods.v[row].uid, pod->uid))
         set_failed(s->members.v[row].gang, pod->name, pod->uid);
     MST_EACH_OPEN_GANG (gang, engine) {
         if (!stays && gang->ns == pod->namespace_ && mst_str_eq(gang->failed_name, pod->name))

@@ -105,8 +105,9 @@ void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, 
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     const uint64_t pools = s->pools.on ? mst_pools_of_pod(s, pod, in_trial) : 0;
     /* No kubelet will confirm its end. On a ready node it may still run, and so it counts. */
-    if (pod < s->pods.n && s->pods.v[pod].prospect == MST_GONE_OVERDUE &&
-        mst_node_is_unready(s, c->pods.v[pod].node)) {
+    if ((c->pods.v[pod].lost && c->pods.v[pod].given_up) ||
+        (pod < s->pods.n && s->pods.v[pod].prospect == MST_GONE_OVERDUE &&
+         mst_node_is_unready(s, c->pods.v[pod].node))) {
         memset(out, 0, s->ledger.counters.n * sizeof(*out));
         return;
     }

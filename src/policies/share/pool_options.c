@@ -14,7 +14,7 @@ uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial
     if (p->node != MST_ROW_NONE || !mst_charge_is_pending(state))
         return mst_pool_of_node(s, p->node);
     if (state == MST_CHARGE_NOMINATED && !in_trial) {
-        /* A hold keeps its pool while it has no node, unless the replacement preempts in another. */
+        /* A hold keeps its pool without a node, unless the replacement preempts in another. */
         const struct mst_pod_row *held =
             p->inherits && p->status_nominated == MST_SYM_NONE ? &c->pods.v[p->stand_in - 1] : p;
         return mst_pod_stands_in(held)

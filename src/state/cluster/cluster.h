@@ -36,9 +36,9 @@ struct mst_setbacks {
 typedef enum {
     MST_NOMINEE_POD,      /* The pod itself has preempted there, or its binding has failed. */
     MST_NOMINEE_RESERVED, /* A reservation is applied for one trial (backlog/reservation.h). */
-    MST_NOMINEE_VACATED, /* A stand-in keeps what a move frees for the waiting job (consolidate/). */
-    MST_NOMINEE_MOVE,    /* A stand-in keeps the destination of a moved pod. */
-    MST_NOMINEE_RESTART, /* A stand-in keeps the place of a lost member (restart/restart.h). */
+    MST_NOMINEE_VACATED,  /* A stand-in keeps what a move frees for the waiting job. */
+    MST_NOMINEE_MOVE,     /* A stand-in keeps the destination of a moved pod. */
+    MST_NOMINEE_RESTART,  /* A stand-in keeps the place of a lost member (restart/restart.h). */
 } mst_nominee_kind;
 enum { MST_NOMINEE_KINDS = MST_NOMINEE_RESTART + 1 };
 

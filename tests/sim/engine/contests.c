@@ -147,8 +147,9 @@ static void check_claims(struct sim *s, const struct play *x)
     bool pushed_out = false; /* An uncovered gang leaves the guarantee to smaller jobs. */
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &s->world.pods[i];
-        pushed_out |=
-            x->waiters >> i & 1 && p->extras.queue == HOME + 1 && p->priority > HOME_PRIORITY;
+        /* A new leader dates a restarted gang from its new pods, so an equal one may be older. */
+        pushed_out |= x->waiters >> i & 1 && p->extras.queue == HOME + 1 &&
+                      p->priority + (p->started_s != 0) > HOME_PRIORITY;
     }
     for (int i = 0; i < SIM_PODS && !is_threatened(s, x, HOME_PRIORITY); i++) {
         const struct sim_pod *p = &s->world.pods[i];

@@ -87,13 +87,15 @@ static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, in
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[i];
     const struct sim_charge *c = &p->charge;
-    const struct sim_range request = sim_request_of(w, p);
+    struct sim_range request = sim_request_of(w, p);
     const bool placed = plan->at[i] != SIM_NONE;
     const bool stays = placed && !p->deleting && !sim_may_be_victim(s, i);
     const bool holds = !placed && may_hold(s, plan, i, pod);
     const bool uses = (placed && !p->deleting) || holds;
     if (placed && w->queues.by_pool && !w->nodes[plan->at[i]].live)
         return; /* A pod whose node is gone is in no pool. */
+    if (placed && p->group != SIM_NONE && !w->nodes[plan->at[i]].live)
+        request.low = (struct sim_amounts){ 0 }; /* It may have passed its charge to a stand-in. */
     if (p->other_scheduler) {
         if (placed && is_schedulable(w, plan->at[i])) {
             sim_amounts_add(&b->capacity.low, request.high, -1);
