@@ -113,6 +113,10 @@ class Moves(Case):
         run = self.move(pod("late", 4, at=1270, rank="meek"))
         self.expect(run, {"sweep": [1260]}, sweep=[60, 1300], train=[1290], late=[])
 
+    def test_a_queue_that_is_not_reclaimable_keeps_what_was_cleared(self):
+        run = self.move(pod("b/claim", at=1270), teams=[team("default", reclaimable=False), team("b", 8)])
+        self.expect(run, {"sweep": [1260]}, train=[1290], claim=[])
+
     def test_explanations_name_the_move(self):
         run = self.move(pod("late", 4, at=1270))
         text = run.at(1280, "--explain")

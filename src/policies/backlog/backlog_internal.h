@@ -376,13 +376,16 @@ bool mst_failed_plans_admit(const struct mst_failed_plans *failed, mst_sym ns);
 
 struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
                                       const struct mst_popped *popped);
-/* A bit for each of the holders whose reservation the applicant must respect. */
+/* A bit for each of the holders whose reservation the applicant must respect everywhere. */
 uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a);
 /* In place of mst_reservations_apply for a plan, which is never backfilled. */
 void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped);
 /* False if the pod has left the gang, has a node, or has a nomination of its own. */
 bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
                      const struct mst_member_hold *hold);
+/* Has a job pass its teammates' reservations instead of evicting another team's pods for them. */
+void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref entity,
+                                    struct mst_preemption *found);
 void mst_reservations_count_backfill(struct mst_engine *engine);
 
 /* ---- outlook.c ---- */

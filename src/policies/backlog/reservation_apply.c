@@ -4,8 +4,8 @@
  * Source: spec/reservations.md 4.2.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/nominees.h"
 #include "cluster/reserved.h"
-#include "cluster/victims.h"
 
 struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
                                       const struct mst_popped *popped)
@@ -77,18 +77,37 @@ static bool has_nomination(const struct mst_cluster *c, uint32_t pod)
     return p->nominated != MST_SYM_NONE && p->nominee != MST_NOMINEE_RESERVED && !p->placeholder;
 }
 
-/*
- * A victim of another team may ignore a reservation that its preemptor respects. Its replacement
- * would then fit beside the nomination, and be evicted again and again.
- */
-static bool keeps_nomination(const struct mst_cluster *c, struct mst_ref entity)
+/* Returns a nominated pod of the entity. Without one, or without team queues, it returns NULL. */
+static const struct mst_pod_row *nominee_of(const struct mst_cluster *c, struct mst_ref entity)
 {
+    if (!c->victim_rule)
+        return NULL;
     if (!mst_ref_is_group(entity))
-        return has_nomination(c, entity.row);
+        return has_nomination(c, entity.row) ? &c->pods.v[entity.row] : NULL;
     uint32_t pod = mst_tree_first_pod(c, entity.row);
     while (pod != MST_ROW_NONE && !has_nomination(c, pod))
         pod = mst_tree_next_pod(c, entity.row, pod);
+    return pod == MST_ROW_NONE ? NULL : &c->pods.v[pod];
+}
+
+/*
+ * A victim of another team may ignore a reservation that its preemptor respects. Its replacement
+ * would then fit beside the nomination, and be evicted again and again. So no reservation counts
+ * against a job on the nodes to which that is nominated.
+ */
+static bool is_nominated_to(const struct mst_cluster *c, struct mst_ref entity, mst_sym node)
+{
+    const uint32_t row = mst_nodes_row(&c->nodes, node);
+    uint32_t pod = row == MST_ROW_NONE ? row : mst_cluster_nominated_first(c, row);
+    while (pod != MST_ROW_NONE &&
+           (c->pods.v[pod].nominee != MST_NOMINEE_POD || !mst_nominee_is_of(c, pod, entity)))
+        pod = c->pods.v[pod].nominated_next;
     return pod != MST_ROW_NONE;
+}
+
+static bool are_teammates(const struct mst_cluster *c, struct mst_ref a, struct mst_ref b)
+{
+    return mst_job_team(c, a) != MST_ROW_NONE && mst_job_team(c, a) == mst_job_team(c, b);
 }
 
 static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_applicant *a,
@@ -96,21 +115,48 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
 {
     const struct mst_backlog *b = engine->backlog;
     uint32_t holders = 0;
-    if (b->holders.n && engine->cluster.victim_rule &&
-        (keeps_nomination(&engine->cluster, a->entity) ||
-         (mst_ref_is_group(a->entity) && mst_queue_is_first(engine->queue, a->entity.row))))
+    if (b->holders.n && engine->cluster.victim_rule && mst_ref_is_group(a->entity) &&
+        mst_queue_is_first(engine->queue, a->entity.row))
         return 0;
+    const struct mst_pod_row *nominee =
+        b->holders.n ? nominee_of(&engine->cluster, a->entity) : NULL;
+    const bool passes_team = engine->pass.passes_team || (nominee && nominee->runtime.reclaimed);
     for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
         if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
             is_ahead(engine, b->holders.v[h], a->entity) &&
-            !is_overruled(&engine->cluster, b->holders.v[h], a->entity))
+            !is_overruled(&engine->cluster, b->holders.v[h], a->entity) &&
+            !(passes_team && are_teammates(&engine->cluster, b->holders.v[h]->entity, a->entity)))
             holders |= UINT32_C(1) << h;
     return holders;
 }
 
 uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a)
 {
-    return holders_ahead(engine, a, false);
+    return engine->backlog->holders.n && !nominee_of(&engine->cluster, a->entity)
+               ? holders_ahead(engine, a, false)
+               : 0;
+}
+
+void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref entity,
+                                    struct mst_preemption *found)
+{
+    const struct mst_backlog *b = engine->backlog;
+    const struct mst_cluster *c = &engine->cluster;
+    bool yields = false, reclaims = false;
+    if (!c->reservations_applied || !c->victim_rule)
+        return;
+    const uint32_t team = mst_job_team(c, entity);
+    for (uint32_t i = 0; i < b->applied.n && team != MST_ROW_NONE; i++)
+        yields |= c->pods.v[b->applied.v[i]].nominee == MST_NOMINEE_RESERVED &&
+                  mst_pod_team(c, b->applied.v[i]) == team;
+    for (uint32_t i = 0; i < found->victims.n && yields; i++) {
+        const uint32_t victim = found->victims.pods[i], other = mst_pod_team(c, victim);
+        reclaims |= other != team && other != MST_ROW_NONE && !c->pods.v[victim].deleting;
+    }
+    if (!reclaims || engine->pass.passes_team)
+        return;
+    engine->pass.passes_team = engine->pass.tentative = true;
+    *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
 }
 
 bool mst_hold_counts(const struct mst_cluster *c, const struct mst_waiter *w,
@@ -131,16 +177,9 @@ static uint8_t turn_of(const struct mst_backlog *b, uint32_t holder)
     return turn;
 }
 
-/* Counters of anti-affinity follow the rows that change. */
-static void set_reserves_domain(struct mst_cluster *c, uint32_t pod, bool on)
-{
-    const uint32_t row = mst_nodes_row(&c->nodes, c->pods.v[pod].nominated);
-    c->pods.v[pod].reserves_domain = on;
-    if (row != MST_ROW_NONE)
-        mst_nodes_touch(&c->nodes, row);
-}
-
-static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applicant_repels)
+/* `nominated` is the applicant if that has a nomination, else NULL. */
+static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applicant_repels,
+                         const struct mst_ref *nominated)
 {
     struct mst_backlog *b = engine->backlog;
     struct mst_cluster *c = &engine->cluster;
@@ -148,14 +187,15 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
     const uint8_t turn = turn_of(b, holder);
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
         const struct mst_member_hold *hold = &w->plan.holds.v[i];
-        if (!mst_hold_counts(c, w, hold))
+        if (!mst_hold_counts(c, w, hold) ||
+            (nominated && is_nominated_to(c, *nominated, hold->node)))
             continue;
         mst_cluster_nominate(c, hold->pod, hold->node);
         c->pods.v[hold->pod].nominee = MST_NOMINEE_RESERVED;
         c->reservations_applied = true;
         c->pods.v[hold->pod].turn = turn;
-        if (applicant_repels || mst_pod_repels_in_domain(c, hold->pod))
-            set_reserves_domain(c, hold->pod, true);
+        if (!nominated && (applicant_repels || mst_pod_repels_in_domain(c, hold->pod)))
+            mst_nominee_set_domain(c, hold->pod, true);
         mst_vec_push(&b->applied, hold->pod);
     }
     for (uint32_t i = 0; i < w->replaced.n; i++) {
@@ -168,7 +208,8 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
     }
 }
 
-static void apply(struct mst_engine *engine, const struct mst_popped *popped, uint32_t holders)
+static void apply(struct mst_engine *engine, const struct mst_popped *popped, uint32_t holders,
+                  bool nominated)
 {
     mst_assert(!engine->backlog->applied.n && !engine->cluster.txn_depth);
     bool repels = false;
@@ -176,7 +217,7 @@ static void apply(struct mst_engine *engine, const struct mst_popped *popped, ui
         repels = mst_pod_repels_in_domain(&engine->cluster, popped->pods[i]);
     for (uint32_t h = 0; h < engine->backlog->holders.n; h++)
         if (holders >> h & 1)
-            apply_holder(engine, h, repels);
+            apply_holder(engine, h, repels, nominated ? &popped->entity : NULL);
 }
 
 void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *popped)
@@ -186,7 +227,8 @@ void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *
         return;
     const struct mst_applicant a = mst_applicant_of(engine, popped);
     const uint32_t backfilled = holders_ahead(engine, &a, true);
-    apply(engine, popped, mst_reservations_against(engine, &a));
+    apply(engine, popped, holders_ahead(engine, &a, false),
+          nominee_of(&engine->cluster, popped->entity));
     for (uint32_t h = 0; h < b->holders.n; h++)
         b->holders.v[h]->backfilled = backfilled >> h & 1;
     for (uint32_t i = 0; backfilled && i < popped->pod_count; i++)
@@ -199,7 +241,7 @@ void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_po
     uint32_t holders = 0;
     for (uint32_t h = 0; h < b->holders.n; h++)
         holders |= (uint32_t)is_ahead(engine, b->holders.v[h], popped->entity) << h;
-    apply(engine, popped, holders);
+    apply(engine, popped, holders, false);
 }
 
 void mst_reservations_lift(struct mst_engine *engine)
@@ -211,7 +253,7 @@ void mst_reservations_lift(struct mst_engine *engine)
     while (b->applied.n) {
         const uint32_t pod = b->applied.v[--b->applied.n];
         if (c->pods.v[pod].reserves_domain)
-            set_reserves_domain(c, pod, false);
+            mst_nominee_set_domain(c, pod, false);
         if (c->pods.v[pod].nominee == MST_NOMINEE_RESERVED)
             mst_cluster_nominate(c, pod, MST_SYM_NONE);
         c->pods.v[pod].nominee = MST_NOMINEE_POD;
@@ -225,7 +267,7 @@ void mst_reservations_lift_domains(struct mst_engine *engine)
 {
     for (uint32_t i = 0; engine->backlog && i < engine->backlog->applied.n; i++)
         if (engine->cluster.pods.v[engine->backlog->applied.v[i]].reserves_domain)
-            set_reserves_domain(&engine->cluster, engine->backlog->applied.v[i], false);
+            mst_nominee_set_domain(&engine->cluster, engine->backlog->applied.v[i], false);
 }
 
 static bool has_node(const struct mst_backlog *b, mst_sym node, bool only_backfilled, int64_t by_ns)

@@ -40,6 +40,9 @@ void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_S
 /* Whether a release can follow from the passing of time alone. */
 bool mst_health_may_release(const struct mst_engine *engine);
 
+/* Returns when a preemptor next stops waiting for a gang that is ending, or INT64_MAX. */
+int64_t mst_finishing_deadline(const struct mst_engine *engine, int64_t now_ns);
+
 /* Returns whether the gang or tree has its minimum on nodes at this moment. O(its groups). */
 bool mst_health_is_whole(const struct mst_engine *engine, uint32_t root);
 /* Returns the group of a pod that may have no row, or MST_ROW_NONE. */

@@ -126,10 +126,13 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
         return true;
     if (charge.state != MST_CHARGE_NOMINATED) /* It is no part of its leaf's units yet. */
         return own ? standing.rights < MST_RIGHTS_COVERED
-                   : !mst_standing_reclaims(l, &standing) ||
+                   : mst_demand_on(r, l, &standing, charge.leaf).branch == MST_TEAM_NONE ||
+                         l->tree->teams.v[charge.leaf].min_runtime_ns || n->non_preemptible ||
                          rights(r, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
     if (own && !mst_pod_stands_in(n)) /* A job that has not started has no work to protect. */
         return !displaces(&standing, mst_unit_of_pod(r, pod));
+    if (!mst_pod_stands_in(n) && n->runtime.reclaimed) /* Its victims must not go for nothing. */
+        return true;
     /* A nomination shifts the shares, so two jobs that went by those could take turns for ever. */
     if (!mst_pod_stands_in(n) && ((standing.rights != MST_RIGHTS_GUARANTEED &&
                                    standing.rights != MST_RIGHTS_WITHIN_GUARANTEE) ||

@@ -36,10 +36,12 @@ struct mst_event_labels {
 
 /* An attempt makes one pass, unless its job has several node pools (cycle/pool_passes.h). */
 struct mst_pass {
+    bool real;      /* It belongs to an attempt, not to a preview. */
     bool tentative; /* If it achieves nothing, it has no effect, and sets `failed`. */
     bool failed;
-    bool picky;  /* It fails rather than use a node that the job avoids (placement/avoid.h). */
-    bool spares; /* It looks for no victims. */
+    bool picky;       /* It fails rather than use a node that the job avoids (placement/avoid.h). */
+    bool spares;      /* It looks for no victims. */
+    bool passes_team; /* It ignores the reservations of the job's own team queue. */
     uint32_t other_pools; /* They share the budget with this one. */
     uint64_t rejecters;   /* These plugins have rejected the job in earlier passes. */
 };

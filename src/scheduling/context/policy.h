@@ -13,6 +13,7 @@ struct mst_adapted_root;
 struct mst_failure;
 struct mst_group_try;
 struct mst_pod_no;
+struct mst_preemption;
 struct mst_pod_report;
 struct mst_pool_list;
 struct mst_trial_scope;

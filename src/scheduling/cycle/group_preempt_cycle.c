@@ -99,6 +99,8 @@ static void preempt(void *ctx, struct mst_status *status)
     struct mst_preempt x = mst_engine_preempt(engine, t->fw);
     mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
     mst_preempt_group(&x, &group, out);
+    if (engine->pass.real && out->code == MST_SUCCESS)
+        MST_CALL_HOOKS(victims_found, engine, mst_group_ref(&engine->cluster, t->group), out);
     status->code = out->code;
     if (out->code == MST_WAIT)
         return;

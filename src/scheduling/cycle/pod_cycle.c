@@ -34,6 +34,8 @@ static void preempt(void *ctx, struct mst_status *out)
     } else {
         mst_preempt_pod(&x, p->pod, p->pick, p->result->trials, preemption);
     }
+    if (p->engine->pass.real && preemption->code == MST_SUCCESS)
+        MST_CALL_HOOKS(victims_found, p->engine, mst_pod_ref(p->pod), preemption);
     out->code = preemption->code;
     if (out->code == MST_WAIT)
         return;

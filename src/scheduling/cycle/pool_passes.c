@@ -41,8 +41,11 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
     for (uint32_t i = 0; i < open.n; i++)
         if (!(open.spared >> i & 1))
             passes[count++] = open.v[i];
-    for (uint32_t i = 0; i < count && (!i || engine->pass.failed); i++) {
-        engine->pass = (struct mst_pass){ .tentative = i + 1 < count,
+    for (uint32_t i = 0; i < count && (!i || engine->pass.failed);) {
+        const bool passes_team = engine->pass.passes_team;
+        engine->pass = (struct mst_pass){ .real = true,
+                                          .passes_team = passes_team,
+                                          .tentative = i + 1 < count,
                                           .picky = i < picky,
                                           .spares = i < sparing,
                                           .other_pools = open.n - 1,
@@ -52,6 +55,8 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
         over = mst_ref_is_group(popped->entity) ? mst_engine_group_cycle(engine, popped)
                                                 : mst_engine_pod_cycle(engine, popped);
         mst_trial_end(engine, &trial);
+        /* A job that has gained this right begins again, as it may now fit without victims. */
+        i = engine->pass.failed && engine->pass.passes_team != passes_team ? 0 : i + 1;
     }
     mst_pool_choose(engine, popped->entity, MST_POOL_ANY);
     engine->pass = (struct mst_pass){ 0 };

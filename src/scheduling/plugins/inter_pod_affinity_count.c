@@ -330,7 +330,7 @@ static uint32_t count_row(const struct mst_view *view, struct ipa_state *state, 
     uint32_t affinity = 0;
     for (uint32_t k = 0; k < state->key_count; k++)
         state->now[k] = (struct ipa_counts){ 0 };
-    if (cluster->reservations_applied && nodes->nominated_count[row])
+    if (nodes->nominated_count[row])
         count_reserved(view, state, row);
     uint32_t with_affinity =
         state->scores ? nodes->affinity_pod_count[row] : nodes->anti_pod_count[row];

@@ -46,3 +46,11 @@ bool mst_pod_repels_in_domain(const struct mst_cluster *cluster, uint32_t pod)
             return true;
     return false;
 }
+
+void mst_nominee_set_domain(struct mst_cluster *cluster, uint32_t pod, bool on)
+{
+    const uint32_t row = mst_nodes_row(&cluster->nodes, cluster->pods.v[pod].nominated);
+    cluster->pods.v[pod].reserves_domain = on;
+    if (row != MST_ROW_NONE) /* Counters of anti-affinity follow the rows that change. */
+        mst_nodes_touch(&cluster->nodes, row);
+}

@@ -24,5 +24,7 @@ void mst_row_vacate(struct mst_cluster *cluster, uint32_t row, uint32_t turn);
 
 /* True if the pod has required anti-affinity in a domain other than the single node. */
 bool mst_pod_repels_in_domain(const struct mst_cluster *cluster, uint32_t pod);
+/* Sets whether anti-affinity to and from the nominee counts beyond its node, for one trial. */
+void mst_nominee_set_domain(struct mst_cluster *cluster, uint32_t pod, bool on);
 
 #endif
