@@ -54,6 +54,7 @@ enum world {
     CRASHES,
     RACES,
     HOARD,
+    EVICTIONS,
     CONTEST /* Further rounds follow. */
 };
 
@@ -79,7 +80,10 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.stream = world == STREAM;
     o.crashes = world == CRASHES;
     o.races = world == RACES;
-    o.script = world >= CONTEST ? &sim_contest : world == HOARD ? &sim_hoard : NULL;
+    o.script = world >= CONTEST     ? &sim_contest
+               : world == HOARD     ? &sim_hoard
+               : world == EVICTIONS ? &sim_evictions
+                                    : NULL;
     o.round = MST_MAX(world - CONTEST, 0);
     sim_run(&plain, &o);
     if (!plain.failed && world >= CONTEST && plain.world.queues.by_pool)
@@ -111,6 +115,7 @@ static void run_share(uint64_t job, struct tally *tally)
 {
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
         run_seed(seed, MUSTER, tally);
+        run_seed(seed, EVICTIONS, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
             run_seed(seed, CONTEST + round, tally);

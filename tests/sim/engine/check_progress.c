@@ -280,6 +280,28 @@ static int find_fitting(const struct trial *t, int *ret_node)
     return SIM_NONE;
 }
 
+/* A job that certainly fits as things are has no need of a victim. */
+static void check_need(struct sim *s)
+{
+    const struct sim_world *w = &s->world;
+    const struct trial t = { s, SIM_EARLY };
+    const int pod = s->attempted, group = w->pods[pod].group;
+    /* The scheduler counts writes in flight, which the world does not show. */
+    if (s->o.upstream || !s->calm || s->binds.n || s->writes.n || !sim_waits(&w->pods[pod]))
+        return;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].live && s->attempts[i].preparing)
+            return;
+    s->counts[SIM_COUNT_EVICTION_NEEDED]++;
+    sim_holds_read(s, &s->holds); /* A stand-in may have moved in this step. */
+    struct sim_plan plan = sim_plan_of(s, false);
+    const bool tree = sim_parent(w, group) != SIM_NONE;
+    if (group == SIM_NONE ? place_pod(s, &plan, pod, SIM_NONE)
+                          : (tree ? is_regular_tree(&t) : is_regular(&t, group)) &&
+                                place_group(&t, &plan, tree ? SIM_GROUPS : group, SIM_NONE))
+        sim_fail(s, "pods are evicted for p%d, whose job fits without that", pod);
+}
+
 int sim_overdue_pod(const struct sim *s)
 {
     int node;
@@ -288,8 +310,10 @@ int sim_overdue_pod(const struct sim *s)
 
 static void effect(struct sim *s, const struct mst_effect *e)
 {
-    if (e->kind == MST_EFFECT_EVICT && s->attempted != SIM_NONE)
+    if (e->kind == MST_EFFECT_EVICT && s->attempted != SIM_NONE) {
+        s->attempts[s->attempted].evicts_now = true;
         s->attempts[s->attempted].preempted = true;
+    }
     if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "PreemptionSuspended"))
         s->attempts[sim_index(e->name)].suspended = true;
     if (e->kind != MST_EFFECT_BIND)
@@ -301,6 +325,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
 
 static void step(struct sim *s)
 {
+    if (s->attempted != SIM_NONE && s->attempts[s->attempted].evicts_now) {
+        s->attempts[s->attempted].evicts_now = false;
+        check_need(s);
+    }
     for (int i = 0; i < SIM_PODS && s->o.upstream; i++)
         if (s->world.pods[i].gated && s->world.pods[i].group != SIM_NONE)
             s->had_gate[s->world.pods[i].group] = true;

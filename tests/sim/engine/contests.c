@@ -155,7 +155,8 @@ static void check_claims(struct sim *s, const struct play *x)
         const struct sim_pod *p = &s->world.pods[i];
         if (!(x->waiters >> i & 1))
             continue;
-        if (p->nominated != SIM_NONE && p->nominated < x->stage.size && !x->lost_node)
+        if (p->nominated != SIM_NONE && p->nominated < x->stage.size && !x->lost_node &&
+            sim_running(&s->world, GANG) < x->stage.size)
             sim_fail(s, "p%d is nominated to n%d, which the gang keeps", i, p->nominated);
         if (p->reclaimed && !pushed_out && p->extras.queue == HOME + 1 &&
             p->priority <= HOME_PRIORITY)

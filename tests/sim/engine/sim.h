@@ -48,10 +48,11 @@ struct sim_attempt {
     bool alone;     /* as a standalone pod, or in a group without a minimum */
     bool bound_now; /* by the current step */
     bool preempted; /* at any time */
-    bool victim;    /* of an eviction, which may be retried */
-    bool released;  /* with its gang; its eviction may not have been sent */
-    bool unsettled; /* it may have a nomination that the API does not show */
-    bool suspended; /* it may not preempt, since its bindings failed */
+    bool evicts_now;
+    bool victim;             /* of an eviction, which may be retried */
+    bool released;           /* with its gang; its eviction may not have been sent */
+    bool unsettled;          /* it may have a nomination that the API does not show */
+    bool suspended;          /* it may not preempt, since its bindings failed */
     uint64_t nominated_step; /* the last one that patched it while it was nominated */
 };
 
