@@ -94,6 +94,13 @@ struct mst_gang_part {
     struct mst_gang_progress progress; /* see mst_adapted_branch */
 };
 
+/* Followers that do not exist yet will have these. They are never more than their leader's. */
+struct mst_follower_rights {
+    struct mst_str priority_class;
+    int32_t priority;
+    bool never_preempts;
+};
+
 struct mst_network;
 
 struct mst_layout {
@@ -125,6 +132,7 @@ struct mst_layout {
     bool followers;                         /* they follow a leader (followers.h) */
     bool of_jobs;       /* Its leaves are Jobs, and a topology key applies to each of them. */
     int64_t holding_ns; /* when their timeout began; INT64_MAX: not yet */
+    struct mst_follower_rights rights; /* They are set with `followers`. */
     struct mst_str aside;
     struct mst_gang_progress progress;
     mst_conditions conditions;

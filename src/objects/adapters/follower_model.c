@@ -106,6 +106,9 @@ void mst_follower_write_templates(const struct mst_value *first, const struct ms
         mst_doc_set_str(&arena, doc, "claims", MST_STR("true"));
     if (mst_str_is(mst_value_text(template, "spec.schedulerName"), MST_ADOPTER))
         mst_doc_set_str(&arena, doc, "namesAdopter", MST_STR("true"));
+    const struct mst_str class = mst_value_text(template, "spec.priorityClassName");
+    if (!mst_str_eq(class, mst_value_text(first, "spec.priorityClassName")))
+        mst_doc_set_str(&arena, doc, "otherClass", class.n ? class : MST_STR(""));
     mst_doc_put(&arena, doc, "leaderTolerations", mst_value_at(leader, "tolerations"));
     mst_doc_write(doc, &(struct mst_json_writer){ .out = out });
 }
@@ -117,6 +120,52 @@ static const struct mst_value *parsed(struct mst_str json, struct mst_arena *are
     const struct mst_value *value = NULL;
     struct mst_err err;
     return mst_json_parse(json, NULL, arena, NULL, &value, &err) ? NULL : value;
+}
+
+static struct mst_follower_rights class_rights(struct mst_str name, uint64_t class)
+{
+    return (struct mst_follower_rights){ name, (int32_t)(uint32_t)(class >> 1), class & 1 };
+}
+
+/* If several classes claim to be the default, admission takes the lowest. */
+static struct mst_follower_rights default_rights(const struct mst_adapters *a)
+{
+    struct mst_follower_rights lowest = { 0 };
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; mst_map_next(&a->default_classes, &at, &e);) {
+        const struct mst_follower_rights r =
+            class_rights((struct mst_str){ e->key, e->key_n }, e->value);
+        if (!lowest.priority_class.n || r.priority < lowest.priority)
+            lowest = r;
+    }
+    return lowest;
+}
+
+struct mst_follower_rights mst_follower_rights_of(const struct mst_adapters *a,
+                                                  struct mst_layout *l, struct mst_str templates)
+{
+    const struct mst_gang_member *leader = l->declarer;
+    const struct mst_value *other =
+        templates.n ? mst_value_at(parsed(templates, l->arena), "otherClass") : NULL;
+    const struct mst_str name = mst_value_text(other, "");
+    struct mst_follower_rights led = { mst_sym_str(l->syms, leader->priority_class),
+                                       leader->priority, leader->never_preempts },
+                               own = led;
+    uint64_t class;
+    if (!other || mst_word_in(name, "system-cluster-critical system-node-critical"))
+        return led;
+    if (!name.n && !mst_apis_unreadable(&a->apis, MST_KIND_PRIORITY_CLASS)) {
+        own = default_rights(a);
+    } else if (name.n && mst_map_get(&a->classes, name, &class)) {
+        own = class_rights(name, class);
+    } else {
+        own.never_preempts = true;
+        if (!leader->bound && !a->o.for_display)
+            MST_NOTE(l, "it does not preempt: the followers' PriorityClass is not known");
+    }
+    led.never_preempts = own.never_preempts |= led.never_preempts;
+    /* Placeholders are charged to the quota of the class whose priority they get. */
+    return own.priority < led.priority ? own : led;
 }
 
 static struct mst_doc *add_toleration(struct mst_arena *arena, struct mst_doc *pod)
@@ -141,6 +190,23 @@ static void tolerate_resources(struct mst_arena *arena, struct mst_doc *pod,
     }
 }
 
+/* Returns whether that plugin gives the toleration to a pod with this spec. */
+static bool is_for_resource(const struct mst_value *toleration, const struct mst_value *spec)
+{
+    const struct mst_str key = mst_value_text(toleration, "key");
+    if (!key.n || mst_resource_classify(key) != MST_RESOURCE_EXTENDED ||
+        !mst_str_is(mst_value_text(toleration, "operator"), "Exists") ||
+        !mst_str_is(mst_value_text(toleration, "effect"), "NoSchedule"))
+        return false;
+    for (size_t i = 0; i < MST_COUNT(container_lists); i++) {
+        const struct mst_value *list = list_at(spec, container_lists[i]);
+        MST_EACH_ELEMENT (container, list)
+            if (mst_value_member(mst_value_at(container, "resources.limits"), key))
+                return true;
+    }
+    return false;
+}
+
 /* A model that tolerates less than the workers will would keep their gang from starting. */
 static void assume_admission(struct mst_arena *arena, struct mst_doc *pod,
                              const struct mst_value *templates, const struct mst_value *leader)
@@ -154,7 +220,7 @@ static void assume_admission(struct mst_arena *arena, struct mst_doc *pod,
     }
     MST_EACH_ELEMENT (toleration, admitted) {
         const struct mst_str key = mst_value_text(toleration, "key");
-        if (!mst_map_has(&keys, key.n ? key : MST_STR("*")))
+        if (!mst_map_has(&keys, key.n ? key : MST_STR("*")) && !is_for_resource(toleration, leader))
             mst_doc_assign(arena, add_toleration(arena, pod), toleration);
     }
     for (size_t i = 0; i < MST_COUNT(container_lists); i++) {
@@ -283,7 +349,7 @@ const struct mst_object *mst_follower_model(struct mst_layout *l, struct mst_str
                     "where their devices are not free");
     object->u.pod.status.conditions.n = 0;
     object->u.pod.spec.scheduler_name = leader->scheduler;
-    object->u.pod.spec.priority = (struct mst_opt_int){ leader->priority, true };
-    object->u.pod.spec.priority_class_name = mst_sym_str(l->syms, leader->priority_class);
+    object->u.pod.spec.priority = (struct mst_opt_int){ l->rights.priority, true };
+    object->u.pod.spec.priority_class_name = l->rights.priority_class;
     return object;
 }

@@ -183,6 +183,7 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
 {
     const struct mst_gang_member *leader = l->declarer;
     l->followers = true;
+    l->rights = mst_follower_rights_of(a, l, rule->outdated ? MST_STR_NONE : rule->templates);
     l->holding_ns = expected.holding_ns = f->bound_ns;
     struct mst_str obstacle = a->o.for_display ? MST_STR_NONE : obstacle_of(a, l, leader, rule);
     f->precedes = !obstacle.n && !leader->bound && !expected.keeps_minimum;
@@ -346,6 +347,7 @@ static void lay_out_job(const struct mst_adapters *a, struct mst_layout *l,
     job.expected.v[0].part = speaker->part;
     l->expected.v[l->expected.n++] = job.expected.v[0];
     l->declarer = speaker;
+    l->rights = job.rights;
     l->followers = true;
     l->holding_ns = MST_MAX(l->holding_ns, job.holding_ns);
 }

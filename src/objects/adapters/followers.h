@@ -41,6 +41,9 @@ void mst_follower_write_spec(const struct mst_value *spec, struct mst_buf *out);
 /* The same for followers whose pod template differs from that of their leader. */
 void mst_follower_write_templates(const struct mst_value *first, const struct mst_value *template,
                                   struct mst_buf *out);
+/* Returns what admission will give the followers of l->declarer. Notes a class that is unknown. */
+struct mst_follower_rights mst_follower_rights_of(const struct mst_adapters *a,
+                                                  struct mst_layout *l, struct mst_str templates);
 /*
  * A follower of l->declarer, in l->arena. With a `topology`, it needs the leader's domain.
  * NULL, with the reason, if the worker template is invalid. Notes claims, which it leaves out.

@@ -75,6 +75,12 @@ static bool takes_marked(const struct publishing *p, const struct mst_gang_membe
     }
 }
 
+/* A leader that is placed without its followers must not evict what would then evict the gang. */
+static bool counts_followers(const struct mst_layout *l)
+{
+    return l->followers && (l->expected.n || !l->declarer->bound);
+}
+
 static void find_priority(struct publishing *p)
 {
     struct mst_layout *l = p->l;
@@ -89,6 +95,10 @@ static void find_priority(struct publishing *p)
         p->common.never_preempts |= m->never_preempts;
         if (m->marked && p->gang->state == MST_GANG_ACTIVE)
             mark_parts(p, m->part);
+    }
+    if (counts_followers(l)) {
+        low = MST_MIN(low, l->rights.priority);
+        l->never_preempts |= l->rights.never_preempts;
     }
     if (l->priority_class.n)
         read_class(p, low);
@@ -241,6 +251,8 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
         mst_assert(pod.group.n);
     } else if (!alone && p->gang->state == MST_GANG_HELD) {
         pod.group = p->gang->root;
+    } else if (!alone && counts_followers(p->l)) {
+        pod.priority = p->common.priority;
     }
     if (!pod.group.n && m->refs[0].gang->adapter == MST_NATIVE) {
         mst_publish_native(p->a, m);

@@ -58,6 +58,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
+    mst_map_done(&a->default_classes);
     mst_owners_done(a);
     mst_map_done(&a->pod_sets);
     mst_map_done(&a->grants.gangs);
@@ -219,12 +220,16 @@ static void set_native(struct mst_adapters *a, const struct mst_pod_group *group
 
 static void set_class(struct mst_adapters *a, const struct mst_priority_class *class, bool exists)
 {
+    const uint64_t rights =
+        (uint64_t)(uint32_t) class->value << 1 | (class->preemption_policy == a->never);
     if (exists)
-        mst_map_set(&a->classes, class->meta.name,
-                    (uint64_t)(uint32_t) class->value << 1 |
-                        (class->preemption_policy == a->never));
+        mst_map_set(&a->classes, class->meta.name, rights);
     else
         mst_map_delete(&a->classes, class->meta.name);
+    if (exists && class->global_default)
+        mst_map_set(&a->default_classes, class->meta.name, rights);
+    else
+        mst_map_delete(&a->default_classes, class->meta.name);
     mst_gangs_touch_all(a);
 }
 

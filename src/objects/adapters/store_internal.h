@@ -124,6 +124,7 @@ struct mst_adapters {
     struct mst_map failed;                   /* the same -> gang */
     struct mst_map gangs, timed, unreported; /* key -> gang */
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
+    struct mst_map default_classes;          /* It has those of them with globalDefault. */
     struct mst_map owners;                   /* namespace, kind and name -> known owner */
     struct mst_map ordinary;  /* the same -> hash of the UID of one that is no gang */
     struct mst_map outsiders; /* It maps a pod's id to the owner that has it as an outsider. */

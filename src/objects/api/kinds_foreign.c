@@ -136,8 +136,9 @@ SELECT(spark_conf, KEEP("spark.executor.instances"), KEEP("spark.executor.cores"
 SELECT(spark_role, KEEP("instances"), KEEP("cores"), KEEP("coreRequest"), KEEP("coreLimit"),
        KEEP("memory"), KEEP("memoryLimit"), KEEP("memoryOverhead"), KEEP("gpu"), KEEP("labels"),
        KEEP("affinity"), KEEP("tolerations"), KEEP("nodeSelector"), KEEP("schedulerName"),
-       KEEP("hostNetwork"), BARE(ANNOTATIONS, "annotations"), INLINE(mst_schema_pod, "template"),
-       INLINE(mst_schema_container, "sidecars"), INLINE(mst_schema_container, "initContainers"));
+       KEEP("priorityClassName"), KEEP("hostNetwork"), BARE(ANNOTATIONS, "annotations"),
+       INLINE(mst_schema_pod, "template"), INLINE(mst_schema_container, "sidecars"),
+       INLINE(mst_schema_container, "initContainers"));
 SELECT(spark_spec, KEEP("type"), KEEP("mode"), KEEP("nodeSelector"), KEEP("memoryOverheadFactor"),
        KEEP("batchScheduler"), KEEP("dynamicAllocation"), INLINE(spark_conf, "sparkConf"),
        INLINE(spark_role, "driver"), INLINE(spark_role, "executor"));

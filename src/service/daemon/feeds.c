@@ -264,8 +264,10 @@ void mst_feeds_discovered(struct mst_feeds *feeds, const struct mst_served_apis 
         const bool watched = reflector_of(feeds, kind) != NULL;
         if (!watched && is_referred_to(feeds, kind))
             report(feeds, kind, MST_API_NOT_SERVED);
-        if (watched && mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER &&
-            !reflector_of(feeds, MST_KIND_PRIORITY_CLASS)) /* group objects name their class */
+        const bool names_class = mst_kind_info(kind)->fetch == MST_FETCH_ADAPTER ||
+                                 kind == MST_KIND_LEADER_WORKER_SET ||
+                                 kind == MST_KIND_SPARK_APPLICATION;
+        if (watched && names_class && !reflector_of(feeds, MST_KIND_PRIORITY_CLASS))
             start(feeds, MST_KIND_PRIORITY_CLASS, NULL);
         if (watched && feeds->options.followers &&
             (kind == MST_KIND_JOB_SET || kind == MST_KIND_LEADER_WORKER_SET ||
