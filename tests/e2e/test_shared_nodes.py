@@ -1,6 +1,7 @@
 """muster and the real kube-scheduler compete for the GPUs of one node."""
 import contextlib
 import time
+from pathlib import Path
 
 from harness import hollow, procs
 from harness.env import PODS
@@ -24,11 +25,11 @@ def remove_pod(env, name):
     env.api.delete(f"{PODS.format(env.ns)}/{name}", 0)
 
 
-def add_gang(env, name):
+def add_gang(env, name, **more):
     env.api.create(JOBS.format(env.ns), {
         "metadata": {"name": name, "annotations": {"scheduling.muster/gang": "true"}},
         "spec": {"parallelism": 2, "completions": 2, "completionMode": "Indexed",
-                 "template": {"spec": spec(4, schedulerName="muster")}}})
+                 "template": {"spec": spec(4, schedulerName="muster", **more)}}})
 
 
 def wait_running(env, prefix, count):
@@ -63,6 +64,16 @@ def gpu_node(env):
     finally:
         env.configuration = configuration
         offer(None)
+
+
+@contextlib.contextmanager
+def kube_scheduler(env):
+    env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
+    env.plane.scheduler.start()
+    try:
+        yield
+    finally:
+        env.plane.scheduler.stop()
 
 
 def last_bound(env, version):
@@ -104,13 +115,8 @@ def shared_node_race(env):
         if env.rounds < CAMPAIGN_ROUNDS:  # Only the campaign depends on how fast kube-scheduler is.
             env.configuration += "  pluginConfig: [{name: GangScheduling, args: {waitForOtherSchedulers: 30s}}]\n"
         recording = env.plane.path("shared.jsonl")
-        env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
-        env.plane.scheduler.start()
-        try:
-            with env.scheduler(flags=("--record", recording)):
-                refused = [name for i in range(env.rounds) if (name := race(env, f"gang{i}"))]
-        finally:
-            env.plane.scheduler.stop()
+        with kube_scheduler(env), env.scheduler(flags=("--record", recording)):
+            refused = [name for i in range(env.rounds) if (name := race(env, f"gang{i}"))]
         result = (f"{len(refused)} of {env.rounds} rounds overcommitted the node; "
                   f"{sum(name != 'rival' for name in refused)} gangs lost a member and recovered")
         env.note(result)
@@ -133,4 +139,33 @@ def shared_node_refusal(env):
             assert (f"was refused by the kubelet of node {NODE}: UnexpectedAdmissionError, just as a second "
                     f"scheduler, default-scheduler, put pod {env.ns}/rival there") in " ".join(said.split()), said
         remove_pod(env, "rival")
+        wait_running(env, "gang", 2)
+
+
+@test("a gang evicts only once if kube-scheduler puts the replacement on its node, and the commands say why it waits")
+def shared_node_lost_race(env):
+    def has_given_up():
+        return all("dedicatedNodes" in str(p["status"]) and not p["status"].get("nominatedNodeName")
+                   for p in env.pods("gang"))
+
+    with gpu_node(env), kube_scheduler(env), env.scheduler():
+        env.api.create("/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": env.ns}, "value": 10})
+        # The finalizer keeps the victim on its node until the replacement is there.
+        env.api.create(PODS.format(env.ns), {"metadata": {"name": "victim", "finalizers": ["example.com/slow"]},
+                                             "spec": spec(1)})
+        wait_running(env, "victim", 1)
+        add_gang(env, "gang", priorityClassName=env.ns)
+        procs.until("the victim is evicted", 60, lambda: env.pods("victim")[0]["metadata"].get("deletionTimestamp"))
+        add_pod(env, "replacement", 1)
+        wait_running(env, "replacement", 1)
+        env.api.patch(f"{PODS.format(env.ns)}/victim", {"metadata": {"finalizers": None}})
+        procs.until("the gang has given up the node", 60, has_given_up)
+        live, snapshot = ["--kubeconfig", env.plane.kubeconfig], Path(env.plane.path("lost-race.yaml"))
+        snapshot.write_text(procs.run([env.command[0], "snapshot", "--redact", *live]))
+        for source in (live, ["-f", str(snapshot)]):
+            for command, verdict in (("doctor", "1 blocker"), ("explain", "does not repeat")):
+                said = procs.run([env.command[0], command, "job/gang", "-n", env.ns, *source], check=False)
+                assert all(text in " ".join(said.split()) for text in (verdict, "Helm value dedicatedNodes")), said
+        assert not env.pods("replacement")[0]["metadata"].get("deletionTimestamp")
+        remove_pod(env, "replacement")
         wait_running(env, "gang", 2)

@@ -8,6 +8,7 @@
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/refused.h"
+#include "effects/setbacks.h"
 #include "engine/adapt.h"
 #include "manifest/job_names.h"
 
@@ -301,6 +302,24 @@ static void describe_preemption(const struct mst_tally *t, struct mst_arena *are
         e->state = MST_STR("pending");
 }
 
+/* The run has evicted what the cluster's scheduler refuses to evict (contention/races.c). */
+static void describe_lost_race(struct mst_arena *arena, struct mst_explanation *e)
+{
+    struct mst_situation *s = &e->situation;
+    e->short_cause = MST_STR("lost its node to another scheduler");
+    e->cause = mst_arena_printf(arena,
+                                "another scheduler took the node that was cleared for it, so %.*s "
+                                "does not repeat the preemption; it would have to evict %s",
+                                MST_ARG(s->scheduler), joined(s->evicts, arena).p);
+    s->advice = MST_STR("give muster its own nodes (Helm value dedicatedNodes), or let it schedule "
+                        "the other pods too");
+    s->layer = MST_LAYER_PLACEMENT;
+    s->forecast = (struct mst_forecast){ 0 };
+    s->evicts.n = s->evicted_jobs.n = s->broken_gangs.n = s->reclaimed_from.n = 0;
+    e->feasible = false;
+    e->would_fit = e->held.n = 0;
+}
+
 /* ---- the situation ---- */
 
 static void add_report(const struct mst_diagnosis *d, uint32_t index, struct mst_situation *s)
@@ -410,6 +429,10 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     find_victims(d, entity, arena, s);
     if (s->evicts.n)
         describe_preemption(&t, arena, e);
+    if (s->evicts.n && !hold && mst_str_contains(s->reported, MST_LOST_RACE)) {
+        describe_lost_race(arena, e);
+        return;
+    }
     if (hold && hold->layer != MST_LAYER_TEAM_QUEUE)
         apply_hold(hold, e);
     else if (stop.layer && t.pending && !s->evicts.n)

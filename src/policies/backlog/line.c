@@ -25,7 +25,9 @@ static struct mst_line_key key_of(const struct mst_cluster *c, const struct mst_
                  (p->team ? p->team << 4 | p->non_preemptible << 3 : 0),
         .priority = p->priority,
         .ns = p->ns,
-        .only = w->held || w->nominee ? w->entity.row + UINT64_C(1) : 0,
+        .only = w->held || w->nominee || p->race.lost || p->race.spares_foreign
+                    ? w->entity.row + UINT64_C(1)
+                    : 0,
     };
 }
 

@@ -24,6 +24,11 @@ static void suspend(struct mst_engine *engine, uint32_t pod, bool by_writes, str
                                       (long long)(duration_s / 60), MST_ARG(cause)));
 }
 
+void mst_setbacks_suspend(struct mst_engine *engine, uint32_t pod, struct mst_str cause)
+{
+    suspend(engine, pod, false, cause);
+}
+
 void mst_setbacks_preempts(struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_cluster *c = &engine->cluster;

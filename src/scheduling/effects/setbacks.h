@@ -15,11 +15,15 @@
 #include "context/protocol.h"
 
 #define MST_REASON_PREEMPTION_SUSPENDED "PreemptionSuspended"
+/* The commands look for this text in the condition PodScheduled, also in older snapshots. */
+#define MST_LOST_RACE "another scheduler took the node that was cleared for it (see dedicatedNodes)"
 
 /* Victims are about to be evicted for the entity. */
 void mst_setbacks_preempts(struct mst_engine *engine, struct mst_ref entity);
 /* All victims have been evicted for these pods of one entity. */
 void mst_setbacks_evicted(struct mst_engine *engine, const uint32_t *pods, uint32_t n);
+/* Evictions for the pod have been in vain. This suspends its group too. */
+void mst_setbacks_suspend(struct mst_engine *engine, uint32_t pod, struct mst_str cause);
 /* The API server or an extender has refused a write that the assumed pod needs. */
 void mst_setbacks_write_failed(struct mst_engine *engine, uint32_t pod, struct mst_str reason);
 

@@ -90,7 +90,7 @@ bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_class *klass = mst_cluster_class(c, eval->class_id);
-    if (c->victim_rule && !is_alike_for_all_teams(c, pod))
+    if (c->pods.v[pod].race.spares_foreign || (c->victim_rule && !is_alike_for_all_teams(c, pod)))
         return false;
     if (eval->counting || klass->volumes || mst_devices_needed(c->devices, klass))
         return false;

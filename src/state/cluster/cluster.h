@@ -22,6 +22,13 @@ struct mst_cond {
     struct mst_time last_transition;
 };
 
+/* A preemptor races other schedulers for its nominated nodes (contention/races.c). */
+struct mst_race {
+    bool open, lost;      /* This is the state of its last preemption. */
+    bool evicted_foreign; /* Another scheduler's pod was among those victims. */
+    bool spares_foreign;  /* It may evict no more such pods. */
+};
+
 /* What has kept a pending pod from starting (effects/setbacks.h). The counts saturate. */
 struct mst_setbacks {
     int64_t resume_ns; /* with `suspensions`: it may not preempt before then */
@@ -108,6 +115,7 @@ struct mst_pod_row {
     uint64_t lineage; /* The policy `refusals` sets it to mst_pod_lineage. */
     struct mst_runtime runtime;
     struct mst_setbacks setbacks;
+    struct mst_race race;
     struct mst_cond scheduled;  /* PodScheduled */
     struct mst_cond disruption; /* DisruptionTarget */
     struct mst_cond *reserved;  /* heap, or NULL: MST_COND_RESERVED, kept by the backlog */
@@ -161,6 +169,7 @@ struct mst_group_row {
     bool disrupted_whole; /* disruptionMode all: its running pods are one victim */
     bool whole_below_min; /* of a root; as in struct mst_adapted_root */
     bool lacks_members;   /* A foreign gang has fewer pods than it would need to start again. */
+    struct mst_race race;
     struct mst_tree_node tree;
     struct mst_str hold, notes;            /* heap; as in struct mst_adapted_root */
     bool unreadable;                       /* likewise */

@@ -84,6 +84,7 @@ static void forget_object(struct mst_group_row *g)
     g->preemption_policy = g->queue = MST_SYM_NONE;
     g->disrupted_whole = g->whole_below_min = false;
     g->priority_reported = false;
+    g->race = (struct mst_race){ 0 };
 }
 
 static void free_texts(struct mst_group_row *g)

@@ -27,6 +27,8 @@ int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref pre
                            uint32_t victim)
 {
     const struct mst_victim_rule *rule = cluster->victim_rule;
+    if (mst_race_spares(cluster, preemptor, victim))
+        return MST_EVICTABLE_NEVER;
     if (rule)
         return rule->evictable_from(rule->ctx, preemptor, victim);
     return mst_outranks(cluster, preemptor, victim) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;

@@ -69,13 +69,27 @@ static inline bool mst_outranks(const struct mst_cluster *cluster, struct mst_re
     return mst_pod_victim_priority(cluster, victim) < mst_preemptor_priority(cluster, preemptor);
 }
 
+static inline struct mst_race *mst_race_of(const struct mst_cluster *cluster, struct mst_ref job)
+{
+    return mst_ref_is_group(job) ? &cluster->groups.v[job.row].race
+                                 : &cluster->pods.v[job.row].race;
+}
+
+/* Returns whether a lost race rules the victim out. One that is leaving can still be awaited. */
+static inline bool mst_race_spares(const struct mst_cluster *cluster, struct mst_ref preemptor,
+                                   uint32_t victim)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[victim];
+    return !p->known_profile && !p->deleting && mst_race_of(cluster, preemptor)->spares_foreign;
+}
+
 /* Whether the running pod is a candidate. Its gang may still protect it (preempt/minimums.c). */
 static inline bool mst_may_evict(const struct mst_cluster *cluster, struct mst_ref preemptor,
                                  uint32_t victim)
 {
     if (__builtin_expect(cluster->victim_rule != NULL, 0))
         return mst_evictable_from(cluster, preemptor, victim) == MST_EVICTABLE_NOW;
-    return mst_outranks(cluster, preemptor, victim);
+    return mst_outranks(cluster, preemptor, victim) && !mst_race_spares(cluster, preemptor, victim);
 }
 
 /* Whether the pod is a candidate only while other pods of its team stay. */
