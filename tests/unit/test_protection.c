@@ -22,7 +22,7 @@ static void test_bindings(struct mst_test *t)
         const char *name, *meta, *restart;
         int want;
         bool basic, upstream;
-        const char *config;
+        const char *config, *capacity;
     } cases[] = {
         { "job", OWNER("Job"), "OnFailure", .want = BOTH },
         { "parameter server", OWNER("TFJob"), "Always", .want = BOTH },
@@ -35,6 +35,8 @@ static void test_bindings(struct mst_test *t)
         { "own value", "annotations: {" MST_ANN_SAFE_TO_EVICT ": 'true'}", "Never",
           .want = KARPENTER },
         { "empty value", "annotations: {" MST_ANN_DO_NOT_DISRUPT ": ''}", "Never", .want = CA },
+        { "spot node", "", "Never", .want = CA, .capacity = "spot" },
+        { "on-demand node", "labels: {a: spot}", "Never", .want = BOTH, .capacity = "on-demand" },
         { "basic group", "", "Never", .basic = true },
         { "upstream", "", "Never", .upstream = true },
         { "turned off", "", "Never", .config = OFF },
@@ -44,6 +46,13 @@ static void test_bindings(struct mst_test *t)
         struct host *h = host_with(cases[i].upstream, cases[i].config, NULL);
         int got = -1;
         host_node(h, "n1", "cpu: 1", NULL);
+        if (cases[i].capacity)
+            host_apply(h, mst_arena_printf(&h->arena,
+                                           "apiVersion: v1\nkind: Node\nmetadata: {name: n1, "
+                                           "labels: {karpenter.sh/capacity-type: %s}}\n"
+                                           "status: {allocatable: {pods: 1}}",
+                                           cases[i].capacity)
+                              .p);
         host_gang(h, "g", !cases[i].basic, NULL);
         host_apply(h, mst_arena_printf(&h->arena,
                                        "apiVersion: v1\nkind: Pod\nmetadata: {name: p, %s}\n"

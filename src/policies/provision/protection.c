@@ -65,10 +65,23 @@ static bool is_covered(const struct mst_engine *engine, uint32_t row)
     return false;
 }
 
+/* Karpenter drains a spot node on the cloud's notice, but gives an annotated pod no signal. */
+static uint8_t suited_to_node(const struct mst_engine *engine, uint32_t row, uint8_t protections)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t node = c->pods.v[row].node;
+    const mst_sym key = mst_sym_find(c->syms, MST_STR("karpenter.sh/capacity-type"));
+    const mst_sym spot = mst_sym_find(c->syms, MST_STR("spot"));
+    if (node != MST_ROW_NONE && spot != MST_SYM_NONE &&
+        mst_nodes_label_of(&c->nodes, node, key) == spot)
+        return protections & (uint8_t) ~(1U << MST_KARPENTER);
+    return protections;
+}
+
 uint8_t mst_protections_missing(const struct mst_engine *engine, uint32_t row,
                                 const struct mst_pod *pod)
 {
-    return is_covered(engine, row) ? unset_on(engine->syms, pod) : 0;
+    return is_covered(engine, row) ? suited_to_node(engine, row, unset_on(engine->syms, pod)) : 0;
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
@@ -86,7 +99,7 @@ static void pod_binding(struct mst_engine *engine, uint32_t row, struct mst_effe
 {
     mst_assert(row < engine->protection->unset.n);
     if (is_covered(engine, row))
-        binding->protections = engine->protection->unset.v[row];
+        binding->protections = suited_to_node(engine, row, engine->protection->unset.v[row]);
 }
 
 static bool init(struct mst_engine *engine)
