@@ -54,6 +54,8 @@ struct mst_start_plan {
     bool assumed;      /* a pod in the way declares no run time */
     bool immediate;    /* no pod has to end */
     bool partial;      /* the other members wait for new nodes */
+    bool ordinary;     /* It is open to backfill, although the gang awaits nodes. */
+    bool premature;    /* It is empty only because the gang has not waited long enough. */
 };
 
 /* A place in the queue among entities of one priority. */
@@ -134,6 +136,7 @@ struct mst_waiter {
     mst_grows grows;
     int64_t failed_ns, asks_ns; /* It first failed then, and has been Unschedulable since then. */
     int64_t arriving_ns;        /* Until then, `awaits_nodes` is set without a request. */
+    bool new_only; /* Nothing shows an autoscaler, so that hold is limited to new nodes. */
 };
 
 /* A pod that got a node, and the place that its entity had in the queue. */

@@ -1,6 +1,9 @@
 /*
  * growth.c - collects the evidence that a cluster grows, and holds new nodes for waiting gangs.
  *
+ * A node that joins shows no autoscaler, because people add and repair nodes too. Without a label,
+ * a taint or the setting, a gang gains only the new nodes themselves.
+ *
  * Invariants: a hold ends at most MST_NODES_DUE_NS + HOLD_NS after the gang became Unschedulable.
  */
 #include "backlog/growth.h"
@@ -10,6 +13,9 @@
 
 /* A node needs minutes to become ready, and the nodes of one purchase come minutes apart. */
 #define HOLD_NS (10 * MST_MINUTE_NS)
+/* A repair can take days. After this time, a node counts as removed for good. */
+#define REPAIR_NS (MST_MINUTE_NS * 60 * 24 * 7)
+enum { LOST_NODES_MAX = 4096 };
 #define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
 
 static void watch_leaders(struct mst_engine *engine)
@@ -32,6 +38,25 @@ static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
     return managed;
 }
 
+/* Returns the time of the loss that the node makes up for, or 0. Forgets that and old ones. */
+static int64_t take_loss(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_growth *g = engine->growth;
+    int64_t lost_ns = 0;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < g->lost.n; i++) {
+        const struct mst_lost_node lost = g->lost.v[i];
+        if (engine->now_ns - lost.at_ns > REPAIR_NS)
+            continue;
+        if (!lost_ns && lost.cpu_milli == engine->cluster.nodes.allocatable[MST_RES_CPU][row])
+            lost_ns = lost.at_ns;
+        else
+            g->lost.v[kept++] = lost;
+    }
+    g->lost.n = kept;
+    return lost_ns;
+}
+
 static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
                      bool added)
 {
@@ -47,12 +72,54 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
         engine->begun ? engine->now_ns : mst_clamped_ns(node->meta.created.unix_s, engine->now_ns);
     mst_map_set(&g->arrivals, key, (uint64_t)at_ns);
     g->newest_ns = MST_MAX(g->newest_ns, at_ns);
+    /* Losses before the start are unknown, so only a scale-up that may be in progress counts. */
+    const int64_t lost_ns = take_loss(engine, row);
+    if (lost_ns || at_ns < engine->now_ns - HOLD_NS)
+        mst_map_set(&g->replacements, key, (uint64_t)lost_ns);
 }
 
 static void node_removed(struct mst_engine *engine, uint32_t row)
 {
-    mst_map_delete(&engine->growth->managed, KEY_OF(engine->cluster.nodes.name[row]));
-    mst_map_delete(&engine->growth->arrivals, KEY_OF(engine->cluster.nodes.name[row]));
+    struct mst_growth *g = engine->growth;
+    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    const struct mst_str key = KEY_OF(nodes->name[row]);
+    if (!mst_map_has(&g->managed, key) && g->lost.n < LOST_NODES_MAX)
+        mst_vec_push(&g->lost, (struct mst_lost_node){ nodes->allocatable[MST_RES_CPU][row],
+                                                       engine->now_ns });
+    mst_map_delete(&g->managed, key);
+    mst_map_delete(&g->arrivals, key);
+    mst_map_delete(&g->replacements, key);
+}
+
+/* Returns -1 if the map lacks the node. */
+static int64_t time_in(const struct mst_map *map, mst_sym node)
+{
+    uint64_t ns;
+    return mst_map_get(map, KEY_OF(node), &ns) ? (int64_t)ns : -1;
+}
+
+bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
+{
+    const mst_sym node = engine->cluster.nodes.name[row];
+    return time_in(&engine->growth->arrivals, node) > w->failed_ns &&
+           !mst_map_has(&engine->growth->replacements, KEY_OF(node));
+}
+
+static bool has_running_members(const struct mst_cluster *c, uint32_t root)
+{
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (c->groups.v[g].scheduled_count)
+            return true;
+    return false;
+}
+
+/* A gang that did not fit before a loss gains nothing from the replacement, unless it is broken. */
+bool mst_node_is_new(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
+{
+    const mst_sym node = engine->cluster.nodes.name[row];
+    return w->asks_ns && time_in(&engine->growth->arrivals, node) > w->asks_ns &&
+           (time_in(&engine->growth->replacements, node) <= w->asks_ns ||
+            has_running_members(&engine->cluster, mst_waiter_root(w)));
 }
 
 /* ---- prospects ---- */
@@ -116,19 +183,21 @@ struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct ms
     struct mst_prospects out = { .grows = w->grows == MST_GROWS_ALWAYS };
     bool any = false;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
-        uint64_t joined = 0;
         if (!suits(c, &need, row))
             continue;
-        (void)mst_map_get(&g->arrivals, KEY_OF(c->nodes.name[row]), &joined);
-        const int64_t at_ns = (int64_t)joined;
         any = true;
-        out.grows |= at_ns > w->failed_ns || mst_map_has(&g->managed, KEY_OF(c->nodes.name[row]));
+        out.grows |= mst_map_has(&g->managed, KEY_OF(c->nodes.name[row]));
+        out.enlarged |= mst_node_is_added(engine, w, row);
+    }
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        const int64_t at_ns = suits(c, &need, row) ? time_in(&g->arrivals, c->nodes.name[row]) : 0;
         if (at_ns > MST_MAX(w->asks_ns, out.arrived_ns) && at_ns <= w->asks_ns + MST_NODES_DUE_NS &&
-            mst_need_room(&need, c, row, NULL, 0))
+            (out.grows || mst_node_is_new(engine, w, row)) && mst_need_room(&need, c, row, NULL, 0))
             out.arrived_ns = at_ns;
     }
     /* Its node group may be at zero, and then only the others can tell. */
-    out.grows |= !any && (mst_map_count(&g->managed) || g->newest_ns > w->failed_ns);
+    out.grows |= !any && mst_map_count(&g->managed);
+    out.enlarged |= !any && g->newest_ns > w->failed_ns;
     if (mst_waiter_leader(engine, w).alone_from_ns != INT64_MAX)
         out.behind_ns = behind_until(engine, w, &need);
     mst_need_done(&need);
@@ -201,12 +270,15 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
     watch_leaders(engine);
 }
 
-void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w)
+void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w, bool new_only)
 {
     note_reason(engine, w);
     if (!w->asks_ns || w->awaits_nodes)
         return;
+    /* Stored times are whole seconds, and the hold shows that the node came later. */
+    w->asks_ns -= w->asks_ns == engine->growth->newest_ns;
     w->awaits_nodes = true;
+    w->new_only = new_only;
     w->arriving_ns = MST_MIN(w->limit_ns, mst_backlog_now(engine) + HOLD_NS);
     engine->growth->holds_ns = engine->now_ns;
 }
@@ -226,6 +298,7 @@ static void review_holds(struct mst_engine *engine)
             engine->now_ns < MST_MIN(g->newest_ns, w->asks_ns + MST_NODES_DUE_NS) + HOLD_NS) {
             const struct mst_prospects p = mst_prospects_of(engine, w);
             seen.ns[seen.n++] = ns;
+            w->new_only = !p.grows && (w->new_only || !until_ns); /* A restart loses signs. */
             if (p.behind_ns > engine->now_ns)
                 until_ns = 0;
             else if (p.arrived_ns)
@@ -273,6 +346,8 @@ static void done(struct mst_engine *engine)
 {
     mst_map_done(&engine->growth->arrivals);
     mst_map_done(&engine->growth->managed);
+    mst_map_done(&engine->growth->replacements);
+    mst_vec_done(&engine->growth->lost);
     mst_free(engine->growth);
 }
 

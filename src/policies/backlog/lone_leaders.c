@@ -2,7 +2,8 @@
  * lone_leaders.c - on a cluster that grows, starts a leader although its followers have no room.
  *
  * An autoscaler adds nothing for a leader that fits, and does not see placeholders. The followers
- * become pods only once the leader is bound.
+ * become pods only once the leader is bound. Without a sign of an autoscaler, a leader starts only
+ * if a node may have been bought for it: it fits now, and would not without the added nodes.
  */
 #include "backlog/growth.h"
 #include "cluster/whatif.h"
@@ -63,6 +64,17 @@ static bool may_start_alone(struct mst_engine *engine, const struct mst_waiter *
     return fits;
 }
 
+static bool needs_added_nodes(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    struct mst_whatif whatif = { .cluster = &engine->cluster };
+    for (uint32_t row = 0; row < engine->cluster.nodes.count; row++)
+        if (mst_node_is_added(engine, w, row))
+            mst_whatif_fill(&whatif, row);
+    const bool fits = may_start_alone(engine, w);
+    mst_whatif_done(&whatif);
+    return !fits;
+}
+
 int64_t mst_leaders_review(struct mst_engine *engine)
 {
     struct mst_growth *g = engine->growth;
@@ -86,11 +98,13 @@ int64_t mst_leaders_review(struct mst_engine *engine)
              !mst_map_count(&g->managed)))
             continue;
         const struct mst_prospects p = mst_prospects_of(engine, w);
+        if (!p.grows && !p.enlarged)
+            continue;
         from_ns = MST_MAX(from_ns, p.behind_ns);
         from_ns = MST_MAX(from_ns, w->asks_ns + MST_LEADER_PAUSE_NS);
-        if (p.grows && from_ns > now_ns) {
+        if (from_ns > now_ns) {
             next_ns = MST_MIN(next_ns, from_ns);
-        } else if (p.grows && may_start_alone(engine, w)) {
+        } else if (may_start_alone(engine, w) && (p.grows || needs_added_nodes(engine, w))) {
             mst_adapters_start_alone(engine->adapters, meta.ns, meta.name, now_ns);
             return now_ns + MST_LEADER_PAUSE_NS;
         }

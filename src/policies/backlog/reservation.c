@@ -258,7 +258,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     if (moved)
         mst_backlog_note_change(engine);
     /* The new plan may admit an entity that the old one refused. */
-    if (moved || plan->start_ns > MST_MAX(w->plan.start_ns, now_ns))
+    if (moved || plan->ordinary > w->plan.ordinary ||
+        plan->start_ns > MST_MAX(w->plan.start_ns, now_ns))
         wake_others(engine, w);
     mst_vec_done(&w->plan.holds);
     w->plan = *plan;
@@ -286,7 +287,7 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
         reason = mst_reservation_plan(engine, w, true, &alone);
         w->valid_ns = MST_MIN(w->valid_ns, alone.valid_ns);
     }
-    if (alone.holds.n)
+    if (alone.holds.n || alone.premature)
         displace(engine, w);
     else if (w->limit_ns || w->plan.holds.n) /* A holder of new nodes may be between two limits. */
         lapse(engine, w);
@@ -329,7 +330,11 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     const bool futile =
         (!w->limit_ns && !w->awaits_nodes) || (w->plan.immediate && w->failed_since_plan);
     w->failed_since_plan = false;
-    if (!next.holds.n) {
+    if (next.premature) {
+        mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
+        w->candidate = true;
+        w->plan_ns = MST_MIN(w->plan_ns, next.review_ns);
+    } else if (!next.holds.n) {
         give_up(engine, w, reason);
     } else if (next.immediate && futile) {
         mst_vec_done(&next.holds);

@@ -63,7 +63,7 @@ static bool ends_in_time(const struct mst_engine *engine, const struct mst_waite
 {
     const struct mst_start_plan *plan = &holder->plan;
     const int64_t left_ns = plan->start_ns - mst_backlog_now(engine);
-    if (holder->awaits_nodes)
+    if (holder->awaits_nodes && !plan->ordinary)
         return false;
     if (!holder->args->trusts_runtimes)
         return a->enforced_ns < left_ns;

@@ -6,11 +6,12 @@
  *
  * A standalone pod is planned as the only member of no group.
  * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
+ * Without a sign of an autoscaler, it gets older nodes only by the ordinary rules.
  *
  * Invariants: the cluster is unchanged afterwards. The result is a placement that was tried.
  * Source:     spec/reservations.md 3, 4.1.
  */
-#include "backlog/backlog_internal.h"
+#include "backlog/growth.h"
 #include "cluster/affinity.h"
 #include "cluster/nominees.h"
 #include "cluster/prefetch.h"
@@ -465,6 +466,24 @@ static struct mst_str find_members(const struct mst_plan_trial *trial, struct ms
     return MST_STR_NONE;
 }
 
+static bool may_keep(const struct mst_engine *engine, const struct mst_waiter *w, mst_sym node)
+{
+    return !mst_waiter_keeps_new_only(w) ||
+           mst_node_is_new(engine, w, mst_nodes_row(&engine->cluster.nodes, node));
+}
+
+static void drop_older_nodes(const struct mst_engine *engine, const struct mst_waiter *w,
+                             struct mst_start_plan *plan)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++)
+        if (may_keep(engine, w, plan->holds.v[i].node))
+            plan->holds.v[kept++] = plan->holds.v[i];
+    plan->holds.n = kept;
+    if (!kept)
+        mst_vec_done(&plan->holds);
+}
+
 /* `partial`: for the members that fit without waiting for any pod. */
 static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_waiter *w,
                               bool partial, struct mst_start_plan *out)
@@ -519,6 +538,8 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         mst_plan_trial_begin(&trial, engine, w, alone);
         reason = plan_in(&trial, w, partial, &plan);
         mst_plan_trial_end(&trial);
+        if (partial)
+            drop_older_nodes(engine, w, &plan);
         const bool better =
             !out->holds.n ||
             (partial ? plan.holds.n > out->holds.n : plan.holds.n && plan.start_ns < out->start_ns);
@@ -546,7 +567,15 @@ struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter
         return reason;
     struct mst_start_plan part;
     (void)plan_once(engine, w, alone, true, &part);
-    if (part.holds.n <= mst_start_plan_free_count(out)) {
+    const int64_t from_ns = mst_backlog_reserves_from(engine, w->entity, w->args);
+    const bool early = mst_waiter_keeps_new_only(w) && out->holds.n &&
+                       mst_backlog_now(engine) < from_ns && (!w->plan.holds.n || w->plan.partial);
+    if (early) {
+        part.review_ns = from_ns;
+        part.premature = !part.holds.n;
+    } else if (part.holds.n <= mst_start_plan_free_count(out)) {
+        for (uint32_t i = 0; i < out->holds.n; i++)
+            out->ordinary |= out->holds.v[i].free && !may_keep(engine, w, out->holds.v[i].node);
         mst_vec_done(&part.holds);
         return reason;
     }

@@ -12,6 +12,7 @@
 
 #define ESTIMATE "estimated start "
 #define PARTIAL "waiting for provisioned nodes"
+#define NEW_ONLY "keeping new nodes"
 #define HELD_UNTIL "held until "
 #define NOT_BEFORE "next not before "
 #define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
@@ -40,7 +41,8 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
         return;
     /* A new leader learns of a hold of new nodes only from the message. */
     const bool switches =
-        mst_str_has_prefix(message, PARTIAL) && !mst_str_has_prefix(old->message, PARTIAL);
+        (mst_str_has_prefix(message, PARTIAL) && !mst_str_has_prefix(old->message, PARTIAL)) ||
+        mst_str_has_prefix(message, NEW_ONLY) != mst_str_has_prefix(old->message, NEW_ONLY);
     if (same && !switches && engine->now_ns - w->published_ns < interval_ns) {
         w->valid_ns = MST_MIN(w->valid_ns, w->published_ns + interval_ns);
         return;
@@ -70,8 +72,8 @@ void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *
         mst_reservation_publish(
             engine, w, "Waiting",
             mst_arena_printf(
-                &engine->arena,
-                PARTIAL "; capacity for %u pod(s) is free; " HELD_UNTIL "%s at most", free_count,
+                &engine->arena, "%s; capacity for %u pod(s) is free; " HELD_UNTIL "%s at most",
+                mst_waiter_keeps_new_only(w) ? NEW_ONLY : PARTIAL, free_count,
                 time_text(w->arriving_ns ? w->arriving_ns : w->limit_ns, &engine->arena).p));
         return;
     }
@@ -206,8 +208,9 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
     w->expedited = true;
     if (engine->backlog->read_only && !mst_waiter_is_pod(w)) /* no provisioner acts on a snapshot */
         MST_CALL_HOOKS(nodes_ordered, engine, mst_waiter_root(w), &w->awaits_nodes);
-    if (!w->singly && mst_str_has_prefix(cond->message, PARTIAL))
-        mst_growth_restore(engine, w);
+    const bool new_only = mst_str_has_prefix(cond->message, NEW_ONLY);
+    if (!w->singly && (new_only || mst_str_has_prefix(cond->message, PARTIAL)))
+        mst_growth_restore(engine, w, new_only);
     mst_backlog_tidy(engine);
     mst_waiter_list(engine, w);
     mst_reservation_consider(engine, w, true);
@@ -351,7 +354,7 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
                                   MST_ARG(meta.name)),
         .pod = mst_waiter_is_pod(w),
         .declared = !w->plan.assumed,
-        .awaits_nodes = w->awaits_nodes,
+        .awaits_nodes = w->awaits_nodes && !w->plan.ordinary,
         .trusting = w->args->trusts_runtimes,
         .start = time_text(start_ns, arena),
         .start_in_s = (start_ns - outlook.now_ns) / MST_NS_PER_S,

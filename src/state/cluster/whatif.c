@@ -12,6 +12,7 @@ typedef enum {
     UNDO_NOMINEE,
     UNDO_TAINTS,
     UNDO_TAINT_SET,
+    UNDO_FILL,
     UNDO_LABELS,
     UNDO_ALLOCATABLE,
     UNDO_NODE
@@ -136,6 +137,20 @@ void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set 
            (struct mst_whatif_entry){ UNDO_TAINTS, .row = row, .taint_set = nodes->taint_set[row],
                                       .unschedulable = nodes->unschedulable[row] });
     set_taints(nodes, row, taint_set_of(w, taints), unschedulable);
+}
+
+static void set_pods_allowed(struct mst_nodes *nodes, uint32_t row, int64_t count)
+{
+    nodes->pods_allowed[row] = count;
+    mst_nodes_touch(nodes, row);
+}
+
+void mst_whatif_fill(struct mst_whatif *w, uint32_t row)
+{
+    struct mst_nodes *nodes = &w->cluster->nodes;
+    record(w,
+           (struct mst_whatif_entry){ UNDO_FILL, .row = row, .amount = nodes->pods_allowed[row] });
+    set_pods_allowed(nodes, row, 0);
 }
 
 static void set_labels(struct mst_nodes *nodes, uint32_t row, uint32_t set)
@@ -285,6 +300,7 @@ void mst_whatif_undo(struct mst_whatif *w)
             c->nodes.taint_sets.n--;
             c->nodes.image_generation++; /* the id is reused: recompile classes, but keep domains */
             break;
+        case UNDO_FILL: set_pods_allowed(&c->nodes, e->row, e->amount); break;
         case UNDO_LABELS: set_labels(&c->nodes, e->row, e->label_set); break;
         case UNDO_ALLOCATABLE: set_allocatable(&c->nodes, e->row, e->resource, e->amount); break;
         case UNDO_NODE: remove_node(c, e->row); break;

@@ -1,5 +1,5 @@
 /*
- * gen_growth.c - nodes have a time of creation, so that new ones look like an autoscaler's.
+ * gen_growth.c - nodes have a time of creation, and half of the worlds declare an autoscaler.
  */
 #include "sim.h"
 
