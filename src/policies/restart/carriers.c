@@ -238,7 +238,10 @@ static uint64_t state_of(const struct mst_engine *engine)
                                       !gang->carrier,
                                   (uint64_t)mst_restart_end(gang));
         MST_EACH_RESTART_HOLD (h, gang)
-            state += mst_hash_mix(h->uid + c->pods.v[h->stand_in.row].follows, h->stand_in.node);
+            state += mst_hash_mix(mst_hash_mix(h->uid, c->pods.v[h->stand_in.row].follows > 0),
+                                  h->stand_in.node == MST_SYM_NONE
+                                      ? 0
+                                      : mst_restart_hash(mst_sym_str(c->syms, h->stand_in.node)));
     }
     return state;
 }

@@ -5,6 +5,7 @@
  * A greedy placement by fit.h is the proof that it fits. In a team queue it must also keep the
  * limits, and a job that is covered or entitled may have the place of the pods that it may evict.
  */
+#include "holds.h"
 #include "queues.h"
 
 struct trial {
