@@ -24,6 +24,11 @@ class Reservations(Case):
             jobs = job("b/loan", 4), job("a/large", 4, at=60), small
             self.expect(Run(nodes(6), *jobs, teams=[team("a", 16), team("b", 16)]), small=[600], large=[])
 
+    def test_also_one_whose_reservation_it_would_end_under_the_limit(self):
+        running = pod("a/low", grace=30), pod("b/own", run=1800, deadline=2000)
+        later = members("a/wide", 2, at=60, rank="meek"), pod("a/high", at=600, rank="high")
+        self.expect(Run(nodes(3), *running, *later, teams=[team("a", 24, 24), team("b", 8)]), high=[600])
+
     def test_without_a_victim_it_waits_its_turn(self):
         jobs = job("b/own", 4, run=1800), job("a/large", 6, at=60), job("a/small", 2, at=600)
         self.expect(Run(nodes(6), *jobs, teams=[team("a", 16), team("b", 32)]), small=[], large=[1800])

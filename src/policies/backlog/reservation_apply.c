@@ -153,7 +153,11 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
         const uint32_t victim = found->victims.pods[i], other = mst_pod_team(c, victim);
         reclaims |= other != team && other != MST_ROW_NONE && !c->pods.v[victim].deleting;
     }
-    if (!reclaims || engine->pass.passes_team)
+    /* Its nomination would end a reservation with which it does not fit into a limit. */
+    bool beside = true;
+    if (yields && found->victims.n)
+        MST_CALL_HOOKS(may_reserve, engine, entity, &beside);
+    if ((!reclaims && beside) || engine->pass.passes_team)
         return;
     engine->pass.passes_team = engine->pass.tentative = true;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };

@@ -114,11 +114,19 @@ static bool review(struct mst_engine *engine, struct mst_restart_hold *h)
     return h->stand_in.node != old && h->stand_in.node != MST_SYM_NONE;
 }
 
+static uint32_t team_of(const struct mst_cluster *c, const struct mst_restart_hold *h)
+{
+    const uint32_t pod = c->pods.v[h->stand_in.row].stands_for;
+    return mst_pod_team(c, pod != MST_ROW_NONE && c->pods.v[pod].inherits ? pod : h->stand_in.row);
+}
+
 static bool is_due(const struct mst_cluster *c, const struct mst_restart_hold *h)
 {
     const uint32_t row = row_of(&c->nodes, h);
     if (mst_nominee_is_dormant(c, h->stand_in.row))
         return false;
+    if (team_of(c, h) != h->team)
+        return true;
     return row == MST_ROW_NONE ? h->stand_in.node != MST_SYM_NONE || c->nodes.stamps > h->stamp
                                : c->nodes.stamp[row] > h->stamp;
 }
@@ -147,6 +155,7 @@ bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *ga
         /* Another job has taken its room, as it might have by an eviction. */
         gang->keeps_nodes &= !h->contested || h->stand_in.node != MST_SYM_NONE;
         h->contested = false;
+        h->team = team_of(&engine->cluster, h);
         h->stamp = engine->cluster.nodes.stamps;
     }
     return moved;

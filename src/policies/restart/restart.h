@@ -37,6 +37,7 @@ struct mst_restart_hold {
     uint32_t required_count, place_count;
     uint64_t stamp; /* Its node, or without one the cluster, was last looked at then. */
 
+    uint32_t team;  /* It was charged to this team queue then, whose pools it had to keep to. */
     bool contested; /* A pod that may take it has come to its node. */
     bool used;      /* Its replacement has a node, or its member has succeeded. */
     bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */

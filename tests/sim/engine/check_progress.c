@@ -286,13 +286,18 @@ static void check_need(struct sim *s)
 {
     const struct sim_world *w = &s->world;
     const struct trial t = { s, SIM_EARLY };
-    const int pod = s->attempted, group = w->pods[pod].group;
+    const int pod = s->attempted, group = s->attempts[pod].alone ? SIM_NONE : w->pods[pod].group;
     /* The scheduler counts writes in flight, which the world does not show. */
     if (s->o.upstream || !s->calm || s->binds.n || s->writes.n || !sim_waits(&w->pods[pod]))
         return;
-    for (int i = 0; i < SIM_PODS; i++)
-        if (w->pods[i].live && s->attempts[i].preparing)
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        /* Nor does it show every reservation. The world of evictions.c judges those. */
+        const bool unseen = sim_may_be_victim(s, i) ||
+                            (p->cond.set && mst_str_contains(p->cond.c.message, "were reserved"));
+        if (p->live && (s->attempts[i].preparing || (unseen && sim_together(w, i, pod))))
             return;
+    }
     s->counts[SIM_COUNT_EVICTION_NEEDED]++;
     sim_holds_read(s, &s->holds); /* A stand-in may have moved in this step. */
     struct sim_plan plan = sim_plan_of(s, false);
