@@ -286,7 +286,11 @@ static void check_need(struct sim *s)
 {
     const struct sim_world *w = &s->world;
     const struct trial t = { s, SIM_EARLY };
-    const int pod = s->attempted, group = s->attempts[pod].alone ? SIM_NONE : w->pods[pod].group;
+    const int pod = s->attempted, own = w->pods[pod].group;
+    /* The members of a foreign gang of one are scheduled as standalone pods. */
+    const bool single = own != SIM_NONE && s->attempts[pod].alone &&
+                        w->groups[own].form != SIM_NATIVE && !w->groups[own].one_zone;
+    const int group = single ? SIM_NONE : own;
     /* The scheduler counts writes in flight, which the world does not show. */
     if (s->o.upstream || !s->calm || s->binds.n || s->writes.n || !sim_waits(&w->pods[pod]))
         return;
