@@ -29,6 +29,18 @@ class Reservations(Case):
         later = members("a/wide", 2, at=60, rank="meek"), pod("a/high", at=600, rank="high")
         self.expect(Run(nodes(3), *running, *later, teams=[team("a", 24, 24), team("b", 8)]), high=[600])
 
+    def wide_start(self, *parts, teams, **how):
+        stream = [pod(f"a/s{i}", at=400 + 300 * i, run=590, deadline=60000, **how) for i in range(20)]
+        return Run(*parts, pod("a/x", run=900, deadline=1000, **how), stream, teams=teams).starts["wide"][0]
+
+    def test_a_stream_of_teammates_passes_only_until_the_planned_start(self):
+        jobs = job("b/loan", 2), job("a/wide", 4, at=60, run=100)
+        assert self.wide_start(nodes(6), *jobs, teams=[team("a", 24), team("b", 8)]) <= 1030 + 590
+
+    def test_nor_does_it_starve_a_holder_of_room_that_may_not_preempt(self):
+        jobs = [job(f"a/low{i}", 1) for i in range(3)], job("a/wide", 3, at=60, rank="meek", run=100)
+        assert self.wide_start(nodes(9), *jobs, teams=[team("a", limit=48)], rank="high") <= 900
+
     def test_without_a_victim_it_waits_its_turn(self):
         jobs = job("b/own", 4, run=1800), job("a/large", 6, at=60), job("a/small", 2, at=600)
         self.expect(Run(nodes(6), *jobs, teams=[team("a", 16), team("b", 32)]), small=[], large=[1800])

@@ -131,6 +131,7 @@ struct mst_waiter {
     bool current;     /* Its result was up to date after its turn in this round. */
     int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
     int64_t published_ns;
+    int64_t passable_ns; /* Teammates may pass it until then. It is 0 until the first does. */
 
     /* growth.c keeps these for a gang. Each time may be 0. */
     mst_grows grows;

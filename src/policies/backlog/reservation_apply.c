@@ -4,6 +4,7 @@
  * Source: spec/reservations.md 4.2.
  */
 #include "backlog/backlog_internal.h"
+#include "base/time_text.h"
 #include "cluster/nominees.h"
 #include "cluster/reserved.h"
 
@@ -110,6 +111,14 @@ static bool are_teammates(const struct mst_cluster *c, struct mst_ref a, struct 
     return mst_job_team(c, a) != MST_ROW_NONE && mst_job_team(c, a) == mst_job_team(c, b);
 }
 
+/* A spared borrower would let one job after another pass, so that ends at the planned start. */
+static bool may_pass(const struct mst_engine *engine, const struct mst_waiter *holder,
+                     struct mst_ref entity)
+{
+    return are_teammates(&engine->cluster, holder->entity, entity) &&
+           (!holder->passable_ns || engine->now_ns < holder->passable_ns);
+}
+
 static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_applicant *a,
                               bool backfilled)
 {
@@ -125,7 +134,7 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
         if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
             is_ahead(engine, b->holders.v[h], a->entity) &&
             !is_overruled(&engine->cluster, b->holders.v[h], a->entity) &&
-            !(passes_team && are_teammates(&engine->cluster, b->holders.v[h]->entity, a->entity)))
+            !(passes_team && may_pass(engine, b->holders.v[h], a->entity)))
             holders |= UINT32_C(1) << h;
     return holders;
 }
@@ -159,6 +168,11 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
         MST_CALL_HOOKS(may_reserve, engine, entity, &beside);
     if ((!reclaims && beside) || engine->pass.passes_team)
         return;
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        struct mst_waiter *w = b->holders.v[h];
+        if (!w->passable_ns && are_teammates(c, w->entity, entity) && is_ahead(engine, w, entity))
+            w->passable_ns = MST_MAX(w->plan.start_ns, engine->now_ns + MST_MINUTE_NS);
+    }
     engine->pass.passes_team = engine->pass.tentative = true;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
 }

@@ -77,12 +77,16 @@ int64_t mst_room_kept(struct mst_share *s, uint32_t slot, uint32_t team, uint32_
          above = mst_parent_team(s, above))
         if (s->teams[above].room.holder == slot)
             return 0;
-    /* Once nominated, a job passes the room. So it takes what it could evict for, without that. */
+    /*
+     * Once nominated, a job passes the room. So it takes what it could evict for, without that.
+     * The holder must be able to evict as much, or the spared pods would let every job pass.
+     */
     const struct mst_balance *b = &s->ledger.accounts[team].of[counter];
     const int64_t kept = holder->next[counter];
     const int64_t lack = job->next[counter] + b->usage - b->lingering + kept - b->limit;
     if (kept && lack > 0 &&
-        mst_job_may_free(s->engine, mst_slot_entity(s, slot), team, counter, lack))
+        mst_job_may_free(s->engine, mst_slot_entity(s, slot), team, counter, lack) &&
+        mst_job_may_free(s->engine, mst_slot_entity(s, room->holder), team, counter, lack))
         return MST_MAX(kept - lack, (int64_t)0);
     return kept;
 }
