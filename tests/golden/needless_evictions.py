@@ -52,7 +52,8 @@ class Reservations(Case):
         self.expect(run, {"low": [600]}, high=[630], wide=[1800])
 
     def test_nothing_is_evicted_for_room_under_a_limit(self):
-        jobs = job("a/old", 2), job("a/nowhere", 2, at=60, rank="high", on="none"), pod("a/book", 1, at=600, rank="high")
+        nowhere = job("a/nowhere", 2, at=60, rank="high", on="none")
+        jobs = job("a/old", 2), nowhere, pod("a/book", 1, at=600, rank="high")
         self.expect(Run(nodes(4), *jobs, teams=[team("a", limit=24, minRuntime="30m")]), book=[1800])
 
 
