@@ -114,7 +114,8 @@ class Moves(Case):
         self.expect(run, {"sweep": [1260]}, sweep=[60, 1300], train=[1290], late=[])
 
     def test_a_queue_that_is_not_reclaimable_keeps_what_was_cleared(self):
-        run = self.move(pod("b/claim", at=1270), teams=[team("default", reclaimable=False), team("b", 8)])
+        teams = [team("default", reclaimable=False), team("a"), team("b", 8)]
+        run = self.move(pod("b/claim", at=1270), teams=teams)
         self.expect(run, {"sweep": [1260]}, train=[1290], claim=[])
 
     def test_explanations_name_the_move(self):

@@ -90,8 +90,8 @@ static void add_replica(struct host *h, int i)
     host_apply(h, mst_arena_printf(&h->arena,
                                    "{apiVersion: v1, kind: Pod, metadata: {name: v%d, namespace: "
                                    "default, labels: {app: v}}, spec: {containers: [{name: c, "
-                                   "image: i}]}}",
-                                   i)
+                                   "image: i}], nodeName: n%d}}",
+                                   i, 1 + i % 2)
                       .p);
     host_run(h);
 }
@@ -110,7 +110,7 @@ static int replace_victims(struct host *h, int replica, int seconds)
     return replica;
 }
 
-/* The nomination keeps the replacement off one node, but not out of the zone. */
+/* The replacements name their nodes, so no nomination keeps them out of the zone. */
 static void test_futile_preemptions_stop(struct mst_test *t)
 {
     for (int gang = 0; gang < 2; gang++) {
