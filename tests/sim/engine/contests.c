@@ -67,7 +67,7 @@ static void add_waiter(struct sim *s, struct play *x)
                             : "");
     if (gang)
         sim_contest_add_gang(s, &shape, 2);
-    for (int i = 0; i <= gang; i++)
+    for (int i = 0; i < (gang ? 2 : 1); i++)
         x->waiters |= UINT64_C(1) << sim_submit(s, shape);
 }
 
