@@ -44,6 +44,16 @@ class Holds(Case):
         gang = members("g", 3), members("g", 3, [3], at=110), members("g", 3, [4], at=410)
         self.expect(Run(*machines, *gang, pod("other", at=650)), g=[0, 900], other=[])
 
+    def test_so_does_a_job_that_has_lost_every_node(self):
+        old = [node(f"old{i}", delete=at) for i, at in enumerate((100, 300, 300))]
+        new = [node(f"new{at}", at=at) for at in (400, 500, 600)]
+        self.expect(Run(old, new, job("g", 3), pod("other", at=350)), g=[0, 600], other=[])
+
+    def test_a_loss_dates_from_the_cordon(self):
+        old = [node(name, delete=300) | {"spec": {"unschedulable": True}} for name in "ab"]
+        run = Run(old, node("c", at=400), node("d", at=500), members("g", 2, at=110), pod("other", at=350))
+        self.expect(run, g=[500], other=[])
+
     def test_older_nodes_are_reserved_at_the_usual_time_and_backfilled(self):
         common = nodes(2), pod("busy", on="n0", run=HOUR, deadline=HOUR), job("g", 3, at=1), node("new", at=60)
         early, late = pod("early", at=90, run=30), pod("late", at=310)
@@ -68,6 +78,11 @@ class Leaders(Case):
     def test_a_loss_explains_only_one_node(self):
         run = Run(node("old", delete=60), node("a", at=90), pod("busy", at=90), led(2, at=100), node("b", at=120))
         self.expect(run, led=[130])
+
+    def test_another_instance_type_is_no_replacement(self):
+        key = "node.kubernetes.io/instance-type"
+        old, new = node("old", gpus=0, delete=60, labels={key: "c"}), node("new", at=120, labels={key: "g"})
+        self.expect(Run(old, led(2, at=90), new), led=[130])
 
     def test_a_scale_down_is_no_loss(self):
         old = node("old", delete=60)

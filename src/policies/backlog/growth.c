@@ -38,18 +38,33 @@ static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
     return managed;
 }
 
+/* Returns -1 if the map lacks the node. */
+static int64_t time_in(const struct mst_map *map, mst_sym node)
+{
+    uint64_t ns;
+    return mst_map_get(map, KEY_OF(node), &ns) ? (int64_t)ns : -1;
+}
+
+static mst_sym type_of(const struct mst_engine *engine, uint32_t row)
+{
+    const mst_sym key = mst_sym_find(engine->syms, MST_STR("node.kubernetes.io/instance-type"));
+    return key == MST_SYM_NONE ? key : mst_nodes_label_of(&engine->cluster.nodes, row, key);
+}
+
 /* Returns the time of the loss that the node makes up for, or 0. Forgets that and old ones. */
 static int64_t take_loss(struct mst_engine *engine, uint32_t row)
 {
     struct mst_growth *g = engine->growth;
+    const mst_sym type = type_of(engine, row);
     int64_t lost_ns = 0;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < g->lost.n; i++) {
         const struct mst_lost_node lost = g->lost.v[i];
         if (engine->now_ns - lost.at_ns > REPAIR_NS)
             continue;
-        if (!lost_ns && lost.cpu_milli == engine->cluster.nodes.allocatable[MST_RES_CPU][row])
-            lost_ns = lost.at_ns;
+        if (!lost_ns && lost.cpu_milli == engine->cluster.nodes.allocatable[MST_RES_CPU][row] &&
+            (type == lost.type || type == MST_SYM_NONE || lost.type == MST_SYM_NONE))
+            lost_ns = lost.since_ns;
         else
             g->lost.v[kept++] = lost;
     }
@@ -66,6 +81,10 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
     /* The mark stays, because Cluster Autoscaler removes its taint once a pending pod fits. */
     if (is_managed(engine->syms, node))
         mst_map_set(&g->managed, key, 0);
+    if (!engine->cluster.nodes.unschedulable[row])
+        mst_map_delete(&g->cordons, key);
+    else if (!mst_map_has(&g->cordons, key))
+        mst_map_set(&g->cordons, key, (uint64_t)engine->now_ns);
     if (!added || !node->meta.created.set)
         return;
     const int64_t at_ns =
@@ -83,19 +102,16 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
     struct mst_growth *g = engine->growth;
     const struct mst_nodes *nodes = &engine->cluster.nodes;
     const struct mst_str key = KEY_OF(nodes->name[row]);
+    const int64_t cordoned_ns = time_in(&g->cordons, nodes->name[row]);
     if (!mst_map_has(&g->managed, key) && g->lost.n < LOST_NODES_MAX)
-        mst_vec_push(&g->lost, (struct mst_lost_node){ nodes->allocatable[MST_RES_CPU][row],
-                                                       engine->now_ns });
+        mst_vec_push(&g->lost,
+                     (struct mst_lost_node){ nodes->allocatable[MST_RES_CPU][row], engine->now_ns,
+                                             cordoned_ns > 0 ? cordoned_ns : engine->now_ns,
+                                             type_of(engine, row) });
+    mst_map_delete(&g->cordons, key);
     mst_map_delete(&g->managed, key);
     mst_map_delete(&g->arrivals, key);
     mst_map_delete(&g->replacements, key);
-}
-
-/* Returns -1 if the map lacks the node. */
-static int64_t time_in(const struct mst_map *map, mst_sym node)
-{
-    uint64_t ns;
-    return mst_map_get(map, KEY_OF(node), &ns) ? (int64_t)ns : -1;
 }
 
 bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
@@ -105,10 +121,11 @@ bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter 
            !mst_map_has(&engine->growth->replacements, KEY_OF(node));
 }
 
-static bool has_running_members(const struct mst_cluster *c, uint32_t root)
+static bool has_started(const struct mst_cluster *c, uint32_t root)
 {
     for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
-        if (c->groups.v[g].scheduled_count)
+        if (c->groups.v[g].scheduled_count ||
+            mst_str_is(c->groups.v[g].initially_scheduled.status, "True"))
             return true;
     return false;
 }
@@ -119,7 +136,7 @@ bool mst_node_is_new(const struct mst_engine *engine, const struct mst_waiter *w
     const mst_sym node = engine->cluster.nodes.name[row];
     return w->asks_ns && time_in(&engine->growth->arrivals, node) > w->asks_ns &&
            (time_in(&engine->growth->replacements, node) <= w->asks_ns ||
-            has_running_members(&engine->cluster, mst_waiter_root(w)));
+            has_started(&engine->cluster, mst_waiter_root(w)));
 }
 
 /* ---- prospects ---- */
@@ -346,6 +363,7 @@ static void done(struct mst_engine *engine)
 {
     mst_map_done(&engine->growth->arrivals);
     mst_map_done(&engine->growth->managed);
+    mst_map_done(&engine->growth->cordons);
     mst_map_done(&engine->growth->replacements);
     mst_vec_done(&engine->growth->lost);
     mst_free(engine->growth);

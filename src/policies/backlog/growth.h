@@ -11,11 +11,14 @@
 /* A replacement may have another name, and reports its GPUs late, so it is known by its CPUs. */
 struct mst_lost_node {
     int64_t cpu_milli, at_ns;
+    int64_t since_ns; /* It was cordoned then, or else deleted. */
+    mst_sym type;     /* This is its instance type, if it has that label. */
 };
 
 struct mst_growth {
     MST_VEC(struct mst_lost_node) lost; /* These await a replacement. The oldest comes first. */
     struct mst_map replacements;  /* It maps a node to the time of the loss, or to 0 if unknown. */
+    struct mst_map cordons;       /* It maps a cordoned node to the time since which it is so. */
     struct mst_map arrivals;      /* It maps the symbol of a node to the time at which it joined. */
     struct mst_map managed;       /* These nodes have had an autoscaler's label or taint. */
     int64_t newest_ns;            /* No node has joined later. */
