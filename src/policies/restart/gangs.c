@@ -274,6 +274,7 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
     const bool is_new = !m->gang;
     if (m->gang && p->deleting && !m->terminating)
         depart(engine, pod);
+    p = &c->pods.v[pod]; /* A new stand-in may have moved the rows. */
     if (m->gang)
         open_gang(engine->restarts, m->gang);
     if (root == MST_ROW_NONE || p->deleting || p->lost)
