@@ -49,6 +49,11 @@ class Holds(Case):
         new = [node(f"new{at}", at=at) for at in (400, 500, 600)]
         self.expect(Run(old, new, job("g", 3), pod("other", at=350)), g=[0, 600], other=[])
 
+    def test_so_does_one_that_arrives_between_two_losses(self):
+        old = [node(f"old{i}", delete=at) for i, at in enumerate((100, 300, 300))]
+        new = [node(f"new{at}", at=at) for at in (400, 500, 600)]
+        self.expect(Run(old, new, members("g", 3, at=105), pod("other", at=350)), g=[600], other=[])
+
     def test_a_loss_dates_from_the_cordon(self):
         old = [node(name, delete=300) | {"spec": {"unschedulable": True}} for name in "ab"]
         run = Run(old, node("c", at=400), node("d", at=500), members("g", 2, at=110), pod("other", at=350))
@@ -93,6 +98,11 @@ class Leaders(Case):
         at = 8 * 24 * HOUR
         run = Run(node("old", delete=60), led(2, at=at), node("new", at=at + 60), until=at + HOUR)
         self.expect(run, led=[at + 70])
+
+    def test_that_of_a_spot_node_after_half_an_hour(self):
+        old = node("old", delete=60, labels={"eks.amazonaws.com/capacityType": "SPOT"})
+        self.expect(Run(old, led(2, at=90), node("new", at=300)), led=[])
+        self.expect(Run(old, led(2, at=HOUR), node("new", at=HOUR + 60)), led=[HOUR + 70])
 
     def test_a_static_node_pool_needs_the_setting(self):
         parts = node("a", labels=KARPENTER), led(2), pod("later", at=HOUR)

@@ -13,8 +13,9 @@
 
 /* A node needs minutes to become ready, and the nodes of one purchase come minutes apart. */
 #define HOLD_NS (10 * MST_MINUTE_NS)
-/* A repair can take days. After this time, a node counts as removed for good. */
+/* A repair can take days, but a spot node is either replaced soon or not at all. */
 #define REPAIR_NS (MST_MINUTE_NS * 60 * 24 * 7)
+#define SPOT_REPAIR_NS (30 * MST_MINUTE_NS)
 enum { LOST_NODES_MAX = 4096 };
 #define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
 
@@ -45,27 +46,69 @@ static int64_t time_in(const struct mst_map *map, mst_sym node)
     return mst_map_get(map, KEY_OF(node), &ns) ? (int64_t)ns : -1;
 }
 
+static mst_sym label_of(const struct mst_engine *engine, uint32_t row, const char *name)
+{
+    const mst_sym key = mst_sym_find(engine->syms, mst_str_of(name));
+    return key == MST_SYM_NONE ? key : mst_nodes_label_of(&engine->cluster.nodes, row, key);
+}
+
 static mst_sym type_of(const struct mst_engine *engine, uint32_t row)
 {
-    const mst_sym key = mst_sym_find(engine->syms, MST_STR("node.kubernetes.io/instance-type"));
-    return key == MST_SYM_NONE ? key : mst_nodes_label_of(&engine->cluster.nodes, row, key);
+    return label_of(engine, row, "node.kubernetes.io/instance-type");
+}
+
+static bool is_spot(const struct mst_engine *engine, uint32_t row)
+{
+    static const char *const keys[] = { "eks.amazonaws.com/capacityType",
+                                        "cloud.google.com/gke-spot",
+                                        "cloud.google.com/gke-preemptible",
+                                        "kubernetes.azure.com/scalesetpriority" };
+    for (size_t i = 0; i < MST_COUNT(keys); i++) {
+        const mst_sym value = label_of(engine, row, keys[i]);
+        if (value != MST_SYM_NONE &&
+            mst_word_in(mst_sym_str(engine->syms, value), "SPOT spot true"))
+            return true;
+    }
+    return false;
+}
+
+static bool is_like(const struct mst_engine *engine, uint32_t row, const struct mst_lost_node *lost)
+{
+    if (engine->now_ns > lost->until_ns ||
+        lost->cpu_milli != engine->cluster.nodes.allocatable[MST_RES_CPU][row])
+        return false;
+    const mst_sym type = type_of(engine, row);
+    return type == lost->type || type == MST_SYM_NONE || lost->type == MST_SYM_NONE;
+}
+
+static void note_loss(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_growth *g = engine->growth;
+    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    const int64_t cordoned_ns = time_in(&g->cordons, nodes->name[row]);
+    struct mst_lost_node lost = {
+        .cpu_milli = nodes->allocatable[MST_RES_CPU][row],
+        .until_ns = engine->now_ns + (is_spot(engine, row) ? SPOT_REPAIR_NS : REPAIR_NS),
+        .since_ns = cordoned_ns > 0 ? cordoned_ns : engine->now_ns,
+        .type = type_of(engine, row),
+    };
+    for (uint32_t i = 0; i < g->lost.n; i++)
+        if (g->lost.v[i].since_ns < lost.since_ns && is_like(engine, row, &g->lost.v[i]))
+            lost.since_ns = g->lost.v[i].since_ns;
+    mst_vec_push(&g->lost, lost);
 }
 
 /* Returns the time of the loss that the node makes up for, or 0. Forgets that and old ones. */
 static int64_t take_loss(struct mst_engine *engine, uint32_t row)
 {
     struct mst_growth *g = engine->growth;
-    const mst_sym type = type_of(engine, row);
     int64_t lost_ns = 0;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < g->lost.n; i++) {
         const struct mst_lost_node lost = g->lost.v[i];
-        if (engine->now_ns - lost.at_ns > REPAIR_NS)
-            continue;
-        if (!lost_ns && lost.cpu_milli == engine->cluster.nodes.allocatable[MST_RES_CPU][row] &&
-            (type == lost.type || type == MST_SYM_NONE || lost.type == MST_SYM_NONE))
+        if (!lost_ns && is_like(engine, row, &lost))
             lost_ns = lost.since_ns;
-        else
+        else if (engine->now_ns <= lost.until_ns)
             g->lost.v[kept++] = lost;
     }
     g->lost.n = kept;
@@ -102,12 +145,8 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
     struct mst_growth *g = engine->growth;
     const struct mst_nodes *nodes = &engine->cluster.nodes;
     const struct mst_str key = KEY_OF(nodes->name[row]);
-    const int64_t cordoned_ns = time_in(&g->cordons, nodes->name[row]);
     if (!mst_map_has(&g->managed, key) && g->lost.n < LOST_NODES_MAX)
-        mst_vec_push(&g->lost,
-                     (struct mst_lost_node){ nodes->allocatable[MST_RES_CPU][row], engine->now_ns,
-                                             cordoned_ns > 0 ? cordoned_ns : engine->now_ns,
-                                             type_of(engine, row) });
+        note_loss(engine, row);
     mst_map_delete(&g->cordons, key);
     mst_map_delete(&g->managed, key);
     mst_map_delete(&g->arrivals, key);

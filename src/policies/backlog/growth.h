@@ -10,8 +10,9 @@
 
 /* A replacement may have another name, and reports its GPUs late, so it is known by its CPUs. */
 struct mst_lost_node {
-    int64_t cpu_milli, at_ns;
-    int64_t since_ns; /* It was cordoned then, or else deleted. */
+    int64_t cpu_milli;
+    int64_t until_ns; /* It then counts as removed for good. */
+    int64_t since_ns; /* The cluster has been short of such nodes since then. */
     mst_sym type;     /* This is its instance type, if it has that label. */
 };
 
