@@ -52,10 +52,11 @@ struct mst_start_plan {
     int64_t review_ns; /* a pod in the way is no longer expected to end */
     int64_t valid_ns;  /* Time alone does not change the result before then, even without a plan. */
     bool assumed;      /* a pod in the way declares no run time */
-    bool immediate;    /* no pod has to end */
-    bool partial;      /* the other members wait for new nodes */
-    bool ordinary;     /* It is open to backfill, although the gang awaits nodes. */
-    bool premature;    /* It is empty only because the gang has not waited long enough. */
+    bool restarted; /* A pod in the way has replaced a lost one, and runs its declared time anew. */
+    bool immediate; /* no pod has to end */
+    bool partial;   /* the other members wait for new nodes */
+    bool ordinary;  /* It is open to backfill, although the gang awaits nodes. */
+    bool premature; /* It is empty only because the gang has not waited long enough. */
 };
 
 /* A place in the queue among entities of one priority. */
@@ -114,6 +115,7 @@ struct mst_waiter {
 
     bool candidate; /* it has something to reserve for, and preemption does not help */
     bool expedited, lapsed;
+    bool extended; /* A restart in its way has moved `limit_ns`, which it does once. */
     mst_yields yields;
     bool awaits_nodes;      /* see mst_reservation_await_nodes */
     bool nodes_changed;     /* A node that it may be able to use has changed since the last poll. */

@@ -249,8 +249,10 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     if (!renewed)
         mst_vec_push(&engine->backlog->holders, w);
     mst_line_leave(engine, w); /* the others must respect its reservation */
-    if (!w->limit_ns) {
+    if (!w->limit_ns)
         w->began_ns = now_ns;
+    if (!w->limit_ns || (plan->restarted && !w->extended && plan->start_ns >= w->limit_ns)) {
+        w->extended = w->limit_ns != 0;
         w->limit_ns = plan->start_ns + plan->patience_ns;
     }
     const bool moved = moves(&w->plan, plan);

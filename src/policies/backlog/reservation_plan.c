@@ -399,6 +399,7 @@ static void describe(struct planner *p, uint32_t prefix, struct mst_start_plan *
             continue;
         out->start_ns = l->end_ns;
         out->assumed |= l->assumed;
+        out->restarted |= !l->assumed && c->pods.v[l->pod].runtime.first_start_ns;
         out->review_ns = MST_MIN(out->review_ns, l->until_ns);
     }
 }
