@@ -41,6 +41,11 @@ class Reservations(Case):
         jobs = [job(f"a/low{i}", 1) for i in range(3)], job("a/wide", 3, at=60, rank="meek", run=100)
         assert self.wide_start(nodes(9), *jobs, teams=[team("a", limit=48)], rank="high") <= 900
 
+    def test_a_restart_in_its_way_does_not_end_a_reservation(self):
+        first = job("first", 2, crash=3 * HOUR, run=4 * HOUR, deadline=4 * HOUR)
+        run = Run(nodes(3), first, job("wide", 3, at=60), pod("late", at=6 * HOUR))
+        self.expect(run, wide=[run.starts["first"][1] + 4 * HOUR], late=[])
+
     def test_without_a_victim_it_waits_its_turn(self):
         jobs = job("b/own", 4, run=1800), job("a/large", 6, at=60), job("a/small", 2, at=600)
         self.expect(Run(nodes(6), *jobs, teams=[team("a", 16), team("b", 32)]), small=[], large=[1800])
@@ -69,10 +74,26 @@ class Finishing(Case):
     def test_but_not_for_a_gang_that_goes_on(self):
         self.expect(self.run_with([HOUR, 0, 0]), {"loan": [3605]}, next=[3635])
 
-    def test_nor_for_long(self):
+    def test_nor_for_one_that_holds_nothing_it_needs(self):
         slow = [p for i in range(20) for p in members("slow", 20, [i], gpus=0, run=HOUR + 3 * i)]
         run = Run(nodes(1), slow, pod("low", grace=30), pod("urgent", at=HOUR + 1, rank="high"))
-        self.expect(run, {"low": [3616]}, urgent=[3646])
+        self.expect(run, {"low": [3601]}, urgent=[3631])
+
+    def test_nor_for_long(self):
+        slow = [p for i in range(20) for p in members("slow", 20, [i], gpus=8 * (i == 19), run=HOUR + 3 * i, rank="high")]
+        run = Run(nodes(2), slow, pod("low", grace=30), pod("urgent", at=HOUR + 1, rank="high"))
+        self.expect(run, {"low": [3636]}, urgent=[3657])
+
+    def beside_a_deletion(self, urgent, grace=30):
+        return Run(nodes(3), pod("old", rank="high", delete=HOUR, grace=grace), members("low", 2, grace=30), urgent)
+
+    def test_a_terminating_pod_that_it_may_not_evict_is_awaited(self):
+        for urgent in (pod("urgent", at=HOUR + 1, rank="high"), members("urgent", 2, gpus=4, at=HOUR + 1, rank="high")):
+            self.expect(self.beside_a_deletion(urgent), urgent=[3630])
+
+    def test_unless_it_is_too_small_or_too_slow(self):
+        self.expect(self.beside_a_deletion(members("urgent", 2, at=HOUR + 1, rank="high")), {"low": [3601]})
+        self.expect(self.beside_a_deletion(pod("urgent", at=HOUR + 1, rank="high"), 600), {"low": [3601]})
 
 
 class Racks(Case):

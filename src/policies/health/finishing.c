@@ -1,19 +1,21 @@
 /*
- * finishing.c - the policy that lets evictions wait some seconds for a gang that is ending.
+ * finishing.c - the policy that lets evictions wait some seconds for pods that are ending.
  *
  * The members of a gang succeed, or are deleted, one after another. A preemptor that comes between
  * them is nominated as usual, but evicts only if it still has to once the gang is gone or quiet.
+ * It also waits for terminating pods that it may not evict, if they alone make enough room.
  *
  * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do.
  */
-#include "cluster/eligible.h"
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "context/context.h"
 #include "health/health.h"
+#include "placement/need.h"
 #include "preempt/preempt.h"
 
 #define QUIET_NS (5 * MST_NS_PER_S)
-#define WAIT_MAX_NS (15 * MST_NS_PER_S)
+#define WAIT_MAX_NS (MST_USUAL_GRACE_S * MST_NS_PER_S + QUIET_NS)
 #define FORGET_NS (300 * MST_NS_PER_S)
 
 struct ending {
@@ -28,6 +30,9 @@ struct waiter {
 
 struct mst_finishing {
     MST_VEC(struct ending) gangs;
+    MST_VEC(uint32_t)
+        deleted; /* These pods terminate, although the scheduler has not evicted them. */
+    MST_VEC(uint32_t) index; /* It has the position + 1 in `deleted` for each pod, or 0. */
     MST_VEC(struct waiter) waiters;
 };
 
@@ -54,24 +59,87 @@ static void member_leaves(struct mst_engine *engine, uint32_t pod)
 
 static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
 {
-    if (pod->meta.deleted.set)
-        member_leaves(engine, row);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    if (!pod->meta.deleted.set)
+        return;
+    member_leaves(engine, row);
+    struct mst_finishing *s = engine->finishing;
+    while (s->index.n <= row)
+        mst_vec_push(&s->index, 0);
+    if (p->assigned && !p->evictions && !s->index.v[row]) {
+        mst_vec_push(&s->deleted, row);
+        s->index.v[row] = s->deleted.n;
+    }
 }
 
-/* Returns whether the gang still has a member on a node that the pod selects. */
-static bool may_make_room(const struct mst_cluster *c, uint32_t root, uint32_t pod)
+/* ---- the room that they make ---- */
+
+struct forecast {
+    struct mst_engine *engine;
+    struct mst_need need;
+    struct mst_need_freed *freed; /* It is by node. */
+};
+
+/* Counts the pod as gone, and returns whether its node then takes a further member. */
+static bool makes_room(struct forecast *f, uint32_t pod)
 {
-    const struct mst_class *class = mst_cluster_class(c, c->pods.v[pod].class_id);
-    if (!c->groups.v[root].known || mst_pod_root(c, pod) == root)
+    const struct mst_cluster *c = &f->engine->cluster;
+    const uint32_t row = c->pods.v[pod].node;
+    if (row == MST_ROW_NONE || !mst_need_allows(&f->need, row) ||
+        mst_entity_slot(mst_pod_entity(c, pod)) == mst_entity_slot(f->need.entity))
         return false;
-    for (uint32_t i = mst_tree_first_pod(c, root); i != MST_ROW_NONE;
-         i = mst_tree_next_pod(c, root, i)) {
-        const struct mst_pod_row *p = &c->pods.v[i];
-        if (p->assigned && !p->deleting && !p->evictions && p->node != MST_ROW_NONE &&
-            mst_class_selects(class, &c->nodes, p->node))
-            return true;
+    const int64_t before = mst_need_room_after(&f->need, c, row, &f->freed[row]);
+    mst_need_free(&f->need, c, pod, &f->engine->arena, &f->freed[row]);
+    return mst_need_room_after(&f->need, c, row, &f->freed[row]) > before;
+}
+
+/* Returns when the terminating pods have made room for `count` members, or 0. */
+static int64_t deletions_end(struct forecast *f, int64_t count, int64_t limit_ns)
+{
+    const struct mst_finishing *s = f->engine->finishing;
+    const struct mst_cluster *c = &f->engine->cluster;
+    int64_t until_ns = 0;
+    for (uint32_t i = 0; i < s->deleted.n; i++) {
+        const uint32_t pod = s->deleted.v[i];
+        const int64_t end_ns = mst_clamped_ns(c->pods.v[pod].runtime.deleted_s, limit_ns);
+        /* The search for victims has already considered the pods that the job may evict. */
+        if (c->pods.v[pod].deleting && end_ns < limit_ns && makes_room(f, pod) &&
+            !mst_may_evict(c, f->need.entity, pod))
+            until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
     }
-    return false;
+    for (uint32_t row = 0; until_ns && row < c->nodes.count && count > 0; row++)
+        count -= mst_need_room_after(&f->need, c, row, &f->freed[row]);
+    return count > 0 ? 0 : until_ns;
+}
+
+/* Returns until when waiting could spare victims. */
+static int64_t hope_ends(struct mst_engine *engine, struct mst_ref job,
+                         const struct mst_preemption *found, int64_t limit_ns)
+{
+    const struct mst_finishing *s = engine->finishing;
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t count = mst_ref_is_group(job) ? found->nomination_count : 1;
+    const uint32_t pod = mst_ref_is_group(job) ? found->nominations[count - 1].pod : job.row;
+    const struct mst_placer placer =
+        mst_engine_placer(engine, &engine->frameworks[c->pods.v[pod].profile]);
+    struct forecast f = { .engine = engine };
+    if (!mst_need_init_pod(&f.need, &placer, pod))
+        return 0;
+    f.need.entity = job;
+    f.need.count = INT16_MAX; /* Room on a node that has some already can help under a limit. */
+    f.freed = MST_NEW_N(&engine->arena, struct mst_need_freed, c->nodes.count);
+    int64_t until_ns = deletions_end(&f, count, limit_ns);
+    for (uint32_t g = 0; g < s->gangs.n; g++) {
+        const uint32_t root = s->gangs.v[g].root;
+        uint32_t i = c->groups.v[root].known ? mst_tree_first_pod(c, root) : MST_ROW_NONE;
+        for (; i != MST_ROW_NONE && s->gangs.v[g].until_ns > until_ns;
+             i = mst_tree_next_pod(c, root, i))
+            if (c->pods.v[i].assigned && !c->pods.v[i].deleting && !c->pods.v[i].evictions &&
+                makes_room(&f, i))
+                until_ns = s->gangs.v[g].until_ns;
+    }
+    mst_need_done(&f.need);
+    return MST_MIN(until_ns, limit_ns);
 }
 
 /* ---- preemptors ---- */
@@ -97,32 +165,33 @@ static void victims_found(struct mst_engine *engine, struct mst_ref job,
     struct mst_finishing *s = engine->finishing;
     const struct mst_cluster *c = &engine->cluster;
     bool evicts = false;
-    for (uint32_t i = 0; s->gangs.n && i < found->victims.n; i++)
+    for (uint32_t i = 0; s->gangs.n + s->deleted.n && i < found->victims.n; i++)
         evicts |= !c->pods.v[found->victims.pods[i]].deleting;
     if (!evicts)
         return;
-    const uint32_t pod =
-        mst_ref_is_group(job) ? found->nominations[found->nomination_count - 1].pod : job.row;
-    int64_t until_ns = engine->now_ns;
-    for (uint32_t i = 0; i < s->gangs.n; i++)
-        if (s->gangs.v[i].until_ns > until_ns && may_make_room(c, s->gangs.v[i].root, pod))
-            until_ns = s->gangs.v[i].until_ns;
     const struct waiter *old = waiter_of(s, job);
     const int64_t since_ns = old ? old->since_ns : engine->now_ns;
-    until_ns = MST_MIN(until_ns, since_ns + WAIT_MAX_NS);
+    const int64_t until_ns = hope_ends(engine, job, found, since_ns + WAIT_MAX_NS);
     if (until_ns <= engine->now_ns)
         return;
     forget(s, job);
     mst_vec_push(&s->waiters, (struct waiter){ job, since_ns, until_ns });
     found->victims = (struct mst_victims){ .node = found->victims.node };
     found->ongoing = true;
-    found->message = MST_STR("waiting some seconds for a gang that is ending");
+    found->message = MST_STR("waiting some seconds for pods that are ending");
 }
 
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
+    struct mst_finishing *s = engine->finishing;
     member_leaves(engine, row);
-    forget(engine->finishing, mst_pod_ref(row));
+    forget(s, mst_pod_ref(row));
+    if (row < s->index.n && s->index.v[row]) {
+        const uint32_t last = s->deleted.v[--s->deleted.n];
+        s->deleted.v[s->index.v[row] - 1] = last;
+        s->index.v[last] = s->index.v[row];
+        s->index.v[row] = 0;
+    }
 }
 
 static void group_removed(struct mst_engine *engine, uint32_t row)
@@ -169,6 +238,8 @@ static bool init(struct mst_engine *engine)
 static void done(struct mst_engine *engine)
 {
     mst_vec_done(&engine->finishing->gangs);
+    mst_vec_done(&engine->finishing->deleted);
+    mst_vec_done(&engine->finishing->index);
     mst_vec_done(&engine->finishing->waiters);
     mst_free(engine->finishing);
 }

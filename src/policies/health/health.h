@@ -40,7 +40,7 @@ void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_S
 /* Whether a release can follow from the passing of time alone. */
 bool mst_health_may_release(const struct mst_engine *engine);
 
-/* Returns when a preemptor next stops waiting for a gang that is ending, or INT64_MAX. */
+/* Returns when a preemptor next stops waiting for pods that are ending, or INT64_MAX. */
 int64_t mst_finishing_deadline(const struct mst_engine *engine, int64_t now_ns);
 
 /* Returns whether the gang or tree has its minimum on nodes at this moment. O(its groups). */
