@@ -351,15 +351,25 @@ static void clear_taints(struct mst_advisor *a, const struct mst_edit *e, uint8_
     }
 }
 
+/* The '~' is invalid in a label value. */
+static mst_sym new_domain(struct mst_advisor *a, uint32_t index)
+{
+    return mst_sym_of(a->cluster->syms, mst_arena_printf(&a->whatif.arena, "~new%u", index));
+}
+
 static void add_nodes(struct mst_advisor *a, const struct mst_edit *e)
 {
     const struct mst_cluster *c = a->cluster;
-    for (uint32_t i = 0; i < e->count; i++) {
+    enum { COPIES_MAX = 5000 };
+    /* The Jobs of a tree need their domains at once. Separate gangs are tried one by one. */
+    const bool all = e->kind == MST_FIX_DOMAIN && a->entity.kind == MST_ENTITY_COMPOSITE &&
+                     e->amount * e->count <= COPIES_MAX;
+    for (uint32_t i = 0; i < e->count * (all ? e->amount : 1); i++) {
         const uint32_t row = mst_whatif_copy_node(&a->whatif, e->nodes.v[0]);
         mst_devices_copy_node(c->devices, c->nodes.name[e->nodes.v[0]], c->nodes.name[row]);
-        if (e->kind == MST_FIX_DOMAIN) /* '~' is invalid in a label value */
+        if (e->kind == MST_FIX_DOMAIN)
             mst_whatif_label(&a->whatif, row,
-                             (struct mst_label){ e->key, mst_sym_of_text(c->syms, "~new") });
+                             (struct mst_label){ e->key, new_domain(a, i / e->count) });
         else if (e->kind == MST_FIX_LARGER_NODES)
             mst_whatif_allocatable(&a->whatif, row, mst_nodes_resource_find(&c->nodes, e->key),
                                    e->amount);
