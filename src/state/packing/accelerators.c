@@ -3,22 +3,10 @@
  */
 #include "packing/accelerators.h"
 
+#include "api/device_names.h"
 #include "base/sort.h"
 
 enum { TOKENS_MIN = 1000 }; /* per node: megabytes, or a right that every pod can have */
-
-static bool is_other_device(struct mst_str name)
-{
-    static const char *const words[] = {
-        "rdma",       "sriov",   "hostdev",          "mlnx",           "vpc.amazonaws.com/",
-        "networking", "dra.net", "dra.cpu",          "compute-domain", "devices.kubevirt.io/",
-        "/fuse",      "/tun",    "smarter-devices/", "sgx.intel.com/",
-    };
-    for (size_t i = 0; i < MST_COUNT(words); i++)
-        if (memmem(name.p, name.n, words[i], strlen(words[i])))
-            return true;
-    return false;
-}
 
 bool mst_accelerator_counts(const struct mst_syms *syms, mst_sym_list wanted,
                             struct mst_accelerator a)
@@ -26,7 +14,7 @@ bool mst_accelerator_counts(const struct mst_syms *syms, mst_sym_list wanted,
     for (uint32_t i = 0; i < wanted.n; i++)
         if (wanted.v[i] == a.name)
             return true;
-    return !wanted.n && a.most < TOKENS_MIN && !is_other_device(mst_sym_str(syms, a.name));
+    return !wanted.n && a.most < TOKENS_MIN && !mst_is_other_device(mst_sym_str(syms, a.name));
 }
 
 static int by_name(const void *a, const void *b, void *syms)
