@@ -5,6 +5,7 @@
  */
 #include "engine/adapt.h"
 
+#include "adapters/inference.h"
 #include "backlog/backlog.h"
 #include "cluster/journal.h"
 #include "cluster/text.h"
@@ -175,6 +176,7 @@ void mst_adapt_init(struct mst_engine *engine)
         options.replaced |= 1u << mst_adapter_of_scheduler(engine->frameworks[i].scheduler_name) &
                             ~settings->disabled;
         options.gang_kinds |= settings->gang_kinds;
+        options.ignores_evidence |= settings->ignores_evidence;
     }
     if (mst_config_reads_quotas(config, engine->syms))
         engine->quotas = mst_quotas_new(engine->syms);
@@ -308,7 +310,9 @@ void mst_adapt_begin_step(struct mst_engine *engine)
         if (report.reason)
             emit(engine, &report.target,
                  (struct mst_effect){ .kind = MST_EFFECT_EVENT,
-                                      .type = MST_STR("Warning"),
+                                      .type = strcmp(report.reason, MST_EVENT_GANG_INFERRED) == 0
+                                                  ? MST_STR("Normal")
+                                                  : MST_STR("Warning"),
                                       .reason = mst_str_of(report.reason),
                                       .action = MST_STR("Scheduling"),
                                       .note = mst_arena_str(&engine->out->arena, report.note) });

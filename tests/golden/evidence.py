@@ -284,6 +284,18 @@ class Evidence(unittest.TestCase):
             self.assertIn(text, snapshot)
         muster("explain", text=snapshot, code=0)
 
+    def test_snapshot_keeps_the_evidence_for_a_gang(self):
+        template = spec(4, subdomain="net", restartPolicy="Never")
+        template["containers"][0]["env"][0]["value"] = "PRIVATE@fit-0.net"
+        job = stored("batch/v1", "Job", "fit", spec={"parallelism": 2, "template": {"spec": template}})
+        items = [node(), job, *(pod(name, ("Job", "fit"), gpus=4) for name in "pq")]
+        with cluster(items) as live:
+            snapshot = muster("snapshot", "--redact", live, code=0).stdout
+            for out in (muster("explain", "-A", live).stdout, muster("explain", text=snapshot).stdout):
+                self.assertIn("names one of its own pods", out)
+                self.assertNotIn("PRIVATE", out + snapshot)
+        self.says(items, "names one of its own pods", words=("status", "-A", "-o", "wide"))
+
     def test_simulation_of_a_cluster_binds_nothing(self):
         with (cluster([node(), pod()]) as live, tempfile.TemporaryDirectory() as work,
               running(sys.executable, Path(__file__).parent / "extender/extender.py") as calls):

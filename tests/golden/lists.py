@@ -112,10 +112,11 @@ def arguments(source: dict[str, str]) -> dict[str, object]:
 
 
 def unprinted_default(name: str, source: dict[str, str]) -> str:
-    """`config show` omits the adapters' arguments unless they are set. Two have a constant, and the rest start at 0."""
+    """`config show` omits the adapters' arguments unless they are set. Three have a constant; the rest start at 0."""
     text = source["scheduling/config/adapter_args.c"]
     return {"maxPlaceholders": re.findall(r"PLACEHOLDERS_MAX = (\d+)", text)[0],
             "maxPlaceholderTimeout": "%gm" % (int(re.findall(r"PLACEHOLDER_TIMEOUT_NS \((\d+) \*", text)[0]) / 60),
+            "gangEvidence": re.findall(r"bool evidence = (\w+)", text)[0],
             }.get(name, "false" if re.search(rf'mst_cfg_bool\([^;]*"{name}"', text) else "no single value")
 
 

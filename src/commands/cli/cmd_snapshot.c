@@ -6,7 +6,9 @@
  */
 #include <stdio.h>
 
+#include "adapters/inference.h"
 #include "api/api.h"
+#include "api/gang_evidence.h"
 #include "api/redact.h"
 #include "cli/live.h"
 #include "codec/json.h"
@@ -51,8 +53,11 @@ static void write_object(struct printing *p, const struct mst_value *list,
     mst_doc_remove(doc, "apiVersion");
     mst_doc_remove(doc, "kind");
     mst_redact_noise(doc);
-    if (p->redact)
+    if (p->redact) {
         mst_redact_with_evidence(doc, api_version(typed), item_kind(typed), p->messages);
+        mst_gang_evidence_keep(mst_owner_kind(api_version(typed), item_kind(typed)), item,
+                               &p->arena, doc);
+    }
     if (mst_str_is(item_kind(typed), "Event"))
         mst_doc_set_str(&p->arena, mst_doc_at(&p->arena, doc, "metadata.annotations", MST_OBJECT),
                         MST_ANN_LISTED, MST_STR("true"));

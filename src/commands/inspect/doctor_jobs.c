@@ -35,7 +35,8 @@ static void check_undeclared(struct doctor *d, const struct mst_plan *plan, stru
     const struct mst_adapter_settings *settings = mst_engine_adapter_settings(
         d->run->engine,
         mst_sym_of(d->cluster->syms, in.scheduler.n ? in.scheduler : MST_STR("default-scheduler")));
-    const bool wanted = in.wanted || (settings->gang_kinds & MST_KIND_BIT(kind));
+    const bool ignored = in.evidence && !in.plain_min && settings->ignores_evidence;
+    const bool wanted = (in.wanted && !ignored) || (settings->gang_kinds & MST_KIND_BIT(kind));
     if (settings->disabled >> MST_ADAPTER_OWNER & 1 || wanted != (in.obstacle.n > 0))
         return;
     mst_findings_add(

@@ -287,6 +287,15 @@ static void inspect_owner(struct inspection *in, mst_kind kind, const struct mst
                           MST_PREFLIGHT_TEXT(p, "is not a gang: %.*s", MST_ARG(gang.obstacle)),
                           MST_STR("change that, or accept it with the annotation " MST_ANN_GANG
                                   ": \"false\""));
+    else if (gang.evidence)
+        MST_PREFLIGHT_ADD(
+            p, OK, "gangs", in->object,
+            MST_PREFLIGHT_TEXT(p,
+                               MST_BY_EVIDENCE
+                               ", unless it already runs in part, is annotated " MST_ANN_GANG
+                               ": \"false\" or gangEvidence is false",
+                               gang.evidence),
+            MST_STR_NONE);
     else
         MST_PREFLIGHT_ADD(
             p, OK, "gangs", in->object,

@@ -3,6 +3,7 @@
  */
 #include "manifest/show.h"
 
+#include "api/gang_evidence.h"
 #include "api/kinds.h"
 #include "api/redact.h"
 #include "base/time_text.h"
@@ -344,5 +345,6 @@ struct mst_doc *mst_show_object(struct mst_syms *syms, const struct mst_object *
         show_hooks[object->kind](&s, doc, object);
     else if (mst_kind_is_owner(object->kind))
         reduce_owner(doc, object);
+    mst_gang_evidence_keep(object->kind, object->source, arena, doc);
     return doc;
 }

@@ -123,6 +123,7 @@ struct mst_layout {
     bool team_queues;
     struct mst_str queue; /* that its object names; only with team_queues */
     struct mst_str hint;  /* shown with the notes, but not worth an event */
+    const char *evidence; /* It is a gang for this reason, which may be NULL. */
     bool distrusts;       /* a note names a marker that lacks the operator's consent */
     /* Included in the minimum of their groups, which are leaves. grants.c lowers both. */
     MST_LIST(struct mst_expected_pods) expected;

@@ -46,6 +46,7 @@ struct mst_adapter_settings {
     bool kueue_workloads;               /* each admitted pod set is a gang */
     struct mst_opt_int volcano_wait_ns; /* for the annotation of a pod's group; unset: no limit */
     uint64_t gang_kinds; /* bit k: workloads of mst_kind k are gangs without the annotation */
+    bool ignores_evidence;
     uint32_t level_count;
     struct mst_label levels[MST_ADAPTER_LEVELS_MAX]; /* tier or layer -> node label key */
 };
@@ -147,6 +148,7 @@ struct mst_adapters_options {
     struct mst_adapter_sink sink;
     uint32_t replaced;          /* bit i: a profile has the schedulerName of adapter i's system */
     uint64_t gang_kinds;        /* of all profiles */
+    bool ignores_evidence;      /* A profile has gangEvidence: false. */
     bool no_trees, no_topology; /* feature gates are off: gangs that need them are held */
     bool for_display;           /* gated pods stay in their groups; implies mst_adapters_observe */
     bool team_queues;           /* are enforced, so pods get the queue of their group object */

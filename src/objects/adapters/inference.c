@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "adapters/adapter_internal.h"
+#include "api/gang_evidence.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
 
@@ -20,6 +21,7 @@ struct reading {
     const struct mst_value *manifest, *spec;
     struct mst_arena *arena;
     struct mst_inference out;
+    int64_t members; /* A Kubeflow job has so many, including those above its minimum. */
 };
 
 static int64_t count_at(const struct mst_value *v, const char *path, int64_t absent)
@@ -100,6 +102,7 @@ static void read_roles(struct reading *r, const char *field, int64_t workers, in
     }
     const int64_t given = count_at(r->spec, "runPolicy.schedulingPolicy.minAvailable", needed);
     r->out.min = capped(MST_MIN(given, all));
+    r->members = capped(all);
     if (given == needed && needed < all)
         r->out.masters = capped(masters);
 }
@@ -375,10 +378,34 @@ static const struct chain {
       .replica = TEXT(MST_LWS_PREFIX "group-index") },
 };
 
+/* The manifest is searched only if the result could change something. */
+static void weigh_evidence(struct reading *r, mst_kind kind)
+{
+    struct mst_inference *in = &r->out;
+    if (in->wanted ? r->members <= in->min
+                   : mst_inference_largest(in) < 2 && !mst_inference_joins_jobs(in))
+        return;
+    const struct mst_gang_evidence found = mst_gang_evidence_find(kind, r->manifest);
+    if (!found.text || (in->wanted && found.pods <= in->min))
+        return;
+    if (in->wanted) {
+        in->plain_min = in->min;
+        in->min = MST_MIN(found.pods, r->members);
+    }
+    in->evidence = found.text;
+    in->wanted = true;
+}
+
 struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
                                struct mst_arena *arena)
 {
-    struct reading r = { manifest, mst_value_at(manifest, "spec"), arena, { .wanted = true } };
+    return mst_infer_with(kind, manifest, true, arena);
+}
+
+struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manifest, bool evidence,
+                                    struct mst_arena *arena)
+{
+    struct reading r = { manifest, mst_value_at(manifest, "spec"), arena, .out.wanted = true };
     const struct mst_str choice = annotation_of(manifest, MST_ANN_GANG);
     mst_assert(manifest && readers[kind]);
     readers[kind](&r);
@@ -389,6 +416,8 @@ struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
         r.out.invalid =
             mst_arena_printf(arena, MST_ANN_GANG ": expected true or false, got \"%.*s\"",
                              (int)MST_MIN(choice.n, (size_t)64), choice.p);
+    if (evidence && !r.out.declined && !r.out.per_job)
+        weigh_evidence(&r, kind);
     return r.out;
 }
 

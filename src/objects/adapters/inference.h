@@ -20,6 +20,8 @@
 #define MST_ANN_LWS_EXCLUSIVE MST_LWS_PREFIX "exclusive-topology"
 #define MST_ANN_LWS_SIZE MST_LWS_PREFIX "size"
 #define MST_RAY_GANG_LABEL "ray.io/gang-scheduling-enabled"
+#define MST_BY_EVIDENCE "its pods start together because %s"
+#define MST_EVENT_GANG_INFERRED "GangInferred"
 #define MST_ADVICE_DROP_GROUP                                                                      \
     "drop the PodGroup and its name or labels from the pod templates; profile muster then infers " \
     "the gang"
@@ -56,15 +58,20 @@ struct mst_inference {
     const struct mst_value *templates; /* with leader_first, if it has one for each; else NULL */
     struct mst_str scheduler;          /* of the templates that count; empty if they name none */
     bool names_other;        /* A template names a scheduler that adoption leaves alone. */
-    bool wanted;             /* by default, or by the annotation */
+    bool wanted;             /* by default, by the annotation or by evidence */
     bool declined;           /* by the annotation */
     struct mst_str obstacle; /* why it cannot be a gang, or absent */
     struct mst_str invalid;  /* what is wrong with the annotation, or absent */
+    const char *evidence;    /* This has made it wanted or has raised `min`, unless it is NULL. */
+    int64_t plain_min;       /* It would need so many pods without that evidence. */
 };
 
 /* `kind` has MST_FETCH_OWNER. Texts are in `arena`, or borrowed from the manifest. */
 struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
                                struct mst_arena *arena);
+/* This is the same, but the caller says whether evidence counts (api/gang_evidence.h). */
+struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manifest, bool evidence,
+                                    struct mst_arena *arena);
 /* Adds late members, unless their template keeps them out of the gang of the others. */
 void mst_inference_add_late(struct mst_inference *inference, struct mst_late_members late);
 /* Adjusts it to an adopted namespace, where a template without a scheduler gets muster. */

@@ -36,6 +36,8 @@ struct mst_known_owner {
     struct mst_map later;                 /* role -> index in `roles` */
     struct mst_map exclusive;             /* the same */
     struct mst_map outsiders; /* It maps a pod's id to its role's symbol and its origin_of. */
+    const char *evidence;     /* This and `plain_min` are those of the inference. */
+    int64_t plain_min;
     struct mst_buf uid, obstacle, invalid;
     struct mst_buf templates; /* see mst_follower_rule */
     mst_sym revision;         /* the one that they probably belong to */
@@ -256,6 +258,15 @@ static void keep_roles(struct mst_known_owner *owner, struct mst_map *to,
     }
 }
 
+static void keep_evidence(struct mst_known_owner *owner, const struct mst_inference *in)
+{
+    owner->evidence = in->evidence;
+    owner->plain_min = in->plain_min;
+    if (in->evidence)
+        owner->version = mst_hash_mix(owner->version,
+                                      uid_hash(mst_str_of(in->evidence)) + (uint64_t)in->plain_min);
+}
+
 static bool is_ordinary(const struct mst_adapters *a, const struct mst_object *object,
                         const struct mst_inference *in)
 {
@@ -274,7 +285,8 @@ static bool is_ordinary(const struct mst_adapters *a, const struct mst_object *o
 static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
                         const struct mst_object *object)
 {
-    struct mst_inference in = mst_infer(object->kind, object->source, &a->scratch);
+    struct mst_inference in =
+        mst_infer_with(object->kind, object->source, !a->o.ignores_evidence, &a->scratch);
     const bool wanted = in.wanted || (a->o.gang_kinds & MST_KIND_BIT(object->kind));
     struct mst_late_members executors;
     owner->adoptable = in.obstacle.n && !in.names_other;
@@ -299,6 +311,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     owner->declined = in.declined;
     owner->min = in.min;
     owner->version = (uint64_t)in.min << 2 | (uint64_t)in.declined << 1 | in.wanted;
+    keep_evidence(owner, &in);
     keep(owner, &owner->uid, object->u.meta.uid);
     keep(owner, &owner->obstacle, in.obstacle);
     keep(owner, &owner->invalid, in.invalid);
@@ -593,6 +606,28 @@ static void require_masters(int64_t count, struct mst_layout *l)
         l->members[i]->part = is_master(l, l->members[i]) ? masters : workers;
 }
 
+/* Returns true if the gang rests on evidence and was spared it. Its layout is then complete. */
+static bool lay_out_spared(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                           const struct mst_later_role *role, struct mst_layout *l)
+{
+    const struct mst_known_owner *owner = gang->owner;
+    const bool tree = is_in_tree(owner, role);
+    if (!owner->evidence || (!tree && role && role->jobs))
+        return false;
+    if (!mst_gang_started_in_part(gang, l, tree)) {
+        l->evidence = owner->evidence;
+        return false;
+    }
+    l->parts.v[0] = (struct mst_gang_part){ .min = owner->plain_min };
+    if (tree && !mst_map_count(&owner->outsiders)) {
+        join_jobs(a, gang, role && role->waits ? role : NULL, l);
+        l->parts.v[0].min = 1;
+    } else if (owner->masters && owner->plain_min > 1 && !a->o.no_trees) {
+        require_masters(owner->masters, l);
+    }
+    return true;
+}
+
 void mst_owner_annotations(const struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     const struct mst_known_owner *owner = gang->owner;
@@ -641,6 +676,8 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     const struct mst_later_role *role = role_of(owner, &l->newest->workload);
     if (owner->kind == MST_KIND_JOB_SET && has_current_status(owner, l))
         l->parts.v[0].finished = (uint32_t)(role ? role->finished : owner->finished);
+    if ((!listed || owner->plain_min) && lay_out_spared(a, gang, role, l))
+        return;
     const bool outsiders = (adopted || owner->split) && count_outsiders(owner, l, true);
     if (outsiders && (exclusive || owner->leader_first || is_in_tree(owner, role))) {
         l->parts.v[0] = (struct mst_gang_part){ 0 };

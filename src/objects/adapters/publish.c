@@ -289,9 +289,16 @@ static void withdraw_stale(const struct publishing *p)
 
 static struct mst_str notes_with_hint(const struct mst_layout *l)
 {
-    if (l->notes.n && l->hint.n)
-        return mst_arena_printf(l->arena, "%.*s; %.*s", MST_ARG(l->notes), MST_ARG(l->hint));
-    return l->hint.n ? l->hint : l->notes;
+    const struct mst_str more[] = { l->hint,
+                                    l->evidence
+                                        ? mst_arena_printf(l->arena, MST_BY_EVIDENCE, l->evidence)
+                                        : MST_STR_NONE };
+    struct mst_str all = l->notes;
+    for (size_t i = 0; i < MST_COUNT(more); i++)
+        if (more[i].n)
+            all = all.n ? mst_arena_printf(l->arena, "%.*s; %.*s", MST_ARG(all), MST_ARG(more[i]))
+                        : more[i];
+    return all;
 }
 
 static void list_branches(const struct publishing *p, struct mst_adapted_root *root)

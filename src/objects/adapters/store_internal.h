@@ -93,6 +93,8 @@ struct mst_foreign_gang {
     struct mst_known_owner *owner; /* of an inferred gang */
     uint32_t owner_index;          /* in its gangs */
     int64_t awaits_owner_ns;       /* since when; INT64_MAX: it does not */
+    uint64_t judged_run;           /* `started_in_part` is about this run (evident.c). */
+    bool started_in_part;
     struct mst_followers followers;
     bool dormant; /* its workload is no gang: members come and go without a layout */
 
@@ -206,6 +208,8 @@ bool mst_owner_counts_successes(struct mst_adapters *a, const struct mst_gang_me
 /* Sets l->annotations to those of an inferred gang's workload. */
 void mst_owner_annotations(const struct mst_foreign_gang *gang, struct mst_layout *l);
 void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
+/* Tells if its run was first seen with only some pods bound, and has not been whole since. */
+bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs);
 /* Before an inferred gang is freed. */
 void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang);
 void mst_owners_done(struct mst_adapters *a);

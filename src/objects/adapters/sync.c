@@ -241,6 +241,14 @@ static void queue_report(struct mst_adapters *a, struct mst_foreign_gang *gang,
                        : l->refusal.n ? "PlaceholdersRefused"
                                       : "GroupPartlySupported";
     }
+    if (l->evidence && census->pending && !gang->note.n && gang->state == MST_GANG_ACTIVE) {
+        mst_buf_printf(&gang->note,
+                       MST_BY_EVIDENCE
+                       "; if they are independent, annotate the job with " MST_ANN_GANG
+                       ": \"false\"",
+                       l->evidence);
+        gang->reason = MST_EVENT_GANG_INFERRED;
+    }
     if (gang->reason || gang->new_phase)
         mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);
 }

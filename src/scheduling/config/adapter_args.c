@@ -133,6 +133,9 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
     const struct mst_value *kinds = mst_cfg_list(&rd, args, r->path, "gangKinds");
     if (kinds)
         out.gang_kinds = read_gang_kinds(&rd, kinds, mst_at_key(&rd, r->path, "gangKinds"));
+    bool evidence = true;
+    (void)mst_cfg_bool(&rd, args, r->path, "gangEvidence", &evidence);
+    out.ignores_evidence = !evidence;
     out.trust = read_trust(&rd, args, r->path);
     out.followers =
         mst_value_at(args, "placeholders") ? out.trust : default_for_followers(out.trust);
@@ -162,7 +165,8 @@ struct mst_adapter_settings mst_adapter_args_read(const struct mst_args_reader *
 void mst_adapter_args_print(const struct mst_value *args, struct mst_json_writer *w)
 {
     static const char *const fields[] = { "groups",           "topologyLevels", "kueueWorkloads",
-                                          "volcanoGroupWait", "gangKinds",      MST_TRUST_FIELDS };
+                                          "volcanoGroupWait", "gangKinds",      "gangEvidence",
+                                          MST_TRUST_FIELDS };
     for (size_t i = 0; i < MST_COUNT(fields); i++) {
         const struct mst_value *value = mst_value_at(args, fields[i]);
         if (!value)

@@ -161,6 +161,7 @@ static struct gang_args read_args(const struct mst_args_reader *r, const struct 
                                           "kueueWorkloads",
                                           "volcanoGroupWait",
                                           "gangKinds",
+                                          "gangEvidence",
                                           MST_TRUST_FIELDS,
                                           MST_LEVELS_FIELD,
                                           "queues",

@@ -1,0 +1,31 @@
+/*
+ * evident.c - spares a job that evidence would make a gang, but that already runs in part.
+ *
+ * Nobody asked for that gang. It could be released as Broken or preempted whole, and its pending
+ * pods would wait for each other.
+ *
+ * Invariants: a run is judged at its first layout, so a gang that is being bound or that loses a
+ *             member stays one.
+ */
+#include "adapters/store_internal.h"
+
+bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs)
+{
+    const uint64_t run = l->newest->owner | 1;
+    if (gang->judged_run == run && !gang->started_in_part)
+        return false;
+    int64_t bound = 0, pending = 0, succeeded = 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (m->owner == l->newest->owner && !m->deleting)
+            *(m->succeeded ? &succeeded : m->bound ? &bound : &pending) += 1;
+    }
+    /* A condition shows that an earlier scheduler treated it as a gang. */
+    if (gang->judged_run != run)
+        gang->started_in_part = (bound || succeeded) && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);
+    gang->judged_run = run;
+    if (of_jobs ? !pending : bound + l->parts.v[0].finished >= l->parts.v[0].min)
+        gang->started_in_part = false;
+    l->uses_bindings |= gang->started_in_part;
+    return gang->started_in_part;
+}

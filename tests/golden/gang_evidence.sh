@@ -1,0 +1,153 @@
+#!/bin/sh
+# gang_evidence.sh - jobs that are gangs because their manifests show that the pods need each other.
+# shellcheck disable=SC2016 # The variables are those of the containers.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/support/workloads.sh
+. "$(dirname "$0")/../support/workloads.sh"
+
+GANG=scheduling.muster/gang
+EXCLUSIVE='alpha.jobset.sigs.k8s.io/exclusive-topology: rack'
+TPU=cloud.google.com/gke-tpu-topology
+NODE="cpu=1,memory=8Gi,nvidia.com/gpu=4,rdma/ib=4,label:rack=r/2,label:$TPU=4x4"
+args() {
+    echo "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+  profiles: [{pluginConfig: [{name: GangScheduling, args: {$1}}]}]}" >config.yaml
+}
+# worker CONTAINER_FIELDS [POD_FIELDS]
+worker() { echo "{spec: {${2-} restartPolicy: Never, containers: [{name: c, image: i, resources: {limits: {cpu: 1, nvidia.com/gpu: 4}}, $1}]}}"; }
+indexed() { echo "{parallelism: $1, completions: $1, completionMode: Indexed, template: $2}"; }
+# Each of these has four pods, and takes TEMPLATE [ANNOTATIONS [SPEC_FIELDS]].
+job() { object batch/v1 Job "name: w, annotations: {${2-}}" "spec: $(indexed 4 "$1")" >in.yaml; }
+job_set() {
+    object jobset.x-k8s.io/v1alpha2 JobSet "name: w, annotations: {${2-}}" \
+        "spec: {${3-} replicatedJobs: [{name: a, replicas: 2, template: {spec: $(indexed 2 "$1")}}]}" >in.yaml
+}
+elastic() {
+    object kubeflow.org/v1 PyTorchJob "name: w, annotations: {${2-}}" \
+        "spec: {${3-} elasticPolicy: {minReplicas: 1}, pytorchReplicaSpecs: {Worker: {replicas: 4, template: $1}}}" >in.yaml
+}
+host() { worker "env: [{name: A, value: 'hunter2@$1'}]" "${2-}"; }
+launch() { worker "command: [$1], env: [{name: ALL, value: '4'}, {name: SOME, value: '1:4'}]"; }
+# binds PODS NODES [FLAG...]
+binds() {
+    pods=$1 nodes=$2
+    shift 2
+    expect $((3 * (pods < 4))) "pods: $pods bound" simulate -f in.yaml --nodes "$nodes:$NODE" "$@"
+}
+# whole VERDICT - it is a gang, and its recording has the verdict, which the manual lists
+whole() {
+    binds 4 4
+    binds 0 3 --record run.jsonl
+    reason=$(sed -n 's/.*start together because //p' out)
+    check "the manual has $1: $reason" grep -qF "| \`${1%=*}\` | $reason |" "$root/docs/inferred-gangs.md"
+    expect 0 '' simulate --replay run.jsonl
+    grep gang-evidence run.jsonl >out || true
+    has "gang-evidence\":\"$1\""
+    absent hunter2
+}
+
+# ---- the table ----
+
+for name in w-a-0-0.w w-a-1-1.w.default.svc:80 '$(SET)-a-0-0.$(SET)'; do
+    job_set "$(host "$name")" && whole peer-host
+done
+for name in w w-a-0-0 w-a-0-0.log w-a-0-0.www ww-a-0-0.w w-b-0-0.w w-a-0.w 'w-a-$(JOB)-0.w' -0-0.w .0.; do
+    job_set "$(host "$name")" && binds 3 3
+done
+job_set "$(host w-a-0-0.net)" '' 'network: {subdomain: net},' && whole peer-host
+job "$(worker 'args: [--leader=w-0.net]' 'subdomain: net,')" && whole peer-host
+job "$(host queue-0.net 'subdomain: net,')" && binds 3 3
+job "$(host w-0.net)" && binds 3 3
+job_set "$(worker '')" '' 'coordinator: {replicatedJob: a},' && whole coordinator
+job_set "$(worker '')" "$EXCLUSIVE" && whole exclusive-topology
+job "$(worker '' "nodeSelector: {$TPU: 4x4},")" && whole tpu-slice
+sed -i s/4x4/2x2/ in.yaml
+expect 3 'pods: 3 bound' simulate -f in.yaml --nodes "3:${NODE%4x4}2x2"
+for words in --nnodes=4 "--nnodes, '4'" "'run --nnodes 4:4 x'" "'--nnodes=\"\${ALL}\"'" '--nnodes=$(ALL)'; do
+    job "$(launch "$words")" && whole node-count
+    elastic "$(launch "$words")" && whole node-count=4
+done
+for words in --nnodes=1:4 '--nnodes=$SOME' '--nnodes=$UNSET' --nnodes --nnodes4 --nnodes=99999999999999999999 '--nnodes=4, --nnodes=1'; do
+    job "$(launch "$words")" && binds 3 3
+    elastic "$(launch "$words")" && binds 3 3
+done
+elastic "$(launch --nnodes=3)" && binds 3 3 && binds 0 2
+elastic "$(launch --nnodes=9)" && binds 4 4
+
+# ---- jobs that work in part ----
+
+peers=$(host w-a-0-0.w)
+for edit in 's|nvidia.com/gpu: 4||' 's|gpu: 4|gpu: 0|' 's|nvidia.com/gpu|rdma/ib|' 's/completions: 2/completions: 9/' \
+    's/env:/args: [--nnodes=2:4], &/' 's/env:/args: [--nnodes=$MIN:$MAX], &/'; do
+    job_set "$peers" && sed -i "$edit" in.yaml && binds 3 3
+done
+job_set "$(host w-queue-0-0.w)"
+sed -i "s|replicatedJobs: \[|&{name: queue, template: {spec: {template: $pod}}}, |" in.yaml
+binds 3 3
+
+# ---- what wins ----
+
+args 'gangEvidence: false'
+job_set "$peers" "$GANG: 'false'" && binds 3 3
+job_set "$peers" "$GANG: 'true'" && binds 0 3 --config config.yaml
+job_set "$peers" "$EXCLUSIVE, $GANG-per-job: 'true'" && binds 2 3
+job_set "$peers" "$EXCLUSIVE" && binds 2 3 --config config.yaml
+four=$(launch --nnodes=4)
+elastic "$four" "$GANG: 'true'" && binds 0 3 && binds 3 3 --config config.yaml
+elastic "$four" "$GANG: 'false'" && binds 3 3
+elastic "$four" '' 'runPolicy: {schedulingPolicy: {minAvailable: 2}},' && binds 3 3
+job_set "$peers" && binds 3 3 --profile upstream && binds 3 3 --config config.yaml
+expect 0 'is not a gang' doctor -f in.yaml --nodes "4:$NODE" --config config.yaml
+
+# ---- reports ----
+
+BECAUSE='because it names one of its own pods as a host'
+expect 0 "$BECAUSE" preflight -f in.yaml --to 1.37 --scheduler-name default-scheduler -o json
+absent hunter2
+expect 3 "$BECAUSE" explain -f in.yaml --nodes "3:$NODE"
+absent hunter2
+expect 3 "$BECAUSE" simulate -f in.yaml --nodes "3:$NODE" -o effects
+check 'there is one Event' test "$(grep GangInferred out | grep -c Normal)" = 1
+absent hunter2
+expect 0 '' doctor -f in.yaml --nodes "4:$NODE"
+absent 'is not a gang'
+
+# ---- a job that already runs in part ----
+
+# start NODES - dump.yaml gets the cluster that a scheduler without evidence leaves
+start() {
+    args 'gangEvidence: false'
+    "$MUSTER" simulate -f in.yaml --nodes "$1:$NODE" --config config.yaml -o yaml >dump.yaml 2>out || true
+    args 'releaseBrokenAfter: 1m'
+}
+add_nodes() {
+    for name; do
+        object v1 Node "name: $name, labels: {rack: new}, $(at arrive-at 10m)" \
+            'status: {allocatable: {cpu: 1, memory: 8Gi, pods: 9, nvidia.com/gpu: 4}}' >>dump.yaml
+    done
+}
+resumes() { expect "$1" "$2" simulate -f in.yaml -f dump.yaml --config config.yaml --until 1h; }
+for kind in job job_set elastic; do
+    "$kind" "$four" && start 2 && add_nodes p
+    resumes 3 'pods: 3 bound, 1 pending'
+    absent 'start together'
+    add_nodes q
+    resumes 0 'pods: 4 bound'
+    has '/w +gang +4 '
+done
+job_set "$peers" "$EXCLUSIVE" && sed -i 's/replicas: 2/replicas: 3/' in.yaml && start 2
+resumes 3 'pods: 2 bound'
+add_nodes p
+resumes 3 'pods: 2 bound'
+add_nodes q
+resumes 3 'pods: 4 bound'
+
+# A gang that has started whole stays one when it loses a node.
+job_set "$peers"
+: >dump.yaml
+add_nodes p q r s
+sed -i '/name: s,/s|annotations: {|&simulate.muster/delete-at: 20m, |' dump.yaml
+resumes 3 'pods: 0 bound'
+
+finish
