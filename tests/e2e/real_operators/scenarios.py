@@ -12,6 +12,7 @@ from .workloads import (
     JOB,
     JOBSET,
     JOBSET_EXCLUSIVE,
+    JOBSET_PEERS,
     LWS,
     LWS_EXCLUSIVE,
     LWS_LEADER_READY,
@@ -223,6 +224,7 @@ SCENARIOS = [
       if (workload, scenario) != (MPI, resubmit)),
     *((workload.edited({f"{JOB}.backoffLimit": None}, name=f"{workload.name}_backoff"), lost_pod)
       for workload in (JOBSET, JOBSET_EXCLUSIVE)),
+    (JOBSET_PEERS, compete),
     *((workload, restart) for workload in (BATCH_JOB, JOBSET, JOBSET_EXCLUSIVE, LWS, LWS_LEADER_READY, MPI)),
     (JOBSET_EXCLUSIVE, small_rack), (LWS_EXCLUSIVE, small_rack), (JOBSET_EXCLUSIVE, in_turn), (MPI, late_launcher),
     (LWS, rolling_update), (LWS_EXCLUSIVE, rolling_update), (LWS, rolling_surge),

@@ -76,6 +76,9 @@ BATCH_JOB = Workload("job", "jobset.yaml", (), ("0.spec.template.spec",)).edited
 JOBSET_EXCLUSIVE = JOBSET.edited(
     {"0.metadata.annotations": {GANG: None, "alpha.jobset.sigs.k8s.io/exclusive-topology": RACK}},
     name="jobset_exclusive", follows=True)
+JOBSET_PEERS = JOBSET.edited({"0.metadata.annotations": None, f"{JOB}.template.spec.containers.0.env": [
+    {"name": "SET", "valueFrom": {"fieldRef": {"fieldPath": "metadata.labels['jobset.sigs.k8s.io/jobset-name']"}}},
+    {"name": "MASTER_ADDR", "value": "$(SET)-workers-0-0.$(SET)"}]}, name="jobset_peers")
 LWS_EXCLUSIVE = LWS.edited({"0.metadata.annotations": {"leaderworkerset.sigs.k8s.io/exclusive-topology": RACK}},
                            name="lws_exclusive", follows=True)
 LWS_LEADER_READY = LWS.edited({"0.spec.startupPolicy": "LeaderReady"}, name="lws_leader_ready", follows=True)
