@@ -44,7 +44,7 @@ rules:
   verbs: [get, list, watch]
 # Workloads from which gangs are inferred. Without a rule, their pods are scheduled one by one.
 - apiGroups: [kubeflow.org]
-  resources: [pytorchjobs, tfjobs, jaxjobs, mpijobs]
+  resources: [pytorchjobs, tfjobs, jaxjobs, xgboostjobs, paddlejobs, mpijobs]
   verbs: [get, list, watch]
 - apiGroups: [jobset.x-k8s.io]
   resources: [jobsets]

@@ -14,12 +14,11 @@ def owned_by(owner):
                                  "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}]}
 
 
-def pytorch_job(env, path, name):
+def kubeflow_job(env, path, name, kind="PyTorchJob", roles="pytorchReplicaSpecs"):
     """A job of three pods, and a node for two of them."""
     job = env.api.create(path, {
-        "apiVersion": "kubeflow.org/v1", "kind": "PyTorchJob", "metadata": {"name": name},
-        "spec": {"pytorchReplicaSpecs": {"Master": {"template": TEMPLATE},
-                                         "Worker": {"replicas": 2, "template": TEMPLATE}}}})
+        "apiVersion": "kubeflow.org/v1", "kind": kind, "metadata": {"name": name},
+        "spec": {roles: {"Master": {"template": TEMPLATE}, "Worker": {"replicas": 2, "template": TEMPLATE}}}})
     add_node(env, name, 0)
     for i in range(3):
         add_pod(env, name, i, owned_by(job))
@@ -62,6 +61,26 @@ def batch_job(env, name, annotations):
         add_pod(env, name, i, owned_by(job))
 
 
+@test("an XGBoostJob and a PaddleJob are gangs; with a ClusterRole that lacks them, their pods are bound one by one")
+def inference_siblings(env):
+    env.namespace()
+    kinds = {"xgb": "XGBoostJob", "paddle": "PaddleJob"}
+    paths = {name: install(env, "kubeflow.org", "v1", kind) for name, kind in kinds.items()}
+    try:
+        with env.scheduler():
+            for name, kind in kinds.items():
+                kubeflow_job(env, paths[name], name, kind, f"{name}ReplicaSpecs")
+                none_then_all(env, name)
+        env.check_permissions()
+        with role_of(env, "ac255a2"), env.scheduler():
+            for name, kind in kinds.items():
+                kubeflow_job(env, paths[name], f"old-{name}", kind, f"{name}ReplicaSpecs")
+                env.wait_bound(2, f"old-{name}")
+    finally:
+        for kind in kinds.values():
+            env.api.delete(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{kind.lower()}s.kubeflow.org")
+
+
 @test("gangs are inferred from a PyTorchJob, a JobSet and a Job; without permission, pods are bound one by one")
 def inference(env):
     env.namespace()
@@ -70,7 +89,7 @@ def inference(env):
     live = ["--kubeconfig", env.plane.kubeconfig]
     try:
         with env.scheduler():
-            pytorch_job(env, jobs, "torch")
+            kubeflow_job(env, jobs, "torch")
             none_then_all(env, "torch")
             staged_job_set(env, sets)
             none_then_all(env, "set")
@@ -87,7 +106,7 @@ def inference(env):
             assert "job/batch gang 3 3 3" in table and "waves" not in table, table
         assert "becomes a gang: 3 pods" in preflight(env, env.plane.kubeconfig)["gangs", "ok"]
         with role_of(env, "ebe6682"), env.scheduler():
-            pytorch_job(env, jobs, "old")
+            kubeflow_job(env, jobs, "old")
             env.wait_bound(2, "old")
             batch_job(env, "denied", {"scheduling.muster/gang": "true"})
             env.wait_bound(2, "denied")

@@ -43,6 +43,16 @@ minimum 4 4
 object kubeflow.org/v1 TFJob 'name: w' \
     "spec: {enableDynamicWorker: true, tfReplicaSpecs: {PS: $(role 2), Worker: $(role 3)}}" >in.yaml
 minimum 3 5
+object kubeflow.org/v1 XGBoostJob 'name: w' "spec: {xgbReplicaSpecs: {Master: {template: $pod}, Worker: $(role 2)}}" >in.yaml
+minimum 3 3
+has '^xgboostjob/w +gang '
+sim 3 'pods: 0 bound' 2 --record run.jsonl
+expect 0 '' simulate --replay run.jsonl
+object kubeflow.org/v1 PaddleJob 'name: w' "spec: {elasticPolicy: {minReplicas: 1}, paddleReplicaSpecs: {Worker: $(role 3)}}" >in.yaml
+minimum 3 3
+expect 3 'PaddleJob default/w: 3 pods, 3 pending' explain -f in.yaml --nodes 2:cpu=1 paddlejob/w
+sim 0 '' 3 -o yaml
+labelled 0 training.kubeflow.org/job-role master
 mpi() { object kubeflow.org/v2beta1 MPIJob 'name: w' "spec: {$1 mpiReplicaSpecs: {Launcher: $(role 1), Worker: $(role 2)}}"; }
 mpi '' >in.yaml
 minimum 3 3

@@ -597,7 +597,7 @@ const struct mst_command mst_command_explain = {
         "of a tree (cpg is CompositePodGroup) stands for the whole tree.\n"
         "A workload stands for its pods: job, cronjob, deployment, replicaset, statefulset,\n"
         "daemonset, jobset, lws, raycluster, rayjob, rayservice, trainjob, pytorchjob, tfjob,\n"
-        "jaxjob, mpijob, vcjob (Volcano's Job), sparkapp.\n"
+        "jaxjob, xgboostjob, paddlejob, mpijob, vcjob (Volcano's Job), sparkapp.\n"
         "\n"
         "Exit code 0: nothing is pending. 3: something is. 2: invalid input. 1: the cluster\n"
         "is unreachable or denies access.",

@@ -7,8 +7,10 @@
 
 bool mst_job_is_batch(struct mst_str job)
 {
-    return job.n && mst_word_in((struct mst_str){ job.p, strcspn(job.p, "/") },
-                                "job jobset trainjob pytorchjob tfjob jaxjob mpijob vcjob");
+    return job.n &&
+           mst_word_in(
+               (struct mst_str){ job.p, strcspn(job.p, "/") },
+               "job jobset trainjob pytorchjob tfjob jaxjob xgboostjob paddlejob mpijob vcjob");
 }
 
 bool mst_job_is_fixed(struct mst_advisor *a, uint32_t pod)

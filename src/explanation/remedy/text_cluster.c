@@ -53,7 +53,9 @@ static const char *suspend_field(const struct holder *h)
     const struct mst_str kind = { h->job.p, strcspn(h->job.p, "/") };
     if (mst_word_in(kind, "job jobset trainjob rayjob raycluster"))
         return "spec.suspend";
-    return mst_word_in(kind, "pytorchjob tfjob jaxjob mpijob") ? "spec.runPolicy.suspend" : NULL;
+    return mst_word_in(kind, "pytorchjob tfjob jaxjob xgboostjob paddlejob mpijob")
+               ? "spec.runPolicy.suspend"
+               : NULL;
 }
 
 static bool is_job(const struct holder *h)

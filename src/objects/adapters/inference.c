@@ -124,6 +124,17 @@ static void read_jax_job(struct reading *r)
     read_roles(r, "jaxReplicaSpecs", 1, INT32_MAX);
 }
 
+static void read_xgboost_job(struct reading *r)
+{
+    read_roles(r, "xgbReplicaSpecs", 1, INT32_MAX);
+}
+
+/* The operator ignores elasticPolicy, and tells each pod to wait for all replicas. */
+static void read_paddle_job(struct reading *r)
+{
+    read_roles(r, "paddleReplicaSpecs", 1, INT32_MAX);
+}
+
 /* In the workers' gang, the launcher would share their priority and their domain. */
 static void add_launcher(struct reading *r)
 {
@@ -340,6 +351,8 @@ static void (*const readers[MST_KIND_COUNT])(struct reading *r) = {
     [MST_KIND_PYTORCH_JOB] = read_pytorch_job,
     [MST_KIND_TF_JOB] = read_tf_job,
     [MST_KIND_JAX_JOB] = read_jax_job,
+    [MST_KIND_XGBOOST_JOB] = read_xgboost_job,
+    [MST_KIND_PADDLE_JOB] = read_paddle_job,
     [MST_KIND_MPI_JOB] = read_mpi_job,
     [MST_KIND_JOB_SET] = read_job_set,
     [MST_KIND_LEADER_WORKER_SET] = read_leader_worker_set,
@@ -363,6 +376,8 @@ static const struct chain {
     { TEXT("PyTorchJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_PYTORCH_JOB },
     { TEXT("TFJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_TF_JOB },
     { TEXT("JAXJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_JAX_JOB },
+    { TEXT("XGBoostJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_XGBOOST_JOB },
+    { TEXT("PaddleJob"), TEXT("kubeflow.org/v1"), .kind = MST_KIND_PADDLE_JOB },
     { TEXT("MPIJob"), TEXT("kubeflow.org/v2beta1"), .kind = MST_KIND_MPI_JOB },
     { TEXT("Job"), TEXT("batch/v1"), MST_KIND_JOB_SET, TEXT(JOBSET "jobset-name"),
       TEXT(JOBSET "jobset-uid"), .role = TEXT(JOBSET "replicatedjob-name") },

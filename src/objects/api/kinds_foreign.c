@@ -86,7 +86,8 @@ SELECT(role, KEEP("replicas"), INLINE(template, "template"));
 SELECT(minimum, KEEP("minAvailable"), KEEP("minReplicas"));
 SELECT(run_policy, KEEP("suspend"), INLINE(minimum, "schedulingPolicy"));
 SELECT(kubeflow_spec, ROLES("pytorchReplicaSpecs"), ROLES("tfReplicaSpecs"),
-       ROLES("jaxReplicaSpecs"), INLINE(run_policy, "runPolicy"), INLINE(minimum, "elasticPolicy"),
+       ROLES("jaxReplicaSpecs"), ROLES("xgbReplicaSpecs"), ROLES("paddleReplicaSpecs"),
+       INLINE(run_policy, "runPolicy"), INLINE(minimum, "elasticPolicy"),
        KEEP("enableDynamicWorker"));
 
 /* A late launcher gets a placeholder, so these templates are read like pods. */
@@ -208,6 +209,10 @@ const struct mst_kind_info mst_kind_tf_job =
     OWNER("kubeflow.org", "v1", "TFJob", "tfjobs", kubeflow);
 const struct mst_kind_info mst_kind_jax_job =
     OWNER("kubeflow.org", "v1", "JAXJob", "jaxjobs", kubeflow);
+const struct mst_kind_info mst_kind_xgboost_job =
+    OWNER("kubeflow.org", "v1", "XGBoostJob", "xgboostjobs", kubeflow);
+const struct mst_kind_info mst_kind_paddle_job =
+    OWNER("kubeflow.org", "v1", "PaddleJob", "paddlejobs", kubeflow);
 const struct mst_kind_info mst_kind_mpi_job =
     OWNER("kubeflow.org", "v2beta1", "MPIJob", "mpijobs", mpi_job);
 const struct mst_kind_info mst_kind_job_set =

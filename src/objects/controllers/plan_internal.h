@@ -244,6 +244,7 @@ mst_planner_fn mst_plan_job_set, mst_plan_leader_worker_set;
 mst_planner_fn mst_plan_ray_cluster, mst_plan_ray_job, mst_plan_ray_service;
 /* plan_kubeflow.c */
 mst_planner_fn mst_plan_pytorch_job, mst_plan_tf_job, mst_plan_jax_job, mst_plan_mpi_job;
+mst_planner_fn mst_plan_xgboost_job, mst_plan_paddle_job;
 /* plan_trainer.c, plan_volcano.c, plan_spark.c */
 mst_planner_fn mst_plan_train_job, mst_plan_volcano_job, mst_plan_spark_application;
 

@@ -1,5 +1,5 @@
 /*
- * plan_kubeflow.c - the Kubeflow kinds with one pod template per role: PyTorch, TF, JAX and MPI.
+ * plan_kubeflow.c - the Kubeflow kinds with one pod template per role.
  *
  * Source: spec/controllers.md 8; training-operator v1.9.4, mpi-operator v0.8.2.
  */
@@ -75,6 +75,7 @@ struct framework {
     const char *fields;           /* the roles as the API spells them */
     const char *roles[ROLES_MAX]; /* as labels spell them; a leading role is before the workers */
     const char *worker_init;      /* a container that waits for the leading role; may be NULL */
+    bool workers_never_lead;      /* Without a master, no pod gets its label. */
 };
 
 /* The operator accepts the name of a role in any case. */
@@ -111,7 +112,7 @@ static void plan_framework(struct mst_planner *p, const struct framework *f)
         if (mst_word_in(role, "master chief")) {
             mst_plan_label(p, draft, MASTER, NULL);
             led = true;
-        } else if (mst_str_is(role, "worker") && !led) {
+        } else if (mst_str_is(role, "worker") && !led && !f->workers_never_lead) {
             draft->set.first_pod_labels = REPLICA_INDEX "," MASTER;
         } else if (f->worker_init) {
             mst_plan_inject(p, draft, "spec.initContainers", f->worker_init);
@@ -133,7 +134,7 @@ void mst_plan_pytorch_job(struct mst_planner *p)
         "pytorchjob-controller",
         "Master Worker",
         { "master", "worker" },
-        MST_CONTAINER("init-pytorch", "50m", "10Mi", "100m", "20Mi"),
+        .worker_init = MST_CONTAINER("init-pytorch", "50m", "10Mi", "100m", "20Mi"),
     };
     plan_framework(p, &pytorch);
 }
@@ -158,6 +159,22 @@ void mst_plan_jax_job(struct mst_planner *p)
     static const struct framework jax = { "jaxReplicaSpecs", "jaxjob-controller", "Worker",
                                           .roles = { "worker" } };
     plan_framework(p, &jax);
+}
+
+void mst_plan_xgboost_job(struct mst_planner *p)
+{
+    static const struct framework xgboost = { "xgbReplicaSpecs", "xgboostjob-controller",
+                                              "Master Worker", .roles = { "master", "worker" },
+                                              .workers_never_lead = true };
+    plan_framework(p, &xgboost);
+}
+
+void mst_plan_paddle_job(struct mst_planner *p)
+{
+    static const struct framework paddle = { "paddleReplicaSpecs", "paddlejob-controller",
+                                             "Master Worker", .roles = { "master", "worker" },
+                                             .workers_never_lead = true };
+    plan_framework(p, &paddle);
 }
 
 /* ---- the MPI Operator ---- */
