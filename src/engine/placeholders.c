@@ -47,24 +47,35 @@ static bool fits_instead(const struct mst_cluster *c, const struct mst_pod_row *
     return true;
 }
 
+/* A small member must not take the room that was kept for a large one. The last is the best. */
+enum likeness { UNFIT, LARGER, SMALLER, EQUAL };
+
+static enum likeness likeness_of(const struct mst_cluster *c, const struct mst_pod_row *from,
+                                 const struct mst_usage *wanted)
+{
+    const struct mst_usage *held = mst_cluster_usage(c, from->usage);
+    if (mst_usage_covers(held, wanted))
+        return mst_usage_covers(wanted, held) ? EQUAL : SMALLER;
+    return from->node != MST_ROW_NONE && fits_instead(c, from, wanted) ? LARGER : UNFIT;
+}
+
 /* Nominates a pending member to the placeholder's node, so that no older pod takes it first. */
 static bool hand_over(struct mst_engine *engine, const struct mst_pod_row *from)
 {
     struct mst_cluster *c = &engine->cluster;
     uint32_t pod = from->assumed ? c->groups.v[from->group].last_pod : (uint32_t)MST_ROW_NONE;
     uint32_t heir = MST_ROW_NONE;
-    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_prev) {
+    enum likeness best = UNFIT;
+    for (; pod != MST_ROW_NONE && best != EQUAL; pod = c->pods.v[pod].group_prev) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->placeholder || p->assigned || p->assumed || p->deleting ||
             p->nominated != MST_SYM_NONE)
             continue;
-        const struct mst_usage *wanted = mst_cluster_usage(c, p->usage);
-        if (mst_usage_covers(mst_cluster_usage(c, from->usage), wanted)) {
+        const enum likeness likeness = likeness_of(c, from, mst_cluster_usage(c, p->usage));
+        if (likeness > best) {
+            best = likeness;
             heir = pod;
-            break;
         }
-        if (heir == MST_ROW_NONE && from->node != MST_ROW_NONE && fits_instead(c, from, wanted))
-            heir = pod;
     }
     if (heir == MST_ROW_NONE)
         return false;
