@@ -111,6 +111,8 @@ minimum 6 6
 expect 0 '' doctor -f in.yaml --nodes 6:cpu=1
 absent "$GANG"
 job_set "annotations: {$GANG: 'true'}" 'dependsOn: [{name: a, status: Ready}],' >in.yaml
+minimum 6 6
+job_set "annotations: {$GANG: 'true', $GANG-per-job: 'true'}" 'dependsOn: [{name: a, status: Ready}],' >in.yaml
 sim 3 'pods: 2 bound, 4 pending' 5
 has '^jobset/w\+b '
 sim 0 'pods: 6 bound' 6

@@ -1,5 +1,5 @@
 #!/bin/sh
-# late_members.sh - placeholders for the launcher of an MPIJob and the executors of a SparkApplication.
+# late_members.sh - placeholders for an MPIJob's launcher, a JobSet's waiting jobs and Spark's executors.
 set -eu
 # shellcheck source=tests/support/workloads.sh
 . "$(dirname "$0")/../support/workloads.sh"
@@ -55,6 +55,78 @@ sed -i 's|run-for: 2m|delete-at: 5m|' in.yaml
 member w-launcher-2 'apiVersion: batch/v1, kind: Job' 'training.kubeflow.org/job-name: w, training.kubeflow.org/job-role: launcher' \
     'simulate.muster/arrive-at: 6m' >>in.yaml
 sim 3 'pods: 3 bound, 1 pending' 3 --no-expand --until 7m
+has '^other .* Unschedulable'
+
+# ---- JobSet ----
+
+# job NAME PODS [AWAITED_JOB [STATUS [TEMPLATE]]]
+job() {
+    echo "{name: $1, ${3:+dependsOn: [{name: $3, status: ${4-Ready}\}],} template: {spec: {parallelism: $2, completions: $2, template: ${5-$pod}}}},"
+}
+# job_set NAME JOBS [SPEC_FIELDS]
+job_set() { object jobset.x-k8s.io/v1alpha2 JobSet "name: $1, uid: $1, annotations: {$ON}" "spec: {${3-} replicatedJobs: [$2]}"; }
+needs() {
+    sim 3 'pods: 0 bound' $(($1 - 1))
+    sim 0 "pods: $1 bound, 0 pending" "$1"
+}
+brief="{metadata: {$(at run-for 1m)}, spec: {containers: [$container]}}"
+secret='{spec: {containers: [{name: c, image: i, args: [hunter2], env: [{name: A, value: hunter2}], resources: {requests: {cpu: 1}}}]}}'
+for name in w x; do job_set $name "$(job node 1) $(job launcher 1 node Ready "$secret")"; done >in.yaml
+sim 3 'pods: 2 bound, 1 pending' 2 --record run.jsonl
+has '^jobset/w +gang +2 +2/2 '
+expect 0 '' simulate --replay run.jsonl
+check 'a recorded JobSet has no credential or image' test "$(grep replicatedJobs run.jsonl | grep -cE 'hunter2|image')" = 0
+sim 3 'pods: 2 bound, 2 pending' 2 --profile upstream
+job_set w "$(job a 1) $(job b 1 a Ready "$(template 'nodeSelector: {pool: none},')")" >in.yaml
+sim 3 'pods: 0 bound' 2 --record run.jsonl
+expect 0 '' simulate --replay run.jsonl
+job_set w "$(job a 2) $(job b 2 a) $(job c 1 b) $(job d 1 a)" >in.yaml
+needs 6
+job_set w "$(job a 2) $(job b 1 a)" | sed 's/parallelism/completionMode: NonIndexed, &/' >in.yaml
+needs 3
+job_set w "$(job a 1) $(job b 3)" 'startupPolicy: {startupPolicyOrder: InOrder},' >in.yaml
+needs 4
+# Without placeholders, the job that waits still starts whole.
+sim 3 'pods: 1 bound, 3 pending' 3 --config config.yaml
+quota 3 >>in.yaml
+sim 3 'pods: 0 bound, 1 pending' 4
+# No room is kept for a job that waits for the end of another.
+for first in load dataset-initializer; do
+    job_set w "$(job $first 1 '' '' "$brief") $(job node 2 $first Complete) $(job launcher 1 node)" >in.yaml
+    sim 3 'pods: 0 bound, 2 pending, 1 finished' 2
+    sim 0 'pods: 3 bound, 0 pending, 1 finished' 3
+    has '^jobset/w\+node +gang +3 '
+done
+{ object scheduling.k8s.io/v1 PriorityClass 'name: low' 'value: -1' &&
+    job_set w "$(job a 2) $(job b 1 a Ready "$(template 'priorityClassName: low,')")"; } >in.yaml
+sim 3 'pods: 2 bound, 1 pending' 2
+# Either job may end first and free its room.
+for jobs in "$(job a 1 '' '' "$brief") $(job b 2 a)" "$(job a 2) $(job b 1 a Ready "$brief")"; do
+    { job_set w "$jobs" && other; } >in.yaml
+    sim 0 'pods: 3 bound, 0 pending, 1 finished' 3 --until 2m
+    sim 0 '' 3 -o effects
+    absent Broken
+done
+{ job_set w "$(job a 2) $(job b 1 a)" 'failurePolicy: {maxRestarts: 3},' | sed 's/parallelism/backoffLimit: 0, &/g' && urgent; } >in.yaml
+sim 3 'pods: 1 bound, 2 pending' 3 --until 110s
+sim 0 'pods: 3 bound, 0 pending' 3
+
+# of_job ROLE INDEX ARRIVAL
+of_job() {
+    member "w-$1-$2" 'apiVersion: batch/v1, kind: Job' "$J/jobset-name: w, $J/jobset-uid: w, $J/replicatedjob-name: $1,
+  $J/job-index: '0', batch.kubernetes.io/job-completion-index: '$2'" "simulate.muster/arrive-at: $3"
+}
+J=jobset.sigs.k8s.io
+{ job_set w "$(job a 1) $(job b 2 a)" && of_job a 0 0s && other; } >in.yaml
+sim 3 'pods: 1 bound, 1 pending' 3 --no-expand --until 14m
+sim 0 'pods: 2 bound' 3 --no-expand --until 16m
+{ of_job b 0 1m && of_job b 1 2m; } >>in.yaml
+sim 3 'pods: 3 bound, 1 pending' 3 --no-expand --until 3m
+has '^other .* Unschedulable'
+# Members of two sizes that arrive together each take the room that was kept for them.
+small() { sed 's/cpu: 1/cpu: 600m/'; }
+{ job_set w "$(job a 1) $(job b 1 a) $(job c 1 a | small)" && of_job a 0 0s && other && of_job b 0 1m && of_job c 0 1m | small; } >in.yaml
+sim 3 'pods: 3 bound, 1 pending' 3 --no-expand --until 2m
 has '^other .* Unschedulable'
 
 # ---- SparkApplication ----

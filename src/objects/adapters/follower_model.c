@@ -16,7 +16,9 @@
 #define GROUP_KEY MST_LWS_PREFIX "group-key"
 #define SUBGROUP_KEY MST_LWS_PREFIX "subgroup-key"
 #define REQUIRED "requiredDuringSchedulingIgnoredDuringExecution"
-#define JOB_LABELS "training.kubeflow.org/job-name spark-app-selector"
+#define JOB_LABELS                                                                                 \
+    "training.kubeflow.org/job-name spark-app-selector "                                           \
+    "jobset.sigs.k8s.io/jobset-name jobset.sigs.k8s.io/jobset-uid"
 #define LEADER_LABELS                                                                              \
     MST_LABEL_JOB_INDEX " " MST_LABEL_WORKER " " SUBGROUP_KEY " " MST_LWS_PREFIX "subgroup-index " \
                         "apps.kubernetes.io/pod-index statefulset.kubernetes.io/pod-name"
@@ -305,14 +307,15 @@ static bool no_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
     return false;
 }
 
-const struct mst_object *mst_follower_model(struct mst_layout *l, struct mst_str templates,
+const struct mst_object *mst_follower_model(struct mst_layout *l,
+                                            const struct mst_follower_rule *rule,
                                             struct mst_str topology, struct mst_str *ret_reason)
 {
     struct mst_arena *arena = l->arena;
     const struct mst_gang_member *leader = l->declarer;
     const struct mst_value *admitted =
         parsed((struct mst_str){ leader->leader->spec, leader->leader->spec_n }, arena);
-    const struct mst_value *written = templates.n ? parsed(templates, arena) : NULL;
+    const struct mst_value *written = rule->templates.n ? parsed(rule->templates, arena) : NULL;
     struct mst_doc *pod = mst_doc_new(arena, MST_OBJECT);
     mst_doc_set_str(arena, pod, "apiVersion", MST_STR("v1"));
     mst_doc_set_str(arena, pod, "kind", MST_STR("Pod"));
@@ -323,6 +326,11 @@ const struct mst_object *mst_follower_model(struct mst_layout *l, struct mst_str
     mst_doc_put(arena, pod, "metadata.labels", mst_value_at(written, "labels"));
     mst_doc_put(arena, pod, "spec", written ? mst_value_at(written, "spec") : admitted);
     copy_labels(l, pod, written != NULL);
+    if (rule->role.n) {
+        mst_doc_at(arena, pod, "metadata.name", MST_STRING)->text = rule->role;
+        mst_doc_set_str(arena, mst_doc_at(arena, pod, "metadata.labels", MST_OBJECT),
+                        "jobset.sigs.k8s.io/replicatedjob-name", rule->role);
+    }
     if (written)
         assume_admission(arena, pod, written, admitted);
     if (written && mst_is_adopted(l->syms, leader->meta.labels) &&

@@ -41,6 +41,14 @@ static bool is_leader(const struct mst_syms *syms, const struct mst_gang_member 
                       "0");
 }
 
+/* In a Job that is not indexed, any pod can stand for the first. */
+static bool is_first_of_role(const struct mst_syms *syms, const struct mst_gang_member *m)
+{
+    const struct mst_str index = mst_member_label(syms, m, MST_LABEL_JOB_INDEX);
+    return (!index.n || mst_str_is(index, "0")) &&
+           mst_str_is(mst_member_label(syms, m, MST_LABEL_JOBSET_INDEX), "0");
+}
+
 static bool is_present(const struct mst_gang_member *m)
 {
     return !m->succeeded && mst_gang_member_counts(m);
@@ -65,11 +73,19 @@ static bool may_have_followers(const struct mst_gang_member *m)
     return may_have_late_members(m) || (is_job(m) && m->meta.annotations.n && topology_of(m).n);
 }
 
+static bool may_lead(const struct mst_syms *syms, const struct mst_gang_member *m)
+{
+    if (may_have_followers(m))
+        return is_leader(syms, m);
+    return is_job(m) && mst_owner_may_follow(m->refs[0].gang->owner, m) &&
+           is_first_of_role(syms, m);
+}
+
 void mst_adapters_pod_source(struct mst_adapters *a, uint32_t id, const struct mst_object *pod)
 {
     struct mst_gang_member *m = id < a->pods.n ? a->pods.v[id] : NULL;
-    if (!m || !may_have_followers(m) || !m->refs[0].gang->owner || !pod->source ||
-        !is_leader(a->o.syms, m) || (m->leader && m->leader->bound))
+    if (!m || !m->refs[0].gang->owner || !pod->source || !may_lead(a->o.syms, m) ||
+        (m->leader && m->leader->bound))
         return;
     MST_AUTO(mst_buf) spec = { 0 };
     mst_follower_write_spec(mst_value_at(pod->source, "spec"), &spec);
@@ -193,8 +209,7 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
         const struct mst_str topology = topology_of(leader);
         const struct mst_str own = mst_layout_annotation(l, MST_ANN_TOPOLOGY_KEY);
         const bool confined = own.p ? mst_str_eq(own, topology) : l->parts.v[0].required.n > 0;
-        expected.pod =
-            mst_follower_model(l, rule->templates, confined ? MST_STR_NONE : topology, &obstacle);
+        expected.pod = mst_follower_model(l, rule, confined ? MST_STR_NONE : topology, &obstacle);
     }
     if (obstacle.n) {
         if (!leader->bound)
@@ -204,13 +219,15 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
         return;
     }
     if (expected.pod) {
-        const uint64_t model =
-            mst_hash_mix(mst_hash(leader->leader->spec, leader->leader->spec_n),
-                         rule->templates.n ? mst_hash(rule->templates.p, rule->templates.n) : 0);
+        const uint64_t own = rule->templates.n ? mst_hash(rule->templates.p, rule->templates.n) : 0;
+        const uint64_t model = mst_hash_mix(mst_hash(leader->leader->spec, leader->leader->spec_n),
+                                            rule->role.n ? rule->siblings : own);
         expected.changed = !f->model || (f->model != (model | 1) && !leader->bound);
         f->model = model | 1;
     }
-    l->expected.v = MST_NEW(l->arena, struct mst_expected_pods);
+    if (!l->expected.n)
+        l->expected.v =
+            MST_NEW_N(l->arena, struct mst_expected_pods, rule->role.n ? MST_LATE_ROLES_MAX : 1);
     l->expected.v[l->expected.n++] = expected;
 }
 
@@ -279,6 +296,84 @@ void mst_followers_lay_out_late(const struct mst_adapters *a, struct mst_foreign
     l->declarer = leader;
     expect(a, f, l, &(struct mst_follower_rule){ .templates = templates },
            (struct mst_expected_pods){ .count = (uint32_t)(count - present) });
+}
+
+/* ---- late roles of a JobSet ---- */
+
+/* The oldest pod leads, so that the others do not extend the placeholders' timeout. */
+static const struct mst_gang_member *find_first(const struct mst_layout *l, struct mst_str role)
+{
+    const struct mst_gang_member *first = NULL;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (is_present(m) && m->owner == l->newest->owner && mst_str_eq(m->workload.role, role) &&
+            is_first_of_role(l->syms, m) &&
+            (!first || mst_member_is_newer(first->meta.created, first->meta.name, m->meta.created,
+                                           m->meta.name)))
+            first = m;
+    }
+    return first;
+}
+
+/* Both counts include the pods that have succeeded. */
+struct arrivals {
+    int64_t present, bound;
+};
+
+static struct arrivals arrivals_of(const struct mst_layout *l, struct mst_str role,
+                                   int64_t finished)
+{
+    int64_t present = 0, bound = 0, succeeded = 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (m->owner != l->newest->owner || !mst_str_eq(m->workload.role, role))
+            continue;
+        succeeded += m->succeeded;
+        present += is_present(m);
+        bound += is_present(m) && m->bound;
+    }
+    succeeded = MST_MAX(succeeded, finished);
+    return (struct arrivals){ present + succeeded, bound + succeeded };
+}
+
+void mst_followers_lay_out_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                                 struct mst_layout *l, const struct mst_late_roles *roles)
+{
+    struct mst_followers *f = &gang->followers;
+    struct mst_gang_part *root = &l->parts.v[0];
+    const struct mst_gang_member *leader =
+        roles->expected ? find_first(l, mst_buf_span(&roles->v[0]->leader)) : NULL;
+    struct mst_follower_rule rule = { 0 };
+    if (leader)
+        watch_leader(a, f, leader, mst_carrier_get(gang, MST_CARRIED_PLACEHOLDERS), l->now_ns);
+    const bool starting = leader && !f->arrived;
+    bool arrived = starting && leader->bound;
+    for (uint32_t i = 0; i < roles->n && starting; i++)
+        rule.siblings = mst_hash_mix(rule.siblings,
+                                     mst_hash(roles->v[i]->templates.p, roles->v[i]->templates.n));
+    for (uint32_t i = 0; i < roles->n; i++) {
+        const struct mst_kept_role *role = roles->v[i];
+        const int64_t count = MST_MIN(role->count, INT32_MAX - root->min);
+        const int64_t finished = roles->current ? MST_MIN(role->finished, count) : 0;
+        const struct arrivals seen = arrivals_of(l, mst_buf_span(&role->name), finished);
+        arrived &= seen.bound >= count;
+        if (!seen.present && !starting) {
+            l->progress.lacks_launcher = true;
+            continue;
+        }
+        root->min += count;
+        root->finished += (uint32_t)finished;
+        if (!starting || seen.present >= count || l->hold.p)
+            continue;
+        l->declarer = leader;
+        rule.role = mst_buf_span(&role->name);
+        rule.templates = mst_buf_span(&role->templates);
+        expect(a, f, l, &rule,
+               (struct mst_expected_pods){ .count = (uint32_t)(count - seen.present),
+                                           .keeps_minimum = seen.present > 0 });
+    }
+    f->arrived |= arrived;
+    l->uses_bindings |= starting;
 }
 
 /* ---- leaders that start alone ---- */

@@ -8,6 +8,7 @@
 #include "api/operator_labels.h"
 
 #define MST_LABEL_JOB_INDEX "batch.kubernetes.io/job-completion-index"
+#define MST_LABEL_JOBSET_INDEX "jobset.sigs.k8s.io/job-index"
 #define MST_LABEL_WORKER MST_LWS_PREFIX "worker-index"
 
 /* What is kept of a leader pod, in one block. */
@@ -22,6 +23,22 @@ struct mst_follower_rule {
     struct mst_str templates;         /* see mst_follower_write_templates; empty: as the leader */
     bool outdated;                    /* they are of another revision than the leader */
     const struct mst_condition *last; /* Another member may carry the placeholders' condition. */
+    struct mst_str role;              /* A late role has its name here. */
+    uint64_t siblings; /* It then has a hash of the templates of all late roles of its gang. */
+};
+
+/* This is what is kept of an mst_late_role. */
+struct mst_kept_role {
+    struct mst_buf name, leader, templates;
+    int64_t count, finished;
+};
+
+/* These are the late roles of one gang. */
+struct mst_late_roles {
+    const struct mst_kept_role *v[MST_LATE_ROLES_MAX];
+    uint32_t n;
+    bool current;  /* Their `finished` is of the same attempt as the pods. */
+    bool expected; /* Their missing pods may get placeholders. */
 };
 
 /* For an inferred gang with its minimum, whose leader may go first (followers.c). */
@@ -36,6 +53,12 @@ void mst_followers_lay_out_jobs(const struct mst_adapters *a, const struct mst_f
 void mst_followers_lay_out_late(const struct mst_adapters *a, struct mst_foreign_gang *gang,
                                 struct mst_layout *l, struct mst_str templates, int64_t count);
 
+/* Raises the minimum by each late role that has begun or is expected. */
+void mst_followers_lay_out_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                                 struct mst_layout *l, const struct mst_late_roles *roles);
+/* Returns whether late roles follow the member's role, or its JobSet is not known yet. */
+bool mst_owner_may_follow(const struct mst_known_owner *owner, const struct mst_gang_member *m);
+
 /* Appends as JSON what a placeholder takes from a pod's spec, which may be malformed or NULL. */
 void mst_follower_write_spec(const struct mst_value *spec, struct mst_buf *out);
 /* The same for followers whose pod template differs from that of their leader. */
@@ -48,7 +71,8 @@ struct mst_follower_rights mst_follower_rights_of(const struct mst_adapters *a,
  * A follower of l->declarer, in l->arena. With a `topology`, it needs the leader's domain.
  * NULL, with the reason, if the worker template is invalid. Notes claims, which it leaves out.
  */
-const struct mst_object *mst_follower_model(struct mst_layout *l, struct mst_str templates,
+const struct mst_object *mst_follower_model(struct mst_layout *l,
+                                            const struct mst_follower_rule *rule,
                                             struct mst_str topology, struct mst_str *ret_reason);
 
 #endif

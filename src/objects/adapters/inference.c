@@ -68,6 +68,17 @@ void mst_inference_add_late(struct mst_inference *inference, struct mst_late_mem
         inference->late = late;
 }
 
+/* In the gang of the `first` template, late members would share its priority and its domain. */
+static bool can_follow(const struct reading *r, const struct mst_value *first,
+                       const struct mst_value *late)
+{
+    return !annotation_of(r->manifest, MST_ANN_TOPOLOGY_KEY).p &&
+           !annotation_of(first, MST_ANN_TOPOLOGY_KEY).p &&
+           !annotation_of(late, MST_ANN_TOPOLOGY_KEY).p &&
+           mst_str_eq(mst_value_text(first, "spec.priorityClassName"),
+                      mst_value_text(late, "spec.priorityClassName"));
+}
+
 void mst_inference_adopt(struct mst_inference *inference)
 {
     if (inference->names_other)
@@ -135,15 +146,11 @@ static void read_paddle_job(struct reading *r)
     read_roles(r, "paddleReplicaSpecs", 1, INT32_MAX);
 }
 
-/* In the workers' gang, the launcher would share their priority and their domain. */
 static void add_launcher(struct reading *r)
 {
     const struct mst_value *worker = mst_value_at(r->spec, "mpiReplicaSpecs.Worker.template");
     const struct mst_value *launcher = mst_value_at(r->spec, "mpiReplicaSpecs.Launcher.template");
-    if (mst_workload_has_ended(r->manifest) || annotation_of(r->manifest, MST_ANN_TOPOLOGY_KEY).p ||
-        annotation_of(worker, MST_ANN_TOPOLOGY_KEY).p ||
-        !mst_str_eq(mst_value_text(worker, "spec.priorityClassName"),
-                    mst_value_text(launcher, "spec.priorityClassName")))
+    if (mst_workload_has_ended(r->manifest) || !can_follow(r, worker, launcher))
         return;
     mst_inference_add_late(&r->out, (struct mst_late_members){ worker, launcher, 1 });
     if (r->out.late.count)
@@ -197,6 +204,67 @@ static void read_successes(const struct reading *r, struct mst_map *out)
     }
 }
 
+/* It tells which gang each replicated job so far is in. A gang goes by the entry of its leader. */
+struct stages {
+    const struct mst_value *entries, *first, *previous;
+    struct mst_map leaders; /* It maps a name to the offset of that entry from `entries`. */
+    bool in_order;
+    uint32_t tries_left;
+};
+
+/* Returns the gang that only has to be ready for the entry's pods to be created, or NULL. */
+static const struct mst_value *awaited_gang(const struct stages *s, const struct mst_value *entry)
+{
+    const struct mst_value *after = mst_value_at(entry, "dependsOn");
+    uint64_t ready = 0, complete = 0;
+    if (!after || after->type != MST_ARRAY || !after->n)
+        return s->in_order ? s->previous : NULL;
+    MST_EACH_ELEMENT (item, after) {
+        const struct mst_str name = mst_value_text(item, "name");
+        uint64_t gang;
+        if (mst_is_initializer(name))
+            continue;
+        if (!name.n || !mst_map_get(&s->leaders, name, &gang))
+            return NULL;
+        uint64_t *last = mst_str_is(mst_value_text(item, "status"), "Ready") ? &ready : &complete;
+        *last = MST_MAX(*last, gang);
+    }
+    return ready > complete ? s->entries + ready : NULL;
+}
+
+/* Returns the gang of a role that waits, which is its own unless it becomes a late role. */
+static const struct mst_value *add_waiting_role(struct reading *r, struct stages *s,
+                                                const struct mst_value *entry,
+                                                struct mst_later_role role)
+{
+    const struct mst_value *gang = role.min && s->tries_left ? awaited_gang(s, entry) : NULL;
+    const struct mst_late_members members = { mst_value_at(gang, "template.spec.template"),
+                                              mst_value_at(entry, "template.spec.template"),
+                                              role.min };
+    s->tries_left -= gang != NULL;
+    if (!members.first || !members.template || !can_follow(r, members.first, members.template)) {
+        r->out.later.v[r->out.later.n++] = role;
+        return entry;
+    }
+    if (!r->out.late_roles.n)
+        r->out.late_roles.v = MST_NEW_N(r->arena, struct mst_late_role, MST_LATE_ROLES_MAX);
+    r->out.late_roles.v[r->out.late_roles.n++] =
+        (struct mst_late_role){ role.name, mst_value_text(gang, "name"), members, role.finished };
+    return gang;
+}
+
+/* A placeholder cannot claim an exclusive domain. */
+static bool may_have_late_roles(const struct reading *r, const struct mst_value *entries)
+{
+    if (entries->n < 2 || r->out.per_job || mst_workload_has_ended(r->manifest) ||
+        annotation_of(r->manifest, MST_ANN_JOBSET_EXCLUSIVE).p)
+        return false;
+    MST_EACH_ELEMENT (entry, entries)
+        if (annotation_of(mst_value_at(entry, "template"), MST_ANN_JOBSET_EXCLUSIVE).p)
+            return false;
+    return true;
+}
+
 static void read_job_set(struct reading *r)
 {
     const struct mst_value *entries = mst_value_at(r->spec, "replicatedJobs");
@@ -211,6 +279,8 @@ static void read_job_set(struct reading *r)
     r->out.restarts = count_at(r->manifest, "status.restarts", 0);
     r->out.later.v = MST_NEW_N(r->arena, struct mst_later_role, entries->n);
     r->out.exclusive.v = MST_NEW_N(r->arena, struct mst_later_role, entries->n);
+    struct stages s = { entries, .in_order = in_order,
+                        .tries_left = may_have_late_roles(r, entries) ? MST_LATE_ROLES_MAX : 0 };
     MST_EACH_ELEMENT (entry, entries) {
         const struct mst_value *job = mst_value_at(entry, "template");
         const struct mst_value *after = mst_value_at(entry, "dependsOn");
@@ -227,6 +297,7 @@ static void read_job_set(struct reading *r)
         (void)mst_map_get(&successes, name, &succeeded);
         const int64_t finished = MST_MIN((int64_t)succeeded * at_once, pods);
         const bool waits = (in_order && entry != mst_value_first(entries)) || (after && after->n);
+        const struct mst_value *gang = entry;
         if (pods && exclusive) {
             const struct mst_later_role role = { name, at_once, .jobs = pods / at_once,
                                                  .finished_jobs = finished / at_once,
@@ -235,13 +306,19 @@ static void read_job_set(struct reading *r)
             r->out.jobs = capped(r->out.jobs + (waits ? 0 : role.jobs));
             r->out.finished_jobs = capped(r->out.finished_jobs + (waits ? 0 : role.finished_jobs));
         } else if (waits) {
-            r->out.later.v[r->out.later.n++] =
-                (struct mst_later_role){ name, pods, .finished = finished };
-        } else {
+            gang = add_waiting_role(r, &s, entry,
+                                    (struct mst_later_role){ name, pods, .finished = finished });
+        } else if (pods) {
+            gang = s.first = s.first ? s.first : entry;
             r->out.min = capped(r->out.min + pods);
             r->out.finished = capped(r->out.finished + finished);
         }
+        if (pods && s.tries_left) {
+            mst_map_set(&s.leaders, name, (uint64_t)(gang - entries));
+            s.previous = gang;
+        }
     }
+    mst_map_done(&s.leaders);
 }
 
 /* ---- LeaderWorkerSet ---- */
@@ -436,12 +513,26 @@ struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manif
     return r.out;
 }
 
+/* Counts the pods of the late roles that follow `leader`, or with NULL of all. */
+static int64_t late_pods(const struct mst_inference *inference, const struct mst_later_role *leader)
+{
+    int64_t pods = 0;
+    for (uint32_t i = 0; i < inference->late_roles.n; i++)
+        if (!leader || mst_str_eq(inference->late_roles.v[i].leader, leader->name))
+            pods += inference->late_roles.v[i].members.count;
+    return pods;
+}
+
 int64_t mst_inference_largest(const struct mst_inference *inference)
 {
-    int64_t largest = inference->min + inference->late.count;
-    for (uint32_t i = 0; i < inference->later.n; i++)
-        largest = MST_MAX(largest, inference->later.v[i].min);
-    return largest;
+    int64_t first = inference->min + inference->late.count + late_pods(inference, NULL),
+            largest = 0;
+    for (uint32_t i = 0; i < inference->later.n; i++) {
+        const int64_t late = late_pods(inference, &inference->later.v[i]);
+        largest = MST_MAX(largest, inference->later.v[i].min + late);
+        first -= late;
+    }
+    return MST_MAX(first, largest);
 }
 
 int64_t mst_inference_largest_job(const struct mst_inference *inference)

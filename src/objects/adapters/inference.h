@@ -42,12 +42,22 @@ struct mst_late_members {
     int64_t count;
 };
 
+/* A replicated job that waits only for others to be ready joins their gang. */
+struct mst_late_role {
+    struct mst_str name;
+    struct mst_str leader; /* All late roles of a gang follow the first pod of this role. */
+    struct mst_late_members members;
+    int64_t finished; /* So many of them belong to Jobs that have succeeded. */
+};
+enum { MST_LATE_ROLES_MAX = 8 };
+
 struct mst_inference {
     int64_t min;     /* of the roles that start together, or of each replica */
     int64_t masters; /* of `min`, those that spare workers cannot replace; 0 if it is not elastic */
     int64_t finished; /* So many of `min` belong to a JobSet's Jobs that have succeeded. */
     int64_t restarts; /* That count is of this attempt of the JobSet. */
     MST_LIST(struct mst_later_role) later;
+    MST_LIST(struct mst_late_role) late_roles; /* They are neither in `min` nor in `later`. */
     /* Roles with exclusive topology. Each of their Jobs is a gang, or a leaf of one. */
     MST_LIST(struct mst_later_role) exclusive;
     int64_t jobs, finished_jobs;  /* These are the sums over those that do not wait. */

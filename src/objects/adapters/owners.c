@@ -19,7 +19,6 @@
 /* How far the watch of the owners may lag behind that of the pods. */
 #define OWNER_WAIT_NS (30 * MST_NS_PER_S)
 #define LWS_REVISION MST_LWS_PREFIX "template-revision-hash"
-#define JOB_INDEX "jobset.sigs.k8s.io/job-index"
 #define JOBSET_ATTEMPT "jobset.sigs.k8s.io/restart-attempt"
 #define NO_GANG "not scheduled as a gang: "
 
@@ -38,6 +37,7 @@ struct mst_known_owner {
     struct mst_map outsiders; /* It maps a pod's id to its role's symbol and its origin_of. */
     const char *evidence;     /* This and `plain_min` are those of the inference. */
     int64_t plain_min;
+    MST_VEC(struct mst_kept_role) late_roles;
     struct mst_buf uid, obstacle, invalid;
     struct mst_buf templates; /* see mst_follower_rule */
     mst_sym revision;         /* the one that they probably belong to */
@@ -74,8 +74,20 @@ static struct mst_known_owner *record_of(struct mst_adapters *a, mst_kind kind, 
     return owner;
 }
 
+static void drop_late_roles(struct mst_known_owner *owner)
+{
+    while (owner->late_roles.n) {
+        struct mst_kept_role *role = &owner->late_roles.v[--owner->late_roles.n];
+        mst_buf_done(&role->name);
+        mst_buf_done(&role->leader);
+        mst_buf_done(&role->templates);
+    }
+}
+
 static void release(struct mst_known_owner *owner)
 {
+    drop_late_roles(owner);
+    mst_vec_done(&owner->late_roles);
     mst_vec_done(&owner->gangs);
     mst_vec_done(&owner->roles);
     mst_map_done(&owner->later);
@@ -109,13 +121,30 @@ void mst_owners_done(struct mst_adapters *a)
 
 /* ---- membership ---- */
 
+/* A late role is in the gang of the role that it follows. */
+static struct mst_str leading_role(const struct mst_known_owner *owner, struct mst_str role)
+{
+    for (uint32_t i = 0; i < owner->late_roles.n; i++)
+        if (mst_str_eq(role, mst_buf_span(&owner->late_roles.v[i].name)))
+            return mst_buf_span(&owner->late_roles.v[i].leader);
+    return role;
+}
+
+bool mst_owner_may_follow(const struct mst_known_owner *owner, const struct mst_gang_member *m)
+{
+    for (uint32_t i = 0; i < owner->late_roles.n; i++)
+        if (mst_str_eq(m->workload.role, mst_buf_span(&owner->late_roles.v[i].leader)))
+            return true;
+    return !owner->version || !mst_str_eq(m->workload.uid, mst_buf_span(&owner->uid));
+}
+
 /* Returns NULL unless the role starts later or has exclusive topology. */
 static const struct mst_later_role *role_of(const struct mst_known_owner *owner,
                                             const struct mst_owner_link *link)
 {
     uint64_t at;
     return link->role.n && (mst_map_get(&owner->exclusive, link->role, &at) ||
-                            mst_map_get(&owner->later, link->role, &at))
+                            mst_map_get(&owner->later, leading_role(owner, link->role), &at))
                ? &owner->roles.v[at]
                : NULL;
 }
@@ -136,7 +165,7 @@ static bool is_in_tree(const struct mst_known_owner *owner, const struct mst_lat
 
 static struct mst_str job_of(struct mst_adapters *a, const struct mst_gang_member *m)
 {
-    const struct mst_str index = mst_member_label(a->o.syms, m, JOB_INDEX);
+    const struct mst_str index = mst_member_label(a->o.syms, m, MST_LABEL_JOBSET_INDEX);
     return mst_arena_printf(&a->scratch, "%.*s+%s", MST_ARG(m->workload.role),
                             index.n ? index.p : "");
 }
@@ -150,7 +179,7 @@ static struct mst_str part_of(struct mst_adapters *a, const struct mst_known_own
         return link->replica;
     if (is_in_tree(owner, role))
         return role->waits ? link->role : MST_STR_NONE;
-    return role->jobs ? job_of(a, m) : link->role;
+    return role->jobs ? job_of(a, m) : leading_role(owner, link->role);
 }
 
 static uint64_t uid_hash(struct mst_str uid)
@@ -267,6 +296,22 @@ static void keep_evidence(struct mst_known_owner *owner, const struct mst_infere
                                       uid_hash(mst_str_of(in->evidence)) + (uint64_t)in->plain_min);
 }
 
+static void keep_late_roles(struct mst_known_owner *owner, const struct mst_inference *in)
+{
+    drop_late_roles(owner);
+    for (uint32_t i = 0; i < in->late_roles.n; i++) {
+        const struct mst_late_role *role = &in->late_roles.v[i];
+        struct mst_kept_role kept = { .count = role->members.count, .finished = role->finished };
+        MST_AUTO(mst_buf) json = { 0 };
+        mst_follower_write_templates(role->members.first, role->members.template, &json);
+        keep(owner, &kept.name, role->name);
+        keep(owner, &kept.leader, role->leader);
+        keep(owner, &kept.templates, mst_buf_span(&json));
+        owner->version = mst_hash_mix(owner->version, (uint64_t)(kept.finished << 32 | kept.count));
+        mst_vec_push(&owner->late_roles, kept);
+    }
+}
+
 static bool is_ordinary(const struct mst_adapters *a, const struct mst_object *object,
                         const struct mst_inference *in)
 {
@@ -340,6 +385,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     keep_roles(owner, &owner->later, in.later.v, in.later.n);
     owner->version = mst_hash_mix(owner->version, in.exclusive.n);
     keep_roles(owner, &owner->exclusive, in.exclusive.v, in.exclusive.n);
+    keep_late_roles(owner, &in);
     owner->version |= 1;
 }
 
@@ -432,9 +478,10 @@ static int64_t count_outsiders(const struct mst_known_owner *owner, const struct
 static bool has_strangers(const struct mst_known_owner *owner, const struct mst_layout *l)
 {
     const struct mst_owner_link *link = &l->newest->workload;
-    const char *key = link->replica.n                           ? LWS_REVISION
-                      : is_in_tree(owner, role_of(owner, link)) ? JOBSET_ATTEMPT
-                                                                : NULL;
+    const char *key = link->replica.n ? LWS_REVISION
+                      : owner->late_roles.n || is_in_tree(owner, role_of(owner, link))
+                          ? JOBSET_ATTEMPT
+                          : NULL;
     const struct mst_str revision = key ? mst_member_label(l->syms, l->newest, key) : MST_STR_NONE;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
@@ -537,6 +584,20 @@ static void expect_followers(struct mst_adapters *a, struct mst_foreign_gang *ga
         rule.outdated = !mst_str_eq(mst_sym_str(l->syms, current_revision(a, gang->owner)),
                                     mst_member_label(l->syms, l->newest, LWS_REVISION));
     mst_followers_lay_out(a, &gang->followers, l, &rule);
+}
+
+static void add_late_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                           struct mst_layout *l, bool expected)
+{
+    const struct mst_known_owner *owner = gang->owner;
+    struct mst_late_roles roles = { .current = has_current_status(owner, l), .expected = expected };
+    for (uint32_t i = 0; i < owner->late_roles.n; i++) {
+        const struct mst_owner_link link = { .role = mst_buf_span(&owner->late_roles.v[i].name) };
+        if (role_of(owner, &link) == role_of(owner, &l->newest->workload))
+            roles.v[roles.n++] = &owner->late_roles.v[i];
+    }
+    if (roles.n)
+        mst_followers_lay_out_roles(a, gang, l, &roles);
 }
 
 /* A Job that has only succeeded pods needs nothing. Returns the number of such leaves. */
@@ -679,6 +740,8 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     if ((!listed || owner->plain_min) && lay_out_spared(a, gang, role, l))
         return;
     const bool outsiders = (adopted || owner->split) && count_outsiders(owner, l, true);
+    if (owner->late_roles.n)
+        add_late_roles(a, gang, l, !outsiders);
     if (outsiders && (exclusive || owner->leader_first || is_in_tree(owner, role))) {
         l->parts.v[0] = (struct mst_gang_part){ 0 };
         MST_NOTE(l, NO_GANG "another scheduler has some of its pods");

@@ -99,7 +99,21 @@ SELECT(mpi_spec,
 
 SELECT(job_spec, KEEP("suspend"), KEEP("parallelism"), KEEP("completions"),
        INLINE(template, "template"));
-SELECT(job, INLINE(mst_schema_meta, "metadata"), INLINE(job_spec, "spec"));
+
+/*
+ * A replicated job that waits gets placeholders, which need these fields (follower_model.c).
+ * With an image, a redacted JobSet would pass for a whole one, and commands would expand it.
+ */
+SELECT(late_container, KEEP("name"), KEEP("ports"), KEEP("restartPolicy"), KEEP("resources"));
+SELECT(late_spec, KEEP("schedulerName"), PRESENCE("schedulingGroup"), KEEP("priorityClassName"),
+       KEEP("nodeSelector"), KEEP("affinity"), KEEP("tolerations"),
+       KEEP("topologySpreadConstraints"), KEEP("overhead"), KEEP("activeDeadlineSeconds"),
+       KEEP("hostNetwork"), KEEP("resources"), KEEP("resourceClaims"),
+       INLINE(late_container, "containers"), INLINE(late_container, "initContainers"));
+SELECT(late_template, INLINE(mst_schema_meta, "metadata"), INLINE(late_spec, "spec"));
+SELECT(replicated_spec, KEEP("suspend"), KEEP("parallelism"), KEEP("completions"),
+       INLINE(late_template, "template"));
+SELECT(job, INLINE(mst_schema_meta, "metadata"), INLINE(replicated_spec, "spec"));
 SELECT(replicated_job, KEEP("name"), KEEP("replicas"), KEEP("dependsOn"), INLINE(job, "template"));
 SELECT(job_set_spec, KEEP("suspend"), KEEP("startupPolicy"),
        INLINE(replicated_job, "replicatedJobs"));

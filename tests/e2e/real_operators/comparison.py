@@ -113,7 +113,7 @@ CASES = [
     ("replicas", JOBSET, {**size(JOB, 2), f"{JOBS}.0.replicas": 3}, 6),
     ("few_completions", JOBSET, {f"{JOB}.parallelism": 9, f"{JOB}.completions": 5}, 5),
     ("two_roles", JOBSET, {f"{JOBS}.1": job("eval", 3, pod("eval", gpus=8), groupName="side")}, 0),
-    ("depends_on", JOBSET, {f"{JOBS}.1": job("eval", 3, pod("eval", gpus=8), dependsOn=after("workers", "Ready"))}, 4),
+    ("depends_on", JOBSET, {f"{JOBS}.1": job("eval", 3, pod("eval", gpus=8), dependsOn=after("workers", "Ready"))}, 0),
     ("in_order", JOBSET, {"0.spec.startupPolicy.startupPolicyOrder": "InOrder",
                           f"{JOBS}.1": job("eval", 2, pod("eval", gpus=8))}, 6),
     ("sidecar", JOBSET, {f"{JOB}.template.spec.initContainers": SIDECAR}, 0),

@@ -19,6 +19,7 @@ from .workloads import (
     MPI,
     RAY,
     REPLICA,
+    RUNTIME,
     TRAINER,
     Workload,
 )
@@ -183,6 +184,30 @@ def late_launcher(env: Cluster, workload: Workload) -> None:
     env.rest("it runs", lambda: runs(env, "one", workload.pods))
 
 
+def waiting_launcher(env: Cluster, workload: Workload) -> None:
+    """two jobs whose launcher trains too and waits for three nodes run in turn on six"""
+    pod = {"spec": {"schedulerName": "muster",
+                    "containers": [{"name": "node", "image": "pause", "resources": {"limits": {GPU: "8"}}}]}}
+    late = workload.edited({
+        "0.spec.mlPolicy": {"torch": None, "mpi": {"numProcPerNode": 8, "runLauncherAsNode": True}},
+        f"{RUNTIME}.replicatedJobs": [
+            {"name": "node", "template": {"spec": {"template": pod}}},
+            {"name": "launcher", "dependsOn": [{"name": "node", "status": "Ready"}], "template": {
+                "metadata": {"labels": {"trainer.kubeflow.org/trainjob-ancestor-step": "trainer"}},
+                "spec": {"template": pod}}}]})
+    # No launcher may exist before the nodes of both jobs compete.
+    nodes = [node["metadata"]["name"] for node in env.api.get("/api/v1/nodes")["items"]]
+    env.cordon(nodes)
+    paths = {name: env.submit(late.render(env, name)) for name in ("one", "two")}
+    env.rest("their nodes exist", lambda: all(len(env.live(name)) == 3 for name in paths))
+    env.cordon(nodes, False)
+    env.rest("one runs", lambda: any(runs(env, name, 4) for name in paths))
+    loser, winner = sorted(paths, key=lambda name: runs(env, name, 4))
+    assert not ever_bound(env, loser), f"bound: {ever_bound(env, loser)}"
+    env.api.delete(paths[winner])
+    env.rest("the other runs", lambda: runs(env, loser, 4))
+
+
 def update(env, path, workload, image):
     edited = workload.edited({f"{workload.pod_specs[0]}.containers.0.image": image})
     env.api.patch(path, {"spec": edited.render(env, "one")[-1]["spec"]})
@@ -227,5 +252,5 @@ SCENARIOS = [
     (JOBSET_PEERS, compete),
     *((workload, restart) for workload in (BATCH_JOB, JOBSET, JOBSET_EXCLUSIVE, LWS, LWS_LEADER_READY, MPI)),
     (JOBSET_EXCLUSIVE, small_rack), (LWS_EXCLUSIVE, small_rack), (JOBSET_EXCLUSIVE, in_turn), (MPI, late_launcher),
-    (LWS, rolling_update), (LWS_EXCLUSIVE, rolling_update), (LWS, rolling_surge),
+    (LWS, rolling_update), (LWS_EXCLUSIVE, rolling_update), (LWS, rolling_surge), (TRAINER, waiting_launcher),
 ]
