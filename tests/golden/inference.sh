@@ -143,6 +143,20 @@ absent 'is not a gang'
 sim 3 'pods: 0 bound' 3 --feature-gates WorkloadWithJob=false
 sim 3 'pods: 0 bound' 3 --feature-gates WorkloadWithJob=true
 sim 3 'pods: 3 bound' 3 --profile upstream
+# Volcano and KAI group their pods themselves, so the advice names their annotations.
+for system in volcano=scheduling.volcano.sh/group-min-member kai-scheduler=kai.scheduler/batch-min-member; do
+    named() { batch "$1" 'parallelism: 3' | sed "s/restartPolicy/schedulerName: ${system%=*}, &/" >in.yaml; }
+    named ''
+    "$MUSTER" doctor -f in.yaml --nodes 3:cpu=1 >out || true
+    has "${system#*=}:"
+    absent "$GANG"
+    named "$ON"
+    sim 3 "${system#*=}: \"3\"" 2
+    absent Degraded
+    named "annotations: {${system#*=}: '3'}"
+    minimum 3 3
+    expect 0 '0 warnings' doctor -f in.yaml --nodes 3:cpu=1
+done
 batch "$ON" 'parallelism: 4, completions: 3' >in.yaml
 minimum 3 3
 batch "$ON" 'parallelism: 4, scheduling: {schedulingPolicy: {gang: {minCount: 2}}}' >in.yaml

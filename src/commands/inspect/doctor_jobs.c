@@ -37,6 +37,20 @@ static void check_undeclared(struct doctor *d, const struct mst_plan *plan, stru
         mst_sym_of(d->cluster->syms, in.scheduler.n ? in.scheduler : MST_STR("default-scheduler")));
     const bool ignored = in.evidence && !in.plain_min && settings->ignores_evidence;
     const bool wanted = (in.wanted && !ignored) || (settings->gang_kinds & MST_KIND_BIT(kind));
+    if (mst_scheduler_groups_pods(in.scheduler) &&
+        !(settings->disabled >> mst_adapter_of_scheduler(in.scheduler) & 1)) {
+        /* Of the other kinds, the operator or KAI's podgrouper may well make a gang. */
+        if (kind == MST_KIND_JOB ||
+            ((!in.wanted || (in.evidence && !in.plain_min)) && mst_str_is(in.scheduler, "volcano")))
+            mst_findings_add(d->out,
+                             (struct mst_finding){
+                                 MST_FINDING_WARNING, "workload", label,
+                                 TEXT(d,
+                                      "is not a gang for %.*s, so only some of its pods may start",
+                                      MST_ARG(in.scheduler)),
+                                 mst_foreign_gang_advice(plan->kind->name, &in, &d->out->arena) });
+        return;
+    }
     if (settings->disabled >> MST_ADAPTER_OWNER & 1 || wanted != (in.obstacle.n > 0))
         return;
     mst_findings_add(

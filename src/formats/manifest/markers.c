@@ -337,6 +337,13 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
         check_map(c, plan, mst_value_get(meta, "annotations"), ANNOTATION, &all);
     }
     check_replicas(c, plan);
+    if (in.wanted && mst_inference_largest(&in) > 1 && mst_scheduler_groups_pods(in.scheduler) &&
+        !c->configured && plan->sets.n && !declares_gang(&plan->sets.v[0]) &&
+        find_in(plan->owner, MST_ANN_GANG))
+        add(c, NULL,
+            TEXT(c, "the annotation " MST_ANN_GANG " is ignored, since its pods name %.*s",
+                 MST_ARG(in.scheduler)),
+            mst_foreign_gang_advice(plan->kind->name, &in, c->arena));
     if (inferred && mst_inference_largest(&in) > 1 && is_default(all.scheduler) && !c->configured &&
         !c->subject.advisory && !declares_gang(&plan->sets.v[0]))
         advise(c,

@@ -22,6 +22,8 @@
 #define MST_RAY_GANG_LABEL "ray.io/gang-scheduling-enabled"
 #define MST_BY_EVIDENCE "its pods start together because %s"
 #define MST_EVENT_GANG_INFERRED "GangInferred"
+#define MST_ANN_VOLCANO_MINIMUM "scheduling.volcano.sh/group-min-member"
+#define MST_ANN_KAI_MINIMUM "kai.scheduler/batch-min-member"
 #define MST_ADVICE_DROP_GROUP                                                                      \
     "drop the PodGroup and its name or labels from the pod templates; profile muster then infers " \
     "the gang"
@@ -92,6 +94,11 @@ int64_t mst_inference_largest(const struct mst_inference *inference);
 int64_t mst_inference_largest_job(const struct mst_inference *inference);
 /* Whether a Job with exclusive topology would start together with others, if that were wanted. */
 bool mst_inference_joins_jobs(const struct mst_inference *inference);
+/* Returns whether pods that name this scheduler get their group from its system, never inferred. */
+bool mst_scheduler_groups_pods(struct mst_str scheduler);
+/* Returns how to make a gang of a workload that names such a scheduler. `kind` may be CronJob. */
+struct mst_str mst_foreign_gang_advice(const char *kind, const struct mst_inference *inference,
+                                       struct mst_arena *arena);
 /* By the conditions in its status. */
 bool mst_workload_has_ended(const struct mst_value *manifest);
 /* Returns how many of its gangs the workload keeps running, or INT64_MAX for all. */

@@ -285,8 +285,12 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     const struct mst_owner_link link = pod->meta.owners.n
                                            ? mst_owner_link_of(a->o.syms, &pod->meta)
                                            : (struct mst_owner_link){ .kind = MST_KIND_UNKNOWN };
-    const uint32_t all =
+    uint32_t all =
         candidates_of(a, &pod->meta, &link, first) & ~(settings ? settings->disabled : 0);
+    /* It had no inferred gang while it was pending, so its binding must not make a partial one. */
+    if ((all & first) &&
+        mst_scheduler_groups_pods(mst_sym_str(a->o.syms, pod->spec.scheduler_name)))
+        all &= ~(1u << MST_ADAPTER_OWNER);
     const bool native = pod->spec.group_name.n > 0;
     const bool lends = native && pod->meta.annotations.n &&
                        mst_meta_annotation(&pod->meta, MST_ANN_TOPOLOGY_KEY).n;

@@ -43,6 +43,27 @@ uint32_t mst_adapter_of_scheduler(struct mst_str scheduler_name)
     return MST_ADAPTER_COUNT;
 }
 
+bool mst_scheduler_groups_pods(struct mst_str scheduler)
+{
+    return mst_str_is(scheduler, mst_adapter_volcano.scheduler) ||
+           mst_str_is(scheduler, mst_adapter_kai.scheduler);
+}
+
+struct mst_str mst_foreign_gang_advice(const char *kind, const struct mst_inference *inference,
+                                       struct mst_arena *arena)
+{
+    const bool volcano = mst_str_is(inference->scheduler, mst_adapter_volcano.scheduler);
+    const bool cron = strcmp(kind, "CronJob") == 0;
+    if (strcmp(kind, "Job") != 0 && !(cron && volcano))
+        return mst_arena_printf(
+            arena, "declare the gang as %s expects, or name another of muster's profiles",
+            volcano ? "Volcano" : "KAI");
+    return mst_arena_printf(arena, "add to its %smetadata.annotations: %s: \"%lld\"",
+                            cron ? "spec.jobTemplate." : "",
+                            volcano ? MST_ANN_VOLCANO_MINIMUM : MST_ANN_KAI_MINIMUM,
+                            (long long)inference->min);
+}
+
 uint32_t mst_adapter_of_resource(struct mst_str resource)
 {
     const struct mst_str name = mst_next_item(&resource, '.');

@@ -4,6 +4,7 @@
  * Source: spec/controllers.md 3.1-3.5, 4, 8.3.
  */
 #include "adapters/adapters.h"
+#include "adapters/inference.h"
 #include "api/unmodelled.h"
 #include "controllers/plan_internal.h"
 
@@ -365,4 +366,31 @@ void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *
         draft->set.objects[MST_SET_FOREIGN_GROUP] = manifest;
         draft->set.group_annotation = annotation;
     }
+}
+
+void mst_plan_kai_annotation(struct mst_planner *p)
+{
+    if (p->failed || p->drafts.n != 1 ||
+        mst_owner_kind(p->self.api_version, p->self.kind) != MST_KIND_JOB)
+        return;
+    const struct mst_value *job = p->plan->source, *template = p->drafts.v[0]->set.template;
+    const struct mst_str text = mst_plan_annotation(job, MST_ANN_KAI_MINIMUM);
+    int64_t min;
+    if (!text.n || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "kai-scheduler") ||
+        mst_plan_annotation(template, systems[MST_GROUP_KAI].annotation).n)
+        return;
+    if (!mst_str_int64(text, &min) || min < 1 || min > INT32_MAX) {
+        mst_plan_warn(p, mst_value_at(job, "metadata.annotations"),
+                      "KAI's batch-min-member must be a count, such as \"4\"");
+        return;
+    }
+    const struct mst_group_draft group =
+        mst_plan_foreign_group(p, MST_GROUP_KAI,
+                               mst_arena_printf(p->arena, "pg-%.*s-%.*s", MST_ARG(p->self.name),
+                                                MST_ARG(p->self.uid)),
+                               (uint64_t)min);
+    const struct mst_value *queue =
+        mst_value_get(mst_value_at(job, "metadata.labels"), "kai.scheduler/queue");
+    mst_plan_foreign_text(p, &group, "queue", mst_value_text(queue, ""));
+    mst_plan_foreign_join(p, &group);
 }

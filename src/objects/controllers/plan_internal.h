@@ -193,6 +193,8 @@ void mst_plan_deployment_group(struct mst_planner *p, const struct mst_draft *dr
                                struct mst_str name);
 /* Adds the PodGroup that Volcano's controller makes of a workload's group-min-member. */
 void mst_plan_volcano_annotation(struct mst_planner *p);
+/* Adds the PodGroup that KAI's podgrouper makes of a Job's batch-min-member. */
+void mst_plan_kai_annotation(struct mst_planner *p);
 /* Sets plan->owner: the workload itself, or the child `id` that its operator creates. */
 void mst_plan_owner(struct mst_planner *p, const struct mst_owner *id,
                     const struct mst_value *manifest);

@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 
+#include "adapters/inference.h"
 #include "api/unmodelled.h"
 #include "base/map.h"
 #include "controllers/plan_internal.h"
@@ -340,7 +341,7 @@ void mst_plan_volcano_annotation(struct mst_planner *p)
     const struct mst_value *template = p->drafts.v[0]->set.template;
     const struct mst_value *job = mst_value_at(p->spec, "jobTemplate");
     const struct mst_value *owner = job ? job : p->plan->source;
-    const struct mst_str text = mst_plan_annotation(owner, "scheduling." V "group-min-member");
+    const struct mst_str text = mst_plan_annotation(owner, MST_ANN_VOLCANO_MINIMUM);
     if (!text.p || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "volcano") ||
         mst_plan_annotation(template, "scheduling.k8s.io/group-name").n)
         return;
