@@ -7,11 +7,13 @@
 
 #include "cli/setup.h"
 #include "cli/trace_run.h"
+#include "codec/encoding.h"
 #include "inspect/report.h"
 #include "inspect/web_model.h"
 #include "inspect/web_page.h"
 #include "inspect/workload_notes.h"
 #include "view/table.h"
+#include "warnings/markers.h"
 
 enum {
     EFFECT_ATTEMPTS = 6, /* -o effects without --max-attempts: as the reference program */
@@ -30,7 +32,7 @@ struct simulation {
     output out_format;
     int64_t late_ns; /* -o effects: of the late effects since the last attempt, -1: none yet */
     struct mst_effect_lines lines;
-    struct mst_buf out;
+    struct mst_buf out, warnings;
     FILE *record;
     struct mst_recorder recorder;
     struct mst_status_line progress;
@@ -60,6 +62,19 @@ static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
         s->late_ns = late_ns;
     }
     mst_effect_lines_add(&s->lines, effect, at_ns, error);
+}
+
+/* The final tables do not show that a job has started in part. */
+static void keep_warning(void *ctx, const struct mst_effect *effect, int64_t at_ns,
+                         struct mst_str error)
+{
+    struct simulation *s = ctx;
+    (void)at_ns;
+    (void)error;
+    if (effect->kind != MST_EFFECT_EVENT || !mst_str_is(effect->reason, MST_REASON_PARTIAL_START))
+        return;
+    mst_text_escape(effect->note, false, &s->warnings);
+    mst_buf_char(&s->warnings, '\n');
 }
 
 /* A line on a terminal, at most ten times a second. Nothing of it reaches a decision or a file. */
@@ -162,7 +177,7 @@ static int run_scenario(struct simulation *s)
         .send = s->setup.live.read ? mst_setup_send_no_bind : mst_setup_send,
         .send_ctx = s->client,
         .recorder = s->record ? &s->recorder : NULL,
-        .on_effect = effects ? on_effect : NULL,
+        .on_effect = effects ? on_effect : keep_warning,
         .on_progress = isatty(STDERR_FILENO) && !s->setup.logging ? on_progress : NULL,
         .on_change = s->out_format == OUT_HTML ? on_change : NULL,
         .ctx = s,
@@ -227,6 +242,10 @@ static int print_result(struct simulation *s)
     const struct mst_workload_filter all = { .scope.all = true };
     const bool table = s->out_format == OUT_TABLE || s->out_format == OUT_WIDE;
     const uint32_t incomplete = mst_workload_notes(&s->run.server, &all, table ? &s->out : NULL);
+    if (table)
+        mst_buf_str(&s->out, mst_buf_span(&s->warnings));
+    else if (s->warnings.n)
+        fwrite(s->warnings.p, 1, s->warnings.n, stderr);
     int code = mst_print(&s->out);
     if (code)
         return code;
@@ -245,6 +264,7 @@ static void done(struct simulation *s)
     mst_effect_lines_done(&s->lines);
     mst_history_done(&s->history);
     mst_buf_done(&s->out);
+    mst_buf_done(&s->warnings);
     mst_setup_done(&s->setup);
 }
 

@@ -11,6 +11,7 @@
 #include "health/successes.h"
 #include "remedy/advise.h"
 #include "share/pools.h"
+#include "warnings/markers.h"
 
 #include "base/sort.h"
 #include "cluster/fit.h"
@@ -436,6 +437,9 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
         out->cause = MST_STR(MST_DEVICE_BUDGET_TEXT);
         out->short_cause = MST_STR("its claims exceed the budget for devices");
     }
+    if (whole.member_count && !out->feasible && !out->notes.n)
+        out->notes =
+            mst_partial_start(t.engine, whole.members[whole.member_count - 1].pod, t.arena);
     out->state = state_text(&whole, out, now_ns);
     if (!out->cause.n)
         out->cause = out->short_cause = out->feasible ? MST_STR("fits now") : out->state;

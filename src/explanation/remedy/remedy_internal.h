@@ -254,7 +254,7 @@ bool mst_advisor_is_complete(const struct mst_advisor *a, uint32_t group);
 struct mst_str mst_stage_deadlock(struct mst_advisor *a, uint32_t group);
 
 /* stuck.c: returns whether the pod ends by itself, without waiting for the subject. */
-bool mst_advisor_may_await(const struct mst_advisor *a, uint32_t pod);
+bool mst_advisor_may_await(struct mst_advisor *a, uint32_t pod);
 /* If no wait lets `base` fit, returns the pods of stuck jobs that would have to stop as well. */
 mst_row_list mst_stuck_in_the_way(struct mst_advisor *a, const struct mst_draft *base);
 /* Both need a->stuck. The first adds the other stuck pods of those gangs. */

@@ -3,6 +3,7 @@
  */
 #include "remedy/endings.h"
 #include "remedy/remedy_internal.h"
+#include "warnings/markers.h"
 
 static struct mst_pod_ending ending_of(const struct mst_advisor *a, uint32_t pod)
 {
@@ -16,11 +17,18 @@ static bool is_other(const struct mst_advisor *a, uint32_t pod)
            !(mst_ref_is_group(a->entity) && mst_pod_root(a->cluster, pod) == a->entity.row);
 }
 
-bool mst_advisor_may_await(const struct mst_advisor *a, uint32_t pod)
+/* The pods of a GPU job of fixed size may be waiting for the subject, unless it has denied that. */
+static bool may_need_subject(struct mst_advisor *a, uint32_t pod)
+{
+    return mst_pod_is_undeclared(a->preview->engine, pod) && mst_advisor_owns(a, pod) &&
+           mst_job_is_fixed(a, pod);
+}
+
+bool mst_advisor_may_await(struct mst_advisor *a, uint32_t pod)
 {
     const uint32_t own = ending_of(a, a->pending.v[0]).round;
     return is_other(a, pod) && ending_of(a, pod).ending == MST_ENDS &&
-           (!own || ending_of(a, pod).round < own);
+           (!own || ending_of(a, pod).round < own) && !may_need_subject(a, pod);
 }
 
 mst_row_list mst_stuck_in_the_way(struct mst_advisor *a, const struct mst_draft *base)

@@ -73,12 +73,12 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     mst_buf_char(out, '\n');
     mst_situation_print(e, colours, out);
     mst_explanation_queue_print(e, colours, out);
-    if (e->kind == MST_ENTITY_POD)
-        return;
     if (e->notes.n) {
         mst_explain_label(out, colours, "note");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->notes));
     }
+    if (e->kind == MST_ENTITY_POD)
+        return;
     mst_explain_label(out, colours, "members");
     mst_buf_printf(out, "%u known, %u scheduled, %u queued", e->members, e->scheduled, e->queued);
     if (e->succeeded)

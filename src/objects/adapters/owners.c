@@ -13,6 +13,7 @@
 #include <ctype.h>
 
 #include "adapters/followers.h"
+#include "adapters/undeclared.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
 
@@ -117,6 +118,7 @@ void mst_owners_done(struct mst_adapters *a)
     mst_map_done(&a->owners);
     mst_map_done(&a->ordinary);
     mst_map_done(&a->outsiders);
+    mst_undeclared_done(a);
 }
 
 /* ---- membership ---- */
@@ -341,6 +343,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
         else
             in.obstacle = MST_STR("its spec is too large, or invalid (see muster doctor -f)");
     }
+    mst_undeclared_set(a, object, &in);
     if (is_ordinary(a, object, &in)) {
         owner->ordinary = uid_hash(object->u.meta.uid);
         return;
@@ -397,6 +400,8 @@ void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, b
     owner->version = owner->ordinary = 0;
     if (exists)
         take_object(a, owner, object);
+    else
+        mst_undeclared_set(a, object, NULL);
     if (owner->ordinary)
         mst_map_set(&a->ordinary, owner->key, owner->ordinary);
     else if (was_ordinary)

@@ -136,8 +136,9 @@ struct mst_adapters {
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
-    bool requires_admission; /* see admission.h */
-    bool leading;            /* reports are being taken */
+    struct mst_map undeclared; /* It has the records of undeclared.h. */
+    bool requires_admission;   /* see admission.h */
+    bool leading;              /* reports are being taken */
     struct mst_buf key;
     struct mst_arena scratch;
 };

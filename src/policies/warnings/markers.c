@@ -1,12 +1,17 @@
 /*
- * markers.c - Events for annotations and group fields that the engine ignores.
+ * markers.c - Events for annotations and group fields that the engine ignores, or that a job lacks.
  *
  * Not here: the markers of other schedulers, which their adapters report.
  */
+#include "warnings/markers.h"
+
+#include "adapters/undeclared.h"
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
+#include "effects/failure.h"
 #include "health/health.h"
+#include "queue/queue_backlog.h"
 
 struct mst_markers {
     int64_t runtime_before_ns; /* of the pod or group that is being updated */
@@ -31,6 +36,57 @@ static void check_priority(struct mst_engine *engine, uint32_t pod)
                          "priority %d does not protect pod %.*s, whose own priority is %d: give "
                          "the pods the group's priorityClassName",
                          g->priority, MST_ARG(p->name), p->priority));
+}
+
+bool mst_pod_is_undeclared(struct mst_engine *engine, uint32_t pod)
+{
+    return mst_undeclared_of(engine->adapters, pod) && mst_queue_pod_cards(engine->queue, pod);
+}
+
+static bool waits_undeclared(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    return !p->assigned && !p->assumed && !p->deleting && p->nominated == MST_SYM_NONE &&
+           mst_pod_is_undeclared(engine, pod);
+}
+
+struct mst_str mst_partial_start(struct mst_engine *engine, uint32_t pod, struct mst_arena *arena)
+{
+    if (!waits_undeclared(engine, pod))
+        return MST_STR_NONE;
+    int64_t lacks = mst_undeclared_of(engine->adapters, pod)->min;
+    bool holds_cards = false;
+    for (uint32_t at = 0, peer; mst_undeclared_next(engine->adapters, pod, &at, &peer);) {
+        const struct mst_pod_row *p = &engine->cluster.pods.v[peer];
+        if (!p->assigned && !p->assumed)
+            continue;
+        lacks--;
+        holds_cards = holds_cards || mst_queue_pod_cards(engine->queue, peer);
+    }
+    return holds_cards && lacks > 0 ? mst_undeclared_text(engine->adapters, pod, arena)
+                                    : MST_STR_NONE;
+}
+
+/* A job is checked again only after a binding, so the failures of a large one stay linear. */
+static void pod_assumed(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_undeclared *job = mst_undeclared_of(engine->adapters, pod);
+    if (job)
+        job->checked = job->reported;
+}
+
+static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
+                        struct mst_pod_report *report)
+{
+    struct mst_undeclared *job = mst_undeclared_of(engine->adapters, pod);
+    (void)report;
+    if (!job || job->checked || failure->error || !waits_undeclared(engine, pod))
+        return;
+    const struct mst_str note = mst_partial_start(engine, pod, &engine->arena);
+    job->checked = true;
+    job->reported = note.n > 0;
+    if (note.n)
+        mst_effect_event(engine, pod, true, MST_REASON_PARTIAL_START, "Scheduling", note);
 }
 
 static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
@@ -109,5 +165,7 @@ const struct mst_policy mst_markers_policy = {
     .pod_set = pod_set,
     .group_changing = group_changing,
     .group_set = group_set,
+    .pod_assumed = pod_assumed,
+    .pod_failing = pod_failing,
     .take_over = take_over,
 };

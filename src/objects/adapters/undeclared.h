@@ -1,0 +1,29 @@
+/*
+ * undeclared.h - the jobs of several pods that are no gangs, and that one line would make gangs.
+ *
+ * Owns: a record for each such workload object. A service or a job that has declined has none.
+ */
+#ifndef MST_ADAPTERS_UNDECLARED_H
+#define MST_ADAPTERS_UNDECLARED_H
+
+#include "adapters/adapters.h"
+#include "adapters/inference.h"
+
+struct mst_undeclared {
+    uint64_t uid_hash;
+    int64_t min;            /* The gang would need so many pods. */
+    const char *place;      /* The annotation belongs there. It is NULL for an elastic job. */
+    bool checked, reported; /* These belong to the caller, and are false for a new object. */
+};
+
+/* `in` is NULL if the object has been deleted. */
+void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
+                        const struct mst_inference *in);
+/* Returns the record of the pod's job, or NULL. */
+struct mst_undeclared *mst_undeclared_of(struct mst_adapters *a, uint32_t id);
+/* The next two need a pod with a record. This one lists the unfinished pods of its job. */
+bool mst_undeclared_next(const struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id);
+struct mst_str mst_undeclared_text(struct mst_adapters *a, uint32_t id, struct mst_arena *arena);
+void mst_undeclared_done(struct mst_adapters *a);
+
+#endif
