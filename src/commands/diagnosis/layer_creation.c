@@ -207,7 +207,8 @@ static struct mst_wait judge_quota(struct mst_diagnosis *d, const struct mst_hol
     if (!wait.kind)
         return mst_wait_unknown(d, "the input does not show what exceeds the quota",
                                 "request less, or have the limit that the report names raised");
-    if (wait.kind < MST_WAIT_STUCK || !plan || !may_run_in_turns(plan))
+    if (wait.kind < MST_WAIT_STUCK || !plan || !may_run_in_turns(plan) ||
+        mst_holder_of_hold(d, hold)->deadlocked)
         return wait;
     pods.v->count = 1;
     const struct mst_holder *self = mst_holder_of_hold(d, hold);
@@ -237,6 +238,15 @@ static void advise_on_quota(struct mst_diagnosis *d, struct mst_hold *hold)
         if (wait.cause.n)
             hold->cause =
                 TEXT(d, "%.*s: %s", (int)strcspn(hold->cause.p, ":"), hold->cause.p, wait.cause.p);
+        if (d->sums && mst_holder_of_hold(d, hold)->deadlocked) {
+            hold->cause =
+                TEXT(d, "%s; this is a deadlock of gangs that the quota has admitted in part",
+                     hold->cause.p);
+            hold->advice = TEXT(d,
+                                "%s; to prevent this, replace the quota with a team queue's limit, "
+                                "which admits a gang whole",
+                                wait.advice.p);
+        }
     }
     name_additions(d, hold, refusal);
 }
@@ -632,6 +642,11 @@ void mst_find_uncreated(struct mst_diagnosis *d)
         check_workload(d, i, &all[i]);
     find_refused_pods(d);
     find_unsupported(d);
+    mst_missing *missing = MST_NEW_N(&d->arena, mst_missing, d->holds.n);
+    for (uint32_t i = 0; i < d->holds.n; i++)
+        if (d->holds.v[i].layer == MST_LAYER_QUOTA && mst_hold_plan(d, &d->holds.v[i]))
+            missing[i] = missing_of(d, mst_hold_plan(d, &d->holds.v[i]), d->holds.v[i].uncreated);
+    mst_quota_find_deadlocks(d, missing);
     /* Whether a job ends depends on its own hold, so waits are judged last. */
     for (uint32_t i = 0; i < d->holds.n; i++)
         if (d->holds.v[i].layer == MST_LAYER_QUOTA)

@@ -1,6 +1,8 @@
 /*
  * quota_sums.c - compares the pods that a job lacks with its namespace's ResourceQuotas.
  */
+#include "cluster/tree.h"
+#include "codec/doc.h"
 #include "diagnosis/sums.h"
 #include "quota/charges.h"
 
@@ -50,4 +52,88 @@ struct mst_wait mst_quota_judge(struct mst_diagnosis *d, const struct mst_hold *
     for (uint32_t i = 0; i < pods.n; i++)
         enter(d, pods.v[i], NULL, &checks);
     return mst_wait_judge(d, &checks);
+}
+
+/* ---- deadlocks ---- */
+
+enum { DEADLOCK_ROUNDS_MAX = 16 };
+
+static uint32_t members_of(const struct mst_cluster *c, uint32_t leaf, const void *ctx)
+{
+    (void)ctx;
+    return c->groups.v[leaf].all_count;
+}
+
+/* Returns a lower bound of the pods that must be created before this one can start. */
+static uint32_t lacking(const struct mst_cluster *c, const struct mst_meta *pod)
+{
+    const uint32_t row = mst_cluster_pod(c, pod->namespace_, pod->name);
+    const uint32_t root = row == MST_ROW_NONE ? row : mst_pod_root(c, row);
+    const struct mst_group_row *g = root == MST_ROW_NONE ? NULL : &c->groups.v[root];
+    if (!g || !g->known || g->policy != MST_POLICY_GANG ||
+        mst_tree_satisfied(c, root, members_of, NULL))
+        return 0;
+    return g->composite ? 1 : (uint32_t)(g->min_count - g->all_count);
+}
+
+/* A gang that needs only some of its missing pods is stuck if no template can supply them. */
+static bool is_stuck(struct mst_diagnosis *d, const struct mst_hold *hold, mst_missing pods)
+{
+    const uint32_t lacks = mst_holder_of_hold(d, hold)->lacks;
+    if (lacks >= hold->uncreated)
+        return mst_quota_judge(d, hold, pods).kind == MST_WAIT_STUCK;
+    for (uint32_t i = 0; i < pods.n; i++) {
+        struct mst_missing_pods least = { pods.v[i].pod, pods.n == 1 ? lacks : 1 };
+        if (mst_quota_judge(d, hold, (mst_missing){ &least, 1 }).kind != MST_WAIT_STUCK)
+            return false;
+    }
+    return true;
+}
+
+static void mark(struct mst_holder *h, bool deadlocked)
+{
+    h->deadlocked = deadlocked;
+    h->ending = deadlocked ? MST_STAYS_PARTIAL : MST_ENDS_UNKNOWN;
+    h->why = deadlocked ? "is deadlocked" : "cannot create all of its pods";
+}
+
+/* It assumes that no incomplete gang ends, and then clears each one that could start even so. */
+void mst_quota_find_deadlocks(struct mst_diagnosis *d, const mst_missing *missing)
+{
+    uint32_t refused = 0;
+    for (uint32_t i = 0; i < d->holds.n; i++)
+        refused += missing[i].n > 0;
+    if (!d->options.run || !d->facts.server->quotas.ledger || refused < 2)
+        return;
+    mst_sums_open(d);
+    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
+    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
+        struct mst_holder *h = d->sums->of_pod[i];
+        if (h && h->lacks)
+            h->lacks = h->bound
+                           ? 0
+                           : MST_MIN(h->lacks, lacking(c, &mst_facts_object(&d->facts, i)->u.meta));
+    }
+    struct mst_holder **gangs = MST_NEW_N(&d->arena, struct mst_holder *, d->holds.n);
+    for (uint32_t i = 0; i < d->holds.n; i++) {
+        const struct mst_hold *hold = &d->holds.v[i];
+        struct mst_holder *h = mst_holder_of_hold(d, hold);
+        if (missing[i].n && h->lacks && h->lacks != UINT32_MAX &&
+            !mst_value_at(mst_hold_plan(d, hold)->source, "spec.activeDeadlineSeconds") &&
+            !mst_value_at(mst_hold_plan(d, hold)->source, "spec.runPolicy.activeDeadlineSeconds") &&
+            mst_quota_judge(d, hold, missing[i]).kind < MST_WAIT_STUCK)
+            gangs[i] = h;
+    }
+    for (uint32_t i = 0; i < d->holds.n; i++)
+        if (gangs[i])
+            mark(gangs[i], true);
+    for (uint32_t round = 0, cleared = 1; cleared; round++) {
+        cleared = 0;
+        for (uint32_t i = 0; i < d->holds.n; i++)
+            if (gangs[i] && gangs[i]->deadlocked &&
+                (round == DEADLOCK_ROUNDS_MAX || !is_stuck(d, &d->holds.v[i], missing[i]))) {
+                mark(gangs[i], false);
+                cleared++;
+            }
+    }
 }

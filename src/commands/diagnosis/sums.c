@@ -100,7 +100,8 @@ static struct mst_holder *holder_named(struct mst_diagnosis *d, mst_sym ns, stru
                                   MST_ENDS_UNKNOWN,
                                   key,
                                   .why = "has no running pod in the input",
-                                  .podless = true };
+                                  .podless = true,
+                                  .lacks = UINT32_MAX };
     return h;
 }
 
@@ -417,6 +418,7 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
                      ? " but may be preempted"
                      : "",
                  f->culprit->ending == MST_STAYS_SERVICE ? "scaled down"
+                 : f->culprit->deadlocked                ? "deleted and submitted later"
                  : f->kind == MST_WAIT_STUCK             ? "repaired or stopped"
                  : f->culprit->podless
                      ? "checked, and delete the holders without pods that are left over"

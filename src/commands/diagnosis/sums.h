@@ -18,6 +18,8 @@ struct mst_holder {
     const char *why;    /* It follows the name unless the job ends. */
     bool bound;         /* One of its pods has a node. */
     bool podless;       /* It has no pod, and no known reason for that. */
+    bool deadlocked;    /* See mst_quota_find_deadlocks. */
+    uint32_t lacks;     /* None of its pending pods starts with fewer new pods than these. */
     int64_t priority;
     uint32_t pending; /* This is the index + 1 of a pod without a node that is yet to be tried. */
     uint32_t awaited; /* This is the mark of the last pass that has taken it. */
@@ -128,6 +130,9 @@ typedef MST_LIST(struct mst_missing_pods) mst_missing;
 /* Compares the pods that a job lacks with the ResourceQuotas of its namespace (quota_sums.c). */
 struct mst_wait mst_quota_judge(struct mst_diagnosis *d, const struct mst_hold *hold,
                                 mst_missing pods);
+
+/* Marks the gangs whose pending pods hold the quota that each other needs. `missing` is by hold. */
+void mst_quota_find_deadlocks(struct mst_diagnosis *d, const mst_missing *missing);
 
 /* Returns the pod if it occupies a node, else NULL. */
 const struct mst_pod *mst_sums_bound_pod(const struct mst_diagnosis *d, uint32_t index);

@@ -7,6 +7,7 @@
 
 #include "api/conditions.h"
 #include "cluster/tree.h"
+#include "diagnosis/diagnosis.h"
 #include "inspect/report_internal.h"
 #include "manifest/show.h"
 #include "view/job_print.h"
@@ -151,12 +152,19 @@ uint32_t mst_report_unplaced(struct mst_run *run)
 
 /* ---- explanations ---- */
 
-static void explain_row(struct mst_reporting *r, struct mst_ref entity, mst_strs equal,
-                        struct mst_buf *out)
+static void explain_row(struct mst_reporting *r, struct mst_diagnosis *d, struct mst_ref entity,
+                        mst_strs equal, struct mst_buf *out)
 {
     struct mst_arena arena = { 0 };
     struct mst_explanation e = { 0 };
-    mst_run_explain(r->run, entity, &arena, &e);
+    const struct mst_hold *hold = d->holds.n ? mst_hold_of_entity(d, entity) : NULL;
+    if (!hold || hold->layer != MST_LAYER_QUOTA)
+        mst_run_explain(r->run, entity, &arena, &e);
+    else if (mst_ref_is_group(entity) ||
+             mst_pod_root(mst_engine_cluster(r->run->engine), entity.row) == MST_ROW_NONE)
+        mst_diagnosis_explain(d, entity, &arena, &e);
+    else
+        return; /* The entry of its group says the same. */
     mst_job_explanation_print(
         &e, &(struct mst_job_printing){ r->run->server.scenario, r->options->colours, equal }, out);
     mst_buf_char(out, '\n');
@@ -168,6 +176,10 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
 {
     struct mst_apiserver *server = &r->run->server;
     struct mst_cluster *cluster = mst_engine_cluster(r->run->engine);
+    MST_AUTO(mst_diagnosis) d = { 0 };
+    if (server->quotas.ledger)
+        mst_diagnosis_init(&d,
+                           &(struct mst_diagnosis_options){ .run = r->run, .simulation = true });
     for (uint32_t i = 0; i < r->groups.n; i++) {
         const struct mst_served *group = r->groups.v[i].group;
         const struct mst_meta *meta = &group->object.u.meta;
@@ -176,7 +188,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
         bool waits =
             r->groups.v[i].pending_pod != UINT32_MAX || !mst_report_members(&r->groups.v[i]);
         if (group->live && waits && row != MST_ROW_NONE && mst_group_root(cluster, row) == row)
-            explain_row(r, mst_group_ref(cluster, row), (mst_strs){ 0 }, out);
+            explain_row(r, &d, mst_group_ref(cluster, row), (mst_strs){ 0 }, out);
     }
     struct mst_equal_pods equal = { 0 };
     if (!r->options->wide)
@@ -190,7 +202,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
         uint32_t row = row_of(r, pod);
         if (row != MST_ROW_NONE && !(key.n && mst_map_has(&r->group_ids, key)) &&
             mst_equal_pods_count(&equal, row))
-            explain_row(r, mst_pod_ref(row), mst_equal_pods_names(&equal, row, &r->arena), out);
+            explain_row(r, &d, mst_pod_ref(row), mst_equal_pods_names(&equal, row, &r->arena), out);
     }
 }
 

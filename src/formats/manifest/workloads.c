@@ -165,7 +165,10 @@ static bool take_event(struct mst_scenario *scenario, const struct mst_other_doc
         return false;
     const struct mst_value *annotations = mst_value_at(doc->source, "metadata.annotations");
     event->listed = doc->listed || (annotations && mst_value_get(annotations, MST_ANN_LISTED));
-    if (mst_str_is(event->reason, "FailedCreate") && !mst_str_is(event->kind, "Pod"))
+    /* Kubeflow's operator uses the second reason. */
+    if ((mst_str_is(event->reason, "FailedCreate") ||
+         mst_str_is(event->reason, "FailedCreatePod")) &&
+        !mst_str_is(event->kind, "Pod"))
         mst_vec_push(&scenario->failed_creates, *event);
     return true;
 }
