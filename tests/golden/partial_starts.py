@@ -1,0 +1,187 @@
+"""Jobs that start in part because they are no gangs, and gangs that a ResourceQuota admits in part."""
+
+import json
+from pathlib import Path
+
+from pools import GPU, make, muster
+from timeline import Case, Run, job, main, node, pod, team
+
+MARK = "scheduling.muster/gang"
+WARNING = "is not a gang, so it starts in part"
+DEADLOCK = "this is a deadlock"
+
+
+def nodes(count):
+    """They have memory for the containers that operators add."""
+    out = [node(f"n{i}") for i in range(count)]
+    for o in out:
+        o["status"]["allocatable"]["memory"] = "1Ti"
+    return out
+
+
+def job_set(o, at=0):
+    roles = [{"name": "w", "template": {"spec": o["spec"]}}]
+    return make("JobSet", "j", "jobset.x-k8s.io/v1alpha2", at, spec={"replicatedJobs": roles})
+
+
+def plain(name="j", size=3, **how):
+    o = job(name, size, **how)
+    del o["metadata"]["annotations"][MARK]
+    return o
+
+
+def template(**how):
+    return {"spec": pod("p", **how)["spec"]}
+
+
+def ray(**rest):
+    workers = {"groupName": "w", "replicas": 3, "minReplicas": 1, "maxReplicas": 3, "template": template()}
+    return {"headGroupSpec": {"template": template(gpus=0)}, "workerGroupSpecs": [workers], **rest}
+
+
+def torch(name, roles, **rest):
+    specs = {role: {"replicas": n, "template": template()} for role, n in roles.items()}
+    return make("PyTorchJob", name, "kubeflow.org/v1", spec={"pytorchReplicaSpecs": specs, **rest})
+
+
+def quota(gpus):
+    return make("ResourceQuota", "q", spec={"hard": {f"requests.{GPU}": gpus}})
+
+
+def ask(command, *flags):
+    return " ".join(muster(command, "-f", "in.yaml", *flags).split())
+
+
+class NoGang(Case):
+    def test_the_line_makes_a_gang(self):
+        inner = {"spec": plain()["spec"]}
+        for o in (
+            plain(),
+            job_set(plain()),
+            make("CronJob", "j", "batch/v1", spec={"schedule": "0 * * * *", "jobTemplate": inner}),
+            make("RayCluster", "j", "ray.io/v1", spec=ray()),
+            make("RayJob", "j", "ray.io/v1", spec={"rayClusterSpec": ray()}),
+            torch("j", {"Worker": 3}, elasticPolicy={"minReplicas": 1, "maxReplicas": 3}),
+        ):
+            with self.subTest(o["kind"]):
+                run = Run(nodes(2), o, until=900)
+                assert run.text.count("PartialStart") == 1
+                (line,) = (line for line in run.at(900).splitlines() if WARNING in line)
+                assert f"note {line}" in ask("explain")
+                path, key, value = (word.rstrip(":") for word in line.split()[-3:])
+                at = o
+                for step in path.split("."):
+                    at = at.setdefault(step, {})
+                at[key] = json.loads(value)
+                run = Run(nodes(2), o, until=60)
+                self.expect(run, j=[])
+                assert WARNING not in run.text
+
+    def test_waves_get_one_warning(self):
+        run = Run(nodes(1), pod("first", run=60), plain(at=1, run=60))
+        self.expect(run, j=[60, 120, 180])
+        assert run.text.count(WARNING) == run.at(900).count(WARNING) == 1
+
+    def test_only_profile_muster_warns(self):
+        Run(nodes(2), plain(), until=60)
+        for command in ("simulate", "explain"):
+            assert WARNING in ask(command, "--feature-gates", "WorkloadWithJob=false"), command
+            assert WARNING not in ask(command, "--profile", "upstream")
+
+    def test_only_a_sweep_waits_for_itself(self):
+        o = plain()
+        for completions in (3, 9):
+            o["spec"]["completions"] = completions
+            Run(nodes(2), job_set(o), until=60)
+            assert ("jobset/j to end" in ask("explain")) == (completions == 9)
+
+    def test_silence(self):
+        declined = plain()
+        declined["metadata"]["annotations"][MARK] = "false"
+        labelled = template(gpus=8) | {"metadata": {"labels": {"a": "b"}}}
+        del labelled["spec"]["restartPolicy"]
+        service = {"replicas": 3, "selector": {"matchLabels": {"a": "b"}}, "template": labelled}
+        for name, objects in {
+            "declined": declined,
+            "fits": plain(size=2),
+            "no pod fits": plain(gpus=9),
+            "no GPUs": plain(gpus=0, cpu=64),
+            "starts whole later": [job("first", 2, run=60), plain(size=2, at=1)],
+            "preempts": [pod("first", grace=30), job_set(plain(size=2, rank="high"), at=1)],
+            "Deployment": make("Deployment", "j", "apps/v1", spec=service),
+            "RayService": make("RayService", "j", "ray.io/v1", spec={"rayClusterConfig": ray()}),
+            "has its minimum": make("RayCluster", "j", "ray.io/v1", spec=ray(enableInTreeAutoscaling=True)),
+        }.items():
+            with self.subTest(name):
+                assert WARNING not in Run(nodes(2), objects, until=120).text + ask("explain")
+
+
+def dump(limit, *jobs, extra=()):
+    """It writes a cluster in which each job has only its first two pods."""
+    objects = [*nodes(8), quota(limit), *extra]
+    for o in jobs:
+        name = o["metadata"]["name"]
+        o["status"] = {"startTime": "2026-06-01T00:00:00Z"}
+        owner = {"apiVersion": o["apiVersion"], "kind": o["kind"], "name": name, "uid": name}
+        pods = [pod(f"{name}-{role}-0") for role in ("master", "worker")]
+        for p in pods:
+            p["metadata"]["ownerReferences"] = [owner | {"controller": True}]
+        objects += [o, *pods]
+        if o["kind"] == "PyTorchJob":
+            for p, role in zip(pods, ("master", "worker"), strict=True):
+                labels = {"job-name": name, "replica-type": role, "replica-index": "0"}
+                p["metadata"]["labels"] = {f"training.kubeflow.org/{key}": value for key, value in labels.items()}
+            refusal = {"type": "Warning", "reason": "FailedCreatePod", "message": "x is forbidden: exceeded quota: q"}
+            refusal["lastTimestamp"] = "2026-06-01T00:05:00Z"
+            objects.append(make("Event", name, involvedObject=owner | {"namespace": "default"}, **refusal))
+    for o in objects:
+        o["metadata"] |= {"resourceVersion": "1", "uid": o["metadata"]["name"]}
+    Path("in.yaml").write_text("\n---\n".join(map(json.dumps, objects)))
+
+
+class Quota(Case):
+    def deadlocked(self, count):
+        for command in ("explain", "doctor"):
+            text = ask(command)
+            assert "the quota allows" in text, text
+            assert text.count(DEADLOCK) == text.count("a team queue's limit") == count, text
+
+    def test_a_limit_prevents_the_deadlock(self):
+        jobs = [job("a", 3, gpus=4, run=60), job("b", 2, at=1, run=60), job("c", 4, at=2, gpus=4, run=60)]
+        run = Run(nodes(4), quota(16), jobs)
+        self.expect(run, b=[], c=[])
+        text = run.at(900, "--explain")
+        assert text.count(DEADLOCK) == text.count("a team queue's limit") == 2, text
+        run = Run(nodes(4), jobs, teams=[team("default", limit=16)])
+        assert sorted(run.starts["b"] + run.starts["c"]) == [60, 120]
+
+    def test_simulate_names_the_quota(self):
+        text = Run(nodes(4), quota(24), job("a", 2), torch("b", {"Master": 1, "Worker": 2})).at(60, "--explain")
+        assert "wait for job/a to end, or have the limit of the ResourceQuota q raised to 40" in text
+        assert "lower the minimum" not in text
+        assert DEADLOCK not in text
+
+    def test_jobs(self):
+        dump(32, job("a", 3), job("b", 4))
+        self.deadlocked(2)
+
+    def test_kubeflow(self):
+        dump(32, *(torch(name, {"Master": 1, "Worker": 2}) for name in "ab"))
+        self.deadlocked(2)
+
+    def test_a_running_pod_may_free_enough(self):
+        for size, count in ((3, 0), (4, 2)):
+            dump(40, job("a", 4), job("b", size), extra=[pod("p", nodeName="n0")])
+            self.deadlocked(count)
+
+    def test_no_deadlock(self):
+        timed = job("b", 3)
+        timed["spec"]["activeDeadlineSeconds"] = 600
+        enough = torch("b", {"Master": 1, "Worker": 3}, runPolicy={"schedulingPolicy": {"minAvailable": 2}})
+        for other in (plain("b"), job("b", 2), job("b", 5), timed, enough):
+            dump(32, job("a", 3), other)
+            self.deadlocked(0)
+
+
+if __name__ == "__main__":
+    main()
