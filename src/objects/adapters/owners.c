@@ -680,7 +680,7 @@ static bool lay_out_spared(struct mst_adapters *a, struct mst_foreign_gang *gang
     const bool tree = is_in_tree(owner, role);
     if (!owner->evidence || (!tree && role && role->jobs))
         return false;
-    if (!mst_gang_started_in_part(gang, l, tree)) {
+    if (!mst_gang_started_in_part(gang, l, tree || owner->late_roles.n)) {
         l->evidence = owner->evidence;
         return false;
     }
