@@ -160,6 +160,20 @@ static void test_class_ids_are_reused(struct mst_test *t)
     rows_free(r);
 }
 
+/* Each update of a pod with claims does this. A new serial would look like a changed pod. */
+static void test_class_survives_short_absences(struct mst_test *t)
+{
+    struct rows *r = rows_new("");
+    pod(r, "a", PLAIN);
+    const uint64_t serial = mst_cluster_class(&r->cluster, rows_pod_row(r, "a")->class_id)->serial;
+    for (int i = 0; i < 1500; i++) {
+        pod(r, "a", WITH("nodeSelector: {a: x}"));
+        pod(r, "a", PLAIN);
+    }
+    t_int(t, mst_cluster_class(&r->cluster, rows_pod_row(r, "a")->class_id)->serial, serial);
+    rows_free(r);
+}
+
 /* An assigned pod needs no class; an update can change a waiting pod's. */
 static void test_class_follows_the_pod(struct mst_test *t)
 {
@@ -176,4 +190,4 @@ static void test_class_follows_the_pod(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_class_same_or_not), T(test_class_profile_is_part_of_it), T(test_class_needs),
               T(test_class_idle_and_found_again), T(test_class_ids_are_reused),
-              T(test_class_follows_the_pod))
+              T(test_class_survives_short_absences), T(test_class_follows_the_pod))

@@ -402,6 +402,7 @@ static uint32_t intern(struct mst_cluster *cluster, const struct mst_class *draf
     struct mst_class *c = mst_calloc(1, sizeof(*c));
     *c = *draft;
     c->refs = 1;
+    c->idle_entries = 0;
     c->serial = ++cluster->class_serial;
     own(c);
     id = store(cluster, c);
@@ -498,11 +499,14 @@ void mst_class_unref(struct mst_cluster *cluster, uint32_t id)
     mst_assert(c->refs > 0);
     if (--c->refs)
         return;
+    /* Only its last entry drops it, since each update takes a pod with claims out for a moment. */
+    c->idle_entries++;
     mst_vec_push(&cluster->idle_classes, c->serial << 32 | id);
     while (cluster->idle_classes.n - cluster->idle_begin > IDLE_MAX) {
         uint64_t entry = cluster->idle_classes.v[cluster->idle_begin++];
         struct mst_class *old = cluster->classes.v[(uint32_t)entry];
-        if (old && (uint32_t)old->serial == (uint32_t)(entry >> 32) && old->refs == 0)
+        if (old && (uint32_t)old->serial == (uint32_t)(entry >> 32) && !--old->idle_entries &&
+            !old->refs)
             drop(cluster, old);
     }
     if (cluster->idle_begin > IDLE_MAX) { /* the list is a queue: move it to the front at times */
@@ -518,6 +522,8 @@ void mst_classes_drop_idle(struct mst_cluster *cluster)
     for (uint32_t i = 0; i < cluster->classes.n; i++)
         if (cluster->classes.v[i] && !cluster->classes.v[i]->refs)
             drop(cluster, cluster->classes.v[i]);
+        else if (cluster->classes.v[i])
+            cluster->classes.v[i]->idle_entries = 0;
     cluster->idle_classes.n = cluster->idle_begin = 0;
 }
 

@@ -55,7 +55,8 @@ struct mst_class {
     uint32_t id;
     uint32_t needs; /* MST_NEEDS_* */
     uint32_t refs;
-    uint64_t serial; /* unique over the life of the cluster */
+    uint32_t idle_entries; /* It is listed so often in mst_cluster.idle_classes. */
+    uint64_t serial;       /* unique over the life of the cluster */
     struct mst_arena arena;
     uint32_t usage;   /* in spec mode: what Fit compares */
     uint32_t profile; /* index of the scheduler profile */
