@@ -479,6 +479,27 @@ int64_t mst_reservations_deadline(const struct mst_engine *engine)
     return due_ns == INT64_MAX ? due_ns : due_ns - b->skew_ns;
 }
 
+/* Returns whether a reserved node is gone, or no longer accepts its member. */
+static bool lost_a_node(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    mst_verdict *verdict = MST_NEW_N(&engine->arena, mst_verdict, c->nodes.count);
+    for (uint32_t i = 0; i < w->plan.holds.n; i++) {
+        const struct mst_member_hold *hold = &w->plan.holds.v[i];
+        const struct mst_pod_row *p = &c->pods.v[hold->pod];
+        const uint32_t row = mst_nodes_row(&c->nodes, hold->node);
+        if (!mst_hold_counts(c, w, hold))
+            continue;
+        if (row == MST_ROW_NONE)
+            return true;
+        mst_static_filters_run(&engine->frameworks[p->profile], mst_cluster_class(c, p->class_id),
+                               (struct mst_changed_rows){ &row, 1, verdict }, &engine->arena);
+        if (verdict[row] & MST_VERDICT_UNRESOLVABLE)
+            return true;
+    }
+    return false;
+}
+
 void mst_reservations_poll(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
@@ -502,6 +523,11 @@ void mst_reservations_poll(struct mst_engine *engine)
             plan_now(engine, w);
         w->nodes_changed = false;
     }
+    /* Such a reservation keeps others out, although its job cannot start on it. */
+    const int64_t soon_ns = mst_backlog_now(engine) + MST_NS_PER_S;
+    for (uint32_t h = 0; b->nodes_changed && h < b->holders.n; h++)
+        if (b->earliest_round_ns > soon_ns && lost_a_node(engine, b->holders.v[h]))
+            b->earliest_round_ns = soon_ns;
     b->nodes_changed = false;
     if (mst_reservations_deadline(engine) <= engine->now_ns)
         run_round(engine);

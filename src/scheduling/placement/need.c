@@ -211,14 +211,9 @@ static void resize(struct mst_need *need, uint32_t row_count)
     need->eligible[words - 1] &= (UINT64_C(1) << row_count % 64) - 1;
 }
 
-bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,
-                     struct mst_changed_rows rows, struct mst_arena *arena)
+void mst_static_filters_run(const struct mst_framework *fw, const struct mst_class *class,
+                            struct mst_changed_rows rows, struct mst_arena *arena)
 {
-    const struct mst_cluster *c = fw->view.cluster;
-    const struct mst_class *class = mst_cluster_class(c, c->pods.v[need->pod].class_id);
-    if (class->serial != need->class_serial)
-        return false;
-    resize(need, c->nodes.count);
     for (uint32_t i = 0; i < rows.n; i++)
         rows.verdict[rows.v[i]] = MST_VERDICT_OK;
     for (uint32_t f = 0; f < fw->filter_count && rows.n; f++) {
@@ -235,6 +230,17 @@ bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,
                               (fw->filter[f] + 1u) << MST_VERDICT_SLOT_SHIFT, rows.verdict);
         }
     }
+}
+
+bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,
+                     struct mst_changed_rows rows, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = fw->view.cluster;
+    const struct mst_class *class = mst_cluster_class(c, c->pods.v[need->pod].class_id);
+    if (class->serial != need->class_serial)
+        return false;
+    resize(need, c->nodes.count);
+    mst_static_filters_run(fw, class, rows, arena);
     for (uint32_t i = 0; i < rows.n; i++)
         if (rows.verdict[rows.v[i]] & MST_VERDICT_UNRESOLVABLE)
             mst_need_exclude(need, rows.v[i]);

@@ -46,6 +46,9 @@ struct mst_changed_rows {
     uint32_t n;
     mst_verdict *verdict; /* This is scratch space for all rows of the cluster. */
 };
+/* Sets the verdicts of those rows by the filters that read nothing but the node. */
+void mst_static_filters_run(const struct mst_framework *fw, const struct mst_class *class,
+                            struct mst_changed_rows rows, struct mst_arena *arena);
 /*
  * Runs the static filters on those rows, and forgets the rows that are gone. Returns false if the
  * need must be derived anew. `fw` is that of the example, which must exist.

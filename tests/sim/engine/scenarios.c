@@ -1,6 +1,7 @@
 /*
  * scenarios.c - fixed worlds for faults that need an exact order of events. All checks apply.
  */
+#include "backlog/backlog_internal.h"
 #include "script.h"
 
 enum { GANG = 5 };
@@ -300,6 +301,36 @@ static void parked_beside_own_devices(struct sim *s)
         sim_fail(s, "the gang stays parked");
 }
 
+/* The pause after a costly round of planning ends early only if a reserved node is lost. */
+static void lose_node_in_pause(struct sim *s, bool deleted)
+{
+    for (int node = 0; node < 3; node++)
+        sim_add_plain_node(s, node, node < 2 ? 1000 : 100);
+    (void)sim_start_on(s, sim_shape(SIM_NONE, 1000, 0), 0);
+    submit_gang(s, 2, 1000);
+    sim_wait(s, 10 * SIM_SECOND);
+    const int64_t end_ns = s->engine->backlog->earliest_round_ns = s->now + 60 * SIM_SECOND;
+    sim_remove_node(s, 2);
+    sim_wait(s, 2 * SIM_SECOND);
+    if (!s->world.groups[GANG].reserves || s->engine->backlog->earliest_round_ns != end_ns)
+        sim_fail(s, "an unreserved node ends the reservation or the pause");
+    s->world.nodes[1].unschedulable = true;
+    (deleted ? sim_remove_node : sim_send_node)(s, 1);
+    sim_wait(s, 2 * SIM_SECOND);
+    if (s->world.groups[GANG].reserves)
+        sim_fail(s, "the gang reserves a node that it cannot use");
+}
+
+static void reserved_node_cordoned(struct sim *s)
+{
+    lose_node_in_pause(s, false);
+}
+
+static void reserved_node_deleted(struct sim *s)
+{
+    lose_node_in_pause(s, true);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 #define SCENARIO(function) .name = #function, .run = function
@@ -328,5 +359,7 @@ const struct sim_script sim_scenarios[] = {
       .features = { &sim_feature_provisioning } },
     { SCENARIO(owner_awaited_again), .features = { &sim_feature_owners } },
     { SCENARIO(parked_beside_own_devices), .features = { &sim_feature_devices } },
+    { SCENARIO(reserved_node_cordoned), .args = "reserveAfter: 2s, " },
+    { SCENARIO(reserved_node_deleted), .args = "reserveAfter: 2s, " },
     { 0 },
 };
