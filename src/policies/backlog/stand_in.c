@@ -83,6 +83,8 @@ void mst_stand_in_assign(struct mst_cluster *c, const struct mst_stand_in *s, ui
     const bool assigns = pod != MST_ROW_NONE;
     const uint32_t changed = assigns ? pod : held->stands_for;
     held->stands_for = pod;
+    if (s->lifted && changed != MST_ROW_NONE) /* mst_stand_in_restore will not find the pod. */
+        c->pods.v[changed].guided = false;
     if (changed == MST_ROW_NONE || held->nominee == MST_NOMINEE_VACATED)
         return;
     struct mst_pod_row *p = &c->pods.v[changed];
@@ -116,20 +118,24 @@ bool mst_stand_in_lift(struct mst_engine *engine, struct mst_stand_in *s,
 void mst_stand_in_guide(struct mst_cluster *c, struct mst_stand_in *s)
 {
     const uint32_t pod = c->pods.v[s->row].stands_for;
-    s->guides = s->lifted && c->pods.v[pod].nominated == MST_SYM_NONE;
-    if (s->guides)
-        mst_cluster_nominate(c, pod, s->node);
+    if (!s->lifted || c->pods.v[pod].nominated != MST_SYM_NONE)
+        return;
+    c->pods.v[pod].guided = true;
+    mst_cluster_nominate(c, pod, s->node);
 }
 
 void mst_stand_in_restore(struct mst_cluster *c, struct mst_stand_in *s)
 {
     const uint32_t pod = c->pods.v[s->row].stands_for;
-    if (s->guides && pod != MST_ROW_NONE &&
-        c->pods.v[pod].nominated != c->pods.v[pod].status_nominated)
-        mst_cluster_nominate(c, pod, MST_SYM_NONE);
+    if (pod != MST_ROW_NONE && c->pods.v[pod].guided) {
+        c->pods.v[pod].guided = false;
+        mst_journal_pod(c, pod);
+        if (c->pods.v[pod].nominated != c->pods.v[pod].status_nominated)
+            mst_cluster_nominate(c, pod, MST_SYM_NONE);
+    }
     if (s->lifted && pod != MST_ROW_NONE)
         mst_cluster_nominate(c, s->row, s->node);
-    s->lifted = s->guides = false;
+    s->lifted = false;
 }
 
 void mst_stand_in_end(struct mst_engine *engine, const struct mst_stand_in *s, bool requeue)

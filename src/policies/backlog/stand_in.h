@@ -13,7 +13,6 @@ struct mst_stand_in {
     uint32_t row;
     mst_sym node; /* It is MST_SYM_NONE while no node has room. */
     bool lifted;  /* Its pod is in a trial. */
-    bool guides;  /* That pod is nominated to the node during the trial. */
     bool had_claims;
     bool outranked; /* A job may have taken its room under a limit since the last step. */
 };

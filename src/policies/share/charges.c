@@ -94,7 +94,8 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
         return MST_CHARGE_EXEMPT;
     if (placed)
         return leaving || (p->lost && p->given_up) ? MST_CHARGE_TERMINATING : MST_CHARGE_RUNNING;
-    return p->inherits || (p->nominated != MST_SYM_NONE && p->nominee != MST_NOMINEE_RESERVED)
+    return p->inherits || (p->nominated != MST_SYM_NONE && !p->guided &&
+                           p->nominee != MST_NOMINEE_RESERVED)
                ? MST_CHARGE_NOMINATED
                : MST_CHARGE_PENDING;
 }

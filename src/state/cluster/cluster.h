@@ -95,6 +95,7 @@ struct mst_pod_row {
     uint8_t nominee;  /* It is an mst_nominee_kind. */
     bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
     bool inherits;    /* A stand-in holds all that this pending pod requests. */
+    bool guided;      /* In this trial, `nominated` is only the node that it tries first. */
     bool bind_sent;   /* of an assumed pod */
     bool patched;     /* the next update probably only confirms `scheduled` */
     uint32_t nominated_next, nominated_prev;

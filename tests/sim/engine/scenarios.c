@@ -331,6 +331,31 @@ static void reserved_node_deleted(struct sim *s)
     lose_node_in_pause(s, true);
 }
 
+/* A replacement that asks for more than was held has no nominee's rights, even in its attempt. */
+static void larger_replacement_is_no_nominee(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 500, 1), replacement = sim_shape(SIM_NONE, 2000, 1);
+    user.extras.device = replacement.extras.device = SIM_ONE_CARD;
+    replacement.controller = 1;
+    replacement.extras.movable = true;
+    s->world.pools[1] = 1;
+    s->grace_s = 3;
+    (void)sim_declare_teams(s);
+    (void)fragment(s);
+    const int teammate = sim_submit(s, user);
+    sim_wait(s, 2 * SIM_SECOND);
+    const int large = sim_submit(s, sim_shape(SIM_NONE, 4000, 0));
+    sim_pass(s, 10);
+    expect_node(s, large, 0);
+    const int pod = sim_submit(s, replacement);
+    sim_wait(s, 2 * SIM_SECOND);
+    sim_terminate(s, teammate);
+    sim_wait(s, SIM_SECOND);
+    sim_check_parked(s);
+    sim_pass(s, 10);
+    expect_node(s, pod, 1);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 #define SCENARIO(function) .name = #function, .run = function
@@ -361,5 +386,7 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(parked_beside_own_devices), .features = { &sim_feature_devices } },
     { SCENARIO(reserved_node_cordoned), .args = "reserveAfter: 2s, " },
     { SCENARIO(reserved_node_deleted), .args = "reserveAfter: 2s, " },
+    { SCENARIO(larger_replacement_is_no_nominee), .args = QUEUES MOVES,
+      .features = { &sim_feature_devices, &sim_feature_queues, &sim_feature_moves } },
     { 0 },
 };
