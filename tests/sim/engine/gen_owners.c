@@ -20,16 +20,34 @@ static const struct {
     { "ray.io/v1", "RayCluster", "'headGroupSpec':{},'workerGroupSpecs':[{'replicas':", "}]", 1 },
 };
 
+/* A job that has started is annotated, because the checks do not model one that is spared. */
+static bool rests_on_evidence(const struct sim_world *w, int group)
+{
+    bool started = false;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        started |= p->group == group &&
+                   (p->succeeded ||
+                    (p->live && (p->node != SIM_NONE || p->owner_life != w->groups[group].life)));
+    return !started && w->groups[group].owner_kind == 1 && w->groups[group].min > 1;
+}
+
 struct mst_object *sim_owner_object(struct sim_world *w, int i)
 {
     const struct sim_group *g = &w->groups[i];
     const int k = g->owner_kind;
     struct mst_object *o =
-        sim_object(w,
-                   "{'apiVersion':'%s','kind':'%s','metadata':{'name':'g%d','uid':'g%d-%d',"
-                   "'annotations':{'scheduling.muster/gang':'true'}},'spec':{%s%d%s}}",
-                   owners[k].api_version, owners[k].kind, i, i, g->life, owners[k].before,
-                   g->min - owners[k].others, owners[k].after);
+        rests_on_evidence(w, i)
+            ? sim_object(
+                  w,
+                  "{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':'g%d','uid':'g%d-%d'},"
+                  "'spec':{'parallelism':%d,'template':{'spec':{'containers':[{'name':'c',"
+                  "'args':['--nnodes=%d'],'resources':{'limits':{'nvidia.com/gpu':1}}}]}}}}",
+                  i, i, g->life, g->min, g->min)
+            : sim_object(w,
+                         "{'apiVersion':'%s','kind':'%s','metadata':{'name':'g%d','uid':'g%d-%d',"
+                         "'annotations':{'scheduling.muster/gang':'true'}},'spec':{%s%d%s}}",
+                         owners[k].api_version, owners[k].kind, i, i, g->life, owners[k].before,
+                         g->min - owners[k].others, owners[k].after);
     sim_annotate_foreign(w, g, &o->u.meta);
     return o;
 }
