@@ -150,4 +150,43 @@ add_nodes p q r s
 sed -i '/name: s,/s|annotations: {|&simulate.muster/delete-at: 20m, |' dump.yaml
 resumes 3 'pods: 0 bound'
 
+# ---- a launcher that waits ----
+
+object jobset.x-k8s.io/v1alpha2 JobSet 'name: w' "spec: {replicatedJobs: [{name: a, template: {spec: $(indexed 3 "$peers")}},
+  {name: launcher, dependsOn: [{name: a, status: Ready}], template: {spec: $(indexed 1 "$peers")}}]}" >in.yaml
+whole peer-host
+start 2 && add_nodes p
+resumes 3 'pods: 3 bound, 1 pending'
+add_nodes q
+resumes 0 'pods: 4 bound'
+has '/w +gang +4 '
+
+# ---- a new leader ----
+
+# member NAME ROLE POD_FIELDS [CONDITION]
+member() {
+    object v1 Pod "name: $1, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: $2, uid: $2, controller: true}],
+  labels: {$J/jobset-name: w, $J/jobset-uid: w, $J/replicatedjob-name: $2, $J/job-index: '0'}" \
+        "spec: {$3 containers: [$container]}
+status: {conditions: [${4:+{type: scheduling.muster/$4, status: 'True'\}}]}"
+}
+J=jobset.sigs.k8s.io
+sed -i 's/name: w/&, uid: w/' in.yaml
+for row in Restarting=1 Placeholders=1 Healthy=1 Reserved=2; do
+    { member a0 a 'nodeName: node-0,' "${row%=*}" && member a1 a '' && member a2 a '' && member l launcher ''; } >dump.yaml
+    binds "${row#*=}" 2 -f dump.yaml --no-expand --until 10s
+done
+
+# It keeps the restart hold of a gang that has no health condition yet.
+job "$four"
+: >dump.yaml
+add_nodes p q r s
+sed -i '/name: s,/s|annotations: {|&simulate.muster/delete-at: 20m, |' dump.yaml
+"$MUSTER" simulate -f in.yaml -f dump.yaml --until 1205s -o yaml >state.yaml 2>out || true
+check 'the hold is stored' grep -q muster/Restarting state.yaml
+sed -i 's|muster/Healthy|muster/Other|' state.yaml
+expect 3 'start together' simulate -f in.yaml -f state.yaml --until 10s
+expect 3 '' simulate -f in.yaml -f state.yaml --until 10s -o effects
+has 'capacity for 1 lost pod is held'
+
 finish

@@ -30,6 +30,12 @@ def plain(name="j", size=3, **how):
     return o
 
 
+def evident(name="j", **how):
+    o = plain(name, **how)
+    o["spec"]["template"]["spec"]["containers"][0]["args"] = ["--nnodes=3"]
+    return o
+
+
 def template(**how):
     return {"spec": pod("p", **how)["spec"]}
 
@@ -46,6 +52,10 @@ def torch(name, roles, **rest):
 
 def quota(gpus):
     return make("ResourceQuota", "q", spec={"hard": {f"requests.{GPU}": gpus}})
+
+
+def write(*objects):
+    Path("in.yaml").write_text("\n---\n".join(map(json.dumps, objects)))
 
 
 def ask(command, *flags):
@@ -76,6 +86,23 @@ class NoGang(Case):
                 run = Run(nodes(2), o, until=60)
                 self.expect(run, j=[])
                 assert WARNING not in run.text
+
+    def test_evidence(self):
+        for on in (True, False):
+            assert Run(nodes(2), evident(), until=60, gangEvidence=on).text.count(WARNING) == (not on)
+
+    def test_other_systems(self):
+        keys = {"volcano": "scheduling.volcano.sh/group-min-member", "kai-scheduler": "kai.scheduler/batch-min-member"}
+        for name, key in keys.items():
+            for shape in (plain, evident, job):
+                o = shape("j", size=3, schedulerName=name)
+                write(*nodes(2), o)
+                # For explain, no pod has started yet: they wait for KAI's podgrouper.
+                for command in ("simulate", "explain") if name == "volcano" else ("simulate",):
+                    assert f'each other, add to its metadata.annotations: {key}: "3"' in ask(command), (name, command)
+                o["metadata"]["annotations"][key] = "3"
+                write(*nodes(2), o)
+                assert "pods: 0 bound, 3 pending" in ask("simulate")
 
     def test_waves_get_one_warning(self):
         run = Run(nodes(1), pod("first", run=60), plain(at=1, run=60))
@@ -136,7 +163,7 @@ def dump(limit, *jobs, extra=()):
             objects.append(make("Event", name, involvedObject=owner | {"namespace": "default"}, **refusal))
     for o in objects:
         o["metadata"] |= {"resourceVersion": "1", "uid": o["metadata"]["name"]}
-    Path("in.yaml").write_text("\n---\n".join(map(json.dumps, objects)))
+    write(*objects)
 
 
 class Quota(Case):
@@ -164,6 +191,13 @@ class Quota(Case):
     def test_jobs(self):
         dump(32, job("a", 3), job("b", 4))
         self.deadlocked(2)
+
+    def test_evidence(self):
+        for on in (True, False):
+            Run(nodes(1), pod("p"), gangEvidence=on)
+            dump(32, evident("a"), evident("b"))
+            for command in ("explain", "doctor"):
+                assert ask(command, "--config", "config.yaml").count(DEADLOCK) == 2 * on
 
     def test_kubeflow(self):
         dump(32, *(torch(name, {"Master": 1, "Worker": 2}) for name in "ab"))

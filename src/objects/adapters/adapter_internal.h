@@ -42,6 +42,7 @@ struct mst_gang_member {
     bool awaits_name;            /* by its status, a scheduler holds it with MST_HOLD_FOR_NAME */
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
     bool has_claims;             /* it names ResourceClaims or their templates */
+    bool had_hold;               /* It has carried a restart hold of its gang. */
     bool initializer;            /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     struct mst_owner_link workload;

@@ -41,7 +41,8 @@ static void assign(struct mst_condition **to, const struct mst_condition *from)
 
 bool mst_carrier_read(struct mst_gang_member *m, const mst_conditions *conditions)
 {
-    bool any = false;
+    m->had_hold |= mst_condition_find(conditions, MST_COND_RESTARTING) != NULL;
+    bool any = m->had_hold;
     for (int type = 0; type < MST_CARRIED_COUNT; type++) {
         const struct mst_condition *found = mst_condition_find(conditions, TYPES[type]);
         if (found) /* an update without it may predate our patch */

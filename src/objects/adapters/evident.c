@@ -9,22 +9,30 @@
  */
 #include "adapters/store_internal.h"
 
-bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs)
+bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs,
+                              int64_t late, bool grouped)
 {
     const uint64_t run = l->newest->owner | 1;
     if (gang->judged_run == run && !gang->started_in_part)
         return false;
     int64_t bound = 0, pending = 0, succeeded = 0;
+    bool was_gang = false;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
-        if (m->owner == l->newest->owner && !m->deleting)
+        if (m->owner != l->newest->owner)
+            continue;
+        /* Reserved proves nothing, because a standalone pod gets it too. */
+        was_gang |=
+            m->had_hold || m->carried[MST_CARRIED_PLACEHOLDERS] || m->carried[MST_CARRIED_HEALTHY];
+        if (!m->deleting)
             *(m->succeeded ? &succeeded : m->bound ? &bound : &pending) += 1;
     }
     /* A condition shows that an earlier scheduler treated it as a gang. */
     if (gang->judged_run != run)
         gang->started_in_part = (bound || succeeded) && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);
     gang->judged_run = run;
-    if (of_jobs ? !pending : bound + l->parts.v[0].finished >= l->parts.v[0].min)
+    if ((was_gang && !grouped) ||
+        (of_jobs ? !pending : bound + l->parts.v[0].finished >= l->parts.v[0].min + late))
         gang->started_in_part = false;
     l->uses_bindings |= gang->started_in_part;
     return gang->started_in_part;

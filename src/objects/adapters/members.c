@@ -288,8 +288,10 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     uint32_t all =
         candidates_of(a, &pod->meta, &link, first) & ~(settings ? settings->disabled : 0);
     /* It had no inferred gang while it was pending, so its binding must not make a partial one. */
-    if ((all & first) &&
-        mst_scheduler_groups_pods(mst_sym_str(a->o.syms, pod->spec.scheduler_name)))
+    const bool foreign =
+        (all & first) && (all >> MST_ADAPTER_OWNER & 1) &&
+        mst_scheduler_groups_pods(mst_sym_str(a->o.syms, pod->spec.scheduler_name));
+    if (foreign)
         all &= ~(1u << MST_ADAPTER_OWNER);
     const bool native = pod->spec.group_name.n > 0;
     const bool lends = native && pod->meta.annotations.n &&
@@ -306,6 +308,8 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     if (all & first)
         join(a, m, first);
     join(a, m, all & ~first);
+    if (foreign)
+        mst_owner_add_outsider(a, id, m);
     if (m->ref_count > (uint32_t)native || lends)
         return m;
     if ((all >> MST_ADAPTER_OWNER & 1) && !declares_group(m) && !m->deleting)
@@ -333,8 +337,10 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
                           &(struct mst_adapted_pod){ .group = pod->spec.group_name,
                                                      .priority = old->priority,
                                                      .never_preempts = old->never_preempts });
-        if (old)
-            mst_adapters_pod_remove(a, id);
+        if (old) {
+            member_free(a, old);
+            a->pods.v[id] = NULL;
+        }
     }
     if (!m)
         return MST_STR_NONE;

@@ -457,6 +457,17 @@ void mst_owner_remove_outsider(struct mst_adapters *a, uint32_t id)
     forget_if_unused(a, owner);
 }
 
+bool mst_owner_next_outsider(struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id)
+{
+    const struct mst_map_entry *e;
+    uint64_t found;
+    if (!mst_map_get(&a->outsiders, (struct mst_str){ (const char *)&id, sizeof(id) }, &found) ||
+        !mst_map_next(&((struct mst_known_owner *)(uintptr_t)found)->outsiders, at, &e))
+        return false;
+    memcpy(ret_id, e->key, sizeof(*ret_id));
+    return true;
+}
+
 /* Counts those that the gang would wait for in vain. Late members are not in owner->min. */
 static int64_t count_outsiders(const struct mst_known_owner *owner, const struct mst_layout *l,
                                bool with_late)
@@ -591,16 +602,22 @@ static void expect_followers(struct mst_adapters *a, struct mst_foreign_gang *ga
     mst_followers_lay_out(a, &gang->followers, l, &rule);
 }
 
-static void add_late_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
-                           struct mst_layout *l, bool expected)
+static struct mst_late_roles late_roles_of(const struct mst_known_owner *owner,
+                                           const struct mst_layout *l, bool expected)
 {
-    const struct mst_known_owner *owner = gang->owner;
     struct mst_late_roles roles = { .current = has_current_status(owner, l), .expected = expected };
     for (uint32_t i = 0; i < owner->late_roles.n; i++) {
         const struct mst_owner_link link = { .role = mst_buf_span(&owner->late_roles.v[i].name) };
         if (role_of(owner, &link) == role_of(owner, &l->newest->workload))
             roles.v[roles.n++] = &owner->late_roles.v[i];
     }
+    return roles;
+}
+
+static void add_late_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                           struct mst_layout *l, bool expected)
+{
+    const struct mst_late_roles roles = late_roles_of(gang->owner, l, expected);
     if (roles.n)
         mst_followers_lay_out_roles(a, gang, l, &roles);
 }
@@ -680,7 +697,11 @@ static bool lay_out_spared(struct mst_adapters *a, struct mst_foreign_gang *gang
     const bool tree = is_in_tree(owner, role);
     if (!owner->evidence || (!tree && role && role->jobs))
         return false;
-    if (!mst_gang_started_in_part(gang, l, tree || owner->late_roles.n)) {
+    const struct mst_late_roles roles = late_roles_of(owner, l, false);
+    int64_t late = 0;
+    for (uint32_t i = 0; i < roles.n; i++)
+        late += roles.v[i]->count - (roles.current ? roles.v[i]->finished : 0);
+    if (!mst_gang_started_in_part(gang, l, tree, late, tree || owner->plain_min > 1)) {
         l->evidence = owner->evidence;
         return false;
     }

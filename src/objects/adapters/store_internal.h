@@ -209,8 +209,15 @@ bool mst_owner_counts_successes(struct mst_adapters *a, const struct mst_gang_me
 /* Sets l->annotations to those of an inferred gang's workload. */
 void mst_owner_annotations(const struct mst_foreign_gang *gang, struct mst_layout *l);
 void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l);
-/* Tells if its run was first seen with only some pods bound, and has not been whole since. */
-bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs);
+/* Lists the pods of an outsider's workload that another scheduler has, or another system groups. */
+bool mst_owner_next_outsider(struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id);
+/*
+ * Tells if its run was first seen with only some pods bound, and has not been whole since.
+ * It needs `late` pods beyond the layout's minimum. `grouped` says that its pods would have a
+ * smaller gang without the evidence.
+ */
+bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs,
+                              int64_t late, bool grouped);
 /* Before an inferred gang is freed. */
 void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang);
 void mst_owners_done(struct mst_adapters *a);

@@ -34,9 +34,10 @@ void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
 {
     const struct mst_meta *meta = &object->u.meta;
     const struct mst_str outer = meta->owners.n ? meta->owners.v->kind : MST_STR("");
-    const int64_t min = !in || in->declined || in->obstacle.n || mst_str_is(outer, "RayService")
-                            ? 0
-                            : minimum_of(object->source, in);
+    const bool open = in && !in->declined && !in->obstacle.n && !mst_str_is(outer, "RayService");
+    const bool foreign = open && mst_scheduler_groups_pods(in->scheduler);
+    const int64_t own = open ? minimum_of(object->source, in) : 0;
+    const int64_t min = foreign && !own ? mst_inference_largest(in) : own;
     struct mst_undeclared *job = find(a, object->kind, meta->namespace_, meta->name);
     if (min < 2) {
         if (job)
@@ -52,7 +53,9 @@ void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
     if (job->uid_hash != uid_hash)
         *job = (struct mst_undeclared){ .uid_hash = uid_hash };
     job->min = min;
-    job->place = in->wanted                     ? NULL
+    job->foreign = foreign;
+    job->inferred = !own;
+    job->place = in->wanted && own              ? NULL
                  : mst_str_is(outer, "CronJob") ? "CronJob's spec.jobTemplate."
                  : mst_str_is(outer, "RayJob")  ? "RayJob's "
                                                 : "";
@@ -64,14 +67,16 @@ struct mst_undeclared *mst_undeclared_of(struct mst_adapters *a, uint32_t id)
         return NULL;
     const struct mst_gang_member *m = a->pods.v[id];
     const struct mst_foreign_gang *gang = mst_gang_owning(m);
-    return gang->owner && gang->state == MST_GANG_IDLE
-               ? find(a, m->workload.kind, gang->ns, m->workload.name)
-               : NULL;
+    struct mst_undeclared *job =
+        gang->state == MST_GANG_IDLE ? find(a, m->workload.kind, gang->ns, m->workload.name) : NULL;
+    return job && (gang->owner ? !job->inferred : job->foreign) ? job : NULL;
 }
 
-bool mst_undeclared_next(const struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id)
+bool mst_undeclared_next(struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id)
 {
     const struct mst_foreign_gang *gang = mst_gang_owning(a->pods.v[id]);
+    if (!gang->owner)
+        return mst_owner_next_outsider(a, id, at, ret_id);
     while (*at < gang->members.n) {
         const struct mst_gang_member *m = gang->members.v[(*at)++];
         *ret_id = m->id;
@@ -85,14 +90,22 @@ struct mst_str mst_undeclared_text(struct mst_adapters *a, uint32_t id, struct m
 {
     const struct mst_gang_member *m = a->pods.v[id];
     const struct mst_undeclared *job = mst_undeclared_of(a, id);
+    const struct mst_inference in = { .scheduler = mst_sym_str(a->o.syms, m->scheduler),
+                                      .min = job->min };
+    const char *kind =
+        job->place && strstr(job->place, "CronJob") ? "CronJob" : mst_kind_name(m->workload.kind);
     const struct mst_str line =
-        job->place ? mst_arena_printf(arena, "%smetadata.annotations: " MST_ANN_GANG ": \"true\"",
-                                      job->place)
-                   : mst_arena_printf(arena, "spec.runPolicy.schedulingPolicy: minAvailable: %lld",
-                                      (long long)job->min);
+        !mst_gang_owning(m)->owner ? mst_foreign_gang_advice(kind, &in, arena)
+        : job->place
+            ? mst_arena_printf(arena,
+                               "add to its %smetadata.annotations: " MST_ANN_GANG ": \"true\"",
+                               job->place)
+            : mst_arena_printf(arena,
+                               "add to its spec.runPolicy.schedulingPolicy: minAvailable: %lld",
+                               (long long)job->min);
     return mst_arena_printf(arena,
                             "%s %s/%.*s is not a gang, so it starts in part; if its pods need each "
-                            "other, add to its %s",
+                            "other, %s",
                             mst_kind_name(m->workload.kind),
                             mst_sym_str(a->o.syms, m->meta.namespace_).p, MST_ARG(m->workload.name),
                             line.p);

@@ -13,6 +13,7 @@ struct mst_undeclared {
     uint64_t uid_hash;
     int64_t min;            /* The gang would need so many pods. */
     const char *place;      /* The annotation belongs there. It is NULL for an elastic job. */
+    bool foreign, inferred; /* Its pods name Volcano or KAI. It would be a gang otherwise. */
     bool checked, reported; /* These belong to the caller, and are false for a new object. */
 };
 
@@ -22,7 +23,7 @@ void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
 /* Returns the record of the pod's job, or NULL. */
 struct mst_undeclared *mst_undeclared_of(struct mst_adapters *a, uint32_t id);
 /* The next two need a pod with a record. This one lists the unfinished pods of its job. */
-bool mst_undeclared_next(const struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id);
+bool mst_undeclared_next(struct mst_adapters *a, uint32_t id, uint32_t *at, uint32_t *ret_id);
 struct mst_str mst_undeclared_text(struct mst_adapters *a, uint32_t id, struct mst_arena *arena);
 void mst_undeclared_done(struct mst_adapters *a);
 

@@ -58,7 +58,7 @@ struct mst_str mst_partial_start(struct mst_engine *engine, uint32_t pod, struct
     bool holds_cards = false;
     for (uint32_t at = 0, peer; mst_undeclared_next(engine->adapters, pod, &at, &peer);) {
         const struct mst_pod_row *p = &engine->cluster.pods.v[peer];
-        if (!p->assigned && !p->assumed)
+        if (p->deleting || (!p->assigned && !p->assumed))
             continue;
         lacks--;
         holds_cards = holds_cards || mst_queue_pod_cards(engine->queue, peer);
