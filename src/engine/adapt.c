@@ -199,6 +199,7 @@ void mst_adapt_pod(struct mst_engine *engine, uint32_t row, const struct mst_obj
         mst_adapters_pod_source(engine->adapters, row, object);
     if (engine->cluster.pods.v[row].lost && engine->cluster.pods.v[row].assigned)
         mst_adapters_pod_lost(engine->adapters, row, true);
+    engine->cluster.pods.v[row].runtime.service |= mst_adapters_pod_serves(engine->adapters, row);
     /* Saves moving the pod in the queue at the sync. */
     if (fresh && group.n)
         mst_cluster_regroup(&engine->cluster, row, group);
@@ -301,6 +302,10 @@ void mst_adapt_begin_step(struct mst_engine *engine)
     mst_adapt_sync(engine);
     if (!engine->begun)
         mst_placeholders_take_over(engine);
+    /* The first lists come in any order, so a pod may have preceded its workload. */
+    for (uint32_t pod = 0; !engine->begun && pod < engine->cluster.pods.n; pod++)
+        engine->cluster.pods.v[pod].runtime.service |=
+            mst_adapters_pod_serves(engine->adapters, pod);
     while (mst_adapters_next_report(engine->adapters, &report)) {
         for (int i = 0; i < MST_CARRIED_COUNT; i++)
             if (report.moves[i].condition)

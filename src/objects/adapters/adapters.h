@@ -174,6 +174,8 @@ void mst_adapters_pod_remove(struct mst_adapters *a, uint32_t id);
 void mst_adapters_pod_lost(struct mst_adapters *a, uint32_t id, bool lost);
 /* Whether the pod names a gang, even one that it does not belong to at present. */
 bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
+/* Returns whether its workload runs until it is deleted, although the pod does not show that. */
+bool mst_adapters_pod_serves(const struct mst_adapters *a, uint32_t id);
 /* The root of a finished pod's gang, valid until the next sync; else an absent span. */
 struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod);
 /* Takes foreign kinds, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */

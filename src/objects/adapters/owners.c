@@ -117,6 +117,7 @@ void mst_owners_done(struct mst_adapters *a)
         release((struct mst_known_owner *)(uintptr_t)e->value);
     mst_map_done(&a->owners);
     mst_map_done(&a->ordinary);
+    mst_map_done(&a->serving);
     mst_map_done(&a->outsiders);
     mst_undeclared_done(a);
 }
@@ -392,8 +393,21 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     owner->version |= 1;
 }
 
+bool mst_adapters_pod_serves(const struct mst_adapters *a, uint32_t id)
+{
+    return mst_map_count(&a->serving) && mst_adapters_has_pod(a, id) &&
+           a->pods.v[id]->workload.uid.n && mst_map_has(&a->serving, a->pods.v[id]->workload.uid);
+}
+
 void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
 {
+    const struct mst_meta *meta = &object->u.meta;
+    if (object->kind == MST_KIND_RAY_CLUSTER && meta->uid.n) {
+        if (exists && !(meta->owners.n && mst_str_is(meta->owners.v->kind, "RayJob")))
+            mst_map_set(&a->serving, meta->uid, 0);
+        else
+            mst_map_delete(&a->serving, meta->uid);
+    }
     struct mst_known_owner *owner =
         record_of(a, object->kind, object->u.meta.namespace_, object->u.meta.name);
     const uint64_t before = owner->version, was_ordinary = owner->ordinary;

@@ -136,6 +136,7 @@ struct mst_adapters {
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
+    struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
     bool leading;              /* reports are being taken */

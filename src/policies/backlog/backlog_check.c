@@ -161,7 +161,8 @@ bool mst_skipped_plans_agree(struct mst_engine *engine)
         struct mst_start_plan plan;
         (void)mst_reservation_plan(engine, w, false, &plan);
         agree &= plan.holds.n == w->plan.holds.n;
-        if (plan.holds.n && plan.patience_ns == w->plan.patience_ns)
+        if (plan.holds.n && plan.patience_ns == w->plan.patience_ns &&
+            (!plan.assumed || plan.waited_ns / 2 <= w->args->assumed_runtime_ns))
             agree &= plan.start_ns / MST_NS_PER_S == w->plan.start_ns / MST_NS_PER_S;
         w->verified_ns = now_ns;
         mst_vec_done(&plan.holds);

@@ -48,10 +48,10 @@ static inline bool mst_replaced_runs(const struct mst_cluster *c, const struct m
 struct mst_start_plan {
     MST_VEC(struct mst_member_hold) holds; /* empty: there is no plan */
     int64_t start_ns;
-    int64_t patience_ns;
-    int64_t review_ns; /* a pod in the way is no longer expected to end */
-    int64_t valid_ns;  /* Time alone does not change the result before then, even without a plan. */
-    bool assumed;      /* a pod in the way declares no run time */
+    int64_t waited_ns, patience_ns; /* These are those of its outlook. */
+    int64_t review_ns;              /* a pod in the way is no longer expected to end */
+    int64_t valid_ns; /* Time alone does not change the result before then, even without a plan. */
+    bool assumed;     /* a pod in the way declares no run time */
     bool restarted; /* A pod in the way has replaced a lost one, and runs its declared time anew. */
     bool immediate; /* no pod has to end */
     bool partial;   /* the other members wait for new nodes */
@@ -132,6 +132,8 @@ struct mst_waiter {
     int64_t valid_ns, verified_ns;
     bool current;     /* Its result was up to date after its turn in this round. */
     int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
+    int64_t scale_ns; /* This is the largest mst_time_scale of its plans without a reservation. */
+    bool drains;      /* Its reservation is from an earlier leader, so its drain wait is over. */
     int64_t published_ns;
     int64_t passable_ns; /* Teammates may pass it until then. It is 0 until the first does. */
 
@@ -219,6 +221,7 @@ struct mst_backlog {
     bool progressed;    /* A candidate that could have waited has planned in this step. */
     bool unfinished;    /* The round goes on in the next step of the engine. */
     struct mst_failed_plans failed;
+    int64_t scale_ns, scale_due_ns; /* mst_time_scale keeps its result until then. */
     int64_t takeover_ns;
     bool read_only;  /* see mst_reservations_load */
     int64_t skew_ns; /* added to the engine's time then */
@@ -394,6 +397,11 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
                                     struct mst_preemption *found);
 void mst_reservations_count_backfill(struct mst_engine *engine);
 
+/* ---- time_scale.c ---- */
+
+/* Returns an age that few running batch pods exceed. It takes O(pods) every five minutes. */
+int64_t mst_time_scale(struct mst_engine *engine);
+
 /* ---- outlook.c ---- */
 
 /* Returns the wait after which the assumed run time grows for these members. O(nodes + members). */
@@ -403,7 +411,9 @@ int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
 /* How a gang judges the running pods. */
 struct mst_outlook {
     const struct mst_waiter *waiter;
-    int64_t now_ns, since_ns, patience_ns;
+    int64_t now_ns, since_ns, waited_ns, patience_ns;
+    int32_t priority;
+    uint32_t team;
 };
 struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w);
 

@@ -58,8 +58,8 @@ int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
     const struct mst_cluster *c = &engine->cluster;
     if (w->args->drain_ns == INT64_MAX)
         return INT64_MAX;
-    if (mst_rights_of(c, w->entity) >= MST_RIGHTS_ENTITLED)
-        return 0; /* Its team has a guarantee for this capacity. */
+    if (w->drains || mst_rights_of(c, w->entity) >= MST_RIGHTS_ENTITLED)
+        return 0;
     struct demand demand = { MST_NEW_N(&engine->arena, __int128, c->nodes.resource_count), 0 };
     add_demand(engine, t, &demand);
     int64_t share = demand.cards ? share_of_half(demand.cards, cards_offered(c, t->fw)) : 0;
@@ -69,7 +69,19 @@ int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
             total += c->nodes.allocatable[r][row];
         share = MST_MAX(share, share_of_half(demand.amounts[r], total));
     }
-    return (int64_t)((__int128)w->args->drain_ns * share * share / WHOLE / WHOLE);
+    /* Jobs that end well within the horizon are cheap to wait for, and longer ones are not. */
+    const __int128 most_ns = MST_MIN((__int128)2 * w->scale_ns * w->scale_ns / w->args->horizon_ns,
+                                     (__int128)w->args->drain_ns);
+    return (int64_t)(most_ns * share * share / WHOLE / WHOLE);
+}
+
+/* Returns the assumed run time for a job that is so long past its drain wait. */
+static int64_t assumed_after(const struct mst_waiter *w, int64_t overdue_ns)
+{
+    const int64_t usual_ns =
+        overdue_ns >= 0 && w->scale_ns <= w->args->horizon_ns ? 2 * w->scale_ns : 0;
+    const int64_t least_ns = MST_MAX(w->args->assumed_runtime_ns, usual_ns);
+    return MST_MIN(MST_MAX(least_ns, overdue_ns), w->args->horizon_ns);
 }
 
 struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct mst_waiter *w)
@@ -77,9 +89,10 @@ struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct 
     struct mst_outlook o = { .waiter = w,
                              .now_ns = mst_backlog_now(engine),
                              .since_ns = mst_queue_entity(engine->queue, w->entity).since_ns };
-    const int64_t overdue_ns = MST_MAX(o.now_ns - o.since_ns, w->drain_ns) - w->drain_ns;
-    o.patience_ns = MST_MAX(w->args->assumed_runtime_ns, overdue_ns / 2);
-    o.patience_ns = MST_MIN(o.patience_ns, w->args->horizon_ns);
+    o.priority = mst_ref_meta(&engine->cluster, w->entity).priority;
+    o.team = mst_job_team(&engine->cluster, w->entity);
+    o.waited_ns = MST_MAX(o.now_ns - o.since_ns, (int64_t)0);
+    o.patience_ns = assumed_after(w, (o.waited_ns - w->drain_ns) / 2);
     return o;
 }
 
@@ -100,12 +113,19 @@ static bool outlives_protection(const struct mst_cluster *c, const struct mst_ou
     return true;
 }
 
-/* Returns the age at which a pod overtakes the assumed run time, which grows half as fast. */
-static int64_t age_limit(const struct mst_outlook *o, int64_t start_ns)
+/* A pod counts as staying once it overtakes the assumed run time, which grows half as fast. */
+static void assume_end(const struct mst_cluster *c, const struct mst_outlook *o, int64_t start_ns,
+                       struct mst_leaving *out)
 {
     const struct mst_waiter *w = o->waiter;
-    const int64_t overdue_ns = MST_MAX(start_ns - o->since_ns, w->drain_ns) - w->drain_ns;
-    return MST_MIN(MST_MAX(w->args->assumed_runtime_ns, overdue_ns), w->args->horizon_ns);
+    const bool outranked = c->pods.v[out->pod].priority < o->priority && w->drain_ns != INT64_MAX &&
+                           mst_pod_team(c, out->pod) == o->team;
+    const int64_t drain_ns = outranked ? 0 : w->drain_ns;
+    out->until_ns =
+        start_ns +
+        assumed_after(w, start_ns < o->since_ns ? -1 : start_ns - o->since_ns - drain_ns);
+    out->end_ns =
+        MST_MIN(out->until_ns, start_ns + assumed_after(w, (o->waited_ns - drain_ns) / 2));
 }
 
 bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
@@ -130,16 +150,17 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         const int64_t start_ns = mst_runtime_start(c, pod, o->now_ns);
         const int64_t limit_ns = mst_runtime_limit(c, pod, w->args->trusts_runtimes);
         /* No reservation keeps such pods out, so more of them will come. */
-        if (w->lapsed && start_ns > o->since_ns &&
-            (p->priority > mst_ref_meta(c, w->entity).priority || !p->known_profile))
+        if (w->lapsed && start_ns > o->since_ns && (p->priority > o->priority || !p->known_profile))
             return false;
         out->assumed = !limit_ns || limit_ns > horizon_ns - start_ns;
         if (out->assumed && limit_ns && limit_ns < INT64_MAX - start_ns)
             out->known_ns = start_ns + limit_ns - w->args->horizon_ns;
         if (out->assumed && p->runtime.service)
             return false;
-        out->end_ns = start_ns + (out->assumed ? o->patience_ns : limit_ns);
-        out->until_ns = start_ns + age_limit(o, start_ns);
+        if (out->assumed)
+            assume_end(c, o, start_ns, out);
+        else
+            out->end_ns = start_ns + limit_ns;
     }
     /* The end moves with the clock while a binding is in flight, or the horizon cuts it off. */
     if (!p->assigned || out->end_ns == horizon_ns)

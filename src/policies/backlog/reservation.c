@@ -325,6 +325,10 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
         displace(engine, w);
         return;
     }
+    if (!w->limit_ns) { /* A reservation leaves only old jobs running, which would distort it. */
+        w->scale_ns = MST_MAX(w->scale_ns, mst_time_scale(engine));
+        w->drains = false;
+    }
     struct mst_start_plan next;
     const struct mst_str reason = mst_reservation_plan(engine, w, false, &next);
     w->valid_ns = MST_MIN(w->valid_ns, next.valid_ns);

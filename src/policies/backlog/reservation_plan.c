@@ -504,6 +504,7 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     w->drain_ns = mst_drain_wait(engine, w, &p.gang);
     const struct mst_outlook outlook = mst_outlook_of(engine, w);
     out->patience_ns = outlook.patience_ns;
+    out->waited_ns = outlook.waited_ns;
     struct mst_whatif whatif = { .cluster = c };
     if (partial)
         lower_minimums(&whatif, mst_waiter_root(w));

@@ -220,6 +220,7 @@ bool mst_reservation_find_replaced(struct mst_engine *engine, struct mst_waiter 
                         .outlook = mst_outlook_of(engine, w),
                         .marks = MST_NEW_N(&engine->arena, uint8_t, c->pods.n) };
     s.outlook.patience_ns = w->plan.patience_ns;
+    s.outlook.waited_ns = w->plan.waited_ns;
     struct mst_plan_trial trial;
     mst_plan_trial_begin(&trial, engine, w, false);
     mst_probe_init(&s.probe, &trial.placer);

@@ -205,7 +205,8 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
         return;
     w->began_ns =
         cond->last_transition.set ? mst_clamped_ns(cond->last_transition.unix_s, now_ns) : now_ns;
-    w->expedited = true;
+    w->expedited = w->drains = true;
+    w->scale_ns = mst_time_scale(engine);
     if (engine->backlog->read_only && !mst_waiter_is_pod(w)) /* no provisioner acts on a snapshot */
         MST_CALL_HOOKS(nodes_ordered, engine, mst_waiter_root(w), &w->awaits_nodes);
     const bool new_only = mst_str_has_prefix(cond->message, NEW_ONLY);
@@ -348,6 +349,7 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
     const struct mst_entity_meta meta = mst_ref_meta(c, w->entity);
     struct mst_outlook outlook = mst_outlook_of(engine, w);
     outlook.patience_ns = w->plan.patience_ns;
+    outlook.waited_ns = w->plan.waited_ns;
     const int64_t start_ns = MST_MAX(w->plan.start_ns, outlook.now_ns);
     struct mst_reservation_view view = {
         .group = mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, meta.ns)),

@@ -1,0 +1,73 @@
+/*
+ * time_scale.c - tells from the ages of the running batch pods how long this cluster's jobs take.
+ *
+ * A median would miss the few long jobs that make draining costly. A high quantile is easy to
+ * stretch, so it is taken again without the tenant that decided it.
+ */
+#include "backlog/backlog_internal.h"
+
+#define BUCKET_NS (5 * MST_MINUTE_NS)
+enum { BUCKETS = 2048, PERCENTILE = 90 };
+
+struct sample {
+    int64_t weight;
+    uint32_t bucket, job;
+    mst_sym ns;
+};
+
+/* Returns the heaviest sample of the percentile's bucket, which is zeroed if none has weight. */
+static struct sample percentile_of(const struct sample *all, uint32_t count)
+{
+    int64_t weights[BUCKETS] = { 0 };
+    __int128 total = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        weights[all[i].bucket] += all[i].weight;
+        total += all[i].weight;
+    }
+    struct sample found = { 0 };
+    for (__int128 younger = weights[0]; 100 * younger < PERCENTILE * total;)
+        younger += weights[++found.bucket];
+    for (uint32_t i = 0; i < count; i++)
+        if (all[i].bucket == found.bucket && all[i].weight > found.weight)
+            found = all[i];
+    return found;
+}
+
+/* A namespace with half of the GPUs in use is the cluster's workload, and loses only one job. */
+static void leave_out(struct sample *all, uint32_t count, struct sample decisive)
+{
+    int64_t lead = 0;
+    for (uint32_t i = 0; i < count; i++)
+        lead += all[i].ns == decisive.ns ? all[i].weight : -all[i].weight;
+    for (uint32_t i = 0; i < count; i++)
+        if (lead < 0 ? all[i].ns == decisive.ns : all[i].job == decisive.job)
+            all[i].weight = 0;
+}
+
+int64_t mst_time_scale(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_backlog *b = engine->backlog;
+    const int64_t now_ns = mst_backlog_now(engine);
+    if (now_ns < b->scale_due_ns)
+        return b->scale_ns;
+    MST_VEC(struct sample) all = { 0 };
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || !p->assigned || !p->known_profile || p->runtime.service)
+            continue;
+        const int64_t age_ns =
+            MST_MAX(now_ns - mst_runtime_first_start(c, pod, now_ns), (int64_t)0);
+        const int64_t cards = MST_MIN(mst_queue_pod_cards(engine->queue, pod), (int64_t)INT32_MAX);
+        mst_vec_push(&all,
+                     (struct sample){ 1 + cards,
+                                      (uint32_t)MST_MIN(age_ns / BUCKET_NS, (int64_t)BUCKETS - 1),
+                                      mst_entity_slot(mst_pod_entity(c, pod)), p->ns });
+    }
+    const struct sample first = percentile_of(all.v, all.n);
+    leave_out(all.v, all.n, first);
+    b->scale_ns = MST_MIN(first.bucket, percentile_of(all.v, all.n).bucket) * BUCKET_NS;
+    b->scale_due_ns = now_ns + BUCKET_NS;
+    mst_vec_done(&all);
+    return b->scale_ns;
+}
