@@ -35,7 +35,7 @@ extraArgs: []
 scheduling: {}
   # A job that has waited this long reserves nodes. Never turns reservations off.
   # reserveAfter: 5m
-  # The largest jobs wait this long before they reserve nodes whose jobs have no known end.
+  # Large jobs wait at most this long before they reserve nodes whose jobs have no known end.
   # drainAfter: 168h
   # Small jobs may pass a large one for up to this long. By default, jobs keep their order.
   # smallJobsFirst: 256h

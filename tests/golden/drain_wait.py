@@ -39,6 +39,9 @@ class TimeScale(Case):
         assert 7 * DAY < self.old("b", "c") <= 8 * DAY
         assert DAY < self.old("b", "c", drainAfter="24h") <= 2 * DAY
 
+    def test_a_small_job_waits_less(self):
+        assert 3 * DAY < self.old("b", "c", size=2) <= 4 * DAY
+
     def test_there_is_no_drain_wait_against_lower_priorities(self):
         assert self.old("b", "c", rank="meek") <= 15 * HOUR
 
@@ -53,7 +56,10 @@ class Ray(Case):
         workers = {"groupName": "g", "replicas": 2, "template": {"spec": pod("w")["spec"]}}
         spec = {"headGroupSpec": {"template": {"spec": pod("h", 0)["spec"]}}, "workerGroupSpecs": [workers]}
         ray = make(kind, "ray", "ray.io/v1", spec={field: spec} if field else spec)
-        return Run(nodes(3), ray, members("wide", 2, at=600), pod("book", 1, at=1200)).starts["book"]
+        machines = nodes(3)
+        for machine in machines:
+            machine["status"]["allocatable"]["memory"] = "1Ti"
+        return Run(machines, ray, members("wide", 2, at=600), pod("book", 1, at=1200)).starts["book"]
 
     def test_nothing_is_reserved_behind_a_cluster_that_serves(self):
         assert self.notebook_start("RayCluster") == self.notebook_start("RayService", "rayClusterConfig") == [1200]

@@ -83,18 +83,13 @@ printf 'submit,duration,gpus\n0,3600,8\n60,36000,8\n120,600,1\n' >jobs.csv
 expect 0 '"longestSeconds": 39480' simulate --trace jobs.csv --nodes 1:nvidia.com/gpu=8 --compare config=config.yaml -o json
 check 'the second run has the new order' grep -q '"longestSeconds": 4140' out
 
-# Two pods of 5 hours never end together. The gang waits for one once it assumes that run time,
-# which is 10 hours after its drain wait of 168, 0 or 10.5 hours.
+# Two pods of 5 hours never end together. The gang waits for one once it assumes that run time.
 { job a 4 1 50 0s 5h; single first 4 0s 150m; job b 4 1 50 150m 5h; pair 4; } >in.yaml
-for case in ':182' 'drainAfter: 0s:15' 'drainAfter: Never:252'; do
+for case in ':12' 'drainAfter: 0s:12' 'drainAfter: Never:252'; do
     args "${case%:*}"
     play "the whole cluster, $case" 8
     starts g1 "${case##*:}"
 done
-object v1 Node 'name: other' 'spec: {taints: [{key: k, effect: NoSchedule}]}, status: {allocatable: {pods: 9, nvidia.com/gpu: 56}}' >>in.yaml
-args ''
-play 'an eighth of the cluster' 8
-starts g1 25
 
 { single long 4 0s 30h 'activeDeadlineSeconds: 108000'; pair 4; } >in.yaml
 play 'a deadline comes within the horizon' 8

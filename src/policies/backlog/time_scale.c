@@ -33,12 +33,12 @@ static struct sample percentile_of(const struct sample *all, uint32_t count)
     return found;
 }
 
-/* A namespace with half of the GPUs in use is the cluster's workload, and loses only one job. */
+/* A namespace with two thirds of the GPUs in use is the workload, and loses only one job. */
 static void leave_out(struct sample *all, uint32_t count, struct sample decisive)
 {
     int64_t lead = 0;
     for (uint32_t i = 0; i < count; i++)
-        lead += all[i].ns == decisive.ns ? all[i].weight : -all[i].weight;
+        lead += all[i].ns == decisive.ns ? all[i].weight : -2 * all[i].weight;
     for (uint32_t i = 0; i < count; i++)
         if (lead < 0 ? all[i].ns == decisive.ns : all[i].job == decisive.job)
             all[i].weight = 0;
