@@ -32,23 +32,23 @@ class TimeScale(Case):
         books = [pod(f"{ns}/book{i}") for i, ns in enumerate(spaces)]
         return wait(nodes(4 + len(books)), books, stream(4, 5 * HOUR, 9 * DAY, how.pop("ns", "a")), at=10 * DAY, **how)
 
-    def test_nor_does_one_tenant(self):
-        assert self.old("b", "b", "b") <= 12 * HOUR
+    def test_one_tenant_stretches_it_little(self):
+        assert self.old("b", "b", "b") <= 15 * HOUR
 
     def test_several_do_up_to_the_cap(self):
-        assert 7 * DAY < self.old("b", "c") <= 8 * DAY
-        assert DAY < self.old("b", "c", drainAfter="24h") <= 2 * DAY
+        assert 7 * DAY < self.old("b", "c", "e") <= 8 * DAY
+        assert DAY < self.old("b", "c", "e", drainAfter="24h") <= 2 * DAY
 
     def test_a_small_job_waits_less(self):
-        assert 3 * DAY < self.old("b", "c", size=2) <= 4 * DAY
+        assert 2 * DAY < self.old("b", "c", "e", size=2) <= 3 * DAY
 
     def test_there_is_no_drain_wait_against_lower_priorities(self):
-        assert self.old("b", "c", rank="meek") <= 15 * HOUR
+        assert self.old("b", "c", "e", rank="meek") <= 15 * HOUR
 
     def test_with_queues_only_within_the_team(self):
-        teams = [team(name) for name in "abcd"]
-        assert self.old("b", "c", rank="meek", teams=teams) <= 15 * HOUR
-        assert self.old("b", "c", rank="meek", teams=teams, ns="d") > 7 * DAY
+        teams = [team(name) for name in "abcde"]
+        assert self.old("b", "c", "e", rank="meek", teams=teams) <= 15 * HOUR
+        assert self.old("b", "c", "e", rank="meek", teams=teams, ns="d") > 7 * DAY
 
 
 class Ray(Case):

@@ -2,7 +2,7 @@
  * time_scale.c - tells from the ages of the running batch pods how long this cluster's jobs take.
  *
  * A median would miss the few long jobs that make draining costly. A high quantile is easy to
- * stretch, so it is taken again without the tenant that decided it.
+ * stretch, so the job that decides it is left out, and one tenant can at most double it.
  */
 #include "backlog/backlog_internal.h"
 
@@ -33,15 +33,20 @@ static struct sample percentile_of(const struct sample *all, uint32_t count)
     return found;
 }
 
-/* A namespace with two thirds of the GPUs in use is the workload, and loses only one job. */
-static void leave_out(struct sample *all, uint32_t count, struct sample decisive)
+/* Returns the bucket of the time scale. It changes the weights. */
+static uint32_t robust_percentile(struct sample *all, uint32_t count)
 {
+    const uint32_t job = percentile_of(all, count).job;
+    for (uint32_t i = 0; i < count; i++)
+        all[i].weight *= all[i].job != job;
+    const struct sample found = percentile_of(all, count);
     int64_t lead = 0;
-    for (uint32_t i = 0; i < count; i++)
-        lead += all[i].ns == decisive.ns ? all[i].weight : -2 * all[i].weight;
-    for (uint32_t i = 0; i < count; i++)
-        if (lead < 0 ? all[i].ns == decisive.ns : all[i].job == decisive.job)
-            all[i].weight = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        lead += all[i].ns == found.ns ? all[i].weight : -all[i].weight;
+        all[i].weight *= all[i].ns != found.ns;
+    }
+    /* A namespace with most of the GPUs in use is the cluster's workload. */
+    return lead > 0 ? found.bucket : MST_MIN(found.bucket, 2 * percentile_of(all, count).bucket);
 }
 
 int64_t mst_time_scale(struct mst_engine *engine)
@@ -64,9 +69,7 @@ int64_t mst_time_scale(struct mst_engine *engine)
                                       (uint32_t)MST_MIN(age_ns / BUCKET_NS, (int64_t)BUCKETS - 1),
                                       mst_entity_slot(mst_pod_entity(c, pod)), p->ns });
     }
-    const struct sample first = percentile_of(all.v, all.n);
-    leave_out(all.v, all.n, first);
-    b->scale_ns = MST_MIN(first.bucket, percentile_of(all.v, all.n).bucket) * BUCKET_NS;
+    b->scale_ns = robust_percentile(all.v, all.n) * BUCKET_NS;
     b->scale_due_ns = now_ns + BUCKET_NS;
     mst_vec_done(&all);
     return b->scale_ns;
