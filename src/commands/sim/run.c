@@ -65,6 +65,9 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
     struct mst_engine *engine = mst_engine_new(&engine_options, err);
     if (!engine)
         return mst_wrap(err, "the scheduler cannot be made");
+    if (options->scenario->evidence.now_s && !options->recorder) /* A replay has one clock. */
+        mst_engine_cluster(engine)->maintenance_ahead_s =
+            options->scenario->evidence.now_s - MST_SIM_START_S;
     if (options->moves_nothing)
         mst_consolidation_suspend(engine);
     *run = (struct mst_run){ .options = *options, .engine = engine };
@@ -240,13 +243,16 @@ static int64_t worth_until(struct mst_run *run)
         mst_finishing_deadline(run->engine, 0) != INT64_MAX ||
         mst_consolidation_may_act(run->engine))
         return MST_NEVER;
+    bool reopens = false; /* A label for maintenance will expire. */
+    for (uint32_t row = 0; cluster->has_maintenance && row < cluster->nodes.count; row++)
+        reopens |= cluster->nodes.closes_s[row] && !run->snapshot;
     bool tells = run->options.config->behaviour.report_held_members;
     for (uint32_t row = 0; row < cluster->pods.n; row++) {
         if (!cluster->pods.v[row].live || cluster->pods.v[row].assigned ||
             cluster->pods.v[row].placeholder)
             continue;
         int64_t last = run->options.retry_unchanged ? run->attempt_ns : run->change_ns;
-        if (cluster->restart_holds)
+        if (cluster->restart_holds || reopens)
             return MST_NEVER;
         if (may_move(run, row))
             return last + HORIZON_NS;

@@ -2,6 +2,7 @@
  * affinity.c - the running pod that ties the failing member to a node or keeps it off one.
  */
 #include "cluster/affinity.h"
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 /* One pod must match all required terms. */
@@ -31,6 +32,8 @@ const char *mst_node_objection(struct mst_advisor *a, const struct mst_shortfall
     for (uint32_t i = 0; i < s->usage.amounts.n; i++)
         if (nodes->allocatable[wants[i].resource][row] <= 0)
             return MST_ADVICE(a, "has no %s", mst_advisor_text(a, wants[i].name)).p;
+    if (mst_closing_refuses(a->cluster, row))
+        return "closes for maintenance";
     for (size_t i = 0; i < MST_COUNT(states); i++)
         if (s->blocks[row] & states[i].block)
             return states[i].text;

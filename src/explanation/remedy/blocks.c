@@ -3,6 +3,7 @@
  */
 #include "api/unmodelled.h"
 #include "base/sort.h"
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 enum { MEBIBYTE = 1 << 20 };
@@ -86,6 +87,8 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
         uint8_t blocks = of_set[nodes->taint_set[row]];
         if (nodes->unschedulable[row] && rejects(eval, cordon, row))
             blocks |= MST_BLOCK_CORDON;
+        if (mst_closing_refuses(a->cluster, row) && cordon != MST_ROW_NONE)
+            blocks |= MST_BLOCK_LEAVING;
         if (!mst_class_has_pool_of(mst_advisor_class(a, s->member->pod), nodes, row))
             blocks |= MST_BLOCK_FINAL;
         else if (rejects(eval, selector, row))

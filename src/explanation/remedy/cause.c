@@ -1,6 +1,8 @@
 /*
  * cause.c - the cause of a failed placement, in one sentence and in a few words.
  */
+#include "base/time_text.h"
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 enum { NAMED_FAULTS_MAX = 3 };
@@ -78,18 +80,44 @@ static void fault_cause(struct mst_advisor *a, const struct mst_edit *e)
     }
 }
 
-/* Returns whether there are nodes that only their removal rules out. */
+static void closing_cause(struct mst_advisor *a, mst_row_list rows)
+{
+    const struct mst_cluster *c = a->cluster;
+    MST_AUTO(mst_buf) time = { 0 };
+    int64_t last_s = 0;
+    for (uint32_t i = 0; i < rows.n; i++)
+        last_s = MST_MAX(last_s, c->nodes.closes_s[rows.v[i]]);
+    mst_time_print(last_s, 0, &time);
+    const bool closed = last_s <= c->stay.start_s;
+    const char *why = c->stay.wanted_s == INT64_MAX
+                          ? ", too soon for a job that declares no run time"
+                          : ", before the job would end";
+    mst_advisor_cause(a, "node maintenance",
+                      MST_ADVICE(a, "%s %s for maintenance %s %.*s%s",
+                                 mst_advisor_node_names(a, rows),
+                                 closed ? "closed" : verb(rows, "closes", "close"),
+                                 verb(rows, "at", "by"), MST_ARG(mst_buf_span(&time)),
+                                 closed ? ", and will open when the label with that time is removed"
+                                        : why));
+}
+
+/* Returns whether there are nodes that only their removal or maintenance rules out. */
 static bool leaving_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     mst_row_list rows = mst_advisor_rows(a, a->node_count);
-    for (uint32_t row = 0; row < a->node_count; row++)
+    mst_row_list closing = mst_advisor_rows(a, a->node_count);
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        mst_row_list *list = mst_closing_refuses(a->cluster, row) ? &closing : &rows;
         if ((s->blocks[row] & ~MST_BLOCKS_REPAIRABLE) == MST_BLOCK_LEAVING)
-            rows.v[rows.n++] = row;
+            list->v[list->n++] = row;
+    }
+    if (closing.n)
+        closing_cause(a, closing);
     if (rows.n)
         mst_advisor_cause(a, "nodes being removed",
                           MST_ADVICE(a, "an autoscaler is removing %s",
                                      mst_advisor_node_names(a, rows)));
-    return rows.n;
+    return rows.n || closing.n;
 }
 
 /* No node is eligible: what blocks those that come closest. */

@@ -1,6 +1,7 @@
 /*
  * edit.c - applies the edits of a draft to the cluster, reversibly.
  */
+#include "cluster/closing.h"
 #include "cluster/copy.h"
 #include "remedy/remedy_internal.h"
 
@@ -484,6 +485,29 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     }
 }
 
+/* A draft may change the job's run time, or delay its start to the declared end of other pods. */
+static void renew_stay(struct mst_advisor *a, const struct mst_draft *d)
+{
+    struct mst_cluster *c = a->cluster;
+    struct mst_stay stay = c->stay;
+    if (!stay.start_s)
+        return;
+    for (uint32_t i = 0; d && i < d->n; i++) {
+        for (uint32_t k = 0; d->v[i].kind == MST_FIX_WAIT_JOBS && k < d->v[i].pods.n; k++) {
+            const uint32_t pod = d->v[i].pods.v[k];
+            const int64_t end_s =
+                mst_runtime_start(c, pod, mst_clamped_ns(c->stay.start_s, INT64_MAX)) /
+                    MST_NS_PER_S +
+                mst_runtime_limit(c, pod, true) / MST_NS_PER_S;
+            if (!c->pods.v[pod].deleting)
+                stay.start_s = MST_MAX(stay.start_s, end_s);
+        }
+    }
+    stay = mst_stay_of(c, stay, a->pods.v, a->pods.n);
+    stay.start_s = c->stay.start_s;
+    (void)mst_stay_set(c, stay);
+}
+
 static void unload(struct mst_advisor *a)
 {
     const struct mst_cluster *c = a->cluster;
@@ -501,6 +525,7 @@ static void unload(struct mst_advisor *a)
     a->pods.n = 0;
     for (uint32_t i = 0; i < a->pending.n; i++)
         mst_vec_push(&a->pods, a->pending.v[i]);
+    renew_stay(a, NULL);
 }
 
 void mst_draft_load(struct mst_advisor *a, const struct mst_draft *d)
@@ -519,6 +544,7 @@ void mst_draft_load(struct mst_advisor *a, const struct mst_draft *d)
     lend_volumes(a);
     for (uint32_t i = 0; i < d->n; i++)
         apply(a, &d->v[i]);
+    renew_stay(a, d);
     if (a->backfills)
         mst_reservations_apply(a->preview->engine, &a->preview->popped);
 }

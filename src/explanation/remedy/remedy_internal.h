@@ -94,7 +94,7 @@ enum {
     MST_BLOCK_TAINT = 1 << 3,
     MST_BLOCK_SELECTOR = 1 << 4,
     MST_BLOCK_SIZE = 1 << 5,
-    MST_BLOCK_LEAVING = 1 << 6, /* an autoscaler is removing it */
+    MST_BLOCK_LEAVING = 1 << 6, /* an autoscaler is removing it, or it closes too early */
     MST_BLOCK_FINAL = 1 << 7,   /* a control plane node, or one without a requested resource */
     MST_BLOCKS_REPAIRABLE = MST_BLOCK_CORDON | MST_BLOCK_CONDITION | MST_BLOCK_DEGRADED,
 };

@@ -134,7 +134,7 @@ static void generate(struct mst_advisor *a, const struct mst_draft *base, struct
         mst_remedy_generator *run;
         bool needs_node; /* one without blocks */
     } generators[] = {
-        { mst_remedy_backfill, true },      { mst_remedy_restart, true },
+        { mst_remedy_backfill, false },     { mst_remedy_restart, true },
         { mst_remedy_repair, false },       { mst_remedy_relax, false },
         { mst_remedy_evict, true },         { mst_remedy_volumes, true },
         { mst_remedy_add_nodes, true },     { mst_remedy_fewer_pods, false },

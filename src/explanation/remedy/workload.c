@@ -3,6 +3,7 @@
  * requests, less time, fewer pods.
  */
 #include "base/sort.h"
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 enum { LEVELS_MAX = 8, SPLITS_MAX = 3, MIN_COUNT_ROUNDS = 4 };
@@ -152,11 +153,38 @@ void mst_remedy_lower_request(struct mst_advisor *a, const struct mst_draft *bas
 
 /* ---- run time ---- */
 
+enum { CLOSING_TIMES_MAX = 8 };
+
+/* Tries the run times that end just before a refused node closes, the longest first. */
+static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *base)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    const struct mst_stay stay = a->cluster->stay;
+    int64_t by_s = stay.needed_s, grace_s = 0;
+    for (uint32_t i = 0; i < a->pods.n && !stay.trusted; i++)
+        grace_s = MST_MAX(grace_s, (int64_t)a->cluster->pods.v[a->pods.v[i]].runtime.long_grace_s);
+    for (uint32_t i = 0; i < CLOSING_TIMES_MAX; i++) {
+        int64_t last_s = 0;
+        for (uint32_t row = 0; row < a->node_count; row++)
+            if (mst_closes_by(nodes, row, by_s))
+                last_s = MST_MAX(last_s, nodes->closes_s[row]);
+        by_s = last_s - 1;
+        const int64_t minutes = (by_s - stay.start_s - grace_s) / 60;
+        if (minutes <= 0)
+            break;
+        if (mst_advisor_try(a, base,
+                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes * 60,
+                                               .enforced = !stay.trusted }))
+            return true;
+    }
+    return false;
+}
+
 void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
                          const struct mst_shortfall *s)
 {
-    (void)s;
-    if (!a->cluster->reservations_applied)
+    if ((a->cluster->stay.start_s && end_before_closing(a, base)) || !s->eligible ||
+        !a->cluster->reservations_applied)
         return;
     const mst_reservation_views all =
         mst_reservations_for(a->preview->engine, &a->preview->popped, &a->arena);

@@ -80,7 +80,8 @@ static uint64_t properties_hash(const struct mst_nodes *nodes, uint32_t row)
 {
     const int64_t parts[] = { nodes->name[row],          nodes->label_set[row],
                               nodes->taint_set[row],     nodes->feature_set[row],
-                              nodes->unschedulable[row], nodes->pods_allowed[row] };
+                              nodes->unschedulable[row], nodes->pods_allowed[row],
+                              nodes->closes_s[row] };
     uint64_t hash = mst_hash(parts, sizeof(parts));
     for (uint32_t r = 0; r < nodes->resource_count; r++)
         if (nodes->allocatable[r][row])

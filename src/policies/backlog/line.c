@@ -8,6 +8,7 @@
  * Invariants: a line is not empty, its pods are parked, and none of them has a reservation.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/closing.h"
 
 #define KEY(key) ((struct mst_str){ (const char *)&(key), sizeof(key) })
 
@@ -22,7 +23,8 @@ static struct mst_line_key key_of(const struct mst_cluster *c, const struct mst_
         .enforced_ns = a->enforced_ns,
         .usage = p->usage,
         .flags = (uint32_t)(w->may_preempt | a->endless << 1 | a->daemon << 2) |
-                 (p->team ? p->team << 4 | p->non_preemptible << 3 : 0),
+                 (uint32_t)(c->has_maintenance && mst_pod_bears_drain(p)) << 4 |
+                 (p->team ? p->team << 5 | p->non_preemptible << 3 : 0),
         .priority = p->priority,
         .ns = p->ns,
         .only = w->held || w->nominee || p->race.lost || p->race.spares_foreign

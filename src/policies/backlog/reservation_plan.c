@@ -13,6 +13,7 @@
  */
 #include "backlog/growth.h"
 #include "cluster/affinity.h"
+#include "cluster/closing.h"
 #include "cluster/nominees.h"
 #include "cluster/prefetch.h"
 #include "cluster/whatif.h"
@@ -23,7 +24,7 @@
 #include "placement/domains.h"
 #include "placement/probe.h"
 
-enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8 };
+enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8, LATER_STARTS_MAX = 3 };
 
 void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
                           const struct mst_waiter *w, bool alone)
@@ -527,6 +528,32 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
     return p.failed ? reason_of(p.failed) : MST_STR("");
 }
 
+/* A job that starts later also ends later, and may then outlast a node of its plan. */
+static struct mst_str plan_in_time(const struct mst_plan_trial *trial, struct mst_waiter *w,
+                                   bool partial, struct mst_start_plan *out)
+{
+    struct mst_cluster *c = &trial->engine->cluster;
+    const struct mst_stay now = c->stay;
+    struct mst_str reason = plan_in(trial, w, partial, out);
+    for (uint32_t round = 0; now.needed_s; round++) {
+        struct mst_stay later = now;
+        bool outlasts = false;
+        out->valid_ns = 0; /* Time alone can change this plan. */
+        later.needed_s +=
+            out->start_ns / MST_NS_PER_S - mst_backlog_now(trial->engine) / MST_NS_PER_S;
+        for (uint32_t i = 0; i < out->holds.n; i++)
+            outlasts |= mst_closes_by(&c->nodes, mst_nodes_row(&c->nodes, out->holds.v[i].node),
+                                      later.needed_s);
+        if (!outlasts || round > LATER_STARTS_MAX)
+            break;
+        later.needed_s = round < LATER_STARTS_MAX ? later.needed_s : INT64_MAX;
+        (void)mst_stay_set(c, later);
+        mst_vec_done(&out->holds);
+        reason = plan_in(trial, w, partial, out);
+    }
+    return reason;
+}
+
 static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                 bool partial, struct mst_start_plan *out)
 {
@@ -538,7 +565,7 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         struct mst_start_plan plan;
         mst_pool_choose(engine, w->entity, pools.v[i]);
         mst_plan_trial_begin(&trial, engine, w, alone);
-        reason = plan_in(&trial, w, partial, &plan);
+        reason = plan_in_time(&trial, w, partial, &plan);
         mst_plan_trial_end(&trial);
         if (partial)
             drop_older_nodes(engine, w, &plan);

@@ -7,6 +7,7 @@
  */
 #include "base/sort.h"
 #include "cluster/budgets.h"
+#include "cluster/closing.h"
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 #include "consolidate/plan_internal.h"
@@ -175,6 +176,10 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
         mst_movable_set_pending(m->cluster, pods.v[i], true);
     }
     const uint32_t savepoint = mst_txn_begin(m->cluster);
+    /* No pod is moved to a node that it would have to leave again for maintenance. */
+    const struct mst_stay stay =
+        mst_stay_set(m->cluster,
+                     (struct mst_stay){ .needed_s = m->cluster->has_maintenance ? INT64_MAX : 0 });
     bool fit = true;
     for (uint32_t i = 0; i < units.n && fit; i++) {
         const struct mst_move_unit *u = &m->units.v[order[i]];
@@ -186,6 +191,7 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     for (uint32_t i = 0; i < pods.n && fit; i++) /* A move takes nothing that is held. */
         fit = !passes_nominee(m->cluster, pods.v[i]);
     mst_placer_rollback(&m->placer, everywhere, savepoint);
+    (void)mst_stay_set(m->cluster, stay);
     for (uint32_t i = 0; i < pods.n; i++) {
         mst_movable_set_pending(m->cluster, pods.v[i], false);
         if (classes[i] != MST_ROW_NONE)

@@ -3,6 +3,7 @@
  *
  * This precedes every attempt and ignores reservations, so the gang is ahead of all waiting jobs.
  */
+#include "cluster/closing.h"
 #include "cluster/eligible.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
@@ -30,7 +31,8 @@ static bool has_room(const struct mst_cluster *c, uint32_t stand_in, uint32_t ro
 /* The lost member's devices and volumes are released later than it, so they prove nothing. */
 static bool may_stay(const struct mst_eval *eval, const struct mst_restart_hold *h, uint32_t row)
 {
-    if (!has_room(eval->fw->view.cluster, h->stand_in.row, row))
+    if (!has_room(eval->fw->view.cluster, h->stand_in.row, row) ||
+        mst_closing_refuses(eval->fw->view.cluster, row))
         return false;
     const struct mst_nodes *nodes = eval->fw->view.nodes;
     const struct mst_class *class = mst_cluster_class(eval->fw->view.cluster, eval->class_id);
@@ -54,11 +56,13 @@ static bool has_refused(const struct mst_cluster *c, uint32_t stand_in, uint32_t
 
 /*
  * Returns -1 outside the required domain. Else it has a bit for each level that the node shares
- * with the old one, and the highest if its kubelet has refused no such pod.
+ * with the old one, a higher one unless it is doubtful, and the highest if its kubelet has refused
+ * no such pod.
  */
 static int64_t nearness(const struct mst_cluster *c, const struct mst_restart_hold *h, uint32_t row)
 {
-    int64_t bits = (int64_t)!has_refused(c, h->stand_in.row, row) << h->place_count;
+    int64_t bits = (int64_t)!has_refused(c, h->stand_in.row, row) << (h->place_count + 1) |
+                   (int64_t)!mst_closing_doubts(c, row) << h->place_count;
     for (uint32_t i = 0; i < h->place_count; i++) {
         const bool same = mst_nodes_label_of(&c->nodes, row, h->place[i].key) == h->place[i].value;
         if (!same && i < h->required_count)

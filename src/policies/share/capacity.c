@@ -3,6 +3,7 @@
  *
  * A node is open unless it is cordoned or its condition Ready is not True.
  */
+#include "cluster/closing.h"
 #include "dra/counts.h"
 #include "share/share_internal.h"
 
@@ -11,7 +12,7 @@
 
 bool mst_node_is_open(const struct mst_share *s, uint32_t row)
 {
-    return row != MST_ROW_NONE &&
+    return row != MST_ROW_NONE && !(s->engine->cluster.nodes.maintenance[row] & MST_NODE_CLOSED) &&
            (!mst_map_count(&s->closed_nodes) ||
             !mst_map_has(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row])));
 }
@@ -71,6 +72,12 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
     if (note_amounts(s, row) || added || flipped ||
         (s->has_classes && device_nodes_of(s) != s->device_nodes))
         s->stale = s->nodes_changed = true;
+}
+
+void mst_capacity_closure_changed(struct mst_engine *engine, uint32_t row)
+{
+    note_pods(engine->share, row);
+    engine->share->stale = engine->share->nodes_changed = true;
 }
 
 void mst_capacity_node_removed(struct mst_share *s, uint32_t row)

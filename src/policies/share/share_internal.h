@@ -284,6 +284,7 @@ void mst_layout_done(struct mst_share *s);
 
 void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_node *node,
                            bool added);
+void mst_capacity_closure_changed(struct mst_engine *engine, uint32_t row);
 void mst_capacity_node_removed(struct mst_share *s, uint32_t row);
 bool mst_node_is_open(const struct mst_share *s, uint32_t row);
 bool mst_node_is_unready(const struct mst_share *s, uint32_t row);

@@ -304,6 +304,7 @@ const struct mst_policy mst_share_policy = {
     .group_removed = group_changed,
     .gang_adapted = gang_adapted,
     .node_set = node_set,
+    .closure_changed = mst_capacity_closure_changed,
     .node_removed = node_removed,
     .inventory_changed = inventory_changed,
     .other_object = other_object,

@@ -37,7 +37,8 @@ struct mst_reservation_args mst_reservation_args_read(const struct mst_reading *
                                         .assumed_runtime_ns = HOUR_NS,
                                         .horizon_ns = 24 * HOUR_NS,
                                         .drain_ns = 168 * HOUR_NS,
-                                        .standalone_pods = true };
+                                        .standalone_pods = true,
+                                        .maintenance = true };
     if (!args)
         return out;
     out.enabled = read_duration(rd, args, path, "reserveAfter", true, &out.after_ns);
@@ -48,6 +49,7 @@ struct mst_reservation_args mst_reservation_args_read(const struct mst_reading *
     (void)read_duration(rd, args, path, "smallJobsFirst", true, &out.delay_max_ns);
     (void)mst_cfg_bool(rd, args, path, "trustRuntimes", &out.trusts_runtimes);
     (void)mst_cfg_bool(rd, args, path, "standalonePods", &out.standalone_pods);
+    (void)mst_cfg_bool(rd, args, path, "maintenance", &out.maintenance);
     if (out.assumed_runtime_ns > out.horizon_ns)
         mst_cfg_invalid(rd, args, mst_at_key(rd, path, "assumedRuntime"),
                         mst_cfg_duration_text(rd, out.assumed_runtime_ns),
@@ -70,4 +72,5 @@ void mst_reservation_args_print(const struct mst_reservation_args *args, struct 
     mst_jw_put_bool(w, "trustRuntimes", args->trusts_runtimes);
     mst_jw_put_bool(w, "standalonePods", args->standalone_pods);
     mst_cfg_put_duration(w, "smallJobsFirst", args->delay_max_ns);
+    mst_jw_put_bool(w, "maintenance", args->maintenance);
 }

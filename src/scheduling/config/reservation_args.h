@@ -8,7 +8,7 @@
 
 #define MST_RESERVATION_FIELDS                                                                     \
     "reserveAfter", "assumedRuntime", "drainAfter", "horizon", "trustRuntimes", "standalonePods",  \
-        "smallJobsFirst"
+        "smallJobsFirst", "maintenance"
 
 struct mst_reservation_args {
     bool enabled; /* reserveAfter is not Never */
@@ -17,6 +17,7 @@ struct mst_reservation_args {
     int64_t delay_max_ns; /* This is smallJobsFirst; 0 keeps the order of arrival. */
     bool trusts_runtimes; /* those that nothing enforces: annotated and assumed ones */
     bool standalone_pods; /* they are parked and reserve too */
+    bool maintenance;     /* Jobs keep off the nodes that close before they end. */
 };
 
 /* `args` is an object, or NULL for the defaults. */

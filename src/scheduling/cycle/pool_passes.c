@@ -31,7 +31,7 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
      * Up to three rounds go through the pools. The first `picky` passes accept no avoided node
      * (placement/avoid.h), the first `sparing` ones evict nothing, and the rest may preempt.
      */
-    const bool avoids = c->stand_ins || (c->refusals && c->refusals->list.n);
+    const bool avoids = c->stand_ins || c->has_maintenance || (c->refusals && c->refusals->list.n);
     const uint32_t picky = open.n > 1 && avoids ? open.n : 0;
     const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
     uint32_t count = sparing;

@@ -28,6 +28,9 @@ struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kin
         effect.ns = mst_sym_str(engine->syms, p->ns);
         effect.name = keep(engine, p->name);
         effect.uid = keep(engine, p->uid);
+    } else if (object_kind == MST_KIND_NODE) {
+        effect.name = mst_sym_str(engine->syms, engine->cluster.nodes.name[row]);
+        effect.uid = keep(engine, engine->cluster.nodes.uid[row]);
     } else {
         const struct mst_group_row *g = &engine->cluster.groups.v[row];
         effect.ns = mst_sym_str(engine->syms, g->ns);
@@ -62,6 +65,13 @@ void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, con
     if (leads(engine))
         fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod), warning,
                    reason, action, note);
+}
+
+void mst_effect_node_warning(struct mst_engine *engine, uint32_t row, const char *reason,
+                             struct mst_str note)
+{
+    fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_NODE, row), true, reason,
+               "Scheduling", note);
 }
 
 static mst_kind kind_of(const struct mst_engine *engine, uint32_t group)

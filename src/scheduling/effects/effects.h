@@ -13,6 +13,8 @@ void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warn
                             const char *reason, const char *action, struct mst_str note);
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
                       const char *action, struct mst_str note);
+void mst_effect_node_warning(struct mst_engine *engine, uint32_t row, const char *reason,
+                             struct mst_str note);
 /*
  * Patches PodScheduled and / or the nomination, and takes both over; nothing when nothing changes.
  */

@@ -3,6 +3,7 @@
  */
 #include "placement/avoid.h"
 
+#include "cluster/closing.h"
 #include "cluster/nominees.h"
 #include "cluster/refusals.h"
 #include "placement/domains_internal.h"
@@ -12,6 +13,7 @@ enum { BUDGET_SHARE = 2 };
 struct avoided_node {
     uint32_t row;
     int64_t pods_allowed;
+    bool doubtful;
 };
 typedef MST_LIST(struct avoided_node) avoided_nodes; /* The newest refusal comes first. */
 
@@ -36,6 +38,9 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
     const struct mst_cluster *c = placer->cluster;
     avoided_nodes out = { 0 };
     const uint32_t holds = count && (c->stand_ins || c->victim_rule) ? c->nominated_pod_count : 0;
+    uint32_t doubts = 0;
+    for (uint32_t row = 0; count && c->stay.wanted_s && row < c->nodes.count; row++)
+        doubts += mst_closing_doubts(c, row);
     for (uint32_t i = 0; count && c->refusals && i < c->refusals->list.n; i++) {
         const struct mst_refusal *r = &c->refusals->list.v[i];
         if (r->ns != c->pods.v[members->pod].ns)
@@ -47,16 +52,32 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
         if (k == count || row == MST_ROW_NONE)
             continue;
         if (!out.v)
-            out.v = MST_NEW_N(placer->arena, struct avoided_node, c->refusals->list.n - i + holds);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row] };
+            out.v = MST_NEW_N(placer->arena, struct avoided_node,
+                              c->refusals->list.n - i + holds + doubts);
+        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], false };
     }
     for (uint32_t row = 0; holds && row < c->nodes.count; row++) {
         if (!outranks_hold(c, members->pod, row))
             continue;
-        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, holds);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row] };
+        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, holds + doubts);
+        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], false };
+    }
+    for (uint32_t row = 0; doubts && row < c->nodes.count; row++) {
+        if (!mst_closing_doubts(c, row))
+            continue;
+        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, doubts);
+        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], true };
     }
     return out;
+}
+
+/* Doubtful nodes have no order, so they are allowed together, and the scores choose among them. */
+static uint32_t fewer(avoided_nodes avoided)
+{
+    uint32_t n = avoided.n;
+    while (n && avoided.v[n - 1].doubtful)
+        n--;
+    return n < avoided.n ? n : n / 2;
 }
 
 /* Returns the length of the list if the row is not in it. */
@@ -96,7 +117,7 @@ void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst
         return;
     avoided_nodes avoided = avoided_by(placer, &(struct mst_member){ .pod = pod }, 1);
     const uint32_t used = position_of(avoided, out->node);
-    for (; avoided.n > used && !mst_devices_run_low(c->devices); avoided.n /= 2) {
+    for (; avoided.n > used && !mst_devices_run_low(c->devices); avoided.n = fewer(avoided)) {
         struct mst_pick other;
         set_full(&c->nodes, avoided, true);
         mst_placer_pick(placer, pod, (struct mst_scope){ 0 }, &other);
@@ -155,7 +176,8 @@ void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct 
         return;
     }
     mst_placer_rollback(placer, scope, savepoint);
-    for (; avoided.n > used && steps > 0 && !mst_devices_run_low(c->devices); avoided.n /= 2)
+    for (; avoided.n > used && steps > 0 && !mst_devices_run_low(c->devices);
+         avoided.n = fewer(avoided))
         if (place_elsewhere(&again, t, scope, avoided))
             return;
     /* mst_place_again would not keep the order in which a search has assigned devices. */

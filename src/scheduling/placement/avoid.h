@@ -1,6 +1,7 @@
 /*
  * avoid.h - keeps pods off the nodes whose kubelets have refused their like (cluster/refusals.h),
- * and off those on which they would take a hold from another job.
+ * off those on which they would take a hold from another job, and off those that maintenance makes
+ * doubtful (cluster/closing.h).
  *
  * A placement that uses such a node is repeated while those nodes appear full. If that places fewer
  * pods, the older half of the nodes is allowed again, and so on.

@@ -214,6 +214,9 @@ static void resize(struct mst_need *need, uint32_t row_count)
 void mst_static_filters_run(const struct mst_framework *fw, const struct mst_class *class,
                             struct mst_changed_rows rows, struct mst_arena *arena)
 {
+    /* Another job may be in its trial. No verdict is cached here, so no row is touched. */
+    const struct mst_stay stay = fw->view.cluster->stay;
+    fw->view.cluster->stay = (struct mst_stay){ 0 };
     for (uint32_t i = 0; i < rows.n; i++)
         rows.verdict[rows.v[i]] = MST_VERDICT_OK;
     for (uint32_t f = 0; f < fw->filter_count && rows.n; f++) {
@@ -230,6 +233,7 @@ void mst_static_filters_run(const struct mst_framework *fw, const struct mst_cla
                               (fw->filter[f] + 1u) << MST_VERDICT_SLOT_SHIFT, rows.verdict);
         }
     }
+    fw->view.cluster->stay = stay;
 }
 
 bool mst_need_review(struct mst_need *need, const struct mst_framework *fw,

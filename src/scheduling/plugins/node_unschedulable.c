@@ -1,10 +1,14 @@
 /*
  * NodeUnschedulable - refuses cordoned nodes, unless the pod tolerates the taint that goes with it.
+ * It also refuses nodes that close for maintenance too early (cluster/closing.h).
  * Reads: class->tolerations, nodes->unschedulable.  Requeue on: node added or made schedulable
  * again, toleration added to the pod.
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go
  */
+#include "cluster/closing.h"
 #include "plugins/registry.h"
+
+enum { CORDONED = 1, CLOSING };
 
 struct unschedulable_state {
     bool tolerates;
@@ -38,10 +42,13 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
                    uint32_t end, mst_verdict reject, mst_verdict *verdict)
 {
     (void)instance;
+    for (uint32_t row = begin; view->cluster->stay.needed_s && row < end; row++)
+        if (verdict[row] == MST_VERDICT_OK && mst_closing_refuses(view->cluster, row))
+            verdict[row] = reject | CLOSING | MST_VERDICT_UNRESOLVABLE;
     if (((const struct unschedulable_state *)state)->tolerates)
         return;
     const uint8_t *first = view->nodes->unschedulable, *at = first + begin;
-    const mst_verdict no = reject | 1 | MST_VERDICT_UNRESOLVABLE;
+    const mst_verdict no = reject | CORDONED | MST_VERDICT_UNRESOLVABLE;
     /* Few nodes are cordoned: the bytes between them are skipped by the library's search. */
     while (at < first + end && (at = memchr(at, 1, (size_t)(first + end - at)))) {
         mst_verdict *mine = &verdict[at++ - first];
@@ -57,8 +64,9 @@ static void explain(const struct mst_view *view, const void *instance, const voi
     (void)instance;
     (void)state;
     (void)row;
-    (void)verdict;
-    mst_reason_add(out, MST_STR("node(s) were unschedulable"));
+    mst_reason_add(out, (verdict & MST_VERDICT_DETAIL) == CLOSING
+                            ? MST_STR("node(s) close for maintenance before the job would end")
+                            : MST_STR("node(s) were unschedulable"));
 }
 
 /* Tolerations play no part here: a pod that has the right one was not rejected by this plugin. */

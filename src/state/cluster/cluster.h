@@ -243,6 +243,15 @@ struct mst_profile_preempts {
     bool pods, groups;
 };
 
+/* This says how long a job would stay on its nodes, in Unix seconds (closing.h). */
+struct mst_stay {
+    int64_t start_s;    /* It is 0 if maintenance does not matter. */
+    int64_t assumed_ns; /* A pod that declares nothing needs so long. */
+    bool trusted;       /* See mst_runtime_limit. */
+    int64_t needed_s;   /* A node that closes by then is refused. */
+    int64_t wanted_s;   /* A node that closes by then is avoided. */
+};
+
 struct mst_cluster {
     struct mst_syms *syms;
     struct mst_nodes nodes;
@@ -339,6 +348,10 @@ struct mst_cluster {
     uint32_t evaluated_pod; /* whose claims the messages about its class name */
 
     const struct mst_refusals *refusals; /* It is borrowed, and may be NULL (refusals.h). */
+
+    bool has_maintenance;        /* Some node may have a closing time or such a condition. */
+    int64_t maintenance_ahead_s; /* The clock of a snapshot's closing times is so far ahead. */
+    struct mst_stay stay;        /* It is that of the job in the current trial. */
 
     MST_VEC(struct mst_undo) undo;
     MST_VEC(uint32_t) txn_marks; /* of the open transactions, outermost first */

@@ -35,6 +35,8 @@ enum { CHANGES_MIN = 4096 };
     X(volume_pod_count)                                                                            \
     X(nominated_count)                                                                             \
     X(unschedulable)                                                                               \
+    X(maintenance)                                                                                 \
+    X(closes_s)                                                                                    \
     X(overhead_once)                                                                               \
     X(taint_set)                                                                                   \
     X(label_set)                                                                                   \

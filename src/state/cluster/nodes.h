@@ -124,6 +124,8 @@ struct mst_nodes {
     uint32_t *nominated_count;    /* pods nominated here, not assumed */
     uint8_t *unschedulable;
     uint8_t *overhead_once; /* The kubelet is v1.38 or later; see mst_usage_mode. */
+    uint8_t *maintenance;   /* See closing.h. */
+    int64_t *closes_s;      /* It closes for maintenance at this Unix time; 0: none is known. */
     uint32_t *taint_set, *label_set, *feature_set;
     uint32_t *first_pod; /* newest pod on the row, MST_ROW_NONE when empty */
     /*

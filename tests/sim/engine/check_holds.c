@@ -56,7 +56,8 @@ static void check_place(struct sim *s, const struct sim_hold *h)
     bool welcome = false;
     for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)
         welcome |= sim_welcome(&s->world, p, h->node);
-    if (!welcome || sim_is_barred(&s->world, sim_hold_charge(s, h).surely, h->node))
+    if (!welcome || sim_closes_within(&s->world, h->node, 0) ||
+        sim_is_barred(&s->world, sim_hold_charge(s, h).surely, h->node))
         sim_fail(s, "a stand-in of %c%d is on n%d, which its replacement may not use",
                  h->pod == SIM_NONE ? 'g' : 'p', MST_MAX(h->pod, h->group), h->node);
 }

@@ -41,6 +41,25 @@ bool sim_welcome(const struct sim_world *w, const struct sim_pod *p, int node)
            (p->zone == SIM_NONE || p->zone == n->zone);
 }
 
+bool sim_closes_within(const struct sim_world *w, int node, int64_t seconds)
+{
+    if (!w->nodes[node].closes_s)
+        return false;
+    const int64_t left_s = w->nodes[node].closes_s - *w->now_ns / SIM_SECOND;
+    return left_s <= seconds && -left_s < w->horizon_s;
+}
+
+bool sim_closes_early(const struct sim_world *w, int pod, int node)
+{
+    for (int i = 0; i < SIM_PODS && w->nodes[node].closes_s; i++) {
+        const int deadline_s = w->pods[i].extras.deadline_s;
+        if ((i == pod || (w->pods[i].live && sim_together(w, pod, i))) &&
+            sim_closes_within(w, node, deadline_s ? deadline_s : w->assumed_runtime_s))
+            return true;
+    }
+    return false;
+}
+
 /* One of them wants to be away from the other's label. */
 static bool sim_apart(const struct sim_world *w, const struct sim_pod *p, int p_node,
                       const struct sim_pod *o, int o_node)
@@ -219,7 +238,8 @@ bool sim_plan_place(const struct sim *s, struct sim_plan *plan, int pod, int nod
     const struct sim_pod *p = &w->pods[pod];
     const struct sim_load load = sim_load_of(w, p);
     struct sim_load used = { 0 };
-    if (!sim_welcome(w, p, node) || sim_is_barred(w, p->charge.maybe, node))
+    if (!sim_welcome(w, p, node) || sim_closes_early(w, pod, node) ||
+        sim_is_barred(w, p->charge.maybe, node))
         return false;
     for (int i = 0; i < SIM_PODS; i++) {
         if (plan->at[i] != node && nomination_of(s, plan, pod, i) != node)

@@ -23,6 +23,10 @@ int sim_excess(struct sim_load used, struct sim_load capacity, struct sim_load w
 
 /* Whether the node exists and suits the pod's selector and tolerations. */
 bool sim_welcome(const struct sim_world *w, const struct sim_pod *p, int node);
+/* Returns whether the node is closed for maintenance, or will be in so many seconds. */
+bool sim_closes_within(const struct sim_world *w, int node, int64_t seconds);
+/* Returns whether it closes before the pod, or another of its job, would end. */
+bool sim_closes_early(const struct sim_world *w, int pod, int node);
 /* at[i] is the node of pod i, or SIM_NONE. Returns a pod with which `self` cannot be there. */
 int sim_excluded(const struct sim_world *w, int self, int node, const int *at);
 /* Whether the pod's spread constraint would be broken. */

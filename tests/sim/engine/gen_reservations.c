@@ -10,6 +10,8 @@ static void configure(struct sim *s, struct mst_buf *args)
     struct sim_world *w = &s->world;
     const bool brief = sim_chance(w, 40);
     w->reserve_after_s = 2;
+    w->assumed_runtime_s = brief ? 150 : 1200;
+    w->horizon_s = brief ? 300 : 3600;
     mst_buf_printf(args, "reserveAfter: 2s, assumedRuntime: %s, horizon: %s, trustRuntimes: %s, ",
                    brief ? "150s" : "20m", brief ? "5m" : "1h",
                    sim_chance(w, 40) ? "true" : "false");

@@ -136,6 +136,14 @@ struct mst_object *sim_node_object(struct sim_world *w, int i)
     node->meta.labels.n = 2;
     if (w->racks)
         sim_label_rack(w, i, &node->meta);
+    if (n->closes_s)
+        sim_label(w, &node->meta, "scheduling.muster/maintenance-time",
+                  mst_arena_printf(&w->event, "%lld", (long long)n->closes_s));
+    if (n->draining) {
+        node->conditions = (mst_conditions){ MST_NEW(&w->event, struct mst_condition), 1 };
+        node->conditions.v->type = MST_STR("DrainInProgress");
+        node->conditions.v->status = MST_STR("True");
+    }
     node->unschedulable = n->unschedulable;
     if (n->tainted) {
         node->taints.v = MST_NEW_N(&w->event, struct mst_taint, 1);

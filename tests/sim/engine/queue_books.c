@@ -62,7 +62,8 @@ static bool may_hold(const struct sim *s, const struct sim_plan *plan, int other
 
 static bool is_schedulable(const struct sim_world *w, int node)
 {
-    return w->nodes[node].live && !w->nodes[node].unschedulable && !sim_is_barred(w, 0, node);
+    return w->nodes[node].live && !w->nodes[node].unschedulable && !sim_closes_within(w, node, 0) &&
+           !sim_is_barred(w, 0, node);
 }
 
 static void book_capacity(const struct sim_world *w, struct sim_range *capacity)

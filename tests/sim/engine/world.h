@@ -29,6 +29,8 @@ struct sim_node {
     int64_t cpu, memory, pods; /* milli, bytes */
     int zone;
     int64_t created_s;
+    int64_t closes_s; /* This is its label for maintenance, or 0. */
+    bool draining;    /* It has the condition DrainInProgress. */
 };
 
 struct sim_cond {
@@ -265,6 +267,8 @@ struct sim_queues {
 enum sim_placeholders { SIM_NEVER, SIM_ALWAYS, SIM_WITHIN_QUOTA };
 
 struct sim_world {
+    const int64_t *now_ns; /* It is set if nodes may have maintenance. */
+    int assumed_runtime_s, horizon_s;
     struct mst_syms *syms;
     struct mst_arena arena; /* what lives as long as the world */
     struct mst_arena event; /* what lives for one event */
