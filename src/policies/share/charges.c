@@ -184,6 +184,7 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         s->pods.v[pod].label,
         p->runtime.deadline_s,
         p->runtime.declared_ns,
+        p->runtime.service,
         p->runtime.first_start_ns,
         p->stand_in,
         (int64_t)mst_hash(p->uid.n ? p->uid.p : "", p->uid.n),
