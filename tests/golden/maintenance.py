@@ -119,10 +119,12 @@ class OtherFeatures(Case):
         run = Run(BOTH, node("c"), running, members("g", 2, at=1, deadline=HOUR), lasting("x", 5400, at=1200))
         self.expect(run, g=[3 * HOUR], x=[1200])
 
-    def test_nomination_ends_when_the_node_is_refused(self):
-        run = Run(closing(), lasting("low", HOUR, grace=600), lasting("x", 6900, at=60, rank="high"),
-                  lasting("y", 600, at=900))
-        self.expect(run, {"low": [60]}, x=[], y=[900])
+    def test_nothing_is_evicted_for_a_start_that_would_be_too_late(self):
+        low = lasting("low", HOUR, grace=600, on="a")
+        for x in lasting("x", 6900, at=60, rank="high"), members("x", 2, gpus=4, deadline=6900, at=60, rank="high"):
+            self.expect(Run(closing(), low, x), x=[])
+            others = members("g", 2, gpus=4, grace=30, on="b")
+            self.expect(Run(BOTH, low, others, x), {"g": [60]}, x=[90])
 
     def test_restart_keeps_a_closing_node_but_not_a_closed_one(self):
         run = Run(BOTH, job("g", 2, crash=5400), lasting("x", 60, at=5000))

@@ -11,8 +11,11 @@
 #include "cycle/trial.h"
 #include "effects/effects.h"
 #include "effects/requeue.h"
+#include "preempt/preempt.h"
 
 #define TIME_MAX_S INT64_C(5000000000) /* This is in 2128; a larger value has another unit. */
+
+enum { START_S = 15 }; /* A preemptor starts within so long once its victims are gone. */
 
 static const char *const labels[] = { MST_LABEL_MAINTENANCE, MST_LABEL_GKE_MAINTENANCE };
 
@@ -197,12 +200,40 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
         return;
     const struct mst_reservation_args *args =
         &engine->frameworks[c->pods.v[job->pods[0]].profile].reservation;
-    const struct mst_stay terms = { .start_s = now_of(engine),
+    const struct mst_stay terms = { .start_s = now_of(engine) + engine->pass.delay_s,
                                     .assumed_ns = args->assumed_runtime_ns,
                                     .trusted = args->trusts_runtimes };
     mst_assert(!c->stay.start_s);
     if (args->maintenance)
         (void)mst_stay_set(c, mst_stay_of(c, terms, job->pods, job->pod_count));
+}
+
+/* A job that would miss its node while the victims leave searches again, with that later start. */
+static void victims_found(struct mst_engine *engine, struct mst_ref job,
+                          struct mst_preemption *found)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t delay_s = 0;
+    for (uint32_t i = 0; c->stay.needed_s && i < found->victims.n; i++) {
+        const struct mst_pod_row *p = &c->pods.v[found->victims.pods[i]];
+        if (!p->deleting)
+            delay_s =
+                MST_MAX(delay_s, (int64_t)p->runtime.long_grace_s + MST_USUAL_GRACE_S + START_S);
+    }
+    if (delay_s <= engine->pass.delay_s)
+        return;
+    const int64_t end_s = c->stay.needed_s - engine->pass.delay_s + delay_s;
+    bool late = false;
+    for (uint32_t i = 0; i < (mst_ref_is_group(job) ? found->nomination_count : 1); i++) {
+        const uint32_t row =
+            mst_ref_is_group(job) ? found->nominations[i].node : found->victims.node;
+        late |= row != MST_ROW_NONE && mst_closes_by(&c->nodes, row, end_s);
+    }
+    if (!late)
+        return;
+    engine->pass.delay_s = delay_s;
+    engine->pass.tentative = true;
+    *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
 }
 
 static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
@@ -240,6 +271,7 @@ const struct mst_policy mst_maintenance_policy = {
     .node_set = node_set,
     .node_removed = node_removed,
     .trial_begins = trial_begins,
+    .victims_found = victims_found,
     .trial_ends = trial_ends,
     .take_over = take_over,
     .poll = poll,

@@ -42,6 +42,7 @@ struct mst_pass {
     bool picky;       /* It fails rather than use a node that the job avoids (placement/avoid.h). */
     bool spares;      /* It looks for no victims. */
     bool passes_team; /* It ignores the reservations of the job's own team queue. */
+    int64_t delay_s;  /* Victims need so long to leave, which matters on nodes that close. */
     uint32_t other_pools; /* They share the budget with this one. */
     uint64_t rejecters;   /* These plugins have rejected the job in earlier passes. */
 };

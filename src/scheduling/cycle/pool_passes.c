@@ -42,9 +42,10 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
         if (!(open.spared >> i & 1))
             passes[count++] = open.v[i];
     for (uint32_t i = 0; i < count && (!i || engine->pass.failed);) {
-        const bool passes_team = engine->pass.passes_team;
+        const struct mst_pass last = engine->pass;
         engine->pass = (struct mst_pass){ .real = true,
-                                          .passes_team = passes_team,
+                                          .passes_team = last.passes_team,
+                                          .delay_s = last.delay_s,
                                           .tentative = i + 1 < count,
                                           .picky = i < picky,
                                           .spares = i < sparing,
@@ -56,7 +57,10 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
                                                 : mst_engine_pod_cycle(engine, popped);
         mst_trial_end(engine, &trial);
         /* A job that has gained this right begins again, as it may now fit without victims. */
-        i = engine->pass.failed && engine->pass.passes_team != passes_team ? 0 : i + 1;
+        if (engine->pass.failed && engine->pass.passes_team != last.passes_team)
+            i = 0;
+        else if (!engine->pass.failed || engine->pass.delay_s == last.delay_s)
+            i++;
     }
     mst_pool_choose(engine, popped->entity, MST_POOL_ANY);
     engine->pass = (struct mst_pass){ 0 };
