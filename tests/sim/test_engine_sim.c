@@ -55,6 +55,7 @@ enum world {
     RACES,
     HOARD,
     EVICTIONS,
+    TURNS,
     CONTEST /* Further rounds follow. */
 };
 
@@ -81,6 +82,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.crashes = world == CRASHES;
     o.races = world == RACES;
     o.script = world >= CONTEST     ? &sim_contest
+               : world == TURNS     ? &sim_turns
                : world == HOARD     ? &sim_hoard
                : world == EVICTIONS ? &sim_evictions
                                     : NULL;
@@ -119,6 +121,8 @@ static void run_share(uint64_t job, struct tally *tally)
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
             run_seed(seed, CONTEST + round, tally);
+        if (one_in(seed, 7, 1))
+            run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))
             run_seed(seed, HOARD, tally);
         if (one_in(seed, 4, 4))

@@ -164,7 +164,8 @@ static void warn_of_no_moves(const struct replay *r)
         if (on && v->maker.movable_gpus >= 0)
             return;
         configured |= on;
-        marked |= v->maker.movable_gpus >= 0 || mst_args_has(&v->args, "move-cost");
+        marked |= v->maker.movable_gpus >= 0 ||
+                  (mst_args_has(&v->args, "move-cost") && !v->maker.teams.namespaces);
     }
     if (marked || configured)
         mst_print_error("muster simulate: warning: no job is moved unless a run has both --movable "

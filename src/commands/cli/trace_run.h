@@ -29,7 +29,8 @@
               "that sets consolidateAfter" },                                                      \
         { .name = "move-cost",                                                                     \
           .arg = "DURATION",                                                                       \
-          .help = "the work that a job of the trace loses when it is moved (default 10m)" },       \
+          .help = "the work that a job of the trace loses when it is moved or expires (default "   \
+                  "10m)" },                                                                        \
         { .name = "trace-column",                                                                  \
           .arg = "NAME=TITLE",                                                                     \
           .repeats = true,                                                                         \

@@ -179,22 +179,32 @@ static void start(struct playback *p, uint32_t tag)
     set_due(p, tag, job->since_ns + MST_MIN(run_ns, MST_MAX(last_ns - job->since_ns, (int64_t)0)));
 }
 
-static bool is_moved(const struct mst_served *pod)
+typedef enum { LOSS_EVICTED, LOSS_MOVED, LOSS_EXPIRED } loss_kind;
+
+static loss_kind loss_of(const struct mst_served *pod)
 {
     const struct mst_condition *target =
         mst_condition_find(&pod->object.u.pod.status.conditions, "DisruptionTarget");
-    return target && mst_str_is(target->reason, MST_REASON_MOVED);
+    if (target && mst_str_is(target->reason, MST_REASON_MOVED))
+        return LOSS_MOVED;
+    return target && mst_str_contains(target->message, MST_PAST_LIMIT) ? LOSS_EXPIRED
+                                                                       : LOSS_EVICTED;
 }
 
-/* A moved job loses its latest work. Any other loses all, and runs for the whole time again. */
-static void evict(struct playback *p, uint32_t tag, bool moved)
+/*
+ * A moved job loses its latest work. So does an expired one, but at most half of its turn, so that
+ * it ends at last. Any other loses all, and runs for the whole time again.
+ */
+static void evict(struct playback *p, uint32_t tag, loss_kind kind)
 {
     struct active_job *job = p->jobs.v[tag];
     if (job->finished || (job->state != JOB_WAITING && job->state != JOB_RUNNING))
         return;
     const int64_t ran_ns = job->state == JOB_RUNNING ? p->run.clock.now_ns - job->since_ns : 0;
-    const int64_t lost_ns =
-        moved ? MST_MIN(ran_ns, p->options->move_cost_ns) : job->saved_ns + ran_ns;
+    const bool moved = kind == LOSS_MOVED;
+    const int64_t lost_ns = kind != LOSS_EVICTED
+                                ? MST_MIN(moved ? ran_ns : ran_ns / 2, p->options->move_cost_ns)
+                                : job->saved_ns + ran_ns;
     job->saved_ns += ran_ns - lost_ns;
     p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
     *(moved ? &p->out->moves : &p->out->evictions) += 1;
@@ -211,7 +221,7 @@ static void evict_node(struct playback *p, struct mst_str name)
         const struct mst_served *pod = &server->served.v[i];
         if (pod->arena && pod->live && pod->object.kind == MST_KIND_POD &&
             pod->object.u.pod.spec.node_name == node)
-            evict(p, pod->tag, false);
+            evict(p, pod->tag, LOSS_EVICTED);
     }
 }
 
@@ -225,7 +235,7 @@ static void notify(void *ctx, const struct mst_served *served)
     const uint32_t tag = served->tag;
     struct active_job *job = p->jobs.v[tag];
     if (!served->live || served->deleting) {
-        evict(p, tag, is_moved(served));
+        evict(p, tag, loss_of(served));
         job->gone += !served->live;
         if (job->state == JOB_STOPPING && job->gone == job->pods)
             set_due(p, tag, p->run.clock.now_ns);

@@ -6,6 +6,7 @@
  * The subject's own workload is never among them.
  */
 #include "base/sort.h"
+#include "cluster/nominees.h"
 #include "cluster/victims.h"
 #include "consolidate/consolidate.h"
 #include "consolidate/plan.h"
@@ -157,7 +158,7 @@ static int earliest_first(const void *a, const void *b, void *ctx)
     return end[x] != end[y] ? (end[x] < end[y] ? -1 : 1) : (x > y) - (x < y);
 }
 
-/* The pods that are terminating or within a declared run time, by `end`, which it fills. */
+/* The pods that are terminating or within a run time or time limit, by `end`, which it fills. */
 static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret_now_ns)
 {
     const struct mst_cluster *c = a->cluster;
@@ -166,7 +167,10 @@ static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const int64_t limit_ns =
             mst_advisor_may_await(a, pod) ? mst_runtime_limit(c, pod, true) : -1;
-        if (limit_ns < 0 || (!limit_ns && !c->pods.v[pod].deleting))
+        const int64_t expiry_ns = c->pods.v[pod].clock.end_ns;
+        const bool yields = expiry_ns && mst_may_preempt(c, a->subject) &&
+                            mst_evictable_from(c, a->subject, pod) == expiry_ns;
+        if (!yields && (limit_ns < 0 || (!limit_ns && !c->pods.v[pod].deleting)))
             continue;
         if (!*ret_now_ns)
             *ret_now_ns = a->catalog ? a->catalog->now_ns(a->catalog->ctx) : a->placer.batch.now_ns;
@@ -175,6 +179,8 @@ static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret
         end[pod] = c->pods.v[pod].deleting
                        ? *ret_now_ns + MST_USUAL_GRACE_S * MST_NS_PER_S
                        : MST_MIN(mst_runtime_start(c, pod, *ret_now_ns), *ret_now_ns) + limit_ns;
+        if (yields && (end[pod] <= *ret_now_ns || expiry_ns < end[pod]))
+            end[pod] = expiry_ns;
         if (end[pod] > *ret_now_ns)
             timed.v[timed.n++] = pod;
     }

@@ -138,6 +138,7 @@ static void add_team(const struct builder *b, uint32_t draft, uint32_t parent)
         .weight = d->weight,
         .priority = d->priority,
         .min_runtime_ns = d->min_runtime_ns.set ? d->min_runtime_ns.value : above->min_runtime_ns,
+        .max_runtime_ns = d->max_runtime_ns.set ? d->max_runtime_ns.value : above->max_runtime_ns,
         .leaf = b->nodes[draft].first_child == MST_TEAM_NONE,
         .reclaimable = !d->protected_,
         .closed = d->closed || above->closed,
@@ -145,6 +146,11 @@ static void add_team(const struct builder *b, uint32_t draft, uint32_t parent)
         .namespaces = above->namespaces,
         .ignored = mst_arena_str(&tree->arena, d->ignored),
     };
+    tree->has_time_limits |= team->max_runtime_ns > 0;
+    if (team->max_runtime_ns && team->max_runtime_ns < team->min_runtime_ns &&
+        (d->max_runtime_ns.set || d->min_runtime_ns.set))
+        mst_team_fault(b->drafts, &b->drafts->list.v[draft], d->at,
+                       "maxRuntime: must be at least minRuntime; either may be inherited");
     if (d->lists_namespaces) {
         team->namespaces =
             (mst_sym_list){ MST_NEW_N(&tree->arena, mst_sym, d->namespaces.n), d->namespaces.n };

@@ -9,8 +9,8 @@
 #include "teams/draft.h"
 
 static const char *const FIELDS[] = {
-    "name",     "parent",     "guarantee",   "unlent", "limit",      "weight",
-    "priority", "minRuntime", "reclaimable", "closed", "namespaces", "pools",
+    "name",       "parent",     "guarantee",   "unlent", "limit",      "weight", "priority",
+    "maxRuntime", "minRuntime", "reclaimable", "closed", "namespaces", "pools",
 };
 
 static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
@@ -19,11 +19,13 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
     enum { TYPOS_MAX = 2 };
     const struct mst_str name = mst_value_str(key);
     const char *similar = NULL;
+    size_t fewest = TYPOS_MAX;
     for (size_t i = 0; i < MST_COUNT(FIELDS); i++) {
         if (mst_str_is(name, FIELDS[i]))
             return;
-        if (mst_edit_distance(name, mst_str_of(FIELDS[i]), TYPOS_MAX) <= TYPOS_MAX)
-            similar = FIELDS[i];
+        const size_t typos = mst_edit_distance(name, mst_str_of(FIELDS[i]), TYPOS_MAX);
+        similar = typos <= fewest ? FIELDS[i] : similar;
+        fewest = MST_MIN(fewest, typos);
     }
     if (similar)
         mst_team_fault(drafts, draft, key, "unknown field %s; did you mean \"%s\"?",
@@ -31,7 +33,8 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
     else
         mst_team_fault(drafts, draft, key,
                        "unknown field %s; a queue has name, parent, guarantee, unlent, limit, "
-                       "weight, priority, minRuntime, reclaimable, closed, namespaces and pools",
+                       "weight, priority, minRuntime, maxRuntime, reclaimable, closed, "
+                       "namespaces and pools",
                        mst_team_quote(drafts, name));
 }
 
@@ -79,6 +82,7 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     (void)mst_team_read_weight(field(drafts, draft, "weight"), &draft->weight);
     (void)mst_team_read_priority(field(drafts, draft, "priority"));
     (void)mst_team_read_min_runtime(field(drafts, draft, "minRuntime"));
+    mst_team_read_max_runtime(field(drafts, draft, "maxRuntime"));
     (void)mst_team_read_bool(field(drafts, draft, "reclaimable"), &reclaimable);
     (void)mst_team_read_bool(field(drafts, draft, "closed"), &draft->closed);
     read_namespaces(field(drafts, draft, "namespaces"));

@@ -159,6 +159,19 @@ bool mst_team_read_min_runtime(struct mst_team_input in)
     return true;
 }
 
+void mst_team_read_max_runtime(struct mst_team_input in)
+{
+    struct mst_err err;
+    int64_t ns = 0;
+    if (!is_given(in))
+        return;
+    const struct mst_str text = is_scalar(in.value) ? mst_value_str(in.value) : MST_STR("");
+    const bool valid = mst_str_is(text, "Never") ||
+                       (!mst_duration_parse(text, &ns, &err) && ns >= MST_TIME_LIMIT_MIN_NS);
+    if (mst_team_expect(in, valid, "Never or a duration of at least 1m, such as 24h"))
+        in.draft->max_runtime_ns = (struct mst_opt_int){ ns, true };
+}
+
 bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out)
 {
     return in.value && mst_team_expect(in, parse(in.value, out), "a quantity such as 8 or 64Gi");

@@ -39,6 +39,14 @@ static void read_namespaces(struct mst_team_drafts *drafts, struct mst_team_draf
     }
 }
 
+static void read_annotations(struct mst_team_drafts *drafts, struct mst_team_draft *draft)
+{
+    struct mst_team_input in = field(drafts, draft, "maxRuntime");
+    in.field = "annotation " MST_ANN_TIME_LIMIT;
+    mst_team_read_max_runtime(in);
+    read_namespaces(drafts, draft);
+}
+
 /* ---- Volcano ---- */
 
 /* A capability of zero CPU or memory is none. */
@@ -110,7 +118,7 @@ void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
     const struct mst_str state = mst_value_text(queue, "state");
     bool reclaimable = true;
     draft->closed = state.n && !mst_str_is(state, "Open"); /* a manifest has no state */
-    read_namespaces(drafts, draft);
+    read_annotations(drafts, draft);
     if (!has_object(field(drafts, draft, "spec")))
         return;
     if (!mst_str_is(mst_value_text(queue, "spec.parent"), "root"))
@@ -181,7 +189,7 @@ void mst_team_read_kai(struct mst_team_drafts *drafts, struct mst_str name,
     };
     struct mst_team_draft *draft = mst_team_draft_add(drafts, name, queue);
     draft->priority = KAI_PRIORITY;
-    read_namespaces(drafts, draft);
+    read_annotations(drafts, draft);
     (void)has_object(field(drafts, draft, "spec"));
     (void)has_object(field(drafts, draft, "spec.resources"));
     (void)mst_team_read_parent(field(drafts, draft, "spec.parentQueue"));

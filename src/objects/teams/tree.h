@@ -18,6 +18,9 @@
 #define MST_LABEL_QUEUE "scheduling.muster/queue"
 /* On a foreign Queue: who may submit to it. */
 #define MST_ANN_NAMESPACES "scheduling.muster/namespaces"
+/* This annotation is the maxRuntime of such a Queue. */
+#define MST_ANN_TIME_LIMIT "scheduling.muster/max-runtime"
+#define MST_TIME_LIMIT_MIN_NS (60 * MST_NS_PER_S)
 #define MST_LABEL_NODE_GROUP "volcano.sh/nodegroup-name"
 #define MST_TEAM_DEFAULT "default"
 #define MST_DEVICE_CLASS_PREFIX "deviceclass/"
@@ -67,6 +70,7 @@ struct mst_team {
     int64_t weight;                         /* for the resources that the tree does not name */
     int32_t priority;
     int64_t min_runtime_ns; /* its own, or inherited */
+    int64_t max_runtime_ns; /* It is inherited too, and 0 if there is none. */
     bool leaf;
     bool implicit;           /* the leaf `default`, if nobody declared it */
     bool reclaimable;        /* its own */
@@ -82,6 +86,7 @@ struct mst_team {
 struct mst_team_tree {
     struct mst_syms *syms;
     MST_LIST(struct mst_team) teams;
+    bool has_time_limits;
     MST_LIST(struct mst_team_resource) resources; /* all that some team names, by name */
     mst_sym_list pools;                           /* Some team names each of these. */
     uint32_t pools_line;                          /* This line uses pools; it is 0 if none does. */

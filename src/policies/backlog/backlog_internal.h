@@ -74,7 +74,7 @@ static inline bool mst_turn_before(struct mst_turn a, struct mst_turn b)
 struct mst_line {
     struct mst_line_key {
         uint64_t class_serial;
-        int64_t runtime_ns, enforced_ns;
+        int64_t runtime_ns, enforced_ns, long_grace_s;
         uint32_t usage, flags;
         int32_t priority;
         mst_sym ns;

@@ -22,6 +22,7 @@ static struct mst_line_key key_of(const struct mst_cluster *c, const struct mst_
         .runtime_ns = a->runtime_ns,
         .enforced_ns = a->enforced_ns,
         .usage = p->usage,
+        .long_grace_s = p->team ? p->runtime.long_grace_s : 0,
         .flags = (uint32_t)(w->may_preempt | a->endless << 1 | a->daemon << 2) |
                  (uint32_t)(c->has_maintenance && mst_pod_bears_drain(p)) << 4 |
                  (p->team ? p->team << 5 | p->non_preemptible << 3 : 0),

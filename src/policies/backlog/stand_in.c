@@ -23,6 +23,8 @@ struct mst_stand_in mst_stand_in_begin(struct mst_engine *engine, mst_nominee_ki
     held->lineage = p->lineage;
     held->started_in = p->started_in != MST_SYM_NONE ? p->started_in : mst_pod_queue_shown(c, pod);
     held->runtime = p->runtime;
+    held->clock = p->clock;
+    held->clock.recorded = false;
     held->runtime.seen_ns = mst_runtime_start(c, pod, engine->now_ns);
     held->runtime.declared_ns = mst_runtime_limit(c, pod, true);
     held->runtime.first_start_ns = mst_runtime_first_start(c, pod, engine->now_ns);
@@ -93,6 +95,8 @@ void mst_stand_in_assign(struct mst_cluster *c, const struct mst_stand_in *s, ui
         assigns && (s->had_claims || !mst_devices_pod_has_claims(c->devices, pod)) &&
         mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage));
     p->runtime.first_start_ns = assigns || p->assumed ? held->runtime.first_start_ns : 0;
+    if (!p->assumed && !p->assigned)
+        p->clock = assigns ? held->clock : (struct mst_job_clock){ 0 };
     p->runtime.reclaimed |= p->inherits && held->runtime.reclaimed;
     mst_journal_pod(c, changed);
     mst_journal_pod(c, s->row);

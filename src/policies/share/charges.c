@@ -186,6 +186,7 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->runtime.declared_ns,
         p->runtime.service,
         p->runtime.first_start_ns,
+        p->clock.expired ? p->clock.end_ns : 0,
         p->stand_in,
         (int64_t)mst_hash(p->uid.n ? p->uid.p : "", p->uid.n),
         p->ns
@@ -332,7 +333,7 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     const mst_charge_state state = mst_charge_state_of(s, pod);
     const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf) };
     const int8_t capacity = capacity_sign(s, pod, state);
-    const bool fixed = p->non_preemptible && l->args.reclaim != MST_RECLAIM_NEVER;
+    const bool fixed = mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER;
     int64_t *kept = l->amounts.v + (size_t)pod * l->counters.n;
     if (p->live)
         mst_pod_amounts_of(s, pod, false, amounts);

@@ -120,12 +120,14 @@ static void judge(struct mst_reclaim *r, struct mst_ref job, struct mst_standing
         v[i].rights = MST_RIGHTS_BORROWED;
     grant_rights(r, &s);
     out->rights = MST_RIGHTS_BORROWED;
+    out->takes_turn = s.ledger->tree->has_time_limits;
     for (uint32_t i = list->units.n; i-- > 0;) {
         if (v[i].rights == MST_RIGHTS_COVERED &&
             r->leaves.v[s.leaf].reversals >= MST_REVERSALS_WITHOUT_SHARE)
             v[i].rights = MST_RIGHTS_BORROWED;
         if (!v[i].waits)
             continue;
+        out->takes_turn &= !v[i].expired_ns;
         out->rights = MST_MAX(out->rights, (mst_rights)v[i].rights);
         if (v[i].needs != MST_NO_UNIT) /* it cannot start without its minimum */
             v[v[i].needs].rights = MST_MAX(v[v[i].needs].rights, v[i].rights);

@@ -176,12 +176,18 @@ struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst
                                .any = rights >= MST_RIGHTS_WITHIN_SHARE,
                                .unshared = rights > MST_RIGHTS_ENTITLED,
                                .branch = leaf };
+    const bool reclaims = mst_standing_reclaims(l, standing);
+    if (!reclaims) { /* It can take only what is borrowed and has expired. */
+        d.bound = l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE;
+        d.unshared = true;
+    }
     while (teams[d.branch].reclaimable &&
            !mst_team_within(l->tree, standing->leaf, teams[d.branch].parent)) {
         d.branch = teams[d.branch].parent;
         d.bound |= r->leaves.v[d.branch].overbooked ? MST_BOUND_BACKED : 0;
     }
-    if (!teams[d.branch].reclaimable || !mst_standing_reclaims(l, standing))
+    if (!teams[d.branch].reclaimable ||
+        !(reclaims || (standing->takes_turn && teams[leaf].max_runtime_ns)))
         return (struct mst_demand_on){ .branch = MST_TEAM_NONE };
     uint32_t own = standing->leaf;
     while (teams[own].parent != teams[d.branch].parent)

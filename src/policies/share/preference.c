@@ -145,6 +145,12 @@ int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim)
         return in_tier(!promoted && mst_job_displaces(r, preemptor, victim) ? TIER_DISPLACED
                                                                             : TIER_OWN_LEAF,
                        (int64_t)unit->position << HEAD_BITS | head);
+    if (unit->expired_ns) { /* These fill the upper half of the tier, the longest overdue first. */
+        const int64_t overdue_s =
+            r->engine->now_ns / MST_NS_PER_S - unit->expired_ns / MST_NS_PER_S;
+        const int64_t place = TIER_SIZE / 4 - MST_MIN(overdue_s + 1, TIER_SIZE / 8);
+        return in_tier(TIER_DISPLACED, 4 * place + (unit->needs == MST_NO_UNIT) + head);
+    }
     const int64_t rank = (int64_t)unit->grade << RANK_BITS | leaf->rank;
     return in_tier(TIER_OTHER_LEAF,
                    (rank << DEPTH_BITS | (DEPTH_MAX - unit->depth)) << HEAD_BITS | head);

@@ -3,6 +3,8 @@
  *
  * In its own leaf a job evicts lower priorities, and covered units only if it would be covered. An
  * entitled job also evicts what other leaves can lose (lending.c), whatever its priority.
+ * An expired unit also yields to equals of its leaf and, if it is borrowed, to any other leaf. The
+ * job that takes its place must be unexpired, so that happens at most once per time limit.
  *
  * Invariants: with constant shares, evictions end. Removing a borrowed unit uncovers none, and in
  *             its own leaf a covered unit gives way only to an earlier one. That needs the
@@ -42,22 +44,28 @@ bool mst_standing_reclaims(const struct mst_ledger *l, const struct mst_standing
     return standing->rights >= MST_RIGHTS_ENTITLED && l->args.reclaim != MST_RECLAIM_NEVER;
 }
 
-/* A nominated job keeps waiting for its victims, whatever has become of the shares. */
-static bool awaits_others(const struct mst_ledger *l, const struct mst_standing *standing)
+bool mst_standing_reaches_out(struct mst_reclaim *r, const struct mst_standing *standing)
 {
-    return standing->nominated || mst_standing_reclaims(l, standing);
+    return mst_standing_reclaims(mst_reclaim_ledger(r), standing) ||
+           (standing->takes_turn && r->limits.any_expired);
+}
+
+/* A nominated job keeps waiting for its victims, whatever has become of the shares. */
+static bool awaits_others(struct mst_reclaim *r, const struct mst_standing *standing)
+{
+    return standing->nominated || mst_standing_reaches_out(r, standing);
 }
 
 static bool reclaims(void *ctx, struct mst_ref preemptor)
 {
     const struct mst_standing standing = mst_standing_of(ctx, preemptor);
-    return awaits_others(mst_reclaim_ledger(ctx), &standing);
+    return awaits_others(ctx, &standing);
 }
 
 static bool evicts_from_teams(void *ctx, struct mst_ref preemptor)
 {
     const struct mst_standing standing = mst_standing_of(ctx, preemptor);
-    return mst_standing_reclaims(mst_reclaim_ledger(ctx), &standing) ||
+    return mst_standing_reaches_out(ctx, &standing) ||
            mst_leaf_priority_min(ctx, standing.leaf) < standing.priority;
 }
 
@@ -77,9 +85,9 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
     if (prospect >= MST_GONE_LATE && standing->rights == MST_RIGHTS_BORROWED)
         return false;
     if (mst_ledger_charge(l, pod).leaf == standing->leaf)
-        return awaits_others(l, standing) || lower ||
+        return awaits_others(r, standing) || lower ||
                mst_leaf_priority_min(r, standing->leaf) < standing->priority;
-    return prospect == MST_GONE_SOON ? awaits_others(l, standing)
+    return prospect == MST_GONE_SOON ? awaits_others(r, standing)
                                      : prospect == MST_GONE_SLOWLY && standing->nominated;
 }
 
@@ -108,6 +116,53 @@ static int64_t exposed_from(struct mst_reclaim *r, const struct mst_ledger *l,
     return mst_unit_protected_until(r, &l->tree->teams.v[leaf], unit);
 }
 
+/* Returns when the pod's time limit lets the job evict it, if the shares stay as they are. */
+static int64_t expires_for(struct mst_reclaim *r, const struct mst_ledger *l,
+                           const struct mst_standing *standing, uint32_t pod)
+{
+    const struct mst_cluster *c = &r->engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+    if (!standing->takes_turn || !l->tree->teams.v[leaf].max_runtime_ns ||
+        mst_pod_slot(c, pod) == mst_entity_slot(standing->job))
+        return MST_EVICTABLE_NEVER;
+    const int32_t priority =
+        mst_pod_is_protected(p) ? p->priority : mst_pod_victim_priority(c, pod);
+    if (leaf == standing->leaf ? priority > standing->priority
+                               : !mst_lending_offers(r, l, standing, pod))
+        return MST_EVICTABLE_NEVER;
+    if (r->leaves.v[leaf].expired_pods && mst_unit_of_pod(r, pod)->expired_ns)
+        return MST_EVICTABLE_NOW;
+    return p->clock.end_ns ? p->clock.end_ns : r->engine->now_ns + mst_time_limit_of(r, pod);
+}
+
+static bool limits_time(void *ctx)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(ctx);
+    return l->tree && l->tree->has_time_limits;
+}
+
+/* A job of another leaf promises nothing, because its guarantee may cover it by then. */
+static int64_t yields_after(void *ctx, struct mst_ref job, struct mst_ref holder)
+{
+    struct mst_reclaim *r = ctx;
+    const struct mst_cluster *c = &r->engine->cluster;
+    if (!r->limits.used)
+        return INT64_MAX;
+    const struct mst_standing standing = mst_standing_of(r, holder);
+    if (!standing.takes_turn || mst_preemptor_priority(c, job) > standing.priority)
+        return INT64_MAX;
+    int64_t longest_ns = 0;
+    MST_EACH_JOB_POD (pod, r->engine->share, mst_entity_slot(job)) {
+        const int64_t limit_ns = mst_time_limit_of(r, pod);
+        if (!limit_ns || team_of(r, pod) != standing.leaf)
+            return INT64_MAX;
+        longest_ns =
+            MST_MAX(longest_ns, limit_ns + c->pods.v[pod].runtime.long_grace_s * MST_NS_PER_S);
+    }
+    return longest_ns ? longest_ns : INT64_MAX;
+}
+
 /* Only a job that could evict the nominee once it runs may take its place. */
 static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
 {
@@ -122,11 +177,15 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
     const bool own = charge.leaf == standing.leaf;
     if (charge.leaf == MST_TEAM_NONE || standing.leaf == MST_TEAM_NONE)
         return !lower;
+    if (mst_pod_stands_in(n) && charge.state == MST_CHARGE_NOMINATED &&
+        expires_for(r, l, &standing, pod) == MST_EVICTABLE_NOW && mst_may_preempt(c, job))
+        return false;
     if (own ? !lower : n->nominee == MST_NOMINEE_RESERVED || !mst_may_preempt(c, job))
         return true;
     if (charge.state != MST_CHARGE_NOMINATED) /* It is no part of its leaf's units yet. */
         return own ? standing.rights < MST_RIGHTS_COVERED
-                   : mst_demand_on(r, l, &standing, charge.leaf).branch == MST_TEAM_NONE ||
+                   : !mst_standing_reclaims(l, &standing) ||
+                         mst_demand_on(r, l, &standing, charge.leaf).branch == MST_TEAM_NONE ||
                          l->tree->teams.v[charge.leaf].min_runtime_ns || n->non_preemptible ||
                          rights(r, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
     if (own && !mst_pod_stands_in(n)) /* A job that has not started has no work to protect. */
@@ -150,8 +209,11 @@ static int64_t candidate_from(struct mst_reclaim *r, const struct mst_ledger *l,
         return lower ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
     if (charge.state == MST_CHARGE_TERMINATING)
         return waits_for(r, l, standing, victim, lower) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
-    return charge.state == MST_CHARGE_RUNNING ? exposed_from(r, l, standing, victim, lower)
-                                              : MST_EVICTABLE_NEVER;
+    if (charge.state != MST_CHARGE_RUNNING)
+        return MST_EVICTABLE_NEVER;
+    const int64_t exposed_ns = exposed_from(r, l, standing, victim, lower);
+    const int64_t expiry_ns = expires_for(r, l, standing, victim);
+    return MST_MIN(exposed_ns, expiry_ns);
 }
 
 static int64_t evictable_from(void *ctx, struct mst_ref preemptor, uint32_t victim)
@@ -176,7 +238,8 @@ static bool has_candidates(struct mst_reclaim *r, const struct mst_standing *sta
 {
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     if (leaf == standing->leaf)
-        return mst_leaf_priority_min(r, leaf) < standing->priority;
+        return r->leaves.v[leaf].expired_pods ||
+               mst_leaf_priority_min(r, leaf) < standing->priority;
     if (!l->accounts[leaf].pods.n)
         return false;
     const struct mst_demand_on d = mst_demand_on(r, l, standing, leaf);
@@ -197,7 +260,7 @@ static void mark_rows(void *ctx, struct mst_ref preemptor, bool *rows)
     struct mst_reclaim *r = ctx;
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     const struct mst_standing standing = mst_standing_of(r, preemptor);
-    const bool beyond = mst_standing_reclaims(l, &standing);
+    const bool beyond = mst_standing_reaches_out(r, &standing);
     const uint32_t end = beyond ? l->tree->teams.n : standing.leaf + 1;
     for (uint32_t leaf = beyond ? 0 : standing.leaf; leaf < end; leaf++)
         if (has_candidates(r, &standing, leaf))
@@ -246,6 +309,8 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .keeps_out = keeps_out,
                                      .generation = generation,
                                      .evictable_from = evictable_from,
+                                     .limits_time = limits_time,
+                                     .yields_after = yields_after,
                                      .evicts_from_teams = evicts_from_teams,
                                      .reclaims = reclaims,
                                      .mark_rows = mark_rows,
@@ -302,7 +367,7 @@ bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t
     const struct mst_standing standing = mst_standing_of(r, entity);
     if (standing.leaf == MST_TEAM_NONE)
         return false;
-    const bool beyond = mst_standing_reclaims(l, &standing);
+    const bool beyond = mst_standing_reaches_out(r, &standing);
     const uint32_t end = beyond ? l->tree->teams.v[team].end : standing.leaf + 1;
     __int128 freed = 0;
     for (uint32_t leaf = beyond ? team : standing.leaf; leaf < end && freed < amount; leaf++) {

@@ -54,6 +54,10 @@ struct mst_leaf_units {
     struct mst_reclaim_stamp listed, covered, scanned;
     int32_t priority_min; /* of its running pods as victims; see `scanned` */
     uint32_t rank;        /* of its queue priority among the leaves, from the lowest */
+    /* time_limits.c sets these. */
+    uint64_t dated_generation;
+    int64_t expiry_ns; /* The next job expires then; 0: none will. */
+    uint32_t expired_pods;
     /* As of the last search for new candidates (reclaim_wake.c). */
     uint64_t seen_generation;
     uint64_t seen_excess; /* see excess_of */
@@ -76,6 +80,7 @@ struct mst_standing {
     uint32_t leaf;
     mst_rights rights;
     bool nominated;
+    bool takes_turn; /* Time limits exist, and it would start unexpired. */
 };
 
 /* A job whose attempt failed, and which no count of capacity watches. */
@@ -113,6 +118,14 @@ struct mst_reclaim {
     struct mst_unit_list job_units;
     struct mst_map claimed;  /* the pods of the units that have its rights; 1 after the first */
     MST_VEC(bool) displaced; /* by unit of its leaf; empty until it is needed */
+
+    struct {
+        int64_t next_ns;
+        uint32_t warned_cycle;
+        bool used;    /* Some queue has had a time limit. */
+        bool changed; /* The waiting jobs have not seen some expiry yet. */
+        bool any_expired;
+    } limits;
 
     /* reclaim_wake.c */
     uint64_t seen_layout, seen_generation, seen_prospects;
@@ -199,6 +212,18 @@ void mst_reclaim_note_victims(struct mst_reclaim *r, uint32_t leaf, const uint32
                               uint32_t count);
 void mst_reclaim_note_end(struct mst_reclaim *r, uint32_t pod);
 bool mst_standing_reclaims(const struct mst_ledger *l, const struct mst_standing *standing);
+
+/* Returns whether it may evict any running pod of another leaf: by reclaim, or an expired one. */
+bool mst_standing_reaches_out(struct mst_reclaim *r, const struct mst_standing *standing);
+
+/* ---- time_limits.c ---- */
+
+/* Returns the limit that the pod has or would start with, or 0. */
+int64_t mst_time_limit_of(struct mst_reclaim *r, uint32_t pod);
+void mst_time_limits_read(struct mst_pod_row *p, const struct mst_pod *pod);
+void mst_time_limits_assume(struct mst_engine *engine, uint32_t pod);
+/* Once limits are used, this costs O(queues + pods of the leaves that have changed). */
+void mst_time_limits_poll(struct mst_engine *engine);
 
 /* ---- reclaim_wake.c ---- */
 

@@ -18,7 +18,7 @@ static bool init(struct mst_engine *engine)
     r->engine = engine;
     r->rule = mst_reclaim_rule(r);
     r->layout = r->seen_layout = UINT64_MAX;
-    r->protected_until = INT64_MAX;
+    r->protected_until = r->limits.next_ns = INT64_MAX;
     engine->reclaim = r;
     engine->cluster.victim_rule = &r->rule;
     return true;
@@ -51,7 +51,7 @@ static void done(struct mst_engine *engine)
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     (void)now_ns;
-    return engine->reclaim->protected_until;
+    return MST_MIN(engine->reclaim->protected_until, engine->reclaim->limits.next_ns);
 }
 
 int64_t mst_reclaim_next_change(const struct mst_engine *engine)
@@ -59,12 +59,14 @@ int64_t mst_reclaim_next_change(const struct mst_engine *engine)
     if (!engine->reclaim)
         return INT64_MAX;
     const int64_t release_ns = mst_room_next_release(engine->share);
-    return MST_MIN(release_ns, MST_MIN(engine->reclaim->protected_until, engine->share->held_ns));
+    const int64_t due_ns = deadline(engine, engine->now_ns);
+    return MST_MIN(release_ns, MST_MIN(due_ns, engine->share->held_ns));
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
                     bool added)
 {
+    mst_time_limits_read(&engine->cluster.pods.v[row], &pod->u.pod);
     if (added)
         mst_heads_set(&engine->reclaim->heads, engine->syms, row, &pod->u.meta);
 }
@@ -157,5 +159,7 @@ const struct mst_policy mst_reclaim_policy = {
     .pod_rejected = pod_rejected,
     .attempt_ended = attempt_ended,
     .victims_chosen = victims_chosen,
+    .pod_assumed = mst_time_limits_assume,
+    .poll = mst_time_limits_poll,
     .before_pop = poll,
 };

@@ -153,7 +153,7 @@ static bool review_failed_jobs(struct mst_reclaim *r, const struct mst_ledger *l
         units->has_claimant &= l->accounts[leaf].pending_jobs > 0;
         claimed |= units->has_claimant || (r->common_ceiling && l->accounts[leaf].pending_jobs);
     }
-    return claimed && l->args.reclaim != MST_RECLAIM_NEVER;
+    return r->limits.any_expired || (claimed && l->args.reclaim != MST_RECLAIM_NEVER);
 }
 
 static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf,
@@ -215,8 +215,7 @@ static void unwatch(struct mst_reclaim *r, uint32_t at)
         r->waiting_at.v[mst_entity_slot(r->waiting.v[at].job)] = at + 1;
 }
 
-static void requeue_waiting(struct mst_reclaim *r, const struct mst_ledger *l, bool borrowed,
-                            bool all)
+static void requeue_waiting(struct mst_reclaim *r, bool borrowed, bool all)
 {
     struct mst_engine *engine = r->engine;
     for (uint32_t at = r->waiting.n; at-- > 0;) {
@@ -232,7 +231,7 @@ static void requeue_waiting(struct mst_reclaim *r, const struct mst_ledger *l, b
         struct mst_leaf_units *own = &r->leaves.v[standing.leaf];
         own->has_waiter = true;
         const bool has_candidate =
-            (borrowed && mst_standing_reclaims(l, &standing)) ||
+            (borrowed && mst_standing_reaches_out(r, &standing)) ||
             (own->has_candidate && mst_leaf_priority_min(r, standing.leaf) < standing.priority);
         /* A nominated job looks for no others while its victims terminate. */
         const struct mst_share_job *job = mst_pending_job(engine->share, mst_entity_slot(w->job));
@@ -260,16 +259,18 @@ static void wake(struct mst_reclaim *r, bool claimed)
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     const bool new_layout = r->seen_layout != l->layout;
     const bool new_prospect = r->seen_prospects != r->engine->share->prospect_generation;
-    if (!new_layout && !new_prospect && (!claimed || r->seen_claimed) &&
+    const bool new_expiry = r->limits.changed;
+    if (!new_layout && !new_expiry && !new_prospect && (!claimed || r->seen_claimed) &&
         r->seen_generation == l->generation && r->protected_until > r->engine->now_ns)
         return;
     r->seen_layout = l->layout;
+    r->limits.changed = false;
     r->seen_prospects = r->engine->share->prospect_generation;
     r->seen_generation = l->generation;
     r->protected_until = INT64_MAX;
     if (!l->tree)
         return;
-    if (new_layout) {
+    if (new_layout || new_expiry) {
         start_over(r);
         r->common_ceiling = has_common_ceiling(l);
     }
@@ -288,9 +289,10 @@ static void wake(struct mst_reclaim *r, bool claimed)
         if (gained)
             mst_ledger_retest(r->engine, team);
     }
-    if ((borrowed || new_prospect) && r->common_ceiling && l->args.reclaim != MST_RECLAIM_NEVER)
+    if (new_expiry || ((borrowed || new_prospect) && r->common_ceiling &&
+                       (l->args.reclaim != MST_RECLAIM_NEVER || r->limits.any_expired)))
         mst_ledger_retest(r->engine, MST_TEAM_NONE);
-    requeue_waiting(r, l, borrowed, new_layout || new_prospect);
+    requeue_waiting(r, borrowed, new_layout || new_prospect || new_expiry);
 }
 
 void mst_reclaim_wake(struct mst_reclaim *r)

@@ -98,7 +98,7 @@ int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_t
                                  const struct mst_share_unit *unit)
 {
     const int64_t now_ns = r->engine->now_ns;
-    if (!leaf->min_runtime_ns || unit->needs != MST_NO_UNIT)
+    if (!leaf->min_runtime_ns || unit->needs != MST_NO_UNIT || unit->expired_ns)
         return MST_EVICTABLE_NOW;
     int64_t end_ns;
     if (__builtin_add_overflow(unit->start_ns < MST_START_ASSUMED ? unit->start_ns : now_ns,

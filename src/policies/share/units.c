@@ -48,7 +48,6 @@ static bool takes_part(const struct builder *b, uint32_t pod)
            (b->with_pending && !b->source->cluster->pods.v[pod].gates.p);
 }
 
-/* The time of the binding, which a new leader reads as the old one did. */
 static int64_t start_of(const struct builder *b, uint32_t pod)
 {
     const struct mst_pod_row *p = &b->source->cluster->pods.v[pod];
@@ -57,8 +56,11 @@ static int64_t start_of(const struct builder *b, uint32_t pod)
         return p->runtime.first_start_ns;
     if (state_of(b, pod) != MST_CHARGE_RUNNING)
         return state_of(b, pod) == MST_CHARGE_NOMINATED ? MST_START_NOMINATED : MST_START_PENDING;
-    if (!p->assigned)
-        return MST_START_ASSUMED;
+    return p->assigned ? mst_pod_bound_at(p) : MST_START_ASSUMED;
+}
+
+int64_t mst_pod_bound_at(const struct mst_pod_row *p)
+{
     const int64_t seen_ns = p->runtime.seen_ns;
     const struct mst_time bound = p->scheduled.last_transition.set && !p->scheduled.reason.n
                                       ? p->scheduled.last_transition
@@ -121,7 +123,9 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
     const int32_t priority = mst_pod_victim_priority(s->cluster, pod);
     u->start_ns = MST_MIN(u->start_ns, start_ns);
     u->priority = MST_MAX(u->priority, priority);
-    u->non_preemptible |= s->cluster->pods.v[pod].non_preemptible;
+    if (s->cluster->pods.v[pod].clock.expired)
+        u->expired_ns = s->cluster->pods.v[pod].clock.end_ns;
+    u->non_preemptible |= mst_pod_is_protected(&s->cluster->pods.v[pod]);
     u->reclaimed |= s->cluster->pods.v[pod].runtime.reclaimed;
     u->waits |= state_of(b, pod) != MST_CHARGE_RUNNING;
     for (uint32_t k = 0; k < s->shared_count; k++) {
@@ -236,8 +240,12 @@ static void add_job(struct builder *b, struct mst_ref job)
         minimum->start_ns = MST_MIN(minimum->start_ns, v[i].start_ns);
     }
     bool marked = false;
-    for (uint32_t i = first; i < b->list->units.n; i++)
+    for (uint32_t i = first; i < b->list->units.n; i++) {
+        if (v[i].needs != MST_NO_UNIT) /* A new member gets no turn of its own. */
+            v[i].expired_ns = v[v[i].needs].expired_ns;
+        v[i].non_preemptible &= !v[i].expired_ns;
         marked |= v[i].non_preemptible;
+    }
     if (marked && !markers_count(b, first_member))
         for (uint32_t i = first; i < b->list->units.n; i++)
             v[i].non_preemptible = false;
@@ -253,8 +261,12 @@ static int compare_units(const struct mst_cluster *c, const struct mst_share_uni
         return u->non_preemptible ? -1 : 1;
     if (u->priority != v->priority)
         return order_of(v->priority, u->priority);
+    if (!u->expired_ns != !v->expired_ns)
+        return u->expired_ns ? 1 : -1;
     if ((u->needs == MST_NO_UNIT) != (v->needs == MST_NO_UNIT))
         return u->needs == MST_NO_UNIT ? -1 : 1;
+    if (u->expired_ns != v->expired_ns)
+        return order_of(v->expired_ns, u->expired_ns);
     if (u->start_ns != v->start_ns)
         return order_of(u->start_ns, v->start_ns);
     const struct mst_entity_meta x = mst_ref_meta(c, u->job), y = mst_ref_meta(c, v->job);

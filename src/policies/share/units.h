@@ -20,7 +20,8 @@
 #define MST_START_PENDING INT64_MAX
 
 struct mst_share_unit {
-    int64_t start_ns; /* of its oldest member */
+    int64_t start_ns;   /* of its oldest member */
+    int64_t expired_ns; /* Its time limit ended then; 0: it has not. */
     struct mst_ref job;
     uint32_t first_pod, last_pod; /* indices into mst_unit_list.members */
     uint32_t size;
@@ -66,6 +67,9 @@ struct mst_unit_source {
     uint32_t leaf;
     const struct mst_heads *heads;
 };
+
+/* Returns the time of the binding, which a new leader reads as the old one did. */
+int64_t mst_pod_bound_at(const struct mst_pod_row *p);
 
 /* Replaces the list by the leaf's running and nominated units. O(n log n) in its pods. */
 void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_list *out);

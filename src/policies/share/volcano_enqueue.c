@@ -224,7 +224,9 @@ static const int64_t *lower_of(struct round *r, const struct group *g)
     *lower = (struct lower){ MST_NEW_N(&r->arena, int64_t, n), g->priority };
     for (uint32_t i = 0; i < leaf->pods.n; i++) {
         const struct mst_pod_row *p = &r->engine->cluster.pods.v[leaf->pods.v[i]];
-        for (uint32_t c = 0; c < n && p->priority < g->priority && !p->non_preemptible; c++)
+        for (uint32_t c = 0; c < n && (int64_t)p->priority - p->clock.expired < g->priority &&
+                             !mst_pod_is_protected(p);
+             c++)
             lower->amounts[c] =
                 capped_sum(lower->amounts[c], mst_ledger_amounts(r->l, leaf->pods.v[i])[c]);
     }

@@ -11,6 +11,7 @@
  * Source:     spec/preemption.md 8; kubernetes v1.37
  *             pkg/scheduler/framework/preemption/executor.go
  */
+#include "base/time_text.h"
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 #include "cluster/preemptors.h"
@@ -120,12 +121,22 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
     for (uint32_t i = 0; i < e->n; i++) {
         const uint32_t other = mst_pod_team(c, e->victims[i].pod);
         e->victims[i].reclaimed = other != team && other != MST_ROW_NONE;
+        const struct mst_job_clock *clock = &c->pods.v[e->victims[i].pod].clock;
+        if (!clock->expired)
+            continue;
+        MST_AUTO(mst_buf) limit = { 0 };
+        mst_duration_print_short(clock->end_ns - clock->start_ns, &limit);
+        e->victims[i].why = mst_arena_printf(&e->arena,
+                                             "%.*s: the job is" MST_PAST_LIMIT
+                                             "%.*s, and yields to a %s of" MST_TEAM_TRACE "%.*s\"",
+                                             MST_ARG(engine->frameworks[e->profile].scheduler_name),
+                                             MST_ARG(mst_buf_span(&limit)), type, MST_ARG(name));
     }
 }
 
 static struct mst_str why_of(const struct mst_eviction *e, const struct mst_eviction_victim *v)
 {
-    return e->move ? v->why : v->reclaimed ? e->reclaim_why : e->why;
+    return v->why.n ? v->why : v->reclaimed ? e->reclaim_why : e->why;
 }
 
 /* The objects of groups that go as a whole; the pods of one follow each other. */
@@ -250,7 +261,9 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
     }
     event->reason = mst_str_of(e->release ? "GangReleased" : "Preempted");
     event->action = mst_str_of(e->release ? "Releasing" : "Preempting");
-    const struct mst_str note = v->reclaimed ? e->reclaim_note : e->note;
+    const struct mst_str note = v->why.n && !e->move ? v->why
+                                : v->reclaimed       ? e->reclaim_note
+                                                     : e->note;
     event->note = in_memory ? mst_arena_printf(&engine->out->arena,
                                                "%.*s (in kube-scheduler memory).", MST_ARG(note))
                             : keep(engine, note);

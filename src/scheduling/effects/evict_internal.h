@@ -9,7 +9,7 @@
 struct mst_eviction_victim {
     mst_sym ns;
     struct mst_str name, uid; /* in the eviction's arena: the row may be somebody else's by then */
-    struct mst_str why;       /* likewise; of a moved pod */
+    struct mst_str why;       /* likewise; of a moved or expired pod */
     uint32_t pod;
     uint32_t unit;      /* row of the group that it goes with, MST_ROW_NONE: it goes alone */
     uint64_t effect_id; /* 0: not sent */

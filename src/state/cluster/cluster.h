@@ -114,6 +114,7 @@ struct mst_pod_row {
     uint64_t run; /* of a native group's member; see mst_pod_run */
     struct mst_time created, start_time;
     uint64_t lineage; /* The policy `refusals` sets it to mst_pod_lineage. */
+    struct mst_job_clock clock;
     struct mst_runtime runtime;
     struct mst_setbacks setbacks;
     struct mst_race race;

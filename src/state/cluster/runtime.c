@@ -44,18 +44,25 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
     }
 }
 
-int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted)
+int64_t mst_runtime_annotated(const struct mst_cluster *cluster, uint32_t pod)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
-    const int64_t deadline_ns = p->runtime.deadline_s * MST_NS_PER_S;
-    if (!trusted)
-        return deadline_ns ? deadline_ns + p->runtime.long_grace_s * MST_NS_PER_S : 0;
     int64_t declared_ns = p->runtime.declared_ns;
     uint32_t group = p->group;
     for (uint32_t i = 0; i < MST_TREE_DEPTH_MAX && declared_ns <= 0 && group != MST_ROW_NONE; i++) {
         declared_ns = cluster->groups.v[group].max_runtime_ns;
         group = cluster->groups.v[group].tree.parent;
     }
+    return MST_MAX(declared_ns, (int64_t)0);
+}
+
+int64_t mst_runtime_limit(const struct mst_cluster *cluster, uint32_t pod, bool trusted)
+{
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    const int64_t deadline_ns = p->runtime.deadline_s * MST_NS_PER_S;
+    if (!trusted)
+        return deadline_ns ? deadline_ns + p->runtime.long_grace_s * MST_NS_PER_S : 0;
+    const int64_t declared_ns = mst_runtime_annotated(cluster, pod);
     return declared_ns > 0 && (!deadline_ns || declared_ns < deadline_ns) ? declared_ns
                                                                           : deadline_ns;
 }

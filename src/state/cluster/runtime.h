@@ -31,11 +31,23 @@ struct mst_runtime {
     bool daemon;
 };
 
+/* The messages about a job that has expired contain this, followed by its limit. */
+#define MST_PAST_LIMIT " past its time limit of "
+
+/* This is a pod's part in its job's time limit (share/time_limits.c). Absent times are 0. */
+struct mst_job_clock {
+    int64_t start_ns, declared_ns, end_ns;
+    bool expired;
+    bool recorded; /* The pod's condition has the start and the declared time. */
+};
+
 struct mst_cluster;
 
 /* The annotation's value: 0 if absent, else positive or MST_RUNTIME_INVALID. */
 int64_t mst_runtime_declared(const struct mst_meta *meta);
 void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod);
+/* Returns the valid annotation of the pod, or else of its nearest group, or else 0. */
+int64_t mst_runtime_annotated(const struct mst_cluster *cluster, uint32_t pod);
 /*
  * The longest that the pod runs; 0: unknown. If `trusted`, what it or its groups say; otherwise
  * what the kubelet enforces, to within MST_USUAL_GRACE_S.

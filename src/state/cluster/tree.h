@@ -75,11 +75,17 @@ static inline bool mst_group_lends_priority(const struct mst_cluster *cluster,
     return group->priority <= cluster->lent_priority_max;
 }
 
+/* A marker against preemption ends with the job's time limit. */
+static inline bool mst_pod_is_protected(const struct mst_pod_row *p)
+{
+    return p->non_preemptible && !p->clock.expired;
+}
+
 /* The priority of the pod as a victim: that of its highest existing group, else its own. */
 static inline int32_t mst_pod_victim_priority(const struct mst_cluster *cluster, uint32_t pod)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
-    if (p->non_preemptible)
+    if (mst_pod_is_protected(p))
         return MST_MAX(p->priority, MST_USER_PRIORITY_MAX);
     if (p->group == MST_ROW_NONE || !cluster->groups.v[p->group].known)
         return p->priority;

@@ -36,6 +36,10 @@ struct mst_victim_rule {
     /* The result changes whenever those of `keeps_out` may, unless the node gets a new stamp. */
     uint64_t (*generation)(void *ctx);
     int64_t (*evictable_from)(void *ctx, struct mst_ref preemptor, uint32_t victim);
+    /* Returns whether any queue has a time limit. */
+    bool (*limits_time)(void *ctx);
+    /* Returns how long the waiting job could keep its room from the holder, or INT64_MAX. */
+    int64_t (*yields_after)(void *ctx, struct mst_ref job, struct mst_ref holder);
 
     /* The rest is for preemptors that are not exempt. */
 

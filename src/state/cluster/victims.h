@@ -59,7 +59,7 @@ static inline bool mst_may_evict_some(const struct mst_cluster *cluster, struct 
            (rule && rule->reclaims(rule->ctx, preemptor));
 }
 
-/* MST_EVICTABLE_NOW, MST_EVICTABLE_NEVER, or the end of the victim's minimum runtime. */
+/* MST_EVICTABLE_NOW, MST_EVICTABLE_NEVER, or the end of a minimum runtime or time limit. */
 int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref preemptor,
                            uint32_t victim);
 

@@ -82,11 +82,13 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
     const struct sim_world *w = &s->world;
     const int own = sim_leaf_of(&w->pods[s->attempted]), leaf = sim_leaf_of(&w->pods[pod]);
     const int branch = sim_branch_of(w, leaf, own);
-    if (w->queues.reclaim == SIM_RECLAIM_NEVER)
+    const bool expired = sim_has_expired(s, pod);
+    if (w->queues.reclaim == SIM_RECLAIM_NEVER && !expired)
         return "reclaim is off";
     if (!sim_is_reclaimable(w, leaf, branch))
         return "its queue is not reclaimable";
-    const bool by_share = exceeds_guarantee(w, s->attempted, own);
+    const bool by_share = exceeds_guarantee(w, s->attempted, own) &&
+                          (!expired || w->queues.reclaim == SIM_RECLAIM_SHARE);
     if (w->queues.reclaim == SIM_RECLAIM_GUARANTEE && by_share)
         return "the preemptor exceeds its guarantee";
     if (!requests_shared(w, pod))

@@ -134,7 +134,9 @@ static void effect(struct sim *s, const struct mst_effect *e)
         sim_fail(s, "p%d is evicted in vain", pod);
     if (s->forbidden)
         sim_fail(s, "p%d is evicted although budgets cannot be listed", pod);
-    if (victim_priority(w, p) >= preemptor_priority(s) && !is_of_rival(s, pod))
+    s->counts[SIM_COUNT_EXPIRED] += sim_has_expired(s, pod);
+    if (victim_priority(w, p) - sim_has_expired(s, pod) >= preemptor_priority(s) &&
+        !is_of_rival(s, pod))
         sim_fail(s, "p%d is evicted for p%d, whose priority is no higher", pod, s->attempted);
     /* With the gate off, victims are evicted before the nomination. */
     if (s->config.gates.on[MST_GATE_SchedulerAsyncPreemption] && !is_nominated(s))

@@ -123,6 +123,8 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
         mst_buf_printf(out, ", weight: %d", q->weight);
     if (q->priority)
         mst_buf_printf(out, ", priority: %d", q->priority);
+    if (q->max_runtime_s)
+        mst_buf_printf(out, ", maxRuntime: %ds", q->max_runtime_s);
     if (q->min_runtime_s != SIM_NONE)
         mst_buf_printf(out, ", minRuntime: %ds", q->min_runtime_s);
     mst_buf_printf(out, "%s%s%s}\\n", q->irreclaimable ? ", reclaimable: false" : "",

@@ -14,7 +14,7 @@ struct rank {
     int64_t start_s; /* of the job's oldest bound member; INT64_MAX: it has none */
     bool minimum;    /* the pod is part of its job's minimum, and the scheduler knows that start */
     int64_t first_s; /* After a restart or a move, the job may rank by this earlier start. */
-    bool reclaimed;
+    bool reclaimed, expired;
 };
 
 static bool is_flat_gang(const struct sim *s, int group)
@@ -42,7 +42,8 @@ static struct rank rank_of(const struct sim *s, int pod)
                          INT64_MAX,
                          p->group == SIM_NONE || !sim_spare_members(s, p->group),
                          INT64_MAX,
-                         false };
+                         false,
+                         sim_has_expired(s, pod) };
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (!o->live || !sim_together(w, i, pod))
@@ -63,7 +64,7 @@ static struct rank rank_of(const struct sim *s, int pod)
 static bool precedes(struct rank a, struct rank b)
 {
     return a.priority_low > b.priority_high ||
-           (a.priority_low == b.priority_high && a.minimum && a.start_s < b.first_s);
+           (a.priority_low == b.priority_high && a.minimum && !a.expired && a.start_s < b.first_s);
 }
 
 /* At most: the usage of the pod's leaf down to its unit. */

@@ -92,4 +92,7 @@ int sim_spare_members(const struct sim *s, int group);
 /* The running pods that a job may evict to start `count` pods like this one, a bit each. */
 uint64_t sim_candidates_for(const struct sim *s, int pod, int count);
 
+/* Returns whether the job of the pod is past its time limit (turns.c). */
+bool sim_has_expired(const struct sim *s, int pod);
+
 #endif

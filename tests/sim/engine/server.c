@@ -97,11 +97,12 @@ static void patch_carrier(struct sim *s, const struct mst_effect *e)
     if (!p)
         return;
     const enum sim_carried slot =
-        mst_str_is(e->condition.type, MST_COND_HEALTHY)      ? SIM_HEALTHY
-        : mst_str_is(e->condition.type, MST_COND_QUEUE)      ? SIM_STARTED_IN
-        : mst_str_is(e->condition.type, MST_COND_RESTARTING) ? SIM_RESTARTING
-        : mst_str_is(e->condition.type, MST_COND_RESERVED)   ? SIM_RESERVED
-                                                             : SIM_PLACEHOLDERS;
+        mst_str_is(e->condition.type, MST_COND_HEALTHY)              ? SIM_HEALTHY
+        : mst_str_is(e->condition.type, "scheduling.muster/Runtime") ? SIM_RUNTIME
+        : mst_str_is(e->condition.type, MST_COND_QUEUE)              ? SIM_STARTED_IN
+        : mst_str_is(e->condition.type, MST_COND_RESTARTING)         ? SIM_RESTARTING
+        : mst_str_is(e->condition.type, MST_COND_RESERVED)           ? SIM_RESERVED
+                                                                     : SIM_PLACEHOLDERS;
     p->carried[slot] = sim_keep_cond(s, &e->condition);
     p->dirty = true;
 }

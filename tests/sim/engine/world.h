@@ -86,10 +86,12 @@ enum sim_carried {
     SIM_PLACEHOLDERS,
     SIM_STARTED_IN,
     SIM_RESTARTING,
+    SIM_RUNTIME,
     SIM_CARRIED
 };
 
 struct sim_pod {
+    int64_t turn_s; /* The turn of its job began then (turns.c). */
     enum sim_wish wish;
     bool by_zone;  /* SIM_APART: the domain is the zone, not the node */
     int app, from; /* label; SIM_APART: of the pods to stay away from */
@@ -228,6 +230,7 @@ struct sim_queue {
     bool live, implicit, irreclaimable, closed;
     int parent, weight, priority;
     int min_runtime_s; /* SIM_NONE: its parent's */
+    int max_runtime_s; /* Only turns.c sets it; 0: there is none. */
     enum sim_access access;
     struct sim_amounts guarantee, unlent, limit;
     /* In force. */
