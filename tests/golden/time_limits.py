@@ -166,6 +166,26 @@ class Queues(Case):
         queue = declaring("2h", make("Queue", "default", "scheduling.volcano.sh/v1beta1", spec={}))
         self.expect(Run(node("n"), queue, pod("a"), pod("b", at=9), queues={"source": "Volcano"}), {"a": [LIMIT]})
 
+
+class Commands(Case):
+    INPUT = "-f", "in.yaml", "--config", "config.yaml"
+
+    def test_explain_goes_by_the_time_of_a_snapshot(self):
+        for year in (2021, 2031):
+            for now, answer in (("00:50", "1h10m"), ("02:01", "would evict")):
+                a, b = pod("t/a", nodeName="n0"), pod("t/b")
+                a["status"] = {"phase": "Running", "startTime": f"{year}-03-01T00:00:00Z"}
+                for one, time in ((a, "00:00"), (b, now)):
+                    one["metadata"] |= {"creationTimestamp": f"{year}-03-01T{time}:00Z", "uid": time}
+                run(1, a, b)
+                text = muster("explain", *self.INPUT, "-n", "t", "pod/b")
+                assert answer in text, text
+
+    def test_a_simulation_of_endless_turns_ends(self):
+        run(1, job("t/a", run=3 * HOUR), job("t/b", at=9, run=3 * HOUR))
+        text = muster("simulate", *self.INPUT)
+        assert "--until" in text.splitlines()[-1], text[-500:]
+
     def test_a_job_of_a_trace_resumes(self):
         Path("queues.yaml").write_text(json.dumps([timed("t")]))
         Path("jobs.csv").write_text("submit,duration,gpus,team\n0,10000,8,t\n9,10000,8,t\n")

@@ -126,8 +126,19 @@ static uint32_t note_attempt(struct mst_run *run, const struct mst_effect *effec
     return entity->attempts;
 }
 
+/* Jobs that start over after each turn would alternate for ever. Those of a trace resume. */
+static void note_expiry(struct mst_run *run)
+{
+    enum { TURNS_MAX = 100 };
+    if (run->options.until_ns == MST_NEVER && !run->server.feed.ctx &&
+        ++run->expiries / TURNS_MAX >= mst_engine_cluster(run->engine)->pods.n)
+        run->options.until_ns = run->clock.now_ns - MST_SIM_START_NS;
+}
+
 static void take_effect(struct mst_run *run, const struct mst_effect *effect)
 {
+    if (effect->kind == MST_EFFECT_EVENT && mst_str_is(effect->reason, "RuntimeExceeded"))
+        note_expiry(run);
     struct mst_str error;
     struct mst_effect shown = *effect;
     /* The scheduler forgets an entity that left its queue; people count on. */
@@ -338,6 +349,8 @@ static void load_stored(struct mst_run *run)
     mst_placeholders_load(run->engine);
     mst_successes_load(run->engine);
     mst_stored_holds_load(run->engine, run->options.scenario->evidence.now_s);
+    if (run->options.scenario->has_stored_pods)
+        mst_time_limits_load(run->engine, run->options.scenario->evidence.now_s);
     mst_reservations_load(run->engine);
 }
 

@@ -71,9 +71,10 @@ struct mst_run {
     MST_VEC(uint32_t) unused_entities; /* of objects of the feed that are gone */
     uint32_t attempt_count, bind_count, bind_failed_count;
     uint64_t step_count;
-    int64_t attempt_ns;             /* when the last attempt began */
-    uint64_t change_seen;           /* change_count when change_ns was taken */
-    int64_t change_ns;              /* when the world last changed */
+    int64_t attempt_ns;   /* when the last attempt began */
+    uint64_t change_seen; /* change_count when change_ns was taken */
+    int64_t change_ns;    /* when the world last changed */
+    uint32_t expiries;
     bool attempts_reached;          /* an entity has had its last attempt */
     bool snapshot;                  /* the input has no later arrivals, ends or deletions */
     uint32_t cycle;                 /* of the last attempt */

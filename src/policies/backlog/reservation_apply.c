@@ -66,6 +66,10 @@ static bool ends_in_time(const struct mst_engine *engine, const struct mst_waite
     const int64_t left_ns = plan->start_ns - mst_backlog_now(engine);
     if (holder->awaits_nodes && !plan->ordinary)
         return false;
+    const struct mst_victim_rule *rule = engine->cluster.victim_rule;
+    if (rule && holder->may_preempt &&
+        rule->yields_after(rule->ctx, a->entity, holder->entity) < left_ns)
+        return true;
     if (!holder->args->trusts_runtimes)
         return a->enforced_ns < left_ns;
     return !a->endless && a->runtime_ns < left_ns &&

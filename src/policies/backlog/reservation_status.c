@@ -131,7 +131,9 @@ static bool ignores_annotation(const struct mst_engine *engine)
         enabled |= engine->frameworks[i].reservation.enabled;
         trusts |= engine->frameworks[i].reservation.trusts_runtimes;
     }
-    return enabled && !trusts;
+    const struct mst_victim_rule *rule = engine->cluster.victim_rule;
+    /* With time limits it depends on the queue, so share/time_limits.c reports it at the start. */
+    return enabled && !trusts && !(rule && rule->limits_time(rule->ctx));
 }
 
 void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref entity,

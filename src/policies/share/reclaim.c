@@ -133,7 +133,7 @@ static int64_t expires_for(struct mst_reclaim *r, const struct mst_ledger *l,
         return MST_EVICTABLE_NEVER;
     if (r->leaves.v[leaf].expired_pods && mst_unit_of_pod(r, pod)->expired_ns)
         return MST_EVICTABLE_NOW;
-    return p->clock.end_ns ? p->clock.end_ns : r->engine->now_ns + mst_time_limit_of(r, pod);
+    return p->clock.end_ns ? p->clock.end_ns : mst_time_limits_now(r) + mst_time_limit_of(r, pod);
 }
 
 static bool limits_time(void *ctx)

@@ -121,6 +121,7 @@ struct mst_reclaim {
 
     struct {
         int64_t next_ns;
+        int64_t ahead_ns; /* The time of a snapshot is this far ahead of the engine's. */
         uint32_t warned_cycle;
         bool used;    /* Some queue has had a time limit. */
         bool changed; /* The waiting jobs have not seen some expiry yet. */
@@ -218,6 +219,11 @@ bool mst_standing_reaches_out(struct mst_reclaim *r, const struct mst_standing *
 
 /* ---- time_limits.c ---- */
 
+/* Returns the time by which the clocks of jobs go. */
+static inline int64_t mst_time_limits_now(const struct mst_reclaim *r)
+{
+    return r->engine->now_ns + r->limits.ahead_ns;
+}
 /* Returns the limit that the pod has or would start with, or 0. */
 int64_t mst_time_limit_of(struct mst_reclaim *r, uint32_t pod);
 void mst_time_limits_read(struct mst_pod_row *p, const struct mst_pod *pod);

@@ -7,6 +7,7 @@
  */
 #include "base/time_text.h"
 #include "effects/effects.h"
+#include "share/reclaim.h"
 #include "share/reclaim_internal.h"
 
 /* Its transition time is the job's start, and its message the declared time, if there is one. */
@@ -99,15 +100,18 @@ struct job {
     bool reported;
 };
 
-static void add_member(const struct mst_cluster *c, uint32_t pod, struct job *job)
+static void add_member(const struct mst_reclaim *r, uint32_t pod, struct job *job)
 {
+    const struct mst_cluster *c = &r->engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     if (p->assigned) {
         job->shown_start_ns = least(job->shown_start_ns, mst_pod_bound_at(p));
         job->shown_declared_ns = least(job->shown_declared_ns, declared_by(c, pod));
     }
-    job->start_ns = least(least(job->start_ns, job->shown_start_ns),
-                          p->clock.start_ns ? p->clock.start_ns : p->runtime.first_start_ns);
+    const int64_t first_ns =
+        p->runtime.first_start_ns ? p->runtime.first_start_ns : mst_pod_bound_at(p);
+    job->start_ns =
+        least(job->start_ns, p->clock.start_ns ? p->clock.start_ns : first_ns + r->limits.ahead_ns);
     job->declared_ns = least(least(job->declared_ns, job->shown_declared_ns), p->clock.declared_ns);
     job->reported |= p->clock.expired;
 }
@@ -151,19 +155,20 @@ static void set_clock(struct mst_reclaim *r, uint32_t pod, int64_t max_ns, struc
         .start_ns = job->start_ns,
         .declared_ns = job->declared_ns,
         .end_ns = end_ns,
-        .expired = end_ns && end_ns <= engine->now_ns,
+        .expired = end_ns && end_ns <= mst_time_limits_now(r),
         .recorded = old.recorded && old.declared_ns == job->declared_ns,
     };
     r->limits.changed |= old.expired != p->clock.expired || (old.end_ns && old.end_ns != end_ns);
     if (old.expired != p->clock.expired || old.end_ns != end_ns)
         mst_journal_pod(&engine->cluster, pod);
-    if (!end_ns || !p->assigned || p->placeholder)
+    if (!end_ns || !p->assigned || p->placeholder || !engine->begun)
         return;
     if (p->clock.expired && !job->reported)
         report(engine, pod, limit_ns);
     job->reported |= p->clock.expired;
-    if (!p->clock.recorded && (job->start_ns + SPREAD_NS < job->shown_start_ns ||
-                               job->declared_ns != job->shown_declared_ns))
+    if (!p->clock.recorded && !r->limits.ahead_ns &&
+        (job->start_ns + SPREAD_NS < job->shown_start_ns ||
+         job->declared_ns != job->shown_declared_ns))
         record(engine, pod);
 }
 
@@ -191,7 +196,7 @@ static void review_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint3
         else if (!mst_map_get(&gangs, KEY(gang), &job_of[i]))
             mst_map_set(&gangs, KEY(gang), job_of[i] = i);
         if (has_clock(&c->pods.v[pod]))
-            add_member(c, pod, &jobs[job_of[i]]);
+            add_member(r, pod, &jobs[job_of[i]]);
     }
     const uint32_t before = units->expired_pods;
     units->expired_pods = 0;
@@ -221,10 +226,27 @@ void mst_time_limits_poll(struct mst_engine *engine)
         struct mst_leaf_units *units = &r->leaves.v[leaf];
         const uint64_t generation = l->accounts[leaf].usage_generation + 1;
         if (units->dated_generation != generation ||
-            (units->expiry_ns && units->expiry_ns <= engine->now_ns))
+            (units->expiry_ns && units->expiry_ns <= mst_time_limits_now(r)))
             review_leaf(r, l, leaf);
         units->dated_generation = generation;
-        r->limits.next_ns = least(r->limits.next_ns, units->expiry_ns);
+        if (units->expiry_ns)
+            r->limits.next_ns = MST_MIN(r->limits.next_ns, units->expiry_ns - r->limits.ahead_ns);
         r->limits.any_expired |= units->expired_pods > 0;
     }
+}
+
+void mst_time_limits_load(struct mst_engine *engine, int64_t now_s)
+{
+    struct mst_reclaim *r = engine->reclaim;
+    if (!r || !now_s || !r->rule.limits_time(r))
+        return;
+    const int64_t now_ns = mst_clamped_ns(now_s, INT64_MAX / 4);
+    r->limits.ahead_ns = now_ns - engine->now_ns;
+    for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++) {
+        struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+        if (p->live && p->assigned && p->start_time.set)
+            p->clock.start_ns =
+                least(p->clock.start_ns, mst_runtime_start(&engine->cluster, pod, now_ns));
+    }
+    mst_time_limits_poll(engine);
 }

@@ -1,7 +1,7 @@
 /*
  * victim_rule.h - how a policy replaces pod priority in the rule of victims.h.
  *
- * Team queues set one as mst_cluster.victim_rule. Only victims.h, nominees.h and preempt/ call it.
+ * Team queues set one as mst_cluster.victim_rule. Most callers go through victims.h or nominees.h.
  *
  * Invariants: results do not depend on an open transaction. The policy requeues the jobs for
  *             which they improve.

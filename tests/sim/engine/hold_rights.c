@@ -79,11 +79,14 @@ bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod)
     const int own = sim_leaf_of(p), leaf = sim_leaf_of(&held);
     if (p->never)
         return false;
+    bool expired = false;
+    for (int i = 0; i < SIM_PODS && h->group != SIM_NONE; i++)
+        expired |= w->pods[i].live && w->pods[i].group == h->group && sim_has_expired(s, i);
     if (!sim_may_be_rivals(p, &held))
-        return p->priority > h->priority;
+        return p->priority + expired > h->priority;
     if (own == SIM_NONE || leaf == SIM_NONE)
         return true;
-    if (w->queues.reclaim == SIM_RECLAIM_NEVER ||
+    if ((w->queues.reclaim == SIM_RECLAIM_NEVER && !expired) ||
         !sim_is_reclaimable(w, leaf, sim_branch_of(w, leaf, own)))
         return false;
     const struct sim_plan plan = sim_plan_of(s, false);
