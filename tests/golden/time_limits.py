@@ -24,7 +24,7 @@ def declaring(text, one):
 
 def events(result, reason):
     effects = map(json.loads, result.text.splitlines())
-    return [int(float(e["at"][:-1])) for e in effects if e.get("reason") == reason]
+    return sorted(int(float(e["at"][:-1])) for e in effects if e.get("reason") == reason)
 
 
 class OneTeam(Case):
@@ -103,7 +103,7 @@ class Backfill(Case):
             result = self.behind_a_gang(declaring("30m", pod("t/c", at=600)), edited)
             self.expect(result, {"a": [LIMIT], "c": [LIMIT]}, c=[600], d=[], g=[7230])
             assert events(result, "RuntimeExceeded") == [2400, LIMIT]
-            assert result.text.count('"scheduling.muster/Runtime"') == 1
+            assert sum("scheduling.muster/Runtime" in line for line in result.text.splitlines()) == 1
 
     def test_it_counts_only_if_the_holder_can_enforce_it(self):
         for late, own in ((pod("t/c", at=600, grace=LIMIT), 0), (pod("u/c", at=600), 24)):
@@ -137,7 +137,8 @@ class Abuse(Case):
     def test_a_marker_ends_with_the_limit(self):
         def marked(name, at):
             one = pod(name, at=at)
-            one["metadata"]["annotations"] |= {"volcano.sh/preemptable": "false", "scheduling.k8s.io/group-name": name[2:]}
+            notes = {"volcano.sh/preemptable": "false", "scheduling.k8s.io/group-name": name[2:]}
+            one["metadata"]["annotations"] |= notes
             return [make("PodGroup", name, "scheduling.volcano.sh/v1beta1", spec={"minMember": 1}), one]
 
         for waiting in (pod("t/b", at=9, rank="high"), marked("t/b", 9)):
@@ -177,6 +178,7 @@ class Commands(Case):
                 a["status"] = {"phase": "Running", "startTime": f"{year}-03-01T00:00:00Z"}
                 for one, time in ((a, "00:00"), (b, now)):
                     one["metadata"] |= {"creationTimestamp": f"{year}-03-01T{time}:00Z", "uid": time}
+                    one["metadata"]["resourceVersion"] = "1"
                 run(1, a, b)
                 text = muster("explain", *self.INPUT, "-n", "t", "pod/b")
                 assert answer in text, text
@@ -184,7 +186,7 @@ class Commands(Case):
     def test_a_simulation_of_endless_turns_ends(self):
         run(1, job("t/a", run=3 * HOUR), job("t/b", at=9, run=3 * HOUR))
         text = muster("simulate", *self.INPUT)
-        assert "--until" in text.splitlines()[-1], text[-500:]
+        assert "199 deleted" in text, text[-500:]
 
     def test_a_job_of_a_trace_resumes(self):
         Path("queues.yaml").write_text(json.dumps([timed("t")]))

@@ -138,7 +138,9 @@ static int64_t expires_for(struct mst_reclaim *r, const struct mst_ledger *l,
 
 static bool limits_time(void *ctx)
 {
-    const struct mst_ledger *l = mst_reclaim_ledger(ctx);
+    struct mst_reclaim *r = ctx;
+    const struct mst_share *s = r->engine->share;
+    const struct mst_ledger *l = s->stale ? mst_reclaim_ledger(r) : &s->ledger;
     return l->tree && l->tree->has_time_limits;
 }
 

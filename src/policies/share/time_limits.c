@@ -215,14 +215,13 @@ static void review_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint3
 void mst_time_limits_poll(struct mst_engine *engine)
 {
     struct mst_reclaim *r = engine->reclaim;
-    if (!r->limits.used && !engine->share->stale &&
-        !(engine->share->ledger.tree && engine->share->ledger.tree->has_time_limits))
+    r->limits.used |= r->rule.limits_time(r);
+    if (!r->limits.used)
         return;
     const struct mst_ledger *l = mst_reclaim_ledger(r);
-    r->limits.used |= l->tree && l->tree->has_time_limits;
     r->limits.next_ns = INT64_MAX;
     r->limits.any_expired = false;
-    for (uint32_t leaf = 0; r->limits.used && leaf < r->leaves.n; leaf++) {
+    for (uint32_t leaf = 0; leaf < r->leaves.n; leaf++) {
         struct mst_leaf_units *units = &r->leaves.v[leaf];
         const uint64_t generation = l->accounts[leaf].usage_generation + 1;
         if (units->dated_generation != generation ||
