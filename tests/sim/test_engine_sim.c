@@ -121,7 +121,7 @@ static void run_share(uint64_t job, struct tally *tally)
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
             run_seed(seed, CONTEST + round, tally);
-        if (one_in(seed, 7, 1))
+        if (one_in(seed, 7, 4))
             run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))
             run_seed(seed, HOARD, tally);
