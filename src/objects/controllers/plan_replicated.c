@@ -377,6 +377,13 @@ static void add_leader_and_workers(struct mst_planner *p, const struct leader_wo
     struct mst_draft *leader = mst_plan_add(p, lws->leader, &lws->leaders, 1);
     leader->set.first_index = replica;
     leader->set.pod_labels = MST_STATEFUL_LABELS "," MST_LWS_PREFIX "worker-index=0";
+    if (lws->size == 1) { /* Replicas of one pod are kept apart by their StatefulSet's selector. */
+        struct mst_arena *a = &p->scratch;
+        struct mst_doc *set = mst_manifest_new(a, &lws->leaders, p->ns, &p->self);
+        mst_pattern_apply(a, mst_doc_at(a, set, "spec.selector.matchLabels", MST_OBJECT),
+                          MST_LWS_PREFIX "name={name}," MST_LWS_PREFIX "worker-index=0", vars);
+        leader->set.objects[MST_SET_PARENT] = mst_doc_tape(set, p->arena);
+    }
     place_exclusively(p, leader, &(struct exclusive){ lws->topology, GROUP_KEY, .value = id.uid });
     struct mst_draft *workers = mst_plan_add(p, lws->worker, &id, lws->size - 1);
     workers->set.exclusive = leader->set.exclusive;

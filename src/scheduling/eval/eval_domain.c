@@ -16,7 +16,9 @@
 #include "eval/eval_internal.h"
 
 #include "base/vector.h"
+#include "cluster/entity.h"
 #include "framework/links.h"
+#include "plugins/replicas.h"
 
 enum { WALK_MAX = 32 }; /* rows of the heap to look at before a scan is cheaper */
 
@@ -351,6 +353,33 @@ static void add_score(struct mst_eval *eval, uint32_t i, uint32_t rows)
     eval->total = sum;
 }
 
+/*
+ * The node with most of a service's replicas loses the digits of its total below the stated scores.
+ * If each replica avoids that node, none gets more than half, rounded up, of however many come.
+ */
+static void demote_majority(struct mst_eval *eval)
+{
+    const struct mst_cluster *c = eval->fw->view.cluster;
+    const int64_t stated_unit = eval->extender_weight; /* It is 1 without packing. */
+    if (stated_unit == 1)
+        return;
+    const struct mst_pod_row *p = &c->pods.v[c->evaluated_pod];
+    if (p->controller == MST_KIND_UNKNOWN ||
+        (p->group != MST_ROW_NONE && !mst_entity_runs_singly(c, mst_group_ref(c, p->group))))
+        return;
+    mst_assert(p->class_id == eval->class_id);
+    const uint32_t slot = mst_framework_slot(eval->fw, "PodTopologySpread");
+    if (slot == MST_ROW_NONE || !(eval->counting >> slot & 1))
+        return;
+    const uint32_t row = mst_spread_majority_row(eval->filter_state[slot]);
+    if (row == MST_ROW_NONE)
+        return;
+    int64_t *sum = eval->owner->frame_sum.v;
+    if (eval->total != sum)
+        eval->total = memcpy(sum, eval->total, c->nodes.count * sizeof(*sum));
+    sum[row] -= sum[row] % stated_unit;
+}
+
 void mst_eval_rescore(struct mst_eval *eval)
 {
     if (!eval->frame)
@@ -360,6 +389,7 @@ void mst_eval_rescore(struct mst_eval *eval)
     eval->frame->rescored = true;
     for (uint32_t i = 0; i < eval->domain_score_count; i++)
         add_score(eval, i, eval->fw->view.nodes->count);
+    demote_majority(eval);
 }
 
 /* ---- the heap of the cached arrays ---- */

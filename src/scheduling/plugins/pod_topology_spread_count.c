@@ -365,7 +365,6 @@ static void new_arrays(const struct mst_view *view, struct spread_state *state,
 {
     const bool hard = phase == &state->hard;
     struct mst_arena *arena = state->arena;
-    const mst_sym hostname = mst_sym_of_text(view->syms, "kubernetes.io/hostname");
     phase->has_all = MST_NEW_N(arena, uint8_t, state->row_count);
     for (uint32_t i = 0; i < phase->n; i++) {
         struct spread_constraint *c = &phase->v[i];
@@ -375,7 +374,7 @@ static void new_arrays(const struct mst_view *view, struct spread_state *state,
         c->eligible = MST_NEW_N(arena, uint8_t, state->row_count);
         c->self = mst_spread_matches(view, state->klass, c, state->klass->labels);
         c->min_stale = true;
-        c->by_node = !hard && c->from->topology_key == hostname;
+        c->by_node = !hard && c->from->topology_key == state->hostname;
         if (!phase->require_all && !c->by_node)
             c->empty_domain = mst_domain_index_hold(&c->index, MST_SYM_EMPTY);
         follow_cap(arena, c, hard);
@@ -401,6 +400,7 @@ struct spread_state *mst_spread_state_new(const struct mst_view *view,
     state->arena = arena;
     state->row_count = view->nodes->count;
     state->ns = mst_cluster_labels(view->cluster, klass->labels)->ns;
+    state->hostname = mst_sym_of_text(view->syms, "kubernetes.io/hostname");
     state->hard = (struct spread_phase){ .v = all, .n = hard, .require_all = true };
     state->soft = (struct spread_phase){ .v = all + hard,
                                          .n = soft,

@@ -77,7 +77,7 @@ struct spread_state {
     const struct spread_instance *instance;
     struct mst_arena *arena;
     uint32_t row_count;
-    mst_sym ns;
+    mst_sym ns, hostname;
     struct spread_phase hard, soft;
     struct mst_label_answers answers;
     struct mst_compiled_term pairs; /* the pod's own node selector and required affinity */

@@ -9,6 +9,7 @@
  */
 #include "plugins/go_log.h"
 #include "plugins/pod_topology_spread_internal.h"
+#include "plugins/replicas.h"
 #include "plugins/score_range.h"
 #include "plugins/vector.h"
 
@@ -183,6 +184,28 @@ void mst_spread_score(struct spread_state *state, uint32_t begin, uint32_t end, 
         if (phase->require_all && phase->ignored)
             clear_ignored(phase->has_all + at, raw + at, n);
     }
+}
+
+uint32_t mst_spread_majority_row(const void *state_)
+{
+    const struct spread_state *state = state_;
+    const struct spread_constraint *peers = NULL;
+    for (uint32_t i = 0; state->instance->system && i < state->hard.n + state->soft.n; i++) {
+        const struct spread_constraint *c =
+            i < state->hard.n ? &state->hard.v[i] : &state->soft.v[i - state->hard.n];
+        if (state->klass->spread.n && c->from->topology_key == state->hostname)
+            return MST_ROW_NONE;
+        if (!peers && c->self)
+            peers = c;
+    }
+    /* The scan ends once the remaining rows have no majority between them. */
+    uint64_t seen = 0;
+    for (uint32_t row = 0; peers && 2 * seen < peers->total; seen += peers->count[row++]) {
+        mst_assert(row < state->row_count);
+        if (peers->count[row] > peers->total / 2)
+            return row;
+    }
+    return MST_ROW_NONE;
 }
 
 /* ---- normalisation ---- */
