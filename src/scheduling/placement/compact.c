@@ -3,13 +3,14 @@
  */
 #include "placement/compact.h"
 
+#include "api/operator_labels.h"
 #include "cluster/affinity.h"
 #include "placement/domains_internal.h"
 #include "placement/tree.h"
 
 _Static_assert((int)MST_LEVELS_MAX <= (int)MST_TOPOLOGY_LEVELS_MAX, "each level is a tier");
 
-enum { BUDGET_SHARE = 4 };
+enum { BUDGET_SHARE = 4, TERM_SCANS_MAX = 16 };
 
 /* ---- what a group prefers ---- */
 
@@ -68,6 +69,11 @@ static bool is_hostname(const struct mst_cluster *c, mst_sym key)
     return mst_str_is(mst_sym_str(c->syms, key), "kubernetes.io/hostname");
 }
 
+static bool is_soft(const struct mst_cluster *c, const struct mst_spread_constraint *s)
+{
+    return mst_str_is(mst_sym_str(c->syms, s->when_unsatisfiable), "ScheduleAnyway");
+}
+
 bool mst_avoids(const struct mst_cluster *c, const struct mst_class *klass, uint32_t labels)
 {
     const struct mst_affinity *a = mst_cluster_affinity(c, klass->affinity);
@@ -79,28 +85,67 @@ bool mst_avoids(const struct mst_cluster *c, const struct mst_class *klass, uint
         any |= is_hostname(c, term->topology_key) && mst_term_means(c, term, a->ns, labels, NULL);
     }
     for (uint32_t i = 0; i < klass->spread.n; i++)
-        any |= mst_str_is(mst_sym_str(c->syms, klass->spread.v[i].when_unsatisfiable),
-                          "ScheduleAnyway") &&
+        any |= is_soft(c, &klass->spread.v[i]) && is_hostname(c, klass->spread.v[i].topology_key) &&
                mst_selector_means(c, &klass->spread.v[i].label_selector, labels);
     return any;
 }
 
-/* Filters enforce the required terms. Returns false if a preference reaches beyond a node. */
-static bool read_terms(const struct mst_cluster *c, const struct mst_class *klass, uint32_t labels,
-                       struct mst_compact *out)
+struct term_reader {
+    const struct mst_cluster *c;
+    const struct mst_levels *levels;
+    uint32_t group, pod;
+    uint32_t scans; /* The group's pods have been compared with so many terms. */
+    struct mst_compact *out;
+};
+
+/* The pods of a LeaderWorkerSet share a template across replicas, and so select their own too. */
+static bool is_in_replica(const struct mst_cluster *c, uint32_t pod)
 {
+    const struct mst_label_set *set = &mst_cluster_labels(c, c->pods.v[pod].labels)->set;
+    return mst_labels_get((mst_labels){ (struct mst_label *)set->v, set->n },
+                          mst_sym_find(c->syms, MST_STR(MST_LWS_PREFIX "name"))) != MST_SYM_NONE;
+}
+
+/* Returns false if the term may ask for the group's own members to be in different domains. */
+static bool read_term(struct term_reader *r, mst_sym key, const struct mst_label_selector *selector,
+                      bool soft)
+{
+    const struct mst_cluster *c = r->c;
+    if (is_hostname(c, key))
+        return true;
+    for (uint32_t tier = r->out->spread_tier; tier < r->levels->network_count; tier++)
+        if (r->levels->keys[tier] == key)
+            r->out->spread_tier = tier;
+    if (soft && is_in_replica(c, r->pod))
+        return true;
+    for (uint32_t pod = mst_tree_first_pod(c, r->group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, r->group, pod))
+        if (pod != r->pod && !c->pods.v[pod].deleting &&
+            mst_selector_means(c, selector, c->pods.v[pod].labels))
+            return false;
+    return ++r->scans <= TERM_SCANS_MAX;
+}
+
+/* Filters enforce the required terms. Returns false if a term contradicts compact placement. */
+static bool read_terms(struct term_reader *r, const struct mst_class *klass)
+{
+    const struct mst_cluster *c = r->c;
     const struct mst_affinity *a = mst_cluster_affinity(c, klass->affinity);
-    bool local = !a || !a->affinity.preferred.n;
-    for (uint32_t i = 0; i < klass->spread.n; i++) {
+    const uint32_t labels = c->pods.v[r->pod].labels;
+    bool agrees = !a || !a->affinity.preferred.n;
+    for (uint32_t i = 0; agrees && i < klass->spread.n; i++) {
         const struct mst_spread_constraint *s = &klass->spread.v[i];
-        local &= is_hostname(c, s->topology_key);
-        out->one_per_node |= s->max_skew == 1 && mst_selector_means(c, &s->label_selector, labels);
+        agrees = read_term(r, s->topology_key, &s->label_selector, is_soft(c, s));
+        r->out->one_per_node |= s->max_skew == 1 && is_hostname(c, s->topology_key) &&
+                                mst_selector_means(c, &s->label_selector, labels);
     }
-    for (uint32_t i = 0; a && i < a->anti.preferred.n; i++)
-        local &= is_hostname(c, a->anti.preferred.v[i].term.topology_key);
-    out->one_per_node |=
+    for (uint32_t i = 0; agrees && a && i < a->anti.preferred.n; i++) {
+        const struct mst_pod_affinity_term *term = &a->anti.preferred.v[i].term;
+        agrees = read_term(r, term->topology_key, &term->label_selector, true);
+    }
+    r->out->one_per_node |=
         mst_avoids(c, klass, labels) || mst_cluster_usage(c, klass->usage)->ports.n;
-    return local;
+    return agrees;
 }
 
 bool mst_states_preference(const struct mst_cluster *c, const struct mst_group_try *t, bool itself)
@@ -138,6 +183,7 @@ bool mst_compact_of(const struct mst_placer *placer, const struct mst_group_try 
     const struct mst_cluster *c = placer->cluster;
     const struct mst_class *last = NULL;
     uint32_t count = 0;
+    struct term_reader terms = { .c = c, .levels = scope.levels, .group = t->group, .out = out };
     *out = (struct mst_compact){ .keys = { (mst_sym *)scope.levels->keys, scope.levels->n } };
     if (t->child_count && (c->groups.v[t->group].policy != MST_POLICY_GANG || scope.by_child ||
                            mst_states_preference(c, t, false)))
@@ -146,7 +192,8 @@ bool mst_compact_of(const struct mst_placer *placer, const struct mst_group_try 
         const struct mst_class *klass = class_of(c, m);
         if (!mst_levels_concern(scope.levels, c, m->pod))
             continue;
-        if (klass != last && !read_terms(c, klass, c->pods.v[m->pod].labels, out))
+        terms.pod = m->pod;
+        if (klass != last && !read_terms(&terms, klass))
             return false;
         out->by_role |= last && klass != last && !mst_classes_prefer_alike(c->syms, klass, last);
         last = klass;

@@ -24,8 +24,9 @@ bool mst_place_compactly(const struct mst_placer *placer, struct mst_group_try *
 struct mst_compact {
     mst_sym_list keys;
     mst_anchors anchors;
-    bool one_per_node; /* Its members avoid each other's nodes. */
-    bool by_role;      /* Its roles prefer different nodes, so each is placed by itself. */
+    uint32_t spread_tier; /* This is the widest network level that its terms name, or 0. */
+    bool one_per_node;    /* Its members avoid each other's nodes. */
+    bool by_role;         /* Its roles prefer different nodes, so each is placed by itself. */
 };
 /* Returns false for a single pod, and for a group whose own preferences could contradict. */
 bool mst_compact_of(const struct mst_placer *placer, const struct mst_group_try *t,

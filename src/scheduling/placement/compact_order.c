@@ -168,6 +168,8 @@ static int most_compact_first(const void *a_, const void *b_, void *ctx)
         return a->liking.worst > b->liking.worst ? -1 : 1;
     if (a->liking.sum != b->liking.sum)
         return a->liking.sum > b->liking.sum ? -1 : 1;
+    if (a->apart != b->apart)
+        return a->apart > b->apart ? -1 : 1;
     return (a->span > b->span) - (a->span < b->span);
 }
 

@@ -21,6 +21,7 @@ struct run {
     struct mst_group_demand demand;
     struct mst_packing packing;
     bool indexed;
+    int64_t apart_floor; /* A wider level offers this, so no domain with less is tried. */
     const struct mst_compact *compact;   /* It is NULL for the group's own levels. */
     const struct mst_group_try *failure; /* the one to report */
     uint64_t slots;                      /* plugins that rejected a member in any domain */
@@ -301,10 +302,15 @@ static bool try_whole(struct run *r, struct mst_domain_candidate **order)
     for (uint32_t i = 0; i < r->placements.n; i++)
         if (!r->candidates[i].tried && r->candidates[i].bound == r->demand.member_count)
             order[n++] = &r->candidates[i];
-    if (r->compact && !r->placements.inner.n && !r->scope.ranker)
+    const bool spreads = mst_domains_spread(r->placer, r->t, order, n);
+    if (r->compact && !r->placements.inner.n && !r->scope.ranker && !spreads)
         n = mst_compact_shortlist(&r->demand, order, n);
     if (all && !rank(r, order, n))
         return true;
+    if (spreads)
+        mst_domains_sort_apart(order, n);
+    while (n && order[n - 1]->apart < r->apart_floor)
+        n--;
     if (r->compact && (n > 1 || r->demand.liking))
         mst_compact_order(&r->packing, r->placements.inner, order, n);
     else if (n > 1 && r->scope.levels)
@@ -450,7 +456,14 @@ static void place_compact(struct run *r)
         !t->child_count && !r->scope.part &&
         (r->compact->by_role || (levels->n > levels->network_count &&
                                  (r->demand.class_count > 1 || r->compact->anchors.n)));
+    const uint32_t spread_tier = r->compact->spread_tier;
+    if (spread_tier)
+        r->apart_floor = mst_best_apart(placer, t, &r->demand,
+                                        mst_placements_for(placer, t->group, r->scope.nodes,
+                                                           spread_tier, r->compact));
     for (uint32_t tier = r->compact->by_role ? levels->n : 0; tier <= levels->n; tier++) {
+        if (tier >= spread_tier)
+            r->apart_floor = 0;
         if (tier == levels->n && roles_differ && mst_place_roles(placer, t, r->scope))
             return;
         r->placements = mst_placements_for(placer, t->group, r->scope.nodes, tier, r->compact);

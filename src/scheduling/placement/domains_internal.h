@@ -40,6 +40,7 @@ struct mst_domain_candidate {
     int64_t score;
     uint64_t tie; /* the lowest wins */
     struct mst_liking liking;
+    int64_t apart; /* See domain_spread.c; the highest wins. */
     uint64_t span; /* See mst_packing_span. */
 };
 
@@ -61,6 +62,17 @@ void mst_domains_follow_ranker(const struct mst_placer *placer,
                                const struct mst_group_demand *demand,
                                const struct mst_ranker *ranker, struct mst_domain_candidate **v,
                                uint32_t n);
+
+/* ---- away from other gangs (domain_spread.c) ---- */
+
+/* Sets `apart`, which must be 0. Returns false if no member has a term that could raise it. */
+bool mst_domains_spread(const struct mst_placer *placer, const struct mst_group_try *t,
+                        struct mst_domain_candidate **v, uint32_t n);
+/* Ties keep their order. */
+void mst_domains_sort_apart(struct mst_domain_candidate **v, uint32_t n);
+/* Returns the highest `apart` among the domains that hold the demand, or 0. */
+int64_t mst_best_apart(const struct mst_placer *placer, const struct mst_group_try *t,
+                       const struct mst_group_demand *demand, struct mst_placements level);
 
 /* ---- few sub-domains (domain_packing.c) ---- */
 
@@ -116,7 +128,7 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
 /* Moves the tightest domains to the front, and returns how many are worth scoring. */
 uint32_t mst_compact_shortlist(const struct mst_group_demand *demand,
                                struct mst_domain_candidate **v, uint32_t n);
-/* Sorts measured domains by liking, then by their span in `levels`. Ties keep their order. */
+/* Sorts measured domains by liking, `apart`, and their span in `levels`. Ties keep their order. */
 void mst_compact_order(struct mst_packing *packing, mst_sym_list levels,
                        struct mst_domain_candidate **v, uint32_t n);
 
