@@ -54,6 +54,7 @@ enum world {
     CRASHES,
     RACES,
     HOARD,
+    SURVIVAL,
     EVICTIONS,
     TURNS,
     CONTEST /* Further rounds follow. */
@@ -84,6 +85,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.script = world >= CONTEST     ? &sim_contest
                : world == TURNS     ? &sim_turns
                : world == HOARD     ? &sim_hoard
+               : world == SURVIVAL  ? &sim_survival
                : world == EVICTIONS ? &sim_evictions
                                     : NULL;
     o.round = MST_MAX(world - CONTEST, 0);
@@ -125,6 +127,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))
             run_seed(seed, HOARD, tally);
+        if (one_in(seed, 9, 4))
+            run_seed(seed, SURVIVAL, tally);
         if (one_in(seed, 4, 4))
             run_seed(seed, RACES, tally);
         if (one_in(seed, 2, 6) && !common.with)

@@ -307,6 +307,8 @@ struct mst_object *sim_plain_pod_object(struct sim_world *w, int i)
     if (p->never && !p->meek)
         spec->preemption_policy = sim_sym(w, "Never");
     sim_pod_wishes(w, p, spec);
+    if (w->survival)
+        sim_describe_replica(w, p, pod);
     if (w->domains)
         sim_pod_domains(w, p, pod);
     if (p->node != SIM_NONE)

@@ -18,7 +18,7 @@ struct sim_script {
 
 /* The fixed scenarios (scenarios.c) end with one that has no name. */
 extern const struct sim_script sim_scenarios[];
-extern const struct sim_script sim_contest, sim_hoard, sim_evictions, sim_turns;
+extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);

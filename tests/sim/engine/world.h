@@ -283,6 +283,7 @@ struct sim_world {
     bool restarts; /* the process dies at times */
     bool topology, trees;
     bool racks;         /* See gen_racks.c. */
+    bool survival;      /* See survival.c. */
     bool gpus;          /* see sim_gpus */
     bool success_watch; /* succeeded pods arrive as they do in the daemon */
     struct sim_group composites[SIM_COMPOSITES];
@@ -429,6 +430,7 @@ struct mst_resource sim_amount(struct sim_world *w, const char *name, int64_t mi
 void sim_label(struct sim_world *w, struct mst_meta *meta, const char *key, struct mst_str value);
 void sim_annotate(struct sim_world *w, struct mst_meta *meta, const char *key,
                   struct mst_str value);
+void sim_describe_replica(struct sim_world *w, const struct sim_pod *p, struct mst_pod *pod);
 void sim_label_rack(struct sim_world *w, int node, struct mst_meta *meta);
 /* gen_queues.c; see sim_extras.queue. */
 void sim_label_queue(struct sim_world *w, struct mst_meta *meta, int label);
