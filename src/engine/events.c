@@ -357,11 +357,13 @@ static void on_budget_removed(struct mst_engine *engine, const struct mst_object
 static void on_selector(struct mst_engine *engine, const struct mst_object *object)
 {
     mst_cluster_selector_set(&engine->cluster, object);
+    MST_CALL_HOOKS(other_object, engine, object, true);
 }
 
 static void on_selector_removed(struct mst_engine *engine, const struct mst_object *object)
 {
     mst_cluster_selector_remove(&engine->cluster, object);
+    MST_CALL_HOOKS(other_object, engine, object, false);
 }
 
 typedef void object_handler(struct mst_engine *engine, const struct mst_object *object);

@@ -91,9 +91,9 @@ var keep = map[reflect.Type][]string{
 	reflect.TypeOf(corev1.ReplicationController{}):     {"metadata", "spec"},
 	reflect.TypeOf(corev1.ReplicationControllerSpec{}): {"selector"},
 	reflect.TypeOf(appsv1.ReplicaSet{}):                {"metadata", "spec"},
-	reflect.TypeOf(appsv1.ReplicaSetSpec{}):            {"selector"},
+	reflect.TypeOf(appsv1.ReplicaSetSpec{}):            {"replicas", "selector"},
 	reflect.TypeOf(appsv1.StatefulSet{}):               {"metadata", "spec"},
-	reflect.TypeOf(appsv1.StatefulSetSpec{}):           {"selector"},
+	reflect.TypeOf(appsv1.StatefulSetSpec{}):           {"replicas", "selector"},
 
 	reflect.TypeOf(corev1.PersistentVolumeSpec{}): {"", "capacity", "accessModes", "claimRef",
 		"storageClassName", "volumeMode", "nodeAffinity", "volumeAttributesClassName"},

@@ -313,10 +313,12 @@ MESSAGE(m_service, "Service", SUB(1, mst_message_object_meta, "metadata"),
 MESSAGE(m_replication_controller_spec, "ReplicationControllerSpec", MAP(2, STRING, "selector"))
 MESSAGE(m_replication_controller, "ReplicationController",
     SUB(1, mst_message_object_meta, "metadata"), SUB(2, m_replication_controller_spec, "spec"))
-MESSAGE(m_replica_set_spec, "ReplicaSetSpec", SUB(2, mst_message_label_selector, "selector"))
+MESSAGE(m_replica_set_spec, "ReplicaSetSpec", ONE(1, INT32, "replicas"),
+    SUB(2, mst_message_label_selector, "selector"))
 MESSAGE(m_replica_set, "ReplicaSet", SUB(1, mst_message_object_meta, "metadata"),
     SUB(2, m_replica_set_spec, "spec"))
-MESSAGE(m_stateful_set_spec, "StatefulSetSpec", SUB(2, mst_message_label_selector, "selector"))
+MESSAGE(m_stateful_set_spec, "StatefulSetSpec", ONE(1, INT32, "replicas"),
+    SUB(2, mst_message_label_selector, "selector"))
 MESSAGE(m_stateful_set, "StatefulSet", SUB(1, mst_message_object_meta, "metadata"),
     SUB(2, m_stateful_set_spec, "spec"))
 MESSAGE(m_status_details, "StatusDetails", OMIT(5, INT32, "retryAfterSeconds"))

@@ -380,6 +380,7 @@ static void add_leader_and_workers(struct mst_planner *p, const struct leader_wo
     if (lws->size == 1) { /* Replicas of one pod are kept apart by their StatefulSet's selector. */
         struct mst_arena *a = &p->scratch;
         struct mst_doc *set = mst_manifest_new(a, &lws->leaders, p->ns, &p->self);
+        mst_doc_put(a, set, "spec.replicas", mst_value_get(p->spec, "replicas"));
         mst_pattern_apply(a, mst_doc_at(a, set, "spec.selector.matchLabels", MST_OBJECT),
                           MST_LWS_PREFIX "name={name}," MST_LWS_PREFIX "worker-index=0", vars);
         leader->set.objects[MST_SET_PARENT] = mst_doc_tape(set, p->arena);

@@ -69,10 +69,16 @@ void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sy
 bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stand_in *s,
                           uint32_t pod)
 {
+    const struct mst_pod_row *pods = engine->cluster.pods.v;
+    return !pods[pod].stand_in && pods[s->row].stands_for == MST_ROW_NONE &&
+           mst_stand_in_outlasts(engine, s, pod);
+}
+
+bool mst_stand_in_outlasts(const struct mst_engine *engine, const struct mst_stand_in *s,
+                           uint32_t pod)
+{
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[s->row];
-    if (p->stand_in || held->stands_for != MST_ROW_NONE)
-        return false;
     const bool trusted = engine->frameworks[held->profile].reservation.trusts_runtimes;
     /* A placeholder has the run time of its leader, not that of the follower. */
     return p->placeholder || mst_runtime_within(mst_runtime_limit(c, pod, trusted),

@@ -27,7 +27,10 @@ void mst_stand_in_detach(struct mst_cluster *cluster, const struct mst_stand_in 
 /* Gives it another node, or none. */
 void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sym node);
 
-/* Returns whether both are unassigned, and the pending pod declares no longer a run time. */
+/* Returns whether the pending pod declares no longer a run time. */
+bool mst_stand_in_outlasts(const struct mst_engine *engine, const struct mst_stand_in *s,
+                           uint32_t pod);
+/* Returns whether that is so, and both are unassigned. */
 bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stand_in *s,
                           uint32_t pod);
 /* Gives it a replacement, or with MST_ROW_NONE takes that away. */

@@ -153,15 +153,19 @@ static void group_removed(struct mst_engine *engine, uint32_t row)
 /* ---- writing ---- */
 
 /* Returns the object that is likely to stay longest. Its name is absent if there is none. */
-static struct carrier carrier_of(const struct mst_cluster *c, const struct mst_restart_gang *gang)
+static struct carrier carrier_of(const struct mst_engine *engine,
+                                 const struct mst_restart_gang *gang)
 {
+    const struct mst_cluster *c = &engine->cluster;
     const uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
     const struct mst_group_row *g = root == MST_ROW_NONE ? NULL : &c->groups.v[root];
     struct carrier best = { MST_KIND_POD, gang->ns, gang->failed_name, gang->failed_uid };
     if (g && g->known && !g->adapted)
         return (struct carrier){ kind_of(g), g->ns, g->name, g->uid };
-    for (uint32_t pod = g ? mst_tree_first_pod(c, root) : root; pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod)) {
+    for (uint32_t pod = MST_ROW_NONE;
+         (pod = mst_restart_next_pod(engine, gang, pod)) != MST_ROW_NONE;) {
+        if (gang->service && !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
+            continue; /* Its gang may need the condition. */
         const struct mst_pod_row *p = &c->pods.v[pod];
         const bool stays = !p->deleting && !p->lost;
         if (!p->placeholder && (stays || !best.name.n))
@@ -194,7 +198,7 @@ static void patch(struct mst_engine *engine, struct carrier on, struct mst_str m
 
 static void publish(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
-    const struct carrier on = carrier_of(&engine->cluster, gang);
+    const struct carrier on = carrier_of(engine, gang);
     MST_AUTO(mst_buf) message = { 0 };
     if (!on.name.n || !mst_restart_describe(engine, gang, &message))
         return;
@@ -234,7 +238,7 @@ static uint64_t state_of(const struct mst_engine *engine)
     uint64_t state = 0;
     MST_EACH_OPEN_GANG (gang, engine) {
         if (gang->holds.n)
-            state += mst_hash_mix(mst_restart_hash(carrier_of(c, gang).uid) + gang->members +
+            state += mst_hash_mix(mst_restart_hash(carrier_of(engine, gang).uid) + gang->members +
                                       !gang->carrier,
                                   (uint64_t)mst_restart_end(gang));
         MST_EACH_RESTART_HOLD (h, gang)

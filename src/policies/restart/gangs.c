@@ -12,7 +12,7 @@
 
 #define KEY(value) ((struct mst_str){ (const char *)&(value), sizeof(value) })
 
-static struct mst_str key_of(struct mst_engine *engine, mst_sym ns, struct mst_str name)
+struct mst_str mst_restart_key(struct mst_engine *engine, mst_sym ns, struct mst_str name)
 {
     char *key = MST_NEW_N(&engine->arena, char, sizeof(ns) + name.n);
     memcpy(key, &ns, sizeof(ns));
@@ -39,16 +39,18 @@ void mst_restart_gang_free(struct mst_restart_gang *gang)
 
 /* ---- workloads ---- */
 
-static uint64_t workload_key(mst_kind kind, struct mst_str name)
+uint64_t mst_restart_workload_key(mst_kind kind, struct mst_str name)
 {
     return kind == MST_KIND_UNKNOWN ? 0 : mst_hash_mix(mst_restart_hash(name), kind) | 1;
 }
 
 void mst_restart_workload(struct mst_engine *engine, const struct mst_object *object, bool exists)
 {
+    if (object->kind == MST_KIND_REPLICA_SET || object->kind == MST_KIND_STATEFUL_SET)
+        mst_service_set(engine, object, exists);
     if (!mst_kind_is_owner(object->kind))
         return;
-    const uint64_t key = workload_key(object->kind, object->u.meta.name);
+    const uint64_t key = mst_restart_workload_key(object->kind, object->u.meta.name);
     const int64_t replicas = exists ? mst_workload_replicas(object) : 0;
     const struct mst_map_entry *e;
     const uint64_t name[] = { object->u.meta.namespace_, key };
@@ -66,11 +68,16 @@ void mst_restart_workload(struct mst_engine *engine, const struct mst_object *ob
     }
 }
 
-bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang)
+int64_t mst_restart_replicas(const struct mst_restarts *s, const struct mst_restart_gang *gang)
 {
     const uint64_t name[] = { gang->ns, gang->workload };
     uint64_t replicas;
-    return mst_map_get(&s->workloads, KEY(name), &replicas) && gang->replica < (int64_t)replicas;
+    return mst_map_get(&s->workloads, KEY(name), &replicas) ? (int64_t)replicas : 0;
+}
+
+bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang)
+{
+    return gang->replica < mst_restart_replicas(s, gang);
 }
 
 /* ---- members ---- */
@@ -87,19 +94,23 @@ void mst_restart_pod_set(struct mst_engine *engine, uint32_t row, const struct m
 {
     struct mst_restarts *s = engine->restarts;
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!p->assigned || !p->known_profile ||
-        (p->group == MST_ROW_NONE &&
-         !(engine->adapters && mst_adapters_has_pod(engine->adapters, row))))
-        return;
-    while (s->members.n <= row)
+    const bool serves = p->known_profile && mst_service_may_own(&engine->cluster, row);
+    const bool runs = p->assigned && p->known_profile &&
+                      (serves || p->group != MST_ROW_NONE ||
+                       (engine->adapters && mst_adapters_has_pod(engine->adapters, row)));
+    while ((serves || runs) && s->members.n <= row)
         mst_vec_push(&s->members, (struct mst_restart_member){ 0 });
+    if (row < s->members.n)
+        mst_service_pod(engine, row, serves ? pod : NULL);
+    if (!runs)
+        return;
     struct mst_restart_member *m = &s->members.v[row];
     if (p->class_id == UINT32_MAX)
         p->class_id = mst_class_of_replacement(&engine->cluster, pod, p->profile);
     if (m->gang && m->terminating == p->deleting)
         return;
     const struct mst_owner_link link = mst_owner_link_of(engine->syms, &pod->meta);
-    m->workload = workload_key(link.kind, link.name);
+    m->workload = mst_restart_workload_key(link.kind, link.name);
     m->replica = replica_of(&link);
     for (uint32_t i = 0; i < pod->meta.owners.n; i++)
         m->of_job |= mst_str_is(pod->meta.owners.v[i].kind, "Job");
@@ -130,7 +141,7 @@ struct mst_restart_gang *mst_restart_gang_find(struct mst_engine *engine, mst_sy
                                                struct mst_str name)
 {
     uint64_t found;
-    return mst_map_get(&engine->restarts->gangs, key_of(engine, ns, name), &found)
+    return mst_map_get(&engine->restarts->gangs, mst_restart_key(engine, ns, name), &found)
                ? (void *)(uintptr_t)found
                : NULL;
 }
@@ -144,8 +155,25 @@ static struct mst_restart_gang *gang_of(struct mst_engine *engine, const struct 
     *gang = (struct mst_restart_gang){ .ns = root->ns,
                                        .name = mst_text_copy(root->name),
                                        .created = root->created };
-    mst_map_set(&engine->restarts->gangs, key_of(engine, root->ns, root->name), (uintptr_t)gang);
+    if (mst_service_is_name(root->name))
+        gang->service = mst_service_open(engine, root->ns, root->name);
+    mst_map_set(&engine->restarts->gangs, mst_restart_key(engine, root->ns, root->name),
+                (uintptr_t)gang);
     return gang;
+}
+
+uint32_t mst_restart_next_pod(const struct mst_engine *engine, const struct mst_restart_gang *gang,
+                              uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (gang->service) {
+        const uint32_t slot = pod == MST_ROW_NONE ? 0 : engine->restarts->members.v[pod].slot + 1;
+        return slot < gang->service->pods.n ? gang->service->pods.v[slot] : (uint32_t)MST_ROW_NONE;
+    }
+    const uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
+    if (root == MST_ROW_NONE)
+        return root;
+    return pod == MST_ROW_NONE ? mst_tree_first_pod(c, root) : mst_tree_next_pod(c, root, pod);
 }
 
 uint32_t mst_restart_part_of(struct mst_restart_gang *gang, uint64_t name)
@@ -224,18 +252,76 @@ void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part)
     gang->ended |= !gang->workload;
 }
 
+static bool has_accelerators(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const struct mst_accelerators all =
+        mst_accelerators_find(c, mst_framework_accelerators(&engine->frameworks[p->profile]));
+    struct mst_takes takes = mst_appetite_of(&all, mst_cluster_usage(c, p->usage)).takes;
+    MST_AUTO(mst_takes_memo) memo = { 0 };
+    if (mst_devices_pod_has_claims(c->devices, pod))
+        mst_devices_pod_takes(c->devices, pod, &memo, &takes);
+    for (uint32_t i = 0; i < takes.n; i++)
+        for (uint32_t k = 0; k < all.n; k++)
+            if (takes.v[i].kind == all.v[k].name)
+                return true;
+    return false;
+}
+
+/* No gang needs the pod. The next step ends its hold if its service does not need it either. */
+static void depart_from_service(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    if (!m->service || !m->served || !m->eligible || m->succeeded || p->stand_in ||
+        p->class_id == UINT32_MAX || p->node == MST_ROW_NONE || was_evicted(p) ||
+        is_out_of_time(engine, pod) || !has_accelerators(engine, pod))
+        return;
+    struct mst_restart_part part = { 0 };
+    if (m->gang) {
+        part = m->gang->parts.v[m->part];
+        leave(engine->restarts, m);
+    }
+    struct mst_restart_gang *gang = m->gang =
+        mst_restart_gang_open(engine, p->ns, m->service->name);
+    m->part = mst_restart_part_of(gang, part.name);
+    m->priority = mst_pod_victim_priority(c, pod);
+    m->terminating = gang->keeps_nodes = true;
+    part.count = gang->parts.v[m->part].count;
+    part.minimum = INT32_MAX;
+    gang->parts.v[m->part] = part;
+    gang->members++;
+    gang->terminating++;
+    gang->workload = m->workload;
+    gang->replica = m->replica;
+    gang->credit_ns = MST_RESTART_HOLD_MAX_NS;
+    gang->first_left_ns = gang->holds.n ? gang->first_left_ns : 0;
+    mst_restart_hold_add(engine, pod);
+    mst_service_changed(engine, m->service);
+}
+
 /* The member stops counting, and gets a stand-in if the minimum needs it. */
 static void depart(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_restart_member *m = &engine->restarts->members.v[pod];
     struct mst_restart_gang *gang = m->gang;
+    if (!gang || gang->service) {
+        depart_from_service(engine, pod);
+        return;
+    }
     struct mst_restart_part *part = &gang->parts.v[m->part];
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     part->count -= !m->terminating;
     gang->terminating += !m->terminating;
     m->terminating = true;
-    if (part->count >= part->minimum)
+    if (part->count >= part->minimum) {
+        if (gang->keeps_nodes && !gang->ended)
+            depart_from_service(engine, pod);
         return;
+    }
+    m->served = false;
     gang->keeps_nodes &= !was_evicted(p);
     if (m->succeeded) {
         mst_restart_complete(gang, m->part);
@@ -250,10 +336,12 @@ static void depart(struct mst_engine *engine, uint32_t pod)
 void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
 {
     struct mst_restarts *s = engine->restarts;
-    struct mst_restart_gang *gang = pod < s->members.n ? s->members.v[pod].gang : NULL;
-    if (!gang)
+    if (pod >= s->members.n)
         return;
     depart(engine, pod);
+    const struct mst_restart_gang *gang = s->members.v[pod].gang;
+    if (!gang)
+        return;
     const struct mst_pod_row *pods = engine->cluster.pods.v;
     if (pods[pod].stand_in && pods[pods[pod].stand_in - 1].nominee == MST_NOMINEE_RESTART)
         mst_restart_hold_detach(engine, pod, with_node);
@@ -272,7 +360,7 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
                               ? (uint32_t)MST_ROW_NONE
                               : c->groups.v[p->group].tree.root;
     const bool is_new = !m->gang;
-    if (m->gang && p->deleting && !m->terminating)
+    if (p->deleting && !m->terminating)
         depart(engine, pod);
     p = &c->pods.v[pod]; /* A new stand-in may have moved the rows. */
     if (m->gang)
@@ -376,7 +464,11 @@ void mst_restart_poll(struct mst_engine *engine)
         review_member(engine, s->changed_pods.rows.v[i]);
     mst_group_log_clear(&s->changed_pods);
     for (uint32_t i = 0; i < s->open.n; i++) /* The trials of a review walk the whole list. */
-        review_gang(engine, s->open.v[i]);
+        if (!s->open.v[i]->service)
+            review_gang(engine, s->open.v[i]);
+    for (uint32_t i = 0; i < s->open.n; i++) /* A gang's minimum gets its replacements first. */
+        if (s->open.v[i]->service && s->open.v[i]->holds.n)
+            mst_restart_settle(engine, s->open.v[i], MST_ROW_NONE);
     for (uint32_t i = 0; i < s->open.n; i++) {
         struct mst_restart_gang *gang = s->open.v[i];
         /* Its credit must outlast the bindings of the replacements. */
@@ -384,7 +476,9 @@ void mst_restart_poll(struct mst_engine *engine)
         if (gang->open) {
             s->open.v[kept++] = gang;
         } else if (!gang->members) {
-            mst_map_delete(&s->gangs, key_of(engine, gang->ns, gang->name));
+            mst_map_delete(&s->gangs, mst_restart_key(engine, gang->ns, gang->name));
+            if (gang->service)
+                mst_service_changed(engine, gang->service);
             mst_restart_gang_free(gang);
         }
     }

@@ -47,13 +47,20 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     return &gang->holds.v[gang->holds.n - 1];
 }
 
+static uint64_t service_of(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_restarts *s = engine->restarts;
+    const struct mst_service *service = pod < s->members.n ? s->members.v[pod].service : NULL;
+    return service && service->watched ? mst_restart_hash(service->name) : 0;
+}
+
 void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_cluster *c = &engine->cluster;
     const struct mst_restart_member *m = &engine->restarts->members.v[pod];
-    const uint32_t row =
-        begin(engine, m->gang, m->part, pod, c->pods.v[pod].node_name)->stand_in.row;
-    c->pods.v[row].priority = m->priority; /* Its group may be gone by now. */
+    struct mst_restart_hold *hold = begin(engine, m->gang, m->part, pod, c->pods.v[pod].node_name);
+    hold->service = m->workload || m->gang->service ? 0 : service_of(engine, pod);
+    c->pods.v[hold->stand_in.row].priority = m->priority; /* Its group may be gone by now. */
 }
 
 struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
@@ -79,6 +86,19 @@ int64_t mst_restart_wait(const struct mst_engine *engine, uint32_t pod)
     return options->hold_for_restart_ns + (backs_off ? options->hold_for_backoff_ns : 0);
 }
 
+/* Each replica earns its own hold, so that an update may take any time. */
+static void limit_replica(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const int64_t ran_ns =
+        engine->now_ns - mst_runtime_start(&engine->cluster, pod, engine->now_ns);
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (h->stand_in.row == p->stand_in - 1)
+            h->limit_ns =
+                engine->now_ns + (p->evictions ? 0 : MST_MIN(ran_ns, MST_RESTART_HOLD_MAX_NS));
+    gang->first_left_ns = engine->now_ns;
+}
+
 void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_node)
 {
     struct mst_cluster *c = &engine->cluster;
@@ -88,6 +108,8 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
     if (engine->quotas && !with_node && held->stands_for == MST_ROW_NONE)
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     c->pods.v[pod].given_up = with_node;
+    if (gang->service)
+        limit_replica(engine, gang, pod);
     mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
     gang->patience_ns = engine->now_ns + mst_restart_wait(engine, pod);
@@ -120,10 +142,12 @@ static const struct mst_restart_hold *hold_for(const struct mst_engine *engine,
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint64_t part = mst_restart_hash(c->groups.v[p->group].name),
-                   index = mst_index_key(c, pod);
+                   index = mst_index_key(c, pod), service = service_of(engine, pod);
     const struct mst_restart_hold *best = NULL;
     int best_likeness = 1;
     MST_EACH_RESTART_HOLD (h, gang) {
+        if (h->service && service && h->service != service)
+            continue;
         const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
         const int likeness = 4 * (held->usage == p->usage) +
                              2 * (gang->parts.v[h->part].name == part) + (h->index == index);
@@ -133,11 +157,6 @@ static const struct mst_restart_hold *hold_for(const struct mst_engine *engine,
         }
     }
     return best;
-}
-
-static bool is_pending(const struct mst_pod_row *p)
-{
-    return !p->assigned && !p->assumed && !p->deleting;
 }
 
 /* Gives the pending members the free holds. With `news`, they are attempted in any case. */
@@ -154,7 +173,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod)) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!is_pending(p))
+        if (!mst_restart_is_pending(p))
             continue;
         const struct mst_restart_hold *hold =
             free_holds && !p->stand_in ? hold_for(engine, gang, pod) : NULL;
@@ -164,7 +183,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
             news = true;
         }
 
-        strangers += !p->stand_in;
+        strangers += !p->stand_in && (gang->workload || !service_of(engine, pod));
         waits = true;
     }
     /* The gang is complete with pods that are no replacements, which its holds would keep out. */
@@ -206,13 +225,15 @@ static bool is_patient(const struct mst_cluster *c, const struct mst_restart_gan
     }
     return (lacks_room && all_came) ||
            (gang->terminating &&
-            (gang->workload || (root != MST_ROW_NONE && c->groups.v[root].known)));
+            (gang->workload || gang->service || (root != MST_ROW_NONE && c->groups.v[root].known)));
 }
 
 /* A member that is stuck in termination has no stand-in until it is gone. */
 static int64_t overdue_from(const struct mst_cluster *c, const struct mst_restart_hold *hold)
 {
     const uint32_t old = c->pods.v[hold->stand_in.row].follows;
+    if (hold->limit_ns)
+        return hold->limit_ns;
     return old ? mst_clamped_ns(c->pods.v[old - 1].runtime.deleted_s, INT64_MAX / 2) +
                      MST_OVERDUE_NS
                : INT64_MAX;
@@ -228,16 +249,23 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
         /* A larger replacement that has preempted holds its own room, and is charged for that. */
         const bool superseded = pod != MST_ROW_NONE && !c->pods.v[pod].inherits &&
                                 c->pods.v[pod].nominated != MST_SYM_NONE;
-        const bool ends =
-            h->used || superseded || !gang->keeps_nodes || engine->now_ns >= overdue_from(c, h);
-        if (pod != MST_ROW_NONE && (ends || root == MST_ROW_NONE || !is_pending(&c->pods.v[pod]) ||
-                                    mst_pod_root(c, pod) != root))
+        const bool ends = h->used || h->surplus || superseded || !gang->keeps_nodes ||
+                          engine->now_ns >= overdue_from(c, h);
+        if (pod != MST_ROW_NONE &&
+            (ends || !mst_restart_is_pending(&c->pods.v[pod]) ||
+             (gang->service ? engine->restarts->members.v[pod].service != gang->service
+                            : root == MST_ROW_NONE || mst_pod_root(c, pod) != root)))
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
         if (!ends) {
             gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
             gang->holds.v[kept++] = *h;
             continue;
         }
+        const uint32_t old = c->pods.v[h->stand_in.row].follows;
+        if (old && (h->used || superseded))
+            engine->restarts->members.v[old - 1].served = false;
+        if (gang->service)
+            gang->service->matched = false;
         if (engine->quotas)
             mst_quotas_release(engine->quotas, gang->ns, c->pods.v[h->stand_in.row].name);
         mst_stand_in_end(engine, &h->stand_in, h->cycle != engine->cycle);
@@ -251,18 +279,26 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
 {
     const struct mst_cluster *c = &engine->cluster;
-    if (root != MST_ROW_NONE || gang->members || gang->workload)
+    if (root != MST_ROW_NONE || gang->members || gang->workload || gang->service)
         gang->vanished_ns = 0;
     else if (!gang->vanished_ns)
         gang->vanished_ns = engine->now_ns;
     gang->keeps_nodes &=
-        !gang->whole && !gang->ended &&
+        !gang->whole && (gang->service || !gang->ended) &&
         !(gang->crowded && engine->quotas && mst_quotas_displace(engine->quotas, gang->ns));
     gang->crowded = false;
-    MST_EACH_RESTART_HOLD (h, gang) {
-        gang->keeps_nodes &=
-            !h->stand_in.outranked || !mst_hold_exceeds_limit(engine, h->stand_in.row);
+    if (gang->service)
+        mst_service_trim(engine, gang);
+    for (uint32_t i = gang->holds.n; i-- > 0;) {
+        struct mst_restart_hold *h = &gang->holds.v[i];
+        const bool taken = h->stand_in.outranked && mst_hold_exceeds_limit(engine, h->stand_in.row);
         h->stand_in.outranked = false;
+        h->surplus |= h->service && mst_service_is_full(engine, gang->ns, h->service);
+        if (!taken)
+            continue;
+        mst_restart_forfeit(gang, h);
+        drop_holds(engine, gang, root); /* The others may fit the limit now. */
+        i = gang->holds.n;
     }
     gang->patient = is_patient(c, gang, root);
     if (gang->keeps_nodes && engine->now_ns >= mst_restart_end(gang)) {
@@ -282,9 +318,12 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + VANISHED_NS);
     if (gang->keeps_nodes && gang->holds.n && root != MST_ROW_NONE)
         match(engine, gang, root, moved);
-    if (!gang->keeps_nodes)
+    if (!gang->keeps_nodes || gang->service)
         drop_holds(engine, gang, root);
+    if (gang->service)
+        mst_service_match(engine, gang, moved);
     gang->patient = is_patient(c, gang, root);
     MST_EACH_RESTART_HOLD (h, gang)
-        c->pods.v[h->stand_in.row].runtime.deleted_s = mst_restart_end(gang) / MST_NS_PER_S;
+        c->pods.v[h->stand_in.row].runtime.deleted_s =
+            MST_MIN(mst_restart_end(gang), h->limit_ns ? h->limit_ns : INT64_MAX) / MST_NS_PER_S;
 }

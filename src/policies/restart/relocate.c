@@ -157,7 +157,8 @@ bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *ga
     }
     MST_EACH_RESTART_HOLD (h, gang) {
         /* Another job has taken its room, as it might have by an eviction. */
-        gang->keeps_nodes &= !h->contested || h->stand_in.node != MST_SYM_NONE;
+        if (h->contested && h->stand_in.node == MST_SYM_NONE)
+            mst_restart_forfeit(gang, h);
         h->contested = false;
         h->team = team_of(&engine->cluster, h);
         h->stamp = engine->cluster.nodes.stamps;

@@ -3,7 +3,8 @@
  *
  * Each lost member that the minimum needs gets a stand-in (backlog/stand_in.h), as soon as it
  * begins to terminate. A gang is known by its namespace and name, because a restart may replace all
- * of its objects.
+ * of its objects. The other lost pods of a service form a gang of their own, which is never whole,
+ * and whose holds end one by one.
  *
  * Invariants: a gang exists while it has members or is in `open`, and it is there while it has
  *             holds. A part's `count` is its holds, and its members that are not terminating.
@@ -35,18 +36,34 @@ struct mst_restart_hold {
     /* The lost member's node had these labels: the part's keys, then the cluster's levels. */
     struct mst_label place[MST_RESTART_KEYS_MAX + MST_LEVELS_MAX];
     uint32_t required_count, place_count;
-    uint64_t stamp; /* Its node, or without one the cluster, was last looked at then. */
+    uint64_t service; /* This hash names the service of a gang's member that has no workload. */
+    uint64_t stamp;   /* Its node, or without one the cluster, was last looked at then. */
 
     uint32_t team;  /* It was charged to this team queue then, whose pools it had to keep to. */
     bool contested; /* A pod that may take it has come to its node. */
-    bool used;      /* Its replacement has a node, or its member has succeeded. */
+    bool used;      /* Its replacement has a node, its member has succeeded, or it is forfeit. */
     bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */
     bool bare;      /* It was restored without its constraints, so it cannot move. */
+    bool surplus;   /* Its service wants fewer pods. */
+    int64_t
+        limit_ns; /* A service's hold ends then at the latest. It is 0 until its pod has left. */
+};
+
+/* A service is a Deployment, a StatefulSet, or a ReplicaSet without a Deployment. */
+struct mst_service {
+    mst_sym ns;
+    struct mst_str name;  /* It reads "deployment:NAME", and is on the heap. */
+    int64_t sets, active; /* It has so many ReplicaSets or StatefulSets, and so many want pods. */
+    int64_t desired, with_surge, revision;
+    MST_VEC(uint32_t) pods; /* These may request accelerators. */
+    bool watched;           /* A set of it has been seen. */
+    bool matched;           /* No pending pod could get a better hold. */
 };
 
 struct mst_restart_gang {
     mst_sym ns;
-    struct mst_str name; /* It is on the heap. */
+    struct mst_str name;         /* It is on the heap. */
+    struct mst_service *service; /* It is NULL for a real gang. */
     struct mst_time created;
     uint64_t workload; /* This is a hash, or 0 if no watched object owns the members. */
     int64_t replica;   /* It has this index in its LeaderWorkerSet. */
@@ -72,6 +89,9 @@ struct mst_restart_gang {
 
 struct mst_restart_member {
     struct mst_restart_gang *gang; /* It is NULL unless the pod is bound and its gang is known. */
+    struct mst_service *service;
+    uint32_t slot; /* This is its index in the service's pods. */
+    bool served;   /* It ran under this leader, and has not passed on its place. */
     uint64_t workload;
     uint32_t part;
     int32_t priority, replica;
@@ -80,7 +100,9 @@ struct mst_restart_member {
 };
 
 struct mst_restarts {
-    struct mst_map gangs;
+    struct mst_map gangs, services;
+    /* These map ReplicaSets and StatefulSets to their service, plus 1 if they want pods. */
+    struct mst_map sets[2];
     struct mst_map workloads; /* It has mst_workload_replicas of each that still makes pods. */
     MST_VEC(struct mst_restart_gang *) open;    /* These have changed, or have holds. */
     MST_VEC(struct mst_restart_member) members; /* The index is the pod's row. */
@@ -102,8 +124,27 @@ static inline uint64_t mst_restart_hash(struct mst_str text)
     return text.n ? mst_hash(text.p, text.n) : 0;
 }
 
+static inline bool mst_restart_is_pending(const struct mst_pod_row *p)
+{
+    return !p->assigned && !p->assumed && !p->deleting;
+}
+
+/* Another job has taken the hold's room. A gang has no use for the rest, but a service has. */
+static inline void mst_restart_forfeit(struct mst_restart_gang *gang, struct mst_restart_hold *h)
+{
+    h->used = true;
+    gang->keeps_nodes &= gang->service != NULL;
+}
+
 /* ---- gangs.c ---- */
 
+struct mst_str mst_restart_key(struct mst_engine *engine, mst_sym ns, struct mst_str name);
+uint64_t mst_restart_workload_key(mst_kind kind, struct mst_str name);
+/* Returns mst_workload_replicas of the gang's workload, or 0 if that is unknown. */
+int64_t mst_restart_replicas(const struct mst_restarts *s, const struct mst_restart_gang *gang);
+/* Returns the pod of the gang or service after `pod`. MST_ROW_NONE begins and ends the walk. */
+uint32_t mst_restart_next_pod(const struct mst_engine *engine, const struct mst_restart_gang *gang,
+                              uint32_t pod);
 void mst_restart_pod_set(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);
 /* Has the next step look at the pod, if it is a bound member. */
 void mst_restart_touch(struct mst_engine *engine, uint32_t pod);
@@ -145,6 +186,25 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
 int64_t mst_restart_end(const struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root);
+
+/* ---- services.c ---- */
+
+bool mst_service_is_name(struct mst_str name);
+struct mst_service *mst_service_open(struct mst_engine *engine, mst_sym ns, struct mst_str name);
+/* Has the next step look at its holds, or frees it if nothing refers to it. */
+void mst_service_changed(struct mst_engine *engine, struct mst_service *service);
+void mst_service_free(struct mst_service *service);
+void mst_service_set(struct mst_engine *engine, const struct mst_object *set, bool exists);
+/* Returns whether the pod has a service's controller, and extended resources or claims. */
+bool mst_service_may_own(const struct mst_cluster *c, uint32_t pod);
+/* Files the member under its service, or with NULL under none. */
+void mst_service_pod(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod);
+/* Returns whether the service with this hash of its name is gone, or runs all its pods. */
+bool mst_service_is_full(struct mst_engine *engine, mst_sym ns, uint64_t id);
+/* Marks the holds that exceed the service's size. */
+void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang);
+/* Gives pending pods the holds. After a change, it costs O(pending pods * holds). */
+void mst_service_match(struct mst_engine *engine, struct mst_restart_gang *gang, bool moved);
 
 /* ---- relocate.c ---- */
 

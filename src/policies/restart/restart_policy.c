@@ -22,14 +22,18 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     if (!engine->cluster.restart_holds)
         return;
     const uint32_t root = mst_pod_root(c, pod);
+    const struct mst_service *replaces = p->inherits && pod < engine->restarts->members.n
+                                             ? engine->restarts->members.v[pod].service
+                                             : NULL;
     MST_EACH_OPEN_GANG (gang, engine) {
-        const bool own = root != MST_ROW_NONE && p->ns == gang->ns &&
-                         mst_str_eq(c->groups.v[root].name, gang->name);
+        const bool own = gang->service ? replaces == gang->service
+                                       : root != MST_ROW_NONE && p->ns == gang->ns &&
+                                             mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
         MST_EACH_RESTART_HOLD (h, gang) {
             if (!own && !h->stand_in.outranked)
                 h->stand_in.outranked = mst_hold_yields_room(engine, h->stand_in.row, pod);
-            h->contested |= !own && h->stand_in.node == p->node_name &&
+            h->contested |= (!own || gang->service) && h->stand_in.node == p->node_name &&
                             !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
             if (c->pods.v[h->stand_in.row].stands_for != pod)
                 continue;
@@ -56,8 +60,10 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
                 if (pods[h->stand_in.row].stands_for == row)
                     mst_restart_hold_assign(engine, h, MST_ROW_NONE);
     mst_restart_lose(engine, row, false);
-    if (row < engine->restarts->members.n)
-        engine->restarts->members.v[row] = (struct mst_restart_member){ 0 };
+    if (row >= engine->restarts->members.n)
+        return;
+    mst_service_pod(engine, row, NULL);
+    engine->restarts->members.v[row] = (struct mst_restart_member){ 0 };
 }
 
 /* The pod watch does not say why a pod has gone, so this may precede or follow its stand-in. */
@@ -139,7 +145,9 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
     uint32_t covered = 0;
-    if (!engine->cluster.restart_holds || !mst_ref_is_group(trial->popped->entity))
+    if (!engine->cluster.restart_holds ||
+        !(mst_ref_is_group(trial->popped->entity) ||
+          is_replacement(&engine->cluster, trial->popped->entity.row)))
         return;
     for (uint32_t i = 0; i < trial->popped->pod_count; i++)
         covered += engine->cluster.pods.v[trial->popped->pods[i]].inherits;
@@ -213,6 +221,11 @@ static void done(struct mst_engine *engine)
     const struct mst_map_entry *e;
     for (uint32_t at = 0; mst_map_next(&s->gangs, &at, &e);)
         mst_restart_gang_free((void *)(uintptr_t)e->value);
+    for (uint32_t at = 0; mst_map_next(&s->services, &at, &e);)
+        mst_service_free((void *)(uintptr_t)e->value);
+    mst_map_done(&s->services);
+    mst_map_done(&s->sets[0]);
+    mst_map_done(&s->sets[1]);
     mst_map_done(&s->gangs);
     mst_map_done(&s->workloads);
     mst_vec_done(&s->open);

@@ -41,8 +41,13 @@ static bool runs_in(const struct mst_engine *engine, const struct mst_restart_ga
                     uint32_t part, uint32_t pod)
 {
     const struct mst_restarts *s = engine->restarts;
-    return pod < s->members.n && s->members.v[pod].gang == gang && s->members.v[pod].part == part &&
-           !s->members.v[pod].terminating && engine->cluster.pods.v[pod].class_id != UINT32_MAX;
+    const struct mst_restart_member *m = pod < s->members.n ? &s->members.v[pod] : NULL;
+    return m &&
+           (gang->service
+                ? m->service == gang->service && m->served &&
+                      !engine->cluster.pods.v[pod].stand_in && !engine->cluster.pods.v[pod].lost
+                : m->gang == gang && m->part == part) &&
+           !m->terminating && engine->cluster.pods.v[pod].class_id != UINT32_MAX;
 }
 
 /* ---- describing ---- */
@@ -53,9 +58,8 @@ static struct mst_str member_like(const struct mst_engine *engine,
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_class *lost = class_of(c, h->stand_in.row);
-    const uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
-    for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
-         pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
+    for (uint32_t pod = MST_ROW_NONE;
+         (pod = mst_restart_next_pod(engine, gang, pod)) != MST_ROW_NONE;)
         if (runs_in(engine, gang, h->part, pod) && class_of(c, pod)->usage == lost->usage &&
             class_of(c, pod)->affinity == lost->affinity &&
             mst_classes_select_alike(class_of(c, pod), lost) &&
@@ -112,6 +116,7 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
             .uid = old ? (int64_t)h->uid : 0,
             .leaves = old ? old->runtime.deleted_s : 0,
             .wait = old ? mst_restart_wait(engine, p->follows - 1) / MST_NS_PER_S : 0,
+            .limit = h->limit_ns / MST_NS_PER_S,
             .node = text_of(engine, h->stand_in.node),
         };
         if (!mst_stored_print(&last, &next, out))
@@ -218,6 +223,7 @@ static void restore_hold(const struct restoring *r)
     struct mst_pod_row *p = &c->pods.v[h->stand_in.row];
     h->uid = (uint64_t)s->uid;
     h->index = (uint64_t)s->index;
+    h->limit_ns = time_of(r, s->limit, MST_RESTART_HOLD_MAX_NS);
     h->deleted = s->leaves != 0;
     p->priority = (int32_t)s->priority;
     p->non_preemptible = s->fixed;
@@ -232,6 +238,8 @@ static void restore_hold(const struct restoring *r)
     if (!s->leaves || p->follows)
         return;
     const int64_t left_ns = time_of(r, s->leaves, 0); /* No leader saw it go. */
+    if (gang->service)
+        h->limit_ns = left_ns + mst_clamped_ns(s->leaves - s->started, MST_RESTART_HOLD_MAX_NS);
     gang->first_left_ns = gang->first_left_ns ? MST_MIN(gang->first_left_ns, left_ns) : left_ns;
     gang->patience_ns = MST_MAX(gang->patience_ns, left_ns + s->wait * MST_NS_PER_S);
 }
@@ -261,10 +269,8 @@ void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile
     while (mst_stored_next(&message, &r.stored));
     gang->keeps_nodes = gang->holds.n > 0;
     struct mst_cluster *c = &engine->cluster;
-    const uint32_t root =
-        gang->holds.n ? mst_adapted_root_row(c, ns, gang->name) : (uint32_t)MST_ROW_NONE;
-    for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
-         pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod)) {
+    for (uint32_t pod = MST_ROW_NONE;
+         gang->holds.n && (pod = mst_restart_next_pod(engine, gang, pod)) != MST_ROW_NONE;) {
         c->pods.v[pod].given_up = c->pods.v[pod].lost;
         mst_journal_pod(c, pod);
     }

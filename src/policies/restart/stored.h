@@ -19,7 +19,7 @@ struct mst_stored_hold {
         completing;
     /* These describe the stand-in. */
     int64_t part, minimum, priority, fixed, reclaimed, started, first_start, runtime, deadline,
-        grace, index;
+        grace, index, limit;
     struct mst_str queue, pool, requests; /* The last reads "cpu:2,memory:1Gi". */
     struct mst_str like;                  /* This bound member has the same shape. */
     int64_t uid, leaves, wait; /* If `like` is the lost member itself, it still terminates. */

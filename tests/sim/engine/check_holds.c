@@ -38,7 +38,7 @@ static void check_destination(struct sim *s, const sim_holds *holds, const struc
 {
     struct sim_load load = sim_load_add(staying_on(s, move->node), sim_hold_load(move), 1);
     SIM_EACH_HOLD (h, holds)
-        if (h->node == move->node && !h->move && h->group != move->group)
+        if (h->node == move->node && !h->move && (h->service || h->group != move->group))
             load = sim_load_add(load, sim_hold_load(h), 1);
     for (int i = 0; i < SIM_PODS && s->rested; i++) {
         const struct sim_pod *p = &s->world.pods[i];
@@ -71,6 +71,7 @@ static void step(struct sim *s)
             sim_waits(&s->world.pods[i]))
             check_binding(s, &holds, i);
     SIM_EACH_HOLD (h, &holds) {
+        s->counts[SIM_COUNT_SERVICE_HOLD] += h->service != 0;
         if (h->move && h->node != SIM_NONE && s->move.step == s->steps) {
             check_place(s, h);
             if (!h->taken)
@@ -82,9 +83,25 @@ static void step(struct sim *s)
     mst_vec_done(&holds);
 }
 
+static void check_size(struct sim *s, uint32_t service)
+{
+    int64_t held = 0, running = 0;
+    SIM_EACH_HOLD (h, &s->holds)
+        held += h->service == service ? h->amounts.n[SIM_POD_COUNT] : 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        running += p->live && p->controller == service && p->node != SIM_NONE &&
+                   sim_is_live(s, i) && !p->other_scheduler && sim_gpus(&s->world, p->memory) > 0;
+    }
+    if (held && held + running > s->world.service_sizes[service - SIM_FIRST_SERVICE])
+        sim_fail(s, "s%u holds more than its size", service - SIM_FIRST_SERVICE);
+}
+
 static void rest(struct sim *s, enum sim_stage stage)
 {
     (void)stage;
+    for (uint32_t i = 0; i < SIM_SERVICES; i++)
+        check_size(s, SIM_FIRST_SERVICE + i);
     s->counts[SIM_COUNT_HOLD_JUDGED] += s->holds.n > 0;
     SIM_EACH_HOLD (h, &s->holds)
         if (!h->move && h->node != SIM_NONE)

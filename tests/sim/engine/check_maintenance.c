@@ -16,7 +16,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
         return;
     if (sim_closes_within(w, node, 0))
         sim_fail(s, "p%d starts on n%d, which is closed", pod, node);
-    if (p->group == SIM_NONE && !p->extras.movable && sim_closes_early(w, pod, node))
+    if (p->group == SIM_NONE && !p->extras.movable && p->controller < SIM_FIRST_SERVICE &&
+        sim_closes_early(w, pod, node))
         sim_fail(s, "p%d starts on n%d, which closes before it ends", pod, node);
     s->counts[SIM_COUNT_BEFORE_CLOSING] += sim_closes_within(w, node, INT64_MAX);
 }

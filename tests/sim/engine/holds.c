@@ -14,7 +14,8 @@ void sim_note_loss(struct sim *s, int pod)
     const struct sim_pod *p = &s->world.pods[pod];
     if (s->o.upstream || !p->live || p->node == SIM_NONE)
         return;
-    const bool restarts = p->group != SIM_NONE && !s->no_restart_holds;
+    const bool restarts =
+        (p->group != SIM_NONE || p->controller >= SIM_FIRST_SERVICE) && !s->no_restart_holds;
     if (restarts || p->extras.movable)
         mst_vec_push(&s->losses,
                      (struct sim_loss){ pod, *p, s->now + (HOLD_MAX_S + BACKOFF_S) * SIM_SECOND });
@@ -30,8 +31,12 @@ static struct sim_hold hold_of(const struct sim_world *w, struct mst_str holder,
                                int priority)
 {
     const bool pod = holder.p[0] == 'p';
+    uint32_t service = pod && !move ? w->pods[sim_index(holder)].controller : 0;
+    if (mst_str_has_prefix(holder, "replicaset:"))
+        service = SIM_FIRST_SERVICE + (uint32_t)(holder.p[holder.n - 1] - '0');
     return (struct sim_hold){ .move = move,
-                              .group = pod ? SIM_NONE : sim_job_of(w, sim_index(holder)),
+                              .service = service,
+                              .group = pod || service ? SIM_NONE : sim_job_of(w, sim_index(holder)),
                               .pod = pod ? sim_index(holder) : SIM_NONE,
                               .node = SIM_NONE,
                               .priority = priority };
@@ -129,6 +134,8 @@ void sim_holds_refresh(struct sim *s)
 static bool is_model(const struct sim_world *w, const struct sim_hold *h, const struct sim_pod *p,
                      int index)
 {
+    if (h->service)
+        return p->controller == h->service;
     if (h->pod == SIM_NONE)
         return sim_job_of(w, p->group) == h->group;
     const struct sim_pod *holder = &w->pods[h->pod];

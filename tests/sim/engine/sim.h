@@ -119,6 +119,7 @@ struct sim_loss {
 
 /* The stand-ins of one job on one node (holds.h). */
 struct sim_hold {
+    uint32_t service; /* This is the controller of a lost replica, or else 0. */
     bool move;
     bool taken;     /* The pod that it waits for exists. */
     bool dormant;   /* The lost pod still terminates, so the hold has no node and no amounts. */

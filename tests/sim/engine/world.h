@@ -269,9 +269,13 @@ struct sim_queues {
 
 enum sim_placeholders { SIM_NEVER, SIM_ALWAYS, SIM_WITHIN_QUOTA };
 
+/* The pods of service i have the controller SIM_FIRST_SERVICE + i. */
+enum { SIM_SERVICES = 2, SIM_FIRST_SERVICE = 1 << 20 };
+
 struct sim_world {
     const int64_t *now_ns; /* It is set if nodes may have maintenance. */
     int assumed_runtime_s, horizon_s;
+    int service_sizes[SIM_SERVICES];
     struct mst_syms *syms;
     struct mst_arena arena; /* what lives as long as the world */
     struct mst_arena event; /* what lives for one event */
