@@ -33,6 +33,7 @@ nav:
   - guide/install.md
   - guide/run-a-job.md
   - guide/teams.md
+  - guide/serve-a-model.md
   - guide/autoscaler.md
   - guide/operate.md
   - guide/why-a-job-waits.md

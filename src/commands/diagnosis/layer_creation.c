@@ -3,6 +3,7 @@
  * admission, or waiting for an earlier stage.
  */
 #include "adapters/inference.h"
+#include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "controllers/provenance.h"
 #include "diagnosis/queues_internal.h"
@@ -612,6 +613,9 @@ static void find_unsupported(struct mst_diagnosis *d)
         hold->cause = TEXT(d, "not simulated: muster cannot expand this kind (%.*s)",
                            MST_ARG(u->api_version));
         hold->advice = MST_STR("supply its pods or a Job instead, or pass --no-expand");
+        if (mst_word_in(u->kind, MST_SERVING_KINDS))
+            hold->advice = MST_STR("supply the workloads that it creates (see "
+                                   "docs/guide/serve-a-model.md), or pass --no-expand");
     }
 }
 

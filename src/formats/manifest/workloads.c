@@ -19,8 +19,9 @@ static const char passive[] =
     "ServingRuntime ClusterServingRuntime WorkflowTemplate ClusterWorkflowTemplate Policy "
     "ClusterPolicy";
 /* Kinds that create pods although they need not contain a pod spec. */
-static const char active[] = "TrainJob SparkApplication InferenceService LLMInferenceService "
-                             "Workflow CronWorkflow FlinkDeployment VirtualMachine";
+static const char active[] =
+    MST_SERVING_KINDS " TrainJob SparkApplication "
+                      "Workflow CronWorkflow FlinkDeployment VirtualMachine";
 
 struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_plan *plan,
                                   struct mst_arena *arena)

@@ -32,6 +32,11 @@ struct mst_unexpanded {
     bool stored;
 };
 
+/* The page docs/guide/serve-a-model.md says what these kinds create. */
+#define MST_SERVING_KINDS                                                                          \
+    "InferenceService LLMInferenceService DynamoGraphDeployment PodCliqueSet StormService "        \
+    "RoleSet RoleBasedGroup"
+
 struct mst_other_doc {
     const struct mst_value *source;
     struct mst_str api_version, kind;
