@@ -92,15 +92,18 @@ def lost_pod(env, workload):
         env.note(f"lost {lost['name']}: {len(after.keys() - before.keys())} of {workload.pods} pods are new")
 
 
+def submit_small(env: Cluster) -> None:
+    env.api.create(PODS.format(env.ns), {"metadata": {"name": "small-0"}, "spec": {
+        "schedulerName": "muster",
+        "containers": [{"name": "c", "image": "pause", "resources": {"limits": {GPU: "1"}}}]}})
+    env.submitted.append(f"{PODS.format(env.ns)}/small-0")
+
+
 def restart(env, workload):
     """on a full cluster, loses a pod and then a node, and a waiting pod of one GPU is never bound"""
     env.cordon(["a-0", "a-1"])
     start(env, workload, "one")
-    small = f"{PODS.format(env.ns)}/small-0"
-    env.api.create(PODS.format(env.ns), {"metadata": {"name": "small-0"}, "spec": {
-        "schedulerName": "muster",
-        "containers": [{"name": "c", "image": "pause", "resources": {"limits": {GPU: "1"}}}]}})
-    env.submitted.append(small)
+    submit_small(env)
     for with_node in (False, True):
         time.sleep(RUN_SECONDS)
         lost = env.live("one")[-1]
@@ -241,6 +244,20 @@ def rolling_surge(env, workload):
     assert ever_bound(env, "one-2")
 
 
+def full_update(env: Cluster, workload: Workload) -> None:
+    """on a full cluster, a rolling update binds no waiting pod, and a scale-down does"""
+    full = workload.edited({"0.spec.replicas": 6 // workload.pods})
+    path = start(env, full, "one", 6)
+    submit_small(env)
+    time.sleep(RUN_SECONDS)
+    update(env, path, full, "second")
+    env.rest("all replicas are updated", lambda: images(env) == ["second"] * 6 or env.placed("small"))
+    assert not ever_bound(env, "small")
+    time.sleep(RUN_SECONDS)
+    env.api.patch(path, {"spec": {"replicas": 6 // workload.pods - 1}})
+    env.rest("the waiting pod is bound", lambda: env.placed("small"), RUN_SECONDS - 5)
+
+
 SCENARIOS = [
     *((workload, scenario)
       for workload in (JOBSET, JOBSET_EXCLUSIVE, LWS, LWS_EXCLUSIVE, LWS_LEADER_READY, TRAINER, MPI, RAY)
@@ -253,4 +270,5 @@ SCENARIOS = [
     *((workload, restart) for workload in (BATCH_JOB, JOBSET, JOBSET_EXCLUSIVE, LWS, LWS_LEADER_READY, MPI)),
     (JOBSET_EXCLUSIVE, small_rack), (LWS_EXCLUSIVE, small_rack), (JOBSET_EXCLUSIVE, in_turn), (MPI, late_launcher),
     (LWS, rolling_update), (LWS_EXCLUSIVE, rolling_update), (LWS, rolling_surge), (TRAINER, waiting_launcher),
+    *((resized(LWS, size).edited({}, name=f"lws_size_{size}"), full_update) for size in (1, 2)),
 ]
