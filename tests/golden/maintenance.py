@@ -123,6 +123,7 @@ class OtherFeatures(Case):
         low = lasting("low", HOUR, grace=600, on="a")
         for x in lasting("x", 6900, at=60, rank="high"), members("x", 2, gpus=4, deadline=6900, at=60, rank="high"):
             self.expect(Run(closing(), low, x), x=[])
+            self.expect(Run(closing(), lasting("low", 120, grace=600), x), x=[120])
             others = members("g", 2, gpus=4, grace=30, on="b")
             self.expect(Run(BOTH, low, others, x), {"g": [60]}, x=[90])
 

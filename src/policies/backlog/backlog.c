@@ -376,7 +376,7 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
     w->failed_since_plan = true;
     w->singly = singly;
     mst_need_done(&w->need);
-    if (lacks_capacity && behaviour->park_groups) {
+    if (lacks_capacity && behaviour->park_groups && !engine->pass.delay_s) {
         const struct mst_placer placer = mst_engine_placer(engine, t->fw);
         (void)mst_need_init(&w->need, &placer, t);
     }

@@ -185,7 +185,8 @@ void mst_backlog_note_rejection(struct mst_engine *engine, uint32_t pod,
                          &(struct mst_popped){ .entity = entity, .pods = &pod, .pod_count = 1 });
     w->failed_since_plan = true;
     mst_need_done(&w->need);
-    if (follows(engine, w))
+    /* A pass with a delay has refused nodes that the pod can still use once they are free. */
+    if (follows(engine, w) || engine->pass.delay_s)
         return;
     const struct mst_placer placer = mst_engine_placer(engine, framework_of(engine, pod));
     (void)mst_need_init_pod(&w->need, &placer, pod);
