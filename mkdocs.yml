@@ -30,6 +30,8 @@ markdown_extensions:
 nav:
 - Guide:
   - index.md
+  - getting-started.md
+  - how-muster-decides.md
   - guide/install.md
   - guide/run-a-job.md
   - guide/teams.md
@@ -37,8 +39,9 @@ nav:
   - guide/autoscaler.md
   - guide/operate.md
   - guide/why-a-job-waits.md
+  - guide/kueue.md
   - guide/switch.md
-  - Try it: [getting-started.md, repository/examples/README.md]
+  - repository/examples/README.md
 - Reference:
   - Lists: [arguments.md, labels.md, metrics.md, plugins.md]
   - Gangs: [inferred-gangs.md, operators.md, adapters.md, gang-health.md, restarts.md]

@@ -10,9 +10,12 @@ NAMESPACE = "scheduling"
 ADOPT = "scheduling.muster/adopt"
 
 
+def helm_program(env):
+    return os.environ.get("HELM") or shutil.which("helm") or conda.program(env, "helm", "kubernetes-helm", "helm")
+
+
 def helm(env, *arguments, **options):
-    program = os.environ.get("HELM") or shutil.which("helm") or conda.program(env, "helm", "kubernetes-helm", "helm")
-    return procs.run([program, "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
+    return procs.run([helm_program(env), "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
 
 
 def chart(env, *values):

@@ -1,7 +1,7 @@
 """walk - runs a document: its `sh` blocks, one after the other, as a reader would type them.
 
 What a block exports is there for the next. A block fails with its first command that does, except
-that `kubectl muster explain` may say 3 (something is pending). The lines of a `text` block have to
+that `muster explain` may say 3 (something is pending). The lines of a `text` block have to
 appear in the output of the block before it, in this order; "..." stands for anything.
 """
 import os
@@ -10,10 +10,10 @@ import subprocess
 
 PRELUDE = """\
 set -euo pipefail
-kubectl() {
+muster() {
     local code=0
-    command kubectl "$@" || code=$?
-    [ "$code" = 3 ] && [ "$1" = muster ] && return 0
+    command muster "$@" || code=$?
+    [ "$code" = 3 ] && [ "$1" = explain ] && return 0
     return "$code"
 }
 [ ! -e "$WALK_ENV" ] || . "$WALK_ENV"
@@ -60,7 +60,7 @@ def run(path, root, environment, seconds=240):
     """Yields a note per block; raises AssertionError with the block's place and output."""
     output = ""
     for line, language, text in blocks(path):
-        where = f"{os.path.relpath(path, root)}:{line}"
+        where = f"{os.path.basename(path)}:{line}"
         if language == "sh":
             done = subprocess.run(["bash", "-c", PRELUDE + text + EPILOGUE], cwd=root,
                                   env=environment, stdin=subprocess.DEVNULL, text=True,
