@@ -80,6 +80,23 @@ class Formats(unittest.TestCase):
     def test_a_job_in_two_exports_counts_once(self):
         self.assertEqual(self.figures(export(slurm_job(end=0, elapsed=60)) + export(slurm_job())), (1, 16, 30, 3600))
 
+    def test_requeued_runs_are_exported_and_counted(self):
+        self.assertIn("sacct -a -D ", self.refusal("JobId=1 UserId=u\n"))
+        rows = "".join(f"41|{T + s}|{T + s}|01:00:00|cpu=1,gres/gpu=8,node=1\n" for s in (0, 7200))
+        self.assertEqual(self.figures("JobID|Submit|Start|Elapsed|AllocTRES\n" + rows), (2, 16, 0, 10800))
+
+    def test_mysql_does_not_quote(self):
+        text = "id_job\tjob_name\ttime_submit\ttime_start\ttime_end\ttres_alloc\n"
+        for i, name in enumerate(('"bert"_large', '"open', 'close"', '"whole"'), 1):
+            text += f"{i}\t{name}\t{T}\t{T + 5}\t{T + 65}\t1=8,4=1\n"
+        self.assertEqual(self.figures(text), (4, 0, 5, 60))
+
+    def test_columns_that_count_workers(self):
+        for title in "worker_num", "worker_count", "n_workers", "replica_count", "inst_num", "num_instances":
+            self.assertEqual(self.figures(f"submit,duration,gpu_request,{title}\n0,1h,4,3\n")[1], 12, title)
+        self.assertEqual(self.figures("submit,duration,gpus_per_node,num_hosts\n0,1h,4,2\n")[1], 8)
+        self.assertEqual(self.figures("submit,duration,num_cores\n0,60,32\n0,60,32\n")[3], 120)
+
     def test_an_swf_job_is_split_by_cpus(self):
         text = "".join(f"{i} {i} 4 100 {cpus} -1 -1 -1 -1 -1 1 1 1 1 1 1 -1 -1\n" for i, cpus in ((1, 32), (2, 1)))
         self.assertEqual(self.figures(text), (2, 0, 4, 200))

@@ -37,7 +37,8 @@ static const char *skip_blanks(const struct mst_csv *csv, const char *at, const 
 static const char *closing_quote(const struct mst_csv *csv, const char *at, const char *end)
 {
     for (at++; at < end; at++) {
-        if (csv->separator == '|' && is_break(*at))
+        if (is_break(*at) ? csv->separator == '|' || csv->loose_quotes
+                          : csv->loose_quotes && *at == csv->separator)
             return NULL;
         if (*at != '"')
             continue;
@@ -82,7 +83,7 @@ bool mst_csv_next(struct mst_csv *csv)
         struct mst_csv_cell cell = { .line = csv->lines, .col = (uint32_t)(at - line_start) + 1 };
         const bool quoted = at < end && *at == '"';
         const char *close = quoted ? closing_quote(csv, at, end) : NULL;
-        csv->bad_quote = quoted && !close && csv->separator != '|';
+        csv->bad_quote = quoted && !close && csv->separator != '|' && !csv->loose_quotes;
         if (close) {
             cell.text = unquote(csv, at, close, &line_start);
             at = skip_blanks(csv, close + 1, end);

@@ -18,7 +18,8 @@ struct mst_csv_cell {
 struct mst_csv {
     struct mst_str rest;
     char separator;
-    uint32_t lines; /* consumed */
+    bool loose_quotes; /* A quote that does not close in its cell is text, as after mysql -B. */
+    uint32_t lines;    /* consumed */
     MST_VEC(struct mst_csv_cell) cells;
     bool bad_quote; /* in the last cell; the rest of its line was dropped */
     bool multiline; /* a cell of this row contains a line break */

@@ -38,14 +38,16 @@ static const struct {
     [F_CPU] = { "CPUs", MST_UNITS_CPU,
                 "alloccpus ncpus cpu|cpus|cores|cpucores|vcpus|numcpu|numcpus|cpunum|cpucount|"
                 "cpurequest|requestedcpus reqcpus|cpulimit "
-                "cpusalloc processors cpusreq cpusrequested processorsreq" },
+                "cpusalloc processors cpusreq cpusrequested processorsreq numcores|ncores" },
     [F_MEMORY] = { "memory", MST_UNITS_BYTES,
                    "memory|mem|ram|memoryrequest|requestedmemory|reqmem memorylimit" },
     [F_PODS] = { "pods", MST_UNITS_NONE,
-                 "pods|numpods|podcount|replicas|numreplicas|workers|numworkers|gangsize" },
+                 "pods|numpods|podcount|replicas|numreplicas|workers|numworkers|gangsize "
+                 "workernum|workercount|nworkers|replicacount|replicanum|podnum "
+                 "instances|numinstances|instancenum|instancecount|instnum" },
     [F_NODES] = { "pods", MST_UNITS_NONE,
                   "allocnodes nodes|nnodes|numnodes|nodenum|nodecount reqnodes "
-                  "nodesalloc nodesreq nodesrequested requestednodes" },
+                  "nodesalloc nodesreq nodesrequested requestednodes numhosts|nhosts|hostcount" },
     [F_PRIORITY] = { "priority", MST_UNITS_NONE, "priority|prio priorityclass|priorityclassname" },
     [F_TEAM] = { "team", MST_UNITS_NONE,
                  "team account tenant project vc namespace queue group user|username iduser" },
@@ -391,6 +393,7 @@ static bool read_titles(struct mst_trace_reader *r, const struct mst_trace_optio
     check_renames(r, options);
     if (r->trace->format == MST_TRACE_CSV)
         r->trace->format = format_of_header(r);
+    r->csv.loose_quotes = r->trace->format == MST_TRACE_SLURM_TABLE && r->csv.separator == '\t';
     settle(r);
     describe(r);
     return r->diags->error_count == errors;

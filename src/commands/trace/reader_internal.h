@@ -8,7 +8,8 @@
 #include "trace/csv.h"
 #include "trace/values.h"
 
-#define MST_SACCT_COMMAND "sacct -a -X -P -o JobID,Account,Submit,Start,Elapsed,Timelimit,AllocTRES"
+#define MST_SACCT_COMMAND                                                                          \
+    "sacct -a -D -X -P -o JobID,Account,Submit,Start,Elapsed,Timelimit,AllocTRES"
 
 /* Times come first, and the resources are in the order of mst_trace_resource. */
 typedef enum {
