@@ -6,7 +6,11 @@ stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
 
 for recording in "$stored"/*.jsonl; do
-    expect 0 "same effects" simulate --replay "$recording"
+    case $recording in
+    *v4-queues*) # Its Event of a reclaim gave the preemptor's UID.
+        expect 1 "step 8: the recording has 2 effects, the replay 2" simulate --replay "$recording" ;;
+    *) expect 0 "same effects" simulate --replay "$recording" ;;
+    esac
 done
 
 for snapshot in "$stored"/*snapshot.yaml; do

@@ -49,10 +49,14 @@ static void test_the_last_victim_goes_last(struct mst_test *t)
         host_forget(h);
         host_run(h);
         t_str(t, host_log(h),
-              "event default/v0 Preempted: Preempted by pod uid-5 on node n1\n"
-              "event default/v1 Preempted: Preempted by pod uid-5 on node n1\n"
-              "evict default/v2" MARK "pod\n"
-              "event default/v2 Preempted: Preempted by pod uid-5 on node n1\n");
+              upstream ? "event default/v0 Preempted: Preempted by pod uid-5 on node n1\n"
+                         "event default/v1 Preempted: Preempted by pod uid-5 on node n1\n"
+                         "evict default/v2" MARK "pod\n"
+                         "event default/v2 Preempted: Preempted by pod uid-5 on node n1\n"
+                       : "event default/v0 Preempted: Preempted by pod default/high on node n1\n"
+                         "event default/v1 Preempted: Preempted by pod default/high on node n1\n"
+                         "evict default/v2" MARK "pod\n"
+                         "event default/v2 Preempted: Preempted by pod default/high on node n1\n");
         host_forget(h);
         host_remove(h, MST_KIND_POD, "v0");
         host_remove(h, MST_KIND_POD, "v1");
@@ -245,7 +249,9 @@ static void test_lower_nominations_of_a_group(struct mst_test *t)
         t_ok(t, host_saw(h, "evict default/v0" MARK "podgroup"));
         t_bool(t, host_saw(h, "pod default/low nominated []"), !upstream);
         host_run(h);
-        t_ok(t, host_saw(h, "event default/v1 Preempted: Preempted by podgroup uid-*"));
+        t_ok(t, host_saw(h, upstream
+                                ? "event default/v1 Preempted: Preempted by podgroup uid-*"
+                                : "event default/v1 Preempted: Preempted by podgroup default/g*"));
         t_ok(t, is_gated(h, "a") == is_gated(h, "b"));
         host_remove(h, MST_KIND_POD, "v0");
         host_remove(h, MST_KIND_POD, "v1");
@@ -460,8 +466,10 @@ static void test_sync_evicts_within_the_attempt(struct mst_test *t)
         host_forget(h);
         host_run(h);
         t_str(t, host_log(h),
-              "event default/v0 Preempted: Preempted by pod uid-4 on node n1\n"
-              "event default/v1 Preempted: Preempted by pod uid-4 on node n1\n");
+              upstream ? "event default/v0 Preempted: Preempted by pod uid-4 on node n1\n"
+                         "event default/v1 Preempted: Preempted by pod uid-4 on node n1\n"
+                       : "event default/v0 Preempted: Preempted by pod default/high on node n1\n"
+                         "event default/v1 Preempted: Preempted by pod default/high on node n1\n");
         host_remove(h, MST_KIND_POD, "v0");
         host_remove(h, MST_KIND_POD, "v1");
         host_wait(h, 12);

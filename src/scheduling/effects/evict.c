@@ -87,12 +87,30 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
         mst_eviction_clear_lower(engine, p, preemption); /* also when all victims leave anyway */
 }
 
+/* An inferred gang has the name owner:KIND-NAME, which no user has written. */
+static const char *preemptor_text(const struct mst_engine *engine, struct mst_eviction *e)
+{
+    const char *type = mst_entity_label(e->entity.kind), *name = e->name.p,
+               *dash = strchr(name, '-');
+    const char *place = mst_arena_printf(&e->arena, " on node %.*s", MST_ARG(e->target)).p;
+    if (!engine->config->behaviour.event_names_preemptor)
+        return mst_arena_printf(&e->arena, "%s %.*s%s", type, MST_ARG(e->uid), place).p;
+    if (dash && mst_str_has_prefix(e->name, "owner:")) {
+        name += strlen("owner:");
+        type = mst_arena_str(&e->arena, (struct mst_str){ name, (size_t)(dash - name) }).p;
+        name = dash + 1;
+    }
+    return mst_arena_printf(&e->arena, "%s %.*s/%s%s", type,
+                            MST_ARG(mst_sym_str(engine->syms, e->ns)), name,
+                            mst_ref_is_group(e->entity) ? "" : place)
+        .p;
+}
+
 /* What is said about every victim. */
 static void set_texts(const struct mst_engine *engine, struct mst_eviction *e)
 {
     const char *type = mst_entity_label(e->entity.kind);
-    e->note = mst_arena_printf(&e->arena, "Preempted by %s %.*s on node %.*s", type,
-                               MST_ARG(e->uid), MST_ARG(e->target));
+    e->note = mst_arena_printf(&e->arena, "Preempted by %s", preemptor_text(engine, e));
     e->related = mst_arena_printf(&e->arena, "%s %.*s/%.*s", mst_entity_kind_name(e->entity.kind),
                                   MST_ARG(mst_sym_str(engine->syms, e->ns)), MST_ARG(e->name));
     e->why = mst_arena_printf(&e->arena, "%.*s: preempting to accommodate a higher priority %s",
@@ -115,9 +133,8 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
         mst_arena_printf(&e->arena,
                          "%.*s: borrowed capacity is reclaimed by" MST_TEAM_TRACE "%.*s\"",
                          MST_ARG(engine->frameworks[e->profile].scheduler_name), MST_ARG(name));
-    e->reclaim_note =
-        mst_arena_printf(&e->arena, "Reclaimed by queue \"%.*s\" for %s %.*s on node %.*s",
-                         MST_ARG(name), type, MST_ARG(e->uid), MST_ARG(e->target));
+    e->reclaim_note = mst_arena_printf(&e->arena, "Reclaimed by queue \"%.*s\" for %s",
+                                       MST_ARG(name), preemptor_text(engine, e));
     for (uint32_t i = 0; i < e->n; i++) {
         const uint32_t other = mst_pod_team(c, e->victims[i].pod);
         e->victims[i].reclaimed = other != team && other != MST_ROW_NONE;
