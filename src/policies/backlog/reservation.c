@@ -283,8 +283,10 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     const struct mst_backlog *b = engine->backlog;
     struct mst_start_plan alone = { 0 };
     bool others_ahead = false;
+    /* The reservation of another team is in the way even if its holder is younger. */
+    const bool any = engine->cluster.victim_rule && !w->limit_ns && !w->plan.holds.n;
     for (uint32_t h = 0; h < b->holders.n; h++)
-        others_ahead |= mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
+        others_ahead |= any || mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
     if (others_ahead) {
         reason = mst_reservation_plan(engine, w, true, &alone);
         w->valid_ns = MST_MIN(w->valid_ns, alone.valid_ns);
