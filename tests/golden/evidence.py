@@ -463,4 +463,5 @@ class Evidence(unittest.TestCase):
                       "muster does not know why")
 
 
-unittest.main()
+if __name__ == "__main__":
+    unittest.main()

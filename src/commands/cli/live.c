@@ -123,6 +123,7 @@ static const struct extra {
     { DIAGNOSIS, 0, "apps", { "v1" }, "deployments", NULL },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,source%3Dkarpenter") },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,source%3Dcluster-autoscaler") },
+    { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,reason%3DPreempted") },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPersistentVolumeClaim") },
     { DIAGNOSIS, DIAGNOSIS, CORE("events", "type%3DWarning") },
     { DIAGNOSIS, DIAGNOSIS, CORE("pods", "status.phase%3DSucceeded") },

@@ -5,6 +5,7 @@
 
 #include "api/names.h"
 #include "api/queue_objects.h"
+#include "api/unmodelled.h"
 #include "cli/setup.h"
 #include "codec/doc.h"
 #include "codec/yaml.h"
@@ -174,6 +175,24 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
     return stale ? NULL : queues;
 }
 
+/* The commands add a profile for each scheduler of the input, but queues count only muster's. */
+static void exempt_others(const struct mst_setup *setup, struct mst_doc *queues,
+                          struct mst_arena *arena)
+{
+    const struct mst_scenario_doc *usage =
+        mst_queue_map_find(&setup->scenario, MST_QUEUE_USAGE_NAME);
+    struct mst_str own =
+        mst_value_text(usage ? usage->object.u.foreign.spec : NULL, "schedulerNames");
+    own = own.n ? mst_arena_str(arena, own) : setup->scenario.admission.installation.schedulers;
+    for (uint32_t i = 0; own.n && i < setup->config.profiles.n; i++) {
+        const struct mst_str name = setup->config.profiles.v[i].scheduler_name;
+        if (!mst_word_in(name, own.p) && !mst_str_is(name, "muster"))
+            mst_doc_append(arena, mst_doc_at(arena, queues, "exemptSchedulers", MST_ARRAY),
+                           MST_STRING)
+                ->text = name;
+    }
+}
+
 static void warn_unused(struct mst_setup *setup, bool observed)
 {
     setup->diags.file = MST_STR("muster");
@@ -223,6 +242,8 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
         mst_doc_set_str(&arena, queues, "reclaim", mst_str_of(reclaim));
     if (label)
         mst_doc_set_str(&arena, queues, "poolLabel", mst_str_of(label));
+    if (observed && !setup->configured)
+        exempt_others(setup, queues, &arena);
     if (!off)
         put_argument(root, queues, &arena);
     if (!replace_config(setup, root))

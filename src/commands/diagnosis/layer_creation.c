@@ -4,6 +4,7 @@
  */
 #include "adapters/inference.h"
 #include "api/unmodelled.h"
+#include "base/time_text.h"
 #include "codec/doc.h"
 #include "controllers/provenance.h"
 #include "diagnosis/queues_internal.h"
@@ -435,7 +436,7 @@ static void check_suspended(struct mst_diagnosis *d, uint32_t workload, const st
 }
 
 /*
- * A Job that has never had a pod, without a refusal on record: Events expire, and the controller
+ * A Job that has no pod, without a refusal on record: Events expire, and the controller
  * emits none if the Job's PodGroup is refused.
  */
 static bool check_silent(struct mst_diagnosis *d, uint32_t workload, const struct mst_plan *plan)
@@ -450,17 +451,21 @@ static bool check_silent(struct mst_diagnosis *d, uint32_t workload, const struc
     struct mst_time created;
     if (mst_hold_of_workload(d, workload) || strcmp(plan->kind->api_version, "batch/v1") != 0 ||
         strcmp(plan->kind->name, "Job") != 0 || mst_value_at(job, "spec.managedBy") ||
-        count_at(job, "status.failed") || count_at(job, "status.succeeded") ||
-        count_at(job, "status.terminating") ||
+        count_at(job, "status.succeeded") || count_at(job, "status.terminating") ||
         !mst_time_parse(mst_value_text(job, "metadata.creationTimestamp"), &created) ||
-        (!lacks_class && d->options.now_s - created.unix_s < MST_REACTION_S))
+        (!lacks_class && !count_at(job, "status.failed") &&
+         d->options.now_s - created.unix_s < MST_REACTION_S))
         return false;
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
     (void)mst_hold_claim(hold, MST_LAYER_CREATION);
     hold->uncreated = wanted_pods(plan);
     hold->cause = hold->short_cause = MST_STR("its controller has created no pods");
     hold->advice = MST_STR("see the Job's events, and the log of kube-controller-manager");
-    if (lacks_class) {
+    if (!lacks_class && count_at(job, "status.failed")) {
+        hold->passes = true;
+        hold->cause = hold->short_cause = MST_STR("has lost its pods");
+        hold->advice = MST_STR("a Job recreates them within 10m; after that, see its events");
+    } else if (lacks_class) {
         hold->cause =
             TEXT(d, "%s: the PriorityClass %.*s does not exist", hold->cause.p, MST_ARG(class));
         hold->advice = MST_STR("create it, or recreate the Job with another priorityClassName");
@@ -504,6 +509,31 @@ static bool check_templates(struct mst_diagnosis *d, uint32_t workload, const st
     return false;
 }
 
+static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const struct mst_plan *plan,
+                          const struct census *census)
+{
+    enum { BACKOFF_AND_GRACE_S = 900 };
+    const struct mst_evidence *all = &d->facts.server->scenario->evidence;
+    const struct mst_failure_event *last = mst_evidence_eviction(all, plan, census->newest_s);
+    struct mst_hold *hold = last && !census->pending ? mst_hold_for_workload(d, workload) : NULL;
+    if (!hold || !mst_hold_claim(hold, MST_LAYER_CREATION))
+        return false;
+    MST_AUTO(mst_buf) at = { 0 };
+    mst_time_print(last->at_s, 0, &at);
+    hold->uncreated = wanted_pods(plan) - MST_MIN(census->present, census->stored);
+    hold->passes = MST_MAX(all->now_s, d->options.now_s) - last->at_s < BACKOFF_AND_GRACE_S;
+    hold->short_cause = MST_STR("evicted");
+    hold->cause = TEXT(d, "evicted at %.*s: %s", MST_ARG(at),
+                       mst_evidence_quote(MST_STR(""), last->message, &d->arena).p);
+    hold->advice =
+        !hold->passes ? MST_STR("its pods are overdue: see its events, and its controller's log")
+                      : TEXT(d, "wait for its controller to recreate the pods%s",
+                             plan->sets.v[0].job
+                                 ? "; a Job waits 10s, doubled for each further lost pod, up to 10m"
+                                 : "");
+    return true;
+}
+
 /* Of a workload that a real controller has seen. */
 static bool check_stored(struct mst_diagnosis *d, uint32_t workload, const struct census *census)
 {
@@ -517,15 +547,18 @@ static bool check_stored(struct mst_diagnosis *d, uint32_t workload, const struc
     const struct mst_str refusal = census->event && census->event->at_s >= census->newest_s
                                        ? census->event->message
                                        : replica_failure(source);
-    if (present >= wanted || w.plan->kind->runs || d->options.simulation)
+    if (MST_MAX(MST_MIN(census->present, census->stored), counted) >= wanted ||
+        w.plan->kind->runs || d->options.simulation)
         return false;
+    if (present >= wanted) /* Some are terminating. */
+        return w.settled && check_evicted(d, workload, w.plan, census);
     /* An ordered set creates no pod while one of its pods is pending. */
     const bool creates = w.plan->sets.n == 1 && !(w.plan->sets.v[0].ordered && census->pending);
     const struct census known = { .present = present, .defaulted = present && !refusal.n };
     const bool over_quota = w.settled && (refusal.n ? is_by_quota(refusal) : creates || !present) &&
                             check_quota(d, workload, &known, wanted - present);
     if (!refusal.n)
-        return over_quota ||
+        return over_quota || (w.settled && check_evicted(d, workload, w.plan, census)) ||
                (w.settled && !present &&
                 (check_silent(d, workload, w.plan) || check_templates(d, workload, w.plan)));
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
@@ -655,6 +688,6 @@ void mst_find_uncreated(struct mst_diagnosis *d)
     for (uint32_t i = 0; i < d->holds.n; i++)
         if (d->holds.v[i].layer == MST_LAYER_QUOTA)
             advise_on_quota(d, &d->holds.v[i]);
-        else if (d->holds.v[i].passes)
+        else if (d->holds.v[i].passes && !d->holds.v[i].advice.n)
             advise_on_stage(d, &d->holds.v[i]);
 }

@@ -1,5 +1,5 @@
 /*
- * restarting.c - gangs whose nodes are held until their controller has replaced lost pods.
+ * restarting.c - gangs and services whose nodes are held until their lost pods are replaced.
  */
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
@@ -10,8 +10,8 @@ const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct m
                                          struct mst_str root)
 {
     for (uint32_t i = 0; i < d->held.n; i++)
-        if (d->held.v[i].kind == MST_HOLDING_RESTART && mst_str_eq(d->held.v[i].ns, ns) &&
-            mst_str_eq(d->held.v[i].name, root))
+        if (d->held.v[i].kind == MST_HOLDING_RESTART && !d->held.v[i].service &&
+            mst_str_eq(d->held.v[i].ns, ns) && mst_str_eq(d->held.v[i].name, root))
             return &d->held.v[i];
     return NULL;
 }
@@ -28,7 +28,7 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
                      const struct mst_holding *held)
 {
     const uint32_t root = held->holder.row;
-    uint32_t pending = 0;
+    uint32_t pending = held->replaced;
     for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
          pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
         pending += mst_explain_is_pending(&c->pods.v[pod]);
@@ -37,17 +37,20 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
     const mst_entity_kind kind = held->holder.kind;
     const struct mst_str job =
         mst_job_of_entity(d->facts.server->scenario, kind, held->ns, held->name);
+    const struct mst_hold gang = {
+        .ns = held->ns,
+        .kind = mst_str_of(mst_entity_kind_name(kind)),
+        .name = held->name,
+        .job = job.n ? job : TEXT(d, "%s/%.*s", mst_entity_label(kind), MST_ARG(held->name))
+    };
+    const struct mst_meta meta = { .namespace_ = mst_sym_find(c->syms, held->ns),
+                                   .name = held->name };
     struct mst_hold *hold =
-        mst_hold_for_job(d, (struct mst_hold){ .ns = held->ns,
-                                               .kind = mst_str_of(mst_entity_kind_name(kind)),
-                                               .name = held->name,
-                                               .job = job.n ? job
-                                                            : TEXT(d, "%s/%.*s",
-                                                                   mst_entity_label(kind),
-                                                                   MST_ARG(held->name)) });
-    if (!mst_hold_claim(hold, MST_LAYER_CREATION))
+        held->service ? mst_hold_for_object(d, held->service, &meta) : mst_hold_for_job(d, gang);
+    if (!mst_hold_claim(hold, MST_LAYER_CREATION) &&
+        !(hold->layer == MST_LAYER_CREATION && hold->passes))
         return;
-    hold->group = held->name;
+    hold->group = held->service ? MST_STR_NONE : held->name;
     hold->uncreated = held->pods - pending;
     hold->passes = hold->has_forecast = true;
     hold->short_cause = MST_STR(MST_CAUSE_RESTART);

@@ -440,6 +440,12 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     if (s->layer == MST_LAYER_TEAM_QUEUE)
         mst_note_team_wait(d, entity, e);
     mst_note_ahead(d, arena, e);
+    const struct mst_str scarce = e->team.verdict.borrowed_resource;
+    if (!hold && !e->feasible && !s->evicts.n && scarce.n &&
+        memmem(e->cause.p, e->cause.n, scarce.p, scarce.n))
+        e->cause = mst_arena_printf(
+            arena, "%.*s%s", MST_ARG(e->cause),
+            mst_share_exempt_text(d->options.run->engine, entity, scarce, arena).p);
     if (!hold && t.pending && !e->feasible && !s->evicts.n)
         mst_note_dedicated(d, t.scheduler, arena, e);
     if (hold || !t.stored || e->feasible || s->evicts.n)

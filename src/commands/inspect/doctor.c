@@ -119,6 +119,20 @@ static void collect(struct doctor *d)
             assign_pod(d, i);
 }
 
+static void check_queues(struct doctor *d)
+{
+    const struct mst_share_report r = mst_share_report(d->run->engine, &d->out->arena);
+    if (r.error.n)
+        mst_findings_add(d->out,
+                         (struct mst_finding){
+                             r.queues.n ? MST_FINDING_WARNING : MST_FINDING_BLOCKER, "queue",
+                             MST_STR("team queues"),
+                             TEXT(d, "%s: %.*s",
+                                  r.queues.n ? "the last valid queues apply" : "all jobs are held",
+                                  MST_ARG(r.error)),
+                             MST_STR("have the queues corrected") });
+}
+
 uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *options,
                           struct mst_findings *out)
 {
@@ -138,6 +152,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
                                      text_of(&d, d.unseen->spec.scheduler_name)),
                      .remedy = MST_STR(
                          "correct the schedulerName, or pass a --config with that profile") });
+    check_queues(&d);
     mst_doctor_check_markers(&d);
     uint32_t selected = mst_doctor_check_workloads(&d) + d.unseen_count;
     for (uint32_t i = 0; i < d.count; i++) {

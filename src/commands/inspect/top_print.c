@@ -158,6 +158,8 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
     mst_table_print(&table, colours, out);
     mst_table_done(&table);
     mst_vec_done(&columns);
+    if (top->groups)
+        mst_buf_text(out, "\nAmounts are bound/requested; % is the bound part of the cluster.\n");
     print_blocks(top, out);
     print_accelerators(top, out);
     mst_levels_print(top->levels, top->nodes, out);

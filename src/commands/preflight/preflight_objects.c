@@ -205,6 +205,10 @@ static void inspect_pod(const struct inspection *in, const struct mst_value *pod
     if (mst_str_is(phase, "Succeeded") || mst_str_is(phase, "Failed"))
         return;
     inspect_pod_spec(in, mst_value_at(pod, "spec"));
+    const struct mst_value *containers = mst_preflight_list(pod, "spec.containers");
+    MST_EACH_ELEMENT (container, containers)
+        if (runs(container, "muster")) /* It cannot place its own pods. */
+            return;
     if (!node.n || is_per_node(pod))
         return;
     const bool ours = mst_str_eq(name.n ? name : MST_STR("default-scheduler"), p->scheduler_name);

@@ -24,9 +24,8 @@ static void check_version(struct mst_preflight *p, const char *role, uint32_t mi
                           MST_STR("use a newer release of muster"));
     else
         MST_PREFLIGHT_ADD(p, OK, "version", object,
-                          mst_str_of(minor == 38
-                                         ? "supported from published documentation; not tested"
-                                         : "supported"),
+                          mst_str_of(minor == 38 ? "supported; tested on a release candidate"
+                                                 : "supported"),
                           NONE);
 }
 

@@ -465,7 +465,7 @@ static struct mst_explanation look_at_pool(struct mst_trial t, int64_t now_ns, u
     return e;
 }
 
-/* Explains the job in the first pool in which it fits, else in the best one that admits it. */
+/* Explains the job in the first pool in which it fits, else in its reserved or its best one. */
 static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
                     struct mst_effects *calls)
 {
@@ -477,12 +477,16 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
         MST_NEW_N(t.arena, struct mst_pool_explanation, possible.n), possible.n
     };
     uint32_t best = possible.n ? mst_open_pools(t.engine, t.entity).v[0] : MST_POOL_ANY;
+    bool fits = false;
     for (uint32_t i = possible.n; i-- > 0;) {
         const struct mst_explanation e = look_at_pool(t, now_ns, possible.v[i], calls);
         pools.v[i] =
             (struct mst_pool_explanation){ mst_arena_str(t.arena,
                                                          mst_pool_name(t.engine, possible.v[i])),
                                            e.cause, e.feasible, e.team.verdict.entitled };
+        fits |= e.feasible;
+        for (uint32_t k = 0; !fits && k < e.reservations.n; k++)
+            best = e.reservations.v[k].own ? possible.v[i] : best;
         best = e.feasible ? possible.v[i] : best;
     }
     mst_pool_choose(t.engine, t.entity, best);

@@ -3,6 +3,7 @@
  * holdings, and markers against preemption.
  */
 #include "base/sort.h"
+#include "cluster/eligible.h"
 #include "cluster/nominees.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
@@ -90,8 +91,14 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct m
     out->held.v = all.v;
     for (uint32_t i = 0; i < all.n; i++) {
         const struct mst_holding *h = &all.v[i];
-        const bool in_the_way = out->queued && (h->kind == MST_HOLDING_PLACEHOLDERS ||
-                                                mst_nominee_blocks(c, h->nominee, waiter));
+        bool usable = h->kind != MST_HOLDING_RESERVATION;
+        for (uint32_t k = 0; !usable && out->queued && k < h->nodes.n; k++)
+            usable = mst_job_may_use(c, whole,
+                                     mst_nodes_row(&c->nodes,
+                                                   mst_sym_find(c->syms, h->nodes.v[k].name)));
+        const bool in_the_way =
+            out->queued && usable &&
+            (h->kind == MST_HOLDING_PLACEHOLDERS || mst_nominee_blocks(c, h->nominee, waiter));
         if (is_same(h->holder, whole) || in_the_way)
             out->held.v[out->held.n++] = *h;
     }

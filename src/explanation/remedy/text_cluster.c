@@ -191,10 +191,10 @@ void mst_write_wait_restart(struct mst_writing *w, struct mst_change *c)
     for (uint32_t i = 0; i < w->edit->pods.n; i++)
         c->seconds = MST_MAX(c->seconds,
                              w->a->cluster->pods.v[w->edit->pods.v[i]].runtime.deleted_s - now_s);
-    mst_buf_printf(
-        &w->text,
-        "wait %llds: the nodes of a restarting gang become free unless it runs again by then",
-        (long long)c->seconds);
+    mst_buf_printf(&w->text,
+                   "wait %llds: the nodes of a restarting gang or service become free unless it "
+                   "runs again by then",
+                   (long long)c->seconds);
 }
 
 static mst_strs nodes_of_pods(struct mst_writing *w)

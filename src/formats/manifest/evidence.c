@@ -4,6 +4,7 @@
 #include "manifest/evidence.h"
 
 #include "codec/doc.h"
+#include "controllers/plan.h"
 
 enum { QUOTE_BYTES_MAX = 1024 };
 
@@ -155,6 +156,21 @@ const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *ev
             newest = e;
     }
     return newest;
+}
+
+/* An evicted pod is soon gone, so only its name ties its Event to the workload. */
+const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence *all,
+                                                      const struct mst_plan *plan, int64_t since_s)
+{
+    const struct mst_failure_event *last = NULL;
+    since_s = MST_MAX(since_s, mst_evidence_time(plan->source, "metadata.creationTimestamp"));
+    for (uint32_t i = 0; i < all->list.n; i++) {
+        const struct mst_failure_event *e = &all->list.v[i];
+        if (e->ns == plan->head.meta.namespace_ && e->at_s >= (last ? last->at_s : since_s) &&
+            mst_str_is(e->reason, "Preempted") && mst_plan_names_pod(plan, e->name))
+            last = e;
+    }
+    return last;
 }
 
 struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,

@@ -52,6 +52,10 @@ struct mst_failure_event *mst_evidence_add_condition(struct mst_evidence *eviden
 const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *evidence,
                                                    const struct mst_syms *syms, struct mst_str kind,
                                                    const struct mst_meta *meta, unsigned said);
+struct mst_plan;
+/* Returns the newest Event about the preemption of one of its pods, or NULL. */
+const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence *all,
+                                                      const struct mst_plan *plan, int64_t since_s);
 /* Returns "Reason: message" as one line of limited length. Either part may be absent. */
 struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
                                   struct mst_arena *arena);

@@ -38,7 +38,8 @@ void mst_holding_print_place(const struct mst_holding *h, struct mst_buf *out)
 
 static void print_holder(const struct mst_holding *h, struct mst_buf *out)
 {
-    mst_buf_printf(out, "%s %.*s/%.*s", mst_entity_kind_name(h->holder.kind), MST_ARG(h->ns),
+    mst_buf_printf(out, "%s %.*s/%.*s",
+                   h->service ? h->service : mst_entity_kind_name(h->holder.kind), MST_ARG(h->ns),
                    MST_ARG(h->name));
 }
 
@@ -140,7 +141,8 @@ static void holding_json(const struct mst_holding *h, struct mst_json_writer *w)
     mst_jw_put_str(w, "type", mst_str_of(mst_holding_kind_name(type)));
     if (h->kind == MST_HOLDING_MOVE)
         mst_jw_put_bool(w, "move", true);
-    mst_jw_put_str(w, "kind", mst_str_of(mst_entity_kind_name(h->holder.kind)));
+    mst_jw_put_str(w, "kind",
+                   mst_str_of(h->service ? h->service : mst_entity_kind_name(h->holder.kind)));
     mst_jw_put_str(w, "namespace", h->ns);
     mst_jw_put_str(w, "name", h->name);
     mst_jw_put_int(w, "priority", h->priority);

@@ -197,5 +197,7 @@ const struct mst_value *mst_ephemeral_claim(const struct mst_syms *syms, const s
                                             struct mst_arena *arena);
 /* A reproducible UID in the form of a UUID. */
 struct mst_str mst_uid_from(struct mst_str seed, struct mst_arena *arena);
+/* Returns whether the controller could have given one of its pods this name. */
+bool mst_plan_names_pod(const struct mst_plan *plan, struct mst_str pod);
 
 #endif

@@ -129,6 +129,29 @@ struct mst_str mst_pod_set_name(const struct mst_pod_set *set, uint32_t index, u
                              mst_hash_mix(mst_hash(set->key.p, set->key.n), serial), arena);
 }
 
+bool mst_plan_names_pod(const struct mst_plan *plan, struct mst_str pod)
+{
+    enum { RANDOM = 5 };
+    MST_AUTO(mst_arena) arena = { 0 };
+    for (uint32_t i = 0; i < plan->sets.n; i++) {
+        const struct mst_pod_set *set = &plan->sets.v[i];
+        const bool fixed = set->unnumbered || set->numbered || set->identity == MST_PODS_ORDINAL;
+        const size_t n = pod.n - (fixed ? 0 : MST_MIN(pod.n, (size_t)RANDOM)),
+                     end = n - (n && !fixed);
+        const char *dash = memrchr(pod.p, '-', end);
+        int64_t number = 0;
+        if (dash)
+            (void)mst_str_int64((struct mst_str){ dash + 1, (size_t)(pod.p + end - dash - 1) },
+                                &number);
+        const struct mst_str own =
+            mst_pod_set_name(set, (uint32_t)number - (fixed ? set->first_index : 0),
+                             (uint64_t)number - 1, &arena);
+        if (own.n == pod.n && memcmp(own.p, pod.p, n) == 0)
+            return true;
+    }
+    return false;
+}
+
 static struct mst_str claim_name(const struct mst_value *template, struct mst_str pod,
                                  struct mst_arena *arena)
 {

@@ -41,7 +41,7 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
     const bool taken = mst_pod_stands_in(p) && p->stands_for != MST_ROW_NONE;
     struct mst_ref holder = mst_pod_entity(c, taken ? p->stands_for : pod);
     struct mst_entity_meta meta = mst_ref_meta(c, holder);
-    if (mst_pod_stands_in(p) && !taken)
+    if (mst_pod_stands_in(p) && (!taken || kind == MST_HOLDING_RESTART))
         meta.name = mst_stand_in_holder(p);
     if (p->nominee >= MST_NOMINEE_MOVE) {
         const uint32_t root = mst_adapted_root_row(c, p->ns, meta.name);
@@ -139,6 +139,14 @@ static struct mst_holding holding_of(const struct survey *s, const struct item *
                                .nominee = items->pod,
                                .pods = n,
                                .amounts = sum_of(s, items, n) };
+    static const char *const services[] = { "Deployment", "ReplicaSet", "StatefulSet" };
+    const size_t colon = strcspn(out.name.p, ":"); /* See restart/services.c. */
+    for (size_t i = 0; i < MST_COUNT(services) && colon < out.name.n; i++)
+        if (colon == strlen(services[i]) && strncasecmp(out.name.p, services[i], colon) == 0)
+            out.service = services[i];
+    out.name = out.service ? mst_str_of(out.name.p + colon + 1) : out.name;
+    for (uint32_t i = 0; out.service && i < n; i++)
+        out.replaced += s->cluster->pods.v[items[i].pod].stands_for != MST_ROW_NONE;
     const int64_t end_s = s->cluster->pods.v[items->pod].runtime.deleted_s;
     if (out.kind == MST_HOLDING_RESTART && end_s < INT64_MAX / MST_NS_PER_S)
         out.until = (struct mst_time){ .unix_s = end_s + s->cluster->input_ahead_s, .set = true };

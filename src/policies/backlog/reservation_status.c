@@ -8,6 +8,7 @@
 #include "backlog/growth.h"
 #include "base/sort.h"
 #include "base/time_text.h"
+#include "cluster/eligible.h"
 #include "effects/effects.h"
 
 #define ESTIMATE "estimated start "
@@ -403,7 +404,11 @@ mst_reservation_views mst_reservations_for(struct mst_engine *engine,
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
         const bool own = mst_waiter_is(w, a.entity);
-        if ((!own && !(against >> h & 1)) || !mst_waiter_find(engine, w->entity))
+        bool shown = own && !w->plan.holds.n;
+        for (uint32_t i = 0; !shown && (own || (against >> h & 1)) && i < w->plan.holds.n; i++)
+            shown = mst_job_may_use(&engine->cluster, a.entity,
+                                    mst_nodes_row(&engine->cluster.nodes, w->plan.holds.v[i].node));
+        if (!shown || !mst_waiter_find(engine, w->entity))
             continue;
         views.v[views.n] = view_of(engine, w, arena);
         views.v[views.n++].own = own;

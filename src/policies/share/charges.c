@@ -71,13 +71,21 @@ static bool is_node_agent(const struct mst_share *s, uint32_t pod)
     return choice.leaf == tree->fallback && choice.hold != MST_TEAM_AMBIGUOUS;
 }
 
-static bool is_exempt_namespace(const struct mst_share *s, mst_sym ns)
+static bool is_listed(const struct mst_value *names, struct mst_str wanted)
 {
-    if (s->ledger.args.exempt_namespaces)
-        MST_EACH_ELEMENT (name, s->ledger.args.exempt_namespaces)
-            if (mst_str_eq(mst_value_str(name), mst_sym_str(s->engine->syms, ns)))
-                return true;
+    MST_EACH_ELEMENT (name, names)
+        if (mst_str_eq(mst_value_str(name), wanted))
+            return true;
     return false;
+}
+
+static bool is_exempted(const struct mst_share *s, const struct mst_pod_row *p)
+{
+    const struct mst_queue_args *args = &s->ledger.args;
+    return (args->exempt_namespaces &&
+            is_listed(args->exempt_namespaces, mst_sym_str(s->engine->syms, p->ns))) ||
+           (args->exempt_schedulers &&
+            is_listed(args->exempt_schedulers, s->engine->frameworks[p->profile].scheduler_name));
 }
 
 mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
@@ -85,11 +93,11 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
     if (p->nominee >= MST_NOMINEE_MOVE && mst_charged_for(&s->engine->cluster, pod) == pod &&
-        p->priority <= MST_USER_PRIORITY_MAX && !is_exempt_namespace(s, p->ns))
+        p->priority <= MST_USER_PRIORITY_MAX && !is_exempted(s, p))
         return MST_CHARGE_NOMINATED;
     if (!p->live || mst_pod_stands_in(p) || p->succeeded || (leaving && !placed))
         return MST_CHARGE_NONE;
-    if (!p->known_profile || is_node_agent(s, pod) || is_exempt_namespace(s, p->ns) ||
+    if (!p->known_profile || is_node_agent(s, pod) || is_exempted(s, p) ||
         (pod < s->pods.n && s->pods.v[pod].critical))
         return MST_CHARGE_EXEMPT;
     if (placed)

@@ -14,7 +14,8 @@
 #include "share/volcano_queues.h"
 
 struct mst_queue_status {
-    struct mst_buf args, history, copy; /* of the usage ConfigMap; `history` as of the takeover */
+    struct mst_buf args, names, history,
+        copy;            /* of the usage ConfigMap; `history` as of the takeover */
     uint64_t generation; /* of the tree, plus 1, when `args` and `copy` were last compared */
     struct mst_allocated *allocated; /* both NULL unless the source is Volcano */
     struct mst_enqueue *enqueue;
@@ -32,6 +33,7 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
     if (object->kind == MST_KIND_CONFIG_MAP && !engine->begun &&
         mst_str_is(object->u.meta.name, MST_QUEUE_USAGE_NAME)) {
         keep_key(&s->args, exists ? object->u.foreign.spec : NULL, MST_QUEUE_ARGS_KEY);
+        keep_key(&s->names, exists ? object->u.foreign.spec : NULL, "schedulerNames");
         keep_key(&s->history, exists ? object->u.foreign.spec : NULL, MST_QUEUE_USAGE_KEY);
         keep_key(&s->copy, exists ? object->u.foreign.spec : NULL, MST_QUEUES_VALID_KEY);
     }
@@ -53,9 +55,11 @@ static void publish(struct mst_engine *engine)
     MST_AUTO(mst_buf) text = { 0 };
     mst_queue_args_write(&args, &(struct mst_json_writer){ .out = &text });
     if (mst_str_eq(mst_buf_span(&text), mst_buf_span(&s->args)) &&
+        mst_str_eq(mst_scheduler_names(engine), mst_buf_span(&s->names)) &&
         mst_str_eq(copy, mst_buf_span(&s->copy)))
         return;
     mst_buf_set(&s->args, mst_buf_span(&text));
+    mst_buf_set(&s->names, mst_scheduler_names(engine));
     mst_buf_set(&s->copy, copy);
     const struct mst_str own = mst_share_stored_history(engine);
     const struct mst_str history = own.n ? own : mst_buf_span(&s->history);
@@ -103,6 +107,7 @@ static void done(struct mst_engine *engine)
 {
     struct mst_queue_status *s = engine->queue_status;
     mst_buf_done(&s->args);
+    mst_buf_done(&s->names);
     mst_buf_done(&s->history);
     mst_buf_done(&s->copy);
     mst_allocated_free(s->allocated);

@@ -2,6 +2,7 @@
  * report.c - see report.h.
  */
 #include "base/sort.h"
+#include "cluster/eligible.h"
 #include "share/share_internal.h"
 
 bool mst_share_is_on(const struct mst_engine *engine)
@@ -189,4 +190,30 @@ void mst_share_limit_preview(struct mst_engine *engine)
 {
     if (engine->share)
         mst_trial_limits_begin(engine->share, engine->share->trial.entity, false);
+}
+
+struct mst_str mst_share_exempt_text(struct mst_engine *engine, struct mst_ref job,
+                                     struct mst_str resource, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_ledger *l = mst_ledger_of(engine);
+    job = mst_ref_is_group(job) ? mst_group_ref(c, mst_group_root(c, job.row))
+                                : mst_pod_entity(c, job.row);
+    const struct mst_ledger_job own = mst_ledger_job(engine, job);
+    for (uint32_t r = 0; own.leaf != MST_TEAM_NONE && r < l->counters.n; r++) {
+        const struct mst_balance *a = &l->accounts[own.leaf].of[r];
+        if (!mst_str_eq(resource, mst_sym_str(c->syms, l->counters.v[r].name)) ||
+            own.next[r] > a->guarantee - a->usage)
+            continue;
+        for (uint32_t pod = 0; pod < l->charges.n; pod++) {
+            const struct mst_pod_row *p = &c->pods.v[pod];
+            if (l->charges.v[pod].state == MST_CHARGE_EXEMPT && !p->per_node && !p->deleting &&
+                mst_ledger_amounts(l, pod)[r] && mst_job_may_use(c, job, p->node))
+                return mst_arena_printf(
+                    arena,
+                    "; its guarantee cannot reclaim from pods that are in no queue, such as %s",
+                    mst_engine_pod_key(engine, arena, pod).p);
+        }
+    }
+    return MST_STR("");
 }

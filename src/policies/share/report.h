@@ -125,6 +125,10 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
  */
 void mst_share_limit_preview(struct mst_engine *engine);
 
+/* If a pending job is within its guarantee, names exempt pods that hold `resource` on its nodes. */
+struct mst_str mst_share_exempt_text(struct mst_engine *engine, struct mst_ref job,
+                                     struct mst_str resource, struct mst_arena *arena);
+
 /* An amount of a resource as messages print it. */
 struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                                      struct mst_arena *arena);

@@ -96,17 +96,19 @@ static void read_resources(const struct reading *r, struct mst_queue_args *out)
     }
 }
 
-static const struct mst_value *read_exempt_namespaces(const struct reading *r)
+static const struct mst_value *read_exempt(const struct reading *r, const char *key,
+                                           bool namespaces)
 {
-    const struct mst_value *list = mst_cfg_list(&r->rd, r->queues, r->path, "exemptNamespaces");
+    const struct mst_value *list = mst_cfg_list(&r->rd, r->queues, r->path, key);
     uint32_t i = 0;
     if (!list || !list->n)
         return NULL;
     MST_EACH_ELEMENT (name, list) {
-        const struct mst_str path =
-            mst_at_index(&r->rd, mst_at_key(&r->rd, r->path, "exemptNamespaces"), i++);
-        if (name->type != MST_STRING || !mst_name_ok(MST_NAME_LABEL, mst_value_str(name)))
-            mst_cfg_error(&r->rd, name, "%.*s: must be the name of a namespace", MST_ARG(path));
+        const struct mst_str path = mst_at_index(&r->rd, mst_at_key(&r->rd, r->path, key), i++);
+        if (name->type != MST_STRING ||
+            (namespaces && !mst_name_ok(MST_NAME_LABEL, mst_value_str(name))))
+            mst_cfg_error(&r->rd, name, "%.*s: must be the name of a %s", MST_ARG(path),
+                          namespaces ? "namespace" : "scheduler");
     }
     return list;
 }
@@ -114,8 +116,9 @@ static const struct mst_value *read_exempt_namespaces(const struct reading *r)
 struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
                                           const struct mst_value *args)
 {
-    static const char *const fields[] = { "source",        "reclaim",   "resources",
-                                          "usageHalfLife", "poolLabel", "exemptNamespaces" };
+    static const char *const fields[] = { "source",          "reclaim",   "resources",
+                                          "usageHalfLife",   "poolLabel", "exemptNamespaces",
+                                          "exemptSchedulers" };
     struct mst_queue_args out = { 0 };
     struct reading r = { mst_args_reading(reader),
                          args ? mst_value_get(args, "queues") : NULL,
@@ -130,7 +133,8 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
     out.source = read_source(&r);
     out.reclaim = read_reclaim(&r, out.source);
     read_resources(&r, &out);
-    out.exempt_namespaces = read_exempt_namespaces(&r);
+    out.exempt_namespaces = read_exempt(&r, "exemptNamespaces", true);
+    out.exempt_schedulers = read_exempt(&r, "exemptSchedulers", false);
     if (mst_cfg_str(&r.rd, r.queues, r.path, "poolLabel", &out.pool_label) && out.pool_label.n &&
         !mst_name_ok(MST_NAME_LABEL_KEY, out.pool_label))
         invalid(&r, "poolLabel", "must be the key of a node label, such as nvidia.com/gpu.product");
@@ -153,6 +157,10 @@ void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_wri
     if (args->exempt_namespaces) {
         mst_jw_key(w, "exemptNamespaces");
         mst_jw_value(w, args->exempt_namespaces);
+    }
+    if (args->exempt_schedulers) {
+        mst_jw_key(w, "exemptSchedulers");
+        mst_jw_value(w, args->exempt_schedulers);
     }
     mst_jw_object_end(w);
 }

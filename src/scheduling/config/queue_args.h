@@ -17,6 +17,7 @@ struct mst_queue_args {
     int64_t half_life_ns;                      /* usageHalfLife; 0: no history */
     struct mst_str pool_label;                 /* It is empty if there are no pools. */
     const struct mst_value *exempt_namespaces; /* It is a list of names, or NULL. */
+    const struct mst_value *exempt_schedulers; /* So is this. */
     uint32_t resource_count;                   /* 0: the default */
     /* The shared resources, borrowed from the configuration. */
     struct mst_str resources[MST_TEAM_RESOURCES_MAX];

@@ -33,6 +33,16 @@ static void emit_write(struct mst_engine *engine, const struct mst_object_name *
                               .write = { .op = op, .json.body = keep(engine, json) } });
 }
 
+struct mst_str mst_scheduler_names(struct mst_engine *engine)
+{
+    MST_AUTO(mst_buf) names = { 0 };
+    for (uint32_t i = 0; i < engine->framework_count; i++)
+        mst_buf_printf(&names, "%s%.*s", i ? " " : "",
+                       MST_ARG(engine->frameworks[i].scheduler_name));
+    const struct mst_str all = mst_arena_str(&engine->arena, mst_buf_span(&names));
+    return mst_str_is(all, "default-scheduler") ? MST_STR("") : all;
+}
+
 void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history,
                             struct mst_str document)
 {
@@ -48,6 +58,7 @@ void mst_effect_queue_usage(struct mst_engine *engine, struct mst_str history,
     mst_jw_raw(&w, MST_STR("{\"name\":\"" MST_QUEUE_USAGE_NAME "\"}"));
     mst_jw_put_object(&w, "data");
     mst_jw_put_str(&w, MST_QUEUE_ARGS_KEY, mst_buf_span(&args));
+    mst_jw_put_nonempty(&w, "schedulerNames", mst_scheduler_names(engine));
     if (history.p)
         mst_jw_put_str(&w, MST_QUEUE_USAGE_KEY, history);
     if (document.p)

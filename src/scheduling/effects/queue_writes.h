@@ -25,5 +25,7 @@ void mst_effect_queue_status(struct mst_engine *engine, const struct mst_object_
 /* An Event of type Warning. */
 void mst_effect_warning(struct mst_engine *engine, const struct mst_object_name *object,
                         const char *reason, struct mst_str note);
+/* Returns the profiles' names, with spaces between them. It is empty for the default alone. */
+struct mst_str mst_scheduler_names(struct mst_engine *engine);
 
 #endif

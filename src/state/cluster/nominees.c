@@ -13,5 +13,6 @@ const struct mst_nominee_texts mst_nominee_texts[MST_NOMINEE_KINDS] = {
                               "the free capacity is held for a job for which pods are moving" },
     [MST_NOMINEE_MOVE] = { "node(s) were held for a pod that is moving",
                            "the free capacity is held for a pod that is moving" },
-    [MST_NOMINEE_RESTART] = { MST_REASON_HELD, "the free capacity is held for a restarting gang" },
+    [MST_NOMINEE_RESTART] = { MST_REASON_HELD,
+                              "the free capacity is held for a restarting gang or service" },
 };

@@ -13,7 +13,7 @@
 #include "cluster/cluster.h"
 
 #define MST_REASON_RESERVED "node(s) were reserved for a waiting gang"
-#define MST_REASON_HELD "node(s) were held for a restarting gang"
+#define MST_REASON_HELD "node(s) were held for a restarting gang or service"
 
 /* True if a pod on the row is replaced. */
 bool mst_row_has_replaced(const struct mst_cluster *cluster, uint32_t row);
