@@ -8,7 +8,7 @@ stored=$PWD/tests/golden/stored
 for recording in "$stored"/*.jsonl; do
     case $recording in
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID.
-        expect 1 "step 8: the recording has 2 effects, the replay 2" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 2 of 126 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done

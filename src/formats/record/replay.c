@@ -23,6 +23,8 @@ struct replaying {
     struct mst_arena kept; /* names of classes */
     uint32_t default_class;
     uint64_t line;
+    uint64_t differing; /* So many steps have had other effects. */
+    bool lost;          /* Effects have other numbers now, so the recorded answers no longer fit. */
     bool ended;
 };
 
@@ -148,6 +150,9 @@ static void tell_difference(struct replaying *r, const struct mst_value *line, i
     int64_t count = -1;
     (void)mst_value_int(mst_value_get(line, "effects"), &count);
     r->out->same = false;
+    r->lost = count != r->effects.list.n;
+    if (r->differing++)
+        return;
     mst_buf_printf(out, "line %llu, step %llu: the recording has %lld effects, the replay %u",
                    (unsigned long long)r->line, (unsigned long long)r->hash.steps, (long long)count,
                    r->effects.list.n);
@@ -299,7 +304,7 @@ static mst_rc each_line(struct replaying *r, struct mst_str text, struct mst_err
                                        struct mst_err *))
 {
     r->line = 0;
-    while (text.n && r->out->same && !r->ended) {
+    while (text.n && !r->lost && !r->ended) {
         struct mst_str line = next_line(&text);
         const struct mst_value *value;
         r->line++;
@@ -351,6 +356,10 @@ mst_rc mst_replay_run(struct mst_str text, const struct mst_registry *registry,
         rc = each_line(&r, text, err, take_line);
     if (!rc && out->same && !r.ended)
         rc = damaged(&r, err, "the recording breaks off: it has no end");
+    if (r.differing > r.lost)
+        mst_buf_printf(&out->difference, "replayed %s: %llu of %llu steps differ\n",
+                       r.ended ? "to the end" : "in part", (unsigned long long)r.differing,
+                       (unsigned long long)r.hash.steps);
     out->steps = r.hash.steps;
     out->effects = r.hash.effects;
     mst_engine_free(r.engine);
