@@ -373,7 +373,7 @@ _muster() {
         return
         ;;
     explain:--output | explain:-o)
-        COMPREPLY=($(compgen -W "text wide json" -- "$cur"))
+        COMPREPLY=($(compgen -W "text table wide json" -- "$cur"))
         return
         ;;
     doctor:--filename | doctor:-f)

@@ -9,6 +9,7 @@ spec:
   parallelism: 2
   template:
     spec:
+      schedulerName: muster
       restartPolicy: Never
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
@@ -24,6 +25,7 @@ spec:
   parallelism: 2
   template:
     spec:
+      schedulerName: muster
       restartPolicy: Never
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
@@ -39,6 +41,7 @@ spec:
   parallelism: 2
   template:
     spec:
+      schedulerName: muster
       restartPolicy: Never
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}
@@ -54,6 +57,7 @@ spec:
   parallelism: 2
   template:
     spec:
+      schedulerName: muster
       restartPolicy: Never
       containers:
       - {name: worker, image: example.com/trainer:1, resources: {limits: {nvidia.com/gpu: "8"}}}

@@ -87,12 +87,12 @@ warns 'its 2 replicas share one gang name'
 lws "$two, annotations: {$M/match-label-keys: leaderworkerset.sigs.k8s.io/group-index}"
 quiet
 
-# ---- only doctor, since muster may be the default scheduler ----
+# ---- a gang that names the default scheduler ----
 
 job '' "$two" default-scheduler
 finds 'add schedulerName: muster'
 expect 0 'pods: 2 bound' simulate -f in.yaml --nodes 1:cpu=1
-absent warning
+expect 0 'add schedulerName: muster' simulate -f in.yaml --nodes 1:cpu=1
 torch() { object kubeflow.org/v1 PyTorchJob '' "spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, template: $(template '' "$1")}}}" >in.yaml; }
 torch default-scheduler
 finds 'is a gang only because muster infers one'

@@ -48,7 +48,7 @@ policies="volumeClaimPolicies: [{templates: [{metadata: {name: data}, spec: $cla
 job_set w '' '' '' "$policies" >in.yaml
 sim 0 'pods: 1 bound' 1
 job_set w '' 'replicas: 2,' 'initContainers: [{name: i, image: i, volumeMounts: [{name: data, mountPath: /d}]}],' "$policies" >in.yaml
-sim 3 'pods: 0 bound' 2
+sim 0 'claims are assumed' 2
 echo "$disks" >>in.yaml
 pods
 labelled 2 claimName data-w
@@ -106,7 +106,8 @@ two="{replicas: 2, template: $pod}"
 tf "Chief: {template: $pod}, PS: $two, worker: $two, Evaluator: {template: $pod}" >in.yaml
 sim 3 'pods: 0 bound, 6 pending' 5
 has '^tfjob/w +gang '
-absent warning
+has 'warning: .*add schedulerName: muster'
+absent 'unknown'
 sim 3 'pods: 5 bound, 1 pending' 5 --profile upstream
 pods
 has 'name: w-ps-1$'

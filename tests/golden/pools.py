@@ -337,7 +337,7 @@ class Counting(unittest.TestCase):
         assert Run(queues(), group, member).pools("p") == "h"
         member["metadata"]["annotations"]["nvidia.com/container.c.gpu-memory.request"] = "1Gi"
         r = Run(queues(), group, member)
-        assert "no GPU sharing" in r.text and not r.nodes
+        assert "part of a GPU" in r.text and not r.nodes
 
     def test_exempt_namespaces(self):
         jobs = [o for name in ("d/p", "x/q") for o in (claim(name, "x.example.com", 1), claimant(name))]

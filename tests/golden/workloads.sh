@@ -117,7 +117,8 @@ claim='spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}
 for mode in Immediate WaitForFirstConsumer; do
     app StatefulSet "replicas: 2, volumeClaimTemplates: [{metadata: {name: data}, $claim}]," '' \
         "volumes: [{name: tmp, ephemeral: {volumeClaimTemplate: {$claim}}}]," >in.yaml
-    sim 3 'unbound immediate' 2
+    sim 0 'claims are assumed' 2
+    sim 3 'unbound immediate' 2 --profile upstream
     object storage.k8s.io/v1 StorageClass "name: fast, annotations: {storageclass.kubernetes.io/is-default-class: 'true'}" \
         "provisioner: example.com/disk
 volumeBindingMode: $mode" >>in.yaml
@@ -228,7 +229,8 @@ for index in 0 1 2; do labelled 1 training.kubeflow.org/replica-index $index; do
 
 { object v1 ConfigMap 'name: a' '' && object v1 ConfigMap 'name: b' '' && object rbac.authorization.k8s.io/v1 Role 'name: a' ''; } >in.yaml
 sim 0 'ignored: 2 ConfigMap, 1 Role' 1
-absent warning
+has 'yields no pod'
+absent 'yaml.*warning'
 object example.com/v1 Sweep 'name: w' "spec: {trials: [$pod]}" >>in.yaml
 sim 3 'Sweep default/w: not simulated' 1
 sim 3 'not simulated' 1 -o json

@@ -343,7 +343,7 @@ static const struct {
     { ROLE("w"), VOLCANO, "{networkTopology: {highestTierAllowed: 2}}", "level \"2\" has no node" },
     { KAI_POD, KAI, "{subGroups: [{name: a, parent: a}]}", "subGroups[0]: expected a parent" },
     { KAI_POD, KAI, "{subGroups: [{name: a}, {name: a}]}", "a unique name, got \"a\"" },
-    { "annotations: {pod-group-name: g, gpu-fraction: '0.5'}", KAI, "{}", "binder, got \"0.5\"" },
+    { "annotations: {pod-group-name: g, gpu-fraction: '0.5'}", KAI, "{}", "part of a GPU" },
     { "annotations: {pod-group-name: 'g:a'}", KAI, "{}", "run.ai/g%3Aa to be created" },
     { "labels: {grove.io/podgang: g}", GROVE, "{podgroups: {}}",
       "podgroups: expected array, got {}" },

@@ -290,8 +290,9 @@ const struct mst_command mst_command_config = {
     .about =
         "check validates a KubeSchedulerConfiguration and the feature gates. It reports all\n"
         "errors at once, with file, line, column and kube-scheduler's message.\n"
-        "It also checks team queues: a queues.yaml, or manifests with the ConfigMap\n"
-        "muster-queues or with the Queues of Volcano or KAI.\n"
+        "It also checks the scheduling settings in the chart's values.yaml, and team queues:\n"
+        "a queues.yaml, or manifests with the ConfigMap muster-queues\n"
+        "or with the Queues of Volcano or KAI.\n"
         "\n"
         "show prints the effective configuration: the defaults, the plugins of each extension\n"
         "point, and their args. The output is an equivalent configuration under the same\n"

@@ -6,6 +6,7 @@
 #include "cli/explain_target.h"
 #include "cli/snapshot_run.h"
 #include "inspect/doctor.h"
+#include "manifest/workloads.h"
 #include "view/table.h"
 
 /*
@@ -67,7 +68,15 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
                         where);
         return MST_EXIT_BAD_INPUT;
     }
-    if (!selected)
+    const struct mst_str empty = mst_no_pods_warning(&setup->scenario, &findings.arena);
+    if (run->server.assumed_claims)
+        mst_findings_add(&findings, (struct mst_finding){ MST_FINDING_INFO, "volumes",
+                                                          .message = MST_STR(MST_CLAIMS_ASSUMED) });
+    if (empty.n)
+        mst_findings_add(&findings,
+                         (struct mst_finding){ MST_FINDING_WARNING, "workload", .message = empty,
+                                               .remedy = MST_STR(MST_NO_PODS_REMEDY) });
+    else if (!selected)
         mst_findings_add(&findings,
                          (struct mst_finding){
                              MST_FINDING_INFO, "members",

@@ -513,7 +513,7 @@ static int answer(struct explaining *x)
     if (filter.kind)
         mst_workload_target_find(&x->members, &x->diagnosis, &filter);
     x->merges = (x->target.any || filter.kind) &&
-                strcmp(mst_args_text(x->args, "output", "text"), "text") == 0;
+                mst_is_alternative("text|table", mst_args_text(x->args, "output", "text"));
     if (x->merges)
         x->equal = mst_equal_pods_among(mst_engine_cluster(x->run.engine), &x->setup.scenario,
                                         filter.kind ? &x->members.pods : NULL, &x->arena);
@@ -574,8 +574,8 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "text|wide|json",
-      .help = "output format (default text); wide explains each of equal pods\n"
+      .values = "text|table|wide|json",
+      .help = "output format (default text, also called table); wide explains each of equal pods\n"
               "and json is one line per object" },
 };
 

@@ -10,6 +10,7 @@
 #include "cli/serving_flags.h"
 #include "cli/setup.h"
 #include "client/clock.h"
+#include "config/chart_values.h"
 #include "daemon/process.h"
 #include "sim/clock.h"
 
@@ -132,6 +133,11 @@ static bool configure(struct starting *x)
     };
     if (!mst_setup_read(&x->setup, &words))
         return false;
+    if (words.config &&
+        mst_chart_values(mst_buf_span(&x->setup.config_text), &x->setup.config.arena)) {
+        mst_usage_error(x->args->command, "flag --config: give the chart's values to helm");
+        return false;
+    }
     x->setup.log.clock = wall_clock;
     x->setup.random_ties = mst_args_has(x->args, "seed");
     return mst_args_number(x->args, "seed", 0, INT64_MAX, &x->setup.seed) && override_election(x) &&

@@ -12,6 +12,7 @@
 #include "inspect/web_model.h"
 #include "inspect/web_page.h"
 #include "inspect/workload_notes.h"
+#include "sim/nodes_trial.h"
 #include "view/table.h"
 #include "warnings/markers.h"
 
@@ -149,6 +150,7 @@ static int run_scenario(struct simulation *s)
     if (!mst_args_duration(s->args, "until", &until_ns) ||
         !mst_args_number(s->args, "max-attempts", 1, ATTEMPTS_LIMIT, &attempts))
         return MST_EXIT_BAD_INPUT;
+    s->setup.scenario.submits = !s->setup.config.upstream;
     const int loaded = mst_setup_load(&s->setup, s->args, false);
     if (loaded)
         return loaded;
@@ -216,6 +218,15 @@ static void print_html(struct simulation *s)
     mst_web_page(mst_buf_span(&json), &s->out);
 }
 
+static void print_next_step(struct simulation *s)
+{
+    const struct mst_str flags = mst_nodes_for_all(&s->run);
+    if (flags.n)
+        mst_buf_printf(&s->out, "the pending pods fit with: %.*s\n", MST_ARG(flags));
+    else if (!mst_args_has(s->args, "explain"))
+        mst_buf_text(&s->out, "add --explain for causes and remedies\n");
+}
+
 static int print_result(struct simulation *s)
 {
     struct mst_report_options options = { .wide = s->out_format == OUT_WIDE,
@@ -246,6 +257,8 @@ static int print_result(struct simulation *s)
         mst_buf_str(&s->out, mst_buf_span(&s->warnings));
     else if (s->warnings.n)
         fwrite(s->warnings.p, 1, s->warnings.n, stderr);
+    if (table && mst_report_unplaced(&s->run))
+        print_next_step(s);
     int code = mst_print(&s->out);
     if (code)
         return code;

@@ -9,8 +9,12 @@
 
 static const struct mst_flag *by_name(const struct mst_command *command, struct mst_str name)
 {
+    /* The scheduler has kube-scheduler's names for these, and also takes the other commands'. */
+    const char *alias = mst_str_is(name, "verbosity")    ? "v"
+                        : mst_str_is(name, "log-format") ? "logging-format"
+                                                         : "";
     for (uint32_t i = 0; i < command->flag_count; i++)
-        if (mst_str_is(name, command->flags[i].name))
+        if (mst_str_is(name, command->flags[i].name) || !strcmp(alias, command->flags[i].name))
             return &command->flags[i];
     return NULL;
 }

@@ -54,7 +54,7 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
         if (object->u.pod.spec.node_name != MST_SYM_NONE &&
             !(stored && adapts && mst_str_is(name, "volcano")))
             continue;
-        if (stored || mst_str_is(name, "muster") ||
+        if (stored || (scenario->imaginary && scenario->submits) || mst_str_is(name, "muster") ||
             (adapts && mst_adapter_of_scheduler(name) < MST_ADAPTER_COUNT))
             add_name(scenario->syms, name, out);
     }

@@ -10,6 +10,7 @@
 #include "client/clock.h"
 #include "manifest/markers.h"
 #include "manifest/node_checks.h"
+#include "manifest/workloads.h"
 #include "plugins/registry.h"
 #include "sim/clock.h"
 
@@ -211,6 +212,9 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
         mst_markers_warn(&setup->scenario, setup->configured, &setup->diags);
     if (ok && args->command != &mst_command_status) /* status does not look at nodes */
         mst_check_node_capacity(&setup->scenario, &setup->diags);
+    const struct mst_str empty = mst_no_pods_warning(&setup->scenario, &setup->diags.arena);
+    if (ok && empty.n && !setup->nodes_suffice && args->command != &mst_command_doctor)
+        mst_diag_add(&setup->diags, MST_DIAG_WARNING, NULL, "%s; " MST_NO_PODS_REMEDY, empty.p);
     const uint32_t errors = setup->diags.error_count;
     mst_setup_show_diags(setup);
     if (errors && !setup->messages)

@@ -44,11 +44,11 @@
         { .name = "no-expand",                                                                     \
           .help = "create no pods for Jobs, Deployments and other workloads" },                    \
         { .name = "no-extenders",                                                                  \
-          .help = "do not call the extenders of --config, which may change the cluster" },         \
+          .help = "skip the extenders of --config: unlike muster, they may write to a cluster" },  \
         { .name = "config",                                                                        \
           .arg = "FILE",                                                                           \
           .file = true,                                                                            \
-          .help = "KubeSchedulerConfiguration; without it, the default profile\n"                  \
+          .help = "KubeSchedulerConfiguration or the chart's values.yaml; default: one profile\n"  \
                   "(for a cluster or snapshot: one per schedulerName of the pending pods)" },      \
         { .name = "profile",                                                                       \
           .arg = "NAME",                                                                           \

@@ -9,6 +9,7 @@
 #include "cli/setup.h"
 #include "codec/doc.h"
 #include "codec/yaml.h"
+#include "config/chart_values.h"
 #include "config/queue_args.h"
 #include "diagnosis/facts.h"
 #include "manifest/queue_maps.h"
@@ -25,6 +26,38 @@ const char *mst_setup_queues_file(const struct mst_args *args)
     return value && !mst_is_alternative(SOURCES, value) ? value : NULL;
 }
 
+/* Returns what to do with a file that has another system's queues, or NULL. */
+static const char *foreign_advice(struct mst_str text)
+{
+    if (mst_str_contains(text, "scheduling.run.ai/v"))
+        return "give KAI's Queues with -f, and add --queues KAI";
+    if (mst_str_contains(text, "scheduling.volcano.sh/v"))
+        return "give Volcano's Queues with -f, and add --queues Volcano";
+    return mst_str_contains(text, "kueue.x-k8s.io/v")
+               ? "Kueue's queues are not simulated; write each nominalQuota as a guarantee"
+               : NULL;
+}
+
+/* The chart makes a ConfigMap of queues.list. Later steps edit the configuration that it makes. */
+static void apply_values(struct mst_setup *setup, bool with_list)
+{
+    MST_AUTO(mst_arena) a = { 0 };
+    MST_AUTO(mst_diags) shown = { 0 };
+    struct mst_buf *text = &setup->config_text;
+    const struct mst_value *values = mst_chart_values(mst_buf_span(&setup->config.text), &a);
+    const struct mst_value *list = mst_value_at(values, "queues.list");
+    if (!values)
+        return;
+    text->n = 0;
+    if (with_list && list && list->n) {
+        mst_doc_write(mst_doc_of(&a, list), &(struct mst_json_writer){ .out = text });
+        mst_queue_maps_add(&setup->scenario, MST_STR("--config"), mst_buf_span(text));
+        text->n = 0;
+    }
+    values = mst_chart_config(values, setup->config.upstream, &a, &shown);
+    mst_doc_write(mst_doc_of(&a, values), &(struct mst_json_writer){ .out = text });
+}
+
 int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
 {
     const char *path = mst_setup_queues_file(args);
@@ -38,6 +71,8 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
         mst_arena_str(&setup->scenario.arena, ns ? mst_str_of(ns) : setup->config.leader.ns);
     if (setup->config.upstream && strcmp(mst_args_text(args, "queues", "none"), "none") != 0)
         return mst_usage_error(args->command, "flag --queues: profile upstream has no team queues");
+    if (setup->configured)
+        apply_values(setup, !path);
     if (!path)
         return MST_EXIT_OK;
     if (mst_file_read(path, &text, &err))
@@ -49,6 +84,8 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
     struct mst_team_tree *tree =
         mst_team_document_read(setup->syms, mst_buf_span(&text), &setup->diags);
     mst_setup_show_diags(setup);
+    if (!tree && foreign_advice(mst_buf_span(&text)))
+        mst_print_error("muster: flag --queues: %s\n", foreign_advice(mst_buf_span(&text)));
     if (!tree)
         return MST_EXIT_BAD_INPUT;
     setup->queues_use_pools = tree->pools_line != 0;

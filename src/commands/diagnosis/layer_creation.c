@@ -643,12 +643,7 @@ static void find_unsupported(struct mst_diagnosis *d)
             continue;
         hold->unsupported = true;
         hold->short_cause = MST_STR("not simulated");
-        hold->cause = TEXT(d, "not simulated: muster cannot expand this kind (%.*s)",
-                           MST_ARG(u->api_version));
-        hold->advice = MST_STR("supply its pods or a Job instead, or pass --no-expand");
-        if (mst_word_in(u->kind, MST_SERVING_KINDS))
-            hold->advice = MST_STR("supply the workloads that it creates (see "
-                                   "docs/guide/serve-a-model.md), or pass --no-expand");
+        hold->cause = mst_unexpanded_cause(u, &d->arena, &hold->advice);
     }
 }
 

@@ -2,6 +2,7 @@
  * doctor_groups.c - doctor's checks of groups: existence, agreement and members.
  */
 #include "adapters/inference.h"
+#include "adapters/waits.h"
 #include "cluster/fit.h"
 #include "cluster/unreadable.h"
 #include "codec/doc.h"
@@ -212,6 +213,8 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
 void mst_doctor_check_group(struct doctor *d, struct subject *s)
 {
     const struct mst_group_row *g = &d->cluster->groups.v[s->ref.row];
+    if (mst_hold_is_brief(g->hold))
+        return;
     if (g->hold.n) {
         blocker(d, s, "held-group", g->hold,
                 MST_STR("correct the object or the annotations that define the gang"));

@@ -1,6 +1,7 @@
 /*
  * doctor_pods.c - doctor's checks of pending pods: nominations, events and placement.
  */
+#include "adapters/waits.h"
 #include "cluster/fit.h"
 #include "inspect/doctor_internal.h"
 #include "view/equal_pods.h"
@@ -121,6 +122,10 @@ static bool check_placement(struct doctor *d, struct subject *s)
     mst_diagnosis_explain(&d->diagnosis, s->ref, &arena, &e);
     for (uint32_t i = 0; i < e.situation.evidence.n; i++)
         e.cause = TEXT(d, "%.*s; %s", MST_ARG(e.cause), e.situation.evidence.v[i].p);
+    if (mst_hold_is_brief(e.cause)) {
+        warning(d, s, "waiting", e.cause, MST_STR("wait a few seconds"));
+        return false;
+    }
     if (e.feasible || e.situation.evicts.n) {
         check_fitting(d, s, &e);
         return false;

@@ -111,6 +111,8 @@ static uint32_t note_all(const struct mst_diagnosis *d, const struct mst_workloa
         if (!hold || (hold->pods.n && !hold->uncreated))
             count += note_workload(server->syms, &status, filter->kind != NULL, &lines);
     }
+    if (server->assumed_claims)
+        add_line(&lines, MST_STR("note"), MST_STR(MST_CLAIMS_ASSUMED));
     if (!filter->kind)
         note_documents(server->scenario, &lines);
     if (out)

@@ -7,6 +7,7 @@
  * volume, a claim with a selected node gets a new volume.
  */
 #include "cluster/volumes.h"
+#include "codec/doc.h"
 #include "sim/apiserver_internal.h"
 
 #define BIND_COMPLETED "pv.kubernetes.io/bind-completed"
@@ -104,6 +105,11 @@ static struct mst_served *provision(struct mst_apiserver *server, const struct m
     return mst_apiserver_add(server, &object, claim->doc);
 }
 
+static bool assumes_claims(const struct mst_apiserver *server)
+{
+    return server->scenario->imaginary && server->scenario->node_specs.n;
+}
+
 void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_served *claim)
 {
     const size_t index = (size_t)(claim - server->served.v);
@@ -112,14 +118,56 @@ void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_serv
                                                    claim->object.u.pvc.class_name));
     const struct mst_served *served =
         name.n ? live(server, MST_KIND_STORAGE_CLASS, MST_STR(""), name, MST_STR_NONE) : NULL;
-    if (!served || claim->object.u.pvc.volume_name.n)
+    const struct mst_storage_class *class = served ? &served->object.u.storage_class : NULL;
+    const struct mst_str volume = claim->object.u.pvc.volume_name;
+    if (class && !volume.n &&
+        !mst_str_is(mst_sym_str(server->syms, class->binding_mode), "Immediate"))
         return;
-    const struct mst_storage_class *class = &served->object.u.storage_class;
-    if (!mst_str_is(mst_sym_str(server->syms, class->binding_mode), "Immediate") ||
-        mst_str_is(mst_sym_str(server->syms, class->provisioner), "kubernetes.io/no-provisioner"))
-        return;
-    struct mst_served *pv = provision(server, claim);
+    if (!class || volume.n ||
+        mst_str_is(mst_sym_str(server->syms, class->provisioner), "kubernetes.io/no-provisioner")) {
+        if (!assumes_claims(server))
+            return;
+        server->assumed_claims = true;
+    }
+    struct mst_served *pv = live(server, MST_KIND_PV, MST_STR(""), volume, MST_STR_NONE);
+    pv = pv ? pv : provision(server, claim);
     finish(server, pv, &server->served.v[index]);
+}
+
+static void assume_claim(struct mst_apiserver *server, struct mst_str ns, struct mst_str name)
+{
+    struct mst_arena *a = &server->scenario->arena;
+    const struct mst_served *claim = mst_apiserver_find(server, MST_KIND_PVC, ns, name);
+    if (!claim) {
+        struct mst_doc *doc = mst_doc_new(a, MST_OBJECT);
+        struct mst_str error; /* If the name is invalid, the pod reports a missing claim. */
+        mst_doc_set_str(a, doc, "apiVersion", MST_STR("v1"));
+        mst_doc_set_str(a, doc, "kind", MST_STR("PersistentVolumeClaim"));
+        mst_doc_at(a, doc, "metadata.namespace", MST_STRING)->text = ns;
+        mst_doc_at(a, doc, "metadata.name", MST_STRING)->text = name;
+        mst_doc_at(a, doc, "spec.storageClassName", MST_STRING)->text = MST_STR("");
+        mst_doc_at(a, doc, "spec.resources.requests.storage", MST_STRING)->text = MST_STR("1");
+        mst_doc_append(a, mst_doc_at(a, doc, "spec.accessModes", MST_ARRAY), MST_STRING)->text =
+            MST_STR("ReadWriteMany");
+        claim = mst_apiserver_create(server, mst_doc_tape(doc, a), &error);
+    }
+    if (claim && claim->live &&
+        !(mst_meta_annotation(&claim->object.u.meta, BIND_COMPLETED).p &&
+          live(server, MST_KIND_PV, MST_STR(""), claim->object.u.pvc.volume_name, MST_STR_NONE)))
+        mst_apiserver_provision(server, claim);
+}
+
+void mst_apiserver_assume_claims(struct mst_apiserver *server)
+{
+    while (assumes_claims(server) && server->claims_checked < server->served.n) {
+        const struct mst_served pod = server->served.v[server->claims_checked++];
+        const struct mst_pod_spec *spec = &pod.object.u.pod.spec;
+        for (uint32_t i = 0; pod.live && pod.object.kind == MST_KIND_POD && i < spec->volumes.n;
+             i++)
+            if (spec->volumes.v[i].source == MST_VOLUME_PVC)
+                assume_claim(server, mst_sym_str(server->syms, pod.object.u.meta.namespace_),
+                             mst_sym_str(server->syms, spec->volumes.v[i].id));
+    }
 }
 
 static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_effect *effect)

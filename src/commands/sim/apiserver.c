@@ -177,8 +177,12 @@ void mst_apiserver_finish(struct mst_apiserver *server, struct mst_served *serve
 {
     if (mst_served_finished(server, served) || served->deleting)
         return;
+    /* Without run-for, the deadline is all that is known of how long a workload's pods need. */
+    const struct mst_scenario_doc *doc =
+        served->arena ? NULL : &server->scenario->docs.v[served->doc];
     const bool late =
-        !served->arena && deadline_of(served) < server->scenario->docs.v[served->doc].run_ns;
+        doc && deadline_of(served) < doc->run_ns &&
+        (doc->run_ns != MST_NEVER || !doc->generated || server->scenario->api.upstream);
     served->object.u.pod.status.phase =
         mst_sym_of_text(server->syms, late ? "Failed" : "Succeeded");
     served->ended_ns = server->clock->now_ns;

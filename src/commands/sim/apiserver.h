@@ -112,10 +112,16 @@ struct mst_apiserver {
     struct mst_feed feed;     /* all NULL: none */
     MST_VEC(uint32_t) unused; /* entries of `served` that the feed gave back */
     uint64_t resource_version;
-    bool ends_at_once;     /* deleted pods go without their grace period */
-    bool ends_terminating; /* see mst_apiserver_end_terminating */
-    uint64_t change_count; /* changes that may matter to a decision: all but status patches */
+    bool ends_at_once;       /* deleted pods go without their grace period */
+    bool ends_terminating;   /* see mst_apiserver_end_terminating */
+    uint64_t change_count;   /* changes that may matter to a decision: all but status patches */
+    uint32_t claims_checked; /* So many of `served` were looked at for claims. */
+    bool assumed_claims;
 };
+
+#define MST_CLAIMS_ASSUMED "on generated nodes, volume claims are assumed to exist and to bind"
+/* On generated nodes, this creates and binds the claims of the pods since the last call. */
+void mst_apiserver_assume_claims(struct mst_apiserver *server);
 
 void mst_apiserver_init(struct mst_apiserver *server, struct mst_scenario *scenario,
                         struct mst_clock *clock, mst_watcher *watcher, void *watcher_ctx);

@@ -28,6 +28,7 @@ struct search {
     struct mst_nodes_shape shape;
     struct knob knobs[MST_SHAPE_DOMAINS_MAX + MST_SHAPE_POOLS_MAX];
     uint32_t knob_count;
+    bool all;     /* The jobs that have nodes must keep fitting. */
     bool untried; /* the budget ended the search */
 };
 
@@ -40,7 +41,7 @@ static void add_key(struct search *s, uint32_t row)
     const struct mst_meta *meta =
         mst_job_pod_named(scenario, mst_sym_str(scenario->syms, pod->ns), pod->name);
     MST_AUTO(mst_buf) key = { 0 };
-    if (!meta || !mst_explain_is_pending(pod))
+    if (!meta || !(s->all || mst_explain_is_pending(pod)))
         return;
     mst_nodes_trial_key(scenario, meta, &key);
     mst_map_set(&s->keys, mst_buf_span(&key),
@@ -119,6 +120,8 @@ static bool shape_pools(struct search *s)
                                               .topology_keys = topology_keys_of(s, p->group) };
     }
     mst_vec_done(&pods);
+    for (uint32_t i = 0; i < s->run->server.scenario->workload_count; i++)
+        s->pod_count += mst_reconciler_status(s->run->server.reconciler, i).withheld;
     bool fits = n > 0;
     for (uint32_t i = 0; i < n && fits; i++) {
         needs[i].count = by_usage[firsts[i]->usage];
@@ -225,7 +228,14 @@ static struct mst_nodes_answer find_answer(struct search *s)
         .arena = &s->arena,
         .specs = { MST_NEW_N(&s->arena, struct mst_node_spec, MST_SHAPE_POOLS_MAX), given.n }
     };
-    memcpy(s->shape.specs.v, given.v, given.n * sizeof(*given.v));
+    mst_node_specs first = given;
+    const char *usual = "1:cpu=96,memory=1Ti,nvidia.com/gpu=8";
+    struct mst_err err;
+    const mst_rc rc = given.n ? MST_OK : mst_node_specs_parse(&usual, 1, &s->arena, &first, &err);
+    mst_assert(rc == MST_OK);
+    s->shape.specs.n = first.n;
+    s->shape.edited = !given.n;
+    memcpy(s->shape.specs.v, first.v, first.n * sizeof(*first.v));
     if (!shape_pools(s) || !find_numbers(s))
         return (struct mst_nodes_answer){ 0 };
     struct mst_nodes_answer answer = { .added =
@@ -318,13 +328,36 @@ static void insert(struct mst_fix fix, bool supersedes, struct mst_arena *arena,
     e->fixes.n = n;
 }
 
+/* Extenders would be asked to bind. */
+static bool may_search(const struct mst_run *run)
+{
+    const struct mst_scenario *s = run->server.scenario;
+    return (s->node_specs.n || s->imaginary) && s->node_specs.n <= MST_SHAPE_POOLS_MAX &&
+           !run->options.config->extenders.n;
+}
+
+struct mst_str mst_nodes_for_all(struct mst_run *run)
+{
+    /* Nobody asked for this search, so a large run is not repeated. */
+    enum { OBJECTS_MAX = 3000, ATTEMPTS_MAX = 1000 };
+    if (!may_search(run) || run->end != MST_RUN_SETTLED || run->server.served.n > OBJECTS_MAX ||
+        run->attempt_count > ATTEMPTS_MAX)
+        return MST_STR_NONE;
+    struct search s = { .run = run, .cluster = mst_engine_cluster(run->engine), .all = true };
+    for (uint32_t row = 0; row < s.cluster->pods.n; row++)
+        if (s.cluster->pods.v[row].live)
+            add_key(&s, row);
+    const struct mst_str flags = answer_of(&s).flags;
+    mst_map_done(&s.keys);
+    mst_arena_done(&s.arena);
+    return flags;
+}
+
 void mst_nodes_remedy(struct mst_run *run, struct mst_ref entity, struct mst_arena *arena,
                       struct mst_explanation *e)
 {
-    const mst_node_specs given = run->server.scenario->node_specs;
-    /* Extenders would be asked to bind, and on a timeline other nodes change the past. */
-    if (!given.n || given.n > MST_SHAPE_POOLS_MAX || e->feasible || !e->queued ||
-        run->options.config->extenders.n || (run->options.until_ns && !run->snapshot))
+    /* On a timeline, other nodes change the past. */
+    if (!may_search(run) || e->feasible || !e->queued || (run->options.until_ns && !run->snapshot))
         return;
     struct search s = { .run = run, .cluster = mst_engine_cluster(run->engine) };
     collect_keys(&s, entity);

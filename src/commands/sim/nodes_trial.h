@@ -44,5 +44,7 @@ void mst_nodes_flags_print(mst_node_specs specs, struct mst_buf *out);
  */
 void mst_nodes_remedy(struct mst_run *run, struct mst_ref entity, struct mst_arena *arena,
                       struct mst_explanation *e);
+/* Returns flags with which the same run leaves no pod pending, or an absent span. */
+struct mst_str mst_nodes_for_all(struct mst_run *run);
 
 #endif

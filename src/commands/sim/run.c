@@ -3,6 +3,7 @@
  */
 #include <time.h>
 
+#include "adapters/waits.h"
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "consolidate/consolidate.h"
@@ -336,6 +337,7 @@ static bool world(struct mst_run *run)
     bool any = false;
     while (mst_apiserver_step(&run->server, now_ns))
         any = true;
+    mst_apiserver_assume_claims(&run->server);
     if (run->change_seen != run->server.change_count) {
         run->change_seen = run->server.change_count;
         run->change_ns = run->clock.now_ns;
@@ -358,6 +360,7 @@ void mst_run_load(struct mst_run *run)
 {
     while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
         continue;
+    mst_apiserver_assume_claims(&run->server);
     load_stored(run);
 }
 
@@ -378,6 +381,15 @@ static void let_pass(struct mst_run *run, int64_t at_ns)
     mst_clock_advance(&run->clock, at_ns);
 }
 
+bool mst_run_waits_briefly(const struct mst_run *run)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    bool waits = false;
+    for (uint32_t i = 0; i < c->groups.n; i++)
+        waits |= c->groups.v[i].live && mst_hold_is_brief(c->groups.v[i].hold);
+    return waits && run->options.moves_nothing && !run->options.scenario->has_stored_pods;
+}
+
 /* To the next moment at which something can happen; false when there is none worth waiting for. */
 static bool wait_for_next(struct mst_run *run)
 {
@@ -388,8 +400,10 @@ static bool wait_for_next(struct mst_run *run)
     if (due_ns == MST_NEVER &&
         (next_ns == MST_NEVER || (next_ns > worth_until(run) && !flush_would_help(run))))
         return false;
-    next_ns = MST_MIN(next_ns, due_ns);
-    if (next_ns > until_of(run)) {
+    const bool outlasts =
+        !run->options.until_ns && next_ns != MST_NEVER && mst_run_waits_briefly(run);
+    next_ns = outlasts ? next_ns : MST_MIN(next_ns, due_ns);
+    if (next_ns > until_of(run) && !outlasts) {
         let_pass(run, until_of(run));
         run->end = MST_RUN_UNTIL;
         return false;

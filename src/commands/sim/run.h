@@ -98,6 +98,8 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
 void mst_run_load(struct mst_run *run);
 void mst_run_go(struct mst_run *run);
 void mst_run_done(struct mst_run *run);
+/* Written pods are all new, so a look at the start outlasts the waits that only new pods have. */
+bool mst_run_waits_briefly(const struct mst_run *run);
 /*
  * mst_explain, mst_explain_scores and mst_explain_preempt at the present time, with the calls to
  * extenders that they need carried out. Nothing of it is recorded.

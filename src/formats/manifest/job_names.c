@@ -346,6 +346,9 @@ static struct generated_group find_generated(const struct mst_scenario *s, mst_k
         *ret_child = cut_at(&name, ':');
         if (mst_str_is(adapter, mst_adapter_name(MST_ADAPTER_OWNER)))
             return inferred_group(s, ns, name);
+        if (mst_str_is(adapter, "kai") && mst_str_has_prefix(name, "+")) /* It has just this pod. */
+            return (struct generated_group){ .job = mst_arena_printf(&x->arena, "pod/%.*s",
+                                                                     (int)name.n - 1, name.p + 1) };
         kind = MST_KIND_UNKNOWN;
         for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
             if (mst_str_is(adapter, mst_adapter_name(i)))

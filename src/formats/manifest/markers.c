@@ -94,7 +94,7 @@ static void add(struct check *c, const struct mst_value *at, struct mst_str mess
 static void advise(struct check *c, struct mst_str message, struct mst_str remedy)
 {
     const bool advisory = c->subject.advisory;
-    c->subject.advisory = true;
+    c->subject.advisory = !c->scenario->submits;
     add(c, NULL, message, remedy);
     c->subject.advisory = advisory;
 }
@@ -190,6 +190,10 @@ static void check_pod_view(struct check *c, const struct pod_view *pod)
     if (similar.n)
         add(c, NULL, TEXT(c, "schedulerName %.*s looks misspelt", MST_ARG(pod->scheduler)),
             TEXT(c, "did you mean %.*s?", MST_ARG(similar)));
+    else if (c->scenario->submits && !c->configured && !is_default(pod->scheduler) &&
+             !mst_str_is(pod->scheduler, "muster") && c->scenario->imaginary)
+        add(c, NULL, TEXT(c, "goes to the scheduler %.*s", MST_ARG(pod->scheduler)),
+            MST_STR("the simulation assumes that muster serves that name"));
     if (pod->has_minimum && !pod->has_name)
         add(c, NULL, MST_STR("the label " GANG "min-available is ignored without a gang's name"),
             MST_STR("add the label " GANG "name"));

@@ -95,7 +95,9 @@ struct mst_scenario {
     bool has_stored_pods;
     mst_node_specs node_specs; /* set before loading, in `arena`: nodes to generate */
     bool no_expand;            /* set before loading: workloads create no pods */
-    bool has_input;            /* a file of the user has a document, or is empty on purpose */
+    bool imaginary;            /* The input describes no cluster, apart from generated nodes. */
+    bool submits;   /* simulate sets it before loading; nodes that are written out clear it. */
+    bool has_input; /* a file of the user has a document, or is empty on purpose */
 };
 
 /*

@@ -83,7 +83,8 @@ static uint64_t pods_of(const struct mst_scenario *scenario, const struct mst_po
         return nodes;
     }
     if (mst_value_get(mst_value_at(set->pod, "metadata.annotations"),
-                      MST_SCENARIO_PREFIX "run-for"))
+                      MST_SCENARIO_PREFIX "run-for") ||
+        mst_value_at(set->pod, "spec.activeDeadlineSeconds"))
         return set->total;
     return MST_MIN(set->total, set->parallelism);
 }

@@ -8,6 +8,7 @@
 #include "codec/doc.h"
 #include "framework/behaviour.h"
 #include "manifest/annotations.h"
+#include "manifest/assumptions.h"
 
 /* Built-in kinds that have no effect on placement. */
 static const char irrelevant[] =
@@ -29,6 +30,36 @@ struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_
     return mst_arena_printf(arena, "%s %.*s/%.*s", mst_workload_title(plan->kind).p,
                             MST_ARG(mst_sym_str(syms, plan->head.meta.namespace_)),
                             MST_ARG(plan->head.meta.name));
+}
+
+struct mst_str mst_unexpanded_cause(const struct mst_unexpanded *u, struct mst_arena *arena,
+                                    struct mst_str *ret_advice)
+{
+    const struct mst_workload_kind *k = mst_workload_kind_named(u->kind);
+    const size_t n = k ? strcspn(k->api_version, "/") + 1 : 0;
+    const bool known = k && mst_str_is(u->kind, k->name) && u->api_version.n > n &&
+                       !memcmp(u->api_version.p, k->api_version, n);
+    *ret_advice = known ? mst_arena_printf(arena, "write apiVersion: %s", k->api_version)
+                        : MST_STR("supply its pods or a Job instead, or pass --no-expand");
+    if (mst_word_in(u->kind, MST_SERVING_KINDS))
+        *ret_advice = MST_STR("supply the workloads that it creates (see "
+                              "docs/guide/serve-a-model.md), or pass --no-expand");
+    return mst_arena_printf(arena, "not simulated: muster cannot expand this %s (%.*s)",
+                            known ? "version" : "kind", MST_ARG(u->api_version));
+}
+
+struct mst_str mst_no_pods_warning(const struct mst_scenario *s, struct mst_arena *arena)
+{
+    const struct mst_map_entry *e;
+    bool silent = s->workloads.n || s->unexpanded.n || s->no_expand;
+    for (uint32_t i = 0; i < s->docs.n; i++)
+        silent |=
+            s->docs.v[i].object.kind == MST_KIND_POD || s->docs.v[i].origin != MST_DOC_WRITTEN;
+    for (uint32_t at = 0; !silent && mst_map_next(&s->ignored, &at, &e);)
+        if (!mst_word_in((struct mst_str){ e->key, e->key_n }, irrelevant))
+            return mst_arena_printf(arena, "the input yields no pod, and its %.*s is ignored",
+                                    (int)e->key_n, e->key);
+    return !silent && s->submits ? MST_STR("the input yields no pod") : MST_STR_NONE;
 }
 
 /* ---- reading ---- */
@@ -122,8 +153,9 @@ static void take_workload(struct mst_scenario *scenario, struct mst_api *api,
     struct mst_meta *meta = &w.plan.head.meta;
     if (!mst_api_decode_head(api, doc->source, kind->selects, &w.plan.head))
         return;
+    const uint64_t suffix = (scenario->workloads.n + 1ULL) * 7368787; /* It looks random. */
     if (!meta->name.n && meta->generate_name.n)
-        meta->name = mst_name_generate(meta->generate_name, scenario->workloads.n, api->arena);
+        meta->name = mst_name_generate(meta->generate_name, suffix, api->arena);
     if (!meta->name.n) {
         mst_diag_add(api->diags, MST_DIAG_ERROR, doc->source,
                      "metadata.name: Required value: name or generateName is required");
@@ -498,6 +530,7 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
     if (scenario->no_expand)
         scenario->workloads.n = scenario->unexpanded.n = 0;
     drop_redundant(scenario);
+    mst_assumptions_make(scenario, diags);
     offer_runtimes(scenario, &options);
     plan_all(scenario, &options, diags);
     mst_vec_done(&index.objects);

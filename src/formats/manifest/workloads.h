@@ -58,6 +58,12 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
 /* Reports what admission would refuse. False when the limits of expansion are exceeded. */
 bool mst_workload_check(struct mst_scenario *scenario, const struct mst_workload_doc *w,
                         struct mst_diags *diags);
+/* Returns why the document is not simulated. */
+struct mst_str mst_unexpanded_cause(const struct mst_unexpanded *u, struct mst_arena *arena,
+                                    struct mst_str *ret_advice);
+#define MST_NO_PODS_REMEDY "supply pods, or a workload such as a Job"
+/* Returns a warning if written input has neither a pod nor a workload, or else an absent span. */
+struct mst_str mst_no_pods_warning(const struct mst_scenario *s, struct mst_arena *arena);
 /* "Job default/train". */
 struct mst_str mst_workload_label(const struct mst_syms *syms, const struct mst_plan *plan,
                                   struct mst_arena *arena);

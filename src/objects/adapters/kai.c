@@ -4,6 +4,7 @@
  * Source: spec/adapters.md 5.
  */
 #include "adapters/store_internal.h"
+#include "adapters/waits.h"
 #include "base/time_text.h"
 
 #define GROUP_NAME "pod-group-name"
@@ -111,8 +112,8 @@ static void refuse_gpu_sharing(struct mst_layout *l, const struct mst_gang_membe
 {
     for (uint32_t i = 0; !m->bound && i < m->meta.annotations.n; i++)
         if (shares_gpu(m->meta.annotations.v[i].key) && m->meta.annotations.v[i].value.n)
-            mst_layout_invalid_key(l, m, mst_arena_str(l->arena, m->meta.annotations.v[i].key).p,
-                                   "no GPU sharing, which needs kai-scheduler's binder");
+            MST_HOLD(l, "%.*s: pod %.*s asks for part of a GPU, which needs kai-scheduler's binder",
+                     MST_ARG(m->meta.annotations.v[i].key), MST_ARG(m->meta.name));
 }
 
 /* Grove refuses scheduler names that it does not know, so its pods name KAI's even without KAI. */
@@ -133,7 +134,7 @@ static void lay_out(struct mst_layout *l)
         l->needs_object = mst_meta_annotation(&l->newest->meta, GROUP_NAME).n > 0;
         if (!l->needs_object && !has_pod_gang(l->newest) &&
             mst_layout_before(l, l->seen_ns + GROUPER_WAIT_NS))
-            MST_HOLD(l, "waiting for KAI's podgrouper to set the annotation " GROUP_NAME);
+            MST_HOLD(l, MST_HOLD_FOR_GROUPER " to set the annotation " GROUP_NAME);
         return;
     }
     add_subgroups(l, mst_layout_list(l, l->spec, "subGroups"));

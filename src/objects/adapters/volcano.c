@@ -7,6 +7,7 @@
  * Source: spec/adapters.md 4.
  */
 #include "adapters/network.h"
+#include "adapters/waits.h"
 #include "api/unmodelled.h"
 #include "base/sort.h"
 
@@ -284,7 +285,7 @@ static void await_other_pods(struct mst_layout *l, int64_t min_member)
     if (pending < min_member || pending >= expected || !mst_layout_before(l, end_ns))
         return;
     l->uses_bindings = true;
-    MST_HOLD(l, "waiting a few seconds for the other pods of its Volcano Job");
+    MST_HOLD(l, MST_HOLD_FOR_WAVE " for the other pods of its Volcano Job");
 }
 
 static void lay_out(struct mst_layout *l)

@@ -211,7 +211,10 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     if (action == MST_FAILURE_FATAL) {
         workload->job_failure = "failed: its podFailurePolicy ends it on a disruption";
     } else if (++state->failures > set->backoff_limit) {
-        workload->job_failure = set->failure
+        const bool late = !disrupted && pod->spec.active_deadline_s.set &&
+                          mst_str_is(mst_sym_str(r->api.syms, pod->status.phase), "Failed");
+        workload->job_failure = late ? "failed: its pods ran into their activeDeadlineSeconds"
+                                : set->failure
                                     ? set->failure
                                     : "failed: it lost more pods than backoffLimit allows; a "
                                       "podFailurePolicy can ignore DisruptionTarget";

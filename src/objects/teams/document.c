@@ -5,6 +5,7 @@
 
 #include "api/api.h"
 #include "api/names.h"
+#include "codec/doc.h"
 #include "codec/yaml.h"
 #include "teams/draft.h"
 
@@ -130,6 +131,14 @@ static void read_list(struct mst_team_drafts *drafts, const struct mst_value *ro
     else
         MST_EACH_ELEMENT (queue, root)
             read_queue(drafts, queue);
+}
+
+void mst_team_list_check(struct mst_syms *syms, const struct mst_value *list,
+                         struct mst_diags *diags)
+{
+    MST_AUTO(mst_team_drafts) drafts = { .syms = syms, .diags = diags };
+    read_list(&drafts, list);
+    mst_team_tree_free(mst_team_tree_build(&drafts));
 }
 
 struct mst_team_tree *mst_team_document_read(struct mst_syms *syms, struct mst_str text,

@@ -12,7 +12,10 @@
 #include "config/config_internal.h"
 #include "config/queue_args.h"
 
+#include "codec/doc.h"
 #include "codec/yaml.h"
+#include "config/chart_values.h"
+#include "teams/document.h"
 
 #define GROUP "kubescheduler.config.k8s.io"
 #define VERSION GROUP "/v1"
@@ -560,6 +563,12 @@ bool mst_config_read(struct mst_config *config, const struct mst_registry *regis
         .syms = syms,
     };
     const struct mst_value *root = parse(&r);
+    if (root && mst_chart_values(text, &config->arena)) {
+        const struct mst_value *teams = mst_value_at(root, "queues.list");
+        if (teams)
+            mst_team_list_check(syms, teams, diags);
+        root = mst_chart_config(root, config->upstream, &config->arena, diags);
+    }
     if (root && check_kind(&r, root))
         read_root(&r, root);
     return diags->error_count == errors;
