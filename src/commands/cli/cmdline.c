@@ -14,7 +14,7 @@ static const struct mst_flag *by_name(const struct mst_command *command, struct 
                         : mst_str_is(name, "log-format") ? "logging-format"
                                                          : "";
     for (uint32_t i = 0; i < command->flag_count; i++)
-        if (mst_str_is(name, command->flags[i].name) || !strcmp(alias, command->flags[i].name))
+        if (mst_str_is(name, command->flags[i].name) || strcmp(alias, command->flags[i].name) == 0)
             return &command->flags[i];
     return NULL;
 }
