@@ -134,6 +134,19 @@ struct mst_domain_bound mst_domain_bound_of(struct mst_domain_bounder *b,
     return bound;
 }
 
+bool mst_row_least_victims(struct mst_domain_bounder *b, uint32_t row, struct mst_units *units)
+{
+    struct walk w = { .room = begin_node(b, row, 0) };
+    mst_units_drop_leaving(b->x, units);
+    mst_units_sort(b->x, MST_AS_MUSTER, units->v, units->n);
+    uint32_t kept = units->n;
+    while (kept && !w.room)
+        (void)count_absent(b, &units->v[--kept], &w);
+    b->position[row] = 0;
+    *units = (struct mst_units){ .v = units->v + kept, .n = units->n - kept };
+    return w.room > 0;
+}
+
 static int order(int64_t a, int64_t b)
 {
     return (a > b) - (a < b);

@@ -34,6 +34,9 @@ struct mst_domain_bound mst_domain_bound_of(struct mst_domain_bounder *b,
                                             const struct mst_node_set *domain,
                                             struct mst_units *units);
 
+/* Cuts the row's candidates to the least important that let one member fit, or returns false. */
+bool mst_row_least_victims(struct mst_domain_bounder *b, uint32_t row, struct mst_units *units);
+
 /* <0: a is the more promising. */
 int mst_domain_bound_compare(const struct mst_preempt *x, const struct mst_domain_bound *a,
                              const struct mst_domain_bound *b);

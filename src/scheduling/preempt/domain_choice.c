@@ -33,6 +33,16 @@ static void distribute(const struct mst_units *units, struct mst_units *const *o
     }
 }
 
+void mst_units_distribute(const struct mst_preempt *x, const struct mst_units *units,
+                          struct mst_units *const *of_row)
+{
+    distribute(units, of_row);
+    for (struct mst_units *const *to = of_row; to < of_row + x->fw->view.nodes->count; to++)
+        if (*to && (*to)->n)
+            **to = (struct mst_units){ .v = MST_NEW_N(x->arena, struct mst_unit, (*to)->n) };
+    distribute(units, of_row);
+}
+
 static struct mst_domain_cost *domains_of(const struct mst_preempt *x,
                                           const struct mst_placements *placements,
                                           const struct mst_units *units)
@@ -45,11 +55,7 @@ static struct mst_domain_cost *domains_of(const struct mst_preempt *x,
         for (uint32_t i = 0; i < mst_node_set_size(costs[d].nodes, nodes); i++)
             of_row[mst_node_set_row(costs[d].nodes, i)] = &costs[d].units;
     }
-    distribute(units, of_row);
-    for (uint32_t d = 0; d < placements->n; d++)
-        costs[d].units =
-            (struct mst_units){ .v = MST_NEW_N(x->arena, struct mst_unit, costs[d].units.n) };
-    distribute(units, of_row);
+    mst_units_distribute(x, units, of_row);
     return costs;
 }
 

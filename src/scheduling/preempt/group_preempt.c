@@ -503,9 +503,33 @@ static struct mst_domain_cost cost_of(const struct search *s, const struct mst_p
 {
     struct mst_domain_cost cost = { .placed = result->nomination_count,
                                     .violations = result->victims.violations,
-                                    .victims = { .v = s->victims, .n = s->victim_count } };
+                                    .victims.n = s->victim_count };
+    cost.victims.v = MST_NEW_N(s->x->arena, struct mst_unit, s->victim_count);
+    for (uint32_t i = 0; i < s->victim_count; i++)
+        cost.victims.v[i] = s->victims[i];
     mst_domain_cost_normalize(s->x, &cost);
     return cost;
+}
+
+/* Returns false, and changes nothing, if other nodes may have better victims. */
+static bool select_on_shortlist(struct search *s, struct mst_preemption *out)
+{
+    struct mst_shortlist list;
+    if (!mst_shortlist_of(s->x, s->g, &s->units, &list))
+        return false;
+    struct search few = { .x = s->x, .g = s->g, .units = list.units };
+    struct mst_preemption result = *out;
+    select_victims(&few, &result);
+    if (!few.forbidden && result.code != MST_WAIT) {
+        const struct mst_domain_cost cost = cost_of(&few, &result);
+        if (result.code != MST_SUCCESS || cost.placed < s->g->attempt->member_count ||
+            cost.violations || !mst_shortlist_suffices(s->x, &list, &cost.victims))
+            return false;
+    }
+    few.units = s->units;
+    *s = few;
+    *out = result;
+    return true;
 }
 
 /* Replaces the result by one in the narrowest domain, or else in few, if that costs no more. */
@@ -546,7 +570,7 @@ static struct mst_units search(const struct mst_preempt *x, const struct mst_pre
     if (x->fw->view.behaviour.domain_by_victims && mst_has_domain_choice(g) &&
         !choose_domain(&s, (struct mst_domain_survey){ 0 }))
         out->code = MST_WAIT;
-    else
+    else if (!select_on_shortlist(&s, out))
         select_victims(&s, out);
     if (out->code == MST_SUCCESS)
         prefer_compact(&s, out);
@@ -603,18 +627,15 @@ static const struct mst_preempting_group *narrowed(const struct mst_preempt *x,
     return fewer;
 }
 
-void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *g,
-                       struct mst_preemption *out)
+static void preempt_on(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                       const bool *rows, struct mst_preemption *out)
 {
     struct mst_cluster *c = x->fw->view.cluster;
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
-    /* Upstream reports a member on an unknown node before anything else. */
     const bool may_err = !x->fw->view.behaviour.evict_on_unknown_nodes;
-    if (!may_err && answer_early(x, g, out))
-        return;
     struct mst_units units;
-    mst_units_find_on(x, mst_victim_rows_for(x, g), mst_group_ref(c, g->attempt->group), &units);
+    mst_units_find_on(x, rows, mst_group_ref(c, g->attempt->group), &units);
     if (units.unknown_node != MST_SYM_NONE && may_err) {
         struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
         say(out, MST_ERROR,
@@ -637,6 +658,20 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     const struct mst_preempting_group *least = narrowed(x, g, true);
     if (least->attempt->member_count && least->attempt->member_count < g->attempt->member_count)
         (void)search_permitted(x, least, &units, out);
+}
+
+void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                       struct mst_preemption *out)
+{
+    *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
+    /* Upstream reports a member on an unknown node before anything else. */
+    if (x->fw->view.behaviour.evict_on_unknown_nodes && answer_early(x, g, out))
+        return;
+    const bool *rows = mst_victim_rows_for(x, g), *sample = mst_sampled_rows(x, g, rows);
+    if (sample)
+        preempt_on(x, g, sample, out);
+    if (out->code != MST_WAIT && (out->code != MST_SUCCESS || out->victims.violations))
+        preempt_on(x, g, rows, out);
 }
 
 bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,

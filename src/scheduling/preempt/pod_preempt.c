@@ -101,7 +101,7 @@ static uint32_t count_potential(const mst_verdict *verdict, uint32_t n)
     return count;
 }
 
-static uint32_t candidates_wanted(const struct mst_framework *fw, uint32_t n)
+uint32_t mst_candidates_wanted(const struct mst_framework *fw, uint32_t n)
 {
     int64_t want = (int64_t)n * fw->preemption.candidates_percent / 100;
     want = MST_MAX(want, fw->preemption.candidates_min);
@@ -375,7 +375,7 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
     };
     uint32_t n = s.verdict ? count_potential(s.verdict, x->fw->view.nodes->count) : 0;
     if (n) {
-        s.want = candidates_wanted(x->fw, n);
+        s.want = mst_candidates_wanted(x->fw, n);
         s.clean = mst_arena_alloc(x->arena, 2 * (size_t)s.want * sizeof(*s.clean));
         s.violating = mst_arena_alloc(x->arena, s.want * sizeof(*s.violating));
         search(&s, pod, pick->eval, out);

@@ -57,6 +57,11 @@ void mst_units_find_on(const struct mst_preempt *x, const bool *rows, struct mst
 bool *mst_victim_rows(const struct mst_preempt *x, struct mst_ref preemptor);
 /* Likewise, but without the rows on which no eviction can help the group. */
 const bool *mst_victim_rows_for(const struct mst_preempt *x, const struct mst_preempting_group *g);
+/* Returns the rows whose pods can be in the group's way, or NULL if pods anywhere can. */
+bool *mst_eligible_rows(const struct mst_preempt *x, const struct mst_preempting_group *g);
+/* Adds each unit once to the lists of its rows. Those are empty before, shared or NULL. */
+void mst_units_distribute(const struct mst_preempt *x, const struct mst_units *units,
+                          struct mst_units *const *of_row);
 /* For a standalone pod: those on the row, and those elsewhere that hold devices of the row. */
 void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
                         struct mst_units *out);
@@ -185,6 +190,25 @@ struct mst_ration {
 /* Narrows the candidates after a failure, which may have found victims. False: it is final. */
 bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
                        const struct mst_units *forbidden);
+
+/* ---- where a small group looks first (shortlist.c), profile muster ---- */
+
+/* A pod chooses among so many of the `n` nodes that may help it. */
+uint32_t mst_candidates_wanted(const struct mst_framework *fw, uint32_t n);
+/* Returns that many of `rows` for a group of one pod, or NULL if it has to look at all. */
+const bool *mst_sampled_rows(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                             const bool *rows);
+
+struct mst_shortlist {
+    struct mst_units units;
+    const struct mst_units *next; /* The best node that was left out, if any, would lose these. */
+};
+/* Returns false if the group needs all the units, which must be on their nodes. */
+bool mst_shortlist_of(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                      const struct mst_units *units, struct mst_shortlist *out);
+/* The victims are settled and sorted, and none is terminating. */
+bool mst_shortlist_suffices(const struct mst_preempt *x, const struct mst_shortlist *list,
+                            const struct mst_units *victims);
 
 /* ---- a greedy pass (reprieve.c) ---- */
 

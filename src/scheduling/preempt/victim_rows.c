@@ -37,7 +37,7 @@ bool *mst_victim_rows(const struct mst_preempt *x, struct mst_ref preemptor)
 }
 
 /* A victim on any node makes room under a queue's limit. */
-static bool *eligible_rows(const struct mst_preempt *x, const struct mst_preempting_group *g)
+bool *mst_eligible_rows(const struct mst_preempt *x, const struct mst_preempting_group *g)
 {
     struct mst_seats seats = { .x = x };
     mst_seats_limit(&seats, g->attempt->members, g->attempt->member_count);
@@ -53,7 +53,7 @@ const bool *mst_victim_rows_for(const struct mst_preempt *x, const struct mst_pr
     /* For a job that reclaims, marking the rows costs as much as searching them. */
     const bool *rows =
         mst_rights_of(c, preemptor) < MST_RIGHTS_ENTITLED ? mst_victim_rows(x, preemptor) : NULL;
-    bool *eligible = !rows || memchr(rows, 1, c->nodes.count) ? eligible_rows(x, g) : NULL;
+    bool *eligible = !rows || memchr(rows, 1, c->nodes.count) ? mst_eligible_rows(x, g) : NULL;
     for (uint32_t row = 0; rows && eligible && row < c->nodes.count; row++)
         eligible[row] &= rows[row];
     return eligible ? eligible : rows;
