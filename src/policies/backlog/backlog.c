@@ -376,10 +376,15 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
     w->failed_since_plan = true;
     w->singly = singly;
     mst_need_done(&w->need);
-    if (lacks_capacity && behaviour->park_groups && !engine->pass.delay_s) {
-        const struct mst_placer placer = mst_engine_placer(engine, t->fw);
-        (void)mst_need_init(&w->need, &placer, t);
-    }
+    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    const bool counts = !error.p && !t->refused_early && behaviour->park_groups &&
+                        !engine->pass.delay_s && mst_need_init(&w->need, &placer, t);
+    w->nominee = counts && t->evicting && mst_pod_awaits_victim(&engine->cluster, w->need.pod);
+    w->may_preempt &= !w->nominee;
+    if (counts && (lacks_capacity || w->nominee))
+        mst_need_widen(&w->need, &placer, t, w->may_preempt);
+    else
+        mst_need_done(&w->need);
     mst_reservation_consider(engine, w, lacks_capacity);
 }
 

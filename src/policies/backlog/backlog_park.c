@@ -107,6 +107,8 @@ static bool review_need(struct mst_engine *engine, struct mst_waiter *w,
         !mst_need_review(&w->need, &engine->frameworks[p->profile], rows, arena) ||
         (engine->backlog->narrow && !engine->backlog->narrow(engine, &w->need, rows)))
         return false;
+    if (w->nominee && !mst_waiter_is_pod(w)) /* The node of any member may have changed. */
+        return false;
     for (uint32_t i = 0; w->nominee && i < rows.n; i++)
         if (p->nominated == c->nodes.name[rows.v[i]])
             return false;
@@ -117,7 +119,7 @@ static bool review_need(struct mst_engine *engine, struct mst_waiter *w,
     if (w->awaits_nodes && concerned)
         return false;
     /* Its message must tell a lack of capacity from a lack of suitable nodes. */
-    return !before == !after && (!w->nominee || mst_pod_awaits_victim(c, w->entity.row));
+    return !before == !after && (!w->nominee || mst_pod_awaits_victim(c, w->need.pod));
 }
 
 /*
@@ -380,7 +382,7 @@ static const bool *candidate_rows(struct mst_engine *engine, const struct mst_ne
 static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
 {
     struct mst_backlog *b = engine->backlog;
-    if (w->nominee && !mst_pod_awaits_victim(&engine->cluster, w->entity.row)) {
+    if (w->nominee && !mst_pod_awaits_victim(&engine->cluster, w->need.pod)) {
         mst_need_done(&w->need);
         return true;
     }

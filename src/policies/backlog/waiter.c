@@ -39,7 +39,7 @@ static bool is_settled(const struct mst_pod_row *p)
 
 bool mst_waiter_is_settled(const struct mst_cluster *c, const struct mst_waiter *w)
 {
-    if (mst_waiter_is_pod(w))
+    if (w->nominee || mst_waiter_is_pod(w))
         return w->nominee || is_settled(&c->pods.v[w->entity.row]);
     const uint32_t root = mst_waiter_root(w);
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;

@@ -249,7 +249,8 @@ static bool narrow_again(struct mst_engine *engine, struct mst_need *need,
     struct mst_share *s = engine->share;
     (void)mst_ledger_of(engine);
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(need->entity));
-    if (!job || !job->pools || !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
+    if (need->mixed || !job || !job->pools ||
+        !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
         return !need->pools;
     for (uint32_t i = 0; i < rows.n; i++)
         if (!(need->pools & mst_pool_of_node(s, rows.v[i])))
@@ -261,7 +262,7 @@ void mst_pools_narrow_need(struct mst_share *s)
 {
     struct mst_need *need = mst_backlog_current_need(s->engine, narrow_again);
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(s->trial.entity));
-    if (!need || !job || !job->pools ||
+    if (!need || need->mixed || !job || !job->pools ||
         !mst_charge_is_pending(s->ledger.charges.v[need->pod].state))
         return;
     const uint64_t pools = mst_member_pools(s, job, need->pod, job->pools->seen.open);

@@ -18,6 +18,16 @@ struct shape {
     bool rejected, covers_all;
 };
 
+/* Returns whether class `a` has the same choice of nodes as `b`, and needs its devices. */
+static bool competes_with(const struct mst_cluster *c, const struct mst_class *a,
+                          const struct mst_class *b)
+{
+    if (a != b && mst_devices_needed(c->devices, b) &&
+        (a->demand_serial != b->demand_serial || b->extended.n))
+        return false;
+    return a == b || mst_classes_select_alike(a, b);
+}
+
 /*
  * Returns whether the pending pod uses up at least one of the places that a need counts for the
  * example. So a master counts with its workers, although their images or labels differ.
@@ -32,12 +42,9 @@ static bool takes_as_much(const struct mst_cluster *c, uint32_t pod, uint32_t ex
         return true;
     if (c->victim_rule && mst_class_role(a) != mst_class_role(b))
         return false; /* Team queues may give each role another node pool. */
-    if (mst_devices_needed(c->devices, b) &&
-        (a->demand_serial != b->demand_serial || b->extended.n))
-        return false;
     return a->affinity == b->affinity && (!b->affinity || a->labels == b->labels) &&
            mst_usage_covers(mst_cluster_usage(c, a->usage), mst_cluster_usage(c, b->usage)) &&
-           mst_classes_select_alike(a, b);
+           competes_with(c, a, b);
 }
 
 /* How many pods like `pod` the PodGroup needs even if all its other members are placed. */
@@ -357,6 +364,65 @@ int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *clu
 {
     const struct difference d = { extra, extra_count, NULL };
     return device_room(need, cluster, row, d, resource_room(need, cluster, row, d));
+}
+
+/*
+ * Counts the indispensable members that ask for as much of request `key` as the example, and lowers
+ * the other requests to theirs. The tree's depth bounds the recursion.
+ */
+static void count_common(struct mst_need *need, const struct mst_cluster *c,
+                         const struct mst_group_try *t, uint32_t key)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    const struct mst_class *example = mst_cluster_class(c, c->pods.v[need->pod].class_id);
+    for (uint32_t i = 0; i < t->child_count && g->min_count >= g->tree.child_count; i++)
+        count_common(need, c, &t->children[i], key);
+    if (g->composite || !t->member_count)
+        return;
+    int64_t count = g->min_count - g->scheduled_count;
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        const struct mst_class *class = mst_cluster_class(c, c->pods.v[m->pod].class_id);
+        struct mst_need_freed own = { 0 };
+        account(need, c, m->pod, +1, &own);
+        const bool counts = (key == need->request_count ||
+                             (int64_t)own.amounts[key] >= need->requests[key].amount) &&
+                            c->pods.v[m->pod].usage == class->usage &&
+                            competes_with(c, class, example);
+        count -= !counts;
+        for (uint32_t k = 0; counts && k < need->request_count; k++)
+            need->requests[k].amount = MST_MIN(need->requests[k].amount, (int64_t)own.amounts[k]);
+    }
+    need->count += MST_MAX(count, (int64_t)0);
+}
+
+static bool is_met(struct mst_need need, struct mst_cluster *c, bool preempts)
+{
+    MST_AUTO(mst_domain_tally) tally = { 0 };
+    need.preempts = preempts;
+    mst_domain_tally_reset(&tally, &c->nodes, need.domain_key);
+    for (uint32_t row = 0; row < c->nodes.count && tally.max < need.count; row++)
+        mst_domain_tally_add(&tally, row, mst_need_room(&need, c, row, NULL, 0));
+    return tally.max >= need.count;
+}
+
+void mst_need_widen(struct mst_need *need, const struct mst_placer *placer,
+                    const struct mst_group_try *t, bool preempts)
+{
+    if ((need->covers_all && !t->child_count) || !is_met(*need, placer->cluster, preempts))
+        return;
+    for (uint32_t key = 0; key <= need->request_count && !need->mixed; key++) {
+        struct mst_need wide = *need;
+        wide.count = 0;
+        wide.mixed = true;
+        wide.repel_key = MST_SYM_NONE;
+        wide.domain_key = t->child_count ? (mst_sym)MST_SYM_NONE : need->domain_key;
+        count_common(&wide, placer->cluster, t, key);
+        for (uint32_t k = wide.request_count; k-- > 0;)
+            if (!wide.requests[k].amount)
+                wide.requests[k] = wide.requests[--wide.request_count];
+        if (wide.count > need->count && !is_met(wide, placer->cluster, preempts))
+            *need = wide;
+    }
 }
 
 void mst_need_free(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t pod,

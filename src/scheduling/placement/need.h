@@ -20,6 +20,7 @@ struct mst_need {
     int32_t priority;
     bool preempts;         /* set by the caller: pods that it may evict count as absent */
     bool covers_all;       /* Every member takes as much as the example. */
+    bool mixed;            /* It counts members of several roles; see mst_need_widen. */
     mst_sym domain_key;    /* MST_SYM_NONE: the whole cluster */
     mst_sym repel_key;     /* a node with this label takes one pod at most */
     uint32_t pod;          /* an example, for its devices */
@@ -36,6 +37,9 @@ struct mst_need {
 bool mst_need_init(struct mst_need *need, const struct mst_placer *placer,
                    const struct mst_group_try *t);
 bool mst_need_init_pod(struct mst_need *need, const struct mst_placer *placer, uint32_t pod);
+/* Replaces a need that is met by an unmet one for what unequal members have in common, if any. */
+void mst_need_widen(struct mst_need *need, const struct mst_placer *placer,
+                    const struct mst_group_try *t, bool preempts);
 /* The need of a standalone pod, for an equal one. */
 struct mst_need mst_need_copy(const struct mst_need *need, uint32_t pod);
 void mst_need_done(struct mst_need *need);
