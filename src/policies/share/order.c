@@ -73,6 +73,7 @@ void mst_order_place(struct mst_share *s, uint32_t slot)
     job->roster = roster;
     job->roster_team = team;
     job->entry = entry;
+    s->teams[team].calm.valid = false;
     if (roster == MST_ROSTER_NONE || stays)
         return;
     mst_roster_add(&s->teams[team].rosters[roster], &entry);
@@ -117,6 +118,11 @@ static void scan_parked(struct mst_share *s, struct mst_team_state *t)
                             *ready = &t->rosters[MST_ROSTER_READY];
     t->woken[MST_ROSTER_PARKED] = MST_SLOT_NONE;
     t->rescan[MST_ROSTER_PARKED] = true;
+    for (uint32_t i = 0; i < parked->n && t->calm.to > t->calm.from; i++)
+        mst_calm_apply(&t->calm, s->engine, mst_slot_entity(s, mst_roster_at(parked, i)->slot));
+    t->calm = (struct mst_calm){ 0 };
+    struct mst_calm calm = { .valid = t != &s->teams[MST_TEAM_ROOT] &&
+                                      !s->ledger.tree->has_time_limits };
     for (uint32_t i = 0; i < parked->n && t->woken[MST_ROSTER_PARKED] == MST_SLOT_NONE; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
         if (ready->n && mst_roster_before(mst_roster_at(ready, 0), e))
@@ -129,7 +135,9 @@ static void scan_parked(struct mst_share *s, struct mst_team_state *t)
         } else if (!mst_queue_entity(s->engine->queue, entity).parked) {
             return; /* the count has activated it, and the next one would shift the roster */
         }
+        mst_calm_add(&calm, s->engine, entity);
     }
+    t->calm = calm;
     t->rescan[MST_ROSTER_PARKED] = false;
 }
 
@@ -255,6 +263,18 @@ static void rescan_all(struct mst_share *s, uint32_t team)
             mst_order_rescan(s, team, (mst_roster_kind)k);
 }
 
+static bool stays_calm(struct mst_share *s, struct mst_team_state *t, bool possible)
+{
+    const struct mst_roster *parked = &t->rosters[MST_ROSTER_PARKED];
+    const uint64_t from = t->calm.to;
+    t->calm.valid &= possible;
+    const bool calm = mst_calm_lasts(&t->calm, s->engine);
+    for (uint32_t i = 0; calm && i < parked->n; i++)
+        mst_assert_slow(
+            mst_calm_agrees(s->engine, mst_slot_entity(s, mst_roster_at(parked, i)->slot), from));
+    return calm;
+}
+
 static void take_changes(struct mst_share *s)
 {
     const struct mst_team_tree *tree = s->ledger.tree;
@@ -272,11 +292,13 @@ static void take_changes(struct mst_share *s)
     }
     mst_group_log_clear(&s->stopped_jobs);
     mst_holders_review(s);
+    const bool possible = mst_calm_is_possible(s->engine);
     if (!mst_backlog_take_changes(s->engine))
         return;
     for (uint32_t team = 0; team < s->team_count; team++)
         if (s->teams[team].rosters[MST_ROSTER_PARKED].n &&
-            s->teams[team].woken[MST_ROSTER_PARKED] == MST_SLOT_NONE)
+            s->teams[team].woken[MST_ROSTER_PARKED] == MST_SLOT_NONE &&
+            !stays_calm(s, &s->teams[team], possible))
             mst_order_rescan(s, team, MST_ROSTER_PARKED);
 }
 

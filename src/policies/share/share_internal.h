@@ -9,6 +9,7 @@
 #ifndef MST_SHARE_INTERNAL_H
 #define MST_SHARE_INTERNAL_H
 
+#include "backlog/calm.h"
 #include "cluster/journal.h"
 #include "cluster/limits.h"
 #include "cluster/tree.h"
@@ -73,6 +74,7 @@ struct mst_team_history {
 };
 
 struct mst_team_state {
+    struct mst_calm calm; /* It sums up the parked jobs. */
     mst_sym name;
     struct mst_load *loads; /* by counter */
     struct mst_want *wants; /* likewise */
