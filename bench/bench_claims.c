@@ -111,9 +111,9 @@ static void measure(const struct shape *shape)
     struct host *h = host_new(false);
     h->unchecked = true;
     send_json(h, MST_STR(DRA("DeviceClass") "{\"name\":\"gpu\"},\"spec\":{}}"));
-    for (uint32_t i = 0; i < NODES; i++)
+    for (uint32_t i = mst_bench_reduced() ? NODES - 10 : 0; i < NODES; i++)
         send_node(h, shape, i);
-    for (uint32_t i = 0; !shape->honest && i < PODS; i++)
+    for (uint32_t i = 0; !shape->honest && i < (mst_bench_reduced() ? 2 : PODS); i++)
         send_pod(h, shape, "tenant", i);
     send_pod(h,
              shape->honest ? shape
