@@ -228,6 +228,23 @@ static void test_affinity_hostname_gate_follows_rows(struct mst_test *t)
     fixture_free(f);
 }
 
+static void test_host_name_becomes_shared(struct mst_test *t)
+{
+    struct mst_fixture *f = fixture_new(NODE("n1", HOST ": a") NODE("n2", HOST ": b") WEB);
+    fixture_apply(f, POD("w", "default", "", NOT_WEB(HOST, "")));
+    struct fixture_plugin p = fixture_plugin(f, &mst_plugin_inter_pod_affinity, NULL);
+    struct domain_run *run = domain_run_new(f, &p, "w");
+    domain_run_pick(run, NULL);
+    t_str(t, domain_run_verdict(run, "n2"), OK);
+    fixture_apply(f, NODE("n1", HOST ": b"));
+    domain_run_pick(run, NULL);
+    t_str(t, domain_run_verdict(run, "n1"), NO_ANTI);
+    t_str(t, domain_run_verdict(run, "n2"), NO_ANTI);
+    domain_run_free(run);
+    fixture_plugin_done(&p);
+    fixture_free(f);
+}
+
 static void test_nobody_speaks_about_pods(struct mst_test *t)
 {
     struct mst_fixture *f = fixture_new(NODE("n1", "zone: a") POD("w", "default", "app: a", ""));
@@ -397,6 +414,6 @@ static void test_affinity_bad_args(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_affinity_verdicts), T(test_affinity_hostname_gate),
-              T(test_affinity_hostname_gate_follows_rows), T(test_nobody_speaks_about_pods),
-              T(test_selector_that_cannot_be_parsed), T(test_affinity_scores),
-              T(test_affinity_normalisation), T(test_affinity_bad_args))
+              T(test_affinity_hostname_gate_follows_rows), T(test_host_name_becomes_shared),
+              T(test_nobody_speaks_about_pods), T(test_selector_that_cannot_be_parsed),
+              T(test_affinity_scores), T(test_affinity_normalisation), T(test_affinity_bad_args))

@@ -3,16 +3,26 @@
  */
 #include "plugins/affinity_sketch.h"
 
-#define ANY_POD ((unsigned __int128)1)
+#define ANY_POD ((struct mst_sketch_bits){ { 1, 1, 1, 1 } })
 
-static unsigned __int128 bit_of(mst_sym key, mst_sym value)
+static void add(struct mst_sketch_bits *to, struct mst_sketch_bits bits)
 {
-    const uint64_t hash = ((uint64_t)key << 32 | value) * UINT64_C(0x9e3779b97f4a7c15);
-    return ANY_POD << (1 + ((hash >> 32) * 127 >> 32));
+    for (uint32_t i = 0; i < MST_SKETCH_WORDS; i++)
+        to->words[i] |= bits.words[i];
+}
+
+static struct mst_sketch_bits bit_of(mst_sym key, mst_sym value)
+{
+    const mst_sym label[] = { key, value };
+    const uint64_t hash = mst_hash(label, sizeof(label));
+    struct mst_sketch_bits bits;
+    for (uint32_t i = 0; i < MST_SKETCH_WORDS; i++)
+        bits.words[i] = UINT64_C(2) << ((hash >> 16 * i & 0xffff) * 63 >> 16);
+    return bits;
 }
 
 /* All requirements of a selector must hold, so any one of them bounds what it selects. */
-static unsigned __int128 sought_by(const struct mst_pod_affinity_term *term)
+static struct mst_sketch_bits sought_by(const struct mst_pod_affinity_term *term)
 {
     const struct mst_label_selector *s = &term->label_selector;
     if (s->match_labels.n)
@@ -21,34 +31,38 @@ static unsigned __int128 sought_by(const struct mst_pod_affinity_term *term)
         const struct mst_requirement *r = &s->match_expressions.v[i];
         if (r->op != MST_OP_IN)
             continue;
-        unsigned __int128 bits = 0;
+        struct mst_sketch_bits bits = { 0 };
         for (uint32_t k = 0; k < r->values.n; k++)
-            bits |= bit_of(r->key, r->values.v[k]);
+            add(&bits, bit_of(r->key, r->values.v[k]));
         return bits;
     }
     return ANY_POD;
 }
 
-static unsigned __int128 sought_by_all(const struct mst_pod_affinity *terms)
+static struct mst_sketch_bits sought_by_all(const struct mst_pod_affinity *terms)
 {
-    unsigned __int128 bits = 0;
+    struct mst_sketch_bits bits = { 0 };
     for (uint32_t i = 0; i < terms->required.n; i++)
-        bits |= sought_by(&terms->required.v[i]);
+        add(&bits, sought_by(&terms->required.v[i]));
     for (uint32_t i = 0; i < terms->preferred.n; i++)
-        bits |= sought_by(&terms->preferred.v[i].term);
+        add(&bits, sought_by(&terms->preferred.v[i].term));
     return bits;
 }
 
-static unsigned __int128 sought_of(const struct mst_affinity *a)
+static struct mst_sketch_bits sought_of(const struct mst_affinity *a)
 {
-    return a ? sought_by_all(&a->affinity) | sought_by_all(&a->anti) : 0;
+    if (!a)
+        return (struct mst_sketch_bits){ 0 };
+    struct mst_sketch_bits bits = sought_by_all(&a->affinity);
+    add(&bits, sought_by_all(&a->anti));
+    return bits;
 }
 
-static unsigned __int128 carried_of(const struct mst_pod_labels *labels)
+static struct mst_sketch_bits carried_of(const struct mst_pod_labels *labels)
 {
-    unsigned __int128 bits = ANY_POD;
+    struct mst_sketch_bits bits = ANY_POD;
     for (uint32_t i = 0; i < labels->set.n; i++)
-        bits |= bit_of(labels->set.v[i].key, labels->set.v[i].value);
+        add(&bits, bit_of(labels->set.v[i].key, labels->set.v[i].value));
     return bits;
 }
 
@@ -71,7 +85,7 @@ static void add_labels(struct mst_row_sketches *all, const struct mst_cluster *c
     if (part->serial != labels->serial + 1)
         *part =
             (struct mst_sketch_part){ .bits = carried_of(labels), .serial = labels->serial + 1 };
-    sketch->pods.carried |= part->bits;
+    add(&sketch->pods.carried, part->bits);
 }
 
 static bool repels_by(const struct mst_affinity *a, mst_sym key)
@@ -91,7 +105,7 @@ static void add_affinity(struct mst_row_sketches *all, const struct mst_cluster 
     struct mst_sketch_part *part = &all->affinities.v[id];
     if (part->serial != a->serial + 1)
         *part = (struct mst_sketch_part){ sought_of(a), a->serial + 1, repels_by(a, all->key) };
-    sketch->pods.sought |= part->bits;
+    add(&sketch->pods.sought, part->bits);
     sketch->keyed_pods += part->keyed;
 }
 

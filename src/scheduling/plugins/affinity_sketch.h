@@ -12,9 +12,24 @@
 
 #include "cluster/affinity.h"
 
+/* Each word is a filter with a hash of its own. */
+enum { MST_SKETCH_WORDS = 4 };
+struct mst_sketch_bits {
+    uint64_t words[MST_SKETCH_WORDS];
+};
+
+static inline bool mst_sketch_bits_meet(const struct mst_sketch_bits *a,
+                                        const struct mst_sketch_bits *b)
+{
+    bool meet = true;
+    for (uint32_t i = 0; i < MST_SKETCH_WORDS; i++)
+        meet &= (a->words[i] & b->words[i]) != 0;
+    return meet;
+}
+
 struct mst_affinity_sketch {
-    unsigned __int128 carried; /* a bit for each label, and one that all pods have */
-    unsigned __int128 sought;  /* each term selects only pods that carry one of these */
+    struct mst_sketch_bits carried; /* a bit for each label, and one that all pods have */
+    struct mst_sketch_bits sought;  /* each term selects only pods that carry one of these */
 };
 
 /* Of one pod. `affinity` may be 0. */
@@ -24,7 +39,8 @@ struct mst_affinity_sketch mst_affinity_sketch_of(const struct mst_cluster *clus
 static inline bool mst_affinity_sketches_related(const struct mst_affinity_sketch *a,
                                                  const struct mst_affinity_sketch *b)
 {
-    return ((a->carried & b->sought) | (a->sought & b->carried)) != 0;
+    return mst_sketch_bits_meet(&a->carried, &b->sought) ||
+           mst_sketch_bits_meet(&a->sought, &b->carried);
 }
 
 struct mst_row_sketch {
@@ -35,7 +51,7 @@ struct mst_row_sketch {
 
 /* What one label set carries, or one affinity seeks. */
 struct mst_sketch_part {
-    unsigned __int128 bits;
+    struct mst_sketch_bits bits;
     uint64_t serial; /* + 1 */
     bool keyed;
 };

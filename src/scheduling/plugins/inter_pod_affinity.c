@@ -59,6 +59,7 @@ static void done(void *instance_)
     struct ipa_instance *instance = instance_;
     mst_row_sketches_done(instance->sketches);
     mst_free(instance->sketches);
+    mst_free(instance->hosts);
     mst_free(instance);
 }
 
@@ -75,6 +76,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
         return rc;
     if (view->gates->on[MST_GATE_InterPodAffinityHostnameFastPath])
         out.hostname = mst_sym_of_text(view->syms, "kubernetes.io/hostname");
+    out.hosts = mst_calloc(1, sizeof(*out.hosts));
     out.sketches = mst_calloc(1, sizeof(*out.sketches));
     out.sketches->key = out.hostname;
     struct ipa_instance *instance = mst_calloc(1, sizeof(*instance));

@@ -51,15 +51,57 @@ static mst_sym value_of(const struct mst_view *view, const struct ipa_key *key,
     return key->alone && column[row] != MST_SYM_NONE ? view->nodes->name[row] : column[row];
 }
 
+static bool equal_counts(const struct ipa_counts *a, const struct ipa_counts *b)
+{
+    return a->affinity == b->affinity && a->anti == b->anti && a->existing == b->existing &&
+           a->reserved == b->reserved && a->entries == b->entries && a->score == b->score;
+}
+
+static bool is_empty(const struct ipa_counts *share)
+{
+    return !share || equal_counts(share, &(struct ipa_counts){ 0 });
+}
+
+/* Ends `sparse`. A row with a share is in a domain already, and moves only with that share. */
 static void add_rows(const struct mst_view *view, struct ipa_state *state, struct ipa_key *key)
 {
     const mst_sym *column = mst_nodes_label(view->nodes, key->index.key);
     for (uint32_t row = 0; row < state->row_count; row++)
-        mst_domain_index_move(&key->index, row, value_of(view, key, column, row));
+        if (is_empty(key->seen[row]))
+            mst_domain_index_move(&key->index, row, value_of(view, key, column, row));
     follow_cap(state, key);
+    key->sparse = false;
 }
 
-/* The index of a topology key, with all rows in their domains when it is new. */
+static bool values_are_unique(struct mst_nodes *nodes, mst_sym name)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_domain_index index;
+    const mst_sym *column = mst_nodes_label(nodes, name);
+    mst_domain_index_init(&index, &arena, name, nodes->count);
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const uint32_t domain = mst_domain_index_move(&index, row, column[row]);
+        if (index.rows[domain] > 1)
+            return false;
+    }
+    return true;
+}
+
+static bool may_be_sparse(const struct mst_view *view, const struct ipa_state *state,
+                          const struct ipa_key *key)
+{
+    if (key->alone ||
+        !mst_str_is(mst_sym_str(view->syms, key->index.key), "kubernetes.io/hostname"))
+        return key->alone;
+    struct ipa_hosts *hosts = state->instance->hosts;
+    const uint64_t generation = view->nodes->set_generation + view->nodes->label_generation + 1;
+    if (hosts->generation != generation)
+        *hosts = (struct ipa_hosts){ generation, values_are_unique(view->nodes, key->index.key) };
+    mst_assert_slow(hosts->unique == values_are_unique(view->nodes, key->index.key));
+    return hosts->unique;
+}
+
+/* The index of a topology key. A new one has all rows in their domains, unless it is sparse. */
 static uint32_t key_of(const struct mst_view *view, struct ipa_state *state, mst_sym name,
                        bool alone)
 {
@@ -76,8 +118,11 @@ static uint32_t key_of(const struct mst_view *view, struct ipa_state *state, mst
     struct ipa_key *key = &state->keys[state->key_count];
     key->alone = alone;
     mst_domain_index_init(&key->index, state->arena, name, state->row_count);
-    key->seen = MST_NEW_N(state->arena, struct ipa_counts, state->row_count);
-    add_rows(view, state, key);
+    key->seen = MST_NEW_N(state->arena, struct ipa_counts *, state->row_count);
+    key->sparse = may_be_sparse(view, state, key);
+    if (!key->sparse)
+        add_rows(view, state, key);
+    follow_cap(state, key);
     return state->key_count++;
 }
 
@@ -102,8 +147,10 @@ static void add_term(const struct mst_view *view, struct ipa_state *state, struc
                      bool alone)
 {
     term.key = key_of(view, state, term.from->topology_key, alone);
-    if (term.kind == IPA_AFFINITY)
-        state->keys[term.key].required = true;
+    struct ipa_key *key = &state->keys[term.key];
+    key->required |= term.kind == IPA_AFFINITY;
+    if (key->required && key->sparse) /* Such a term tells an empty node from an unlabelled one. */
+        add_rows(view, state, key);
     state->terms[state->term_count++] = term;
 }
 
@@ -408,10 +455,27 @@ static void add_share(struct ipa_state *state, struct ipa_key *key, uint32_t dom
     judge(state, key, domain);
 }
 
-static bool equal_counts(const struct ipa_counts *a, const struct ipa_counts *b)
+/* Returns whether the row's share or domain has changed. */
+static bool set_share(const struct mst_view *view, struct ipa_state *state, struct ipa_key *key,
+                      uint32_t row, const struct ipa_counts *share)
 {
-    return a->affinity == b->affinity && a->anti == b->anti && a->existing == b->existing &&
-           a->reserved == b->reserved && a->entries == b->entries && a->score == b->score;
+    struct ipa_counts *seen = key->seen[row];
+    const uint32_t before = key->index.of_row[row];
+    const mst_sym value =
+        key->sparse && is_empty(share)
+            ? (mst_sym)MST_SYM_NONE
+            : value_of(view, key, mst_nodes_label(view->nodes, key->index.key), row);
+    const bool moves = before ? key->index.value[before] != value : value != MST_SYM_NONE;
+    if (!moves && (seen ? equal_counts(seen, share) : is_empty(share)))
+        return false;
+    if (!seen)
+        seen = key->seen[row] = MST_NEW(state->arena, struct ipa_counts);
+    add_share(state, key, before, seen, -1);
+    const uint32_t now = mst_domain_index_move(&key->index, row, value);
+    follow_cap(state, key);
+    *seen = *share;
+    add_share(state, key, now, seen, 1);
+    return true;
 }
 
 bool mst_ipa_row_changed(const struct mst_view *view, struct ipa_state *state, uint32_t row)
@@ -426,19 +490,12 @@ bool mst_ipa_row_changed(const struct mst_view *view, struct ipa_state *state, u
     }
     for (uint32_t k = 0; k < state->key_count; k++) {
         struct ipa_key *key = &state->keys[k];
-        const uint32_t before = key->index.of_row[row];
-        const mst_sym value =
-            value_of(view, key, mst_nodes_label(view->nodes, key->index.key), row);
-        const bool moves = before ? key->index.value[before] != value : value != MST_SYM_NONE;
-        if (!moves && equal_counts(&key->seen[row], &state->now[k]))
-            continue;
-        changed = true;
-        add_share(state, key, before, &key->seen[row], -1);
-        const uint32_t now = mst_domain_index_move(&key->index, row, value);
-        follow_cap(state, key);
-        key->seen[row] = state->now[k];
-        add_share(state, key, now, &key->seen[row], 1);
+        if (key->sparse && state->label_generation != view->nodes->label_generation &&
+            !may_be_sparse(view, state, key))
+            add_rows(view, state, key);
+        changed |= set_share(view, state, key, row, &state->now[k]);
     }
+    state->label_generation = view->nodes->label_generation;
     return changed;
 }
 

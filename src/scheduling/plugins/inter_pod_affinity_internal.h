@@ -18,6 +18,12 @@
 #include "plugins/domain_index.h"
 #include "plugins/label_answers.h"
 
+/* All classes share the knowledge of whether two nodes have the same host name label. */
+struct ipa_hosts {
+    uint64_t generation; /* It is 0 while nothing is known. */
+    bool unique;
+};
+
 struct ipa_instance {
     int64_t hard_weight;
     bool ignore_preferred;
@@ -27,6 +33,7 @@ struct ipa_instance {
      */
     mst_sym hostname;
     struct mst_row_sketches *sketches;
+    struct ipa_hosts *hosts;
 };
 
 /* Bits of a domain's verdict; the lowest one that a row has names the reason. */
@@ -49,13 +56,15 @@ struct ipa_counts {
 
 struct ipa_key {
     struct mst_domain_index index;
-    bool alone;                    /* every row that has the label is a domain of its own */
-    bool required;                 /* a required affinity term has this key */
-    uint32_t cap;                  /* of the arrays by domain */
-    struct ipa_counts *sum, *seen; /* [domain], [row] */
-    uint32_t *verdict;             /* [domain] IPA_BREAKS_* */
-    int64_t *score;                /* [domain] */
-    uint64_t rejecting;            /* anti, existing and reserved of all domains */
+    bool alone;    /* every row that has the label is a domain of its own */
+    bool required; /* a required affinity term has this key */
+    bool sparse;   /* No two rows have one value, so those without a share stay in domain 0. */
+    uint32_t cap;  /* of the arrays by domain */
+    struct ipa_counts *sum;   /* [domain] */
+    struct ipa_counts **seen; /* [row]; it is NULL until the row has a share. */
+    uint32_t *verdict;        /* [domain] IPA_BREAKS_* */
+    int64_t *score;           /* [domain] */
+    uint64_t rejecting;       /* anti, existing and reserved of all domains */
     uint64_t entries;
 };
 
@@ -100,7 +109,7 @@ struct ipa_state {
     /* With instance->hostname: pods with such terms. One keeps the filter from skipping. */
     uint32_t *hostname_seen; /* [row] */
     uint64_t hostname_total;
-    uint64_t namespace_generation;
+    uint64_t namespace_generation, label_generation;
     struct mst_affinity_sketch sketch;
     struct mst_label_answers labels;
     struct ipa_effects *effects; /* [IPA_EFFECT_SLOTS] */
