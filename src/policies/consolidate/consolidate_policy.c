@@ -84,7 +84,7 @@ static int64_t consider(struct mst_engine *engine, struct mst_ref entity)
     for (uint32_t i = 0; i < pools.n && !plan.moves.n; i++) {
         mst_pool_choose(engine, entity, pools.v[i]);
         /* The queue may admit it because of victims, but a move makes no room under a limit. */
-        if (mst_share_verdict(engine, entity, &arena).stop != MST_STOP_NONE)
+        if (mst_share_stops(engine, entity))
             continue;
         struct mst_preview preview;
         struct mst_effects calls = { 0 };

@@ -17,7 +17,7 @@ struct mst_share_pod *mst_share_pod(struct mst_share *s, uint32_t pod)
 static void want_charge(struct mst_ledger *l, uint32_t pod)
 {
     while (l->charges.n <= pod)
-        mst_vec_push(&l->charges, (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE });
+        mst_vec_push(&l->charges, (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE, false });
     while (l->amounts.n <= (size_t)l->charges.n * l->counters.n) /* one more: never NULL */
         mst_vec_push(&l->amounts, 0);
 }
@@ -339,7 +339,10 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     int64_t amounts[MST_COUNTERS_MAX];
     want_charge(l, pod);
     const mst_charge_state state = mst_charge_state_of(s, pod);
-    const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf) };
+    const bool system = state == MST_CHARGE_EXEMPT && p->group == MST_ROW_NONE &&
+                        p->priority > MST_USER_PRIORITY_MAX;
+    const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf), system };
+    l->charges.v[pod].system = system;
     const int8_t capacity = capacity_sign(s, pod, state);
     const bool fixed = mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER;
     int64_t *kept = l->amounts.v + (size_t)pod * l->counters.n;

@@ -60,6 +60,7 @@ typedef enum {
 struct mst_pod_charge {
     mst_charge_state state;
     uint32_t leaf; /* MST_TEAM_NONE for the first two states, and without a tree */
+    bool system;   /* It is exempt and in no group, and its priority is above those of users. */
 };
 
 struct mst_ledger {
@@ -79,7 +80,7 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine);
 static inline struct mst_pod_charge mst_ledger_charge(const struct mst_ledger *l, uint32_t pod)
 {
     return pod < l->charges.n ? l->charges.v[pod]
-                              : (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE };
+                              : (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE, false };
 }
 /* By counter, for a pod that has a leaf. A shared claim is in those of one consumer. */
 static inline const int64_t *mst_ledger_amounts(const struct mst_ledger *l, uint32_t pod)

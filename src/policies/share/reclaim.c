@@ -270,6 +270,8 @@ static void mark_rows(void *ctx, struct mst_ref preemptor, bool *rows)
                 mark_row(r, l, &standing, l->accounts[leaf].pods.v[i], rows);
     for (uint32_t pod = 0; pod < r->engine->cluster.pods.n; pod++) {
         const struct mst_pod_charge charge = mst_ledger_charge(l, pod);
+        if (charge.system && standing.priority <= MST_USER_PRIORITY_MAX)
+            continue; /* Each node has several, and reading their rows would be most of the work. */
         if (charge.leaf == MST_TEAM_NONE || charge.state == MST_CHARGE_TERMINATING)
             mark_row(r, l, &standing, pod, rows);
     }

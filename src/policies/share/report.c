@@ -151,6 +151,13 @@ static void find_borrowers(struct mst_share *s, const struct mst_share_job *job,
     mst_sort(out->borrowers.v, out->borrowers.n, sizeof(*out->borrowers.v), by_amount, NULL);
 }
 
+bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity)
+{
+    const uint32_t slot = mst_entity_slot(entity);
+    return mst_ledger_of(engine) && mst_pending_job(engine->share, slot) &&
+           mst_job_stop(engine->share, slot).kind != MST_STOP_NONE;
+}
+
 struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst_ref entity,
                                            struct mst_arena *arena)
 {

@@ -119,6 +119,9 @@ struct mst_share_verdict {
 struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst_ref entity,
                                            struct mst_arena *arena);
 
+/* Returns whether that verdict has a stop, without the pass over all borrowers. */
+bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity);
+
 /*
  * A preview (cycle/preview.h) places without the limits of queues. This applies them to the rest of
  * it, as in an attempt. Outside of any transaction; no effect if queues are off.
