@@ -402,7 +402,7 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     const uint64_t pass = ++b->visits;
     for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
         const uint32_t row = all ? i : b->log.v[i];
-        if (!all && !visit_once(b, row, pass))
+        if ((!all && !visit_once(b, row, pass)) || !mst_need_allows(&w->need, row))
             continue;
         if (has_candidate)
             w->need.preempts = has_candidate[row];

@@ -63,7 +63,7 @@ static void send_write(struct mst_engine *engine, const struct mst_write *write,
     if (state)
         state->unanswered++;
     if (write->claim)
-        mst_claim_sent(write->claim, write->releases);
+        mst_claim_sent(engine->cluster.devices, write->claim, write->releases);
 }
 
 void mst_engine_send_writes(struct mst_engine *engine, const struct mst_writes *writes)

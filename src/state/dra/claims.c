@@ -166,10 +166,11 @@ struct mst_claim_change mst_claim_remove(struct mst_devices *d, const struct mst
     return propagate(d, claim, change);
 }
 
-void mst_claim_sent(struct mst_claim *claim, bool releases)
+void mst_claim_sent(struct mst_devices *d, struct mst_claim *claim, bool releases)
 {
     claim->writes_out++;
     claim->releasing |= releases;
+    d->may_release |= releases;
     claim->version++;
 }
 

@@ -29,11 +29,11 @@ void mst_devices_done(struct mst_cluster *cluster)
     mst_claims_done(d);
     mst_inventory_done(d);
     mst_node_devices_done(d);
-    struct mst_map *const maps[] = { &d->slices,          &d->rules,        &d->classes,
-                                     &d->provided,        &d->pools,        &d->accounts,
-                                     &d->remote_pools,    &d->nodes,        &d->selectors,
-                                     &d->claims,          &d->plans,        &d->demands,
-                                     &d->extended_claims, &d->local_drivers };
+    struct mst_map *const maps[] = { &d->slices,       &d->rules,     &d->classes,
+                                     &d->provided,     &d->pools,     &d->accounts,
+                                     &d->remote_pools, &d->selectors, &d->claims,
+                                     &d->plans,        &d->demands,   &d->extended_claims,
+                                     &d->local_drivers };
     for (size_t i = 0; i < MST_COUNT(maps); i++) {
         mst_assert(!mst_map_count(maps[i])); /* every reference was returned */
         mst_map_done(maps[i]);

@@ -71,7 +71,7 @@ struct mst_claim_change mst_claim_set(struct mst_devices *devices,
                                       const struct mst_resource_claim *object);
 struct mst_claim_change mst_claim_remove(struct mst_devices *devices, const struct mst_meta *meta);
 /* A write of the claim was sent; exactly one mst_claim_written must follow. */
-void mst_claim_sent(struct mst_claim *claim, bool releases);
+void mst_claim_sent(struct mst_devices *devices, struct mst_claim *claim, bool releases);
 /* The answer to a write of the claim. `version` is its new resourceVersion, if known. */
 struct mst_claim_change mst_claim_written(struct mst_devices *devices, struct mst_claim *claim,
                                           bool failed, struct mst_str version);

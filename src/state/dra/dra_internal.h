@@ -6,6 +6,7 @@
 
 #include "cel/cel.h"
 #include "dra/budget.h"
+#include "dra/query.h"
 
 /* A map key made of the bytes of a variable. */
 #define MST_KEY(variable) ((struct mst_str){ (const char *)&(variable), sizeof(variable) })
@@ -124,11 +125,27 @@ struct mst_node_pool {
 /* A bar keeps a device from being allocated on a node, whatever the request. */
 typedef enum { MST_BAR_NONE, MST_BAR_NODE_FEATURE, MST_BAR_COUNTERS, MST_BAR_RESOURCES } mst_bar;
 
+enum { MST_NODE_FITS = 8 };
+
+struct mst_device_holder {
+    const struct mst_claim *claim; /* It is NULL for free devices, and those of nominated pods. */
+    uint32_t devices;
+};
+typedef MST_VEC(struct mst_device_holder) mst_device_holders;
+
 struct mst_node_devices {
     mst_sym name;
     MST_VEC(struct mst_pool *) local;
     MST_VEC(struct mst_node_pool) pools; /* in order of preference */
     uint64_t built_at;                   /* 0: `pools` is stale */
+
+    /* The rest is an index of free capacity, which lasts until one of its pools changes. */
+    uint32_t fits_made;
+    mst_device_holders holders; /* supply.c lists them on demand. */
+    struct {
+        uint64_t key;
+        struct mst_device_fit fit;
+    } fits[MST_NODE_FITS]; /* query.c keeps its latest answers here. */
 };
 
 /* A position among the devices of a node; zero is the start. */
@@ -331,16 +348,16 @@ struct mst_devices {
     MST_VEC(struct mst_device_profile) profiles;
     uint64_t serial;
 
-    struct mst_map slices, rules;     /* by name */
-    struct mst_map classes, provided; /* by symbol: of the name, of an extended resource */
-    struct mst_map pools, accounts;   /* by id */
-    struct mst_map remote_pools;      /* those not local to one node */
-    struct mst_map nodes;             /* by symbol of the name */
-    struct mst_map selectors;         /* by text */
-    uint64_t inventory_version;       /* classes, rules, slices of remote pools */
-    uint64_t remote_version;          /* charges in remote pools */
-    struct mst_map local_drivers;     /* by symbol: its node-local pools << 32 | the symbol */
-    uint64_t drivers_version;         /* the keys of that map */
+    struct mst_map slices, rules;             /* by name */
+    struct mst_map classes, provided;         /* by symbol: of the name, of an extended resource */
+    struct mst_map pools, accounts;           /* by id */
+    struct mst_map remote_pools;              /* those not local to one node */
+    MST_VEC(struct mst_node_devices *) nodes; /* by symbol of the name */
+    struct mst_map selectors;                 /* by text */
+    uint64_t inventory_version;               /* classes, rules, slices of remote pools */
+    uint64_t remote_version;                  /* charges in remote pools */
+    struct mst_map local_drivers; /* by symbol: its node-local pools << 32 | the symbol */
+    uint64_t drivers_version;     /* the keys of that map */
 
     struct mst_map claims, plans, demands;
     struct mst_map extended_claims;        /* by UID of the owner */
@@ -349,6 +366,7 @@ struct mst_devices {
     MST_VEC(struct mst_group_claims) groups;
     MST_VEC(struct mst_hold *) parked; /* of pods that the open transaction unplaced */
     MST_VEC(uint32_t) nominees;
+    bool may_release; /* It is set if some claim is `releasing`. */
     bool anticipates; /* see mst_devices_anticipate */
     /* Kept alive so that the next pod of a workload finds its class in the verdict cache. */
     struct mst_demand *recent[MST_RECENT_DEMANDS];
@@ -362,6 +380,16 @@ struct mst_devices {
 static inline struct mst_str mst_dra_text(const struct mst_devices *d, mst_sym sym)
 {
     return sym == MST_SYM_NONE ? MST_STR("") : mst_sym_str(d->syms, sym);
+}
+
+static inline struct mst_node_devices *mst_node_find(const struct mst_devices *d, mst_sym name)
+{
+    return name < d->nodes.n ? d->nodes.v[name] : NULL;
+}
+
+static inline void mst_node_forget_index(struct mst_node_devices *node)
+{
+    node->fits_made = node->holders.n = 0;
 }
 
 static inline struct mst_pod_claims *mst_pod_claims(const struct mst_devices *d, uint32_t pod)

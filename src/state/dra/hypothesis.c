@@ -27,7 +27,7 @@ static void clear_taints(struct mst_resource_slice *slice, struct mst_arena *are
 void mst_devices_copy_node(struct mst_devices *d, mst_sym model, mst_sym copy)
 {
     MST_AUTO(mst_arena) arena = { 0 };
-    const struct mst_node_devices *node = mst_dra_get(&d->nodes, MST_KEY(model));
+    const struct mst_node_devices *node = mst_node_find(d, model);
     for (uint32_t i = 0; node && i < node->local.n; i++) {
         const struct mst_pool *pool = node->local.v[i];
         const struct mst_str name = mst_arena_printf(&arena, "%s-%u", mst_dra_text(d, copy).p, i);
@@ -47,7 +47,7 @@ void mst_devices_drop_node(struct mst_devices *d, mst_sym copy)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_node_devices *node;
-    while ((node = mst_dra_get(&d->nodes, MST_KEY(copy))) && node->local.n) {
+    while ((node = mst_node_find(d, copy)) && node->local.n) {
         const struct mst_object object = {
             .kind = MST_KIND_RESOURCE_SLICE,
             .u.meta.name = mst_arena_str(&arena, node->local.v[0]->slices.v[0]->name),
@@ -95,7 +95,7 @@ static void count_tainted(const struct mst_devices *d, const struct mst_slice *s
 struct mst_tainted_devices mst_devices_tainted(const struct mst_devices *d, mst_sym name)
 {
     struct mst_tainted_devices out = { 0 };
-    const struct mst_node_devices *node = d ? mst_dra_get(&d->nodes, MST_KEY(name)) : NULL;
+    const struct mst_node_devices *node = d ? mst_node_find(d, name) : NULL;
     for (uint32_t i = 0; node && i < node->local.n; i++)
         for (uint32_t k = 0; k < node->local.v[i]->slices.n; k++)
             count_tainted(d, node->local.v[i]->slices.v[k], &out);
@@ -119,7 +119,7 @@ static void remove_rules(struct mst_devices *d, struct mst_device_hypothesis *h,
 
 void mst_devices_untaint(struct mst_devices *d, struct mst_device_hypothesis *h, mst_sym name)
 {
-    const struct mst_node_devices *node = mst_dra_get(&d->nodes, MST_KEY(name));
+    const struct mst_node_devices *node = mst_node_find(d, name);
     const uint32_t first = h->log.n;
     for (uint32_t i = 0; node && i < node->local.n; i++)
         for (uint32_t k = 0; k < node->local.v[i]->slices.n; k++) {

@@ -61,6 +61,7 @@ void mst_pool_touch(struct mst_devices *d, struct mst_pool *pool)
         d->remote_version++;
         return;
     }
+    mst_node_forget_index(mst_node_find(d, pool->node));
     const uint32_t row = mst_nodes_row(&d->cluster->nodes, pool->node);
     if (row != MST_ROW_NONE)
         mst_nodes_touch(&d->cluster->nodes, row);

@@ -343,15 +343,18 @@ static void clear_pools(struct mst_node_devices *node)
     }
     mst_vec_done(&node->pools);
     node->built_at = 0;
+    mst_node_forget_index(node);
 }
 
 static struct mst_node_devices *node_of(struct mst_devices *d, mst_sym name)
 {
-    struct mst_node_devices *node = mst_dra_get(&d->nodes, MST_KEY(name));
+    struct mst_node_devices *node = mst_node_find(d, name);
     if (!node) {
         node = mst_calloc(1, sizeof(*node));
         node->name = name;
-        mst_map_set(&d->nodes, MST_KEY(name), (uintptr_t)node);
+        while (d->nodes.n <= name)
+            mst_vec_push(&d->nodes, NULL);
+        d->nodes.v[name] = node;
     }
     return node;
 }
@@ -380,13 +383,14 @@ const struct mst_node_devices *mst_node_devices(struct mst_devices *d, uint32_t 
 
 void mst_devices_node_changed(struct mst_devices *d, mst_sym name)
 {
-    struct mst_node_devices *node = mst_dra_get(&d->nodes, MST_KEY(name));
+    struct mst_node_devices *node = mst_node_find(d, name);
     if (!node)
         return;
     clear_pools(node);
     if (node->local.n)
         return;
-    mst_map_delete(&d->nodes, MST_KEY(name));
+    d->nodes.v[name] = NULL;
+    mst_vec_done(&node->holders);
     mst_vec_done(&node->local);
     mst_free(node);
 }
@@ -409,7 +413,9 @@ void mst_node_detach(struct mst_devices *d, const struct mst_pool *pool)
 
 void mst_node_devices_done(struct mst_devices *d)
 {
-    const struct mst_node_devices *node;
-    for (uint32_t at = 0; (node = mst_dra_next(&d->nodes, &at));)
-        mst_devices_node_changed(d, node->name);
+    for (mst_sym name = 0; name < d->nodes.n; name++) {
+        mst_devices_node_changed(d, name);
+        mst_assert(!d->nodes.v[name]);
+    }
+    mst_vec_done(&d->nodes);
 }

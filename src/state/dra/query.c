@@ -253,7 +253,7 @@ static mst_bar first_bar(const struct mst_allocator *a)
     return MST_BAR_NONE;
 }
 
-struct mst_device_fit mst_query_fit(struct mst_device_query *q, uint32_t row)
+static struct mst_device_fit find_fit(struct mst_device_query *q, uint32_t row)
 {
     struct mst_allocator a;
     struct mst_device_fit fit = { .outcome = mst_query_run(q, row, &a) };
@@ -268,6 +268,49 @@ struct mst_device_fit mst_query_fit(struct mst_device_query *q, uint32_t row)
         fit.resolvable = fit.outcome == MST_DEVICES_CLAIM_FULL || (lacking && is_contended(&a));
     if (fit.outcome == MST_DEVICES_LACKING)
         fit.error_id = (uint16_t)first_bar(&a);
+    return fit;
+}
+
+/* Returns a hash of what a fit depends on beside the node's own pools, or 0 if that is more. */
+static uint64_t fit_key(const struct mst_device_query *q)
+{
+    const struct mst_devices *d = q->devices;
+    if (q->resources.n || !q->need_count)
+        return 0;
+    for (uint32_t i = 0; i < q->need_count; i++)
+        if (q->needs[i].claim)
+            return 0;
+    const uint64_t parts[] = { q->klass->demand->serial, q->klass->profile,
+                               d->inventory_version + d->remote_version + d->budget->generation +
+                                   d->cluster->nodes.label_generation };
+    return mst_hash(parts, sizeof(parts)) | 1;
+}
+
+static inline bool same_fit(struct mst_device_fit a, struct mst_device_fit b)
+{
+    return a.outcome == b.outcome && a.resolvable == b.resolvable && a.score == b.score &&
+           a.error_id == b.error_id;
+}
+
+/* A node keeps only answers that the lasting memo gave for free, so budgets are unchanged. */
+struct mst_device_fit mst_query_fit(struct mst_device_query *q, uint32_t row)
+{
+    struct mst_devices *d = q->devices;
+    const uint64_t key = fit_key(q);
+    struct mst_node_devices *node = key ? mst_node_find(d, d->cluster->nodes.name[row]) : NULL;
+    for (uint32_t i = 0; node && i < MST_MIN(node->fits_made, (uint32_t)MST_NODE_FITS); i++)
+        if (node->fits[i].key == key) {
+            mst_assert_slow(same_fit(node->fits[i].fit, find_fit(q, row)));
+            return node->fits[i].fit;
+        }
+    const struct mst_device_work before = d->budget->work;
+    const struct mst_device_fit fit = find_fit(q, row);
+    if (node && !d->budget->previews && !d->budget->any_cut &&
+        d->budget->work.steps == before.steps) {
+        const uint32_t at = node->fits_made++ % MST_NODE_FITS;
+        node->fits[at].key = key;
+        node->fits[at].fit = fit;
+    }
     return fit;
 }
 

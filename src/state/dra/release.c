@@ -263,7 +263,11 @@ static struct mst_str being_released(struct mst_devices *d, mst_unplaced_pods po
     for (uint32_t i = 0; i < pods.n; i++)
         nominated |= d->cluster->pods.v[pods.v[i].pod].status_nominated != MST_SYM_NONE;
     const struct mst_claim *claim;
-    for (uint32_t at = 0; nominated && (claim = mst_dra_next(&d->claims, &at));) {
+    if (!nominated || !d->may_release)
+        return MST_STR_NONE;
+    d->may_release = false;
+    for (uint32_t at = 0; (claim = mst_dra_next(&d->claims, &at));) {
+        d->may_release |= claim->releasing;
         for (uint32_t i = 0; claim->releasing && mst_claim_grant(claim) && i < pods.n; i++) {
             const struct mst_pod_row *p = &d->cluster->pods.v[pods.v[i].pod];
             const struct mst_class *klass = mst_cluster_class(d->cluster, p->class_id);

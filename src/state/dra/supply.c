@@ -48,10 +48,10 @@ static bool may_free(const struct mst_devices *d, const struct mst_claim *claim,
     return question->preempts;
 }
 
-static bool may_end(const struct mst_devices *d, const struct mst_charge *charge,
+static bool may_end(const struct mst_devices *d, const struct mst_claim *claim,
                     const struct mst_supply_question *question)
 {
-    return may_free(d, charge->claim, question) || is_replaced(charge->claim, question);
+    return may_free(d, claim, question) || is_replaced(claim, question);
 }
 
 /* How many shares of the pick's size a shared device has left. */
@@ -69,7 +69,7 @@ static int64_t count_shares(const struct mst_devices *d, const struct mst_device
             const struct mst_charge *charge = &offer->account->charges.v[i];
             const struct mst_quantity part = { .nano = mst_capacity_charged(d, offer, charge,
                                                                             capacity) };
-            if (part.nano < 0 || !may_end(d, charge, question))
+            if (part.nano < 0 || !may_end(d, charge->claim, question))
                 mst_quantity_add(&used, &part);
         }
         const mst_nano total = capacity->value.value.nano;
@@ -92,7 +92,7 @@ static int64_t count_free(struct mst_allocator *a, struct mst_device_pick pick,
         const bool countable = local && !mst_offer_shared(a->devices, pick.offer);
         bool freed = false;
         for (uint32_t i = 0; i < account->charges.n && !freed; i++)
-            freed = may_end(a->devices, &account->charges.v[i], question);
+            freed = may_end(a->devices, account->charges.v[i].claim, question);
         frees |= freed;
         if ((countable && account->charges.n && !freed) ||
             mst_check_selection(a, &pick) != MST_CHECK_PASSED || mst_pick_bar(a, &pick) ||
@@ -154,11 +154,61 @@ static int64_t taken_by(struct mst_devices *d, uint32_t pod, uint32_t row,
     return taken;
 }
 
+/* The first entry has the free devices. Shared and remote ones make it UNBOUNDED. */
+static void list_holders(const struct mst_devices *d, const struct mst_node_devices *node,
+                         mst_device_holders *out)
+{
+    const struct mst_offer *offer;
+    mst_vec_push(out, (struct mst_device_holder){ 0 });
+    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));) {
+        const struct mst_account *account = offer->account;
+        if (account->pool->node == MST_SYM_NONE || mst_offer_shared(d, offer)) {
+            out->v->devices = UNBOUNDED;
+            return;
+        }
+        out->v->devices += !account->charges.n;
+        for (uint32_t i = 0; i < account->charges.n; i++) {
+            if (out->v[out->n - 1].claim != account->charges.v[i].claim)
+                mst_vec_push(out, (struct mst_device_holder){ account->charges.v[i].claim, 0 });
+            out->v[out->n - 1].devices++;
+        }
+    }
+}
+
+static inline bool holders_are_current(const struct mst_devices *d,
+                                       const struct mst_node_devices *node)
+{
+    mst_device_holders fresh = { 0 };
+    list_holders(d, node, &fresh);
+    bool same = fresh.n == node->holders.n;
+    for (uint32_t i = 0; same && i < fresh.n; i++)
+        same = fresh.v[i].claim == node->holders.v[i].claim &&
+               fresh.v[i].devices == node->holders.v[i].devices;
+    mst_vec_done(&fresh);
+    return same;
+}
+
+/* Returns false if count_free is below `count` whatever the selectors say, as on most nodes. */
+static bool may_supply(const struct mst_allocator *a, const struct mst_supply_question *question,
+                       int64_t count)
+{
+    struct mst_node_devices *node = mst_node_find(a->devices, a->node->name);
+    if (!node->holders.n)
+        list_holders(a->devices, node, &node->holders);
+    mst_assert_slow(holders_are_current(a->devices, node));
+    for (uint32_t i = 0; i < node->holders.n && count > 0; i++)
+        if (may_end(a->devices, node->holders.v[i].claim, question))
+            count -= node->holders.v[i].devices;
+    return count <= 0;
+}
+
 static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick pick,
                                const struct mst_supply_question *question)
 {
     const struct mst_cluster *c = a->devices->cluster;
     const int64_t count = least_count(pick.option);
+    if (!pick.option->spec->admin_access && !may_supply(a, question, count))
+        return 0;
     bool shares = false;
     int64_t left =
         pick.option->spec->admin_access ? UNBOUNDED : count_free(a, pick, question, &shares);
@@ -226,8 +276,7 @@ static uint64_t slice_hash(const struct mst_devices *d, const struct mst_slice *
 
 uint64_t mst_devices_node_hash(const struct mst_devices *d, uint32_t row)
 {
-    const struct mst_node_devices *node =
-        mst_dra_get(&d->nodes, MST_KEY(d->cluster->nodes.name[row]));
+    const struct mst_node_devices *node = mst_node_find(d, d->cluster->nodes.name[row]);
     uint64_t sum = 0;
     for (uint32_t i = 0; node && i < node->local.n; i++)
         for (uint32_t k = 0; k < node->local.v[i]->slices.n; k++)
