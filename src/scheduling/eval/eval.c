@@ -140,6 +140,8 @@ static void filter_rows(struct mst_eval *eval, uint32_t begin, uint32_t end, mst
         const struct mst_slot *s = &fw->slots[slot];
         s->plugin->filter(&fw->view, s->instance, eval->filter_state[slot], begin, end,
                           (slot + 1) << MST_VERDICT_SLOT_SHIFT, verdict);
+        if (end - begin == 1 && verdict[begin] != MST_VERDICT_OK)
+            return;
     }
 }
 

@@ -182,7 +182,7 @@ struct mst_evals {
     uint64_t list_order_generation;
 };
 
-#define MST_EVAL_BUDGET ((size_t)256 << 20)
+#define MST_EVAL_BUDGET ((size_t)128 << 20)
 
 void mst_evals_init(struct mst_evals *evals, size_t budget);
 void mst_evals_done(struct mst_evals *evals);

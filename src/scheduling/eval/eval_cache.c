@@ -42,30 +42,54 @@ static void know_class(struct mst_evals *evals, uint32_t class_id)
     }
 }
 
-/* Empties the place of whoever was asked least recently, and returns its index. */
-static uint32_t recycle(struct mst_evals *evals)
+/* An arena keeps its largest chunk for the next class, so the free part counts too. */
+static size_t bytes_of(const struct mst_eval *eval)
+{
+    return sizeof(*eval) + eval->bytes + eval->arena.bytes +
+           ((uintptr_t)eval->arena.end - (uintptr_t)eval->arena.at) +
+           ((size_t)eval->heap.cap + eval->heap.place_cap) * sizeof(uint32_t);
+}
+
+/* Renews evals->bytes, and returns the index of the class that was used least recently. */
+static uint32_t survey(struct mst_evals *evals)
 {
     uint32_t oldest = 0;
-    for (uint32_t i = 1; i < evals->cached.n; i++)
+    evals->bytes = 0;
+    for (uint32_t i = 0; i < evals->cached.n; i++) {
+        evals->bytes += bytes_of(evals->cached.v[i]);
         if (evals->cached.v[i]->last_used < evals->cached.v[oldest]->last_used)
             oldest = i;
-    evals->by_class.v[evals->cached.v[oldest]->class_id] = NULL;
-    mst_eval_clear(evals->cached.v[oldest]);
+    }
     return oldest;
 }
 
-/* `promoted`: the shared place holds the class, and is exchanged for the empty one. */
-static struct mst_eval *place_for(struct mst_evals *evals, uint32_t class_id, bool promoted)
+/* Frees places until emptying the oldest would keep the budget, and returns the index of that. */
+static uint32_t trim(struct mst_evals *evals)
 {
-    size_t bytes = 0;
-    for (uint32_t i = 0; i < evals->cached.n; i++)
-        bytes += evals->cached.v[i]->bytes + evals->cached.v[i]->arena.bytes;
-    evals->bytes = bytes;
-    uint32_t at = evals->cached.n;
-    if (bytes >= evals->budget && evals->cached.n > 1)
-        at = recycle(evals);
-    else
+    for (;;) {
+        const uint32_t at = survey(evals);
+        if (evals->cached.n <= 2 || evals->bytes - bytes_of(evals->cached.v[at]) < evals->budget)
+            return at;
+        evals->by_class.v[evals->cached.v[at]->class_id] = NULL;
+        mst_eval_free(evals->cached.v[at]);
+        evals->cached.v[at] = evals->cached.v[--evals->cached.n];
+    }
+}
+
+/* `promoted`: the shared place holds the class, and is exchanged for the empty one. */
+static struct mst_eval *place_for(struct mst_evals *evals, const struct mst_nodes *nodes,
+                                  uint32_t class_id, bool promoted)
+{
+    uint32_t at = trim(evals);
+    /* A class from before the last node came or went is of no more use. */
+    if (evals->cached.n > 1 && (evals->bytes >= evals->budget ||
+                                evals->cached.v[at]->set_generation != nodes->set_generation)) {
+        evals->by_class.v[evals->cached.v[at]->class_id] = NULL;
+        mst_eval_clear(evals->cached.v[at]);
+    } else {
+        at = evals->cached.n;
         mst_vec_push(&evals->cached, mst_eval_new(evals));
+    }
     if (promoted) {
         struct mst_eval *empty = evals->cached.v[at];
         evals->cached.v[at] = evals->probation;
@@ -95,7 +119,7 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     know_class(evals, class_id);
     struct mst_eval *eval = evals->by_class.v[class_id];
     if (!eval && evals->seen.v[class_id] == serial)
-        eval = place_for(evals, class_id,
+        eval = place_for(evals, fw->view.nodes, class_id,
                          current(evals->probation, fw, class_id, serial) &&
                              !fw->view.behaviour.replays_before_4); /* they compiled anew */
     else if (!eval)
@@ -103,11 +127,15 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     evals->seen.v[class_id] = serial;
     if (current(eval, fw, class_id, serial)) {
         mst_eval_sync(eval);
-    } else {
-        mst_eval_clear(eval);
-        mst_eval_compile(eval, fw, class_id);
-        mst_eval_scan(eval);
+        eval->last_used = ++evals->clock;
+        return eval;
     }
+    const size_t before = bytes_of(eval);
+    mst_eval_clear(eval);
+    mst_eval_compile(eval, fw, class_id);
+    mst_eval_scan(eval);
     eval->last_used = ++evals->clock;
+    if (eval != evals->probation && bytes_of(eval) > before)
+        (void)trim(evals);
     return eval;
 }

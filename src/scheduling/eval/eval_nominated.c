@@ -252,7 +252,8 @@ static mst_verdict final_verdict(struct mst_eval *eval, uint32_t pod, uint32_t r
 {
     mst_verdict without = eval->verdict[row];
     if (!eval->fw->view.nodes->nominated_count[row] ||
-        mst_verdict_slot(without) == MST_SLOT_PRE_FILTER_RESULT)
+        mst_verdict_slot(without) == MST_SLOT_PRE_FILTER_RESULT ||
+        (eval->fw->view.behaviour.refilter_for_nominees && stands_with_any_pods(eval, without)))
         return without;
     mst_verdict verdict = verdict_with_nominated(eval, pod, row);
     return verdict == MST_VERDICT_OK ? without : verdict;
