@@ -116,11 +116,24 @@ struct mst_eval {
     uint64_t compiled;  /* number of the compilation, never given twice */
     uint64_t change_at; /* changes of rows that the arrays have seen */
     struct mst_kept_verdicts with_nominated;
-    uint32_t picks; /* since the last full scan */
+    struct mst_kept_room *rooms; /* placement/domain_score.c keeps them by row, in the arena. */
+    uint32_t picks;              /* since the last full scan */
     bool heap_valid;
     struct mst_heap heap; /* feasible rows, best first */
     uint64_t last_used;
     size_t bytes;
+};
+
+typedef MST_VEC(uint32_t) mst_stale_rows;
+
+/* The ranking that consecutive picks share (eval_series.c). */
+struct mst_series {
+    bool valid;
+    int32_t priority;
+    uint64_t compiled, rights, change_at;
+    MST_VEC(struct mst_match) tree; /* The root is at 1, and the n leaves begin at n. */
+    MST_VEC(uint32_t) leaf;         /* The index is a row; those outside the scope hold anything. */
+    mst_stale_rows stale;           /* Their ranks or nominations have changed. */
 };
 
 /*
@@ -128,13 +141,14 @@ struct mst_eval {
  * scored. A nominated node that takes the pod is not compared.
  *
  * compare  <0: row a comes before row b, 0: neither does. A total preorder.
- * placed   a pod has got its place on the row; the preference may change.
+ * placed   a pod has got its place on the row; the preference may change. It appends the other
+ *          rows whose rank changes to `stale`, unless that is NULL.
  * unplaced undoes `placed`.
  */
 struct mst_ranker {
     void *ctx;
     int (*compare)(void *ctx, uint32_t a, uint32_t b);
-    void (*placed)(void *ctx, uint32_t row);
+    void (*placed)(void *ctx, uint32_t row, mst_stale_rows *stale);
     void (*unplaced)(void *ctx, uint32_t row);
 };
 
@@ -157,6 +171,7 @@ struct mst_pick_options {
     const struct mst_ranker *ranker;
     const struct mst_node_set *nodes;
     bool ignores_racks; /* No tie goes to a rack that is in use (packing/rack_use.h). */
+    bool in_series;     /* See mst_series_begin. */
 };
 
 struct mst_evals {
@@ -180,7 +195,18 @@ struct mst_evals {
     MST_VEC(uint32_t) list_order; /* of all rows */
     MST_VEC(uint32_t) candidates; /* of the pick at hand */
     uint64_t list_order_generation;
+    struct mst_series series;
 };
+
+/*
+ * The following picks with `in_series` are for one group, set and ranker, and nothing happens
+ * between them but that their pods are placed.
+ */
+static inline void mst_series_begin(struct mst_evals *evals)
+{
+    evals->series.valid = false;
+    evals->series.stale.n = 0;
+}
 
 #define MST_EVAL_BUDGET ((size_t)128 << 20)
 
@@ -231,6 +257,7 @@ struct mst_pick {
     uint64_t skips;           /* plugins that count pods and skipped this pick */
     struct mst_str message;   /* of a failure: upstream's FitError text, in the arena given */
     bool by_extender;         /* extenders rejected the last of the nodes */
+    bool in_series;           /* It shared the ranking of its series. */
     bool limited;             /* cluster/limits.h rejected it; nothing is known of the nodes */
     mst_extender_words words; /* what they said of which node, in the arena given */
     /* Of a failure after the filters: by position in the node set, in the arena given. */

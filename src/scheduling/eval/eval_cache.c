@@ -27,6 +27,9 @@ void mst_evals_done(struct mst_evals *evals)
     mst_vec_done(&evals->candidates);
     mst_vec_done(&evals->frame_verdict);
     mst_vec_done(&evals->kept);
+    mst_vec_done(&evals->series.tree);
+    mst_vec_done(&evals->series.leaf);
+    mst_vec_done(&evals->series.stale);
     mst_vec_done(&evals->frame_total);
     mst_vec_done(&evals->frame_sum);
     for (uint32_t i = 0; i < MST_DOMAIN_SCORES_MAX; i++)

@@ -93,6 +93,19 @@ void mst_subset_pick(struct mst_eval *eval, uint32_t pod, struct mst_arena *aren
                      struct mst_pick *out);
 /* Otherwise the rows outside the set are hidden in the open frame. */
 void mst_subset_hide_others(struct mst_eval *eval, const struct mst_node_set *set);
+/* Returns the row's verdict in a pick without a frame. */
+static inline mst_verdict mst_subset_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
+{
+    const mst_verdict cached = eval->verdict[row];
+    if (eval->fw->view.nodes->nominated_count[row])
+        return mst_eval_verdict(eval, pod, row);
+    if (!(eval->counting & ~eval->skips_now))
+        return cached;
+    mst_domain_filter(eval, mst_eval_domain_filters(eval), row, row + 1, eval->verdict);
+    const mst_verdict verdict = eval->verdict[row];
+    eval->verdict[row] = cached;
+    return verdict;
+}
 /* Keeps the rows of the lowest rank, in order. Returns how many. */
 uint32_t mst_ranker_lowest(const struct mst_ranker *ranker, uint32_t *rows, uint32_t n);
 /* The number of nodes that the pick in progress chooses from. */
@@ -100,5 +113,13 @@ static inline uint32_t mst_pick_size(const struct mst_eval *eval)
 {
     return mst_node_set_size(eval->owner->pick.nodes, eval->fw->view.nodes);
 }
+
+/* ---- eval_series.c ---- */
+
+/* Begins a pick of the series. Returns false if placing a pod may change other nodes' verdicts. */
+bool mst_series_admits(struct mst_eval *eval, uint32_t pod);
+/* Lists the rows that may be the best, and returns their number. *ret_lowest share their rank. */
+uint32_t mst_series_finalists(struct mst_eval *eval, uint32_t pod, uint32_t *rows,
+                              uint32_t *ret_lowest);
 
 #endif

@@ -456,6 +456,17 @@ void mst_eval_pick(struct mst_evals *evals, const struct mst_framework *fw, uint
     mst_eval_pick_with(evals, fw, pod, &(struct mst_pick_options){ .ties = rng }, arena, out);
 }
 
+/* Returns whether mst_subset_pick applies. Without a set or a ranker, the class's heap serves. */
+static bool begin_direct(struct mst_eval *eval, uint32_t pod, struct mst_pick *out)
+{
+    const struct mst_pick_options *o = &eval->owner->pick;
+    const bool in_series = o->in_series && !o->ties;
+    if (!(o->nodes || (o->ranker && in_series)) || !mst_subset_begin(eval, o))
+        return false;
+    out->in_series = in_series && mst_series_admits(eval, pod);
+    return o->nodes || out->in_series;
+}
+
 void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw, uint32_t pod,
                         const struct mst_pick_options *options, struct mst_arena *arena,
                         struct mst_pick *out)
@@ -475,7 +486,8 @@ void mst_eval_pick_with(struct mst_evals *evals, const struct mst_framework *fw,
     struct mst_frame frame;
     mst_forced_rows forced = { 0 };
     const uint64_t extenders = evals->asks ? cluster->pods.v[pod].extenders : 0;
-    const bool direct = options->nodes && !extenders && mst_subset_begin(eval, options);
+    const bool direct = !extenders && begin_direct(eval, pod, out);
+    evals->series.valid &= out->in_series;
     if (direct)
         frame = (struct mst_frame){ 0 };
     else

@@ -31,7 +31,7 @@ bool mst_subset_begin(struct mst_eval *eval, const struct mst_pick_options *opti
     if (eval->pre_code != MST_SUCCESS || eval->restricted ||
         (eval->may_err && !fw->view.behaviour.filter_error_rejects_node) ||
         (options->batch && mst_signature_set(options->batch->signature)) ||
-        mst_pick_wanted(fw, options->nodes->n) < options->nodes->n)
+        mst_pick_wanted(fw, mst_pick_size(eval)) < mst_pick_size(eval))
         return false;
     mst_domain_begin(eval);
     return !mst_domain_may_score(eval);
@@ -42,20 +42,10 @@ static uint32_t filter_set(struct mst_eval *eval, uint32_t pod, mst_verdict *ver
                            uint32_t *feasible)
 {
     const struct mst_node_set *set = eval->owner->pick.nodes;
-    const uint32_t *nominated = eval->fw->view.nodes->nominated_count;
-    const uint64_t counting = mst_eval_domain_filters(eval);
     uint32_t n = 0;
-    for (uint32_t i = 0; i < set->n; i++) {
-        const uint32_t row = set->rows[i];
-        verdict[i] = eval->verdict[row];
-        if (nominated[row]) {
-            verdict[i] = mst_eval_verdict(eval, pod, row);
-        } else if (counting) {
-            const mst_verdict cached = verdict[i];
-            mst_domain_filter(eval, counting, row, row + 1, eval->verdict);
-            verdict[i] = eval->verdict[row];
-            eval->verdict[row] = cached;
-        }
+    for (uint32_t i = 0, size = mst_pick_size(eval); i < size; i++) {
+        const uint32_t row = mst_node_set_row(set, i);
+        verdict[i] = mst_subset_verdict(eval, pod, row);
         feasible[n] = row;
         n += verdict[i] == MST_VERDICT_OK;
     }
@@ -116,25 +106,40 @@ static uint32_t best_of(struct mst_eval *eval, const uint32_t *rows, uint32_t n)
 static void swap_verdicts(struct mst_eval *eval, mst_verdict *verdict)
 {
     const struct mst_node_set *set = eval->owner->pick.nodes;
-    for (uint32_t i = 0; i < set->n; i++) {
-        const mst_verdict other = eval->verdict[set->rows[i]];
-        eval->verdict[set->rows[i]] = verdict[i];
+    for (uint32_t i = 0; i < mst_pick_size(eval); i++) {
+        const mst_verdict other = eval->verdict[mst_node_set_row(set, i)];
+        eval->verdict[mst_node_set_row(set, i)] = verdict[i];
         verdict[i] = other;
     }
+}
+
+/* The scan is the reference implementation of a series. */
+__attribute__((unused)) static bool scan_agrees(struct mst_eval *eval, uint32_t pod,
+                                                const struct mst_pick *pick)
+{
+    const struct mst_evals *evals = eval->owner;
+    uint32_t *rows = evals->candidates.v, n = filter_set(eval, pod, evals->frame_verdict.v, rows);
+    if (evals->pick.ranker)
+        n = mst_ranker_lowest(evals->pick.ranker, rows, n);
+    return n == pick->feasible && best_of(eval, rows, n) == pick->node;
 }
 
 void mst_subset_pick(struct mst_eval *eval, uint32_t pod, struct mst_arena *arena,
                      struct mst_pick *out)
 {
     struct mst_evals *evals = eval->owner;
-    const uint32_t size = evals->pick.nodes->n;
+    const uint32_t size = mst_pick_size(eval);
     mst_assert(!eval->frame && size > 0);
     mst_vec_reserve(&evals->frame_verdict, size);
     mst_vec_reserve(&evals->candidates, size);
     mst_verdict *verdict = evals->frame_verdict.v;
     uint32_t *rows = evals->candidates.v;
     mst_mark_go(evals->marks, MST_PART_FILTER);
-    out->feasible = filter_set(eval, pod, verdict, rows);
+    const uint32_t finalists =
+        out->in_series ? mst_series_finalists(eval, pod, rows, &out->feasible) : 0;
+    if (!finalists)
+        out->feasible = filter_set(eval, pod, verdict, rows);
+    mst_assert_slow(!out->in_series || finalists || !out->feasible);
     mst_mark_halt(evals->marks, MST_PART_FILTER);
     evals->next_start %= size;
     if (!out->feasible) {
@@ -146,9 +151,10 @@ void mst_subset_pick(struct mst_eval *eval, uint32_t pod, struct mst_arena *aren
         return;
     }
     mst_mark_go(evals->marks, MST_PART_SCORE);
-    if (evals->pick.ranker)
+    if (evals->pick.ranker && !finalists)
         out->feasible = mst_ranker_lowest(evals->pick.ranker, rows, out->feasible);
-    out->node = best_of(eval, rows, out->feasible);
+    out->node = best_of(eval, rows, finalists ? finalists : out->feasible);
+    mst_assert_slow(!finalists || scan_agrees(eval, pod, out));
     out->code = MST_SUCCESS;
     mst_mark_halt(evals->marks, MST_PART_SCORE);
 }

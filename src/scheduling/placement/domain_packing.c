@@ -109,7 +109,7 @@ static int compare(void *ctx, uint32_t a, uint32_t b)
     return outer ? outer : (p->rank[a] > p->rank[b]) - (p->rank[a] < p->rank[b]);
 }
 
-static void placed(void *ctx, uint32_t row)
+static void placed(void *ctx, uint32_t row, mst_stale_rows *stale)
 {
     const struct mst_packing *p = ctx;
     if (p->demand->one_per_node && p->demand->liking)
@@ -117,7 +117,7 @@ static void placed(void *ctx, uint32_t row)
     p->rank[row] +=
         p->demand->one_per_node ? p->rank_count : 0; /* It goes behind all unused nodes. */
     if (p->outer)
-        p->outer->placed(p->outer->ctx, row);
+        p->outer->placed(p->outer->ctx, row, stale);
 }
 
 static void unplaced(void *ctx, uint32_t row)

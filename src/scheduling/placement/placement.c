@@ -11,6 +11,8 @@
 
 #include "placement/tree.h"
 
+enum { SERIES_MIN = 4 }; /* Fewer members of one class cost less with a scan each. */
+
 bool mst_place_feasible(const struct mst_placer *placer, struct mst_group_try *t,
                         struct mst_progress progress)
 {
@@ -81,7 +83,18 @@ static int64_t pick_steps(const struct mst_cluster *c, const struct mst_group_tr
     const uint32_t nodes = mst_node_set_size(scope.nodes, &c->nodes);
     if (i == 0 || pod->class_id != c->pods.v[t->members[i - 1].pod].class_id)
         return 1 + (c->pods_matter ? nodes : nodes / MST_CHEAP_PER_STEP);
+    if (t->members[i].pick.in_series && t->members[i].pick.code == MST_SUCCESS)
+        return 1;
     return 1 + (scope.ranker || scope.nodes || pod->affinity ? nodes / MST_CHEAP_PER_STEP : 0);
+}
+
+/* Returns the first member after the i-th that has another class. */
+static uint32_t class_end(const struct mst_cluster *c, const struct mst_group_try *t, uint32_t i)
+{
+    const uint32_t class_id = c->pods.v[t->members[i].pod].class_id;
+    while (i < t->member_count && c->pods.v[t->members[i].pod].class_id == class_id)
+        i++;
+    return i;
 }
 
 void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
@@ -96,8 +109,13 @@ void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
     t->placed = 0;
     t->waits = false;
     t->refused_early = !continues(placer, t, scope, t->member_count);
-    for (uint32_t i = 0; i < t->member_count && !t->refused_early; i++) {
+    for (uint32_t i = 0, end = 0; i < t->member_count && !t->refused_early; i++) {
         struct mst_member *m = &t->members[i];
+        if (i == end) {
+            end = class_end(placer->cluster, t, i);
+            scope.in_series = end - i >= SERIES_MIN;
+            mst_series_begin(placer->evals);
+        }
         const bool apart =
             scope.others && !mst_levels_concern(placer->fw->levels, placer->cluster, m->pod);
         m->nodes = apart ? scope.others->nodes : scope.nodes;

@@ -28,7 +28,8 @@ void mst_placer_pick(const struct mst_placer *placer, uint32_t pod, struct mst_s
     struct mst_pick_options options = { .ties = placer->ties,
                                         .ranker = scope.ranker,
                                         .nodes = scope.nodes,
-                                        .ignores_racks = scope.plain };
+                                        .ignores_racks = scope.plain,
+                                        .in_series = scope.in_series };
     struct mst_batch_ask batch;
     if (placer->batch.batch) {
         batch = placer->batch;
@@ -70,7 +71,8 @@ bool mst_placer_assume(const struct mst_placer *placer, uint32_t pod, struct mst
     }
     mst_cluster_nominate(placer->cluster, pod, MST_SYM_NONE);
     if (scope.ranker)
-        scope.ranker->placed(scope.ranker->ctx, pick->node);
+        scope.ranker->placed(scope.ranker->ctx, pick->node,
+                             scope.in_series ? &placer->evals->series.stale : NULL);
     return true;
 }
 

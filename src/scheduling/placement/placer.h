@@ -40,6 +40,7 @@ struct mst_scope {
     const struct mst_ranker *ranker;  /* NULL: scores alone decide */
     bool required_only;               /* skip the preferred topology levels */
     bool keep_going;                  /* try every member even once the group cannot succeed */
+    bool in_series;                   /* See mst_series_begin. */
     /* These belong to compact placement (compact.h). */
     bool plain;    /* The caller wants none. */
     bool by_child; /* Each PodGroup of the tree is compact by itself. */

@@ -19,6 +19,8 @@ struct summary {
     uint32_t violations, units;
     int64_t top;       /* the highest mst_unit_level */
     uint64_t top_pods; /* pods of that level */
+    bool simple;       /* All units are single pods of one level and type, which is `rank`. */
+    int64_t rank;
 };
 
 struct mst_ranking {
@@ -80,11 +82,13 @@ static bool next_level(struct walk *w, int64_t *ret_level, uint64_t *ret_pods)
 
 static struct summary summary_of(const struct mst_ranking *r, uint32_t row)
 {
-    struct summary s = { .top = INT64_MIN };
+    struct summary s = { .top = INT64_MIN, .simple = true };
     struct walk w = walk_of(r, row);
     for (const struct mst_unit *u = next(&w); u; u = next(&w)) {
         s.top = s.units ? s.top : mst_unit_level(u);
         s.top_pods += mst_unit_level(u) == s.top ? pods_of(r->x, u) : 0;
+        s.rank = s.units ? s.rank : u->rank;
+        s.simple &= u->n == 1 && u->rank == s.rank && mst_unit_level(u) == s.top;
         s.violations += u->violations;
         s.units++;
     }
@@ -136,6 +140,8 @@ static int compare(void *ctx, uint32_t a, uint32_t b)
         return order(s->top, t->top);
     if (s->top_pods != t->top_pods)
         return order((int64_t)s->top_pods, (int64_t)t->top_pods);
+    if (s->simple && t->simple)
+        return s->rank != t->rank ? order(s->rank, t->rank) : order(s->units, t->units);
     const int c = compare_levels(r, a, b);
     return c ? c : compare_units(r, a, b);
 }
@@ -143,19 +149,23 @@ static int compare(void *ctx, uint32_t a, uint32_t b)
 /* ---- condemning ---- */
 
 /* Rows of the unit say what is left of them. */
-static void resum(struct mst_ranking *r, const struct mst_unit *unit)
+static void resum(struct mst_ranking *r, const struct mst_unit *unit, mst_stale_rows *stale)
 {
-    for (uint32_t i = 0; i < unit->n; i++)
-        if (unit->rows[i] != MST_ROW_NONE)
-            r->summary[unit->rows[i]] = summary_of(r, unit->rows[i]);
+    for (uint32_t i = 0; i < unit->n; i++) {
+        if (unit->rows[i] == MST_ROW_NONE)
+            continue;
+        r->summary[unit->rows[i]] = summary_of(r, unit->rows[i]);
+        if (stale)
+            mst_vec_push(stale, unit->rows[i]);
+    }
 }
 
-static void placed(void *ctx, uint32_t row)
+static void placed(void *ctx, uint32_t row, mst_stale_rows *stale)
 {
     struct mst_ranking *r = ctx;
     for (uint32_t i = r->begin[row]; i < r->begin[row + 1]; i++)
         if (!r->condemned[r->of[i]]++)
-            resum(r, &r->units[r->of[i]]);
+            resum(r, &r->units[r->of[i]], stale);
 }
 
 static void unplaced(void *ctx, uint32_t row)
@@ -164,7 +174,7 @@ static void unplaced(void *ctx, uint32_t row)
     for (uint32_t i = r->begin[row]; i < r->begin[row + 1]; i++) {
         mst_assert(r->condemned[r->of[i]] > 0);
         if (!--r->condemned[r->of[i]])
-            resum(r, &r->units[r->of[i]]);
+            resum(r, &r->units[r->of[i]], NULL);
     }
 }
 
