@@ -28,7 +28,7 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
     if (eval->verdict[row] != MST_VERDICT_OK ||
         (demand->liking && demand->liking[row] < demand->floor))
         return 0;
-    int64_t room = MST_MIN(mst_eval_room(eval, row), (int64_t)INT32_MAX);
+    int64_t room = MST_MIN(mst_kept_room(eval, row), (int64_t)INT32_MAX);
     /* Each nominated or reserved pod of another job is taken to displace one member. */
     const uint32_t own = demand->classes[0].pod;
     for (uint32_t pod = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
@@ -46,6 +46,14 @@ static struct mst_liking liking_of(const struct mst_placer *placer,
 {
     const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, demand->classes[0].pod);
     const uint32_t size = mst_node_set_size(set, &placer->cluster->nodes);
+    int64_t top = INT64_MIN, at_top = 0;
+    for (uint32_t i = 0; i < size; i++)
+        top = MST_MAX(top, demand->liking[mst_node_set_row(set, i)]);
+    for (uint32_t i = 0; i < size; i++) /* The best nodes usually suffice, which needs no sort. */
+        if (demand->liking[mst_node_set_row(set, i)] == top &&
+            (at_top += mst_demand_room(eval, demand, mst_node_set_row(set, i))) >=
+                demand->member_count)
+            return (struct mst_liking){ top, top * demand->member_count, true };
     uint32_t *rows = MST_NEW_N(placer->arena, uint32_t, size), n = 0;
     for (uint32_t i = 0; i < size; i++)
         if (eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK)
@@ -97,13 +105,13 @@ static int64_t *liking_of_rows(const struct mst_placer *placer, uint32_t pod)
             liking[row] = MST_AVOIDED_COST * (AVOIDED_MAX - avoided_on(c, klass, row));
     for (uint32_t k = 0; eval->pre_code == MST_SUCCESS && k < eval->normalized_count; k++) {
         const struct mst_normalized *score = &eval->normalized[k];
-        int64_t raw, value;
+        int64_t raw = -1, value = 0;
         if (!score->max)
             continue;
         liking = liking ? liking : MST_NEW_N(placer->arena, int64_t, c->nodes.count);
         for (uint32_t row = 0; row < c->nodes.count; row++)
             if (eval->verdict[row] == MST_VERDICT_OK &&
-                mst_eval_score(eval, score->slot, row, &raw, &value))
+                (score->raw[row] == raw || mst_eval_score(eval, score->slot, row, &raw, &value)))
                 liking[row] += placer->fw->slots[score->slot].weight * value;
     }
     return liking;

@@ -68,6 +68,24 @@ struct mst_group_demand mst_group_demand_of(const struct mst_placer *placer,
 
 /* ---- capacity ---- */
 
+struct mst_kept_room {
+    uint64_t stamp;
+    int64_t pods;
+};
+
+/* Counting a node's devices is costly, and a domain is summed again if any of its nodes changes. */
+int64_t mst_kept_room(const struct mst_eval *eval, uint32_t row)
+{
+    const struct mst_cluster *c = eval->fw->view.cluster;
+    if (!eval->rooms)
+        return mst_eval_room(eval, row);
+    struct mst_kept_room *kept = &eval->rooms[row];
+    if (kept->stamp != c->nodes.stamp[row])
+        *kept = (struct mst_kept_room){ c->nodes.stamp[row], mst_eval_room(eval, row) };
+    mst_assert_slow(mst_devices_run_low(c->devices) || kept->pods == mst_eval_room(eval, row));
+    return kept->pods;
+}
+
 static int64_t capacity_of(const struct mst_eval *eval, struct mst_domain *domain, uint64_t *slots)
 {
     if (eval->pre_code != MST_SUCCESS)
@@ -78,7 +96,7 @@ static int64_t capacity_of(const struct mst_eval *eval, struct mst_domain *domai
     for (uint32_t i = 0; is_new && i < domain->nodes.n; i++) {
         const mst_verdict verdict = eval->verdict[domain->nodes.rows[i]];
         if (verdict == MST_VERDICT_OK) {
-            const int64_t pods = mst_eval_room(eval, domain->nodes.rows[i]);
+            const int64_t pods = mst_kept_room(eval, domain->nodes.rows[i]);
             memo->sum[0] += MST_MIN(pods, (int64_t)PODS_PER_NODE_MAX);
         } else if (mst_verdict_slot(verdict) < MST_SLOTS_MAX) {
             memo->sum[1] |= (int64_t)(UINT64_C(1) << mst_verdict_slot(verdict));
@@ -105,12 +123,14 @@ static int64_t refined_capacity(const struct mst_eval *eval, const struct mst_gr
 uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_group_demand *demand,
                              struct mst_domain_candidate *v, uint32_t n)
 {
+    const struct mst_cluster *c = placer->cluster;
     uint64_t slots = 0;
     for (uint32_t i = 0; i < n; i++)
         v[i].bound = demand->member_count;
     for (uint32_t k = 0; k < demand->class_count; k++) {
-        const struct mst_eval *eval =
-            mst_eval_of(placer->evals, placer->fw, demand->classes[k].pod);
+        struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, demand->classes[k].pod);
+        if (!eval->rooms && mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
+            eval->rooms = MST_NEW_N(&eval->arena, struct mst_kept_room, c->nodes.count);
         for (uint32_t f = 0; f < eval->filter_count; f++)
             if (placer->fw->slots[eval->filters[f]].plugin->room)
                 slots |= UINT64_C(1) << eval->filters[f];
@@ -118,6 +138,7 @@ uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_g
             int64_t capacity = capacity_of(eval, v[i].nodes->domain, &slots);
             if (demand->levels && capacity && k == 0)
                 capacity = refined_capacity(eval, demand, v[i].nodes, capacity);
+            mst_placer_charge(placer, v[i].nodes->n / MST_CHEAP_PER_STEP);
             if (k == 0)
                 v[i].capacity = capacity;
             if (capacity < demand->classes[k].count)

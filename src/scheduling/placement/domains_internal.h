@@ -47,6 +47,8 @@ struct mst_domain_candidate {
 struct mst_group_demand mst_group_demand_of(const struct mst_placer *placer,
                                             const struct mst_group_try *t,
                                             const struct mst_levels *levels);
+/* Returns mst_eval_room, from a cache once a class with devices has been measured. */
+int64_t mst_kept_room(const struct mst_eval *eval, uint32_t row);
 /* Sets `capacity` and `bound`. Returns the slots of the plugins that limit them. */
 uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_group_demand *demand,
                              struct mst_domain_candidate *v, uint32_t n);

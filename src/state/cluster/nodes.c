@@ -189,8 +189,10 @@ void mst_nodes_touch(struct mst_nodes *nodes, uint32_t row)
     if (nodes->changes.n >= MST_MAX((uint32_t)CHANGES_MIN, nodes->count)) {
         /* Whoever is that far behind recomputes everything, which costs no more than catching up.
          */
-        nodes->change_first += nodes->changes.n;
-        nodes->changes.n = 0;
+        const uint32_t old = nodes->changes.n / 2;
+        nodes->change_first += old;
+        nodes->changes.n -= old;
+        memmove(nodes->changes.v, nodes->changes.v + old, nodes->changes.n * sizeof(row));
     }
     mst_vec_push(&nodes->changes, row);
 }

@@ -24,7 +24,7 @@ struct mst_domain_memo {
     uint64_t key;
     int64_t sum[2];
 };
-enum { MST_DOMAIN_MEMOS = 8 };
+enum { MST_DOMAIN_MEMOS = 16 }; /* Each class takes two, and each resource one. */
 
 struct mst_domain {
     struct mst_node_set nodes;
