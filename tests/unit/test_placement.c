@@ -263,5 +263,54 @@ static void test_placement_odd_answers(struct mst_test *t)
     host_free(x.h);
 }
 
-MST_TEST_MAIN(T(test_placement_outcomes), T(test_placement_nothing_new),
-              T(test_placement_nominations), T(test_placement_odd_answers))
+/* Returns the steps for a compact gang that fills `size` nodes in racks of 8. */
+static int64_t steps_of_gang(struct mst_test *t, uint32_t size)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct host *h = host_new(false);
+    struct mst_member *members = MST_NEW_N(&arena, struct mst_member, size);
+    host_gang(h, "g", (int)size, NULL);
+    for (uint32_t i = 0; i < size; i++) {
+        host_apply(h,
+                   mst_arena_printf(&arena,
+                                    "{apiVersion: v1, kind: Node, metadata: {name: n%u, labels: "
+                                    "{nvidia.com/gpu.clique: "
+                                    "r%u}}, status: {allocatable: {pods: 9, nvidia.com/gpu: 1}}}",
+                                    i, i / 8)
+                       .p);
+        host_apply(h,
+                   mst_arena_printf(
+                       &arena,
+                       "{apiVersion: v1, kind: Pod, metadata: {name: p%u}, spec: {schedulingGroup: "
+                       "{podGroupName: g}, containers: [{name: c, image: i, resources: {limits: "
+                       "{nvidia.com/gpu: 1}}}]}}",
+                       i)
+                       .p);
+        members[i].pod = host_pod(h, mst_arena_printf(&arena, "p%u", i).p);
+    }
+    struct mst_group_try attempt = { .group = host_group(h, "g"),
+                                     .fw = mst_engine_framework(h->engine, 0),
+                                     .members = members,
+                                     .member_count = size };
+    const struct mst_placer placer = mst_engine_placer(h->engine, attempt.fw);
+    const uint32_t savepoint = mst_txn_begin(placer.cluster);
+    int64_t steps = *placer.steps;
+    mst_place(&placer, &attempt, (struct mst_scope){ 0 });
+    steps -= *placer.steps;
+    t_int(t, attempt.placed, size);
+    t_ok(t, members[size - 1].pick.in_series);
+    mst_txn_rollback(placer.cluster, savepoint);
+    host_free(h);
+    return steps;
+}
+
+static void test_placement_compact_steps(struct mst_test *t)
+{
+    const int64_t small = steps_of_gang(t, 32), large = steps_of_gang(t, 256);
+    t_ok(t, small >= 32);
+    t_ok(t, large <= 9 * small);
+}
+
+MST_TEST_MAIN(T(test_placement_compact_steps), T(test_placement_outcomes),
+              T(test_placement_nothing_new), T(test_placement_nominations),
+              T(test_placement_odd_answers))

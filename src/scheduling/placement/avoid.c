@@ -176,11 +176,15 @@ void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct 
         return;
     }
     mst_placer_rollback(placer, scope, savepoint);
-    for (; avoided.n > used && steps > 0 && !mst_devices_run_low(c->devices);
+    bool moved = false;
+    for (; !moved && avoided.n > used && steps > 0 && !mst_devices_run_low(c->devices);
          avoided.n = fewer(avoided))
-        if (place_elsewhere(&again, t, scope, avoided))
-            return;
+        moved = place_elsewhere(&again, t, scope, avoided);
+    mst_placer_charge(placer, budget / BUDGET_SHARE - steps);
+    if (moved)
+        return;
     /* mst_place_again would not keep the order in which a search has assigned devices. */
-    *placer->steps = budget;
-    mst_place_root(placer, mst_group_try_copy(t, untried), scope);
+    steps = budget; /* The same budget gives the same result. */
+    mst_place_root(&again, mst_group_try_copy(t, untried), scope);
+    mst_placer_charge(placer, budget - steps);
 }

@@ -303,8 +303,9 @@ static bool loses_nothing(const struct mst_placer *placer, const struct mst_grou
 bool mst_place_compactly(const struct mst_placer *given, struct mst_group_try *t,
                          struct mst_scope scope)
 {
-    /* The steps are its own, so that the search and preemption keep theirs. */
-    int64_t steps = *given->steps / BUDGET_SHARE;
+    /* Most of the steps are left for the search and preemption. */
+    const int64_t share = *given->steps / BUDGET_SHARE;
+    int64_t steps = share;
     struct mst_placer placer = *given;
     placer.steps = &steps;
     struct mst_group_try *trial = mst_group_try_clone(t, placer.arena);
@@ -316,6 +317,7 @@ bool mst_place_compactly(const struct mst_placer *given, struct mst_group_try *t
     if (kept && !scope.by_child && mst_failed_child(trial)) {
         mst_placer_rollback(&placer, scope, savepoint);
         scope.by_child = true;
+        mst_placer_charge(given, share - steps);
         return mst_place_compactly(given, t, scope);
     }
     if (kept &&
@@ -330,5 +332,6 @@ bool mst_place_compactly(const struct mst_placer *given, struct mst_group_try *t
         mst_placer_rollback(&placer, scope, savepoint);
     if (kept || trial->waits)
         (void)mst_group_try_copy(t, trial);
+    mst_placer_charge(given, share - steps);
     return kept || trial->waits;
 }

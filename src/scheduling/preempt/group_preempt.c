@@ -189,6 +189,7 @@ static void fail(const struct trial *trial, struct mst_preemption *out)
 
 static void place_ranked(struct search *s, struct trial *placed)
 {
+    mst_placer_charge(s->g->placer, s->units.n);
     place_group(s, mst_ranking_of(s->x, &s->units), placed);
 }
 
