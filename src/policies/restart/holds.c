@@ -41,10 +41,22 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
         note_place(&hold, &c->nodes, row, part->keys[i]);
     for (uint32_t i = 0; row != MST_ROW_NONE && levels && i < levels->n; i++)
         note_place(&hold, &c->nodes, row, levels->keys[i]);
+    while (engine->restarts->hold_at.n <= stand_in.row)
+        mst_vec_push(&engine->restarts->hold_at, 0);
+    engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
     return &gang->holds.v[gang->holds.n - 1];
+}
+
+struct mst_restart_hold *mst_restart_hold_of(const struct mst_engine *engine,
+                                             const struct mst_restart_gang *gang, uint32_t pod)
+{
+    const struct mst_restarts *s = engine->restarts;
+    const uint32_t row = engine->cluster.pods.v[pod].stand_in - 1,
+                   at = row < s->hold_at.n ? s->hold_at.v[row] : UINT32_MAX;
+    return at < gang->holds.n && gang->holds.v[at].stand_in.row == row ? &gang->holds.v[at] : NULL;
 }
 
 static uint64_t service_of(const struct mst_engine *engine, uint32_t pod)
@@ -135,23 +147,57 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
         mst_quotas_release(engine->quotas, p->ns, held->name);
 }
 
+enum { SEEKERS_FEW = 3 }; /* Fewer replacements in a step cost less without an index. */
+enum { SAME_INDEX = 1, SAME_PART = 2, SAME_REQUESTS = 4, SAME_IN_ALL = 7 };
+
+/* Maps the requests and part of the free holds, with and without their index, to the first such. */
+static void index_holds(const struct mst_cluster *c, const struct mst_restart_gang *gang,
+                        struct mst_map *out)
+{
+    for (uint32_t i = gang->holds.n; i-- > 0;) {
+        const struct mst_restart_hold *h = &gang->holds.v[i];
+        const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
+        const uint64_t key[] = { held->usage, gang->parts.v[h->part].name, h->index };
+        for (size_t n = 2; n <= 3 && held->stands_for == MST_ROW_NONE; n++)
+            mst_map_set(out, (struct mst_str){ (const char *)key, n * sizeof(*key) }, i);
+    }
+}
+
 /* Returns the free hold that is most like the pod: by requests, then PodGroup, then index. */
 static const struct mst_restart_hold *hold_for(const struct mst_engine *engine,
-                                               const struct mst_restart_gang *gang, uint32_t pod)
+                                               const struct mst_restart_gang *gang, uint32_t pod,
+                                               struct mst_map *firsts)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint64_t part = mst_restart_hash(c->groups.v[p->group].name),
                    index = mst_index_key(c, pod), service = service_of(engine, pod);
     const struct mst_restart_hold *best = NULL;
-    int best_likeness = 1;
-    MST_EACH_RESTART_HOLD (h, gang) {
+    const uint64_t words[] = { p->usage, part, index };
+    struct mst_str key = { (const char *)words, sizeof(words) };
+    int best_likeness = SAME_INDEX, most = SAME_IN_ALL;
+    uint64_t first = 0;
+    if (firsts && !mst_map_get(firsts, key, &first)) {
+        most -= SAME_INDEX;
+        key.n -= sizeof(index);
+        (void)mst_map_get(firsts, key, &first);
+    }
+    while (first < gang->holds.n &&
+           c->pods.v[gang->holds.v[first].stand_in.row].stands_for != MST_ROW_NONE)
+        first++;
+    if (firsts)
+        mst_map_set(firsts, key, first);
+    /* The hold at `first` is tried alone, and usually cannot be bettered. */
+    for (uint32_t i = first == gang->holds.n; i <= gang->holds.n && best_likeness < most; i++) {
+        const struct mst_restart_hold *h = &gang->holds.v[i ? i - 1 : first];
         if (h->service && service && h->service != service)
             continue;
         const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
-        const int likeness = 4 * (held->usage == p->usage) +
-                             2 * (gang->parts.v[h->part].name == part) + (h->index == index);
-        if (likeness > best_likeness && mst_stand_in_accepts(engine, &h->stand_in, pod)) {
+        const int likeness = SAME_REQUESTS * (held->usage == p->usage) +
+                             SAME_PART * (gang->parts.v[h->part].name == part) +
+                             (h->index == index);
+        if (likeness > best_likeness && (i || likeness == most) &&
+            mst_stand_in_accepts(engine, &h->stand_in, pod)) {
             best = h;
             best_likeness = likeness;
         }
@@ -164,7 +210,8 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
                   bool news)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t free_holds = 0, strangers = 0;
+    uint32_t free_holds = 0, strangers = 0, seekers = 0;
+    MST_AUTO(mst_map) firsts = { 0 };
     bool lacks_room = false, waits = false;
     MST_EACH_RESTART_HOLD (h, gang) {
         free_holds += c->pods.v[h->stand_in.row].stands_for == MST_ROW_NONE;
@@ -175,8 +222,12 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!mst_restart_is_pending(p))
             continue;
+        const bool seeks = free_holds && !p->stand_in;
+        if (seeks && ++seekers == SEEKERS_FEW)
+            index_holds(c, gang, &firsts);
         const struct mst_restart_hold *hold =
-            free_holds && !p->stand_in ? hold_for(engine, gang, pod) : NULL;
+            seeks ? hold_for(engine, gang, pod, seekers < SEEKERS_FEW ? NULL : &firsts) : NULL;
+        mst_assert_slow(!seeks || hold == hold_for(engine, gang, pod, NULL));
         if (hold) {
             mst_restart_hold_assign(engine, hold, pod);
             free_holds--;
@@ -258,6 +309,7 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
         if (!ends) {
             gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
+            engine->restarts->hold_at.v[h->stand_in.row] = kept;
             gang->holds.v[kept++] = *h;
             continue;
         }

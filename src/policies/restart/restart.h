@@ -106,6 +106,7 @@ struct mst_restarts {
     struct mst_map workloads; /* It has mst_workload_replicas of each that still makes pods. */
     MST_VEC(struct mst_restart_gang *) open;    /* These have changed, or have holds. */
     MST_VEC(struct mst_restart_member) members; /* The index is the pod's row. */
+    MST_VEC(uint32_t) hold_at; /* The stand-in of each row is at this index of its gang's holds. */
     struct mst_group_log changed_pods;
 
     bool due; /* Some hold needs a step. */
@@ -170,6 +171,9 @@ bool mst_restart_adopt(struct mst_engine *engine, struct mst_restart_gang *gang,
 
 /* ---- holds.c ---- */
 
+/* Returns the gang's hold that the pod has, as a lost member or as a replacement, or NULL. */
+struct mst_restart_hold *mst_restart_hold_of(const struct mst_engine *engine,
+                                             const struct mst_restart_gang *gang, uint32_t pod);
 void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod);
 /* Adds a hold for a member that is gone, with the shape of `model`. */
 struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,

@@ -31,12 +31,15 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
                                              mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
         MST_EACH_RESTART_HOLD (h, gang) {
+            if (own && !gang->service)
+                break;
             if (!own && !h->stand_in.outranked)
                 h->stand_in.outranked = mst_hold_yields_room(engine, h->stand_in.row, pod);
-            h->contested |= (!own || gang->service) && h->stand_in.node == p->node_name &&
+            h->contested |= h->stand_in.node == p->node_name &&
                             !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
-            if (c->pods.v[h->stand_in.row].stands_for != pod)
-                continue;
+        }
+        struct mst_restart_hold *h = mst_restart_hold_of(engine, gang, pod);
+        if (h && is_replacement(c, pod)) {
             h->used = true;
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
         }
@@ -53,12 +56,12 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
 
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
-    const struct mst_pod_row *pods = engine->cluster.pods.v;
     if (engine->cluster.restart_holds && is_replacement(&engine->cluster, row))
-        MST_EACH_OPEN_GANG (gang, engine)
-            MST_EACH_RESTART_HOLD (h, gang)
-                if (pods[h->stand_in.row].stands_for == row)
-                    mst_restart_hold_assign(engine, h, MST_ROW_NONE);
+        MST_EACH_OPEN_GANG (gang, engine) {
+            const struct mst_restart_hold *h = mst_restart_hold_of(engine, gang, row);
+            if (h)
+                mst_restart_hold_assign(engine, h, MST_ROW_NONE);
+        }
     mst_restart_lose(engine, row, false);
     if (row >= engine->restarts->members.n)
         return;
@@ -197,6 +200,7 @@ static void check(struct mst_engine *engine)
         MST_EACH_RESTART_HOLD (h, gang) {
             const struct mst_pod_row *held = &c->pods.v[h->stand_in.row];
             mst_assert(h->used || held->nominated == h->stand_in.node);
+            mst_assert(h == &gang->holds.v[engine->restarts->hold_at.v[h->stand_in.row]]);
             replacements -= held->stands_for != MST_ROW_NONE;
             stand_ins--;
         }
@@ -229,6 +233,7 @@ static void done(struct mst_engine *engine)
     mst_map_done(&s->gangs);
     mst_map_done(&s->workloads);
     mst_vec_done(&s->open);
+    mst_vec_done(&s->hold_at);
     mst_vec_done(&s->members);
     mst_group_log_done(&s->changed_pods);
     mst_free(s);
