@@ -123,6 +123,8 @@ static bool tell(struct mst_queue *queue, uint32_t pod, struct mst_arena *arena,
 {
     struct mst_q_pod *p = &queue->pods.v[pod];
     p->notice = MST_NOTICE_DONE;
+    if (p->group != MST_ROW_NONE)
+        queue->groups.v[p->group].notified = true;
     /* Its own gates are no news: the API server has said so at creation. */
     if (mst_q_row(queue, pod)->gates.n > 0)
         return false;

@@ -162,8 +162,9 @@ static uint32_t find_gate(struct mst_queue *queue, struct mst_q_group *group)
     uint32_t before = group->e.gate_pod;
     if (before != MST_ROW_NONE && !pod_passes(queue, before))
         return before;
-    for (uint32_t i = 0; i < m->n; i++) {
-        uint32_t pod = mst_q_member(m, i);
+    /* Members are often released in order, so the search goes on from the last gate. */
+    for (uint32_t i = 0, from = before == MST_ROW_NONE ? 0 : group->gate_i; i < m->n; i++) {
+        uint32_t pod = mst_q_member(m, group->gate_i = (from + i) % m->n);
         if (pod != before && !pod_passes(queue, pod))
             return pod;
     }
@@ -193,9 +194,11 @@ static bool passes(struct mst_queue *queue, uint32_t id)
     e->gate_profile = profile;
     if (mst_q_is_group(id)) {
         struct mst_q_group *group = &queue->groups.v[id / 2];
-        if (!same && e->gated)
+        if (!same && e->gated && group->notified) {
+            group->notified = group->incomplete.n || group->pending.n;
             for (uint32_t i = 0; i < group->members.n; i++)
                 mst_q_hold_changed(queue, mst_q_member(&group->members, i));
+        }
     }
     return false;
 }
