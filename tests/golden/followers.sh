@@ -233,8 +233,8 @@ raw 3 'pods: 1 bound, 1 pending'
 { node b1 9 && other 0s && stored 3 && member 0 0 && quota 4 2 && other 1m | sed 's/name: other/name: later/' &&
     quota 4 3 | sed "s/name: q/&, $(at arrive-at 1m | sed 's|/|\\/|')/"; } >in.yaml
 raw 0 '1 placeholder; follower on b1' --until 2m -o effects
-{ node b1 9 && stored 20000 && member 0 0; } >in.yaml
-raw 3 'followed by more than 10000 pods' -o effects
+{ node b1 9 && stored 30000 && member 0 0; } >in.yaml
+raw 3 'followed by more than 20000 pods' -o effects
 
 # In an update, the new worker template does not hold back a replica of the old revision.
 huge='workerTemplate: {spec: {containers: [{name: c, resources: {requests: {cpu: 99}}}]}}'

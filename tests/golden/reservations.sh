@@ -71,6 +71,6 @@ pod urgent 10s 'schedulerName: yunikorn, priorityClassName: system-cluster-criti
 expect 0 'pods: 1 bound, 0 pending' simulate --config "$config" -f driver.yaml -f urgent.yaml \
     --nodes 3:cpu=1,memory=8Gi --until 60s
 sed 's/"minMember":2/"minMember":2000000000/' driver.yaml >huge.yaml
-expect 3 'more than 10000 pods' explain --config "$config" -f huge.yaml --nodes 1:cpu=1
+expect 3 'more than 20000 pods' explain --config "$config" -f huge.yaml --nodes 1:cpu=1
 
 finish

@@ -15,7 +15,7 @@
 
 #define REVIEW_NS MST_NS_PER_S
 enum {
-    GANG_MAX = 10000,
+    GANG_MAX = 20000,
     NAMESPACE_SHARES = 4, /* a namespace gets one of them */
     WEIGHT_BYTES = 1024,  /* each placeholder has a copy of its name and, to buy nodes, its spec */
 };

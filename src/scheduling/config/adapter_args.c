@@ -9,7 +9,7 @@
 #define ALL_ADAPTERS ((1u << MST_ADAPTER_COUNT) - 1)
 #define PLACEHOLDER_TIMEOUT_NS (900 * MST_NS_PER_S) /* YuniKorn's default */
 #define YEAR_NS (8760 * (3600 * MST_NS_PER_S))
-enum { PLACEHOLDERS_MAX = 40000 };
+enum { PLACEHOLDERS_MAX = 64000 };
 
 static uint32_t read_groups(const struct mst_reading *rd, const struct mst_value *list,
                             struct mst_str path)
