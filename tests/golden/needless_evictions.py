@@ -80,7 +80,8 @@ class Finishing(Case):
         self.expect(run, {"low": [3601]}, urgent=[3631])
 
     def test_nor_for_long(self):
-        slow = [p for i in range(20) for p in members("slow", 20, [i], gpus=8 * (i == 19), run=HOUR + 3 * i, rank="high")]
+        slow = [p for i in range(20)
+                for p in members("slow", 20, [i], gpus=8 * (i == 19), run=HOUR + 3 * i, rank="high")]
         run = Run(nodes(2), slow, pod("low", grace=30), pod("urgent", at=HOUR + 1, rank="high"))
         self.expect(run, {"low": [3636]}, urgent=[3657])
 
@@ -90,6 +91,12 @@ class Finishing(Case):
     def test_a_terminating_pod_that_it_may_not_evict_is_awaited(self):
         for urgent in (pod("urgent", at=HOUR + 1, rank="high"), members("urgent", 2, gpus=4, at=HOUR + 1, rank="high")):
             self.expect(self.beside_a_deletion(urgent), urgent=[3630])
+
+    def test_also_if_it_shares_its_node_with_a_terminating_victim(self):
+        for ranks in ("high", None), (None, "high"):
+            old = [pod(f"old{i}", 4, on="n0", rank=rank, delete=HOUR + i, grace=30 - i) for i, rank in enumerate(ranks)]
+            run = Run(nodes(2), old, pod("low", on="n1", grace=30), pod("urgent", at=HOUR + 2, rank="high"))
+            self.expect(run, urgent=[3630])
 
     def test_unless_it_is_too_small_or_too_slow(self):
         self.expect(self.beside_a_deletion(members("urgent", 2, at=HOUR + 1, rank="high")), {"low": [3601]})

@@ -31,7 +31,7 @@ struct waiter {
 struct mst_finishing {
     MST_VEC(struct ending) gangs;
     MST_VEC(uint32_t)
-        deleted; /* These pods terminate, although the scheduler has not evicted them. */
+    deleted; /* These pods terminate, although the scheduler has not evicted them. */
     MST_VEC(uint32_t) index; /* It has the position + 1 in `deleted` for each pod, or 0. */
     MST_VEC(struct waiter) waiters;
 };
@@ -99,14 +99,16 @@ static int64_t deletions_end(struct forecast *f, int64_t count, int64_t limit_ns
     const struct mst_finishing *s = f->engine->finishing;
     const struct mst_cluster *c = &f->engine->cluster;
     int64_t until_ns = 0;
-    for (uint32_t i = 0; i < s->deleted.n; i++) {
-        const uint32_t pod = s->deleted.v[i];
-        const int64_t end_ns = mst_clamped_ns(c->pods.v[pod].runtime.deleted_s, limit_ns);
-        /* The search for victims has already considered the pods that the job may evict. */
-        if (c->pods.v[pod].deleting && end_ns < limit_ns && makes_room(f, pod) &&
-            !mst_may_evict(c, f->need.entity, pod))
-            until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
-    }
+    /* Those that the job may evict go first, as the search for victims has considered them. */
+    for (int awaited = 0; awaited < 2; awaited++)
+        for (uint32_t i = 0; i < s->deleted.n; i++) {
+            const uint32_t pod = s->deleted.v[i];
+            const int64_t end_ns = mst_clamped_ns(c->pods.v[pod].runtime.deleted_s, limit_ns);
+            if (c->pods.v[pod].deleting && end_ns < limit_ns &&
+                c->pods.v[pod].node != MST_ROW_NONE &&
+                mst_may_evict(c, f->need.entity, pod) != awaited && makes_room(f, pod) && awaited)
+                until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
+        }
     for (uint32_t row = 0; until_ns && row < c->nodes.count && count > 0; row++)
         count -= mst_need_room_after(&f->need, c, row, &f->freed[row]);
     return count > 0 ? 0 : until_ns;
