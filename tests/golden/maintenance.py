@@ -127,6 +127,13 @@ class OtherFeatures(Case):
             others = members("g", 2, gpus=4, grace=30, on="b")
             self.expect(Run(BOTH, low, others, x), {"g": [60]}, x=[90])
 
+    def test_nor_if_a_victim_that_already_terminates_is_too_slow(self):
+        def run(grace):
+            old = pod("old", 4, deadline=HOUR, delete=50, grace=grace)
+            return Run(closing(), old, pod("low", 4, deadline=HOUR), lasting("x", 6900, at=60, rank="high"))
+        self.expect(run(600), x=[])
+        self.expect(run(60), {"low": [60]}, x=[110])
+
     def test_restart_keeps_a_closing_node_but_not_a_closed_one(self):
         run = Run(BOTH, job("g", 2, crash=5400), lasting("x", 60, at=5000))
         assert (len(run.starts["g"]), run.nodes["g"], run.starts["x"]) == (2, ["a", "b"], [])

@@ -214,13 +214,15 @@ static void victims_found(struct mst_engine *engine, struct mst_ref job,
 {
     const struct mst_cluster *c = &engine->cluster;
     int64_t delay_s = 0;
+    bool evicts = false;
     for (uint32_t i = 0; c->stay.needed_s && i < found->victims.n; i++) {
         const struct mst_pod_row *p = &c->pods.v[found->victims.pods[i]];
-        if (!p->deleting)
-            delay_s =
-                MST_MAX(delay_s, (int64_t)p->runtime.long_grace_s + MST_USUAL_GRACE_S + START_S);
+        const int64_t left_s = p->deleting ? p->runtime.deleted_s - now_of(engine)
+                                           : (int64_t)p->runtime.long_grace_s + MST_USUAL_GRACE_S;
+        delay_s = MST_MAX(delay_s, MST_MIN(left_s, (int64_t)INT32_MAX) + START_S);
+        evicts |= !p->deleting;
     }
-    if (delay_s <= engine->pass.delay_s)
+    if (!evicts || delay_s <= engine->pass.delay_s)
         return;
     const int64_t end_s = c->stay.needed_s - engine->pass.delay_s + delay_s;
     bool late = false;
