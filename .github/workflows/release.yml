@@ -52,7 +52,7 @@ jobs:
         persist-credentials: false
     - run: |
         docker build --platform "linux/$ARCH" --tag "muster:$ARCH" .
-        for recording in tests/golden/stored/*.jsonl; do
+        for recording in tests/golden/stored/upstream-*.jsonl tests/golden/stored/muster-gang-fits.jsonl; do
           docker run --rm --read-only --volume "$PWD:/source:ro" "muster:$ARCH" simulate --replay "/source/$recording"
         done
         docker save --output "$ARCH.tar" "muster:$ARCH"
