@@ -88,6 +88,13 @@ def access_role_without_updates(env):
         env.wait_bound(1, "claimed", 30)
 
 
+@test("with the ClusterRole of 0fbdecaa pods and gangs are scheduled")
+def access_role_without_xgboost(env):
+    begin(env)
+    with role_of(env, "0fbdecaa"), env.scheduler():
+        schedules_pods_and_gangs(env)
+
+
 @contextlib.contextmanager
 def static_pod(env):
     """The static pod's configuration, as the user that kubeadm gives to the scheduler."""

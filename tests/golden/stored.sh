@@ -1,5 +1,5 @@
 #!/bin/sh
-# stored.sh - files written by the releases ade1a56, ebe6682 (v3) and ac255a2 (v4) still open.
+# stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4) and 0fbdecaa (0.3.0) still open.
 # Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
@@ -9,6 +9,8 @@ for recording in "$stored"/*.jsonl; do
     case $recording in
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID.
         expect 1 "replayed to the end: 2 of 126 steps differ" simulate --replay "$recording" ;;
+    *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames.
+        expect 1 "replayed to the end: 2 of 18 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done
@@ -24,4 +26,11 @@ expect 3 'reserved node-0, node-1 for this gang' explain -f "$stored/v4-reservat
 expect 0 'reclaim Share' top queues -f "$stored/v4-queues.yaml" -f "$stored/v4-queue-usage.json" \
     --scheduler-namespace muster-simulate
 check "the guarantee is read" grep -Eq 'vision .* 32 +16 ' out
+
+# This snapshot has queues with pools, and muster-queue-usage with the pool label and a history.
+pools=$stored/0.3.0-pools.yaml
+expect 3 'pod/second' status -A -f "$pools"
+check "the gang is read" grep -Eq 'train +gang +2 .* Running' out
+expect 0 'reclaim Guarantee' top queues -f "$pools"
+check "usage and guarantee are per pool" grep -Eq 'vision +cpu@fast +8 +8 ' out
 finish
