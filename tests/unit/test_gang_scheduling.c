@@ -63,7 +63,7 @@ static void test_gang_placement_feasible(struct mst_test *t)
         { "gang",
           { 2, 0 },
           MST_UNSCHEDULABLE,
-          "minCount (3) cannot be satisfied: 2 scheduled, 0 remaining" },
+          "minCount (3) cannot be satisfied: 2 would fit, 0 remaining" },
         { "gang", { 3, 0 }, MST_SUCCESS, "" },
         { "gang", { 5, 9 }, MST_SUCCESS, "" },
         { "basic", { 0, 1 }, MST_WAIT, "minCount is not yet satisfied" },

@@ -95,6 +95,7 @@ static void test_group_cycle_upstream_permit_frees_nothing(struct mst_test *t)
 static void test_group_cycle_texts(struct mst_test *t)
 {
 #define CANNOT(s, r) "minCount (3) cannot be satisfied: " #s " scheduled, " #r " remaining"
+#define WOULD "minCount (3) cannot be satisfied: 1 would fit, 1 remaining"
 #define G "pod group is unschedulable"
 #define T1 "0/1 placements are available, first placement status: "
 #define NO ", pod group preemption: No preemption victims found for incoming preemptor"
@@ -107,12 +108,12 @@ static void test_group_cycle_texts(struct mst_test *t)
     } cases[] = {
         { "upstream", true, NULL, CANNOT(1, 1) NO, G ", " CANNOT(1, 1) NO, FIT, CANNOT(1, 1) },
         { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false",
-          CANNOT(1, 1) NO, G ", " CANNOT(1, 1) NO, FIT, CANNOT(1, 1) },
+          WOULD NO, G ", " WOULD NO, FIT, WOULD },
         { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true",
           G ", " T1 CANNOT(1, 1) NO, G ", " G ", " T1 CANNOT(1, 1) NO, FIT,
           G ", " T1 CANNOT(1, 1) },
-        { "muster, placements", false, NULL, G ", " T1 CANNOT(1, 1) NO, G ", " T1 CANNOT(1, 1) NO,
-          FIT, G ", " T1 CANNOT(1, 1) },
+        { "muster, placements", false, NULL, G ", " T1 WOULD NO, G ", " T1 WOULD NO, FIT,
+          G ", " T1 WOULD },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_with(cases[i].upstream, NULL, cases[i].gates);
@@ -130,6 +131,7 @@ static void test_group_cycle_texts(struct mst_test *t)
         host_free(h);
     }
 #undef CANNOT
+#undef WOULD
 #undef G
 #undef T1
 #undef NO

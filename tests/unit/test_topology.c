@@ -167,7 +167,7 @@ static const struct {
       { .pods = 5, .cpu = 1, .required = "rack" },
       "- - - - -",
       NULL,
-      "4 scheduled, 0 remaining (in rack=d)" },
+      "4 would fit, 0 remaining (in rack=d)" },
     { .name = "preferred: a rack",
       { BLOCKS },
       { .pods = 3, .cpu = 1, .preferred = "rack, block" },

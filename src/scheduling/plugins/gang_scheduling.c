@@ -97,10 +97,13 @@ static void placement_feasible(const struct mst_view *view, const void *instance
         return;
     }
     out->reason =
-        mst_arena_printf(arena, "%s (%lld) cannot be satisfied: %u scheduled, %u remaining",
+        mst_arena_printf(arena, "%s (%lld) cannot be satisfied: %u %s, %u remaining",
                          row->composite && view->behaviour.name_failed_children ? "minGroupCount"
                                                                                 : "minCount",
-                         (long long)min, progress.scheduled, progress.remaining);
+                         (long long)min, progress.scheduled,
+                         progress.scheduled && view->behaviour.concise_group_messages ? "would fit"
+                                                                                      : "scheduled",
+                         progress.remaining);
 }
 
 static mst_hint pod_added(const struct mst_view *view, const void *instance, uint32_t pod,
