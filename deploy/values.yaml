@@ -71,6 +71,8 @@ queues:
   poolLabel: ""
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.
   exemptNamespaces: []
+  # Nor do they apply to the pods with these scheduler names.
+  exemptSchedulers: []
 # Grants the permissions for ProvisioningRequests, if only pluginConfig names their class.
 provisioningRBAC: false
 # Other top-level fields of the KubeSchedulerConfiguration.

@@ -113,6 +113,37 @@
 {{- toJson $args }}
 {{- end }}
 
+{{/* Fails for a list of queues that the scheduler would reject. It compares only amounts without a unit. */}}
+{{- define "muster.checkQueues" -}}
+{{- $parents := dict }}
+{{- range . }}
+  {{- if hasKey $parents .name }}
+    {{- fail (printf "queues.list: the name %q is used twice" .name) }}
+  {{- end }}
+  {{- $_ := set $parents .name (.parent | default "") }}
+{{- end }}
+{{- range $queue := . }}
+  {{- if and .parent (not (hasKey $parents .parent)) }}
+    {{- fail (printf "queues.list: queue %q: parent %q is not a queue" .name .parent) }}
+  {{- end }}
+  {{- $above := .name }}
+  {{- range until 16 }}
+    {{- $above = get $parents $above }}
+  {{- end }}
+  {{- if $above }}
+    {{- fail (printf "queues.list: queue %q: its parents form a cycle, or more than 16 levels" .name) }}
+  {{- end }}
+  {{- range $field, $bound := dict "guarantee" "limit" "unlent" "guarantee" }}
+    {{- range $resource, $amount := get $queue $field | default dict }}
+      {{- $most := get (get $queue $bound | default dict) $resource | toString }}
+      {{- if and (regexMatch "^[0-9.]+$" $most) (gt (float64 $amount) (float64 $most)) }}
+        {{- fail (printf "queues.list: queue %q: %s[%s] is above the %s of %s" $queue.name $field $resource $bound $most) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Values.pluginConfig, plus the arguments for scheduling, tenants and queues, and the node affinity for dedicatedNodes. */}}
 {{- define "muster.pluginConfig" -}}
 {{- $gang := .Values.tenants | default dict | deepCopy }}

@@ -15,6 +15,7 @@
     {{- end }}
   {{- end }}
   {{- with .Values.queues.list }}
+    {{- include "muster.checkQueues" . }}
     {{- $configMap := dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" (dict "name" "muster-queues")
           "data" (dict "queues.yaml" (printf "%s\n" (toYaml .))) }}
     {{- include "muster.object" (list $ $configMap $namespace) }}

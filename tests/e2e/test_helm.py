@@ -27,6 +27,12 @@ def helm_values(env):
         "queues.source=Kueue": "source", "queues.list[0].name=a,queues.list[0].limits.cpu=1": "limits",
         "queues.source=KAI,queues.list[0].name=a": "needs queues.source=ConfigMap",
         "queues.list[0].name=a,queues.list[0].pools[0]=T4": "set queues.poolLabel",
+        **{",".join(f"queues.list{field}" for field in f"[0].name=a {fields}".split()): text for fields, text in {
+            "[1].name=a": "used twice", "[1].name=b/c": "name", "[0].parent=b": '"b" is not a queue',
+            "[0].parent=b [1].name=b [1].parent=a": "cycle", "[0].limit.cpu=many": "cpu", "[0].limit.cpu=-1": "cpu",
+            "[0].guarantee.cpu=1 [0].limit.cpu=0": "above the limit of 0", "[0].maxRuntime=1d": "maxRuntime",
+            "[0].unlent.cpu=10 [0].guarantee.cpu=9": "above the guarantee of 9",
+        }.items()},
         "scheduling.reserveAftr=1m": "reserveAftr", "scheduling.drainAfter=7d": "drainAfter",
         "scheduling.horizon=1h,profile=upstream": "scheduling needs profile=muster",
         "queues.reclaim=Share": "set queues.list", "queues.source=KAI,profile=upstream": "profile=muster",
@@ -41,6 +47,9 @@ def helm_values(env):
 @test("the chart takes a digest, a subchart's switch, and labels that --set does not make strings")
 def helm_renders(env):
     for value, text in {
+        "queues.source=KAI,queues.exemptSchedulers={other}": "exemptSchedulers",
+        "queues.list[0].name=a,queues.list[0].parent=b,queues.list[1].name=b,"
+        "queues.list[0].guarantee.memory=9,queues.list[0].limit.memory=1Gi": "parent: b",
         f"image.tag=1.2.3,image.digest={DIGEST}": f"image: example.com/muster:1.2.3@{DIGEST}\n",
         f"image.repository=example.com/muster@sha256,image.tag=f{DIGEST[8:]}": "image: example.com/muster@sha256:f0",
         "enabled=true": "kind: Deployment", "enabled=null": "kind: Deployment",
