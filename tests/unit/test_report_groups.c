@@ -32,7 +32,7 @@ static void test_groups_standing(struct mst_test *t)
     expect(t,
            NODE("node-a", "1") GANG("g", "1") POD("m-0", "simulate.muster/delete-at: 5s",
                                                   "schedulingGroup: {podGroupName: g}, ", "1"),
-           "g", "0/0   Waiting   no pod belongs to it");
+           "g", "0/0   Restarting   capacity for 1 lost pod is held");
     expect(t,
            NODE("node-a", "1") GANG("g", "1") POD("m-0", "simulate.muster/run-for: 5s",
                                                   "schedulingGroup: {podGroupName: g}, ", "1"),

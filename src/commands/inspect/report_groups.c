@@ -1,6 +1,7 @@
 /*
  * report_groups.c - the table of groups.
  */
+#include "adapters/inference.h"
 #include "base/sort.h"
 #include "cluster/tree.h"
 #include "controllers/spark.h"
@@ -8,6 +9,29 @@
 #include "engine/engine.h"
 #include "health/health.h"
 #include "inspect/report_internal.h"
+#include "view/job_words.h"
+
+void mst_gang_jobs_collect(const struct mst_scenario *scenario, struct mst_map *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_object *job = &scenario->docs.v[i].object;
+        if (job->kind != MST_KIND_JOB || !job->u.meta.uid.n)
+            continue;
+        const struct mst_inference in = mst_infer(MST_KIND_JOB, job->source, &arena);
+        mst_map_set(out, job->u.meta.uid, in.wanted && !in.obstacle.n ? (uint64_t)in.min : 0);
+    }
+}
+
+int64_t mst_gang_jobs_min(const struct mst_map *jobs, const struct mst_pod_group *group,
+                          uint32_t members)
+{
+    const struct mst_owner *owner = mst_controlling_owner(&group->meta);
+    uint64_t min = 0;
+    if (group->spec.policy == MST_POLICY_BASIC && owner && owner->uid.n)
+        (void)mst_map_get(jobs, owner->uid, &min);
+    return min == 1 || !members ? (int64_t)min : 0;
+}
 
 static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str key)
 {
@@ -33,6 +57,7 @@ static void assign_pod(struct mst_reporting *r, uint32_t served_i)
     if (state == MST_STATE_TERMINATING || state == MST_STATE_LOST)
         return;
     stat->first_ns = MST_MIN(stat->first_ns, pod->arrived_ns);
+    stat->last_ns = MST_MAX(stat->last_ns, pod->arrived_ns);
     if (pod->bound_ns != MST_NEVER) {
         stat->finished_bound += !mst_state_is_present(state);
         mst_vec_push(&stat->bound_ns, pod->bound_ns);
@@ -71,6 +96,7 @@ static void add_child(struct mst_group_stat *parent, const struct mst_group_stat
     mst_gang_merge(&parent->gang, &child->gang);
     parent->finished_bound += child->finished_bound;
     parent->first_ns = MST_MIN(parent->first_ns, child->first_ns);
+    parent->last_ns = MST_MAX(parent->last_ns, child->last_ns);
     if (child->pending_pod != UINT32_MAX)
         parent->pending_pod = child->pending_pod;
     if (child->quorum_ns != MST_NEVER)
@@ -173,8 +199,11 @@ void mst_report_groups_collect(struct mst_reporting *r)
     MST_AUTO(mst_map) members = { 0 };
     r->gangs = (struct mst_gangs){ .syms = server->syms, .arena = &r->arena };
     mst_gangs_add_served_nodes(&r->gangs, server);
-    if (mst_engine_adapters(r->run->engine))
+    MST_AUTO(mst_map) jobs = { 0 };
+    if (mst_engine_adapters(r->run->engine)) {
         list_adapted_groups(r);
+        mst_gang_jobs_collect(server->scenario, &jobs);
+    }
     count_native_members(r, &members);
     for (uint32_t n = 0; n < server->served.n; n++) {
         uint32_t i = r->order[n];
@@ -199,6 +228,8 @@ void mst_report_groups_collect(struct mst_reporting *r)
         struct mst_group_stat *stat = &r->groups.v[row->item];
         int64_t min = min_count_of(stat->group);
         mst_gang_credit(&r->gangs, &stat->gang, stat->group->object.u.meta.created, min);
+        stat->gang_min =
+            mst_gang_jobs_min(&jobs, &stat->group->object.u.group, mst_report_members(stat));
         stat->degraded =
             !stat->group->object.u.group.composite && mst_gang_is_degraded(&stat->gang, min);
         mst_sort(stat->bound_ns.v, stat->bound_ns.n, sizeof(int64_t), by_time, NULL);
@@ -221,12 +252,25 @@ bool mst_report_group_scheduled(const struct mst_group_stat *stat)
            !stat->degraded;
 }
 
-static struct mst_str absent_or(struct mst_reporting *r, const struct mst_group_stat *stat,
-                                struct mst_str otherwise)
+static struct mst_standing standing_of_empty(struct mst_reporting *r,
+                                             const struct mst_group_stat *stat)
 {
-    if (!stat->gang.in[MST_STATE_TERMINATING] && !stat->gang.in[MST_STATE_LOST])
-        return otherwise;
-    return mst_gang_with_absent(&stat->gang, MST_STR("no member is left"), &r->arena);
+    const struct mst_str name = mst_report_group_name(r, &stat->group->object);
+    for (uint32_t i = 0; i < r->held.n; i++) {
+        const struct mst_holding *h = &r->held.v[i];
+        if (h->kind == MST_HOLDING_RESTART && !h->service &&
+            mst_str_eq(name, mst_group_cell_qualified(r->run->server.scenario,
+                                                      h->holder.kind != MST_ENTITY_GROUP, h->ns,
+                                                      h->name, &r->arena)))
+            return (struct mst_standing){ "Restarting", MST_STYLE_PLAIN,
+                                          mst_arena_printf(&r->arena,
+                                                           "capacity for %u lost pod%s is held",
+                                                           h->pods, mst_plural(h->pods)) };
+    }
+    struct mst_str text = MST_STR("no pod belongs to it");
+    if (stat->gang.in[MST_STATE_TERMINATING] || stat->gang.in[MST_STATE_LOST])
+        text = mst_gang_with_absent(&stat->gang, MST_STR("no member is left"), &r->arena);
+    return (struct mst_standing){ "Waiting", MST_STYLE_BAD, text };
 }
 
 static struct mst_standing standing_of(struct mst_reporting *r, const struct mst_group_stat *stat)
@@ -251,8 +295,7 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         (stat->degraded || stat->bound_ns.n < min_count_of(group)))
         return (struct mst_standing){ "Broken", MST_STYLE_BAD, health->message };
     if (!mst_report_members(stat))
-        return (struct mst_standing){ "Waiting", MST_STYLE_BAD,
-                                      absent_or(r, stat, MST_STR("no pod belongs to it")) };
+        return standing_of_empty(r, stat);
     if (stat->degraded && stat->pending_pod == UINT32_MAX)
         return (struct mst_standing){
             "Degraded", MST_STYLE_BAD,
@@ -323,6 +366,8 @@ static void add_waited(struct mst_reporting *r, const struct mst_group_stat *sta
                                                    : r->run->end_ns;
     if (stat->quorum_ns == MST_NEVER && stat->bound_ns.n && stat->pending_pod == UINT32_MAX)
         to_ns = stat->bound_ns.v[stat->bound_ns.n - 1]; /* it lost members, and none waits */
+    if (stat->bound_ns.n && stat->bound_ns.v[0] < stat->last_ns && stat->last_ns <= to_ns)
+        from_ns += stat->last_ns - stat->bound_ns.v[0]; /* It ran until it needed that member. */
     MST_AUTO(mst_buf) text = { 0 };
     if (stat->first_ns != MST_NEVER)
         mst_report_span(MST_MAX(to_ns - from_ns, (int64_t)0), &text);
@@ -337,8 +382,9 @@ static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
     struct mst_standing standing = standing_of(r, stat);
     const struct mst_str name = mst_report_group_name(r, &group->object);
     mst_table_addf(table, MST_STYLE_PLAIN, "%.*s%.*s", MST_ARG(row->branch), MST_ARG(name));
-    mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(policy_word(group)));
-    mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)min_count_of(group));
+    mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(stat->gang_min ? "gang" : policy_word(group)));
+    mst_table_addf(table, MST_STYLE_PLAIN, "%lld",
+                   (long long)(stat->gang_min ? stat->gang_min : min_count_of(group)));
     mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u",
                    stat->gang.in[MST_STATE_LIVE] + stat->finished_bound, mst_report_members(stat));
     mst_table_add(table, standing.style, mst_str_of(standing.word));
@@ -369,6 +415,8 @@ void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out)
     };
     if (!r->groups.n)
         return;
+    if (mst_engine_cluster(r->run->engine)->restart_holds)
+        r->held = mst_holdings_with_dormant(r->run->engine, &r->arena);
     struct mst_table table = { .columns = narrow, .column_count = MST_COUNT(narrow) };
     if (r->options->wide) {
         table.columns = wide;

@@ -5,6 +5,7 @@
 #define MST_REPORT_INTERNAL_H
 
 #include "adapters/listing.h"
+#include "backlog/holdings.h"
 #include "inspect/gangs.h"
 #include "inspect/report.h"
 #include "view/forest.h"
@@ -28,6 +29,7 @@ struct mst_reporting {
     /* groups, in order of first arrival; filled by mst_report_groups_collect */
     MST_VEC(struct mst_group_stat) groups;
     struct mst_gang_listing adapted; /* pod ids are indices of the server's objects */
+    mst_holdings held;
     struct mst_gangs gangs;
     struct mst_map group_ids;                /* "Kind/ns/name" -> index into groups */
     const struct mst_forest_row *group_rows; /* the groups in tree order */
@@ -39,7 +41,8 @@ struct mst_group_stat {
     uint32_t finished_bound; /* finished members that had a node */
     bool degraded;           /* see mst_gang_is_degraded */
     uint32_t pending_pod;    /* served index of the first member without a node, UINT32_MAX: none */
-    int64_t first_ns;        /* arrival of the first member */
+    int64_t first_ns, last_ns; /* The first and the last member arrived then. */
+    int64_t gang_min;          /* See mst_gang_jobs_min. */
     MST_VEC(int64_t) bound_ns; /* of its members; of a composite, its children's quorum_ns */
     int64_t quorum_ns;         /* when min_count members had a node; MST_NEVER: never */
 };
@@ -49,6 +52,15 @@ static inline uint32_t mst_report_members(const struct mst_group_stat *stat)
 {
     return mst_gang_present(&stat->gang) + mst_gang_finished(&stat->gang);
 }
+
+/* Maps the UID of each Job that asks for a gang to its minimum. */
+void mst_gang_jobs_collect(const struct mst_scenario *scenario, struct mst_map *out);
+/*
+ * A Job's gang of one pod or none has no group, so the Job's basic group stands for it. Returns
+ * the minimum of that gang, or 0 for any other group.
+ */
+int64_t mst_gang_jobs_min(const struct mst_map *jobs, const struct mst_pod_group *group,
+                          uint32_t members);
 
 /* "name" in namespace default, else "ns/name". */
 struct mst_str mst_report_name(struct mst_reporting *r, const struct mst_object *object);

@@ -454,6 +454,9 @@ static void finish(struct counting *c)
     arrange(c);
     mst_map_done(&c->ids);
     mst_buf_done(&c->key);
+    MST_AUTO(mst_map) jobs = { 0 };
+    if (list->scenario)
+        mst_gang_jobs_collect(list->scenario, &jobs);
     for (uint32_t i = list->groups.n; i-- > 0;) { /* children first */
         const struct mst_forest_row *row = &list->rows[i];
         struct mst_group_status *group = &list->groups.v[row->item];
@@ -462,6 +465,9 @@ static void finish(struct counting *c)
             group->extent =
                 mst_extent_of(list->levels, &mst_engine_cluster(list->run->engine)->nodes,
                               group->accelerator_rows.v, group->accelerator_rows.n, &list->arena);
+        if (group->object)
+            group->gang_min =
+                mst_gang_jobs_min(&jobs, &group->object->u.group, mst_gang_present(&group->gang));
         count_quorum(c, group);
         judge(list, group);
         judge_blocker(list, group);

@@ -23,6 +23,7 @@ struct mst_group_status {
     struct mst_str ns, name;
     bool composite;
     bool yielded;         /* a pod that names it belongs to an adapted gang instead */
+    int64_t gang_min;     /* See mst_gang_jobs_min. */
     struct mst_gang gang; /* its pods, at any depth */
     uint32_t children;
     /* What counts towards its minimum: pods, or child groups that reach their own. */

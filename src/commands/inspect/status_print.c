@@ -84,14 +84,14 @@ static void add_group(struct mst_status_list *list, const struct mst_forest_row 
 {
     const struct mst_group_status *group = &list->groups.v[row->item];
     const bool gang = group->object && group->object->u.group.spec.policy == MST_POLICY_GANG;
+    const int64_t min = gang ? group->object->u.group.spec.min_count : group->gang_min;
     const struct mst_str name =
         mst_group_cell(list->scenario, group->composite, group->ns, group->name, &list->arena);
     mst_table_add(table, MST_STYLE_PLAIN, group->ns);
     mst_table_addf(table, MST_STYLE_PLAIN, "%.*s%.*s", MST_ARG(row->branch), MST_ARG(name));
-    mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(policy_of(group)));
-    if (gang)
-        mst_table_addf(table, MST_STYLE_PLAIN, "%lld",
-                       (long long)group->object->u.group.spec.min_count);
+    mst_table_add(table, MST_STYLE_PLAIN, mst_str_of(min ? "gang" : policy_of(group)));
+    if (gang || min)
+        mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)min);
     else
         mst_table_add(table, MST_STYLE_PLAIN, MST_STR(""));
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", mst_gang_present(&group->gang));
