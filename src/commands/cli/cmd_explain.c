@@ -25,13 +25,14 @@ struct explaining {
     struct mst_run run;
     struct mst_diagnosis diagnosis;
     bool *hold_shown; /* by index of the diagnosis' holds */
-    bool running, json, colours;
+    bool running, json, wide, colours;
     struct mst_explain_target target;
     struct mst_workload_target members; /* of target.workload */
     struct mst_ns_scope scope;          /* without a target */
     struct mst_equal_pods equal;        /* empty if every pod is shown */
     bool merges;                        /* one entry stands for gangs that block each other */
     struct mst_map deadlocks;           /* those shown, by namespace and cause */
+    struct mst_map answers; /* It leads from answer_key to the name of the first such entry. */
     struct mst_arena arena;
     struct mst_buf out;
     uint32_t shown, pending, omitted;
@@ -118,10 +119,51 @@ static bool is_represented(const struct explaining *x, struct mst_ref entity)
 static struct mst_job_printing printing_of(struct explaining *x, struct mst_ref entity,
                                            struct mst_arena *arena)
 {
-    struct mst_job_printing how = { .scenario = &x->setup.scenario, .colours = x->colours };
+    struct mst_job_printing how = { .scenario = &x->setup.scenario,
+                                    .colours = x->colours,
+                                    .wide = x->wide };
     if (!mst_ref_is_group(entity))
         how.equal = mst_equal_pods_names(&x->equal, entity.row, arena);
     return how;
+}
+
+/* Returns false if the entry has lines that are true of it alone. */
+static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
+{
+    const struct mst_situation *s = &e->situation;
+    mst_buf_printf(key, "%.*s\n%.*s\n%.*s\n%.*s\n%.*s\n%.*s", MST_ARG(e->ns), MST_ARG(e->cause),
+                   MST_ARG(s->advice), MST_ARG(s->reported), MST_ARG(s->forecast.text),
+                   MST_ARG(e->notes));
+    for (uint32_t i = 0; i < e->fixes.n; i++)
+        mst_buf_printf(key, "\n%.*s", MST_ARG(e->fixes.v[i].text));
+    for (uint32_t i = 0; i < e->classes.n; i++)
+        mst_buf_printf(key, "\n%.*s %.*s", MST_ARG(e->classes.v[i].request),
+                       MST_ARG(e->classes.v[i].message));
+    for (uint32_t i = 0; i < e->reservations.n; i++)
+        mst_buf_printf(key, "\n%d%.*s", e->reservations.v[i].own,
+                       MST_ARG(e->reservations.v[i].group));
+    return (e->fixes.n || s->advice.n) && !e->fixes_omitted && !s->evidence.n && !e->held.n &&
+           !e->request.name.n && !e->team.place.position;
+}
+
+/* Cuts the entry that begins at `start` to its first line if an earlier one has said the rest. */
+static void fold(struct explaining *x, const struct mst_explanation *e, size_t start)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t first;
+    if (x->wide || !x->target.any || !answer_key(e, &key))
+        return;
+    if (!mst_map_get(&x->answers, mst_buf_span(&key), &first)) {
+        mst_map_set(&x->answers, mst_buf_span(&key),
+                    (uintptr_t)mst_arena_str(&x->arena, e->job.n ? e->job : e->name).p);
+        return;
+    }
+    const char *end = memchr(x->out.p + start, '\n', x->out.n - start);
+    x->out.n = (size_t)(end + 1 - x->out.p);
+    mst_explain_label(&x->out, x->colours, "remedy");
+    mst_buf_text(&x->out, "as for ");
+    mst_styled(&x->out, false, MST_STYLE_PLAIN, mst_str_of((const char *)(uintptr_t)first));
+    mst_buf_text(&x->out, ", above\n");
 }
 
 static void print_explanation(struct explaining *x, const struct mst_explanation *e,
@@ -134,7 +176,9 @@ static void print_explanation(struct explaining *x, const struct mst_explanation
     } else {
         if (x->shown)
             mst_buf_char(&x->out, '\n');
+        const size_t start = x->out.n;
         mst_job_explanation_print(e, how, &x->out);
+        fold(x, e, start);
     }
     x->omitted += e->fixes_omitted;
     end_entry(x);
@@ -188,8 +232,8 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
     print_explanation(x, &e,
-                      &(struct mst_job_printing){ .scenario = &x->setup.scenario,
-                                                  .colours = x->colours });
+                      &(struct mst_job_printing){
+                          .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide });
     x->pending += !hold->deliberate;
 }
 
@@ -542,6 +586,7 @@ static int run(const struct mst_args *args)
 {
     struct explaining x = { .args = args,
                             .colours = mst_colours_wanted(),
+                            .wide = strcmp(mst_args_text(args, "output", "text"), "wide") == 0,
                             .json = strcmp(mst_args_text(args, "output", "text"), "json") == 0 };
     int code = load(&x);
     if (!code)
@@ -551,6 +596,7 @@ static int run(const struct mst_args *args)
         mst_run_done(&x.run);
     mst_workload_target_done(&x.members);
     mst_map_done(&x.deadlocks);
+    mst_map_done(&x.answers);
     mst_arena_done(&x.arena);
     mst_buf_done(&x.out);
     mst_extender_client_free(x.client);
@@ -575,7 +621,7 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "text|table|wide|json",
-      .help = "output format (default text, also called table); wide explains each of equal pods\n"
+      .help = "output format (default text, also called table); wide keeps all that repeats,\n"
               "and json is one line per object" },
 };
 
@@ -585,7 +631,8 @@ const struct mst_command mst_command_explain = {
     .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
     .about =
         "Prints the cause, then remedies, least disruptive first, then the reason of each node.\n"
-        "Each remedy is verified by a trial placement. Nothing is written to the cluster.\n"
+        "Changes of pods and nodes are tried in memory, unless marked \"not verified\". Advice on\n"
+        "queues, quotas and other components is not tried. Nothing is written to the cluster.\n"
         "\n"
         "The cause is the first layer that blocks: a queue of Kueue or Volcano, gates, a quota,\n"
         "pod creation, a claim template, the scheduler, a team queue, placement, or the start of\n"

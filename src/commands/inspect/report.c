@@ -165,8 +165,10 @@ static void explain_row(struct mst_reporting *r, struct mst_diagnosis *d, struct
         mst_diagnosis_explain(d, entity, &arena, &e);
     else
         return; /* The entry of its group says the same. */
-    mst_job_explanation_print(
-        &e, &(struct mst_job_printing){ r->run->server.scenario, r->options->colours, equal }, out);
+    mst_job_explanation_print(&e,
+                              &(struct mst_job_printing){ r->run->server.scenario,
+                                                          r->options->colours, .equal = equal },
+                              out);
     mst_buf_char(out, '\n');
     mst_arena_done(&arena);
 }

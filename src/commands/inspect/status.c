@@ -12,6 +12,7 @@
 #include "health/health.h"
 #include "inspect/report_internal.h"
 #include "inspect/volcano.h"
+#include "manifest/job_names.h"
 
 struct mst_status_source {
     struct mst_clock clock;
@@ -28,7 +29,8 @@ struct counting {
     MST_VEC(const struct mst_hold *) holds; /* of those */
     MST_VEC(const struct mst_pod *) finished;
     struct mst_gangs gangs;
-    struct mst_map ids; /* key_of -> index of groups */
+    struct mst_map lone; /* It has the indices of list->lone. */
+    struct mst_map ids;  /* key_of -> index of groups */
 };
 
 static struct mst_str key_of(struct counting *c, bool composite, struct mst_str ns,
@@ -58,8 +60,9 @@ static bool is_waiting(mst_pod_state state)
     return state == MST_STATE_PENDING || state == MST_STATE_GATED;
 }
 
-static void count_lone(struct mst_status_list *list, const struct mst_pod *pod)
+static void count_lone(struct counting *c, const struct mst_pod *pod, const struct mst_hold *hold)
 {
+    struct mst_status_list *list = c->list;
     const struct mst_condition *refusal = mst_pod_refusal(pod);
     if (pod->spec.scheduling_gates.n)
         list->lone_gated++;
@@ -67,6 +70,24 @@ static void count_lone(struct mst_status_list *list, const struct mst_pod *pod)
         list->lone_unschedulable++;
     else
         list->lone_untried++;
+    if (hold ? hold->layer != MST_LAYER_GATES : !refusal)
+        return;
+    struct mst_lone_job row = { mst_sym_str(list->syms, pod->meta.namespace_),
+                                mst_job_of_pod(list->scenario, &pod->meta),
+                                .cause = hold                 ? hold->cause
+                                         : refusal->message.n ? refusal->message
+                                                              : refusal->reason };
+    if (!row.job.n)
+        row.job = mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
+    uint64_t at = list->lone.n;
+    c->key.n = 0;
+    mst_buf_printf(&c->key, "%.*s/%.*s %.*s", MST_ARG(row.ns), MST_ARG(row.job),
+                   MST_ARG(row.cause));
+    if (!mst_map_get(&c->lone, mst_buf_span(&c->key), &at)) {
+        mst_map_set(&c->lone, mst_buf_span(&c->key), at);
+        mst_vec_push(&list->lone, row);
+    }
+    list->lone.v[at].pods++;
 }
 
 static void add_accelerator_row(const struct mst_status_list *list, struct mst_group_status *group,
@@ -114,7 +135,7 @@ static void assign_pod(struct counting *c, uint32_t id, const struct mst_pod *po
     const struct mst_str name = mst_gang_listing_group(&c->adapted, id, pod);
     if (!name.n) {
         if (waits)
-            count_lone(list, pod);
+            count_lone(c, pod, c->holds.v[id]);
         return;
     }
     if (pod->spec.group_name.n && !mst_str_eq(name, pod->spec.group_name))
@@ -453,6 +474,7 @@ static void finish(struct counting *c)
     drop_yielded(list);
     arrange(c);
     mst_map_done(&c->ids);
+    mst_map_done(&c->lone);
     mst_buf_done(&c->key);
     MST_AUTO(mst_map) jobs = { 0 };
     if (list->scenario)
@@ -561,6 +583,7 @@ void mst_status_done(struct mst_status_list *list)
     mst_vec_done(&list->groups);
     mst_vec_done(&list->queues);
     mst_vec_done(&list->blocked);
+    mst_vec_done(&list->lone);
     if (list->source) {
         mst_diagnosis_done(&list->source->diagnosis);
         mst_apiserver_done(&list->source->server);

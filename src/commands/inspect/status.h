@@ -55,6 +55,12 @@ struct mst_waiting_job {
     struct mst_share_position place;
 };
 
+/* These pods of one job have no group, and wait for the same cause. */
+struct mst_lone_job {
+    struct mst_str ns, job, cause;
+    uint32_t pods;
+};
+
 struct mst_status_list {
     const struct mst_run *run; /* The caller sets it to get `levels` and the extents. */
     const struct mst_levels *levels;
@@ -70,6 +76,7 @@ struct mst_status_list {
     struct mst_diagnosis *diagnosis;
     struct mst_status_source *source;  /* what the list has made for itself, or NULL */
     const struct mst_forest_row *rows; /* the groups in tree order */
+    MST_VEC(struct mst_lone_job) lone; /* It leaves out those of `blocked`. */
     uint32_t lone_unschedulable, lone_gated, lone_untried; /* pods without group and node */
     uint32_t pending;                                      /* pods, those of groups included */
 };

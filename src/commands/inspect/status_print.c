@@ -170,6 +170,29 @@ static void print_lone(const struct mst_status_list *list, struct mst_buf *out)
     mst_buf_char(out, '\n');
 }
 
+static void print_lone_jobs(const struct mst_status_list *list, bool wide, bool colours,
+                            struct mst_buf *out)
+{
+    enum { SHOWN = 20 };
+    const struct mst_column columns[] = { { "NAMESPACE", false, 0 },
+                                          { "JOB", false, 0 },
+                                          { "PODS", true, 0 },
+                                          { "CAUSE", false, wide ? 0 : 120 } };
+    struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
+    if (!list->lone.n)
+        return;
+    for (uint32_t i = 0; i < list->lone.n && (wide || i < SHOWN); i++) {
+        mst_table_add(&table, MST_STYLE_PLAIN, list->lone.v[i].ns);
+        mst_table_add(&table, MST_STYLE_PLAIN, list->lone.v[i].job);
+        mst_table_addf(&table, MST_STYLE_PLAIN, "%u", list->lone.v[i].pods);
+        mst_table_add(&table, MST_STYLE_PLAIN, list->lone.v[i].cause);
+    }
+    mst_table_print(&table, colours, out);
+    mst_table_done(&table);
+    if (!wide && list->lone.n > SHOWN)
+        mst_buf_printf(out, "-o wide shows %u more\n", list->lone.n - SHOWN);
+}
+
 static void print_blocked(const struct mst_status_list *list, bool wide, bool colours,
                           struct mst_buf *out)
 {
@@ -253,6 +276,7 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
                               out);
     }
     print_lone(list, out);
+    print_lone_jobs(list, wide, colours, out);
     print_blocked(list, wide, colours, out);
     print_waiting(list, wide, colours, out);
     if (list->teams.source) {
@@ -421,6 +445,16 @@ void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf
     mst_jw_put_int(&w, "unschedulable", list->lone_unschedulable);
     mst_jw_put_int(&w, "gated", list->lone_gated);
     mst_jw_put_int(&w, "untried", list->lone_untried);
+    mst_jw_put_array(&w, "jobs");
+    for (uint32_t i = 0; i < list->lone.n; i++) {
+        mst_jw_object_begin(&w);
+        mst_jw_put_str(&w, "namespace", list->lone.v[i].ns);
+        mst_jw_put_str(&w, "job", list->lone.v[i].job);
+        mst_jw_put_int(&w, "pending", list->lone.v[i].pods);
+        mst_jw_put_nonempty(&w, "cause", list->lone.v[i].cause);
+        mst_jw_object_end(&w);
+    }
+    mst_jw_array_end(&w);
     mst_jw_object_end(&w);
     mst_jw_put_int(&w, "pending", list->pending);
     mst_jw_object_end(&w);

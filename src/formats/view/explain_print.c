@@ -221,6 +221,8 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
     } else {
         mst_buf_printf(out, "%.*s\n", MST_ARG(c->request.n ? c->request : MST_STR("no request")));
     }
+    if (e->kind != MST_ENTITY_POD && c->placed == c->pods.n)
+        return;
     mst_explain_label(out, colours, "nodes");
     if (e->kind != MST_ENTITY_POD)
         mst_buf_printf(out, "%u of %u pods placed; %u of %u nodes are feasible for the next\n",

@@ -50,6 +50,35 @@ static void finish(struct mst_str text, const struct subject *s, const struct ms
     }
 }
 
+/* Such a message only counts the nodes by reason, as the table does. */
+static bool is_routine(struct mst_str message)
+{
+    static const char *const endings[] = { "Preemption is not helpful for scheduling.",
+                                           "No preemption victims found for incoming pod.",
+                                           "No preemption victims found for incoming preemptor" };
+    for (size_t i = 0; i < MST_COUNT(endings); i++) {
+        const size_t n = strlen(endings[i]);
+        if (message.n >= n && memcmp(message.p + message.n - n, endings[i], n) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
+{
+    struct mst_str *reported = &e->situation.reported;
+    if (mst_str_is(e->state, "unschedulable until something changes") ||
+        mst_str_is(e->state, "pending") || mst_str_eq(e->state, *reported))
+        e->state = MST_STR_NONE;
+    if (is_routine(e->message) || mst_str_eq(e->message, *reported) ||
+        mst_str_eq(e->message, e->state) || mst_str_eq(e->message, e->cause))
+        e->message = MST_STR_NONE;
+    if (reported->n &&
+        mst_str_contains(e->cause, mst_arena_printf(arena, ": %.*s", MST_ARG(*reported)).p) &&
+        e->situation.layer == MST_LAYER_SCHEDULER)
+        *reported = MST_STR_NONE;
+}
+
 void mst_job_explanation_print(const struct mst_explanation *e, const struct mst_job_printing *how,
                                struct mst_buf *out)
 {
@@ -64,6 +93,8 @@ void mst_job_explanation_print(const struct mst_explanation *e, const struct mst
         b->label =
             mst_job_group_label(how->scenario, b->kind == MST_ENTITY_COMPOSITE, e->ns, b->name);
     }
+    if (!how->wide)
+        drop_repeats(&shown, &arena);
     mst_explanation_print(&shown, how->colours, &text);
     const mst_entity_kind kind = e->situation.kind.n ? MST_ENTITY_GROUP : e->kind;
     finish(mst_buf_span(&text), &(struct subject){ kind, e->ns, e->name }, how, out);

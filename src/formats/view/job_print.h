@@ -10,6 +10,7 @@
 struct mst_job_printing {
     const struct mst_scenario *scenario;
     bool colours;
+    bool wide;      /* It keeps the lines that repeat others. */
     mst_strs equal; /* see mst_equal_pods_names */
 };
 

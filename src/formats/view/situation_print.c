@@ -19,12 +19,6 @@ static void print_line(const char *label, mst_style style, struct mst_str text, 
 void mst_situation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     const struct mst_situation *s = &e->situation;
-    MST_AUTO(mst_buf) reported = { 0 };
-    if (s->reported.n)
-        mst_buf_printf(&reported, "by %.*s: %.*s", MST_ARG(s->reporter), MST_ARG(s->reported));
-    print_line("reported", MST_STYLE_PLAIN, mst_buf_span(&reported), colours, out);
-    for (uint32_t i = 0; i < s->evidence.n; i++)
-        print_line("evidence", MST_STYLE_PLAIN, s->evidence.v[i], colours, out);
     print_line(e->fixes.n ? "first" : "remedy", MST_STYLE_GOOD, s->advice, colours, out);
     /* After advice, the remedies are for the placement that follows. */
     if (!s->advice.n)
@@ -33,6 +27,12 @@ void mst_situation_print(const struct mst_explanation *e, bool colours, struct m
                s->forecast.text, colours, out);
     if (s->advice.n)
         mst_remedies_print(e, colours, out);
+    MST_AUTO(mst_buf) reported = { 0 };
+    if (s->reported.n)
+        mst_buf_printf(&reported, "by %.*s: %.*s", MST_ARG(s->reporter), MST_ARG(s->reported));
+    print_line("reported", MST_STYLE_PLAIN, mst_buf_span(&reported), colours, out);
+    for (uint32_t i = 0; i < s->evidence.n; i++)
+        print_line("evidence", MST_STYLE_PLAIN, s->evidence.v[i], colours, out);
 }
 
 static void key_list(struct mst_json_writer *w, const char *key, mst_strs list)

@@ -207,14 +207,18 @@ bool mst_bound_capacities(struct mst_problem *p, uint32_t first, struct mst_shor
 
 /* ---- texts ---- */
 
+/* The shorter spelling is the one that people write: 64G or 64Gi, but never 62500000Ki. */
 struct mst_str mst_resource_text(uint32_t resource, int64_t amount, struct mst_arena *arena)
 {
-    struct mst_quantity q = { .nano = (mst_nano)amount * 1000000000 };
-    if (resource == MST_RES_CPU)
-        q.nano = (mst_nano)amount * 1000000;
-    if (resource == MST_RES_MEMORY || resource == MST_RES_EPHEMERAL)
-        q.format = MST_BINARY_SI;
-    return mst_quantity_text(&q, arena);
+    enum { COUNT_MAX = 1000000 }; /* A larger amount of an extended resource is taken for bytes. */
+    struct mst_quantity q = { .nano = (mst_nano)amount *
+                                      (resource == MST_RES_CPU ? 1000000 : 1000000000) };
+    if (resource >= MST_RES_FIXED && amount < COUNT_MAX)
+        return mst_arena_printf(arena, "%lld", (long long)amount);
+    const struct mst_str decimal = mst_quantity_text(&q, arena);
+    q.format = MST_BINARY_SI;
+    const struct mst_str binary = resource == MST_RES_CPU ? decimal : mst_quantity_text(&q, arena);
+    return decimal.n < binary.n ? decimal : binary;
 }
 
 struct mst_str mst_shortage_text(const struct mst_cluster *cluster,
