@@ -30,6 +30,7 @@ struct mst_hold {
     struct mst_str reporter, reported; /* what the cluster says; may be absent */
     MST_VEC(uint32_t) pods;            /* its pending or unstarted pods, as indices of `served` */
     MST_VEC(uint32_t) refused;         /* documents of written pods that admission refused */
+    const struct mst_pod *sibling;     /* Without templates, this is one of its pending pods. */
     uint32_t uncreated;
     bool deliberate;  /* suspended by its owner, so it does not count as pending */
     bool dormant;     /* the same in a cluster, so it is shown only on request */

@@ -1,9 +1,11 @@
 /*
  * foreign_reason.c - another scheduler refuses pods, and neither a trial nor a queue explains it.
  *
- * Its report becomes the cause. The remedy is about the part of the pod that the report names.
+ * Its report becomes the cause. muster adds only what the input shows about it.
  */
 #include "diagnosis/queues_internal.h"
+
+#define POOL "kai.scheduler/node-pool"
 
 /* Drops what the scheduling framework puts around the reasons of its plugins. */
 static const char *reason_in(struct mst_diagnosis *d, struct mst_str report)
@@ -15,14 +17,32 @@ static const char *reason_in(struct mst_diagnosis *d, struct mst_str report)
     return end ? TEXT(d, "%.*s", (int)(end - start), start).p : start;
 }
 
-static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod *pod)
+/* Each of KAI's schedulers sees only the objects of its node pool. */
+static const char *pool_of(struct mst_diagnosis *d, const struct mst_meta *meta)
+{
+    const struct mst_str pool = mst_label_text(d->facts.server->syms, meta, POOL);
+    return pool.n ? TEXT(d, POOL "=%.*s", MST_ARG(pool)).p : "no label " POOL;
+}
+
+static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod *pod,
+                                   const char *reason)
 {
     const bool kai = strcmp(SYM_TEXT(d, pod->spec.scheduler_name), "kai-scheduler") == 0;
     const struct mst_str queue =
         mst_foreign_member_of(d, kai ? MST_TEAMS_KAI : MST_TEAMS_VOLCANO, pod).queue;
-    if (queue.n &&
-        !mst_apiserver_find(d->facts.server, kai ? MST_KIND_KAI_QUEUE : MST_KIND_VOLCANO_QUEUE,
-                            MST_STR(""), queue))
+    const struct mst_served *found =
+        mst_apiserver_find(d->facts.server, kai ? MST_KIND_KAI_QUEUE : MST_KIND_VOLCANO_QUEUE,
+                           MST_STR(""), queue);
+    if (kai && found && strstr(reason, TEXT(d, "'%.*s' does not exist", MST_ARG(queue)).p)) {
+        const char *its = pool_of(d, &found->object.u.meta), *own = pool_of(d, &pod->meta);
+        if (strcmp(its, own) == 0)
+            return mst_wait_unknown(d, "the input does have that Queue", "see KAI's log");
+        return (struct mst_wait){
+            .advice = TEXT(d, "that Queue exists, but has %s, and the pod has %s: make them agree",
+                           its, own)
+        };
+    }
+    if (queue.n && !found)
         return mst_wait_unseen(d, TEXT(d, "Queue %.*s", MST_ARG(queue)).p,
                                kai ? "queues.scheduling.run.ai" : MST_VOLCANO_QUEUES);
     return mst_wait_unknown(d, "muster finds no bound that explains that reason",
@@ -32,20 +52,6 @@ static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod
                                 .p);
 }
 
-/* Returns the longest of the pod's resource names that the reason has, or "". */
-static const char *named_resource(struct mst_diagnosis *d, const struct mst_pod *pod,
-                                  const char *reason)
-{
-    const mst_requests requests = mst_sums_requests(d, pod);
-    const char *found = "";
-    for (uint32_t i = 0; i < requests.n; i++) {
-        const char *name = SYM_TEXT(d, requests.v[i].name);
-        if (requests.v[i].amount > 0 && strlen(name) > strlen(found) && strstr(reason, name))
-            found = name;
-    }
-    return found;
-}
-
 static struct mst_str advice_for(struct mst_diagnosis *d, const struct mst_pod *pod,
                                  const char *reason)
 {
@@ -53,15 +59,8 @@ static struct mst_str advice_for(struct mst_diagnosis *d, const struct mst_pod *
         return MST_STR("that scheduler uses only nodes with certain labels (dedicatedNodes or "
                        "addedAffinity); unless they have changed since, pass its --config");
     if (strcasestr(reason, "queue") || strcasestr(reason, "quota"))
-        return about_queue(d, pod).advice;
-    const char *resource = named_resource(d, pod, reason);
-    if (*resource)
-        return TEXT(
-            d,
-            MST_WAIT_IS_UNKNOWN
-            "that scheduler found less %s usable than the input shows: unless some was freed "
-            "since, request less, or check that the input has the pods of all namespaces",
-            resource);
+        return about_queue(d, pod, reason).advice;
+
     return TEXT(d,
                 MST_WAIT_IS_UNKNOWN
                 "muster finds no such obstacle: unless the cluster has changed since, ask the "

@@ -176,9 +176,16 @@ static void open_books(struct mst_foreign_sums *s)
         return;
     mst_sums_open(d);
     s->store = mst_team_store_new(server->syms, s->source);
-    for (uint32_t i = 0; i < server->served.n; i++)
-        if (mst_facts_object(&d->facts, i))
-            (void)mst_team_store_object(s->store, mst_facts_object(&d->facts, i), true);
+    bool *has_pods = MST_NEW_N(&d->arena, bool, server->served.n);
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const struct mst_object *object = mst_facts_object(&d->facts, i);
+        const struct mst_served *group =
+            d->sums->of_pod[i] ? mst_foreign_member_of(d, s->source, &object->u.pod).served : NULL;
+        if (object)
+            (void)mst_team_store_object(s->store, object, true);
+        if (group)
+            has_pods[group - server->served.v] = true;
+    }
     s->tree = mst_team_store_tree(s->store);
     for (uint32_t i = 0; i < server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
@@ -188,8 +195,11 @@ static void open_books(struct mst_foreign_sums *s)
             !mst_str_is(object->u.foreign.phase, "Inqueue"))
             continue;
         const struct mst_str queue = mst_value_text(object->source, "spec.queue");
-        const struct entry e = { queue.n ? queue : MST_STR("default"),
-                                 .holder = mst_holder_of(d, "podgroup", &object->u.meta) };
+        struct entry e = { queue.n ? queue : MST_STR("default"),
+                           .holder = mst_holder_of(d, "podgroup", &object->u.meta) };
+        const struct mst_meta alone = { .namespace_ = e.holder->ns, .name = object->u.meta.name };
+        if (!has_pods[i] && e.holder->has_pods) /* The pods of its owner are in another group. */
+            e.holder = mst_holder_of(d, "podgroup", &alone);
         if (!e.holder->bound)
             enter_group(s, object, e);
     }

@@ -231,12 +231,16 @@ struct mst_hold *mst_hold_of_group(const struct mst_diagnosis *d, bool composite
 static void add_waiting_members(struct mst_diagnosis *d)
 {
     for (uint32_t i = 0; d->holds.n && i < d->facts.server->served.n; i++) {
-        const uint32_t workload = mst_facts_pending_pod(&d->facts, i)
-                                      ? mst_diagnosis_workload_of(d, i)
-                                      : MST_WORKLOAD_NONE;
-        struct mst_hold *hold =
-            workload == MST_WORKLOAD_NONE ? NULL : mst_hold_of_workload(d, workload);
-        if (!hold || !(hold->uncreated || hold->layer == MST_LAYER_QUEUE))
+        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
+        if (!pod)
+            continue;
+        const uint32_t workload = mst_diagnosis_workload_of(d, i);
+        const struct mst_str job = mst_job_of_pod(d->facts.server->scenario, &pod->meta);
+        const bool planned = workload != MST_WORKLOAD_NONE;
+        struct mst_hold *hold = planned ? mst_hold_of_workload(d, workload)
+                                        : mst_hold_of_job(d, ns_of(d, &pod->meta), job);
+        if (!hold || !(planned || hold->sibling) ||
+            !(hold->uncreated || hold->layer == MST_LAYER_QUEUE))
             continue;
         add_pod(d, hold, i);
         hold->schedulable |= hold->group.n > 0;

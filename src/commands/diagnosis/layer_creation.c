@@ -131,7 +131,7 @@ static mst_missing missing_of(struct mst_diagnosis *d, const struct mst_plan *pl
         const struct mst_pod *pod = count ? mst_apiserver_sample_pod(d->facts.server, set) : NULL;
         skip -= all - count;
         if (pod)
-            pods.v[pods.n++] = (struct mst_missing_pods){ pod, count };
+            pods.v[pods.n++] = (struct mst_missing_pods){ pod, .count = count };
     }
     return pods;
 }
@@ -195,18 +195,27 @@ static bool may_run_in_turns(const struct mst_plan *plan)
     return true;
 }
 
+/* Without templates, only the one pod that the Event names is known to be missing. */
+static mst_missing lacked_by(struct mst_diagnosis *d, const struct mst_hold *hold)
+{
+    const struct mst_scenario_doc *docs = d->facts.server->scenario->docs.v;
+    if (mst_hold_plan(d, hold))
+        return missing_of(d, mst_hold_plan(d, hold), hold->uncreated);
+    mst_missing pods = { MST_NEW_N(&d->arena, struct mst_missing_pods, hold->refused.n + 1), 0 };
+    for (uint32_t i = 0; i < hold->refused.n; i++)
+        pods.v[pods.n++] =
+            (struct mst_missing_pods){ &docs[hold->refused.v[i]].object.u.pod, .count = 1 };
+    if (!pods.n && hold->sibling)
+        pods.v[pods.n++] = (struct mst_missing_pods){ hold->sibling, 1, hold->reported };
+    return pods;
+}
+
 static struct mst_wait judge_quota(struct mst_diagnosis *d, const struct mst_hold *hold)
 {
     const struct mst_plan *plan = mst_hold_plan(d, hold);
-    mst_missing pods = { MST_NEW_N(&d->arena, struct mst_missing_pods, hold->refused.n),
-                         hold->refused.n };
-    for (uint32_t i = 0; i < pods.n; i++)
-        pods.v[i] = (struct mst_missing_pods){
-            &d->facts.server->scenario->docs.v[hold->refused.v[i]].object.u.pod, 1
-        };
-    pods = plan ? missing_of(d, plan, hold->uncreated) : pods;
+    const mst_missing pods = lacked_by(d, hold);
     struct mst_wait wait = mst_quota_judge(d, hold, pods);
-    if (!wait.kind)
+    if (!wait.kind || (hold->sibling && wait.kind == MST_WAIT_ENDS))
         return mst_wait_unknown(d, "the input does not show what exceeds the quota",
                                 "request less, or have the limit that the report names raised");
     if (wait.kind < MST_WAIT_STUCK || !plan || !may_run_in_turns(plan) ||
@@ -241,6 +250,10 @@ static void advise_on_quota(struct mst_diagnosis *d, struct mst_hold *hold)
             hold->cause =
                 TEXT(d, "%.*s: %s", (int)strcspn(hold->cause.p, ":"), hold->cause.p, wait.cause.p);
         if (d->sums && mst_holder_of_hold(d, hold)->deadlocked) {
+            if (hold->sibling) {
+                hold->uncreated = mst_holder_of_hold(d, hold)->lacks;
+                hold->has_forecast = true;
+            }
             hold->cause =
                 TEXT(d, "%s; this is a deadlock of gangs that the quota has admitted in part",
                      hold->cause.p);
@@ -348,15 +361,21 @@ static void add_refusal(struct mst_diagnosis *d, struct mst_hold *hold, struct m
 static void add_lone_event(struct mst_diagnosis *d, const struct mst_failure_event *event)
 {
     const struct mst_apiserver *server = d->facts.server;
+    const struct mst_pod *sibling = NULL;
     for (uint32_t i = 0; i < server->served.n; i++) {
         const struct mst_meta *meta = &server->served.v[i].object.u.meta;
         const struct mst_owner *owner = mst_controlling_owner(meta);
-        if (server->served.v[i].object.kind == MST_KIND_POD && meta->namespace_ == event->ns &&
-            owner && mst_str_eq(owner->name, event->name) && meta->created.unix_s > event->at_s)
+        if (server->served.v[i].object.kind != MST_KIND_POD || meta->namespace_ != event->ns ||
+            !owner || !mst_str_eq(owner->name, event->name))
+            continue;
+        if (meta->created.unix_s > event->at_s)
             return;
+        sibling = sibling ? sibling : mst_facts_pending_pod(&d->facts, i);
     }
     const struct mst_meta meta = { .namespace_ = event->ns, .name = event->name };
-    add_refusal(d, mst_hold_for_object(d, event->kind.p, &meta), event->message);
+    struct mst_hold *hold = mst_hold_for_object(d, event->kind.p, &meta);
+    hold->sibling = sibling;
+    add_refusal(d, hold, event->message);
 }
 
 /* Whether the controller of such an Event has all of its pods, or is gone from the cluster. */
@@ -676,8 +695,8 @@ void mst_find_uncreated(struct mst_diagnosis *d)
     find_unsupported(d);
     mst_missing *missing = MST_NEW_N(&d->arena, mst_missing, d->holds.n);
     for (uint32_t i = 0; i < d->holds.n; i++)
-        if (d->holds.v[i].layer == MST_LAYER_QUOTA && mst_hold_plan(d, &d->holds.v[i]))
-            missing[i] = missing_of(d, mst_hold_plan(d, &d->holds.v[i]), d->holds.v[i].uncreated);
+        if (d->holds.v[i].layer == MST_LAYER_QUOTA && !d->holds.v[i].refused.n)
+            missing[i] = lacked_by(d, &d->holds.v[i]);
     mst_quota_find_deadlocks(d, missing);
     /* Whether a job ends depends on its own hold, so waits are judged last. */
     for (uint32_t i = 0; i < d->holds.n; i++)

@@ -6,6 +6,23 @@
 #include "diagnosis/sums.h"
 #include "quota/charges.h"
 
+/* Reads one amount from "exceeded quota: NAME, requested: KEY=8,KEY=1Gi, used: ...", or 0. */
+static __int128 refused_milli(struct mst_diagnosis *d, struct mst_str refusal,
+                              const struct mst_quota_charge *c)
+{
+    const struct mst_str head = TEXT(d, "quota: %.*s, requested: ", MST_ARG(c->quota));
+    const struct mst_str key = TEXT(d, ",%s=", SYM_TEXT(d, c->key));
+    const char *at = strstr(mst_arena_str(&d->arena, refusal).p, head.p);
+    struct mst_quantity q;
+    struct mst_err err;
+    if (at)
+        at = strstr(TEXT(d, ",%.*s", (int)strcspn(at + head.n, " "), at + head.n).p, key.p);
+    if (!at ||
+        mst_quantity_parse((struct mst_str){ at + key.n, strcspn(at + key.n, ",") }, &q, &err))
+        return 0;
+    return MST_MAX(mst_quantity_milli(&q), 0);
+}
+
 /* Charges the pods to their holder, or adds them to the checks. */
 static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct mst_holder *holder,
                   struct mst_bound_checks *checks)
@@ -21,7 +38,8 @@ static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct 
         struct mst_sum *sum =
             mst_sum_of(d, (struct mst_sum_key){ MST_BOOK_QUOTA, name, resource, c.key });
         const int64_t unit = strcmp(SYM_TEXT(d, resource), "cpu") == 0 ? 1 : 1000;
-        const int64_t amount = mst_sums_capped(c.pod_milli * pods.count / unit);
+        const __int128 milli = pods.refusal.n ? refused_milli(d, pods.refusal, &c) : c.pod_milli;
+        const int64_t amount = mst_sums_capped(milli * pods.count / unit);
         if (!checks) {
             mst_sum_charge(d, sum, holder, amount);
             continue;
@@ -45,7 +63,8 @@ struct mst_wait mst_quota_judge(struct mst_diagnosis *d, const struct mst_hold *
     mst_sums_open(d);
     for (uint32_t i = 0; !d->sums->has_quotas && i < d->facts.server->served.n; i++)
         if (d->sums->of_pod[i])
-            enter(d, (struct mst_missing_pods){ &mst_facts_object(&d->facts, i)->u.pod, 1 },
+            enter(d,
+                  (struct mst_missing_pods){ &mst_facts_object(&d->facts, i)->u.pod, .count = 1 },
                   d->sums->of_pod[i], NULL);
     d->sums->has_quotas = true;
     MST_AUTO(mst_bound_checks) checks = { .self = mst_holder_of_hold(d, hold) };
@@ -83,7 +102,7 @@ static bool is_stuck(struct mst_diagnosis *d, const struct mst_hold *hold, mst_m
     if (lacks >= hold->uncreated)
         return mst_quota_judge(d, hold, pods).kind == MST_WAIT_STUCK;
     for (uint32_t i = 0; i < pods.n; i++) {
-        struct mst_missing_pods least = { pods.v[i].pod, pods.n == 1 ? lacks : 1 };
+        struct mst_missing_pods least = { pods.v[i].pod, .count = pods.n == 1 ? lacks : 1 };
         if (mst_quota_judge(d, hold, (mst_missing){ &least, 1 }).kind != MST_WAIT_STUCK)
             return false;
     }
@@ -118,9 +137,13 @@ void mst_quota_find_deadlocks(struct mst_diagnosis *d, const mst_missing *missin
     for (uint32_t i = 0; i < d->holds.n; i++) {
         const struct mst_hold *hold = &d->holds.v[i];
         struct mst_holder *h = mst_holder_of_hold(d, hold);
-        if (missing[i].n && h->lacks && h->lacks != UINT32_MAX &&
-            !mst_value_at(mst_hold_plan(d, hold)->source, "spec.activeDeadlineSeconds") &&
-            !mst_value_at(mst_hold_plan(d, hold)->source, "spec.runPolicy.activeDeadlineSeconds") &&
+        const struct mst_plan *plan = mst_hold_plan(d, hold);
+        const struct mst_served *owner =
+            mst_apiserver_find(d->facts.server, mst_kind_named(hold->kind), hold->ns, hold->name);
+        const struct mst_value *job = plan ? plan->source : owner ? owner->object.source : NULL;
+        if (job && missing[i].n && h->lacks && h->lacks != UINT32_MAX &&
+            !mst_value_at(job, "spec.activeDeadlineSeconds") &&
+            !mst_value_at(job, "spec.runPolicy.activeDeadlineSeconds") &&
             mst_quota_judge(d, hold, missing[i]).kind < MST_WAIT_STUCK)
             gangs[i] = h;
     }

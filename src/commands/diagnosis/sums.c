@@ -181,7 +181,7 @@ static void note_ending(struct mst_diagnosis *d, struct mst_holder *h, const str
     }
     if (ending == MST_STAYS_UNSTARTED && stall.level > MST_STALL_WORKING)
         h->why = TEXT(d, "cannot start (%.*s)", MST_ARG(stall.text)).p;
-    h->bound = true;
+    h->bound = h->has_pods = true;
     h->podless = false;
     h->priority = pod->u.pod.spec.priority.value;
 }
@@ -223,6 +223,7 @@ static void add_object(struct mst_diagnosis *d, uint32_t index, const struct mst
         d->sums->of_pod[index] = mst_holder_of(d, "pod", &object->u.meta);
         d->sums->of_pod[index]->pending = index + 1;
         d->sums->of_pod[index]->podless = false;
+        d->sums->of_pod[index]->has_pods = true;
     } else if (mst_sums_bound_pod(d, index)) {
         struct mst_holder *h = d->sums->of_pod[index] = mst_holder_of(d, "pod", &object->u.meta);
         const mst_requests requests = mst_sums_requests(d, &object->u.pod);
@@ -299,6 +300,7 @@ struct finding {
     struct mst_bound_check check;
     mst_wait_kind kind;
     const struct mst_holder *culprit; /* The wait is stuck or unknown because of it. */
+    int64_t excess; /* So much is lacking once all holders that may end have ended. */
 };
 
 /* Adds holders to `awaited` until the request is within the limit. */
@@ -309,16 +311,16 @@ static struct finding examine(struct mst_diagnosis *d, const struct mst_bound_ch
     const struct mst_holder *doubtful = NULL, *stuck = NULL;
     if (!b.requested || excess <= 0 || b.requested > b.limit)
         return (struct finding){ b, b.requested > b.limit ? MST_WAIT_FUTILE : MST_WAIT_NEEDLESS,
-                                 NULL };
+                                 NULL, 0 };
     const uint32_t earlier = d->sums->mark++;
     for (const struct mst_charge *c = b.sum->first; c && awaited->n; c = c->next)
         excess -= c->holder && c->holder->awaited > d->sums->first_mark ? c->amount : 0;
     for (const struct mst_charge *c = b.sum->first; c && excess > 0; c = c->next) {
         struct mst_holder *h = c->holder;
-        if (h == checks->self && !checks->in_turns)
+        if (h == checks->self && !checks->in_turns && !h->podless)
             continue;
         const mst_ending ending = ending_of(d, h);
-        if (!h || ending == MST_ENDS_UNKNOWN ||
+        if (!h || ending == MST_ENDS_UNKNOWN || (h == checks->self && ending == MST_ENDS) ||
             (ending != MST_ENDS && b.preempts.set && h->priority < b.preempts.value)) {
             unknown += c->amount;
             doubtful = h;
@@ -331,8 +333,8 @@ static struct finding examine(struct mst_diagnosis *d, const struct mst_bound_ch
         excess -= h && h->awaited > earlier ? c->amount : 0;
     }
     if (excess <= unknown)
-        return (struct finding){ b, excess <= 0 ? MST_WAIT_ENDS : MST_WAIT_UNKNOWN, doubtful };
-    return (struct finding){ b, stuck ? MST_WAIT_STUCK : MST_WAIT_FUTILE, stuck };
+        return (struct finding){ b, excess <= 0 ? MST_WAIT_ENDS : MST_WAIT_UNKNOWN, doubtful, 0 };
+    return (struct finding){ b, stuck ? MST_WAIT_STUCK : MST_WAIT_FUTILE, stuck, excess - unknown };
 }
 
 static struct mst_str name_of(const struct mst_holder *h, const struct mst_holder *self)
@@ -391,8 +393,8 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
     const char *first;
     struct mst_wait w = { .kind = f->kind, .holders = held_by(d, b.sum, self) };
     w.cause = TEXT(d, "%s %s: %s requested %s, used %s, %s %s%s", b.owner,
-                   f->kind == MST_WAIT_FUTILE ? "is too small for it" : "has too little left",
-                   resource, amount_text(d, b.sum, b.requested), amount_text(d, b.sum, b.sum->used),
+                   b.requested > b.limit ? "is too small for it" : "has too little left", resource,
+                   amount_text(d, b.sum, b.requested), amount_text(d, b.sum, b.sum->used),
                    b.field ? b.field : "capacity", limit, w.holders);
     if (f->kind == MST_WAIT_ENDS) {
         struct mst_str names[NAMES_MAX];
@@ -403,9 +405,16 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
                 names[i] = name_of(awaited->v[i], self);
         }
         first = TEXT(d, "wait for %s to end", mst_sums_names(d, names, awaited->n)).p;
-    } else if (f->kind == MST_WAIT_FUTILE) {
+    } else if (b.requested > b.limit) {
         first =
             TEXT(d, "waiting will not help: shrink the job to at most %s %s", limit, resource).p;
+    } else if (f->kind == MST_WAIT_FUTILE) {
+        first = TEXT(d, "waiting will not help: shrink the job by %s %s",
+                     amount_text(d, b.sum, f->excess), resource)
+                    .p;
+    } else if (f->culprit == self && self->bound && self->ending <= MST_ENDS_UNKNOWN) {
+        first = "it can follow its own pods only if they need not run together; if they must, "
+                "shrink the job";
     } else if (!f->culprit) {
         first = MST_WAIT_IS_UNKNOWN
             "the input does not show all holders: add the pods and jobs of all namespaces";

@@ -17,9 +17,10 @@ struct mst_holder {
     struct mst_str key; /* It has the form "job/NAMESPACE/train". */
     const char *why;    /* It follows the name unless the job ends. */
     bool bound;         /* One of its pods has a node. */
-    bool podless;       /* It has no pod, and no known reason for that. */
-    bool deadlocked;    /* See mst_quota_find_deadlocks. */
-    uint32_t lacks;     /* None of its pending pods starts with fewer new pods than these. */
+    bool has_pods;
+    bool podless;    /* It has no pod, and no known reason for that. */
+    bool deadlocked; /* See mst_quota_find_deadlocks. */
+    uint32_t lacks;  /* None of its pending pods starts with fewer new pods than these. */
     int64_t priority;
     uint32_t pending; /* This is the index + 1 of a pod without a node that is yet to be tried. */
     uint32_t awaited; /* This is the mark of the last pass that has taken it. */
@@ -125,6 +126,7 @@ void mst_wait_apply(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_w
 struct mst_missing_pods {
     const struct mst_pod *pod;
     uint32_t count;
+    struct mst_str refusal; /* If set, this has the requests, and `pod` is only a sibling. */
 };
 typedef MST_LIST(struct mst_missing_pods) mst_missing;
 /* Compares the pods that a job lacks with the ResourceQuotas of its namespace (quota_sums.c). */

@@ -23,12 +23,12 @@ struct search {
     struct mst_explanation *e;
 };
 
-/* This DaemonSet pod is not ready, on a healthy node that does not offer all of some device. */
+/* This DaemonSet pod is on a healthy node that does not offer all of some device. */
 struct suspect {
     const struct mst_object *pod;
     uint32_t node; /* It is an index of `served`. */
     bool equipped; /* The node shows a sign of having such devices. */
-    bool supplies;
+    bool supplies, ready;
     uint32_t rank;
 };
 
@@ -131,8 +131,10 @@ static bool examine(const struct search *s, mst_sym device, const struct mst_obj
 {
     struct mst_apiserver *server = s->d->facts.server;
     const struct mst_owner *owner = mst_controlling_owner(&pod->u.meta);
-    if (!owner || !mst_str_is(owner->kind, "DaemonSet") ||
-        !is_unready(&pod->u.pod.status.conditions))
+    if (!owner || !mst_str_is(owner->kind, "DaemonSet"))
+        return false;
+    const bool ready = !is_unready(&pod->u.pod.status.conditions);
+    if (ready && !mst_str_contains(owner->name, "plugin"))
         return false;
     const mst_sym name = pod->u.pod.spec.node_name;
     const struct mst_served *served =
@@ -152,8 +154,9 @@ static bool examine(const struct search *s, mst_sym device, const struct mst_obj
     *out = (struct suspect){ .pod = pod,
                              .node = (uint32_t)(served - server->served.v),
                              .equipped = is_equipped(server->syms, node, device),
-                             .supplies = related && role };
-    out->rank = out->equipped * 32U + related * 16U + level * 4U + role;
+                             .supplies = related && role,
+                             .ready = ready };
+    out->rank = !ready * 64U + out->equipped * 32U + related * 16U + level * 4U + role;
     return true;
 }
 
@@ -178,7 +181,7 @@ static const struct mst_suspects *suspects_of(const struct search *s, mst_sym de
     for (uint32_t i = 0; i < d->facts.loaded; i++)
         if (d->facts.given[i] && d->facts.server->served.v[i].came_bound &&
             examine(s, device, mst_facts_object(&d->facts, i), &x) &&
-            (x.equipped || (absent && x.supplies)))
+            ((x.equipped && !x.ready) || (absent && x.supplies)))
             mst_vec_push(&all, x);
     mst_sort(all.v, all.n, sizeof(x), likeliest_first, NULL);
     struct mst_suspects *out = MST_NEW(&d->arena, struct mst_suspects);
@@ -218,6 +221,18 @@ static struct mst_str describe(const struct search *s, const struct mst_object *
                             mst_pod_stall(scenario, pod, s->arena).text.p);
 }
 
+/* A plugin that is ready may be right to offer nothing, so it is not made the cause. */
+static void question(const struct search *s, const struct mst_pod *plugin, mst_sym device)
+{
+    const struct mst_syms *syms = s->d->facts.server->syms;
+    if (!s->e->situation.advice.n && s->e->fixes.n && s->e->fixes.v->changes.n &&
+        s->e->fixes.v->changes.v->kind != MST_FIX_RESOURCE_NAME)
+        s->e->situation.advice = mst_arena_printf(
+            s->arena, "if %s has %s, read the log of %s/%.*s, which runs there and offers none",
+            mst_sym_str(syms, plugin->spec.node_name).p, mst_sym_str(syms, device).p,
+            mst_sym_str(syms, plugin->meta.namespace_).p, MST_ARG(plugin->meta.name));
+}
+
 static void blame(const struct search *s, const struct suspect *x, mst_sym device)
 {
     const struct mst_scenario *scenario = s->d->facts.server->scenario;
@@ -241,7 +256,9 @@ static bool follow(const struct search *s, mst_sym device, int64_t count)
         const struct suspect *x = &all->list.v[i];
         if ((!x->equipped && s->e->situation.advice.n) || !would_help(s, x, device, count))
             continue;
-        if (x->supplies && !blamed) {
+        if (x->ready) {
+            question(s, &x->pod->u.pod, device);
+        } else if (x->supplies && !blamed) {
             blame(s, x, device);
             blamed = true;
         } else if (others++ < OTHERS_SHOWN) {

@@ -1,6 +1,7 @@
 /*
  * run_catalog.c - the objects of a run as a catalog for remedies (remedy/catalog.h).
  */
+#include "codec/doc.h"
 #include "manifest/job_names.h"
 #include "manifest/stalls.h"
 #include "sim/run_internal.h"
@@ -81,10 +82,67 @@ static struct mst_str cannot_start(void *ctx, struct mst_str ns, struct mst_str 
     return stall.level > MST_STALL_WORKING ? stall.text : MST_STR_NONE;
 }
 
+/* Returns the admitted Kueue Workload of the pod or its job, or NULL. */
+static const struct mst_value *workload_of(void *ctx, const struct mst_meta *pod)
+{
+    const struct mst_str own = job(ctx, pod);
+    const struct mst_object *w;
+    for (uint32_t at = 0; (w = next(ctx, MST_KIND_KUEUE_WORKLOAD, &at));) {
+        if (w->u.meta.namespace_ != pod->namespace_ || !mst_value_at(w->source, "status.admission"))
+            continue;
+        bool owns = own.n && mst_str_eq(job(ctx, &w->u.meta), own);
+        for (uint32_t i = 0; i < w->u.meta.owners.n; i++)
+            owns |= mst_str_eq(w->u.meta.owners.v[i].uid, pod->uid);
+        if (owns)
+            return w->source;
+    }
+    return NULL;
+}
+
+static bool is_assigned(const struct mst_value *workload, struct mst_str flavor)
+{
+    const struct mst_value *sets = mst_value_at(workload, "status.admission.podSetAssignments");
+    for (uint32_t i = 0; sets && i < sets->span; i++) {
+        const struct mst_value *flavors = mst_value_get(sets + i, "flavors");
+        if (flavors && flavors->type == MST_OBJECT)
+            MST_EACH_MEMBER (resource, flavors)
+                if (mst_str_eq(mst_value_text(resource + 1, ""), flavor))
+                    return true;
+    }
+    return false;
+}
+
+/* Kueue writes into the job's template, so only its Workload shows what was submitted. */
+static const char *selector_source(void *ctx, const struct mst_catalog_entry *pod, mst_sym key,
+                                   struct mst_arena *arena)
+{
+    const struct mst_scenario *s = ((const struct mst_run *)ctx)->server.scenario;
+    if (mst_labels_get(pod->object->u.pod.spec.node_selector, key) == MST_SYM_NONE)
+        return NULL;
+    const struct mst_str name = mst_sym_str(s->syms, key);
+    const struct mst_value *workload = workload_of(ctx, &pod->object->u.meta);
+    const struct mst_value *written = mst_value_at(workload, "spec.podSets");
+    if (!written && !pod->set)
+        return NULL;
+    written = written ? written : pod->set->pod;
+    for (uint32_t i = 0; i < written->span; i++)
+        if (mst_value_member(mst_value_get(written + i, "nodeSelector"), name))
+            return NULL;
+    for (uint32_t i = 0; i < s->queues.n; i++) {
+        const struct mst_queue_doc *q = &s->queues.v[i];
+        if (mst_value_member(mst_value_at(q->source, "spec.nodeLabels"), name) &&
+            is_assigned(workload, q->name))
+            return mst_arena_printf(arena, "the nodeLabels of the ResourceFlavor %.*s",
+                                    MST_ARG(q->name))
+                .p;
+    }
+    return workload ? "Kueue or a webhook" : "a webhook or an earlier template";
+}
+
 struct mst_catalog mst_run_catalog(struct mst_run *run)
 {
     const struct mst_catalog catalog = {
-        run, find, next, job, now_ns, cannot_start, .endings = &run->endings
+        run, find, next, job, now_ns, cannot_start, selector_source, .endings = &run->endings
     };
     const uint64_t stamp = run->server.change_count + run->step_count + 1;
     if (run->endings_stamp != stamp)

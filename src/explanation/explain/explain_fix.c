@@ -10,6 +10,12 @@
 
 #define BY_EXTENDER "rejected by an extender"
 
+/* Devices that match come closer than those of the right class, and those closer than none. */
+static int closeness(const struct mst_device_finding *f)
+{
+    return f->usable ? 2 : strcmp(f->cause, "class") == 0 ? 0 : 1 + !!strcmp(f->cause, "selector");
+}
+
 static void find_remedies(const struct mst_trial *t, struct mst_preview *preview,
                           struct mst_ref subject, struct mst_explanation *out)
 {
@@ -22,7 +28,9 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
                                           .arena = t->arena };
     struct mst_advice advice;
     for (uint32_t i = 0; i < out->classes.n && !request.finding; i++)
-        request.finding = out->classes.v[i].devices.n ? out->classes.v[i].devices.v : NULL;
+        for (uint32_t k = 0; k < out->classes.v[i].devices.n; k++)
+            if (!k || closeness(&out->classes.v[i].devices.v[k]) > closeness(request.finding))
+                request.finding = &out->classes.v[i].devices.v[k];
     mst_advise(&request, &advice);
     out->fixes = advice.fixes;
     out->fixes_omitted = advice.omitted;
@@ -31,20 +39,6 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
     out->short_cause = advice.short_cause;
     if (mst_str_is(out->short_cause, MST_CAUSE_STAGES)) /* the note only guesses at it */
         out->notes = MST_STR_NONE;
-}
-
-/* The workload that creates the pods of the group's tree; absent if there is none. */
-static struct mst_str creator_of(const struct mst_trial *t)
-{
-    const struct mst_cluster *c = t->placer.cluster;
-    const uint32_t pod = mst_tree_first_pod(c, mst_group_root(c, t->entity.row));
-    if (!t->catalog || pod == MST_ROW_NONE || !c->groups.v[t->entity.row].adapted)
-        return MST_STR_NONE;
-    const struct mst_pod_row *p = &c->pods.v[pod];
-    const struct mst_object *object =
-        t->catalog->find(t->catalog->ctx, MST_KIND_POD, mst_sym_str(c->syms, p->ns), p->name)
-            .object;
-    return object ? t->catalog->job(t->catalog->ctx, &object->u.meta) : MST_STR_NONE;
 }
 
 /* A Job with a podFailurePolicy, and a StatefulSet, replace a pod only when it has stopped. */
@@ -78,7 +72,10 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
     if (!fix.text.p && !g->composite && !t->member_count && missing > 0) {
         fix.kind = MST_FIX_MEMBERS;
         fix.count = (uint32_t)missing;
-        const struct mst_str job = creator_of(t);
+        const struct mst_cluster *c = t->placer.cluster;
+        const uint32_t pod = mst_tree_first_pod(c, mst_group_root(c, t->entity.row));
+        const struct mst_str job =
+            g->adapted && pod != MST_ROW_NONE ? mst_catalog_job(t->catalog, c, pod) : MST_STR_NONE;
         const char *verb =
             job.n
                 ? mst_arena_printf(t->arena, "resolve what keeps %.*s from creating", MST_ARG(job))
@@ -146,10 +143,13 @@ void mst_explain_unremedied(struct mst_explanation *e)
     else if (e->feasible)
         s->advice = MST_STR("unknown: nothing in the input holds it back; if it stays pending, "
                             "check that its scheduler runs, and read its log");
+    else if (mst_str_is(e->short_cause, MST_CAUSE_CONTROL_PLANE))
+        s->advice = MST_STR("add a worker node, or remove or tolerate that taint (not verified)");
+    else if (mst_str_is(e->short_cause, MST_CAUSE_FILTER_ERROR))
+        s->advice = MST_STR("correct what that error names (not verified)");
     else if (mst_str_is(e->short_cause, BY_EXTENDER))
         s->advice = MST_STR("unknown: muster cannot try changes against an extender's rules; see "
                             "its reasons and its log");
     else
-        s->advice = MST_STR("unknown: muster found no change of the job, the nodes or other jobs "
-                            "that lets it start; resolve what the cause names");
+        s->advice = MST_STR("unknown: muster found no change that lets it start");
 }

@@ -73,12 +73,38 @@ static uint8_t size_block(const struct mst_advisor *a, const struct mst_amount *
     return usable > 0 ? MST_BLOCK_SIZE : MST_BLOCK_FINAL;
 }
 
+/* Quotes the filter that rejects the node. */
+static void quote_filter(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row,
+                         struct mst_shortfall *s)
+{
+    const struct mst_nodes *nodes = &a->cluster->nodes;
+    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    const char *why = mst_advisor_reasons(a, eval, row).p;
+    s->label = "no suitable node";
+    for (uint32_t i = 0; i < taints.n; i++)
+        if (mst_taint_repels(a, s->member->pod, &taints.v[i]) == MST_BLOCK_FINAL) {
+            s->label = MST_CAUSE_CONTROL_PLANE;
+            why = MST_ADVICE(a, "it has the taint %s", mst_advisor_text(a, taints.v[i].key)).p;
+        }
+    s->obstacle = MST_ADVICE(a, "the closest node, %s, is rejected: %s",
+                             mst_advisor_text(a, nodes->name[row]), why)
+                      .p;
+}
+
+struct mst_str mst_advisor_reasons(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row)
+{
+    struct mst_reasons reasons = { .arena = &a->arena };
+    mst_eval_reasons(eval, MST_ROW_NONE, row, eval->verdict[row], &reasons);
+    return mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
+}
+
 void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s)
 {
     const struct mst_nodes *nodes = &a->cluster->nodes;
     const uint32_t cordon = mst_advisor_filter(a, "NodeUnschedulable");
     const uint32_t selector = mst_advisor_filter(a, "NodeAffinity");
     const bool taints = mst_advisor_filter(a, "TaintToleration") != MST_ROW_NONE;
+    uint32_t closest = MST_ROW_NONE, least = UINT32_MAX;
     uint8_t *of_set = MST_NEW_N(&a->arena, uint8_t, nodes->taint_sets.n);
     for (uint32_t set = 0; taints && set < nodes->taint_sets.n; set++)
         for (uint32_t i = 0; i < nodes->taint_sets.v[set].n; i++)
@@ -93,11 +119,19 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
             blocks |= MST_BLOCK_FINAL;
         else if (rejects(eval, selector, row))
             blocks |= MST_BLOCK_SELECTOR;
-        for (uint32_t i = 0; i < s->usage.amounts.n; i++)
-            blocks |= size_block(a, &s->usage.amounts.v[i], row);
+        uint32_t distance = (uint32_t)__builtin_popcount(blocks);
+        for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
+            const uint8_t block = size_block(a, &s->usage.amounts.v[i], row);
+            blocks |= block;
+            distance += block ? 2 : 0; /* Hardware is harder to change than a rule. */
+        }
         s->blocks[row] = blocks;
         s->eligible += !blocks;
+        closest = distance < least ? row : closest;
+        least = MST_MIN(least, distance);
     }
+    if (!s->eligible && a->node_count && eval->verdict[closest] != MST_VERDICT_OK)
+        quote_filter(a, eval, closest, s);
 }
 
 /* ---- edits ---- */

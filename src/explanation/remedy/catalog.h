@@ -7,6 +7,7 @@
 #ifndef MST_CATALOG_H
 #define MST_CATALOG_H
 
+#include "cluster/cluster.h"
 #include "controllers/plan.h"
 
 struct mst_catalog_entry {
@@ -36,7 +37,14 @@ struct mst_catalog {
      */
     struct mst_str (*cannot_start)(void *ctx, struct mst_str ns, struct mst_str name,
                                    struct mst_arena *arena);
+    /* Returns what has added a key to the pod's node selector, or NULL if the user wrote it. */
+    const char *(*selector_source)(void *ctx, const struct mst_catalog_entry *pod, mst_sym key,
+                                   struct mst_arena *arena);
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
 };
+
+/* Returns the `job` of a row. The catalog may be NULL. */
+struct mst_str mst_catalog_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
+                               uint32_t pod);
 
 #endif

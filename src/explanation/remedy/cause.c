@@ -5,6 +5,8 @@
 #include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
+#define UNKNOWN "it is unknown what rejects it"
+
 enum { NAMED_FAULTS_MAX = 3 };
 
 void mst_advisor_cause(struct mst_advisor *a, const char *label, struct mst_str text)
@@ -126,8 +128,8 @@ static void block_causes(struct mst_advisor *a, const struct mst_shortfall *s)
     struct mst_draft d = { 0 };
     const bool leaving = leaving_cause(a, s);
     if ((!mst_remedy_unblock(a, &(struct mst_draft){ 0 }, s, &d, 1) || !d.n) && !leaving)
-        mst_advisor_cause(a, "no suitable node",
-                          MST_STR("no worker node has the requested resources and labels"));
+        mst_advisor_cause(a, s->label ? s->label : UNKNOWN,
+                          mst_str_of(s->obstacle ? s->obstacle : UNKNOWN));
     for (const struct mst_edit *e = d.v; e < d.v + d.n; e++) {
         const char *pair = mst_edit_pair(a, e);
         if (e->kind == MST_FIX_UNCORDON)
@@ -290,7 +292,7 @@ static bool exclusive_cause(struct mst_advisor *a, const struct mst_shortfall *s
 
 static void obstacle_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
-    const char *text = s->reason.n ? s->reason.p : "no suitable node is left", *label = text;
+    const char *text = s->reason.n ? s->reason.p : UNKNOWN, *label = text;
     if (s->obstacle) {
         label = s->label;
         text = s->obstacle;

@@ -111,37 +111,56 @@ static void set_pod(struct mst_endings *e, const struct mst_cluster *c, uint32_t
         e->pods.v[pod].ending == MST_STAYS_UNSTARTED)
         return;
     value.ending = value.ending == MST_ENDS ? once_running(c, pod) : value.ending;
+    value.job = e->pods.v[pod].job;
     e->pods.v[pod] = value;
     e->any_stuck |= value.ending >= MST_STAYS_PARTIAL;
 }
 
-static void set_tree(struct mst_endings *e, const struct mst_cluster *c, uint32_t root,
+/* This gang or job has started in part. */
+struct starter {
+    MST_VEC(uint32_t) pods;
+    MST_VEC(struct mst_ref) waiting;
+    bool bound;
+};
+
+static void set_pods(struct mst_endings *e, const struct mst_cluster *c, const struct starter *s,
                      struct mst_pod_ending value)
 {
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
-        set_pod(e, c, pod, value);
+    for (uint32_t i = 0; i < s->pods.n; i++)
+        set_pod(e, c, s->pods.v[i], value);
 }
 
-static void complete_gangs(struct mst_engine *engine, mst_row_list open, struct mst_endings *e)
+/* Those end that fit once the earlier ones have ended. The rest get `otherwise`. It frees all. */
+static void complete(struct mst_engine *engine, struct starter *all, uint32_t count,
+                     mst_ending otherwise, struct mst_endings *e)
 {
     const struct mst_cluster *c = &engine->cluster;
+    MST_VEC(const struct starter *) open = { 0 };
     int64_t steps = STEPS_MAX;
+    for (uint32_t i = 0; i < count; i++)
+        if (all[i].bound && all[i].waiting.n) {
+            mst_vec_push(&open, &all[i]);
+            set_pods(e, c, &all[i], (struct mst_pod_ending){ .ending = MST_ENDS_UNKNOWN });
+        }
     for (uint32_t round = 1, before = 0; open.n != before && steps > 0; round++) {
         MST_AUTO(mst_arena) arena = { 0 };
         const bool *gone = mst_endings_mask(e, c, &arena);
         before = open.n;
         open.n = 0;
-        for (uint32_t i = 0; i < before && steps > 0; i++, steps -= TRIAL_STEPS + c->pods.n) {
-            const struct mst_ref gang = mst_group_ref(c, open.v[i]);
-            if (mst_fits_without(engine, gone, &gang, 1))
-                set_tree(e, c, gang.row, (struct mst_pod_ending){ MST_ENDS, .round = round });
+        for (uint32_t i = 0; i < before && steps > 0; i++, steps -= TRIAL_STEPS + c->pods.n)
+            if (mst_fits_without(engine, gone, open.v[i]->waiting.v, open.v[i]->waiting.n))
+                set_pods(e, c, open.v[i], (struct mst_pod_ending){ MST_ENDS, .round = round });
             else
-                open.v[open.n++] = gang.row;
-        }
+                open.v[open.n++] = open.v[i];
     }
     for (uint32_t i = 0; i < open.n && steps > 0; i++)
-        set_tree(e, c, open.v[i], (struct mst_pod_ending){ .ending = MST_STAYS_PARTIAL });
+        set_pods(e, c, open.v[i], (struct mst_pod_ending){ .ending = otherwise });
+    e->any_stuck |= open.n && steps > 0;
+    mst_vec_done(&open);
+    for (uint32_t i = 0; i < count; i++) {
+        mst_vec_done(&all[i].pods);
+        mst_vec_done(&all[i].waiting);
+    }
 }
 
 static uint32_t bound_members(const struct mst_cluster *c, uint32_t leaf, const void *ctx)
@@ -150,39 +169,80 @@ static uint32_t bound_members(const struct mst_cluster *c, uint32_t leaf, const 
     return c->groups.v[leaf].scheduled_count;
 }
 
+/* A pod without an owner belongs to its group, or else to the pods that it owns. */
+static uint32_t number_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
+                           uint32_t pod, struct mst_map *jobs)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    const struct mst_str job = mst_catalog_job(catalog, c, pod);
+    uint64_t number = mst_map_count(jobs) + 1;
+    if (!job.n && c->pods.v[pod].group != MST_ROW_NONE)
+        mst_buf_printf(&key, "%u", mst_pod_root(c, pod));
+    else
+        mst_buf_printf(&key, job.n ? "%u/%s" : "%u/pod/%s", c->pods.v[pod].ns,
+                       job.n ? job.p : c->pods.v[pod].name.p);
+    if (!mst_map_get(jobs, mst_buf_span(&key), &number))
+        mst_map_set(jobs, mst_buf_span(&key), number);
+    return (uint32_t)number;
+}
+
+/* Gangs come first: one is stuck only if it would be so even if all doubtful jobs ended. */
+static void judge_starters(struct mst_engine *engine, bool gangs, struct mst_endings *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const uint32_t count = gangs ? c->groups.n : c->pods.n + 1;
+    struct starter *all = MST_NEW_N(&arena, struct starter, count);
+    bool *seen = MST_NEW_N(&arena, bool, c->groups.n);
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || p->deleting || p->per_node || (gangs && p->group == MST_ROW_NONE))
+            continue;
+        const uint32_t root = mst_pod_root(c, pod);
+        struct starter *s = &all[gangs ? root : e->pods.v[pod].job];
+        if (gangs || e->pods.v[pod].ending == MST_ENDS) {
+            mst_vec_push(&s->pods, pod);
+            s->bound |= is_bound(p) && !p->placeholder;
+        }
+        if (p->placeholder || !mst_pod_awaits_attempt(p))
+            continue;
+        if (!gangs && spare_members(c, p) == INT64_MAX) {
+            mst_vec_push(&s->waiting, mst_pod_ref(pod));
+        } else if (spare_members(c, p) < 0 && !seen[root]) {
+            seen[root] = true;
+            if (!mst_tree_satisfied(c, root, bound_members, NULL))
+                mst_vec_push(&s->waiting, mst_group_ref(c, root));
+        }
+    }
+    complete(engine, all, count, gangs ? MST_STAYS_PARTIAL : MST_ENDS_UNKNOWN, e);
+}
+
 void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catalog,
                       struct mst_endings *out)
 {
     const struct mst_cluster *c = &engine->cluster;
     MST_AUTO(mst_arena) arena = { 0 };
-    bool *bound = MST_NEW_N(&arena, bool, c->groups.n + 1);
-    bool *lacks = MST_NEW_N(&arena, bool, c->groups.n + 1);
-    mst_row_list open = { MST_NEW_N(&arena, uint32_t, c->groups.n), 0 };
+    MST_AUTO(mst_map) jobs = { 0 };
     out->pods.n = 0;
     out->any_stuck = false;
-    for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        mst_vec_push(&out->pods,
-                     (struct mst_pod_ending){ .ending = c->pods.v[pod].live ? once_running(c, pod)
-                                                                            : MST_ENDS });
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        mst_vec_push(&out->pods, (struct mst_pod_ending){ 0 });
+        if (c->pods.v[pod].live)
+            out->pods.v[pod] = (struct mst_pod_ending){ once_running(c, pod),
+                                                        .job = number_job(catalog, c, pod, &jobs) };
+    }
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->live || p->deleting || p->per_node || p->placeholder)
-            continue;
-        const uint32_t root = MST_MIN(mst_pod_root(c, pod), c->groups.n);
-        bound[root] |= is_bound(p);
-        lacks[root] |= mst_pod_awaits_attempt(p) && spare_members(c, p) < 0;
-        if (!is_bound(p) || out->pods.v[pod].ending == MST_STAYS_UNSTARTED ||
+        if (!is_bound(p) || p->deleting || p->per_node || p->placeholder ||
+            out->pods.v[pod].ending == MST_STAYS_UNSTARTED ||
             !catalog->cannot_start(catalog->ctx, mst_sym_str(c->syms, p->ns), p->name, &arena).n)
             continue;
         const struct mst_pod_ending stuck = { MST_STAYS_UNSTARTED, .unstarted = pod };
         set_pod(out, c, pod, stuck);
         if (spare_members(c, p) <= 0)
-            set_tree(out, c, root, stuck);
+            MST_EACH_TREE_POD (peer, c, mst_pod_root(c, pod))
+                set_pod(out, c, peer, stuck);
     }
-    for (uint32_t root = 0; root < c->groups.n; root++)
-        if (bound[root] && lacks[root] && !mst_tree_satisfied(c, root, bound_members, NULL)) {
-            open.v[open.n++] = root;
-            set_tree(out, c, root, (struct mst_pod_ending){ .ending = MST_ENDS_UNKNOWN });
-        }
-    complete_gangs(engine, open, out);
+    judge_starters(engine, true, out);
+    judge_starters(engine, false, out);
 }

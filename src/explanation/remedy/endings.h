@@ -2,6 +2,7 @@
  * endings.h - which bound pods end by themselves. Every layer advises waiting for these only.
  *
  * A gang that is partly bound ends only if its other pods fit once all that can end has ended.
+ * Whether any other job ends is unknown while it has a pod that would not fit even then.
  */
 #ifndef MST_ENDINGS_H
 #define MST_ENDINGS_H
@@ -21,10 +22,11 @@ struct mst_pod_ending {
     mst_ending ending;
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */
     uint32_t unstarted; /* This is the row of the pod that cannot start. */
+    uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
 };
 struct mst_endings {
     MST_VEC(struct mst_pod_ending) pods;
-    bool any_stuck; /* A pod is partly bound for good, or cannot start. */
+    bool any_stuck; /* Some job may never finish starting. */
 };
 
 /* Replaces the contents of `out`. It needs O(pods) for each partial gang, and no open preview. */

@@ -27,24 +27,30 @@ const struct mst_object *mst_advisor_next(const struct mst_advisor *a, mst_kind 
 }
 
 /* A placeholder has no object; a member of its gang stands for it. */
-static struct mst_catalog_entry pod_or_peer(const struct mst_advisor *a, uint32_t pod)
+static struct mst_catalog_entry pod_or_peer(const struct mst_catalog *catalog,
+                                            const struct mst_cluster *c, uint32_t pod)
 {
-    const struct mst_cluster *c = a->cluster;
-    if (!c->pods.v[pod].placeholder)
-        return mst_advisor_pod(a, pod);
     const uint32_t root = mst_pod_root(c, pod);
-    pod = mst_tree_first_pod(c, root);
+    if (c->pods.v[pod].placeholder)
+        pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
     while (pod != MST_ROW_NONE && c->pods.v[pod].placeholder)
         pod = mst_tree_next_pod(c, root, pod);
-    if (pod == MST_ROW_NONE)
+    if (!catalog || pod == MST_ROW_NONE)
         return (struct mst_catalog_entry){ 0 };
-    return mst_advisor_pod(a, pod);
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    return catalog->find(catalog->ctx, MST_KIND_POD, mst_sym_str(c->syms, p->ns), p->name);
+}
+
+struct mst_str mst_catalog_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
+                               uint32_t pod)
+{
+    const struct mst_object *object = pod_or_peer(catalog, c, pod).object;
+    return object ? catalog->job(catalog->ctx, &object->u.meta) : MST_STR_NONE;
 }
 
 struct mst_str mst_advisor_job(struct mst_advisor *a, uint32_t pod)
 {
-    const struct mst_object *object = pod_or_peer(a, pod).object;
-    return object ? a->catalog->job(a->catalog->ctx, &object->u.meta) : MST_STR_NONE;
+    return mst_catalog_job(a->catalog, a->cluster, pod);
 }
 
 bool mst_advisor_owns(struct mst_advisor *a, uint32_t pod)
@@ -56,13 +62,10 @@ bool mst_advisor_owns(struct mst_advisor *a, uint32_t pod)
     if ((mst_ref_is_group(a->entity) && mst_pod_root(c, pod) == a->entity.row) ||
         (p->controller_name.n && mst_str_eq(p->controller_name, own->controller_name)))
         return true;
-    struct mst_str job = MST_STR_NONE;
-    for (uint32_t i = 0; i < a->templates.n; i++) {
-        if (a->templates.v[i].job.n && !job.p)
-            job = mst_advisor_job(a, pod);
-        if (job.n && mst_str_eq(job, a->templates.v[i].job))
+    const uint32_t job = mst_advisor_ending(a, pod).job;
+    for (uint32_t i = 0; job && i < a->templates.n; i++)
+        if (job == mst_advisor_ending(a, a->templates.v[i].pod).job)
             return true;
-    }
     return false;
 }
 
@@ -90,7 +93,17 @@ const char *mst_advisor_source(struct mst_advisor *a, mst_sym key)
         if (mst_str_is(all.v[i].key, mst_advisor_text(a, key)))
             text = MST_ADVICE(a, "%s; %s", text, all.v[i].text.p).p;
     mst_vec_done(&all);
+    for (uint32_t i = 0; i < a->templates.n && !*text; i++) {
+        const char *source = mst_template_injector(a, &a->templates.v[i], key);
+        text = source ? MST_ADVICE(a, "; that selector comes from %s", source).p : "";
+    }
     return text;
+}
+
+const char *mst_template_injector(struct mst_advisor *a, const struct mst_template *t, mst_sym key)
+{
+    return t->entry.stored ? a->catalog->selector_source(a->catalog->ctx, &t->entry, key, &a->arena)
+                           : NULL;
 }
 
 struct mst_str mst_template_runtime_class(struct mst_advisor *a, const struct mst_template *t,
@@ -111,7 +124,7 @@ struct mst_str mst_template_runtime_class(struct mst_advisor *a, const struct ms
 
 mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
 {
-    const struct mst_catalog_entry entry = pod_or_peer(a, pod);
+    const struct mst_catalog_entry entry = pod_or_peer(a->catalog, a->cluster, pod);
     if (!entry.object)
         return MST_SYM_NONE;
     struct mst_str key = entry.set ? entry.set->exclusive : MST_STR_NONE;
@@ -125,7 +138,7 @@ mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
 uint32_t mst_advisor_replicas(const struct mst_advisor *a, uint32_t pod, uint32_t *ret_waiting)
 {
     const struct mst_cluster *c = a->cluster;
-    const struct mst_catalog_entry own = pod_or_peer(a, pod);
+    const struct mst_catalog_entry own = pod_or_peer(a->catalog, a->cluster, pod);
     uint32_t replicas = 0;
     *ret_waiting = 0;
     if (!own.plan)

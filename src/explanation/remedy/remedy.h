@@ -4,7 +4,7 @@
 #ifndef MST_REMEDY_H
 #define MST_REMEDY_H
 
-#include "cluster/cluster.h"
+#include "cluster/tree.h"
 
 struct mst_catalog;
 
@@ -115,6 +115,14 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 #define MST_CAUSE_REPLICAS "replicas block each other"
 /* The short cause of a gang whose minimum counts pods that are created only after it runs. */
 #define MST_CAUSE_STAGES "minimum counts later pods"
+
+/* These are short causes for which there is advice, but no remedy to try. */
+#define MST_CAUSE_CONTROL_PLANE "the control plane's taint"
+#define MST_CAUSE_FILTER_ERROR "a filter reports an error"
+
+#define MST_EACH_TREE_POD(pod, c, top)                                                             \
+    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;                           \
+         pod = mst_tree_next_pod(c, top, pod))
 
 /* True for a live pod that an attempt would try to place. */
 static inline bool mst_pod_awaits_attempt(const struct mst_pod_row *p)

@@ -13,7 +13,7 @@
 #include "cluster/whatif.h"
 #include "dra/hypothesis.h"
 #include "remedy/advise.h"
-#include "remedy/catalog.h"
+#include "remedy/endings.h"
 
 enum { MST_EDITS_MAX = 12, MST_OFFERS_MAX = 20, MST_FAULTS_MAX = 32 };
 
@@ -67,7 +67,7 @@ struct mst_advisor {
     int64_t *
         *capacity; /* [resource][row]: where it exceeds the allocatable amount; else 0 or NULL */
     mst_row_list terminating;
-    mst_row_list stuck; /* See mst_stuck_in_the_way. */
+    mst_row_list stuck, doubtful; /* See mst_stuck_find. */
     MST_LIST(struct mst_template) templates;
     mst_sym faults[MST_FAULTS_MAX]; /* keys of taints that mark a fault */
     uint32_t fault_count;
@@ -135,6 +135,11 @@ static inline const char *mst_advisor_text(const struct mst_advisor *a, mst_sym 
 static inline const struct mst_class *mst_advisor_class(const struct mst_advisor *a, uint32_t pod)
 {
     return mst_cluster_class(a->cluster, a->cluster->pods.v[pod].class_id);
+}
+
+static inline struct mst_pod_ending mst_advisor_ending(const struct mst_advisor *a, uint32_t pod)
+{
+    return mst_ending_of(a->catalog ? a->catalog->endings : NULL, a->cluster, pod);
 }
 
 /* What a node offers beside its per-node pods. */
@@ -255,9 +260,9 @@ struct mst_str mst_stage_deadlock(struct mst_advisor *a, uint32_t group);
 
 /* stuck.c: returns whether the pod ends by itself, without waiting for the subject. */
 bool mst_advisor_may_await(struct mst_advisor *a, uint32_t pod);
-/* If no wait lets `base` fit, returns the pods of stuck jobs that would have to stop as well. */
-mst_row_list mst_stuck_in_the_way(struct mst_advisor *a, const struct mst_draft *base);
-/* Both need a->stuck. The first adds the other stuck pods of those gangs. */
+/* If no wait lets `base` fit, finds the pods in its way: those that may end, else stuck ones. */
+void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base);
+/* Both follow that call. The first adds the other stuck pods of those gangs. */
 mst_row_list mst_stuck_with_peers(struct mst_advisor *a);
 void mst_stuck_cause(struct mst_advisor *a);
 /* Returns the words that follow the advice to stop these pods; they may be empty. */
@@ -292,6 +297,7 @@ void mst_remedy_find_obstacle(struct mst_advisor *a, const struct mst_eval *eval
 
 /* objects.c: returns "; " and the source of a request or label that admission adds, or "". */
 const char *mst_advisor_source(struct mst_advisor *a, mst_sym key);
+const char *mst_template_injector(struct mst_advisor *a, const struct mst_template *t, mst_sym key);
 /* Returns the name of the RuntimeClass that adds the key to the template's pods, if any. */
 struct mst_str mst_template_runtime_class(struct mst_advisor *a, const struct mst_template *t,
                                           mst_sym key);
@@ -344,6 +350,8 @@ void mst_remedy_replace_claims(struct mst_advisor *a, const struct mst_edit *e);
 
 /* blocks.c: fills s->blocks and s->eligible. */
 void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s);
+struct mst_str mst_advisor_reasons(struct mst_advisor *a, const struct mst_eval *eval,
+                                   uint32_t row);
 /* Drafts that extend the loaded `base` and each unblock one kind of node; cheapest first. */
 uint32_t mst_remedy_unblock(struct mst_advisor *a, const struct mst_draft *base,
                             const struct mst_shortfall *s, struct mst_draft *out, uint32_t max);

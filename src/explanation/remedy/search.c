@@ -209,7 +209,7 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
     }
     if (a->cluster->restart_holds && remedies)
         try_without_holds(a, base);
-    a->stuck = mst_stuck_in_the_way(a, base);
+    mst_stuck_find(a, base);
     const uint32_t deadlocked = base->n ? 0 : mst_replicas_deadlocked(a);
     if (deadlocked && causes)
         mst_advisor_cause(a, MST_CAUSE_REPLICAS,
@@ -220,7 +220,7 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
     mst_draft_diagnose(a, base, &s);
     if (causes)
         mst_remedy_cause(a, &s);
-    if (causes && a->stuck.n && !deadlocked)
+    if (causes && (a->stuck.n || a->doubtful.n) && !deadlocked)
         mst_stuck_cause(a);
     a->omitted = a->brief && remedies && a->node_count;
     if (a->omitted)

@@ -247,20 +247,27 @@ static bool has_affinity(const struct mst_writing *w, const struct mst_template 
     return mst_advisor_class(w->a, t->pod)->needs & MST_NEEDS_POD_AFFINITY;
 }
 
-static void selector_fields(struct mst_writing *w)
+/* Returns false if the user has not written the selector. */
+static bool selector_fields(struct mst_writing *w)
 {
-    for (const struct mst_template *t = w->a->templates.v;
-         t < w->a->templates.v + w->a->templates.n; t++) {
+    const char *note = "";
+    for (uint32_t i = 0; i < w->a->templates.n; i++) {
+        const struct mst_template *t = &w->a->templates.v[i];
         const struct mst_str class = mst_template_runtime_class(w->a, t, w->edit->key);
-        if (class.n && !mst_str_contains(mst_buf_span(&w->text), "RuntimeClass"))
-            mst_buf_printf(&w->text, " (use a RuntimeClass other than %.*s, or have it changed)",
-                           MST_ARG(class));
-        if (selects(w, t))
-            mst_write_field(w, mst_template_field(w->a, t,
-                                                  class.n ? "spec.runtimeClassName"
-                                                          : "spec.nodeSelector"));
+        const char *source = mst_template_injector(w->a, t, w->edit->key);
+        const char *path = class.n ? "spec.runtimeClassName" : "spec.nodeSelector";
+        if (class.n)
+            note = MST_ADVICE(w->a, " (use a RuntimeClass other than %.*s, or have it changed)",
+                              MST_ARG(class))
+                       .p;
+        else if (source)
+            note = MST_ADVICE(w->a, " (have that changed in %s, then resubmit the job)", source).p;
+        if (selects(w, t) && (class.n || !source))
+            mst_write_field(w, mst_template_field(w->a, t, path));
     }
+    mst_buf_text(&w->text, note);
     spec_fields(w, "spec.affinity.nodeAffinity", has_terms);
+    return !*note;
 }
 
 void mst_write_selector(struct mst_writing *w, struct mst_change *c)
@@ -270,18 +277,18 @@ void mst_write_selector(struct mst_writing *w, struct mst_change *c)
         plain |= selects(w, &w->a->templates.v[i]);
     mst_buf_printf(&w->text, "select %s=%s instead of %s", c->new_key.p, c->new_value.p,
                    mst_edit_pair(w->a, w->edit));
-    mst_buf_printf(&w->manifest,
-                   plain ? "nodeSelector: {%s: %s}\n"
-                         : "matchExpressions: [{key: %s, operator: In, values: [%s]}]\n",
-                   mst_write_quoted(w, c->new_key), mst_write_quoted(w, c->new_value));
-    selector_fields(w);
+    if (selector_fields(w))
+        mst_buf_printf(&w->manifest,
+                       plain ? "nodeSelector: {%s: %s}\n"
+                             : "matchExpressions: [{key: %s, operator: In, values: [%s]}]\n",
+                       mst_write_quoted(w, c->new_key), mst_write_quoted(w, c->new_value));
 }
 
 void mst_write_drop(struct mst_writing *w, struct mst_change *c)
 {
     if (c->kind == MST_FIX_DROP_SELECTOR) {
         mst_buf_printf(&w->text, "stop selecting nodes by %s", c->key.p);
-        selector_fields(w);
+        (void)selector_fields(w);
     } else if (c->kind == MST_FIX_DROP_AFFINITY) {
         mst_buf_text(&w->text, "remove the pod affinity and anti-affinity");
         spec_fields(w, "spec.affinity", has_affinity);

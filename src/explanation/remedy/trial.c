@@ -257,18 +257,23 @@ static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, stru
 {
     const uint32_t fit = mst_framework_slot(a->placer.fw, "NodeResourcesFit");
     const struct mst_node_set *set = s->member->nodes;
-    for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes) && !s->reason.n; i++) {
+    for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes) && !s->obstacle; i++) {
         const uint32_t row = mst_node_set_row(set, i);
         const mst_verdict v = eval->verdict[row];
-        if (row >= a->node_count || s->blocks[row] ||
+        /* A node whose devices break a selector came closer than one without such devices. */
+        const bool fails =
+            mst_eval_is_error(eval, v) && (!a->finding || strcmp(a->finding->cause, "class") == 0);
+        if (row >= a->node_count || s->blocks[row] || (s->reason.n && !fails) ||
             (s->resource != MST_RES_NONE &&
              (mst_verdict_slot(v) == fit ||
               !mst_fit_count(&a->cluster->nodes, &s->usage, row, MST_FIT_ALL))))
             continue;
-        struct mst_reasons reasons = { .arena = &a->arena };
-        if (v != MST_VERDICT_OK) {
-            mst_eval_reasons(eval, MST_ROW_NONE, row, v, &reasons);
-            s->reason = mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
+        if (fails) {
+            s->reason = mst_advisor_reasons(a, eval, row);
+            s->obstacle = s->reason.p;
+            s->label = MST_CAUSE_FILTER_ERROR;
+        } else if (v != MST_VERDICT_OK) {
+            s->reason = mst_advisor_reasons(a, eval, row);
             mst_remedy_find_obstacle(a, eval, row, s);
         } else if (blocker_on(a->cluster, s->member->pod, row) != MST_ROW_NONE) {
             const uint32_t nominee = blocker_on(a->cluster, s->member->pod, row);
