@@ -8,16 +8,10 @@
 /* `pod` is "ns/name". */
 static bool is_only_placed(const struct mst_diagnosis *d, struct mst_str pod)
 {
-    struct mst_apiserver *server = d->facts.server;
-    const char *slash = memchr(pod.p, '/', pod.n);
-    if (!slash)
-        return false;
-    const struct mst_str ns = { pod.p, (size_t)(slash - pod.p) };
-    const struct mst_served *served =
-        mst_apiserver_find(server, MST_KIND_POD, ns,
-                           (struct mst_str){ slash + 1, pod.n - ns.n - 1 });
-    const uint32_t index = served ? (uint32_t)(served - server->served.v) : 0;
-    return served && mst_facts_stored(&d->facts, index) && mst_facts_pending_pod(&d->facts, index);
+    const size_t cut = strcspn(pod.p, "/");
+    const mst_sym ns = mst_sym_find(d->syms, (struct mst_str){ pod.p, cut });
+    const uint32_t index = mst_facts_find(&d->facts, ns, mst_str_of(pod.p + cut + 1));
+    return mst_facts_stored(&d->facts, index) && mst_facts_pending_pod(&d->facts, index);
 }
 
 /* The first such pod among those that the remedy takes for running, or an absent span. */
@@ -47,6 +41,5 @@ void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
     }
     e->fixes.n = kept;
     if (ahead.n)
-        e->cause = mst_arena_printf(arena, "%.*s; the pending pod %.*s would be placed before it",
-                                    MST_ARG(e->cause), MST_ARG(ahead));
+        APPEND(arena, e->cause, "; the pending pod %.*s would be placed before it", MST_ARG(ahead));
 }

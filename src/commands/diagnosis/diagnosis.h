@@ -64,6 +64,10 @@ struct mst_diagnosis {
     mst_share_positions positions; /* They are those of the input, before any attempt. */
     mst_holdings held;             /* It is empty unless the run has a restarting gang. */
     /* Private. */
+    struct mst_apiserver *server;
+    struct mst_scenario *scenario;
+    struct mst_syms *syms;
+    struct mst_cluster *cluster; /* It is NULL without a run. */
     struct mst_arena positions_arena;
     struct mst_diagnosis_options options;
     struct mst_arena arena;
@@ -71,6 +75,7 @@ struct mst_diagnosis {
     uint32_t *hold_by_pod;         /* + 1 */
     struct mst_tally *tallies;     /* by group row; NULL: not counted yet */
     struct mst_suspects *suspects; /* It is a list with one entry for each device asked about. */
+    struct mst_suspects *system_pods;
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
     struct mst_sums *sums;

@@ -7,6 +7,16 @@
 #include "diagnosis/diagnosis.h"
 
 #define TEXT(d, ...) mst_arena_printf(&(d)->arena, __VA_ARGS__)
+#define PHRASE(d, ...) TEXT(d, __VA_ARGS__).p
+#define SYM_STR(d, sym) mst_sym_str((d)->syms, sym)
+#define SYM_TEXT(d, sym) SYM_STR(d, sym).p
+#define APPEND(arena, text, format, ...)                                                           \
+    ((text) = mst_arena_printf(arena, "%.*s" format, MST_ARG(text), __VA_ARGS__))
+
+/* It declares the pod and its index of `served`. `break` does not leave it. */
+#define EACH_PENDING(pod, i, d)                                                                    \
+    for (uint32_t i = 0; i < (d)->server->served.n; i++)                                           \
+        for (const struct mst_pod *pod = mst_facts_pending_pod(&(d)->facts, i); pod; pod = NULL)
 
 /* A scheduler or controller that runs acts on a new object well within this time. */
 enum { MST_REACTION_S = 60 };
@@ -26,6 +36,7 @@ struct mst_hold *mst_hold_for_pod(struct mst_diagnosis *d, uint32_t index);
 struct mst_hold *mst_hold_for_unstarted(struct mst_diagnosis *d, uint32_t index);
 /* Returns the group that a pod names, in any of the ways that a layer cares about. */
 struct mst_str mst_named_group(const struct mst_diagnosis *d, const struct mst_pod *pod);
+struct mst_owner mst_owner_or_self(const char *kind, const struct mst_meta *meta);
 /* For the job that owns the object, else for the object itself. */
 struct mst_hold *mst_hold_for_object(struct mst_diagnosis *d, const char *kind,
                                      const struct mst_meta *meta);
@@ -40,7 +51,7 @@ static inline const struct mst_plan *mst_hold_plan(const struct mst_diagnosis *d
 {
     return hold->workload == MST_WORKLOAD_NONE
                ? NULL
-               : mst_reconciler_status(d->facts.server->reconciler, hold->workload).plan;
+               : mst_reconciler_status(d->server->reconciler, hold->workload).plan;
 }
 
 /* Each adds the holds of its layers. */
@@ -83,7 +94,7 @@ const struct mst_failure_event *mst_trouble_of(const struct mst_diagnosis *d, st
 struct mst_str mst_report_text(const struct mst_failure_event *report, struct mst_arena *arena);
 void mst_add_evidence(struct mst_explanation *e, struct mst_str text, struct mst_arena *arena);
 /* `hold` and `pod` may each be NULL. */
-void mst_note_path(const struct mst_diagnosis *d, const struct mst_hold *hold,
+void mst_note_path(struct mst_diagnosis *d, const struct mst_hold *hold,
                    const struct mst_object *pod, struct mst_arena *arena,
                    struct mst_explanation *e);
 
@@ -132,8 +143,7 @@ void mst_note_foreign_hold(struct mst_diagnosis *d, struct mst_str hold, struct 
 
 void mst_sums_close(struct mst_diagnosis *d);
 /* Quotes the failing pod of a silent scheduler, or failing DaemonSet pods on the pod's node. */
-void mst_note_system_pods(struct mst_diagnosis *d, const struct mst_hold *hold,
-                          const struct mst_object *pod, struct mst_arena *arena,
-                          struct mst_explanation *e);
+void mst_note_system_pods(struct mst_diagnosis *d, const struct mst_object *pod,
+                          struct mst_arena *arena, struct mst_explanation *e);
 
 #endif

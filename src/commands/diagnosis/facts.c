@@ -40,8 +40,8 @@ const struct mst_object *mst_facts_object(const struct mst_facts *facts, uint32_
 {
     const struct mst_apiserver *server = facts->server;
     const struct mst_scenario_doc *doc = given_doc(facts, index);
-    if (doc)
-        return &doc->object;
+    if (doc || index == UINT32_MAX)
+        return doc ? &doc->object : NULL;
     if (facts->given && index >= facts->loaded && server->reconciler) {
         const uint32_t workload = mst_reconciler_owner(server->reconciler, index);
         if (workload != MST_WORKLOAD_NONE &&
@@ -49,6 +49,14 @@ const struct mst_object *mst_facts_object(const struct mst_facts *facts, uint32_
             return NULL;
     }
     return server->served.v[index].live ? &server->served.v[index].object : NULL;
+}
+
+uint32_t mst_facts_find(const struct mst_facts *facts, mst_sym ns, struct mst_str name)
+{
+    struct mst_apiserver *s = facts->server;
+    const struct mst_served *pod =
+        mst_apiserver_find(s, MST_KIND_POD, mst_sym_str(s->syms, ns), name);
+    return pod ? (uint32_t)(pod - s->served.v) : UINT32_MAX;
 }
 
 bool mst_facts_stored(const struct mst_facts *facts, uint32_t index)

@@ -27,6 +27,8 @@ void mst_facts_done(struct mst_facts *facts);
 
 /* NULL if it does not exist, or only replaces a pod that the run evicted. Valid until a step. */
 const struct mst_object *mst_facts_object(const struct mst_facts *facts, uint32_t index);
+/* Returns the index of a pod, or UINT32_MAX, which is that of no object. */
+uint32_t mst_facts_find(const struct mst_facts *facts, mst_sym ns, struct mst_str name);
 /* Whether an API server has the object. */
 bool mst_facts_stored(const struct mst_facts *facts, uint32_t index);
 /* The pod if it is unfinished, not terminating and has no node; else NULL. */

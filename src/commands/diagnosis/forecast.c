@@ -7,7 +7,7 @@
  * Invariants: the first run is not changed. The runs share the scenario, but the second has its own
  *             list of documents, which is in the scenario only while it works.
  */
-#include "cluster/tree.h"
+#include "cluster/copy.h"
 #include "diagnosis/sums.h"
 #include "sim/api_edits.h"
 
@@ -34,9 +34,8 @@ struct subject {
 
 static void swap_docs(struct mst_diagnosis *d)
 {
-    struct mst_scenario *scenario = d->facts.server->scenario;
-    const __typeof__(scenario->docs) docs = scenario->docs;
-    scenario->docs = d->what_if->docs;
+    const __typeof__(d->scenario->docs) docs = d->scenario->docs;
+    d->scenario->docs = d->what_if->docs;
     d->what_if->docs = docs;
 }
 
@@ -54,7 +53,6 @@ void mst_what_if_free(struct mst_diagnosis *d)
 static bool load(struct mst_diagnosis *d)
 {
     struct mst_what_if *w = d->what_if;
-    struct mst_scenario *scenario = d->facts.server->scenario;
     struct mst_run_options options = d->options.run->options;
     struct mst_err err;
     if (w->loaded && !w->spoilt)
@@ -65,8 +63,8 @@ static bool load(struct mst_diagnosis *d)
         mst_run_done(&w->run);
         w->reloaded += w->docs.n;
     }
-    for (uint32_t i = scenario->docs.n; i < w->docs.n && !w->loaded; i++)
-        mst_vec_push(&scenario->docs, w->docs.v[i]);
+    for (uint32_t i = d->scenario->docs.n; i < w->docs.n && !w->loaded; i++)
+        mst_vec_push(&d->scenario->docs, w->docs.v[i]);
     w->config = *options.config;
     w->config.behaviour.restart_holds =
         false; /* A job that was only tried must leave nothing behind. */
@@ -107,12 +105,9 @@ void mst_forecast_after_wait(struct mst_diagnosis *d, struct mst_run *run, struc
         mst_map_set(&awaited, hold->awaited.v[i], 0);
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        const struct mst_served *served =
-            ending[pod] ? mst_apiserver_find(d->facts.server, MST_KIND_POD,
-                                             mst_sym_str(c->syms, p->ns), p->name)
-                        : NULL;
-        const uint32_t index = served ? (uint32_t)(served - d->facts.server->served.v) : 0;
-        ending[pod] = served && mst_hold_of_pod(d, index) != hold && /* Its own pods stay. */
+        const uint32_t index = ending[pod] ? mst_facts_find(&d->facts, p->ns, p->name) : UINT32_MAX;
+        ending[pod] = index != UINT32_MAX &&
+                      mst_hold_of_pod(d, index) != hold && /* Its own pods stay. */
                       !(mst_ref_is_group(*jobs) && mst_pod_root(c, pod) == jobs->row);
         named[pod] = ending[pod] && d->sums->of_pod[index] &&
                      mst_map_has(&awaited, d->sums->of_pod[index]->key);
@@ -191,18 +186,11 @@ static void conclude(struct mst_diagnosis *d, struct mst_hold *hold, struct subj
 
 /* ---- releasing ---- */
 
-static uint32_t index_in(struct mst_apiserver *server, const struct mst_meta *pod)
-{
-    const struct mst_served *served =
-        mst_apiserver_find(server, MST_KIND_POD, mst_sym_str(server->syms, pod->namespace_),
-                           pod->name);
-    return served && served->live ? (uint32_t)(served - server->served.v) : UINT32_MAX;
-}
-
 /* Those of a workload that have no node in fact, else those that the hold lists. */
 static void find_pods(struct mst_diagnosis *d, const struct mst_hold *hold, struct subject *s)
 {
     struct mst_apiserver *server = &s->run->server;
+    const struct mst_facts run = { .server = server };
     s->pods.n = 0;
     for (uint32_t i = 0; hold->workload != MST_WORKLOAD_NONE && i < server->served.n; i++) {
         const struct mst_served *pod = &server->served.v[i];
@@ -214,10 +202,10 @@ static void find_pods(struct mst_diagnosis *d, const struct mst_hold *hold, stru
     for (uint32_t i = 0; hold->workload == MST_WORKLOAD_NONE && i < hold->pods.n + hold->refused.n;
          i++) {
         const struct mst_object *pod =
-            i < hold->pods.n ? &d->facts.server->served.v[hold->pods.v[i]].object
+            i < hold->pods.n ? &d->server->served.v[hold->pods.v[i]].object
                              : &server->scenario->docs.v[hold->refused.v[i - hold->pods.n]].object;
-        const uint32_t index = index_in(server, &pod->u.meta);
-        if (index != UINT32_MAX)
+        const uint32_t index = mst_facts_find(&run, pod->u.meta.namespace_, pod->u.meta.name);
+        if (index != UINT32_MAX && server->served.v[index].live)
             mst_vec_push(&s->pods, index);
     }
 }
@@ -226,12 +214,10 @@ static void find_pods(struct mst_diagnosis *d, const struct mst_hold *hold, stru
 static bool mark_awaited(const struct mst_plan *plan, const struct mst_pod_set *set, bool *awaited)
 {
     bool waits = false;
-    for (uint32_t i = 0; i < set->after.n; i++) {
-        const struct mst_dependency *on = &set->after.v[i];
+    MST_EACH_ITEM (on, set->after)
         for (uint32_t k = on->first; on->complete && k < on->first + on->count; k++)
             if (plan->sets.v[k].total)
                 waits = awaited[k] = true;
-    }
     return waits;
 }
 
@@ -240,9 +226,7 @@ static struct mst_plan *resumed(struct mst_diagnosis *d, const struct mst_plan *
     struct mst_plan *copy = MST_NEW(&d->arena, struct mst_plan);
     *copy = *plan;
     copy->suspended = false;
-    copy->sets.v = MST_NEW_N(&d->arena, struct mst_pod_set, plan->sets.n);
-    for (uint32_t i = 0; i < plan->sets.n; i++)
-        copy->sets.v[i] = plan->sets.v[i];
+    copy->sets.v = mst_copy_bytes(&d->arena, plan->sets.v, plan->sets.n * sizeof(*plan->sets.v));
     return copy;
 }
 

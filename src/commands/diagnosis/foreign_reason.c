@@ -14,14 +14,14 @@ static const char *reason_in(struct mst_diagnosis *d, struct mst_str report)
     const char *start = strstr(text, " nodes are available: ");
     start = start ? strchr(start, ':') + 2 : text;
     const char *end = strstr(start, ". preemption: ");
-    return end ? TEXT(d, "%.*s", (int)(end - start), start).p : start;
+    return end ? PHRASE(d, "%.*s", (int)(end - start), start) : start;
 }
 
 /* Each of KAI's schedulers sees only the objects of its node pool. */
 static const char *pool_of(struct mst_diagnosis *d, const struct mst_meta *meta)
 {
-    const struct mst_str pool = mst_label_text(d->facts.server->syms, meta, POOL);
-    return pool.n ? TEXT(d, POOL "=%.*s", MST_ARG(pool)).p : "no label " POOL;
+    const struct mst_str pool = mst_label_text(d->syms, meta, POOL);
+    return pool.n ? PHRASE(d, POOL "=%.*s", MST_ARG(pool)) : "no label " POOL;
 }
 
 static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod *pod,
@@ -31,9 +31,9 @@ static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod
     const struct mst_str queue =
         mst_foreign_member_of(d, kai ? MST_TEAMS_KAI : MST_TEAMS_VOLCANO, pod).queue;
     const struct mst_served *found =
-        mst_apiserver_find(d->facts.server, kai ? MST_KIND_KAI_QUEUE : MST_KIND_VOLCANO_QUEUE,
+        mst_apiserver_find(d->server, kai ? MST_KIND_KAI_QUEUE : MST_KIND_VOLCANO_QUEUE,
                            MST_STR(""), queue);
-    if (kai && found && strstr(reason, TEXT(d, "'%.*s' does not exist", MST_ARG(queue)).p)) {
+    if (kai && found && strstr(reason, PHRASE(d, "'%.*s' does not exist", MST_ARG(queue)))) {
         const char *its = pool_of(d, &found->object.u.meta), *own = pool_of(d, &pod->meta);
         if (strcmp(its, own) == 0)
             return mst_wait_unknown(d, "the input does have that Queue", "see KAI's log");
@@ -43,13 +43,12 @@ static struct mst_wait about_queue(struct mst_diagnosis *d, const struct mst_pod
         };
     }
     if (queue.n && !found)
-        return mst_wait_unseen(d, TEXT(d, "Queue %.*s", MST_ARG(queue)).p,
+        return mst_wait_unseen(d, PHRASE(d, "Queue %.*s", MST_ARG(queue)),
                                kai ? "queues.scheduling.run.ai" : MST_VOLCANO_QUEUES);
     return mst_wait_unknown(d, "muster finds no bound that explains that reason",
-                            TEXT(d, "ask the administrator of %s about its queue%s%.*s",
-                                 SYM_TEXT(d, pod->spec.scheduler_name), queue.n ? " " : "",
-                                 MST_ARG(queue))
-                                .p);
+                            PHRASE(d, "ask the administrator of %s about its queue%s%.*s",
+                                   SYM_TEXT(d, pod->spec.scheduler_name), queue.n ? " " : "",
+                                   MST_ARG(queue)));
 }
 
 static struct mst_str advice_for(struct mst_diagnosis *d, const struct mst_pod *pod,
@@ -72,7 +71,7 @@ void mst_note_foreign_reason(struct mst_diagnosis *d, const struct mst_pod *pod,
                              struct mst_arena *arena, struct mst_explanation *e)
 {
     const char *reason = reason_in(d, e->situation.reported);
-    e->cause = mst_arena_printf(arena, "%s: %s", e->cause.p, reason);
+    APPEND(arena, e->cause, ": %s", reason);
     e->situation.advice = mst_arena_str(arena, advice_for(d, pod, reason));
 }
 

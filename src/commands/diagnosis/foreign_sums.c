@@ -8,23 +8,27 @@
 
 enum { KAI_FIXED_PRIORITY = 100 };
 
+struct mst_str mst_volcano_queue_of(const struct mst_value *group)
+{
+    const struct mst_str named = mst_value_text(group, "spec.queue");
+    return named.n ? named : MST_STR("default");
+}
+
 struct mst_foreign_member mst_foreign_member_of(struct mst_diagnosis *d, mst_team_source source,
                                                 const struct mst_pod *pod)
 {
-    struct mst_apiserver *server = d->facts.server;
     const bool kai = source == MST_TEAMS_KAI;
     const struct mst_str name =
         mst_meta_annotation(&pod->meta, kai ? "pod-group-name" : "scheduling.k8s.io/group-name");
     struct mst_foreign_member m = { 0 };
     if (name.n)
-        m.served = mst_apiserver_find(server, kai ? MST_KIND_KAI_GROUP : MST_KIND_VOLCANO_GROUP,
-                                      mst_sym_str(server->syms, pod->meta.namespace_), name);
-    m.group = m.served ? server->scenario->docs.v[m.served->doc].object.source : NULL;
-    m.queue = mst_value_text(m.group, "spec.queue");
+        m.served = mst_apiserver_find(d->server, kai ? MST_KIND_KAI_GROUP : MST_KIND_VOLCANO_GROUP,
+                                      SYM_STR(d, pod->meta.namespace_), name);
+    m.group = m.served ? d->scenario->docs.v[m.served->doc].object.source : NULL;
+    m.queue =
+        !kai && m.group ? mst_volcano_queue_of(m.group) : mst_value_text(m.group, "spec.queue");
     if (kai && !m.group)
-        m.queue = mst_label_text(server->syms, &pod->meta, "kai.scheduler/queue");
-    else if (!kai && m.group && !m.queue.n)
-        m.queue = MST_STR("default");
+        m.queue = mst_label_text(d->syms, &pod->meta, "kai.scheduler/queue");
     return m;
 }
 
@@ -34,7 +38,7 @@ static bool is_fixed(const struct mst_foreign_sums *s, const struct mst_value *g
     const struct mst_str mode = mst_value_text(group, "spec.preemptibility");
     const struct mst_str name = mst_value_text(group, "spec.priorityClassName");
     const struct mst_served *class =
-        name.n ? mst_apiserver_find(s->d->facts.server, MST_KIND_PRIORITY_CLASS, MST_STR(""), name)
+        name.n ? mst_apiserver_find(s->d->server, MST_KIND_PRIORITY_CLASS, MST_STR(""), name)
                : NULL;
     const int64_t priority =
         class ? class->object.u.priority_class.value : pod->spec.priority.value;
@@ -64,7 +68,7 @@ static void leave_guarantees(const struct mst_foreign_sums *s, const struct mst_
     }
     if (left >= MST_MIN(total, b->limit))
         return;
-    b->owner = TEXT(s->d, "what the guarantees of other Queues leave to %s", b->owner).p;
+    b->owner = PHRASE(s->d, "what the guarantees of other Queues leave to %s", b->owner);
     b->field = NULL;
     b->limit = left;
     b->otherwise = ", or have those guarantees lowered";
@@ -88,7 +92,7 @@ static void enter(const struct mst_foreign_sums *s, mst_book book, struct entry 
                 mst_sum_charge(d, sum, e.holder, r.amount);
                 continue;
             }
-            struct mst_bound_check b = { sum, TEXT(d, "the Queue %s", SYM_TEXT(d, team->name)).p,
+            struct mst_bound_check b = { sum, PHRASE(d, "the Queue %s", SYM_TEXT(d, team->name)),
                                          book == MST_BOOK_KAI ? "limit" : "capability", r.amount,
                                          .limit = team->amounts[k].limit };
             if (book == MST_BOOK_KAI) {
@@ -139,7 +143,7 @@ static void enter_group(const struct mst_foreign_sums *s, const struct mst_objec
     struct mst_diagnosis *d = s->d;
     struct mst_bound_check all = { .owner = "the cluster" };
     EACH_KEY_AT (key, group->source, "spec.minResources") {
-        struct mst_request r = { mst_sym_of(d->facts.server->syms, mst_value_str(key)),
+        struct mst_request r = { mst_sym_of(d->syms, mst_value_str(key)),
                                  mst_sums_amount(mst_value_str(key), key + 1) };
         e.amounts = (mst_requests){ &r, 1 };
         enter(s, MST_BOOK_ENQUEUED, e);
@@ -160,10 +164,9 @@ static void enter_unseen(struct mst_diagnosis *d, mst_book book, const struct ms
                  book == MST_BOOK_KAI_FIXED ? "status.allocatedNonPreemptible"
                                             : "status.allocated") {
         struct mst_sum *sum =
-            mst_sum_of(d,
-                       (struct mst_sum_key){ book, mst_queue_sym(d, queue->source, "metadata.name"),
-                                             mst_sym_of(d->facts.server->syms, mst_value_str(key)),
-                                             MST_SYM_EMPTY });
+            mst_sum_of(d, (struct mst_sum_key){
+                              book, mst_queue_sym(d, queue->source, "metadata.name"),
+                              mst_sym_of(d->syms, mst_value_str(key)), MST_SYM_EMPTY });
         mst_sum_charge(d, sum, NULL, mst_sums_amount(mst_value_str(key), key + 1) - sum->used);
     }
 }
@@ -171,31 +174,29 @@ static void enter_unseen(struct mst_diagnosis *d, mst_book book, const struct ms
 static void open_books(struct mst_foreign_sums *s)
 {
     struct mst_diagnosis *d = s->d;
-    const struct mst_apiserver *server = d->facts.server;
     if (s->store)
         return;
     mst_sums_open(d);
-    s->store = mst_team_store_new(server->syms, s->source);
-    bool *has_pods = MST_NEW_N(&d->arena, bool, server->served.n);
-    for (uint32_t i = 0; i < server->served.n; i++) {
+    s->store = mst_team_store_new(d->syms, s->source);
+    bool *has_pods = MST_NEW_N(&d->arena, bool, d->server->served.n);
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         const struct mst_served *group =
             d->sums->of_pod[i] ? mst_foreign_member_of(d, s->source, &object->u.pod).served : NULL;
         if (object)
             (void)mst_team_store_object(s->store, object, true);
         if (group)
-            has_pods[group - server->served.v] = true;
+            has_pods[group - d->server->served.v] = true;
     }
     s->tree = mst_team_store_tree(s->store);
-    for (uint32_t i = 0; i < server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         if (mst_sums_bound_pod(d, i))
             enter_pod(s, &object->u.pod, NULL);
         if (!object || object->kind != MST_KIND_VOLCANO_GROUP || s->source != MST_TEAMS_VOLCANO ||
             !mst_str_is(object->u.foreign.phase, "Inqueue"))
             continue;
-        const struct mst_str queue = mst_value_text(object->source, "spec.queue");
-        struct entry e = { queue.n ? queue : MST_STR("default"),
+        struct entry e = { mst_volcano_queue_of(object->source),
                            .holder = mst_holder_of(d, "podgroup", &object->u.meta) };
         const struct mst_meta alone = { .namespace_ = e.holder->ns, .name = object->u.meta.name };
         if (!has_pods[i] && e.holder->has_pods) /* The pods of its owner are in another group. */
@@ -204,7 +205,7 @@ static void open_books(struct mst_foreign_sums *s)
             enter_group(s, object, e);
     }
     const mst_kind kind = mst_team_source_kind(s->source);
-    for (uint32_t i = 0; server->scenario->queue_kind != kind && i < server->served.n; i++) {
+    for (uint32_t i = 0; d->scenario->queue_kind != kind && i < d->server->served.n; i++) {
         const struct mst_object *queue = mst_facts_object(&d->facts, i);
         if (!queue || queue->kind != kind)
             continue;
@@ -229,9 +230,9 @@ static struct mst_wait judge(const struct mst_foreign_sums *s, struct mst_str qu
     for (uint32_t i = at + 1; i < tree->teams.v[at].end; i++)
         if (tree->teams.v[i].leaf)
             leaves.v[leaves.n++] = mst_sym_str(tree->syms, tree->teams.v[i].name);
-    return (struct mst_wait){ MST_WAIT_EXCLUDED, MST_STR("a Queue with children takes no jobs"),
-                              .advice = TEXT(s->d, "submit the job to a Queue below it: %s",
-                                             mst_sums_names(s->d, leaves.v, leaves.n)) };
+    return mst_wait_of(MST_WAIT_EXCLUDED, "a Queue with children takes no jobs",
+                       PHRASE(s->d, "submit the job to a Queue below it: %s",
+                              mst_some_names(leaves, &s->d->arena)));
 }
 
 struct mst_wait mst_foreign_judge_group(struct mst_foreign_sums *s, const struct mst_object *group,
@@ -276,28 +277,25 @@ static void hold_job(struct mst_foreign_sums *s, const struct link *links, struc
 void mst_foreign_hold_refused(struct mst_foreign_sums *s)
 {
     struct mst_diagnosis *d = s->d;
-    const struct mst_apiserver *server = d->facts.server;
     const mst_sym scheduler =
-        mst_sym_find(server->syms,
-                     mst_str_of(s->source == MST_TEAMS_KAI ? "kai-scheduler" : "volcano"));
-    if (scheduler == MST_SYM_NONE ||
-        server->scenario->queue_kind == mst_team_source_kind(s->source))
+        mst_sym_find(d->syms, mst_str_of(s->source == MST_TEAMS_KAI ? "kai-scheduler" : "volcano"));
+    if (scheduler == MST_SYM_NONE || d->scenario->queue_kind == mst_team_source_kind(s->source))
         return; /* With that kind, they are muster's team queues. */
-    struct link *links = MST_NEW_N(&d->arena, struct link, server->served.n);
-    for (uint32_t i = server->served.n; i-- > 0;) {
+    struct link *links = MST_NEW_N(&d->arena, struct link, d->server->served.n);
+    for (uint32_t i = d->server->served.n; i-- > 0;) {
         const struct mst_pod *bound = mst_sums_bound_pod(d, i);
         const struct mst_pod *pod = bound ? bound : mst_facts_pending_pod(&d->facts, i);
         if (!pod || pod->spec.scheduler_name != scheduler || !mst_facts_stored(&d->facts, i))
             continue;
         const struct mst_served *group = mst_foreign_member_of(d, s->source, pod).served;
-        struct link *job = &links[group ? (uint32_t)(group - server->served.v) : i];
+        struct link *job = &links[group ? (uint32_t)(group - d->server->served.v) : i];
         job->bound += bound != NULL;
         if (bound || !mst_pod_refusal(pod) || pod->spec.scheduling_gates.n || mst_hold_of_pod(d, i))
             continue;
         links[i].next = job->first;
         job->first = i + 1;
     }
-    for (uint32_t i = 0; i < server->served.n; i++)
+    for (uint32_t i = 0; i < d->server->served.n; i++)
         if (links[i].first)
             hold_job(s, links, links[i]);
 }

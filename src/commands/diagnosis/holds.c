@@ -43,27 +43,14 @@ static struct mst_hold *find_or_add(struct mst_diagnosis *d, struct mst_hold hol
     return &d->holds.v[d->holds.n - 1];
 }
 
-static struct mst_str workload_name(const struct mst_plan *plan, struct mst_arena *arena)
-{
-    const struct mst_owner self = { .api_version = mst_str_of(plan->kind->api_version),
-                                    .kind = mst_str_of(plan->kind->name),
-                                    .name = plan->head.meta.name };
-    return mst_owner_argument(&self, arena);
-}
-
 static const struct mst_plan *plan_of(const struct mst_diagnosis *d, uint32_t workload)
 {
-    return mst_reconciler_status(d->facts.server->reconciler, workload).plan;
-}
-
-static struct mst_str ns_of(const struct mst_diagnosis *d, const struct mst_meta *meta)
-{
-    return mst_sym_str(d->facts.server->syms, meta->namespace_);
+    return mst_reconciler_status(d->server->reconciler, workload).plan;
 }
 
 uint32_t mst_diagnosis_workload_of(const struct mst_diagnosis *d, uint32_t index)
 {
-    const struct mst_reconciler *r = d->facts.server->reconciler;
+    const struct mst_reconciler *r = d->server->reconciler;
     const uint32_t workload = r ? mst_reconciler_owner(r, index) : MST_WORKLOAD_NONE;
     return workload != MST_WORKLOAD_NONE && plan_of(d, workload) ? workload : MST_WORKLOAD_NONE;
 }
@@ -71,12 +58,12 @@ uint32_t mst_diagnosis_workload_of(const struct mst_diagnosis *d, uint32_t index
 struct mst_hold *mst_hold_for_workload(struct mst_diagnosis *d, uint32_t workload)
 {
     const struct mst_plan *plan = plan_of(d, workload);
-    const struct mst_str outer = mst_job_of_pod(d->facts.server->scenario, &plan->head.meta);
+    const struct mst_str outer = mst_job_of_pod(d->scenario, &plan->head.meta);
     struct mst_hold *hold = find_or_add(d, (struct mst_hold){
-                                               .ns = ns_of(d, &plan->head.meta),
+                                               .ns = SYM_STR(d, plan->head.meta.namespace_),
                                                .kind = mst_workload_title(plan->kind),
                                                .name = plan->head.meta.name,
-                                               .job = workload_name(plan, &d->arena),
+                                               .job = mst_plan_job(plan, &d->arena),
                                                .workload = workload,
                                            });
     if (outer.n && !mst_hold_of_job(d, hold->ns, outer))
@@ -94,25 +81,33 @@ struct mst_hold *mst_hold_for_job(struct mst_diagnosis *d, struct mst_hold fallb
     return find_or_add(d, fallback);
 }
 
-struct mst_hold *mst_hold_for_object(struct mst_diagnosis *d, const char *kind,
-                                     const struct mst_meta *meta)
+struct mst_owner mst_owner_or_self(const char *kind, const struct mst_meta *meta)
 {
-    const struct mst_owner *owner = mst_controlling_owner(meta);
     const struct mst_owner self = { .api_version = MST_STR(""),
                                     .kind = mst_str_of(kind),
                                     .name = meta->name };
-    owner = owner ? owner : &self;
-    return mst_hold_for_job(d, (struct mst_hold){
-                                   .ns = ns_of(d, meta),
-                                   .kind = mst_kind_title(owner->api_version, owner->kind),
-                                   .name = owner->name,
-                                   .job = mst_owner_argument(owner, &d->arena) });
+    return mst_controlling_owner(meta) ? *mst_controlling_owner(meta) : self;
+}
+
+static struct mst_hold titled(struct mst_diagnosis *d, mst_sym ns, struct mst_owner owner)
+{
+    return (struct mst_hold){ .ns = SYM_STR(d, ns),
+                              .kind = mst_kind_title(owner.api_version, owner.kind),
+                              .name = owner.name,
+                              .job = mst_owner_argument(&owner, &d->arena),
+                              .workload = MST_WORKLOAD_NONE };
+}
+
+struct mst_hold *mst_hold_for_object(struct mst_diagnosis *d, const char *kind,
+                                     const struct mst_meta *meta)
+{
+    return mst_hold_for_job(d, titled(d, meta->namespace_, mst_owner_or_self(kind, meta)));
 }
 
 struct mst_str mst_named_group(const struct mst_diagnosis *d, const struct mst_pod *pod)
 {
     const struct mst_str kueue =
-        mst_label_text(d->facts.server->syms, &pod->meta, "kueue.x-k8s.io/pod-group-name");
+        mst_label_text(d->syms, &pod->meta, "kueue.x-k8s.io/pod-group-name");
     const struct mst_str volcano = mst_meta_annotation(&pod->meta, "scheduling.k8s.io/group-name");
     return pod->spec.group_name.n ? pod->spec.group_name : kueue.n ? kueue : volcano;
 }
@@ -123,7 +118,7 @@ static struct mst_hold *hold_for_group(struct mst_diagnosis *d, struct mst_meta 
     mst_kind kind = MST_KIND_POD_GROUP;
     for (uint32_t depth = 0; native && depth < MST_TREE_DEPTH_MAX; depth++) {
         const struct mst_served *served =
-            mst_apiserver_find(d->facts.server, kind, ns_of(d, &group), group.name);
+            mst_apiserver_find(d->server, kind, SYM_STR(d, group.namespace_), group.name);
         if (!served || !served->live || !served->object.u.group.spec.parent.n)
             break;
         group.name = served->object.u.group.spec.parent;
@@ -163,24 +158,18 @@ struct mst_hold *mst_hold_for_unstarted(struct mst_diagnosis *d, uint32_t index)
 {
     const struct mst_pod *pod = &mst_facts_object(&d->facts, index)->u.pod;
     const struct mst_str group = mst_named_group(d, pod);
-    const struct mst_str job = mst_job_of_pod(d->facts.server->scenario, &pod->meta);
-    struct mst_owner owner = mst_pod_outer_owner(d->facts.server->syms, &pod->meta);
-    if (!owner.name.n && mst_controlling_owner(&pod->meta))
-        owner = *mst_controlling_owner(&pod->meta);
-    if (!job.n || !owner.name.n)
-        owner = (struct mst_owner){ .api_version = MST_STR(""),
-                                    .kind = mst_str_of(group.n ? "PodGroup" : "Pod"),
-                                    .name = group.n ? group : pod->meta.name };
-    const struct mst_str own = mst_owner_argument(&owner, &d->arena);
-    /* Its key differs from that of the job's other hold. */
-    struct mst_hold *hold =
-        find_or_add(d, (struct mst_hold){ .layer = MST_LAYER_START,
-                                          .ns = ns_of(d, &pod->meta),
-                                          .kind = mst_kind_title(owner.api_version, owner.kind),
-                                          .name = owner.name,
-                                          .job = TEXT(d, "start %.*s", MST_ARG(own)),
-                                          .workload = MST_WORKLOAD_NONE,
-                                          .has_forecast = true });
+    const struct mst_str job = mst_job_of_pod(d->scenario, &pod->meta);
+    struct mst_owner owner = mst_pod_outer_owner(d->syms, &pod->meta);
+    if (!job.n && group.n)
+        owner = mst_owner_or_self("PodGroup", &(struct mst_meta){ .name = group });
+    else if (!job.n || !owner.name.n)
+        owner = mst_owner_or_self("Pod", &pod->meta);
+    struct mst_hold last = titled(d, pod->meta.namespace_, owner);
+    const struct mst_str own = last.job;
+    last.job = TEXT(d, "start %s", own.p); /* Its key differs from that of the job's other hold. */
+    struct mst_hold *hold = find_or_add(d, last);
+    hold->layer = MST_LAYER_START;
+    hold->has_forecast = true;
     hold->job = job.n ? job : own;
     add_pod(d, hold, index);
     return hold;
@@ -199,14 +188,16 @@ bool mst_hold_claim(struct mst_hold *hold, mst_layer layer)
 
 struct mst_hold *mst_hold_of_pod(const struct mst_diagnosis *d, uint32_t index)
 {
-    return d->hold_by_pod[index] ? &d->holds.v[d->hold_by_pod[index] - 1] : NULL;
+    const uint32_t at = index == UINT32_MAX ? 0 : d->hold_by_pod[index];
+    return at ? &d->holds.v[at - 1] : NULL;
 }
 
 struct mst_hold *mst_hold_of_workload(const struct mst_diagnosis *d, uint32_t workload)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_plan *plan = d->holds.n ? plan_of(d, workload) : NULL;
-    return plan ? mst_hold_of_job(d, ns_of(d, &plan->head.meta), workload_name(plan, &arena))
+    return plan ? mst_hold_of_job(d, SYM_STR(d, plan->head.meta.namespace_),
+                                  mst_plan_job(plan, &arena))
                 : NULL;
 }
 
@@ -219,8 +210,8 @@ struct mst_hold *mst_hold_of_group(const struct mst_diagnosis *d, bool composite
         if (mst_str_eq(d->holds.v[i].group, name) && mst_str_eq(d->holds.v[i].ns, ns))
             return &d->holds.v[i];
     const struct mst_str job =
-        mst_job_of(d->facts.server->scenario,
-                   composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP, ns, name);
+        mst_job_of(d->scenario, composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP, ns,
+                   name);
     struct mst_hold *hold = job.n ? mst_hold_of_job(d, ns, job) : NULL;
     return hold && hold->uncreated ? hold : NULL;
 }
@@ -230,15 +221,12 @@ struct mst_hold *mst_hold_of_group(const struct mst_diagnosis *d, bool composite
 /* While a workload is queued or lacks pods, those that exist wait for the same cause. */
 static void add_waiting_members(struct mst_diagnosis *d)
 {
-    for (uint32_t i = 0; d->holds.n && i < d->facts.server->served.n; i++) {
-        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
-        if (!pod)
-            continue;
+    EACH_PENDING (pod, i, d) {
         const uint32_t workload = mst_diagnosis_workload_of(d, i);
-        const struct mst_str job = mst_job_of_pod(d->facts.server->scenario, &pod->meta);
+        const struct mst_str job = mst_job_of_pod(d->scenario, &pod->meta);
         const bool planned = workload != MST_WORKLOAD_NONE;
         struct mst_hold *hold = planned ? mst_hold_of_workload(d, workload)
-                                        : mst_hold_of_job(d, ns_of(d, &pod->meta), job);
+                                        : mst_hold_of_job(d, SYM_STR(d, pod->meta.namespace_), job);
         if (!hold || !(planned || hold->sibling) ||
             !(hold->uncreated || hold->layer == MST_LAYER_QUEUE))
             continue;
@@ -260,17 +248,17 @@ static void forget(struct mst_diagnosis *d)
     d->hold_by_key = (struct mst_map){ 0 };
     d->arena = (struct mst_arena){ 0 };
     d->tallies = NULL;
-    d->suspects = NULL;
+    d->suspects = d->system_pods = NULL;
 }
 
 static void collect(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    d->hold_by_pod = MST_NEW_N(&d->arena, uint32_t, server->served.n);
-    for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
+    d->hold_by_pod = MST_NEW_N(&d->arena, uint32_t, d->server->served.n);
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
         const struct mst_plan *plan = plan_of(d, i);
         if (plan)
-            alias(d, ns_of(d, &plan->head.meta), workload_name(plan, &d->arena), UNHELD + i);
+            alias(d, SYM_STR(d, plan->head.meta.namespace_), mst_plan_job(plan, &d->arena),
+                  UNHELD + i);
     }
     mst_find_uncreated(d);
     mst_find_queued(d);
@@ -285,8 +273,11 @@ void mst_diagnosis_init(struct mst_diagnosis *d, const struct mst_diagnosis_opti
 {
     *d = (struct mst_diagnosis){ .options = *options, .attempted = options->simulation };
     d->evictions = mst_calloc(1, sizeof(*d->evictions));
-    mst_facts_init(&d->facts, options->run ? &options->run->server : options->server,
-                   options->simulation);
+    d->server = options->run ? &options->run->server : options->server;
+    d->scenario = d->server->scenario;
+    d->syms = d->server->syms;
+    d->cluster = options->run ? mst_engine_cluster(options->run->engine) : NULL;
+    mst_facts_init(&d->facts, d->server, options->simulation);
     if (options->run)
         d->positions = mst_share_all_positions(options->run->engine, &d->positions_arena);
     collect(d);

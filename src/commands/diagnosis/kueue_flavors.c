@@ -19,14 +19,13 @@ struct fitting {
 /* Each outlook frees more than the one before. The last also labels all nodes. */
 typedef enum { NOW, AFTER_WAIT, EMPTY, LABELLED } outlook;
 
-mst_labels mst_flavor_labels(struct mst_diagnosis *d, const struct mst_value *flavor)
+static mst_labels labels_of(struct mst_diagnosis *d, const struct mst_value *flavor)
 {
     const struct mst_value *map = mst_value_at(flavor, "spec.nodeLabels");
     mst_labels labels = { MST_NEW_N(&d->arena, struct mst_label, map ? map->span : 0), 0 };
     EACH_KEY_AT (key, map, "")
-        labels.v[labels.n++] =
-            (struct mst_label){ mst_sym_of(d->facts.server->syms, mst_value_str(key)),
-                                mst_queue_sym(d, key + 1, "") };
+        labels.v[labels.n++] = (struct mst_label){ mst_sym_of(d->syms, mst_value_str(key)),
+                                                   mst_queue_sym(d, key + 1, "") };
     return labels;
 }
 
@@ -36,14 +35,13 @@ static bool tolerates(const struct fitting *f, const struct mst_taint *taint)
     const struct mst_pod_spec *spec = &f->set->pod->spec;
     bool found = strcmp(SYM_TEXT(d, taint->effect), "PreferNoSchedule") == 0;
     for (uint32_t i = 0; i < spec->tolerations.n; i++)
-        found |=
-            mst_toleration_tolerates(d->facts.server->syms, &spec->tolerations.v[i], taint, true);
+        found |= mst_toleration_tolerates(d->syms, &spec->tolerations.v[i], taint, true);
     EACH_AT (t, f->flavor, "spec.tolerations") {
         const struct mst_toleration added = { mst_queue_sym(d, t, "key"),
                                               mst_queue_sym(d, t, "operator"),
                                               mst_queue_sym(d, t, "value"),
                                               .effect = mst_queue_sym(d, t, "effect") };
-        found |= mst_toleration_tolerates(d->facts.server->syms, &added, taint, true);
+        found |= mst_toleration_tolerates(d->syms, &added, taint, true);
     }
     return found;
 }
@@ -60,15 +58,10 @@ static bool selects_flavor(const struct fitting *f)
     }
     bool matches = !required->terms.n;
     for (uint32_t i = 0; i < required->terms.n && !matches; i++) {
-        const struct mst_node_selector_term *term = &required->terms.v[i];
         matches = true;
-        for (uint32_t k = 0; k < term->match_expressions.n; k++) {
-            const struct mst_node_selector_term one = { .match_expressions = {
-                                                            &term->match_expressions.v[k], 1 } };
-            matches &=
-                mst_labels_get(f->labels, one.match_expressions.v->key) == MST_SYM_NONE ||
-                mst_node_term_matches(f->d->facts.server->syms, &one, f->labels, MST_SYM_NONE);
-        }
+        MST_EACH_ITEM (r, required->terms.v[i].match_expressions)
+            matches &= mst_labels_get(f->labels, r->key) == MST_SYM_NONE ||
+                       mst_labels_meet(f->d->syms, f->labels, r);
     }
     return matches;
 }
@@ -98,9 +91,10 @@ static int64_t slots(const struct fitting *f, uint32_t i, outlook when)
     const mst_sym name = d->sums->nodes.v[i].name;
     int64_t n = f->set->count;
     d->sums->steps -= 1 + f->set->requests.n + f->earlier_count / 16;
-    if (!mst_labels_include(node->meta.labels, f->labels) ||
-        !mst_daemon_selects_node(d->facts.server->syms, &f->set->pod->spec, node->meta.labels,
-                                 name) ||
+    MST_EACH_ITEM (label, f->labels)
+        if (mst_labels_get(node->meta.labels, label->key) != label->value)
+            return 0;
+    if (!mst_daemon_selects_node(d->syms, &f->set->pod->spec, node->meta.labels, name) ||
         (when != LABELLED && missing_level(f, i) != MST_SYM_NONE))
         return 0;
     for (uint32_t k = 0; k < node->taints.n; k++)
@@ -124,7 +118,7 @@ bool mst_flavor_narrows(struct mst_diagnosis *d, const struct mst_kueue_set *set
     const struct fitting f = { d, set, flavor,
                                mst_queue_named(d, "Topology", MST_STR_NONE,
                                                mst_value_text(flavor, "spec.topologyName")),
-                               .labels = mst_flavor_labels(d, flavor) };
+                               .labels = labels_of(d, flavor) };
     for (uint32_t i = 0; (f.labels.n || f.topology) && i < d->sums->nodes.n; i++)
         if (d->sums->steps <= 0 || (!slots(&f, i, EMPTY) && slots(&any, i, EMPTY)))
             return true;
@@ -175,11 +169,10 @@ static const char *wider_level(const struct fitting *f, outlook when, const char
     EACH_AT (level, f->topology, "spec.levels") {
         const mst_sym label = mst_queue_sym(f->d, level, "nodeLabel");
         if (best_domain(f, label, when).slots >= f->set->count)
-            text = TEXT(f->d, "set kueue.x-k8s.io/podset-required-topology to %s",
-                        SYM_TEXT(f->d, label))
-                       .p;
+            text = PHRASE(f->d, "set kueue.x-k8s.io/podset-required-topology to %s",
+                          SYM_TEXT(f->d, label));
     }
-    return TEXT(f->d, "%s%s", prefix, text).p;
+    return PHRASE(f->d, "%s%s", prefix, text);
 }
 
 /* Each node that the pods need becomes a bound. They take what is free first. */
@@ -200,7 +193,7 @@ static void await_domain(const struct fitting *f, uint64_t id, outlook when, con
         lacking -= more;
         left -= now + more;
         const char *owner =
-            TEXT(d, "its pods do not fit %s now, and %s", within, SYM_TEXT(d, name)).p;
+            PHRASE(d, "its pods do not fit %s now, and %s", within, SYM_TEXT(d, name));
         for (uint32_t k = 0; k < f->set->requests.n; k++) {
             const struct mst_request r = f->set->requests.v[k];
             struct mst_sum *sum = mst_node_sum(d, name, r.name);
@@ -215,28 +208,24 @@ static void await_domain(const struct fitting *f, uint64_t id, outlook when, con
 static struct mst_wait unlabelled(const struct fitting *f, const char *topology)
 {
     struct mst_diagnosis *d = f->d;
-    MST_VEC(struct mst_str) names = { 0 };
+    mst_strs names = { MST_NEW_N(&d->arena, struct mst_str, d->sums->nodes.n), 0 };
     mst_sym level = MST_SYM_NONE;
     for (uint32_t i = 0; i < d->sums->nodes.n; i++) {
         const mst_sym lacked = slots(f, i, LABELLED) ? missing_level(f, i) : (mst_sym)MST_SYM_NONE;
         level = level == MST_SYM_NONE ? lacked : level;
         if (lacked != MST_SYM_NONE && lacked == level)
-            mst_vec_push(&names, node_at(f, i)->meta.name);
+            names.v[names.n++] = node_at(f, i)->meta.name;
     }
-    struct mst_wait w = { 0 };
-    if (names.n)
-        w = (struct mst_wait){
-            MST_WAIT_FUTILE,
-            .cause = TEXT(d, "%s lack%s the label %s, a level of the Topology %s",
-                          mst_sums_names(d, names.v, names.n), names.n == 1 ? "s" : "",
-                          SYM_TEXT(d, level), topology),
-            .advice = TEXT(d,
-                           "waiting will not help: have the label %s set there, or the Topology "
-                           "recreated without that level",
-                           SYM_TEXT(d, level)),
-        };
-    mst_vec_done(&names);
-    return w;
+    if (!names.n)
+        return (struct mst_wait){ 0 };
+    return mst_wait_of(MST_WAIT_FUTILE,
+                       PHRASE(d, "%s lack%s the label %s, a level of the Topology %s",
+                              mst_some_names(names, &d->arena), names.n == 1 ? "s" : "",
+                              SYM_TEXT(d, level), topology),
+                       PHRASE(d,
+                              "waiting will not help: have the label %s set there, or the Topology "
+                              "recreated without that level",
+                              SYM_TEXT(d, level)));
 }
 
 static struct mst_wait check_topology(const struct fitting *f, struct mst_bound_checks *checks)
@@ -244,8 +233,8 @@ static struct mst_wait check_topology(const struct fitting *f, struct mst_bound_
     struct mst_diagnosis *d = f->d;
     const mst_sym level = f->set->level;
     const char *name = SYM_TEXT(d, mst_queue_sym(d, f->topology, "metadata.name"));
-    const char *within = level == MST_SYM_EMPTY ? TEXT(d, "the nodes of the Topology %s", name).p
-                                                : TEXT(d, "in one %s", SYM_TEXT(d, level)).p;
+    const char *within = level == MST_SYM_EMPTY ? PHRASE(d, "the nodes of the Topology %s", name)
+                                                : PHRASE(d, "in one %s", SYM_TEXT(d, level));
     if (d->sums->steps <= 0 || !d->sums->nodes.n)
         return mst_wait_unknown(d,
                                 d->sums->nodes.n
@@ -264,16 +253,15 @@ static struct mst_wait check_topology(const struct fitting *f, struct mst_bound_
     if (labels.kind && best_domain(f, level, LABELLED).slots >= f->set->count)
         return labels;
     const char *wider = wider_level(f, AFTER_WAIT, "");
-    return (struct mst_wait){
+    return mst_wait_of(
         MST_WAIT_FUTILE,
-        .cause = TEXT(d, "at most %lld of its %lld pods fit %s, even without other jobs%s%.*s",
-                      (long long)best.slots, (long long)f->set->count, within,
-                      labels.kind ? "; " : "", MST_ARG(labels.cause)),
-        .advice = TEXT(
+        PHRASE(d, "at most %lld of its %lld pods fit %s, even without other jobs%s%.*s",
+               (long long)best.slots, (long long)f->set->count, within, labels.kind ? "; " : "",
+               MST_ARG(labels.cause)),
+        PHRASE(
             d,
             "waiting will not help: %s%sshrink the job, or add nodes that it selects and tolerates",
-            wider, *wider ? ", " : ""),
-    };
+            wider, *wider ? ", " : ""));
 }
 
 struct mst_wait mst_flavor_check(struct mst_diagnosis *d, const struct mst_kueue_set *set,
@@ -285,58 +273,50 @@ struct mst_wait mst_flavor_check(struct mst_diagnosis *d, const struct mst_kueue
                                set,
                                flavor,
                                mst_queue_named(d, "Topology", MST_STR_NONE, topology),
-                               mst_flavor_labels(d, flavor),
+                               labels_of(d, flavor),
                                checks,
                                checks->list.n };
     if (!selects_flavor(&f))
-        return (struct mst_wait){
+        return mst_wait_of(
             MST_WAIT_EXCLUDED,
-            .cause = MST_STR(
-                "its node selector or affinity matches no ResourceFlavor of its ClusterQueue"),
-            .advice =
-                MST_STR("select the nodeLabels of one of those flavors, or use a queue that has a "
-                        "flavor for the nodes that it selects"),
-        };
+            "its node selector or affinity matches no ResourceFlavor of its ClusterQueue",
+            "select the nodeLabels of one of those flavors, or use a queue that has a "
+            "flavor for the nodes that it selects");
     EACH_AT (t, flavor, "spec.nodeTaints") {
         const struct mst_taint taint = { mst_queue_sym(d, t, "key"), mst_queue_sym(d, t, "value"),
                                          mst_queue_sym(d, t, "effect") };
         const char *key = SYM_TEXT(d, taint.key), *value = SYM_TEXT(d, taint.value);
         if (!tolerates(&f, &taint))
-            return (struct mst_wait){
+            return mst_wait_of(
                 MST_WAIT_FUTILE,
-                .cause =
-                    TEXT(d, "it does not tolerate the taint %s%s%s:%s of the ResourceFlavor %s",
-                         key, *value ? "=" : "", value, SYM_TEXT(d, taint.effect), name),
-                .advice = TEXT(
+                PHRASE(d, "it does not tolerate the taint %s%s%s:%s of the ResourceFlavor %s", key,
+                       *value ? "=" : "", value, SYM_TEXT(d, taint.effect), name),
+                PHRASE(
                     d,
                     "if the job may use that flavor, add {key: \"%s\", value: \"%s\", effect: %s} "
                     "to the tolerations of its pod template, or have it added to the flavor's "
                     "tolerations",
-                    key, value, SYM_TEXT(d, taint.effect)),
-            };
+                    key, value, SYM_TEXT(d, taint.effect)));
     }
     if (set->level == MST_SYM_EMPTY && set->topological != (topology.n > 0))
-        return (struct mst_wait){
+        return mst_wait_of(
             MST_WAIT_EXCLUDED,
-            .cause = TEXT(d, "the ResourceFlavor %s takes only pods that request %s topology", name,
-                          topology.n ? "a" : "no"),
-            .advice = TEXT(d,
-                           "%s an annotation such as kueue.x-k8s.io/podset-preferred-topology in "
-                           "its pod template, or use another queue",
-                           topology.n ? "set" : "do not set"),
-        };
+            PHRASE(d, "the ResourceFlavor %s takes only pods that request %s topology", name,
+                   topology.n ? "a" : "no"),
+            PHRASE(d,
+                   "%s an annotation such as kueue.x-k8s.io/podset-preferred-topology in "
+                   "its pod template, or use another queue",
+                   topology.n ? "set" : "do not set"));
     if (topology.n && !f.topology)
         return mst_kueue_lacks(d, "Topology", MST_STR_NONE, topology);
     bool has_level = set->level == MST_SYM_EMPTY;
     EACH_AT (level, f.topology, "spec.levels")
         has_level |= mst_queue_sym(d, level, "nodeLabel") == set->level;
     if (!has_level)
-        return (struct mst_wait){
-            MST_WAIT_FUTILE,
-            .cause = TEXT(d, "the ResourceFlavor %s has no Topology with the level %s", name,
-                          SYM_TEXT(d, set->level)),
-            .advice = MST_STR("correct or remove kueue.x-k8s.io/podset-required-topology, or have "
-                              "the flavor given such a Topology"),
-        };
+        return mst_wait_of(MST_WAIT_FUTILE,
+                           PHRASE(d, "the ResourceFlavor %s has no Topology with the level %s",
+                                  name, SYM_TEXT(d, set->level)),
+                           "correct or remove kueue.x-k8s.io/podset-required-topology, or have "
+                           "the flavor given such a Topology");
     return f.topology && !set->provisioned ? check_topology(&f, checks) : (struct mst_wait){ 0 };
 }

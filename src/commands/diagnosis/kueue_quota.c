@@ -13,7 +13,6 @@ enum { COHORT_DEPTH_MAX = 16 };
 struct judging {
     struct mst_diagnosis *d;
     struct mst_kueue_job *job;
-    const struct mst_meta *meta;
     const struct mst_value *queue;
     mst_sym name, cohort;
     bool has_plain_flavor; /* One of its flavors has no Topology. */
@@ -31,8 +30,7 @@ static mst_sym cohort_of(struct mst_diagnosis *d, const struct mst_value *queue,
                                                                       : "spec.cohortName");
     for (uint32_t i = 0; i < COHORT_DEPTH_MAX && name != MST_SYM_EMPTY; i++) {
         const mst_sym parent =
-            mst_queue_sym(d,
-                          mst_queue_named(d, "Cohort", MST_STR_NONE, mst_str_of(SYM_TEXT(d, name))),
+            mst_queue_sym(d, mst_queue_named(d, "Cohort", MST_STR_NONE, SYM_STR(d, name)),
                           "spec.parentName");
         if (parent == MST_SYM_EMPTY)
             break;
@@ -98,7 +96,7 @@ static void add_workload(struct mst_diagnosis *d, const struct mst_object *workl
                 amount = amount / count * left;
             struct mst_sum_key key = {
                 MST_BOOK_CLUSTER_QUEUE, mst_queue_sym(d, admission, "clusterQueue"),
-                mst_sym_of(d->facts.server->syms, name),
+                mst_sym_of(d->syms, name),
                 mst_queue_sym(d, mst_value_member(mst_value_at(set, "flavors"), name), "")
             };
             mst_sum_charge(d, mst_sum_of(d, key), holder, amount);
@@ -111,7 +109,7 @@ static void add_workload(struct mst_diagnosis *d, const struct mst_object *workl
 /* Its status also counts the Workloads that the input lacks. */
 static void add_queue(struct mst_diagnosis *d, const struct mst_queue_doc *q)
 {
-    const mst_sym name = mst_sym_of(d->facts.server->syms, q->name);
+    const mst_sym name = mst_sym_of(d->syms, q->name);
     const mst_sym cohort = cohort_of(d, q->source, mst_str_is(q->kind, "Cohort"));
     EACH_AT (flavor, q->source, "status.flavorsReservation")
         EACH_AT (resource, flavor, "resources") {
@@ -136,18 +134,16 @@ static void add_queue(struct mst_diagnosis *d, const struct mst_queue_doc *q)
 
 static void open_books(struct mst_diagnosis *d)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
     mst_sums_open(d);
     if (d->sums->has_kueue)
         return;
     d->sums->has_kueue = true;
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         if (object && object->kind == MST_KIND_KUEUE_WORKLOAD)
             add_workload(d, object);
     }
-    for (uint32_t i = 0; i < scenario->queues.n; i++) {
-        const struct mst_queue_doc *q = &scenario->queues.v[i];
+    MST_EACH_ITEM (q, d->scenario->queues) {
         const char *kind = mst_str_is(q->kind, "Cohort") ? "Cohort" : "ClusterQueue";
         if (mst_str_is(q->kind, kind) && mst_queue_named(d, kind, q->ns, q->name) == q->source)
             add_queue(d, q);
@@ -170,31 +166,29 @@ static struct mst_wait uncovered(const struct judging *j, const struct mst_value
     struct mst_diagnosis *d = j->d;
     const char *source = NULL;
     mst_additions added = { 0 };
-    mst_admission_additions(&d->facts.server->scenario->admission,
-                            (struct mst_written_pod){
-                                template, .ns = mst_str_of(SYM_TEXT(d, j->meta->namespace_)) },
+    mst_admission_additions(&d->scenario->admission,
+                            (struct mst_written_pod){ template,
+                                                      .ns = SYM_STR(d, j->job->meta->namespace_) },
                             &d->arena, &added);
     for (uint32_t i = 0; i < added.n; i++)
         if (mst_str_is(added.v[i].key, resource))
-            source = TEXT(d, "%s %.*s", added.v[i].kind, MST_ARG(added.v[i].name)).p;
+            source = PHRASE(d, "%s %.*s", added.v[i].kind, MST_ARG(added.v[i].name));
     mst_vec_done(&added);
-    return (struct mst_wait){
+    return mst_wait_of(
         MST_WAIT_EXCLUDED,
-        .cause = TEXT(d, "its ClusterQueue does not cover %s%s", resource,
-                      source ? TEXT(d, ", which the %s adds", source).p : ""),
-        .advice =
-            TEXT(d,
-                 "have %s added to the ClusterQueue's coveredResources with a quota, or to Kueue's "
-                 "excludeResourcePrefixes%s",
-                 resource,
-                 source ? TEXT(d, "; or drop it from the %s", source).p : "; or do not request it"),
-    };
+        PHRASE(d, "its ClusterQueue does not cover %s%s", resource,
+               source ? PHRASE(d, ", which the %s adds", source) : ""),
+        PHRASE(d,
+               "have %s added to the ClusterQueue's coveredResources with a quota, or to Kueue's "
+               "excludeResourcePrefixes%s",
+               resource,
+               source ? PHRASE(d, "; or drop it from the %s", source) : "; or do not request it"));
 }
 
 static int64_t request_of(const struct mst_diagnosis *d, const struct mst_kueue_set *set,
                           mst_sym resource)
 {
-    const struct mst_str name = mst_str_of(SYM_TEXT(d, resource));
+    const struct mst_str name = SYM_STR(d, resource);
     if (mst_str_is(name, "pods"))
         return set->count;
     if (set->totals)
@@ -234,16 +228,16 @@ static struct mst_wait add_flavor(struct judging *j, const struct mst_kueue_set 
         const int64_t borrowed =
             j->cohort == MST_SYM_EMPTY ? 0 : amount_at(resource, "borrowingLimit");
         if (nominal < 0)
-            return mst_wait_unknown(
-                d, TEXT(d, "a nominalQuota of the flavor %s is no quantity", name).p,
-                "correct the ClusterQueue");
+            return mst_wait_unknown(d,
+                                    PHRASE(d, "a nominalQuota of the flavor %s is no quantity",
+                                           name),
+                                    "correct the ClusterQueue");
         struct mst_bound_check b = {
             sum_at(d, MST_BOOK_CLUSTER_QUEUE, j->name, quotas, resource),
-            TEXT(d, "the ClusterQueue %s (flavor %s)", SYM_TEXT(d, j->name), name).p,
+            PHRASE(d, "the ClusterQueue %s (flavor %s)", SYM_TEXT(d, j->name), name),
             borrowed > 0 ? "quota with borrowingLimit" : "quota",
             request_of(d, set, mst_queue_sym(d, resource, "name")),
-            nominal + borrowed,
-            .nodes = mst_flavor_labels(d, flavor),
+            .limit = nominal + borrowed,
         };
         allow_preemption(j, "spec.preemption.withinClusterQueue", &b.preempts);
         if (borrowed >= 0)
@@ -253,14 +247,13 @@ static struct mst_wait add_flavor(struct judging *j, const struct mst_kueue_set 
         allow_preemption(j, "spec.preemption.reclaimWithinCohort", &b.preempts);
         const int64_t own_unlent = b.sum->unlent;
         b.sum = sum_at(d, MST_BOOK_COHORT, j->cohort, quotas, resource);
-        b.owner = TEXT(d, "the cohort %s (flavor %s)", SYM_TEXT(d, j->cohort), name).p;
+        b.owner = PHRASE(d, "the cohort %s (flavor %s)", SYM_TEXT(d, j->cohort), name);
         b.limit = b.sum->capacity - b.sum->unlent + own_unlent;
         b.field = b.limit < b.sum->capacity ? "lendable quota" : "quota";
         /* Kueue says "unused" only of a request that the whole cohort could meet. */
         if (b.requested > b.limit &&
-            mst_str_contains(j->job->reported, TEXT(d, "unused quota for %s in flavor %s,",
-                                                    SYM_TEXT(d, b.sum->key.resource), name)
-                                                   .p))
+            mst_str_contains(j->job->reported, PHRASE(d, "unused quota for %s in flavor %s,",
+                                                      SYM_TEXT(d, b.sum->key.resource), name)))
             return mst_wait_unseen(d, "cohort's other queues", "all clusterqueues and cohorts");
         mst_vec_push(&j->checks.list, b);
     }
@@ -295,20 +288,19 @@ static struct mst_wait choose_flavor(struct judging *j, const struct mst_kueue_s
 /* Returns the pod that an API server would make of the template, or NULL. */
 static const struct mst_pod *pod_of(const struct judging *j, const struct mst_value *template)
 {
-    struct mst_scenario *scenario = j->d->facts.server->scenario;
     struct mst_arena *arena = &j->d->arena;
     MST_AUTO(mst_arena) scratch = { 0 };
     MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_api api = { .syms = scenario->syms, .arena = arena, .diags = &diags };
+    struct mst_api api = { .syms = j->d->syms, .arena = arena, .diags = &diags };
     struct mst_doc *doc = mst_doc_new(&scratch, MST_OBJECT);
     mst_doc_set_str(&scratch, doc, "apiVersion", MST_STR("v1"));
     mst_doc_set_str(&scratch, doc, "kind", MST_STR("Pod"));
     mst_doc_set_str(&scratch, mst_doc_at(&scratch, doc, "metadata", MST_OBJECT), "namespace",
-                    mst_sym_str(api.syms, j->meta->namespace_));
+                    mst_sym_str(api.syms, j->job->meta->namespace_));
     mst_doc_put(&scratch, doc, "spec", mst_value_at(template, "spec"));
     struct mst_object *pod = mst_api_decode_one(&api, mst_doc_tape(doc, arena));
     if (!pod || !pod->u.pod.spec.containers.n ||
-        !mst_admission_mutate(&scenario->admission, &api, pod))
+        !mst_admission_mutate(&j->d->scenario->admission, &api, pod))
         return NULL;
     mst_api_default(&api, pod);
     return &pod->u.pod;
@@ -363,7 +355,7 @@ static struct mst_wait add_set(struct judging *j, const struct mst_value *templa
     /* Kueue's configuration can exempt a resource, so it counts only if the report names it. */
     for (uint32_t i = 0; i < set.requests.n && j->job->reported.n; i++) {
         const char *name = SYM_TEXT(d, set.requests.v[i].name);
-        if (!covered[i] && mst_str_contains(j->job->reported, TEXT(d, "resource %s ", name).p))
+        if (!covered[i] && mst_str_contains(j->job->reported, PHRASE(d, "resource %s ", name)))
             return uncovered(j, template, name);
     }
     return obstacle;
@@ -384,12 +376,10 @@ struct mst_wait mst_kueue_lacks(struct mst_diagnosis *d, const char *kind, struc
         if (strcmp(kind, resources[i][0]) == 0 &&
             (!name.n || !mst_queue_is_missing(d, kind, ns, name)))
             return mst_wait_unseen(d, kind, resources[i][1]);
-    return (struct mst_wait){
-        MST_WAIT_EXCLUDED,
-        .cause = TEXT(d, "the %s %.*s does not exist", kind, MST_ARG(name)),
-        .advice = MST_STR("have it created, or set the label kueue.x-k8s.io/queue-name to another "
-                          "LocalQueue of the namespace"),
-    };
+    return mst_wait_of(MST_WAIT_EXCLUDED,
+                       PHRASE(d, "the %s %.*s does not exist", kind, MST_ARG(name)),
+                       "have it created, or set the label kueue.x-k8s.io/queue-name to another "
+                       "LocalQueue of the namespace");
 }
 
 static struct mst_wait find_queue(struct judging *j, const char *kind, struct mst_str ns,
@@ -406,11 +396,10 @@ static struct mst_wait find_queue(struct judging *j, const char *kind, struct ms
                                    : mst_queue_condition_text(j->queue, "Active", "False");
     if (!why.n)
         return (struct mst_wait){ 0 };
-    return (struct mst_wait){
-        MST_WAIT_EXCLUDED,
-        .cause = TEXT(j->d, "the %s %.*s is inactive: %.*s", kind, MST_ARG(name), MST_ARG(why)),
-        .advice = TEXT(j->d, "have the %s activated, or use another queue", kind),
-    };
+    return mst_wait_of(MST_WAIT_EXCLUDED,
+                       PHRASE(j->d, "the %s %.*s is inactive: %.*s", kind, MST_ARG(name),
+                              MST_ARG(why)),
+                       PHRASE(j->d, "have the %s activated, or use another queue", kind));
 }
 
 /* An absent selector selects nothing, unless Kueue's report shows that it got further. */
@@ -419,12 +408,12 @@ static struct mst_wait check_namespace(const struct judging *j, struct mst_str n
     struct mst_diagnosis *d = j->d;
     const struct mst_value *given = mst_value_at(j->queue, "spec.namespaceSelector");
     const struct mst_served *space =
-        mst_apiserver_find(d->facts.server, MST_KIND_NAMESPACE, MST_STR(""), ns);
+        mst_apiserver_find(d->server, MST_KIND_NAMESPACE, MST_STR(""), ns);
     if (given ? !given->n || !space
               : j->job->reported.n && !mst_str_contains(j->job->reported, "namespace"))
         return (struct mst_wait){ 0 };
     MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_api api = { .syms = d->facts.server->syms, .arena = &d->arena, .diags = &diags };
+    struct mst_api api = { .syms = d->syms, .arena = &d->arena, .diags = &diags };
     struct mst_doc *doc = mst_doc_new(&d->arena, MST_OBJECT);
     struct mst_workload_selector head = { 0 };
     bool bad;
@@ -432,28 +421,21 @@ static struct mst_wait check_namespace(const struct judging *j, struct mst_str n
     if (given && mst_api_decode_head(&api, mst_doc_tape(doc, &d->arena), true, &head) &&
         mst_label_selector_matches(&head.selector, space->object.u.meta.labels, &bad))
         return (struct mst_wait){ 0 };
-    return (struct mst_wait){
-        MST_WAIT_EXCLUDED,
-        .cause = MST_STR("its ClusterQueue does not select its namespace"),
-        .advice =
-            MST_STR("use another queue, or have the ClusterQueue's namespaceSelector changed"),
-    };
+    return mst_wait_of(MST_WAIT_EXCLUDED, "its ClusterQueue does not select its namespace",
+                       "use another queue, or have the ClusterQueue's namespaceSelector changed");
 }
 
 struct mst_wait mst_kueue_judge(struct mst_diagnosis *d, struct mst_kueue_job *job)
 {
-    struct judging j = { d, job, .meta = job->meta };
-    const struct mst_str ns = mst_str_of(SYM_TEXT(d, j.meta->namespace_));
+    struct judging j = { d, .job = job };
+    const struct mst_str ns = SYM_STR(d, job->meta->namespace_);
     const struct mst_value *sets = mst_value_at(job->workload, "spec.podSets");
     job->narrowed = has_key(job->plan ? job->plan->source : sets,
                             MST_STR("kueue.x-k8s.io/podset-required-topology"));
     if (job->workload && !job->queue.n)
-        return (struct mst_wait){
-            MST_WAIT_EXCLUDED,
-            .cause = MST_STR("it names no queue"),
-            .advice =
-                MST_STR("set the label kueue.x-k8s.io/queue-name to a LocalQueue of the namespace"),
-        };
+        return mst_wait_of(
+            MST_WAIT_EXCLUDED, "it names no queue",
+            "set the label kueue.x-k8s.io/queue-name to a LocalQueue of the namespace");
     struct mst_wait w = find_queue(&j, "LocalQueue", ns, job->queue);
     if (j.queue)
         w = worse(find_queue(&j, "ClusterQueue", MST_STR_NONE,
@@ -474,7 +456,7 @@ struct mst_wait mst_kueue_judge(struct mst_diagnosis *d, struct mst_kueue_job *j
     open_books(d);
     j.name = mst_queue_sym(d, j.queue, "metadata.name");
     j.cohort = cohort_of(d, j.queue, false);
-    j.checks.self = mst_holder_of(d, "workload", j.meta);
+    j.checks.self = mst_holder_of(d, "workload", job->meta);
     j.checks.in_turns = true; /* Each Workload of one owner is admitted by itself. */
     EACH_AT (set, sets, "") {
         const int64_t least =

@@ -22,10 +22,7 @@ struct census {
 
 static uint32_t count_at(const struct mst_value *object, const char *path)
 {
-    const struct mst_value *value = mst_value_at(object, path);
-    int64_t n = 0;
-    return value && mst_value_int(value, &n) && n > 0 ? (uint32_t)MST_MIN(n, (int64_t)INT32_MAX)
-                                                      : 0;
+    return (uint32_t)MST_MAX(mst_queue_int(object, path, 0), 0);
 }
 
 /* The pods of a set that its controller runs at once, at the start of the workload. */
@@ -55,8 +52,7 @@ static struct mst_str in_job(struct mst_diagnosis *d, const struct mst_hold *hol
                              struct mst_str path)
 {
     const struct mst_plan *plan = mst_hold_plan(d, hold);
-    path = mst_path_in_owner(mst_workload_argument(plan->kind, plan->head.meta.name, &d->arena),
-                             path, hold->job, &d->arena);
+    path = mst_path_in_owner(mst_plan_job(plan, &d->arena), path, hold->job, &d->arena);
     return TEXT(d, "%.*s of %s", MST_ARG(path), hold->job.p);
 }
 
@@ -66,14 +62,13 @@ static void name_additions(struct mst_diagnosis *d, struct mst_hold *hold, struc
     const struct mst_plan *plan = mst_hold_plan(d, hold);
     mst_additions all = { 0 };
     for (uint32_t i = 0; plan && i < plan->sets.n; i++)
-        mst_admission_additions(&d->facts.server->scenario->admission,
+        mst_admission_additions(&d->scenario->admission,
                                 (struct mst_written_pod){
                                     plan->sets.v[i].pod, hold->ns,
                                     .limits = !mst_str_contains(refusal, "(requests.") },
                                 &d->arena, &all);
-    for (uint32_t i = 0; i < all.n; i++) {
-        const struct mst_addition *x = &all.v[i];
-        const char *source = TEXT(d, "the %s %.*s", x->kind, MST_ARG(x->name)).p;
+    MST_EACH_ITEM (x, all) {
+        const char *source = PHRASE(d, "the %s %.*s", x->kind, MST_ARG(x->name));
         if (!mst_str_contains(refusal, x->key.p))
             continue;
         if (!mst_str_contains(hold->cause, source))
@@ -103,8 +98,8 @@ static void name_reference(struct mst_diagnosis *d, struct mst_hold *hold, struc
             const int n = (int)field.n - (int)strlen("Name");
             if (n < 1 || !name.n || memcmp(field.p + n, "Name", strlen("Name")) != 0)
                 continue;
-            const char *kind = TEXT(d, "%c%.*s", field.p[0] & ~' ', n - 1, field.p + 1).p;
-            const char *rest = strcasestr(message, TEXT(d, " %s ", kind).p);
+            const char *kind = PHRASE(d, "%c%.*s", field.p[0] & ~' ', n - 1, field.p + 1);
+            const char *rest = strcasestr(message, PHRASE(d, " %s ", kind));
             if (!rest || !memmem(rest, strlen(rest), name.p, name.n))
                 continue;
             hold->cause =
@@ -125,10 +120,9 @@ static mst_missing missing_of(struct mst_diagnosis *d, const struct mst_plan *pl
     mst_missing pods = { MST_NEW_N(&d->arena, struct mst_missing_pods, plan->sets.n), 0 };
     const uint32_t wanted = wanted_pods(plan);
     uint32_t skip = wanted - MST_MIN(missing, wanted);
-    for (uint32_t i = 0; i < plan->sets.n; i++) {
-        const struct mst_pod_set *set = &plan->sets.v[i];
+    MST_EACH_ITEM (set, plan->sets) {
         const uint32_t all = wanted_of(plan, set), count = all - MST_MIN(skip, all);
-        const struct mst_pod *pod = count ? mst_apiserver_sample_pod(d->facts.server, set) : NULL;
+        const struct mst_pod *pod = count ? mst_apiserver_sample_pod(d->server, set) : NULL;
         skip -= all - count;
         if (pod)
             pods.v[pods.n++] = (struct mst_missing_pods){ pod, .count = count };
@@ -140,7 +134,7 @@ static mst_missing missing_of(struct mst_diagnosis *d, const struct mst_plan *pl
 static uint32_t admissible(struct mst_diagnosis *d, const struct mst_plan *plan, uint32_t missing,
                            bool defaulted, struct mst_str *ret_limit)
 {
-    struct mst_quotas *ledger = d->facts.server->quotas.ledger;
+    struct mst_quotas *ledger = d->server->quotas.ledger;
     if (!ledger)
         return missing;
     const mst_missing pods = missing_of(d, plan, missing);
@@ -183,8 +177,7 @@ static struct mst_str resources_field(struct mst_diagnosis *d, const struct mst_
 /* A Job that declares no gang may or may not need all of its pods at once. */
 static bool may_run_in_turns(const struct mst_plan *plan)
 {
-    for (uint32_t k = 0; k < plan->sets.n; k++) {
-        const struct mst_pod_set *set = &plan->sets.v[k];
+    MST_EACH_ITEM (set, plan->sets) {
         if (!set->job)
             return false;
         for (size_t i = 0; i < MST_SET_OBJECTS; i++)
@@ -198,7 +191,7 @@ static bool may_run_in_turns(const struct mst_plan *plan)
 /* Without templates, only the one pod that the Event names is known to be missing. */
 static mst_missing lacked_by(struct mst_diagnosis *d, const struct mst_hold *hold)
 {
-    const struct mst_scenario_doc *docs = d->facts.server->scenario->docs.v;
+    const struct mst_scenario_doc *docs = d->scenario->docs.v;
     if (mst_hold_plan(d, hold))
         return missing_of(d, mst_hold_plan(d, hold), hold->uncreated);
     mst_missing pods = { MST_NEW_N(&d->arena, struct mst_missing_pods, hold->refused.n + 1), 0 };
@@ -278,8 +271,7 @@ static void describe_quota(struct mst_diagnosis *d, struct mst_hold *hold, struc
 static bool check_quota(struct mst_diagnosis *d, uint32_t workload, const struct census *census,
                         uint32_t missing)
 {
-    const struct mst_workload_status w =
-        mst_reconciler_status(d->facts.server->reconciler, workload);
+    const struct mst_workload_status w = mst_reconciler_status(d->server->reconciler, workload);
     struct mst_str limit = MST_STR_NONE;
     const uint32_t granted = admissible(d, w.plan, missing, census->defaulted, &limit);
     if (!limit.n && !w.over_quota)
@@ -294,10 +286,8 @@ static bool check_quota(struct mst_diagnosis *d, uint32_t workload, const struct
 
 static void find_refused_pods(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    for (uint32_t i = 0; i < server->quotas.refused.n; i++) {
-        const struct mst_refused_pod *refused = &server->quotas.refused.v[i];
-        const struct mst_meta *meta = &server->scenario->docs.v[refused->doc].object.u.meta;
+    MST_EACH_ITEM (refused, d->server->quotas.refused) {
+        const struct mst_meta *meta = &d->scenario->docs.v[refused->doc].object.u.meta;
         struct mst_hold *hold = mst_hold_for_object(d, "Pod", meta);
         (void)mst_hold_claim(hold, MST_LAYER_QUOTA);
         mst_vec_push(&hold->refused, refused->doc);
@@ -360,12 +350,11 @@ static void add_refusal(struct mst_diagnosis *d, struct mst_hold *hold, struct m
 /* An Event whose workload is not in the input counts until a later pod shows that it is over. */
 static void add_lone_event(struct mst_diagnosis *d, const struct mst_failure_event *event)
 {
-    const struct mst_apiserver *server = d->facts.server;
     const struct mst_pod *sibling = NULL;
-    for (uint32_t i = 0; i < server->served.n; i++) {
-        const struct mst_meta *meta = &server->served.v[i].object.u.meta;
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
+        const struct mst_meta *meta = &d->server->served.v[i].object.u.meta;
         const struct mst_owner *owner = mst_controlling_owner(meta);
-        if (server->served.v[i].object.kind != MST_KIND_POD || meta->namespace_ != event->ns ||
+        if (d->server->served.v[i].object.kind != MST_KIND_POD || meta->namespace_ != event->ns ||
             !owner || !mst_str_eq(owner->name, event->name))
             continue;
         if (meta->created.unix_s > event->at_s)
@@ -381,10 +370,9 @@ static void add_lone_event(struct mst_diagnosis *d, const struct mst_failure_eve
 /* Whether the controller of such an Event has all of its pods, or is gone from the cluster. */
 static bool is_outdated(const struct mst_diagnosis *d, const struct mst_failure_event *event)
 {
-    struct mst_apiserver *server = d->facts.server;
     const mst_kind kind = mst_kind_named(event->kind);
     const struct mst_served *owner =
-        mst_apiserver_find(server, kind, mst_sym_str(server->syms, event->ns), event->name);
+        mst_apiserver_find(d->server, kind, SYM_STR(d, event->ns), event->name);
     if (!owner)
         return event->listed;
     const struct mst_value *source = owner->object.source;
@@ -405,7 +393,7 @@ static bool awaits_leader(const struct mst_diagnosis *d, const struct mst_failur
         exclusive |= plan->sets.v[i].job && plan->sets.v[i].exclusive.n;
     if (!exclusive || is_by_quota(event->message))
         return false;
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_pod *waiting = mst_facts_pending_pod(&d->facts, i);
         const struct mst_pod *pod = waiting ? waiting : mst_sums_bound_pod(d, i);
         if (!pod || pod->meta.namespace_ != event->ns || pod->meta.deleted.set ||
@@ -420,12 +408,11 @@ static bool awaits_leader(const struct mst_diagnosis *d, const struct mst_failur
 
 static void assign_events(struct mst_diagnosis *d, struct census *all)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    for (uint32_t k = 0; k < server->scenario->failed_creates.n && !d->options.simulation; k++) {
-        const struct mst_failure_event *event = &server->scenario->failed_creates.v[k];
+    for (uint32_t k = 0; k < d->scenario->failed_creates.n && !d->options.simulation; k++) {
+        const struct mst_failure_event *event = &d->scenario->failed_creates.v[k];
         bool known = false;
-        for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
-            const struct mst_plan *plan = mst_reconciler_status(server->reconciler, i).plan;
+        for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
+            const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, i).plan;
             known |= plan && plan->head.meta.namespace_ == event->ns &&
                      mst_str_eq(plan->head.meta.name, event->name);
             if (!plan || !is_about(event, plan))
@@ -448,7 +435,7 @@ static void check_suspended(struct mst_diagnosis *d, uint32_t workload, const st
     (void)mst_hold_claim(hold, MST_LAYER_SUSPENDED);
     hold->uncreated = wanted_pods(plan);
     hold->deliberate = true;
-    hold->dormant = mst_reconciler_status(d->facts.server->reconciler, workload).settled;
+    hold->dormant = mst_reconciler_status(d->server->reconciler, workload).settled;
     hold->short_cause = MST_STR("suspended");
     hold->cause = MST_STR("suspended, so it has no pods");
     hold->advice = MST_STR("unset suspend to start it");
@@ -460,13 +447,12 @@ static void check_suspended(struct mst_diagnosis *d, uint32_t workload, const st
  */
 static bool check_silent(struct mst_diagnosis *d, uint32_t workload, const struct mst_plan *plan)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
     const struct mst_value *job = plan->source;
     const struct mst_str class = mst_value_text(job, "spec.template.spec.priorityClassName");
     /* An input that has the system classes has listed them all. */
     const bool lacks_class = class.n &&
-                             mst_map_has(&scenario->classes, MST_STR("system-node-critical")) &&
-                             !mst_map_has(&scenario->classes, class);
+                             mst_map_has(&d->scenario->classes, MST_STR("system-node-critical")) &&
+                             !mst_map_has(&d->scenario->classes, class);
     struct mst_time created;
     if (mst_hold_of_workload(d, workload) || strcmp(plan->kind->api_version, "batch/v1") != 0 ||
         strcmp(plan->kind->name, "Job") != 0 || mst_value_at(job, "spec.managedBy") ||
@@ -495,8 +481,7 @@ static bool check_silent(struct mst_diagnosis *d, uint32_t workload, const struc
 static void hold_invalid(struct mst_diagnosis *d, uint32_t workload, struct mst_str error)
 {
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
-    const struct mst_str outer =
-        mst_job_of_pod(d->facts.server->scenario, &mst_hold_plan(d, hold)->head.meta);
+    const struct mst_str outer = mst_job_of_pod(d->scenario, &mst_hold_plan(d, hold)->head.meta);
     hold->has_forecast = true;
     if (!mst_hold_claim(hold, MST_LAYER_CREATION))
         return;
@@ -515,8 +500,8 @@ static bool check_templates(struct mst_diagnosis *d, uint32_t workload, const st
         const struct mst_pod_request request = { .name = mst_pod_set_name(set, 0, 0, &d->arena) };
         struct mst_scenario_doc doc;
         if (wanted_of(plan, set) && (!i || set->template != set[-1].template))
-            (void)mst_scenario_admit(d->facts.server->scenario,
-                                     mst_pod_set_pod(set, &request, &d->arena), &diags, &doc);
+            (void)mst_scenario_admit(d->scenario, mst_pod_set_pod(set, &request, &d->arena), &diags,
+                                     &doc);
     }
     /* The input may lack a PriorityClass or RuntimeClass that the cluster has. */
     for (uint32_t i = 0; i < diags.list.n; i++)
@@ -532,7 +517,7 @@ static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const stru
                           const struct census *census)
 {
     enum { BACKOFF_AND_GRACE_S = 900 };
-    const struct mst_evidence *all = &d->facts.server->scenario->evidence;
+    const struct mst_evidence *all = &d->scenario->evidence;
     const struct mst_failure_event *last = mst_evidence_eviction(all, plan, census->newest_s);
     struct mst_hold *hold = last && !census->pending ? mst_hold_for_workload(d, workload) : NULL;
     if (!hold || !mst_hold_claim(hold, MST_LAYER_CREATION))
@@ -556,8 +541,7 @@ static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const stru
 /* Of a workload that a real controller has seen. */
 static bool check_stored(struct mst_diagnosis *d, uint32_t workload, const struct census *census)
 {
-    const struct mst_workload_status w =
-        mst_reconciler_status(d->facts.server->reconciler, workload);
+    const struct mst_workload_status w = mst_reconciler_status(d->server->reconciler, workload);
     const struct mst_value *source = w.plan->source;
     /* The input may lack pods that the status counts. */
     const uint32_t counted =
@@ -597,8 +581,7 @@ static const struct mst_pod_set *later_stage(const struct mst_plan *plan)
 
 static void check_workload(struct mst_diagnosis *d, uint32_t workload, const struct census *census)
 {
-    const struct mst_workload_status w =
-        mst_reconciler_status(d->facts.server->reconciler, workload);
+    const struct mst_workload_status w = mst_reconciler_status(d->server->reconciler, workload);
     if (!w.plan || w.plan->finished || w.plan->head.meta.deleted.set)
         return;
     if (w.plan->suspended) {
@@ -639,24 +622,18 @@ static void advise_on_stage(struct mst_diagnosis *d, struct mst_hold *hold)
 
 static void find_invalid(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    for (uint32_t i = 0; i < server->scenario->workloads.n; i++) {
-        const struct mst_workload_doc *w = &server->scenario->workloads.v[i];
+    MST_EACH_ITEM (w, d->scenario->workloads)
         if (w->invalid.n && !w->plan.finished &&
-            mst_reconciler_status(server->reconciler, w->id).plan == &w->plan)
+            mst_reconciler_status(d->server->reconciler, w->id).plan == &w->plan)
             hold_invalid(d, w->id, w->invalid);
-    }
 }
 
 static void find_unsupported(struct mst_diagnosis *d)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
-    for (uint32_t i = 0; i < scenario->unexpanded.n; i++) {
-        const struct mst_unexpanded *u = &scenario->unexpanded.v[i];
-        if (u->stored && scenario->has_stored_pods)
+    MST_EACH_ITEM (u, d->scenario->unexpanded) {
+        if (u->stored && d->scenario->has_stored_pods)
             continue;
-        const struct mst_meta meta = { .namespace_ = mst_sym_of(scenario->syms, u->ns),
-                                       .name = u->name };
+        const struct mst_meta meta = { .namespace_ = mst_sym_of(d->syms, u->ns), .name = u->name };
         struct mst_hold *hold = mst_hold_for_object(d, mst_arena_str(&d->arena, u->kind).p, &meta);
         if (!mst_hold_claim(hold, MST_LAYER_CREATION))
             continue;
@@ -668,10 +645,9 @@ static void find_unsupported(struct mst_diagnosis *d)
 
 void mst_find_uncreated(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    const uint32_t count = server->scenario->workload_count;
+    const uint32_t count = d->scenario->workload_count;
     struct census *all = MST_NEW_N(&d->arena, struct census, count);
-    for (uint32_t i = 0; count && i < server->served.n; i++) {
+    for (uint32_t i = 0; count && i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         const uint32_t workload = object && object->kind == MST_KIND_POD
                                       ? mst_diagnosis_workload_of(d, i)
@@ -679,7 +655,7 @@ void mst_find_uncreated(struct mst_diagnosis *d)
         if (workload == MST_WORKLOAD_NONE)
             continue;
         struct census *census = &all[workload];
-        const bool present = !mst_served_finished(server, &server->served.v[i]);
+        const bool present = !mst_served_finished(d->server, &d->server->served.v[i]);
         census->present += present && !object->u.meta.deleted.set;
         census->pending += mst_facts_pending_pod(&d->facts, i) != NULL;
         if (!mst_facts_stored(&d->facts, i))

@@ -29,8 +29,7 @@ static struct mst_str strict_queue_of(const struct mst_diagnosis *d,
         mst_queue_condition(w, "Finished", "True") || mst_queue_condition(w, "Requeued", "False"))
         return MST_STR_NONE;
     const struct mst_value *local =
-        mst_queue_named(d, "LocalQueue",
-                        mst_sym_str(d->facts.server->syms, object->u.meta.namespace_),
+        mst_queue_named(d, "LocalQueue", SYM_STR(d, object->u.meta.namespace_),
                         mst_value_text(w, "spec.queueName"));
     const struct mst_str name = mst_value_text(local, "spec.clusterQueue");
     const struct mst_value *queue = mst_queue_named(d, "ClusterQueue", MST_STR_NONE, name);
@@ -67,7 +66,7 @@ static bool precedes(const struct mst_object *a, const struct mst_object *b)
 /* Fills `heads`: StrictFIFO ClusterQueue -> index of its first Workload. */
 static void find_heads(const struct mst_diagnosis *d, struct mst_map *heads)
 {
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         const struct mst_str queue = object && object->kind == MST_KIND_KUEUE_WORKLOAD
                                          ? strict_queue_of(d, object)
@@ -92,10 +91,19 @@ static const struct mst_object *head_before(const struct mst_diagnosis *d,
     return head && precedes(head, workload) ? head : NULL;
 }
 
+/* Returns the job of a Workload, as seen from the namespace `from`. */
+static struct mst_str job_of(struct mst_diagnosis *d, const struct mst_meta *w, mst_sym from)
+{
+    const struct mst_owner owner = mst_owner_or_self("Workload", w);
+    const struct mst_str job = mst_owner_argument(&owner, &d->arena);
+    return w->namespace_ == from ? job
+                                 : TEXT(d, "%s of namespace %s", job.p, SYM_TEXT(d, w->namespace_));
+}
+
 static void wait_behind(struct mst_diagnosis *d, struct mst_hold *hold,
                         const struct mst_object *workload, const struct mst_object *head)
 {
-    const char *job = mst_queued_job(d, "Workload", &head->u.meta, workload->u.meta.namespace_).p;
+    const char *job = job_of(d, &head->u.meta, workload->u.meta.namespace_).p;
     const struct mst_str why = mst_queue_condition_text(head->source, "QuotaReserved", "False");
     struct mst_kueue_job of_head = { &head->u.meta, head->source,
                                      .queue = mst_value_text(head->source, "spec.queueName"),
@@ -123,29 +131,22 @@ static void wait_behind(struct mst_diagnosis *d, struct mst_hold *hold,
 
 /* ---- holds ---- */
 
-static void describe_wait(struct mst_diagnosis *d, struct mst_hold *hold)
+static void wait_in_kueue(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_str queue)
 {
-    const struct mst_str queue = hold->queue;
+    hold->layer = hold->layer == MST_LAYER_SUSPENDED ? MST_LAYER_NONE : hold->layer;
+    if (!mst_hold_claim(hold, MST_LAYER_QUEUE) && (hold->queue.n || !queue.n))
+        queue = hold->queue;
+    hold->queue = queue;
     hold->passes = true;
     hold->cause = hold->short_cause = queue.n
                                           ? TEXT(d, "waits in Kueue's queue %.*s", MST_ARG(queue))
                                           : MST_STR("waits for admission by Kueue");
 }
 
-static void wait_in_kueue(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_str queue)
-{
-    hold->layer = hold->layer == MST_LAYER_SUSPENDED ? MST_LAYER_NONE : hold->layer;
-    if (!mst_hold_claim(hold, MST_LAYER_QUEUE) && (hold->queue.n || !queue.n))
-        return;
-    hold->queue = queue;
-    describe_wait(d, hold);
-}
-
 /* `workload` may be NULL. */
 static void judge(struct mst_diagnosis *d, struct mst_hold *hold, const struct mst_object *workload)
 {
-    const struct mst_meta own = { .namespace_ = mst_sym_of(d->facts.server->syms, hold->ns),
-                                  .name = hold->name };
+    const struct mst_meta own = { .namespace_ = mst_sym_of(d->syms, hold->ns), .name = hold->name };
     struct mst_kueue_job job = { workload ? &workload->u.meta : &own,
                                  workload ? workload->source : NULL, .queue = hold->queue,
                                  .reported = hold->reported };
@@ -181,22 +182,18 @@ static struct mst_str open_check(struct mst_diagnosis *d, const struct mst_value
 /* The Workload of plain pods has the name of their group, and one owner for each of them. */
 static struct mst_hold *hold_of_kueue_workload(struct mst_diagnosis *d, const struct mst_meta *meta)
 {
-    const struct mst_owner *owner = meta->owners.n ? meta->owners.v : NULL;
-    const struct mst_served *pod =
-        owner && mst_str_is(owner->kind, "Pod")
-            ? mst_apiserver_find(d->facts.server, MST_KIND_POD,
-                                 mst_sym_str(d->facts.server->syms, meta->namespace_), owner->name)
-            : NULL;
-    struct mst_hold *hold =
-        pod ? mst_hold_of_pod(d, (uint32_t)(pod - d->facts.server->served.v)) : NULL;
+    struct mst_hold *hold = NULL;
+    if (meta->owners.n && mst_str_is(meta->owners.v->kind, "Pod"))
+        hold =
+            mst_hold_of_pod(d, mst_facts_find(&d->facts, meta->namespace_, meta->owners.v->name));
     return hold ? hold : mst_hold_for_object(d, "Workload", meta);
 }
 
 /* Kueue resumes a job shortly after it has admitted its Workload. */
 static void note_admitted(struct mst_diagnosis *d, const struct mst_meta *meta)
 {
-    struct mst_hold *hold = mst_hold_of_job(d, mst_sym_str(d->facts.server->syms, meta->namespace_),
-                                            mst_queued_job(d, "Workload", meta, meta->namespace_));
+    struct mst_hold *hold =
+        mst_hold_of_job(d, SYM_STR(d, meta->namespace_), job_of(d, meta, meta->namespace_));
     if (!hold || hold->layer != MST_LAYER_QUEUE || hold->reporter.n || hold->pods.n)
         return;
     hold->passes = true;
@@ -213,16 +210,15 @@ static void read_kueue_workload(struct mst_diagnosis *d, const struct mst_map *h
     const struct mst_str no_quota = mst_queue_condition_text(w, "QuotaReserved", "False");
     const struct mst_str check = open_check(d, w);
     const bool inactive = is_deactivated(w);
-    if (mst_queue_condition(w, "Admitted", "True") && !evicted.n && !inactive &&
-        !mst_queue_condition(w, "Finished", "True"))
+    if (mst_queue_condition(w, "Finished", "True"))
+        return;
+    if (mst_queue_condition(w, "Admitted", "True") && !evicted.n && !inactive)
         note_admitted(d, &object->u.meta);
-    if (mst_queue_condition_text(w, "Finished", "True").n ||
-        mst_queue_condition_text(w, "Admitted", "True").n || object->u.meta.deleted.set ||
+    if (mst_queue_condition(w, "Admitted", "True") || object->u.meta.deleted.set ||
         !(no_quota.n || check.n || evicted.n || inactive || head))
         return;
     struct mst_hold *hold = hold_of_kueue_workload(d, &object->u.meta);
     wait_in_kueue(d, hold, mst_value_text(w, "spec.queueName"));
-    describe_wait(d, hold);
     hold->reporter = MST_STR("Kueue");
     hold->reported = no_quota.n ? no_quota : check;
     if (evicted.n && !mst_str_eq(evicted, hold->reported))
@@ -257,26 +253,22 @@ static bool has_gate(const struct mst_pod *pod, const char *name)
 
 void mst_find_in_kueue(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
     MST_AUTO(mst_map) heads = { 0 };
     find_heads(d, &heads);
-    for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
-        const struct mst_plan *plan = mst_reconciler_status(server->reconciler, i).plan;
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
+        const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, i).plan;
         struct mst_hold *hold = mst_hold_of_workload(d, i);
         if (!hold || hold->layer != MST_LAYER_SUSPENDED || mst_str_is(hold->kind, "CronJob"))
             continue;
-        const struct mst_str queue =
-            mst_label_text(server->syms, &plan->head.meta, KUEUE "queue-name");
+        const struct mst_str queue = mst_label_text(d->syms, &plan->head.meta, KUEUE "queue-name");
         if (queue.n)
             wait_in_kueue(d, hold, queue);
     }
-    for (uint32_t i = 0; i < server->served.n; i++) {
-        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
-        if (pod && has_gate(pod, KUEUE "admission"))
+    EACH_PENDING (pod, i, d)
+        if (has_gate(pod, KUEUE "admission"))
             wait_in_kueue(d, mst_hold_for_pod(d, i),
-                          mst_label_text(server->syms, &pod->meta, KUEUE "queue-name"));
-    }
-    for (uint32_t i = 0; i < server->served.n; i++) {
+                          mst_label_text(d->syms, &pod->meta, KUEUE "queue-name"));
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         if (object && object->kind == MST_KIND_KUEUE_WORKLOAD)
             read_kueue_workload(d, &heads, object);

@@ -74,8 +74,7 @@ static bool is_missing(const struct survey *s, mst_sym ns, struct mst_str name,
 static bool check_claims(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
-    for (uint32_t i = 0; i < pod->spec.claims.n; i++) {
-        const struct mst_pod_claim *entry = &pod->spec.claims.v[i];
+    MST_EACH_ITEM (entry, pod->spec.claims) {
         const struct mst_str name = entry->resource_claim_template_name;
         struct mst_str similar;
         if (!name.n || mst_claim_name(entry, pod->status.claim_statuses).p ||
@@ -129,7 +128,7 @@ static void check_profile(struct mst_diagnosis *d, uint32_t index, struct mst_st
 static void check_scheduler(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
-    const struct mst_str name = mst_sym_str(d->facts.server->syms, pod->spec.scheduler_name);
+    const struct mst_str name = SYM_STR(d, pod->spec.scheduler_name);
     const bool active = mst_map_has(&s->schedulers, name);
     const struct mst_str similar =
         active ? MST_STR_NONE : mst_similar_scheduler(name, &s->schedulers);
@@ -161,13 +160,11 @@ void mst_find_held_pods(struct mst_diagnosis *d)
 {
     struct survey s = { .d = d };
     take_stock(&s);
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
-        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
-        if (pod && pod->spec.scheduling_gates.n)
+    EACH_PENDING (pod, i, d)
+        if (pod->spec.scheduling_gates.n)
             check_gates(d, i, pod);
-        else if (pod && !check_claims(&s, i, pod) && mst_facts_stored(&d->facts, i))
+        else if (!check_claims(&s, i, pod) && mst_facts_stored(&d->facts, i))
             check_scheduler(&s, i, pod);
-    }
     mst_map_done(&s.schedulers);
     mst_vec_done(&s.templates);
 }

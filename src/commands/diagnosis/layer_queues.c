@@ -30,9 +30,8 @@ struct mst_str mst_queue_condition_text(const struct mst_value *object, const ch
 const struct mst_value *mst_queue_named(const struct mst_diagnosis *d, const char *kind,
                                         struct mst_str ns, struct mst_str name)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
-    for (uint32_t i = scenario->queues.n; i-- > 0;) {
-        const struct mst_queue_doc *q = &scenario->queues.v[i];
+    for (uint32_t i = d->scenario->queues.n; i-- > 0;) {
+        const struct mst_queue_doc *q = &d->scenario->queues.v[i];
         if (mst_str_eq(q->name, name) && mst_str_eq(q->ns, ns) && mst_str_is(q->kind, kind))
             return q->source;
     }
@@ -42,26 +41,11 @@ const struct mst_value *mst_queue_named(const struct mst_diagnosis *d, const cha
 bool mst_queue_is_missing(const struct mst_diagnosis *d, const char *kind, struct mst_str ns,
                           struct mst_str name)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
-    for (uint32_t i = 0; i < scenario->queues.n; i++)
-        if (scenario->queues.v[i].origin != MST_DOC_WRITTEN &&
-            mst_str_is(scenario->queues.v[i].kind, kind))
+    for (uint32_t i = 0; i < d->scenario->queues.n; i++)
+        if (d->scenario->queues.v[i].origin != MST_DOC_WRITTEN &&
+            mst_str_is(d->scenario->queues.v[i].kind, kind))
             return !mst_queue_named(d, kind, ns, name);
     return false;
-}
-
-struct mst_str mst_queued_job(struct mst_diagnosis *d, const char *kind,
-                              const struct mst_meta *meta, mst_sym from)
-{
-    const struct mst_owner *owner = mst_controlling_owner(meta);
-    const struct mst_owner self = { .api_version = MST_STR(""),
-                                    .kind = mst_str_of(kind),
-                                    .name = meta->name };
-    const struct mst_str job = mst_owner_argument(owner ? owner : &self, &d->arena);
-    return meta->namespace_ == from
-               ? job
-               : TEXT(d, "%.*s of namespace %.*s", MST_ARG(job),
-                      MST_ARG(mst_sym_str(d->facts.server->syms, meta->namespace_)));
 }
 
 static void describe_missing(struct mst_diagnosis *d, struct mst_hold *hold, const char *system,
@@ -79,24 +63,18 @@ static void describe_missing(struct mst_diagnosis *d, struct mst_hold *hold, con
 /* The first few queues that take jobs, which parents do not. */
 static struct mst_str leaf_queues(struct mst_diagnosis *d)
 {
-    enum { SHOWN = 4 };
-    const struct mst_scenario *scenario = d->facts.server->scenario;
     MST_AUTO(mst_map) skipped = { 0 };
-    MST_AUTO(mst_buf) text = { 0 };
-    for (uint32_t i = 0; i < scenario->queues.n; i++) {
+    mst_strs leaves = { MST_NEW_N(&d->arena, struct mst_str, d->scenario->queues.n), 0 };
+    for (uint32_t i = 0; i < d->scenario->queues.n; i++) {
         const struct mst_str parent =
-            mst_value_text(scenario->queues.v[i].source, "spec.parentQueue");
+            mst_value_text(d->scenario->queues.v[i].source, "spec.parentQueue");
         if (parent.n)
             mst_map_set(&skipped, parent, 0);
     }
-    for (uint32_t i = 0, n = 0; i < scenario->queues.n && n <= SHOWN; i++) {
-        const struct mst_queue_doc *q = &scenario->queues.v[i];
-        if (!mst_str_is(q->kind, "Queue") || !mst_map_set(&skipped, q->name, 0))
-            continue;
-        mst_buf_text(&text, n ? ", " : "");
-        mst_buf_str(&text, n++ < SHOWN ? q->name : MST_STR("..."));
-    }
-    return mst_arena_str(&d->arena, mst_buf_span(&text));
+    MST_EACH_ITEM (q, d->scenario->queues)
+        if (mst_str_is(q->kind, "Queue") && mst_map_set(&skipped, q->name, 0))
+            leaves.v[leaves.n++] = q->name;
+    return mst_str_of(mst_some_names(leaves, &d->arena));
 }
 
 static bool reports_missing_queue(const struct mst_value *group)
@@ -127,13 +105,10 @@ static void check_in_kai(struct mst_diagnosis *d, uint32_t index, const struct m
 
 static void find_in_kai(struct mst_diagnosis *d)
 {
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
-        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
-        if (pod && mst_facts_stored(&d->facts, i) && !pod->spec.scheduling_gates.n &&
-            mst_str_is(mst_sym_str(d->facts.server->syms, pod->spec.scheduler_name),
-                       "kai-scheduler"))
+    EACH_PENDING (pod, i, d)
+        if (mst_facts_stored(&d->facts, i) && !pod->spec.scheduling_gates.n &&
+            mst_str_is(SYM_STR(d, pod->spec.scheduler_name), "kai-scheduler"))
             check_in_kai(d, i, pod);
-    }
     MST_AUTO(mst_foreign_sums) sums = { d, .source = MST_TEAMS_KAI };
     mst_foreign_hold_refused(&sums);
 }
@@ -145,28 +120,21 @@ struct volcano {
     struct mst_foreign_sums sums;
 };
 
-static struct mst_str queue_of(const struct mst_object *group)
-{
-    const struct mst_str named = mst_value_text(group->source, "spec.queue");
-    return named.n ? named : MST_STR("default");
-}
-
 /* Its scheduler attempts no pod of such a group, and its Job controller creates none. */
 static bool is_not_enqueued(const struct mst_diagnosis *d, uint32_t index)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    const struct mst_served *served = &server->served.v[index];
+    const struct mst_served *served = &d->server->served.v[index];
     if (!served->live || served->object.kind != MST_KIND_VOLCANO_GROUP ||
         served->object.u.meta.deleted.set)
         return false;
-    const struct mst_str phase = server->scenario->docs.v[served->doc].object.u.foreign.phase;
+    const struct mst_str phase = d->scenario->docs.v[served->doc].object.u.foreign.phase;
     return phase.n ? mst_str_is(phase, "Pending") : mst_facts_stored(&d->facts, index);
 }
 
 /* Whether muster enforces the Queues, and so is the one that enqueues. */
 static bool is_enforced(const struct mst_diagnosis *d)
 {
-    return d->options.run && d->facts.server->scenario->queue_kind == MST_KIND_VOLCANO_QUEUE;
+    return d->options.run && d->scenario->queue_kind == MST_KIND_VOLCANO_QUEUE;
 }
 
 static void wait_in_volcano(struct mst_diagnosis *d, struct volcano *v, struct mst_hold *hold,
@@ -175,7 +143,7 @@ static void wait_in_volcano(struct mst_diagnosis *d, struct volcano *v, struct m
     if (!mst_hold_claim(hold, MST_LAYER_QUEUE))
         return;
     const struct mst_condition *refusal = pod ? mst_pod_refusal(pod) : NULL;
-    hold->queue = queue_of(group);
+    hold->queue = mst_volcano_queue_of(group->source);
     hold->group = TEXT(d, "volcano:%.*s", MST_ARG(group->u.meta.name));
     hold->schedulable = pod != NULL;
     hold->reporter = MST_STR("Volcano");
@@ -187,7 +155,7 @@ static void wait_in_volcano(struct mst_diagnosis *d, struct volcano *v, struct m
         TEXT(d, "%s: %s", hold->short_cause.p,
              hold->reported.n ? "its PodGroup is in phase Pending" : MST_NOTE_PHASE_PENDING);
     const struct mst_served *queue =
-        mst_apiserver_find(d->facts.server, MST_KIND_VOLCANO_QUEUE, MST_STR(""), hold->queue);
+        mst_apiserver_find(d->server, MST_KIND_VOLCANO_QUEUE, MST_STR(""), hold->queue);
     const struct mst_str state = queue ? queue->object.u.foreign.phase : MST_STR_NONE;
     if (is_enforced(d))
         hold->cause = TEXT(d, "%s: muster has not enqueued its PodGroup", hold->short_cause.p);
@@ -209,15 +177,14 @@ static void wait_in_volcano(struct mst_diagnosis *d, struct volcano *v, struct m
 
 static void find_in_volcano(struct mst_diagnosis *d)
 {
-    struct mst_apiserver *server = d->facts.server;
-    bool *named = MST_NEW_N(&d->arena, bool, server->served.n), any = false;
+    bool *named = MST_NEW_N(&d->arena, bool, d->server->served.n), any = false;
     struct volcano v = { .sums = { d, .source = MST_TEAMS_VOLCANO } };
-    for (uint32_t i = 0; i < server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         any |= is_not_enqueued(d, i);
-        v.lists_queues |= server->served.v[i].object.kind == MST_KIND_VOLCANO_QUEUE &&
+        v.lists_queues |= d->server->served.v[i].object.kind == MST_KIND_VOLCANO_QUEUE &&
                           mst_facts_stored(&d->facts, i);
     }
-    for (uint32_t i = 0; any && i < server->served.n; i++) {
+    for (uint32_t i = 0; any && i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         if (!object || object->kind != MST_KIND_POD || !mst_facts_stored(&d->facts, i))
             continue;
@@ -225,15 +192,15 @@ static void find_in_volcano(struct mst_diagnosis *d)
         const struct mst_served *group = mst_foreign_member_of(d, MST_TEAMS_VOLCANO, pod).served;
         if (!group)
             continue;
-        const uint32_t at = (uint32_t)(group - server->served.v);
+        const uint32_t at = (uint32_t)(group - d->server->served.v);
         named[at] = true;
         if (is_not_enqueued(d, at) && !is_enforced(d) && mst_facts_pending_pod(&d->facts, i) &&
             !pod->spec.scheduling_gates.n &&
-            mst_str_is(mst_sym_str(server->syms, pod->spec.scheduler_name), "volcano"))
+            mst_str_is(SYM_STR(d, pod->spec.scheduler_name), "volcano"))
             wait_in_volcano(d, &v, mst_hold_for_pod(d, i), &group->object, pod);
     }
-    for (uint32_t i = 0; any && i < server->served.n; i++) {
-        const struct mst_object *group = &server->served.v[i].object;
+    for (uint32_t i = 0; any && i < d->server->served.n; i++) {
+        const struct mst_object *group = &d->server->served.v[i].object;
         if (!named[i] && is_not_enqueued(d, i) && mst_facts_stored(&d->facts, i))
             wait_in_volcano(d, &v, mst_hold_for_object(d, "PodGroup", &group->u.meta), group, NULL);
     }

@@ -18,14 +18,13 @@ static const struct mst_object *pod_of(const struct mst_diagnosis *d, const stru
 static void add_devices(const struct mst_diagnosis *d, const struct mst_hold *hold,
                         struct mst_buf *out)
 {
-    struct mst_syms *syms = d->facts.server->syms;
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_map) sums = { 0 };
     for (uint32_t i = 0; i < hold->pods.n; i++) {
         mst_requests requests = { 0 };
-        mst_pod_requests(syms, &pod_of(d, hold, i)->u.pod, 0, &arena, &requests);
+        mst_pod_requests(d->syms, &pod_of(d, hold, i)->u.pod, 0, &arena, &requests);
         for (uint32_t k = 0; k < requests.n; k++) {
-            const struct mst_str name = mst_sym_str(syms, requests.v[k].name);
+            const struct mst_str name = SYM_STR(d, requests.v[k].name);
             uint64_t sum = 0;
             (void)mst_map_get(&sums, name, &sum);
             if (requests.v[k].amount > 0 && mst_str_contains(name, "/"))
@@ -49,14 +48,12 @@ void mst_describe_unstarted(const struct mst_diagnosis *d, struct mst_hold *hold
         [MST_STALL_FAILED] = "correct what that message names, or stop the job to free what it "
                              "holds; for details",
     };
-    const struct mst_scenario *scenario = d->facts.server->scenario;
     const struct mst_object *pod = pod_of(d, hold, 0);
-    struct mst_stall stall = mst_pod_stall(scenario, pod, arena);
-    const struct mst_str node = mst_sym_str(scenario->syms, pod->u.pod.spec.node_name);
-    const bool crashes = mst_pod_crashes(scenario, pod);
+    struct mst_stall stall = mst_pod_stall(d->scenario, pod, arena);
+    const struct mst_str node = SYM_STR(d, pod->u.pod.spec.node_name);
+    const bool crashes = mst_pod_crashes(d->scenario, pod);
     const char *remedy = advice[stall.level];
-    const struct mst_served *host =
-        mst_apiserver_find(d->facts.server, MST_KIND_NODE, MST_STR(""), node);
+    const struct mst_served *host = mst_apiserver_find(d->server, MST_KIND_NODE, MST_STR(""), node);
     const struct mst_condition *ready =
         host ? mst_condition_find(&host->object.u.node.conditions, "Ready") : NULL;
     if (ready && !mst_str_is(ready->status, "True")) {
@@ -88,22 +85,21 @@ void mst_describe_unstarted(const struct mst_diagnosis *d, struct mst_hold *hold
 
 void mst_find_unstarted(struct mst_diagnosis *d)
 {
-    const struct mst_apiserver *server = d->facts.server;
     const uint32_t first = d->holds.n;
     MST_AUTO(mst_arena) arena = { 0 };
     for (uint32_t i = 0; i < d->facts.loaded; i++) {
-        if (!d->facts.given[i] || !server->served.v[i].came_bound || mst_hold_of_pod(d, i))
+        if (!d->facts.given[i] || !d->server->served.v[i].came_bound || mst_hold_of_pod(d, i))
             continue;
         mst_arena_reset(&arena);
         const struct mst_object *pod = mst_facts_object(&d->facts, i);
-        const mst_stall_level level = d->options.crashes && mst_pod_crashes(server->scenario, pod)
+        const mst_stall_level level = d->options.crashes && mst_pod_crashes(d->scenario, pod)
                                           ? MST_STALL_FAILED
-                                          : mst_pod_unstarted(server->scenario, pod, &arena).level;
+                                          : mst_pod_unstarted(d->scenario, pod, &arena).level;
         if (!level)
             continue;
         struct mst_hold *hold = mst_hold_for_unstarted(d, i);
         /* The worst pod comes first, since the others may only wait for it. */
-        if (level > mst_pod_stall(server->scenario, pod_of(d, hold, 0), &arena).level) {
+        if (level > mst_pod_stall(d->scenario, pod_of(d, hold, 0), &arena).level) {
             hold->pods.v[hold->pods.n - 1] = hold->pods.v[0];
             hold->pods.v[0] = i;
         }

@@ -15,7 +15,7 @@
 static struct mst_sum *sum_of(struct mst_diagnosis *d, uint32_t team, uint32_t r, uint32_t lends_to)
 {
     const struct mst_ledger *l = mst_ledger_of(d->options.run->engine);
-    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
+    const struct mst_cluster *c = d->cluster;
     const struct mst_team *teams = l->tree->teams.v;
     struct mst_sum *sum =
         mst_sum_of(d, (struct mst_sum_key){ MST_BOOK_TEAM, teams[team].name, l->counters.v[r].name,
@@ -27,7 +27,7 @@ static struct mst_sum *sum_of(struct mst_diagnosis *d, uint32_t team, uint32_t r
         if (charge.state < MST_CHARGE_NOMINATED || !mst_team_within(l->tree, charge.leaf, team))
             continue;
         const struct mst_meta *meta =
-            mst_job_pod_named(d->facts.server->scenario, mst_sym_str(c->syms, c->pods.v[pod].ns),
+            mst_job_pod_named(d->scenario, mst_sym_str(c->syms, c->pods.v[pod].ns),
                               c->pods.v[pod].name);
         for (uint32_t t = charge.leaf; lends_to && !mst_team_within(l->tree, lends_to, t);
              t = teams[t].parent)
@@ -48,11 +48,12 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
     const struct mst_pod_row *p =
         &c->pods.v[mst_ref_is_group(entity) ? mst_tree_first_pod(c, entity.row) : entity.row];
     const struct mst_meta *meta =
-        mst_job_pod_named(d->facts.server->scenario, mst_sym_str(c->syms, p->ns), p->name);
+        mst_job_pod_named(d->scenario, mst_sym_str(c->syms, p->ns), p->name);
     if (v->stop == MST_STOP_RESERVED)
-        return mst_wait_unknown(
-            d, TEXT(d, "%.*s starts first and may keep that room", MST_ARG(v->holder)).p,
-            "run explain for that job, or have the limit raised");
+        return mst_wait_unknown(d,
+                                PHRASE(d, "%.*s starts first and may keep that room",
+                                       MST_ARG(v->holder)),
+                                "run explain for that job, or have the limit raised");
     if (!meta || (v->stop != MST_STOP_LIMIT && v->stop != MST_STOP_UNLENT))
         return (struct mst_wait){ 0 };
     mst_sums_open(d);
@@ -74,7 +75,7 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
             mst_vec_push(&checks.list,
                          (struct mst_bound_check){
                              sum_of(d, t, r, unlent ? job.leaf : MST_TEAM_ROOT),
-                             TEXT(d, "queue %s", name).p,
+                             PHRASE(d, "queue %s", name),
                              t == MST_TEAM_ROOT ? NULL
                              : unlent           ? "lendable part of the limit"
                                                 : "limit",
@@ -90,9 +91,7 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
 
 void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct mst_explanation *e)
 {
-    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
-    entity = mst_ref_is_group(entity) ? mst_group_ref(c, mst_group_root(c, entity.row))
-                                      : mst_pod_entity(c, entity.row);
+    entity = mst_whole_of(d->cluster, entity);
     const struct mst_wait wait = judge(d, entity, &e->team.verdict);
     struct mst_hold hold = { .advice = wait.advice,
                              .awaited = wait.awaited,
@@ -138,12 +137,10 @@ void mst_find_stopped(struct mst_diagnosis *d)
     const struct mst_cluster *c = mst_engine_cluster(engine);
     struct mst_team_explanation **of_group =
         MST_NEW_N(&d->arena, struct mst_team_explanation *, c->groups.n + 1);
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
-        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, i);
-        const uint32_t row =
-            pod ? mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name) : (uint32_t)MST_ROW_NONE;
+    EACH_PENDING (pod, i, d) {
+        const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
         if (row == MST_ROW_NONE || pod->spec.scheduling_gates.n ||
-            !mst_explain_is_pending(&c->pods.v[row]))
+            !mst_pod_awaits_attempt(&c->pods.v[row]))
             continue;
         const struct mst_ref entity = mst_pod_entity(c, row);
         struct mst_team_explanation *t = mst_ref_is_group(entity) ? of_group[entity.row] : NULL;

@@ -11,7 +11,7 @@ enum { EVIDENCE_MAX = 6 };
 const struct mst_failure_event *mst_trouble_of(const struct mst_diagnosis *d, struct mst_str kind,
                                                const struct mst_meta *meta)
 {
-    const struct mst_scenario *s = d->facts.server->scenario;
+    const struct mst_scenario *s = d->scenario;
     const struct mst_failure_event *warning =
         mst_evidence_about(&s->evidence, s->syms, kind, meta, MST_SAID_WARNING);
     return warning ? warning
@@ -49,7 +49,7 @@ static void quote(const struct walk *w, struct mst_str kind, struct mst_str name
                   struct mst_str uid)
 {
     static const unsigned classes[] = { MST_SAID_CONDITION, MST_SAID_WARNING };
-    const struct mst_scenario *s = w->d->facts.server->scenario;
+    const struct mst_scenario *s = w->d->scenario;
     const struct mst_meta meta = { .namespace_ = mst_str_is(kind, "Node") ? MST_SYM_NONE : w->ns,
                                    .name = name,
                                    .uid = uid };
@@ -69,23 +69,22 @@ static void quote(const struct walk *w, struct mst_str kind, struct mst_str name
 static void follow_volume(const struct walk *w, const struct mst_pod *pod,
                           const struct mst_volume *volume)
 {
-    struct mst_apiserver *server = w->d->facts.server;
     const struct mst_str kind = MST_STR("PersistentVolumeClaim");
     const struct mst_str name =
         volume->source == MST_VOLUME_PVC
-            ? mst_sym_str(server->syms, volume->id)
+            ? SYM_STR(w->d, volume->id)
             : mst_arena_printf(w->arena, "%.*s-%.*s", MST_ARG(pod->meta.name),
                                MST_ARG(volume->name));
-    const struct mst_served *served = mst_apiserver_find(server, MST_KIND_PVC, w->e->ns, name);
+    const struct mst_served *served =
+        mst_apiserver_find(w->d->server, MST_KIND_PVC, w->e->ns, name);
     const struct mst_object *claim =
-        served ? mst_facts_object(&w->d->facts, (uint32_t)(served - server->served.v)) : NULL;
+        served ? mst_facts_object(&w->d->facts, (uint32_t)(served - w->d->server->served.v)) : NULL;
     if (!claim || claim->u.pvc.volume_name.n)
         return;
     struct mst_situation *s = &w->e->situation;
     const struct mst_failure_event *r = mst_trouble_of(w->d, kind, &claim->u.meta);
     if (r && (s->layer == MST_LAYER_PLACEMENT || s->layer == MST_LAYER_SCHEDULER)) {
-        w->e->cause = mst_arena_printf(w->arena, "%.*s; %s", MST_ARG(w->e->cause),
-                                       mst_report_text(r, w->arena).p);
+        APPEND(w->arena, w->e->cause, "; %s", mst_report_text(r, w->arena).p);
         w->e->short_cause = MST_STR(MST_CAUSE_VOLUME);
         s->advice =
             mst_arena_printf(w->arena,
@@ -95,7 +94,7 @@ static void follow_volume(const struct walk *w, const struct mst_pod *pod,
         return;
     }
     r = r ? r
-          : mst_evidence_about(&server->scenario->evidence, server->syms, kind, &claim->u.meta,
+          : mst_evidence_about(&w->d->scenario->evidence, w->d->syms, kind, &claim->u.meta,
                                MST_SAID_NORMAL);
     if (r)
         mst_add_evidence(w->e, mst_report_text(r, w->arena), w->arena);
@@ -103,15 +102,14 @@ static void follow_volume(const struct walk *w, const struct mst_pod *pod,
 
 static void follow_pod(struct walk *w, const struct mst_pod *pod)
 {
-    const struct mst_syms *syms = w->d->facts.server->syms;
-    const struct mst_owner outer = mst_pod_outer_owner(syms, &pod->meta);
+    const struct mst_owner outer = mst_pod_outer_owner(w->d->syms, &pod->meta);
     w->since_s = pod->meta.created.unix_s;
     for (uint32_t i = 0; i < pod->spec.volumes.n; i++)
         if (pod->spec.volumes.v[i].source == MST_VOLUME_PVC ||
             pod->spec.volumes.v[i].source == MST_VOLUME_EPHEMERAL)
             follow_volume(w, pod, &pod->spec.volumes.v[i]);
     quote(w, MST_STR("Pod"), pod->meta.name, pod->meta.uid);
-    quote(w, MST_STR("Node"), mst_sym_str(syms, pod->spec.node_name), MST_STR_NONE);
+    quote(w, MST_STR("Node"), SYM_STR(w->d, pod->spec.node_name), MST_STR_NONE);
     quote(w, MST_STR("PodGroup"), mst_named_group(w->d, pod), MST_STR_NONE);
     for (uint32_t i = 0; i < pod->spec.claims.n; i++)
         quote(w, MST_STR("ResourceClaim"),
@@ -121,27 +119,26 @@ static void follow_pod(struct walk *w, const struct mst_pod *pod)
     quote(w, outer.kind, outer.name, MST_STR_NONE);
 }
 
-void mst_note_path(const struct mst_diagnosis *d, const struct mst_hold *hold,
+void mst_note_path(struct mst_diagnosis *d, const struct mst_hold *hold,
                    const struct mst_object *pod, struct mst_arena *arena, struct mst_explanation *e)
 {
-    const struct mst_apiserver *server = d->facts.server;
-    struct walk w = { d, arena, e, mst_sym_find(server->syms, e->ns), 0 };
-    if (!server->scenario->evidence.list.n || d->options.simulation)
-        return;
+    struct walk w = { d, arena, e, mst_sym_find(d->syms, e->ns), 0 };
     if (!pod && hold && hold->pods.n)
         pod = mst_facts_object(&d->facts, hold->pods.v[0]);
+    mst_note_system_pods(d, pod, arena, e);
+    if (!d->scenario->evidence.list.n || d->options.simulation)
+        return;
     const struct mst_meta *meta = pod ? &pod->u.meta : NULL;
     if (pod) {
         follow_pod(&w, &pod->u.pod);
     } else if (hold && hold->workload != MST_WORKLOAD_NONE) {
-        const struct mst_plan *plan =
-            mst_reconciler_status(server->reconciler, hold->workload).plan;
+        const struct mst_plan *plan = mst_hold_plan(d, hold);
         meta = &plan->head.meta;
         quote(&w, mst_str_of(plan->kind->name), meta->name, meta->uid);
     } else if (hold) {
         quote(&w, hold->kind, hold->name, MST_STR_NONE);
     }
-    const struct mst_str job = meta ? mst_job_of_pod(server->scenario, meta) : MST_STR_NONE;
+    const struct mst_str job = meta ? mst_job_of_pod(d->scenario, meta) : MST_STR_NONE;
     const char *slash = job.n ? memchr(job.p, '/', job.n) : NULL;
     if (slash)
         quote(&w, (struct mst_str){ job.p, (size_t)(slash - job.p) }, mst_job_own_name(job),
@@ -149,11 +146,9 @@ void mst_note_path(const struct mst_diagnosis *d, const struct mst_hold *hold,
     /* A node may have been faulty since before the pod existed. */
     w.since_s = 0;
     for (uint32_t i = 0; i < e->fixes.n; i++)
-        for (uint32_t k = 0; k < e->fixes.v[i].changes.n; k++) {
-            const struct mst_change *c = &e->fixes.v[i].changes.v[k];
+        MST_EACH_ITEM (c, e->fixes.v[i].changes)
             if (c->nodes.n && (c->kind == MST_FIX_UNCORDON || c->kind == MST_FIX_RECOVER ||
                                c->kind == MST_FIX_RESTORE || c->kind == MST_FIX_DEVICES ||
                                c->kind == MST_FIX_ADVERTISE))
                 quote(&w, MST_STR("Node"), c->nodes.v[0], MST_STR_NONE);
-        }
 }

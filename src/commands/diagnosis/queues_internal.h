@@ -21,7 +21,7 @@ static inline mst_sym mst_queue_sym(const struct mst_diagnosis *d, const struct 
                                     const char *path)
 {
     const struct mst_str text = mst_value_text(object, path);
-    return text.n ? mst_sym_of(d->facts.server->syms, text) : (mst_sym)MST_SYM_EMPTY;
+    return text.n ? mst_sym_of(d->syms, text) : (mst_sym)MST_SYM_EMPTY;
 }
 
 /* Returns a field of 32 bits, or `absent` if it is no such number. */
@@ -47,9 +47,6 @@ const struct mst_value *mst_queue_named(const struct mst_diagnosis *d, const cha
 /* Whether the input has a cluster's queues of this kind, but not this one. */
 bool mst_queue_is_missing(const struct mst_diagnosis *d, const char *kind, struct mst_str ns,
                           struct mst_str name);
-/* The job that owns an object, or the object itself, as seen from the namespace `from`. */
-struct mst_str mst_queued_job(struct mst_diagnosis *d, const char *kind,
-                              const struct mst_meta *meta, mst_sym from);
 
 /* ---- foreign_sums.c ---- */
 
@@ -69,6 +66,7 @@ struct mst_foreign_member {
     const struct mst_value *group;
     struct mst_str queue;
 };
+struct mst_str mst_volcano_queue_of(const struct mst_value *group);
 /* The queue is absent if the pod is in none of that system. */
 struct mst_foreign_member mst_foreign_member_of(struct mst_diagnosis *d, mst_team_source source,
                                                 const struct mst_pod *pod);
@@ -109,7 +107,6 @@ struct mst_kueue_set {
     bool topological; /* It may use only the flavors with a Topology, else only the others. */
     bool provisioned; /* An admission check may supply its nodes. */
 };
-mst_labels mst_flavor_labels(struct mst_diagnosis *d, const struct mst_value *flavor);
 /* Returns why the pods cannot use the flavor. For a topology, it adds the nodes to `checks`. */
 struct mst_wait mst_flavor_check(struct mst_diagnosis *d, const struct mst_kueue_set *set,
                                  const struct mst_value *flavor, struct mst_bound_checks *checks);

@@ -16,7 +16,7 @@ static __int128 refused_milli(struct mst_diagnosis *d, struct mst_str refusal,
     struct mst_quantity q;
     struct mst_err err;
     if (at)
-        at = strstr(TEXT(d, ",%.*s", (int)strcspn(at + head.n, " "), at + head.n).p, key.p);
+        at = strstr(PHRASE(d, ",%.*s", (int)strcspn(at + head.n, " "), at + head.n), key.p);
     if (!at ||
         mst_quantity_parse((struct mst_str){ at + key.n, strcspn(at + key.n, ",") }, &q, &err))
         return 0;
@@ -28,13 +28,13 @@ static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct 
                   struct mst_bound_checks *checks)
 {
     mst_quota_charges all = { 0 };
-    mst_quotas_charges(d->facts.server->quotas.ledger, pods.pod, &all);
+    mst_quotas_charges(d->server->quotas.ledger, pods.pod, &all);
     for (uint32_t i = 0; i < all.n; i++) {
         const struct mst_quota_charge c = all.v[i];
         const mst_sym resource = c.resource == MST_SYM_NONE ? c.key : c.resource;
-        const mst_sym name = mst_sym_of(d->facts.server->syms,
-                                        TEXT(d, "%s/%.*s", SYM_TEXT(d, pods.pod->meta.namespace_),
-                                             MST_ARG(c.quota)));
+        const mst_sym name =
+            mst_sym_of(d->syms, TEXT(d, "%s/%.*s", SYM_TEXT(d, pods.pod->meta.namespace_),
+                                     MST_ARG(c.quota)));
         struct mst_sum *sum =
             mst_sum_of(d, (struct mst_sum_key){ MST_BOOK_QUOTA, name, resource, c.key });
         const int64_t unit = strcmp(SYM_TEXT(d, resource), "cpu") == 0 ? 1 : 1000;
@@ -48,7 +48,7 @@ static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct 
         mst_sum_charge(d, sum, NULL, mst_sums_capped(c.used_milli / unit) - sum->used);
         mst_vec_push(&checks->list,
                      (struct mst_bound_check){
-                         sum, TEXT(d, "the ResourceQuota %.*s", MST_ARG(c.quota)).p, "limit",
+                         sum, PHRASE(d, "the ResourceQuota %.*s", MST_ARG(c.quota)), "limit",
                          amount,
                          .limit = mst_sums_capped(MST_MAX(c.hard_milli / unit, (__int128)0)) });
     }
@@ -58,10 +58,10 @@ static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct 
 struct mst_wait mst_quota_judge(struct mst_diagnosis *d, const struct mst_hold *hold,
                                 mst_missing pods)
 {
-    if (!d->facts.server->quotas.ledger)
+    if (!d->server->quotas.ledger)
         return mst_wait_unseen(d, "ResourceQuota", "resourcequotas");
     mst_sums_open(d);
-    for (uint32_t i = 0; !d->sums->has_quotas && i < d->facts.server->served.n; i++)
+    for (uint32_t i = 0; !d->sums->has_quotas && i < d->server->served.n; i++)
         if (d->sums->of_pod[i])
             enter(d,
                   (struct mst_missing_pods){ &mst_facts_object(&d->facts, i)->u.pod, .count = 1 },
@@ -122,16 +122,16 @@ void mst_quota_find_deadlocks(struct mst_diagnosis *d, const mst_missing *missin
     uint32_t refused = 0;
     for (uint32_t i = 0; i < d->holds.n; i++)
         refused += missing[i].n > 0;
-    if (!d->options.run || !d->facts.server->quotas.ledger || refused < 2)
+    if (!d->options.run || !d->server->quotas.ledger || refused < 2)
         return;
     mst_sums_open(d);
-    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++) {
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
         struct mst_holder *h = d->sums->of_pod[i];
         if (h && h->lacks)
             h->lacks = h->bound
                            ? 0
-                           : MST_MIN(h->lacks, lacking(c, &mst_facts_object(&d->facts, i)->u.meta));
+                           : MST_MIN(h->lacks,
+                                     lacking(d->cluster, &mst_facts_object(&d->facts, i)->u.meta));
     }
     struct mst_holder **gangs = MST_NEW_N(&d->arena, struct mst_holder *, d->holds.n);
     for (uint32_t i = 0; i < d->holds.n; i++) {
@@ -139,7 +139,7 @@ void mst_quota_find_deadlocks(struct mst_diagnosis *d, const mst_missing *missin
         struct mst_holder *h = mst_holder_of_hold(d, hold);
         const struct mst_plan *plan = mst_hold_plan(d, hold);
         const struct mst_served *owner =
-            mst_apiserver_find(d->facts.server, mst_kind_named(hold->kind), hold->ns, hold->name);
+            mst_apiserver_find(d->server, mst_kind_named(hold->kind), hold->ns, hold->name);
         const struct mst_value *job = plan ? plan->source : owner ? owner->object.source : NULL;
         if (job && missing[i].n && h->lacks && h->lacks != UINT32_MAX &&
             !mst_value_at(job, "spec.activeDeadlineSeconds") &&

@@ -4,6 +4,7 @@
 #include "diagnosis/refused.h"
 
 #include "api/refusal.h"
+#include "diagnosis/diagnosis_internal.h"
 
 /* Two pods that reach a kubelet within this time may have been given the same capacity. */
 enum { RACE_S = 10 };
@@ -82,7 +83,6 @@ void mst_note_refusal(const struct mst_facts *facts, uint32_t index, struct mst_
             newest = pod;
     }
     if (newest)
-        e->cause = mst_arena_printf(arena, "%.*s; earlier, its pod %.*s %s", MST_ARG(e->cause),
-                                    MST_ARG(newest->meta.name),
-                                    mst_refusal_describe(facts, newest, arena).cause.p);
+        APPEND(arena, e->cause, "; earlier, its pod %.*s %s", MST_ARG(newest->meta.name),
+               mst_refusal_describe(facts, newest, arena).cause.p);
 }

@@ -31,12 +31,11 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
     uint32_t pending = held->replaced;
     for (uint32_t pod = root == MST_ROW_NONE ? root : mst_tree_first_pod(c, root);
          pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
-        pending += mst_explain_is_pending(&c->pods.v[pod]);
+        pending += mst_pod_awaits_attempt(&c->pods.v[pod]);
     if (pending >= held->pods)
         return;
     const mst_entity_kind kind = held->holder.kind;
-    const struct mst_str job =
-        mst_job_of_entity(d->facts.server->scenario, kind, held->ns, held->name);
+    const struct mst_str job = mst_job_of_entity(d->scenario, kind, held->ns, held->name);
     const struct mst_hold gang = {
         .ns = held->ns,
         .kind = mst_str_of(mst_entity_kind_name(kind)),
@@ -60,11 +59,10 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
 
 void mst_find_restarting(struct mst_diagnosis *d)
 {
-    const struct mst_cluster *c =
-        d->options.run ? mst_engine_cluster(d->options.run->engine) : NULL;
-    d->held = c && c->restart_holds ? mst_holdings_with_dormant(d->options.run->engine, &d->arena)
-                                    : (mst_holdings){ 0 };
+    d->held = d->cluster && d->cluster->restart_holds
+                  ? mst_holdings_with_dormant(d->options.run->engine, &d->arena)
+                  : (mst_holdings){ 0 };
     for (uint32_t i = 0; i < d->held.n; i++)
         if (d->held.v[i].kind == MST_HOLDING_RESTART)
-            add_hold(d, c, &d->held.v[i]);
+            add_hold(d, d->cluster, &d->held.v[i]);
 }

@@ -10,12 +10,10 @@
 
 typedef MST_VEC(uint32_t) row_vec;
 
-static const struct mst_meta *meta_of(const struct mst_diagnosis *d, const struct mst_cluster *c,
-                                      const struct mst_pod_row *p)
+static const struct mst_meta *meta_of(const struct mst_diagnosis *d, const struct mst_pod_row *p)
 {
-    const struct mst_served *served =
-        mst_apiserver_find(d->facts.server, MST_KIND_POD, mst_sym_str(c->syms, p->ns), p->name);
-    return served ? &served->object.u.meta : NULL;
+    const uint32_t index = mst_facts_find(&d->facts, p->ns, p->name);
+    return index == UINT32_MAX ? NULL : &d->server->served.v[index].object.u.meta;
 }
 
 static struct mst_str deployment_of(const struct mst_cluster *c, const struct mst_meta *pod)
@@ -29,14 +27,14 @@ static bool find_old_pods(const struct mst_diagnosis *d, const struct mst_cluste
                           row_vec *out)
 {
     const struct mst_pod_row *waiting = &c->pods.v[pod];
-    const struct mst_meta *meta = meta_of(d, c, waiting);
+    const struct mst_meta *meta = meta_of(d, waiting);
     const struct mst_str name = meta ? deployment_of(c, meta) : MST_STR_NONE;
     for (uint32_t row = 0; name.n && row < c->pods.n; row++) {
         const struct mst_pod_row *p = &c->pods.v[row];
         if (!p->live || p->ns != waiting->ns || p->node == MST_ROW_NONE ||
             p->controller_name.n <= name.n || memcmp(p->controller_name.p, name.p, name.n) != 0)
             continue;
-        const struct mst_meta *other = meta_of(d, c, p);
+        const struct mst_meta *other = meta_of(d, p);
         if (!other || !mst_str_eq(deployment_of(c, other), name))
             continue;
         if (p->deleting || mst_str_eq(p->controller_name, waiting->controller_name) ||
@@ -60,13 +58,13 @@ static bool fits_without(struct mst_run *run, uint32_t pod, const uint32_t *old,
 void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
                       struct mst_explanation *e)
 {
-    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
+    const struct mst_cluster *c = d->cluster;
     row_vec old = { 0 };
     /* An extender would answer for the cluster with the old pods. */
     if (!d->options.run->options.config->extenders.n && find_old_pods(d, c, pod, &old) &&
         fits_without(d->options.run, pod, old.v, old.n)) {
-        const struct mst_meta *meta = meta_of(d, c, &c->pods.v[pod]);
-        const struct mst_str job = mst_job_of_pod(d->facts.server->scenario, meta);
+        const struct mst_meta *meta = meta_of(d, &c->pods.v[pod]);
+        const struct mst_str job = mst_job_of_pod(d->scenario, meta);
         struct mst_str where = TEXT(d, "deployment/%.*s", MST_ARG(deployment_of(c, meta)));
         if (job.n && !mst_str_eq(job, where))
             where = TEXT(d, "the part of %s that configures %s", job.p, where.p);

@@ -49,8 +49,7 @@ static const struct mst_failure_event *failure_after(const struct mst_diagnosis 
     if (claim.name.n)
         return mst_trouble_of(d, MST_STR("NodeClaim"), &claim);
     const struct mst_str group = name_after(event->message, "[{");
-    const struct mst_meta status = { .namespace_ = mst_sym_find(d->facts.server->syms,
-                                                                MST_STR("kube-system")),
+    const struct mst_meta status = { .namespace_ = mst_sym_find(d->syms, MST_STR("kube-system")),
                                      .name = MST_STR(MST_AUTOSCALER_STATUS_NAME) };
     const struct mst_failure_event *failure = mst_trouble_of(d, MST_STR("ConfigMap"), &status);
     if (!failure || failure->at_s < event->at_s || !group.n)
@@ -62,8 +61,8 @@ static const struct mst_failure_event *failure_after(const struct mst_diagnosis 
 static const struct mst_failure_event *last_word(const struct mst_diagnosis *d,
                                                  struct mst_ref entity)
 {
-    const struct mst_evidence *evidence = &d->facts.server->scenario->evidence;
-    const struct mst_cluster *c = mst_engine_cluster(d->options.run->engine);
+    const struct mst_evidence *evidence = &d->scenario->evidence;
+    const struct mst_cluster *c = d->cluster;
     const bool group = mst_ref_is_group(entity);
     const uint32_t root = group ? mst_group_root(c, entity.row) : (uint32_t)MST_ROW_NONE;
     const struct mst_failure_event *worst = NULL;
@@ -111,11 +110,11 @@ void mst_note_scale_up(const struct mst_diagnosis *d, struct mst_ref entity, uin
     const struct mst_failure_event *failure = event->failed ? NULL : failure_after(d, event);
     const struct mst_str report = failure ? mst_report_text(failure, arena)
                                           : mst_evidence_quote(MST_STR_NONE, event->message, arena);
-    e->cause = mst_arena_printf(arena, "%.*s; %s %s %s", MST_ARG(e->cause), event->reporter.p,
-                                event->failed ? "adds no node:"
-                                : failure     ? "is adding a node, but"
-                                              : "reports:",
-                                report.p);
+    APPEND(arena, e->cause, "; %s %s %s", event->reporter.p,
+           event->failed ? "adds no node:"
+           : failure     ? "is adding a node, but"
+                         : "reports:",
+           report.p);
     if (e->situation.advice.n)
         return;
     e->situation.advice =

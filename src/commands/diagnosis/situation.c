@@ -29,15 +29,10 @@ struct mst_tally {
     uint32_t unstarted; /* This is the index + 1 of a bound pod that does not start. */
 };
 
-static struct mst_cluster *cluster_of(const struct mst_diagnosis *d)
-{
-    return mst_engine_cluster(d->options.run->engine);
-}
-
 /* A gated or removed pod is in no adapted gang of the engine, but counts for it. */
 static uint32_t group_of(const struct mst_diagnosis *d, const struct mst_pod *pod, uint32_t row)
 {
-    const struct mst_cluster *c = cluster_of(d);
+    const struct mst_cluster *c = d->cluster;
     struct mst_adapters *adapters = mst_engine_adapters(d->options.run->engine);
     const struct mst_str root = adapters && (row == MST_ROW_NONE || pod->spec.scheduling_gates.n)
                                     ? mst_adapters_root_of(adapters, &pod->meta)
@@ -54,27 +49,26 @@ static uint32_t group_of(const struct mst_diagnosis *d, const struct mst_pod *po
 
 static bool is_added_node(const struct mst_diagnosis *d, mst_sym name)
 {
-    struct mst_apiserver *server = d->facts.server;
     const struct mst_served *node =
-        mst_apiserver_find(server, MST_KIND_NODE, MST_STR(""), mst_sym_str(server->syms, name));
+        mst_apiserver_find(d->server, MST_KIND_NODE, MST_STR(""), SYM_STR(d, name));
     return d->facts.has_stored_nodes && node &&
-           !mst_facts_stored(&d->facts, (uint32_t)(node - server->served.v));
+           !mst_facts_stored(&d->facts, (uint32_t)(node - d->server->served.v));
 }
 
 static void count_pod(const struct mst_diagnosis *d, uint32_t index, uint32_t row,
                       struct mst_tally *t)
 {
     const struct mst_object *object = mst_facts_object(&d->facts, index);
-    const struct mst_served *served = &d->facts.server->served.v[index];
-    const struct mst_pod_row *p = row == MST_ROW_NONE ? NULL : &cluster_of(d)->pods.v[row];
+    const struct mst_served *served = &d->server->served.v[index];
+    const struct mst_pod_row *p = row == MST_ROW_NONE ? NULL : &d->cluster->pods.v[row];
     const bool stored = mst_facts_stored(&d->facts, index);
     if (!object) {
-        t->replacements += served->live && p && mst_explain_is_pending(p);
+        t->replacements += served->live && p && mst_pod_awaits_attempt(p);
         return;
     }
-    const struct mst_member_facts facts = mst_pod_facts(d->facts.server->syms, &object->u.pod);
+    const struct mst_member_facts facts = mst_pod_facts(d->syms, &object->u.pod);
     const mst_pod_state state = mst_member_classify(facts);
-    if (state == MST_STATE_LIVE && !(p && p->lost && cluster_of(d)->nodes.count)) {
+    if (state == MST_STATE_LIVE && !(p && p->lost && d->cluster->nodes.count)) {
         const struct mst_hold *last = mst_hold_of_pod(d, index);
         t->unstarted = last && mst_hold_bound(last) ? index + 1 : t->unstarted;
         t->bound++;
@@ -99,8 +93,8 @@ static void count_pod(const struct mst_diagnosis *d, uint32_t index, uint32_t ro
 
 static void count_groups(struct mst_diagnosis *d)
 {
-    const struct mst_cluster *c = cluster_of(d);
-    const struct mst_apiserver *server = d->facts.server;
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_apiserver *server = d->server;
     d->tallies = MST_NEW_N(&d->arena, struct mst_tally, c->groups.n + 1);
     for (uint32_t i = 0; c->groups.n && i < server->served.n; i++) {
         const struct mst_object *object = &server->served.v[i].object;
@@ -124,21 +118,16 @@ static void count_groups(struct mst_diagnosis *d)
 
 static struct mst_tally tally_of(struct mst_diagnosis *d, struct mst_ref entity)
 {
-    const struct mst_cluster *c = cluster_of(d);
-    struct mst_apiserver *server = d->facts.server;
     struct mst_tally t = { 0 };
     if (mst_ref_is_group(entity)) {
         if (!d->tallies)
             count_groups(d);
-        return d->tallies[mst_group_root(c, entity.row)];
+        return d->tallies[mst_group_root(d->cluster, entity.row)];
     }
-    const struct mst_pod_row *p = &c->pods.v[entity.row];
-    const struct mst_served *served =
-        p->placeholder
-            ? NULL
-            : mst_apiserver_find(server, MST_KIND_POD, mst_sym_str(c->syms, p->ns), p->name);
-    if (served)
-        count_pod(d, (uint32_t)(served - server->served.v), entity.row, &t);
+    const struct mst_pod_row *p = &d->cluster->pods.v[entity.row];
+    const uint32_t index = mst_facts_find(&d->facts, p->ns, p->name);
+    if (!p->placeholder && index != UINT32_MAX)
+        count_pod(d, index, entity.row, &t);
     return t;
 }
 
@@ -149,7 +138,7 @@ bool mst_diagnosis_is_pending(struct mst_diagnosis *d, struct mst_ref entity)
 
 struct mst_hold *mst_hold_of_entity(struct mst_diagnosis *d, struct mst_ref entity)
 {
-    const struct mst_cluster *c = cluster_of(d);
+    const struct mst_cluster *c = d->cluster;
     if (!d->holds.n)
         return NULL;
     const struct mst_tally t = tally_of(d, entity);
@@ -177,15 +166,13 @@ static void undo_run(const struct mst_tally *t, uint32_t *members, uint32_t *sch
 static void restore_counts(const struct mst_diagnosis *d, const struct mst_tally *t,
                            struct mst_explanation *e)
 {
-    const struct mst_cluster *c = cluster_of(d);
     struct mst_tally own = *t;
     if (e->kind == MST_ENTITY_POD) /* which counts even while it terminates */
         own.would_evict = 0;
     undo_run(&own, &e->members, &e->scheduled, &e->queued, &e->would_fit);
-    for (uint32_t i = 0; i < e->tree.n; i++) {
-        struct mst_branch *b = &e->tree.v[i];
-        const uint32_t row = mst_cluster_group_as(c, b->kind == MST_ENTITY_COMPOSITE,
-                                                  mst_sym_find(c->syms, e->ns), b->name);
+    MST_EACH_ITEM (b, e->tree) {
+        const uint32_t row = mst_cluster_group_as(d->cluster, b->kind == MST_ENTITY_COMPOSITE,
+                                                  mst_sym_find(d->syms, e->ns), b->name);
         if (row == MST_ROW_NONE)
             continue;
         undo_run(&d->tallies[row], &b->members, &b->scheduled, &b->queued, &b->would_fit);
@@ -204,23 +191,12 @@ static void add_once(mst_strs *list, struct mst_str text)
     list->v[list->n++] = text;
 }
 
-static struct mst_str joined(mst_strs list, struct mst_arena *arena)
-{
-    enum { SHOWN = 4 };
-    MST_AUTO(mst_buf) text = { 0 };
-    for (uint32_t i = 0; i < list.n && i < SHOWN; i++)
-        mst_buf_printf(&text, "%s%.*s", i ? ", " : "", MST_ARG(list.v[i]));
-    if (list.n > SHOWN)
-        mst_buf_printf(&text, " and %u more", list.n - SHOWN);
-    return mst_arena_str(arena, mst_buf_span(&text));
-}
-
 static void add_victim(struct mst_diagnosis *d, uint32_t index, struct mst_arena *arena,
                        struct mst_situation *s)
 {
-    const struct mst_cluster *c = cluster_of(d);
-    const struct mst_scenario *scenario = d->facts.server->scenario;
-    const struct mst_pod *pod = &d->facts.server->served.v[index].object.u.pod;
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_scenario *scenario = d->scenario;
+    const struct mst_pod *pod = &d->server->served.v[index].object.u.pod;
     const struct mst_str ns = mst_sym_str(c->syms, pod->meta.namespace_);
     const struct mst_str job = mst_job_of_pod(scenario, &pod->meta);
     const uint32_t group =
@@ -245,11 +221,9 @@ static void add_victim(struct mst_diagnosis *d, uint32_t index, struct mst_arena
 static void find_victims(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
                          struct mst_situation *s)
 {
-    const struct mst_cluster *c = cluster_of(d);
+    const struct mst_cluster *c = d->cluster;
     const uint32_t n = d->evictions->list.n;
-    const uint32_t root =
-        mst_ref_is_group(entity) ? mst_group_root(c, entity.row) : mst_pod_root(c, entity.row);
-    entity = root == MST_ROW_NONE ? entity : mst_group_ref(c, root);
+    entity = mst_whole_of(c, entity);
     s->evicts.v = MST_NEW_N(arena, struct mst_str, n);
     s->evicted_jobs.v = MST_NEW_N(arena, struct mst_str, n);
     s->broken_gangs.v = MST_NEW_N(arena, struct mst_str, n);
@@ -259,7 +233,7 @@ static void find_victims(struct mst_diagnosis *d, struct mst_ref entity, struct 
         if (!mst_victim_is_for(victim, c, entity))
             continue;
         add_victim(d, victim->victim, arena, s);
-        const struct mst_meta *pod = &d->facts.server->served.v[victim->victim].object.u.meta;
+        const struct mst_meta *pod = &d->server->served.v[victim->victim].object.u.meta;
         const uint32_t row = mst_cluster_pod(c, pod->namespace_, pod->name);
         const struct mst_str queue =
             row == MST_ROW_NONE ? MST_STR_NONE : mst_diagnosis_queue_of(d, mst_pod_ref(row));
@@ -283,19 +257,16 @@ static void describe_preemption(const struct mst_tally *t, struct mst_arena *are
         mst_arena_printf(arena, "would evict %u pod%s", s->evicts.n, mst_plural(s->evicts.n));
     e->cause = mst_arena_printf(arena, "%s would evict %s",
                                 t->stored ? "fits only by preemption, which" : "submitting this",
-                                joined(s->evicts, arena).p);
+                                mst_some_names(s->evicts, arena));
     if (s->evicted_jobs.n)
-        e->cause =
-            mst_arena_printf(arena, "%s (of %s)", e->cause.p, joined(s->evicted_jobs, arena).p);
+        APPEND(arena, e->cause, " (of %s)", mst_some_names(s->evicted_jobs, arena));
     if (s->broken_gangs.n)
-        e->cause =
-            mst_arena_printf(arena, "%s and break the gang%s %s", e->cause.p,
-                             mst_plural(s->broken_gangs.n), joined(s->broken_gangs, arena).p);
+        APPEND(arena, e->cause, " and break the gang%s %s", mst_plural(s->broken_gangs.n),
+               mst_some_names(s->broken_gangs, arena));
     if (s->reclaimed_from.n)
-        e->cause =
-            mst_arena_printf(arena, "%s, to reclaim what the queue%s %s borrow%s", e->cause.p,
-                             mst_plural(s->reclaimed_from.n), joined(s->reclaimed_from, arena).p,
-                             s->reclaimed_from.n == 1 ? "s" : "");
+        APPEND(arena, e->cause, ", to reclaim what the queue%s %s borrow%s",
+               mst_plural(s->reclaimed_from.n), mst_some_names(s->reclaimed_from, arena),
+               s->reclaimed_from.n == 1 ? "s" : "");
     drop_trial(e);
     e->message = MST_STR_NONE;
     if (t->pending)
@@ -310,7 +281,7 @@ static void describe_lost_race(struct mst_arena *arena, struct mst_explanation *
     e->cause = mst_arena_printf(arena,
                                 "another scheduler took the node that was cleared for it, so %.*s "
                                 "does not repeat the preemption; it would have to evict %s",
-                                MST_ARG(s->scheduler), joined(s->evicts, arena).p);
+                                MST_ARG(s->scheduler), mst_some_names(s->evicts, arena));
     s->advice = MST_STR("give muster its own nodes (Helm value dedicatedNodes), or let it schedule "
                         "the other pods too");
     s->layer = MST_LAYER_PLACEMENT;
@@ -324,13 +295,12 @@ static void describe_lost_race(struct mst_arena *arena, struct mst_explanation *
 
 static void add_report(const struct mst_diagnosis *d, uint32_t index, struct mst_situation *s)
 {
-    const struct mst_scenario *scenario = d->facts.server->scenario;
     const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, index);
     const struct mst_condition *refusal = mst_pod_refusal(pod);
     const struct mst_failure_event *event =
-        mst_evidence_about(&scenario->evidence, scenario->syms, MST_STR("Pod"), &pod->meta,
+        mst_evidence_about(&d->scenario->evidence, d->syms, MST_STR("Pod"), &pod->meta,
                            MST_SAID_UNSCHEDULED);
-    s->scheduler = s->reporter = mst_sym_str(scenario->syms, pod->spec.scheduler_name);
+    s->scheduler = s->reporter = SYM_STR(d, pod->spec.scheduler_name);
     if (refusal && !mst_str_is(refusal->reason, "SchedulingGated"))
         s->reported = refusal->message.n ? refusal->message : refusal->reason;
     if (event && !refusal)
@@ -455,8 +425,8 @@ static void apply(struct mst_diagnosis *d, struct mst_ref entity, const struct m
     else if (t.bound)
         mst_note_refusal(&d->facts, t.stored - 1, arena, e);
     if (mst_ref_is_group(entity))
-        mst_note_foreign_hold(
-            d, cluster_of(d)->groups.v[mst_group_root(cluster_of(d), entity.row)].hold, arena, e);
+        mst_note_foreign_hold(d, d->cluster->groups.v[mst_group_root(d->cluster, entity.row)].hold,
+                              arena, e);
     mst_note_scale_up(d, entity, t.stored - 1, arena, e);
     mst_note_unseen_demand(d, t.stored - 1, e);
 }
@@ -466,12 +436,11 @@ static const struct mst_object *failing_pod(const struct mst_diagnosis *d,
                                             const struct mst_explanation *e,
                                             const struct mst_class_explanation *c)
 {
-    struct mst_apiserver *server = d->facts.server;
     if (c->placed >= c->pods.n || c->pods.v[0].n <= e->ns.n)
         return NULL;
     const struct mst_str name = { c->pods.v[0].p + e->ns.n + 1, c->pods.v[0].n - e->ns.n - 1 };
-    const struct mst_served *pod = mst_apiserver_find(server, MST_KIND_POD, e->ns, name);
-    return pod ? mst_facts_object(&d->facts, (uint32_t)(pod - server->served.v)) : NULL;
+    return mst_facts_object(&d->facts,
+                            mst_facts_find(&d->facts, mst_sym_find(d->syms, e->ns), name));
 }
 
 static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
@@ -496,7 +465,6 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
     if (!pod && t.stored)
         pod = mst_facts_object(&d->facts, t.stored - 1);
     mst_note_path(d, hold, pod, arena, e);
-    mst_note_system_pods(d, hold, pod, arena, e);
 }
 
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
@@ -520,7 +488,7 @@ void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *out)
 {
     mst_run_explain_cause(d->options.run, entity, arena, out);
-    out->job = mst_job_of_entity(d->facts.server->scenario, out->kind, out->ns, out->name);
+    out->job = mst_job_of_entity(d->scenario, out->kind, out->ns, out->name);
     apply_with_evidence(d, entity, mst_hold_of_entity(d, entity), arena, out);
 }
 
@@ -541,5 +509,4 @@ void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
     };
     apply_hold(hold, out);
     mst_note_path(d, hold, NULL, &d->arena, out);
-    mst_note_system_pods(d, hold, NULL, &d->arena, out);
 }

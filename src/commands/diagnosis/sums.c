@@ -7,7 +7,7 @@
 #include "manifest/job_names.h"
 #include "manifest/stalls.h"
 
-enum { STEPS_MAX = 8000000, NAMES_MAX = 4 };
+enum { STEPS_MAX = 8000000, NAMES_MAX = 4 }; /* mst_some_names reads no more. */
 
 struct mst_charge {
     struct mst_holder *holder;
@@ -19,7 +19,7 @@ const struct mst_pod *mst_sums_bound_pod(const struct mst_diagnosis *d, uint32_t
 {
     const struct mst_object *object = mst_facts_object(&d->facts, index);
     return object && object->kind == MST_KIND_POD && object->u.pod.spec.node_name > MST_SYM_EMPTY &&
-                   !mst_served_finished(d->facts.server, &d->facts.server->served.v[index])
+                   !mst_served_finished(d->server, &d->server->served.v[index])
                ? &object->u.pod
                : NULL;
 }
@@ -27,7 +27,7 @@ const struct mst_pod *mst_sums_bound_pod(const struct mst_diagnosis *d, uint32_t
 mst_requests mst_sums_requests(struct mst_diagnosis *d, const struct mst_pod *pod)
 {
     mst_requests requests;
-    mst_pod_requests(d->facts.server->syms, pod, MST_REQUEST_POD_LEVEL, &d->arena, &requests);
+    mst_pod_requests(d->syms, pod, MST_REQUEST_POD_LEVEL, &d->arena, &requests);
     return requests;
 }
 
@@ -45,27 +45,6 @@ int64_t mst_sums_amount(struct mst_str resource, const struct mst_value *value)
         mst_quantity_parse(mst_value_str(value), &q, &err) || q.nano < 0)
         return -1;
     return amount_of(resource, &q);
-}
-
-bool mst_labels_include(mst_labels all, mst_labels some)
-{
-    for (uint32_t i = 0; i < some.n; i++)
-        if (mst_labels_get(all, some.v[i].key) != some.v[i].value)
-            return false;
-    return true;
-}
-
-const char *mst_sums_names(struct mst_diagnosis *d, const struct mst_str *names, uint32_t count)
-{
-    const char *text = "";
-    for (uint32_t i = 0; i < count && i < NAMES_MAX; i++)
-        text = TEXT(d, "%s%s%.*s", text,
-                    !i              ? ""
-                    : i + 1 < count ? ", "
-                                    : " and ",
-                    MST_ARG(names[i]))
-                   .p;
-    return count > NAMES_MAX ? TEXT(d, "%s and %u more", text, count - NAMES_MAX).p : text;
 }
 
 /* ---- who holds what ---- */
@@ -109,15 +88,13 @@ struct mst_holder *mst_holder_of(struct mst_diagnosis *d, const char *kind,
                                  const struct mst_meta *meta)
 {
     const bool of_pod = meta->owners.n && mst_str_is(meta->owners.v->kind, "Pod");
-    const struct mst_served *pod =
-        of_pod || strcmp(kind, "pod") == 0
-            ? mst_apiserver_find(d->facts.server, MST_KIND_POD,
-                                 mst_str_of(SYM_TEXT(d, meta->namespace_)),
-                                 of_pod ? meta->owners.v->name : meta->name)
-            : NULL;
+    const uint32_t at =
+        mst_facts_find(&d->facts, meta->namespace_, of_pod ? meta->owners.v->name : meta->name);
+    const bool is_pod = at != UINT32_MAX && (of_pod || strcmp(kind, "pod") == 0);
+    const struct mst_served *pod = is_pod ? &d->server->served.v[at] : NULL;
     meta = pod ? &pod->object.u.meta : meta;
     const struct mst_str group = pod ? mst_named_group(d, &pod->object.u.pod) : MST_STR_NONE;
-    struct mst_str job = mst_job_of_pod(d->facts.server->scenario, meta);
+    struct mst_str job = mst_job_of_pod(d->scenario, meta);
     if (!job.n)
         job = group.n ? TEXT(d, "podgroup/%.*s", MST_ARG(group))
                       : TEXT(d, "%s/%.*s", pod ? "pod" : kind, MST_ARG(meta->name));
@@ -128,9 +105,8 @@ struct mst_holder *mst_holder_of_hold(struct mst_diagnosis *d, const struct mst_
 {
     const struct mst_plan *plan = mst_hold_plan(d, hold);
     const struct mst_str outer =
-        plan ? mst_job_of_pod(d->facts.server->scenario, &plan->head.meta) : MST_STR_NONE;
-    return holder_named(d, mst_sym_of(d->facts.server->syms, hold->ns),
-                        outer.n ? outer : hold->job);
+        plan ? mst_job_of_pod(d->scenario, &plan->head.meta) : MST_STR_NONE;
+    return holder_named(d, mst_sym_of(d->syms, hold->ns), outer.n ? outer : hold->job);
 }
 
 void mst_sum_charge(struct mst_diagnosis *d, struct mst_sum *sum, struct mst_holder *holder,
@@ -151,8 +127,7 @@ void mst_sum_charge(struct mst_diagnosis *d, struct mst_sum *sum, struct mst_hol
 
 static uint32_t row_of(const struct mst_diagnosis *d, const struct mst_meta *pod)
 {
-    return d->options.run ? mst_cluster_pod(mst_engine_cluster(d->options.run->engine),
-                                            pod->namespace_, pod->name)
+    return d->options.run ? mst_cluster_pod(d->cluster, pod->namespace_, pod->name)
                           : (uint32_t)MST_ROW_NONE;
 }
 
@@ -160,19 +135,16 @@ static uint32_t row_of(const struct mst_diagnosis *d, const struct mst_meta *pod
 static void note_ending(struct mst_diagnosis *d, struct mst_holder *h, const struct mst_object *pod)
 {
     const uint32_t row = row_of(d, &pod->u.meta);
-    const struct mst_scenario *scenario = d->facts.server->scenario;
-    const struct mst_stall stall = mst_pod_crashes(scenario, pod)
-                                       ? mst_pod_stall(scenario, pod, &d->arena)
-                                       : mst_pod_unstarted(scenario, pod, &d->arena);
+    const struct mst_stall stall = mst_pod_crashes(d->scenario, pod)
+                                       ? mst_pod_stall(d->scenario, pod, &d->arena)
+                                       : mst_pod_unstarted(d->scenario, pod, &d->arena);
     struct mst_runtime runtime = { 0 };
     mst_runtime_update(&runtime, &pod->u.pod);
-    const mst_ending ending = row != MST_ROW_NONE
-                                  ? mst_ending_of(mst_run_endings(d->options.run),
-                                                  mst_engine_cluster(d->options.run->engine), row)
-                                        .ending
-                              : stall.level > MST_STALL_WORKING ? MST_STAYS_UNSTARTED
-                              : runtime.service                 ? MST_STAYS_SERVICE
-                                                                : MST_ENDS;
+    const mst_ending ending =
+        row != MST_ROW_NONE ? mst_ending_of(mst_run_endings(d->options.run), d->cluster, row).ending
+        : stall.level > MST_STALL_WORKING ? MST_STAYS_UNSTARTED
+        : runtime.service                 ? MST_STAYS_SERVICE
+                                          : MST_ENDS;
     if (!h->bound || ending > h->ending) {
         h->ending = ending;
         h->why = ending == MST_STAYS_SERVICE     ? "is a service"
@@ -180,7 +152,7 @@ static void note_ending(struct mst_diagnosis *d, struct mst_holder *h, const str
                                                  : "is only partly bound";
     }
     if (ending == MST_STAYS_UNSTARTED && stall.level > MST_STALL_WORKING)
-        h->why = TEXT(d, "cannot start (%.*s)", MST_ARG(stall.text)).p;
+        h->why = PHRASE(d, "cannot start (%.*s)", MST_ARG(stall.text));
     h->bound = h->has_pods = true;
     h->podless = false;
     h->priority = pod->u.pod.spec.priority.value;
@@ -210,7 +182,7 @@ static mst_ending ending_of(struct mst_diagnosis *d, struct mst_holder *h)
         if (!run->options.config->extenders.n) { /* This detail is not worth a call to them. */
             struct mst_explanation e;
             mst_run_explain_cause(run, job, &arena, &e);
-            h->why = TEXT(d, "%s (%.*s)", h->why, MST_ARG(e.cause)).p;
+            h->why = PHRASE(d, "%s (%.*s)", h->why, MST_ARG(e.cause));
         }
     }
     return h->ending;
@@ -218,7 +190,6 @@ static mst_ending ending_of(struct mst_diagnosis *d, struct mst_holder *h)
 
 static void add_object(struct mst_diagnosis *d, uint32_t index, const struct mst_object *object)
 {
-    struct mst_syms *syms = d->facts.server->syms;
     if (mst_facts_pending_pod(&d->facts, index)) {
         d->sums->of_pod[index] = mst_holder_of(d, "pod", &object->u.meta);
         d->sums->of_pod[index]->pending = index + 1;
@@ -237,12 +208,11 @@ static void add_object(struct mst_diagnosis *d, uint32_t index, const struct mst
         const struct mst_node *node = &object->u.node;
         if (!node->unschedulable)
             mst_vec_push(&d->sums->nodes,
-                         (struct mst_sums_node){ mst_sym_of(syms, node->meta.name), index });
-        for (uint32_t i = 0; i < node->allocatable.n; i++) {
-            const struct mst_resource *r = &node->allocatable.v[i];
-            const int64_t amount = MST_MAX(amount_of(mst_sym_str(syms, r->name), &r->quantity), 0);
+                         (struct mst_sums_node){ mst_sym_of(d->syms, node->meta.name), index });
+        MST_EACH_ITEM (r, node->allocatable) {
+            const int64_t amount = MST_MAX(amount_of(SYM_STR(d, r->name), &r->quantity), 0);
             struct mst_sum *all = mst_node_sum(d, MST_SYM_EMPTY, r->name);
-            mst_node_sum(d, mst_sym_of(syms, node->meta.name), r->name)->capacity = amount;
+            mst_node_sum(d, mst_sym_of(d->syms, node->meta.name), r->name)->capacity = amount;
             all->capacity = mst_sums_capped(all->capacity + amount);
         }
     }
@@ -253,15 +223,14 @@ void mst_sums_open(struct mst_diagnosis *d)
     if (d->sums)
         return;
     d->sums = MST_NEW(&d->arena, struct mst_sums);
-    d->sums->of_pod = MST_NEW_N(&d->arena, struct mst_holder *, d->facts.server->served.n);
+    d->sums->of_pod = MST_NEW_N(&d->arena, struct mst_holder *, d->server->served.n);
     d->sums->steps = STEPS_MAX;
-    for (uint32_t i = 0; i < d->facts.server->served.n; i++)
+    for (uint32_t i = 0; i < d->server->served.n; i++)
         if (mst_facts_object(&d->facts, i))
             add_object(d, i, mst_facts_object(&d->facts, i));
-    for (uint32_t i = 0; i < d->holds.n; i++) {
-        const struct mst_hold *hold = &d->holds.v[i];
+    MST_EACH_ITEM (hold, d->holds) {
         struct mst_holder *h = mst_holder_of_hold(d, hold);
-        if (hold->layer >= MST_LAYER_QUOTA && hold->uncreated && !hold->passes &&
+        if (hold->layer >= MST_LAYER_QUOTA && (hold->uncreated || hold->sibling) && !hold->passes &&
             h->ending <= MST_ENDS_UNKNOWN) {
             h->ending = MST_ENDS_UNKNOWN;
             h->why = "cannot create all of its pods";
@@ -355,7 +324,7 @@ static const char *held_by(struct mst_diagnosis *d, const struct mst_sum *sum,
         if (n++ < NAMES_MAX)
             names[n - 1] = name_of(c->holder, self);
     }
-    return n ? TEXT(d, ", held by %s", mst_sums_names(d, names, n)).p : "";
+    return n ? PHRASE(d, ", held by %s", mst_some_names((mst_strs){ names, n }, &d->arena)) : "";
 }
 
 static bool is_device(const struct mst_diagnosis *d, const struct mst_sum *sum)
@@ -363,24 +332,9 @@ static bool is_device(const struct mst_diagnosis *d, const struct mst_sum *sum)
     return strchr(SYM_TEXT(d, sum->key.resource), '/') != NULL;
 }
 
-static const char *idle_nodes(struct mst_diagnosis *d, struct mst_bound_check b)
-{
-    if (b.sum->idle || !is_device(d, b.sum))
-        return b.sum->idle ? b.sum->idle : "";
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < d->sums->nodes.n; i++) {
-        const struct mst_sums_node node = d->sums->nodes.v[i];
-        const struct mst_sum *sum = mst_node_sum(d, node.name, b.sum->key.resource);
-        n += sum->capacity && !sum->used &&
-             mst_labels_include(mst_facts_object(&d->facts, node.index)->u.meta.labels, b.nodes);
-    }
-    b.sum->idle = n ? TEXT(d, " (%u %s idle)", n, n == 1 ? "node is" : "nodes are").p : "";
-    return b.sum->idle;
-}
-
 static const char *amount_text(struct mst_diagnosis *d, const struct mst_sum *sum, int64_t amount)
 {
-    return mst_share_amount_text(mst_str_of(SYM_TEXT(d, sum->key.resource)), amount, &d->arena).p;
+    return mst_share_amount_text(SYM_STR(d, sum->key.resource), amount, &d->arena).p;
 }
 
 static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder *self,
@@ -404,14 +358,14 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
             if (i < NAMES_MAX)
                 names[i] = name_of(awaited->v[i], self);
         }
-        first = TEXT(d, "wait for %s to end", mst_sums_names(d, names, awaited->n)).p;
+        first = PHRASE(d, "wait for %s to end",
+                       mst_some_names((mst_strs){ names, awaited->n }, &d->arena));
     } else if (b.requested > b.limit) {
         first =
-            TEXT(d, "waiting will not help: shrink the job to at most %s %s", limit, resource).p;
+            PHRASE(d, "waiting will not help: shrink the job to at most %s %s", limit, resource);
     } else if (f->kind == MST_WAIT_FUTILE) {
-        first = TEXT(d, "waiting will not help: shrink the job by %s %s",
-                     amount_text(d, b.sum, f->excess), resource)
-                    .p;
+        first = PHRASE(d, "waiting will not help: shrink the job by %s %s",
+                       amount_text(d, b.sum, f->excess), resource);
     } else if (f->culprit == self && self->bound && self->ending <= MST_ENDS_UNKNOWN) {
         first = "it can follow its own pods only if they need not run together; if they must, "
                 "shrink the job";
@@ -420,28 +374,27 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
             "the input does not show all holders: add the pods and jobs of all namespaces";
     } else {
         first =
-            TEXT(d, "%s%s %s%s: have it %s",
-                 f->kind == MST_WAIT_STUCK ? "waiting will not help, since " : MST_WAIT_IS_UNKNOWN,
-                 f->culprit == self ? self->job.p : name_of(f->culprit, self).p, f->culprit->why,
-                 f->kind == MST_WAIT_UNKNOWN && f->culprit->ending > MST_ENDS_UNKNOWN
-                     ? " but may be preempted"
-                     : "",
-                 f->culprit->ending == MST_STAYS_SERVICE ? "scaled down"
-                 : f->culprit->deadlocked                ? "deleted and submitted later"
-                 : f->kind == MST_WAIT_STUCK             ? "repaired or stopped"
-                 : f->culprit->podless
-                     ? "checked, and delete the holders without pods that are left over"
-                     : "checked")
-                .p;
+            PHRASE(d, "%s%s %s%s: have it %s",
+                   f->kind == MST_WAIT_STUCK ? "waiting will not help, since "
+                                             : MST_WAIT_IS_UNKNOWN,
+                   f->culprit == self ? self->job.p : name_of(f->culprit, self).p, f->culprit->why,
+                   f->kind == MST_WAIT_UNKNOWN && f->culprit->ending > MST_ENDS_UNKNOWN
+                       ? " but may be preempted"
+                       : "",
+                   f->culprit->ending == MST_STAYS_SERVICE ? "scaled down"
+                   : f->culprit->deadlocked                ? "deleted and submitted later"
+                   : f->kind == MST_WAIT_STUCK             ? "repaired or stopped"
+                   : f->culprit->podless
+                       ? "checked, and delete the holders without pods that are left over"
+                       : "checked");
     }
     int64_t needed = b.requested; /* A holder without pods occupies no node. */
     for (const struct mst_charge *c = b.sum->first; c; c = c->next)
         needed += c->holder && c->holder->podless ? 0 : c->amount;
     const char *last = b.sum->key.book == MST_BOOK_NODE && needed > b.limit ? ", or add nodes" : "";
     if (b.field)
-        last = TEXT(d, ", or have the %s of %s raised to %s%s", b.field, b.owner,
-                    amount_text(d, b.sum, b.requested + b.sum->used), idle_nodes(d, b))
-                   .p;
+        last = PHRASE(d, ", or have the %s of %s raised to %s", b.field, b.owner,
+                      amount_text(d, b.sum, b.requested + b.sum->used));
     w.advice = TEXT(d, "%s%s%s", first, b.otherwise ? b.otherwise : "", last);
     return w;
 }
@@ -472,6 +425,11 @@ struct mst_wait mst_wait_judge(struct mst_diagnosis *d, const struct mst_bound_c
     return w;
 }
 
+struct mst_wait mst_wait_of(mst_wait_kind kind, const char *cause, const char *advice)
+{
+    return (struct mst_wait){ kind, mst_str_of(cause), .advice = mst_str_of(advice) };
+}
+
 struct mst_wait mst_wait_unknown(struct mst_diagnosis *d, const char *missing, const char *see)
 {
     return (struct mst_wait){ MST_WAIT_UNKNOWN,
@@ -480,9 +438,9 @@ struct mst_wait mst_wait_unknown(struct mst_diagnosis *d, const char *missing, c
 
 struct mst_wait mst_wait_unseen(struct mst_diagnosis *d, const char *object, const char *resource)
 {
-    return mst_wait_unknown(
-        d, TEXT(d, "the input lacks its %s", object).p,
-        TEXT(d, "add %s to the dump, or get the permission to list them", resource).p);
+    return mst_wait_unknown(d, PHRASE(d, "the input lacks its %s", object),
+                            PHRASE(d, "add %s to the dump, or get the permission to list them",
+                                   resource));
 }
 
 void mst_wait_apply(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_wait wait)

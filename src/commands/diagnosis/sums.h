@@ -17,10 +17,10 @@ struct mst_holder {
     struct mst_str key; /* It has the form "job/NAMESPACE/train". */
     const char *why;    /* It follows the name unless the job ends. */
     bool bound;         /* One of its pods has a node. */
-    bool has_pods;
-    bool podless;    /* It has no pod, and no known reason for that. */
-    bool deadlocked; /* See mst_quota_find_deadlocks. */
-    uint32_t lacks;  /* None of its pending pods starts with fewer new pods than these. */
+    bool has_pods;      /* They may be pending. */
+    bool podless;       /* It has no pod, and no known reason for that. */
+    bool deadlocked;    /* See mst_quota_find_deadlocks. */
+    uint32_t lacks;     /* None of its pending pods starts with fewer new pods than these. */
     int64_t priority;
     uint32_t pending; /* This is the index + 1 of a pod without a node that is yet to be tried. */
     uint32_t awaited; /* This is the mark of the last pass that has taken it. */
@@ -50,7 +50,6 @@ struct mst_sum {
     int64_t capacity, unlent; /* Its reader sets these if it needs them. */
     /* The rest is private. */
     int64_t requested;
-    const char *idle;
     struct mst_charge *first, *last;
 };
 
@@ -59,7 +58,6 @@ struct mst_bound_check {
     const char *owner, *field; /* Examples are "the ClusterQueue a" and "quota"; a node has NULL. */
     int64_t requested, limit;
     const char *otherwise;       /* This further remedy begins with a comma; it may be NULL. */
-    mst_labels nodes;            /* Only nodes with these labels count as idle. */
     struct mst_opt_int preempts; /* Holders of a lower priority than this may be preempted. */
 };
 struct mst_bound_checks {
@@ -116,6 +114,7 @@ void mst_sum_charge(struct mst_diagnosis *d, struct mst_sum *sum, struct mst_hol
 int64_t mst_sum_staying(struct mst_diagnosis *d, const struct mst_sum *sum);
 /* The requests of several checks of one sum add up. */
 struct mst_wait mst_wait_judge(struct mst_diagnosis *d, const struct mst_bound_checks *checks);
+struct mst_wait mst_wait_of(mst_wait_kind kind, const char *cause, const char *advice);
 /* Returns the wait for which `missing` says what muster would have to know. */
 struct mst_wait mst_wait_unknown(struct mst_diagnosis *d, const char *missing, const char *see);
 /* The same for an object that the input lacks. `resource` is the name of its kind in kubectl. */
@@ -141,9 +140,6 @@ const struct mst_pod *mst_sums_bound_pod(const struct mst_diagnosis *d, uint32_t
 mst_requests mst_sums_requests(struct mst_diagnosis *d, const struct mst_pod *pod);
 /* Returns -1 if the value is absent, negative or no quantity. */
 int64_t mst_sums_amount(struct mst_str resource, const struct mst_value *value);
-bool mst_labels_include(mst_labels all, mst_labels some);
-/* Returns "a, b, c and 2 more". */
-const char *mst_sums_names(struct mst_diagnosis *d, const struct mst_str *names, uint32_t count);
 
 /* A few such amounts can be added without an overflow. */
 static inline int64_t mst_sums_capped(mst_nano amount)
@@ -152,6 +148,5 @@ static inline int64_t mst_sums_capped(mst_nano amount)
 }
 
 #define MST_WAIT_IS_UNKNOWN "it is unknown whether waiting helps, since "
-#define SYM_TEXT(d, sym) mst_sym_str((d)->facts.server->syms, sym).p
 
 #endif

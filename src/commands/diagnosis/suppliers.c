@@ -77,23 +77,18 @@ static int64_t amount_in(mst_resources list, mst_sym name)
     return -1;
 }
 
-/* Counts the devices of an extended resource or a DeviceClass on a row, or on all of them. */
+/* Counts the devices of an extended resource or a DeviceClass on a row. Without one, 0 means none. */
 static int64_t offered(const struct search *s, mst_sym device, uint32_t row)
 {
-    struct mst_engine *engine = s->d->options.run->engine;
-    const struct mst_nodes *nodes = &mst_engine_cluster(engine)->nodes;
-    const mst_sym_list classes = mst_devices_classes(mst_engine_cluster(engine)->devices, s->arena);
+    const struct mst_nodes *nodes = &s->d->cluster->nodes;
+    const mst_sym_list classes = mst_devices_classes(s->d->cluster->devices, s->arena);
     for (uint32_t i = 0; i < classes.n; i++)
         if (classes.v[i] == device)
-            return mst_devices_usage(mst_engine_cluster(engine)->devices, device, row).total;
-    int64_t most = 0;
-    for (uint32_t r = MST_RES_FIXED; r < nodes->resource_count; r++) {
-        if (nodes->resource_name[r] == device && row != MST_ROW_NONE)
-            return nodes->allocatable[r][row];
-        for (uint32_t i = 0; nodes->resource_name[r] == device && i < nodes->count; i++)
-            most = MST_MAX(most, nodes->allocatable[r][i]);
-    }
-    return most;
+            return mst_devices_usage(s->d->cluster->devices, device, row).total;
+    const uint32_t r = mst_nodes_resource_find(nodes, device);
+    if (r == MST_RES_NONE)
+        return 0;
+    return row == MST_ROW_NONE ? mst_is_offered(nodes, r) : nodes->allocatable[r][row];
 }
 
 /* A plugin also crashes on nodes without such devices. */
@@ -129,7 +124,6 @@ static uint32_t role_of(struct mst_str name)
 static bool examine(const struct search *s, mst_sym device, const struct mst_object *pod,
                     struct suspect *out)
 {
-    struct mst_apiserver *server = s->d->facts.server;
     const struct mst_owner *owner = mst_controlling_owner(&pod->u.meta);
     if (!owner || !mst_str_is(owner->kind, "DaemonSet"))
         return false;
@@ -138,22 +132,22 @@ static bool examine(const struct search *s, mst_sym device, const struct mst_obj
         return false;
     const mst_sym name = pod->u.pod.spec.node_name;
     const struct mst_served *served =
-        mst_apiserver_find(server, MST_KIND_NODE, MST_STR(""), mst_sym_str(server->syms, name));
-    const uint32_t row = mst_nodes_row(&mst_engine_cluster(s->d->options.run->engine)->nodes, name);
+        mst_apiserver_find(s->d->server, MST_KIND_NODE, MST_STR(""), SYM_STR(s->d, name));
+    const uint32_t row = mst_nodes_row(&s->d->cluster->nodes, name);
     if (!served || row == MST_ROW_NONE)
         return false;
     const struct mst_node *node = &served->object.u.node;
     if (is_unready(&node->conditions) ||
         offered(s, device, row) >= MST_MAX(amount_in(node->capacity, device), (int64_t)1))
         return false;
-    const struct mst_str text = mst_sym_str(server->syms, device);
-    const bool related = mentions(owner->name, text) ||
-                         mentions(mst_sym_str(server->syms, pod->u.meta.namespace_), text);
+    const struct mst_str text = SYM_STR(s->d, device);
+    const bool related =
+        mentions(owner->name, text) || mentions(SYM_STR(s->d, pod->u.meta.namespace_), text);
     const uint32_t role = role_of(owner->name);
-    const mst_stall_level level = mst_pod_stall(server->scenario, pod, s->arena).level;
+    const mst_stall_level level = mst_pod_stall(s->d->scenario, pod, s->arena).level;
     *out = (struct suspect){ .pod = pod,
-                             .node = (uint32_t)(served - server->served.v),
-                             .equipped = is_equipped(server->syms, node, device),
+                             .node = (uint32_t)(served - s->d->server->served.v),
+                             .equipped = is_equipped(s->d->syms, node, device),
                              .supplies = related && role,
                              .ready = ready };
     out->rank = !ready * 64U + out->equipped * 32U + related * 16U + level * 4U + role;
@@ -179,7 +173,7 @@ static const struct mst_suspects *suspects_of(const struct search *s, mst_sym de
     MST_VEC(struct suspect) all = { 0 };
     struct suspect x;
     for (uint32_t i = 0; i < d->facts.loaded; i++)
-        if (d->facts.given[i] && d->facts.server->served.v[i].came_bound &&
+        if (d->facts.given[i] && d->server->served.v[i].came_bound &&
             examine(s, device, mst_facts_object(&d->facts, i), &x) &&
             ((x.equipped && !x.ready) || (absent && x.supplies)))
             mst_vec_push(&all, x);
@@ -197,53 +191,43 @@ static const struct mst_suspects *suspects_of(const struct search *s, mst_sym de
 static bool would_help(const struct search *s, const struct suspect *x, mst_sym device,
                        int64_t count)
 {
-    const struct mst_apiserver *server = s->d->facts.server;
-    const struct mst_node *node = &server->served.v[x->node].object.u.node;
-    const mst_labels selector = s->pod->spec.node_selector;
-    const struct mst_node_selector *affinity = &s->pod->spec.node_affinity.required;
+    const struct mst_node *node = &s->d->server->served.v[x->node].object.u.node;
     const int64_t capacity = amount_in(node->capacity, device);
-    bool selected = !affinity->terms.n;
-    for (uint32_t i = 0; i < affinity->terms.n; i++)
-        selected |= mst_node_term_matches(server->syms, &affinity->terms.v[i], node->meta.labels,
-                                          x->pod->u.pod.spec.node_name);
-    for (uint32_t i = 0; i < selector.n; i++)
-        selected &= mst_labels_get(node->meta.labels, selector.v[i].key) == selector.v[i].value;
-    return selected && (capacity <= 0 || capacity >= count);
+    return mst_daemon_selects_node(s->d->syms, &s->pod->spec, node->meta.labels,
+                                   x->pod->u.pod.spec.node_name) &&
+           (capacity <= 0 || capacity >= count);
 }
 
 static struct mst_str describe(const struct search *s, const struct mst_object *pod)
 {
-    const struct mst_scenario *scenario = s->d->facts.server->scenario;
     return mst_arena_printf(s->arena, "the DaemonSet pod %.*s/%.*s on %.*s is not ready: %s",
-                            MST_ARG(mst_sym_str(scenario->syms, pod->u.meta.namespace_)),
+                            MST_ARG(SYM_STR(s->d, pod->u.meta.namespace_)),
                             MST_ARG(pod->u.meta.name),
-                            MST_ARG(mst_sym_str(scenario->syms, pod->u.pod.spec.node_name)),
-                            mst_pod_stall(scenario, pod, s->arena).text.p);
+                            MST_ARG(SYM_STR(s->d, pod->u.pod.spec.node_name)),
+                            mst_pod_stall(s->d->scenario, pod, s->arena).text.p);
 }
 
 /* A plugin that is ready may be right to offer nothing, so it is not made the cause. */
 static void question(const struct search *s, const struct mst_pod *plugin, mst_sym device)
 {
-    const struct mst_syms *syms = s->d->facts.server->syms;
     if (!s->e->situation.advice.n && s->e->fixes.n && s->e->fixes.v->changes.n &&
         s->e->fixes.v->changes.v->kind != MST_FIX_RESOURCE_NAME)
         s->e->situation.advice = mst_arena_printf(
             s->arena, "if %s has %s, read the log of %s/%.*s, which runs there and offers none",
-            mst_sym_str(syms, plugin->spec.node_name).p, mst_sym_str(syms, device).p,
-            mst_sym_str(syms, plugin->meta.namespace_).p, MST_ARG(plugin->meta.name));
+            SYM_STR(s->d, plugin->spec.node_name).p, SYM_STR(s->d, device).p,
+            SYM_STR(s->d, plugin->meta.namespace_).p, MST_ARG(plugin->meta.name));
 }
 
 static void blame(const struct search *s, const struct suspect *x, mst_sym device)
 {
-    const struct mst_scenario *scenario = s->d->facts.server->scenario;
     struct mst_explanation *e = s->e;
-    e->cause = mst_arena_printf(s->arena, "%.*s; %s", MST_ARG(e->cause), describe(s, x->pod).p);
+    APPEND(s->arena, e->cause, "; %s", describe(s, x->pod).p);
     if (!e->situation.advice.n)
         e->situation.advice =
             mst_arena_printf(s->arena, "repair %.*s, so that its node offers %s%s: %s",
-                             MST_ARG(x->pod->u.meta.name), mst_sym_str(scenario->syms, device).p,
+                             MST_ARG(x->pod->u.meta.name), SYM_STR(s->d, device).p,
                              x->equipped ? "" : " (if it has that hardware)",
-                             mst_pod_stall(scenario, x->pod, s->arena).command.p);
+                             mst_pod_stall(s->d->scenario, x->pod, s->arena).command.p);
 }
 
 /* Returns whether a supplier was blamed. A guess yields to other advice, as an autoscaler's. */
@@ -252,8 +236,7 @@ static bool follow(const struct search *s, mst_sym device, int64_t count)
     const struct mst_suspects *all = suspects_of(s, device);
     uint32_t others = 0;
     bool blamed = false;
-    for (uint32_t i = 0; i < all->list.n; i++) {
-        const struct suspect *x = &all->list.v[i];
+    MST_EACH_ITEM (x, all->list) {
         if ((!x->equipped && s->e->situation.advice.n) || !would_help(s, x, device, count))
             continue;
         if (x->ready) {
@@ -270,15 +253,14 @@ static bool follow(const struct search *s, mst_sym device, int64_t count)
 
 static bool follow_claim(const struct search *s, const struct mst_pod_claim *entry)
 {
-    struct mst_apiserver *server = s->d->facts.server;
     const struct mst_str name = mst_claim_name(entry, s->pod->status.claim_statuses);
     const struct mst_served *claim =
-        mst_apiserver_find(server, name.n ? MST_KIND_RESOURCE_CLAIM : MST_KIND_CLAIM_TEMPLATE,
+        mst_apiserver_find(s->d->server, name.n ? MST_KIND_RESOURCE_CLAIM : MST_KIND_CLAIM_TEMPLATE,
                            s->e->ns, name.n ? name : entry->resource_claim_template_name);
     const struct mst_value *spec = claim ? mst_value_at(claim->object.source, "spec") : NULL;
     for (uint32_t i = 0; spec && i < spec->span; i++) {
         const struct mst_str klass = mst_value_text(spec + i, "deviceClassName");
-        if (klass.n && follow(s, mst_sym_of(server->syms, klass), 1))
+        if (klass.n && follow(s, mst_sym_of(s->d->syms, klass), 1))
             return true;
     }
     return false;
@@ -299,9 +281,9 @@ bool mst_note_suppliers(struct mst_diagnosis *d, const struct mst_pod *pod, stru
 {
     const struct search s = { d, pod, arena, e };
     mst_requests requests = { 0 };
-    mst_pod_requests(d->facts.server->syms, pod, 0, arena, &requests);
+    mst_pod_requests(d->syms, pod, 0, arena, &requests);
     for (uint32_t i = 0; i < requests.n; i++) {
-        const struct mst_str name = mst_sym_str(d->facts.server->syms, requests.v[i].name);
+        const struct mst_str name = SYM_STR(d, requests.v[i].name);
         if (mst_str_contains(name, "/") && is_lacking(e, name.p) &&
             follow(&s, requests.v[i].name, requests.v[i].amount))
             return true;
@@ -315,36 +297,30 @@ bool mst_note_suppliers(struct mst_diagnosis *d, const struct mst_pod *pod, stru
 /* Lists, once, the pods that may be schedulers (`supplies`) and the DaemonSet pods that fail. */
 static const struct mst_suspects *system_pods(struct mst_diagnosis *d)
 {
-    for (const struct mst_suspects *old = d->suspects; old; old = old->next)
-        if (old->device == MST_SYM_NONE)
-            return old;
-    struct mst_suspects *out = MST_NEW(&d->arena, struct mst_suspects);
-    *out = (struct mst_suspects){ MST_SYM_NONE,
-                                  { MST_NEW_N(&d->arena, struct suspect, d->facts.loaded), 0 },
-                                  d->suspects };
+    if (d->system_pods)
+        return d->system_pods;
+    struct mst_suspects *out = d->system_pods = MST_NEW(&d->arena, struct mst_suspects);
+    out->list.v = MST_NEW_N(&d->arena, struct suspect, d->facts.loaded);
     for (uint32_t i = 0; i < d->facts.loaded; i++) {
-        if (!d->facts.given[i] || !d->facts.server->served.v[i].came_bound)
+        if (!d->facts.given[i] || !d->server->served.v[i].came_bound)
             continue;
         const struct mst_object *pod = mst_facts_object(&d->facts, i);
         const struct mst_owner *owner = mst_controlling_owner(&pod->u.meta);
         const bool daemon = owner && mst_str_is(owner->kind, "DaemonSet");
-        const bool fails =
-            is_unready(&pod->u.pod.status.conditions) &&
-            mst_pod_stall(d->facts.server->scenario, pod, &d->arena).level == MST_STALL_FAILED;
+        const bool fails = is_unready(&pod->u.pod.status.conditions) &&
+                           mst_pod_stall(d->scenario, pod, &d->arena).level == MST_STALL_FAILED;
         if ((daemon ? fails : mst_str_contains(pod->u.meta.name, "scheduler")) &&
-            !mst_served_finished(d->facts.server, &d->facts.server->served.v[i]))
+            !mst_served_finished(d->server, &d->server->served.v[i]))
             out->list.v[out->list.n++] =
                 (struct suspect){ pod, .supplies = !daemon, .rank = fails };
     }
-    d->suspects = out;
     return out;
 }
 
 /* A scheduler is blamed only if all of its replicas fail. Tenants' namespaces do not count. */
 static void follow_scheduler(const struct search *s, const struct mst_suspects *all)
 {
-    const struct mst_scenario *scenario = s->d->facts.server->scenario;
-    const char *name = mst_sym_str(scenario->syms, s->pod->spec.scheduler_name).p;
+    const char *name = SYM_STR(s->d, s->pod->spec.scheduler_name).p;
     const bool standard = strcmp(name, "default-scheduler") == 0;
     const char *homes = standard
                             ? "kube-system"
@@ -352,12 +328,11 @@ static void follow_scheduler(const struct search *s, const struct mst_suspects *
     const struct mst_str prefix =
         mst_arena_printf(s->arena, "%s-", standard ? "kube-scheduler" : name);
     const struct mst_object *pod = NULL;
-    for (uint32_t i = 0; i < all->list.n; i++) {
-        const struct suspect *x = &all->list.v[i];
+    MST_EACH_ITEM (x, all->list) {
         const struct mst_meta *meta = &x->pod->u.meta;
         if (!x->supplies || meta->name.n < prefix.n ||
             memcmp(meta->name.p, prefix.p, prefix.n) != 0 ||
-            !mst_word_in(mst_sym_str(scenario->syms, meta->namespace_), homes))
+            !mst_word_in(SYM_STR(s->d, meta->namespace_), homes))
             continue;
         if (!x->rank)
             return;
@@ -365,19 +340,16 @@ static void follow_scheduler(const struct search *s, const struct mst_suspects *
     }
     if (!pod)
         return;
-    const struct mst_stall stall = mst_pod_stall(scenario, pod, s->arena);
-    s->e->cause = mst_arena_printf(s->arena, "%.*s; the scheduler's pod %.*s is not ready: %s",
-                                   MST_ARG(s->e->cause), MST_ARG(pod->u.meta.name), stall.text.p);
+    const struct mst_stall stall = mst_pod_stall(s->d->scenario, pod, s->arena);
+    APPEND(s->arena, s->e->cause, "; the scheduler's pod %.*s is not ready: %s",
+           MST_ARG(pod->u.meta.name), stall.text.p);
     s->e->situation.advice =
         mst_arena_printf(s->arena, "repair that scheduler: %s", stall.command.p);
 }
 
-void mst_note_system_pods(struct mst_diagnosis *d, const struct mst_hold *hold,
-                          const struct mst_object *pod, struct mst_arena *arena,
-                          struct mst_explanation *e)
+void mst_note_system_pods(struct mst_diagnosis *d, const struct mst_object *pod,
+                          struct mst_arena *arena, struct mst_explanation *e)
 {
-    if (!pod && hold && hold->pods.n)
-        pod = mst_facts_object(&d->facts, hold->pods.v[0]);
     if (!pod || d->options.simulation)
         return;
     const struct search s = { d, &pod->u.pod, arena, e };

@@ -89,7 +89,7 @@ static bool is_pending(struct doctor *d, struct mst_ref ref)
         return false;
     for (uint32_t pod = mst_tree_first_pod(c, ref.row); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, ref.row, pod))
-        if (c->pods.v[pod].placeholder && mst_explain_is_pending(&c->pods.v[pod]))
+        if (c->pods.v[pod].placeholder && mst_pod_awaits_attempt(&c->pods.v[pod]))
             return true;
     return mst_diagnosis_is_pending(&d->diagnosis, ref);
 }

@@ -41,7 +41,7 @@ static void add_key(struct search *s, uint32_t row)
     const struct mst_meta *meta =
         mst_job_pod_named(scenario, mst_sym_str(scenario->syms, pod->ns), pod->name);
     MST_AUTO(mst_buf) key = { 0 };
-    if (!meta || !(s->all || mst_explain_is_pending(pod)))
+    if (!meta || !(s->all || mst_pod_awaits_attempt(pod)))
         return;
     mst_nodes_trial_key(scenario, meta, &key);
     mst_map_set(&s->keys, mst_buf_span(&key),

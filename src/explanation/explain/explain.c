@@ -4,7 +4,6 @@
  * Invariants: the transaction is rolled back, the rotation of nodes and the generator of ties are
  * put back: looking never changes a later decision.
  */
-#include "cluster/tree.h"
 #include "context/context.h"
 #include "explain/explain_internal.h"
 #include "health/health.h"
@@ -82,7 +81,7 @@ static int compare_ranks(const void *a, const void *b, void *ctx)
     return (x > y) - (x < y);
 }
 
-struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set)
+static struct mst_node_set nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set)
 {
     struct mst_nodes *nodes = &t->placer.cluster->nodes;
     const uint32_t n = mst_node_set_size(set, nodes);
@@ -95,25 +94,21 @@ struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct ms
 
 /* ---- per class ---- */
 
-struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int64_t amount)
+void mst_explain_add_amount(const struct mst_trial *t, uint32_t r, int64_t n, struct mst_buf *out)
 {
-    return mst_resource_text(resource, amount, t->arena);
+    const struct mst_nodes *nodes = &t->placer.cluster->nodes;
+    const struct mst_str name = mst_sym_str(nodes->syms, nodes->resource_name[r]);
+    mst_buf_printf(out, "%s%s ", out->n ? ", " : "", name.p);
+    mst_buf_str(out, mst_resource_text(r, n, t->arena));
 }
 
 static struct mst_str request_text(const struct mst_trial *t, const struct mst_class *class)
 {
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_usage *u = mst_cluster_usage(c, class->usage);
-    struct mst_str text = MST_STR("");
-    for (uint32_t i = 0; i < u->amounts.n; i++) {
-        uint32_t r = u->amounts.v[i].resource;
-        struct mst_str name = mst_sym_str(c->syms, c->nodes.resource_name[r]);
-        struct mst_str amount = mst_amount_text(t, r, u->amounts.v[i].amount);
-        text = mst_arena_printf(t->arena, "%.*s%s%.*s %.*s", MST_ARG(text), i ? ", " : "",
-                                MST_ARG(name), MST_ARG(amount));
-    }
     MST_AUTO(mst_buf) all = { 0 };
-    mst_buf_str(&all, text);
+    MST_EACH_ITEM (x, u->amounts)
+        mst_explain_add_amount(t, x->resource, x->amount, &all);
     mst_devices_describe(c->devices, class, &all);
     return all.n ? mst_arena_str(t->arena, mst_buf_span(&all)) : MST_STR("nothing");
 }
@@ -177,7 +172,7 @@ static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval, uint3
                          struct mst_class_explanation *ce)
 {
     struct mst_nodes *nodes = &t->placer.cluster->nodes;
-    const struct mst_node_set sorted = mst_nodes_by_name(t, set);
+    const struct mst_node_set sorted = nodes_by_name(t, set);
     for (uint32_t i = 0; i < sorted.n; i++) {
         uint32_t row = sorted.rows[i];
         mst_verdict v = eval->verdict[row];
@@ -196,27 +191,24 @@ static void fill_reasons(const struct mst_trial *t, struct mst_eval *eval, uint3
             r->unresolvable &= (v & MST_VERDICT_UNRESOLVABLE) != 0;
         }
     }
-    mst_sort(ce->reasons.v, ce->reasons.n, sizeof(*ce->reasons.v), compare_reasons, NULL);
 }
 
 /* The same for what extenders said; they are asked only about nodes that plugins let pass. */
 static void add_words(const struct mst_trial *t, const struct mst_pick *pick, uint32_t max,
                       struct mst_class_explanation *ce)
 {
-    for (uint32_t i = 0; i < pick->words.n; i++) {
-        const struct mst_ext_failed *f = &pick->words.v[i];
+    MST_EACH_ITEM (f, pick->words) {
         struct mst_reason_nodes *r = reason_entry(ce, f->text, "Extender", max, t->arena);
         r->nodes.v[r->nodes.n++] = f->node;
         r->unresolvable &= f->unresolvable;
     }
-    mst_sort(ce->reasons.v, ce->reasons.n, sizeof(*ce->reasons.v), compare_reasons, NULL);
 }
 
 static mst_device_findings diagnose_devices(const struct mst_trial *t, const struct mst_eval *eval,
                                             uint32_t pod, const struct mst_node_set *set)
 {
     const uint32_t slot = mst_framework_slot(t->placer.fw, "DynamicResources");
-    const struct mst_node_set sorted = mst_nodes_by_name(t, set);
+    const struct mst_node_set sorted = nodes_by_name(t, set);
     uint32_t *rows = MST_NEW_N(t->arena, uint32_t, sorted.n), n = 0;
     for (uint32_t i = 0; i < sorted.n; i++) {
         const mst_verdict verdict = eval->verdict[sorted.rows[i]];
@@ -228,7 +220,8 @@ static mst_device_findings diagnose_devices(const struct mst_trial *t, const str
     return mst_devices_diagnose(t->placer.cluster->devices, pod, rows, n, t->arena);
 }
 
-static void fill_class(const struct mst_trial *t, uint32_t class_id,
+/* Returns false if the trial has no member of that class. */
+static bool fill_class(const struct mst_trial *t, uint32_t class_id,
                        struct mst_class_explanation *ce)
 {
     const struct mst_cluster *c = t->placer.cluster;
@@ -252,6 +245,8 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
             refused = &m->pick;
         }
     }
+    if (example == MST_ROW_NONE)
+        return false;
     const uint32_t max = c->nodes.count + (refused ? refused->words.n : 0);
     struct mst_eval *eval = mst_eval_of(t->placer.evals, t->placer.fw, example);
     struct mst_frame frame;
@@ -273,6 +268,8 @@ static void fill_class(const struct mst_trial *t, uint32_t class_id,
         ce->feasible = 0;
         add_words(t, refused, max, ce);
     }
+    mst_sort(ce->reasons.v, ce->reasons.n, sizeof(*ce->reasons.v), compare_reasons, NULL);
+    return true;
 }
 
 /* The first member of each class, in order. Returns how many. */
@@ -295,11 +292,11 @@ static uint32_t distinct_classes(const struct mst_trial *t, uint32_t *first)
 static void begin(struct mst_trial *t, struct mst_explanation *out)
 {
     const struct mst_cluster *c = t->placer.cluster;
-    *out = (struct mst_explanation){ .kind = t->entity.kind };
+    const struct mst_entity_meta meta = mst_ref_meta(c, t->entity);
+    *out = (struct mst_explanation){ t->entity.kind, mst_sym_str(c->syms, meta.ns),
+                                     .name = meta.name };
     if (mst_ref_is_group(t->entity)) {
         const struct mst_group_row *g = &c->groups.v[t->entity.row];
-        out->ns = mst_sym_str(c->syms, g->ns);
-        out->name = g->name;
         out->policy = g->policy;
         out->notes = g->notes;
         out->request = mst_request_of(t->engine, t->entity.row, t->arena);
@@ -308,8 +305,6 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         out->succeeded = mst_successes_count(t->engine, t->entity.row);
     } else {
         const struct mst_pod_row *p = &c->pods.v[t->entity.row];
-        out->ns = mst_sym_str(c->syms, p->ns);
-        out->name = p->name;
         out->members = 1;
         out->scheduled = p->assigned || p->assumed;
         out->min_count = 1;
@@ -373,14 +368,6 @@ static struct mst_str message_text(const struct mst_trial *t, const struct mst_e
     return out->classes.n ? out->classes.v[0].message : MST_STR_NONE;
 }
 
-static bool has_class(const struct mst_trial *t, uint32_t class_id)
-{
-    for (uint32_t i = 0; i < t->member_count; i++)
-        if (t->placer.cluster->pods.v[t->members[i].pod].class_id == class_id)
-            return true;
-    return false;
-}
-
 /* May narrow `t` to one group of a tree. */
 static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct mst_explanation *out)
 {
@@ -402,10 +389,8 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
         mst_explain_tree(t, &savepoint, out);
     for (uint32_t i = 0; i < n; i++) {
         const uint32_t class_id = t->placer.cluster->pods.v[first[i]].class_id;
-        if (!has_class(t, class_id))
-            continue;
-        fill_class(t, class_id, &out->classes.v[out->classes.n]);
-        out->classes.v[out->classes.n++].room = room[i];
+        if (fill_class(t, class_id, &out->classes.v[out->classes.n]))
+            out->classes.v[out->classes.n++].room = room[i];
     }
     mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, savepoint);
 }

@@ -172,12 +172,6 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct m
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,
                                              struct mst_arena *arena);
 
-/* True for a live pod that an attempt would try to place. */
-static inline bool mst_explain_is_pending(const struct mst_pod_row *p)
-{
-    return mst_pod_awaits_attempt(p);
-}
-
 /* ---- scores, for `--scores` and comparison with the oracle ---- */
 
 struct mst_score_entry {

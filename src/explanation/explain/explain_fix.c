@@ -41,18 +41,6 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
         out->notes = MST_STR_NONE;
 }
 
-/* A Job with a podFailurePolicy, and a StatefulSet, replace a pod only when it has stopped. */
-static struct mst_str terminating_member(const struct mst_trial *t)
-{
-    const struct mst_cluster *c = t->placer.cluster;
-    for (uint32_t pod = mst_tree_first_pod(c, t->entity.row); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, t->entity.row, pod))
-        if (c->pods.v[pod].deleting)
-            return mst_arena_printf(t->arena, "; it may be waiting for the end of its pod %s",
-                                    c->pods.v[pod].name.p);
-    return MST_STR("");
-}
-
 /* Objects are missing that nothing here can stand in for, so no trial is possible. */
 static struct mst_fix structural_fix(const struct mst_trial *t)
 {
@@ -62,11 +50,8 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
         g->hold.n ? g->hold : mst_group_unavailable(t->placer.cluster, t->entity.row, t->arena);
     if (hold.n)
         fix.text = mst_arena_printf(t->arena, "resolve what holds the group: %s", hold.p);
-    else if (g->known)
+    else if (g->known || g->composite)
         fix = mst_explain_tree_fix(t);
-    else if (g->composite)
-        fix.text = mst_arena_printf(t->arena, "create the CompositePodGroup %s/%s",
-                                    mst_sym_str(t->placer.cluster->syms, g->ns).p, g->name.p);
     const int64_t missing =
         g->declared_min_count - g->all_count - mst_successes_count(t->engine, t->entity.row);
     if (!fix.text.p && !g->composite && !t->member_count && missing > 0) {
@@ -76,14 +61,12 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
         const uint32_t pod = mst_tree_first_pod(c, mst_group_root(c, t->entity.row));
         const struct mst_str job =
             g->adapted && pod != MST_ROW_NONE ? mst_catalog_job(t->catalog, c, pod) : MST_STR_NONE;
-        const char *verb =
-            job.n
-                ? mst_arena_printf(t->arena, "resolve what keeps %.*s from creating", MST_ARG(job))
-                      .p
-                : "create";
-        fix.text = mst_arena_printf(t->arena, "%s %u more pod%s of %s (it has %u of %lld)%s", verb,
-                                    fix.count, fix.count == 1 ? "" : "s", g->name.p, g->all_count,
-                                    (long long)g->declared_min_count, terminating_member(t).p);
+        const struct mst_str verb =
+            job.n ? mst_arena_printf(t->arena, "resolve what keeps %s from creating", job.p)
+                  : MST_STR("create");
+        fix.text = mst_arena_printf(t->arena, "%s %u more pod%s of %s (it has %u of %lld)", verb.p,
+                                    fix.count, mst_plural(fix.count), g->name.p, g->all_count,
+                                    (long long)g->declared_min_count);
     }
     return fix;
 }
@@ -145,8 +128,8 @@ void mst_explain_unremedied(struct mst_explanation *e)
                             "check that its scheduler runs, and read its log");
     else if (mst_str_is(e->short_cause, MST_CAUSE_CONTROL_PLANE))
         s->advice = MST_STR("add a worker node, or remove or tolerate that taint (not verified)");
-    else if (mst_str_is(e->short_cause, MST_CAUSE_FILTER_ERROR))
-        s->advice = MST_STR("correct what that error names (not verified)");
+    else if (mst_str_is(e->short_cause, MST_CAUSE_BAD_SELECTOR))
+        s->advice = MST_STR("correct that selector, and recreate the claim (not verified)");
     else if (mst_str_is(e->short_cause, BY_EXTENDER))
         s->advice = MST_STR("unknown: muster cannot try changes against an extender's rules; see "
                             "its reasons and its log");

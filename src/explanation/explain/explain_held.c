@@ -9,14 +9,6 @@
 #include "engine/engine.h"
 #include "explain/explain_internal.h"
 
-/* The standalone pod, or the root group. */
-static struct mst_ref whole_of(const struct mst_cluster *c, struct mst_ref entity)
-{
-    const uint32_t root =
-        mst_ref_is_group(entity) ? mst_group_root(c, entity.row) : mst_pod_root(c, entity.row);
-    return root == MST_ROW_NONE ? entity : mst_group_ref(c, root);
-}
-
 /* Returns the job itself if it has none. */
 static struct mst_ref pending_pod_of(const struct mst_cluster *c, struct mst_ref job)
 {
@@ -61,7 +53,7 @@ static void find_protections(struct mst_engine *engine, struct mst_ref whole,
         const struct mst_pod_row *p = &c->pods.v[pod];
         const char *marker = mst_adapters_protection(adapters, pod);
         if (marker && p->assigned && (!p->deleting || mst_pod_preempted(p)) &&
-            (is_same(whole_of(c, mst_pod_ref(pod)), whole) ||
+            (is_same(mst_whole_of(c, mst_pod_ref(pod)), whole) ||
              (needs_victims && mst_may_evict_some(c, whole, p->priority))))
             mst_vec_push(&found, (struct marked){ marker, p->non_preemptible,
                                                   mst_engine_pod_key(engine, arena, pod) });
@@ -85,12 +77,11 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct m
                       struct mst_explanation *out)
 {
     const struct mst_cluster *c = mst_engine_cluster(engine);
-    const struct mst_ref whole = whole_of(c, entity);
+    const struct mst_ref whole = mst_whole_of(c, entity);
     const struct mst_ref waiter = pending_pod_of(c, whole);
     const mst_holdings all = mst_holdings_with_dormant(engine, arena);
     out->held.v = all.v;
-    for (uint32_t i = 0; i < all.n; i++) {
-        const struct mst_holding *h = &all.v[i];
+    MST_EACH_ITEM (h, all) {
         bool usable = h->kind != MST_HOLDING_RESERVATION;
         for (uint32_t k = 0; !usable && out->queued && k < h->nodes.n; k++)
             usable = mst_job_may_use(c, whole,

@@ -43,14 +43,11 @@ void mst_explain_count_pods(const struct mst_cluster *c, uint32_t group, uint32_
  * the trial to it and replaces the open transaction, `*savepoint`, by the state that child left.
  */
 void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_explanation *out);
-/* The missing ancestor or children of an existing group. No text if none is missing. */
+/* The missing composite, ancestor or children of a group. No text if none is missing. */
 struct mst_fix mst_explain_tree_fix(const struct mst_trial *t);
 
-/* The rows of a set, by node name. */
-struct mst_node_set mst_nodes_by_name(const struct mst_trial *t, const struct mst_node_set *set);
-
-/* Amount of a resource as people write it: "1500m", "4Gi", "8". */
-struct mst_str mst_amount_text(const struct mst_trial *t, uint32_t resource, int64_t amount);
+/* Appends "cpu 1500m" to a list. */
+void mst_explain_add_amount(const struct mst_trial *t, uint32_t r, int64_t n, struct mst_buf *out);
 
 /* Fills out->topology from the attempt of the whole entity. */
 void mst_explain_topology(const struct mst_trial *t, struct mst_explanation *out);

@@ -47,10 +47,11 @@ static void add_seat(const struct look *l, mst_seats *seats, uint32_t pod, struc
     };
 }
 
-static int compare_seats(const void *a, const void *b, void *ctx)
+/* Seats, plans and refusals each begin with the name that they are sorted by. */
+static int by_name(const void *a, const void *b, void *ctx)
 {
     (void)ctx;
-    return mst_str_cmp(((const struct mst_seat *)a)->pod, ((const struct mst_seat *)b)->pod);
+    return mst_str_cmp(*(const struct mst_str *)a, *(const struct mst_str *)b);
 }
 
 /* The node that it is promised by this attempt; not what it was promised before. */
@@ -94,20 +95,6 @@ static struct mst_eviction_plan plan_of(const struct look *l, const struct mst_v
     return plan;
 }
 
-static int compare_plans(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    const struct mst_eviction_plan *x = a, *y = b;
-    return mst_str_cmp(x->node, y->node);
-}
-
-static int compare_refusals(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    const struct mst_preempt_refusal *x = a, *y = b;
-    return mst_str_cmp(x->node, y->node);
-}
-
 /* ---- a lone pod ---- */
 
 /* What every dry run answered, by name of the node. */
@@ -125,8 +112,8 @@ static void fill_trials(const struct look *l, const mst_preempt_trials *trials)
                 (struct mst_preempt_refusal){ .node = node_name(l, t->node),
                                               .why = keep(l, t->why_not) };
     }
-    mst_sort(out->candidates.v, out->candidates.n, sizeof(*out->candidates.v), compare_plans, NULL);
-    mst_sort(out->rejected.v, out->rejected.n, sizeof(*out->rejected.v), compare_refusals, NULL);
+    mst_sort(out->candidates.v, out->candidates.n, sizeof(*out->candidates.v), by_name, NULL);
+    mst_sort(out->rejected.v, out->rejected.n, sizeof(*out->rejected.v), by_name, NULL);
 }
 
 /* Nodes that were not tried: nobody's going changes what they say. */
@@ -144,7 +131,7 @@ static void fill_hopeless(const struct look *l, uint32_t pod, const struct mst_p
             (struct mst_preempt_refusal){ .node = node_name(l, row),
                                           .why = mst_reasons_joined(&reasons, l->arena) };
     }
-    mst_sort(out->hopeless.v, out->hopeless.n, sizeof(*out->hopeless.v), compare_refusals, NULL);
+    mst_sort(out->hopeless.v, out->hopeless.n, sizeof(*out->hopeless.v), by_name, NULL);
 }
 
 static void refuse_everywhere(const struct look *l, struct mst_str why)
@@ -255,8 +242,8 @@ static void fill_members(struct look *l, const struct mst_group_try *t)
         add_nomination(l, m->pod, &failure);
         said[n++] = failure.message;
     }
-    mst_sort(out->binds.v, out->binds.n, sizeof(*out->binds.v), compare_seats, NULL);
-    mst_sort(out->nominated.v, out->nominated.n, sizeof(*out->nominated.v), compare_seats, NULL);
+    mst_sort(out->binds.v, out->binds.n, sizeof(*out->binds.v), by_name, NULL);
+    mst_sort(out->nominated.v, out->nominated.n, sizeof(*out->nominated.v), by_name, NULL);
     const struct mst_group_row *g = &l->placer->cluster->groups.v[t->group];
     if (mst_str_is(g->initially_scheduled.status, "True"))
         out->message = joined_texts(l, said, n);

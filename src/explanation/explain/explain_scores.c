@@ -140,8 +140,7 @@ static void find_best(struct mst_arena *arena, struct mst_pod_answer *out)
 {
     int64_t top = INT64_MIN;
     out->best = new_strs(arena, out->feasible.n);
-    for (uint32_t i = 0; i < out->nodes.n; i++) {
-        const struct mst_node_answer *n = &out->nodes.v[i];
+    MST_EACH_ITEM (n, out->nodes) {
         if (n->first.code != MST_SUCCESS)
             continue;
         if (n->total > top)

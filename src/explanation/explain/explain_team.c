@@ -67,20 +67,13 @@ static void describe_hold(struct mst_team_explanation *t)
                     : MST_STR("have the queue corrected");
 }
 
-static struct mst_ref job_of(const struct mst_cluster *c, struct mst_ref entity)
-{
-    const uint32_t root =
-        mst_ref_is_group(entity) ? mst_group_root(c, entity.row) : mst_pod_root(c, entity.row);
-    return root == MST_ROW_NONE ? entity : mst_group_ref(c, root);
-}
-
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,
                                              struct mst_arena *arena)
 {
     struct mst_team_explanation t = { 0 };
     if (!mst_share_is_on(engine))
         return t;
-    t.verdict = mst_share_verdict(engine, job_of(mst_engine_cluster(engine), entity), arena);
+    t.verdict = mst_share_verdict(engine, mst_whole_of(mst_engine_cluster(engine), entity), arena);
     t.cause = t.verdict.message;
     if (t.verdict.stop == MST_STOP_NO_TREE) {
         t.short_cause = MST_STR("there are no valid queues");
@@ -102,7 +95,7 @@ void mst_explain_team_amounts(struct mst_engine *engine, struct mst_ref entity,
     if (!v->leaf.n || v->stop == MST_STOP_HELD)
         return;
     const struct mst_share_report report = mst_share_report(engine, &arena);
-    t->place = mst_share_position(engine, job_of(mst_engine_cluster(engine), entity));
+    t->place = mst_share_position(engine, mst_whole_of(mst_engine_cluster(engine), entity));
     t->reclaims = mst_config_queues(engine->config).reclaim != MST_RECLAIM_NEVER;
     for (uint32_t r = 0; r < report.resources.n; r++)
         for (uint32_t i = 0;

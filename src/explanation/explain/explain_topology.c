@@ -21,16 +21,11 @@ static struct mst_str missing_requests(const struct mst_trial *t, const struct m
         }
         count--;
     }
-    struct mst_str text = MST_STR("");
-    for (uint32_t r = 0; r < c->nodes.resource_count; r++) {
-        if (!sums[r])
-            continue;
-        const struct mst_str amount = mst_amount_text(t, r, sums[r]);
-        text = mst_arena_printf(t->arena, "%.*s%s%.*s %.*s", MST_ARG(text), text.n ? ", " : "",
-                                MST_ARG(mst_sym_str(c->syms, c->nodes.resource_name[r])),
-                                MST_ARG(amount));
-    }
-    return text;
+    MST_AUTO(mst_buf) text = { 0 };
+    for (uint32_t r = 0; r < c->nodes.resource_count; r++)
+        if (sums[r])
+            mst_explain_add_amount(t, r, sums[r], &text);
+    return mst_arena_str(t->arena, mst_buf_span(&text));
 }
 
 static int most_first(const void *a_, const void *b_, void *ctx)

@@ -110,10 +110,10 @@ struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_group_row *g = &c->groups.v[t->entity.row];
     struct mst_fix fix = { .kind = MST_FIX_TREE };
-    if (g->tree.cyclic) {
+    if (g->known && g->tree.cyclic) {
         fix.text = MST_STR("recreate one CompositePodGroup of the cycle without its parent");
-    } else if (g->tree.root == MST_ROW_NONE) {
-        const uint32_t missing = c->groups.v[g->tree.top].tree.parent;
+    } else if (!g->known || g->tree.root == MST_ROW_NONE) {
+        const uint32_t missing = !g->known ? t->entity.row : c->groups.v[g->tree.top].tree.parent;
         fix.text = mst_arena_printf(t->arena, "create the CompositePodGroup %.*s/%.*s",
                                     MST_ARG(mst_sym_str(c->syms, g->ns)),
                                     MST_ARG(c->groups.v[missing].name));
@@ -122,7 +122,7 @@ struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)
         fix.count = (uint32_t)(g->min_count - g->tree.child_count);
         fix.text =
             mst_arena_printf(t->arena, "create %u more child group%s of %s (it has %u of %lld)",
-                             fix.count, fix.count == 1 ? "" : "s", g->name.p, g->tree.child_count,
+                             fix.count, mst_plural(fix.count), g->name.p, g->tree.child_count,
                              (long long)g->min_count);
     }
     return fix;

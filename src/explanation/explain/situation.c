@@ -3,11 +3,6 @@
  */
 #include "explain/situation.h"
 
-static const char *plural(uint32_t n)
-{
-    return n == 1 ? "" : "s";
-}
-
 void mst_forecast_describe(struct mst_forecast *f, struct mst_str cause, struct mst_arena *arena)
 {
     if (!f->checked)
@@ -15,12 +10,12 @@ void mst_forecast_describe(struct mst_forecast *f, struct mst_str cause, struct 
     if (f->fit < f->pods || cause.n)
         f->text = mst_arena_printf(arena, "%s%u of %u pod%s would fit%s%.*s",
                                    f->fit && f->fit < f->pods ? "only " : "", f->fit, f->pods,
-                                   plural(f->pods), cause.n ? ": " : "", MST_ARG(cause));
+                                   mst_plural(f->pods), cause.n ? ": " : "", MST_ARG(cause));
     else
         f->text = f->pods == 1   ? MST_STR("the pod would fit")
                   : f->pods == 2 ? MST_STR("both pods would fit")
                                  : mst_arena_printf(arena, "all %u pods would fit", f->pods);
     if (f->evictions)
         f->text = mst_arena_printf(arena, "%s, by evicting %u pod%s", f->text.p, f->evictions,
-                                   plural(f->evictions));
+                                   mst_plural(f->evictions));
 }

@@ -27,24 +27,22 @@ const char *mst_node_objection(struct mst_advisor *a, const struct mst_shortfall
         { MST_BLOCK_TAINT, "has a taint that it does not tolerate" },
         { MST_BLOCK_SELECTOR, "its node selector excludes" },
     };
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_amount *wants = s->usage.amounts.v;
     for (uint32_t i = 0; i < s->usage.amounts.n; i++)
-        if (nodes->allocatable[wants[i].resource][row] <= 0)
-            return MST_ADVICE(a, "has no %s", mst_advisor_text(a, wants[i].name)).p;
+        if (a->nodes->allocatable[wants[i].resource][row] <= 0)
+            return MST_PHRASE(a, "has no %s", mst_advisor_text(a, wants[i].name));
     if (mst_closing_refuses(a->cluster, row))
         return "closes for maintenance";
     for (size_t i = 0; i < MST_COUNT(states); i++)
         if (s->blocks[row] & states[i].block)
             return states[i].text;
     for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
-        const int64_t free = MST_MAX(mst_nodes_free(nodes, wants[i].resource, row), (int64_t)0);
+        const int64_t free = MST_MAX(mst_nodes_free(a->nodes, wants[i].resource, row), (int64_t)0);
         if (free < wants[i].amount)
-            return MST_ADVICE(a, "has %s %s free, not %s",
+            return MST_PHRASE(a, "has %s %s free, not %s",
                               mst_advisor_amount(a, wants[i].name, free),
                               mst_advisor_text(a, wants[i].name),
-                              mst_advisor_amount(a, wants[i].name, wants[i].amount))
-                .p;
+                              mst_advisor_amount(a, wants[i].name, wants[i].amount));
     }
     return NULL;
 }
@@ -56,19 +54,15 @@ static const char *describe(struct mst_advisor *a, const struct mst_shortfall *s
     const struct mst_pod_row *p = &c->pods.v[partner];
     const mst_sym value = mst_nodes_label_of(&c->nodes, p->node, key);
     const char *level = mst_advisor_text(a, key), *domain = "";
-    const char *why = value == MST_SYM_NONE ? MST_ADVICE(a, "lacks the label %s", level).p
+    const char *why = value == MST_SYM_NONE ? MST_PHRASE(a, "lacks the label %s", level)
                                             : mst_node_objection(a, s, p->node);
     if (value != MST_SYM_NONE && strcmp(level, "kubernetes.io/hostname") != 0)
-        domain = MST_ADVICE(a, "%s=%s, the domain of ", level, mst_advisor_text(a, value)).p;
-    return MST_ADVICE(a, "required pod affinity ties it to %sthe pod %s/%s on %s%s%s%s", domain,
-                      mst_advisor_text(a, p->ns), p->name.p,
-                      mst_advisor_text(a, c->nodes.name[p->node]), why ? ", which " : "",
-                      why ? why : "",
-                      others ? MST_ADVICE(a, " (or to %u more matching pod%s)", others,
-                                          others == 1 ? "" : "s")
-                                   .p
-                             : "")
-        .p;
+        domain = MST_PHRASE(a, "%s=%s, the domain of ", level, mst_advisor_text(a, value));
+    return MST_PHRASE(
+        a, "required pod affinity ties it to %sthe pod %s/%s on %s%s%s%s", domain,
+        mst_advisor_text(a, p->ns), p->name.p, mst_advisor_text(a, c->nodes.name[p->node]),
+        why ? ", which " : "", why ? why : "",
+        others ? MST_PHRASE(a, " (or to %u more matching pod%s)", others, mst_plural(others)) : "");
 }
 
 /* Returns "app=web, tier In a|b". */
@@ -79,8 +73,7 @@ static const char *selector_text(struct mst_advisor *a, const struct mst_label_s
         mst_buf_printf(&text, "%s%s=%s", text.n ? ", " : "",
                        mst_advisor_text(a, selector->match_labels.v[i].key),
                        mst_advisor_text(a, selector->match_labels.v[i].value));
-    for (uint32_t i = 0; i < selector->match_expressions.n; i++) {
-        const struct mst_requirement *r = &selector->match_expressions.v[i];
+    MST_EACH_ITEM (r, selector->match_expressions) {
         mst_buf_printf(&text, "%s%s %.*s", text.n ? ", " : "", mst_advisor_text(a, r->key),
                        MST_ARG(r->op_text));
         for (uint32_t k = 0; k < r->values.n; k++)
@@ -108,9 +101,8 @@ static const char *attraction(struct mst_advisor *a, const struct mst_shortfall 
     for (uint32_t i = 0; i < a->pods.n; i++)
         if (matches(c, own, a->pods.v[i]))
             return NULL; /* it follows a member that has no node yet */
-    return MST_ADVICE(a, "no running pod matches its required pod affinity (%s)",
-                      selector_text(a, &own->affinity.required.v->label_selector))
-        .p;
+    return MST_PHRASE(a, "no running pod matches its required pod affinity (%s)",
+                      selector_text(a, &own->affinity.required.v->label_selector));
 }
 
 /* Returns the term of `owner` that keeps `other` away, if the two nodes share its domain. */
@@ -143,10 +135,9 @@ void mst_affinity_obstacle(struct mst_advisor *a, uint32_t row, struct mst_short
             continue;
         s->label = "pod anti-affinity";
         s->obstacle =
-            MST_ADVICE(a, "%s anti-affinity (%s) keeps it out of the %s of %s",
+            MST_PHRASE(a, "%s anti-affinity (%s) keeps it out of the %s of %s",
                        own ? "its pod" : "another pod's", selector_text(a, &term->label_selector),
-                       mst_advisor_text(a, term->topology_key), mst_advisor_placed(a, pod))
-                .p;
+                       mst_advisor_text(a, term->topology_key), mst_advisor_placed(a, pod));
         return;
     }
     s->obstacle = attraction(a, s);

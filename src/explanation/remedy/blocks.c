@@ -29,7 +29,7 @@ bool mst_advisor_counts(const struct mst_advisor *a, uint32_t pod, const struct 
 
 uint8_t mst_taint_block(const struct mst_advisor *a, const struct mst_taint *taint)
 {
-    const struct mst_str key = mst_sym_str(a->cluster->syms, taint->key);
+    const struct mst_str key = mst_sym_str(a->syms, taint->key);
     if (mst_str_is(key, "node.kubernetes.io/unschedulable"))
         return MST_BLOCK_CORDON;
     if (mst_taint_is_fault(key))
@@ -39,10 +39,7 @@ uint8_t mst_taint_block(const struct mst_advisor *a, const struct mst_taint *tai
     if (mst_word_in(key, "ToBeDeletedByClusterAutoscaler karpenter.sh/disrupted "
                          "karpenter.sh/disruption"))
         return MST_BLOCK_LEAVING;
-    for (uint32_t i = 0; i < a->fault_count; i++)
-        if (a->faults[i] == taint->key)
-            return MST_BLOCK_CONDITION;
-    return MST_BLOCK_TAINT;
+    return mst_taint_value_is_fault(a, taint) ? MST_BLOCK_CONDITION : MST_BLOCK_TAINT;
 }
 
 uint8_t mst_taint_repels(const struct mst_advisor *a, uint32_t pod, const struct mst_taint *taint)
@@ -53,7 +50,7 @@ uint8_t mst_taint_repels(const struct mst_advisor *a, uint32_t pod, const struct
     if (strcmp(mst_advisor_text(a, taint->effect), "PreferNoSchedule") == 0)
         return 0;
     for (uint32_t i = 0; i < k->tolerations.n; i++)
-        if (mst_toleration_tolerates(a->cluster->syms, &k->tolerations.v[i], taint, comparison))
+        if (mst_toleration_tolerates(a->syms, &k->tolerations.v[i], taint, comparison))
             return 0;
     return mst_taint_block(a, taint);
 }
@@ -77,18 +74,16 @@ static uint8_t size_block(const struct mst_advisor *a, const struct mst_amount *
 static void quote_filter(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row,
                          struct mst_shortfall *s)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
     const char *why = mst_advisor_reasons(a, eval, row).p;
     s->label = "no suitable node";
     for (uint32_t i = 0; i < taints.n; i++)
         if (mst_taint_repels(a, s->member->pod, &taints.v[i]) == MST_BLOCK_FINAL) {
             s->label = MST_CAUSE_CONTROL_PLANE;
-            why = MST_ADVICE(a, "it has the taint %s", mst_advisor_text(a, taints.v[i].key)).p;
+            why = MST_PHRASE(a, "it has the taint %s", mst_advisor_text(a, taints.v[i].key));
         }
-    s->obstacle = MST_ADVICE(a, "the closest node, %s, is rejected: %s",
-                             mst_advisor_text(a, nodes->name[row]), why)
-                      .p;
+    s->obstacle = MST_PHRASE(a, "the closest node, %s, is rejected: %s",
+                             mst_advisor_text(a, a->nodes->name[row]), why);
 }
 
 struct mst_str mst_advisor_reasons(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row)
@@ -100,22 +95,21 @@ struct mst_str mst_advisor_reasons(struct mst_advisor *a, const struct mst_eval 
 
 void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const uint32_t cordon = mst_advisor_filter(a, "NodeUnschedulable");
     const uint32_t selector = mst_advisor_filter(a, "NodeAffinity");
     const bool taints = mst_advisor_filter(a, "TaintToleration") != MST_ROW_NONE;
     uint32_t closest = MST_ROW_NONE, least = UINT32_MAX;
-    uint8_t *of_set = MST_NEW_N(&a->arena, uint8_t, nodes->taint_sets.n);
-    for (uint32_t set = 0; taints && set < nodes->taint_sets.n; set++)
-        for (uint32_t i = 0; i < nodes->taint_sets.v[set].n; i++)
-            of_set[set] |= mst_taint_repels(a, s->member->pod, &nodes->taint_sets.v[set].v[i]);
+    uint8_t *of_set = MST_NEW_N(&a->arena, uint8_t, a->nodes->taint_sets.n);
+    for (uint32_t set = 0; taints && set < a->nodes->taint_sets.n; set++)
+        for (uint32_t i = 0; i < a->nodes->taint_sets.v[set].n; i++)
+            of_set[set] |= mst_taint_repels(a, s->member->pod, &a->nodes->taint_sets.v[set].v[i]);
     for (uint32_t row = 0; row < a->node_count; row++) {
-        uint8_t blocks = of_set[nodes->taint_set[row]];
-        if (nodes->unschedulable[row] && rejects(eval, cordon, row))
+        uint8_t blocks = of_set[a->nodes->taint_set[row]];
+        if (a->nodes->unschedulable[row] && rejects(eval, cordon, row))
             blocks |= MST_BLOCK_CORDON;
         if (mst_closing_refuses(a->cluster, row) && cordon != MST_ROW_NONE)
             blocks |= MST_BLOCK_LEAVING;
-        if (!mst_class_has_pool_of(mst_advisor_class(a, s->member->pod), nodes, row))
+        if (!mst_class_has_pool_of(mst_advisor_class(a, s->member->pod), a->nodes, row))
             blocks |= MST_BLOCK_FINAL;
         else if (rejects(eval, selector, row))
             blocks |= MST_BLOCK_SELECTOR;
@@ -136,84 +130,70 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
 
 /* ---- edits ---- */
 
+bool mst_labels_meet(struct mst_syms *syms, mst_labels labels, struct mst_requirement *r)
+{
+    const struct mst_node_selector_term term = { .match_expressions = { r, 1 } };
+    return mst_node_term_matches(syms, &term, labels, MST_SYM_NONE);
+}
+
 static void drop_unmatched(struct mst_advisor *a, const struct mst_class *k, uint32_t row,
                            struct mst_draft *d)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[row]];
+    const struct mst_label_set set = a->nodes->label_sets.v[a->nodes->label_set[row]];
     const mst_labels labels = { (struct mst_label *)set.v, set.n };
     for (uint32_t i = 0; i < k->node_selector.n; i++) {
         const struct mst_label want = k->node_selector.v[i];
         if (mst_labels_get(labels, want.key) != want.value)
-            mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR, .key = want.key,
-                                                .value = want.value });
+            MST_ADD_EDIT(d, MST_FIX_DROP_SELECTOR, .key = want.key, .value = want.value);
     }
     const struct mst_node_selector *required = &k->node_affinity.required;
     for (uint32_t i = 0; i < required->terms.n; i++)
-        if (mst_node_term_matches(nodes->syms, &required->terms.v[i], labels, nodes->name[row]))
+        if (mst_node_term_matches(a->syms, &required->terms.v[i], labels, a->nodes->name[row]))
             return;
     if (!required->terms.n)
         return;
     const struct mst_node_selector_term *term = required->terms.v;
-    for (uint32_t i = 0; i < term->match_expressions.n; i++) {
-        const struct mst_node_selector_term one = { .match_expressions = {
-                                                        &term->match_expressions.v[i], 1 } };
-        if (!mst_node_term_matches(nodes->syms, &one, labels, nodes->name[row]))
-            mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR,
-                                                .key = one.match_expressions.v->key });
-    }
+    MST_EACH_ITEM (r, term->match_expressions)
+        if (!mst_labels_meet(a->syms, labels, r))
+            mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR, .key = r->key });
     const struct mst_node_selector_term fields = { .match_fields = term->match_fields };
     if (fields.match_fields.n &&
-        !mst_node_term_matches(nodes->syms, &fields, labels, nodes->name[row]))
-        mst_draft_add(d, (struct mst_edit){ MST_FIX_DROP_SELECTOR,
-                                            .key = fields.match_fields.v->key });
-}
-
-/* Such a taint only keeps out the pods that do not request the resource. */
-static bool names_request(const struct mst_shortfall *s, mst_sym key)
-{
-    for (uint32_t i = 0; i < s->usage.amounts.n; i++)
-        if (s->usage.amounts.v[i].name == key)
-            return true;
-    return false;
+        !mst_node_term_matches(a->syms, &fields, labels, a->nodes->name[row]))
+        MST_ADD_EDIT(d, MST_FIX_DROP_SELECTOR, .key = fields.match_fields.v->key);
 }
 
 /* `rows` have the same blocks and taints; the first is the best. */
 static void unblock(struct mst_advisor *a, const struct mst_shortfall *s, mst_row_list rows,
                     struct mst_draft *d)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_class *k = mst_advisor_class(a, s->member->pod);
     const uint32_t row = rows.v[0];
-    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
     mst_sym condition = MST_SYM_NONE;
     if (s->blocks[row] & MST_BLOCK_CORDON)
-        mst_draft_add(d, (struct mst_edit){ MST_FIX_UNCORDON, .nodes = rows });
-    for (uint32_t i = 0; i < taints.n; i++) {
-        const struct mst_taint *t = &taints.v[i];
+        MST_ADD_EDIT(d, MST_FIX_UNCORDON, .nodes = rows);
+    MST_EACH_ITEM (t, taints) {
         const uint8_t block = mst_taint_repels(a, s->member->pod, t) & s->blocks[row];
         if (block == MST_BLOCK_CONDITION)
             condition = t->key;
+        /* A taint with the name of a resource only keeps out the pods that do not request it. */
+        const bool named = mst_usage_amount(&s->usage, mst_nodes_resource_find(a->nodes, t->key));
         if (block == MST_BLOCK_TAINT)
-            mst_draft_add(d, (struct mst_edit){
-                                 MST_FIX_TOLERATE, .key = t->key, .value = t->value,
-                                 .effect = t->effect, .of_request = names_request(s, t->key),
-                                 .mistake = !s->eligible || names_request(s, t->key) });
+            MST_ADD_EDIT(d, MST_FIX_TOLERATE, .key = t->key, .value = t->value, .effect = t->effect,
+                         .of_request = named, .mistake = !s->eligible || named);
     }
     if (condition != MST_SYM_NONE)
-        mst_draft_add(d, (struct mst_edit){ MST_FIX_RECOVER, .key = condition, .nodes = rows });
+        MST_ADD_EDIT(d, MST_FIX_RECOVER, .key = condition, .nodes = rows);
     if (s->blocks[row] & MST_BLOCK_SELECTOR)
         drop_unmatched(a, k, row, d);
-    for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
-        const struct mst_amount *want = &s->usage.amounts.v[i];
+    MST_EACH_ITEM (want, s->usage.amounts) {
         const int64_t usable = mst_advisor_usable(a, want->resource, row);
         if (size_block(a, want, row) == MST_BLOCK_DEGRADED)
-            mst_draft_add(d,
-                          (struct mst_edit){ MST_FIX_RESTORE, .key = want->name, .nodes = rows });
+            MST_ADD_EDIT(d, MST_FIX_RESTORE, .key = want->name, .nodes = rows);
         else if (usable < want->amount)
-            mst_draft_add(d, (struct mst_edit){ MST_FIX_REQUEST, .key = want->name,
-                                                .amount = mst_round_request(want->resource, usable),
-                                                .mistake = !s->eligible });
+            MST_ADD_EDIT(d, MST_FIX_REQUEST, .key = want->name,
+                         .amount = mst_round_request(want->resource, usable),
+                         .mistake = !s->eligible);
     }
 }
 
@@ -245,13 +225,10 @@ static struct blocked rate(const struct mst_advisor *a, const struct mst_shortfa
     /* A selector states the user's intent better than a request does. */
     const uint32_t weight =
         (uint32_t)__builtin_popcount(blocks) + (blocks & MST_BLOCK_SELECTOR ? 1 : 0);
-    struct blocked b = { row, mst_nodes_rank(&a->cluster->nodes)[row], weight << 8 | blocks,
-                         s->missing };
-    for (uint32_t i = 0; i < s->usage.amounts.n; i++) {
-        const struct mst_amount *want = &s->usage.amounts.v[i];
-        const int64_t has = blocks & MST_BLOCK_SIZE
-                                ? mst_advisor_usable(a, want->resource, row)
-                                : mst_nodes_free(&a->cluster->nodes, want->resource, row);
+    struct blocked b = { row, mst_nodes_rank(a->nodes)[row], weight << 8 | blocks, s->missing };
+    MST_EACH_ITEM (want, s->usage.amounts) {
+        const int64_t has = blocks & MST_BLOCK_SIZE ? mst_advisor_usable(a, want->resource, row)
+                                                    : mst_nodes_free(a->nodes, want->resource, row);
         b.share = MST_MIN(b.share, (double)has / (double)want->amount);
     }
     return b;
@@ -260,7 +237,7 @@ static struct blocked rate(const struct mst_advisor *a, const struct mst_shortfa
 uint32_t mst_remedy_unblock(struct mst_advisor *a, const struct mst_draft *base,
                             const struct mst_shortfall *s, struct mst_draft *out, uint32_t max)
 {
-    const uint32_t *taint_set = a->cluster->nodes.taint_set;
+    const uint32_t *taint_set = a->nodes->taint_set;
     struct blocked *v = MST_NEW_N(&a->arena, struct blocked, a->node_count);
     uint32_t n = 0, count = 0;
     for (uint32_t row = 0; row < a->node_count; row++) {

@@ -20,6 +20,16 @@ struct mst_catalog_entry {
     const struct mst_pod_set *set;
 };
 
+static inline uint32_t mst_set_size(const struct mst_pod_set *set)
+{
+    return MST_MIN(set->total, set->parallelism);
+}
+
+static inline struct mst_str mst_plan_job(const struct mst_plan *plan, struct mst_arena *arena)
+{
+    return mst_workload_argument(plan->kind, plan->head.meta.name, arena);
+}
+
 struct mst_catalog {
     void *ctx;
     /* `ns` is empty for a cluster-scoped kind. */

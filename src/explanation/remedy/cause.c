@@ -21,19 +21,16 @@ void mst_advisor_cause(struct mst_advisor *a, const char *label, struct mst_str 
 static void size_cause(struct mst_advisor *a, const struct mst_shortfall *s,
                        const struct mst_edit *e)
 {
-    const uint32_t r = mst_nodes_resource_find(&a->cluster->nodes, e->key);
-    mst_advisor_cause(a, "pod larger than any node",
-                      MST_ADVICE(a, "a pod requests %s %s, but the largest suitable node has %s%s",
-                                 mst_advisor_amount(a, e->key, mst_usage_amount(&s->usage, r)),
-                                 mst_advisor_text(a, e->key),
-                                 mst_advisor_amount(a, e->key, e->amount),
-                                 a->daemons[r] ? " beside its DaemonSet pods" : ""));
+    const uint32_t r = mst_nodes_resource_find(a->nodes, e->key);
+    MST_CAUSE(a, "pod larger than any node",
+              "a pod requests %s %s, but the largest suitable node has %s%s",
+              mst_advisor_amount(a, e->key, mst_usage_amount(&s->usage, r)),
+              mst_advisor_text(a, e->key), mst_advisor_amount(a, e->key, e->amount),
+              a->daemons[r] ? " beside its DaemonSet pods" : "");
     const char *sharers = mst_advisor_sharers(a, e->key);
     if (sharers)
-        mst_advisor_cause(
-            a, "pod larger than any node",
-            MST_ADVICE(a, "containers do not share a device, so the requests of %s add up",
-                       sharers));
+        MST_CAUSE(a, "pod larger than any node",
+                  "containers do not share a device, so the requests of %s add up", sharers);
 }
 
 static const char *verb(mst_row_list nodes, const char *one, const char *several)
@@ -44,41 +41,32 @@ static const char *verb(mst_row_list nodes, const char *one, const char *several
 /* What one of mst_remedy_repairs would repair. */
 static void fault_cause(struct mst_advisor *a, const struct mst_edit *e)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const char *names = mst_advisor_node_names(a, e->nodes), *key = mst_advisor_text(a, e->key);
     const uint32_t row = e->nodes.v[0];
     if (e->kind == MST_FIX_UNCORDON) {
-        mst_advisor_cause(a, "nodes cordoned",
-                          MST_ADVICE(a, "%s %s cordoned", names, verb(e->nodes, "is", "are")));
+        MST_CAUSE(a, "nodes cordoned", "%s %s cordoned", names, verb(e->nodes, "is", "are"));
     } else if (e->kind == MST_FIX_LABEL) {
-        mst_advisor_cause(a, "node label missing",
-                          MST_ADVICE(a, "%s %s the label %s", names,
-                                     verb(e->nodes, "lacks", "lack"), key));
+        MST_CAUSE(a, "node label missing", "%s %s the label %s", names,
+                  verb(e->nodes, "lacks", "lack"), key);
     } else if (e->kind == MST_FIX_RESTORE) {
-        const uint32_t r = mst_nodes_resource_find(nodes, e->key);
+        const uint32_t r = mst_nodes_resource_find(a->nodes, e->key);
         mst_advisor_cause(a, "devices missing on a node",
                           e->nodes.n > 1
                               ? MST_ADVICE(a, "%s offer only part of their %s", names, key)
                               : MST_ADVICE(a, "%s offers %lld of its %lld %s", names,
-                                           (long long)nodes->allocatable[r][row],
+                                           (long long)a->nodes->allocatable[r][row],
                                            (long long)mst_advisor_capacity(a, r, row), key));
     } else if (e->kind == MST_FIX_DEVICES) {
         const struct mst_tainted_devices t =
-            mst_devices_tainted(a->cluster->devices, nodes->name[row]);
+            mst_devices_tainted(a->cluster->devices, a->nodes->name[row]);
         mst_advisor_cause(a, "devices tainted",
                           e->nodes.n > 1 || t.count > 1
                               ? MST_ADVICE(a, "devices on %s have the taint %s", names, key)
                               : MST_ADVICE(a, "the device %s on %s has the taint %s",
                                            mst_advisor_text(a, t.name), names, key));
-    } else if (e->count) {
-        mst_advisor_cause(a, "nodes unhealthy",
-                          MST_ADVICE(a, "%s %s the taint %s, which %u of %s peers lack%s", names,
-                                     verb(e->nodes, "has", "have"), key, e->count,
-                                     verb(e->nodes, "its", "their"), e->count == 1 ? "s" : ""));
     } else {
-        mst_advisor_cause(a, "nodes unhealthy",
-                          MST_ADVICE(a, "%s %s unhealthy (%s)", names, verb(e->nodes, "is", "are"),
-                                     key));
+        MST_CAUSE(a, "nodes unhealthy", "%s %s unhealthy (%s)", names, verb(e->nodes, "is", "are"),
+                  key);
     }
 }
 
@@ -94,13 +82,10 @@ static void closing_cause(struct mst_advisor *a, mst_row_list rows)
     const char *why = c->stay.wanted_s == INT64_MAX
                           ? ", too soon for a job that declares no run time"
                           : ", before the job would end";
-    mst_advisor_cause(a, "node maintenance",
-                      MST_ADVICE(a, "%s %s for maintenance %s %.*s%s",
-                                 mst_advisor_node_names(a, rows),
-                                 closed ? "closed" : verb(rows, "closes", "close"),
-                                 verb(rows, "at", "by"), MST_ARG(mst_buf_span(&time)),
-                                 closed ? ", and will open when the label with that time is removed"
-                                        : why));
+    MST_CAUSE(a, "node maintenance", "%s %s for maintenance %s %.*s%s",
+              mst_advisor_node_names(a, rows), closed ? "closed" : verb(rows, "closes", "close"),
+              verb(rows, "at", "by"), MST_ARG(mst_buf_span(&time)),
+              closed ? ", and will open when the label with that time is removed" : why);
 }
 
 /* Returns whether there are nodes that only their removal or maintenance rules out. */
@@ -116,9 +101,8 @@ static bool leaving_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     if (closing.n)
         closing_cause(a, closing);
     if (rows.n)
-        mst_advisor_cause(a, "nodes being removed",
-                          MST_ADVICE(a, "an autoscaler is removing %s",
-                                     mst_advisor_node_names(a, rows)));
+        MST_CAUSE(a, "nodes being removed", "an autoscaler is removing %s",
+                  mst_advisor_node_names(a, rows));
     return rows.n || closing.n;
 }
 
@@ -133,18 +117,16 @@ static void block_causes(struct mst_advisor *a, const struct mst_shortfall *s)
     for (const struct mst_edit *e = d.v; e < d.v + d.n; e++) {
         const char *pair = mst_edit_pair(a, e);
         if (e->kind == MST_FIX_UNCORDON)
-            mst_advisor_cause(a, "nodes cordoned", MST_STR("the suitable nodes are cordoned"));
+            MST_CAUSE(a, "nodes cordoned", "the suitable nodes are cordoned");
         else if (e->kind == MST_FIX_RECOVER)
-            mst_advisor_cause(a, "nodes unhealthy",
-                              MST_ADVICE(a, "the suitable nodes are unhealthy (%s)", pair));
+            MST_CAUSE(a, "nodes unhealthy", "the suitable nodes are unhealthy (%s)", pair);
         else if (e->kind == MST_FIX_RESTORE)
             fault_cause(a, e);
         else if (e->kind == MST_FIX_TOLERATE)
-            mst_advisor_cause(a, "untolerated taint",
-                              MST_ADVICE(a, "the taint %s is not tolerated", pair));
+            MST_CAUSE(a, "untolerated taint", "the taint %s is not tolerated", pair);
         else if (e->kind == MST_FIX_DROP_SELECTOR)
-            mst_advisor_cause(a, "selector matches no node",
-                              MST_ADVICE(a, "the selector %s excludes the suitable nodes", pair));
+            MST_CAUSE(a, "selector matches no node", "the selector %s excludes the suitable nodes",
+                      pair);
         else
             size_cause(a, s, e);
         if (e->kind == MST_FIX_DROP_SELECTOR || e->kind == MST_FIX_REQUEST)
@@ -165,8 +147,7 @@ static uint32_t blocked_by(const struct mst_advisor *a, const struct mst_shortfa
 static void count_cause(struct mst_advisor *a, uint32_t n, const char *state)
 {
     if (n)
-        mst_advisor_cause(a, state,
-                          MST_ADVICE(a, "%u %s %s", n, n == 1 ? "node is" : "nodes are", state));
+        MST_CAUSE(a, state, "%u %s %s", n, n == 1 ? "node is" : "nodes are", state);
 }
 
 /* Nodes that would do but for a fault or a taint. */
@@ -194,35 +175,33 @@ static const char *progress(struct mst_advisor *a, const struct mst_shortfall *s
     const uint32_t needed = s->placed + s->missing;
     const char *key = mst_advisor_text(a, level), *within = "";
     if (s->attempt.domains.pinned && s->attempt.domains.key == level && s->member->nodes)
-        within = MST_ADVICE(a, " in %s=%s, where its other pods run", key,
-                            mst_advisor_text(a, s->member->nodes->domain->value))
-                     .p;
+        within = MST_PHRASE(a, " in %s=%s, where its other pods run", key,
+                            mst_advisor_text(a, s->member->nodes->domain->value));
     else if (level != MST_SYM_NONE)
-        within = MST_ADVICE(a, " in one %s", key).p;
+        within = MST_PHRASE(a, " in one %s", key);
     if (needed == 1)
-        return *within ? MST_ADVICE(a, "no pod fits%s: ", within).p : "";
-    return MST_ADVICE(a, "%u of %u required pods fit%s: ", s->placed, needed, within).p;
+        return *within ? MST_PHRASE(a, "no pod fits%s: ", within) : "";
+    return MST_PHRASE(a, "%u of %u required pods fit%s: ", s->placed, needed, within);
 }
 
 static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
-    const mst_sym resource = a->cluster->nodes.resource_name[s->resource];
+    const mst_sym resource = a->nodes->resource_name[s->resource];
     const char *name = mst_advisor_text(a, resource);
     const int64_t request = mst_usage_amount(&s->usage, s->resource);
     const char *amounts = "";
     if (s->largest > 0 && s->largest < request)
-        amounts = MST_ADVICE(a, " (a pod requests %s, and at most %s is left on a node)",
+        amounts = MST_PHRASE(a, " (a pod requests %s, and at most %s is left on a node)",
                              mst_advisor_amount(a, resource, request),
-                             mst_advisor_amount(a, resource, s->largest))
-                      .p;
+                             mst_advisor_amount(a, resource, s->largest));
     if (request > 0 && s->largest < request && s->free / request >= s->missing)
-        mst_advisor_cause(a, MST_ADVICE(a, "%s fragmented", name).p,
-                          MST_ADVICE(a, "%s%s %s remain free, but no node has %s", progress(a, s),
-                                     mst_advisor_amount(a, resource, s->free), name,
-                                     mst_advisor_amount(a, resource, request)));
+        MST_CAUSE(a, MST_PHRASE(a, "%s fragmented", name),
+                  "%s%s %s remain free, but no node has %s", progress(a, s),
+                  mst_advisor_amount(a, resource, s->free), name,
+                  mst_advisor_amount(a, resource, request));
     else
-        mst_advisor_cause(a, MST_ADVICE(a, "not enough %s", name).p,
-                          MST_ADVICE(a, "%snot enough free %s%s", progress(a, s), name, amounts));
+        MST_CAUSE(a, MST_PHRASE(a, "not enough %s", name), "%snot enough free %s%s", progress(a, s),
+                  name, amounts);
     mst_buf_text(&a->cause, mst_advisor_source(a, resource));
 }
 
@@ -239,8 +218,7 @@ static bool taken_by_members(const struct mst_device_finding *f)
 static bool names_own_taint(const struct mst_advisor *a, const struct mst_device_finding *f)
 {
     return strcmp(f->cause, "taint") == 0 && f->nodes.n &&
-           mst_devices_tainted(a->cluster->devices, mst_sym_find(a->cluster->syms, f->nodes.v[0]))
-               .count;
+           mst_devices_tainted(a->cluster->devices, mst_sym_find(a->syms, f->nodes.v[0])).count;
 }
 
 static bool volume_cause(struct mst_advisor *a, const struct mst_shortfall *s)
@@ -249,16 +227,15 @@ static bool volume_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     if (s->everywhere || !mst_remedy_volume_limit(a, s, &v))
         return false;
     const char *key = mst_advisor_text(a, v.key);
-    const mst_sym there = mst_nodes_label_of(&a->cluster->nodes, v.row, v.key);
-    const char *node = mst_advisor_text(a, a->cluster->nodes.name[v.row]);
-    mst_advisor_cause(
-        a, "volume elsewhere",
-        MST_ADVICE(a, "%sthe claim %s has its volume %.*s in %s=%s, but free nodes such as %s %s",
-                   progress(a, s), mst_advisor_text(a, v.claim), MST_ARG(v.volume), key,
-                   mst_advisor_text(a, v.value), node,
-                   there == MST_SYM_NONE
-                       ? "lack that label"
-                       : MST_ADVICE(a, "are in %s=%s", key, mst_advisor_text(a, there)).p));
+    const mst_sym there = mst_nodes_label_of(a->nodes, v.row, v.key);
+    const char *node = mst_advisor_text(a, a->nodes->name[v.row]);
+    MST_CAUSE(a, "volume elsewhere",
+              "%sthe claim %s has its volume %.*s in %s=%s, but free nodes such as %s %s",
+              progress(a, s), mst_advisor_text(a, v.claim), MST_ARG(v.volume), key,
+              mst_advisor_text(a, v.value), node,
+              there == MST_SYM_NONE
+                  ? "lack that label"
+                  : MST_PHRASE(a, "are in %s=%s", key, mst_advisor_text(a, there)));
     return true;
 }
 
@@ -274,17 +251,14 @@ static bool exclusive_cause(struct mst_advisor *a, const struct mst_shortfall *s
     for (uint32_t i = 0; i < parts->n; i++)
         domains += parts->v[i].value != MST_SYM_NONE;
     if (replicas > domains)
-        mst_advisor_cause(a, "too few exclusive domains",
-                          MST_ADVICE(a,
-                                     "%u replicas need %u domains of %s, one each, and there %s %u",
-                                     replicas, replicas, name, domains == 1 ? "is" : "are",
-                                     domains));
+        MST_CAUSE(a, "too few exclusive domains",
+                  "%u replicas need %u domains of %s, one each, and there %s %u", replicas,
+                  replicas, name, domains == 1 ? "is" : "are", domains);
     else if (s->reason.n && strstr(s->reason.p, "affinity rules"))
-        mst_advisor_cause(a, "no exclusive domain free",
-                          MST_ADVICE(a,
-                                     "each replica needs one %s to itself, and those with free "
-                                     "nodes hold other replicas or jobs",
-                                     name));
+        MST_CAUSE(a, "no exclusive domain free",
+                  "each replica needs one %s to itself, and those with free "
+                  "nodes hold other replicas or jobs",
+                  name);
     else
         return false;
     return true;
@@ -301,15 +275,15 @@ static void obstacle_cause(struct mst_advisor *a, const struct mst_shortfall *s)
         label = "devices unavailable";
         text = taken_by_members(f) || names_own_taint(a, f)
                    ? "not enough usable devices"
-                   : MST_ADVICE(a, "claim %.*s: %.*s", MST_ARG(f->claim), MST_ARG(f->text)).p;
+                   : MST_PHRASE(a, "claim %.*s: %.*s", MST_ARG(f->claim), MST_ARG(f->text));
     }
-    mst_advisor_cause(a, label, MST_ADVICE(a, "%s%s", s->everywhere ? "" : progress(a, s), text));
+    MST_CAUSE(a, label, "%s%s", s->everywhere ? "" : progress(a, s), text);
 }
 
 void mst_remedy_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     if (!a->node_count) {
-        mst_advisor_cause(a, "no nodes", MST_STR("the cluster has no nodes"));
+        MST_CAUSE(a, "no nodes", "the cluster has no nodes");
     } else if (!s->member || s->attempt.code == MST_ERROR) {
         mst_advisor_cause(a, "no placement", s->attempt.text);
     } else if (!s->eligible && !s->everywhere) {

@@ -3,7 +3,6 @@
  * can satisfy.
  */
 #include "cluster/copy.h"
-#include "cluster/fit.h"
 #include "remedy/remedy_internal.h"
 
 /* ---- volumes ---- */
@@ -11,24 +10,19 @@
 /* The label that confines the volume and that the node lacks. */
 static bool excludes(struct mst_advisor *a, const struct mst_pv *pv, struct mst_volume_limit *out)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[out->row]];
+    const struct mst_label_set set = a->nodes->label_sets.v[a->nodes->label_set[out->row]];
     const mst_labels labels = { (struct mst_label *)set.v, set.n };
-    for (uint32_t i = 0; i < pv->required.terms.n; i++)
-        if (mst_node_term_matches(nodes->syms, &pv->required.terms.v[i], labels, MST_SYM_NONE))
+    MST_EACH_ITEM (term, pv->required.terms)
+        if (mst_node_term_matches(a->syms, term, labels, MST_SYM_NONE))
             return false;
-    const mst_requirements all =
-        pv->required.terms.n ? pv->required.terms.v->match_expressions : (mst_requirements){ 0 };
-    for (uint32_t i = 0; i < all.n; i++) {
-        const struct mst_node_selector_term one = { .match_expressions = { &all.v[i], 1 } };
-        if (all.v[i].op != MST_OP_IN || !all.v[i].values.n ||
-            mst_node_term_matches(nodes->syms, &one, labels, MST_SYM_NONE))
-            continue;
-        out->key = all.v[i].key;
-        out->value = all.v[i].values.v[0];
-        return true;
-    }
-    out->key = mst_sym_find(nodes->syms, MST_STR("topology.kubernetes.io/zone"));
+    if (pv->required.terms.n)
+        MST_EACH_ITEM (r, pv->required.terms.v->match_expressions)
+            if (r->op == MST_OP_IN && r->values.n && !mst_labels_meet(a->syms, labels, r)) {
+                out->key = r->key;
+                out->value = r->values.v[0];
+                return true;
+            }
+    out->key = mst_sym_find(a->syms, MST_STR("topology.kubernetes.io/zone"));
     out->value = mst_labels_get(pv->meta.labels, out->key);
     return out->value != MST_SYM_NONE && !strstr(mst_advisor_text(a, out->value), "__") &&
            out->value != mst_labels_get(labels, out->key);
@@ -64,20 +58,18 @@ bool mst_remedy_volume_limit(struct mst_advisor *a, const struct mst_shortfall *
 void mst_remedy_volumes(struct mst_advisor *a, const struct mst_draft *base,
                         const struct mst_shortfall *s)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     struct mst_volume_limit v;
     if (!mst_remedy_volume_limit(a, s, &v))
         return;
-    const mst_sym there = mst_nodes_label_of(nodes, v.row, v.key);
+    const mst_sym there = mst_nodes_label_of(a->nodes, v.row, v.key);
     if (there != MST_SYM_NONE)
-        (void)mst_advisor_try(a, base,
-                              (struct mst_edit){ MST_FIX_MOVE_VOLUME, .value = v.claim,
-                                                 .new_key = v.key, .new_value = there });
+        (void)MST_TRY(a, base, MST_FIX_MOVE_VOLUME, .value = v.claim, .new_key = v.key,
+                      .new_value = there);
     mst_draft_load(a, base);
     for (uint32_t row = 0; row < a->node_count; row++)
-        if (!s->blocks[row] && mst_nodes_label_of(nodes, row, v.key) == v.value)
+        if (!s->blocks[row] && mst_nodes_label_of(a->nodes, row, v.key) == v.value)
             return; /* mst_remedy_add_nodes copies that one */
-    if (there == nodes->name[v.row] || strstr(mst_advisor_text(a, v.key), "hostname"))
+    if (there == a->nodes->name[v.row] || strstr(mst_advisor_text(a, v.key), "hostname"))
         return; /* a local volume */
     struct mst_edit e = { MST_FIX_NODES, .new_key = v.key, .new_value = v.value,
                           .nodes = mst_advisor_rows(a, 1) };
@@ -91,7 +83,7 @@ static const struct mst_resource_claim *template_named(const struct mst_advisor 
 {
     const struct mst_object *object =
         mst_advisor_find(a, MST_KIND_CLAIM_TEMPLATE, a->cluster->pods.v[a->pending.v[0]].ns,
-                         mst_sym_str(a->cluster->syms, name))
+                         mst_sym_str(a->syms, name))
             .object;
     return object ? &object->u.claim : NULL;
 }
@@ -134,24 +126,19 @@ void mst_remedy_replace_claims(struct mst_advisor *a, const struct mst_edit *e)
         const struct mst_object *pod = mst_advisor_pod(a, a->pending.v[i]).object;
         if (pod)
             mst_devices_replace_claims(a->cluster->devices, &a->devices, &pod->u.pod,
-                                       mst_sym_str(a->cluster->syms, e->value), claim);
+                                       mst_sym_str(a->syms, e->value), claim);
     }
 }
 
 /* The largest count that fits, down to half the present one. */
 static void lower_count(struct mst_advisor *a, const struct mst_draft *base, struct mst_edit e)
 {
-    struct mst_draft d = *base;
-    uint32_t fails = e.count, fits = e.count - e.count / 2;
-    e.count = fits;
-    mst_draft_add(&d, e);
-    if (fits == fails || d.n == base->n || !mst_draft_fits(a, &d))
+    const uint32_t fails = e.count;
+    e.count -= e.count / 2;
+    struct mst_draft d = mst_draft_with(base, e);
+    if (d.n == base->n || !mst_draft_fits(a, &d))
         return;
-    while (fits + 1 < fails) {
-        d.v[d.n - 1].count = (fits + fails) / 2;
-        *(mst_draft_fits(a, &d) ? &fits : &fails) = d.v[d.n - 1].count;
-    }
-    d.v[d.n - 1].count = fits;
+    mst_draft_bisect(a, &d, &d.v[d.n - 1].count, fails);
     mst_advisor_offer(a, &d);
 }
 
@@ -174,12 +161,10 @@ static void edit_template(struct mst_advisor *a, const struct mst_draft *base, m
     }
     for (e.amount = 0; claim && e.amount < claim->spec.requests.n; e.amount++) {
         const struct mst_device_request *request = &claim->spec.requests.v[e.amount];
-        e.key = mst_sym_of(a->cluster->syms, request->name);
+        e.key = mst_sym_of(a->syms, request->name);
         if (request->exactly && request->exactly->selectors.n)
-            (void)mst_advisor_try(a, base,
-                                  (struct mst_edit){ MST_FIX_EDIT_CLAIM, .key = e.key,
-                                                     .value = name, .amount = e.amount,
-                                                     .selectors = true });
+            (void)MST_TRY(a, base, MST_FIX_EDIT_CLAIM, .key = e.key, .value = name,
+                          .amount = e.amount, .selectors = true);
         if (!request->exactly || request->exactly->count < 2 || request->exactly->count > INT32_MAX)
             continue;
         e.count = (uint32_t)request->exactly->count;
@@ -195,6 +180,6 @@ void mst_remedy_edit_claims(struct mst_advisor *a, const struct mst_draft *base,
          i++) {
         const struct mst_str name = pod->u.pod.spec.claims.v[i].resource_claim_template_name;
         if (name.n)
-            edit_template(a, base, mst_sym_of(a->cluster->syms, name));
+            edit_template(a, base, mst_sym_of(a->syms, name));
     }
 }

@@ -6,7 +6,6 @@
  * as many of its pods as possible are reprieved. The set is small, but not proven minimal.
  */
 #include "base/sort.h"
-#include "cluster/fit.h"
 #include "remedy/remedy_internal.h"
 
 enum { VICTIMS_MAX = 512, MISSES_MAX = 64, DOMAINS_MAX = 4 };
@@ -40,10 +39,9 @@ static int cheapest_first(const void *a, const void *b, void *ctx)
 static void list_candidates(struct clearing *x, uint32_t pod)
 {
     struct mst_advisor *a = x->a;
-    struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_usage *u = mst_cluster_usage(a->cluster, mst_advisor_class(a, pod)->usage);
     const struct mst_eval *eval = mst_eval_of(a->placer.evals, a->placer.fw, pod);
-    const uint32_t n = eval->pre_code == MST_SUCCESS ? mst_node_set_size(x->set, nodes) : 0;
+    const uint32_t n = eval->pre_code == MST_SUCCESS ? mst_node_set_size(x->set, a->nodes) : 0;
     const uint32_t devices = mst_framework_slot(a->placer.fw, "DynamicResources");
     x->candidates.n = x->at = 0;
     a->steps -= n;
@@ -52,14 +50,14 @@ static void list_candidates(struct clearing *x, uint32_t pod)
         const mst_verdict v = eval->verdict[row];
         if (v & MST_VERDICT_UNRESOLVABLE && mst_verdict_slot(v) != devices)
             continue;
-        double cost = nodes->pod_count[row] / 1e4; /* breaks ties */
+        double cost = a->nodes->pod_count[row] / 1e4; /* breaks ties */
         for (uint32_t k = 0; k < u->amounts.n; k++) {
-            const int64_t lack = u->amounts.v[k].amount -
-                                 mst_nodes_free(&a->cluster->nodes, u->amounts.v[k].resource, row);
+            const int64_t lack =
+                u->amounts.v[k].amount - mst_nodes_free(a->nodes, u->amounts.v[k].resource, row);
             cost += (double)MST_MAX(lack, 0) / (double)u->amounts.v[k].amount;
         }
         x->candidates.v[x->candidates.n++] =
-            (struct candidate){ row, mst_nodes_rank(nodes)[row], cost };
+            (struct candidate){ row, mst_nodes_rank(a->nodes)[row], cost };
     }
     mst_sort(x->candidates.v, x->candidates.n, sizeof(*x->candidates.v), cheapest_first, NULL);
 }
@@ -173,14 +171,14 @@ static bool place_members(struct clearing *x)
 static bool can_host(const struct mst_advisor *a, const struct mst_pod_row *p, uint32_t home,
                      uint32_t row)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_usage *u = mst_cluster_usage(a->cluster, p->usage);
-    return mst_fit_count(nodes, u, row, MST_FIT_ALL) && row != home && !nodes->unschedulable[row] &&
-           !nodes->anti_pod_count[row] && !nodes->nominated_count[row] &&
-           nodes->pod_count[row] < nodes->pods_allowed[row] &&
-           !(u->ports.n && nodes->port_pod_count[row]) &&
-           (nodes->taint_set[row] == nodes->taint_set[home] ||
-            !nodes->taint_sets.v[nodes->taint_set[row]].n);
+    return mst_fit_count(a->nodes, u, row, MST_FIT_ALL) && row != home &&
+           !a->nodes->unschedulable[row] && !a->nodes->anti_pod_count[row] &&
+           !a->nodes->nominated_count[row] &&
+           a->nodes->pod_count[row] < a->nodes->pods_allowed[row] &&
+           !(u->ports.n && a->nodes->port_pod_count[row]) &&
+           (a->nodes->taint_set[row] == a->nodes->taint_set[home] ||
+            !a->nodes->taint_sets.v[a->nodes->taint_set[row]].n);
 }
 
 /* A node for each victim, or none. Running pods have no class, so only unconstrained ones move. */

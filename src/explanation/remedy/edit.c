@@ -52,8 +52,7 @@ static void edit_selector(struct mst_advisor *a, const struct mst_edit *e, struc
     }
     k->node_affinity = mst_copy_node_affinity(&a->whatif.arena, &k->node_affinity);
     struct mst_node_selector *required = &k->node_affinity.required;
-    for (uint32_t i = 0; i < required->terms.n; i++) {
-        struct mst_node_selector_term *term = &required->terms.v[i];
+    MST_EACH_ITEM (term, required->terms) {
         bool dropped = edit_requirements(e, &term->match_expressions);
         dropped |= edit_requirements(e, &term->match_fields);
         if (dropped && !term->match_expressions.n && !term->match_fields.n)
@@ -73,7 +72,7 @@ static uint32_t edit_amounts(struct mst_advisor *a, const struct mst_edit *e, st
             x.amount = MST_MIN(x.amount, e->amount);
         } else if (x.name == e->key) {
             x.name = e->new_key;
-            x.resource = mst_nodes_resource_find(&a->cluster->nodes, e->new_key);
+            x.resource = mst_nodes_resource_find(a->nodes, e->new_key);
         }
         if (!x.amount)
             continue;
@@ -92,9 +91,9 @@ static void edit_request(struct mst_advisor *a, const struct mst_edit *e, struct
     u.amounts.n = edit_amounts(a, e, &u.amounts.v, u.amounts.n);
     k->score_amounts.n = edit_amounts(a, e, &k->score_amounts.v, k->score_amounts.n);
     k->balance_amounts.n = edit_amounts(a, e, &k->balance_amounts.v, k->balance_amounts.n);
-    if (e->key == a->cluster->nodes.resource_name[MST_RES_CPU])
+    if (e->key == a->nodes->resource_name[MST_RES_CPU])
         u.nonzero_cpu = MST_MIN(u.nonzero_cpu, e->amount);
-    if (e->key == a->cluster->nodes.resource_name[MST_RES_MEMORY])
+    if (e->key == a->nodes->resource_name[MST_RES_MEMORY])
         u.nonzero_memory = MST_MIN(u.nonzero_memory, e->amount);
     k->usage = mst_whatif_usage(&a->whatif, &u);
 }
@@ -117,7 +116,7 @@ static void edit_claim(struct mst_advisor *a, const struct mst_edit *e, struct m
                 continue;
             }
             v.id = e->new_value;
-            v.claim_name = mst_sym_str(a->cluster->syms, v.id);
+            v.claim_name = mst_sym_str(a->syms, v.id);
             v.claim_key = mst_arena_printf(&a->whatif.arena, "%s/%s", mst_advisor_text(a, copy.ns),
                                            v.claim_name.p);
         }
@@ -130,12 +129,7 @@ static void edit_claim(struct mst_advisor *a, const struct mst_edit *e, struct m
 
 static void move_volume(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
 {
-    const uint32_t volumes = k->volumes;
-    const struct mst_pod_volumes *list = mst_cluster_volumes(a->cluster, volumes);
-    bool mounts = false;
-    for (uint32_t i = 0; list && i < list->list.n; i++)
-        mounts |= list->list.v[i].source == MST_VOLUME_PVC && list->list.v[i].id == e->value;
-    if (!mounts)
+    if (!mst_class_mounts(a->cluster, k, e->value))
         return;
     edit_claim(a, e, k);
     struct mst_label *v = MST_NEW_N(&a->whatif.arena, struct mst_label, k->node_selector.n + 1);
@@ -159,7 +153,7 @@ static void edit_ports(struct mst_advisor *a, const struct mst_edit *e, struct m
 
 static void drop_field(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
 {
-    const struct mst_str field = mst_sym_str(a->cluster->syms, e->key);
+    const struct mst_str field = mst_sym_str(a->syms, e->key);
     if (mst_str_is(field, MST_FIELD_PORTS))
         edit_ports(a, e, k);
     else if (mst_str_is(field, MST_FIELD_VOLUMES))
@@ -173,7 +167,7 @@ static void soften_spread(struct mst_advisor *a, const struct mst_edit *e, struc
     (void)e;
     k->spread.v = mst_copy_spread(&a->whatif.arena, k->spread.v, k->spread.n);
     for (uint32_t i = 0; i < k->spread.n; i++)
-        k->spread.v[i].when_unsatisfiable = mst_sym_of_text(a->cluster->syms, "ScheduleAnyway");
+        k->spread.v[i].when_unsatisfiable = mst_sym_of_text(a->syms, "ScheduleAnyway");
     k->needs &= ~(uint32_t)MST_NEEDS_SPREAD;
 }
 
@@ -215,8 +209,15 @@ static void create_group(struct mst_advisor *a, const struct mst_edit *e)
     g->policy = MST_POLICY_GANG;
     g->priority = first->priority;
     if (first->never_preempts)
-        g->preemption_policy = mst_sym_of_text(a->cluster->syms, "Never");
+        g->preemption_policy = mst_sym_of_text(a->syms, "Never");
     mst_whatif_quorum(&a->whatif, e->group, e->count, 0);
+}
+
+void mst_add_pending(const struct mst_cluster *c, uint32_t root, mst_row_vec *out)
+{
+    MST_EACH_TREE_POD (pod, c, root)
+        if (mst_pod_awaits_attempt(&c->pods.v[pod]))
+            mst_vec_push(out, pod);
 }
 
 static void join_group(struct mst_advisor *a, uint32_t group)
@@ -227,32 +228,27 @@ static void join_group(struct mst_advisor *a, uint32_t group)
     mst_whatif_quorum(&a->whatif, group, c->groups.v[group].min_count, a->pods.n);
     const uint32_t root = mst_group_root(c, group);
     a->entity = mst_group_ref(c, root);
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
-        if (mst_pod_awaits_attempt(&c->pods.v[pod]))
-            mst_vec_push(&a->pods, pod);
+    mst_add_pending(c, root, &a->pods);
 }
 
-static void add_members(struct mst_advisor *a, const struct mst_edit *e)
+static void add_members(struct mst_advisor *a, const struct mst_edit *e, uint32_t count,
+                        uint32_t required)
 {
     if (!e->pods.n)
         return;
-    const uint32_t first = mst_whatif_copy_pod(&a->whatif, e->pods.v[0], e->count);
-    for (uint32_t i = 0; i < e->count; i++)
+    const uint32_t first = mst_whatif_copy_pod(&a->whatif, e->pods.v[0], count);
+    for (uint32_t i = 0; i < count; i++)
         mst_vec_push(&a->pods, first + i);
-    mst_whatif_quorum(&a->whatif, e->group, a->cluster->groups.v[e->group].min_count, e->count);
+    if (e->group != MST_ROW_NONE)
+        mst_whatif_quorum(&a->whatif, e->group, a->cluster->groups.v[e->group].min_count + required,
+                          count);
 }
 
 static void split_pods(struct mst_advisor *a, const struct mst_edit *e)
 {
     const uint32_t more = e->count - e->pods.n;
     edit_classes(a, e, edit_request);
-    const uint32_t first = mst_whatif_copy_pod(&a->whatif, e->pods.v[0], more);
-    for (uint32_t i = 0; i < more; i++)
-        mst_vec_push(&a->pods, first + i);
-    if (e->group != MST_ROW_NONE)
-        mst_whatif_quorum(&a->whatif, e->group, a->cluster->groups.v[e->group].min_count + more,
-                          more);
+    add_members(a, e, more, more);
 }
 
 static void drop_members(struct mst_advisor *a, const struct mst_edit *e)
@@ -300,8 +296,7 @@ static void set_priority(struct mst_advisor *a, const struct mst_edit *e)
     }
     if (root == MST_ROW_NONE)
         return;
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
+    MST_EACH_TREE_POD (pod, c, root)
         mst_whatif_pod(&a->whatif, pod)->priority = (int32_t)e->amount;
     for (uint32_t row = root; row != MST_ROW_NONE; row = mst_tree_next(c, root, row)) {
         struct mst_group_row *g = mst_whatif_group(&a->whatif, row);
@@ -313,12 +308,11 @@ static void set_priority(struct mst_advisor *a, const struct mst_edit *e)
 
 static void agree(struct mst_advisor *a, const struct mst_edit *e)
 {
-    const struct mst_cluster *c = a->cluster;
     const uint32_t root = a->entity.row;
-    const struct mst_group_row *g = &c->groups.v[root];
+    const struct mst_group_row *g = &a->cluster->groups.v[root];
     const bool never = mst_group_policy_applies(a->preview->engine, g)
                            ? strcmp(mst_advisor_text(a, g->preemption_policy), "Never") == 0
-                           : c->pods.v[a->pods.v[0]].never_preempts;
+                           : a->cluster->pods.v[a->pods.v[0]].never_preempts;
     for (uint32_t i = 0; i < e->pods.n; i++) {
         struct mst_pod_row *p = mst_whatif_pod(&a->whatif, e->pods.v[i]);
         p->priority = (int32_t)e->amount;
@@ -338,24 +332,23 @@ static void set_topology(struct mst_advisor *a, const struct mst_edit *e)
 
 static void clear_taints(struct mst_advisor *a, const struct mst_edit *e, uint8_t block)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     for (uint32_t i = 0; i < e->nodes.n; i++) {
         const uint32_t row = e->nodes.v[i];
-        const struct mst_taint_set old = nodes->taint_sets.v[nodes->taint_set[row]];
+        const struct mst_taint_set old = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
         struct mst_taint *kept = MST_NEW_N(&a->whatif.arena, struct mst_taint, old.n);
         uint32_t n = 0;
         for (uint32_t k = 0; k < old.n; k++)
             if (mst_taint_block(a, &old.v[k]) != block)
                 kept[n++] = old.v[k];
         mst_whatif_taints(&a->whatif, row, (struct mst_taint_set){ kept, n },
-                          block != MST_BLOCK_CORDON && nodes->unschedulable[row]);
+                          block != MST_BLOCK_CORDON && a->nodes->unschedulable[row]);
     }
 }
 
 /* The '~' is invalid in a label value. */
 static mst_sym new_domain(struct mst_advisor *a, uint32_t index)
 {
-    return mst_sym_of(a->cluster->syms, mst_arena_printf(&a->whatif.arena, "~new%u", index));
+    return mst_sym_of(a->syms, mst_arena_printf(&a->whatif.arena, "~new%u", index));
 }
 
 static void add_nodes(struct mst_advisor *a, const struct mst_edit *e)
@@ -381,18 +374,17 @@ static void add_nodes(struct mst_advisor *a, const struct mst_edit *e)
 
 static void repair_nodes(struct mst_advisor *a, const struct mst_edit *e)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     for (uint32_t i = 0; i < e->nodes.n; i++) {
         const uint32_t row = e->nodes.v[i];
         if (e->kind == MST_FIX_LABEL) {
             mst_whatif_label(&a->whatif, row, (struct mst_label){ e->key, e->value });
         } else if (e->kind == MST_FIX_ADVERTISE) {
-            mst_whatif_allocatable(&a->whatif, row, mst_nodes_resource_find(nodes, e->key),
+            mst_whatif_allocatable(&a->whatif, row, mst_nodes_resource_find(a->nodes, e->key),
                                    e->count);
         } else if (e->kind == MST_FIX_DEVICES) {
-            mst_devices_untaint(a->cluster->devices, &a->devices, nodes->name[row]);
+            mst_devices_untaint(a->cluster->devices, &a->devices, a->nodes->name[row]);
         } else {
-            const uint32_t r = mst_nodes_resource_find(nodes, e->key);
+            const uint32_t r = mst_nodes_resource_find(a->nodes, e->key);
             if (mst_advisor_capacity(a, r, row))
                 mst_whatif_allocatable(&a->whatif, row, r, a->capacity[r][row]);
         }
@@ -439,7 +431,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_CREATE_GROUP: create_group(a, e); break;
     case MST_FIX_RUNTIME: limit_runtime(a, e); break;
     case MST_FIX_AGREE: agree(a, e); break;
-    case MST_FIX_MEMBERS: add_members(a, e); break;
+    case MST_FIX_MEMBERS: add_members(a, e, e->count, 0); break;
     case MST_FIX_MIN_COUNT: mst_whatif_quorum(&a->whatif, e->group, e->count, 0); break;
     case MST_FIX_TOPOLOGY: set_topology(a, e); break;
     case MST_FIX_CLAIM_NAME:

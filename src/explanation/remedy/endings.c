@@ -16,11 +16,8 @@ static mst_fitting place(struct mst_preview *preview, struct mst_ref job)
                        mst_trial_place_pod(&preview->placer, &(struct mst_member){ .pod = job.row })
                    ? MST_FITS_WHOLE
                    : MST_FITS_NOT;
-    MST_VEC(uint32_t) pods = { 0 };
-    for (uint32_t pod = mst_tree_first_pod(c, job.row); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, job.row, pod))
-        if (mst_pod_awaits_attempt(&c->pods.v[pod]))
-            mst_vec_push(&pods, pod);
+    mst_row_vec pods = { 0 };
+    mst_add_pending(c, job.row, &pods);
     const struct mst_popped popped = { .entity = job, .pods = pods.v, .pod_count = pods.n };
     struct mst_group_try t = mst_group_try_of(preview->engine, &popped);
     bool error;

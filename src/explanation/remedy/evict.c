@@ -37,8 +37,8 @@ static struct choice choose(struct mst_advisor *a, const struct mst_draft *base,
                             bool spare_daemons)
 {
     const struct mst_cluster *c = a->cluster;
-    struct mst_draft d = *base;
-    mst_draft_add(&d, (struct mst_edit){ MST_FIX_PRIORITY, .amount = priority });
+    struct mst_draft d =
+        mst_draft_with(base, (struct mst_edit){ MST_FIX_PRIORITY, .amount = priority });
     mst_draft_load(a, &d);
     struct choice out = { .victims = mst_draft_victims(a) };
     for (uint32_t i = 0; i < out.victims.n && !out.spared; i++)
@@ -78,7 +78,7 @@ static struct mst_edit priority_class(struct mst_advisor *a, int64_t needed)
             strcmp(mst_advisor_text(a, k->preemption_policy), "Never") == 0 ||
             (e.value != MST_SYM_NONE && k->value >= e.amount))
             continue;
-        e.value = mst_sym_of(a->cluster->syms, k->meta.name);
+        e.value = mst_sym_of(a->syms, k->meta.name);
         e.amount = k->value;
     }
     return e;
@@ -114,8 +114,7 @@ static void offer_priority(struct mst_advisor *a, const struct mst_draft *base,
 static mst_row_list needed_victims(struct mst_advisor *a, const struct mst_draft *base,
                                    const struct mst_shortfall *s, mst_row_list victims)
 {
-    struct mst_draft d = *base;
-    mst_draft_add(&d, (struct mst_edit){ MST_FIX_FREE, .pods = victims });
+    struct mst_draft d = mst_draft_with(base, (struct mst_edit){ MST_FIX_FREE, .pods = victims });
     if (!victims.n || d.n == base->n || !mst_draft_fits(a, &d))
         return (mst_row_list){ 0 };
     if (s->attempt.member_count > s->placed + s->missing)
@@ -123,28 +122,16 @@ static mst_row_list needed_victims(struct mst_advisor *a, const struct mst_draft
     return d.v[d.n - 1].pods;
 }
 
-static int by_name(const void *a, const void *b, void *ctx)
-{
-    const uint32_t *rank = ctx;
-    return rank[*(const uint32_t *)a] < rank[*(const uint32_t *)b] ? -1 : 1;
-}
-
 static struct mst_edit free_edit(struct mst_advisor *a, const struct mst_shortfall *s,
                                  mst_row_list victims)
 {
     struct mst_cluster *c = a->cluster;
-    struct mst_edit e = { MST_FIX_FREE, .pods = victims, .nodes = mst_advisor_rows(a, victims.n) };
-    bool *listed = MST_NEW_N(&a->arena, bool, c->nodes.count);
+    struct mst_edit e = { MST_FIX_FREE, .pods = victims };
     for (uint32_t i = 0; i < victims.n; i++) {
         const struct mst_pod_row *p = &c->pods.v[victims.v[i]];
         const int64_t held = mst_usage_amount(mst_cluster_usage(c, p->usage), s->resource);
         e.amount += MST_MIN(held, INT64_MAX - e.amount);
-        if (!listed[p->node])
-            e.nodes.v[e.nodes.n++] = p->node;
-        listed[p->node] = true;
     }
-    mst_sort(e.nodes.v, e.nodes.n, sizeof(*e.nodes.v), by_name, (void *)mst_nodes_rank(&c->nodes));
-    e.count = e.nodes.n;
     e.key = e.amount ? c->nodes.resource_name[s->resource] : MST_SYM_NONE;
     return e;
 }
@@ -195,12 +182,13 @@ static bool offer_timed_wait(struct mst_advisor *a, const struct mst_draft *base
     mst_draft_load(a, base);
     int64_t now_ns, *end = MST_NEW_N(&a->arena, int64_t, a->cluster->pods.n);
     bool *allowed = MST_NEW_N(&a->arena, bool, a->cluster->pods.n);
-    struct mst_draft d = *base;
-    mst_draft_add(&d, (struct mst_edit){ MST_FIX_WAIT_JOBS, .pods = timed_pods(a, end, &now_ns) });
+    struct mst_draft d =
+        mst_draft_with(base,
+                       (struct mst_edit){ MST_FIX_WAIT_JOBS, .pods = timed_pods(a, end, &now_ns) });
     struct mst_edit *e = &d.v[d.n - 1];
     if (d.n == base->n || !e->pods.n || !mst_draft_fits(a, &d))
         return false;
-    mst_draft_shorten(a, &d, &e->pods);
+    mst_draft_bisect(a, &d, &e->pods.n, 0);
     const mst_row_list all = e->pods;
     for (uint32_t i = 0; i < all.n; i++)
         allowed[all.v[i]] = true;
@@ -220,7 +208,6 @@ static bool offer_timed_wait(struct mst_advisor *a, const struct mst_draft *base
 static bool offer_reserved_wait(struct mst_advisor *a, const struct mst_draft *base)
 {
     mst_draft_load(a, NULL);
-    const struct mst_cluster *c = a->cluster;
     const mst_reservation_views all =
         mst_reservations_for(a->preview->engine, &a->preview->popped, &a->arena);
     for (const struct mst_reservation_view *r = all.v; r < all.v + all.n && !base->n; r++) {
@@ -230,7 +217,7 @@ static bool offer_reserved_wait(struct mst_advisor *a, const struct mst_draft *b
                               .assumed = !r->declared, .pods = mst_advisor_rows(a, r->pods.n) };
         for (uint32_t i = 0; i < r->pods.n; i++) {
             uint64_t row;
-            if (mst_map_get(&c->pod_ids, r->pods.v[i], &row) &&
+            if (mst_map_get(&a->cluster->pod_ids, r->pods.v[i], &row) &&
                 mst_advisor_may_await(a, (uint32_t)row))
                 e.pods.v[e.pods.n++] = (uint32_t)row;
         }
@@ -252,7 +239,7 @@ static void offer_open_wait(struct mst_advisor *a, const struct mst_draft *base,
     if (!all)
         victims = mst_remedy_clear(a, base, s, allowed, NULL);
     if (victims.n)
-        (void)mst_advisor_try(a, base, (struct mst_edit){ MST_FIX_WAIT_JOBS, .pods = victims });
+        (void)MST_TRY(a, base, MST_FIX_WAIT_JOBS, .pods = victims);
 }
 
 /* ---- moving ---- */

@@ -1,25 +1,24 @@
 /*
  * faults.c - nodes that would do if they were repaired, and gangs that a fault has pinned.
  *
- * Nothing in the API marks a taint as a fault. It counts as one if its key says so, or if few of
- * the node's peers have it and nothing suggests a node pool. A fault is never tolerated.
+ * Nothing in the API marks a taint as a fault. It counts as one only if its key or value says so.
+ * A fault is never tolerated.
  */
 #include "base/sort.h"
 #include "remedy/remedy_internal.h"
 
-enum { KEYS_MAX = 64, RECOVERIES_MAX = 3 };
+enum { RECOVERIES_MAX = 3 };
 
 /* ---- taints ---- */
 
-bool mst_nodes_are_peers(const struct mst_advisor *a, uint32_t x, uint32_t y)
+static bool are_peers(const struct mst_advisor *a, uint32_t x, uint32_t y)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    for (uint32_t r = MST_RES_FIXED; r < nodes->resource_count; r++)
-        if (nodes->resource_extended[r] &&
-            (nodes->allocatable[r][x] > 0 || mst_advisor_capacity(a, r, x)) !=
-                (nodes->allocatable[r][y] > 0 || mst_advisor_capacity(a, r, y)))
+    for (uint32_t r = MST_RES_FIXED; r < a->nodes->resource_count; r++)
+        if (a->nodes->resource_extended[r] &&
+            (a->nodes->allocatable[r][x] > 0 || mst_advisor_capacity(a, r, x)) !=
+                (a->nodes->allocatable[r][y] > 0 || mst_advisor_capacity(a, r, y)))
             return false;
-    return nodes->allocatable[MST_RES_CPU][x] == nodes->allocatable[MST_RES_CPU][y];
+    return a->nodes->allocatable[MST_RES_CPU][x] == a->nodes->allocatable[MST_RES_CPU][y];
 }
 
 static bool is_lower(char c)
@@ -72,59 +71,13 @@ bool mst_taint_is_fault(struct mst_str key)
            mentions(slash ? slash + 1 : key.p, FAULT_WORDS);
 }
 
-static bool has_taint(const struct mst_nodes *nodes, uint32_t row, mst_sym key)
-{
-    const struct mst_taint_set set = nodes->taint_sets.v[nodes->taint_set[row]];
-    for (uint32_t i = 0; i < set.n; i++)
-        if (set.v[i].key == key)
-            return true;
-    return false;
-}
-
-/* The node's peers without the taint, if they are the majority; else 0. */
-static uint32_t untainted_peers(const struct mst_advisor *a, uint32_t row, mst_sym key)
-{
-    uint32_t with = 0, without = 0;
-    for (uint32_t peer = 0; peer < a->node_count; peer++)
-        if (mst_nodes_are_peers(a, row, peer))
-            ++*(has_taint(&a->cluster->nodes, peer, key) ? &with : &without);
-    return without > with ? without : 0;
-}
-
-static bool is_fault(const struct mst_advisor *a, uint32_t row, const struct mst_taint *taint)
+bool mst_taint_value_is_fault(const struct mst_advisor *a, const struct mst_taint *taint)
 {
     static const char *const pools[] = { "dedicated", "reserved", "team",     "tenant", "pool",
                                          "spot",      "preempt",  "role",     "sku",    "workload",
                                          "arch",      "scaleset", "critical", NULL };
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    const char *key = mst_advisor_text(a, taint->key);
-    if (mentions(key, pools) || mst_nodes_resource_find(nodes, taint->key) != MST_RES_NONE ||
-        mst_nodes_label_of(nodes, row, taint->key) != MST_SYM_NONE)
-        return false;
-    return mentions(mst_advisor_text(a, taint->value), FAULT_WORDS) ||
-           untainted_peers(a, row, taint->key);
-}
-
-void mst_advisor_find_faults(struct mst_advisor *a)
-{
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    bool *seen = MST_NEW_N(&a->arena, bool, nodes->taint_sets.n);
-    mst_sym keys[KEYS_MAX];
-    uint32_t n = 0;
-    for (uint32_t row = 0; row < a->node_count; row++) {
-        const struct mst_taint_set set = nodes->taint_sets.v[nodes->taint_set[row]];
-        for (uint32_t i = 0; !seen[nodes->taint_set[row]] && i < set.n && n < KEYS_MAX; i++) {
-            uint32_t k = 0;
-            while (k < n && keys[k] != set.v[i].key)
-                k++;
-            if (k < n || mst_taint_block(a, &set.v[i]) != MST_BLOCK_TAINT)
-                continue;
-            keys[n++] = set.v[i].key;
-            if (a->fault_count < MST_FAULTS_MAX && is_fault(a, row, &set.v[i]))
-                a->faults[a->fault_count++] = set.v[i].key;
-        }
-        seen[nodes->taint_set[row]] = true;
-    }
+    return !mentions(mst_advisor_text(a, taint->key), pools) &&
+           mentions(mst_advisor_text(a, taint->value), FAULT_WORDS);
 }
 
 /* ---- repairs ---- */
@@ -139,13 +92,12 @@ struct survey {
 static int nearest_first(const void *a, const void *b, void *ctx)
 {
     const struct survey *x = ctx;
-    struct mst_nodes *nodes = &x->a->cluster->nodes;
     const uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
-    const int inside = mst_node_set_has(nodes, x->s->member->nodes, right) -
-                       mst_node_set_has(nodes, x->s->member->nodes, left);
+    const int inside = mst_node_set_has(x->a->nodes, x->s->member->nodes, right) -
+                       mst_node_set_has(x->a->nodes, x->s->member->nodes, left);
     if (inside)
         return inside;
-    return mst_nodes_rank(nodes)[left] < mst_nodes_rank(nodes)[right] ? -1 : 1;
+    return mst_nodes_rank(x->a->nodes)[left] < mst_nodes_rank(x->a->nodes)[right] ? -1 : 1;
 }
 
 static void add_repair(struct survey *x, struct mst_edit e)
@@ -157,8 +109,7 @@ static void add_repair(struct survey *x, struct mst_edit e)
 
 static mst_sym fault_of(const struct survey *x, uint32_t row)
 {
-    const struct mst_nodes *nodes = &x->a->cluster->nodes;
-    const struct mst_taint_set set = nodes->taint_sets.v[nodes->taint_set[row]];
+    const struct mst_taint_set set = x->a->nodes->taint_sets.v[x->a->nodes->taint_set[row]];
     mst_sym key = MST_SYM_NONE;
     for (uint32_t i = 0; x->s->blocks[row] & MST_BLOCK_CONDITION && i < set.n; i++)
         if (mst_taint_repels(x->a, x->s->member->pod, &set.v[i]) == MST_BLOCK_CONDITION)
@@ -166,7 +117,6 @@ static mst_sym fault_of(const struct survey *x, uint32_t row)
     return key;
 }
 
-/* `count` is the number of peers without the taint, for one that Kubernetes does not define. */
 static void find_recoveries(struct survey *x)
 {
     struct mst_advisor *a = x->a;
@@ -182,8 +132,6 @@ static void find_recoveries(struct survey *x)
                 done[k] = true;
                 e.nodes.v[e.nodes.n++] = x->rows.v[k];
             }
-        if (!strstr(mst_advisor_text(a, e.key), "kubernetes.io/"))
-            e.count = untainted_peers(a, x->rows.v[i], e.key);
         add_repair(x, e);
         found++;
     }
@@ -193,8 +141,7 @@ static void find_lost_devices(struct survey *x)
 {
     struct mst_advisor *a = x->a;
     const struct mst_cluster *c = a->cluster;
-    for (uint32_t k = 0; k < x->s->usage.amounts.n; k++) {
-        const struct mst_amount *want = &x->s->usage.amounts.v[k];
+    MST_EACH_ITEM (want, x->s->usage.amounts) {
         struct mst_edit e = { MST_FIX_RESTORE, .key = want->name,
                               .nodes = mst_advisor_rows(a, x->rows.n) };
         for (uint32_t i = 0; i < x->rows.n; i++)
@@ -218,16 +165,16 @@ static void find_lost_devices(struct survey *x)
 static void find_unlabelled(struct survey *x, uint32_t model, mst_sym key, uint8_t excused)
 {
     struct mst_advisor *a = x->a;
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    struct mst_edit e = { MST_FIX_LABEL, .key = key, .value = mst_nodes_label_of(nodes, model, key),
+    struct mst_edit e = { MST_FIX_LABEL, .key = key,
+                          .value = mst_nodes_label_of(a->nodes, model, key),
                           .nodes = mst_advisor_rows(a, a->node_count) };
     uint32_t labelled = 0;
     if (e.value == MST_SYM_NONE || strcmp(mst_advisor_text(a, key), "kubernetes.io/hostname") == 0)
         return;
     for (uint32_t row = 0; row < a->node_count; row++) {
-        if (!mst_nodes_are_peers(a, model, row))
+        if (!are_peers(a, model, row))
             continue;
-        if (mst_nodes_label_of(nodes, row, key) != MST_SYM_NONE)
+        if (mst_nodes_label_of(a->nodes, row, key) != MST_SYM_NONE)
             labelled++;
         else if (!(x->s->blocks[row] & ~(MST_BLOCKS_REPAIRABLE | excused)))
             e.nodes.v[e.nodes.n++] = row;
@@ -242,7 +189,7 @@ static void find_labels(struct survey *x)
     const struct mst_node_set *set = x->s->member->nodes;
     const mst_labels selector = mst_advisor_class(a, x->s->member->pod)->node_selector;
     uint32_t model = MST_ROW_NONE;
-    for (uint32_t i = mst_node_set_size(set, &a->cluster->nodes); i-- > 0;) {
+    for (uint32_t i = mst_node_set_size(set, a->nodes); i-- > 0;) {
         const uint32_t row = mst_node_set_row(set, i);
         model = row < a->node_count && !x->s->blocks[row] ? row : model;
     }
@@ -279,8 +226,6 @@ void mst_remedy_repair(struct mst_advisor *a, const struct mst_draft *base,
     if (!s->member || s->everywhere)
         return;
     mst_remedy_repairs(a, s, &d);
-    for (uint32_t i = base->n; i < d.n; i++)
-        d.v[i].count = 0;
     if (d.n > base->n && mst_draft_fits(a, &d))
         mst_advisor_offer(a, &d);
 }
@@ -306,8 +251,7 @@ void mst_remedy_restart(struct mst_advisor *a, const struct mst_draft *base,
         if (p->node != MST_ROW_NONE && mst_member_counts(c, p))
             e.pods.v[e.pods.n++] = pod;
     }
-    struct mst_draft d = *base;
-    mst_draft_add(&d, e);
+    struct mst_draft d = mst_draft_with(base, e);
     if (!e.pods.n || d.n == base->n || !mst_draft_fits(a, &d))
         return;
     d.v[d.n - 1].value = mst_nodes_label_of(&c->nodes, a->landed, e.key);

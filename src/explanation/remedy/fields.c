@@ -3,7 +3,6 @@
  */
 #include "adapters/adapters.h"
 #include "adapters/inference.h"
-#include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "controllers/provenance.h"
 #include "remedy/text_internal.h"
@@ -13,19 +12,14 @@
 /* Whether the controller replaces pods after a change of their template. */
 static bool rolls_out(struct mst_str object)
 {
-    const struct mst_str kind = { object.p, strcspn(object.p, "/") };
-    return mst_word_in(kind, "deployment statefulset daemonset leaderworkerset rayservice");
-}
-
-static struct mst_str plan_object(struct mst_advisor *a, const struct mst_plan *plan)
-{
-    return mst_workload_argument(plan->kind, plan->head.meta.name, &a->arena);
+    return mst_job_is(object, "deployment statefulset daemonset leaderworkerset rayservice");
 }
 
 struct mst_field mst_outermost_field(struct mst_advisor *a, struct mst_field f)
 {
-    for (const struct mst_template *t = a->templates.v; t < a->templates.v + a->templates.n; t++) {
-        if (!t->entry.plan || !t->job.n || !mst_str_eq(f.object, plan_object(a, t->entry.plan)) ||
+    MST_EACH_ITEM (t, a->templates) {
+        if (!t->entry.plan || !t->job.n ||
+            !mst_str_eq(f.object, mst_plan_job(t->entry.plan, &a->arena)) ||
             mst_str_eq(f.object, t->job))
             continue;
         f.recreate &= !rolls_out(t->job) && !mst_str_has_prefix(f.object, "replicaset/");
@@ -40,14 +34,13 @@ struct mst_field mst_template_field(struct mst_advisor *a, const struct mst_temp
                                     const char *path)
 {
     const struct mst_plan *plan = t->entry.plan;
-    struct mst_field f = { .object = plan ? plan_object(a, plan) : t->job };
+    struct mst_field f = { .object = plan ? mst_plan_job(plan, &a->arena) : t->job };
     if (!f.object.n) {
         f.object = MST_ADVICE(a, "pod/%s", a->cluster->pods.v[t->pod].name.p);
         f.path = mst_str_of(path);
         f.others = t->count - 1;
     } else if (!plan) {
-        const bool plain = mst_word_in((struct mst_str){ f.object.p, strcspn(f.object.p, "/") },
-                                       "job deployment replicaset statefulset daemonset");
+        const bool plain = mst_job_is(f.object, "job deployment replicaset statefulset daemonset");
         f.path = MST_ADVICE(a, "%s.%s", plain ? "spec.template" : "(its pod template)", path);
     } else if (plan->kind->has_runtime) {
         f.path = strstr(path, ".resources") ? MST_STR("spec.trainer.resourcesPerNode")
@@ -107,7 +100,7 @@ static struct workload workload_of(struct mst_advisor *a, uint32_t group)
     const struct mst_catalog_entry *entry = &w.template->entry;
     if (entry->plan) {
         w.source = entry->plan->source;
-        w.object = plan_object(a, entry->plan);
+        w.object = mst_plan_job(entry->plan, &a->arena);
         return w;
     }
     const struct mst_owner_link link = mst_owner_link_of(c->syms, &entry->object->u.meta);
@@ -190,7 +183,7 @@ struct mst_minimum mst_advisor_minimum(struct mst_advisor *a, uint32_t group)
     }
     const struct workload w = workload_of(a, group);
     const struct mst_object *pod = w.template ? w.template->entry.object : NULL;
-    if (pod && mst_label_text(a->cluster->syms, &pod->u.meta, MIN_LABEL).n) {
+    if (pod && mst_label_text(a->syms, &pod->u.meta, MIN_LABEL).n) {
         const struct mst_field f = mst_template_field(a, w.template, "metadata.labels." MIN_LABEL);
         return (struct mst_minimum){ f.object, f.path, .value = m.value, .recreate = f.recreate };
     }
@@ -234,7 +227,7 @@ uint32_t mst_advisor_size_fields(struct mst_advisor *a, uint32_t pod, int64_t fe
             out[n++].path = mst_value_path(source, mst_value_at(holder, followers[i]), &a->arena);
     if (n && fewer < 0 && count_at(holder, "maxReplicas", &same) && same < old - fewer)
         out[n++].path = mst_value_path(source, mst_value_at(holder, "maxReplicas"), &a->arena);
-    const struct mst_str object = plan_object(a, entry.plan);
+    const struct mst_str object = mst_plan_job(entry.plan, &a->arena);
     for (uint32_t i = 0; i < n; i++)
         out[i] = (struct mst_field){ .object = object,
                                      .path = out[i].path,
@@ -261,7 +254,7 @@ static struct mst_str path_of_text(struct mst_advisor *a, const struct mst_value
 
 struct mst_field mst_topology_field(struct mst_advisor *a, uint32_t group, mst_sym key)
 {
-    const struct mst_str text = mst_sym_str(a->cluster->syms, key);
+    const struct mst_str text = mst_sym_str(a->syms, key);
     const struct mst_group_row *g = &a->cluster->groups.v[group];
     struct mst_field f = { .recreate = true };
     const struct mst_object *own = mst_own_group(a, group, &f.object);

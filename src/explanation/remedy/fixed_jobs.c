@@ -5,12 +5,9 @@
 #include "codec/doc.h"
 #include "remedy/remedy_internal.h"
 
-bool mst_job_is_batch(struct mst_str job)
+bool mst_job_is(struct mst_str job, const char *kinds)
 {
-    return job.n &&
-           mst_word_in(
-               (struct mst_str){ job.p, strcspn(job.p, "/") },
-               "job jobset trainjob pytorchjob tfjob jaxjob xgboostjob paddlejob mpijob vcjob");
+    return job.n && mst_word_in((struct mst_str){ job.p, strcspn(job.p, "/") }, kinds);
 }
 
 bool mst_job_is_fixed(struct mst_advisor *a, uint32_t pod)
@@ -19,7 +16,7 @@ bool mst_job_is_fixed(struct mst_advisor *a, uint32_t pod)
     const uint32_t group = c->pods.v[pod].group;
     if (c->pods.v[pod].deleting ||
         (group != MST_ROW_NONE && c->groups.v[group].policy == MST_POLICY_GANG) ||
-        !mst_job_is_batch(mst_advisor_job(a, pod)))
+        !mst_job_is(mst_advisor_job(a, pod), MST_BATCH_KINDS))
         return false;
     const struct mst_catalog_entry entry = mst_advisor_pod(a, pod);
     if (!entry.plan)

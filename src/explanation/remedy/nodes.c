@@ -14,19 +14,6 @@ struct model {
     int64_t pods; /* an estimate of how many members one copy takes */
 };
 
-static bool daemon_holds_port(const struct mst_cluster *c, const struct mst_usage *u, uint32_t row)
-{
-    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].node_next) {
-        const struct mst_usage *held = mst_cluster_usage(c, c->pods.v[pod].usage);
-        for (uint32_t i = 0; c->pods.v[pod].per_node && i < held->ports.n; i++)
-            for (uint32_t k = 0; k < u->ports.n; k++)
-                if (held->ports.v[i].port == u->ports.v[k].port)
-                    return true;
-    }
-    return false;
-}
-
 static int64_t capacity(const struct mst_advisor *a, const struct mst_shortfall *s,
                         mst_sym_list classes, uint32_t row)
 {
@@ -40,18 +27,18 @@ static int64_t capacity(const struct mst_advisor *a, const struct mst_shortfall 
         const int64_t total = wanted ? mst_devices_usage(c->devices, classes.v[i], row).total : 0;
         pods = wanted ? MST_MIN(pods, total / wanted) : pods;
     }
-    if (s->usage.ports.n)
-        return daemon_holds_port(c, &s->usage, row) ? 0 : MST_MIN(pods, 1);
+    MST_EACH_ITEM (port, s->usage.ports)
+        pods = MST_MIN(pods, mst_port_is_taken(c, row, port, true) ? 0 : 1);
     return pods;
 }
 
 static struct model best_model(struct mst_advisor *a, const struct mst_shortfall *s,
                                const struct mst_node_set *set, const uint8_t *stalled)
 {
-    const uint32_t *rank = mst_nodes_rank(&a->cluster->nodes);
+    const uint32_t *rank = mst_nodes_rank(a->nodes);
     const mst_sym_list classes = mst_devices_classes(a->cluster->devices, &a->arena);
     struct model best = { 0 };
-    for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes); i++) {
+    for (uint32_t i = 0; i < mst_node_set_size(set, a->nodes); i++) {
         const uint32_t row = mst_node_set_row(set, i);
         if (row >= a->node_count || s->blocks[row] || stalled[row] > 1)
             continue;
@@ -79,8 +66,8 @@ static uint32_t add_copies(struct mst_advisor *a, struct mst_draft *d, struct mo
         }
     uint32_t *row = MST_NEW(&a->arena, uint32_t);
     *row = m.row;
-    mst_draft_add(d, (struct mst_edit){ MST_FIX_NODES, .count = count,
-                                        .key = mst_shortfall_level(s), .nodes = { row, 1 } });
+    MST_ADD_EDIT(d, MST_FIX_NODES, .count = count, .key = mst_shortfall_level(s),
+                 .nodes = { row, 1 });
     return count;
 }
 
@@ -105,14 +92,13 @@ static uint32_t full_size(struct mst_advisor *a, mst_sym key)
 /* Whether the fitting draft needs more nodes in a domain than it can hold. */
 static bool overfills(struct mst_advisor *a, struct mst_draft *d)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     for (struct mst_edit *e = d->v; e < d->v + d->n; e++) {
         mst_draft_load(a, NULL);
         const uint32_t size = e->kind == MST_FIX_NODES ? full_size(a, e->key) : 0;
-        const mst_sym value = size ? mst_nodes_label_of(nodes, e->nodes.v[0], e->key) : 0;
+        const mst_sym value = size ? mst_nodes_label_of(a->nodes, e->nodes.v[0], e->key) : 0;
         uint32_t present = 0;
         for (uint32_t row = 0; size && row < a->node_count; row++)
-            present += mst_nodes_label_of(nodes, row, e->key) == value;
+            present += mst_nodes_label_of(a->nodes, row, e->key) == value;
         if (!size || present + e->count <= size)
             continue;
         e->count = size - MST_MIN(present, size); /* the estimate may have been too high */

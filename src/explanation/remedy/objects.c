@@ -71,53 +71,37 @@ bool mst_advisor_owns(struct mst_advisor *a, uint32_t pod)
 
 /* ---- values that admission adds ---- */
 
-static void list_additions(struct mst_advisor *a, const struct mst_template *t, mst_additions *out)
+struct mst_source mst_template_source(struct mst_advisor *a, const struct mst_template *t,
+                                      mst_sym key)
 {
     const struct mst_catalog_entry *e = &t->entry;
-    if (e->admission && (e->set || e->object->source))
-        mst_admission_additions(e->admission,
-                                (struct mst_written_pod){
-                                    e->set ? e->set->pod : e->object->source,
-                                    mst_sym_str(a->cluster->syms, e->object->u.meta.namespace_),
-                                    .admitted = !e->set },
-                                &a->arena, out);
+    struct mst_source out = { .text = "" };
+    mst_additions all = { 0 };
+    if (!e->admission || !(e->set || e->object->source))
+        return out;
+    const struct mst_written_pod pod = { e->set ? e->set->pod : e->object->source,
+                                         mst_sym_str(a->syms, e->object->u.meta.namespace_),
+                                         .admitted = !e->set };
+    mst_admission_additions(e->admission, pod, &a->arena, &all);
+    MST_EACH_ITEM (x, all)
+        if (mst_str_is(x->key, mst_advisor_text(a, key))) {
+            out.text = MST_PHRASE(a, "%s; %s", out.text, x->text.p);
+            out.runtime_class = strcmp(x->kind, "RuntimeClass") == 0 ? x->name : out.runtime_class;
+        }
+    mst_vec_done(&all);
+    if (!*out.text && e->stored)
+        out.other = a->catalog->selector_source(a->catalog->ctx, e, key, &a->arena);
+    if (out.other)
+        out.text = MST_PHRASE(a, "; that selector comes from %s", out.other);
+    return out;
 }
 
 const char *mst_advisor_source(struct mst_advisor *a, mst_sym key)
 {
-    mst_additions all = { 0 };
     const char *text = "";
-    for (uint32_t i = 0; i < a->templates.n; i++)
-        list_additions(a, &a->templates.v[i], &all);
-    for (uint32_t i = 0; i < all.n; i++)
-        if (mst_str_is(all.v[i].key, mst_advisor_text(a, key)))
-            text = MST_ADVICE(a, "%s; %s", text, all.v[i].text.p).p;
-    mst_vec_done(&all);
-    for (uint32_t i = 0; i < a->templates.n && !*text; i++) {
-        const char *source = mst_template_injector(a, &a->templates.v[i], key);
-        text = source ? MST_ADVICE(a, "; that selector comes from %s", source).p : "";
-    }
+    MST_EACH_ITEM (t, a->templates)
+        text = *text ? text : mst_template_source(a, t, key).text;
     return text;
-}
-
-const char *mst_template_injector(struct mst_advisor *a, const struct mst_template *t, mst_sym key)
-{
-    return t->entry.stored ? a->catalog->selector_source(a->catalog->ctx, &t->entry, key, &a->arena)
-                           : NULL;
-}
-
-struct mst_str mst_template_runtime_class(struct mst_advisor *a, const struct mst_template *t,
-                                          mst_sym key)
-{
-    mst_additions all = { 0 };
-    struct mst_str name = MST_STR_NONE;
-    list_additions(a, t, &all);
-    for (uint32_t i = 0; i < all.n; i++)
-        if (mst_str_is(all.v[i].key, mst_advisor_text(a, key)) &&
-            strcmp(all.v[i].kind, "RuntimeClass") == 0)
-            name = all.v[i].name;
-    mst_vec_done(&all);
-    return name;
 }
 
 /* ---- exclusive topology ---- */
@@ -132,7 +116,7 @@ mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
         key = mst_meta_annotation(&entry.object->u.meta, MST_ANN_JOBSET_EXCLUSIVE);
     if (!key.n)
         key = mst_meta_annotation(&entry.object->u.meta, MST_ANN_LWS_EXCLUSIVE);
-    return key.n ? mst_sym_of(a->cluster->syms, key) : (mst_sym)MST_SYM_NONE;
+    return key.n ? mst_sym_of(a->syms, key) : (mst_sym)MST_SYM_NONE;
 }
 
 uint32_t mst_advisor_replicas(const struct mst_advisor *a, uint32_t pod, uint32_t *ret_waiting)
@@ -174,7 +158,7 @@ static bool is_like(struct mst_advisor *a, const struct mst_template *t, uint32_
            (!t->job.n || mst_str_eq(t->job, mst_advisor_job(a, pod)));
 }
 
-static void find_templates(struct mst_advisor *a)
+void mst_advisor_find_templates(struct mst_advisor *a)
 {
     a->templates.v = MST_NEW_N(&a->arena, struct mst_template, TEMPLATES_MAX);
     for (uint32_t i = 0; i < a->pending.n; i++) {
@@ -194,29 +178,22 @@ static void find_templates(struct mst_advisor *a)
 }
 
 /* A device plugin takes an unhealthy device out of allocatable, and leaves it in capacity. */
-static void find_capacity(struct mst_advisor *a)
+void mst_advisor_find_capacity(struct mst_advisor *a)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    a->capacity = MST_NEW_N(&a->arena, int64_t *, nodes->resource_count);
+    a->capacity = MST_NEW_N(&a->arena, int64_t *, a->nodes->resource_count);
     for (uint32_t row = 0; a->catalog && row < a->node_count; row++) {
         const struct mst_object *node = mst_advisor_find(a, MST_KIND_NODE, MST_SYM_NONE,
-                                                         mst_sym_str(nodes->syms, nodes->name[row]))
+                                                         mst_sym_str(a->syms, a->nodes->name[row]))
                                             .object;
         for (uint32_t i = 0; node && i < node->u.node.capacity.n; i++) {
             const struct mst_resource *has = &node->u.node.capacity.v[i];
-            const uint32_t r = mst_nodes_resource_find(nodes, has->name);
-            if (r == MST_RES_NONE || !nodes->resource_extended[r] ||
-                mst_quantity_value(&has->quantity) <= nodes->allocatable[r][row])
+            const uint32_t r = mst_nodes_resource_find(a->nodes, has->name);
+            if (r == MST_RES_NONE || !a->nodes->resource_extended[r] ||
+                mst_quantity_value(&has->quantity) <= a->nodes->allocatable[r][row])
                 continue;
             if (!a->capacity[r])
                 a->capacity[r] = MST_NEW_N(&a->arena, int64_t, a->node_count);
             a->capacity[r][row] = mst_quantity_value(&has->quantity);
         }
     }
-}
-
-void mst_advisor_read_objects(struct mst_advisor *a)
-{
-    find_templates(a);
-    find_capacity(a);
 }

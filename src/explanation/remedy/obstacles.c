@@ -19,28 +19,26 @@ struct rejection {
 const char *mst_advisor_placed(struct mst_advisor *a, uint32_t pod)
 {
     const struct mst_pod_row *p = &a->cluster->pods.v[pod];
-    const char *node = mst_advisor_text(a, a->cluster->nodes.name[p->node]);
+    const char *node = mst_advisor_text(a, a->nodes->name[p->node]);
     if (mst_advisor_owns(a, pod))
-        return MST_ADVICE(a, "another of its own pods on %s", node).p;
+        return MST_PHRASE(a, "another of its own pods on %s", node);
     const struct mst_str job = mst_advisor_job(a, pod);
-    return MST_ADVICE(a, "the pod %s/%s%s%.*s on %s", mst_advisor_text(a, p->ns), p->name.p,
-                      job.n ? " of " : "", MST_ARG(job), node)
-        .p;
+    return MST_PHRASE(a, "the pod %s/%s%s%.*s on %s", mst_advisor_text(a, p->ns), p->name.p,
+                      job.n ? " of " : "", MST_ARG(job), node);
 }
 
 static void propose(const struct rejection *r, mst_fix_kind kind, const char *field, mst_sym value)
 {
-    mst_draft_add(&r->s->drops,
-                  (struct mst_edit){ kind, .key = mst_sym_of_text(r->a->cluster->syms, field),
-                                     .value = value });
+    MST_ADD_EDIT(&r->s->drops, kind, .key = mst_sym_of_text(r->a->syms, field), .value = value);
 }
 
-static bool is_taken(const struct mst_cluster *c, uint32_t row, const struct mst_port *port)
+bool mst_port_is_taken(const struct mst_cluster *c, uint32_t row, const struct mst_port *port,
+                       bool by_daemon)
 {
     for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].node_next) {
         const struct mst_usage *u = mst_cluster_usage(c, c->pods.v[pod].usage);
-        for (uint32_t i = 0; i < u->ports.n; i++)
+        for (uint32_t i = 0; i < u->ports.n && (!by_daemon || c->pods.v[pod].per_node); i++)
             if (u->ports.v[i].port == port->port && u->ports.v[i].protocol == port->protocol)
                 return true;
     }
@@ -54,7 +52,7 @@ static void port_in_use(const struct rejection *r)
     const struct mst_cluster *c = a->cluster;
     struct mst_str all = MST_STR("");
     for (uint32_t i = 0; i < r->s->usage.ports.n; i++)
-        if (a->pods.n > 1 || is_taken(c, r->row, &r->s->usage.ports.v[i]))
+        if (a->pods.n > 1 || mst_port_is_taken(c, r->row, &r->s->usage.ports.v[i], false))
             all = MST_ADVICE(a, "%s%s%lld", all.p, all.n ? ", " : "",
                              (long long)r->s->usage.ports.v[i].port);
     for (uint32_t pod = c->nodes.first_pod[r->row]; pod != MST_ROW_NONE;
@@ -63,9 +61,8 @@ static void port_in_use(const struct rejection *r)
         if (!port)
             continue;
         r->s->obstacle =
-            MST_ADVICE(a, "the host port %lld/%s is in use by %s", (long long)port->port,
-                       mst_advisor_text(a, port->protocol), mst_advisor_placed(a, pod))
-                .p;
+            MST_PHRASE(a, "the host port %lld/%s is in use by %s", (long long)port->port,
+                       mst_advisor_text(a, port->protocol), mst_advisor_placed(a, pod));
         if (!mst_advisor_owns(a, pod)) /* Its own pods would meet again on the new port. */
             propose(r, MST_FIX_PORTS, MST_FIELD_PORTS, mst_sym_of(c->syms, all));
         propose(r, MST_FIX_DROP_FIELD, MST_FIELD_PORTS, mst_sym_of(c->syms, all));
@@ -76,9 +73,9 @@ static void port_in_use(const struct rejection *r)
 static void skewed(const struct rejection *r)
 {
     struct mst_advisor *a = r->a;
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_skew x = mst_spread_obstacle(r->state, r->row);
-    const mst_sym key = x.constraint->topology_key, here = mst_nodes_label_of(nodes, r->row, key);
+    const mst_sym key = x.constraint->topology_key,
+                  here = mst_nodes_label_of(a->nodes, r->row, key);
     struct mst_str text;
     if (here == MST_SYM_NONE) {
         text = MST_ADVICE(a, "%s lacks that label", r->node);
@@ -89,17 +86,16 @@ static void skewed(const struct rejection *r)
         const char *why = mst_node_objection(a, r->s, x.emptiest);
         text = MST_ADVICE(a, "%s has %lld of the pods and %s has %lld", mst_advisor_text(a, here),
                           (long long)x.here,
-                          mst_advisor_text(a, mst_nodes_label_of(nodes, x.emptiest, key)),
+                          mst_advisor_text(a, mst_nodes_label_of(a->nodes, x.emptiest, key)),
                           (long long)x.least);
         if (why)
             text = MST_ADVICE(a, "%s, with nodes such as %s, which %s", text.p,
-                              mst_advisor_text(a, nodes->name[x.emptiest]), why);
+                              mst_advisor_text(a, a->nodes->name[x.emptiest]), why);
     }
     r->s->obstacle =
-        MST_ADVICE(a,
+        MST_PHRASE(a,
                    "a topology spread constraint rules out the free nodes (%s, maxSkew %lld): %s",
-                   mst_advisor_text(a, key), (long long)x.constraint->max_skew, text.p)
-            .p;
+                   mst_advisor_text(a, key), (long long)x.constraint->max_skew, text.p);
 }
 
 static void volume_in_use(const struct rejection *r)
@@ -111,10 +107,9 @@ static void volume_in_use(const struct rejection *r)
             placed ? mst_restrictions_obstacle(c, r->state, pod, r->row) : NULL;
         if (!v)
             continue;
-        r->s->obstacle = MST_ADVICE(r->a, "the %s %s is in use by %s",
+        r->s->obstacle = MST_PHRASE(r->a, "the %s %s is in use by %s",
                                     v->claim_name.n ? "ReadWriteOncePod claim" : "disk",
-                                    mst_advisor_text(r->a, v->id), mst_advisor_placed(r->a, pod))
-                             .p;
+                                    mst_advisor_text(r->a, v->id), mst_advisor_placed(r->a, pod));
         propose(r, MST_FIX_DROP_FIELD, MST_FIELD_VOLUMES, v->id);
         return;
     }
@@ -153,11 +148,9 @@ static void claims_refused(const struct rejection *r)
 
 static void node_full(const struct rejection *r)
 {
-    const struct mst_nodes *nodes = &r->a->cluster->nodes;
-    if (nodes->pod_count[r->row] >= nodes->pods_allowed[r->row])
-        r->s->obstacle = MST_ADVICE(r->a, "the nodes are at their pod limit (%lld on %s)",
-                                    (long long)nodes->pods_allowed[r->row], r->node)
-                             .p;
+    if (r->a->nodes->pod_count[r->row] >= r->a->nodes->pods_allowed[r->row])
+        r->s->obstacle = MST_PHRASE(r->a, "the nodes are at their pod limit (%lld on %s)",
+                                    (long long)r->a->nodes->pods_allowed[r->row], r->node);
 }
 
 static void feature_undeclared(const struct rejection *r)
@@ -171,20 +164,17 @@ static void feature_undeclared(const struct rejection *r)
 #undef MST_NODE_FEATURE
     };
     struct mst_advisor *a = r->a;
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const uint32_t needed = mst_advisor_class(a, r->s->member->pod)->features;
-    const uint32_t declared = nodes->feature_sets.v[nodes->feature_set[r->row]].known;
+    const uint32_t declared = a->nodes->feature_sets.v[a->nodes->feature_set[r->row]].known;
     MST_AUTO(mst_buf) fields = { 0 };
     for (size_t i = 0; i < MST_COUNT(features); i++) {
         if (features[i].bit & needed)
             mst_buf_printf(&fields, "%s%s", fields.n ? " and " : "", features[i].field);
         if (features[i].bit & needed & ~declared)
-            r->s->obstacle = MST_ADVICE(a, "%s needs %s, which %s lacks in status.declaredFeatures",
-                                        features[i].field, features[i].name, r->node)
-                                 .p;
+            r->s->obstacle = MST_PHRASE(a, "%s needs %s, which %s lacks in status.declaredFeatures",
+                                        features[i].field, features[i].name, r->node);
     }
-    propose(r, MST_FIX_DROP_FIELD, MST_FIELD_FEATURES,
-            mst_sym_of(a->cluster->syms, mst_buf_span(&fields)));
+    propose(r, MST_FIX_DROP_FIELD, MST_FIELD_FEATURES, mst_sym_of(a->syms, mst_buf_span(&fields)));
 }
 
 static void tied(const struct rejection *r)
@@ -213,8 +203,7 @@ void mst_remedy_find_obstacle(struct mst_advisor *a, const struct mst_eval *eval
     for (size_t i = 0; i < MST_COUNT(filters); i++)
         if (mst_advisor_filter(a, filters[i].plugin) == slot) {
             s->label = filters[i].label;
-            filters[i].describe(
-                &(struct rejection){ a, s, eval->filter_state[slot], row,
-                                     mst_advisor_text(a, a->cluster->nodes.name[row]) });
+            filters[i].describe(&(struct rejection){ a, s, eval->filter_state[slot], row,
+                                                     mst_advisor_text(a, a->nodes->name[row]) });
         }
 }

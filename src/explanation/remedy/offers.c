@@ -14,14 +14,14 @@ static bool names_gpu(const char *name)
 
 static bool is_accelerator(const struct mst_advisor *a, mst_sym resource)
 {
-    return mst_accelerator_counts(a->cluster->syms, (mst_sym_list){ 0 },
+    return mst_accelerator_counts(a->syms, (mst_sym_list){ 0 },
                                   (struct mst_accelerator){ .name = resource });
 }
 
 /* Healthy or not. */
 static bool has(const struct mst_advisor *a, uint32_t r, uint32_t row)
 {
-    return a->cluster->nodes.allocatable[r][row] > 0 || mst_advisor_capacity(a, r, row);
+    return a->nodes->allocatable[r][row] > 0 || mst_advisor_capacity(a, r, row);
 }
 
 static mst_row_list nodes_with(struct mst_advisor *a, uint32_t r)
@@ -53,12 +53,11 @@ static struct mst_edit advertise(const struct mst_advisor *a, const struct mst_a
 /* A GPU resource of the same vendor; first one whose name extends the requested one. */
 static uint32_t find_variant(struct mst_advisor *a, const struct mst_usage *u, mst_sym wanted)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const char *name = mst_advisor_text(a, wanted), *best_name = "";
     uint32_t best = MST_RES_NONE;
     bool best_extends = false;
-    for (uint32_t r = MST_RES_FIXED; names_gpu(name) && r < nodes->resource_count; r++) {
-        const char *other = mst_advisor_text(a, nodes->resource_name[r]);
+    for (uint32_t r = MST_RES_FIXED; names_gpu(name) && r < a->nodes->resource_count; r++) {
+        const char *other = mst_advisor_text(a, a->nodes->resource_name[r]);
         const bool extends = strncmp(other, name, strlen(name)) == 0;
         /* Names such as gpumem and gpu-core count parts of a device, not devices. */
         if (!names_gpu(other) || strstr(other, "mem") || strstr(other, "core") ||
@@ -97,29 +96,28 @@ static bool hints_at(const struct mst_advisor *a, mst_sym text, const char *reso
 /* What suggests that the node has such devices, or NULL. */
 static const char *evidence(struct mst_advisor *a, const struct mst_amount *want, uint32_t row)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const char *name = mst_advisor_text(a, want->name);
-    for (uint32_t r = MST_RES_FIXED; is_accelerator(a, want->name) && r < nodes->resource_count;
+    for (uint32_t r = MST_RES_FIXED; is_accelerator(a, want->name) && r < a->nodes->resource_count;
          r++)
-        if (nodes->resource_extended[r] && has(a, r, row) &&
-            is_accelerator(a, nodes->resource_name[r]))
+        if (a->nodes->resource_extended[r] && has(a, r, row) &&
+            is_accelerator(a, a->nodes->resource_name[r]))
             return NULL; /* its device plugin works */
     const struct mst_object *node =
-        mst_advisor_find(a, MST_KIND_NODE, MST_SYM_NONE, mst_sym_str(nodes->syms, nodes->name[row]))
+        mst_advisor_find(a, MST_KIND_NODE, MST_SYM_NONE, mst_sym_str(a->syms, a->nodes->name[row]))
             .object;
     for (uint32_t i = 0; node && i < node->u.node.capacity.n; i++)
         if (node->u.node.capacity.v[i].name == want->name)
             return "a capacity of 0";
-    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
     for (uint32_t i = 0; i < taints.n; i++)
         if (hints_at(a, taints.v[i].key, name) || hints_at(a, taints.v[i].value, name))
-            return MST_ADVICE(a, "the taint %s", mst_advisor_text(a, taints.v[i].key)).p;
-    const struct mst_label_set labels = nodes->label_sets.v[nodes->label_set[row]];
+            return MST_PHRASE(a, "the taint %s", mst_advisor_text(a, taints.v[i].key));
+    const struct mst_label_set labels = a->nodes->label_sets.v[a->nodes->label_set[row]];
     for (uint32_t i = 0; i < labels.n; i++) {
         const char *value = mst_advisor_text(a, labels.v[i].value);
         if (hints_at(a, labels.v[i].key, name) && strcmp(value, "false") != 0 &&
             strcmp(value, "none") != 0 && strcmp(value, "0") != 0)
-            return MST_ADVICE(a, "the label %s", mst_advisor_text(a, labels.v[i].key)).p;
+            return MST_PHRASE(a, "the label %s", mst_advisor_text(a, labels.v[i].key));
     }
     return NULL;
 }
@@ -127,17 +125,16 @@ static const char *evidence(struct mst_advisor *a, const struct mst_amount *want
 struct mst_choices mst_remedy_absent(struct mst_advisor *a, const struct mst_usage *u,
                                      const struct mst_amount *want)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     struct mst_choices out = { .cause = MST_ADVICE(a, "no node has the resource %s",
                                                    mst_advisor_text(a, want->name)) };
-    const bool extended = nodes->resource_extended[want->resource];
+    const bool extended = a->nodes->resource_extended[want->resource];
     const uint32_t variant = extended ? find_variant(a, u, want->name) : (uint32_t)MST_RES_NONE;
     if (variant != MST_RES_NONE) {
-        out.v[out.n++] =
-            (struct mst_edit){ MST_FIX_RESOURCE_NAME, .key = want->name,
-                               .new_key = nodes->resource_name[variant], .amount = want->amount };
+        out.v[out.n++] = (struct mst_edit){ MST_FIX_RESOURCE_NAME, .key = want->name,
+                                            .new_key = a->nodes->resource_name[variant],
+                                            .amount = want->amount };
         out.cause = MST_ADVICE(a, "%s (there is %s on %s)", out.cause.p,
-                               mst_advisor_text(a, nodes->resource_name[variant]),
+                               mst_advisor_text(a, a->nodes->resource_name[variant]),
                                mst_advisor_node_names(a, nodes_with(a, variant)));
     }
     mst_row_list silent = mst_advisor_rows(a, a->node_count);
@@ -183,14 +180,12 @@ static struct mst_choices join(struct mst_advisor *a, const struct mst_amount *k
 
 struct mst_choices mst_remedy_apart(struct mst_advisor *a, uint32_t pod, const struct mst_usage *u)
 {
-    const bool *extended = a->cluster->nodes.resource_extended;
-    if (u->amounts.n < 2)
-        return (struct mst_choices){ 0 };
-    const struct mst_amount *end = u->amounts.v + u->amounts.n;
-    for (const struct mst_amount *x = u->amounts.v; x < end; x++)
-        for (const struct mst_amount *y = x + 1; extended[x->resource] && y < end; y++)
-            if (extended[y->resource] && are_apart(a, x->resource, y->resource) &&
-                mst_advisor_counts(a, pod, x) && mst_advisor_counts(a, pod, y))
+    const bool *extended = a->nodes->resource_extended;
+    MST_EACH_ITEM (x, u->amounts)
+        MST_EACH_ITEM (y, u->amounts)
+            if (x < y && extended[x->resource] && extended[y->resource] &&
+                are_apart(a, x->resource, y->resource) && mst_advisor_counts(a, pod, x) &&
+                mst_advisor_counts(a, pod, y))
                 return is_accelerator(a, x->name) ? join(a, x, y) : join(a, y, x);
     return (struct mst_choices){ 0 };
 }

@@ -59,7 +59,7 @@ static void follow_devices(struct mst_advisor *a, const struct mst_template *t, 
     follow(a,
            (struct reference){
                MST_KIND_RESOURCE_CLAIM, entry->resource_claim_name,
-               mst_template_field(a, t, MST_ADVICE(a, "spec.resourceClaims[%u]", index).p) },
+               mst_template_field(a, t, MST_PHRASE(a, "spec.resourceClaims[%u]", index)) },
            out);
     const struct mst_str template = entry->resource_claim_template_name;
     const struct mst_object *claim =
@@ -77,7 +77,7 @@ static void follow_devices(struct mst_advisor *a, const struct mst_template *t, 
         for (uint32_t k = 0; k < (r->exactly ? 1 : r->first_available.n); k++)
             follow(a,
                    (struct reference){ MST_KIND_DEVICE_CLASS,
-                                       mst_sym_str(a->cluster->syms, options[k].class_name), f },
+                                       mst_sym_str(a->syms, options[k].class_name), f },
                    out);
     }
 }
@@ -111,15 +111,14 @@ static const char *published(struct mst_advisor *a)
     const struct mst_object *slice;
     for (uint32_t at = 0; (slice = mst_advisor_next(a, MST_KIND_RESOURCE_SLICE, &at));)
         n += slice->u.slice.devices.n;
-    return n ? MST_ADVICE(a, "; drivers publish %u device%s", n, mst_plural(n)).p
+    return n ? MST_PHRASE(a, "; drivers publish %u device%s", n, mst_plural(n))
              : "; no driver publishes devices";
 }
 
 struct mst_choices mst_remedy_dangling(struct mst_advisor *a)
 {
-    struct mst_syms *syms = a->cluster->syms;
     struct reference *r = MST_NEW(&a->arena, struct reference);
-    for (const struct mst_template *t = a->templates.v; t < a->templates.v + a->templates.n; t++) {
+    MST_EACH_ITEM (t, a->templates) {
         const struct mst_pod_volumes *volumes =
             mst_cluster_volumes(a->cluster, mst_advisor_class(a, t->pod)->volumes);
         /* An allocated claim, for example, no longer needs its class. */
@@ -135,20 +134,19 @@ struct mst_choices mst_remedy_dangling(struct mst_advisor *a)
         return (struct mst_choices){ 0 };
     const struct mst_namesakes others = mst_advisor_namesakes(a, r->kind, r->name);
     const struct mst_edit create = { MST_FIX_OBJECT,
-                                     .key = mst_sym_of_text(syms, mst_kind_name(r->kind)),
-                                     .value = mst_sym_of(syms, r->name), .referrer = &r->field };
+                                     .key = mst_sym_of_text(a->syms, mst_kind_name(r->kind)),
+                                     .value = mst_sym_of(a->syms, r->name), .referrer = &r->field };
     struct mst_choices out = { .v = { create, create }, .n = 2 };
     out.v[1].kind = MST_FIX_REFERENCE;
     if (others.similar.n && r->kind != MST_KIND_PV) { /* Another volume has other data. */
-        out.v[1].new_value = mst_sym_of(syms, others.similar);
+        out.v[1].new_value = mst_sym_of(a->syms, others.similar);
         out.v[1].mistake = true;
     }
     out.cause = MST_ADVICE(a, "the %s %.*s, which %s names, %s%s", mst_kind_name(r->kind),
                            MST_ARG(r->name), mst_outermost_field(a, r->field).object.p,
-                           others.all.n ? MST_ADVICE(a, "does not exist (there %s %s)",
+                           others.all.n ? MST_PHRASE(a, "does not exist (there %s %s)",
                                                      others.all.n == 1 ? "is" : "are",
-                                                     mst_advisor_some(a, others.all))
-                                              .p
+                                                     mst_some_names(others.all, &a->arena))
                                         : "does not exist, or the input omits that kind",
                            r->kind == MST_KIND_DEVICE_CLASS ? published(a) : "");
     return out;
@@ -156,12 +154,12 @@ struct mst_choices mst_remedy_dangling(struct mst_advisor *a)
 
 void mst_write_object(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "create the %s %s", c->key.p, c->value.p);
+    MST_WRITE(w, "create the %s %s", c->key.p, c->value.p);
 }
 
 void mst_write_reference(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "use %s %s%s%.*s instead of %s", c->new_value.n ? "the" : "another",
-                   c->key.p, c->new_value.n ? " " : "", MST_ARG(c->new_value), c->value.p);
+    MST_WRITE(w, "use %s %s%s%.*s instead of %s", c->new_value.n ? "the" : "another", c->key.p,
+              c->new_value.n ? " " : "", MST_ARG(c->new_value), c->value.p);
     mst_write_field(w, *w->edit->referrer);
 }

@@ -118,8 +118,11 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 
 /* These are short causes for which there is advice, but no remedy to try. */
 #define MST_CAUSE_CONTROL_PLANE "the control plane's taint"
-#define MST_CAUSE_FILTER_ERROR "a filter reports an error"
+#define MST_CAUSE_BAD_SELECTOR "a device selector fails"
 
+/* The list must not grow meanwhile. */
+#define MST_EACH_ITEM(x, list)                                                                     \
+    for (__typeof__((list).v + 0) x = (list).v; x && x < (list).v + (list).n; x++)
 #define MST_EACH_TREE_POD(pod, c, top)                                                             \
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;                           \
          pod = mst_tree_next_pod(c, top, pod))
@@ -131,6 +134,16 @@ static inline bool mst_pod_awaits_attempt(const struct mst_pod_row *p)
            p->class_id != UINT32_MAX;
 }
 
+/* Returns the standalone pod, or the root group. */
+static inline struct mst_ref mst_whole_of(const struct mst_cluster *c, struct mst_ref entity)
+{
+    return mst_ref_is_group(entity) ? mst_group_ref(c, mst_group_root(c, entity.row))
+                                    : mst_pod_entity(c, entity.row);
+}
+bool mst_is_offered(const struct mst_nodes *nodes, uint32_t resource);
+bool mst_labels_meet(struct mst_syms *syms, mst_labels labels, struct mst_requirement *r);
+/* Returns "n1, n2, n3 and 5 more". */
+const char *mst_some_names(mst_strs names, struct mst_arena *arena);
 /* The name of a kind in JSON: "tolerate", "addNodes". */
 const char *mst_fix_kind_name(mst_fix_kind kind);
 /* Whether the key of a node taint, which ends with NUL, says that the node is faulty. */

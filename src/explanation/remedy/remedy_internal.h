@@ -15,9 +15,10 @@
 #include "remedy/advise.h"
 #include "remedy/endings.h"
 
-enum { MST_EDITS_MAX = 12, MST_OFFERS_MAX = 20, MST_FAULTS_MAX = 32 };
+enum { MST_EDITS_MAX = 12, MST_OFFERS_MAX = 20 };
 
 typedef MST_LIST(uint32_t) mst_row_list;
+typedef MST_VEC(uint32_t) mst_row_vec;
 
 /* A struct mst_change in rows and symbols. */
 struct mst_edit {
@@ -53,6 +54,8 @@ struct mst_template {
 struct mst_advisor {
     struct mst_preview *preview;
     struct mst_cluster *cluster;
+    struct mst_nodes *nodes;
+    struct mst_syms *syms;
     const struct mst_catalog *catalog; /* may be NULL */
     const struct mst_device_finding *finding;
     struct mst_arena arena, trial_arena;
@@ -64,13 +67,10 @@ struct mst_advisor {
     bool approximate;    /* trials leave something out */
     uint32_t node_count; /* without hypothetical nodes */
     int64_t **daemons;   /* [resource][row]: requests of per-node pods; NULL where there are none */
-    int64_t *
-        *capacity; /* [resource][row]: where it exceeds the allocatable amount; else 0 or NULL */
+    int64_t **capacity;  /* [resource][row]: where it exceeds allocatable; else 0 or NULL */
     mst_row_list terminating;
     mst_row_list stuck, doubtful; /* See mst_stuck_find. */
     MST_LIST(struct mst_template) templates;
-    mst_sym faults[MST_FAULTS_MAX]; /* keys of taints that mark a fault */
-    uint32_t fault_count;
     bool extenders; /* some are configured */
     /* The loaded draft. */
     struct mst_whatif whatif;
@@ -78,7 +78,7 @@ struct mst_advisor {
     uint32_t landed; /* after a trial that fits: the node of the first member */
     bool backfills;  /* reservations are applied for an edited run time */
     struct mst_ref entity;
-    MST_VEC(uint32_t) pods;
+    mst_row_vec pods;
     /* Results. */
     struct mst_draft offers[MST_OFFERS_MAX];
     uint32_t offer_count;
@@ -120,16 +120,20 @@ struct mst_shortfall {
 };
 
 #define MST_ADVICE(a, ...) mst_arena_printf(&(a)->arena, __VA_ARGS__)
+#define MST_ADD_EDIT(d, ...) mst_draft_add(d, (struct mst_edit){ __VA_ARGS__ })
+#define MST_TRY(a, base, ...) mst_advisor_try(a, base, (struct mst_edit){ __VA_ARGS__ })
+#define MST_PHRASE(a, ...) MST_ADVICE(a, __VA_ARGS__).p
+#define MST_CAUSE(a, label, ...) mst_advisor_cause(a, label, MST_ADVICE(a, __VA_ARGS__))
 
 static inline uint64_t mst_advisor_generation(const struct mst_advisor *a)
 {
-    return a->cluster->nodes.set_generation + a->cluster->nodes.label_generation;
+    return a->nodes->set_generation + a->nodes->label_generation;
 }
 
 /* NUL-terminated; empty for MST_SYM_NONE. */
 static inline const char *mst_advisor_text(const struct mst_advisor *a, mst_sym sym)
 {
-    return sym == MST_SYM_NONE ? "" : mst_sym_str(a->cluster->syms, sym).p;
+    return sym == MST_SYM_NONE ? "" : mst_sym_str(a->syms, sym).p;
 }
 
 static inline const struct mst_class *mst_advisor_class(const struct mst_advisor *a, uint32_t pod)
@@ -142,18 +146,22 @@ static inline struct mst_pod_ending mst_advisor_ending(const struct mst_advisor 
     return mst_ending_of(a->catalog ? a->catalog->endings : NULL, a->cluster, pod);
 }
 
+static inline bool mst_advisor_is_device(const struct mst_advisor *a, mst_sym resource)
+{
+    return a->nodes->resource_extended[mst_nodes_resource_find(a->nodes, resource)];
+}
+
 /* What a node offers beside its per-node pods. */
 static inline int64_t mst_advisor_usable(const struct mst_advisor *a, uint32_t r, uint32_t row)
 {
-    return MST_MAX(a->cluster->nodes.allocatable[r][row], 0) -
-           (a->daemons[r] ? a->daemons[r][row] : 0);
+    return MST_MAX(a->nodes->allocatable[r][row], 0) - (a->daemons[r] ? a->daemons[r][row] : 0);
 }
 
 /* The node's capacity of a resource if not all of it is allocatable, else 0. */
 static inline int64_t mst_advisor_capacity(const struct mst_advisor *a, uint32_t r, uint32_t row)
 {
     const int64_t capacity = a->capacity[r] ? a->capacity[r][row] : 0;
-    return capacity > a->cluster->nodes.allocatable[r][row] ? capacity : 0;
+    return capacity > a->nodes->allocatable[r][row] ? capacity : 0;
 }
 
 /* An empty list with space for `n` rows. */
@@ -181,6 +189,13 @@ static inline void mst_draft_add(struct mst_draft *d, struct mst_edit edit)
         d->v[d->n++] = edit;
 }
 
+static inline struct mst_draft mst_draft_with(const struct mst_draft *base, struct mst_edit edit)
+{
+    struct mst_draft d = *base;
+    mst_draft_add(&d, edit);
+    return d;
+}
+
 /* False if it needs an object, pods or nodes that nothing can stand in for. */
 static inline bool mst_draft_is_triable(const struct mst_draft *d)
 {
@@ -193,7 +208,8 @@ static inline bool mst_draft_is_triable(const struct mst_draft *d)
 }
 
 /* objects.c. Without a catalog, entries are empty. */
-void mst_advisor_read_objects(struct mst_advisor *a);
+void mst_advisor_find_templates(struct mst_advisor *a);
+void mst_advisor_find_capacity(struct mst_advisor *a);
 struct mst_catalog_entry mst_advisor_find(const struct mst_advisor *a, mst_kind kind, mst_sym ns,
                                           struct mst_str name);
 struct mst_catalog_entry mst_advisor_pod(const struct mst_advisor *a, uint32_t pod);
@@ -227,6 +243,8 @@ uint32_t mst_advisor_size_fields(struct mst_advisor *a, uint32_t pod, int64_t fe
 /* edit.c: undoes the loaded draft and applies `d`, which may be NULL, except evictions. */
 void mst_draft_load(struct mst_advisor *a, const struct mst_draft *d);
 
+void mst_add_pending(const struct mst_cluster *c, uint32_t root, mst_row_vec *out);
+
 /* trial.c. Each leaves `d` loaded. False also when the budget is spent. */
 bool mst_draft_fits(struct mst_advisor *a, const struct mst_draft *d);
 void mst_draft_diagnose(struct mst_advisor *a, const struct mst_draft *d,
@@ -240,9 +258,9 @@ uint32_t mst_advisor_needed(const struct mst_advisor *a, uint32_t pod);
 
 /* search.c: offers a draft that fits, without the edits that it does not need. */
 void mst_advisor_offer(struct mst_advisor *a, const struct mst_draft *d);
-/* Keeps the shortest prefix of a list in the fitting draft with which it still fits. */
-void mst_draft_shorten(struct mst_advisor *a, struct mst_draft *d, mst_row_list *list);
-/* The same, and of a short prefix only what is needed. */
+/* Moves *count, a field of the fitting draft, as near to `fails` as the draft still fits. */
+void mst_draft_bisect(struct mst_advisor *a, struct mst_draft *d, uint32_t *count, uint32_t fails);
+/* Keeps the shortest prefix of a list that does so, and of a short one only what is needed. */
 void mst_draft_prune(struct mst_advisor *a, struct mst_draft *d, mst_row_list *list);
 /* Offers base + edit if that fits. */
 bool mst_advisor_try(struct mst_advisor *a, const struct mst_draft *base, struct mst_edit edit);
@@ -265,16 +283,16 @@ void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base);
 /* Both follow that call. The first adds the other stuck pods of those gangs. */
 mst_row_list mst_stuck_with_peers(struct mst_advisor *a);
 void mst_stuck_cause(struct mst_advisor *a);
-/* Returns the words that follow the advice to stop these pods; they may be empty. */
-const char *mst_stuck_note(const struct mst_advisor *a, mst_row_list pods);
 
 /* replicas.c: how many gangs of the subject's workload block each other; 0 if it is not one. */
 uint32_t mst_replicas_deadlocked(struct mst_advisor *a);
 /* After the search: offers fewer replicas, and nodes for all of them. */
 void mst_remedy_replicas(struct mst_advisor *a);
 
-/* fixed_jobs.c: whether "job/train" is of a kind that runs to completion as a whole. */
-bool mst_job_is_batch(struct mst_str job);
+/* fixed_jobs.c: whether "job/train" is of one of these kinds. */
+bool mst_job_is(struct mst_str job, const char *kinds);
+#define MST_KUBEFLOW_KINDS "pytorchjob tfjob jaxjob xgboostjob paddlejob mpijob"
+#define MST_BATCH_KINDS "job jobset trainjob vcjob " MST_KUBEFLOW_KINDS
 /* Whether a running pod outside of any gang belongs to a job that needs all its pods. */
 bool mst_job_is_fixed(struct mst_advisor *a, uint32_t pod);
 /* Whether the running pods include some, but not all, of such a job. */
@@ -290,6 +308,8 @@ const char *mst_advisor_placed(struct mst_advisor *a, uint32_t pod);
 /* obstacles.c: describes the rejection of `row` in `s`. The evaluation is open. */
 void mst_remedy_find_obstacle(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row,
                               struct mst_shortfall *s);
+bool mst_port_is_taken(const struct mst_cluster *c, uint32_t row, const struct mst_port *port,
+                       bool by_daemon);
 /* The keys of MST_FIX_DROP_FIELD. */
 #define MST_FIELD_PORTS "hostPort"
 #define MST_FIELD_VOLUMES "volumes"
@@ -297,10 +317,12 @@ void mst_remedy_find_obstacle(struct mst_advisor *a, const struct mst_eval *eval
 
 /* objects.c: returns "; " and the source of a request or label that admission adds, or "". */
 const char *mst_advisor_source(struct mst_advisor *a, mst_sym key);
-const char *mst_template_injector(struct mst_advisor *a, const struct mst_template *t, mst_sym key);
-/* Returns the name of the RuntimeClass that adds the key to the template's pods, if any. */
-struct mst_str mst_template_runtime_class(struct mst_advisor *a, const struct mst_template *t,
-                                          mst_sym key);
+struct mst_source {
+    const char *text, *other; /* The latter is from the catalog's selector_source. */
+    struct mst_str runtime_class;
+};
+struct mst_source mst_template_source(struct mst_advisor *a, const struct mst_template *t,
+                                      mst_sym key);
 
 /* offers.c: edits for a request of the loaded draft that no node can meet, the best first. */
 struct mst_choices {
@@ -329,12 +351,10 @@ void mst_remedy_reshape(struct mst_advisor *a);
 /* text_requests.c: "a and b" if several containers of a pod request such devices, else NULL. */
 const char *mst_advisor_sharers(struct mst_advisor *a, mst_sym resource);
 
-/* faults.c: fills a->faults. */
-void mst_advisor_find_faults(struct mst_advisor *a);
+/* faults.c: whether the value names a fault, and the key no node pool. */
+bool mst_taint_value_is_fault(const struct mst_advisor *a, const struct mst_taint *taint);
 /* Adds the repairs that could give the failing member a node. */
 void mst_remedy_repairs(struct mst_advisor *a, const struct mst_shortfall *s, struct mst_draft *d);
-/* Whether two nodes offer the same cpu, and some of the same extended resources. */
-bool mst_nodes_are_peers(const struct mst_advisor *a, uint32_t x, uint32_t y);
 
 /* claims.c: a bound volume of the failing member that keeps it off a free node. */
 struct mst_volume_limit {
@@ -345,6 +365,7 @@ struct mst_volume_limit {
 };
 bool mst_remedy_volume_limit(struct mst_advisor *a, const struct mst_shortfall *s,
                              struct mst_volume_limit *out);
+bool mst_class_mounts(const struct mst_cluster *c, const struct mst_class *k, mst_sym id);
 /* Applies an edit of a ResourceClaimTemplate, or of its name, to the claims of the pending pods. */
 void mst_remedy_replace_claims(struct mst_advisor *a, const struct mst_edit *e);
 
@@ -397,7 +418,6 @@ struct mst_fix mst_draft_describe(struct mst_advisor *a, const struct mst_draft 
 /* "key=value:effect" of an edit, without its empty parts. */
 const char *mst_edit_pair(struct mst_advisor *a, const struct mst_edit *e);
 /* "n1, n2, n3 and 5 more". */
-const char *mst_advisor_some(struct mst_advisor *a, mst_strs names);
 const char *mst_advisor_node_names(struct mst_advisor *a, mst_row_list rows);
 /* "1500m", "4Gi". */
 const char *mst_advisor_amount(struct mst_advisor *a, mst_sym resource, int64_t amount);

@@ -19,23 +19,18 @@ static uint32_t index_of(const struct mst_advisor *a, uint32_t pod)
 {
     const struct mst_object *object = mst_advisor_pod(a, pod).object;
     const struct mst_str text =
-        object ? mst_label_text(a->cluster->syms, &object->u.meta, MST_LWS_PREFIX "group-index")
+        object ? mst_label_text(a->syms, &object->u.meta, MST_LWS_PREFIX "group-index")
                : MST_STR_NONE;
-    uint32_t index = 0;
-    for (size_t i = 0; i < text.n; i++) {
-        if (text.p[i] < '0' || text.p[i] > '9' || index > MST_EXPANSION_PODS_MAX)
-            return UINT32_MAX;
-        index = index * 10 + (uint32_t)(text.p[i] - '0');
-    }
-    return text.n ? index : UINT32_MAX;
+    int64_t index;
+    return mst_str_int64(text, &index) && (uint64_t)index < UINT32_MAX ? (uint32_t)index
+                                                                       : UINT32_MAX;
 }
 
 static struct replica replica_of(const struct mst_advisor *a, uint32_t root)
 {
     const struct mst_cluster *c = a->cluster;
     struct replica r = { .root = root, .index = UINT32_MAX };
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod)) {
+    MST_EACH_TREE_POD (pod, c, root) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         const struct mst_group_row *g = &c->groups.v[p->group];
         r.bound += p->node != MST_ROW_NONE && !p->deleting;
@@ -53,16 +48,11 @@ static bool is_partial(struct replica r)
     return r.waits && r.bound;
 }
 
-static struct mst_str own_job(struct mst_advisor *a)
-{
-    return mst_advisor_job(a, a->pending.v[0]);
-}
-
 /* The root groups of the subject's workload, with the subject. */
 static replicas find_replicas(struct mst_advisor *a)
 {
     const struct mst_cluster *c = a->cluster;
-    const struct mst_str job = own_job(a);
+    const struct mst_str job = mst_advisor_job(a, a->pending.v[0]);
     replicas all = { MST_NEW_N(&a->arena, struct replica, c->groups.n), 0 };
     for (uint32_t row = 0; job.n && row < c->groups.n; row++) {
         const struct mst_group_row *g = &c->groups.v[row];
@@ -77,8 +67,7 @@ static replicas find_replicas(struct mst_advisor *a)
 
 static void add_bound(const struct mst_cluster *c, uint32_t root, mst_row_list *out)
 {
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
+    MST_EACH_TREE_POD (pod, c, root)
         if (c->pods.v[pod].node != MST_ROW_NONE)
             out->v[out->n++] = pod;
 }
@@ -158,18 +147,17 @@ void mst_remedy_replicas(struct mst_advisor *a)
     const replicas all = find_replicas(a);
     if (all.n > TRIED_REPLICAS_MAX)
         return;
-    if (mst_str_has_prefix(own_job(a), "leaderworkerset/"))
+    if (mst_str_has_prefix(mst_advisor_job(a, a->pending.v[0]), "leaderworkerset/"))
         offer_scale(a, all);
     offer_nodes(a, all);
 }
 
 void mst_write_scale(struct mst_writing *w, struct mst_change *c)
 {
-    const struct mst_str job = own_job(w->a), value = MST_ADVICE(w->a, "%u", c->count);
-    mst_buf_printf(&w->text,
-                   "scale %.*s from %lld to %u replica%s (gang scheduling of each replica "
-                   "prevents a repeat)",
-                   MST_ARG(job), (long long)c->amount, c->count, mst_plural(c->count));
+    const struct mst_str job = mst_advisor_job(w->a, w->a->pending.v[0]),
+                         value = MST_ADVICE(w->a, "%u", c->count);
+    MST_WRITE(w, "scale %.*s from %lld to %u replica%s", MST_ARG(job), (long long)c->amount,
+              c->count, mst_plural(c->count));
     mst_write_field(w, (struct mst_field){
                            .object = job, .path = MST_STR("spec.replicas"), .value = value });
     mst_command_patch(w, w->ns, job, "spec.replicas", value.p);

@@ -46,18 +46,16 @@ uint32_t mst_similar_group(const struct mst_cluster *c, uint32_t missing)
 /* The key itself if a node has it; MST_SYM_NONE if no key is similar. */
 static mst_sym similar_key(struct mst_advisor *a, mst_sym key)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    for (uint32_t row = 0; row < nodes->count; row++)
-        if (mst_nodes_label_of(nodes, row, key) != MST_SYM_NONE)
+    for (uint32_t row = 0; row < a->nodes->count; row++)
+        if (mst_nodes_label_of(a->nodes, row, key) != MST_SYM_NONE)
             return key;
-    struct mst_nearest n = { .given = mst_sym_str(nodes->syms, key) };
-    bool *seen = MST_NEW_N(&a->arena, bool, mst_syms_count(nodes->syms));
+    struct mst_nearest n = { .given = mst_sym_str(a->syms, key) };
+    bool *seen = MST_NEW_N(&a->arena, bool, mst_syms_count(a->syms));
     mst_sym best = MST_SYM_NONE;
-    for (uint32_t row = 0; row < nodes->count; row++) {
-        const struct mst_label_set set = nodes->label_sets.v[nodes->label_set[row]];
+    for (uint32_t row = 0; row < a->nodes->count; row++) {
+        const struct mst_label_set set = a->nodes->label_sets.v[a->nodes->label_set[row]];
         for (uint32_t i = 0; i < set.n; i++) {
-            if (!seen[set.v[i].key] &&
-                mst_nearest_consider(&n, mst_sym_str(nodes->syms, set.v[i].key)))
+            if (!seen[set.v[i].key] && mst_nearest_consider(&n, mst_sym_str(a->syms, set.v[i].key)))
                 best = set.v[i].key;
             seen[set.v[i].key] = true;
         }
@@ -96,7 +94,7 @@ static void check_gates(struct checking *x)
     if (gated.n)
         require(x, (struct mst_edit){ MST_FIX_GATES, .count = gated.n, .pods = gated },
                 "scheduling gates",
-                TEXT(x, "scheduling gates hold %u pod%s", gated.n, gated.n == 1 ? "" : "s"));
+                TEXT(x, "scheduling gates hold %u pod%s", gated.n, mst_plural(gated.n)));
 }
 
 static void check_agreement(struct checking *x)
@@ -111,8 +109,7 @@ static void check_agreement(struct checking *x)
                           .pods.v = MST_NEW_N(&a->arena, uint32_t, a->pods.n + c->pods.n) };
     for (uint32_t i = 0; i < a->pods.n; i++)
         e.pods.v[e.pods.n++] = a->pods.v[i];
-    for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, root, pod))
+    MST_EACH_TREE_POD (pod, c, root)
         if (c->pods.v[pod].assigned && mst_member_counts(c, &c->pods.v[pod]))
             e.pods.v[e.pods.n++] = pod;
     const char *field = "preemptionPolicy";
@@ -183,23 +180,22 @@ static void check_topology_key(struct checking *x, uint32_t group)
 static bool check_label(struct checking *x, mst_sym key, mst_sym_list values)
 {
     struct mst_advisor *a = x->a;
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    for (uint32_t row = 0; row < nodes->count; row++)
+    for (uint32_t row = 0; row < a->nodes->count; row++)
         for (uint32_t i = 0; i < values.n; i++)
-            if (mst_nodes_label_of(nodes, row, key) == values.v[i])
+            if (mst_nodes_label_of(a->nodes, row, key) == values.v[i])
                 return false;
     struct mst_edit e = { MST_FIX_SELECTOR, .key = key, .value = values.v[0],
                           .new_key = similar_key(a, key) };
-    struct mst_nearest n = { .given = mst_sym_str(nodes->syms, e.value) };
-    mst_strs values_seen = { MST_NEW_N(&a->arena, struct mst_str, nodes->count), 0 };
+    struct mst_nearest n = { .given = mst_sym_str(a->syms, e.value) };
+    mst_strs values_seen = { MST_NEW_N(&a->arena, struct mst_str, a->nodes->count), 0 };
     MST_AUTO(mst_map) seen = { 0 };
-    for (uint32_t row = 0; row < nodes->count; row++) {
-        const mst_sym value = mst_nodes_label_of(nodes, row, e.new_key);
-        if (mst_nearest_consider(&n, mst_sym_str(nodes->syms, value)))
+    for (uint32_t row = 0; row < a->nodes->count; row++) {
+        const mst_sym value = mst_nodes_label_of(a->nodes, row, e.new_key);
+        if (mst_nearest_consider(&n, mst_sym_str(a->syms, value)))
             e.new_value = value;
         if (e.new_key == key && *mst_advisor_text(a, value) &&
-            mst_map_set(&seen, mst_sym_str(nodes->syms, value), 0))
-            values_seen.v[values_seen.n++] = mst_sym_str(nodes->syms, value);
+            mst_map_set(&seen, mst_sym_str(a->syms, value), 0))
+            values_seen.v[values_seen.n++] = mst_sym_str(a->syms, value);
     }
     struct mst_str cause = TEXT(x, "no node has the label %s", mst_edit_pair(a, &e));
     if (n.tied && values_seen.n) /* Choosing one of several numbered racks would be a guess. */
@@ -209,7 +205,7 @@ static bool check_label(struct checking *x, mst_sym key, mst_sym_list values)
     else
         e = (struct mst_edit){ MST_FIX_DROP_SELECTOR, .key = key, .value = e.value };
     if (!n.best.p && values_seen.n)
-        cause = TEXT(x, "%s (nodes have %s)", cause.p, mst_advisor_some(a, values_seen));
+        cause = TEXT(x, "%s (nodes have %s)", cause.p, mst_some_names(values_seen, &a->arena));
     require(x, e, "selector matches no node", cause);
     return true;
 }
@@ -232,7 +228,7 @@ static bool check_selector(struct checking *x, const struct mst_class *k)
     return false;
 }
 
-static bool is_offered(const struct mst_nodes *nodes, uint32_t resource)
+bool mst_is_offered(const struct mst_nodes *nodes, uint32_t resource)
 {
     for (uint32_t row = 0; row < nodes->count; row++)
         if (nodes->allocatable[resource][row] > 0)
@@ -250,21 +246,19 @@ static bool choose(struct checking *x, struct mst_choices choices, const char *l
 
 static bool check_resources(struct checking *x, uint32_t pod)
 {
-    const struct mst_nodes *nodes = &x->a->cluster->nodes;
     const struct mst_usage *u =
         mst_cluster_usage(x->a->cluster, mst_advisor_class(x->a, pod)->usage);
-    for (uint32_t i = 0; i < u->amounts.n; i++) {
-        const struct mst_amount *want = &u->amounts.v[i];
-        if (is_offered(nodes, want->resource) || x->a->capacity[want->resource] ||
+    MST_EACH_ITEM (want, u->amounts) {
+        if (mst_is_offered(x->a->nodes, want->resource) || x->a->capacity[want->resource] ||
             !mst_advisor_counts(x->a, pod, want))
             continue;
         struct mst_edit e = { MST_FIX_RESOURCE_NAME, .key = want->name, .amount = want->amount };
-        struct mst_nearest n = { .given = mst_sym_str(nodes->syms, want->name) };
+        struct mst_nearest n = { .given = mst_sym_str(x->a->syms, want->name) };
         for (uint32_t r = MST_RES_FIXED;
-             want->resource >= MST_RES_FIXED && r < nodes->resource_count; r++)
-            if (is_offered(nodes, r) && !mst_usage_amount(u, r) &&
-                mst_nearest_consider(&n, mst_sym_str(nodes->syms, nodes->resource_name[r])))
-                e.new_key = nodes->resource_name[r];
+             want->resource >= MST_RES_FIXED && r < x->a->nodes->resource_count; r++)
+            if (mst_is_offered(x->a->nodes, r) && !mst_usage_amount(u, r) &&
+                mst_nearest_consider(&n, mst_sym_str(x->a->syms, x->a->nodes->resource_name[r])))
+                e.new_key = x->a->nodes->resource_name[r];
         /* A variant from the same vendor is closer than another vendor's resource of that name. */
         const struct mst_choices choices = mst_remedy_absent(x->a, u, want);
         if (!n.best.p || (choices.v[0].kind == MST_FIX_RESOURCE_NAME &&
@@ -288,10 +282,9 @@ static bool awaits_binding(const struct mst_cluster *c, const struct mst_pvc *pv
 /* None for a numbered claim: data-0 beside a missing data-1 belongs to another pod. */
 static struct mst_str similar_claim(const struct mst_advisor *a, mst_sym ns, struct mst_str name)
 {
-    const struct mst_cluster *c = a->cluster;
     struct mst_nearest n = { .given = name };
-    for (uint32_t i = 0; i < mst_volumes_count(c, MST_VOL_PVC); i++) {
-        const struct mst_meta *meta = &mst_volumes_at(c, MST_VOL_PVC, i)->object.u.meta;
+    for (uint32_t i = 0; i < mst_volumes_count(a->cluster, MST_VOL_PVC); i++) {
+        const struct mst_meta *meta = &mst_volumes_at(a->cluster, MST_VOL_PVC, i)->object.u.meta;
         if (meta->namespace_ == ns)
             (void)mst_nearest_consider(&n, meta->name);
     }
@@ -333,7 +326,7 @@ static void check_template(struct checking *x, const struct mst_pod *pod,
     if (!name.n || mst_claim_name(entry, pod->status.claim_statuses).p ||
         mst_advisor_find(a, MST_KIND_CLAIM_TEMPLATE, pod->meta.namespace_, name).object)
         return;
-    struct mst_edit e = { MST_FIX_TEMPLATE, .value = mst_sym_of(a->cluster->syms, name) };
+    struct mst_edit e = { MST_FIX_TEMPLATE, .value = mst_sym_of(a->syms, name) };
     for (const struct mst_edit *old = x->draft->v; old < x->draft->v + x->draft->n; old++)
         if ((old->kind == MST_FIX_TEMPLATE || old->kind == MST_FIX_TEMPLATE_NAME) &&
             old->value == e.value)
@@ -342,7 +335,7 @@ static void check_template(struct checking *x, const struct mst_pod *pod,
     struct mst_str cause = TEXT(x, "the ResourceClaimTemplate %.*s does not exist", MST_ARG(name));
     if (similar.n) {
         e.kind = MST_FIX_TEMPLATE_NAME;
-        e.new_value = mst_sym_of(a->cluster->syms, similar);
+        e.new_value = mst_sym_of(a->syms, similar);
         cause = TEXT(x, "%s (there is %.*s)", cause.p, MST_ARG(similar));
     }
     require(x, e, "missing claim template", cause);

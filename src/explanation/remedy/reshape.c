@@ -16,26 +16,12 @@ struct oversize {
     mst_row_list pods; /* those that the cut concerns */
 };
 
-static bool cuts_devices(const struct mst_advisor *a, const struct mst_edit *e)
-{
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    return e->kind == MST_FIX_REQUEST &&
-           nodes->resource_extended[mst_nodes_resource_find(nodes, e->key)];
-}
-
-static bool keeps_devices(const struct mst_advisor *a, const struct mst_draft *d)
+/* The index of `any` cut of devices, else of one to zero or to the nodes' size; or d->n. */
+static uint32_t cut_of(const struct mst_advisor *a, const struct mst_draft *d, bool any)
 {
     for (uint32_t i = 0; i < d->n; i++)
-        if (cuts_devices(a, &d->v[i]))
-            return false;
-    return true;
-}
-
-/* The index of the edit that removes a request for devices or fits it to the nodes, or d->n. */
-static uint32_t cut_of(const struct mst_advisor *a, const struct mst_draft *d)
-{
-    for (uint32_t i = 0; i < d->n; i++)
-        if (cuts_devices(a, &d->v[i]) && (d->v[i].mistake || !d->v[i].amount))
+        if (d->v[i].kind == MST_FIX_REQUEST && mst_advisor_is_device(a, d->v[i].key) &&
+            (any || d->v[i].mistake || !d->v[i].amount))
             return i;
     return d->n;
 }
@@ -43,7 +29,7 @@ static uint32_t cut_of(const struct mst_advisor *a, const struct mst_draft *d)
 static struct oversize oversize_of(struct mst_advisor *a, const struct mst_draft *d, uint32_t at)
 {
     struct oversize x = { .cut = d->v[at],
-                          .resource = mst_nodes_resource_find(&a->cluster->nodes, d->v[at].key) };
+                          .resource = mst_nodes_resource_find(a->nodes, d->v[at].key) };
     for (uint32_t i = 0; i < d->n; i++)
         if (i != at)
             mst_draft_add(&x.rest, d->v[i]);
@@ -59,11 +45,6 @@ static struct oversize oversize_of(struct mst_advisor *a, const struct mst_draft
 }
 
 /* ---- more and smaller pods ---- */
-
-static uint32_t size_of(const struct mst_pod_set *set)
-{
-    return MST_MIN(set->total, set->parallelism);
-}
 
 /* Whether the pods are the whole of one role, in a workload whose pods work together. */
 static bool can_split(struct mst_advisor *a, const struct oversize *x)
@@ -86,7 +67,7 @@ static bool can_split(struct mst_advisor *a, const struct oversize *x)
     if (!mst_ref_is_group(a->entity))
         return group == MST_ROW_NONE;
     const struct mst_group_row *g = &a->cluster->groups.v[group];
-    return x->pods.n == size_of(entry.set) && g->all_count == g->min_count;
+    return x->pods.n == mst_set_size(entry.set) && g->all_count == g->min_count;
 }
 
 static bool split(struct mst_advisor *a, const struct oversize *x)
@@ -97,40 +78,32 @@ static bool split(struct mst_advisor *a, const struct oversize *x)
     while (factor <= FACTOR_MAX && (x->request % factor || x->request / factor > x->cut.amount))
         factor++;
     const uint32_t pod = x->pods.v[0];
-    const int64_t old = size_of(mst_advisor_pod(a, pod).set), size = old * factor;
+    const int64_t old = mst_set_size(mst_advisor_pod(a, pod).set), size = old * factor;
     struct mst_field fields[SIZE_FIELDS_MAX];
     if (factor > FACTOR_MAX || size > SPLIT_PODS_MAX || size <= x->pods.n ||
         !mst_advisor_size_fields(a, pod, old - size, fields) ||
         !mst_str_eq(fields[0].value, MST_ADVICE(a, "%lld", (long long)size)))
         return false;
-    return mst_advisor_try(a, &x->rest,
-                           (struct mst_edit){ MST_FIX_SPLIT, .group = a->cluster->pods.v[pod].group,
-                                              .key = x->cut.key, .amount = x->request / factor,
-                                              .count = (uint32_t)size, .pods = x->pods,
-                                              .mistake = true });
+    return MST_TRY(a, &x->rest, MST_FIX_SPLIT, .group = a->cluster->pods.v[pod].group,
+                   .key = x->cut.key, .amount = x->request / factor, .count = (uint32_t)size,
+                   .pods = x->pods, .mistake = true);
 }
 
 void mst_write_split(struct mst_writing *w, struct mst_change *c)
 {
     const uint32_t pod = w->edit->pods.v[0];
-    const int64_t old = size_of(mst_advisor_pod(w->a, pod).set), more = c->count - old;
+    const int64_t old = mst_set_size(mst_advisor_pod(w->a, pod).set), more = c->count - old;
     const int64_t before = c->amount * (c->count / old);
     struct mst_field fields[SIZE_FIELDS_MAX];
     const uint32_t n = mst_advisor_size_fields(w->a, pod, -more, fields);
-    mst_buf_printf(&w->text,
-                   "run %u pods of %lld %s instead of %lld of %lld, if the job can span nodes",
-                   c->count, (long long)c->amount, c->key.p, (long long)old, (long long)before);
+    MST_WRITE(w, "run %u pods of %lld %s instead of %lld of %lld, if the job can span nodes",
+              c->count, (long long)c->amount, c->key.p, (long long)old, (long long)before);
     for (uint32_t i = 0; i < n; i++)
         mst_write_field(w, fields[i]);
     struct mst_minimum m = { 0 };
     if (w->edit->group != MST_ROW_NONE)
         m = mst_advisor_minimum(w->a, w->edit->group);
-    if (m.path.n)
-        mst_write_field(w, (struct mst_field){
-                               .object = m.object,
-                               .path = m.path,
-                               .value = MST_ADVICE(w->a, "%lld", (long long)(m.value + more)),
-                               .recreate = m.recreate });
+    mst_write_minimum(w, m, m.value + more);
     mst_write_request_fields(w);
 }
 
@@ -139,13 +112,13 @@ void mst_write_split(struct mst_writing *w, struct mst_change *c)
 /* The node with the most of the resource, then of cpu, that only its size rules out. */
 static uint32_t model_of(struct mst_advisor *a, const struct oversize *x)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    const int64_t *own = nodes->allocatable[x->resource], *cpu = nodes->allocatable[MST_RES_CPU];
+    const int64_t *own = a->nodes->allocatable[x->resource],
+                  *cpu = a->nodes->allocatable[MST_RES_CPU];
     struct mst_shortfall s;
     uint32_t best = MST_ROW_NONE;
     mst_draft_diagnose(a, &x->rest, &s);
     for (uint32_t row = 0; s.member && row < a->node_count; row++) {
-        const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+        const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
         bool barred = s.blocks[row] & ~(MST_BLOCK_SIZE | MST_BLOCK_FINAL);
         for (uint32_t i = 0; i < taints.n; i++)
             barred |= mst_taint_repels(a, s.member->pod, &taints.v[i]) != 0;
@@ -167,12 +140,10 @@ static bool enlarge(struct mst_advisor *a, const struct oversize *x)
 void mst_write_larger_nodes(struct mst_writing *w, struct mst_change *c)
 {
     if (c->count)
-        mst_buf_printf(&w->text, "add %u node%s like %s, but", c->count, mst_plural(c->count),
-                       c->nodes.v[0].p);
+        MST_WRITE(w, "add %u node%s like %s, but", c->count, mst_plural(c->count), c->nodes.v[0].p);
     else
         mst_buf_text(&w->text, "add nodes");
-    mst_buf_printf(&w->text, " with %s %s", mst_advisor_amount(w->a, w->edit->key, c->amount),
-                   c->key.p);
+    MST_WRITE(w, " with %s %s", mst_advisor_amount(w->a, w->edit->key, c->amount), c->key.p);
 }
 
 void mst_remedy_reshape(struct mst_advisor *a)
@@ -181,9 +152,9 @@ void mst_remedy_reshape(struct mst_advisor *a)
     struct mst_draft untried = { 0 };
     bool was_split = false, enlarged = false, kept = false;
     for (uint32_t i = 0; i < n; i++)
-        kept |= keeps_devices(a, &a->offers[i]);
+        kept |= cut_of(a, &a->offers[i], true) == a->offers[i].n;
     for (uint32_t i = 0; i < n; i++) {
-        const uint32_t at = cut_of(a, &a->offers[i]);
+        const uint32_t at = cut_of(a, &a->offers[i], false);
         if (at == a->offers[i].n)
             continue;
         const struct oversize x = oversize_of(a, &a->offers[i], at);
@@ -195,8 +166,7 @@ void mst_remedy_reshape(struct mst_advisor *a)
         was_split = was_split || (!repeated && split(a, &x));
         enlarged = enlarged || kept || enlarge(a, &x);
         if (!x.cut.amount && !untried.n)
-            mst_draft_add(&untried, (struct mst_edit){ MST_FIX_LARGER_NODES, .key = x.cut.key,
-                                                       .amount = x.request });
+            MST_ADD_EDIT(&untried, MST_FIX_LARGER_NODES, .key = x.cut.key, .amount = x.request);
     }
     if (!enlarged && untried.n) { /* no node can serve as a model */
         a->offer_count = MST_MIN(a->offer_count, (uint32_t)MST_OFFERS_MAX - 1);

@@ -11,25 +11,19 @@ enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, PRUNED_MAX = 16 };
 
 /* ---- offers ---- */
 
-/* Lowers *count, a field of the fitting draft, as far as the draft still fits. */
-static void lower(struct mst_advisor *a, struct mst_draft *d, uint32_t *count)
+void mst_draft_bisect(struct mst_advisor *a, struct mst_draft *d, uint32_t *count, uint32_t fails)
 {
-    uint32_t fails = 0, fits = *count;
-    for (bool first = true; fails + 1 < fits; first = false) {
+    uint32_t fits = *count;
+    for (bool first = !fails; fails + 1 < fits || fits + 1 < fails; first = false) {
         *count = first ? fits - 1 : (fails + fits) / 2; /* estimates are mostly exact */
         *(mst_draft_fits(a, d) ? &fits : &fails) = *count;
     }
     *count = fits;
 }
 
-void mst_draft_shorten(struct mst_advisor *a, struct mst_draft *d, mst_row_list *list)
-{
-    lower(a, d, &list->n);
-}
-
 void mst_draft_prune(struct mst_advisor *a, struct mst_draft *d, mst_row_list *list)
 {
-    mst_draft_shorten(a, d, list);
+    mst_draft_bisect(a, d, &list->n, 0);
     for (uint32_t i = list->n - 1; list->n <= PRUNED_MAX && i-- > 0;) {
         const mst_row_list before = *list;
         *list = (mst_row_list){ MST_NEW_N(&a->arena, uint32_t, before.n), 0 };
@@ -72,7 +66,7 @@ void mst_advisor_offer(struct mst_advisor *a, const struct mst_draft *d)
     for (struct mst_edit *e = best.v; e < best.v + best.n; e++)
         if (e->kind == MST_FIX_NODES || e->kind == MST_FIX_DOMAIN ||
             e->kind == MST_FIX_LARGER_NODES || e->kind == MST_FIX_ADVERTISE)
-            lower(a, &best, &e->count);
+            mst_draft_bisect(a, &best, &e->count, 0);
         else if (e->kind >= MST_FIX_UNCORDON && e->kind <= MST_FIX_DEVICES && e->nodes.n)
             mst_draft_prune(a, &best, &e->nodes);
         else if (e->kind == MST_FIX_WAIT || e->kind == MST_FIX_WAIT_RESTART)
@@ -90,8 +84,7 @@ void mst_advisor_offer(struct mst_advisor *a, const struct mst_draft *d)
 
 bool mst_advisor_try(struct mst_advisor *a, const struct mst_draft *base, struct mst_edit edit)
 {
-    struct mst_draft d = *base;
-    mst_draft_add(&d, edit);
+    struct mst_draft d = mst_draft_with(base, edit);
     const bool fits = mst_draft_fits(a, &d);
     if (fits)
         mst_advisor_offer(a, &d);
@@ -107,8 +100,7 @@ static uint32_t rank_of(const struct mst_advisor *a, const struct mst_edit *e)
         return e->kind;
     if (!e->amount)
         return MST_FIX_PRIORITY + 1;
-    return mst_nodes_resource_find(&a->cluster->nodes, e->key) < MST_RES_FIXED ? MST_FIX_DROP_FIELD
-                                                                               : e->kind;
+    return mst_nodes_resource_find(a->nodes, e->key) < MST_RES_FIXED ? MST_FIX_DROP_FIELD : e->kind;
 }
 
 /* A draft ranks by its most disruptive edit, then by its next. */
@@ -179,7 +171,7 @@ static void try_without_holds(struct mst_advisor *a, const struct mst_draft *bas
             c->pods.v[pod].nominated != MST_SYM_NONE)
             held.v[held.n++] = pod;
     if (held.n)
-        (void)mst_advisor_try(a, base, (struct mst_edit){ MST_FIX_WAIT_RESTART, .pods = held });
+        (void)MST_TRY(a, base, MST_FIX_WAIT_RESTART, .pods = held);
 }
 
 static void advise(struct mst_advisor *a, const struct mst_draft *base, bool causes, bool remedies)
@@ -200,11 +192,10 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
             mst_advisor_offer(a, base);
         return;
     }
-    if (a->terminating.n &&
-        mst_advisor_try(a, base, (struct mst_edit){ MST_FIX_WAIT, .pods = a->terminating })) {
+    if (a->terminating.n && MST_TRY(a, base, MST_FIX_WAIT, .pods = a->terminating)) {
         if (causes)
-            mst_advisor_cause(a, "waiting for terminating pods",
-                              MST_STR("terminating pods still hold the capacity it needs"));
+            MST_CAUSE(a, "waiting for terminating pods",
+                      "terminating pods still hold the capacity it needs");
         return;
     }
     if (a->cluster->restart_holds && remedies)
@@ -212,10 +203,9 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
     mst_stuck_find(a, base);
     const uint32_t deadlocked = base->n ? 0 : mst_replicas_deadlocked(a);
     if (deadlocked && causes)
-        mst_advisor_cause(a, MST_CAUSE_REPLICAS,
-                          MST_ADVICE(a,
-                                     "%u gangs of %.*s are each partly bound and block each other",
-                                     deadlocked, MST_ARG(mst_advisor_job(a, a->pending.v[0]))));
+        MST_CAUSE(a, MST_CAUSE_REPLICAS,
+                  "%u gangs of %.*s are each partly bound and block each other", deadlocked,
+                  MST_ARG(mst_advisor_job(a, a->pending.v[0])));
     struct mst_shortfall s;
     mst_draft_diagnose(a, base, &s);
     if (causes)
@@ -261,17 +251,14 @@ static void collect_pending(struct mst_advisor *a)
 {
     const struct mst_cluster *c = a->cluster;
     const struct mst_popped *popped = &a->preview->popped;
-    const uint32_t root = a->subject.row;
     bool *seen = MST_NEW_N(&a->arena, bool, c->pods.n);
     for (uint32_t i = 0; i < popped->pod_count; i++)
         mst_vec_push(&a->pods, popped->pods[i]);
-    uint32_t pod =
-        mst_ref_is_group(a->subject) ? mst_tree_first_pod(c, root) : (uint32_t)MST_ROW_NONE;
-    for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod))
-        mst_vec_push(&a->pods, pod);
+    if (mst_ref_is_group(a->subject))
+        mst_add_pending(c, a->subject.row, &a->pods);
     a->pending.v = MST_NEW_N(&a->arena, uint32_t, a->pods.n);
     for (uint32_t i = 0; i < a->pods.n; i++) {
-        pod = a->pods.v[i];
+        const uint32_t pod = a->pods.v[i];
         if (seen[pod] || !mst_pod_awaits_attempt(&c->pods.v[pod]))
             continue;
         seen[pod] = true;
@@ -289,8 +276,8 @@ static void run_advisor(struct mst_advisor *a, bool remedies)
     a->placer.evals->asks = NULL;
     a->placer.batch.batch = NULL;
     scan_running(a);
-    mst_advisor_read_objects(a);
-    mst_advisor_find_faults(a);
+    mst_advisor_find_templates(a);
+    mst_advisor_find_capacity(a);
     struct mst_draft base;
     const bool has_alternative = mst_remedy_required(a, false, &base);
     advise(a, &base, true, remedies);
@@ -309,6 +296,8 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     struct mst_cluster *c = r->placer->cluster;
     struct mst_advisor a = { .preview = r->preview,
                              .cluster = c,
+                             .nodes = &c->nodes,
+                             .syms = c->syms,
                              .catalog = r->catalog,
                              .finding = r->finding,
                              .placer = *r->placer,

@@ -12,25 +12,19 @@ struct census {
     bool staged;                 /* some plan has sets that wait for others */
 };
 
-static uint32_t size_of(const struct mst_pod_set *set)
-{
-    return MST_MIN(set->total, set->parallelism);
-}
-
 static struct census census_of(const struct mst_advisor *a, uint32_t group)
 {
-    const struct mst_cluster *c = a->cluster;
     MST_AUTO(mst_map) sets = { 0 };
     struct census out = { 0 };
-    for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].group_next) {
+    for (uint32_t pod = a->cluster->groups.v[group].first_pod; pod != MST_ROW_NONE;
+         pod = a->cluster->pods.v[pod].group_next) {
         const struct mst_catalog_entry entry = mst_advisor_pod(a, pod);
         out.plan = entry.plan;
         if (!entry.plan)
             break;
         if (!mst_map_set(&sets, entry.set->key, 0))
             continue;
-        out.planned += size_of(entry.set);
+        out.planned += mst_set_size(entry.set);
         for (uint32_t i = 0; i < entry.plan->sets.n; i++)
             out.staged |= entry.plan->sets.v[i].after.n > 0;
     }
@@ -55,7 +49,7 @@ static bool counts_later_stage(const struct mst_group_row *g, const struct censu
 {
     uint64_t first = 0, later = 0;
     for (uint32_t i = 0; i < all->plan->sets.n; i++)
-        *(all->plan->sets.v[i].after.n ? &later : &first) += size_of(&all->plan->sets.v[i]);
+        *(all->plan->sets.v[i].after.n ? &later : &first) += mst_set_size(&all->plan->sets.v[i]);
     return first == g->all_count && all->planned == first &&
            (uint64_t)g->min_count <= first + later;
 }
@@ -91,13 +85,9 @@ void mst_write_first_stage(struct mst_writing *w, struct mst_change *c)
                                   .resource = job };
     const struct mst_str value = MST_ADVICE(w->a, "%u", c->count);
     const char *dot = m.path.n ? strrchr(m.path.p, '.') : NULL;
-    mst_buf_printf(&w->text, "set %s to %s, the number of %s", dot ? dot + 1 : "the minimum",
-                   value.p, mpi ? "workers" : "pods in the first stage");
-    if (m.path.n)
-        mst_write_field(w, (struct mst_field){ .object = m.object,
-                                               .path = m.path,
-                                               .value = value,
-                                               .recreate = m.recreate });
+    MST_WRITE(w, "set %s to %s, the number of %s", dot ? dot + 1 : "the minimum", value.p,
+              mpi ? "workers" : "pods in the first stage");
+    mst_write_minimum(w, m, c->count);
     if (m.resource.n)
         mst_command_patch(w, w->ns, m.resource, m.path.p, value.p);
 }
@@ -106,12 +96,11 @@ void mst_write_members(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_str job = job_of_group(w->a, w->edit->group);
     if (!job.n)
-        mst_buf_printf(&w->text, "create %u more", c->count);
+        MST_WRITE(w, "create %u more", c->count);
     else if (mst_advisor_is_complete(w->a, w->edit->group))
-        mst_buf_printf(&w->text, "grow %.*s by %u", MST_ARG(job), c->count);
+        MST_WRITE(w, "grow %.*s by %u", MST_ARG(job), c->count);
     else
-        mst_buf_printf(&w->text, "resolve what keeps %.*s from creating %u more", MST_ARG(job),
-                       c->count);
-    mst_buf_printf(&w->text, " pod%s %s %s", mst_plural(c->count), c->pods.n ? "like" : "of",
-                   c->pods.n ? c->pods.v[0].p : c->group.p);
+        MST_WRITE(w, "resolve what keeps %.*s from creating %u more", MST_ARG(job), c->count);
+    MST_WRITE(w, " pod%s %s %s", mst_plural(c->count), c->pods.n ? "like" : "of",
+              c->pods.n ? c->pods.v[0].p : c->group.p);
 }

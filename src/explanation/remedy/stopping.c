@@ -12,7 +12,7 @@
 static bool has_kueue_label(const struct mst_advisor *a, const struct mst_meta *meta)
 {
     for (uint32_t i = 0; i < meta->labels.n; i++)
-        if (mst_str_has_prefix(mst_sym_str(a->cluster->syms, meta->labels.v[i].key), KUEUE))
+        if (mst_str_has_prefix(mst_sym_str(a->syms, meta->labels.v[i].key), KUEUE))
             return true;
     return false;
 }
@@ -43,7 +43,7 @@ bool mst_kueue_manages(struct mst_advisor *a, uint32_t pod, struct mst_str *ret_
     if (ret_workload->n ||
         find_workloads(a, meta->namespace_, mst_advisor_job(a, pod), ret_workload))
         return true;
-    const struct mst_owner_link link = mst_owner_link_of(a->cluster->syms, meta);
+    const struct mst_owner_link link = mst_owner_link_of(a->syms, meta);
     const struct mst_object *owner =
         link.kind ? mst_advisor_find(a, link.kind, meta->namespace_, link.name).object : NULL;
     return has_kueue_label(a, meta) || (owner && has_kueue_label(a, &owner->u.meta)) ||
@@ -62,7 +62,7 @@ bool mst_write_exceeded_budget(struct mst_writing *w)
     const struct mst_budget *budget =
         mst_budget_exceeded(w->a->cluster, w->edit->pods.v, w->edit->pods.n);
     if (budget)
-        mst_buf_printf(&w->text, " (against the PodDisruptionBudget %s/%.*s)",
-                       mst_advisor_text(w->a, budget->ns), MST_ARG(budget->name));
+        MST_WRITE(w, " (against the PodDisruptionBudget %s/%.*s)",
+                  mst_advisor_text(w->a, budget->ns), MST_ARG(budget->name));
     return budget != NULL;
 }

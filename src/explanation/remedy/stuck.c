@@ -39,8 +39,7 @@ void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base)
     }
     struct mst_draft d = *base;
     for (int i = 0; i < TIERS && tiers[DOUBTFUL].n + tiers[STUCK].n; i++) {
-        mst_draft_add(&d,
-                      (struct mst_edit){ i ? MST_FIX_FREE : MST_FIX_WAIT_JOBS, .pods = tiers[i] });
+        MST_ADD_EDIT(&d, i ? MST_FIX_FREE : MST_FIX_WAIT_JOBS, .pods = tiers[i]);
         if (!tiers[i].n || !mst_draft_fits(a, &d))
             continue;
         if (i != ENDING) {
@@ -99,16 +98,5 @@ void mst_stuck_cause(struct mst_advisor *a)
         why = MST_ADVICE(a, "it and %s are each partly bound and block each other", job.p);
     else
         why = MST_ADVICE(a, "%s holds what it needs, and is partly bound and stuck", job.p);
-    mst_advisor_cause(a, "behind a stuck job",
-                      MST_ADVICE(a, "%s%s", a->stuck.n ? "waiting will not help: " : "", why.p));
-}
-
-const char *mst_stuck_note(const struct mst_advisor *a, mst_row_list pods)
-{
-    mst_ending least = MST_STAYS_UNSTARTED;
-    for (uint32_t i = 0; i < pods.n; i++)
-        least = MST_MIN(least, mst_advisor_ending(a, pods.v[i]).ending);
-    return least == MST_STAYS_UNSTARTED ? ", unless its owner repairs it so that it can start"
-           : least == MST_STAYS_PARTIAL ? " (scheduling such jobs as gangs prevents a repeat)"
-                                        : "";
+    MST_CAUSE(a, "behind a stuck job", "%s%s", a->stuck.n ? "waiting will not help: " : "", why.p);
 }

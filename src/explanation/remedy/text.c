@@ -36,7 +36,7 @@ const char *mst_edit_pair(struct mst_advisor *a, const struct mst_edit *e)
 
 const char *mst_advisor_amount(struct mst_advisor *a, mst_sym resource, int64_t amount)
 {
-    const uint32_t column = mst_nodes_resource_find(&a->cluster->nodes, resource);
+    const uint32_t column = mst_nodes_resource_find(a->nodes, resource);
     return mst_arena_str(&a->arena, mst_resource_text(column, amount, &a->arena)).p;
 }
 
@@ -47,38 +47,32 @@ const char *mst_write_quoted(struct mst_writing *w, struct mst_str text)
     return mst_arena_str(&w->a->arena, mst_buf_span(&json)).p;
 }
 
-static void put_names(mst_strs list, struct mst_buf *out)
+const char *mst_some_names(mst_strs names, struct mst_arena *arena)
 {
-    const uint32_t shown = list.n <= NAMES_SHOWN + 1 ? list.n : NAMES_SHOWN;
+    const uint32_t shown = names.n <= NAMES_SHOWN + 1 ? names.n : NAMES_SHOWN;
+    const char *text = "";
     for (uint32_t i = 0; i < shown; i++)
-        mst_buf_printf(out, "%s%s", i ? ", " : "", list.v[i].p);
-    if (shown < list.n)
-        mst_buf_printf(out, " and %u more", list.n - shown);
+        text = mst_arena_printf(arena, "%s%s%.*s", text, i ? ", " : "", MST_ARG(names.v[i])).p;
+    return shown < names.n ? mst_arena_printf(arena, "%s and %u more", text, names.n - shown).p
+                           : text;
 }
 
 void mst_write_names(struct mst_writing *w, mst_strs list)
 {
-    put_names(list, &w->text);
+    mst_buf_text(&w->text, mst_some_names(list, &w->a->arena));
 }
 
 static mst_strs node_names(const struct mst_advisor *a, mst_row_list rows, struct mst_arena *arena)
 {
     const mst_strs names = { MST_NEW_N(arena, struct mst_str, rows.n), rows.n };
     for (uint32_t i = 0; i < rows.n; i++)
-        names.v[i] = mst_sym_str(a->cluster->syms, a->cluster->nodes.name[rows.v[i]]);
+        names.v[i] = mst_sym_str(a->syms, a->nodes->name[rows.v[i]]);
     return names;
-}
-
-const char *mst_advisor_some(struct mst_advisor *a, mst_strs names)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    put_names(names, &text);
-    return mst_arena_str(&a->arena, mst_buf_span(&text)).p;
 }
 
 const char *mst_advisor_node_names(struct mst_advisor *a, mst_row_list rows)
 {
-    return mst_advisor_some(a, node_names(a, rows, &a->arena));
+    return mst_some_names(node_names(a, rows, &a->arena), &a->arena);
 }
 
 /* ---- commands ---- */
@@ -152,7 +146,7 @@ static struct mst_str note_of(struct mst_writing *w, uint32_t first, bool *done)
         if (f->value.n && !strstr(f->path.p, ".resources"))
             mst_buf_printf(&paths, " = %s", f->value.p);
     }
-    const char *others = head->others ? MST_ADVICE(w->a, " and %u like it", head->others).p : "";
+    const char *others = head->others ? MST_PHRASE(w->a, " and %u like it", head->others) : "";
     return mst_arena_printf(w->arena, "edit %s%s%s: %.*s", recreate ? "and recreate " : "",
                             head->object.p, others, MST_ARG(mst_buf_span(&paths)));
 }
@@ -257,8 +251,7 @@ struct mst_fix mst_draft_describe(struct mst_advisor *a, const struct mst_draft 
     struct mst_writing w = { .a = a,
                              .draft = d,
                              .arena = arena,
-                             .ns = mst_sym_str(a->cluster->syms,
-                                               mst_ref_meta(a->cluster, a->subject).ns) };
+                             .ns = mst_sym_str(a->syms, mst_ref_meta(a->cluster, a->subject).ns) };
     struct mst_change *changes = MST_NEW_N(arena, struct mst_change, d->n);
     for (uint32_t i = 0; i < d->n; i++) {
         mst_buf_text(&w.text, i ? ", and " : "");

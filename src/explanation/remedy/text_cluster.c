@@ -1,7 +1,6 @@
 /*
  * text_cluster.c - the words and commands of remedies that concern nodes and other jobs.
  */
-#include "api/unmodelled.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "context/context.h"
@@ -19,7 +18,10 @@ struct holder {
     bool service;             /* Its controller replaces a deleted pod for ever. */
     uint32_t replicas, bound; /* These count all pods of a service. */
 };
-typedef MST_LIST(struct holder) holders;
+typedef struct {
+    struct holder *v;
+    uint32_t n, *of_pod; /* The latter has the index of each pod's holder. */
+} holders;
 
 static bool breaks_gang(const struct mst_cluster *c, uint32_t pod, const uint32_t *taken)
 {
@@ -50,17 +52,14 @@ static struct holder holder_of(struct mst_writing *w, uint32_t pod)
 /* The field that stops all pods of a job and keeps the job, or NULL. */
 static const char *suspend_field(const struct holder *h)
 {
-    const struct mst_str kind = { h->job.p, strcspn(h->job.p, "/") };
-    if (mst_word_in(kind, "job jobset trainjob rayjob raycluster"))
+    if (mst_job_is(h->job, "job jobset trainjob rayjob raycluster"))
         return "spec.suspend";
-    return mst_word_in(kind, "pytorchjob tfjob jaxjob xgboostjob paddlejob mpijob")
-               ? "spec.runPolicy.suspend"
-               : NULL;
+    return mst_job_is(h->job, MST_KUBEFLOW_KINDS) ? "spec.runPolicy.suspend" : NULL;
 }
 
 static bool is_job(const struct holder *h)
 {
-    return suspend_field(h) || mst_job_is_batch(h->job);
+    return suspend_field(h) || mst_job_is(h->job, MST_BATCH_KINDS);
 }
 
 static struct mst_str key_of(struct mst_writing *w, const struct holder *h)
@@ -73,8 +72,7 @@ static void find_whole(struct mst_writing *w, holders all, const struct mst_map 
     const struct mst_cluster *c = w->a->cluster;
     uint32_t *running = MST_NEW_N(&w->a->arena, uint32_t, all.n);
     bool open = false;
-    for (uint32_t i = 0; i < all.n; i++) {
-        struct holder *h = &all.v[i];
+    MST_EACH_ITEM (h, all) {
         h->service = h->owned && !h->broken && !is_job(h) && c->pods.v[h->pod].runtime.service &&
                      !c->pods.v[h->pod].deleting;
         open |= h->service || (!h->broken && is_job(h));
@@ -105,15 +103,15 @@ static struct mst_str name_of(struct mst_writing *w, const struct holder *h)
                : mst_arena_printf(w->arena, "%.*s/%s%s", kind, h->job.p, ns, h->job.p + kind);
 }
 
-/* Also fills c->jobs and c->gangs, and `of_pod` with the index of each pod's holder. */
-static holders find_holders(struct mst_writing *w, struct mst_change *c, uint32_t **ret_of_pod)
+/* Also fills c->jobs and c->gangs. */
+static holders find_holders(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_cluster *cluster = w->a->cluster;
     const mst_row_list pods = w->edit->pods;
     MST_AUTO(mst_map) index = { 0 };
-    holders all = { MST_NEW_N(&w->a->arena, struct holder, pods.n), 0 };
+    holders all = { MST_NEW_N(&w->a->arena, struct holder, pods.n), .n = 0 };
     uint32_t *taken = MST_NEW_N(&w->a->arena, uint32_t, cluster->groups.n + 1);
-    *ret_of_pod = MST_NEW_N(&w->a->arena, uint32_t, pods.n);
+    all.of_pod = MST_NEW_N(&w->a->arena, uint32_t, pods.n);
     for (uint32_t i = 0; i < pods.n; i++)
         taken[MST_MIN(cluster->pods.v[pods.v[i]].group, cluster->groups.n)]++;
     for (uint32_t i = 0; i < pods.n; i++) {
@@ -126,7 +124,7 @@ static holders find_holders(struct mst_writing *w, struct mst_change *c, uint32_
         }
         all.v[at].count++;
         all.v[at].broken |= breaks_gang(cluster, pods.v[i], taken);
-        (*ret_of_pod)[i] = (uint32_t)at;
+        all.of_pod[i] = (uint32_t)at;
     }
     find_whole(w, all, &index);
     c->jobs.v = MST_NEW_N(w->arena, struct mst_str, all.n);
@@ -178,9 +176,8 @@ static void delete_pods(struct mst_writing *w, bool *wanted)
 
 void mst_write_wait(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    (void)find_holders(w, c, &of_pod);
-    mst_buf_printf(&w->text, "wait for %u terminating pod%s: ", c->pods.n, mst_plural(c->pods.n));
+    (void)find_holders(w, c);
+    MST_WRITE(w, "wait for %u terminating pod%s: ", c->pods.n, mst_plural(c->pods.n));
     mst_write_names(w, c->pods);
 }
 
@@ -214,8 +211,7 @@ static mst_strs nodes_of_pods(struct mst_writing *w)
 
 void mst_write_wait_jobs(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    const holders all = find_holders(w, c, &of_pod);
+    const holders all = find_holders(w, c);
     c->nodes = nodes_of_pods(w);
     c->seconds = w->edit->seconds;
     mst_buf_text(&w->text, c->seconds ? "wait about " : "wait");
@@ -230,7 +226,7 @@ void mst_write_wait_jobs(struct mst_writing *w, struct mst_change *c)
         mst_buf_text(&w->text, "by ");
         mst_time_print(w->edit->end_ns / MST_NS_PER_S, 0, &w->text);
     } else if (c->seconds) {
-        mst_buf_printf(&w->text, "by %s run times", w->edit->assumed ? "assumed" : "declared");
+        MST_WRITE(w, "by %s run times", w->edit->assumed ? "assumed" : "declared");
     } else {
         mst_buf_text(&w->text, "no estimate without declared run times");
     }
@@ -251,17 +247,17 @@ void mst_write_repair(struct mst_writing *w, struct mst_change *c)
     if (c->kind == MST_FIX_UNCORDON)
         mst_buf_text(&w->text, "uncordon ");
     else if (c->kind == MST_FIX_ADVERTISE)
-        mst_buf_printf(&w->text, "check that the device plugin for %s runs on ", c->key.p);
+        MST_WRITE(w, "check that the device plugin for %s runs on ", c->key.p);
     else if (c->kind == MST_FIX_RESTORE)
-        mst_buf_printf(&w->text, "repair the unavailable %s of ", c->key.p);
+        MST_WRITE(w, "repair the unavailable %s of ", c->key.p);
     else
         mst_buf_text(&w->text,
                      c->kind == MST_FIX_DEVICES ? "repair the tainted devices of " : "repair ");
     mst_write_names(w, c->nodes);
     if (c->kind == MST_FIX_RECOVER || c->kind == MST_FIX_DEVICES)
-        mst_buf_printf(&w->text, " (%s)", c->key.p);
+        MST_WRITE(w, " (%s)", c->key.p);
     if (c->kind == MST_FIX_ADVERTISE)
-        mst_buf_printf(&w->text, " (it must advertise at least %u per node)", c->count);
+        MST_WRITE(w, " (it must advertise at least %u per node)", c->count);
     else
         c->count = 0;
     if (c->kind == MST_FIX_DEVICES)
@@ -275,8 +271,7 @@ void mst_write_label(struct mst_writing *w, struct mst_change *c)
     const struct mst_str pair = MST_ADVICE(w->a, "%s=%s", c->key.p, c->value.p);
     mst_buf_text(&w->text, "label ");
     mst_write_names(w, c->nodes);
-    mst_buf_printf(&w->text, " with %s, if that is true of %s", pair.p,
-                   c->nodes.n == 1 ? "it" : "them");
+    MST_WRITE(w, " with %s, if that is true of %s", pair.p, c->nodes.n == 1 ? "it" : "them");
     node_command(w, c, "label");
     mst_shell_word(&w->command, pair);
     mst_command_end(w, "");
@@ -284,28 +279,26 @@ void mst_write_label(struct mst_writing *w, struct mst_change *c)
 
 void mst_write_restart(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    const holders all = find_holders(w, c, &of_pod);
+    const holders all = find_holders(w, c);
     bool *wanted = MST_NEW_N(&w->a->arena, bool, c->pods.n), owned = true;
     for (uint32_t i = 0; i < c->pods.n; i++)
-        owned &= all.v[of_pod[i]].owned;
+        owned &= all.v[all.of_pod[i]].owned;
     for (uint32_t i = 0; i < c->pods.n; i++)
         wanted[i] = owned;
     c->gangs.n = 0;
     if (mst_deletion_is_failure(w->a, w->edit->pods.v[0])) {
         struct mst_str workload;
-        mst_buf_printf(&w->text,
-                       "restart it in %s: %s until its pods are gone (deleting them would count "
-                       "against backoffLimit)",
-                       mst_edit_pair(w->a, w->edit),
-                       mst_kueue_manages(w->a, w->edit->pods.v[0], &workload)
-                           ? "deactivate its Kueue Workload"
-                           : "suspend it");
+        MST_WRITE(w,
+                  "restart it in %s: %s until its pods are gone (deleting them would count "
+                  "against backoffLimit)",
+                  mst_edit_pair(w->a, w->edit),
+                  mst_kueue_manages(w->a, w->edit->pods.v[0], &workload)
+                      ? "deactivate its Kueue Workload"
+                      : "suspend it");
         return;
     }
-    mst_buf_printf(&w->text, "restart it in %s: %s its %u running pod%s",
-                   mst_edit_pair(w->a, w->edit), owned ? "delete" : "delete and recreate",
-                   c->pods.n, mst_plural(c->pods.n));
+    MST_WRITE(w, "restart it in %s: %s its %u running pod%s", mst_edit_pair(w->a, w->edit),
+              owned ? "delete" : "delete and recreate", c->pods.n, mst_plural(c->pods.n));
     delete_pods(w, wanted);
 }
 
@@ -313,15 +306,14 @@ void mst_write_restart(struct mst_writing *w, struct mst_change *c)
 
 void mst_write_move(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    const holders all = find_holders(w, c, &of_pod);
+    const holders all = find_holders(w, c);
     const mst_strs moves = { MST_NEW_N(&w->a->arena, struct mst_str, c->count), c->count };
     for (uint32_t i = 0; i < moves.n; i++)
-        moves.v[i] = all.v[of_pod[i]].owned
+        moves.v[i] = all.v[all.of_pod[i]].owned
                          ? MST_ADVICE(w->a, "%s of %s to %s", c->pods.v[i].p,
-                                      c->jobs.v[of_pod[i]].p, c->nodes.v[i].p)
+                                      c->jobs.v[all.of_pod[i]].p, c->nodes.v[i].p)
                          : MST_ADVICE(w->a, "%s to %s", c->pods.v[i].p, c->nodes.v[i].p);
-    mst_buf_printf(&w->text, "move %u pod%s: ", moves.n, mst_plural(moves.n));
+    MST_WRITE(w, "move %u pod%s: ", moves.n, mst_plural(moves.n));
     mst_write_names(w, moves);
     (void)mst_write_exceeded_budget(w);
 }
@@ -366,7 +358,7 @@ static bool find_workloads(struct mst_writing *w, holders all, struct mst_str *o
 
 static void stop_job(struct mst_writing *w, const struct holder *h, struct mst_str workload)
 {
-    const struct mst_str ns = mst_sym_str(w->a->cluster->syms, h->ns);
+    const struct mst_str ns = mst_sym_str(w->a->syms, h->ns);
     if (workload.n)
         mst_command_patch(w, ns,
                           MST_ADVICE(w->a, "workloads.kueue.x-k8s.io/%.*s", MST_ARG(workload)),
@@ -378,22 +370,20 @@ static void stop_job(struct mst_writing *w, const struct holder *h, struct mst_s
 /* Only a ReplicaSet lets the user choose which pods go. Another owner would undo the scaling. */
 static bool is_scalable(const struct holder *h)
 {
-    const struct mst_str kind = { h->job.p, strcspn(h->job.p, "/") };
-    return mst_word_in(kind, "deployment replicaset") ||
-           (h->count >= h->bound && mst_word_in(kind, "statefulset replicationcontroller"));
+    return mst_job_is(h->job, "deployment replicaset") ||
+           (h->count >= h->bound && mst_job_is(h->job, "statefulset replicationcontroller"));
 }
 
 /* A controller removes its pods without a node first, so they do not count as kept. */
-static void scale_service(struct mst_writing *w, holders all, uint32_t index,
-                          const uint32_t *of_pod)
+static void scale_service(struct mst_writing *w, holders all, uint32_t index)
 {
     const struct holder *h = &all.v[index];
     const struct mst_pod_row *pods = w->a->cluster->pods.v;
-    const struct mst_str ns = mst_sym_str(w->a->cluster->syms, h->ns);
+    const struct mst_str ns = mst_sym_str(w->a->syms, h->ns);
     uint32_t kept = h->bound;
     mst_command_begin(w, "annotate", ns);
     for (uint32_t i = 0; i < w->edit->pods.n; i++)
-        if (of_pod[i] == index && !pods[w->edit->pods.v[i]].deleting) {
+        if (all.of_pod[i] == index && !pods[w->edit->pods.v[i]].deleting) {
             mst_command_operand(w, "pod", pods[w->edit->pods.v[i]].name);
             kept--;
         }
@@ -401,23 +391,23 @@ static void scale_service(struct mst_writing *w, holders all, uint32_t index,
         mst_command_end(w, " --overwrite controller.kubernetes.io/pod-deletion-cost=-1000");
     mst_command_begin(w, "scale", ns);
     mst_shell_word(&w->command, h->job);
-    mst_command_end(w,
-                    MST_ADVICE(w->a, " --current-replicas=%u --replicas=%u", h->replicas, kept).p);
+    mst_command_end(w, MST_PHRASE(w->a, " --current-replicas=%u --replicas=%u", h->replicas, kept));
 }
 
 void mst_write_free(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    const holders all = find_holders(w, c, &of_pod);
+    const holders all = find_holders(w, c);
+    c->nodes = nodes_of_pods(w);
+    c->count = c->nodes.n;
     if (c->amount)
-        mst_buf_printf(&w->text, "free %s %s on ",
-                       mst_advisor_amount(w->a, w->edit->key, c->amount), c->key.p);
+        MST_WRITE(w, "free %s %s on ", mst_advisor_amount(w->a, w->edit->key, c->amount), c->key.p);
     else
         mst_buf_text(&w->text, "free capacity on ");
     mst_write_names(w, c->nodes);
     mst_buf_text(&w->text, ": stop ");
     write_holders(w, c, all);
-    mst_buf_text(&w->text, mst_stuck_note(w->a, w->edit->pods));
+    if (all.n == 1 && mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_UNSTARTED)
+        mst_buf_text(&w->text, ", unless its owner repairs it so that it can start");
     bool services = false;
     for (uint32_t i = 0; i < all.n; i++)
         services |= all.v[i].service;
@@ -433,17 +423,17 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
             return;
     bool *wanted = MST_NEW_N(&w->a->arena, bool, c->pods.n);
     for (uint32_t i = 0; i < c->pods.n; i++) {
-        wanted[i] = !all.v[of_pod[i]].whole;
+        wanted[i] = !all.v[all.of_pod[i]].whole;
         if (wanted[i] && (mst_advisor_pod(w->a, w->edit->pods.v[i]).generated ||
                           mst_deletion_is_failure(w->a, w->edit->pods.v[i])))
             return; /* commands for the others would not be enough */
-        wanted[i] &= !all.v[of_pod[i]].service;
+        wanted[i] &= !all.v[all.of_pod[i]].service;
     }
     for (const struct holder *h = all.v; h < all.v + all.n; h++)
         if (h->whole)
             stop_job(w, h, workloads[h - all.v]);
         else if (h->service)
-            scale_service(w, all, (uint32_t)(h - all.v), of_pod);
+            scale_service(w, all, (uint32_t)(h - all.v));
     delete_pods(w, wanted);
 }
 
@@ -462,18 +452,15 @@ static void priority_fields(struct mst_writing *w)
 
 void mst_write_priority(struct mst_writing *w, struct mst_change *c)
 {
-    uint32_t *of_pod;
-    const holders all = find_holders(w, c, &of_pod);
+    const holders all = find_holders(w, c);
     if (c->value.n) {
-        mst_buf_printf(&w->text, "use the PriorityClass %s (%lld)", c->value.p,
-                       (long long)c->amount);
+        MST_WRITE(w, "use the PriorityClass %s (%lld)", c->value.p, (long long)c->amount);
     } else {
         c->new_value = mst_arena_printf(w->arena, "preempt-%lld", (long long)c->amount);
-        mst_buf_printf(&w->text, "create and use a PriorityClass of value %lld",
-                       (long long)c->amount);
+        MST_WRITE(w, "create and use a PriorityClass of value %lld", (long long)c->amount);
         mst_command_begin(w, "create priorityclass", MST_STR_NONE);
         mst_shell_word(&w->command, c->new_value);
-        mst_command_end(w, MST_ADVICE(w->a, " --value=%lld", (long long)c->amount).p);
+        mst_command_end(w, MST_PHRASE(w->a, " --value=%lld", (long long)c->amount));
     }
     mst_buf_text(&w->text, ", which evicts ");
     write_holders(w, c, all);
@@ -492,15 +479,13 @@ void mst_write_nodes(struct mst_writing *w, struct mst_change *c)
                             ? w->edit->key
                             : mst_sym_find(cluster->syms, MST_STR("topology.kubernetes.io/zone"));
     const mst_sym value = mst_nodes_label_of(&cluster->nodes, w->edit->nodes.v[0], key);
-    mst_buf_printf(&w->text, "add %u node%s like %s", c->count, mst_plural(c->count),
-                   c->nodes.v[0].p);
+    MST_WRITE(w, "add %u node%s like %s", c->count, mst_plural(c->count), c->nodes.v[0].p);
     if (c->new_key.n)
-        mst_buf_printf(&w->text, ", but in %s=%s", c->new_key.p, c->new_value.p);
+        MST_WRITE(w, ", but in %s=%s", c->new_key.p, c->new_value.p);
     else if (value != MST_SYM_NONE)
-        mst_buf_printf(&w->text, " in %s=%s", mst_advisor_text(w->a, key),
-                       mst_advisor_text(w->a, value));
+        MST_WRITE(w, " in %s=%s", mst_advisor_text(w->a, key), mst_advisor_text(w->a, value));
     if (w->edit->together.n)
-        mst_buf_printf(&w->text, ", for all %u waiting gangs", w->edit->together.n);
+        MST_WRITE(w, ", for all %u waiting gangs", w->edit->together.n);
 }
 
 void mst_write_domain(struct mst_writing *w, struct mst_change *c)
@@ -511,11 +496,10 @@ void mst_write_domain(struct mst_writing *w, struct mst_change *c)
         if (parts->v[i].value != MST_SYM_NONE)
             largest = MST_MAX(largest, parts->v[i].nodes.n);
     if (c->amount == 1)
-        mst_buf_printf(&w->text, "add a new %s with", c->key.p);
+        MST_WRITE(w, "add a new %s with", c->key.p);
     else
-        mst_buf_printf(&w->text, "add %lld new domains of %s, each with", (long long)c->amount,
-                       c->key.p);
-    mst_buf_printf(&w->text, " %u node%s like %s", c->count, mst_plural(c->count), c->nodes.v[0].p);
+        MST_WRITE(w, "add %lld new domains of %s, each with", (long long)c->amount, c->key.p);
+    MST_WRITE(w, " %u node%s like %s", c->count, mst_plural(c->count), c->nodes.v[0].p);
     if (c->count > largest)
-        mst_buf_printf(&w->text, " (the largest has %u)", largest);
+        MST_WRITE(w, " (the largest has %u)", largest);
 }

@@ -20,6 +20,8 @@ struct mst_writing {
     MST_VEC(struct mst_field) fields;
 };
 
+#define MST_WRITE(w, ...) mst_buf_printf(&(w)->text, __VA_ARGS__)
+
 /* As a JSON string, which is YAML too. */
 const char *mst_write_quoted(struct mst_writing *w, struct mst_str text);
 /* Appends "a, b, c and 5 more" to the text. */
@@ -35,6 +37,7 @@ void mst_command_patch(struct mst_writing *w, struct mst_str ns, struct mst_str 
                        const char *path, const char *json);
 /* Adds a field to the present change, once. */
 void mst_write_field(struct mst_writing *w, struct mst_field field);
+void mst_write_minimum(struct mst_writing *w, struct mst_minimum m, int64_t value);
 
 /* fields.c: `path` within the pods of a template, as in "spec.tolerations". */
 struct mst_field mst_template_field(struct mst_advisor *a, const struct mst_template *t,

@@ -4,33 +4,33 @@
 #include "adapters/adapters.h"
 #include "remedy/text_internal.h"
 
-typedef bool concerns(const struct mst_writing *w, const struct mst_template *t);
-
-/* In each template that the edit concerns; NULL: in all. */
-static void spec_fields(struct mst_writing *w, const char *path, concerns *test)
+/* In each template with these MST_NEEDS_* bits. A volume must be that of the edit. */
+static void spec_fields(struct mst_writing *w, const char *path, uint32_t needs)
 {
-    for (const struct mst_template *t = w->a->templates.v;
-         t < w->a->templates.v + w->a->templates.n; t++)
-        if (!test || test(w, t))
+    MST_EACH_ITEM (t, w->a->templates) {
+        const struct mst_class *k = mst_advisor_class(w->a, t->pod);
+        if (needs == MST_NEEDS_VOLUMES ? mst_class_mounts(w->a->cluster, k, w->edit->value)
+                                       : (k->needs & needs) == needs)
             mst_write_field(w, mst_template_field(w->a, t, path));
+    }
 }
 
 /* ---- groups ---- */
 
 void mst_write_group_name(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "name the PodGroup %s in the pods", c->group.p);
+    MST_WRITE(w, "name the PodGroup %s in the pods", c->group.p);
     mst_buf_printf(&w->manifest, "schedulingGroup: {podGroupName: %s}\n",
                    mst_write_quoted(w, c->group));
-    spec_fields(w, "spec.schedulingGroup", NULL);
+    spec_fields(w, "spec.schedulingGroup", 0);
 }
 
 void mst_write_create_group(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_pod_row *pod = &w->a->cluster->pods.v[w->a->pending.v[0]];
-    mst_buf_printf(&w->text, "create the PodGroup %s/%s%s", w->ns.p, c->group.p,
-                   pod->priority || pod->never_preempts ? " with the priorityClassName of its pods"
-                                                        : "");
+    MST_WRITE(w, "create the PodGroup %s/%s%s", w->ns.p, c->group.p,
+              pod->priority || pod->never_preempts ? " with the priorityClassName of its pods"
+                                                   : "");
     mst_buf_printf(&w->manifest,
                    "apiVersion: scheduling.k8s.io/v1beta1\nkind: PodGroup\n"
                    "metadata: {name: %s, namespace: %s}\n"
@@ -43,26 +43,27 @@ void mst_write_gates(struct mst_writing *w, struct mst_change *c)
 {
     const uint32_t pod = w->edit->pods.v[0];
     const char *gates = w->a->cluster->pods.v[pod].gates.p;
-    const struct mst_object *object = mst_advisor_pod(w->a, pod).object;
-    if (!strstr(gates, "kueue.x-k8s.io/")) {
-        mst_buf_printf(&w->text, "wait until the owner of the scheduling gate%s %s releases %s",
-                       strchr(gates, ' ') ? "s" : "", gates,
-                       c->count == 1 ? c->pods.v[0].p : MST_ADVICE(w->a, "%u pods", c->count).p);
-        return;
-    }
-    const struct mst_str queue =
-        object ? mst_label_text(w->a->cluster->syms, &object->u.meta, "kueue.x-k8s.io/queue-name")
-               : MST_STR_NONE;
-    mst_buf_printf(&w->text, "wait until Kueue admits it%s%.*s", queue.n ? " from the queue " : "",
-                   MST_ARG(queue));
+    if (!strstr(gates, "kueue.x-k8s.io/"))
+        MST_WRITE(w, "wait until the owner of the scheduling gate%s %s releases %s",
+                  strchr(gates, ' ') ? "s" : "", gates,
+                  c->count == 1 ? c->pods.v[0].p : MST_PHRASE(w->a, "%u pods", c->count));
+    else
+        mst_buf_text(&w->text, "wait until Kueue admits it");
 }
 
 void mst_write_agree(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text,
-                   "give all pods the group's PriorityClass (priority %lld) and schedulerName %s",
-                   (long long)c->amount, mst_advisor_text(w->a, w->edit->value));
-    spec_fields(w, "spec", NULL);
+    MST_WRITE(w, "give all pods the group's PriorityClass (priority %lld) and schedulerName %s",
+              (long long)c->amount, mst_advisor_text(w->a, w->edit->value));
+    spec_fields(w, "spec", 0);
+}
+
+void mst_write_minimum(struct mst_writing *w, struct mst_minimum m, int64_t value)
+{
+    struct mst_field f = { .object = m.object, .path = m.path, .recreate = m.recreate };
+    f.value = MST_ADVICE(w->a, "%lld", (long long)value);
+    if (m.path.n)
+        mst_write_field(w, f);
 }
 
 /* Returns the field, with its new value. */
@@ -70,12 +71,7 @@ static struct mst_minimum lower_minimum(struct mst_writing *w, const struct mst_
 {
     struct mst_minimum m = mst_advisor_minimum(w->a, w->edit->group);
     m.value -= w->a->cluster->groups.v[w->edit->group].min_count - c->count;
-    if (m.path.n)
-        mst_write_field(w,
-                        (struct mst_field){ .object = m.object,
-                                            .path = m.path,
-                                            .value = MST_ADVICE(w->a, "%lld", (long long)m.value),
-                                            .recreate = m.recreate });
+    mst_write_minimum(w, m, m.value);
     return m;
 }
 
@@ -90,12 +86,12 @@ void mst_write_min_count(struct mst_writing *w, struct mst_change *c)
     const char *dot = m.path.n ? strrchr(m.path.p, strchr(m.path.p, '/') ? '/' : '.') : NULL;
     const bool named = mst_in_tree(g) && !m.elastic;
     const long long now = m.path.n ? m.value : c->count;
-    mst_buf_printf(&w->text, "lower %s%s%s", dot ? dot + 1 : "the minimum", named ? " of " : "",
-                   named ? c->group.p : "");
-    mst_buf_printf(&w->text, " from %lld to %lld%s", now + (long long)g->min_count - c->count, now,
-                   w->edit->mistake ? ", the size of the job" : "");
+    MST_WRITE(w, "lower %s%s%s", dot ? dot + 1 : "the minimum", named ? " of " : "",
+              named ? c->group.p : "");
+    MST_WRITE(w, " from %lld to %lld%s", now + (long long)g->min_count - c->count, now,
+              w->edit->mistake ? ", the size of the job" : "");
     if (m.resource.n)
-        mst_command_patch(w, w->ns, m.resource, m.path.p, MST_ADVICE(w->a, "%lld", now).p);
+        mst_command_patch(w, w->ns, m.resource, m.path.p, MST_PHRASE(w->a, "%lld", now));
 }
 
 /* Without a command: the pods that remain must know the new size too. */
@@ -104,9 +100,8 @@ void mst_write_shrink(struct mst_writing *w, struct mst_change *c)
     const struct mst_group_row *g = &w->a->cluster->groups.v[w->edit->group];
     struct mst_field fields[2];
     const uint32_t n = mst_advisor_size_fields(w->a, w->edit->pods.v[0], c->pods.n, fields);
-    mst_buf_printf(&w->text, "shrink %s from %u to %u pod%s",
-                   mst_in_tree(g) ? c->group.p : "the job", c->count + c->pods.n, c->count,
-                   mst_plural(c->count));
+    MST_WRITE(w, "shrink %s from %u to %u pod%s", mst_in_tree(g) ? c->group.p : "the job",
+              c->count + c->pods.n, c->count, mst_plural(c->count));
     if (!mst_advisor_job(w->a, w->edit->pods.v[0]).n) {
         mst_buf_text(&w->text, " without ");
         mst_write_names(w, c->pods);
@@ -124,11 +119,10 @@ void mst_write_topology(struct mst_writing *w, struct mst_change *c)
     if (f.object.n)
         mst_write_field(w, f);
     if (!c->new_key.n) {
-        mst_buf_printf(&w->text, "remove the topology constraint %s of %s", c->key.p, c->group.p);
+        MST_WRITE(w, "remove the topology constraint %s of %s", c->key.p, c->group.p);
         return;
     }
-    mst_buf_printf(&w->text, "constrain %s to one %s instead of one %s", c->group.p, c->new_key.p,
-                   c->key.p);
+    MST_WRITE(w, "constrain %s to one %s instead of one %s", c->group.p, c->new_key.p, c->key.p);
     if (f.object.n ? strstr(f.path.p, "schedulingConstraints") != NULL
                    : !mst_name_is_adapted(c->group))
         mst_buf_printf(&w->manifest, "schedulingConstraints: {topology: [{key: %s}]}\n",
@@ -137,33 +131,31 @@ void mst_write_topology(struct mst_writing *w, struct mst_change *c)
 
 /* ---- claims ---- */
 
-static bool mounts(const struct mst_writing *w, const struct mst_template *t)
+bool mst_class_mounts(const struct mst_cluster *c, const struct mst_class *k, mst_sym id)
 {
-    const struct mst_pod_volumes *volumes =
-        mst_cluster_volumes(w->a->cluster, mst_advisor_class(w->a, t->pod)->volumes);
+    const struct mst_pod_volumes *volumes = mst_cluster_volumes(c, k->volumes);
     for (uint32_t i = 0; volumes && i < volumes->list.n; i++)
-        if (volumes->list.v[i].id == w->edit->value)
+        if (volumes->list.v[i].id == id)
             return true;
     return false;
 }
 
 void mst_write_claim_name(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "use the claim %s instead of %s", c->new_value.p, c->value.p);
+    MST_WRITE(w, "use the claim %s instead of %s", c->new_value.p, c->value.p);
     mst_buf_printf(&w->manifest, "persistentVolumeClaim: {claimName: %s}\n",
                    mst_write_quoted(w, c->new_value));
-    spec_fields(w, "spec.volumes", mounts);
+    spec_fields(w, "spec.volumes", MST_NEEDS_VOLUMES);
 }
 
 void mst_write_claim(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_str key = MST_ADVICE(w->a, "%s/%s", w->ns.p, c->value.p);
     const bool exists = mst_volumes_get(w->a->cluster, MST_VOL_PVC, key) != NULL;
-    mst_buf_printf(&w->text, "%s the PersistentVolumeClaim %s %s a volume that all nodes can mount",
-                   exists ? "bind" : "create", key.p, exists ? "to" : "with");
+    MST_WRITE(w, "%s the PersistentVolumeClaim %s %s a volume that all nodes can mount",
+              exists ? "bind" : "create", key.p, exists ? "to" : "with");
     if (!exists ||
-        mst_advisor_find(w->a, MST_KIND_PVC, mst_sym_find(w->a->cluster->syms, w->ns), c->value)
-            .generated)
+        mst_advisor_find(w->a, MST_KIND_PVC, mst_sym_find(w->a->syms, w->ns), c->value).generated)
         return;
     mst_command_begin(w, "describe", w->ns);
     mst_command_operand(w, "pvc", c->value);
@@ -172,29 +164,28 @@ void mst_write_claim(struct mst_writing *w, struct mst_change *c)
 
 void mst_write_move_volume(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "copy the data of the claim %s to a volume in %s=%s, and mount that",
-                   c->value.p, c->new_key.p, c->new_value.p);
-    spec_fields(w, "spec.volumes", mounts);
+    MST_WRITE(w, "copy the data of the claim %s to a volume in %s=%s, and mount that", c->value.p,
+              c->new_key.p, c->new_value.p);
+    spec_fields(w, "spec.volumes", MST_NEEDS_VOLUMES);
 }
 
 void mst_write_template(struct mst_writing *w, struct mst_change *c)
 {
     if (c->kind == MST_FIX_TEMPLATE) {
-        mst_buf_printf(&w->text, "create the ResourceClaimTemplate %s/%s", w->ns.p, c->value.p);
+        MST_WRITE(w, "create the ResourceClaimTemplate %s/%s", w->ns.p, c->value.p);
         return;
     }
-    mst_buf_printf(&w->text, "use the ResourceClaimTemplate %s instead of %s", c->new_value.p,
-                   c->value.p);
+    MST_WRITE(w, "use the ResourceClaimTemplate %s instead of %s", c->new_value.p, c->value.p);
     mst_buf_printf(&w->manifest, "resourceClaimTemplateName: %s\n",
                    mst_write_quoted(w, c->new_value));
-    for (const struct mst_template *t = w->a->templates.v;
-         t < w->a->templates.v + w->a->templates.n; t++) {
+    MST_EACH_ITEM (t, w->a->templates) {
         const mst_claim_entries claims =
             t->entry.object ? t->entry.object->u.pod.spec.claims : (mst_claim_entries){ 0 };
         for (uint32_t i = 0; i < claims.n; i++)
             if (mst_str_eq(claims.v[i].resource_claim_template_name, c->value))
-                mst_write_field(w, mst_template_field(
-                                       w->a, t, MST_ADVICE(w->a, "spec.resourceClaims[%u]", i).p));
+                mst_write_field(w,
+                                mst_template_field(w->a, t,
+                                                   MST_PHRASE(w->a, "spec.resourceClaims[%u]", i)));
     }
 }
 
@@ -203,23 +194,23 @@ void mst_write_edit_claim(struct mst_writing *w, struct mst_change *c)
     struct mst_field f = { .object = MST_ADVICE(w->a, "resourceclaimtemplate/%s", c->value.p),
                            .recreate = true };
     if (c->count) {
-        mst_buf_printf(&w->text, "ask for %u device%s in the request %s", c->count,
-                       mst_plural(c->count), c->key.p);
+        MST_WRITE(w, "ask for %u device%s in the request %s", c->count, mst_plural(c->count),
+                  c->key.p);
         f.path = MST_ADVICE(w->a, "spec.spec.devices.requests[%lld].exactly.count",
                             (long long)c->amount);
         f.value = MST_ADVICE(w->a, "%u", c->count);
     } else if (w->edit->selectors) {
-        mst_buf_printf(&w->text, "correct or remove the selectors in the request %s", c->key.p);
+        MST_WRITE(w, "correct or remove the selectors in the request %s", c->key.p);
         f.path = MST_ADVICE(w->a, "spec.spec.devices.requests[%lld].exactly.selectors",
                             (long long)c->amount);
     } else {
-        mst_buf_printf(&w->text, "remove the constraint on %s", c->key.p);
+        MST_WRITE(w, "remove the constraint on %s", c->key.p);
         f.path = MST_ADVICE(w->a, "spec.spec.devices.constraints[%lld]", (long long)c->amount);
     }
-    mst_buf_printf(&w->text,
-                   " of the ResourceClaimTemplate %s, and recreate the pods (for a Job, suspend "
-                   "and resume it)",
-                   c->value.p);
+    MST_WRITE(w,
+              " of the ResourceClaimTemplate %s, and recreate the pods (for a Job, suspend "
+              "and resume it)",
+              c->value.p);
     mst_write_field(w, f);
     c->amount = 0;
 }
@@ -232,41 +223,26 @@ static bool selects(const struct mst_writing *w, const struct mst_template *t)
            MST_SYM_NONE;
 }
 
-static bool has_terms(const struct mst_writing *w, const struct mst_template *t)
-{
-    return !selects(w, t) && mst_advisor_class(w->a, t->pod)->node_affinity.required.terms.n;
-}
-
-static bool spreads(const struct mst_writing *w, const struct mst_template *t)
-{
-    return mst_advisor_class(w->a, t->pod)->needs & MST_NEEDS_SPREAD;
-}
-
-static bool has_affinity(const struct mst_writing *w, const struct mst_template *t)
-{
-    return mst_advisor_class(w->a, t->pod)->needs & MST_NEEDS_POD_AFFINITY;
-}
-
 /* Returns false if the user has not written the selector. */
 static bool selector_fields(struct mst_writing *w)
 {
     const char *note = "";
-    for (uint32_t i = 0; i < w->a->templates.n; i++) {
-        const struct mst_template *t = &w->a->templates.v[i];
-        const struct mst_str class = mst_template_runtime_class(w->a, t, w->edit->key);
-        const char *source = mst_template_injector(w->a, t, w->edit->key);
+    MST_EACH_ITEM (t, w->a->templates) {
+        const struct mst_source source = mst_template_source(w->a, t, w->edit->key);
+        const struct mst_str class = source.runtime_class;
         const char *path = class.n ? "spec.runtimeClassName" : "spec.nodeSelector";
         if (class.n)
-            note = MST_ADVICE(w->a, " (use a RuntimeClass other than %.*s, or have it changed)",
-                              MST_ARG(class))
-                       .p;
-        else if (source)
-            note = MST_ADVICE(w->a, " (have that changed in %s, then resubmit the job)", source).p;
-        if (selects(w, t) && (class.n || !source))
+            note = MST_PHRASE(w->a, " (use a RuntimeClass other than %.*s, or have it changed)",
+                              MST_ARG(class));
+        else if (source.other)
+            note =
+                MST_PHRASE(w->a, " (have that changed in %s, then resubmit the job)", source.other);
+        if (selects(w, t) && !source.other)
             mst_write_field(w, mst_template_field(w->a, t, path));
+        else if (!selects(w, t) && mst_advisor_class(w->a, t->pod)->node_affinity.required.terms.n)
+            mst_write_field(w, mst_template_field(w->a, t, "spec.affinity.nodeAffinity"));
     }
     mst_buf_text(&w->text, note);
-    spec_fields(w, "spec.affinity.nodeAffinity", has_terms);
     return !*note;
 }
 
@@ -275,8 +251,8 @@ void mst_write_selector(struct mst_writing *w, struct mst_change *c)
     bool plain = false;
     for (uint32_t i = 0; i < w->a->templates.n; i++)
         plain |= selects(w, &w->a->templates.v[i]);
-    mst_buf_printf(&w->text, "select %s=%s instead of %s", c->new_key.p, c->new_value.p,
-                   mst_edit_pair(w->a, w->edit));
+    MST_WRITE(w, "select %s=%s instead of %s", c->new_key.p, c->new_value.p,
+              mst_edit_pair(w->a, w->edit));
     if (selector_fields(w))
         mst_buf_printf(&w->manifest,
                        plain ? "nodeSelector: {%s: %s}\n"
@@ -287,60 +263,58 @@ void mst_write_selector(struct mst_writing *w, struct mst_change *c)
 void mst_write_drop(struct mst_writing *w, struct mst_change *c)
 {
     if (c->kind == MST_FIX_DROP_SELECTOR) {
-        mst_buf_printf(&w->text, "stop selecting nodes by %s", c->key.p);
+        MST_WRITE(w, "stop selecting nodes by %s", c->key.p);
         (void)selector_fields(w);
     } else if (c->kind == MST_FIX_DROP_AFFINITY) {
         mst_buf_text(&w->text, "remove the pod affinity and anti-affinity");
-        spec_fields(w, "spec.affinity", has_affinity);
+        spec_fields(w, "spec.affinity", MST_NEEDS_POD_AFFINITY);
     } else {
         mst_buf_text(&w->text, "make the topology spread constraints a preference");
         mst_buf_text(&w->manifest, "whenUnsatisfiable: ScheduleAnyway\n");
-        spec_fields(w, "spec.topologySpreadConstraints", spreads);
+        spec_fields(w, "spec.topologySpreadConstraints", MST_NEEDS_SPREAD);
     }
 }
 
 void mst_write_ports(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "use a free port instead of %s%s", c->value.p,
-                   mst_write_port_fields(w)
-                       ? " (with hostNetwork, each containerPort is a host port)"
-                       : "");
+    MST_WRITE(w, "use a free port instead of %s%s", c->value.p,
+              mst_write_port_fields(w) ? " (with hostNetwork, each containerPort is a host port)"
+                                       : "");
 }
 
 void mst_write_drop_field(struct mst_writing *w, struct mst_change *c)
 {
     if (mst_str_is(c->key, MST_FIELD_PORTS)) {
-        mst_buf_printf(&w->text, "do without %sthe host port %s",
-                       mst_write_port_fields(w) ? "hostNetwork and " : "", c->value.p);
+        MST_WRITE(w, "do without %sthe host port %s",
+                  mst_write_port_fields(w) ? "hostNetwork and " : "", c->value.p);
         return;
     }
     if (mst_str_is(c->key, MST_FIELD_FEATURES)) {
-        mst_buf_printf(&w->text, "do without %s, unless the kubelets get that feature", c->value.p);
-        spec_fields(w, "spec", NULL);
+        MST_WRITE(w, "do without %s, unless the kubelets get that feature", c->value.p);
+        spec_fields(w, "spec", 0);
         return;
     }
-    mst_buf_printf(&w->text, "do without the volume %s, or mount another in its place", c->value.p);
-    spec_fields(w, "spec.volumes", mounts);
+    MST_WRITE(w, "do without the volume %s, or mount another in its place", c->value.p);
+    spec_fields(w, "spec.volumes", MST_NEEDS_VOLUMES);
 }
 
 void mst_write_tolerate(struct mst_writing *w, struct mst_change *c)
 {
-    mst_buf_printf(&w->text, "tolerate %s%s", mst_edit_pair(w->a, w->edit),
-                   w->edit->of_request ? "" : ", if the job may use those nodes");
+    MST_WRITE(w, "tolerate %s%s", mst_edit_pair(w->a, w->edit),
+              w->edit->of_request ? "" : ", if the job may use those nodes");
     mst_buf_printf(&w->manifest, "tolerations: [{key: %s, value: %s, effect: %s}]\n",
                    mst_write_quoted(w, c->key), mst_write_quoted(w, c->value),
                    mst_write_quoted(w, c->effect));
-    spec_fields(w, "spec.tolerations", NULL);
+    spec_fields(w, "spec.tolerations", 0);
 }
 
 void mst_write_runtime(struct mst_writing *w, struct mst_change *c)
 {
     const long long minutes = c->amount / 60;
-    mst_buf_printf(&w->text, "declare a run time of at most %lldm, if true, to be backfilled",
-                   minutes);
+    MST_WRITE(w, "declare a run time of at most %lldm, if true, to be backfilled", minutes);
     if (w->edit->enforced)
         mst_buf_printf(&w->manifest, "activeDeadlineSeconds: %lld\n", (long long)c->amount);
     else
         mst_buf_printf(&w->manifest, "annotations: {" MST_ANN_MAX_RUNTIME ": %lldm}\n", minutes);
-    spec_fields(w, w->edit->enforced ? "spec.activeDeadlineSeconds" : "metadata.annotations", NULL);
+    spec_fields(w, w->edit->enforced ? "spec.activeDeadlineSeconds" : "metadata.annotations", 0);
 }

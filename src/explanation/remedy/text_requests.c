@@ -18,7 +18,7 @@ static int64_t amount_in(const struct cut *x, mst_resources list)
 {
     for (uint32_t i = 0; i < list.n; i++)
         if (list.v[i].name == x->resource)
-            return x->resource == x->w->a->cluster->nodes.resource_name[MST_RES_CPU]
+            return x->resource == x->w->a->nodes->resource_name[MST_RES_CPU]
                        ? mst_quantity_milli(&list.v[i].quantity)
                        : mst_quantity_value(&list.v[i].quantity);
     return 0;
@@ -26,18 +26,12 @@ static int64_t amount_in(const struct cut *x, mst_resources list)
 
 static void write_lines(struct mst_writing *w, mst_sym resource, int64_t amount, bool limit)
 {
-    const char *name = mst_write_quoted(w, mst_sym_str(w->a->cluster->syms, resource));
+    const char *name = mst_write_quoted(w, mst_sym_str(w->a->syms, resource));
     const char *text = mst_advisor_amount(w->a, resource, amount);
-    const char *line =
-        limit || mst_nodes_resource_find(&w->a->cluster->nodes, resource) >= MST_RES_FIXED
-            ? MST_ADVICE(w->a, "resources: {requests: {%s: %s}, limits: {%s: %s}}\n", name, text,
-                         name, text)
-                  .p
-            : MST_ADVICE(w->a, "resources: {requests: {%s: %s}}\n", name, text).p;
-    if (amount &&
-        !strstr(
-            mst_arena_str(&w->a->arena, w->manifest.n ? mst_buf_span(&w->manifest) : MST_STR("")).p,
-            line))
+    const bool both = limit || mst_nodes_resource_find(w->a->nodes, resource) >= MST_RES_FIXED;
+    const char *line = MST_PHRASE(w->a, "resources: {requests: {%s: %s}%s}\n", name, text,
+                                  both ? MST_PHRASE(w->a, ", limits: {%s: %s}", name, text) : "");
+    if (amount && !mst_str_contains(mst_buf_span(&w->manifest), line))
         mst_buf_text(&w->manifest, line);
 }
 
@@ -46,7 +40,7 @@ static void set_amount(const struct cut *x, const char *at, struct mst_str conta
                        const struct mst_requirements_resources *old, int64_t amount)
 {
     struct mst_writing *w = x->w;
-    struct mst_field f = mst_template_field(w->a, x->t, MST_ADVICE(w->a, "%s.resources", at).p);
+    struct mst_field f = mst_template_field(w->a, x->t, MST_PHRASE(w->a, "%s.resources", at));
     f.container = container;
     f.value = mst_str_of(mst_advisor_amount(w->a, x->written, amount));
     mst_write_field(w, f);
@@ -63,14 +57,14 @@ static const char *container_path(const struct cut *x, const struct mst_pod_spec
     const struct mst_pod_set *set = x->t->entry.set;
     uint32_t i = (uint32_t)(k - (init ? spec->init_containers.v : spec->containers.v));
     if (!set || set->origin)
-        return MST_ADVICE(x->w->a, "spec.%s[%u]", list, i).p;
+        return MST_PHRASE(x->w->a, "spec.%s[%u]", list, i);
     const struct mst_value *written = mst_value_get(mst_value_at(set->template, "spec"), list);
     if (!written || written->type != MST_ARRAY)
         return NULL;
     i = 0;
     MST_EACH_ELEMENT (element, written) {
         if (mst_str_eq(mst_value_text(element, "name"), k->name))
-            return MST_ADVICE(x->w->a, "spec.%s[%u]", list, i).p;
+            return MST_PHRASE(x->w->a, "spec.%s[%u]", list, i);
         i++;
     }
     return NULL;
@@ -102,12 +96,6 @@ static bool keeps_running(const struct cut *x, const struct mst_pod_spec *spec, 
 
 /* ---- devices that several containers request ---- */
 
-static bool is_device(const struct mst_advisor *a, mst_sym resource)
-{
-    const struct mst_nodes *nodes = &a->cluster->nodes;
-    return nodes->resource_extended[mst_nodes_resource_find(nodes, resource)];
-}
-
 /* The one with the most devices; of equals kubectl's default container, else the first. */
 static const struct mst_container *main_container(const struct cut *x, uint32_t *ret_sharers)
 {
@@ -135,7 +123,7 @@ static const struct mst_container *main_container(const struct cut *x, uint32_t 
 static const struct mst_container *find_shared(struct cut *x)
 {
     const struct mst_advisor *a = x->w->a;
-    for (uint32_t i = 0; is_device(a, x->written) && i < a->templates.n; i++) {
+    for (uint32_t i = 0; mst_advisor_is_device(a, x->written) && i < a->templates.n; i++) {
         uint32_t sharers = 0;
         x->t = &a->templates.v[i];
         const struct mst_container *k = x->t->entry.object ? main_container(x, &sharers) : NULL;
@@ -156,9 +144,8 @@ const char *mst_advisor_sharers(struct mst_advisor *a, mst_sym resource)
     const struct mst_pod_spec *spec = &x.t->entry.object->u.pod.spec;
     for (uint32_t i = 0; (k = container_at(spec, i)); i++)
         if (amount_in(&x, k->resources.requests) && keeps_running(&x, spec, i))
-            names = MST_ADVICE(a, "%s%s%.*s", names ? names : "", names ? " and " : "",
-                               MST_ARG(k->name))
-                        .p;
+            names = MST_PHRASE(a, "%s%s%.*s", names ? names : "", names ? " and " : "",
+                               MST_ARG(k->name));
     return names;
 }
 
@@ -184,7 +171,7 @@ static void lower_containers(const struct cut *x, const struct mst_pod_spec *spe
     const bool alone = largest && sum - most < amount_in(x, largest->resources.requests);
     uint32_t sharers;
     const struct mst_container *keeper =
-        is_device(x->w->a, x->written) ? main_container(x, &sharers) : NULL;
+        mst_advisor_is_device(x->w->a, x->written) ? main_container(x, &sharers) : NULL;
     const int64_t kept = keeper && container_path(x, spec, keeper)
                              ? MST_MIN(amount_in(x, keeper->resources.requests), most)
                              : 0;
@@ -228,10 +215,9 @@ static bool write_containers(struct mst_writing *w, uint32_t first, const char *
     const struct mst_container *keeper = find_shared(&x);
     bool any = keeper != NULL;
     if (keeper)
-        mst_buf_printf(&w->text, "keep %lld %s in the container %.*s",
-                       (long long)MST_MIN(amount_in(&x, keeper->resources.requests),
-                                          w->edit->amount),
-                       mst_advisor_text(w->a, w->edit->key), MST_ARG(keeper->name));
+        MST_WRITE(w, "keep %lld %s in the container %.*s",
+                  (long long)MST_MIN(amount_in(&x, keeper->resources.requests), w->edit->amount),
+                  mst_advisor_text(w->a, w->edit->key), MST_ARG(keeper->name));
     for (uint32_t i = w->fields.n; i-- > first;) {
         const struct mst_field *f = &w->fields.v[i];
         bool skip = !f->container.n || mst_str_is(f->value, total) ||
@@ -242,11 +228,11 @@ static bool write_containers(struct mst_writing *w, uint32_t first, const char *
         if (skip)
             continue;
         if (any)
-            mst_buf_printf(&w->text, " and %s in %s",
-                           mst_str_is(f->value, "0") ? "none" : f->value.p, f->container.p);
+            MST_WRITE(w, " and %s in %s", mst_str_is(f->value, "0") ? "none" : f->value.p,
+                      f->container.p);
         else
-            mst_buf_printf(&w->text, "request at most %s %s in the container %s", f->value.p,
-                           mst_advisor_text(w->a, w->edit->key), f->container.p);
+            MST_WRITE(w, "request at most %s %s in the container %s", f->value.p,
+                      mst_advisor_text(w->a, w->edit->key), f->container.p);
         any = true;
     }
     return any;
@@ -277,11 +263,11 @@ void mst_write_request(struct mst_writing *w, struct mst_change *c)
     const char *total = mst_advisor_amount(w->a, w->edit->key, c->amount);
     mst_write_request_fields(w);
     if (!c->amount)
-        mst_buf_printf(&w->text, "remove the request for %s, if the job can do without", c->key.p);
+        MST_WRITE(w, "remove the request for %s, if the job can do without", c->key.p);
     else if (write_containers(w, first, total))
-        mst_buf_printf(&w->text, " (%s per pod)", total);
+        MST_WRITE(w, " (%s per pod)", total);
     else
-        mst_buf_printf(&w->text, "request at most %s %s per pod", total, c->key.p);
+        MST_WRITE(w, "request at most %s %s per pod", total, c->key.p);
     if (c->amount && !w->edit->mistake)
         mst_buf_text(&w->text, ", if that is enough");
 }
@@ -289,7 +275,7 @@ void mst_write_request(struct mst_writing *w, struct mst_change *c)
 void mst_write_resource_name(struct mst_writing *w, struct mst_change *c)
 {
     const uint32_t first = w->fields.n;
-    mst_buf_printf(&w->text, "request %s instead of %s", c->new_key.p, c->key.p);
+    MST_WRITE(w, "request %s instead of %s", c->new_key.p, c->key.p);
     if (strstr(c->new_key.p, ".shared") || strstr(c->new_key.p, "/mig-"))
         mst_buf_text(&w->text, ", if that part of a GPU is enough");
     for (uint32_t i = 0; i < w->a->templates.n; i++) {
@@ -308,7 +294,7 @@ void mst_write_resource_name(struct mst_writing *w, struct mst_change *c)
 
 bool mst_write_port_fields(struct mst_writing *w)
 {
-    const char *named = MST_ADVICE(w->a, " %s,", mst_advisor_text(w->a, w->edit->value)).p;
+    const char *named = MST_PHRASE(w->a, " %s,", mst_advisor_text(w->a, w->edit->value));
     bool network = false;
     for (uint32_t i = 0; i < w->a->templates.n; i++) {
         const struct cut x = { .w = w, .t = &w->a->templates.v[i] };
@@ -318,16 +304,14 @@ bool mst_write_port_fields(struct mst_writing *w)
             const char *path = container_path(&x, spec, k);
             bool on_host = false;
             for (uint32_t p = 0; p < k->ports.n; p++)
-                on_host |=
-                    strstr(named,
-                           MST_ADVICE(w->a, " %lld,", (long long)k->ports.v[p].host_port).p) !=
-                    NULL;
+                on_host |= strstr(named, MST_PHRASE(w->a, " %lld,",
+                                                    (long long)k->ports.v[p].host_port)) != NULL;
             network |= on_host && spec->host_network;
             if (on_host && spec->host_network && w->edit->kind == MST_FIX_DROP_FIELD)
                 mst_write_field(w, mst_template_field(w->a, x.t, "spec.hostNetwork"));
             else if (on_host && path)
-                mst_write_field(w, mst_template_field(w->a, x.t,
-                                                      MST_ADVICE(w->a, "%s.ports", path).p));
+                mst_write_field(w,
+                                mst_template_field(w->a, x.t, MST_PHRASE(w->a, "%s.ports", path)));
         }
     }
     return network;

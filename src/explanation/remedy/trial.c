@@ -79,15 +79,11 @@ static void evict(struct mst_advisor *a, const struct mst_edit *e)
 static struct mst_group_try place_together(struct mst_advisor *a, const struct mst_placer *placer,
                                            mst_row_list roots)
 {
-    const struct mst_cluster *c = a->cluster;
     struct mst_group_try t = { .code = MST_SUCCESS };
     for (uint32_t i = 0; i < roots.n && t.code == MST_SUCCESS; i++) {
-        a->entity = mst_group_ref(c, roots.v[i]);
+        a->entity = mst_group_ref(a->cluster, roots.v[i]);
         a->pods.n = 0;
-        for (uint32_t pod = mst_tree_first_pod(c, roots.v[i]); pod != MST_ROW_NONE;
-             pod = mst_tree_next_pod(c, roots.v[i], pod))
-            if (mst_pod_awaits_attempt(&c->pods.v[pod]))
-                mst_vec_push(&a->pods, pod);
+        mst_add_pending(a->cluster, roots.v[i], &a->pods);
         if (mst_advisor_refusal(a).p)
             return (struct mst_group_try){ .code = MST_UNSCHEDULABLE };
         t = place(a, placer, (struct mst_scope){ 0 });
@@ -213,15 +209,14 @@ static void find_scarce(const struct mst_advisor *a, struct mst_shortfall *s)
 {
     const struct mst_node_set *set = s->member->nodes;
     uint32_t most = 0;
-    for (uint32_t k = 0; k < s->usage.amounts.n; k++) {
-        const struct mst_amount *want = &s->usage.amounts.v[k];
+    MST_EACH_ITEM (want, s->usage.amounts) {
         uint32_t lacking = 0;
         int64_t sum = 0, largest = 0;
-        for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes); i++) {
+        for (uint32_t i = 0; i < mst_node_set_size(set, a->nodes); i++) {
             const uint32_t row = mst_node_set_row(set, i);
             if (row >= a->node_count || s->blocks[row])
                 continue;
-            const int64_t free = mst_nodes_free(&a->cluster->nodes, want->resource, row);
+            const int64_t free = mst_nodes_free(a->nodes, want->resource, row);
             lacking += free < want->amount;
             sum += MST_MIN(free, INT64_MAX - sum);
             largest = MST_MAX(largest, free);
@@ -256,22 +251,23 @@ static struct mst_str held_text(const struct mst_cluster *c, uint32_t nominee)
 static void find_reason(struct mst_advisor *a, const struct mst_eval *eval, struct mst_shortfall *s)
 {
     const uint32_t fit = mst_framework_slot(a->placer.fw, "NodeResourcesFit");
+    const uint32_t devices = mst_framework_slot(a->placer.fw, "DynamicResources");
     const struct mst_node_set *set = s->member->nodes;
-    for (uint32_t i = 0; i < mst_node_set_size(set, &a->cluster->nodes) && !s->obstacle; i++) {
+    for (uint32_t i = 0; i < mst_node_set_size(set, a->nodes) && !s->obstacle; i++) {
         const uint32_t row = mst_node_set_row(set, i);
         const mst_verdict v = eval->verdict[row];
         /* A node whose devices break a selector came closer than one without such devices. */
-        const bool fails =
-            mst_eval_is_error(eval, v) && (!a->finding || strcmp(a->finding->cause, "class") == 0);
+        const bool fails = v != MST_VERDICT_OK && mst_verdict_slot(v) == devices &&
+                           (!a->finding || strcmp(a->finding->cause, "class") == 0) &&
+                           mst_str_contains(mst_advisor_reasons(a, eval, row), "CEL ");
         if (row >= a->node_count || s->blocks[row] || (s->reason.n && !fails) ||
             (s->resource != MST_RES_NONE &&
-             (mst_verdict_slot(v) == fit ||
-              !mst_fit_count(&a->cluster->nodes, &s->usage, row, MST_FIT_ALL))))
+             (mst_verdict_slot(v) == fit || !mst_fit_count(a->nodes, &s->usage, row, MST_FIT_ALL))))
             continue;
         if (fails) {
             s->reason = mst_advisor_reasons(a, eval, row);
             s->obstacle = s->reason.p;
-            s->label = MST_CAUSE_FILTER_ERROR;
+            s->label = MST_CAUSE_BAD_SELECTOR;
         } else if (v != MST_VERDICT_OK) {
             s->reason = mst_advisor_reasons(a, eval, row);
             mst_remedy_find_obstacle(a, eval, row, s);

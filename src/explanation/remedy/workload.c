@@ -59,8 +59,7 @@ static void widen(struct mst_advisor *a, const struct mst_draft *base, uint32_t 
                          NULL)) /* the constraint is immutable, and a restart may keep it */
         return;
     struct mst_edit e = { MST_FIX_TOPOLOGY, .group = group, .key = keys.v[0] };
-    struct mst_draft unconstrained = *base;
-    mst_draft_add(&unconstrained, e);
+    struct mst_draft unconstrained = mst_draft_with(base, e);
     if (!mst_draft_fits(a, &unconstrained))
         return;
     struct level levels[LEVELS_MAX];
@@ -94,9 +93,9 @@ void mst_remedy_relax(struct mst_advisor *a, const struct mst_draft *base,
         widen(a, base, group, row);
     }
     if (needs & MST_NEEDS_SPREAD)
-        (void)mst_advisor_try(a, base, (struct mst_edit){ .kind = MST_FIX_DROP_SPREAD });
+        (void)MST_TRY(a, base, .kind = MST_FIX_DROP_SPREAD);
     if (needs & MST_NEEDS_POD_AFFINITY)
-        (void)mst_advisor_try(a, base, (struct mst_edit){ .kind = MST_FIX_DROP_AFFINITY });
+        (void)MST_TRY(a, base, .kind = MST_FIX_DROP_AFFINITY);
 }
 
 /* ---- requests ---- */
@@ -114,9 +113,8 @@ static uint32_t request_steps(struct mst_advisor *a, const struct mst_shortfall 
     const int64_t request = mst_usage_amount(&s->usage, s->resource);
     uint32_t n = 0, distinct = 0;
     for (uint32_t row = 0; row < a->node_count; row++) {
-        const int64_t free = s->blocks[row] & ~MST_BLOCK_SIZE
-                                 ? 0
-                                 : mst_nodes_free(&a->cluster->nodes, s->resource, row);
+        const int64_t free =
+            s->blocks[row] & ~MST_BLOCK_SIZE ? 0 : mst_nodes_free(a->nodes, s->resource, row);
         for (int64_t more = 1; more <= SPLITS_MAX && request > 1; more++) {
             out[n] = mst_round_request(s->resource, free / (free / request + more));
             n += out[n] >= request - request / 2 && (!n || out[n] != out[n - 1]);
@@ -136,10 +134,10 @@ void mst_remedy_lower_request(struct mst_advisor *a, const struct mst_draft *bas
         return;
     int64_t *steps = MST_NEW_N(&a->arena, int64_t, (size_t)a->node_count * SPLITS_MAX);
     uint32_t fits = 0, fails = request_steps(a, s, steps);
-    struct mst_draft d = *base;
-    mst_draft_add(&d, (struct mst_edit){ MST_FIX_REQUEST,
-                                         .key = a->cluster->nodes.resource_name[s->resource],
-                                         .amount = steps[0] });
+    struct mst_draft d =
+        mst_draft_with(base, (struct mst_edit){ MST_FIX_REQUEST,
+                                                .key = a->nodes->resource_name[s->resource],
+                                                .amount = steps[0] });
     if (!fails || !mst_draft_fits(a, &d))
         return;
     while (fits + 1 < fails) {
@@ -158,7 +156,6 @@ enum { CLOSING_TIMES_MAX = 8 };
 /* Tries the run times that end just before a refused node closes, the longest first. */
 static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *base)
 {
-    const struct mst_nodes *nodes = &a->cluster->nodes;
     const struct mst_stay stay = a->cluster->stay;
     int64_t by_s = stay.needed_s, grace_s = 0;
     for (uint32_t i = 0; i < a->pods.n && !stay.trusted; i++)
@@ -166,15 +163,13 @@ static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *ba
     for (uint32_t i = 0; i < CLOSING_TIMES_MAX; i++) {
         int64_t last_s = 0;
         for (uint32_t row = 0; row < a->node_count; row++)
-            if (mst_closes_by(nodes, row, by_s))
-                last_s = MST_MAX(last_s, nodes->closes_s[row]);
+            if (mst_closes_by(a->nodes, row, by_s))
+                last_s = MST_MAX(last_s, a->nodes->closes_s[row]);
         by_s = last_s - 1;
         const int64_t minutes = (by_s - stay.start_s - grace_s) / 60;
         if (minutes <= 0)
             break;
-        if (mst_advisor_try(a, base,
-                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes * 60,
-                                               .enforced = !stay.trusted }))
+        if (MST_TRY(a, base, MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = !stay.trusted))
             return true;
     }
     return false;
@@ -196,9 +191,7 @@ void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
     }
     mst_sort(minutes, all.n, sizeof(*minutes), ascending, NULL);
     for (uint32_t i = all.n; i-- > 0 && minutes[i] > 0;)
-        if (mst_advisor_try(a, base,
-                            (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes[i] * 60,
-                                               .enforced = enforced }))
+        if (MST_TRY(a, base, MST_FIX_RUNTIME, .amount = minutes[i] * 60, .enforced = enforced))
             return;
 }
 

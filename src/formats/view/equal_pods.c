@@ -95,7 +95,7 @@ struct mst_equal_pods mst_equal_pods_among(const struct mst_cluster *cluster,
         uint64_t next;
         equal.next[row] = MST_ROW_NONE;
         equal.count[row] = 1;
-        if (!pod->live || pod->group != MST_ROW_NONE || !mst_explain_is_pending(pod) ||
+        if (!pod->live || pod->group != MST_ROW_NONE || !mst_pod_awaits_attempt(pod) ||
             (names && !mst_map_has(names, pod->name)))
             continue;
         write_key(cluster, scenario, pod, &key);

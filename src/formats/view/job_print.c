@@ -73,6 +73,9 @@ static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
     if (is_routine(e->message) || mst_str_eq(e->message, *reported) ||
         mst_str_eq(e->message, e->state) || mst_str_eq(e->message, e->cause))
         e->message = MST_STR_NONE;
+    if (e->situation.layer == MST_LAYER_QUOTA && !mst_str_contains(e->notes, ";") &&
+        mst_str_has_prefix(e->notes, "a ResourceQuota may be"))
+        e->notes = MST_STR_NONE;
     if (reported->n &&
         mst_str_contains(e->cause, mst_arena_printf(arena, ": %.*s", MST_ARG(*reported)).p) &&
         e->situation.layer == MST_LAYER_SCHEDULER)
