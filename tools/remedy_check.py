@@ -18,7 +18,7 @@ from typing import Any
 
 from remedy_situations import (HOST, LEAVING, XID, Doc, Situation, bound_claim, gang,
                                priority_class, situation)
-from wait_check import Wrong, as_list, check_all, has_answer, run, seeded
+from wait_check import Wrong, as_list, check_all, check_claims, has_answer, run, seeded
 
 # Of the situations. The rest have faults that no remedy covers, such as a volume in no node's zone.
 ADVISED_MIN, ADVISED_MIN_OF_SAMPLE, SAMPLE_MAX = 0.95, 0.8, 200
@@ -276,6 +276,11 @@ def main() -> int:
         if not has_answer(explanation):
             silent += 1
             print(f"seed {seed}: no remedy, and nothing is said to be unknown: {explanation['cause']}")
+        try:
+            check_claims(explanation)
+        except Wrong as error:
+            wrong += 1
+            print(f"seed {seed}: {error}")
         for fix in explanation["fixes"]:
             untried += not fix["tried"]
             if not fix["tried"]:

@@ -1,8 +1,9 @@
-"""Checks two properties of `muster explain`, for remedy_check.py.
+"""Checks properties of `muster explain`, for remedy_check.py.
 
 Every entry has a remedy or says what is unknown. The jobs that a wait names can finish in a
 simulation, and the waiting job then starts. Kueue is not simulated: a team queue with the same limit
 takes its place in the seeded situations, and in stored ones `explain` must find the quota free.
+No job waits for itself, and none is cut to "at most N" if it requests no more.
 """
 
 import collections
@@ -113,6 +114,8 @@ def job(system: str, name: str, gpus: int, nodes: list[str]) -> list[Doc]:
             spec={"queueName": "lab", "podSets": [{"count": len(nodes), "template": pod("", 100, gpus)}]},
             status={"admission": {"clusterQueue": "lab", "podSetAssignments": [usage]}} if any(nodes)
             else {"conditions": [{"type": "QuotaReserved", "status": "False", "message": "no"}]}))
+    if name.startswith("loose"):  # It is no gang.
+        docs = [d | {"metadata": d["metadata"] | {"annotations": {}}} for d in docs[1:]]
     kind = ("apps/v1", "StatefulSet") if name.startswith("service") else ("batch/v1", "Job")
     return [owned(d, *kind, name) for d in docs]
 
@@ -126,14 +129,14 @@ def seeded(seed: int) -> Dump:
     docs = [doc("v1", "Node", name, status={"allocatable": {"cpu": "64", "pods": "99", GPU: "8"}})
             for name in free]
     for i in range(6):
-        role = rng.choice(["batch"] * 3 + ["service", "broken"] + ["half"] * 3 * (system == "none"))
+        role = rng.choice(["batch"] * 3 + ["service", "broken"] + ["half", "loose"] * 2 * (system == "none"))
         gpus = rng.choice([4, 8])
         nodes = [name for name in free if free[name] >= gpus][:min(rng.randint(1, 2), left // gpus)]
         for name in nodes:
             free[name] -= gpus
             left -= gpus
         if nodes:
-            docs += job(system, f"{role}{i}", gpus, nodes + [""] * (role == "half"))
+            docs += job(system, f"{role}{i}", gpus, nodes + [""] * (role in ("half", "loose")))
     docs += job(system, "train", rng.choice([4, 8]), [""] * rng.randint(1, 3)) + queue_objects(system, limit)
     for d in docs:
         d["metadata"] |= {"uid": d["kind"] + d["metadata"]["name"], "resourceVersion": "1"}
@@ -196,18 +199,48 @@ def has_answer(entry: Doc) -> bool:
     return bool(entry["fixes"] or entry.get("advice"))
 
 
+def amount(text: str) -> float:
+    number, unit = re.findall(r"([\d.]+)(\w*)", text)[0]
+    power = {"": 0, "m": -1, "k": 1, "K": 1, "M": 2, "G": 3, "T": 4}[unit[:1]]
+    return float(float(number) * (1024 if unit.endswith("i") else 1000) ** power)
+
+
+def awaited_by(entry: Doc) -> set[str]:
+    """Returns the jobs that any advice or remedy waits for, alone or with other changes."""
+    changes = [c for fix in entry["fixes"] for c in fix.get("changes", []) if c["kind"] == "waitForJobs"]
+    return {key.split("/")[-1] for keys in [entry.get("waitsFor", [])] + [c["jobs"] for c in changes]
+            for key in keys}
+
+
+def check_claims(entry: Doc) -> None:
+    advice = entry.get("advice", "")
+    if entry.get("job", entry["name"]).split("/")[-1] in awaited_by(entry) or "for its own" in advice:
+        raise Wrong("it waits for itself")
+    for most in re.findall(r"to at most (\S+)", advice):
+        if amount(re.findall(r"requested (\d\w*)", entry["cause"])[0]) <= amount(most):
+            raise Wrong(f"it requests at most {most} already")
+    requests = [pair.split() for c in entry["classes"] for pair in c["request"].split(", ")]
+    for changes in (fix.get("changes", []) for fix in entry["fixes"]):
+        renamed = {c["key"]: c["newKey"] for c in changes if c["kind"] == "correctResourceName"}
+        for c in (c for c in changes if c["kind"] == "lowerRequest"):
+            limit = c.get("amount", 0) / (1000 if c["key"] == "cpu" else 1)
+            if not any(renamed.get(r[0], r[0]) == c["key"] and amount(r[1]) > limit for r in requests):
+                raise Wrong(f"it requests at most {limit} {c['key']} already")
+
+
 def check_entry(muster: str, dump: Dump, name: str, entry: Doc) -> str:
     if not has_answer(entry):
         raise Wrong("it has no remedy and does not say what is unknown")
+    check_claims(entry)
+    named = awaited_by(entry) - ({"train"} if "would be placed before it" in entry["cause"] else set())
+    if named and not named <= finishing(muster, dump, name):
+        raise Wrong(f"not all of {sorted(named)} can finish")
     advice = entry.get("advice", "")
     waits = [entry.get("waitsFor", [])] if advice else [
         fix["changes"][0]["jobs"] for fix in entry["fixes"]
         if [c["kind"] for c in fix.get("changes", [])] == ["waitForJobs"]]
     awaited = {key.split("/")[-1] for jobs in waits for key in jobs}
     if awaited:
-        placed_ahead = "would be placed before it" in entry["cause"]
-        if not awaited <= finishing(muster, dump, name) | ({"train"} if placed_ahead else set()):
-            raise Wrong(f"not all of {sorted(awaited)} can finish")
         if not runs(muster, dump, name, awaited):
             raise Wrong(f"it does not start after {sorted(awaited)}")
         if entry["facts"].get("reportedBy") == "Kueue" and (

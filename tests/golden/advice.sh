@@ -118,13 +118,16 @@ absent 'kubectl patch'
 { nodes a1 && object v1 Pod 'name: p' "$(spec 4 'schedulingGates: [{name: x.io/budget}],')"; } >in.yaml
 why x.io/budget
 absent 'kubectl patch'
-# A fault by its name, and by being rare.
+# A fault is known by its name; being rare proves nothing.
 for key in x.io/XidError x.io/ticket-4711; do
     { nodes a1 b1 b2 && node a2 'rack: a' "$(taint $key)" && group g 2 "$one_rack" &&
         member g-0 g 'nodeName: a1,' && member g-1 g; } >in.yaml
-    why "a2 has the taint $key, which 3 of its peers lack"
+    why 'restart it in rack=b'
     first 'restart it in rack=b'
-    kinds restartGang repairNodes
+    case $key in
+    *Error) kinds restartGang repairNodes ;;
+    *) kinds restartGang tolerate ;;
+    esac
 done
 { nodes a1 a2 && node a3 '' "$(taint dedicated)" && job train 3; } >in.yaml
 why 'tolerate dedicated:NoSchedule, if the job may use those nodes'

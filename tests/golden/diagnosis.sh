@@ -127,7 +127,7 @@ check 'nothing goes to standard error' [ ! -s err ]
 
 # Each job is tried alone, and leaves nothing behind.
 { nodes 2; for name in a b c; do job "name: $name, $queued" 2 "suspend: true, $as_gang"; done; } >in.yaml
-says 3 'Job default/c' explain
+says 3 'Job default/c' explain -o wide
 check 'all three would fit' [ "$(grep -c 'both pods would fit' out)" -eq 3 ]
 finds 0 '"check": "queue"'
 
@@ -164,7 +164,7 @@ absent empty-group
 # ---- ResourceQuota ----
 
 { nodes 4; quota 'requests.nvidia.com/gpu: 24'; job 'name: a' 4 "$as_gang"; } >in.yaml
-finds 3 'the quota allows 3 of 4 pods: the ResourceQuota q is too small for it: requests.nvidia.com/gpu requested 8, used 24'
+finds 3 'the quota allows 3 of 4 pods: the ResourceQuota q has too little left: requests.nvidia.com/gpu requested 8, used 24'
 has 'after that, all 4 pods would fit'
 absent 'in turns'
 absent min-count

@@ -115,12 +115,13 @@ class NoGang(Case):
             assert WARNING in ask(command, "--feature-gates", "WorkloadWithJob=false"), command
             assert WARNING not in ask(command, "--profile", "upstream")
 
-    def test_only_a_sweep_waits_for_itself(self):
+    def test_no_job_waits_for_itself(self):
         o = plain()
         for completions in (3, 9):
             o["spec"]["completions"] = completions
             Run(nodes(2), job_set(o), until=60)
-            assert ("jobset/j to end" in ask("explain")) == (completions == 9)
+            assert "jobset/j to end" not in ask("explain")
+            assert "only if they need not run together" in ask("explain")
 
     def test_silence(self):
         declined = plain()

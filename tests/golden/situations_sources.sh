@@ -185,6 +185,6 @@ absent 'memory=64Gi'
 # ---- no remedy ----
 
 { node a && echo 'spec: {taints: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]}' && job 'name: j' 1; } >in.yaml
-why 'no worker node'
-first 'unknown: muster found no change'
+why 'it has the taint node-role.kubernetes.io/control-plane'
+first 'add a worker node'
 finish

@@ -80,15 +80,15 @@ admitted() {
     object $KUEUE Workload w-new "$(of new)" "spec: {queueName: main, podSets: [{count: 2, template: {spec: {$main}}}]}, $(
     )status: {conditions: [{type: QuotaReserved, status: 'False', message: new words}]}"
 } >base.yaml
-also_redacted "$GPU requested 8, used 8, quota 12, held by job/one and job/two"
-has 'wait for job/one to end, or have the quota of the ClusterQueue lab (flavor a) raised to 16 (2 nodes are idle)'
+also_redacted "$GPU requested 8, used 8, quota 12, held by job/one, job/two"
+has 'wait for job/one to end, or have the quota of the ClusterQueue lab (flavor a) raised to 16'
 has 'both pods would fit'
 absent 'only after that wait'
 expect 3 '"waitsFor":["job/default/one"]' explain -f in.yaml -o json
 expect 3 'wait for job/one to end' status -f in.yaml -o json
 expect 3 'wait for job/one to end' doctor -f in.yaml
 says 'wait for job/one to end' '/w-new/d'
-says 'wait for job/one and job/two to end' 's/Quota: 12/Quota: 8/'
+says 'wait for job/one, job/two to end' 's/Quota: 12/Quota: 8/'
 says "waiting will not help: shrink the job to at most 4 $GPU" 's/Quota: 12/Quota: 4/'
 says 'wait for job/two to end' "/one-0/s/$RUNS/$FAILS/"
 says 'waiting will not help, since job/one cannot start (container c' "s/$RUNS/$FAILS/"
@@ -143,7 +143,6 @@ taint='s/nodeLabels/nodeTaints: [{key: spot, effect: NoSchedule}], &/'
 says 'the taint spot:NoSchedule of the ResourceFlavor a' "$taint"
 says 'wait for job/one' "$taint; s/nodeLabels/tolerations: [{key: spot, operator: Exists}], &/"
 says 'or do not request it' 's/requests: {/&cpu: 1, /; s/new words/resource cpu unavailable/'
-says '(1 node is idle)' '/name: n4/s/pool: a/pool: b/'
 absent 'would fit'
 
 net="$free; s/nodeLabels/topologyName: net, &/" rack='s/count: 2/&, topologyRequest: {required: rack}/'
@@ -189,7 +188,7 @@ pair() {
 } >base.yaml
 for phase in Inqueue Pending; do
     also_redacted "the Queue org has too little left: $GPU requested 4, used 4, capability 6, held by job/old" "/new/s/Inqueue/$phase/"
-    has 'wait for job/old to end, or have the capability of the Queue org raised to 8 (1 node is idle)'
+    has 'wait for job/old to end, or have the capability of the Queue org raised to 8'
     says 'waiting will not help: shrink the job to at most 2' "/new/s/Inqueue/$phase/; s/gpu: 6/gpu: 2/"
     says 'it is unknown whether waiting helps' "/new/s/Inqueue/$phase/; s/gpu: 6/gpu: 8/"
 done
@@ -198,7 +197,7 @@ says 'the input lacks its Queue lab: add queues.scheduling.volcano.sh' '/kind: Q
 says 'ask the administrator of volcano about its queue lab' 's/gpu: 6/gpu: 8/; s/not now/queue is overused/'
 says "has refused it: 2 Insufficient $GPU" "s/gpu: 6/gpu: 8/
     s|not now|'0/2 nodes are available: 2 Insufficient $GPU. preemption: none'|"
-has "found less $GPU usable"
+has 'muster finds no such obstacle'
 object $VOLCANO Queue vip '' "spec: {guarantee: {resource: {$GPU: 5}}}" >>base.yaml
 also_redacted 'what the guarantees of other Queues leave to the Queue org is too small for it'
 has 'at most 3'
