@@ -145,7 +145,9 @@ static void test_status_prints(struct mst_test *t)
           "-\n"
           "\n"
           "2 pods without a group wait for a node: 1 held by scheduling gates, 1 not attempted "
-          "yet\n");
+          "yet\n"
+          "NAMESPACE   JOB      PODS   CAUSE\n"
+          "default     pod/l2      1   waits for the scheduling gate x/y\n");
     out.n = 0;
     mst_status_print(&list, MST_SIM_START_S, true, false, &out);
     mst_buf_char(&out, 0);
@@ -173,7 +175,7 @@ static void test_status_json(struct mst_test *t)
         "      \"nodes\": []\n    }\n  ],\n"
         "  \"compositeGroups\": [],\n"
         "  \"podsWithoutGroup\": {\n    \"unschedulable\": 0,\n    \"gated\": 0,\n"
-        "    \"untried\": 0\n  },\n  \"pending\": 1\n}\n");
+        "    \"untried\": 0,\n    \"jobs\": []\n  },\n  \"pending\": 1\n}\n");
     mst_status_done(&list);
     fixture_done(&f);
 }

@@ -66,6 +66,7 @@ struct mst_foreign_member {
     const struct mst_value *group;
     struct mst_str queue;
 };
+/* Returns the queue that a PodGroup names, or "default". */
 struct mst_str mst_volcano_queue_of(const struct mst_value *group);
 /* The queue is absent if the pod is in none of that system. */
 struct mst_foreign_member mst_foreign_member_of(struct mst_diagnosis *d, mst_team_source source,

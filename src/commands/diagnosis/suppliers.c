@@ -77,7 +77,7 @@ static int64_t amount_in(mst_resources list, mst_sym name)
     return -1;
 }
 
-/* Counts the devices of an extended resource or a DeviceClass on a row. Without one, 0 means none. */
+/* Counts the devices of a resource or DeviceClass on a row. Without a row, 0 means none. */
 static int64_t offered(const struct search *s, mst_sym device, uint32_t row)
 {
     const struct mst_nodes *nodes = &s->d->cluster->nodes;

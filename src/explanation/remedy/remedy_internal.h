@@ -243,6 +243,7 @@ uint32_t mst_advisor_size_fields(struct mst_advisor *a, uint32_t pod, int64_t fe
 /* edit.c: undoes the loaded draft and applies `d`, which may be NULL, except evictions. */
 void mst_draft_load(struct mst_advisor *a, const struct mst_draft *d);
 
+/* Appends the pods of a tree that await an attempt. */
 void mst_add_pending(const struct mst_cluster *c, uint32_t root, mst_row_vec *out);
 
 /* trial.c. Each leaves `d` loaded. False also when the budget is spent. */
