@@ -18,7 +18,7 @@ from typing import Any
 
 from remedy_situations import (HOST, LEAVING, XID, Doc, Situation, bound_claim, gang,
                                priority_class, situation)
-from wait_check import Wrong, as_list, check_all, check_claims, has_answer, run, seeded
+from wait_check import Wrong, amount, as_list, check_all, check_claims, has_answer, run, seeded
 
 # Of the situations. The rest have faults that no remedy covers, such as a volume in no node's zone.
 ADVISED_MIN, ADVISED_MIN_OF_SAMPLE, SAMPLE_MAX = 0.95, 0.8, 200
@@ -82,6 +82,8 @@ def edit_field(holder: Any, key: Any, edit: Doc, c: Doc) -> None:
             del holder[key]["limits"][c["key"]]
             holder[key]["limits"][c["newKey"]] = edit["value"]
         case "lowerRequest" | "splitPods" if key == "resources":
+            if amount(str(holder[key]["limits"][c["key"]])) <= amount(edit["value"]):
+                raise Wrong(f"it requests at most {edit['value']} already")
             holder[key]["limits"][c["key"]] = edit["value"]
         case "correctClaimName" | "moveVolume":
             claim = holder[key][0]["persistentVolumeClaim"]

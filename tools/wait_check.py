@@ -219,6 +219,8 @@ def check_claims(entry: Doc) -> None:
     for most in re.findall(r"to at most (\S+)", advice):
         if amount(re.findall(r"requested (\d\w*)", entry["cause"])[0]) <= amount(most):
             raise Wrong(f"it requests at most {most} already")
+    if "failingChild" in entry:  # It shows only that child; remedy_check.py compares the edited fields.
+        return
     requests = [pair.split() for c in entry["classes"] for pair in c["request"].split(", ")]
     for changes in (fix.get("changes", []) for fix in entry["fixes"]):
         renamed = {c["key"]: c["newKey"] for c in changes if c["kind"] == "correctResourceName"}

@@ -143,10 +143,11 @@ taint='s/nodeLabels/nodeTaints: [{key: spot, effect: NoSchedule}], &/'
 says 'the taint spot:NoSchedule of the ResourceFlavor a' "$taint"
 says 'wait for job/one' "$taint; s/nodeLabels/tolerations: [{key: spot, operator: Exists}], &/"
 says 'or do not request it' 's/requests: {/&cpu: 1, /; s/new words/resource cpu unavailable/'
+says 'wait for job/one' '/name: n4/s/pool: a/pool: b/'
 absent 'would fit'
 
 net="$free; s/nodeLabels/topologyName: net, &/" rack='s/count: 2/&, topologyRequest: {required: rack}/'
-says 'n2, n3 and n4 lack the label hall, a level of the Topology net' "$net; /name: n[234]/s/hall: h, //"
+says 'n2, n3, n4 lack the label hall, a level of the Topology net' "$net; /name: n[234]/s/hall: h, //"
 has 'waiting will not help'
 absent 'would fit'
 also_redacted 'at most 1 of its 2 pods fit in one rack' "$net; $rack"

@@ -408,6 +408,8 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
     write_holders(w, c, all);
     if (all.n == 1 && mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_UNSTARTED)
         mst_buf_text(&w->text, ", unless its owner repairs it so that it can start");
+    else if (mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_PARTIAL)
+        mst_buf_text(&w->text, " (scheduling such jobs as gangs prevents a repeat)");
     bool services = false;
     for (uint32_t i = 0; i < all.n; i++)
         services |= all.v[i].service;
