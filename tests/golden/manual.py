@@ -118,6 +118,7 @@ class Checker:
         # A sample may be only a group or a node, and an input without pods gets a warning.
         block += "\n---\n{apiVersion: v1, kind: Pod, metadata: {name: z}, spec: {containers: [{name: c, image: i}]}}"
         code, output = self.shell("muster simulate --nodes 1:cpu=1 -f - 2>&1 >/dev/null", block)
+        output = re.sub(r".*Kueue is not simulated.*\n?", "", output)  # No job of Kueue can avoid this warning.
         self.require(code in (0, 3) and not output, where, f"exit code {code}:\n{output}")
 
     def flags(self, where: str, command: str) -> None:
