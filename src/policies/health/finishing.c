@@ -30,9 +30,8 @@ struct waiter {
 
 struct mst_finishing {
     MST_VEC(struct ending) gangs;
-    MST_VEC(uint32_t)
-    deleted; /* These pods terminate, although the scheduler has not evicted them. */
-    MST_VEC(uint32_t) index; /* It has the position + 1 in `deleted` for each pod, or 0. */
+    MST_VEC(uint32_t) deleted; /* These pods terminate without an eviction. */
+    MST_VEC(uint32_t) index;   /* It has the position + 1 in `deleted` for each pod, or 0. */
     MST_VEC(struct waiter) waiters;
 };
 
