@@ -9,7 +9,7 @@ from timeline import Case, job, main, node, nodes, pod
 
 KUEUE, VOLCANO, DRA = "kueue.x-k8s.io/v1beta2", "scheduling.volcano.sh/v1beta1", "resource.k8s.io/v1"
 POOL = "kai.scheduler/node-pool"
-APIS = {"Job": "batch/v1", "Pod": "v1", "PyTorchJob": "kubeflow.org/v1"}
+APIS = {"Job": "batch/v1", "CronJob": "batch/v1", "Pod": "v1", "PyTorchJob": "kubeflow.org/v1"}
 
 
 def meta(o, owner=None, **more):
@@ -47,6 +47,15 @@ def says(text, *parts, never=()):
     assert all(part in text for part in parts) and not any(part in text for part in never), text
 
 
+def tainted(o, key, value=""):
+    return o | {"spec": {"taints": [{"key": key, "value": value, "effect": "NoSchedule"}]}}
+
+
+def coscheduled(name, *pods):
+    group = make("PodGroup", name, "scheduling.x-k8s.io/v1alpha1", spec={"minMember": 2})
+    return [group, *(meta(p, labels={"scheduling.x-k8s.io/pod-group": name}) for p in pods)]
+
+
 def in_volcano(o, group):
     o["spec"]["schedulerName"] = "volcano"
     return meta(o, annotations={"scheduling.k8s.io/group-name": group})
@@ -76,6 +85,20 @@ class Waits(Case):
             text = ask(*nodes(2), *others, waits("p", on="n0"), command="explain pod/p")
             assert ("wait for job/a" in text) == (gpus == 8), text
             assert ("job/a holds what it needs" in text) == (gpus == 9), text
+
+    def test_for_an_earlier_run_of_a_cronjob(self):
+        jobs = [meta(job(name), "CronJob/c") | {"status": {"active": 1}} for name in ("c-1", "c-2")]
+        pods = [runs("c-1-a", "n0", "Job/c-1"), waits("c-2-a", "Job/c-2"), waits("x")]
+        for name in ("c-2-a", "x"):
+            text = ask(node("n0"), *jobs, *pods, command=f"explain pod/{name}")
+            says(text, "wait for 1 pod of cronjob/c", never=["its own", "waits too"])
+
+    def test_for_pods_that_run_in_turns(self):
+        sweep = meta(job("s", 2), annotations={"scheduling.muster/gang": "false"}) | {"status": {"active": 2}}
+        pods = [runs("s-0", "n0", "Job/s"), waits("s-1", "Job/s"), waits("x")]
+        own, other = ask(node("n0"), sweep, *pods).split("\n\n")
+        says(own, "the pods of job/s run in turns", never=["wait for", "only if"])
+        says(other, "wait for job/s", never=["waits too"])
 
     def test_own_pods_fill_the_queue(self):
         queue = make("Queue", "q", VOLCANO, spec={"capability": {GPU: 12}})
@@ -150,6 +173,32 @@ class Causes(Case):
         text = ask(node("a", gpus=0), node("b") | {"spec": {"taints": [taint]}}, waits("p"))
         says(text, f"b, is rejected: it has the taint {taint['key']}", "add a worker")
 
+    def test_control_plane_with_another_block(self):
+        plane = tainted(node("n0"), "node-role.kubernetes.io/control-plane")
+        for how, block in (({"cpu": 65}, "too little cpu"), ({"on": "n1"}, "the selector excludes it")):
+            says(ask(plane, node("n1", gpus=0), waits("p", **how)), block, never=["tolerate that"])
+
+    def test_pool_is_no_fault(self):
+        for key, labels in (("sla", {"sla": "fault-tolerant"}), (GPU, {})):
+            pool = tainted(node("n0", labels=labels), key, "fault-tolerant")
+            says(ask(pool, waits("p")), f"tolerate {key}", never=["unhealthy", "repair"])
+        other = node("n1", gpus=0, labels={"state": "good"})
+        says(ask(tainted(node("n0"), "state", "faulty"), other, waits("p")), "repair n0")
+
+    def test_lost_device_is_a_fault(self):
+        text = ask(tainted(node("n0"), f"{GPU}-lost", "true"), node("n1"), runs("r", "n1"), waits("p"))
+        says(text, f"n0 is unhealthy ({GPU}-lost)", "repair n0", never=["tolerate "])
+
+    def test_plugin_that_offers_another_resource(self):
+        plugin, p = runs("np", "n0", "DaemonSet/nvidia-device-plugin", gpus=0), waits("p")
+        p["spec"]["containers"][0]["resources"]["limits"]["nvidia.com/mlnxnics"] = 1
+        says(ask(node("n0"), plugin, p), "no node has the resource nvidia.com/mlnxnics", never=["log"])
+
+    def test_terminating_member(self):
+        old = meta(runs("a-1", "n1", "Job/a"), deletionTimestamp="2026-01-01T00:00:00Z")
+        gang = coscheduled("a", runs("a-0", "n0", "Job/a"), old)
+        says(ask(*nodes(2), *gang, command="explain job/a"), "the end of its pod a-1")
+
     def test_input_contradicts_the_report(self):
         free = {name: {"quota": -1, "limit": -1} for name in ("cpu", "memory", "gpu")}
         group = make("PodGroup", "g", "scheduling.run.ai/v2alpha2", spec={"minMember": 1, "queue": "q"})
@@ -173,6 +222,13 @@ class Short(Case):
         says(c, "wait for pod/r")
         says(self.sweep("explain -o wide"), "  state", "  message", never=["as for"])
         assert self.sweep("explain -o json").count('"state":') == 3
+
+    def test_other_commands_and_fields_are_not_folded(self):
+        a, b = (coscheduled(g, *(waits(f"{g}-{i}") for i in range(3))) for g in "ab")
+        says(ask(node("n0"), *a, *b), "x-k8s.io/a --type", "x-k8s.io/b --type", never=["as for"])
+        owner = job("a") | {"status": {"active": 1}}
+        text = ask(tainted(node("n0"), "team", "a"), owner, waits("a-0", "Job/a"), waits("b"))
+        says(text, "job/a: spec.template.spec.tolerations", "pod/b: spec.tolerations", never=["as for"])
 
     def test_quantities(self):
         p = waits("p")

@@ -127,6 +127,16 @@ static struct mst_job_printing printing_of(struct explaining *x, struct mst_ref 
     return how;
 }
 
+/* The names of the edited objects are left out, since each entry edits its own. */
+static void fix_key(const struct mst_fix *fix, struct mst_buf *key)
+{
+    mst_buf_printf(key, "\n%.*s\n%.*s", MST_ARG(fix->text), MST_ARG(fix->manifest));
+    MST_EACH_ITEM (command, fix->commands)
+        mst_buf_printf(key, "\n%.*s", MST_ARG(*command));
+    MST_EACH_ITEM (field, fix->fields)
+        mst_buf_printf(key, "\n%.*s=%.*s", MST_ARG(field->path), MST_ARG(field->value));
+}
+
 /* Returns false if the entry has lines that are true of it alone. */
 static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
 {
@@ -135,7 +145,7 @@ static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
                    MST_ARG(s->advice), MST_ARG(s->reported), MST_ARG(s->forecast.text),
                    MST_ARG(e->notes));
     for (uint32_t i = 0; i < e->fixes.n; i++)
-        mst_buf_printf(key, "\n%.*s", MST_ARG(e->fixes.v[i].text));
+        fix_key(&e->fixes.v[i], key);
     for (uint32_t i = 0; i < e->classes.n; i++)
         mst_buf_printf(key, "\n%.*s %.*s", MST_ARG(e->classes.v[i].request),
                        MST_ARG(e->classes.v[i].message));

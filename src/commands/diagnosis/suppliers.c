@@ -140,6 +140,9 @@ static bool examine(const struct search *s, mst_sym device, const struct mst_obj
     if (is_unready(&node->conditions) ||
         offered(s, device, row) >= MST_MAX(amount_in(node->capacity, device), (int64_t)1))
         return false;
+    MST_EACH_ITEM (r, node->allocatable)
+        if (ready && mentions(owner->name, SYM_STR(s->d, r->name)) && offered(s, r->name, row))
+            return false; /* The plugin works, since it offers another resource. */
     const struct mst_str text = SYM_STR(s->d, device);
     const bool related =
         mentions(owner->name, text) || mentions(SYM_STR(s->d, pod->u.meta.namespace_), text);

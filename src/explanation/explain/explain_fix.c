@@ -67,6 +67,12 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
         fix.text = mst_arena_printf(t->arena, "%s %u more pod%s of %s (it has %u of %lld)", verb.p,
                                     fix.count, mst_plural(fix.count), g->name.p, g->all_count,
                                     (long long)g->declared_min_count);
+        const char *text = fix.text.p;
+        MST_EACH_TREE_POD (old, c, t->entity.row)
+            if (c->pods.v[old].deleting) /* Some controllers replace only a pod that has stopped. */
+                fix.text =
+                    mst_arena_printf(t->arena, "%s; it may be waiting for the end of its pod %s",
+                                     text, c->pods.v[old].name.p);
     }
     return fix;
 }

@@ -74,13 +74,18 @@ static uint8_t size_block(const struct mst_advisor *a, const struct mst_amount *
 static void quote_filter(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row,
                          struct mst_shortfall *s)
 {
-    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
     const char *why = mst_advisor_reasons(a, eval, row).p;
+    const char *also = s->blocks[row] & MST_BLOCK_SELECTOR ? ", and the selector excludes it"
+                       : s->blocks[row] & ~MST_BLOCK_FINAL ? ", and is closed or has another taint"
+                                                           : "";
+    MST_EACH_ITEM (want, s->usage.amounts)
+        if (size_block(a, want, row))
+            also = MST_PHRASE(a, ", and too little %s", mst_advisor_text(a, want->name));
     s->label = "no suitable node";
-    for (uint32_t i = 0; i < taints.n; i++)
-        if (mst_taint_repels(a, s->member->pod, &taints.v[i]) == MST_BLOCK_FINAL) {
-            s->label = MST_CAUSE_CONTROL_PLANE;
-            why = MST_PHRASE(a, "it has the taint %s", mst_advisor_text(a, taints.v[i].key));
+    MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
+        if (mst_taint_repels(a, s->member->pod, t) == MST_BLOCK_FINAL) {
+            s->label = *also ? s->label : MST_CAUSE_CONTROL_PLANE;
+            why = MST_PHRASE(a, "it has the taint %s%s", mst_advisor_text(a, t->key), also);
         }
     s->obstacle = MST_PHRASE(a, "the closest node, %s, is rejected: %s",
                              mst_advisor_text(a, a->nodes->name[row]), why);

@@ -53,7 +53,9 @@ struct mst_catalog {
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
 };
 
-/* Returns the `job` of a row. The catalog may be NULL. */
+/* These return the entry and the `job` of a row. The catalog may be NULL. */
+struct mst_catalog_entry mst_catalog_pod(const struct mst_catalog *catalog,
+                                         const struct mst_cluster *c, uint32_t pod);
 struct mst_str mst_catalog_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
                                uint32_t pod);
 

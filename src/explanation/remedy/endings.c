@@ -3,6 +3,7 @@
  */
 #include "remedy/endings.h"
 
+#include "adapters/inference.h"
 #include "context/context.h"
 #include "remedy/remedy_internal.h"
 
@@ -167,20 +168,27 @@ static uint32_t bound_members(const struct mst_cluster *c, uint32_t leaf, const 
 }
 
 /* A pod without an owner belongs to its group, or else to the pods that it owns. */
-static uint32_t number_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
-                           uint32_t pod, struct mst_map *jobs)
+static struct mst_pod_ending identify(const struct mst_catalog *catalog,
+                                      const struct mst_cluster *c, uint32_t pod,
+                                      struct mst_map *jobs)
 {
     MST_AUTO(mst_buf) key = { 0 };
     const struct mst_str job = mst_catalog_job(catalog, c, pod);
+    const struct mst_catalog_entry entry = mst_catalog_pod(catalog, c, pod);
+    const struct mst_owner *owner = job.n ? mst_controlling_owner(&entry.object->u.meta) : NULL;
     uint64_t number = mst_map_count(jobs) + 1;
     if (!job.n && c->pods.v[pod].group != MST_ROW_NONE)
         mst_buf_printf(&key, "%u", mst_pod_root(c, pod));
     else
         mst_buf_printf(&key, job.n ? "%u/%s" : "%u/pod/%s", c->pods.v[pod].ns,
                        job.n ? job.p : c->pods.v[pod].name.p);
+    if (owner && mst_str_has_prefix(job, "cronjob/")) /* Each run is a job of its own. */
+        mst_buf_printf(&key, "/%.*s", MST_ARG(owner->name));
     if (!mst_map_get(jobs, mst_buf_span(&key), &number))
         mst_map_set(jobs, mst_buf_span(&key), number);
-    return (uint32_t)number;
+    const bool in_turns = entry.plan && mst_gang_declined(entry.plan->owner);
+    return (struct mst_pod_ending){ once_running(c, pod), .job = (uint32_t)number,
+                                    .in_turns = in_turns };
 }
 
 /* Gangs come first: one is stuck only if it would be so even if all doubtful jobs ended. */
@@ -204,7 +212,9 @@ static void judge_starters(struct mst_engine *engine, bool gangs, struct mst_end
         if (p->placeholder || !mst_pod_awaits_attempt(p))
             continue;
         if (!gangs && spare_members(c, p) == INT64_MAX) {
-            mst_vec_push(&s->waiting, mst_pod_ref(pod));
+            e->any_stuck |= e->pods.v[pod].in_turns;
+            if (!e->pods.v[pod].in_turns)
+                mst_vec_push(&s->waiting, mst_pod_ref(pod));
         } else if (spare_members(c, p) < 0 && !seen[root]) {
             seen[root] = true;
             if (!mst_tree_satisfied(c, root, bound_members, NULL))
@@ -222,12 +232,9 @@ void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catal
     MST_AUTO(mst_map) jobs = { 0 };
     out->pods.n = 0;
     out->any_stuck = false;
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        mst_vec_push(&out->pods, (struct mst_pod_ending){ 0 });
-        if (c->pods.v[pod].live)
-            out->pods.v[pod] = (struct mst_pod_ending){ once_running(c, pod),
-                                                        .job = number_job(catalog, c, pod, &jobs) };
-    }
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        mst_vec_push(&out->pods, c->pods.v[pod].live ? identify(catalog, c, pod, &jobs)
+                                                     : (struct mst_pod_ending){ 0 });
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!is_bound(p) || p->deleting || p->per_node || p->placeholder ||

@@ -23,10 +23,11 @@ struct mst_pod_ending {
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */
     uint32_t unstarted; /* This is the row of the pod that cannot start. */
     uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
+    bool in_turns;      /* Its job has declared that its pods do not need each other. */
 };
 struct mst_endings {
     MST_VEC(struct mst_pod_ending) pods;
-    bool any_stuck; /* Some job may never finish starting. */
+    bool any_stuck; /* Some job may never finish starting, or runs in turns. */
 };
 
 /* Replaces the contents of `out`. It needs O(pods) for each partial gang, and no open preview. */

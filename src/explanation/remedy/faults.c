@@ -2,7 +2,7 @@
  * faults.c - nodes that would do if they were repaired, and gangs that a fault has pinned.
  *
  * Nothing in the API marks a taint as a fault. It counts as one only if its key or value says so.
- * A fault is never tolerated.
+ * The value is ignored if the key names a pool, resource or label. A fault is never tolerated.
  */
 #include "base/sort.h"
 #include "remedy/remedy_internal.h"
@@ -56,9 +56,10 @@ static bool mentions(const char *text, const char *const *words)
 }
 
 static const char *const FAULT_WORDS[] = {
-    "error",     "fail",     "fault",   "unhealthy", "health$",  "healthy", "healthcheck", "broken",
-    "bad$",      "degraded", "xid",     "ecc$",      "problem",  "repair",  "maint",       "drain",
-    "quarantin", "notready", "unready", "ready$",    "terminat", "reboot",  "upgrad",      NULL
+    "error",  "fail",   "fault",     "unhealthy", "health$", "healthy", "healthcheck",
+    "broken", "bad$",   "degraded",  "xid",       "ecc$",    "problem", "repair",
+    "maint",  "drain",  "quarantin", "notready",  "unready", "ready$",  "terminat",
+    "reboot", "upgrad", "lost$",     NULL
 };
 
 bool mst_taint_is_fault(struct mst_str key)
@@ -76,8 +77,13 @@ bool mst_taint_value_is_fault(const struct mst_advisor *a, const struct mst_tain
     static const char *const pools[] = { "dedicated", "reserved", "team",     "tenant", "pool",
                                          "spot",      "preempt",  "role",     "sku",    "workload",
                                          "arch",      "scaleset", "critical", NULL };
-    return !mentions(mst_advisor_text(a, taint->key), pools) &&
-           mentions(mst_advisor_text(a, taint->value), FAULT_WORDS);
+    bool fault = !mentions(mst_advisor_text(a, taint->key), pools) &&
+                 mst_nodes_resource_find(a->nodes, taint->key) == MST_RES_NONE &&
+                 mentions(mst_advisor_text(a, taint->value), FAULT_WORDS);
+    for (uint32_t row = 0; fault && row < a->node_count; row++)
+        MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
+            fault &= t != taint || mst_nodes_label_of(a->nodes, row, t->key) == MST_SYM_NONE;
+    return fault;
 }
 
 /* ---- repairs ---- */

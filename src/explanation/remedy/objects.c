@@ -27,8 +27,8 @@ const struct mst_object *mst_advisor_next(const struct mst_advisor *a, mst_kind 
 }
 
 /* A placeholder has no object; a member of its gang stands for it. */
-static struct mst_catalog_entry pod_or_peer(const struct mst_catalog *catalog,
-                                            const struct mst_cluster *c, uint32_t pod)
+struct mst_catalog_entry mst_catalog_pod(const struct mst_catalog *catalog,
+                                         const struct mst_cluster *c, uint32_t pod)
 {
     const uint32_t root = mst_pod_root(c, pod);
     if (c->pods.v[pod].placeholder)
@@ -44,7 +44,7 @@ static struct mst_catalog_entry pod_or_peer(const struct mst_catalog *catalog,
 struct mst_str mst_catalog_job(const struct mst_catalog *catalog, const struct mst_cluster *c,
                                uint32_t pod)
 {
-    const struct mst_object *object = pod_or_peer(catalog, c, pod).object;
+    const struct mst_object *object = mst_catalog_pod(catalog, c, pod).object;
     return object ? catalog->job(catalog->ctx, &object->u.meta) : MST_STR_NONE;
 }
 
@@ -108,7 +108,7 @@ const char *mst_advisor_source(struct mst_advisor *a, mst_sym key)
 
 mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
 {
-    const struct mst_catalog_entry entry = pod_or_peer(a->catalog, a->cluster, pod);
+    const struct mst_catalog_entry entry = mst_catalog_pod(a->catalog, a->cluster, pod);
     if (!entry.object)
         return MST_SYM_NONE;
     struct mst_str key = entry.set ? entry.set->exclusive : MST_STR_NONE;
@@ -122,7 +122,7 @@ mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
 uint32_t mst_advisor_replicas(const struct mst_advisor *a, uint32_t pod, uint32_t *ret_waiting)
 {
     const struct mst_cluster *c = a->cluster;
-    const struct mst_catalog_entry own = pod_or_peer(a->catalog, a->cluster, pod);
+    const struct mst_catalog_entry own = mst_catalog_pod(a->catalog, a->cluster, pod);
     uint32_t replicas = 0;
     *ret_waiting = 0;
     if (!own.plan)

@@ -83,7 +83,9 @@ void mst_stuck_cause(struct mst_advisor *a)
         job = MST_ADVICE(a, "pod/%s", p->name.p);
     if (p->ns != c->pods.v[a->pending.v[0]].ns)
         job = MST_ADVICE(a, "%s of namespace %s", job.p, mst_advisor_text(a, p->ns));
-    if (!a->stuck.n && mst_advisor_owns(a, pod))
+    if (e.in_turns && mst_advisor_owns(a, pod))
+        why = MST_ADVICE(a, "the pods of %s run in turns", job.p);
+    else if (!a->stuck.n && mst_advisor_owns(a, pod))
         why = MST_ADVICE(a, "it can follow its own pod %s only if they need not run together",
                          p->name.p);
     else if (!a->stuck.n)

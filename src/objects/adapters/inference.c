@@ -501,7 +501,7 @@ struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manif
     const struct mst_str choice = annotation_of(manifest, MST_ANN_GANG);
     mst_assert(manifest && readers[kind]);
     readers[kind](&r);
-    r.out.declined = mst_str_is(choice, "false");
+    r.out.declined = mst_gang_declined(manifest);
     if (choice.p)
         r.out.wanted = !r.out.declined;
     if (choice.p && !r.out.declined && !mst_str_is(choice, "true"))
@@ -549,6 +549,11 @@ bool mst_inference_joins_jobs(const struct mst_inference *inference)
     for (uint32_t i = 0; i < inference->exclusive.n; i++)
         joins |= inference->exclusive.v[i].jobs > 1;
     return joins && !inference->per_job && !inference->declined;
+}
+
+bool mst_gang_declined(const struct mst_value *manifest)
+{
+    return manifest && mst_str_is(annotation_of(manifest, MST_ANN_GANG), "false");
 }
 
 mst_kind mst_owner_kind(struct mst_str api_version, struct mst_str kind)

@@ -99,6 +99,8 @@ bool mst_scheduler_groups_pods(struct mst_str scheduler);
 /* Returns how to make a gang of a workload that names such a scheduler. `kind` may be CronJob. */
 struct mst_str mst_foreign_gang_advice(const char *kind, const struct mst_inference *inference,
                                        struct mst_arena *arena);
+/* Returns whether the annotation says that it is no gang. `manifest` may be NULL. */
+bool mst_gang_declined(const struct mst_value *manifest);
 /* By the conditions in its status. */
 bool mst_workload_has_ended(const struct mst_value *manifest);
 /* Returns how many of its gangs the workload keeps running, or INT64_MAX for all. */
