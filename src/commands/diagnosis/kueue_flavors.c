@@ -99,14 +99,13 @@ static int64_t slots(const struct fitting *f, uint32_t i, outlook when)
         return 0;
     for (uint32_t k = 0; k < node->taints.n; k++)
         n = tolerates(f, &node->taints.v[k]) ? n : 0;
-    for (uint32_t k = 0; k < f->set->requests.n; k++) {
-        const struct mst_request r = f->set->requests.v[k];
-        const struct mst_sum *sum = mst_node_sum(d, name, r.name);
+    MST_EACH_ITEM (r, f->set->requests) {
+        const struct mst_sum *sum = mst_node_sum(d, name, r->name);
         int64_t used = when == NOW ? sum->used : when == AFTER_WAIT ? mst_sum_staying(d, sum) : 0;
         for (uint32_t e = 0; e < f->earlier_count; e++)
             used += f->earlier->list.v[e].sum == sum ? f->earlier->list.v[e].requested : 0;
-        if (r.amount > 0)
-            n = MST_MIN(n, (sum->capacity - used) / r.amount);
+        if (r->amount > 0)
+            n = MST_MIN(n, (sum->capacity - used) / r->amount);
     }
     return MST_MAX(n, 0);
 }
@@ -194,12 +193,11 @@ static void await_domain(const struct fitting *f, uint64_t id, outlook when, con
         left -= now + more;
         const char *owner =
             PHRASE(d, "its pods do not fit %s now, and %s", within, SYM_TEXT(d, name));
-        for (uint32_t k = 0; k < f->set->requests.n; k++) {
-            const struct mst_request r = f->set->requests.v[k];
-            struct mst_sum *sum = mst_node_sum(d, name, r.name);
-            if (r.amount > 0)
+        MST_EACH_ITEM (r, f->set->requests) {
+            struct mst_sum *sum = mst_node_sum(d, name, r->name);
+            if (r->amount > 0)
                 mst_vec_push(&checks->list,
-                             (struct mst_bound_check){ sum, owner, NULL, r.amount * (now + more),
+                             (struct mst_bound_check){ sum, owner, NULL, r->amount * (now + more),
                                                        sum->capacity, .otherwise = otherwise });
         }
     }

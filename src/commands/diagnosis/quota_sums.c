@@ -29,28 +29,27 @@ static void enter(struct mst_diagnosis *d, struct mst_missing_pods pods, struct 
 {
     mst_quota_charges all = { 0 };
     mst_quotas_charges(d->server->quotas.ledger, pods.pod, &all);
-    for (uint32_t i = 0; i < all.n; i++) {
-        const struct mst_quota_charge c = all.v[i];
-        const mst_sym resource = c.resource == MST_SYM_NONE ? c.key : c.resource;
+    MST_EACH_ITEM (c, all) {
+        const mst_sym resource = c->resource == MST_SYM_NONE ? c->key : c->resource;
         const mst_sym name =
             mst_sym_of(d->syms, TEXT(d, "%s/%.*s", SYM_TEXT(d, pods.pod->meta.namespace_),
-                                     MST_ARG(c.quota)));
+                                     MST_ARG(c->quota)));
         struct mst_sum *sum =
-            mst_sum_of(d, (struct mst_sum_key){ MST_BOOK_QUOTA, name, resource, c.key });
+            mst_sum_of(d, (struct mst_sum_key){ MST_BOOK_QUOTA, name, resource, c->key });
         const int64_t unit = strcmp(SYM_TEXT(d, resource), "cpu") == 0 ? 1 : 1000;
-        const __int128 milli = pods.refusal.n ? refused_milli(d, pods.refusal, &c) : c.pod_milli;
+        const __int128 milli = pods.refusal.n ? refused_milli(d, pods.refusal, c) : c->pod_milli;
         const int64_t amount = mst_sums_capped(milli * pods.count / unit);
         if (!checks) {
             mst_sum_charge(d, sum, holder, amount);
             continue;
         }
         /* The status also counts the pods that the input lacks. */
-        mst_sum_charge(d, sum, NULL, mst_sums_capped(c.used_milli / unit) - sum->used);
+        mst_sum_charge(d, sum, NULL, mst_sums_capped(c->used_milli / unit) - sum->used);
         mst_vec_push(&checks->list,
                      (struct mst_bound_check){
-                         sum, PHRASE(d, "the ResourceQuota %.*s", MST_ARG(c.quota)), "limit",
+                         sum, PHRASE(d, "the ResourceQuota %.*s", MST_ARG(c->quota)), "limit",
                          amount,
-                         .limit = mst_sums_capped(MST_MAX(c.hard_milli / unit, (__int128)0)) });
+                         .limit = mst_sums_capped(MST_MAX(c->hard_milli / unit, (__int128)0)) });
     }
     mst_vec_done(&all);
 }

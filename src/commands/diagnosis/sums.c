@@ -199,10 +199,9 @@ static void add_object(struct mst_diagnosis *d, uint32_t index, const struct mst
         struct mst_holder *h = d->sums->of_pod[index] = mst_holder_of(d, "pod", &object->u.meta);
         const mst_requests requests = mst_sums_requests(d, &object->u.pod);
         note_ending(d, h, object);
-        for (uint32_t i = 0; i < requests.n; i++) {
-            const struct mst_request r = requests.v[i];
-            mst_sum_charge(d, mst_node_sum(d, object->u.pod.spec.node_name, r.name), h, r.amount);
-            mst_sum_charge(d, mst_node_sum(d, MST_SYM_EMPTY, r.name), h, r.amount);
+        MST_EACH_ITEM (r, requests) {
+            mst_sum_charge(d, mst_node_sum(d, object->u.pod.spec.node_name, r->name), h, r->amount);
+            mst_sum_charge(d, mst_node_sum(d, MST_SYM_EMPTY, r->name), h, r->amount);
         }
     } else if (object->kind == MST_KIND_NODE) {
         const struct mst_node *node = &object->u.node;

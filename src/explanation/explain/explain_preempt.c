@@ -103,15 +103,13 @@ static void fill_trials(const struct look *l, const mst_preempt_trials *trials)
     struct mst_preempt_answer *out = l->out;
     out->candidates.v = MST_NEW_N(l->arena, struct mst_eviction_plan, trials->n);
     out->rejected.v = MST_NEW_N(l->arena, struct mst_preempt_refusal, trials->n);
-    for (uint32_t i = 0; i < trials->n; i++) {
-        const struct mst_preempt_trial *t = &trials->v[i];
+    MST_EACH_ITEM (t, *trials)
         if (t->helps)
             out->candidates.v[out->candidates.n++] = plan_of(l, &t->victims);
         else
             out->rejected.v[out->rejected.n++] =
                 (struct mst_preempt_refusal){ .node = node_name(l, t->node),
                                               .why = keep(l, t->why_not) };
-    }
     mst_sort(out->candidates.v, out->candidates.n, sizeof(*out->candidates.v), by_name, NULL);
     mst_sort(out->rejected.v, out->rejected.n, sizeof(*out->rejected.v), by_name, NULL);
 }

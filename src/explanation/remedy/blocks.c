@@ -146,11 +146,9 @@ static void drop_unmatched(struct mst_advisor *a, const struct mst_class *k, uin
 {
     const struct mst_label_set set = a->nodes->label_sets.v[a->nodes->label_set[row]];
     const mst_labels labels = { (struct mst_label *)set.v, set.n };
-    for (uint32_t i = 0; i < k->node_selector.n; i++) {
-        const struct mst_label want = k->node_selector.v[i];
-        if (mst_labels_get(labels, want.key) != want.value)
-            MST_ADD_EDIT(d, MST_FIX_DROP_SELECTOR, .key = want.key, .value = want.value);
-    }
+    MST_EACH_ITEM (want, k->node_selector)
+        if (mst_labels_get(labels, want->key) != want->value)
+            MST_ADD_EDIT(d, MST_FIX_DROP_SELECTOR, .key = want->key, .value = want->value);
     const struct mst_node_selector *required = &k->node_affinity.required;
     for (uint32_t i = 0; i < required->terms.n; i++)
         if (mst_node_term_matches(a->syms, &required->terms.v[i], labels, a->nodes->name[row]))
@@ -173,11 +171,10 @@ static void unblock(struct mst_advisor *a, const struct mst_shortfall *s, mst_ro
 {
     const struct mst_class *k = mst_advisor_class(a, s->member->pod);
     const uint32_t row = rows.v[0];
-    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
     mst_sym condition = MST_SYM_NONE;
     if (s->blocks[row] & MST_BLOCK_CORDON)
         MST_ADD_EDIT(d, MST_FIX_UNCORDON, .nodes = rows);
-    MST_EACH_ITEM (t, taints) {
+    MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]]) {
         const uint8_t block = mst_taint_repels(a, s->member->pod, t) & s->blocks[row];
         if (block == MST_BLOCK_CONDITION)
             condition = t->key;

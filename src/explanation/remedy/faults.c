@@ -115,11 +115,10 @@ static void add_repair(struct survey *x, struct mst_edit e)
 
 static mst_sym fault_of(const struct survey *x, uint32_t row)
 {
-    const struct mst_taint_set set = x->a->nodes->taint_sets.v[x->a->nodes->taint_set[row]];
     mst_sym key = MST_SYM_NONE;
-    for (uint32_t i = 0; x->s->blocks[row] & MST_BLOCK_CONDITION && i < set.n; i++)
-        if (mst_taint_repels(x->a, x->s->member->pod, &set.v[i]) == MST_BLOCK_CONDITION)
-            key = set.v[i].key;
+    MST_EACH_ITEM (t, x->a->nodes->taint_sets.v[x->a->nodes->taint_set[row]])
+        if (mst_taint_repels(x->a, x->s->member->pod, t) & x->s->blocks[row] & MST_BLOCK_CONDITION)
+            key = t->key;
     return key;
 }
 

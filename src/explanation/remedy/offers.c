@@ -108,16 +108,14 @@ static const char *evidence(struct mst_advisor *a, const struct mst_amount *want
     for (uint32_t i = 0; node && i < node->u.node.capacity.n; i++)
         if (node->u.node.capacity.v[i].name == want->name)
             return "a capacity of 0";
-    const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
-    for (uint32_t i = 0; i < taints.n; i++)
-        if (hints_at(a, taints.v[i].key, name) || hints_at(a, taints.v[i].value, name))
-            return MST_PHRASE(a, "the taint %s", mst_advisor_text(a, taints.v[i].key));
-    const struct mst_label_set labels = a->nodes->label_sets.v[a->nodes->label_set[row]];
-    for (uint32_t i = 0; i < labels.n; i++) {
-        const char *value = mst_advisor_text(a, labels.v[i].value);
-        if (hints_at(a, labels.v[i].key, name) && strcmp(value, "false") != 0 &&
+    MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
+        if (hints_at(a, t->key, name) || hints_at(a, t->value, name))
+            return MST_PHRASE(a, "the taint %s", mst_advisor_text(a, t->key));
+    MST_EACH_ITEM (label, a->nodes->label_sets.v[a->nodes->label_set[row]]) {
+        const char *value = mst_advisor_text(a, label->value);
+        if (hints_at(a, label->key, name) && strcmp(value, "false") != 0 &&
             strcmp(value, "none") != 0 && strcmp(value, "0") != 0)
-            return MST_PHRASE(a, "the label %s", mst_advisor_text(a, labels.v[i].key));
+            return MST_PHRASE(a, "the label %s", mst_advisor_text(a, label->key));
     }
     return NULL;
 }

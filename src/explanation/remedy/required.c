@@ -53,11 +53,10 @@ static mst_sym similar_key(struct mst_advisor *a, mst_sym key)
     bool *seen = MST_NEW_N(&a->arena, bool, mst_syms_count(a->syms));
     mst_sym best = MST_SYM_NONE;
     for (uint32_t row = 0; row < a->nodes->count; row++) {
-        const struct mst_label_set set = a->nodes->label_sets.v[a->nodes->label_set[row]];
-        for (uint32_t i = 0; i < set.n; i++) {
-            if (!seen[set.v[i].key] && mst_nearest_consider(&n, mst_sym_str(a->syms, set.v[i].key)))
-                best = set.v[i].key;
-            seen[set.v[i].key] = true;
+        MST_EACH_ITEM (label, a->nodes->label_sets.v[a->nodes->label_set[row]]) {
+            if (!seen[label->key] && mst_nearest_consider(&n, mst_sym_str(a->syms, label->key)))
+                best = label->key;
+            seen[label->key] = true;
         }
     }
     return best;
@@ -220,10 +219,8 @@ static bool check_selector(struct checking *x, const struct mst_class *k)
             return true;
     if (k->node_affinity.required.terms.n != 1)
         return false;
-    const mst_requirements all = k->node_affinity.required.terms.v->match_expressions;
-    for (uint32_t i = 0; i < all.n; i++)
-        if (all.v[i].op == MST_OP_IN && all.v[i].values.n &&
-            check_label(x, all.v[i].key, all.v[i].values))
+    MST_EACH_ITEM (r, k->node_affinity.required.terms.v->match_expressions)
+        if (r->op == MST_OP_IN && r->values.n && check_label(x, r->key, r->values))
             return true;
     return false;
 }

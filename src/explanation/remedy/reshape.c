@@ -118,10 +118,9 @@ static uint32_t model_of(struct mst_advisor *a, const struct oversize *x)
     uint32_t best = MST_ROW_NONE;
     mst_draft_diagnose(a, &x->rest, &s);
     for (uint32_t row = 0; s.member && row < a->node_count; row++) {
-        const struct mst_taint_set taints = a->nodes->taint_sets.v[a->nodes->taint_set[row]];
         bool barred = s.blocks[row] & ~(MST_BLOCK_SIZE | MST_BLOCK_FINAL);
-        for (uint32_t i = 0; i < taints.n; i++)
-            barred |= mst_taint_repels(a, s.member->pod, &taints.v[i]) != 0;
+        MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
+            barred |= mst_taint_repels(a, s.member->pod, t) != 0;
         if (!barred && (best == MST_ROW_NONE || own[row] > own[best] ||
                         (own[row] == own[best] && cpu[row] > cpu[best])))
             best = row;
