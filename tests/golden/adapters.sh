@@ -188,18 +188,35 @@ admitted 6 'simulate.muster/arrive-at: 1m, simulate.muster/delete-at: 2m' >in.ya
 expect 3 'waiting for workload.kueue.x-k8s.io/w' simulate -f in.yaml --config config.yaml --until 30s
 expect 0 'pods: 6 bound' simulate -f in.yaml --config config.yaml
 
-# The manifest and the configuration of the manual.
+# A Job with the two labels, and the configuration of the manual.
+cat >render.yaml <<'END'
+apiVersion: batch/v1
+kind: Job
+metadata: {name: render}
+spec:
+  parallelism: 3
+  completions: 3
+  template:
+    metadata:
+      labels:
+        pod-group.scheduling.sigs.k8s.io/name: render
+        pod-group.scheduling.sigs.k8s.io/min-available: "3"
+    spec:
+      schedulerName: muster
+      restartPolicy: Never
+      containers: [{name: main, image: busybox, resources: {requests: {cpu: 2}}}]
+END
 awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \
     "$docs/adapters.md"
-expect 0 'pods: 3 bound' simulate -f block1.yaml --nodes 3:cpu=2
-sed 's/^  parallelism:/  scheduling: {schedulingPolicy: {basic: {}}}\n&/' block1.yaml >basic.yaml
+expect 0 'pods: 3 bound' simulate -f render.yaml --nodes 3:cpu=2
+sed 's/^  parallelism:/  scheduling: {schedulingPolicy: {basic: {}}}\n&/' render.yaml >basic.yaml
 "$MUSTER" simulate -f basic.yaml --nodes 3:cpu=2 -o yaml >state.yaml
 check "the Job has a basic PodGroup" grep -q 'kind: PodGroup' state.yaml
 expect 0 'groups: 1 of 1' simulate -f state.yaml
 expect 0 labels:render status -f state.yaml
 absent Empty
-expect 3 'labels:render' explain -f block1.yaml --nodes 2:cpu=2 job/render
-expect 0 'pods: 3 bound' simulate -f "$resnet" --config block2.yaml
-sed 's/labels, volcano/vulcano/' block2.yaml >config.yaml
+expect 3 'labels:render' explain -f render.yaml --nodes 2:cpu=2 job/render
+expect 0 'pods: 3 bound' simulate -f "$resnet" --config block1.yaml
+sed 's/labels, volcano/vulcano/' block1.yaml >config.yaml
 expect 2 '"vulcano": must be one of labels, coscheduling' simulate -f "$resnet" --config config.yaml
 finish

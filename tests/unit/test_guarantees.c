@@ -180,6 +180,9 @@ static void test_a_guaranteed_gang_reserves_without_a_drain_wait(struct mst_test
     for (int guaranteed = 0; guaranteed < 2; guaranteed++) {
         struct host *h =
             start_with(2, guaranteed ? EQUALS : QUEUE("a", 2, "") QUEUE("b", 0, ""), "Never");
+        /* Jobs that run for days make the drain wait long. */
+        add_many(h, 2, (struct pod){ .name = "aold", .requests = "cpu: 0", .node = 1 });
+        host_wait(h, 48 * 3600);
         add(h, (struct pod){ "a1", .node = 1 });
         add_gang(h, 2, 2, (struct pod){ .name = "b" });
         host_wait(h, 6 * 3600);

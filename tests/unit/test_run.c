@@ -135,7 +135,7 @@ static void test_run_soft_attempts_wait_for_the_scenario(struct mst_test *t)
 {
     struct outcome o;
     static const char *const text = NODE("n1", "1") GANG("g", "2") MEMBER("a", "g", "600m")
-        MEMBER("b", "g", "700m") POD("late", "simulate.muster/arrive-at: 5m", "", "100m");
+        MEMBER("b", "g", "450m") POD("late", "simulate.muster/arrive-at: 5m", "", "100m");
     go(&o, text, (struct limits){ .until_s = -1, .attempts = 3, .soft = true, .retry = true });
     t_int(t, o.run.bind_count, 1);
     t_ok(t, o.run.attempt_count > 3);

@@ -81,11 +81,11 @@ static void test_top_groups(struct mst_test *t)
     shown_init(&s, WORLD, true);
     t_ok(t, mst_top_sort(&s.top, "example.com/gpu"));
     mst_top_print(&s.top, false, &s.out);
-    t_str(
-        t, mst_buf_span(&s.out),
-        "NAMESPACE   NAME    NODES   PODS    %   CPU    %   MEMORY   %   example.com/gpu     %\n"
-        "default     big         1    1/2   0%   2/4   7%        -   -              6/12   25%\n"
-        "default     small       1    1/1   0%   2/2   7%        -   -               3/3   12%\n");
+    t_str(t, mst_buf_span(&s.out),
+          "NAMESPACE   NAME    NODES   PODS    %   CPU    %   MEMORY   %   example.com/gpu     %\n"
+          "default     big         1    1/2   0%   2/4   7%        -   -              6/12   25%\n"
+          "default     small       1    1/1   0%   2/2   7%        -   -               3/3   12%\n"
+          "\nAmounts are bound/requested; % is the bound part of the cluster.\n");
     shown_done(&s);
 }
 
