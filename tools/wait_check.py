@@ -214,7 +214,7 @@ def awaited_by(entry: Doc) -> set[str]:
 
 def check_claims(entry: Doc) -> None:
     advice = entry.get("advice", "")
-    if entry.get("job", entry["name"]).split("/")[-1] in awaited_by(entry) or "for its own" in advice:
+    if str(entry.get("job", entry["name"])).split("/")[-1] in awaited_by(entry) or "for its own" in advice:
         raise Wrong("it waits for itself")
     for most in re.findall(r"to at most (\S+)", advice):
         if amount(re.findall(r"requested (\d\w*)", entry["cause"])[0]) <= amount(most):

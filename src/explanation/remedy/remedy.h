@@ -121,8 +121,7 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 #define MST_CAUSE_BAD_SELECTOR "a device selector fails"
 
 /* The list must not grow meanwhile. */
-#define MST_EACH_ITEM(x, list)                                                                     \
-    for (__typeof__((list).v + 0) x = (list).v; x && x < (list).v + (list).n; x++)
+#define MST_EACH_ITEM(x, list) for (__auto_type x = (list).v; x && x < (list).v + (list).n; x++)
 #define MST_EACH_TREE_POD(pod, c, top)                                                             \
     for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;                           \
          pod = mst_tree_next_pod(c, top, pod))
