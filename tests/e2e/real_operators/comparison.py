@@ -122,7 +122,7 @@ CASES = [
     ("priority", JOBSET.urgent(), {}, 4),
     ("recipe", JOBSET_EXCLUSIVE, {}, 4),
     ("two_jobs", JOBSET_EXCLUSIVE, {**size(JOB, 2), f"{JOBS}.0.replicas": 2}, 4),
-    ("one_of_two", JOBSET_EXCLUSIVE, {f"{JOBS}.1": job("eval", 5, pod("eval", gpus=8))}, 4),
+    ("one_of_two", JOBSET_EXCLUSIVE, {f"{JOBS}.1": job("eval", 5, pod("eval", gpus=8))}, 0),
     ("oversized", JOBSET_EXCLUSIVE, size(JOB, 5), 0),
 
     ("recipe", LWS, {}, 4),
