@@ -304,8 +304,10 @@ void mst_adapt_begin_step(struct mst_engine *engine)
         mst_placeholders_take_over(engine);
     /* The first lists come in any order, so a pod may have preceded its workload. */
     for (uint32_t pod = 0; !engine->begun && pod < engine->cluster.pods.n; pod++)
-        engine->cluster.pods.v[pod].runtime.service |=
-            mst_adapters_pod_serves(engine->adapters, pod);
+        if (mst_adapters_pod_serves(engine->adapters, pod)) {
+            engine->cluster.pods.v[pod].runtime.service = true;
+            mst_journal_pod(&engine->cluster, pod);
+        }
     while (mst_adapters_next_report(engine->adapters, &report)) {
         for (int i = 0; i < MST_CARRIED_COUNT; i++)
             if (report.moves[i].condition)
