@@ -115,6 +115,7 @@ bool mst_remedy_add_labelled(struct mst_advisor *a, const struct mst_draft *base
     const mst_sym_list classes = mst_devices_classes(a->cluster->devices, &a->arena);
     const int64_t each = MST_MAX(capacity(a, s, classes, model.nodes.v[0]), (int64_t)1);
     const uint32_t most = MST_MIN(needed, (uint32_t)NEW_NODES_MAX);
+    mst_assert(each > 0);
     model.count = MST_MIN((uint32_t)((needed + each - 1) / each), most);
     if (mst_advisor_try(a, base, model))
         return true;
