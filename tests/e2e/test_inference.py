@@ -77,6 +77,7 @@ def inference_siblings(env):
                 kubeflow_job(env, paths[name], f"old-{name}", kind, f"{name}ReplicaSpecs")
                 env.wait_bound(2, f"old-{name}")
     finally:
+        env.api.call("DELETE", "/api/v1/nodes?labelSelector=pool%20in%20(xgb,paddle,old-xgb,old-paddle)")
         for kind in kinds.values():
             env.api.delete(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{kind.lower()}s.kubeflow.org")
 

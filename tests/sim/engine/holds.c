@@ -32,7 +32,7 @@ static struct sim_hold hold_of(const struct sim_world *w, struct mst_str holder,
 {
     const bool pod = holder.p[0] == 'p';
     uint32_t service = pod && !move ? w->pods[sim_index(holder)].controller : 0;
-    if (holder.p[0] == 's' || mst_str_has_prefix(holder, "replicaset:"))
+    if ((holder.n == 2 && holder.p[0] == 's') || mst_str_has_prefix(holder, "replicaset:"))
         service = SIM_FIRST_SERVICE + (uint32_t)(holder.p[holder.n - 1] - '0');
     return (struct sim_hold){ .move = move,
                               .service = service,
