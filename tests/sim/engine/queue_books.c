@@ -95,7 +95,8 @@ static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, in
     const bool uses = (placed && !p->deleting) || holds;
     if (placed && w->queues.by_pool && !w->nodes[plan->at[i]].live)
         return; /* A pod whose node is gone is in no pool. */
-    if (placed && p->group != SIM_NONE && !w->nodes[plan->at[i]].live)
+    if (placed && (p->group != SIM_NONE || p->controller >= SIM_FIRST_SERVICE) &&
+        !w->nodes[plan->at[i]].live)
         request.low = (struct sim_amounts){ 0 }; /* It may have passed its charge to a stand-in. */
     if (p->other_scheduler) {
         if (placed && is_schedulable(w, plan->at[i])) {
