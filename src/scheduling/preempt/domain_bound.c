@@ -99,6 +99,7 @@ static struct mst_domain_bound walk_levels(struct mst_domain_bounder *b,
             else if (live)
                 bound.pods = MST_MIN(bound.pods, live);
         }
+        mst_assert(bound.hopeless || w.gain_max > 0);
         if (!bound.hopeless) /* each node that gains room loses a pod */
             bound.pods = MST_MAX(bound.pods, (missing + w.gain_max - 1) / w.gain_max);
         room = w.room;
