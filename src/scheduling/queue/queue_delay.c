@@ -29,7 +29,7 @@ static int64_t claimed_cards(const struct mst_cluster *c, uint32_t pod, mst_sym_
 
 int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
 {
-    const struct mst_cluster *c = queue->o.cluster;
+    struct mst_cluster *c = queue->o.cluster;
     const mst_sym_list wanted = mst_framework_accelerators(mst_q_framework(queue, pod));
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     int64_t cards =
@@ -38,7 +38,7 @@ int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
         const struct mst_amount *a = &usage->amounts.v[i];
         if (a->resource >= c->nodes.resource_count || !c->nodes.resource_extended[a->resource])
             continue;
-        const int64_t most = MST_MAX(a->amount, mst_nodes_most(&c->nodes, a->resource));
+        const int64_t most = MST_MAX(a->amount, mst_nodes_most_extended(&c->nodes, a->resource));
         const struct mst_accelerator kind = { a->name, a->resource,
                                               (int32_t)MST_MIN(most, (int64_t)MST_UNITS_MAX) };
         if (mst_accelerator_counts(c->syms, wanted, kind))

@@ -244,6 +244,17 @@ int64_t mst_nodes_most(const struct mst_nodes *nodes, uint32_t column)
     return most;
 }
 
+int64_t mst_nodes_most_extended(struct mst_nodes *nodes, uint32_t column)
+{
+    const uint64_t generation = nodes->set_generation + nodes->extended_generation + 1;
+    struct mst_column_most *kept = &nodes->most[column];
+    mst_assert(nodes->resource_extended[column]);
+    if (kept->generation != generation)
+        *kept = (struct mst_column_most){ generation, mst_nodes_most(nodes, column) };
+    mst_assert_slow(kept->amount == mst_nodes_most(nodes, column));
+    return kept->amount;
+}
+
 static uint64_t extended_hash(const struct mst_nodes *nodes, uint32_t row)
 {
     uint64_t hash = 0;

@@ -90,6 +90,11 @@ struct mst_image_rows {
     MST_VEC(int64_t) bytes;
 };
 
+struct mst_column_most {
+    uint64_t generation;
+    int64_t amount;
+};
+
 struct mst_nodes {
     struct mst_syms *syms;
     uint32_t count, cap;
@@ -164,6 +169,7 @@ struct mst_nodes {
     /* caches that are rebuilt on demand (mutable through the const accessors) */
     uint32_t *rank; /* place by name, bytewise */
     uint64_t rank_generation;
+    struct mst_column_most most[MST_RES_MAX];
     struct mst_map image_index_ids;
     MST_VEC(struct mst_image_rows) image_index;
     uint64_t image_index_generation, image_index_set_generation;
@@ -198,6 +204,12 @@ const mst_sym *mst_nodes_label(struct mst_nodes *nodes, mst_sym key);
 /* One label of one row without a column. O(log labels). */
 mst_sym mst_nodes_label_of(const struct mst_nodes *nodes, uint32_t row, mst_sym key);
 
+/* Returns allocatable less requested, which wraps around as the sums of requests do. */
+static inline int64_t mst_nodes_left(const struct mst_nodes *nodes, uint32_t column, uint32_t row)
+{
+    return (int64_t)((uint64_t)nodes->allocatable[column][row] -
+                     (uint64_t)nodes->requested[column][row]);
+}
 /* Allocatable less requested, and never negative. */
 static inline int64_t mst_nodes_free(const struct mst_nodes *nodes, uint32_t column, uint32_t row)
 {
@@ -206,6 +218,8 @@ static inline int64_t mst_nodes_free(const struct mst_nodes *nodes, uint32_t col
 }
 /* The largest allocatable amount of a column, at least 0. O(rows). */
 int64_t mst_nodes_most(const struct mst_nodes *nodes, uint32_t column);
+/* Does the same for an extended resource, in O(1) unless nodes have changed. */
+int64_t mst_nodes_most_extended(struct mst_nodes *nodes, uint32_t column);
 
 /* Adds a row for a new name. The node starts empty. Returns the row. */
 uint32_t mst_nodes_add(struct mst_nodes *nodes, const struct mst_node *node);
