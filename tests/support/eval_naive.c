@@ -77,7 +77,9 @@ mst_verdict naive_both(struct rig *r, struct naive *n, uint32_t pod, uint32_t ro
     mst_txn_rollback(c, mark);
     for (uint32_t i = 0; i < c->pods.n; i++)
         c->pods.v[i].as_nominee = false;
-    return with != MST_VERDICT_OK ? with : naive_verdict(r, n, row);
+    const mst_verdict without = naive_verdict(r, n, row);
+    return with == MST_VERDICT_OK || (without != MST_VERDICT_OK && !r->config.upstream) ? without
+                                                                                        : with;
 }
 
 void naive_add_counted(struct rig *r, struct naive *n, uint32_t slot)

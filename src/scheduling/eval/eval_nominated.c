@@ -152,25 +152,12 @@ static mst_verdict verdict_in_every_turn(struct mst_eval *eval, uint32_t pod, ui
     return verdict != MST_VERDICT_OK || spares_devices(eval, pod, row) ? verdict : all_at_once;
 }
 
-/* Returns whether neither the filter that refuses nor one before it looks at pods. */
-static bool stands_with_any_pods(const struct mst_eval *eval, mst_verdict verdict)
-{
-    for (uint32_t i = 0; i < eval->filter_count && verdict != MST_VERDICT_OK &&
-                         eval->fw->slots[eval->filters[i]].plugin->ignores_pods;
-         i++)
-        if (eval->filters[i] == mst_verdict_slot(verdict))
-            return precedes_counters(eval, verdict);
-    return false;
-}
-
 /* Nominees take their devices only if the pod could want them. */
-static mst_verdict verdict_all_at_once(struct mst_eval *eval, uint32_t pod, uint32_t row,
-                                       mst_verdict alone)
+static mst_verdict verdict_all_at_once(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {
     struct mst_cluster *c = eval->fw->view.cluster;
     const __auto_type pod_moved = c->pod_moved;
-    if (pod_moved && (alone != MST_VERDICT_OK ||
-                      !mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id))))
+    if (pod_moved && !mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
         c->pod_moved = NULL;
     const mst_verdict verdict = verdict_in_turn(eval, pod, row, ALL_AT_ONCE);
     c->pod_moved = pod_moved;
@@ -180,26 +167,26 @@ static mst_verdict verdict_all_at_once(struct mst_eval *eval, uint32_t pod, uint
 /* The row's verdict with the nominees that count against this pod; OK if they change nothing. */
 static mst_verdict verdict_with_nominated(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {
-    const mst_verdict alone = eval->fw->view.behaviour.refilter_for_nominees
-                                  ? mst_eval_row_verdict(eval, 0, row)
-                                  : MST_VERDICT_OK;
-    if (stands_with_any_pods(eval, alone))
-        return MST_VERDICT_OK;
-    const mst_verdict verdict = verdict_all_at_once(eval, pod, row, alone);
+    const mst_verdict verdict = verdict_all_at_once(eval, pod, row);
     return verdict != MST_VERDICT_OK && eval->fw->view.cluster->reservations_applied
                ? verdict_in_every_turn(eval, pod, row, verdict)
                : verdict;
 }
 
+/* Nominees cannot lift a refusal. Only kube-scheduler's wording needs them on such a node. */
+static bool refusal_stands(const struct mst_eval *eval, mst_verdict without)
+{
+    return without != MST_VERDICT_OK && eval->fw->view.behaviour.refilter_for_nominees;
+}
+
 mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row)
 {
     mst_domain_begin(eval);
-    if (eval->fw->view.nodes->nominated_count[row]) {
-        mst_verdict verdict = verdict_with_nominated(eval, pod, row);
-        if (verdict != MST_VERDICT_OK)
-            return verdict;
-    }
-    return mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row);
+    const mst_verdict without = mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row);
+    if (!eval->fw->view.nodes->nominated_count[row] || refusal_stands(eval, without))
+        return without;
+    const mst_verdict verdict = verdict_with_nominated(eval, pod, row);
+    return verdict == MST_VERDICT_OK ? without : verdict;
 }
 
 mst_verdict mst_eval_verdict_without(struct mst_eval *eval, uint32_t slot, uint32_t pod,
@@ -252,8 +239,7 @@ static mst_verdict final_verdict(struct mst_eval *eval, uint32_t pod, uint32_t r
 {
     mst_verdict without = eval->verdict[row];
     if (!eval->fw->view.nodes->nominated_count[row] ||
-        mst_verdict_slot(without) == MST_SLOT_PRE_FILTER_RESULT ||
-        (eval->fw->view.behaviour.refilter_for_nominees && stands_with_any_pods(eval, without)))
+        mst_verdict_slot(without) == MST_SLOT_PRE_FILTER_RESULT || refusal_stands(eval, without))
         return without;
     mst_verdict verdict = verdict_with_nominated(eval, pod, row);
     return verdict == MST_VERDICT_OK ? without : verdict;
