@@ -22,9 +22,8 @@ static struct mst_sketch_bits bit_of(mst_sym key, mst_sym value)
 }
 
 /* All requirements of a selector must hold, so any one of them bounds what it selects. */
-static struct mst_sketch_bits sought_by(const struct mst_pod_affinity_term *term)
+struct mst_sketch_bits mst_sketch_sought_by(const struct mst_label_selector *s)
 {
-    const struct mst_label_selector *s = &term->label_selector;
     if (s->match_labels.n)
         return bit_of(s->match_labels.v[0].key, s->match_labels.v[0].value);
     for (uint32_t i = 0; i < s->match_expressions.n; i++) {
@@ -43,9 +42,9 @@ static struct mst_sketch_bits sought_by_all(const struct mst_pod_affinity *terms
 {
     struct mst_sketch_bits bits = { 0 };
     for (uint32_t i = 0; i < terms->required.n; i++)
-        add(&bits, sought_by(&terms->required.v[i]));
+        add(&bits, mst_sketch_sought_by(&terms->required.v[i].label_selector));
     for (uint32_t i = 0; i < terms->preferred.n; i++)
-        add(&bits, sought_by(&terms->preferred.v[i].term));
+        add(&bits, mst_sketch_sought_by(&terms->preferred.v[i].term.label_selector));
     return bits;
 }
 

@@ -27,6 +27,9 @@ static inline bool mst_sketch_bits_meet(const struct mst_sketch_bits *a,
     return meet;
 }
 
+/* Each pod that the selector matches carries bits that meet these. */
+struct mst_sketch_bits mst_sketch_sought_by(const struct mst_label_selector *selector);
+
 struct mst_affinity_sketch {
     struct mst_sketch_bits carried; /* a bit for each label, and one that all pods have */
     struct mst_sketch_bits sought;  /* each term selects only pods that carry one of these */

@@ -131,6 +131,7 @@ static void print_args(const struct mst_args_reader *r, const struct mst_value *
 static void done(void *instance_)
 {
     struct spread_instance *instance = instance_;
+    mst_row_sketches_done(instance->sketches);
     mst_arena_done(&instance->arena);
     mst_free(instance);
 }
@@ -187,6 +188,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
             return rc;
     }
     struct spread_instance *instance = mst_calloc(1, sizeof(*instance));
+    instance->sketches = MST_NEW(&instance->arena, struct mst_row_sketches);
     const struct mst_value *type = args ? mst_value_get(args, "defaultingType") : NULL;
     const struct mst_value *list = args ? mst_value_get(args, "defaultConstraints") : NULL;
     if (!type || type->type != MST_STRING || !mst_str_is(mst_value_str(type), "List")) {

@@ -62,6 +62,7 @@ static void describe(const struct mst_view *view, const struct mst_class *klass,
             from->node_affinity_policy == MST_SYM_NONE || from->node_affinity_policy == honor,
         .honor_taints = from->node_taints_policy == honor,
     };
+    out->sought = mst_sketch_sought_by(out->selector);
     out->counts_nothing = !view->behaviour.empty_spread_selects_all && out->selector->set &&
                           is_empty(out->selector) && !has_merged_key(view, klass, out);
 }
@@ -262,15 +263,26 @@ static void count_pod(const struct mst_view *view, struct spread_state *state,
     }
 }
 
+/* Returns false if no constraint selects a pod of the row. The soft ones follow the hard ones. */
+static bool may_count(const struct mst_view *view, const struct spread_state *state, uint32_t row)
+{
+    const struct mst_row_sketch *sketch =
+        mst_row_sketch_of(state->instance->sketches, view->cluster, row);
+    for (uint32_t i = 0; i < state->hard.n + state->soft.n; i++)
+        if (mst_sketch_bits_meet(&sketch->pods.carried, &state->hard.v[i].sought))
+            return true;
+    return false;
+}
+
 static void count_row(const struct mst_view *view, struct spread_state *state, uint32_t row)
 {
     const struct mst_cluster *cluster = view->cluster;
     memset(state->now, 0, (state->hard.n + state->soft.n) * sizeof(*state->now));
     memset(state->uncounted_now, 0, state->hard.n * sizeof(*state->uncounted_now));
-    for (uint32_t i = view->nodes->first_pod[row]; i != MST_ROW_NONE;
-         i = cluster->pods.v[i].node_next)
-        if (cluster->pods.v[i].ns == state->ns)
-            count_pod(view, state, &cluster->pods.v[i], row);
+    uint32_t pod = may_count(view, state, row) ? view->nodes->first_pod[row] : MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = cluster->pods.v[pod].node_next)
+        if (cluster->pods.v[pod].ns == state->ns)
+            count_pod(view, state, &cluster->pods.v[pod], row);
     for (uint32_t i = 0; state->dry && i < state->hard.n; i++)
         state->now[i] += state->uncounted_now[i] - state->hard.v[i].uncounted[row];
 }

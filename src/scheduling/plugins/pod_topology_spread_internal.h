@@ -13,6 +13,7 @@
 
 #include "cluster/affinity.h"
 #include "framework/plugin.h"
+#include "plugins/affinity_sketch.h"
 #include "plugins/domain_index.h"
 #include "plugins/label_answers.h"
 #include "plugins/node_selector.h"
@@ -26,6 +27,7 @@ struct spread_instance {
     struct mst_arena arena;
     MST_LIST(struct mst_spread_constraint) defaults;
     bool system; /* the defaults are the built-in ones */
+    struct mst_row_sketches *sketches;
 };
 
 /* Details of a verdict. */
@@ -34,6 +36,7 @@ enum { SPREAD_OK, SPREAD_NO_LABEL, SPREAD_SKEW };
 struct spread_constraint {
     const struct mst_spread_constraint *from;
     const struct mst_label_selector *selector;
+    struct mst_sketch_bits sought;
     bool merges_keys;    /* matchLabelKeys count: not in default constraints */
     bool counts_nothing; /* profile upstream: an empty selector counts no pod */
     bool honor_affinity, honor_taints;
