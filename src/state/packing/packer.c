@@ -243,6 +243,18 @@ bool mst_packed_class_takes(const struct mst_packed_class *k)
     return k->appetite.takes.n || k->claims;
 }
 
+/* Returns whether the row costs what the one before it does, as neighbours in a pool often do. */
+static bool follows_twin(const struct mst_nodes *nodes, uint32_t column, uint32_t row)
+{
+    const uint32_t columns[] = { column, MST_RES_CPU, MST_RES_MEMORY };
+    const int64_t used = nodes->requested[column][row];
+    bool same = !used || used == nodes->allocatable[column][row]; /* Else its users count. */
+    for (size_t i = 0; i < MST_COUNT(columns) && same; i++)
+        same = nodes->allocatable[columns[i]][row] == nodes->allocatable[columns[i]][row - 1] &&
+               nodes->requested[columns[i]][row] == nodes->requested[columns[i]][row - 1];
+    return same;
+}
+
 void mst_packer_costs(struct mst_packed_class *k, uint32_t begin, uint32_t end, int64_t *cost)
 {
     const struct mst_packer *p = k->packer;
@@ -256,9 +268,15 @@ void mst_packer_costs(struct mst_packed_class *k, uint32_t begin, uint32_t end, 
                 cost[row] += offered[row] > 0 ? MST_CARD : 0;
             continue;
         }
-        for (uint32_t row = begin; row < end; row++)
-            if (!offered || offered[row] > 0)
-                cost[row] += cost_on(k, i, row);
+        int64_t last = 0;
+        for (uint32_t row = begin; row < end; row++) {
+            if (offered && offered[row] <= 0)
+                continue;
+            if (!offered || row == begin || !follows_twin(&p->cluster->nodes, column, row))
+                last = cost_on(k, i, row);
+            mst_assert_slow(!offered || last == cost_on(k, i, row));
+            cost[row] += last;
+        }
     }
 }
 
