@@ -195,10 +195,17 @@ static uint32_t largest_member(const struct mst_engine *engine, const struct mst
     return best;
 }
 
+static uint32_t row_of(const struct mst_cluster *c, const struct mst_map_entry *by_node)
+{
+    mst_sym name;
+    memcpy(&name, by_node->key, sizeof(name));
+    return mst_nodes_row(&c->nodes, name);
+}
+
 /* Returns whether the member could use the node if it were empty. */
 static bool suits(const struct mst_cluster *c, const struct mst_need *need, uint32_t row)
 {
-    bool large = need->count && mst_need_allows(need, row);
+    bool large = need->count && row != MST_ROW_NONE && mst_need_allows(need, row);
     for (uint32_t k = 0; k < need->request_count && large; k++)
         large = c->nodes.allocatable[need->requests[k].resource][row] >= need->requests[k].amount;
     return large;
@@ -238,15 +245,17 @@ struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct ms
     need.entity = w->entity;
     struct mst_prospects out = { .grows = w->grows == MST_GROWS_ALWAYS };
     bool any = false;
-    for (uint32_t row = 0; row < c->nodes.count; row++) {
-        if (!suits(c, &need, row))
+    for (uint32_t row = 0; row < c->nodes.count && !any; row++)
+        any = suits(c, &need, row);
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; !out.grows && mst_map_next(&g->managed, &at, &e);)
+        out.grows = suits(c, &need, row_of(c, e));
+    for (uint32_t at = 0; mst_map_next(&g->arrivals, &at, &e);) {
+        const int64_t at_ns = (int64_t)e->value;
+        if (at_ns <= MST_MIN(w->failed_ns, w->asks_ns) || !suits(c, &need, row_of(c, e)))
             continue;
-        any = true;
-        out.grows |= mst_map_has(&g->managed, KEY_OF(c->nodes.name[row]));
+        const uint32_t row = row_of(c, e);
         out.enlarged |= mst_node_is_added(engine, w, row);
-    }
-    for (uint32_t row = 0; row < c->nodes.count; row++) {
-        const int64_t at_ns = suits(c, &need, row) ? time_in(&g->arrivals, c->nodes.name[row]) : 0;
         if (at_ns > MST_MAX(w->asks_ns, out.arrived_ns) && at_ns <= w->asks_ns + MST_NODES_DUE_NS &&
             (out.grows || mst_node_is_new(engine, w, row)) && mst_need_room(&need, c, row, NULL, 0))
             out.arrived_ns = at_ns;
