@@ -49,6 +49,8 @@ void mst_cluster_done(struct mst_cluster *cluster)
     for (uint32_t i = 0; i < cluster->pods.n; i++)
         if (cluster->pods.v[i].live)
             free_text(&cluster->pods.v[i]);
+    mst_vec_done(&cluster->index);
+    mst_vec_done(&cluster->index_stamps);
     mst_vec_done(&cluster->pods);
     mst_vec_done(&cluster->free_pods);
     mst_vec_done(&cluster->preempts);

@@ -50,17 +50,29 @@ typedef enum {
 enum { MST_NOMINEE_KINDS = MST_NOMINEE_RESTART + 1 };
 
 struct mst_pod_row {
+    /* Walks over the pods of many nodes read these, so they share a cache line. */
     bool live;
-    bool assigned;  /* the API has a nodeName */
-    bool assumed;   /* decided, binding not confirmed */
-    bool deleting;  /* deletionTimestamp is set */
-    bool lost;      /* node_name is no known node */
+    bool assigned;        /* the API has a nodeName */
+    bool assumed;         /* decided, binding not confirmed */
+    bool deleting;        /* deletionTimestamp is set */
+    bool lost;            /* node_name is no known node */
+    bool non_preemptible; /* except by system pods */
+    bool known_profile;   /* spec.schedulerName has a profile here */
+    uint8_t nominee;      /* It is an mst_nominee_kind. */
+    uint32_t node;        /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
+    uint32_t node_next, node_prev; /* pods of the same row, or of the same unknown node */
+    uint32_t usage;
+    int32_t priority;
+    uint32_t group;     /* row of its group, or MST_ROW_NONE */
+    uint32_t team;      /* its leaf among the team queues (share/ledger.h); 0: none */
+    uint32_t evictions; /* pending or successful ones that name it as a victim */
+    mst_sym nominated;  /* in memory: the nominator's entry */
+    uint32_t nominated_next, nominated_prev;
+
     bool given_up;  /* It got a stand-in when its node was deleted. */
     bool succeeded; /* see mst_member_set_succeeded */
     bool never_preempts;
     bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
-    bool non_preemptible; /* except by system pods */
-    bool known_profile;   /* spec.schedulerName has a profile here */
     bool per_node;        /* of a DaemonSet, or a static pod */
     bool constrained;     /* by a node selector, affinity, spreading or device claims */
     uint8_t turn;         /* of a reserved member or of a pod that it replaces (reserved.h) */
@@ -68,37 +80,27 @@ struct mst_pod_row {
     mst_sym ns;
     struct mst_str name, uid; /* heap */
     uint32_t class_id;        /* UINT32_MAX for assigned pods, but see movable.h */
-    uint32_t usage;
-    uint32_t newer_usage; /* This id + 1 applies if its unknown node turns out to be v1.38. */
+    uint32_t newer_usage;     /* This id + 1 applies if its unknown node turns out to be v1.38. */
     uint32_t profile;
     uint32_t labels;     /* id, affinity.h */
     uint32_t affinity;   /* id, 0: says nothing about other pods */
     uint32_t volumes;    /* id, volumes.h; 0: none */
     mst_kind controller; /* ReplicationController, ReplicaSet, StatefulSet, or MST_KIND_UNKNOWN */
     struct mst_str controller_name; /* heap */
-    int32_t priority;
-    int64_t member_order; /* see mst_adapted_pod */
-    uint32_t evictions;   /* pending or successful ones that name it as a victim */
-    uint32_t node;        /* row it occupies (assigned, assumed or tentative), or MST_ROW_NONE */
-    mst_sym node_name;    /* of the assigned or assumed node, known to us or not */
-    uint32_t node_next, node_prev; /* pods of the same row, or of the same unknown node */
-    uint32_t away_next, away_prev; /* see mst_nodes.first_away */
+    int64_t member_order;           /* see mst_adapted_pod */
+    mst_sym node_name;              /* of the assigned or assumed node, known to us or not */
+    uint32_t away_next, away_prev;  /* see mst_nodes.first_away */
     bool away;
-    uint32_t group; /* row of its group, or MST_ROW_NONE */
     uint32_t group_next, group_prev;
-    uint32_t team;            /* its leaf among the team queues (share/ledger.h); 0: none */
-    mst_sym nominated;        /* in memory: the nominator's entry */
     mst_sym status_nominated; /* as in the API, as far as we know */
     uint64_t lost_ports;      /* see ports_as_set; bit i: the usage's port i */
     bool ghost;       /* profile upstream: its nomination counts as an empty pod of priority 0 */
     bool as_nominee;  /* on its nominated node while another pod is filtered there */
-    uint8_t nominee;  /* It is an mst_nominee_kind. */
     bool placeholder; /* no API object: capacity for a pod to come (engine/placeholders.h) */
     bool inherits;    /* A stand-in holds all that this pending pod requests. */
     bool guided;      /* In this trial, `nominated` is only the node that it tries first. */
     bool bind_sent;   /* of an assumed pod */
     bool patched;     /* the next update probably only confirms `scheduled` */
-    uint32_t nominated_next, nominated_prev;
     mst_sym scheduler_name;
     mst_sym foreign_queue;      /* see mst_adapted_pod */
     mst_sym started_in;         /* see job_queue.h; MST_SYM_NONE: not recorded */
@@ -198,6 +200,7 @@ struct mst_group_row {
     bool tried_again; /* at once, because its last attempt found room without a victim */
 };
 
+struct mst_node_entry;
 struct mst_pod_labels;
 struct mst_affinity;
 struct mst_selector_store;
@@ -256,6 +259,9 @@ struct mst_stay {
 struct mst_cluster {
     struct mst_syms *syms;
     struct mst_nodes nodes;
+    MST_VEC(struct mst_node_entry) index; /* See node_index.h for these three. */
+    MST_VEC(uint64_t) index_stamps;
+    uint32_t index_leaving;
     struct mst_apis apis;
     MST_VEC(struct mst_pod_row) pods;
     MST_VEC(uint32_t) free_pods;

@@ -25,8 +25,7 @@ static inline __attribute__((always_inline)) void mst_prefetch_pods(const struct
             continue;
         const struct mst_pod_row *p = &c->pods.v[pod];
         __builtin_prefetch(p);
-        __builtin_prefetch(&p->priority);
-        __builtin_prefetch(&p->group);
+        __builtin_prefetch(&p->nominated_next);
         __builtin_prefetch(&p->start_time);
     }
 }

@@ -1,0 +1,60 @@
+/*
+ * node_index.h - what the pods of each node offer to a waiting job, so that few nodes need a walk.
+ *
+ * Parking, the order of team queues and preemption share it. Free resources are columns of nodes.h.
+ *
+ * Invariants: an entry is renewed when it is read under another stamp of its node.
+ */
+#ifndef MST_NODE_INDEX_H
+#define MST_NODE_INDEX_H
+
+#include "cluster/entity.h"
+
+struct mst_node_entry {
+    uint64_t teams;        /* It has mst_team_bit of each pod that has a team queue. */
+    int32_t lowest;        /* No pod has a lower priority as a victim. */
+    int32_t exempt_lowest; /* The same holds for the pods without a team queue. */
+    bool leaving;          /* A pod terminates, or is being evicted. */
+    /* mst_devices_spare sets these when it is first asked. The latter is a version, plus 1. */
+    int32_t spare_devices;
+    uint64_t inventory;
+};
+
+static inline uint64_t mst_team_bit(uint32_t team)
+{
+    return UINT64_C(1) << team % 64;
+}
+
+void mst_node_entry_renew(struct mst_cluster *c, uint32_t row);
+/* The reference: returns whether a walk over the node's pods gives its entry. */
+bool mst_node_entry_agrees(const struct mst_cluster *c, uint32_t row);
+
+/* It is valid until the next call. O(1) unless the node has changed. */
+static inline struct mst_node_entry *mst_node_entry(struct mst_cluster *c, uint32_t row)
+{
+    if (row >= c->index_stamps.n || c->index_stamps.v[row] != c->nodes.stamp[row])
+        mst_node_entry_renew(c, row);
+    mst_assert_slow(mst_node_entry_agrees(c, row));
+    return &c->index.v[row];
+}
+
+/* Returns the entries of all rows. Then `index_leaving` counts those that have `leaving`. */
+const struct mst_node_entry *mst_node_entries(struct mst_cluster *c);
+
+/* This bounds the pods that a job may evict. */
+struct mst_victim_bound {
+    int32_t priority;
+    uint64_t team;  /* It is the bit of its team queue, or all bits if priority alone decides. */
+    bool unbounded; /* It may evict pods of any priority. */
+};
+struct mst_victim_bound mst_victim_bound_of(const struct mst_cluster *c, struct mst_ref job);
+
+/* Returns false if the job may evict no pod of the node. */
+static inline bool mst_node_may_have_victim(const struct mst_victim_bound *bound,
+                                            const struct mst_node_entry *node)
+{
+    return bound->unbounded || node->exempt_lowest < bound->priority ||
+           (node->teams & bound->team && (node->lowest < bound->priority || node->leaving));
+}
+
+#endif
