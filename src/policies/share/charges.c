@@ -272,15 +272,15 @@ void mst_loads_add(struct mst_share *s, uint32_t pod, int sign)
     }
 }
 
-static void list_pod(struct mst_share *s, struct mst_team_account *account, uint32_t pod, int sign)
+static void list_pod(struct mst_share *s, mst_charged_pods *list, uint32_t pod, int sign)
 {
     if (sign > 0) {
-        s->pods.v[pod].at = account->pods.n;
-        mst_vec_push(&account->pods, pod);
+        s->pods.v[pod].at = list->n;
+        mst_vec_push(list, pod);
         return;
     }
-    const uint32_t last = account->pods.v[--account->pods.n], at = s->pods.v[pod].at;
-    account->pods.v[at] = last;
+    const uint32_t last = list->v[--list->n], at = s->pods.v[pod].at;
+    list->v[at] = last;
     s->pods.v[last].at = at;
 }
 
@@ -290,11 +290,13 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
     const struct mst_pod_charge charge = l->charges.v[pod];
     for (uint32_t r = 0; s->pods.v[pod].capacity && r < l->counters.n; r++)
         s->supplies[r].pods += mst_ledger_amounts(l, pod)[r] * sign * s->pods.v[pod].capacity;
+    if (mst_charge_is_unshielded(charge))
+        list_pod(s, &l->unshielded, pod, sign);
     if (charge.leaf == MST_TEAM_NONE || charge.state == MST_CHARGE_PENDING)
         return;
     mst_loads_add(s, pod, sign);
     if (charge.state != MST_CHARGE_TERMINATING)
-        list_pod(s, &l->accounts[charge.leaf], pod, sign);
+        list_pod(s, &l->accounts[charge.leaf].pods, pod, sign);
     l->generation++;
     MST_EACH_ANCESTOR (team, s, charge.leaf) {
         l->accounts[team].usage_generation = l->generation;
@@ -342,7 +344,6 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     const bool system = state == MST_CHARGE_EXEMPT && p->group == MST_ROW_NONE &&
                         p->priority > MST_USER_PRIORITY_MAX;
     const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf), system };
-    l->charges.v[pod].system = system;
     const int8_t capacity = capacity_sign(s, pod, state);
     const bool fixed = mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER;
     int64_t *kept = l->amounts.v + (size_t)pod * l->counters.n;
@@ -350,10 +351,14 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
         mst_pod_amounts_of(s, pod, false, amounts);
     else
         memset(amounts, 0, size);
-    p->team = charge.leaf == MST_TEAM_NONE ? 0 : charge.leaf;
+    const uint32_t team = charge.leaf == MST_TEAM_NONE ? 0 : charge.leaf;
+    if (p->live && p->node != MST_ROW_NONE && p->team != team) /* The node's index has it. */
+        mst_nodes_restamp(&s->engine->cluster.nodes, p->node);
+    p->team = team;
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&
-        capacity == known->capacity && fixed == known->fixed &&
-        lingers(s, pod, state) == known->lingers && memcmp(amounts, kept, size) == 0)
+        system == l->charges.v[pod].system && capacity == known->capacity &&
+        fixed == known->fixed && lingers(s, pod, state) == known->lingers &&
+        memcmp(amounts, kept, size) == 0)
         return;
     book(s, pod, -1);
     l->charges.v[pod] = charge;

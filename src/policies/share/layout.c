@@ -272,7 +272,7 @@ static struct mst_team_state *drop_teams(struct mst_share *s)
 static void note_everything(struct mst_share *s)
 {
     struct mst_cluster *c = &s->engine->cluster;
-    s->jobs.n = s->ledger.charges.n = s->ledger.amounts.n = 0;
+    s->jobs.n = s->ledger.charges.n = s->ledger.amounts.n = s->ledger.unshielded.n = 0;
     for (uint32_t pod = 0; pod < s->pods.n; pod++)
         s->pods.v[pod] = (struct mst_share_pod){ .label = s->pods.v[pod].label,
                                                  .critical = s->pods.v[pod].critical,

@@ -33,9 +33,11 @@ struct mst_balance {
     int64_t demand, share;                    /* 0 unless the counter is shared */
 };
 
+typedef MST_VEC(uint32_t) mst_charged_pods;
+
 struct mst_team_account {
     struct mst_balance *of; /* by counter */
-    MST_VEC(uint32_t) pods; /* of a leaf: the running and nominated ones, in no order */
+    mst_charged_pods pods;  /* of a leaf: the running and nominated ones, in no order */
     uint32_t running_jobs, pending_jobs; /* of a leaf; a job may be both */
     /* Values of mst_ledger.generation at the last change. */
     uint64_t usage_generation; /* of any pod at or below it, or of that pod's job */
@@ -63,6 +65,13 @@ struct mst_pod_charge {
     bool system;   /* It is exempt and in no group, and its priority is above those of users. */
 };
 
+/* Returns whether no guarantee protects the pod from a team's job. No account lists such a pod. */
+static inline bool mst_charge_is_unshielded(struct mst_pod_charge charge)
+{
+    return charge.state == MST_CHARGE_TERMINATING ||
+           (charge.state == MST_CHARGE_EXEMPT && !charge.system);
+}
+
 struct mst_ledger {
     struct mst_queue_args args;
     const struct mst_team_tree *tree; /* NULL: there is none, and no counter or account */
@@ -72,6 +81,7 @@ struct mst_ledger {
     uint64_t layout;                   /* grows when teams or counters get other indexes */
     MST_VEC(struct mst_pod_charge) charges; /* by row of the pod */
     MST_VEC(int64_t) amounts;               /* likewise, times the counters */
+    mst_charged_pods unshielded; /* See mst_charge_is_unshielded. They are in no order. */
 };
 
 /* NULL if queues are off. Outside of trials and transactions it catches up first; O(1) if idle. */

@@ -268,13 +268,17 @@ static void mark_rows(void *ctx, struct mst_ref preemptor, bool *rows)
         if (has_candidates(r, &standing, leaf))
             for (uint32_t i = 0; i < l->accounts[leaf].pods.n; i++)
                 mark_row(r, l, &standing, l->accounts[leaf].pods.v[i], rows);
-    for (uint32_t pod = 0; pod < r->engine->cluster.pods.n; pod++) {
-        const struct mst_pod_charge charge = mst_ledger_charge(l, pod);
-        if (charge.system && standing.priority <= MST_USER_PRIORITY_MAX)
-            continue; /* Each node has several, and reading their rows would be most of the work. */
-        if (charge.leaf == MST_TEAM_NONE || charge.state == MST_CHARGE_TERMINATING)
+    const bool awaits = awaits_others(r, &standing);
+    for (uint32_t i = 0; i < l->unshielded.n; i++) {
+        const uint32_t pod = l->unshielded.v[i], leaf = mst_ledger_charge(l, pod).leaf;
+        if (awaits || leaf == MST_TEAM_NONE || leaf == standing.leaf)
             mark_row(r, l, &standing, pod, rows);
     }
+    /* A preview may have added pods, and only a system priority evicts system pods. */
+    const bool unlisted = r->preview || standing.priority > MST_USER_PRIORITY_MAX;
+    for (uint32_t pod = 0; unlisted && pod < r->engine->cluster.pods.n; pod++)
+        if (mst_ledger_charge(l, pod).leaf == MST_TEAM_NONE)
+            mark_row(r, l, &standing, pod, rows);
 }
 
 static bool evicts_for(void *ctx, struct mst_ref preemptor, uint32_t member, bool least)

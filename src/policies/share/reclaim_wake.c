@@ -17,15 +17,15 @@ enum {
     EXPOSED_AS_HOLD = 2 * EXPOSED_RUNS,
 };
 
-/* Returns a hash of the bounds that the leaf's ancestors exceed, or 0 if they exceed none. */
-static uint64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf)
+/* Returns a hash of the bounds that the parent and its ancestors exceed; 0 if they exceed none. */
+static uint64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team)
 {
-    uint64_t hash = 0;
-    for (uint32_t team = l->tree->teams.v[leaf].parent; team != MST_TEAM_ROOT;
-         team = l->tree->teams.v[team].parent)
-        for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
-            if (mst_team_is_over(r, l, team, bound))
-                hash = mst_hash_mix(hash, team * MST_BOUNDS + bound);
+    if (team == MST_TEAM_ROOT)
+        return 0;
+    uint64_t hash = r->leaves.v[l->tree->teams.v[team].parent].seen_excess;
+    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+        if (mst_team_is_over(r, l, team, bound))
+            hash = mst_hash_mix(hash, team * MST_BOUNDS + bound);
     return hash;
 }
 
@@ -161,8 +161,9 @@ static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, 
 {
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     const uint64_t generation = mst_account_generation(&l->accounts[leaf]);
-    const uint64_t excess =
-        r->seen_claimed && l->accounts[leaf].pods.n ? excess_of(r, l, leaf) : units->seen_excess;
+    const uint64_t excess = r->seen_claimed && l->accounts[leaf].pods.n
+                                ? r->leaves.v[l->tree->teams.v[leaf].parent].seen_excess
+                                : units->seen_excess;
     const bool wider = first_claim || excess != units->seen_excess, was_over = units->seen_over;
     if (units->seen_generation == generation && !wider &&
         units->protected_until > r->engine->now_ns)
@@ -278,9 +279,11 @@ static void wake(struct mst_reclaim *r, bool claimed)
     const bool was_claimed = r->seen_claimed;
     r->seen_claimed = review_failed_jobs(r, l);
     for (uint32_t team = 0; team < r->leaves.n; team++) {
-        if (!l->tree->teams.v[team].leaf)
-            continue;
         struct mst_leaf_units *units = &r->leaves.v[team];
+        if (!l->tree->teams.v[team].leaf) { /* A parent comes before its children. */
+            units->seen_excess = r->seen_claimed ? excess_of(r, l, team) : 0;
+            continue;
+        }
         const uint32_t gained = look_at_leaf(r, l, team, r->seen_claimed && !was_claimed);
         units->has_candidate = gained != 0;
         units->has_waiter = false;
