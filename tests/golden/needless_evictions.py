@@ -98,6 +98,14 @@ class Finishing(Case):
             run = Run(nodes(2), old, pod("low", on="n1", grace=30), pod("urgent", at=HOUR + 2, rank="high"))
             self.expect(run, urgent=[3630])
 
+    def test_a_terminating_victim_is_found_beyond_the_sample_of_nodes(self):
+        cluster = [node(f"n{i}") for i in range(250)]
+        low = [pod(f"b/low{i}", on=f"n{i}", grace=30, delete=HOUR * (i == 249)) for i in range(250)]
+        for urgent in (pod, job, lambda name, **how: members(name, 2, gpus=4, **how)):
+            self.expect(Run(cluster, low, urgent("a/urgent", at=HOUR + 1, rank="high")), urgent=[3630])
+            teams = [team("a", 8), team("b", 8)]
+            self.expect(Run(cluster, low, urgent("a/urgent", at=HOUR + 1), teams=teams), urgent=[3630])
+
     def test_unless_it_is_too_small_or_too_slow(self):
         self.expect(self.beside_a_deletion(members("urgent", 2, at=HOUR + 1, rank="high")), {"low": [3601]})
         self.expect(self.beside_a_deletion(pod("urgent", at=HOUR + 1, rank="high"), 600), {"low": [3601]})

@@ -10,6 +10,7 @@
  *             nothing left open by the budget of steps.
  */
 #include "cluster/budgets.h"
+#include "cluster/node_index.h"
 #include "dra/devices.h"
 #include "preempt/preempt_internal.h"
 
@@ -34,7 +35,6 @@ void mst_dry_cache_free(struct mst_dry_cache *cache)
         return;
     mst_arena_done(&cache->arena);
     free_columns(cache);
-    mst_vec_done(&cache->floors);
     mst_free(cache);
 }
 
@@ -77,12 +77,9 @@ static bool is_alike_for_all_teams(const struct mst_cluster *c, uint32_t pod)
 }
 
 /* What nominated and terminating pods mean depends on the preemptor's team. */
-static bool is_in_transition(const struct mst_cluster *c, uint32_t row)
+static bool is_in_transition(struct mst_cluster *c, uint32_t row)
 {
-    uint32_t pod = c->nodes.first_pod[row];
-    while (pod != MST_ROW_NONE && !c->pods.v[pod].deleting && !c->pods.v[pod].evictions)
-        pod = c->pods.v[pod].node_next;
-    return pod != MST_ROW_NONE || c->nodes.nominated_count[row];
+    return c->nodes.nominated_count[row] || mst_node_entry(c, row)->leaving;
 }
 
 bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *x,
@@ -99,7 +96,6 @@ bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *
     bool same = cache->compiled == eval->compiled && cache->budgets == budgets &&
                 cache->priority == priority && cache->rows == c->nodes.count &&
                 cache->arena.bytes < BYTES_MAX;
-    cache->warm = same;
     if (!same) {
         cache->compiled = eval->compiled;
         cache->budgets = budgets;
@@ -125,7 +121,7 @@ void mst_dry_cache_put(struct mst_dry_cache *cache, const struct mst_preempt *x,
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     if (!run->lasting || !run->proven || own_row(c, pod) == row ||
-        (c->victim_rule && is_in_transition(c, row)))
+        (c->victim_rule && is_in_transition(x->fw->view.cluster, row)))
         return;
     mst_assert(!run->victims.groups); /* a gang's spare members depend on other nodes */
     struct mst_arena *arena = &cache->arena;

@@ -115,6 +115,8 @@ struct refused {
     const struct mst_dry_run *run;
 };
 
+enum { FRESH_REFUSALS_MAX = 4 };
+
 struct search {
     const struct mst_preempt *x;
     const mst_verdict *verdict; /* [row] */
@@ -124,10 +126,12 @@ struct search {
     uint32_t clean_count, violating_count, want;
     struct mst_dry_cache *cache;    /* NULL: none for this class */
     const bool *has_candidate;      /* [row]; NULL: any may have one */
+    uint32_t marks_after;           /* So many refusals make that worth finding out; 0: never. */
     MST_VEC(struct refused) fresh;  /* refusals that were not kept before, in list order */
     MST_VEC(struct mst_str) errors; /* each once */
     bool refused_all;               /* by extenders */
     uint64_t rejecters;
+    const struct mst_dry_run *cleared; /* It needs only victims that are terminating. */
     mst_preempt_trials *trials;
 };
 
@@ -217,9 +221,36 @@ static void search_rows(struct search *s)
         else if (known != MST_DRY_REFUSED && !enough)
             note(s, cache->run[row], &cache->cost[row], known == MST_DRY_VIOLATING);
         enough = is_enough(s);
+        if (s->marks_after && s->fresh.n == s->marks_after && !s->has_candidate)
+            s->has_candidate = mst_victim_rows(s->x, mst_pod_ref(s->seats.v[0].a.pod));
         if (s->trials)
             tell_trial(s, row, run ? run : cache->run[row]);
     }
+    /* The marks spare count_refusals from reading the reasons of every row. */
+    if (s->marks_after && !s->has_candidate && !s->clean_count && !s->violating_count &&
+        !s->x->fw->view.cluster->victim_rule)
+        s->has_candidate = mst_victim_rows(s->x, mst_pod_ref(s->seats.v[0].a.pod));
+}
+
+/* No other node is cheaper than one that terminating pods clear, and a sample could miss it. */
+static bool find_clearing_row(struct search *s, uint32_t pod)
+{
+    const struct mst_preempt *x = s->x;
+    uint32_t *rows = NULL;
+    int64_t steps = s->steps; /* The search that may follow keeps its budget. */
+    const uint32_t n =
+        mst_preempt_extended(x, pod) ? 0 : mst_clearing_rows(x, pod, s->want, s->cache, &rows);
+    for (uint32_t i = 0; i < n; i++) {
+        if (!may_help(s->verdict[rows[i]]))
+            continue;
+        struct mst_dry_run *run = MST_NEW(x->arena, struct mst_dry_run);
+        mst_dry_run(x, &s->seats, rows[i], &steps, run);
+        if (run->code == MST_SUCCESS && run->victims.n && !run->unit_count) {
+            s->cleared = run;
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- the answer ---- */
@@ -258,11 +289,11 @@ static uint32_t count_refusals(struct search *s, struct mst_reason_counts *why_n
         uint32_t row = order[i];
         if (!may_help(s->verdict[row]))
             continue;
-        if (s->has_candidate && !s->has_candidate[row]) {
+        const bool is_fresh = fresh < s->fresh.n && s->fresh.v[fresh].row == row;
+        if (!is_fresh && s->has_candidate && !s->has_candidate[row]) {
             bare++;
             continue;
         }
-        bool is_fresh = fresh < s->fresh.n && s->fresh.v[fresh].row == row;
         const struct mst_dry_run *run = is_fresh ? s->fresh.v[fresh++].run : s->cache->run[row];
         for (uint32_t k = 0; k < run->reasons.n; k++)
             mst_reason_count(why_not, run->reasons.v[k], 1);
@@ -318,7 +349,9 @@ static void ask_extenders(struct search *s, uint32_t pod, struct mst_preemption 
 
 static void choose(struct search *s, struct mst_preemption *out)
 {
-    if (s->clean_count)
+    if (s->cleared)
+        found(s, s->cleared, out);
+    else if (s->clean_count)
         found(s, mst_cheapest(s->x, s->clean, s->clean_count), out);
     else if (s->refused_all)
         out->message = MST_STR("no candidate node for preemption");
@@ -327,14 +360,18 @@ static void choose(struct search *s, struct mst_preemption *out)
 }
 
 /* The holder of a device can be on another node than the one that it blocks. */
-static const bool *candidate_rows(const struct search *s, uint32_t pod)
+static void find_candidate_rows(struct search *s, uint32_t pod)
 {
     const struct mst_cluster *c = s->x->fw->view.cluster;
     if (s->trials || mst_devices_may_be_remote(c->devices, pod))
-        return NULL;
-    /* A cache that knows this class skips the same rows faster. */
-    return s->cache && s->cache->warm && !c->victim_rule ? NULL
-                                                         : mst_victim_rows(s->x, mst_pod_ref(pod));
+        return;
+    /* A job that reclaims has to ask about most pods, and usually finds enough nodes sooner. */
+    if (mst_rights_of(c, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED)
+        s->marks_after = c->nodes.count / 4 + 1;
+    else if (s->cache && !c->victim_rule) /* The cache may know nearly all rows. */
+        s->marks_after = FRESH_REFUSALS_MAX;
+    else
+        s->has_candidate = mst_victim_rows(s->x, mst_pod_ref(pod));
 }
 
 /* With at least one node that may help. */
@@ -349,8 +386,10 @@ static void search(struct search *s, uint32_t pod, struct mst_eval *eval,
     /* What a node without victims means depends on the pod's extenders, not on its class. */
     if (x->cache && !mst_preempt_extended(x, pod) && mst_dry_cache_begin(x->cache, x, eval, pod))
         s->cache = x->cache;
-    s->has_candidate = candidate_rows(s, pod);
-    search_rows(s);
+    if (!find_clearing_row(s, pod) || s->trials) {
+        find_candidate_rows(s, pod);
+        search_rows(s);
+    }
     /* The violating ones come after the others; there is room for all. */
     for (uint32_t i = 0; i < s->violating_count; i++)
         s->clean[s->clean_count++] = s->violating[i];

@@ -55,7 +55,13 @@ void mst_units_find_on(const struct mst_preempt *x, const bool *rows, struct mst
                        struct mst_units *out);
 /* Returns the rows on which the preemptor may have a candidate, or NULL for all (victim_rows.c). */
 bool *mst_victim_rows(const struct mst_preempt *x, struct mst_ref preemptor);
-/* Likewise, but without the rows on which no eviction can help the group. */
+/*
+ * Lists by name the first `most` rows that terminating victims may clear for the pod, unless such
+ * victims count like others. It leaves out those that `cache` refuses, which may be NULL.
+ */
+uint32_t mst_clearing_rows(const struct mst_preempt *x, uint32_t pod, uint32_t most,
+                           const struct mst_dry_cache *cache, uint32_t **ret_rows);
+/* This is mst_victim_rows without the rows on which no eviction can help the group. */
 const bool *mst_victim_rows_for(const struct mst_preempt *x, const struct mst_preempting_group *g);
 /* Returns the rows whose pods can be in the group's way, or NULL if pods anywhere can. */
 bool *mst_eligible_rows(const struct mst_preempt *x, const struct mst_preempting_group *g);
@@ -439,24 +445,16 @@ typedef enum {
     MST_DRY_VIOLATING /* a candidate that does */
 } mst_dry_state;
 
-/* The lowest priority that a pod on the row has as a victim. */
-struct mst_row_floor {
-    uint64_t stamp;
-    int32_t priority;
-};
-
 /* Read by the search while it lasts; changed by begin and put alone. */
 struct mst_dry_cache {
     struct mst_arena arena;
     uint64_t compiled, budgets; /* of the evaluation and the budgets that the answers are about */
     int32_t priority;
     uint32_t rows, cap;
-    bool warm;                            /* The search before this one was for the same class. */
-    uint8_t *state;                       /* [row], mst_dry_state */
-    uint64_t *stamp;                      /* [row]: the row's when its state was last looked at */
-    const struct mst_dry_run **run;       /* [row], unless unknown */
-    struct mst_run_cost *cost;            /* [row], of candidates */
-    MST_VEC(struct mst_row_floor) floors; /* by row, for victim_rows.c */
+    uint8_t *state;                 /* [row], mst_dry_state */
+    uint64_t *stamp;                /* [row]: the row's when its state was last looked at */
+    const struct mst_dry_run **run; /* [row], unless unknown */
+    struct mst_run_cost *cost;      /* [row], of candidates */
 };
 
 /*

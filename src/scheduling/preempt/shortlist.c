@@ -39,7 +39,12 @@ const bool *mst_sampled_rows(const struct mst_preempt *x, const struct mst_preem
         sample[row] = (!rows || rows[row]) && mst_need_room(&b.need, c, row, NULL, 0);
         found += sample[row];
     }
-    return found == wanted ? sample : NULL;
+    if (found < wanted)
+        return NULL;
+    uint32_t *clearing = NULL;
+    for (uint32_t i = mst_clearing_rows(x, b.need.pod, wanted, NULL, &clearing); i-- > 0;)
+        sample[clearing[i]] |= mst_need_allows(&b.need, clearing[i]);
+    return sample;
 }
 
 struct offer {
