@@ -39,6 +39,23 @@ static void test_relabelling_frees_no_limit(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_failed_binding_fixes_no_queue(struct mst_test *t)
+{
+    struct host *h = two_queues();
+    h->binds = HOST_BINDS_FAIL;
+    foreign_pods(h, "x", IN("a"), "");
+    host_run(h);
+    h->binds = HOST_BINDS_WORK;
+    host_get(h, MST_KIND_POD, "x")->u.meta.labels.v[0].value = mst_sym_of_text(h->syms, "b");
+    host_update(h, MST_KIND_POD, "x");
+    foreign_node(h, "n1", 9);
+    host_bind(h, "x", "n1");
+    foreign_pods(h, "y", IN("a"), "");
+    t_str(t, foreign_after(h, 30), "xy");
+    t_int(t, host_count(h, "StartedIn"), 0);
+    host_free(h);
+}
+
 /* With a minimum of 1 the PodGroup makes no gang, but still names the queue. */
 static void test_moving_a_group_frees_no_limit(struct mst_test *t)
 {
@@ -213,8 +230,9 @@ static void test_volcano_allocated(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_relabelling_frees_no_limit), T(test_moving_a_group_frees_no_limit),
-              T(test_a_team_cannot_use_default), T(test_an_invalid_document_is_reported_once),
-              T(test_volcano_groups_wait_for_room), T(test_volcano_lower_priorities_take_no_room),
+MST_TEST_MAIN(T(test_relabelling_frees_no_limit), T(test_a_failed_binding_fixes_no_queue),
+              T(test_moving_a_group_frees_no_limit), T(test_a_team_cannot_use_default),
+              T(test_an_invalid_document_is_reported_once), T(test_volcano_groups_wait_for_room),
+              T(test_volcano_lower_priorities_take_no_room),
               T(test_volcano_small_groups_pass_only_for_a_while),
               T(test_volcano_guarantees_always_have_room), T(test_volcano_allocated))

@@ -10,26 +10,31 @@
 
 enum { DUE = 1, RECORDED = 2 };
 
+struct pin {
+    uint8_t flags;
+    mst_sym node; /* Its last binding was for this node; MST_SYM_NONE: it is not awaited. */
+};
+
 struct mst_queue_pins {
-    MST_VEC(uint8_t) flags; /* by row of the pod */
-    MST_VEC(uint32_t) due;  /* compared at the next poll, when the adapters have caught up */
+    MST_VEC(struct pin) pods; /* by row */
+    MST_VEC(uint32_t) due;    /* compared at the next poll, when the adapters have caught up */
     struct {
         uint32_t cycle, root;
         mst_sym name;
     } attempt; /* the members of a gang start under one name */
 };
 
-static uint8_t *flags_of(struct mst_queue_pins *pins, uint32_t pod)
+static struct pin *pin_of(struct mst_queue_pins *pins, uint32_t pod)
 {
-    while (pins->flags.n <= pod)
-        mst_vec_push(&pins->flags, 0);
-    return &pins->flags.v[pod];
+    while (pins->pods.n <= pod)
+        mst_vec_push(&pins->pods, (struct pin){ 0, MST_SYM_NONE });
+    return &pins->pods.v[pod];
 }
 
 void mst_queue_pins_review(struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    uint8_t *flags = flags_of(engine->queue_pins, pod);
+    uint8_t *flags = &pin_of(engine->queue_pins, pod)->flags;
     if (!engine->begun || !p->assigned || !p->known_profile || *flags)
         return;
     *flags = DUE;
@@ -47,6 +52,7 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     pins->attempt.root = root;
     pins->attempt.cycle = engine->cycle;
     p->started_in = pins->attempt.name;
+    pin_of(pins, pod)->node = p->node_name;
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
@@ -55,12 +61,18 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
     const struct mst_condition *recorded =
         mst_condition_find(&pod->u.pod.status.conditions, MST_COND_QUEUE);
+    struct pin *pin = pin_of(engine->queue_pins, row);
     if (added)
-        *flags_of(engine->queue_pins, row) = 0;
+        *pin = (struct pin){ 0, MST_SYM_NONE };
+    if (p->assigned && pin->node != MST_SYM_NONE) {
+        if (p->node_name != pin->node) /* That attempt did not start it. */
+            p->started_in = MST_SYM_NONE;
+        pin->node = MST_SYM_NONE;
+    }
     if (recorded && p->assigned && p->started_in == MST_SYM_NONE) {
         p->started_in =
             recorded->message.n ? mst_sym_of(engine->syms, recorded->message) : MST_SYM_EMPTY;
-        *flags_of(engine->queue_pins, row) = RECORDED;
+        pin->flags = RECORDED;
     }
     mst_queue_pins_review(engine, row);
 }
@@ -83,7 +95,7 @@ static void group_set(struct mst_engine *engine, uint32_t row, const struct mst_
 static void compare(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    uint8_t *flags = flags_of(engine->queue_pins, pod);
+    uint8_t *flags = &pin_of(engine->queue_pins, pod)->flags;
     *flags &= RECORDED;
     if (!p->live || !p->assigned || !p->known_profile || *flags)
         return;
@@ -128,7 +140,7 @@ static bool init(struct mst_engine *engine)
 
 static void done(struct mst_engine *engine)
 {
-    mst_vec_done(&engine->queue_pins->flags);
+    mst_vec_done(&engine->queue_pins->pods);
     mst_vec_done(&engine->queue_pins->due);
     mst_free(engine->queue_pins);
 }
