@@ -94,7 +94,7 @@ void mst_backlog_invalidate_pod(struct mst_engine *engine, uint32_t pod);
 void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group);
 /* Whether its profile and preemptionPolicy let a queued entity evict. */
 bool mst_queued_may_preempt(const struct mst_engine *engine, struct mst_ref entity);
-/* Of a parked entity. True if they have grown, so that it has to count all nodes again. */
+/* Of a parked entity. Returns true if it has to count again because they have changed. */
 bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights);
 /* The node has a new candidate for eviction, although its pods are the same. */
 void mst_backlog_recount_node(struct mst_engine *engine, uint32_t row);

@@ -110,7 +110,7 @@ struct mst_waiter {
     uint8_t rights;         /* mst_rights: the least with which `rows` were counted */
     bool outdated;          /* it has more by now */
     MST_VEC(uint32_t) rows; /* includes every node with room; may have duplicates */
-    int64_t room;           /* no domain has more */
+    int64_t room;           /* If it is below the need, no domain has more. */
     uint64_t seen;          /* position in the log of changed nodes */
 
     bool candidate; /* it has something to reserve for, and preemption does not help */
@@ -195,11 +195,11 @@ struct mst_backlog {
     MST_VEC(uint64_t) stamps;
     uint64_t stamps_given, change_end, set_generation, namespace_generation, inventory_version;
     uint64_t cleanings;
+    bool needs_changed;        /* This is cleared by mst_backlog_take_changes. */
     mst_need_narrower *narrow; /* It may be NULL. */
     MST_VEC(uint32_t) altered; /* These rows have got other properties in this sync. */
     MST_VEC(uint32_t) log;     /* changed nodes; log.v[0] has position log_first */
     uint64_t log_first, scanned, visits;
-    int32_t priority_min; /* no running pod has a lower one */
     struct mst_domain_tally tally;
     MST_VEC(uint32_t) extra;
     MST_VEC(bool) has_candidate;
@@ -328,6 +328,8 @@ void mst_backlog_sync(struct mst_engine *engine);
 /* Notes a start, which changes no plan unless it reaches a reserved node or another pod's rules. */
 void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod);
 void mst_backlog_log(struct mst_backlog *b, uint32_t row);
+/* Brings mst_watched_node.first_hold up to date. */
+void mst_backlog_index_holds(struct mst_engine *engine);
 /* Parks it and returns true if its need is not met. */
 bool mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w);
 void mst_backlog_wake_first(struct mst_engine *engine);

@@ -7,6 +7,7 @@
  * its attempt, when the capacity is usually gone.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/node_index.h"
 #include "cluster/victims.h"
 #include "dra/cards.h"
 #include "dra/supply.h"
@@ -23,8 +24,10 @@ static uint64_t log_end(const struct mst_backlog *b)
 void mst_backlog_log(struct mst_backlog *b, uint32_t row)
 {
     if (b->log.n >= LOG_MIN + 8 * b->nodes.n) { /* a group that lags counts all nodes again */
-        b->log_first += b->log.n;
-        b->log.n = 0;
+        const uint32_t dropped = b->log.n / 2;
+        b->log_first += dropped;
+        b->log.n -= dropped;
+        memmove(b->log.v, b->log.v + dropped, b->log.n * sizeof(*b->log.v));
     }
     mst_vec_push(&b->log, row);
 }
@@ -43,7 +46,8 @@ static uint64_t pod_hash(const struct mst_cluster *c, uint32_t pod, int32_t prio
 {
     const struct mst_pod_row *p = &c->pods.v[pod];
     const struct mst_usage *usage = mst_cluster_usage(c, p->usage);
-    uint64_t hash = mst_hash_mix(pod + UINT64_C(1), (uint64_t)priority << 1 | p->deleting);
+    const uint64_t state = p->deleting ? 1 + mst_pod_preempted(p) : 0;
+    uint64_t hash = mst_hash_mix(pod + UINT64_C(1), (uint64_t)priority << 2 | state);
     for (uint32_t i = 0; i < usage->amounts.n; i++)
         hash =
             mst_hash_mix(hash + usage->amounts.v[i].resource, (uint64_t)usage->amounts.v[i].amount);
@@ -61,15 +65,12 @@ void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod)
             pod_hash(c, pod, mst_pod_victim_priority(c, pod));
 }
 
-static uint64_t pods_hash(struct mst_backlog *b, const struct mst_cluster *c, uint32_t row)
+static uint64_t pods_hash(const struct mst_cluster *c, uint32_t row)
 {
     uint64_t sum = c->pod_moved ? mst_devices_node_hash(c->devices, row) : 0;
     uint32_t pod = c->nodes.first_pod[row];
-    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
-        const int32_t priority = mst_pod_victim_priority(c, pod);
-        b->priority_min = MST_MIN(b->priority_min, priority);
-        sum += pod_hash(c, pod, priority);
-    }
+    for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
+        sum += pod_hash(c, pod, mst_pod_victim_priority(c, pod));
     pod = mst_cluster_nominated_first(c, row);
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
         sum += 3 * pod_hash(c, pod, c->pods.v[pod].priority);
@@ -151,7 +152,7 @@ static void review_needs(struct mst_engine *engine, bool all)
     mst_free(rows.verdict);
     b->altered.n = 0;
     b->scanned = UINT64_MAX;
-    b->changed = b->nodes_changed = true;
+    b->changed = b->nodes_changed = b->needs_changed = true;
     mst_backlog_note_change(engine);
 }
 
@@ -199,11 +200,10 @@ static void start_over(struct mst_engine *engine)
     b->change_end = mst_nodes_change_end(&c->nodes);
     b->log_first = log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
-    b->priority_min = INT32_MAX;
     b->index_stale = true;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         const struct mst_watched_node node = { .properties = properties_hash(&c->nodes, row),
-                                               .pods = pods_hash(b, c, row) };
+                                               .pods = pods_hash(c, row) };
         mst_vec_push(&b->nodes, node);
         mst_vec_push(&b->stamps, c->nodes.stamp[row]);
     }
@@ -228,7 +228,7 @@ static void sync_row(struct mst_engine *engine, uint32_t row)
         return;
     struct mst_watched_node *node = &b->nodes.v[row];
     const uint64_t properties = properties_hash(nodes, row),
-                   pods = pods_hash(b, &engine->cluster, row);
+                   pods = pods_hash(&engine->cluster, row);
     b->stamps.v[row] = nodes->stamp[row];
     const bool harmless = properties == node->properties && pods == node->pods + node->added;
     node->added = 0;
@@ -284,9 +284,11 @@ static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint
     b->nodes.v[row].first_hold = b->index.n;
 }
 
-static void index_holds(struct mst_engine *engine)
+void mst_backlog_index_holds(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
+    if (!b->index_stale)
+        return;
     clear_index(b);
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
@@ -308,17 +310,50 @@ static void index_holds(struct mst_engine *engine)
 /* One count for a waiter. */
 struct count {
     struct mst_waiter *w;
-    bool knows_holders; /* few counts find room on a reserved node, and need them */
+    struct mst_victim_bound bound;
+    const bool *has_candidate; /* See candidate_rows. */
+    bool knows_holders;        /* few counts find room on a reserved node, and need them */
     uint32_t holders;
     bool kept_off; /* a reservation takes all the room of the last node */
 };
+
+/* Returns false if the index shows that the node has no room. Sets need.preempts for the node. */
+static bool has_prospect(struct mst_cluster *c, const struct count *count, uint32_t row)
+{
+    struct mst_need *need = &count->w->need;
+    const struct mst_amount *scarce = need->requests;
+    const bool evicts =
+        count->w->may_preempt &&
+        (count->has_candidate ? count->has_candidate[row]
+                              : mst_node_may_have_victim(&count->bound, mst_node_entry(c, row)));
+    /* The holder of a spare device can be a victim on another node. */
+    need->preempts = need->device_class ? count->w->may_preempt : evicts;
+    if (evicts)
+        return true;
+    if (need->request_count && mst_nodes_left(&c->nodes, scarce->resource, row) < scarce->amount)
+        return false;
+    return !need->devices_min || mst_devices_spare(c->devices, row) >= need->devices_min ||
+           !mst_need_counts_devices(need, c);
+}
+
+/* The reference for has_prospect. */
+__attribute__((unused)) static bool lacks_room(struct mst_cluster *c, const struct mst_waiter *w,
+                                               uint32_t row)
+{
+    struct mst_need need = w->need;
+    need.preempts = w->may_preempt;
+    return !mst_need_room(&need, c, row, NULL, 0) || mst_devices_exhausted(c->devices);
+}
 
 static int64_t room_on(struct mst_engine *engine, struct count *count, uint32_t row)
 {
     struct mst_backlog *b = engine->backlog;
     const struct mst_waiter *w = count->w;
+    if (!has_prospect(&engine->cluster, count, row)) {
+        mst_assert_slow(lacks_room(&engine->cluster, w, row));
+        return 0;
+    }
     const int64_t now = mst_need_room(&w->need, &engine->cluster, row, NULL, 0);
-    count->kept_off = false;
     if (!now || !b->nodes.v[row].first_hold || w->held)
         return now;
     if (!count->knows_holders)
@@ -344,7 +379,7 @@ static bool visit_once(struct mst_backlog *b, uint32_t row, uint64_t pass)
     return true;
 }
 
-/* Makes w->room and w->rows exact. */
+/* Makes w->room and w->rows exact, unless the need is met before all rows are counted. */
 static void recount(struct mst_engine *engine, struct count *count)
 {
     struct mst_waiter *w = count->w;
@@ -356,9 +391,10 @@ static void recount(struct mst_engine *engine, struct count *count)
         const uint32_t row = w->rows.v[i];
         if (!visit_once(b, row, pass))
             continue;
-        const int64_t room = room_on(engine, count, row);
+        const bool met = b->tally.max >= w->need.count;
+        const int64_t room = met ? 0 : room_on(engine, count, row);
         mst_domain_tally_add(&b->tally, row, room);
-        if (room)
+        if (room || met)
             w->rows.v[kept++] = row;
     }
     w->rows.n = kept;
@@ -366,14 +402,14 @@ static void recount(struct mst_engine *engine, struct count *count)
 }
 
 /* By row; NULL: any node may have a pod that the waiter may evict. */
-static const bool *candidate_rows(struct mst_engine *engine, const struct mst_need *need)
+static const bool *candidate_rows(struct mst_engine *engine, const struct mst_waiter *w)
 {
     struct mst_backlog *b = engine->backlog;
-    if (!engine->cluster.victim_rule || !need->preempts || need->device_class)
+    if (!engine->cluster.victim_rule || !w->may_preempt)
         return NULL;
     while (b->has_candidate.n < b->nodes.n)
         mst_vec_push(&b->has_candidate, false);
-    return mst_candidate_rows(&engine->cluster, need->entity, b->has_candidate.v)
+    return mst_candidate_rows(&engine->cluster, w->need.entity, b->has_candidate.v)
                ? b->has_candidate.v
                : NULL;
 }
@@ -386,11 +422,10 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
         mst_need_done(&w->need);
         return true;
     }
-    if (b->index_stale)
-        index_holds(engine);
+    mst_backlog_index_holds(engine);
     struct count count = { .w = w };
-    w->need.preempts = w->may_preempt &&
-                       mst_may_evict_some(&engine->cluster, w->applicant.entity, b->priority_min);
+    if (w->may_preempt)
+        count.bound = mst_victim_bound_of(&engine->cluster, w->applicant.entity);
     const mst_rights rights = mst_rights_of(&engine->cluster, w->applicant.entity);
     all |= rights > w->rights;
     w->rights = (uint8_t)rights;
@@ -398,15 +433,20 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     if (all)
         w->room = w->rows.n = 0;
     const uint32_t end = all ? b->nodes.n : b->log.n;
-    const bool *has_candidate = all ? candidate_rows(engine, &w->need) : NULL;
+    /* A job that reclaims has to ask about most pods for these, and usually finds room sooner. */
+    const uint32_t marks_at = rights >= MST_RIGHTS_ENTITLED ? end / 16 : 0;
     const uint64_t pass = ++b->visits;
     for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
         const uint32_t row = all ? i : b->log.v[i];
+        if (all && i == marks_at && w->room < w->need.count)
+            count.has_candidate = candidate_rows(engine, w);
         if ((!all && !visit_once(b, row, pass)) || !mst_need_allows(&w->need, row))
             continue;
-        if (has_candidate)
-            w->need.preempts = has_candidate[row];
-        const int64_t room = room_on(engine, &count, row);
+        /* Once the need may be met, `recount` looks at as many further rows as it has to. */
+        const bool later = w->room >= w->need.count && !b->nodes.v[row].first_hold;
+        count.kept_off = false;
+        const int64_t room =
+            later ? has_prospect(&engine->cluster, &count, row) : room_on(engine, &count, row);
         w->room += room;
         if (!all && w->singly)
             mst_pod_waiter_watch(engine, w, row);
@@ -414,7 +454,6 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
             mst_vec_push(&w->rows, row);
         w->met_reservation |= count.kept_off;
     }
-    w->need.preempts |= has_candidate != NULL;
     w->seen = log_end(b);
     if (w->room >= w->need.count)
         recount(engine, &count);
@@ -458,8 +497,8 @@ void mst_backlog_wake_first(struct mst_engine *engine)
 bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights)
 {
     struct mst_waiter *w = mst_waiter_find(engine, entity);
-    if (w)
-        w->outdated = rights > w->rights;
+    if (w) /* With fewer rights, a nominee may have to give up its victims. */
+        w->outdated = w->nominee ? rights != w->rights : rights > w->rights;
     return w && w->outdated;
 }
 
@@ -471,6 +510,7 @@ bool mst_backlog_take_changes(struct mst_engine *engine)
     mst_backlog_sync(engine);
     const bool changed = b->scanned != log_end(b);
     b->scanned = log_end(b);
+    b->needs_changed = false;
     return changed;
 }
 

@@ -121,6 +121,8 @@ void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint3
     const uint32_t pod = start->pod - 1;
     if (!start->pod || !c->pods.v[pod].live || c->pods.v[pod].node != row)
         return;
+    if (w->nominee && c->pods.v[w->need.pod].nominated != c->nodes.name[row])
+        return; /* It has its place already. */
     /* A higher priority gives no right over another team queue. */
     const uint32_t team = c->pods.v[w->need.pod].team;
     const bool foreign = team && c->pods.v[pod].team && c->pods.v[pod].team != team;

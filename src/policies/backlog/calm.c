@@ -4,70 +4,98 @@
 #include "backlog/calm.h"
 
 #include "backlog/backlog_internal.h"
-#include "cluster/nominees.h"
+#include "cluster/fit.h"
+#include "cluster/victims.h"
 
 void mst_calm_add(struct mst_calm *calm, struct mst_engine *engine, struct mst_ref job)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_waiter *w = engine->backlog->by_entity.v[mst_entity_slot(job)];
     const struct mst_amount scarce = w->need.requests[0];
-    calm->valid = calm->valid && w->room < w->need.count && w->need.request_count && !w->nominee &&
-                  w->rights != MST_RIGHTS_EXEMPT && w->rights < MST_RIGHTS_ENTITLED &&
+    const bool entitled = w->rights >= MST_RIGHTS_ENTITLED;
+    calm->valid = calm->valid && w->room < w->need.count && w->need.request_count &&
+                  w->rights != MST_RIGHTS_EXEMPT && !(entitled && w->may_preempt) &&
                   (!calm->least.amount || calm->least.resource == scarce.resource);
     if (!calm->valid)
         return;
-    if (!calm->least.amount)
-        *calm = (struct mst_calm){ true,      false,  c->pods.v[w->need.pod].team,
-                                   INT32_MIN, scarce, mst_backlog_now(engine),
-                                   w->seen,   w->seen };
+    if (!calm->least.amount) {
+        calm->team = c->pods.v[w->need.pod].team;
+        calm->bound = (struct mst_victim_bound){ INT32_MIN, mst_team_bit(calm->team), false };
+        calm->least = scarce;
+        calm->since_ns = mst_backlog_now(engine);
+        calm->from = calm->to = calm->read = w->seen;
+    }
+    calm->entitled |= entitled;
+    calm->awaits |= w->nominee;
     const struct mst_queued_group last =
         w->behind ? mst_queue_entity(engine->queue, w->line->last->entity)
                   : (struct mst_queued_group){ 0 };
-    calm->watches |= (w->singly && !w->candidate) ||
+    calm->watches |= (w->singly && !w->candidate && !w->nominee) ||
                      (w->behind && last.since_ns + last.delay_ns >= w->overtaker.since_ns);
-    calm->priority_max = MST_MAX(calm->priority_max, w->need.priority);
+    calm->bound.priority = MST_MAX(calm->bound.priority, w->need.priority);
     calm->least.amount = MST_MIN(calm->least.amount, scarce.amount);
 }
 
-bool mst_calm_is_possible(struct mst_engine *engine)
+bool mst_calm_prepare(struct mst_engine *engine)
 {
     if (!mst_backlog_has_waiters(engine))
         return false;
     mst_backlog_sync(engine);
-    return engine->backlog->scanned != UINT64_MAX;
+    mst_backlog_index_holds(engine);
+    return !engine->backlog->needs_changed;
 }
 
-static bool concerns(const struct mst_calm *calm, const struct mst_engine *engine, uint32_t row)
+static bool has_capacity(const struct mst_calm *calm, const struct mst_cluster *c, uint32_t row)
 {
-    const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *pods = c->pods.v;
     const uint32_t r = calm->least.resource;
-    if (calm->watches && engine->backlog->nodes.v[row].started.at_ns >= calm->since_ns)
-        return true;
-    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE; pod = pods[pod].node_next)
-        if (pods[pod].team ? pods[pod].team == calm->team
-                           : mst_pod_victim_priority(c, pod) < calm->priority_max)
-            return true;
-    int64_t left =
-        (int64_t)((uint64_t)c->nodes.allocatable[r][row] - (uint64_t)c->nodes.requested[r][row]);
-    for (uint32_t pod = mst_cluster_nominated_first(c, row);
-         pod != MST_ROW_NONE && left >= calm->least.amount; pod = pods[pod].nominated_next) {
-        const struct mst_usage *usage = mst_cluster_usage(c, pods[pod].usage);
-        const bool blocks = pods[pod].team && pods[pod].team != calm->team &&
-                            !mst_pod_stands_in(&pods[pod]) && !mst_nominee_is_dormant(c, pod);
-        for (uint32_t i = 0; blocks && i < usage->amounts.n; i++)
-            left -= usage->amounts.v[i].resource == r ? usage->amounts.v[i].amount : 0;
-    }
+    int64_t left = mst_nodes_left(&c->nodes, r, row);
+    if (left < calm->least.amount)
+        return false;
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = pods[pod].nominated_next)
+        if (pods[pod].team && pods[pod].team != calm->team && !mst_pod_stands_in(&pods[pod]) &&
+            (!calm->entitled || pods[pod].runtime.reclaimed))
+            left -= mst_usage_amount(mst_cluster_usage(c, pods[pod].usage), r);
     return left >= calm->least.amount;
 }
 
-bool mst_calm_lasts(struct mst_calm *calm, const struct mst_engine *engine)
+/* Returns whether a job may have been overtaken on the node, or may have lost or found a victim. */
+static bool concerns(const struct mst_calm *calm, struct mst_engine *engine, uint32_t row)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *pods = c->pods.v;
+    mst_assert(row < engine->backlog->nodes.n); /* The loss of a node ends every calm. */
+    const struct mst_watched_node *node = &engine->backlog->nodes.v[row];
+    const struct mst_node_entry *entry = mst_node_entry(c, row);
+    /* A job that a reservation keeps off free capacity reports that at once. */
+    if ((calm->watches && node->started.at_ns >= calm->since_ns) ||
+        entry->exempt_lowest < calm->bound.priority ||
+        (node->first_hold && has_capacity(calm, c, row)))
+        return true;
+    uint32_t pod =
+        mst_node_may_have_victim(&calm->bound, entry) ? c->nodes.first_pod[row] : MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
+        if (pods[pod].team == calm->team)
+            return true;
+    pod = calm->awaits ? mst_cluster_nominated_first(c, row) : (uint32_t)MST_ROW_NONE;
+    for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
+        if (pods[pod].team == calm->team)
+            return true;
+    return false;
+}
+
+mst_calm_state mst_calm_review(struct mst_calm *calm, struct mst_engine *engine)
 {
     const struct mst_backlog *b = engine->backlog;
+    const uint64_t end = b->log_first + b->log.n;
     calm->valid &= calm->team && calm->to >= b->log_first;
-    for (; calm->valid && calm->to < b->log_first + b->log.n; calm->to += calm->valid)
-        calm->valid = !concerns(calm, engine, b->log.v[calm->to - b->log_first]);
-    return calm->valid;
+    for (; calm->valid && calm->read < end; calm->read += calm->valid)
+        calm->valid = !concerns(calm, engine, b->log.v[calm->read - b->log_first]);
+    while (calm->valid && calm->to < end &&
+           !has_capacity(calm, &engine->cluster, b->log.v[calm->to - b->log_first]))
+        calm->to++;
+    return !calm->valid ? MST_CALM_OVER : calm->to < end ? MST_CALM_IN_DOUBT : MST_CALM_LASTS;
 }
 
 void mst_calm_apply(const struct mst_calm *calm, struct mst_engine *engine, struct mst_ref job)
@@ -77,16 +105,19 @@ void mst_calm_apply(const struct mst_calm *calm, struct mst_engine *engine, stru
         w->seen = MST_MAX(w->seen, calm->to);
 }
 
-bool mst_calm_agrees(const struct mst_engine *engine, struct mst_ref job, uint64_t from)
+bool mst_calm_agrees(const struct mst_engine *engine, struct mst_ref job, uint64_t from,
+                     uint64_t to)
 {
     const struct mst_backlog *b = engine->backlog;
     const struct mst_waiter *w = b->by_entity.v[mst_entity_slot(job)];
     struct mst_need need = w->need;
     need.preempts = w->may_preempt;
     need.device_class = 0;
-    bool agrees = need.count > 0;
-    for (uint64_t i = from - b->log_first; agrees && i < b->log.n; i++)
+    bool agrees =
+        need.count > 0 && (!w->nominee || mst_pod_awaits_victim(&engine->cluster, need.pod));
+    for (uint64_t i = from - b->log_first; agrees && i < to - b->log_first; i++)
         agrees = !mst_need_room(&need, &engine->cluster, b->log.v[i], NULL, 0);
     /* New rights make it count all nodes again. */
-    return agrees || mst_rights_of(&engine->cluster, job) > w->rights;
+    const mst_rights rights = mst_rights_of(&engine->cluster, job);
+    return agrees || (w->nominee ? rights != w->rights : rights > w->rights);
 }

@@ -20,6 +20,7 @@ void mst_backlog_widen(struct mst_engine *engine, struct mst_ref entity)
     if (w && mst_waiter_is_pod(w)) { /* One attempt then answers for its whole line. */
         mst_need_done(&w->need);
         engine->backlog->scanned = UINT64_MAX;
+        engine->backlog->needs_changed = true;
     } else if (w && queued.parked) {
         mst_waiter_requeue(engine, w);
     }

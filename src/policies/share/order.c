@@ -4,6 +4,7 @@
  * A leaf's next job is the first that is ready, or that is parked or stopped and worth an attempt.
  * Each parent takes the next job of its best child. Only the winner is activated, so freed capacity
  * costs one attempt however many leaves want it; the others find it gone when they are looked at.
+ * A leaf does not even count that capacity while the job of a better one can take it.
  *
  * Invariants: if a team's rank is stale, so are its ancestors'.
  */
@@ -121,6 +122,7 @@ static void scan_parked(struct mst_share *s, struct mst_team_state *t)
     for (uint32_t i = 0; i < parked->n && t->calm.to > t->calm.from; i++)
         mst_calm_apply(&t->calm, s->engine, mst_slot_entity(s, mst_roster_at(parked, i)->slot));
     t->calm = (struct mst_calm){ 0 };
+    t->doubtful = false;
     struct mst_calm calm = { .valid = t != &s->teams[MST_TEAM_ROOT] &&
                                       !s->ledger.tree->has_time_limits };
     for (uint32_t i = 0; i < parked->n && t->woken[MST_ROSTER_PARKED] == MST_SLOT_NONE; i++) {
@@ -231,10 +233,17 @@ static void update_rank(struct mst_share *s, uint32_t team)
 {
     const struct mst_team_tree *tree = s->ledger.tree;
     struct mst_rank *rank = &s->ranks[team];
+    struct mst_team_state *t = &s->teams[team];
     const struct mst_rank *best = NULL;
     const struct mst_roster_entry *own = next_of(s, team);
+    if (own && t->doubtful) { /* A parked job may be ahead of it. */
+        t->rescan[MST_ROSTER_PARKED] = true;
+        own = next_of(s, team);
+    }
     rank->stale = false;
     rank->slot = MST_SLOT_NONE;
+    rank->doubtful = t->doubtful;
+    rank->may_be_entitled = t->doubtful && t->calm.entitled;
     for (uint32_t child = team + 1; tree && child < tree->teams.v[team].end;
          child = tree->teams.v[child].end) {
         const struct mst_rank *other = &s->ranks[child];
@@ -242,6 +251,8 @@ static void update_rank(struct mst_share *s, uint32_t team)
             update_rank(s, child);
         if (other->slot != MST_SLOT_NONE && (!best || mst_rank_compare(other, best) < 0))
             best = other;
+        rank->doubtful |= other->doubtful;
+        rank->may_be_entitled |= other->may_be_entitled;
     }
     if (!own && !best)
         return;
@@ -254,6 +265,36 @@ static void update_rank(struct mst_share *s, uint32_t team)
     (void)mst_rank_of(s, team);
 }
 
+/* Returns whether the team would come before `best` if all its uncounted jobs fitted. */
+static bool may_beat(struct mst_share *s, uint32_t team, const struct mst_rank *best)
+{
+    struct mst_rank hope = *mst_rank_of(s, team);
+    hope.entitled = hope.may_be_entitled || (hope.slot != MST_SLOT_NONE && hope.entitled);
+    hope.since_ns = INT64_MIN;
+    return mst_rank_compare(&hope, best) <= 0;
+}
+
+/* Counts those doubtful leaves that could change the team's next job. */
+/* tidy: allow recursion: MST_TEAM_DEPTH_MAX bounds it */
+static void resolve(struct mst_share *s, uint32_t team)
+{
+    const struct mst_rank *best = NULL;
+    if (!s->ranks[team].doubtful)
+        return;
+    s->teams[team].rescan[MST_ROSTER_PARKED] |= s->teams[team].doubtful;
+    for (int doubtful = 0; doubtful < 2; doubtful++) {
+        MST_EACH_CHILD_TEAM (child, s->ledger.tree, team) {
+            const struct mst_rank *other = &s->ranks[child];
+            if (other->doubtful != doubtful || (doubtful && best && !may_beat(s, child, best)))
+                continue;
+            resolve(s, child);
+            if (other->slot != MST_SLOT_NONE && (!best || mst_rank_compare(other, best) < 0))
+                best = other;
+        }
+    }
+    update_rank(s, team);
+}
+
 /* ---- choosing ---- */
 
 static void rescan_all(struct mst_share *s, uint32_t team)
@@ -263,16 +304,24 @@ static void rescan_all(struct mst_share *s, uint32_t team)
             mst_order_rescan(s, team, (mst_roster_kind)k);
 }
 
-static bool stays_calm(struct mst_share *s, struct mst_team_state *t, bool possible)
+static void review_calm(struct mst_share *s, uint32_t team, bool possible)
 {
+    struct mst_team_state *t = &s->teams[team];
     const struct mst_roster *parked = &t->rosters[MST_ROSTER_PARKED];
     const uint64_t from = t->calm.to;
     t->calm.valid &= possible;
-    const bool calm = mst_calm_lasts(&t->calm, s->engine);
-    for (uint32_t i = 0; calm && i < parked->n; i++)
-        mst_assert_slow(
-            mst_calm_agrees(s->engine, mst_slot_entity(s, mst_roster_at(parked, i)->slot), from));
-    return calm;
+    const mst_calm_state state = mst_calm_review(&t->calm, s->engine);
+    if (state == MST_CALM_OVER) {
+        mst_order_rescan(s, team, MST_ROSTER_PARKED);
+        return;
+    }
+    if (t->doubtful != (state == MST_CALM_IN_DOUBT))
+        mst_order_touch(s, team);
+    t->doubtful = state == MST_CALM_IN_DOUBT;
+    for (uint32_t i = 0; i < parked->n; i++)
+        mst_assert_slow(mst_calm_agrees(s->engine,
+                                        mst_slot_entity(s, mst_roster_at(parked, i)->slot), from,
+                                        t->calm.to));
 }
 
 static void take_changes(struct mst_share *s)
@@ -292,14 +341,13 @@ static void take_changes(struct mst_share *s)
     }
     mst_group_log_clear(&s->stopped_jobs);
     mst_holders_review(s);
-    const bool possible = mst_calm_is_possible(s->engine);
+    const bool possible = mst_calm_prepare(s->engine);
     if (!mst_backlog_take_changes(s->engine))
         return;
     for (uint32_t team = 0; team < s->team_count; team++)
         if (s->teams[team].rosters[MST_ROSTER_PARKED].n &&
-            s->teams[team].woken[MST_ROSTER_PARKED] == MST_SLOT_NONE &&
-            !stays_calm(s, &s->teams[team], possible))
-            mst_order_rescan(s, team, MST_ROSTER_PARKED);
+            s->teams[team].woken[MST_ROSTER_PARKED] == MST_SLOT_NONE)
+            review_calm(s, team, possible);
 }
 
 static void rescan_woken(struct mst_share *s, uint32_t team)
@@ -313,6 +361,7 @@ static const struct mst_rank *winner(struct mst_share *s)
 {
     if (s->ranks[MST_TEAM_ROOT].stale)
         update_rank(s, MST_TEAM_ROOT);
+    resolve(s, MST_TEAM_ROOT);
     return &s->ranks[MST_TEAM_ROOT];
 }
 
@@ -332,6 +381,30 @@ static uint32_t confirmed_winner(struct mst_share *s)
     return winner(s)->slot;
 }
 
+/* Returns whether a job at or below the team is worth an attempt now. */
+static bool has_next(struct mst_share *s, uint32_t team)
+{
+    for (const struct mst_rank *rank = &s->ranks[team];;) { /* Each round rescans a leaf. */
+        if (rank->stale)
+            update_rank(s, team);
+        resolve(s, team);
+        if (rank->slot == MST_SLOT_NONE)
+            return false;
+        rescan_woken(s, rank->leaf);
+        if (next_of(s, rank->leaf))
+            return true;
+    }
+}
+
+static bool has_rival(struct mst_share *s, uint32_t leaf)
+{
+    for (uint32_t team = leaf; team != MST_TEAM_ROOT; team = mst_parent_team(s, team))
+        MST_EACH_CHILD_TEAM (sibling, s->ledger.tree, mst_parent_team(s, team))
+            if (sibling != team && has_next(s, sibling))
+                return true;
+    return false;
+}
+
 uint32_t mst_order_next(struct mst_share *s)
 {
     struct mst_engine *engine = s->engine;
@@ -339,19 +412,13 @@ uint32_t mst_order_next(struct mst_share *s)
         (void)mst_ledger_of(engine);
         take_changes(s);
         const uint32_t slot = confirmed_winner(s);
+        /* Its trial needs this, and nothing can be counted there. */
+        s->contested = slot != MST_SLOT_NONE && mst_job_takes_turns(s, mst_slot_entity(s, slot)) &&
+                       has_rival(s, s->jobs.v[slot].leaf);
         if (s->journal.pods.rows.n || s->journal.groups.rows.n)
             continue;
         if (slot == MST_SLOT_NONE || s->jobs.v[slot].roster == MST_ROSTER_READY)
             return slot;
         mst_queue_activate(engine->queue, mst_slot_entity(s, slot), engine->now_ns);
     }
-}
-
-bool mst_order_has_rival(const struct mst_share *s, uint32_t leaf)
-{
-    for (uint32_t team = leaf; team != MST_TEAM_ROOT; team = mst_parent_team(s, team))
-        MST_EACH_CHILD_TEAM (sibling, s->ledger.tree, mst_parent_team(s, team))
-            if (sibling != team && s->ranks[sibling].slot != MST_SLOT_NONE)
-                return true;
-    return false;
 }

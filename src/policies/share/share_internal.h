@@ -53,6 +53,8 @@ struct mst_rank {
     uint32_t slot; /* MST_SLOT_NONE: there is no such job */
     uint32_t leaf;
     bool entitled, stale;
+    /* Uncounted parked jobs at or below it may fit, and may be entitled (backlog/calm.h). */
+    bool doubtful, may_be_entitled;
     int32_t priority;
     uint64_t history, ratio;
     int64_t since_ns;
@@ -75,6 +77,7 @@ struct mst_team_history {
 
 struct mst_team_state {
     struct mst_calm calm; /* It sums up the parked jobs. */
+    bool doubtful;        /* They have not counted some free capacity. */
     mst_sym name;
     struct mst_load *loads; /* by counter */
     struct mst_want *wants; /* likewise */
@@ -108,7 +111,7 @@ typedef enum {
 struct mst_share_pod {
     uint64_t key;  /* a hash of all that the ledger reads of it; 0: a free row */
     uint32_t slot; /* of its job */
-    uint32_t at;   /* in its account's `pods` */
+    uint32_t at;   /* It is here in its account's `pods`, or in mst_ledger.unshielded. */
     mst_sym label; /* MST_LABEL_QUEUE */
     bool critical; /* by its own priority, which ResourceQuota can ration */
     bool pinned;   /* as a DaemonSet pins its pods, or it is a static pod; and it has no claims */
@@ -201,6 +204,7 @@ struct mst_share {
     uint32_t team_count;
     struct mst_team_state *teams; /* without a tree, only the cluster */
     struct mst_rank *ranks;
+    bool contested; /* The next job takes turns, and another leaf has a job to attempt. */
     struct mst_supply *supplies;
     struct mst_map closed_nodes; /* by symbol: cordoned (0) or not ready (1) */
     struct mst_map node_amounts; /* by symbol: a hash of what it has */
@@ -378,6 +382,8 @@ struct mst_stop mst_amounts_stop(struct mst_share *s, uint32_t slot, const int64
 
 /* The rejection of a member that waits for its leaf's next turn. Users never see it. */
 #define MST_DEFERRED_TEXT "other queues have their turn first"
+/* Returns whether the job can start a few members at a time, while other leaves have jobs too. */
+bool mst_job_takes_turns(const struct mst_share *s, struct mst_ref entity);
 void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool attempt);
 /* Also without the former. */
 void mst_trial_limits_end(struct mst_share *s);
@@ -413,8 +419,6 @@ void mst_order_touch(struct mst_share *s, uint32_t team);
 void mst_order_rescan(struct mst_share *s, uint32_t team, mst_roster_kind roster);
 /* Activates the next job if it is parked or stopped. MST_SLOT_NONE: there is none. */
 uint32_t mst_order_next(struct mst_share *s);
-/* Whether another leaf had a next job then. */
-bool mst_order_has_rival(const struct mst_share *s, uint32_t leaf);
 /* Brings `priority`, `history` and `ratio` of the team's rank up to date. */
 const struct mst_rank *mst_rank_of(struct mst_share *s, uint32_t team);
 /* Of siblings; 0 if only their names differ. */

@@ -46,6 +46,7 @@ static void done(struct mst_engine *engine)
     mst_vec_done(&s->ledger.counters);
     mst_vec_done(&s->ledger.charges);
     mst_vec_done(&s->ledger.amounts);
+    mst_vec_done(&s->ledger.unshielded);
     mst_vec_done(&s->pods);
     mst_vec_done(&s->jobs);
     mst_vec_done(&s->trial.pods);

@@ -103,23 +103,34 @@ static bool admit(void *ctx, uint32_t pod, struct mst_str *why)
     return false;
 }
 
+static int64_t members_needed(const struct mst_group_row *g)
+{
+    return MST_MAX(g->min_count - g->scheduled_count, (int64_t)1);
+}
+
 /*
- * How many members start whatever the share; 0: all that fit. The first members choose a topology
- * domain for all, and the branches of a tree or a gang that is evicted whole belong together.
+ * The first members choose a topology domain for all, and the branches of a tree or a gang that is
+ * evicted whole belong together.
  */
+bool mst_job_takes_turns(const struct mst_share *s, struct mst_ref entity)
+{
+    const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
+    if (entity.kind != MST_ENTITY_GROUP || !job || job->leaf == MST_TEAM_NONE)
+        return false;
+    const struct mst_group_row *g = &s->engine->cluster.groups.v[entity.row];
+    return !job->nominated && g->all_count - g->scheduled_count > members_needed(g) &&
+           !g->topology_keys.n && g->topology_preferred == MST_SYM_NONE && !g->disrupted_whole;
+}
+
+/* Returns how many members start whatever the share, or 0 for all that fit. */
 static int64_t turn_of(const struct mst_share *s, struct mst_ref entity,
                        const struct mst_share_job *job)
 {
     if (entity.kind != MST_ENTITY_GROUP || job->leaf == MST_TEAM_NONE)
         return 0;
-    const struct mst_group_row *g = &s->engine->cluster.groups.v[entity.row];
-    const int64_t needed = MST_MAX(g->min_count - g->scheduled_count, (int64_t)1);
-    if (job->repairs)
-        return needed;
-    if (job->nominated || g->all_count - g->scheduled_count <= needed || g->topology_keys.n ||
-        g->topology_preferred != MST_SYM_NONE || g->disrupted_whole)
-        return 0;
-    return mst_order_has_rival(s, job->leaf) ? needed : 0;
+    return job->repairs || (s->contested && mst_job_takes_turns(s, entity))
+               ? members_needed(&s->engine->cluster.groups.v[entity.row])
+               : 0;
 }
 
 void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool attempt)

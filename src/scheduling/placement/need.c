@@ -150,8 +150,10 @@ static bool init(struct mst_need *need, const struct mst_placer *placer, struct 
     if (eval->pre_code != MST_SUCCESS)
         return false;
     read_requests(need, eval);
-    if (mst_devices_needed(c->devices, class))
+    if (mst_devices_needed(c->devices, class)) {
         need->device_class = class->serial + 1;
+        need->devices_min = mst_devices_least(c->devices, shape.pod);
+    }
     if (!need->request_count && !need->device_class)
         return false;
     need->pod = shape.pod;
@@ -309,10 +311,8 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     if (!mst_need_allows(need, row))
         return 0;
     struct mst_need_freed left = { .pods = nodes->pods_allowed[row] - nodes->pod_count[row] };
-    for (uint32_t k = 0; k < need->request_count; k++) {
-        const uint32_t r = need->requests[k].resource;
-        left.amounts[k] = (uint64_t)nodes->allocatable[r][row] - (uint64_t)nodes->requested[r][row];
-    }
+    for (uint32_t k = 0; k < need->request_count; k++)
+        left.amounts[k] = (uint64_t)mst_nodes_left(nodes, need->requests[k].resource, row);
     left.pods += d.freed ? d.freed->pods : 0;
     for (uint32_t k = 0; d.freed && k < need->request_count; k++)
         left.amounts[k] += d.freed->amounts[k];
@@ -343,15 +343,18 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     return room;
 }
 
+bool mst_need_counts_devices(const struct mst_need *need, const struct mst_cluster *cluster)
+{
+    const struct mst_pod_row *example = &cluster->pods.v[need->pod];
+    return need->device_class && example->live && !example->assigned &&
+           mst_cluster_class(cluster, example->class_id)->serial + 1 == need->device_class;
+}
+
 /* Lowers the room that the node's resources leave to what its devices allow. */
 static int64_t device_room(const struct mst_need *need, const struct mst_cluster *cluster,
                            uint32_t row, struct difference d, int64_t room)
 {
-    if (!room || !need->device_class)
-        return room;
-    const struct mst_pod_row *example = &cluster->pods.v[need->pod];
-    if (!example->live || example->assigned ||
-        mst_cluster_class(cluster, example->class_id)->serial + 1 != need->device_class)
+    if (!room || !mst_need_counts_devices(need, cluster))
         return room;
     const struct mst_supply_question question = { need->pod,      row,     need->entity,
                                                   need->preempts, d.extra, d.extra_count };
@@ -465,13 +468,10 @@ bool mst_need_competes(const struct mst_need *need, const struct mst_cluster *cl
     if (!mst_need_allows(need, row))
         return false;
     account(need, cluster, pod, +1, &taken);
-    for (uint32_t k = 0; k < need->request_count; k++) {
-        const uint32_t r = need->requests[k].resource;
-        const uint64_t left =
-            (uint64_t)nodes->allocatable[r][row] - (uint64_t)nodes->requested[r][row];
-        if (taken.amounts[k] && (int64_t)left < need->requests[k].amount)
+    for (uint32_t k = 0; k < need->request_count; k++)
+        if (taken.amounts[k] &&
+            mst_nodes_left(nodes, need->requests[k].resource, row) < need->requests[k].amount)
             return true;
-    }
     return need->device_class && mst_devices_in_use(cluster->devices, pod);
 }
 

@@ -26,6 +26,7 @@ struct mst_need {
     uint32_t pod;          /* an example, for its devices */
     uint64_t class_serial; /* The example had this class. */
     uint64_t device_class; /* serial + 1 of its class; 0: it needs no devices */
+    int64_t devices_min;   /* This is mst_devices_least of the example. */
     uint32_t request_count;
     struct mst_amount requests[MST_NEED_RESOURCES_MAX];
     uint64_t *eligible; /* heap; a bit per node */
@@ -70,6 +71,9 @@ static inline bool mst_need_allows(const struct mst_need *need, uint32_t row)
 {
     return need->eligible[row / 64] >> row % 64 & 1;
 }
+
+/* Returns false if it has no devices, or if its example has started or changed. */
+bool mst_need_counts_devices(const struct mst_need *need, const struct mst_cluster *cluster);
 
 /*
  * How many of the pods the node takes at most, beside nominated pods. Of the `extra` pods, pending

@@ -3,6 +3,7 @@
  */
 #include "dra/supply.h"
 
+#include "cluster/node_index.h"
 #include "cluster/nominees.h"
 #include "dra/allocator_internal.h"
 
@@ -188,18 +189,64 @@ __attribute__((unused)) static bool holders_are_current(const struct mst_devices
     return same;
 }
 
+static const mst_device_holders *holders_of(const struct mst_devices *d, mst_sym name)
+{
+    struct mst_node_devices *node = mst_node_find(d, name);
+    if (!node->holders.n)
+        list_holders(d, node, &node->holders);
+    mst_assert_slow(holders_are_current(d, node));
+    return &node->holders;
+}
+
 /* Returns false if count_free is below `count` whatever the selectors say, as on most nodes. */
 static bool may_supply(const struct mst_allocator *a, const struct mst_supply_question *question,
                        int64_t count)
 {
-    struct mst_node_devices *node = mst_node_find(a->devices, a->node->name);
-    if (!node->holders.n)
-        list_holders(a->devices, node, &node->holders);
-    mst_assert_slow(holders_are_current(a->devices, node));
-    for (uint32_t i = 0; i < node->holders.n && count > 0; i++)
-        if (may_end(a->devices, node->holders.v[i].claim, question))
-            count -= node->holders.v[i].devices;
+    const mst_device_holders *holders = holders_of(a->devices, a->node->name);
+    for (uint32_t i = 0; i < holders->n && count > 0; i++)
+        if (may_end(a->devices, holders->v[i].claim, question))
+            count -= holders->v[i].devices;
     return count <= 0;
+}
+
+static bool is_used_on(const struct mst_cluster *c, const struct mst_claim *claim, uint32_t row)
+{
+    for (uint32_t i = 0; claim && claim->present && i < claim->users.n; i++)
+        if (c->pods.v[claim->users.v[i]].node == row)
+            return true;
+    return false;
+}
+
+int32_t mst_devices_spare(struct mst_devices *d, uint32_t row)
+{
+    struct mst_node_entry *entry = mst_node_entry(d->cluster, row);
+    if (entry->inventory == d->inventory_version + 1)
+        return entry->spare_devices;
+    const mst_device_holders *holders = holders_of(d, mst_node_devices(d, row)->name);
+    int64_t spare = 0;
+    for (uint32_t i = 0; i < holders->n; i++)
+        spare += is_used_on(d->cluster, holders->v[i].claim, row) ? 0 : holders->v[i].devices;
+    entry->inventory = d->inventory_version + 1;
+    return entry->spare_devices = (int32_t)MST_MIN(spare, (int64_t)UNBOUNDED);
+}
+
+/* Claims that pods share and the claim for extended resources are left out. */
+int64_t mst_devices_least(struct mst_devices *d, uint32_t pod)
+{
+    mst_arena_reset(&d->scratch);
+    const struct mst_class *klass = mst_cluster_class(d->cluster, d->cluster->pods.v[pod].class_id);
+    struct mst_device_query *q = mst_device_query(d, klass, &d->scratch);
+    const uint32_t need_count = mst_query_refusal(q).p ? 0 : q->need_count;
+    int64_t most = 0;
+    for (const struct mst_need *need = q->needs; need < q->needs + need_count; need++)
+        for (uint32_t i = 0; !need->claim && need->plan && i < need->plan->requests.n; i++) {
+            const mst_options options = need->plan->requests.v[i];
+            int64_t least = UNBOUNDED;
+            for (const struct mst_option *o = options.v; o < options.v + options.n; o++)
+                least = MST_MIN(least, o->spec->admin_access ? 0 : least_count(o));
+            most = MST_MAX(most, least);
+        }
+    return most;
 }
 
 static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick pick,

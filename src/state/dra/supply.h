@@ -21,6 +21,10 @@ struct mst_supply_question {
 /* How many pods of the pod's class can get their devices on the row, at most. */
 int64_t mst_devices_room(struct mst_devices *devices, const struct mst_supply_question *question);
 
+/* A pod that needs more devices than a node's pods leave spare has room only if some of them go. */
+int64_t mst_devices_least(struct mst_devices *devices, uint32_t pod);
+int32_t mst_devices_spare(struct mst_devices *devices, uint32_t row);
+
 /* True if the pod has claims. */
 bool mst_devices_in_use(const struct mst_devices *devices, uint32_t pod);
 
