@@ -67,12 +67,13 @@ static void follow_evictions(struct sim *s)
     struct sim_pod victims[SIM_PODS];
     uint64_t seen = 0;
     int count = 0, preemptor = SIM_NONE, preemptors = 0;
-    for (int second = 0; second < TURN_S; second++) {
+    for (int second = 0, end = TURN_S; second < end; second++) {
         sim_pass(s, 1);
         for (int i = 0; i < SIM_PODS; i++) {
             if (w->pods[i].live && w->pods[i].deleting && !(seen >> i & 1)) {
                 victims[count++] = w->pods[i];
                 seen |= UINT64_C(1) << i;
+                end = MST_MAX(end, second + 2 * GRACE_S);
             }
             if (s->attempts[i].preempted) {
                 preemptors += preemptor == SIM_NONE || !sim_together(w, i, preemptor);
