@@ -471,6 +471,20 @@ static void test_evictions_make_room_under_a_limit(struct mst_test *t)
     }
 }
 
+static void test_a_pod_on_a_deleted_node_offers_no_room(struct mst_test *t)
+{
+    struct host *h = start(2, QUEUE("a", 0, "limit: {cpu: 1}"));
+    add(h, (struct pod){ .name = "alow", .node = 1 });
+    host_remove(h, MST_KIND_NODE, "n1");
+    add(h, (struct pod){ .name = "ahot", .priority = 5 });
+    t_evicts(t, h, "");
+    t_ok(t, host_saw(h, "pod default/ahot NotReadyForScheduling: *"));
+    host_remove(h, MST_KIND_POD, "alow");
+    host_wait(h, 2);
+    t_ok(t, runs(h, "ahot"));
+    host_free(h);
+}
+
 static void test_one_victim_serves_node_and_limit(struct mst_test *t)
 {
     struct host *h = start(8, QUEUE("a", 0, "limit: {cpu: 3}"));
@@ -638,9 +652,10 @@ MST_TEST_MAIN(
     T(test_a_tree_loses_its_spare_child), T(test_a_released_gang_is_awaited_at_once),
     T(test_a_waiting_preemptor_keeps_lower_nominations), T(test_a_half_evicted_gang_is_completed),
     T(test_minimum_runtime_protects_only_the_minimum), T(test_non_preemptible_gangs_stay),
-    T(test_evictions_make_room_under_a_limit), T(test_one_victim_serves_node_and_limit),
-    T(test_reclaim_under_a_common_limit), T(test_no_eviction_if_the_limit_would_still_stop_it),
-    T(test_a_nomination_binds_other_queues), T(test_a_borrower_cannot_use_its_leafs_reclaim),
+    T(test_evictions_make_room_under_a_limit), T(test_a_pod_on_a_deleted_node_offers_no_room),
+    T(test_one_victim_serves_node_and_limit), T(test_reclaim_under_a_common_limit),
+    T(test_no_eviction_if_the_limit_would_still_stop_it), T(test_a_nomination_binds_other_queues),
+    T(test_a_borrower_cannot_use_its_leafs_reclaim),
     T(test_only_entitled_jobs_ignore_a_reservation),
     T(test_a_job_that_becomes_entitled_is_requeued), T(test_the_victims_demand_holds),
     T(test_only_a_deletion_that_is_due_is_awaited), T(test_a_slow_victim_is_awaited_for_an_hour),

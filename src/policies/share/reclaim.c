@@ -387,7 +387,9 @@ bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t
         __int128 offered = 0, most = 0; /* Another leaf loses no more than it has uncovered. */
         for (uint32_t i = 0; i < account->pods.n && freed + MST_MIN(offered, most) < amount; i++) {
             const uint32_t pod = account->pods.v[i];
-            if (candidate_from(r, l, &standing, pod) == MST_EVICTABLE_NOW)
+            /* No search for victims finds a pod on a deleted node. */
+            if (engine->cluster.pods.v[pod].node != MST_ROW_NONE &&
+                candidate_from(r, l, &standing, pod) == MST_EVICTABLE_NOW)
                 offered += mst_ledger_amounts(l, pod)[counter];
             if (own || !l->counters.v[counter].shared ||
                 !mst_unit_covered(mst_unit_of_pod(r, pod), bound))
