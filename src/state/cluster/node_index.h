@@ -25,7 +25,14 @@ static inline uint64_t mst_team_bit(uint32_t team)
     return UINT64_C(1) << team % 64;
 }
 
+/* Computes the entry from the node's pods. */
 void mst_node_entry_renew(struct mst_cluster *c, uint32_t row);
+/* Follows an edit of a pod that leaves the stamp as it is. `row` may be MST_ROW_NONE. */
+static inline void mst_node_entry_forget(struct mst_cluster *c, uint32_t row)
+{
+    if (row < c->index_stamps.n)
+        c->index_stamps.v[row] = UINT64_MAX;
+}
 /* The reference: returns whether a walk over the node's pods gives its entry. */
 bool mst_node_entry_agrees(const struct mst_cluster *c, uint32_t row);
 

@@ -5,11 +5,14 @@
 
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
+#include "cluster/node_index.h"
+#include "cluster/tree.h"
 
 typedef enum {
     UNDO_BYTES,
     UNDO_RECOUNT,
-    UNDO_NOMINEE,
+    UNDO_POD,
+    UNDO_GROUP,
     UNDO_TAINTS,
     UNDO_TAINT_SET,
     UNDO_FILL,
@@ -42,15 +45,31 @@ static void *save(struct mst_whatif *w, void *at, size_t size)
 }
 #define SAVE(w, field) save((w), &(field), sizeof(field))
 
+static void pod_changes(struct mst_cluster *c, uint32_t pod)
+{
+    mst_cluster_nominee_changed(c, pod);
+    mst_node_entry_forget(c, c->pods.v[pod].node);
+}
+
+/* Its members have its priority as victims. */
+static void group_changes(struct mst_cluster *c, uint32_t group)
+{
+    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
+         pod = mst_tree_next_pod(c, group, pod))
+        mst_node_entry_forget(c, c->pods.v[pod].node);
+}
+
 struct mst_pod_row *mst_whatif_pod(struct mst_whatif *w, uint32_t pod)
 {
-    record(w, (struct mst_whatif_entry){ UNDO_NOMINEE, .row = pod });
-    mst_cluster_nominee_changed(w->cluster, pod);
+    record(w, (struct mst_whatif_entry){ UNDO_POD, .row = pod });
+    pod_changes(w->cluster, pod);
     return SAVE(w, w->cluster->pods.v[pod]);
 }
 
 struct mst_group_row *mst_whatif_group(struct mst_whatif *w, uint32_t group)
 {
+    record(w, (struct mst_whatif_entry){ UNDO_GROUP, .row = group });
+    group_changes(w->cluster, group);
     return SAVE(w, w->cluster->groups.v[group]);
 }
 
@@ -294,7 +313,8 @@ void mst_whatif_undo(struct mst_whatif *w)
         switch (e->kind) {
         case UNDO_BYTES: memcpy(e->at, e->bytes, e->size); break;
         case UNDO_RECOUNT: mst_tree_recount(c, e->row); break;
-        case UNDO_NOMINEE: mst_cluster_nominee_changed(c, e->row); break;
+        case UNDO_POD: pod_changes(c, e->row); break;
+        case UNDO_GROUP: group_changes(c, e->row); break;
         case UNDO_TAINTS: set_taints(&c->nodes, e->row, e->taint_set, e->unschedulable); break;
         case UNDO_TAINT_SET:
             c->nodes.taint_sets.n--;
