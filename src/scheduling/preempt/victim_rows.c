@@ -34,7 +34,7 @@ static bool may_clear(const struct mst_cluster *c, uint32_t pod, uint32_t row)
 /* Returns whether the pod may wait for a terminating one that has what it could lack. */
 static bool has_leaving_victim(const struct mst_cluster *c, uint32_t pod, uint32_t row)
 {
-    const bool claims = mst_devices_in_use(c->devices, pod);
+    const bool claims = c->devices && mst_devices_in_use(c->devices, pod);
     for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
         if (c->pods.v[i].deleting && (!claims || mst_devices_in_use(c->devices, i)) &&
             mst_may_evict(c, mst_pod_entity(c, pod), i))
