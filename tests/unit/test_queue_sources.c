@@ -42,14 +42,16 @@ static void test_relabelling_frees_no_limit(struct mst_test *t)
 static void test_a_failed_binding_fixes_no_queue(struct mst_test *t)
 {
     struct host *h = two_queues();
-    h->binds = HOST_BINDS_FAIL;
+    h->binds = HOST_BINDS_HANG;
     foreign_pods(h, "x", IN("a"), "");
     host_run(h);
+    const uint64_t binding = h->last_bind.id;
     h->binds = HOST_BINDS_WORK;
     host_get(h, MST_KIND_POD, "x")->u.meta.labels.v[0].value = mst_sym_of_text(h->syms, "b");
     host_update(h, MST_KIND_POD, "x");
     foreign_node(h, "n1", 9);
     host_bind(h, "x", "n1");
+    host_answer(h, binding, "conflict");
     foreign_pods(h, "y", IN("a"), "");
     t_str(t, foreign_after(h, 30), "xy");
     t_int(t, host_count(h, "StartedIn"), 0);
