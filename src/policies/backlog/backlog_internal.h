@@ -328,6 +328,11 @@ void mst_backlog_sync(struct mst_engine *engine);
 /* Notes a start, which changes no plan unless it reaches a reserved node or another pod's rules. */
 void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod);
 void mst_backlog_log(struct mst_backlog *b, uint32_t row);
+/* Returns whether it has to count again. With fewer rights, a nominee may lose its victims. */
+static inline bool mst_waiter_outdated_by(const struct mst_waiter *w, mst_rights rights)
+{
+    return w->nominee ? rights != w->rights : rights > w->rights;
+}
 /* Brings mst_watched_node.first_hold up to date. */
 void mst_backlog_index_holds(struct mst_engine *engine);
 /* Parks it and returns true if its need is not met. */

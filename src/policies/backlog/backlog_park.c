@@ -497,8 +497,8 @@ void mst_backlog_wake_first(struct mst_engine *engine)
 bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights)
 {
     struct mst_waiter *w = mst_waiter_find(engine, entity);
-    if (w) /* With fewer rights, a nominee may have to give up its victims. */
-        w->outdated = w->nominee ? rights != w->rights : rights > w->rights;
+    if (w)
+        w->outdated = mst_waiter_outdated_by(w, rights);
     return w && w->outdated;
 }
 

@@ -118,6 +118,5 @@ bool mst_calm_agrees(const struct mst_engine *engine, struct mst_ref job, uint64
     for (uint64_t i = from - b->log_first; agrees && i < to - b->log_first; i++)
         agrees = !mst_need_room(&need, &engine->cluster, b->log.v[i], NULL, 0);
     /* New rights make it count all nodes again. */
-    const mst_rights rights = mst_rights_of(&engine->cluster, job);
-    return agrees || (w->nominee ? rights != w->rights : rights > w->rights);
+    return agrees || mst_waiter_outdated_by(w, mst_rights_of(&engine->cluster, job));
 }
