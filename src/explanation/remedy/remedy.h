@@ -122,9 +122,6 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 
 /* The list must not grow meanwhile. */
 #define MST_EACH_ITEM(x, list) for (__auto_type x = (list).v; x && x < (list).v + (list).n; x++)
-#define MST_EACH_TREE_POD(pod, c, top)                                                             \
-    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;                           \
-         pod = mst_tree_next_pod(c, top, pod))
 
 /* True for a live pod that an attempt would try to place. */
 static inline bool mst_pod_awaits_attempt(const struct mst_pod_row *p)

@@ -80,8 +80,7 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
 static void members_due(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;
-    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, group, pod))
+    MST_EACH_TREE_POD (pod, c, group)
         mst_queue_pins_review(engine, pod);
 }
 

@@ -102,6 +102,9 @@ uint32_t mst_tree_size(const struct mst_cluster *cluster, uint32_t top);
 uint32_t mst_tree_first_pod(const struct mst_cluster *cluster, uint32_t top);
 /* The one after `pod`, in tree order and then in order of arrival; MST_ROW_NONE at the end. */
 uint32_t mst_tree_next_pod(const struct mst_cluster *cluster, uint32_t top, uint32_t pod);
+#define MST_EACH_TREE_POD(pod, c, top)                                                             \
+    for (uint32_t pod = mst_tree_first_pod(c, top); pod != MST_ROW_NONE;                           \
+         pod = mst_tree_next_pod(c, top, pod))
 
 /* Sorts pods at or below one group: by branch (composites first, then by name), then by name. */
 void mst_tree_sort_pods(const struct mst_cluster *cluster, uint32_t *pods, uint32_t n);

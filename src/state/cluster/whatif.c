@@ -54,8 +54,7 @@ static void pod_changes(struct mst_cluster *c, uint32_t pod)
 /* Its members have its priority as victims. */
 static void group_changes(struct mst_cluster *c, uint32_t group)
 {
-    for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, group, pod))
+    MST_EACH_TREE_POD (pod, c, group)
         mst_node_entry_forget(c, c->pods.v[pod].node);
 }
 
