@@ -108,7 +108,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/layers.txt)
 # pkg-config modules that a room is linked with.
 set(packages_codec yaml-0.1)
 set(packages_cel libpcre2-8)
-set(packages_client libcurl libevent openssl)
+set(packages_credentials libcurl libevent openssl)
 set(packages_server libevent libevent_openssl openssl)
 
 set(below mst_flags)

@@ -1,8 +1,8 @@
 /*
  * fuzz_claim_update.c - any bytes as a stored claim: an update that is made is idempotent.
  */
-#include "client/claim_update.h"
 #include "codec/json.h"
+#include "writer/claim_update.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -2,7 +2,7 @@
  * fuzz_exec_credential.c - any bytes as what a credentials plug-in prints: no crash, and either an
  * error or credentials that can be used.
  */
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -2,7 +2,7 @@
  * fuzz_kubeconfig.c - any bytes as a kubeconfig: no crash, and either an error that names the file
  * or a connection whose parts go together.
  */
-#include "client/connection_internal.h"
+#include "credentials/connection_internal.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -8,9 +8,9 @@
 #include <event2/event.h>
 
 #include "api/proto.h"
-#include "client/writer_internal.h"
 #include "codec/proto.h"
 #include "tap.h"
+#include "writer/writer_internal.h"
 
 struct mst_request_handle {
     struct mst_client *client;

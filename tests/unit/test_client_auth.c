@@ -1,7 +1,7 @@
 /* Who we are to the server: headers, tokens that are renewed, plug-ins, certificates. */
 #include "client_rig.h"
 
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 #include "tls_server.h"
 
 #include <fcntl.h>

@@ -3,7 +3,7 @@
  * Source of the rules: kubernetes v1.37 client-go tools/clientcmd (client_config_test.go,
  * validation_test.go), re-expressed.
  */
-#include "client/connection.h"
+#include "credentials/connection.h"
 #include "tap.h"
 
 #include <dirent.h>

@@ -1,5 +1,5 @@
 /* API discovery: version preference, retries and later rounds. */
-#include "client/discover.h"
+#include "watch/discover.h"
 
 #include "fake_client.h"
 #include "tap.h"

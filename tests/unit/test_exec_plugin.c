@@ -1,5 +1,5 @@
 /* Programs that print credentials: those that do, fail, hang, print rubbish; as shell lines. */
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 #include "tap.h"
 
 #include <errno.h>

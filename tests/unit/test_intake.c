@@ -1,5 +1,5 @@
 /* Bodies of both encodings through one door: what is told of each item. */
-#include "client/intake.h"
+#include "watch/intake.h"
 
 #include "proto_vectors.h"
 #include "tap.h"

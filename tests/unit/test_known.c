@@ -1,5 +1,5 @@
 /* What is remembered of objects: changes, repetitions, who is gone. */
-#include "client/known.h"
+#include "watch/known.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* Lists cut into items, in both encodings, in pieces of any size, cut off anywhere, and damaged. */
-#include "client/list_split.h"
+#include "watch/list_split.h"
 
 #include "base/rng.h"
 #include "proto_vectors.h"

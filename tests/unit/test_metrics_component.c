@@ -1,7 +1,7 @@
 /* What every component counts: requests, its process, versions, gates, leading, health checks. */
 #include "metrics/metrics_component.h"
 
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 
 #include "proc_fake.h"
 #include "tap.h"

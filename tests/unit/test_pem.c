@@ -1,6 +1,6 @@
 /* Certificates and keys that can be used, and what is said of those that cannot. */
 #include "certificates.h"
-#include "client/pem.h"
+#include "credentials/pem.h"
 #include "tap.h"
 
 #include <openssl/err.h>

@@ -1,5 +1,5 @@
 /* Source: golang.org/x/net/http/httpproxy proxy_test.go, re-expressed. */
-#include "client/proxy.h"
+#include "credentials/proxy.h"
 #include "tap.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* A reflector against a server of a few words: what it asks for, and what it makes of answers. */
-#include "client/reflector.h"
+#include "watch/reflector.h"
 
 #include <stdio.h>
 

@@ -8,9 +8,9 @@
 #include <stdio.h>
 
 #include "base/rng.h"
-#include "client/reflector.h"
 #include "fake_client.h"
 #include "tap.h"
+#include "watch/reflector.h"
 
 enum { NAMES = 12, STEPS = 3000, SEEDS = 12, PAGE = 3, SOON_MS = 2000 };
 

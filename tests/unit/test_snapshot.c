@@ -1,5 +1,5 @@
 /* A cluster is listed kind by kind and page by page; what cannot be had is told apart. */
-#include "client/snapshot.h"
+#include "watch/snapshot.h"
 
 #include "api/kinds.h"
 #include "fake_client.h"

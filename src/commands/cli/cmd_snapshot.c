@@ -6,9 +6,9 @@
  */
 #include <stdio.h>
 
+#include "adapters/gang_evidence.h"
 #include "adapters/inference.h"
 #include "api/api.h"
-#include "api/gang_evidence.h"
 #include "api/redact.h"
 #include "cli/live.h"
 #include "codec/json.h"

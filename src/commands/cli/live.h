@@ -9,9 +9,9 @@
 
 #include "base/log.h"
 #include "cli/command.h"
-#include "client/connection.h"
-#include "client/snapshot.h"
+#include "credentials/connection.h"
 #include "inspect/scope.h"
+#include "watch/snapshot.h"
 
 /* The flags behind it, for the tables of commands. */
 #define MST_LIVE_FLAGS                                                                             \

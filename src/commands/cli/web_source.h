@@ -8,7 +8,7 @@
 #define MST_WEB_SOURCE_H
 
 #include "cli/live.h"
-#include "client/mirror.h"
+#include "watch/mirror.h"
 
 struct mst_web_state;
 

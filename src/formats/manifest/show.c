@@ -3,7 +3,7 @@
  */
 #include "manifest/show.h"
 
-#include "api/gang_evidence.h"
+#include "adapters/gang_evidence.h"
 #include "api/kinds.h"
 #include "api/redact.h"
 #include "base/time_text.h"

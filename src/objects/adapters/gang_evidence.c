@@ -4,7 +4,7 @@
  * Invariants: what is in doubt is no evidence, because a false gang may never start. A tenant who
  *             forges a verdict gets only what the gang annotation or minAvailable would give.
  */
-#include "api/gang_evidence.h"
+#include "adapters/gang_evidence.h"
 
 #include "api/device_names.h"
 #include "base/map.h"

@@ -10,7 +10,7 @@
 #include <strings.h>
 
 #include "adapters/adapter_internal.h"
-#include "api/gang_evidence.h"
+#include "adapters/gang_evidence.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
 

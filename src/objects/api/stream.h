@@ -6,7 +6,7 @@
  * Invariants: every object is decoded and defaulted; an object that cannot be decoded costs itself:
  *             it is NULL, its tape is there, and api->diags says why. An error of a reader means
  *             that the list or the stream cannot go on; every later call repeats it.
- * Not here:   connections, retries, what became of the objects (client/reflector.h).
+ * Not here:   connections, retries, what became of the objects (watch/reflector.h).
  * Source:     kubernetes v1.37 apimachinery pkg/runtime/serializer/streaming, pkg/util/framer,
  *             meta/v1 WatchEvent; client-go tools/cache for the marks of bookmarks.
  */

@@ -12,8 +12,8 @@
 #include <time.h>
 
 #include "client/client_internal.h"
-#include "client/curl_help.h"
-#include "client/proxy.h"
+#include "credentials/curl_help.h"
+#include "credentials/proxy.h"
 
 enum { KEPT_BYTES_MAX = 64 << 10 }; /* of a buffer, between requests */
 

@@ -19,7 +19,7 @@
 #define MST_CLIENT_H
 
 #include "base/log.h"
-#include "client/connection.h"
+#include "credentials/connection.h"
 
 struct event_base;
 struct mst_client;

@@ -10,9 +10,9 @@
 #include <time.h>
 
 #include "client/client_internal.h"
-#include "client/curl_help.h"
-#include "client/pem.h"
-#include "client/small_file.h"
+#include "credentials/curl_help.h"
+#include "credentials/pem.h"
+#include "credentials/small_file.h"
 
 enum { EXEC_TIMEOUT_MS = 60000 };
 #define TOKEN_AGE_NS (INT64_C(60) * 1000000000)

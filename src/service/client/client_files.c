@@ -17,8 +17,8 @@
  *             themselves within ten minutes.
  */
 #include "client/client_internal.h"
-#include "client/pem.h"
-#include "client/small_file.h"
+#include "credentials/pem.h"
+#include "credentials/small_file.h"
 
 enum { LOOK_MS = 60000 };
 

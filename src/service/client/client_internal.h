@@ -9,8 +9,8 @@
 #include <event2/event_struct.h>
 
 #include "client/client.h"
-#include "client/exec_plugin.h"
 #include "client/rate.h"
+#include "credentials/exec_plugin.h"
 
 enum {
     MST_CLIENT_RUNNING_MAX = 1000, /* requests at libcurl, without urgent ones */

@@ -15,7 +15,7 @@
  * requests under way.
  */
 #include "client/client_internal.h"
-#include "client/curl_help.h"
+#include "credentials/curl_help.h"
 
 enum {
     STREAMS_MAX = 50,       /* requests at once on one connection; the server may want fewer */

@@ -14,7 +14,7 @@
 
 #include "client/answer.h"
 #include "client/client_internal.h"
-#include "client/curl_help.h"
+#include "credentials/curl_help.h"
 
 enum {
     TIMEOUT_MS = 30000,         /* of a request that does not say */

@@ -10,8 +10,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "client/curl_help.h"
 #include "codec/base64.h"
+#include "credentials/curl_help.h"
 
 enum { REDIRECTS_MAX = 10 };
 #define RESPONSE_BYTES_MAX MST_DOCUMENT_BYTES_MAX

@@ -4,13 +4,13 @@
  * Source: kubernetes v1.37 client-go rest (InClusterConfig), tools/clientcmd
  *         (BuildConfigFromFlags).
  */
-#include "client/connection.h"
+#include "credentials/connection.h"
 
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "client/connection_internal.h"
-#include "client/small_file.h"
+#include "credentials/connection_internal.h"
+#include "credentials/small_file.h"
 
 #define SERVICE_ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 

@@ -4,8 +4,8 @@
 #ifndef MST_CONNECTION_INTERNAL_H
 #define MST_CONNECTION_INTERNAL_H
 
-#include "client/connection.h"
 #include "codec/tape.h"
+#include "credentials/connection.h"
 
 /* A cluster, user or context of a kubeconfig: what errors name, where its fields are. */
 struct mst_kube_entry {

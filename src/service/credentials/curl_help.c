@@ -1,7 +1,7 @@
 /*
  * curl_help.c - what our users of libcurl have in common.
  */
-#include "client/curl_help.h"
+#include "credentials/curl_help.h"
 
 static char *copy_of(struct mst_str text)
 {

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "client/exec_plugin.h"
-#include "client/pem.h"
 #include "codec/base64.h"
 #include "codec/json.h"
+#include "credentials/exec_plugin.h"
+#include "credentials/pem.h"
 
 /* ---- what they are told ---- */
 

@@ -4,7 +4,7 @@
  * The end of the program is looked for every few milliseconds while it runs: that takes no SIGCHLD,
  * which belongs to the process, and does not mind children of the program that keep its pipes.
  */
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 
 #include <errno.h>
 #include <event2/event.h>

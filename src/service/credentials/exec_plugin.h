@@ -10,7 +10,7 @@
 #ifndef MST_EXEC_PLUGIN_H
 #define MST_EXEC_PLUGIN_H
 
-#include "client/connection.h"
+#include "credentials/connection.h"
 
 struct event_base;
 struct mst_exec;

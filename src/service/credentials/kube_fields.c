@@ -4,9 +4,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "client/connection_internal.h"
-#include "client/small_file.h"
 #include "codec/base64.h"
+#include "credentials/connection_internal.h"
+#include "credentials/small_file.h"
 
 mst_rc mst_kube_fail(const struct mst_kube_entry *entry, const struct mst_value *at,
                      struct mst_err *err, const char *format, ...)

@@ -4,8 +4,8 @@
  * Source: kubernetes v1.37 client-go tools/clientcmd (validateAuthInfo), transport
  *         (headerKeyEscape), plugin/pkg/client/auth/exec.
  */
-#include "client/connection_internal.h"
 #include "codec/json.h"
+#include "credentials/connection_internal.h"
 
 /* ---- plug-ins ---- */
 

@@ -11,10 +11,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/connection_internal.h"
-#include "client/small_file.h"
 #include "codec/encoding.h"
 #include "codec/yaml.h"
+#include "credentials/connection_internal.h"
+#include "credentials/small_file.h"
 
 enum { FILES_MAX = 64 };
 

@@ -3,7 +3,7 @@
  *
  * Invariants: leaves nothing in OpenSSL's queue of errors; never asks anybody for a pass phrase.
  */
-#include "client/pem.h"
+#include "credentials/pem.h"
 
 #include <openssl/err.h>
 #include <openssl/pem.h>

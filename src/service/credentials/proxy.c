@@ -1,7 +1,7 @@
 /*
  * proxy.c - which proxy leads to a server, by the kubeconfig or by the environment as Go reads it.
  */
-#include "client/proxy.h"
+#include "credentials/proxy.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #ifndef MST_PROXY_H
 #define MST_PROXY_H
 
-#include "client/curl_help.h"
+#include "credentials/curl_help.h"
 
 /* Values of $HTTP_PROXY, $HTTPS_PROXY and $NO_PROXY, or of the names in small letters. */
 struct mst_proxy_env {

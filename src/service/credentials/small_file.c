@@ -4,7 +4,7 @@
  * Invariants: mst_small_file_read never waits: what is no regular file (a pipe, a terminal) is
  *             refused.
  */
-#include "client/small_file.h"
+#include "credentials/small_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

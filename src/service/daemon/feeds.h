@@ -8,9 +8,9 @@
 #ifndef MST_FEEDS_H
 #define MST_FEEDS_H
 
-#include "client/discover.h"
-#include "client/reflector.h"
 #include "framework/gates.h"
+#include "watch/discover.h"
+#include "watch/reflector.h"
 
 struct mst_feeds;
 

@@ -10,7 +10,7 @@
 #ifndef MST_PROCESS_H
 #define MST_PROCESS_H
 
-#include "client/connection.h"
+#include "credentials/connection.h"
 #include "daemon/serving.h"
 
 struct mst_process;

@@ -11,11 +11,11 @@
 #ifndef MST_SCHEDULER_H
 #define MST_SCHEDULER_H
 
-#include "client/writer.h"
 #include "daemon/feeds.h"
 #include "daemon/shadow.h"
 #include "metrics/pod_amounts.h"
 #include "record/record.h"
+#include "writer/writer.h"
 
 struct mst_scheduler;
 

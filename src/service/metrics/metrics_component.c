@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <sys/utsname.h>
 
-#include "client/exec_plugin.h"
+#include "credentials/exec_plugin.h"
 #include "metrics/proc_self.h"
 
 /* The release whose behaviour this is. */

@@ -1,7 +1,7 @@
 /*
  * discover.c - each round requests the APIResourceList of every group version of the wanted kinds.
  */
-#include "client/discover.h"
+#include "watch/discover.h"
 
 #include <event2/event.h>
 

@@ -1,7 +1,7 @@
 /*
  * intake.c - has lists cut into items and watches into events, and says of each what it is.
  */
-#include "client/intake.h"
+#include "watch/intake.h"
 
 void mst_intake_init(struct mst_intake *in, const struct mst_intake_options *options)
 {

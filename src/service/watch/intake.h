@@ -10,8 +10,8 @@
 #ifndef MST_INTAKE_H
 #define MST_INTAKE_H
 
-#include "client/known.h"
-#include "client/list_split.h"
+#include "watch/known.h"
+#include "watch/list_split.h"
 
 typedef enum {
     MST_ITEM_SET, /* ADDED, MODIFIED, an item of a list */

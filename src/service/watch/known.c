@@ -1,7 +1,7 @@
 /*
  * known.c - the table of known objects: a map from key to row, and rows of which some are spare.
  */
-#include "client/known.h"
+#include "watch/known.h"
 
 enum { UUID_TEXT = 36 };
 

@@ -1,7 +1,7 @@
 /*
  * list_split.c - finds where the items of a list begin and end, in either encoding.
  */
-#include "client/list_split.h"
+#include "watch/list_split.h"
 
 #define PREFIX "k8s" /* and the zero byte behind it */
 enum {

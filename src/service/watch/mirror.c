@@ -1,15 +1,15 @@
 /*
  * mirror.c - see mirror.h.
  */
-#include "client/mirror.h"
+#include "watch/mirror.h"
 
 #include <event2/event.h>
 
 #include "api/kinds.h"
 #include "base/map.h"
 #include "base/sort.h"
-#include "client/reflector.h"
 #include "codec/json.h"
+#include "watch/reflector.h"
 
 enum {
     PAGE_BYTES = 1 << 20,

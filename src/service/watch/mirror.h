@@ -9,7 +9,7 @@
 #ifndef MST_MIRROR_H
 #define MST_MIRROR_H
 
-#include "client/snapshot.h"
+#include "watch/snapshot.h"
 
 struct mst_mirror;
 

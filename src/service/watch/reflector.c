@@ -12,11 +12,11 @@
  *             after 5 s at most. Items are told as a list comes, not when it is complete.
  * Source:     kubernetes v1.37 client-go tools/cache/reflector.go, tools/pager.
  */
-#include "client/reflector.h"
+#include "watch/reflector.h"
 
 #include <event2/event.h>
 
-#include "client/reflector_internal.h"
+#include "watch/reflector_internal.h"
 
 enum {
     PAGE_DEFAULT = 500,

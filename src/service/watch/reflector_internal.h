@@ -5,8 +5,8 @@
 #define MST_REFLECTOR_INTERNAL_H
 
 #include "client/backoff.h"
-#include "client/intake.h"
-#include "client/reflector.h"
+#include "watch/intake.h"
+#include "watch/reflector.h"
 
 struct event;
 

@@ -6,7 +6,7 @@
  *             list that is complete. An object that cannot be read leaves what was told of it, but
  *             one with another UID is gone all the same.
  */
-#include "client/reflector_internal.h"
+#include "watch/reflector_internal.h"
 
 void mst_reflector_log(const struct mst_reflector *r, mst_severity severity, const char *message,
                        const char *problem)

@@ -5,7 +5,7 @@
  * (410) begins again. What the server refuses for good, or does not answer after some tries, ends
  * everything; an optional kind that is forbidden or fails gets an APIAvailability object instead.
  */
-#include "client/snapshot.h"
+#include "watch/snapshot.h"
 
 #include <event2/event.h>
 

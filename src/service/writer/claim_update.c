@@ -1,7 +1,7 @@
 /*
  * claim_update.c - see claim_update.h.
  */
-#include "client/claim_update.h"
+#include "writer/claim_update.h"
 
 #include "api/devices.h"
 #include "codec/doc.h"

@@ -13,7 +13,7 @@
 #include <event2/event.h>
 
 #include "api/conditions.h"
-#include "client/writer_internal.h"
+#include "writer/writer_internal.h"
 
 enum {
     PARALLEL = 64,

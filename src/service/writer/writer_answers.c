@@ -9,8 +9,8 @@
  *             pkg/scheduler/util (Retriable, RetriableWithConflict, BindPod), client-go rest
  *             (429 and Retry-After).
  */
-#include "client/writer_internal.h"
 #include "codec/json.h"
+#include "writer/writer_internal.h"
 
 #define BOUND_BY_CONTROLLER "pv.kubernetes.io/bound-by-controller"
 #define SELECTED_NODE "volume.kubernetes.io/selected-node"

@@ -5,9 +5,9 @@
  * older roles allow no update. If the server finds it invalid, perhaps for bytes that it would
  * change, a read and an update (claim_update.h) take its place.
  */
-#include "client/claim_update.h"
-#include "client/writer_internal.h"
 #include "codec/doc.h"
+#include "writer/claim_update.h"
+#include "writer/writer_internal.h"
 
 enum { CONFLICTS_MAX = 8, EXACT_DIGITS_MAX = 18 };
 

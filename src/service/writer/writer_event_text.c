@@ -6,8 +6,8 @@
  */
 #include "api/kinds.h"
 #include "base/time_text.h"
-#include "client/writer_internal.h"
 #include "codec/json.h"
+#include "writer/writer_internal.h"
 
 enum {
     NOTE_BYTES_MAX = 1024,

@@ -15,7 +15,7 @@
  */
 #include <event2/event.h>
 
-#include "client/writer_internal.h"
+#include "writer/writer_internal.h"
 
 #define SERIES_NS (360 * MST_NS_PER_S)   /* how long after the last one another belongs to it */
 #define REFRESH_NS (1800 * MST_NS_PER_S) /* how often the count of a series that goes on is told */

@@ -8,7 +8,7 @@
 #include "base/map.h"
 #include "base/rng.h"
 #include "client/rate.h"
-#include "client/writer.h"
+#include "writer/writer.h"
 
 /* Content types other than JSON. */
 #define MST_TYPE_PROTO "application/vnd.kubernetes.protobuf"

@@ -7,7 +7,7 @@
  *
  * Source: kubernetes v1.37 pkg/scheduler/backend/api_dispatcher (SyncObject).
  */
-#include "client/writer_internal.h"
+#include "writer/writer_internal.h"
 
 static void set_condition(mst_conditions *conditions, const struct mst_condition *condition,
                           struct mst_arena *arena)

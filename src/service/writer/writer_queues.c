@@ -8,8 +8,8 @@
  *             other work so many of these patches go each second, the others when it is quiet.
  */
 #include "client/backoff.h"
-#include "client/writer_internal.h"
 #include "cluster/tree.h"
+#include "writer/writer_internal.h"
 
 enum {
     BUSY_PART = 4, /* few: no more than this part of `parallel` */

@@ -13,9 +13,9 @@
 #include "api/kinds.h"
 #include "api/scale_down.h"
 #include "base/time_text.h"
-#include "client/writer_internal.h"
 #include "codec/json.h"
 #include "codec/proto_writer.h"
+#include "writer/writer_internal.h"
 
 #define BOUND_BY_CONTROLLER "pv.kubernetes.io/bound-by-controller"
 #define SELECTED_NODE "volume.kubernetes.io/selected-node"

@@ -5,7 +5,7 @@
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/volumebinding (binder.go: volumes and
  *         claims are written as the scheduler knew them when it decided).
  */
-#include "client/writer_internal.h"
+#include "writer/writer_internal.h"
 
 void mst_work_free(struct mst_work *work)
 {
