@@ -11,8 +11,6 @@
 #include "effects/requeue.h"
 #include "engine/placeholders.h"
 
-#define KEY(pod) ((struct mst_str){ (const char *)&(pod), sizeof(pod) })
-
 struct mst_nominations {
     struct mst_map stranded;     /* row of a pod -> the looks in a row that found it so */
     int64_t due_ns;              /* of the next look */
@@ -39,9 +37,9 @@ static void look_at(struct mst_engine *engine, uint32_t pod, struct mst_map *sti
     uint64_t looks = 0;
     if (!is_stranded(engine, pod))
         return;
-    (void)mst_map_get(&engine->nominations->stranded, KEY(pod), &looks);
+    (void)mst_map_get(&engine->nominations->stranded, MST_KEY(pod), &looks);
     if (++looks < MST_STRANDED_LOOKS) {
-        mst_map_set(still, KEY(pod), looks);
+        mst_map_set(still, MST_KEY(pod), looks);
         return;
     }
     mst_engine_end_nomination(engine, pod);
@@ -89,7 +87,7 @@ static void poll(struct mst_engine *engine)
 static void pod_removed(struct mst_engine *engine, uint32_t pod)
 {
     if (mst_map_count(&engine->nominations->stranded))
-        mst_map_delete(&engine->nominations->stranded, KEY(pod));
+        mst_map_delete(&engine->nominations->stranded, MST_KEY(pod));
 }
 
 /* ---- domains ---- */

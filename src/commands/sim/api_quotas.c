@@ -10,8 +10,6 @@
 #include "quota/quotas.h"
 #include "sim/apiserver_internal.h"
 
-#define KEY_OF(x) ((struct mst_str){ (const char *)&(x), sizeof(x) })
-
 void mst_apiserver_quotas_init(struct mst_apiserver *server)
 {
     const struct mst_scenario *scenario = server->scenario;
@@ -36,7 +34,7 @@ const struct mst_pod *mst_apiserver_sample_pod(struct mst_apiserver *server,
 {
     const uintptr_t key = (uintptr_t)set;
     uint64_t known;
-    if (mst_map_get(&server->quotas.samples, KEY_OF(key), &known))
+    if (mst_map_get(&server->quotas.samples, MST_KEY(key), &known))
         return (const struct mst_pod *)(uintptr_t)known;
     MST_AUTO(mst_diags) diags = { 0 };
     struct mst_arena *arena = &server->scenario->arena;
@@ -45,7 +43,7 @@ const struct mst_pod *mst_apiserver_sample_pod(struct mst_apiserver *server,
     const bool valid =
         mst_scenario_admit(server->scenario, mst_pod_set_pod(set, &request, arena), &diags, doc);
     const struct mst_pod *pod = valid ? &doc->object.u.pod : NULL;
-    mst_map_set(&server->quotas.samples, KEY_OF(key), (uintptr_t)pod);
+    mst_map_set(&server->quotas.samples, MST_KEY(key), (uintptr_t)pod);
     return pod;
 }
 
@@ -65,7 +63,7 @@ static struct mst_str charge(struct mst_apiserver *server, const struct mst_pod 
     const struct mst_quota_request request = { .holder = name, .pod = pod, .count = 1 };
     struct mst_str limit = mst_quotas_unspecified(q->ledger, pod, arena);
     MST_AUTO(mst_buf) key = { 0 };
-    if (limit.n || !mst_map_has(&q->namespaces, KEY_OF(ns)))
+    if (limit.n || !mst_map_has(&q->namespaces, MST_KEY(ns)))
         return limit;
     if (mst_quotas_hold(q->ledger, &request, arena, &limit))
         mst_map_set(&q->admitted, pod_key(server, ns, name, &key), 0);
@@ -112,9 +110,9 @@ bool mst_apiserver_admit_document(struct mst_apiserver *server, uint32_t doc_i)
 static void forget_reported(struct mst_apiserver *server, mst_sym ns)
 {
     uint64_t reported = 0;
-    if (!mst_map_get(&server->quotas.namespaces, KEY_OF(ns), &reported) || !reported)
+    if (!mst_map_get(&server->quotas.namespaces, MST_KEY(ns), &reported) || !reported)
         return;
-    mst_map_set(&server->quotas.namespaces, KEY_OF(ns), 0);
+    mst_map_set(&server->quotas.namespaces, MST_KEY(ns), 0);
     for (uint32_t i = 0; i < server->served.n; i++) {
         const struct mst_served *served = &server->served.v[i];
         if (!served->live || served->object.kind != MST_KIND_RESOURCE_QUOTA ||
@@ -152,12 +150,12 @@ void mst_apiserver_quotas_notify(struct mst_apiserver *server, const struct mst_
     if (!q->ledger)
         return;
     if (may_admit)
-        mst_map_set(&q->namespaces, KEY_OF(object->u.meta.namespace_), 1);
+        mst_map_set(&q->namespaces, MST_KEY(object->u.meta.namespace_), 1);
     if (object->kind == MST_KIND_POD)
         may_admit = note_pod(server, served);
     else
         mst_quotas_object(q->ledger, object, served->live);
-    if (!may_admit || !mst_map_has(&q->namespaces, KEY_OF(object->u.meta.namespace_)))
+    if (!may_admit || !mst_map_has(&q->namespaces, MST_KEY(object->u.meta.namespace_)))
         return;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < q->waiting.n; i++) {

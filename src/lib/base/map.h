@@ -26,11 +26,20 @@ struct mst_map {
     uint32_t slot_count;
 };
 
+/* A key made of the bytes of a variable or an array, which must have no padding. */
+#define MST_KEY(variable) ((struct mst_str){ (const char *)&(variable), sizeof(variable) })
+
 void mst_map_done(struct mst_map *map);
 void mst_map_clear(struct mst_map *map);
 /* Sets or replaces. Returns true if the key is new. */
 bool mst_map_set(struct mst_map *map, struct mst_str key, uint64_t value);
 bool mst_map_get(const struct mst_map *map, struct mst_str key, uint64_t *out);
+/* Returns the value in a map of pointers, or NULL if the key is absent. */
+static inline void *mst_map_get_ptr(const struct mst_map *map, struct mst_str key)
+{
+    uint64_t value;
+    return mst_map_get(map, key, &value) ? (void *)(uintptr_t)value : NULL;
+}
 bool mst_map_has(const struct mst_map *map, struct mst_str key);
 bool mst_map_delete(struct mst_map *map, struct mst_str key);
 static inline uint32_t mst_map_count(const struct mst_map *map)

@@ -20,14 +20,12 @@ enum {
     WEIGHT_BYTES = 1024,  /* each placeholder has a copy of its name and, to buy nodes, its spec */
 };
 
-#define KEY_OF(ns) ((struct mst_str){ (const char *)&(ns), sizeof(mst_sym) })
-
 /* ---- accounts ---- */
 
 static int64_t weight_in(const struct mst_grants *grants, mst_sym ns)
 {
     uint64_t weight = 0;
-    (void)mst_map_get(&grants->weights, KEY_OF(ns), &weight);
+    (void)mst_map_get(&grants->weights, MST_KEY(ns), &weight);
     return (int64_t)weight;
 }
 
@@ -38,9 +36,9 @@ static void add_weight(struct mst_grants *grants, struct mst_foreign_gang *gang,
     grants->weight += weight;
     mst_assert(gang->grant.weight >= 0 && sum >= gang->grant.weight && grants->weight >= sum);
     if (sum)
-        mst_map_set(&grants->weights, KEY_OF(gang->ns), (uint64_t)sum);
+        mst_map_set(&grants->weights, MST_KEY(gang->ns), (uint64_t)sum);
     else
-        mst_map_delete(&grants->weights, KEY_OF(gang->ns));
+        mst_map_delete(&grants->weights, MST_KEY(gang->ns));
 }
 
 static int64_t share_of(const struct mst_trust *trust)
@@ -87,7 +85,7 @@ static void suspend(struct mst_adapters *a, struct mst_foreign_gang *gang)
 void mst_grants_changed(struct mst_adapters *a, mst_sym ns)
 {
     if (mst_map_count(&a->grants.gangs))
-        mst_map_set(&a->grants.changed, KEY_OF(ns), 0);
+        mst_map_set(&a->grants.changed, MST_KEY(ns), 0);
 }
 
 static bool may_change(const struct mst_adapters *a, const struct mst_foreign_gang *gang)
@@ -95,7 +93,7 @@ static bool may_change(const struct mst_adapters *a, const struct mst_foreign_ga
     const struct mst_grant *grant = &gang->grant;
     if (grant->lacks && grant->lacks <= weight_left(&a->grants, gang))
         return true;
-    return mst_map_has(&a->grants.changed, KEY_OF(gang->ns)) &&
+    return mst_map_has(&a->grants.changed, MST_KEY(gang->ns)) &&
            (grant->awaits_quota || (grant->holds && mst_quotas_exceeded(a->o.quotas, gang->ns)));
 }
 

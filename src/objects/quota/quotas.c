@@ -58,14 +58,6 @@ struct mst_quotas {
     bool lazy;
 };
 
-#define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
-
-static void *pointer_at(const struct mst_map *map, struct mst_str key)
-{
-    uint64_t value;
-    return mst_map_get(map, key, &value) ? (void *)(uintptr_t)value : NULL;
-}
-
 /* ---- charges ---- */
 
 static bool crosses_namespaces(const struct mst_pod_affinity *affinity)
@@ -127,8 +119,8 @@ static bool in_scope(const struct quota *quota, const struct charge *c)
 static mst_sym alias_of(const struct mst_quotas *q, mst_sym resource)
 {
     uint64_t alias;
-    return mst_map_get(&q->aliases, KEY_OF(resource), &alias) ? (mst_sym)alias
-                                                              : (mst_sym)MST_SYM_NONE;
+    return mst_map_get(&q->aliases, MST_KEY(resource), &alias) ? (mst_sym)alias
+                                                               : (mst_sym)MST_SYM_NONE;
 }
 
 /* For one pod. */
@@ -172,10 +164,10 @@ static void recount(const struct mst_quotas *q, const struct space *space, struc
 
 static struct space *space_of(struct mst_quotas *q, mst_sym ns)
 {
-    struct space *space = pointer_at(&q->spaces, KEY_OF(ns));
+    struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));
     if (!space) {
         space = mst_calloc(1, sizeof(*space));
-        mst_map_set(&q->spaces, KEY_OF(ns), (uintptr_t)space);
+        mst_map_set(&q->spaces, MST_KEY(ns), (uintptr_t)space);
     }
     return space;
 }
@@ -206,7 +198,7 @@ static void tidy(struct mst_quotas *q, mst_sym ns, struct space *space)
     mst_arena_reset(&q->scratch);
     if (space->quotas.n || mst_map_count(&space->charges))
         return;
-    mst_map_delete(&q->spaces, KEY_OF(ns));
+    mst_map_delete(&q->spaces, MST_KEY(ns));
     space_free(space);
 }
 
@@ -217,7 +209,7 @@ static void replace(struct mst_quotas *q, mst_sym ns, bool hold, struct mst_str 
     struct space *space = space_of(q, ns);
     const struct mst_str key =
         mst_arena_printf(&q->scratch, "%c%.*s", hold ? 'h' : 'p', MST_ARG(name));
-    struct charge *old = pointer_at(&space->charges, key);
+    struct charge *old = mst_map_get_ptr(&space->charges, key);
     for (uint32_t i = 0; i < space->quotas.n; i++) {
         if (old)
             count(q, &space->quotas.v[i], old, -1);
@@ -370,12 +362,12 @@ static void set_class(struct mst_quotas *q, const struct mst_object *class, bool
     mst_arena_reset(&q->scratch);
     if (old == extended)
         return;
-    mst_map_delete(&q->aliases, KEY_OF(own));
+    mst_map_delete(&q->aliases, MST_KEY(own));
     if (alias_of(q, old) == own)
-        mst_map_delete(&q->aliases, KEY_OF(old));
+        mst_map_delete(&q->aliases, MST_KEY(old));
     if (extended != MST_SYM_NONE) {
-        mst_map_set(&q->aliases, KEY_OF(own), extended);
-        mst_map_set(&q->aliases, KEY_OF(extended), own);
+        mst_map_set(&q->aliases, MST_KEY(own), extended);
+        mst_map_set(&q->aliases, MST_KEY(extended), own);
     }
     for (uint32_t at = 0; mst_map_next(&q->spaces, &at, &e);) {
         struct space *space = (void *)(uintptr_t)e->value;
@@ -387,7 +379,7 @@ static void set_class(struct mst_quotas *q, const struct mst_object *class, bool
 static void set_pod(struct mst_quotas *q, const struct mst_pod *pod, bool exists)
 {
     if (q->lazy &&
-        (!mst_map_count(&q->spaces) || !mst_map_has(&q->spaces, KEY_OF(pod->meta.namespace_))))
+        (!mst_map_count(&q->spaces) || !mst_map_has(&q->spaces, MST_KEY(pod->meta.namespace_))))
         return;
     const struct mst_str phase = exists ? mst_sym_str(q->syms, pod->status.phase) : MST_STR_NONE;
     const bool counts = exists && !mst_str_is(phase, "Succeeded") && !mst_str_is(phase, "Failed");
@@ -456,7 +448,7 @@ uint32_t mst_quotas_hold(struct mst_quotas *q, const struct mst_quota_request *r
 
 void mst_quotas_charges(struct mst_quotas *q, const struct mst_pod *pod, mst_quota_charges *out)
 {
-    const struct space *space = pointer_at(&q->spaces, KEY_OF(pod->meta.namespace_));
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(pod->meta.namespace_));
     struct charge *c = charge_new(q, pod);
     out->n = 0;
     for (uint32_t i = 0; space && i < space->quotas.n; i++) {
@@ -519,7 +511,7 @@ static struct mst_str unspecified_in(struct mst_quotas *q, const struct quota *q
 struct mst_str mst_quotas_unspecified(struct mst_quotas *q, const struct mst_pod *pod,
                                       struct mst_arena *arena)
 {
-    const struct space *space = pointer_at(&q->spaces, KEY_OF(pod->meta.namespace_));
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(pod->meta.namespace_));
     struct mst_str text = MST_STR_NONE;
     if (!space || !space->quotas.n || pod->spec.resources.requests.n ||
         pod->spec.resources.limits.n)
@@ -540,7 +532,7 @@ void mst_quotas_release(struct mst_quotas *q, mst_sym ns, struct mst_str holder)
 
 bool mst_quotas_exceeded(const struct mst_quotas *q, mst_sym ns)
 {
-    const struct space *space = pointer_at(&q->spaces, KEY_OF(ns));
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));
     for (uint32_t i = 0; space && i < space->quotas.n; i++)
         for (uint32_t k = 0; k < space->quotas.v[i].limits.n; k++) {
             const struct limit *limit = &space->quotas.v[i].limits.v[k];
@@ -553,10 +545,11 @@ bool mst_quotas_exceeded(const struct mst_quotas *q, mst_sym ns)
 void mst_quotas_stand_in(struct mst_quotas *q, mst_sym ns, struct mst_str pod,
                          struct mst_str holder)
 {
-    const struct space *space = pointer_at(&q->spaces, KEY_OF(ns));
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));
     const struct charge *from =
-        space ? pointer_at(&space->charges, mst_arena_printf(&q->scratch, "p%.*s", MST_ARG(pod)))
-              : NULL;
+        space
+            ? mst_map_get_ptr(&space->charges, mst_arena_printf(&q->scratch, "p%.*s", MST_ARG(pod)))
+            : NULL;
     const size_t size = from ? sizeof(*from) + from->n * sizeof(*from->amounts) : 0;
     struct charge *c = from ? memcpy(mst_calloc(1, size), from, size) : NULL;
     if (c)
@@ -566,7 +559,7 @@ void mst_quotas_stand_in(struct mst_quotas *q, mst_sym ns, struct mst_str pod,
 
 bool mst_quotas_displace(const struct mst_quotas *q, mst_sym ns)
 {
-    const struct space *space = pointer_at(&q->spaces, KEY_OF(ns));
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));
     for (uint32_t i = 0; space && i < space->quotas.n; i++)
         for (uint32_t k = 0; k < space->quotas.v[i].limits.n; k++) {
             const struct limit *limit = &space->quotas.v[i].limits.v[k];

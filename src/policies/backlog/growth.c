@@ -17,7 +17,6 @@
 #define REPAIR_NS (MST_MINUTE_NS * 60 * 24 * 7)
 #define SPOT_REPAIR_NS (30 * MST_MINUTE_NS)
 enum { LOST_NODES_MAX = 4096 };
-#define KEY_OF(sym) ((struct mst_str){ (const char *)&(sym), sizeof(mst_sym) })
 
 static void watch_leaders(struct mst_engine *engine)
 {
@@ -43,7 +42,7 @@ static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
 static int64_t time_in(const struct mst_map *map, mst_sym node)
 {
     uint64_t ns;
-    return mst_map_get(map, KEY_OF(node), &ns) ? (int64_t)ns : -1;
+    return mst_map_get(map, MST_KEY(node), &ns) ? (int64_t)ns : -1;
 }
 
 static mst_sym label_of(const struct mst_engine *engine, uint32_t row, const char *name)
@@ -119,7 +118,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
                      bool added)
 {
     struct mst_growth *g = engine->growth;
-    const struct mst_str key = KEY_OF(engine->cluster.nodes.name[row]);
+    const struct mst_str key = MST_KEY(engine->cluster.nodes.name[row]);
     watch_leaders(engine);
     /* The mark stays, because Cluster Autoscaler removes its taint once a pending pod fits. */
     if (is_managed(engine->syms, node))
@@ -144,7 +143,7 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_growth *g = engine->growth;
     const struct mst_nodes *nodes = &engine->cluster.nodes;
-    const struct mst_str key = KEY_OF(nodes->name[row]);
+    const struct mst_str key = MST_KEY(nodes->name[row]);
     if (!mst_map_has(&g->managed, key) && g->lost.n < LOST_NODES_MAX)
         note_loss(engine, row);
     mst_map_delete(&g->cordons, key);
@@ -157,7 +156,7 @@ bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter 
 {
     const mst_sym node = engine->cluster.nodes.name[row];
     return time_in(&engine->growth->arrivals, node) > w->failed_ns &&
-           !mst_map_has(&engine->growth->replacements, KEY_OF(node));
+           !mst_map_has(&engine->growth->replacements, MST_KEY(node));
 }
 
 static bool has_started(const struct mst_cluster *c, uint32_t root)

@@ -10,8 +10,6 @@
 #include "backlog/backlog_internal.h"
 #include "cluster/closing.h"
 
-#define KEY(key) ((struct mst_str){ (const char *)&(key), sizeof(key) })
-
 /* With the namespace, because namespaces share the reservations. */
 static struct mst_line_key key_of(const struct mst_cluster *c, const struct mst_waiter *w)
 {
@@ -37,9 +35,7 @@ static struct mst_line_key key_of(const struct mst_cluster *c, const struct mst_
 struct mst_line *mst_line_find(const struct mst_engine *engine, const struct mst_waiter *w)
 {
     const struct mst_line_key key = key_of(&engine->cluster, w);
-    uint64_t line = 0;
-    (void)mst_map_get(&engine->backlog->lines, KEY(key), &line);
-    return (struct mst_line *)(uintptr_t)line;
+    return mst_map_get_ptr(&engine->backlog->lines, MST_KEY(key));
 }
 
 void mst_line_join(struct mst_engine *engine, struct mst_waiter *w)
@@ -49,7 +45,7 @@ void mst_line_join(struct mst_engine *engine, struct mst_waiter *w)
     if (!line) {
         line = mst_calloc(1, sizeof(*line));
         line->key = key_of(&engine->cluster, w);
-        mst_map_set(&engine->backlog->lines, KEY(line->key), (uintptr_t)line);
+        mst_map_set(&engine->backlog->lines, MST_KEY(line->key), (uintptr_t)line);
     }
     /* A pod is usually new, or returns to the front. */
     const bool leads =
@@ -98,7 +94,7 @@ void mst_line_leave(struct mst_engine *engine, struct mst_waiter *w)
     *(w->ahead ? &w->ahead->behind : &line->first) = w->behind;
     *(w->behind ? &w->behind->ahead : &line->last) = w->ahead;
     if (!line->first) {
-        mst_map_delete(&engine->backlog->lines, KEY(line->key));
+        mst_map_delete(&engine->backlog->lines, MST_KEY(line->key));
         mst_free(line);
     } else if (!w->ahead) {
         succeed(engine, line->first, w);

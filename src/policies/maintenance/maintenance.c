@@ -43,17 +43,15 @@ static bool is_announced(const struct mst_node *node)
     return false;
 }
 
-#define KEY(key) ((struct mst_str){ (const char *)(key), sizeof(key) })
-
 static void report(struct mst_engine *engine, uint32_t row, uint32_t label, mst_sym value,
                    const char *why)
 {
     const uint32_t key[] = { engine->cluster.nodes.name[row], label };
     uint64_t known;
     if (!engine->begun ||
-        (mst_map_get(&engine->maintenance->reported, KEY(key), &known) && known == value))
+        (mst_map_get(&engine->maintenance->reported, MST_KEY(key), &known) && known == value))
         return;
-    mst_map_set(&engine->maintenance->reported, KEY(key), value);
+    mst_map_set(&engine->maintenance->reported, MST_KEY(key), value);
     mst_effect_node_warning(engine, row, "MaintenanceTimeIgnored",
                             mst_arena_printf(&engine->arena, "the label %s=%.*s is ignored: %s",
                                              labels[label],
@@ -147,7 +145,7 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
         engine->maintenance->due_s = now_of(engine);
     for (uint32_t i = 0; i < MST_COUNT(labels); i++) {
         const uint32_t key[] = { engine->cluster.nodes.name[row], i };
-        (void)mst_map_delete(&engine->maintenance->reported, KEY(key));
+        (void)mst_map_delete(&engine->maintenance->reported, MST_KEY(key));
     }
 }
 

@@ -16,7 +16,6 @@
 #define MINUTE_NS (60 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (30 * MINUTE_NS)
 #define REVIEW_NS (15 * MST_NS_PER_S) /* Scale-down takes a minute or more. */
-#define ROW_KEY(row) ((struct mst_str){ (const char *)&(row), sizeof(row) })
 
 struct mst_provisioner *mst_provisioner_new(const struct mst_config *config)
 {
@@ -35,9 +34,7 @@ static struct mst_provision *next_request(const struct mst_provisioner *p, uint3
 
 static struct mst_provision *find(const struct mst_provisioner *p, struct mst_str root_id)
 {
-    uint64_t value;
-    return root_id.n && mst_map_get(&p->requests, root_id, &value) ? (void *)(uintptr_t)value
-                                                                   : NULL;
+    return root_id.n ? mst_map_get_ptr(&p->requests, root_id) : NULL;
 }
 
 static struct mst_provision *add(struct mst_provisioner *p, mst_sym ns, bool composite,
@@ -224,7 +221,7 @@ static void created(struct mst_engine *engine, struct mst_provision *r, uint32_t
 void mst_provision_answered(struct mst_engine *engine, const struct mst_event *event)
 {
     struct mst_provisioner *p = engine->provisioner;
-    if (!mst_map_delete(&p->creating, MST_EFFECT_KEY(event->effect_id)))
+    if (!mst_map_delete(&p->creating, MST_KEY(event->effect_id)))
         return;
     uint32_t at = 0;
     for (struct mst_provision *r; (r = next_request(p, &at));) {
@@ -282,8 +279,8 @@ static bool update_keepers(struct mst_engine *engine, struct mst_provision *r, u
     struct mst_map next = { 0 };
     bool changed = false;
     for (uint32_t i = 0; i < n; i++) {
-        changed |= !mst_map_delete(&r->keepers, ROW_KEY(pods[i]));
-        mst_map_set(&next, ROW_KEY(pods[i]), 0);
+        changed |= !mst_map_delete(&r->keepers, MST_KEY(pods[i]));
+        mst_map_set(&next, MST_KEY(pods[i]), 0);
     }
     changed |= mst_map_count(&r->keepers) > 0;
     mst_map_done(&r->keepers);
@@ -423,7 +420,7 @@ const char *mst_provision_reason(const struct mst_engine *engine, uint32_t pod)
 
     if (!r || r->refused)
         return "Unschedulable";
-    const bool keeps = engine->now_ns < r->retry_ns && mst_map_has(&r->keepers, ROW_KEY(pod));
+    const bool keeps = engine->now_ns < r->retry_ns && mst_map_has(&r->keepers, MST_KEY(pod));
     return r->active || (r->declined && !keeps) ? "WaitingForCapacity" : "Unschedulable";
 }
 

@@ -12,7 +12,6 @@
     "scheduling.muster/gang" /* the root of an adapted gang, which is not the owner */
 #define MST_ANN_REQUEST_SCHEDULER "scheduling.muster/scheduler-name"
 #define MST_ANN_REQUEST_HASH "scheduling.muster/pod-sets-hash"
-#define MST_EFFECT_KEY(id) ((struct mst_str){ (const char *)&(id), sizeof(id) })
 
 /* The requests of one gang. Texts are on the heap. */
 struct mst_provision {

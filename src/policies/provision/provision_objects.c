@@ -41,7 +41,7 @@ static void write_object(struct mst_engine *engine, struct mst_provision *r, mst
     r->last_effect = engine->effect_count;
     if (!r->unanswered++)
         r->first_effect = r->last_effect;
-    mst_map_set(&engine->provisioner->creating, MST_EFFECT_KEY(r->last_effect), 0);
+    mst_map_set(&engine->provisioner->creating, MST_KEY(r->last_effect), 0);
 }
 
 void mst_provision_delete(struct mst_engine *engine, struct mst_provision *r)

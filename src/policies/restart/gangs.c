@@ -10,8 +10,6 @@
 #include "health/health.h"
 #include "restart/restart.h"
 
-#define KEY(value) ((struct mst_str){ (const char *)&(value), sizeof(value) })
-
 struct mst_str mst_restart_key(struct mst_engine *engine, mst_sym ns, struct mst_str name)
 {
     char *key = MST_NEW_N(&engine->arena, char, sizeof(ns) + name.n);
@@ -55,9 +53,9 @@ void mst_restart_workload(struct mst_engine *engine, const struct mst_object *ob
     const struct mst_map_entry *e;
     const uint64_t name[] = { object->u.meta.namespace_, key };
     if (replicas > 0)
-        mst_map_set(&engine->restarts->workloads, KEY(name), (uint64_t)replicas);
+        mst_map_set(&engine->restarts->workloads, MST_KEY(name), (uint64_t)replicas);
     else
-        mst_map_delete(&engine->restarts->workloads, KEY(name));
+        mst_map_delete(&engine->restarts->workloads, MST_KEY(name));
     for (uint32_t at = 0;
          replicas != INT64_MAX && mst_map_next(&engine->restarts->gangs, &at, &e);) {
         struct mst_restart_gang *gang = (void *)(uintptr_t)e->value;
@@ -72,7 +70,7 @@ int64_t mst_restart_replicas(const struct mst_restarts *s, const struct mst_rest
 {
     const uint64_t name[] = { gang->ns, gang->workload };
     uint64_t replicas;
-    return mst_map_get(&s->workloads, KEY(name), &replicas) ? (int64_t)replicas : 0;
+    return mst_map_get(&s->workloads, MST_KEY(name), &replicas) ? (int64_t)replicas : 0;
 }
 
 bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang)
@@ -140,10 +138,7 @@ static void leave(struct mst_restarts *s, struct mst_restart_member *m)
 struct mst_restart_gang *mst_restart_gang_find(struct mst_engine *engine, mst_sym ns,
                                                struct mst_str name)
 {
-    uint64_t found;
-    return mst_map_get(&engine->restarts->gangs, mst_restart_key(engine, ns, name), &found)
-               ? (void *)(uintptr_t)found
-               : NULL;
+    return mst_map_get_ptr(&engine->restarts->gangs, mst_restart_key(engine, ns, name));
 }
 
 static struct mst_restart_gang *gang_of(struct mst_engine *engine, const struct mst_group_row *root)

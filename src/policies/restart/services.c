@@ -15,8 +15,6 @@
 #include "placement/placement.h"
 #include "restart/restart.h"
 
-#define KEY(ns, id)                                                                                \
-    ((struct mst_str){ (const char *)(uint64_t[]){ (ns), (id) }, 2 * sizeof(uint64_t) })
 #define DEPLOYMENT "deployment:"
 #define REPLICA_SET "replicaset:"
 #define STATEFUL_SET "statefulset:"
@@ -45,9 +43,8 @@ static struct mst_service *service_of(struct mst_engine *engine, mst_kind kind, 
 
 static struct mst_service *find(struct mst_engine *engine, mst_sym ns, uint64_t id)
 {
-    uint64_t found = 0;
-    (void)mst_map_get(&engine->restarts->services, KEY(ns, id), &found);
-    return (void *)(uintptr_t)found;
+    const uint64_t key[] = { ns, id };
+    return mst_map_get_ptr(&engine->restarts->services, MST_KEY(key));
 }
 
 struct mst_service *mst_service_open(struct mst_engine *engine, mst_sym ns, struct mst_str name)
@@ -57,7 +54,8 @@ struct mst_service *mst_service_open(struct mst_engine *engine, mst_sym ns, stru
         return service;
     service = mst_calloc(1, sizeof(*service));
     *service = (struct mst_service){ .ns = ns, .name = mst_text_copy(name) };
-    mst_map_set(&engine->restarts->services, KEY(ns, mst_restart_hash(name)), (uintptr_t)service);
+    const uint64_t key[] = { ns, mst_restart_hash(name) };
+    mst_map_set(&engine->restarts->services, MST_KEY(key), (uintptr_t)service);
     return service;
 }
 
@@ -75,7 +73,8 @@ void mst_service_changed(struct mst_engine *engine, struct mst_service *service)
     service->matched = false;
     if (has_gang || service->pods.n || service->sets)
         return;
-    mst_map_delete(&engine->restarts->services, KEY(service->ns, mst_restart_hash(service->name)));
+    const uint64_t key[] = { service->ns, mst_restart_hash(service->name) };
+    mst_map_delete(&engine->restarts->services, MST_KEY(key));
     mst_service_free(service);
 }
 

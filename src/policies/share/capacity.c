@@ -7,21 +7,20 @@
 #include "dra/counts.h"
 #include "share/share_internal.h"
 
-#define KEY(name) ((struct mst_str){ (const char *)&(name), sizeof(name) })
 #define NODE_AMOUNT_MAX (INT64_C(1) << 46)
 
 bool mst_node_is_open(const struct mst_share *s, uint32_t row)
 {
     return row != MST_ROW_NONE && !(s->engine->cluster.nodes.maintenance[row] & MST_NODE_CLOSED) &&
            (!mst_map_count(&s->closed_nodes) ||
-            !mst_map_has(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row])));
+            !mst_map_has(&s->closed_nodes, MST_KEY(s->engine->cluster.nodes.name[row])));
 }
 
 bool mst_node_is_unready(const struct mst_share *s, uint32_t row)
 {
     uint64_t unready;
     return row != MST_ROW_NONE &&
-           mst_map_get(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row]), &unready) &&
+           mst_map_get(&s->closed_nodes, MST_KEY(s->engine->cluster.nodes.name[row]), &unready) &&
            unready;
 }
 
@@ -46,9 +45,9 @@ static bool note_amounts(struct mst_share *s, uint32_t row)
         if (nodes->allocatable[r][row])
             hash =
                 mst_hash_mix(hash + nodes->resource_name[r], (uint64_t)nodes->allocatable[r][row]);
-    if (mst_map_get(&s->node_amounts, KEY(nodes->name[row]), &known) && known == hash)
+    if (mst_map_get(&s->node_amounts, MST_KEY(nodes->name[row]), &known) && known == hash)
         return nodes->overflow_column != 0;
-    mst_map_set(&s->node_amounts, KEY(nodes->name[row]), hash);
+    mst_map_set(&s->node_amounts, MST_KEY(nodes->name[row]), hash);
     return true;
 }
 
@@ -65,8 +64,9 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
     const mst_sym name = s->engine->cluster.nodes.name[row];
     const bool unready = ready && !mst_str_is(ready->status, "True");
     bool flipped = mst_pools_note_node(s, row, true) || unready != mst_node_is_unready(s, row);
-    flipped |= node->unschedulable || unready ? mst_map_set(&s->closed_nodes, KEY(name), unready)
-                                              : mst_map_delete(&s->closed_nodes, KEY(name));
+    flipped |= node->unschedulable || unready
+                   ? mst_map_set(&s->closed_nodes, MST_KEY(name), unready)
+                   : mst_map_delete(&s->closed_nodes, MST_KEY(name));
     if (added || flipped)
         note_pods(s, row);
     if (note_amounts(s, row) || added || flipped ||
@@ -83,8 +83,8 @@ void mst_capacity_closure_changed(struct mst_engine *engine, uint32_t row)
 void mst_capacity_node_removed(struct mst_share *s, uint32_t row)
 {
     (void)mst_pools_note_node(s, row, false);
-    (void)mst_map_delete(&s->closed_nodes, KEY(s->engine->cluster.nodes.name[row]));
-    (void)mst_map_delete(&s->node_amounts, KEY(s->engine->cluster.nodes.name[row]));
+    (void)mst_map_delete(&s->closed_nodes, MST_KEY(s->engine->cluster.nodes.name[row]));
+    (void)mst_map_delete(&s->node_amounts, MST_KEY(s->engine->cluster.nodes.name[row]));
     note_pods(s, row);
     s->stale = s->nodes_changed = true;
 }

@@ -7,8 +7,6 @@
  */
 #include "share/reclaim_internal.h"
 
-#define KEY(pod) ((struct mst_str){ (const char *)&(pod), sizeof(pod) })
-
 /* Sets `fits` of the job's waiting units. Usually the totals decide, without the leaf's list. */
 static void try_job(struct mst_reclaim *r, const struct mst_unit_source *s, mst_bound bound)
 {
@@ -258,7 +256,7 @@ static void list_claimed(struct mst_reclaim *r, const struct mst_standing *stand
         if (u->rights < standing->rights)
             continue;
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next)
-            mst_map_set(&r->claimed, KEY(list->members.v[m].pod), later);
+            mst_map_set(&r->claimed, MST_KEY(list->members.v[m].pod), later);
         later |= u->waits && mst_unit_requests_shared(&s, list, list->order.v[i]);
     }
 }
@@ -269,7 +267,7 @@ bool mst_job_claims(struct mst_reclaim *r, struct mst_ref job, uint32_t member, 
     uint64_t later;
     if (!mst_map_count(&r->claimed))
         list_claimed(r, &standing);
-    return mst_map_get(&r->claimed, KEY(member), &later) && !(least && later);
+    return mst_map_get(&r->claimed, MST_KEY(member), &later) && !(least && later);
 }
 
 bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod)

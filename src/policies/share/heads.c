@@ -6,8 +6,6 @@
 #include "api/operator_labels.h"
 #include "share/units.h"
 
-#define KEY(family) ((struct mst_str){ (const char *)&(family), sizeof(family) })
-
 /* A pod with the label `family` is the head if the label `key` has `value`. The first row wins. */
 static const struct {
     const char *family, *key, *value;
@@ -74,8 +72,8 @@ static void link_head(const struct mst_heads *heads, struct mst_unit_list *list,
     uint64_t first = MST_NO_UNIT;
     if (own.role == MST_KIN_DEPENDENT || (own.role == MST_KIN_RANK_ZERO && !in_gang))
         return;
-    if (mst_map_count(families) && mst_map_get(families, KEY(own.family), &first))
-        mst_map_delete(families, KEY(own.family));
+    if (mst_map_count(families) && mst_map_get(families, MST_KEY(own.family), &first))
+        mst_map_delete(families, MST_KEY(own.family));
     m->dependent = (uint32_t)first;
     m->head = first != MST_NO_UNIT || own.role != MST_KIN_PLAIN;
     u->leads = m->head && !in_gang;
@@ -89,9 +87,9 @@ void mst_heads_link(const struct mst_heads *heads, struct mst_unit_list *list)
         uint64_t next;
         if (own.role != MST_KIN_DEPENDENT)
             continue;
-        if (mst_map_get(&families, KEY(own.family), &next))
+        if (mst_map_get(&families, MST_KEY(own.family), &next))
             list->members.v[m].dependent = (uint32_t)next;
-        mst_map_set(&families, KEY(own.family), m);
+        mst_map_set(&families, MST_KEY(own.family), m);
     }
     for (uint32_t i = 0; i < list->order.n; i++)
         for (uint32_t m = list->units.v[list->order.v[i]].first_pod; m != MST_NO_UNIT;

@@ -5,8 +5,6 @@
 #include "cluster/eligible.h"
 #include "share/share_internal.h"
 
-#define KEY(name) ((struct mst_str){ (const char *)&(name), sizeof(name) })
-
 enum { REACHES_MAX = 4096 };
 
 void mst_pools_done(struct mst_pools *pools)
@@ -44,12 +42,12 @@ bool mst_pools_note_node(struct mst_share *s, uint32_t row, bool exists)
         hash = mst_hash_mix(hash + taints.v[i].key,
                             (uint64_t)taints.v[i].value << 32 | taints.v[i].effect);
     hash = hash << 32 | label_of(s, row);
-    const bool moved = mst_map_get(&s->pools.nodes, KEY(nodes->name[row]), &known) &&
+    const bool moved = mst_map_get(&s->pools.nodes, MST_KEY(nodes->name[row]), &known) &&
                        (mst_sym)known != (mst_sym)hash;
     if (exists)
-        mst_map_set(&s->pools.nodes, KEY(nodes->name[row]), hash);
+        mst_map_set(&s->pools.nodes, MST_KEY(nodes->name[row]), hash);
     else
-        (void)mst_map_delete(&s->pools.nodes, KEY(nodes->name[row]));
+        (void)mst_map_delete(&s->pools.nodes, MST_KEY(nodes->name[row]));
     if (!exists || known != hash)
         s->stale = s->pools.nodes_changed = true;
     s->pools.relabelled |= moved;
@@ -80,14 +78,14 @@ bool mst_pools_list(struct mst_share *s, const struct mst_team_tree *tree)
     mst_map_clear(&pools->positions);
     for (uint32_t i = 0; i < named + rows; i++) {
         const mst_sym name = i < named ? tree->pools.v[i] : label_of(s, i - named);
-        if (mst_map_set(&pools->positions, KEY(name), 0))
+        if (mst_map_set(&pools->positions, MST_KEY(name), 0))
             mst_vec_push(&pools->names, name);
     }
     if (pools->names.n)
         mst_sort(pools->names.v + named, pools->names.n - named, sizeof(mst_sym), mst_sym_compare,
                  s->engine->syms);
     for (uint32_t i = 0; i < pools->names.n; i++)
-        mst_map_set(&pools->positions, KEY(pools->names.v[i]), i);
+        mst_map_set(&pools->positions, MST_KEY(pools->names.v[i]), i);
     for (uint32_t row = 0; row < rows; row++)
         pools->present |= mst_pool_of_node(s, row);
     pools->warning_due = true;
@@ -118,7 +116,7 @@ static uint64_t bit_at(uint64_t position)
 uint64_t mst_pool_named(const struct mst_share *s, mst_sym name)
 {
     uint64_t position;
-    return mst_map_get(&s->pools.positions, KEY(name), &position) ? bit_at(position) : 0;
+    return mst_map_get(&s->pools.positions, MST_KEY(name), &position) ? bit_at(position) : 0;
 }
 
 uint64_t mst_pool_of_node(const struct mst_share *s, uint32_t row)

@@ -4,8 +4,6 @@
 #include "base/sort.h"
 #include "share/share_internal.h"
 
-#define KEY(name) ((struct mst_str){ (const char *)&(name), sizeof(name) })
-
 uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial)
 {
     const struct mst_cluster *c = &s->engine->cluster;
@@ -50,7 +48,7 @@ static uint64_t role_of(const struct mst_pod_row *p)
 static uint64_t pins_of(const struct survey *v, uint64_t role)
 {
     uint64_t pools = 0;
-    (void)mst_map_get(&v->pins, KEY(role), &pools);
+    (void)mst_map_get(&v->pins, MST_KEY(role), &pools);
     return pools;
 }
 
@@ -83,7 +81,7 @@ static void find_pins(struct survey *v, uint32_t slot)
             c->groups.v[p->group].policy != MST_POLICY_GANG || !is_pooled(&v->s->ledger, pod))
             continue;
         v->running |= mst_pool_of_node(v->s, p->node);
-        mst_map_set(&v->pins, KEY(role), pins_of(v, role) | mst_pool_of_node(v->s, p->node));
+        mst_map_set(&v->pins, MST_KEY(role), pins_of(v, role) | mst_pool_of_node(v->s, p->node));
     }
 }
 

@@ -12,7 +12,6 @@
 
 /* Its transition time is the job's start, and its message the declared time, if there is one. */
 #define CONDITION "scheduling.muster/Runtime"
-#define KEY(row) ((struct mst_str){ (const char *)&(row), sizeof(row) })
 /* A gang's bindings are spread over some seconds, which are not worth a write for each member. */
 #define SPREAD_NS (10 * MST_NS_PER_S)
 
@@ -193,8 +192,8 @@ static void review_leaf(struct mst_reclaim *r, const struct mst_ledger *l, uint3
         const uint32_t pod = account->pods.v[i], gang = gang_of(c, pod);
         if (gang == MST_ROW_NONE)
             job_of[i] = i;
-        else if (!mst_map_get(&gangs, KEY(gang), &job_of[i]))
-            mst_map_set(&gangs, KEY(gang), job_of[i] = i);
+        else if (!mst_map_get(&gangs, MST_KEY(gang), &job_of[i]))
+            mst_map_set(&gangs, MST_KEY(gang), job_of[i] = i);
         if (has_clock(&c->pods.v[pod]))
             add_member(r, pod, &jobs[job_of[i]]);
     }

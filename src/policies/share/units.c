@@ -7,8 +7,6 @@
 #include "cluster/movable.h"
 #include "cluster/victims.h"
 
-#define KEY(value) ((struct mst_str){ (const char *)&(value), sizeof(value) })
-
 enum { DEPTH_MAX = 64 }; /* what is nested deeper is not divided */
 
 void mst_unit_list_done(struct mst_unit_list *list)
@@ -325,9 +323,10 @@ static void add_stand_in(struct builder *b, struct mst_map *minimums, uint32_t p
     const uint32_t root = mst_adapted_root_row(b->source->cluster, p->ns, holder);
     const uint64_t name[] = { p->ns, mst_hash(holder.p, holder.n) };
     uint64_t unit;
-    if (!mst_map_get(minimums, KEY(root), &unit) && !mst_map_get(minimums, KEY(name), &unit)) {
+    if (!mst_map_get(minimums, MST_KEY(root), &unit) &&
+        !mst_map_get(minimums, MST_KEY(name), &unit)) {
         b->job = mst_pod_ref(pod);
-        mst_map_set(minimums, KEY(name), unit = add_unit(b, MST_NO_UNIT));
+        mst_map_set(minimums, MST_KEY(name), unit = add_unit(b, MST_NO_UNIT));
     }
     add_member(b, (uint32_t)unit, pod);
 }
@@ -345,8 +344,8 @@ void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_lis
             continue;
         if (root == MST_ROW_NONE) {
             add_job(&b, mst_pod_ref(pod));
-        } else if (root != previous && !mst_map_get(&added, KEY(root), &unit)) {
-            mst_map_set(&added, KEY(root), out->units.n);
+        } else if (root != previous && !mst_map_get(&added, MST_KEY(root), &unit)) {
+            mst_map_set(&added, MST_KEY(root), out->units.n);
             add_job(&b, mst_group_ref(c, root));
         }
         previous = root;

@@ -59,7 +59,7 @@ static void send_write(struct mst_engine *engine, const struct mst_write *write,
     mst_vec_push(&engine->out->list, effect);
     struct sent_write *sent = mst_calloc(1, sizeof(*sent));
     *sent = (struct sent_write){ pod, state, write->claim, write->payload.op == MST_WRITE_CREATE };
-    mst_map_set(&engine->pre_binds->writes, KEY(effect.id), (uintptr_t)sent);
+    mst_map_set(&engine->pre_binds->writes, MST_KEY(effect.id), (uintptr_t)sent);
     if (state)
         state->unanswered++;
     if (write->claim)
@@ -92,7 +92,7 @@ static void end_wait(struct mst_engine *engine, struct waiter *w, struct mst_str
                            MST_ARG(engine->cluster.pods.v[w->pod].name), MST_ARG(failure));
         make_due(engine->pre_binds, barrier);
     }
-    mst_map_delete(&engine->pre_binds->waiters, KEY(w->pod));
+    mst_map_delete(&engine->pre_binds->waiters, MST_KEY(w->pod));
     mst_free(w);
 }
 
@@ -319,7 +319,7 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
                           .first_effect = engine->effect_count + 1,
                           .barrier = all->forming,
                           .since_ns = engine->now_ns };
-    mst_map_set(&all->waiters, KEY(pod), (uintptr_t)w);
+    mst_map_set(&all->waiters, MST_KEY(pod), (uintptr_t)w);
     if (w->barrier)
         mst_vec_push(&w->barrier->members, pod);
     /* Plugins take turns, but a gang must not wait for one member's volumes. */
@@ -333,12 +333,13 @@ bool mst_engine_pre_bind(struct mst_engine *engine, uint32_t pod)
 
 bool mst_engine_write_answered(struct mst_engine *engine, const struct mst_event *event)
 {
-    struct sent_write *entry = lookup(&engine->pre_binds->writes, KEY(event->effect_id));
+    struct sent_write *entry =
+        mst_map_get_ptr(&engine->pre_binds->writes, MST_KEY(event->effect_id));
     if (!entry)
         return false;
     const struct sent_write sent = *entry;
     const bool failed = event->kind == MST_EVENT_EFFECT_FAILED;
-    mst_map_delete(&engine->pre_binds->writes, KEY(event->effect_id));
+    mst_map_delete(&engine->pre_binds->writes, MST_KEY(event->effect_id));
     mst_free(entry);
     if (sent.claim && sent.creates && engine->stats)
         engine->stats->claim_creates[failed]++;

@@ -7,8 +7,6 @@
 #include "context/context.h"
 #include "effects/pre_bind.h"
 
-#define KEY(variable) ((struct mst_str){ (const char *)&(variable), sizeof(variable) })
-
 struct mst_barrier {
     MST_VEC(uint32_t) members; /* some may have dropped out */
     uint32_t pending;          /* states that hold the group and are not done */
@@ -33,15 +31,9 @@ struct waiter {
     int64_t since_ns, poll_ns;
 };
 
-static inline void *lookup(const struct mst_map *map, struct mst_str key)
-{
-    uint64_t value;
-    return mst_map_count(map) && mst_map_get(map, key, &value) ? (void *)(uintptr_t)value : NULL;
-}
-
 static inline struct waiter *waiter_of(const struct mst_engine *engine, uint32_t pod)
 {
-    return lookup(&engine->pre_binds->waiters, KEY(pod));
+    return mst_map_get_ptr(&engine->pre_binds->waiters, MST_KEY(pod));
 }
 
 static inline struct waiter *member_of(const struct mst_engine *engine,

@@ -43,8 +43,6 @@ struct round {
     struct mst_arena scratch;
 };
 
-#define KEY(unit) ((struct mst_str){ (const char *)(unit).pods, sizeof(uint32_t) })
-
 /* Returns whether the units may go with the granted ones. */
 static bool try_units(struct round *r, const struct mst_unit *v, uint32_t n, bool grant)
 {
@@ -53,14 +51,14 @@ static bool try_units(struct round *r, const struct mst_unit *v, uint32_t n, boo
     mst_arena_reset(&r->scratch);
     struct mst_units more = { .v = MST_NEW_N(&r->scratch, struct mst_unit, n) };
     for (uint32_t i = 0; i < n; i++)
-        if (!mst_map_has(&r->granted, KEY(v[i])))
+        if (!mst_map_has(&r->granted, MST_KEY(v[i].pods[0])))
             more.v[more.n++] = v[i];
     struct mst_units settled = more;
     if (mst_units_settle(&asking, &settled) >= MST_LOSS_PROTECTED ||
         (grant && !ask(&asking, settled.v, settled.n, true)))
         return false;
     for (uint32_t i = 0; grant && i < more.n; i++) {
-        mst_map_set(&r->granted, KEY(more.v[i]), 0);
+        mst_map_set(&r->granted, MST_KEY(more.v[i].pods[0]), 0);
         mst_minimums_count(&more.v[i], -1);
         r->ration->granted.v[r->ration->granted.n++] = more.v[i];
     }

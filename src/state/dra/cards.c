@@ -205,7 +205,8 @@ static void add_estimate(struct mst_devices *d, struct mst_plan *plan, struct ms
         const struct mst_option *option = plan->requests.v[i].v;
         if (!plan->requests.v[i].n || !option->klass || option->all)
             continue;
-        struct mst_device_pick *example = mst_dra_get(&memo->classes, MST_KEY(option->klass->name));
+        struct mst_device_pick *example =
+            mst_map_get_ptr(&memo->classes, MST_KEY(option->klass->name));
         if (!example) {
             example = MST_NEW(&memo->arena, struct mst_device_pick);
             *example = find_example(d, option->klass);
@@ -230,7 +231,7 @@ void mst_devices_pod_takes(struct mst_devices *d, uint32_t pod, struct mst_takes
         if (!claim || !claim->plan || claim->users.v[0] != pod)
             continue; /* a shared claim counts for one of its pods */
         const uintptr_t plan = (uintptr_t)claim->plan;
-        struct mst_takes *takes = mst_dra_get(&memo->plans, MST_KEY(plan));
+        struct mst_takes *takes = mst_map_get_ptr(&memo->plans, MST_KEY(plan));
         if (!takes) {
             takes = MST_NEW(&memo->arena, struct mst_takes);
             mst_map_set(&memo->plans, MST_KEY(plan), (uintptr_t)takes);

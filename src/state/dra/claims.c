@@ -14,7 +14,7 @@ struct mst_claim *mst_claim_of(struct mst_devices *d, mst_sym ns, struct mst_str
     mst_buf_str(&key, mst_dra_text(d, ns));
     mst_buf_char(&key, '/');
     mst_buf_str(&key, name);
-    struct mst_claim *claim = mst_dra_get(&d->claims, mst_buf_span(&key));
+    struct mst_claim *claim = mst_map_get_ptr(&d->claims, mst_buf_span(&key));
     if (claim)
         return claim;
     claim = mst_calloc(1, sizeof(*claim));
@@ -41,7 +41,7 @@ void mst_claim_collect(struct mst_devices *d, struct mst_claim *claim)
 
 static void forget_owner(struct mst_devices *d, struct mst_claim *claim)
 {
-    if (claim->extended && mst_dra_get(&d->extended_claims, claim->owner_uid) == claim)
+    if (claim->extended && mst_map_get_ptr(&d->extended_claims, claim->owner_uid) == claim)
         mst_map_delete(&d->extended_claims, claim->owner_uid);
     claim->extended = false;
     mst_text_free(&claim->owner_uid);

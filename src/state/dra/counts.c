@@ -9,13 +9,13 @@
 
 mst_sym mst_devices_provider(const struct mst_devices *d, mst_sym resource)
 {
-    const struct mst_class_row *klass = mst_dra_get(&d->provided, MST_KEY(resource));
+    const struct mst_class_row *klass = mst_map_get_ptr(&d->provided, MST_KEY(resource));
     return klass ? klass->name : MST_SYM_NONE;
 }
 
 mst_sym mst_devices_provided(const struct mst_devices *d, mst_sym class_name)
 {
-    const struct mst_class_row *klass = mst_dra_get(&d->classes, MST_KEY(class_name));
+    const struct mst_class_row *klass = mst_map_get_ptr(&d->classes, MST_KEY(class_name));
     const mst_sym resource = klass ? klass->spec->extended_resource : MST_SYM_NONE;
     return mst_devices_provider(d, resource) == class_name ? resource : MST_SYM_NONE;
 }

@@ -82,7 +82,7 @@ static struct mst_demand *intern(struct mst_devices *d, const struct mst_demand 
         generic &= !draft->needs[i].claim;
     }
     mst_buf_str(&key, draft->refusal);
-    struct mst_demand *demand = mst_dra_get(&d->demands, mst_buf_span(&key));
+    struct mst_demand *demand = mst_map_get_ptr(&d->demands, mst_buf_span(&key));
     if (demand) {
         demand->refs++;
         return demand;

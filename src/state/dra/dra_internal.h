@@ -8,16 +8,6 @@
 #include "dra/budget.h"
 #include "dra/query.h"
 
-/* A map key made of the bytes of a variable. */
-#define MST_KEY(variable) ((struct mst_str){ (const char *)&(variable), sizeof(variable) })
-
-/* The maps of this module hold pointers. NULL: no such key. */
-static inline void *mst_dra_get(const struct mst_map *map, struct mst_str key)
-{
-    uint64_t value;
-    return mst_map_get(map, key, &value) ? (void *)(uintptr_t)value : NULL;
-}
-
 /* Iterates from *at = 0; NULL ends. */
 static inline void *mst_dra_next(const struct mst_map *map, uint32_t *at)
 {

@@ -26,7 +26,7 @@ void mst_extended_resources(struct mst_device_query *q)
         while (k < n && v[k].name != name)
             k++;
         v[k] = (struct mst_query_resource){ name, mst_nodes_resource(&d->cluster->nodes, name),
-                                            mst_dra_get(&d->provided, MST_KEY(name)) };
+                                            mst_map_get_ptr(&d->provided, MST_KEY(name)) };
         provided |= v[k].klass != NULL;
         n += k == n;
     }

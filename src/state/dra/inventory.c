@@ -12,7 +12,7 @@
 static struct mst_pool *pool_ref(struct mst_devices *d, struct mst_device_id id)
 {
     id.name = MST_SYM_NONE;
-    struct mst_pool *pool = mst_dra_get(&d->pools, MST_KEY(id));
+    struct mst_pool *pool = mst_map_get_ptr(&d->pools, MST_KEY(id));
     if (!pool) {
         pool = mst_calloc(1, sizeof(*pool));
         *pool = (struct mst_pool){ .id = id, .version = 1 };
@@ -33,7 +33,7 @@ static void pool_unref(struct mst_devices *d, struct mst_pool *pool)
 
 struct mst_account *mst_account_ref(struct mst_devices *d, struct mst_device_id id)
 {
-    struct mst_account *account = mst_dra_get(&d->accounts, MST_KEY(id));
+    struct mst_account *account = mst_map_get_ptr(&d->accounts, MST_KEY(id));
     if (!account) {
         account = mst_calloc(1, sizeof(*account));
         *account = (struct mst_account){ .id = id, .pool = pool_ref(d, id) };
@@ -196,7 +196,7 @@ static void index_classes(struct mst_devices *d)
         return;
     for (uint32_t at = 0; (klass = mst_dra_next(&d->classes, &at));) {
         const mst_sym resource = klass->spec->extended_resource;
-        const struct mst_class_row *other = mst_dra_get(&d->provided, MST_KEY(resource));
+        const struct mst_class_row *other = mst_map_get_ptr(&d->provided, MST_KEY(resource));
         mst_map_set(&d->provided, MST_KEY(klass->implicit_resource), (uintptr_t)klass);
         if (resource != MST_SYM_NONE && (!other || takes_precedence(d, klass, other)))
             mst_map_set(&d->provided, MST_KEY(resource), (uintptr_t)klass);
@@ -261,12 +261,12 @@ bool mst_inventory_remove(struct mst_devices *d, const struct mst_object *object
 {
     mst_assert(!d->cluster->txn_depth);
     if (object->kind == MST_KIND_RESOURCE_SLICE)
-        return remove_slice(d, mst_dra_get(&d->slices, object->u.meta.name));
+        return remove_slice(d, mst_map_get_ptr(&d->slices, object->u.meta.name));
     if (object->kind == MST_KIND_DEVICE_TAINT_RULE)
-        return remove_rule(d, mst_dra_get(&d->rules, object->u.meta.name));
+        return remove_rule(d, mst_map_get_ptr(&d->rules, object->u.meta.name));
     mst_assert(object->kind == MST_KIND_DEVICE_CLASS);
     const mst_sym name = mst_sym_find(d->syms, object->u.meta.name);
-    return remove_class(d, mst_dra_get(&d->classes, MST_KEY(name)));
+    return remove_class(d, mst_map_get_ptr(&d->classes, MST_KEY(name)));
 }
 
 bool mst_inventory_set(struct mst_devices *d, const struct mst_object *object)

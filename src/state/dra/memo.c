@@ -16,8 +16,8 @@ static struct mst_memo *current(const struct mst_devices *d)
 
 const void *mst_memo_get(const struct mst_devices *d, struct mst_str key)
 {
-    const void *found = mst_dra_get(&d->budget->memo.entries, key);
-    return found || !d->budget->previews ? found : mst_dra_get(&current(d)->entries, key);
+    const void *found = mst_map_get_ptr(&d->budget->memo.entries, key);
+    return found || !d->budget->previews ? found : mst_map_get_ptr(&current(d)->entries, key);
 }
 
 void *mst_memo_add(const struct mst_devices *d, struct mst_str key, size_t size)

@@ -61,7 +61,7 @@ void mst_plan_compile(struct mst_devices *d, struct mst_plan *plan, struct mst_a
 
 struct mst_plan *mst_plan_ref(struct mst_devices *d, const struct mst_resource_claim *claim)
 {
-    struct mst_plan *plan = mst_dra_get(&d->plans, claim->spec_json);
+    struct mst_plan *plan = mst_map_get_ptr(&d->plans, claim->spec_json);
     if (!plan) {
         plan = mst_calloc(1, sizeof(*plan));
         plan->serial = ++d->serial;
@@ -140,7 +140,7 @@ void mst_plan_resolve(const struct mst_devices *d, struct mst_plan *plan)
     for (uint32_t i = 0; i < plan->requests.n; i++) {
         for (uint32_t k = 0; k < plan->requests.v[i].n; k++) {
             struct mst_option *option = &plan->requests.v[i].v[k];
-            option->klass = mst_dra_get(&d->classes, MST_KEY(option->spec->class_name));
+            option->klass = mst_map_get_ptr(&d->classes, MST_KEY(option->spec->class_name));
         }
     }
 }

@@ -138,7 +138,7 @@ static void replace_uses(struct mst_devices *d, uint32_t row, const struct mst_p
 bool mst_devices_pod_set(struct mst_devices *d, uint32_t row, const struct mst_pod *object)
 {
     struct mst_claim *extended = mst_map_count(&d->extended_claims)
-                                     ? mst_dra_get(&d->extended_claims, object->meta.uid)
+                                     ? mst_map_get_ptr(&d->extended_claims, object->meta.uid)
                                      : NULL;
     if (!object->spec.claims.n && !extended && !mst_pod_claims(d, row))
         return false;

@@ -21,7 +21,7 @@ bool mst_uses_remote_pools(const struct mst_devices *d, const struct mst_class *
             return true;
     for (uint32_t i = 0; i < klass->extended.n; i++) {
         const struct mst_class_row *provider =
-            mst_dra_get(&d->provided, MST_KEY(klass->extended.v[i].resource));
+            mst_map_get_ptr(&d->provided, MST_KEY(klass->extended.v[i].resource));
         if (provider && mst_class_is_remote(d, provider))
             return true;
     }

@@ -24,7 +24,7 @@ struct evaluated {
 
 static struct mst_selector *selector_ref(struct mst_devices *d, struct mst_str text)
 {
-    struct mst_selector *selector = mst_dra_get(&d->selectors, text);
+    struct mst_selector *selector = mst_map_get_ptr(&d->selectors, text);
     if (!selector) {
         selector = mst_calloc(1, sizeof(*selector));
         selector->serial = ++d->serial;

@@ -49,7 +49,7 @@ static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
 struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_name, uint32_t row)
 {
     MST_AUTO(mst_map) seen = { 0 };
-    struct tally t = { .klass = mst_dra_get(&d->classes, MST_KEY(class_name)),
+    struct tally t = { .klass = mst_map_get_ptr(&d->classes, MST_KEY(class_name)),
                        .overlaps = true,
                        .seen = &seen };
     mst_assert(t.klass);
@@ -65,7 +65,7 @@ int64_t mst_devices_total(struct mst_devices *d, mst_sym_list classes, const boo
     MST_AUTO(mst_map) seen = { 0 };
     struct tally t = { .again = classes.n > 1, .seen = &seen };
     for (uint32_t k = 0; k < classes.n; k++) {
-        t.klass = mst_dra_get(&d->classes, MST_KEY(classes.v[k]));
+        t.klass = mst_map_get_ptr(&d->classes, MST_KEY(classes.v[k]));
         for (uint32_t i = 0; t.klass && i < d->cluster->nodes.count; i++)
             if (rows[i])
                 tally_node(d, i, &t);
@@ -76,7 +76,7 @@ int64_t mst_devices_total(struct mst_devices *d, mst_sym_list classes, const boo
 struct mst_device_usage mst_devices_resource_usage(struct mst_devices *d, mst_sym resource,
                                                    uint32_t row)
 {
-    struct tally t = { .klass = mst_dra_get(&d->provided, MST_KEY(resource)) };
+    struct tally t = { .klass = mst_map_get_ptr(&d->provided, MST_KEY(resource)) };
     mst_assert(t.klass);
     tally_node(d, row, &t);
     return t.usage;
