@@ -97,7 +97,7 @@ static const char *term(struct mst_str text, size_t *at, __int128 *sum)
     size_t digits = i - begin;
     if (i < text.n && text.p[i] == '.') {
         for (i++; i < text.n && is_digit(text.p[i]); i++, digits++) {
-            if (scale < 1000000000000) {
+            if (scale < 100000000000000) {
                 fraction = fraction * 10 + (text.p[i] - '0');
                 scale *= 10;
             }

@@ -10,9 +10,8 @@
 #include <stdio.h>
 
 #include "api/names.h"
+#include "base/time_text.h"
 #include "config/config_internal.h"
-
-#define NS_PER_S ((int64_t)1000000000)
 
 /* ---- paths and errors ---- */
 
@@ -183,71 +182,6 @@ void mst_cfg_number(const struct mst_reading *rd, const struct mst_value *object
 
 /* ---- durations ---- */
 
-static bool unit_ns(struct mst_str *s, int64_t *out)
-{
-    static const struct {
-        const char *text;
-        int64_t ns;
-    } units[] = {
-        { "ns", 1 },       { "us", 1000 },    { "\xc2\xb5s", 1000 },  { "\xce\xbcs", 1000 },
-        { "ms", 1000000 }, { "s", NS_PER_S }, { "m", 60 * NS_PER_S }, { "h", 3600 * NS_PER_S },
-    };
-    for (size_t i = 0; i < MST_COUNT(units); i++) {
-        if (!mst_str_has_prefix(*s, units[i].text))
-            continue;
-        const size_t n = strlen(units[i].text);
-        *s = (struct mst_str){ s->p + n, s->n - n };
-        *out = units[i].ns;
-        return true;
-    }
-    return false;
-}
-
-/* One number with its unit, added to *total. Fractions below a nanosecond are cut off. */
-static bool add_part(struct mst_str *s, int64_t *total)
-{
-    int64_t whole = 0, fraction = 0, scale = 1;
-    size_t i = 0, digits = 0;
-    for (; i < s->n && s->p[i] >= '0' && s->p[i] <= '9'; i++, digits++)
-        if (__builtin_mul_overflow(whole, (int64_t)10, &whole) ||
-            __builtin_add_overflow(whole, (int64_t)(s->p[i] - '0'), &whole))
-            return false;
-    if (i < s->n && s->p[i] == '.') {
-        for (i++; i < s->n && s->p[i] >= '0' && s->p[i] <= '9'; i++, digits++) {
-            if (scale >= 100000000000000)
-                continue;
-            fraction = fraction * 10 + (s->p[i] - '0');
-            scale *= 10;
-        }
-    }
-    *s = (struct mst_str){ s->p + i, s->n - i };
-    int64_t unit, part;
-    if (digits == 0 || !unit_ns(s, &unit) || __builtin_mul_overflow(whole, unit, &part))
-        return false;
-    const int64_t rest = (int64_t)((__int128)fraction * unit / scale);
-    return !__builtin_add_overflow(part, rest, &part) &&
-           !__builtin_add_overflow(*total, part, total);
-}
-
-static bool parse_duration(struct mst_str s, int64_t *out)
-{
-    const bool negative = s.n && s.p[0] == '-';
-    if (s.n && (s.p[0] == '-' || s.p[0] == '+'))
-        s = (struct mst_str){ s.p + 1, s.n - 1 };
-    if (mst_str_is(s, "0")) {
-        *out = 0;
-        return true;
-    }
-    int64_t total = 0;
-    if (s.n == 0)
-        return false;
-    while (s.n)
-        if (!add_part(&s, &total))
-            return false;
-    *out = negative ? -total : total;
-    return true;
-}
-
 bool mst_cfg_duration(const struct mst_reading *rd, const struct mst_value *object,
                       struct mst_str path, const char *key, int64_t *ret_ns)
 {
@@ -255,7 +189,9 @@ bool mst_cfg_duration(const struct mst_reading *rd, const struct mst_value *obje
     int64_t ns;
     if (!mst_cfg_str(rd, object, path, key, &text))
         return false;
-    if (!parse_duration(text, &ns)) {
+    struct mst_err err = { 0 };
+    /* INT64_MIN has no magnitude that could be printed. */
+    if (mst_duration_parse_signed(text, &ns, &err) || ns == INT64_MIN) {
         mst_cfg_error(rd, mst_value_get(object, key), "%.*s: time: invalid duration %.*s",
                       MST_ARG(mst_at_key(rd, path, key)), MST_ARG(mst_cfg_quote(rd, text)));
         return false;
@@ -264,39 +200,11 @@ bool mst_cfg_duration(const struct mst_reading *rd, const struct mst_value *obje
     return true;
 }
 
-/* Digits of a fraction without the zeros at its end. */
-static void put_fraction(struct mst_buf *buf, uint64_t value, uint64_t unit)
-{
-    mst_buf_printf(buf, "%llu", (unsigned long long)(value / unit));
-    uint64_t rest = value % unit;
-    if (rest)
-        mst_buf_char(buf, '.');
-    for (uint64_t scale = unit / 10; rest; scale /= 10) {
-        mst_buf_char(buf, (char)('0' + rest / scale));
-        rest %= scale;
-    }
-}
-
 struct mst_str mst_cfg_duration_text(const struct mst_reading *rd, int64_t ns)
 {
     MST_AUTO(mst_buf) buf = { 0 };
-    const uint64_t left = ns < 0 ? -(uint64_t)ns : (uint64_t)ns;
-    const uint64_t second = NS_PER_S;
     mst_buf_text(&buf, ns < 0 ? "\"-" : "\"");
-    if (left == 0) {
-        mst_buf_text(&buf, "0s");
-    } else if (left < second) {
-        const uint64_t unit = left < 1000 ? 1 : left < 1000000 ? 1000 : 1000000;
-        put_fraction(&buf, left, unit);
-        mst_buf_text(&buf, unit == 1 ? "ns" : unit == 1000 ? "\xc2\xb5s" : "ms");
-    } else {
-        if (left >= 3600 * second)
-            mst_buf_printf(&buf, "%lluh", (unsigned long long)(left / (3600 * second)));
-        if (left >= 60 * second)
-            mst_buf_printf(&buf, "%llum", (unsigned long long)(left / (60 * second) % 60));
-        put_fraction(&buf, left % (60 * second), second);
-        mst_buf_char(&buf, 's');
-    }
+    mst_duration_print(ns < 0 ? -ns : ns, &buf);
     mst_buf_char(&buf, '"');
     return mst_arena_str(rd->arena, mst_buf_span(&buf));
 }
