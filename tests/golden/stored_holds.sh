@@ -37,6 +37,12 @@ expect 0 'wait for its controller' doctor -f state.yaml
 absent broken-gang
 expect 3 'capacity for 2 lost pods is held on' simulate -f state.yaml --until 0 -o html
 
+# A snapshot has its own clock. A timeline that starts from it has the virtual one.
+sed 's/2026-06-01/2026-09-01/g' state.yaml >later.yaml
+pod late "$AT: 20s" >late.yaml
+expect 3 'until 2026-09-01T00:12:00Z' simulate -f later.yaml --until 0 --explain
+expect 3 'until 2026-06-01T00:01:59Z' simulate -f later.yaml -f late.yaml --until 30s --explain
+
 hand_over 'the hold ends when it would have'
 bound small 119
 saw "$ENDED" 119

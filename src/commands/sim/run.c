@@ -51,6 +51,12 @@ static void watch(void *ctx, const struct mst_event *event)
         forget_entity(run, event->object);
 }
 
+/* The input was read at `now_s`, which the start of the virtual clock stands for. */
+static void set_input_time(struct mst_engine *engine, int64_t now_s)
+{
+    mst_engine_cluster(engine)->input_ahead_s = now_s - MST_SIM_START_S;
+}
+
 mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, struct mst_err *err)
 {
     mst_assert(!options->retry_unchanged || options->attempts_max);
@@ -67,8 +73,7 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
     if (!engine)
         return mst_wrap(err, "the scheduler cannot be made");
     if (options->scenario->evidence.now_s && !options->recorder) /* A replay has one clock. */
-        mst_engine_cluster(engine)->maintenance_ahead_s =
-            options->scenario->evidence.now_s - MST_SIM_START_S;
+        set_input_time(engine, options->scenario->evidence.now_s);
     if (options->moves_nothing)
         mst_consolidation_suspend(engine);
     *run = (struct mst_run){ .options = *options, .engine = engine };
@@ -348,11 +353,15 @@ static bool world(struct mst_run *run)
 /* Reads what the cluster's scheduler has stored in conditions. */
 static void load_stored(struct mst_run *run)
 {
+    const struct mst_scenario *scenario = run->options.scenario;
+    const int64_t written_s = mst_stored_holds_written_s(run->engine);
+    if (written_s > scenario->evidence.now_s)
+        set_input_time(run->engine, written_s);
     mst_placeholders_load(run->engine);
     mst_successes_load(run->engine);
-    mst_stored_holds_load(run->engine, run->options.scenario->evidence.now_s);
-    if (run->options.scenario->has_stored_pods)
-        mst_time_limits_load(run->engine, run->options.scenario->evidence.now_s);
+    mst_stored_holds_load(run->engine);
+    if (scenario->has_stored_pods && scenario->evidence.now_s)
+        mst_time_limits_load(run->engine);
     mst_reservations_load(run->engine);
 }
 

@@ -8,7 +8,7 @@
 
 /* When time alone next gives a job rights, candidates or a part of a limit; INT64_MAX: never. */
 int64_t mst_reclaim_next_change(const struct mst_engine *engine);
-/* Dates the running jobs of a snapshot that was taken at `now_s`. */
-void mst_time_limits_load(struct mst_engine *engine, int64_t now_s);
+/* Dates the running jobs of a snapshot, by the input's clock. */
+void mst_time_limits_load(struct mst_engine *engine);
 
 #endif

@@ -121,8 +121,8 @@ struct mst_reclaim {
 
     struct {
         int64_t next_ns;
-        int64_t ahead_ns; /* The time of a snapshot is this far ahead of the engine's. */
         uint32_t warned_cycle;
+        bool dated;   /* The clocks of jobs go by the time of a snapshot. */
         bool used;    /* Some queue has had a time limit. */
         bool changed; /* The waiting jobs have not seen some expiry yet. */
         bool any_expired;
@@ -219,10 +219,16 @@ bool mst_standing_reaches_out(struct mst_reclaim *r, const struct mst_standing *
 
 /* ---- time_limits.c ---- */
 
+/* Returns how far the clocks of jobs are ahead of the engine's. The bound keeps sums in range. */
+static inline int64_t mst_time_limits_ahead_ns(const struct mst_reclaim *r)
+{
+    const int64_t ahead_s = r->limits.dated ? r->engine->cluster.input_ahead_s : 0;
+    return MST_MIN(ahead_s, INT64_MAX / 4 / MST_NS_PER_S) * MST_NS_PER_S;
+}
 /* Returns the time by which the clocks of jobs go. */
 static inline int64_t mst_time_limits_now(const struct mst_reclaim *r)
 {
-    return r->engine->now_ns + r->limits.ahead_ns;
+    return r->engine->now_ns + mst_time_limits_ahead_ns(r);
 }
 /* Returns the limit that the pod has or would start with, or 0. */
 int64_t mst_time_limit_of(struct mst_reclaim *r, uint32_t pod);

@@ -110,7 +110,8 @@ static void add_member(const struct mst_reclaim *r, uint32_t pod, struct job *jo
     const int64_t first_ns =
         p->runtime.first_start_ns ? p->runtime.first_start_ns : mst_pod_bound_at(p);
     job->start_ns =
-        least(job->start_ns, p->clock.start_ns ? p->clock.start_ns : first_ns + r->limits.ahead_ns);
+        least(job->start_ns,
+              p->clock.start_ns ? p->clock.start_ns : first_ns + mst_time_limits_ahead_ns(r));
     job->declared_ns = least(least(job->declared_ns, job->shown_declared_ns), p->clock.declared_ns);
     job->reported |= p->clock.expired;
 }
@@ -165,7 +166,7 @@ static void set_clock(struct mst_reclaim *r, uint32_t pod, int64_t max_ns, struc
     if (p->clock.expired && !job->reported)
         report(engine, pod, limit_ns);
     job->reported |= p->clock.expired;
-    if (!p->clock.recorded && !r->limits.ahead_ns &&
+    if (!p->clock.recorded && !r->limits.dated &&
         (job->start_ns + SPREAD_NS < job->shown_start_ns ||
          job->declared_ns != job->shown_declared_ns))
         record(engine, pod);
@@ -228,18 +229,19 @@ void mst_time_limits_poll(struct mst_engine *engine)
             review_leaf(r, l, leaf);
         units->dated_generation = generation;
         if (units->expiry_ns)
-            r->limits.next_ns = MST_MIN(r->limits.next_ns, units->expiry_ns - r->limits.ahead_ns);
+            r->limits.next_ns =
+                MST_MIN(r->limits.next_ns, units->expiry_ns - mst_time_limits_ahead_ns(r));
         r->limits.any_expired |= units->expired_pods > 0;
     }
 }
 
-void mst_time_limits_load(struct mst_engine *engine, int64_t now_s)
+void mst_time_limits_load(struct mst_engine *engine)
 {
     struct mst_reclaim *r = engine->reclaim;
-    if (!r || !now_s || !r->rule.limits_time(r))
+    if (!r || !r->rule.limits_time(r))
         return;
-    const int64_t now_ns = mst_clamped_ns(now_s, INT64_MAX / 4);
-    r->limits.ahead_ns = now_ns - engine->now_ns;
+    r->limits.dated = true;
+    const int64_t now_ns = mst_time_limits_now(r);
     for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++) {
         struct mst_pod_row *p = &engine->cluster.pods.v[pod];
         if (p->live && p->assigned && p->start_time.set)

@@ -279,7 +279,6 @@ struct mst_cluster {
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
     uint32_t stand_ins;           /* So many rows are stand-ins of any kind. */
     uint32_t restart_holds;       /* So many rows are MST_NOMINEE_RESTART. */
-    int64_t input_ahead_s;        /* The clock of a snapshot with such holds is so far ahead. */
     bool reservations_applied;    /* Some rows are MST_NOMINEE_RESERVED. */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */
     bool trees_enabled;  /* gate CompositePodGroup, likewise; off: parents are ignored */
@@ -356,9 +355,12 @@ struct mst_cluster {
 
     const struct mst_refusals *refusals; /* It is borrowed, and may be NULL (refusals.h). */
 
-    bool has_maintenance;        /* Some node may have a closing time or such a condition. */
-    int64_t maintenance_ahead_s; /* The clock of a snapshot's closing times is so far ahead. */
-    struct mst_stay stay;        /* It is that of the job in the current trial. */
+    /* The input's clock minus the engine's. Only a driver that reads a snapshot sets it. */
+    int64_t input_ahead_s;
+
+    bool has_maintenance; /* Some node may have a closing time or such a condition. */
+    bool holds_dated;     /* Restart holds go by the input's clock; in a timeline they do not. */
+    struct mst_stay stay; /* It is that of the job in the current trial. */
 
     MST_VEC(struct mst_undo) undo;
     MST_VEC(uint32_t) txn_marks; /* of the open transactions, outermost first */
