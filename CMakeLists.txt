@@ -230,6 +230,13 @@ foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
   register_test(golden_${name} golden sh ${script})
 endforeach()
+file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.py)
+foreach(script IN LISTS scripts)
+  cmake_path(GET script STEM name)
+  register_test(golden_${name} golden python3 -B ${script})
+  set_property(TEST golden_${name} APPEND PROPERTY
+               ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support)
+endforeach()
 
 # The longest tests start first, and take minutes under sanitizers.
 set_tests_properties(test_engine_sim golden_oracle PROPERTIES COST 100 TIMEOUT 1500)

@@ -112,13 +112,13 @@ brute-force: deps-build deps-tests ## compare group placement with brute force (
 	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
 
 device-brute-force: release deps-tests ## compare preemption for devices with brute force (CLUSTERS=1000)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices_brute_force.py $(or $(CLUSTERS),1000)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices/brute_force.py $(or $(CLUSTERS),1000)
 
 queue-brute-force: release deps-tests ## check the guarantees of team queues by brute force (CLUSTERS=2000)
 	@tests/golden/guarantees_brute_force.py $(BUILD)/release/muster --count $(or $(CLUSTERS),2000)
 
 agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
-	@python3 tests/golden/agreement.py $(BUILD)/release/muster --count $(or $(DUMPS),500)
+	@MUSTER=$(abspath $(BUILD))/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tools/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)

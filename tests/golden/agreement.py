@@ -4,6 +4,7 @@ Each seed makes a dump of stored objects, and knows how many pods of each group 
 """
 import argparse
 import json
+import os
 import random
 import re
 import subprocess
@@ -256,8 +257,7 @@ def check(muster, dump, path, seen):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("muster")
-    parser.add_argument("--count", type=int, default=500)
+    parser.add_argument("--count", type=int, default=20)
     parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--print", action="store_true", help="print the dump of the first seed and exit")
     args = parser.parse_args()
@@ -272,7 +272,7 @@ def main():
             file.write(text)
             file.flush()
             try:
-                check(args.muster, dump, file.name, seen)
+                check(os.environ["MUSTER"], dump, file.name, seen)
             except AssertionError as error:
                 failed += 1
                 print(f"seed {seed}: {error}")

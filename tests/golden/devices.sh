@@ -129,5 +129,5 @@ on 3 'CEL compile error' explain pod/p
 on 0 'raise filterTimeout' explain --scores -o json
 on 0 'cannot allocate all claims' explain --scores -o json --profile upstream
 
-check 'preemption agrees with brute force' env -u MUSTER_ORACLE "$here/devices_brute_force.py" 100
+check 'preemption agrees with brute force' env -u MUSTER_ORACLE "$here/devices/brute_force.py" 100
 finish

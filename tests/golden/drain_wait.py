@@ -1,6 +1,6 @@
 """A large job waits about as long as the cluster's other jobs run."""
 
-from pools import make
+from builders import make
 from timeline import HOUR, Case, Run, job, main, members, nodes, pod, team
 
 DAY = 24 * HOUR

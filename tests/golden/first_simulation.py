@@ -5,7 +5,7 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from pools import GPU, MUSTER, make
+from builders import GPU, MUSTER, make
 from timeline import Case, job, main, node, pod, team
 
 CHART = Path(__file__).resolve().parents[2] / "deploy"

@@ -1,6 +1,6 @@
 """Followers that do not exist yet count with what admission will give them."""
 
-from pools import make
+from builders import make
 from timeline import GPU, Case, Run, main, members, node, nodes, pod
 
 

@@ -12,6 +12,7 @@ import argparse
 import copy
 import itertools
 import json
+import os
 import random
 import shlex
 import subprocess
@@ -493,11 +494,13 @@ def check(muster, c, manifest, config):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("muster", help="the binary to check")
+    parser.add_argument("muster", nargs="?", default=os.environ.get("MUSTER"), help="the binary to check ($MUSTER)")
     parser.add_argument("--seed", type=int, default=0, help="the seed of the first cluster (0)")
-    parser.add_argument("--count", type=int, default=2000, help="the number of clusters (2000)")
+    parser.add_argument("--count", type=int, default=200, help="the number of clusters (200)")
     parser.add_argument("--no-pools", action="store_true", help="draw no cluster with node pools")
     options = parser.parse_args()
+    if not options.muster:
+        parser.error("name the binary, or set MUSTER")
     if options.count < 1:
         parser.error("--count must be positive")
     folder, tally, kinds, failed = Path(tempfile.mkdtemp(prefix="guarantees-")), Counter(), Counter(), 0

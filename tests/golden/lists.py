@@ -1,6 +1,6 @@
 """lists - checks docs/arguments.md, docs/labels.md and the chart's schema against the code, in both directions.
 
-    lists.py MUSTER
+    MUSTER=PROGRAM lists.py
 
 - The arguments are the words of the source that `muster config check` accepts. A default in backticks must leave
   `muster config show` unchanged, and a default that the program prints must be in backticks.
@@ -10,12 +10,14 @@
   condition has which reason.
 """
 import json
+import os
 import re
 import subprocess
 import sys
 from collections import Counter
 from pathlib import Path
 
+MUSTER = os.environ["MUSTER"]
 ROOT = Path(__file__).resolve().parents[2]
 STRING = r'"(?:\\.|[^"\\\n])*"'
 DEFINE = re.compile(rf"^#define (\w+) +((?:{STRING}|[A-Z_ ])+)$", re.M)
@@ -75,7 +77,7 @@ def config(*command: str, args: dict[str, str]):
     plugins = ", ".join(f"{{name: {plugin}, args: {text}}}" for plugin, text in args.items())
     text = ("apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
             f"profiles: [{{pluginConfig: [{plugins}]}}]\n")
-    done = subprocess.run([sys.argv[1], "config", *command, "-", "-o", "json"], input=text, capture_output=True,
+    done = subprocess.run([MUSTER, "config", *command, "-", "-o", "json"], input=text, capture_output=True,
                           text=True, check=False)
     return json.loads(done.stdout or "null")
 

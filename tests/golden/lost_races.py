@@ -1,6 +1,6 @@
 """Another scheduler takes the node that a preemptor has cleared."""
 
-from pools import make
+from builders import make
 from timeline import Case, Run, main, members, node, nodes, pod, team
 
 CAUSE = "another scheduler took the node"

@@ -1,6 +1,6 @@
 """Planned maintenance. Unless a test says otherwise, the node a closes after two hours and b stays."""
 
-from pools import muster
+from builders import muster
 from timeline import HOUR, Case, Run, job, main, members, node, pod, team
 
 START = 1780272000

@@ -1,6 +1,6 @@
 """manual - checks README.md, deploy/README.md, docs/*.md and the guide as a reader would use them.
 
-    manual.py MUSTER [PAGE...]
+    MUSTER=PROGRAM manual.py [PAGE...]
 
 - A code block with fields of a scheduler configuration is a whole file that `muster config check` accepts
   without a warning. It names its profiles, and its page links to where the file goes. A block that
@@ -187,14 +187,14 @@ class Checker:
 
 
 def main() -> int:
-    named = [Path(page).resolve() for page in sys.argv[2:]]
+    named = [Path(page).resolve() for page in sys.argv[1:]]
     pages = named or [ROOT / "README.md", ROOT / "deploy/README.md", *sorted(ROOT.glob("docs/*.md")),
                       *sorted(ROOT.glob("docs/guide/*.md"))]
     folders = ("bench", "deploy", "docs", "examples", "tests", "tools")
     nested = [page for folder in folders for page in (ROOT / folder).rglob("*.md") if "node_modules" not in page.parts]
     linked = named or sorted([*ROOT.glob("*.md"), *nested])
     with tempfile.TemporaryDirectory() as work:
-        checker = Checker(sys.argv[1], Path(work))
+        checker = Checker(os.environ["MUSTER"], Path(work))
         for page in pages:
             checker.page(page)
         for page in linked:

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from pools import make, muster
+from builders import make, muster
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod
 
 KARPENTER = {"karpenter.sh/nodepool": "p"}

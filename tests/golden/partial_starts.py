@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from pools import GPU, make, muster
+from builders import GPU, make, muster
 from timeline import Case, Run, job, main, node, pod, team
 
 MARK = "scheduling.muster/gang"

@@ -3,54 +3,16 @@
 import json
 import os
 import random
-import subprocess
 import tempfile
 import unittest
 from itertools import pairwise, product
 from pathlib import Path
 from types import SimpleNamespace
 
-MUSTER = os.path.realpath(os.environ["MUSTER"])
+from builders import GPU, document, make, muster
+from pool_builders import H, T, gang, node, pod, queues
+
 SEEDS = range(int(os.environ.get("POOL_SEEDS", "20")))
-GPU = "nvidia.com/gpu"
-H, T = f"{GPU}@H", f"{GPU}@T"
-
-
-def make(kind, name, api="v1", at=0, **rest):
-    namespace, _, name = name.rpartition("/")
-    meta = {"name": name, "annotations": {"simulate.muster/arrive-at": f"{at}s"} if at else {}}
-    return {"apiVersion": api, "kind": kind, "metadata": meta | ({"namespace": namespace} if namespace else {}), **rest}
-
-
-def node(name, has=None, at=0, **labels):
-    """Its pool is its first letter."""
-    o = make("Node", name, at=at, status={"allocatable": {"cpu": 64, "pods": 99} | ({GPU: 8} if has is None else has)})
-    o["metadata"]["labels"] = {k: v for k, v in ({"model": name[0].upper()} | labels).items() if v}
-    return o
-
-
-def pod(name, pool=None, wants=None, at=0, run=0, **spec):
-    container = {"name": "c", "image": "i", "resources": {"limits": wants or {GPU: 8}}}
-    o = make("Pod", name, at=at, spec={"containers": [container], **spec})
-    o["spec"] |= {"nodeSelector": {"model": pool}} if pool else {}
-    o["metadata"]["annotations"] |= {"simulate.muster/run-for": f"{run}s"} if run else {}
-    return o
-
-
-def gang(name, size=2, minimum=None, group=None, **how):
-    policy = {"basic": {}} if minimum == 0 else {"gang": {"minCount": minimum or size}}
-    spec = {"schedulingPolicy": policy} | (group or {})
-    head = make("PodGroup", name, "scheduling.k8s.io/v1beta1", how.get("at", 0), spec=spec)
-    return [head] + [pod(f"{name}{i}", schedulingGroup={"podGroupName": name[2:]}, **how) for i in range(size)]
-
-
-def document(teams):
-    return make("ConfigMap", "kube-system/muster-queues", data={"queues.yaml": json.dumps(teams)})
-
-
-def queues(**of_a):
-    common = {"pools": ["H", "T"], "guarantee": {H: 8, T: 8}}
-    return document([{"name": n, "namespaces": [n]} | common | own for n, own in (("a", of_a), ("b", {}))])
 
 
 def claim(name, device_class, count):
@@ -72,12 +34,6 @@ def devices(device_class, *nodes):
 
 
 NODES = [node(name) for name in ("h1", "h2", "t1", "t2")]
-
-
-def muster(*args):
-    done = subprocess.run([MUSTER, *args], capture_output=True, text=True, check=False)
-    assert done.returncode >= 0, done.stderr
-    return done.stdout or done.stderr
 
 
 class Run:

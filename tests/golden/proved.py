@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from pools import GPU, make, muster
+from builders import GPU, make, muster
 from timeline import Case, job, main, node, nodes, pod
 
 KUEUE, VOLCANO, DRA = "kueue.x-k8s.io/v1beta2", "scheduling.volcano.sh/v1beta1", "resource.k8s.io/v1"

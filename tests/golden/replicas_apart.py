@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from itertools import product
 from pathlib import Path
 
-from pools import make, muster
+from builders import make, muster
 from timeline import Case, job, main, node, pod
 
 HOST, ZONE, RACK = "kubernetes.io/hostname", "topology.kubernetes.io/zone", "nvidia.com/gpu.clique"

@@ -3,11 +3,12 @@
 import json
 from pathlib import Path
 
-import evidence as ev
-from pools import document, make, muster, queues
-from services import NEXT, replica, revision
-from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+import dumps as ev
+from builders import document, make, muster
+from pool_builders import queues
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, team
 
+NEXT = pod("next", at=9)
 README = Path(__file__).resolve().parents[2] / "deploy/README.md"
 
 

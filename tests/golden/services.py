@@ -4,8 +4,8 @@ import json
 import re
 from pathlib import Path
 
-from pools import make, muster
-from timeline import GANG, HOUR, Case, Run, job, main, node, nodes, pod, team, times
+from builders import make, muster
+from timeline import GANG, HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, team, times
 
 KINDS = ("Deployment", "StatefulSet", "LeaderWorkerSet")
 GUIDE = Path(__file__).resolve().parents[2] / "docs/guide/serve-a-model.md"
@@ -28,24 +28,6 @@ def service(kind, name="s", replicas=2, at=0, delete=0, image="i", size=1, label
 
 def updated(kind, *args, **how):
     return [service(kind, *args, **how), service(kind, *args, at=HOUR, image="new", **how)]
-
-
-def revision(number, replicas, desired, at=0, surge=0, delete=0, ns=""):
-    """This is a ReplicaSet of the Deployment `s`. Without a template, it leaves its pods to the test."""
-    selector = {"matchLabels": {"pod-template-hash": f"r{number}"}}
-    o = make("ReplicaSet", f"{ns}s-r{number}", "apps/v1", spec={"replicas": replicas, "selector": selector})
-    notes = {"revision": number, "desired-replicas": desired, "max-replicas": desired + surge}
-    notes = {f"deployment.kubernetes.io/{key}": str(n) for key, n in notes.items()}
-    o["metadata"]["annotations"] = times(at, delete=delete) | notes
-    return o
-
-
-def replica(name, number=1, **how):
-    o, owner = pod(name, **how), f"s-r{number}"
-    o["metadata"]["labels"] = {"pod-template-hash": f"r{number}"}
-    reference = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": owner, "uid": owner, "controller": True}
-    o["metadata"]["ownerReferences"] = [reference]
-    return o
 
 
 class EachKind(Case):

@@ -1,9 +1,9 @@
-"""See small_jobs.sh."""
+"""Small groups find the best victims among many nodes, and are not attempted in vain."""
 
 import itertools
 import random
 
-from pools import make
+from builders import make
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 

@@ -3,7 +3,8 @@
 import json
 from pathlib import Path
 
-from pools import gang, make, muster
+from builders import make, muster
+from pool_builders import gang
 from timeline import GPU, HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 KEY, LIMIT = "scheduling.muster/max-runtime", 2 * HOUR

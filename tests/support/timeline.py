@@ -7,7 +7,7 @@ import unittest
 from collections import defaultdict
 from pathlib import Path
 
-from pools import GPU, document, make, muster
+from builders import GPU, document, make, muster
 
 HOUR = 3600
 GANG = "pod-group.scheduling.sigs.k8s.io/"
@@ -60,6 +60,24 @@ def job(name, size=1, at=0, crash=0, notes=None, **how):
     spec = {"parallelism": size, "completions": size, "backoffLimit": 999, "podReplacementPolicy": "Failed"}
     o = make("Job", name, "batch/v1", at, spec=spec | {"template": template})
     o["metadata"]["annotations"] |= {"scheduling.muster/gang": "true"} if size > 1 else {}
+    return o
+
+
+def revision(number, replicas, desired, at=0, surge=0, delete=0, ns=""):
+    """This is a ReplicaSet of the Deployment `s`. Without a template, it leaves its pods to the test."""
+    selector = {"matchLabels": {"pod-template-hash": f"r{number}"}}
+    o = make("ReplicaSet", f"{ns}s-r{number}", "apps/v1", spec={"replicas": replicas, "selector": selector})
+    notes = {"revision": number, "desired-replicas": desired, "max-replicas": desired + surge}
+    notes = {f"deployment.kubernetes.io/{key}": str(n) for key, n in notes.items()}
+    o["metadata"]["annotations"] = times(at, delete=delete) | notes
+    return o
+
+
+def replica(name, number=1, **how):
+    o, owner = pod(name, **how), f"s-r{number}"
+    o["metadata"]["labels"] = {"pod-template-hash": f"r{number}"}
+    reference = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": owner, "uid": owner, "controller": True}
+    o["metadata"]["ownerReferences"] = [reference]
     return o
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares preemption for devices with brute force on small random clusters.
 
-usage: MUSTER=PROGRAM devices_brute_force.py COUNT [FIRST_SEED]
+usage: MUSTER=PROGRAM brute_force.py COUNT [FIRST_SEED]
 
 A pod or a gang must be bound exactly if some set of lower-priority victims makes room for it. With
 MUSTER_ORACLE set, also counts the clusters in which kube-scheduler leaves it pending.
