@@ -8,6 +8,7 @@
   must include every key in MARKER_SOURCES.
 - Conditions and Events are the CamelCase strings that become a `type` or `reason`. This does not check which
   condition has which reason.
+- The workload kinds in the help of `explain` and in remedy_internal.h follow the table of workload_kinds.c.
 """
 import json
 import os
@@ -222,10 +223,47 @@ def check_labels(source: dict[str, str]) -> None:
     compare("reasons", as_event | as_condition, either - events - conditions, as_event | as_condition)
 
 
+# ---- workload kinds ----
+
+# Remedies do not treat the pods of these kinds as one batch job.
+OTHER_KINDS = {"cronjob", "deployment", "replicaset", "replicationcontroller", "statefulset", "daemonset",
+               "leaderworkerset", "raycluster", "rayjob", "rayservice", "sparkapplication"}
+
+
+def check_kinds(source: dict[str, str]) -> None:
+    kinds, kubeflow, by_short_name = set(), set(), {}
+    for row in re.finditer(r'\{ "(\w+)", "([^"]+)", "\w+",(?: "(\w+)",)?([^}]*)\}',
+                           source["objects/controllers/workload_kinds.c"]):
+        name, api_version, short_name, fields = row.groups()
+        kind = short_name if "volcano" in api_version else name.lower()
+        kinds.add(kind)
+        by_short_name[short_name] = kind
+        if "runPolicy" in fields:
+            kubeflow.add(kind)
+    rows_in_table = source["objects/controllers/workload_kinds.c"].split("};")[0].count("mst_plan_")
+    if len(kinds) != rows_in_table:
+        faults.append(f"workload kinds: read {len(kinds)} of the table's {rows_in_table} rows")
+
+    text = subprocess.run([MUSTER, "explain", "--help"], capture_output=True, text=True, check=True).stdout
+    words = re.findall(r"(?:^|,)\s+(\w+)", text.partition("A workload stands for its pods:")[2].partition(".")[0])
+    compare("kinds in the help", {by_short_name.get(word, word) for word in words}, kinds)
+
+    header = (ROOT / "src/explanation/remedy/remedy_internal.h").read_text().replace("\\\n", "")
+    macros = dict(DEFINE.findall(header))
+
+    def named(macro: str) -> set[str]:
+        return {kind for word in re.findall(r"\w+", macros[macro])
+                for kind in (named(word) if word in macros else [word])}
+
+    compare("MST_KUBEFLOW_KINDS", named("MST_KUBEFLOW_KINDS"), kubeflow)
+    compare("MST_BATCH_KINDS", named("MST_BATCH_KINDS"), kinds - OTHER_KINDS)
+
+
 def main() -> int:
     source = read_sources()
     check_arguments(source)
     check_labels(source)
+    check_kinds(source)
     print(*faults, ", ".join(f"{n} {what}" for what, n in sorted(checked.items())), sep="\n")
     return 1 if faults else 0
 

@@ -652,9 +652,10 @@ const struct mst_command mst_command_explain = {
         "--kubeconfig or --context. Everything is attempted once, in queue order; what remains\n"
         "pending is explained, unless a target is given. NAME may be NAMESPACE/NAME. Any group\n"
         "of a tree (cpg is CompositePodGroup) stands for the whole tree.\n"
-        "A workload stands for its pods: job, cronjob, deployment, replicaset, statefulset,\n"
-        "daemonset, jobset, lws, raycluster, rayjob, rayservice, trainjob, pytorchjob, tfjob,\n"
-        "jaxjob, xgboostjob, paddlejob, mpijob, vcjob (Volcano's Job), sparkapp.\n"
+        "A workload stands for its pods: job, cronjob, deployment, replicaset, rc,\n"
+        "statefulset, daemonset, jobset, lws, raycluster, rayjob, rayservice, trainjob,\n"
+        "pytorchjob, tfjob, jaxjob, xgboostjob, paddlejob, mpijob, vcjob (Volcano's Job),\n"
+        "sparkapp.\n"
         "\n"
         "Exit code 0: nothing is pending. 3: something is. 2: invalid input. 1: the cluster\n"
         "is unreachable or denies access.",
