@@ -184,6 +184,14 @@ class Commands(Case):
                 text = muster("explain", *self.INPUT, "-n", "t", "pod/b")
                 assert answer in text, text
 
+    def test_a_pod_on_a_deleted_node_is_not_awaited(self):
+        pods = [pod("running", nodeName="n0"), pod("lost", nodeName="deleted"), pod("waiting")]
+        run(1, pods, teams=[timed("default")], until=60)
+        for command in "explain pod/waiting", "doctor", "simulate --until 1m --explain", "simulate --until 1m -o html":
+            text = muster(*command.split(), *self.INPUT)
+            assert "wait about 2h for pod/running to end (by 2026-06-01T02:00:00Z)" in text, (command, text[-2000:])
+            assert "pod/lost" not in text, command
+
     def test_a_simulation_of_endless_turns_ends(self):
         run(1, job("t/a", run=3 * HOUR), job("t/b", at=9, run=3 * HOUR))
         text = muster("simulate", *self.INPUT)

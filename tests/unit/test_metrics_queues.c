@@ -179,6 +179,25 @@ static void test_scheduler_explains_a_limit(struct mst_test *t)
     stop(&w);
 }
 
+static void test_scheduler_awaits_no_pod_on_a_deleted_node(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, CONFIG);
+    host_start(w.h);
+    host_node(w.h, "n1", "cpu: 1", "");
+    host_node(w.h, "n2", "cpu: 1", "");
+    set_queues(&w, "[{name: a, maxRuntime: 24h, namespaces: [default]}]");
+    host_add(w.h, (struct host_pod_spec){ .name = "first", .cpu = "1", .more = "nodeName: n1" });
+    host_add(w.h, (struct host_pod_spec){ .name = "lost", .cpu = "1", .more = "nodeName: n2" });
+    host_remove(w.h, MST_KIND_NODE, "n2");
+    host_add(w.h, (struct host_pod_spec){ .name = "second", .cpu = "1" });
+    host_run(w.h);
+    explain_second(&w, false);
+    has(t, &w, "remedy   wait about 1d for pod/first to end");
+    t_ok(t, !strstr(w.text.p, "lost"));
+    stop(&w);
+}
+
 static void test_amounts_of_a_pool(struct mst_test *t)
 {
     struct world w;
@@ -194,4 +213,4 @@ static void test_amounts_of_a_pool(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_amounts_of_a_pool), T(test_amounts_follow_the_document), T(test_gpu_seconds),
               T(test_absent_without_queues), T(test_series_are_bounded),
-              T(test_scheduler_explains_a_limit))
+              T(test_scheduler_explains_a_limit), T(test_scheduler_awaits_no_pod_on_a_deleted_node))

@@ -60,11 +60,6 @@ mst_fitting mst_fits_without(struct mst_engine *engine, const bool *gone,
     return fits;
 }
 
-static bool is_bound(const struct mst_pod_row *p)
-{
-    return p->live && p->node != MST_ROW_NONE;
-}
-
 /* Returns how many bound members the pod's gang has beyond its minimum. */
 static int64_t spare_members(const struct mst_cluster *c, const struct mst_pod_row *p)
 {
@@ -97,7 +92,8 @@ bool *mst_endings_mask(const struct mst_endings *endings, const struct mst_clust
 {
     bool *mask = MST_NEW_N(arena, bool, c->pods.n);
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        mask[pod] = is_bound(&c->pods.v[pod]) && mst_ending_of(endings, c, pod).ending == MST_ENDS;
+        mask[pod] =
+            mst_pod_is_placed(&c->pods.v[pod]) && mst_ending_of(endings, c, pod).ending == MST_ENDS;
     return mask;
 }
 
@@ -207,7 +203,7 @@ static void judge_starters(struct mst_engine *engine, bool gangs, struct mst_end
         struct starter *s = &all[gangs ? root : e->pods.v[pod].job];
         if (gangs || e->pods.v[pod].ending == MST_ENDS) {
             mst_vec_push(&s->pods, pod);
-            s->bound |= is_bound(p) && !p->placeholder;
+            s->bound |= mst_pod_is_placed(p) && !p->placeholder;
         }
         if (p->placeholder || !mst_pod_awaits_attempt(p))
             continue;
@@ -237,7 +233,7 @@ void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catal
                                                      : (struct mst_pod_ending){ 0 });
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!is_bound(p) || p->deleting || p->per_node || p->placeholder ||
+        if (!mst_pod_is_placed(p) || p->deleting || p->per_node || p->placeholder ||
             out->pods.v[pod].ending == MST_STAYS_UNSTARTED ||
             !catalog->cannot_start(catalog->ctx, mst_sym_str(c->syms, p->ns), p->name, &arena).n)
             continue;

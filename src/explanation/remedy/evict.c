@@ -46,8 +46,7 @@ static struct choice choose(struct mst_advisor *a, const struct mst_draft *base,
     if (!out.spared)
         return out;
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        if (c->pods.v[pod].live && c->pods.v[pod].node != MST_ROW_NONE &&
-            is_spared(a, pod, spare_daemons))
+        if (mst_pod_is_placed(&c->pods.v[pod]) && is_spared(a, pod, spare_daemons))
             mst_whatif_pod(&a->whatif, pod)->non_preemptible = true;
     out.victims = mst_draft_victims(a);
     return out;
@@ -152,6 +151,8 @@ static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret
     mst_row_list timed = mst_advisor_rows(a, c->pods.n);
     *ret_now_ns = 0;
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        if (!mst_pod_is_placed(&c->pods.v[pod]))
+            continue;
         const int64_t limit_ns =
             mst_advisor_may_await(a, pod) ? mst_runtime_limit(c, pod, true) : -1;
         const int64_t expiry_ns = c->pods.v[pod].clock.end_ns;

@@ -42,8 +42,8 @@ bool mst_splits_fixed_job(struct mst_advisor *a, mst_row_list pods)
     }
     for (uint32_t pod = 0; any && pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (p->live && !taken[pod] && p->node != MST_ROW_NONE && !p->per_node &&
-            mst_job_is_fixed(a, pod) && mst_map_has(&jobs, job_key(a, pod)))
+        if (mst_pod_is_placed(p) && !taken[pod] && !p->per_node && mst_job_is_fixed(a, pod) &&
+            mst_map_has(&jobs, job_key(a, pod)))
             return true;
     }
     return false;

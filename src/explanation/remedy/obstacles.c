@@ -102,7 +102,7 @@ static void volume_in_use(const struct rejection *r)
 {
     const struct mst_cluster *c = r->a->cluster;
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        const bool placed = c->pods.v[pod].live && c->pods.v[pod].node != MST_ROW_NONE;
+        const bool placed = mst_pod_is_placed(&c->pods.v[pod]);
         const struct mst_pod_volume *v =
             placed ? mst_restrictions_obstacle(c, r->state, pod, r->row) : NULL;
         if (!v)

@@ -10,6 +10,7 @@
 #include "backlog/reservation.h"
 #include "cluster/fit.h"
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "dra/hypothesis.h"
 #include "remedy/advise.h"

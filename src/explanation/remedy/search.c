@@ -230,7 +230,7 @@ static void scan_running(struct mst_advisor *a)
     a->terminating.v = mst_arena_alloc(&a->arena, c->pods.n * sizeof(uint32_t));
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->live || !(p->per_node || p->deleting) || p->node == MST_ROW_NONE)
+        if (!mst_pod_is_placed(p) || !(p->per_node || p->deleting))
             continue;
         if (!p->per_node) {
             a->terminating.v[a->terminating.n++] = pod;

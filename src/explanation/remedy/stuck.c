@@ -6,7 +6,7 @@
 static bool is_other(const struct mst_advisor *a, uint32_t pod)
 {
     const struct mst_pod_row *p = &a->cluster->pods.v[pod];
-    return p->live && p->node != MST_ROW_NONE &&
+    return mst_pod_is_placed(p) &&
            !(mst_ref_is_group(a->entity) && mst_pod_root(a->cluster, pod) == a->entity.row);
 }
 

@@ -104,7 +104,7 @@ static int64_t deletions_end(struct forecast *f, int64_t count, int64_t limit_ns
             const uint32_t pod = s->deleted.v[i];
             const int64_t end_ns = mst_clamped_ns(c->pods.v[pod].runtime.deleted_s, limit_ns);
             if (c->pods.v[pod].deleting && end_ns < limit_ns &&
-                c->pods.v[pod].node != MST_ROW_NONE &&
+                mst_pod_is_placed(&c->pods.v[pod]) &&
                 mst_may_evict(c, f->need.entity, pod) != awaited && makes_room(f, pod) && awaited)
                 until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
         }

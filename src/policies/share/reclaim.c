@@ -252,7 +252,7 @@ static void mark_row(struct mst_reclaim *r, const struct mst_ledger *l,
                      const struct mst_standing *standing, uint32_t pod, bool *rows)
 {
     const struct mst_pod_row *p = &r->engine->cluster.pods.v[pod];
-    if (p->live && p->node != MST_ROW_NONE && !rows[p->node])
+    if (mst_pod_is_placed(p) && !rows[p->node])
         rows[p->node] = candidate_from(r, l, standing, pod) == MST_EVICTABLE_NOW;
 }
 
@@ -387,8 +387,7 @@ bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t
         __int128 offered = 0, most = 0; /* Another leaf loses no more than it has uncovered. */
         for (uint32_t i = 0; i < account->pods.n && freed + MST_MIN(offered, most) < amount; i++) {
             const uint32_t pod = account->pods.v[i];
-            /* No search for victims finds a pod on a deleted node. */
-            if (engine->cluster.pods.v[pod].node != MST_ROW_NONE &&
+            if (mst_pod_is_placed(&engine->cluster.pods.v[pod]) &&
                 candidate_from(r, l, &standing, pod) == MST_EVICTABLE_NOW)
                 offered += mst_ledger_amounts(l, pod)[counter];
             if (own || !l->counters.v[counter].shared ||

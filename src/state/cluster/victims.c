@@ -54,7 +54,7 @@ bool mst_candidate_rows(const struct mst_cluster *cluster, struct mst_ref preemp
 #ifdef MST_SLOW_ASSERTS
     for (uint32_t pod = 0; pod < cluster->pods.n; pod++) {
         const struct mst_pod_row *p = &cluster->pods.v[pod];
-        mst_assert(!p->live || p->node == MST_ROW_NONE || rows[p->node] ||
+        mst_assert(!mst_pod_is_placed(p) || rows[p->node] ||
                    !mst_may_evict(cluster, preemptor, pod));
     }
 #endif

@@ -13,6 +13,16 @@
 #include "cluster/tree.h"
 #include "cluster/victim_rule.h"
 
+/*
+ * Returns whether the pod's end frees capacity on a node. A walk over all pods or over a queue's
+ * pods must skip the others before it takes a pod as a victim or waits for one. A pod outlives its
+ * deleted node, and mst_may_evict still accepts such a pod, so that its gang can be evicted whole.
+ */
+static inline bool mst_pod_is_placed(const struct mst_pod_row *pod)
+{
+    return pod->live && pod->node != MST_ROW_NONE;
+}
+
 static inline mst_rights mst_rights_of(const struct mst_cluster *cluster, struct mst_ref job)
 {
     const struct mst_victim_rule *rule = cluster->victim_rule;
