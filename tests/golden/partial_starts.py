@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 
 from builders import GPU, make, muster
-from timeline import Case, Run, job, main, node, pod, team
+from timeline import Case, Run, job, job_set, main, node, pod, team
 
 MARK = "scheduling.muster/gang"
 WARNING = "is not a gang, so it starts in part"
@@ -17,11 +17,6 @@ def nodes(count):
     for o in out:
         o["status"]["allocatable"]["memory"] = "1Ti"
     return out
-
-
-def job_set(o, at=0):
-    roles = [{"name": "w", "template": {"spec": o["spec"]}}]
-    return make("JobSet", "j", "jobset.x-k8s.io/v1alpha2", at, spec={"replicatedJobs": roles})
 
 
 def plain(name="j", size=3, **how):

@@ -10,27 +10,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from builders import GPU, document, make, muster
-from pool_builders import H, T, gang, node, pod, queues
+from pool_builders import H, T, claim, claimant, devices, gang, node, pod, queues, random_load
 
 SEEDS = range(int(os.environ.get("POOL_SEEDS", "20")))
-
-
-def claim(name, device_class, count):
-    request = {"name": "d", "exactly": {"deviceClassName": device_class, "count": count}}
-    return make("ResourceClaim", name, "resource.k8s.io/v1", spec={"devices": {"requests": [request]}})
-
-
-def claimant(name, **how):
-    return pod(name, wants={"cpu": 1}, resourceClaims=[{"name": "d", "resourceClaimName": name[2:]}], **how)
-
-
-def devices(device_class, *nodes):
-    out = [make("DeviceClass", device_class, "resource.k8s.io/v1", spec={})]
-    for name in nodes:
-        spec = {"driver": device_class, "nodeName": name, "devices": [{"name": f"d{i}"} for i in range(4)]}
-        spec["pool"] = {"name": name, "generation": 1, "resourceSliceCount": 1}
-        out.append(make("ResourceSlice", name, "resource.k8s.io/v1", spec=spec))
-    return out
 
 
 NODES = [node(name) for name in ("h1", "h2", "t1", "t2")]
@@ -310,21 +292,8 @@ class Counting(unittest.TestCase):
 
 
 def timeline(seed, resource, amount, selective=1.0, **args):
-    """The two functions give a pool's name of the resource in pods, and in queues."""
     rng = random.Random(seed)
-    nodes = [node(f"{p.lower()}{i}", {resource(p): 8}) for p in "HT" for i in range(rng.randint(2, 3))]
-    teams = []
-    for name in "abc":
-        limit = {amount(p): rng.choice((12, 16)) for p in "HT" if rng.random() < 0.4}
-        guarantee = {amount(p): rng.choice((0, 4, 8)) for p in "HT"}
-        teams.append({"name": name, "namespaces": [name], "guarantee": guarantee, "limit": limit})
-    jobs = []
-    for i in range(40):
-        pool, size, name = rng.choice("HT"), rng.choice((1, 1, 2, 3)), f"{rng.choice('abc')}/j{i}x"
-        how = {"at": rng.randrange(3000), "run": rng.randrange(60, 2000)}
-        how["wants"] = {resource(pool): rng.choice((1, 2, 4, 8 if size == 1 else 4))}
-        how["pool"] = pool if rng.random() < selective else None
-        jobs += gang(name, size, **how) if size > 1 else [pod(name, **how)]
+    teams, jobs, nodes = random_load(rng, resource, amount, selective)
     # Packing scores a node by the mix of all requests for a resource name, whatever their pool.
     args.setdefault("reclaim", rng.choice(("Guarantee", "Share")))
     return Run(document(teams), *jobs, nodes=nodes, packs=selective < 1, **args), teams, jobs, nodes

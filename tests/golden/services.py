@@ -5,25 +5,11 @@ import re
 from pathlib import Path
 
 from builders import make, muster
-from timeline import GANG, HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, team, times
+from timeline import GANG, HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, service, team
 
 KINDS = ("Deployment", "StatefulSet", "LeaderWorkerSet")
 GUIDE = Path(__file__).resolve().parents[2] / "docs/guide/serve-a-model.md"
 NEXT = pod("next", at=9)
-
-
-def service(kind, name="s", replicas=2, at=0, delete=0, image="i", size=1, labels=None, **how):
-    spec = pod(name, **{"grace": 30} | how)["spec"] | {"restartPolicy": "Always"}
-    spec["containers"][0]["image"] = image
-    app = {"app": name.rpartition("/")[2]}
-    template = {"metadata": {"labels": app | (labels or {})}, "spec": spec}
-    if kind == "LeaderWorkerSet":
-        group, body = "leaderworkerset.x-k8s.io", {"leaderWorkerTemplate": {"size": size, "workerTemplate": template}}
-    else:
-        group, body = "apps", {"selector": {"matchLabels": app}, "template": template}
-    o = make(kind, name, f"{group}/v1", spec=body | {"replicas": replicas})
-    o["metadata"]["annotations"] = times(at, delete=delete)
-    return o
 
 
 def updated(kind, *args, **how):

@@ -63,6 +63,25 @@ def job(name, size=1, at=0, crash=0, notes=None, **how):
     return o
 
 
+def job_set(o, at=0):
+    roles = [{"name": "w", "template": {"spec": o["spec"]}}]
+    return make("JobSet", "j", "jobset.x-k8s.io/v1alpha2", at, spec={"replicatedJobs": roles})
+
+
+def service(kind, name="s", replicas=2, at=0, delete=0, image="i", size=1, labels=None, **how):
+    spec = pod(name, **{"grace": 30} | how)["spec"] | {"restartPolicy": "Always"}
+    spec["containers"][0]["image"] = image
+    app = {"app": name.rpartition("/")[2]}
+    template = {"metadata": {"labels": app | (labels or {})}, "spec": spec}
+    if kind == "LeaderWorkerSet":
+        group, body = "leaderworkerset.x-k8s.io", {"leaderWorkerTemplate": {"size": size, "workerTemplate": template}}
+    else:
+        group, body = "apps", {"selector": {"matchLabels": app}, "template": template}
+    o = make(kind, name, f"{group}/v1", spec=body | {"replicas": replicas})
+    o["metadata"]["annotations"] = times(at, delete=delete)
+    return o
+
+
 def revision(number, replicas, desired, at=0, surge=0, delete=0, ns=""):
     """This is a ReplicaSet of the Deployment `s`. Without a template, it leaves its pods to the test."""
     selector = {"matchLabels": {"pod-template-hash": f"r{number}"}}
