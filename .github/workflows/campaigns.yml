@@ -16,7 +16,9 @@ jobs:
       matrix:
         targets:
         - seeds queue-seeds hold-seeds daemon-seeds
+        - asan-seeds
         - brute-force device-brute-force queue-brute-force agreement remedies
+        - snapshots
         - conformance cel-conformance
         - fuzz
         - failover upgrade-test

@@ -66,8 +66,22 @@ jobs:
     needs: package
     uses: ./.github/workflows/ci.yml
 
+  seeds:
+    needs: package
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container: {image: "debian:12", options: --init}
+    steps:
+    - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    - run: |
+        git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        make --keep-going seeds queue-seeds hold-seeds daemon-seeds
+
   publish:
-    needs: [ci, image]
+    needs: [ci, image, seeds]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
