@@ -91,17 +91,22 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
 
 seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random worlds, in JOBS processes
-	@tools/build release $(BUILD)/release test_engine_sim
-	@$(BUILD)/release/test_engine_sim --seeds $(SEEDS) --jobs $(JOBS)
+	@tools/build checked $(BUILD)/checked test_engine_sim
+	@$(BUILD)/checked/test_engine_sim --seeds $(SEEDS) --jobs $(JOBS)
 
 queue-seeds: deps-build deps-tests ## the same with team queues in every world (QUEUE_SEEDS=10000)
-	@tools/build release $(BUILD)/release test_engine_sim
-	@$(BUILD)/release/test_engine_sim --with queues --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
+	@tools/build checked $(BUILD)/checked test_engine_sim
+	@$(BUILD)/checked/test_engine_sim --with queues --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
 
 hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds and moves together (HOLD_SEEDS=5000)
-	@tools/build release $(BUILD)/release test_engine_sim
-	@$(BUILD)/release/test_engine_sim --with queues --with pools --with moves --without no_holds --without racks \
+	@tools/build checked $(BUILD)/checked test_engine_sim
+	@$(BUILD)/checked/test_engine_sim --with queues --with pools --with moves --without no_holds --without racks \
 		--seeds $(or $(HOLD_SEEDS),5000) --jobs $(JOBS)
+
+.PHONY: asan-seeds
+asan-seeds: deps-build deps-tests ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
+	@tools/build asan $(BUILD)/asan test_engine_sim
+	@$(BUILD)/asan/test_engine_sim --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim
