@@ -233,13 +233,14 @@ static void check_term(struct errors *e, const struct mst_node_selector_term *te
 struct mst_str mst_node_term_error(struct mst_syms *syms, const struct mst_node_selector_term *term,
                                    struct mst_arena *arena)
 {
-    struct errors e = { .syms = syms, .arena = arena };
+    struct errors e = { .syms = syms };
+    check_term(&e, term); /* Without an arena, a valid term costs no text. */
+    if (!e.n)
+        return MST_STR_NONE;
+    e = (struct errors){ .syms = syms, .arena = arena };
     check_term(&e, term);
-    struct mst_str text = MST_STR_NONE;
-    if (e.n == 1)
-        text = mst_arena_str(arena, mst_buf_span(&e.text));
-    else if (e.n > 1)
-        text = mst_arena_printf(arena, "[%.*s]", MST_ARG(mst_buf_span(&e.text)));
+    const struct mst_str text =
+        mst_arena_printf(arena, e.n == 1 ? "%.*s" : "[%.*s]", MST_ARG(mst_buf_span(&e.text)));
     mst_buf_done(&e.text);
     return text;
 }
