@@ -99,23 +99,10 @@ static uint32_t row_of(const struct mst_nodes *nodes, const struct mst_restart_h
                                             : mst_nodes_row(nodes, h->stand_in.node);
 }
 
-/* Returns whether it has got another node. */
-static bool review(struct mst_engine *engine, struct mst_restart_hold *h)
+static struct mst_eval *eval_of(struct mst_engine *engine, const struct mst_restart_hold *h)
 {
-    struct mst_cluster *c = &engine->cluster;
-    const uint32_t pod = h->stand_in.row, row = row_of(&c->nodes, h);
-    const struct mst_framework *fw = &engine->frameworks[c->pods.v[pod].profile];
-    const mst_sym old = h->stand_in.node;
-    if (row == MST_ROW_NONE || has_refused(c, pod, row) ||
-        !may_stay(mst_eval_of(&engine->evals, fw, pod), h, row)) {
-        mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
-        if (!h->bare)
-            mst_stand_in_move(engine, &h->stand_in,
-                              best_node(mst_eval_of(&engine->evals, fw, pod), h));
-    }
-    if (row != MST_ROW_NONE && h->stand_in.node != old)
-        mst_engine_nomination_freed(engine, pod);
-    return h->stand_in.node != old && h->stand_in.node != MST_SYM_NONE;
+    const uint32_t profile = engine->cluster.pods.v[h->stand_in.row].profile;
+    return mst_eval_of(&engine->evals, &engine->frameworks[profile], h->stand_in.row);
 }
 
 static uint32_t team_of(const struct mst_cluster *c, const struct mst_restart_hold *h)
@@ -124,37 +111,77 @@ static uint32_t team_of(const struct mst_cluster *c, const struct mst_restart_ho
     return mst_pod_team(c, pod != MST_ROW_NONE && c->pods.v[pod].inherits ? pod : h->stand_in.row);
 }
 
-static bool is_due(const struct mst_cluster *c, const struct mst_restart_hold *h)
+/* With affinity or spreading in the cluster, a pod on any node may drive a stand-in out. */
+static bool needs_check(const struct mst_cluster *c, const struct mst_restart_hold *h)
 {
     const uint32_t row = row_of(&c->nodes, h);
-    if (mst_nominee_is_dormant(c, h->stand_in.row))
+    if (row == MST_ROW_NONE)
+        return h->stand_in.node != MST_SYM_NONE;
+    return h->refused || team_of(c, h) != h->team ||
+           (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > h->stamp;
+}
+
+static bool check_node(struct mst_engine *engine, struct mst_restart_hold *h)
+{
+    const uint32_t row = row_of(&engine->cluster.nodes, h);
+    h->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, h->stand_in.row, row);
+    if (row != MST_ROW_NONE && may_stay(eval_of(engine, h), h, row))
         return false;
-    if (team_of(c, h) != h->team)
-        return true;
-    return row == MST_ROW_NONE ? h->stand_in.node != MST_SYM_NONE || c->nodes.stamps > h->stamp
-                               : c->nodes.stamp[row] > h->stamp;
+    mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
+    if (row != MST_ROW_NONE)
+        mst_engine_nomination_freed(engine, h->stand_in.row);
+    return true;
+}
+
+/* Any event may make room, so no stamp can excuse such a stand-in from the search. */
+static bool needs_node(const struct mst_cluster *c, const struct mst_restart_hold *h)
+{
+    (void)c;
+    return h->stand_in.node == MST_SYM_NONE ? !h->bare : h->refused;
+}
+
+/* Returns whether the stand-in has got another node. */
+static bool seek_node(struct mst_engine *engine, struct mst_restart_hold *h)
+{
+    const mst_sym old = h->stand_in.node;
+    mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
+    if (!h->bare)
+        mst_stand_in_move(engine, &h->stand_in, best_node(eval_of(engine, h), h));
+    const uint32_t row = row_of(&engine->cluster.nodes, h);
+    h->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, h->stand_in.row, row);
+    if (old != MST_SYM_NONE && h->stand_in.node != old)
+        mst_engine_nomination_freed(engine, h->stand_in.row);
+    return h->stand_in.node != old && row != MST_ROW_NONE;
+}
+
+/* Runs `act` on the chosen stand-ins in one trial. Returns whether any call has returned true. */
+static bool in_trial(struct mst_engine *engine, struct mst_restart_gang *gang,
+                     bool (*chosen)(const struct mst_cluster *, const struct mst_restart_hold *),
+                     bool (*act)(struct mst_engine *, struct mst_restart_hold *))
+{
+    uint32_t *rows = MST_NEW_N(&engine->arena, uint32_t, gang->holds.n), count = 0;
+    bool any = false;
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (!mst_nominee_is_dormant(&engine->cluster, h->stand_in.row) &&
+            chosen(&engine->cluster, h))
+            rows[count++] = h->stand_in.row;
+    if (!count)
+        return false;
+    const struct mst_popped popped = { .entity = mst_pod_ref(rows[0]),
+                                       .pods = rows,
+                                       .pod_count = count };
+    const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PLAN, &popped);
+    for (uint32_t i = 0; i < count; i++)
+        any |= act(engine, &gang->holds.v[engine->restarts->hold_at.v[rows[i]]]);
+    mst_trial_end(engine, &trial);
+    return any;
 }
 
 bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
-    uint32_t *due = MST_NEW_N(&engine->arena, uint32_t, gang->holds.n), count = 0, done = 0;
-    bool moved = false;
-    MST_EACH_RESTART_HOLD (h, gang)
-        if (is_due(&engine->cluster, h))
-            due[count++] = h->stand_in.row;
-    if (count) {
-        const struct mst_popped popped = { .entity = mst_pod_ref(due[0]),
-                                           .pods = due,
-                                           .pod_count = count };
-        const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PLAN, &popped);
-        for (struct mst_restart_hold *h = gang->holds.v; done < count; h++) {
-            if (h->stand_in.row != due[done])
-                continue;
-            moved |= review(engine, h);
-            done++;
-        }
-        mst_trial_end(engine, &trial);
-    }
+    /* A trial frees the devices of its pods, so the stand-ins that stay are not in the second. */
+    (void)in_trial(engine, gang, needs_check, check_node);
+    const bool moved = in_trial(engine, gang, needs_node, seek_node);
     MST_EACH_RESTART_HOLD (h, gang) {
         /* Another job has taken its room, as it might have by an eviction. */
         if (h->contested && h->stand_in.node == MST_SYM_NONE)

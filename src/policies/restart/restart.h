@@ -37,10 +37,11 @@ struct mst_restart_hold {
     struct mst_label place[MST_RESTART_KEYS_MAX + MST_LEVELS_MAX];
     uint32_t required_count, place_count;
     uint64_t service; /* This hash names the service of a gang's member that has no workload. */
-    uint64_t stamp;   /* Its node, or without one the cluster, was last looked at then. */
+    uint64_t stamp;   /* The newest stamp of any node when its own was last checked. */
 
     uint32_t team;  /* It was charged to this team queue then, whose pools it had to keep to. */
     bool contested; /* A pod that may take it has come to its node. */
+    bool refused;   /* The kubelet of its node has refused such a pod. */
     bool used;      /* Its replacement has a node, its member has succeeded, or it is forfeit. */
     bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */
     bool bare;      /* It was restored without its constraints, so it cannot move. */

@@ -86,14 +86,14 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
         return;
     MST_EACH_OPEN_GANG (gang, engine)
         MST_EACH_RESTART_HOLD (h, gang) {
-            if (h->uid != uid)
+            if (h->uid != uid && h->stand_in.node != pod->spec.node_name)
                 continue;
-            if (succeeded && !h->deleted && !h->used) {
+            if (h->uid == uid && succeeded && !h->deleted && !h->used) {
                 mst_restart_hold_assign(engine, h, MST_ROW_NONE);
                 mst_restart_complete(gang, h->part);
                 h->used = true;
             }
-            h->stamp = 0; /* Its kubelet may have refused it. */
+            h->stamp = 0; /* The kubelet may have refused the pod. */
             engine->restarts->due = true;
         }
 }

@@ -142,7 +142,8 @@ struct mst_nodes {
     uint64_t *arrival; /* order of first insertion, for list order */
     /*
      * Another number whenever anything about the row changes, nominations to it included; never
-     * given twice. What was worked out for a row is good while its stamp stands.
+     * given twice. What was worked out for a row is good while its stamp stands. Explanations renew
+     * stamps too, so a stamp may save work, but an extra stamp must never change a result.
      */
     uint64_t *stamp;
     uint64_t stamps; /* given */
