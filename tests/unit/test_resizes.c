@@ -155,6 +155,22 @@ static void test_evicts_a_whole_group(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_follows_the_gate_or_the_kubelet), T(test_selects_victims),
-              T(test_waits_while_the_node_disables_it),
+/* An explanation renews the stamps of nodes. */
+static void test_a_new_stamp_delays_no_change(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    node(h, "v1.38.0", "");
+    pod(h, "high", "p7", 2, 2);
+    pod(h, "grow", "p2", 2, 1);
+    host_wait(h, 30);
+    mst_nodes_touch(&mst_engine_cluster(h->engine)->nodes, 0);
+    host_run(h);
+    host_remove(h, MST_KIND_POD, "high");
+    host_run(h);
+    t_ok(t, host_saw(h, FITS));
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_a_new_stamp_delays_no_change), T(test_follows_the_gate_or_the_kubelet),
+              T(test_selects_victims), T(test_waits_while_the_node_disables_it),
               T(test_retries_a_failed_eviction_until_the_resize_ends), T(test_evicts_a_whole_group))

@@ -26,10 +26,10 @@ enum {
 
 struct mst_resize {
     uint32_t pod;
-    struct mst_resize_amounts granted;
-    bool enabled;          /* it is ours, and the feature is on for its node */
-    bool evaluated;        /* it has the condition EVALUATED */
-    bool stale;            /* due even if the node is unchanged */
+    struct mst_resize_amounts granted, lack; /* The last evaluation found that lack. */
+    bool enabled;                            /* it is ours, and the feature is on for its node */
+    bool evaluated;                          /* it has the condition EVALUATED */
+    bool stale;                              /* due even if the node is unchanged */
     uint64_t flags, stamp; /* of its node; the stamp is that of the last evaluation */
     int64_t not_before_ns, backoff_s;
     struct mst_buf reported; /* the message of the last Event */
@@ -230,6 +230,10 @@ static void evaluate(struct mst_engine *engine, struct mst_resize *r)
     const struct mst_resize_request request = { r->pod, lower_to_granted, engine };
     struct mst_preemption preemption;
     const struct mst_resize_amounts lack = mst_preempt_resize(&x, &request, &preemption);
+    /* The pause bounds the work on a busy node. A mere new stamp must not delay a real change. */
+    if (lack.cpu_milli != r->lack.cpu_milli || lack.memory != r->lack.memory)
+        r->not_before_ns = engine->now_ns + SECOND_NS;
+    r->lack = lack;
     if (mst_resize_fits(lack)) {
         report_fit(engine, r);
         return;
@@ -274,7 +278,6 @@ static void before_pop(struct mst_engine *engine)
             continue;
         r->stale = false;
         r->stamp = engine->cluster.nodes.stamp[engine->cluster.pods.v[r->pod].node];
-        r->not_before_ns = engine->now_ns + SECOND_NS; /* bounds the work on a busy node */
         evaluate(engine, r);
         mst_arena_reset(&engine->arena);
     }
