@@ -25,14 +25,15 @@ void mst_pool_choose(struct mst_engine *engine, struct mst_ref entity, uint32_t 
 bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *popped)
 {
     const struct mst_pool_list open = mst_open_pools(engine, popped->entity);
-    uint8_t passes[3 * MST_POOLS_MAX];
+    uint8_t passes[4 * MST_POOLS_MAX];
     const struct mst_cluster *c = &engine->cluster;
     /*
-     * Up to three rounds go through the pools. The first `picky` passes accept no avoided node
-     * (placement/avoid.h), the first `sparing` ones evict nothing, and the rest may preempt.
+     * Up to four rounds go through the pools. The first `picky` passes accept no avoided node
+     * (placement/avoid.h), though their second round accepts doubtful ones. The first `sparing`
+     * passes evict nothing, and the rest may preempt.
      */
-    const bool avoids = c->stand_ins || c->has_maintenance || (c->refusals && c->refusals->list.n);
-    const uint32_t picky = open.n > 1 && avoids ? open.n : 0;
+    const bool shuns = c->stand_ins || (c->refusals && c->refusals->list.n);
+    const uint32_t picky = open.n > 1 ? (shuns + c->has_maintenance) * open.n : 0;
     const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
     uint32_t count = sparing;
     bool over = true;
@@ -48,6 +49,7 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
                                           .delay_s = last.delay_s,
                                           .tentative = i + 1 < count,
                                           .picky = i < picky,
+                                          .bears_doubt = i >= open.n,
                                           .spares = i < sparing,
                                           .other_pools = open.n - 1,
                                           .rejecters = engine->pass.rejecters };

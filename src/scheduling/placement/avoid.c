@@ -71,12 +71,17 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
     return out;
 }
 
+static avoided_nodes without_doubtful(avoided_nodes avoided)
+{
+    while (avoided.n && avoided.v[avoided.n - 1].doubtful)
+        avoided.n--;
+    return avoided;
+}
+
 /* Doubtful nodes have no order, so they are allowed together, and the scores choose among them. */
 static uint32_t fewer(avoided_nodes avoided)
 {
-    uint32_t n = avoided.n;
-    while (n && avoided.v[n - 1].doubtful)
-        n--;
+    const uint32_t n = without_doubtful(avoided).n;
     return n < avoided.n ? n : n / 2;
 }
 
@@ -90,9 +95,11 @@ static uint32_t position_of(avoided_nodes avoided, uint32_t row)
 }
 
 bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
-                           uint32_t count)
+                           uint32_t count, bool bears_doubt)
 {
-    const avoided_nodes avoided = avoided_by(placer, members, count);
+    avoided_nodes avoided = avoided_by(placer, members, count);
+    if (bears_doubt)
+        avoided = without_doubtful(avoided);
     for (uint32_t i = 0; i < count; i++)
         if (members[i].state == MST_MEMBER_PLACED &&
             position_of(avoided, members[i].pick.node) < avoided.n)

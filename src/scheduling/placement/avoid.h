@@ -22,6 +22,6 @@ void mst_place_root(const struct mst_placer *placer, struct mst_group_try *t,
 
 /* Returns whether a placed member has had to take a node that it avoids. */
 bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
-                           uint32_t count);
+                           uint32_t count, bool bears_doubt);
 
 #endif
