@@ -84,11 +84,14 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
     /* Its nomination would keep out the job that it is then evicted for, which does not wait. */
     if (prospect >= MST_GONE_LATE && standing->rights == MST_RIGHTS_BORROWED)
         return false;
-    if (mst_ledger_charge(l, pod).leaf == standing->leaf)
-        return awaits_others(r, standing) || lower ||
-               mst_leaf_priority_min(r, standing->leaf) < standing->priority;
-    return prospect == MST_GONE_SOON ? awaits_others(r, standing)
-                                     : prospect == MST_GONE_SLOWLY && standing->nominated;
+    if (mst_ledger_charge(l, pod).leaf != standing->leaf)
+        return prospect == MST_GONE_SOON ? awaits_others(r, standing)
+                                         : prospect == MST_GONE_SLOWLY && standing->nominated;
+    /* A pod on a deleted node only counts as terminating. As a victim, it would be evicted. */
+    if (!c->pods.v[pod].deleting && !c->pods.v[pod].evictions)
+        return lower || (standing->takes_turn && r->leaves.v[standing->leaf].expired_pods);
+    return awaits_others(r, standing) || lower ||
+           mst_leaf_priority_min(r, standing->leaf) < standing->priority;
 }
 
 /*
