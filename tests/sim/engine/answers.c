@@ -15,6 +15,7 @@ static void answer(struct sim *s, uint64_t effect_id, const char *failure, struc
     event.kind = failure ? MST_EVENT_EFFECT_FAILED : MST_EVENT_EFFECT_DONE;
     event.effect_id = effect_id;
     event.reason = mst_str_of(failure);
+    s->unchanged_ns = 0;
     mst_engine_event(s->engine, &event, s->now);
 }
 

@@ -15,10 +15,21 @@ static uint32_t row_of(struct sim *s, int pod)
                            sim_name(&s->world.event, 'p', pod));
 }
 
+/* An extra stamp must change no result (cluster/nodes.h). */
+static void restamp_some(struct sim *s)
+{
+    struct mst_nodes *nodes = &mst_engine_cluster(s->engine)->nodes;
+    const uint64_t chosen = mst_rng_below(&s->pry, 2) ? mst_rng_below(&s->pry, 1 << SIM_NODES) : 0;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        if (chosen >> row & 1)
+            mst_nodes_touch(nodes, row);
+}
+
 /* Remedies cost as much as a whole run, so few explanations include them. */
 void sim_pry(struct sim *s)
 {
     struct mst_cluster *c = mst_engine_cluster(s->engine);
+    restamp_some(s);
     const bool group = mst_rng_below(&s->pry, 2);
     const uint32_t n = group ? c->groups.n : c->pods.n;
     if (!n || mst_rng_below(&s->pry, 4))

@@ -60,9 +60,8 @@ bool sim_closes_early(const struct sim_world *w, int pod, int node)
     return false;
 }
 
-/* One of them wants to be away from the other's label. */
-static bool sim_apart(const struct sim_world *w, const struct sim_pod *p, int p_node,
-                      const struct sim_pod *o, int o_node)
+bool sim_apart(const struct sim_world *w, const struct sim_pod *p, int p_node,
+               const struct sim_pod *o, int o_node)
 {
     bool host = p_node == o_node, zone = w->nodes[p_node].zone == w->nodes[o_node].zone;
     return (p->wish == SIM_APART && o->app == p->from && (p->by_zone ? zone : host)) ||

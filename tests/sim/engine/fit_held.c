@@ -73,14 +73,18 @@ static bool fits_beside_placeholders(const struct sim *s, int pod, int node, str
 /* Adds the stand-ins that may keep the pod out. Returns false if more than their requests may. */
 static bool add_stand_ins(const struct sim *s, int pod, int node, struct sim_load *all)
 {
+    const struct sim_world *w = &s->world;
     const struct sim_pod *model;
     SIM_EACH_HOLD (h, &s->holds) {
-        if (h->node != node || sim_hold_is_for(s, h, pod) || sim_hold_yields(s, h, pod))
+        if (h->node == SIM_NONE || w->nodes[h->node].zone != w->nodes[node].zone ||
+            sim_hold_is_for(s, h, pod) || sim_hold_yields(s, h, pod))
             continue;
         for (uint32_t at = 0; (model = sim_hold_model(s, h, &at));)
-            if (interferes(&s->world, model, &s->world.pods[pod]))
+            if (h->node == node ? interferes(w, model, &w->pods[pod])
+                                : sim_apart(w, model, h->node, &w->pods[pod], node))
                 return false;
-        *all = sim_load_add(*all, sim_hold_load(h), 1);
+        if (h->node == node)
+            *all = sim_load_add(*all, sim_hold_load(h), 1);
     }
     return true;
 }

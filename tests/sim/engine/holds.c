@@ -121,6 +121,11 @@ static void note_heirs(struct sim *s, const struct sim_hold *h)
 void sim_holds_refresh(struct sim *s)
 {
     sim_holds_read(s, &s->holds);
+    uint64_t places = 0;
+    SIM_EACH_HOLD (h, &s->holds)
+        places += mst_hash_mix((uint64_t)h->node, (uint64_t)h->amounts.n[SIM_POD_COUNT]);
+    s->moves += places != s->hold_places;
+    s->hold_places = places;
     SIM_EACH_HOLD (h, &s->holds)
         if (s->world.queues.on)
             note_heirs(s, h);

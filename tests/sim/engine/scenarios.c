@@ -2,6 +2,7 @@
  * scenarios.c - fixed worlds for faults that need an exact order of events. All checks apply.
  */
 #include "backlog/backlog_internal.h"
+#include "holds.h"
 #include "script.h"
 
 enum { GANG = 5 };
@@ -356,6 +357,100 @@ static void larger_replacement_is_no_nominee(struct sim *s)
     expect_node(s, pod, 1);
 }
 
+/* Returns the member of a gang of one that has run on the first node for ten minutes. */
+static int run_single_member(struct sim *s)
+{
+    sim_add_plain_node(s, 0, 1000);
+    submit_gang(s, 1, 1000);
+    sim_wait(s, 600 * SIM_SECOND);
+    return 0;
+}
+
+/* A stand-in leaves the node that has refused its pod for a new one, ahead of a waiting pod. */
+static void refused_hold_takes_new_node(struct sim *s)
+{
+    const int member = run_single_member(s);
+    const int waiting = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_remove_pod(s, member);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_send_refusal(s, member, 0);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_add_plain_node(s, 1, 1000);
+    sim_wait(s, 20 * SIM_SECOND);
+    const int replacement = sim_submit(s, sim_shape(GANG, 1000, 0));
+    sim_wait(s, 5 * SIM_SECOND);
+    expect_node(s, waiting, 0);
+    expect_node(s, replacement, 1);
+}
+
+/* A stand-in keeps a pod that would repel its replacement out of the whole zone, until it ends. */
+static void hold_repels_in_zone(struct sim *s)
+{
+    struct sim_pod shape = sim_shape(SIM_NONE, 1000, 0);
+    s->world.domains = shape.by_zone = true;
+    shape.wish = SIM_APART;
+    shape.app = 1;
+    sim_remove_pod(s, run_single_member(s));
+    sim_add_plain_node(s, 1, 1000);
+    const int pod = sim_submit(s, shape);
+    sim_wait(s, 119 * SIM_SECOND);
+    sim_check_progress.rest(s, SIM_LATE);
+    expect_node(s, pod, SIM_NONE);
+    sim_wait(s, 3 * SIM_SECOND);
+    if (sim_waits(&s->world.pods[pod]))
+        sim_fail(s, "the pod outwaits the hold");
+}
+
+/* The end of a hold is a change, after which the checks allow a waiting gang its backoff. */
+static void hold_ends_in_backoff(struct sim *s)
+{
+    sim_remove_pod(s, run_single_member(s));
+    sim_wait(s, 119 * SIM_SECOND + SIM_SECOND / 2);
+    sim_add_plain_group(s, GANG - 1, 1);
+    const int pod = sim_submit(s, sim_shape(GANG - 1, 1000, 0));
+    sim_wait(s, 0);
+    const uint64_t moves = s->moves;
+    sim_wait(s, SIM_SECOND / 2);
+    if (s->moves == moves)
+        sim_fail(s, "the end of the hold does not count as a change");
+    sim_wait(s, 3 * SIM_SECOND);
+    expect_node(s, pod, 0);
+}
+
+/* As within one pool, a pod prefers a doubtful node to one that has refused it. */
+static void refusal_outweighs_doubt_across_pools(struct sim *s)
+{
+    s->world.queues.pools = "01";
+    (void)sim_declare_teams(s);
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 1000);
+    sim_add_plain_node(s, SIM_REFUSING_NODES, 1000);
+    s->world.nodes[SIM_REFUSING_NODES].zone = 1;
+    s->world.nodes[SIM_REFUSING_NODES].draining = true;
+    sim_send_node(s, SIM_REFUSING_NODES);
+    const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_wait(s, SIM_SECOND);
+    expect_node(s, pod, SIM_REFUSING_NODES);
+}
+
+/* A pod that awaits the released gang of a teammate does not evict the member that has no node. */
+static void release_beside_preemptor(struct sim *s)
+{
+    sim_declare_teams(s)[0].guarantee.n[SIM_CPU] = 2000;
+    s->world.release_after_s = 5;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 1000);
+    sim_add_plain_node(s, 1, 1000);
+    submit_gang(s, 2, 1000);
+    sim_wait(s, 60 * SIM_SECOND);
+    sim_remove_node(s, 1);
+    sim_wait(s, 33 * SIM_SECOND);
+    s->now += 5 * SIM_SECOND;
+    const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_pass(s, 5);
+    expect_node(s, pod, 0);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 #define SCENARIO(function) .name = #function, .run = function
@@ -388,5 +483,17 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(reserved_node_deleted), .args = "reserveAfter: 2s, " },
     { SCENARIO(larger_replacement_is_no_nominee), .args = QUEUES MOVES,
       .features = { &sim_feature_devices, &sim_feature_queues, &sim_feature_moves } },
+    { SCENARIO(refused_hold_takes_new_node) },
+    { SCENARIO(hold_repels_in_zone) },
+    { SCENARIO(hold_ends_in_backoff) },
+    { SCENARIO(refusal_outweighs_doubt_across_pools), .args = "queues: {poolLabel: zone}, ",
+      .features = { &sim_feature_refusals, &sim_feature_queues } },
+    { SCENARIO(release_beside_preemptor),
+      .args = "releaseBrokenAfter: 5s, queues: {reclaim: Guarantee}, ",
+      .features = { &sim_feature_queues } },
+    { SCENARIO(sim_eviction_for_kept_room), .args = SIM_EVICTION_ARGS,
+      .features = { &sim_feature_queues } },
+    { SCENARIO(sim_eviction_beside_covered_reservation), .args = SIM_EVICTION_ARGS,
+      .features = { &sim_feature_queues } },
     { 0 },
 };

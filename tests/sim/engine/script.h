@@ -20,6 +20,11 @@ struct sim_script {
 extern const struct sim_script sim_scenarios[];
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 
+/* Two scenarios of evictions.c, and the arguments that they need. */
+void sim_eviction_for_kept_room(struct sim *s);
+void sim_eviction_beside_covered_reservation(struct sim *s);
+#define SIM_EVICTION_ARGS "reserveAfter: 2s, drainAfter: 0s, queues: {reclaim: Guarantee}, "
+
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);
 /* Returns a pod without constraints. Its queue counts only if the world has queues. */

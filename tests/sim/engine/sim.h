@@ -173,7 +173,9 @@ struct sim {
     uint64_t hash;      /* of every effect with its time */
     uint64_t decisions; /* This hash has only the bindings and evictions. */
     uint64_t effects;
-    uint64_t moves; /* effects that bind, evict, write, or change a nomination or reservation */
+    uint64_t moves; /* bindings, evictions, writes, and changes of what is nominated or held */
+    uint64_t hold_places;      /* a hash of the nodes of `holds` */
+    int64_t unchanged_ns;      /* The engine is as at its last check until then, or an event. */
     int64_t last_supply_ns;    /* of an event about a node or its devices */
     int64_t last_placement_ns; /* of a binding or an eviction */
     uint64_t counts[SIM_COUNTS];

@@ -9,7 +9,10 @@ bool sim_step(struct sim *s)
 {
     sim_holds_refresh(s);
     const bool more = mst_engine_step(s->engine, s->now, &s->out);
-    mst_engine_check(s->engine);
+    if (more || s->now >= s->unchanged_ns) {
+        mst_engine_check(s->engine);
+        s->unchanged_ns = more ? 0 : mst_engine_deadline(s->engine, s->now);
+    }
     if (!more && s->out.list.n)
         sim_fail(s, "a step with effects says that nothing happened");
     sim_take_effects(s);
@@ -85,6 +88,7 @@ void sim_new_engine(struct sim *s)
                                                              .seed = s->o.seed },
                                &err);
     mst_assert(s->engine);
+    s->unchanged_ns = 0;
 }
 
 /* The patch that says that the group was scheduled is lost, if it could be written again. */

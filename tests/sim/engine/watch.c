@@ -9,6 +9,7 @@ void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *objec
     const struct mst_event event = { .kind = kind, .object = object };
     if (object->kind == MST_KIND_NODE || object->kind == MST_KIND_RESOURCE_SLICE)
         s->last_supply_ns = s->now;
+    s->unchanged_ns = 0;
     mst_engine_event(s->engine, &event, s->now);
     mst_arena_reset(&s->world.event);
 }
