@@ -214,8 +214,9 @@ static void expect_one_followed(struct sim *s)
 /* A pod evicts a covered teammate, which the gang that keeps room under the limit may not evict. */
 void sim_eviction_for_kept_room(struct sim *s)
 {
-    stage(s, 5, (const int[]){ 2, 0, 0 }, 4);
-    take_turn(s, (struct job){ .group = 0, .size = 1 });
+    stage(s, 8, (const int[]){ 3, 5, 0 }, 5);
+    take_turn(s, (struct job){ .group = 2, .size = 5, .team = 1 });
+    take_turn(s, (struct job){ .group = 0, .size = 2 });
     take_turn(s, (struct job){ .group = 1, .size = 4, .priority = 10 });
     take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10 });
     expect_one_followed(s);

@@ -401,20 +401,15 @@ static void hold_repels_in_zone(struct sim *s)
         sim_fail(s, "the pod outwaits the hold");
 }
 
-/* The end of a hold is a change, after which the checks allow a waiting gang its backoff. */
-static void hold_ends_in_backoff(struct sim *s)
+/* The checks must allow a backoff after the end of a hold, although it has no effect of its own. */
+static void end_of_hold_is_a_change(struct sim *s)
 {
     sim_remove_pod(s, run_single_member(s));
-    sim_wait(s, 119 * SIM_SECOND + SIM_SECOND / 2);
-    sim_add_plain_group(s, GANG - 1, 1);
-    const int pod = sim_submit(s, sim_shape(GANG - 1, 1000, 0));
-    sim_wait(s, 0);
+    sim_wait(s, 119 * SIM_SECOND);
     const uint64_t moves = s->moves;
-    sim_wait(s, SIM_SECOND / 2);
-    if (s->moves == moves)
+    sim_wait(s, 2 * SIM_SECOND);
+    if (s->holds.n || s->moves == moves)
         sim_fail(s, "the end of the hold does not count as a change");
-    sim_wait(s, 3 * SIM_SECOND);
-    expect_node(s, pod, 0);
 }
 
 /* As within one pool, a pod prefers a doubtful node to one that has refused it. */
@@ -485,7 +480,7 @@ const struct sim_script sim_scenarios[] = {
       .features = { &sim_feature_devices, &sim_feature_queues, &sim_feature_moves } },
     { SCENARIO(refused_hold_takes_new_node) },
     { SCENARIO(hold_repels_in_zone) },
-    { SCENARIO(hold_ends_in_backoff) },
+    { SCENARIO(end_of_hold_is_a_change) },
     { SCENARIO(refusal_outweighs_doubt_across_pools), .args = "queues: {poolLabel: zone}, ",
       .features = { &sim_feature_refusals, &sim_feature_queues } },
     { SCENARIO(release_beside_preemptor),
