@@ -19,13 +19,15 @@ SCHEDULER = "muster"  # spec.schedulerName, as overlays/second-scheduler has it
 class Env:
     """One control plane for all tests of a run; every test has a namespace of its own."""
 
+    plane_type = Plane
+
     def __init__(self, binaries, directory, command, root):
         self.binaries, self.command, self.root = binaries, command, root
         self.stand_in = "kube-scheduler" in os.path.basename(command[0])
         self.notes, self.schedulers, self.proxies = [], [], []
         self.errors = (OSError, ApiError)
         self.count, self.ns = 0, None
-        self.plane = Plane(binaries, directory)
+        self.plane = self.plane_type(binaries, directory)
         self.api = self.plane.api
         self.hollow = None
         self.configuration = None

@@ -42,11 +42,11 @@ current-context: e2e
 """
 
 
-def make_certificates(directory):
+def make_certificates(directory, address="127.0.0.1"):
     """A CA and a certificate of the API server (and of the proxies in front of it)."""
     at = lambda name: os.path.join(directory, name)
     with open(at("server.ext"), "w") as f:
-        f.write("subjectAltName=IP:127.0.0.1,DNS:localhost,DNS:kubernetes.default.svc\n"
+        f.write(f"subjectAltName=IP:{address},DNS:localhost,DNS:kubernetes.default.svc\n"
                 "extendedKeyUsage=serverAuth\n")
     key = ["-newkey", "rsa:2048", "-nodes"]
     procs.run(["openssl", "req", "-x509", *key, "-keyout", at("ca.key"), "-out", at("ca.crt"),
@@ -62,13 +62,20 @@ def make_certificates(directory):
 class Plane:
     """Owns its programs; `directory` gets data, certificates, logs, `kubeconfig`, `audit.log`."""
 
+    address, port = "127.0.0.1", None
+    # Pods need no token, and new nodes are usable without a controller's leave.
+    apiserver_flags = ("--authorization-mode", "RBAC",
+                       "--disable-admission-plugins", "ServiceAccount,TaintNodesByCondition",
+                       "--runtime-config", "scheduling.k8s.io/v1beta1=true,scheduling.k8s.io/v1alpha3=true")
+    gates, scheduler_gates = GATES, SCHEDULER_GATES
+
     def __init__(self, binaries, directory, audited=True):
         os.makedirs(directory, exist_ok=True)
         self.binaries, self.directory = binaries, os.path.abspath(directory)
-        self.port, self.etcd_port = procs.free_port(), procs.free_port()
-        self.server = f"https://127.0.0.1:{self.port}"
+        self.port, self.etcd_port = self.port or procs.free_port(), procs.free_port()
+        self.server = f"https://{self.address}:{self.port}"
         self.token, self.scheduler_token = secrets.token_hex(16), secrets.token_hex(16)
-        make_certificates(self.directory)
+        make_certificates(self.directory, self.address)
         self._write("tokens.csv", f"{self.token},admin,admin,system:masters\n"
                                   f"{self.scheduler_token},system:kube-scheduler,scheduler\n")
         audit = ["--audit-policy-file", self._write("audit.yaml", AUDIT_POLICY),
@@ -82,31 +89,28 @@ class Plane:
             "--listen-peer-urls", f"http://127.0.0.1:{procs.free_port()}"])
         self.apiserver = self._program("kube-apiserver", [
             "--etcd-servers", f"http://127.0.0.1:{self.etcd_port}",
-            "--bind-address", "127.0.0.1", "--secure-port", str(self.port),
+            "--bind-address", self.address, "--secure-port", str(self.port),
             "--tls-cert-file", self.path("server.crt"),
             "--tls-private-key-file", self.path("server.key"),
             "--service-account-issuer", "https://kubernetes.default.svc",
             "--service-account-key-file", self.path("sa.key"),
             "--service-account-signing-key-file", self.path("sa.key"),
             "--client-ca-file", self.path("ca.crt"),
-            "--token-auth-file", self.path("tokens.csv"), "--authorization-mode", "RBAC",
-            # Pods need no token, and new nodes are usable without a controller's leave.
-            "--disable-admission-plugins", "ServiceAccount,TaintNodesByCondition",
+            "--token-auth-file", self.path("tokens.csv"),
             *(audit if audited else []),
             "--max-requests-inflight", "3000", "--max-mutating-requests-inflight", "1000",
             # Without it a server that ends leaves watches open, up to a minute.
             "--shutdown-watch-termination-grace-period", "5s",
-            "--feature-gates", GATES, "--runtime-config",
-            "scheduling.k8s.io/v1beta1=true,scheduling.k8s.io/v1alpha3=true"])
+            "--feature-gates", self.gates, *self.apiserver_flags])
         self.controllers = self._program("kube-controller-manager", [
             "--kubeconfig", self.kubeconfig, "--leader-elect=false", "--secure-port", "0",
             "--service-account-private-key-file", self.path("sa.key"),
             "--root-ca-file", self.path("ca.crt"),
-            "--use-service-account-credentials=false", "--feature-gates", GATES])
+            "--use-service-account-credentials=false", "--feature-gates", self.gates])
         # Only where a test or a person wants it: the scheduler that is there before muster.
         self.scheduler = self._program("kube-scheduler", [
             "--kubeconfig", self.kubeconfig, "--bind-address", "127.0.0.1",
-            "--secure-port", str(procs.free_port()), "--feature-gates", SCHEDULER_GATES])
+            "--secure-port", str(procs.free_port()), "--feature-gates", self.scheduler_gates])
 
     def path(self, *names):
         return os.path.join(self.directory, *names)
