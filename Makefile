@@ -37,6 +37,10 @@ ifeq ($(ARGS),)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kubelet
 endif
 
+.PHONY: containers deps-containers
+containers: release deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
+	@MUSTER=$(abspath $(BUILD))/release/muster exec tests/e2e/containers $(ARGS)
+
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
 
@@ -161,7 +165,7 @@ install: release ## install to $(DESTDIR)$(PREFIX)
 clean: ## remove everything that was built
 	@rm -rf $(BUILD)
 
-deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-image deps-ui: deps-%:
+deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-image deps-ui deps-containers: deps-%:
 	@tools/deps --install $*
 
 help: ## list the targets
