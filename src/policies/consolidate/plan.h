@@ -34,7 +34,10 @@ struct mst_move_plan {
     int64_t steps;
 };
 
-/* False if a plan cannot tell where the pod fits: it uses DRA devices, or an extender decides. */
+/*
+ * False if a plan cannot tell where the pod fits: it uses DRA devices, an extender decides, or its
+ * volumes are still reserved for a binding whose answer is outstanding.
+ */
 bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod);
 /* False if the free capacity of all nodes together is too small for the job. O(nodes + pods). */
 bool mst_free_capacity_suffices(const struct mst_cluster *cluster, const struct mst_popped *job,

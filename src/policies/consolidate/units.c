@@ -15,7 +15,7 @@ bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    if (p->class_id == UINT32_MAX ||
+    if (p->class_id == UINT32_MAX || mst_reserved(&engine->held, pod) ||
         (p->extenders && engine->frameworks[p->profile].extenders_choose))
         return false;
     const struct mst_class *class = mst_cluster_class(c, p->class_id);
