@@ -74,6 +74,10 @@ static inline bool mst_nominee_precedes(const struct mst_cluster *cluster, uint3
     /* A replacement passes reservations only on the node of its own stand-in. */
     if (n->nominee == MST_NOMINEE_RESERVED && p->inherits && p->nominated == n->nominated)
         return false;
+    /* A preemptor there has left the stand-in its room, even while its victims terminate. */
+    if (p->guided && p->inherits && n->nominee == MST_NOMINEE_POD && p->nominated == n->nominated &&
+        mst_nominee_blocks(cluster, p->stand_in - 1, mst_pod_ref(nominee)))
+        return false;
     return nominee != pod && n->node == MST_ROW_NONE && !mst_nominee_is_dormant(cluster, nominee) &&
            (mst_pod_stands_in(p) || mst_nominee_blocks(cluster, nominee, mst_pod_ref(pod)));
 }
