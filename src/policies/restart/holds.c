@@ -3,6 +3,7 @@
  */
 
 #include "share/holds.h"
+#include "cluster/victims.h"
 #include "effects/effects.h"
 #include "health/health.h"
 #include "placement/placement.h"
@@ -145,6 +146,11 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     else
         mst_quotas_release(engine->quotas, p->ns, held->name);
+}
+
+uint32_t mst_restart_hold_team(const struct mst_cluster *c, const struct mst_restart_hold *hold)
+{
+    return mst_pod_team(c, mst_charged_for(c, hold->stand_in.row));
 }
 
 enum { SEEKERS_FEW = 3 }; /* Fewer replacements in a step cost less without an index. */
@@ -343,7 +349,9 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         mst_service_trim(engine, gang);
     for (uint32_t i = gang->holds.n; i-- > 0;) {
         struct mst_restart_hold *h = &gang->holds.v[i];
-        const bool taken = h->stand_in.outranked && mst_hold_exceeds_limit(engine, h->stand_in.row);
+        const bool changed_team = h->team && mst_restart_hold_team(c, h) != h->team;
+        const bool taken = (h->stand_in.outranked || changed_team) &&
+                           mst_hold_exceeds_limit(engine, h->stand_in.row);
         h->stand_in.outranked = false;
         h->surplus |= h->service && mst_service_is_full(engine, gang->ns, h->service);
         if (!taken)

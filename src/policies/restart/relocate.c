@@ -105,19 +105,13 @@ static struct mst_eval *eval_of(struct mst_engine *engine, const struct mst_rest
     return mst_eval_of(&engine->evals, &engine->frameworks[profile], h->stand_in.row);
 }
 
-static uint32_t team_of(const struct mst_cluster *c, const struct mst_restart_hold *h)
-{
-    const uint32_t pod = c->pods.v[h->stand_in.row].stands_for;
-    return mst_pod_team(c, pod != MST_ROW_NONE && c->pods.v[pod].inherits ? pod : h->stand_in.row);
-}
-
 /* With affinity or spreading in the cluster, a pod on any node may drive a stand-in out. */
 static bool needs_check(const struct mst_cluster *c, const struct mst_restart_hold *h)
 {
     const uint32_t row = row_of(&c->nodes, h);
     if (row == MST_ROW_NONE)
         return h->stand_in.node != MST_SYM_NONE;
-    return h->refused || team_of(c, h) != h->team ||
+    return h->refused || mst_restart_hold_team(c, h) != h->team ||
            (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > h->stamp;
 }
 
@@ -187,7 +181,7 @@ bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *ga
         if (h->contested && h->stand_in.node == MST_SYM_NONE)
             mst_restart_forfeit(gang, h);
         h->contested = false;
-        h->team = team_of(&engine->cluster, h);
+        h->team = mst_restart_hold_team(&engine->cluster, h);
         h->stamp = engine->cluster.nodes.stamps;
     }
     return moved;

@@ -39,7 +39,7 @@ struct mst_restart_hold {
     uint64_t service; /* This hash names the service of a gang's member that has no workload. */
     uint64_t stamp;   /* The newest stamp of any node when its own was last checked. */
 
-    uint32_t team;  /* It was charged to this team queue then, whose pools it had to keep to. */
+    uint32_t team;  /* The team queue at the last check, whose pools and limits apply; 0 before. */
     bool contested; /* A pod that may take it has come to its node. */
     bool refused;   /* The kubelet of its node has refused such a pod. */
     bool used;      /* Its replacement has a node, its member has succeeded, or it is forfeit. */
@@ -187,6 +187,8 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
 /* Gives the hold a replacement, or with MST_ROW_NONE takes that away. */
 void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart_hold *hold,
                              uint32_t pod);
+/* Returns the team queue that the hold is charged to, which is its replacement's if that inherits. */
+uint32_t mst_restart_hold_team(const struct mst_cluster *c, const struct mst_restart_hold *hold);
 /* Returns INT64_MAX until the first lost member has left its node. */
 int64_t mst_restart_end(const struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */

@@ -5,6 +5,7 @@
 #include "cluster/affinity.h"
 #include "cluster/job_queue.h"
 #include "dra/counts.h"
+#include "share/holds.h"
 #include "share/share_internal.h"
 
 struct mst_share_pod *mst_share_pod(struct mst_share *s, uint32_t pod)

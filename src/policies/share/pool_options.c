@@ -2,6 +2,7 @@
  * pool_options.c - the pools in which a pending job can be tried, and their order.
  */
 #include "base/sort.h"
+#include "share/holds.h"
 #include "share/share_internal.h"
 
 uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial)

@@ -14,6 +14,7 @@
  */
 #include "backlog/backlog.h"
 #include "cluster/nominees.h"
+#include "share/holds.h"
 #include "share/reclaim_internal.h"
 
 static uint32_t team_of(void *ctx, uint32_t pod)

@@ -325,8 +325,6 @@ void mst_load_settle(struct mst_share *s, uint32_t team, uint32_t counter);
 
 /* ---- holds.c ---- */
 
-/* Returns the row that is charged for a nominee: its own, or that of the pod that it stands for. */
-uint32_t mst_charged_for(const struct mst_cluster *c, uint32_t nominee);
 /* Returns how much of the team's usage is holds that do not keep the job out. O(stand-ins). */
 int64_t mst_holds_yielding(struct mst_share *s, uint32_t slot, const struct mst_stop *at);
 void mst_holds_tidy(struct mst_share *s);
