@@ -274,8 +274,7 @@ void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *ev
     mst_q_cause(queue, event->label);
     bool any = find_listeners(queue, event);
     /* Backoff first: a group that the event moves there must not be moved by it a second time. */
-    if (queue->o.config->behaviour.events_end_group_backoff && event->resource != MST_ON_WILDCARD &&
-        (any || may_make_placements(event)))
+    if (queue->o.config->behaviour.events_end_group_backoff && (any || may_make_placements(event)))
         wake_groups_in_backoff(queue, event, now_ns);
     if (any)
         wake_unschedulable(queue, event, now_ns);
