@@ -9,7 +9,7 @@
  *
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
- *     test_engine_sim --scenario NAME       one of engine/scenarios.c, traced
+ *     test_engine_sim --scenario NAME       one fixed scenario, traced
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
@@ -29,6 +29,13 @@ enum {
     CONTESTS = 4,     /* Each seed has so many. */
     JOBS_MAX = 256,
 };
+
+static const struct sim_script *const scenarios[] = { sim_scenarios, sim_hold_scenarios,
+                                                      sim_eviction_scenarios };
+
+#define EACH_SCENARIO(x)                                                                           \
+    for (size_t list = 0; list < MST_COUNT(scenarios); list++)                                     \
+        for (const struct sim_script *x = scenarios[list]; x->name; x++)
 
 struct tally {
     uint64_t counts[SIM_COUNTS], failures;
@@ -196,8 +203,8 @@ static bool take_option(const char *flag, const char *value)
                            value);
             return true;
         }
-    for (const struct sim_script *x = sim_scenarios; x->name && !strcmp(flag, "--scenario"); x++)
-        if (!strcmp(value, x->name)) {
+    EACH_SCENARIO (x)
+        if (!strcmp(flag, "--scenario") && !strcmp(value, x->name)) {
             common.script = x;
             return true;
         }
@@ -222,7 +229,7 @@ static bool take_option(const char *flag, const char *value)
 static void test_scenarios(struct mst_test *t)
 {
     static struct sim s;
-    for (const struct sim_script *x = sim_scenarios; x->name; x++) {
+    EACH_SCENARIO (x) {
         if (common.script && x != common.script)
             continue;
         running_seed = 1;

@@ -37,20 +37,23 @@ static bool fit_on(const struct sim *s, uint64_t pods, unsigned nodes)
 
 static void check_level(struct sim *s, int group, uint64_t pods, bool by_rack)
 {
-    unsigned domains[SIM_NODES] = { 0 }, used = 0;
+    unsigned domains[SIM_NODES] = { 0 }, used = 0, doubtful = 0;
     bool possible = false, is_level = !by_rack;
     for (int node = 0; node < SIM_NODES; node++) {
         const int domain = by_rack ? sim_rack_of(node) : node % 2;
         if (domain != SIM_NONE && s->world.nodes[node].live &&
             sim_node_gpus(&s->world, &s->world.nodes[node]))
             domains[domain] |= 1u << node;
+        /* A gang scatters rather than take a node with announced maintenance. */
+        if (s->world.nodes[node].draining || s->world.nodes[node].closes_s)
+            doubtful |= 1u << node;
     }
     for (int i = 0; i < SIM_PODS; i++)
         used |= pods >> i & 1 ? 1u << sim_node_of(s, i) : 0;
     bool within = __builtin_popcount(used) == 1; /* That node may have no rack. */
     for (int d = 0; d < SIM_NODES; d++) {
         within |= !(used & ~domains[d]);
-        possible |= fit_on(s, pods, domains[d]);
+        possible |= fit_on(s, pods, domains[d] & ~doubtful);
         is_level |= __builtin_popcount(domains[d]) > 1;
     }
     s->counts[SIM_COUNT_COMPACT] += possible && is_level;

@@ -8,10 +8,12 @@
 
 enum { NODE_CPU = 4000, TEAMS = 3, TURNS = 12, GRACE_S = 8, TURN_S = 45, JOB_MAX = 4 };
 
+#define ARGS "reserveAfter: 2s, drainAfter: 0s, queues: {reclaim: Guarantee}, "
+
 static void configure(struct sim *s, struct mst_buf *args)
 {
     s->world.reserve_after_s = 2;
-    mst_buf_text(args, SIM_EVICTION_ARGS);
+    mst_buf_text(args, ARGS);
 }
 
 static void submit_pods(struct sim *s, struct sim_pod shape, int size)
@@ -46,14 +48,14 @@ static void end_gang(struct sim *s, int group)
     }
 }
 
-static int64_t cpu_of_gang(const struct sim_world *w, const struct sim_pod *member)
+static int64_t cpu_of_job(const struct sim_world *w, const struct sim_pod *member)
 {
-    return w->groups[member->group].min * member->cpu;
+    return (member->group == SIM_NONE ? 1 : w->groups[member->group].min) * member->cpu;
 }
 
 static bool is_guaranteed(const struct sim_world *w, const struct sim_pod *member)
 {
-    return cpu_of_gang(w, member) <= w->queues.v[member->extras.queue - 1].guarantee.n[SIM_CPU];
+    return cpu_of_job(w, member) <= w->queues.v[member->extras.queue - 1].guarantee.n[SIM_CPU];
 }
 
 /* Returns the room under the limit that an earlier gang may keep and cannot evict the victim for. */
@@ -68,18 +70,14 @@ static int64_t room_kept(const struct sim_world *w, const struct sim_pod *preemp
         const bool evicts =
             p->priority > victim->priority && (!team->guarantee.n[SIM_CPU] || is_guaranteed(w, p));
         if (!evicts && p->priority >= preemptor->priority &&
-            cpu_of_gang(w, p) <= team->limit.n[SIM_CPU])
-            most = MST_MAX(most, cpu_of_gang(w, p));
+            cpu_of_job(w, p) <= team->limit.n[SIM_CPU])
+            most = MST_MAX(most, cpu_of_job(w, p));
     }
     return most;
 }
 
-/*
- * Returns whether the pods that run now would have fitted beside the victims. `reserving` has a bit
- * for each gang that had a reservation.
- */
-static bool fit_beside(const struct sim *s, const struct sim_pod *victims, int count, int preemptor,
-                       unsigned reserving)
+/* Returns whether the pods that run now would have fitted beside the victims. */
+static bool fit_beside(const struct sim *s, const struct sim_pod *victims, int count, int preemptor)
 {
     const struct sim_world *w = &s->world;
     const int queue = w->pods[preemptor].extras.queue;
@@ -89,12 +87,7 @@ static bool fit_beside(const struct sim *s, const struct sim_pod *victims, int c
         /* What the other jobs have made of the victims' room does not count. */
         const bool later =
             i < SIM_PODS && p->started_s > victims->disrupted_s && !sim_together(w, i, preemptor);
-        if (!p->live || p->node == SIM_NONE)
-            continue;
-        /* But the preemptor had to leave another team the reservation that its guarantee covers. */
-        const bool reserved = p->group != SIM_NONE && reserving >> p->group & 1 &&
-                              p->extras.queue != queue && is_guaranteed(w, p);
-        if (later && !reserved)
+        if (!p->live || p->node == SIM_NONE || later)
             continue;
         in_queue += p->extras.queue == queue ? p->cpu : 0;
         if ((on_node[p->node] += p->cpu) > NODE_CPU)
@@ -103,19 +96,45 @@ static bool fit_beside(const struct sim *s, const struct sim_pod *victims, int c
     return in_queue <= w->queues.v[queue - 1].limit.n[SIM_CPU];
 }
 
-static unsigned reserving_gangs(const struct sim_world *w)
+/* Returns a bit for each pod whose job has a reservation. */
+static uint64_t reserving_pods(const struct sim_world *w)
 {
-    unsigned gangs = 0;
-    for (int i = 0; i < SIM_GROUPS; i++)
-        gangs |= (unsigned)w->groups[i].reserves << i;
-    return gangs;
+    uint64_t pods = 0;
+    for (int i = 0; i < SIM_PODS; i++)
+        pods |= (uint64_t)(sim_waits(&w->pods[i]) && sim_reserves(w, &w->pods[i])) << i;
+    return pods;
 }
 
-static void follow_evictions(struct sim *s, unsigned reserving)
+/* Another team's reservation yields only to a guarantee, and not if its own guarantee covers it. */
+static bool respects_reservation(const struct sim_world *w, int preemptor, uint64_t reserving)
+{
+    const int queue = w->pods[preemptor].extras.queue;
+    int64_t left = w->queues.v[queue - 1].guarantee.n[SIM_CPU];
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        left -= p->live && p->node != SIM_NONE && p->extras.queue == queue ? p->cpu : 0;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (reserving >> i & 1 && w->pods[i].extras.queue != queue &&
+            (left < 0 || is_guaranteed(w, &w->pods[i])))
+            return true;
+    return false;
+}
+
+/* A job within its guarantee may take the nomination of another team, and its victims with that. */
+static bool is_outranked(const struct sim_world *w, int preemptor, uint64_t nominated)
+{
+    for (int i = 0; i < SIM_PODS; i++)
+        if (nominated >> i & 1 && w->pods[i].node != SIM_NONE && is_guaranteed(w, &w->pods[i]) &&
+            w->pods[i].extras.queue != w->pods[preemptor].extras.queue)
+            return true;
+    return false;
+}
+
+/* `reserving` is of the time before the turn. */
+static void follow_evictions(struct sim *s, uint64_t reserving)
 {
     const struct sim_world *w = &s->world;
     struct sim_pod victims[SIM_PODS];
-    uint64_t seen = 0;
+    uint64_t seen = 0, nominated = 0;
     int count = 0, preemptor = SIM_NONE, preemptors = 0;
     for (int second = 0, end = TURN_S; second < end; second++) {
         sim_pass(s, 1);
@@ -130,15 +149,20 @@ static void follow_evictions(struct sim *s, unsigned reserving)
                 preemptor = i;
             }
             s->attempts[i].preempted = false;
+            if (sim_waits(&w->pods[i]) && w->pods[i].nominated != SIM_NONE)
+                nominated |= UINT64_C(1) << i;
         }
     }
     if (preemptors != 1 || !count) /* One preemptor may outrank another. */
         return;
     s->counts[SIM_COUNT_EVICTION_FOLLOWED]++;
-    if (sim_waits(&w->pods[preemptor]))
-        sim_fail(s, "p%d has evicted pods, and does not start", preemptor);
-    else if (fit_beside(s, victims, count, preemptor, reserving))
+    if (sim_waits(&w->pods[preemptor])) {
+        if (!is_outranked(w, preemptor, nominated))
+            sim_fail(s, "p%d has evicted pods, and does not start", preemptor);
+    } else if (fit_beside(s, victims, count, preemptor) &&
+               !respects_reservation(w, preemptor, reserving)) {
         sim_fail(s, "p%d has evicted pods, and starts where they were not in its way", preemptor);
+    }
 }
 
 static void run(struct sim *s)
@@ -159,7 +183,7 @@ static void run(struct sim *s)
     for (int i = 0; i < nodes; i++)
         sim_add_plain_node(s, i, NODE_CPU);
     for (int turn = 0, groups = 0; turn < TURNS && !s->failed; turn++) {
-        const unsigned reserving = reserving_gangs(w);
+        const uint64_t reserving = reserving_pods(w);
         if (groups > 2 && sim_chance(w, 25))
             end_gang(s, sim_draw(w, groups));
         else
@@ -180,6 +204,7 @@ const struct sim_script sim_evictions = {
 
 struct job {
     int group, size, team, priority;
+    bool half; /* Its pods take half a node. */
 };
 
 /* Three teams have so many nodes guaranteed, and the first may use `limit` nodes. */
@@ -199,10 +224,11 @@ static void stage(struct sim *s, int nodes, const int guarantees[TEAMS], int lim
 
 static void take_turn(struct sim *s, struct job job)
 {
-    struct sim_pod shape = sim_shape(job.group, NODE_CPU, job.team);
+    struct sim_pod shape = sim_shape(job.group, NODE_CPU >> job.half, job.team);
+    const uint64_t reserving = reserving_pods(&s->world);
     shape.priority = job.priority;
     submit_pods(s, shape, job.size);
-    follow_evictions(s, 0);
+    follow_evictions(s, reserving);
 }
 
 static void expect_one_followed(struct sim *s)
@@ -212,7 +238,7 @@ static void expect_one_followed(struct sim *s)
 }
 
 /* A pod evicts a covered teammate, which the gang that keeps room under the limit may not evict. */
-void sim_eviction_for_kept_room(struct sim *s)
+static void eviction_for_kept_room(struct sim *s)
 {
     stage(s, 8, (const int[]){ 3, 5, 0 }, 5);
     take_turn(s, (struct job){ .group = 2, .size = 5, .team = 1 });
@@ -223,15 +249,53 @@ void sim_eviction_for_kept_room(struct sim *s)
 }
 
 /* A gang reclaims although another is ending, since a covered gang has reserved one of those nodes. */
-void sim_eviction_beside_covered_reservation(struct sim *s)
+static void eviction_beside_covered_reservation(struct sim *s)
 {
     stage(s, 6, (const int[]){ 3, 3, 0 }, 6);
     take_turn(s, (struct job){ .group = 0, .size = 2 });
     take_turn(s, (struct job){ .group = 1, .size = 4, .team = 1 });
     take_turn(s, (struct job){ .group = 2, .size = 2 });
     take_turn(s, (struct job){ .group = 3, .size = 2, .team = 1 });
-    const unsigned reserving = reserving_gangs(&s->world);
+    const uint64_t reserving = reserving_pods(&s->world);
     end_gang(s, 0);
     follow_evictions(s, reserving);
     expect_one_followed(s);
 }
+
+/* A borrower may not take another team's reserved node, which its victims' nodes then replace. */
+static void eviction_beside_borrowers_reservation(struct sim *s)
+{
+    stage(s, 5, (const int[]){ 0, 4, 0 }, 4);
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .team = 2, .half = true });
+    take_turn(s, (struct job){ .group = 0, .size = 3, .team = 2 });
+    take_turn(s, (struct job){ .group = 1, .size = 3, .priority = 10 });
+    take_turn(s, (struct job){
+                     .group = SIM_NONE, .size = 1, .team = 2, .priority = 10, .half = true });
+    expect_one_followed(s);
+}
+
+/* A guaranteed pod takes a borrower's nomination, once its teammate's reservation has lapsed. */
+static void eviction_for_another_preemptor(struct sim *s)
+{
+    stage(s, 6, (const int[]){ 0, 0, 1 }, 6);
+    take_turn(s, (struct job){ .group = 0, .size = 3, .team = 2 });
+    take_turn(s, (struct job){ .group = 1, .size = 4, .team = 2 });
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .team = 2, .half = true });
+    take_turn(s, (struct job){ .group = 2, .size = 3, .team = 2 });
+    take_turn(s, (struct job){ .group = 3, .size = 2 });
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10 });
+    take_turn(s, (struct job){ .group = 4, .size = 2, .team = 1 });
+    take_turn(s, (struct job){ .group = 5, .size = 4, .team = 1 });
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .team = 1, .priority = 10 });
+    expect_one_followed(s);
+}
+
+const struct sim_script sim_eviction_scenarios[] = {
+    { SCENARIO(eviction_beside_borrowers_reservation), .args = ARGS,
+      .features = { &sim_feature_queues } },
+    { SCENARIO(eviction_for_another_preemptor), .args = ARGS, .features = { &sim_feature_queues } },
+    { SCENARIO(eviction_for_kept_room), .args = ARGS, .features = { &sim_feature_queues } },
+    { SCENARIO(eviction_beside_covered_reservation), .args = ARGS,
+      .features = { &sim_feature_queues } },
+    { 0 },
+};

@@ -87,3 +87,16 @@ int sim_running(const struct sim_world *w, int group)
         n += p->live && p->group == group && p->node != SIM_NONE && !p->deleting;
     return n;
 }
+
+void sim_expect_node(struct sim *s, int pod, int node)
+{
+    if (s->world.pods[pod].node != node)
+        sim_fail(s, "p%d is on n%d instead of n%d", pod, s->world.pods[pod].node, node);
+}
+
+void sim_submit_gang(struct sim *s, int size, int64_t cpu)
+{
+    sim_add_plain_group(s, SIM_SCENARIO_GANG, size);
+    for (int i = 0; i < size; i++)
+        (void)sim_submit(s, sim_shape(SIM_SCENARIO_GANG, cpu, 0));
+}

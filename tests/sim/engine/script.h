@@ -16,14 +16,12 @@ struct sim_script {
     void (*configure)(struct sim *s, struct mst_buf *args);
 };
 
-/* The fixed scenarios (scenarios.c) end with one that has no name. */
-extern const struct sim_script sim_scenarios[];
-extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
+#define SCENARIO(function) .name = #function, .run = function
+enum { SIM_SCENARIO_GANG = 5 };
 
-/* Two scenarios of evictions.c, and the arguments that they need. */
-void sim_eviction_for_kept_room(struct sim *s);
-void sim_eviction_beside_covered_reservation(struct sim *s);
-#define SIM_EVICTION_ARGS "reserveAfter: 2s, drainAfter: 0s, queues: {reclaim: Guarantee}, "
+/* Each list of fixed scenarios ends with one that has no name. */
+extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_eviction_scenarios[];
+extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);
@@ -32,6 +30,9 @@ struct sim_pod sim_shape(int group, int64_t cpu, int queue);
 /* Both return the new pod. */
 int sim_submit(struct sim *s, struct sim_pod shape);
 int sim_start_on(struct sim *s, struct sim_pod shape, int node);
+/* Submits the group SIM_SCENARIO_GANG. */
+void sim_submit_gang(struct sim *s, int size, int64_t cpu);
+void sim_expect_node(struct sim *s, int pod, int node);
 /* Declares and returns top-level queues without amounts. The hook `list` sends them. */
 struct sim_queue *sim_declare_teams(struct sim *s);
 /* Deletes a running pod, which then terminates for `grace_s`. */
