@@ -12,6 +12,7 @@
 #include "backlog/backlog.h"
 #include "cluster/fit.h"
 #include "cluster/text.h"
+#include "cluster/victims.h"
 #include "placement/placement.h"
 #include "restart/restart.h"
 
@@ -216,9 +217,11 @@ static int likeness(const struct mst_cluster *c, const struct mst_restart_hold *
     if (!h || pod == MST_ROW_NONE)
         return -1;
     const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[h->stand_in.row];
+    /* A pod of another queue could drive the hold off its node, and would then change again. */
+    const bool ready = is_ready(c, h) && h->team == mst_pod_team(c, pod);
     return 8 * (p->controller == MST_KIND_STATEFUL_SET && h->index == mst_index_key(c, pod)) +
            4 * mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage)) +
-           2 * is_ready(c, h) + mst_str_eq(held->controller_name, p->controller_name);
+           2 * ready + mst_str_eq(held->controller_name, p->controller_name);
 }
 
 /* A pair forms if both gain by it, so a revision that is stuck cannot block the last good one. */
