@@ -303,6 +303,17 @@ struct difference {
     const struct mst_need_freed *freed;
 };
 
+/* A replacement may pass the preemptors on its held node (mst_nominee_precedes). */
+static bool has_hold_on(const struct mst_cluster *c, struct mst_ref job, uint32_t row)
+{
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].nominated_next)
+        if ((c->pods.v[pod].guided || mst_pod_stands_in(&c->pods.v[pod])) &&
+            mst_nominee_is_of(c, pod, job))
+            return true;
+    return false;
+}
+
 static inline int64_t resource_room(const struct mst_need *need, const struct mst_cluster *cluster,
                                     uint32_t row, struct difference d)
 {
@@ -323,8 +334,11 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     if (!fits_one(need, &left))
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
+    const bool passes =
+        pod != MST_ROW_NONE && cluster->stand_ins && has_hold_on(cluster, need->entity, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
-        if (mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
+        if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) &&
+            mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
             !mst_nominee_is_dormant(cluster, pod) && !mst_nominee_is_of(cluster, pod, need->entity))
             account(need, cluster, pod, -1, &left);
     for (uint32_t i = 0; i < d.extra_count; i++)
