@@ -39,8 +39,7 @@ struct mst_pass {
     bool real;      /* It belongs to an attempt, not to a preview. */
     bool tentative; /* If it achieves nothing, it has no effect, and sets `failed`. */
     bool failed;
-    bool picky;       /* It fails rather than use a node that the job avoids (placement/avoid.h). */
-    bool bears_doubt; /* A picky pass accepts the nodes that are merely doubtful. */
+    uint8_t picky;    /* The least mst_avoidance that fails the pass (placement/avoid.h), or 0. */
     bool spares;      /* It looks for no victims. */
     bool passes_team; /* It ignores the reservations of the job's own team queue. */
     int64_t delay_s;  /* Victims need so long to leave, which matters on nodes that close. */

@@ -340,7 +340,7 @@ static void try_members(struct mst_engine *engine, struct mst_group_try *t)
     const bool placed = t->code == MST_SUCCESS && !t->waits && !mst_work_exhausted(engine);
     if (placed &&
         !(engine->pass.picky &&
-          mst_uses_avoided_node(&placer, t->members, t->member_count, engine->pass.bears_doubt) &&
+          mst_uses_avoided_node(&placer, t->members, t->member_count, engine->pass.picky) &&
           mst_pass_is_dropped(engine, 0)))
         mst_txn_commit(&engine->cluster, savepoint);
     else

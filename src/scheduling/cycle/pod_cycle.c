@@ -148,7 +148,7 @@ bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *po
         return false;
     if (engine->pass.picky && pick.code == MST_SUCCESS) {
         const struct mst_member placed = { .pod = pod, .state = MST_MEMBER_PLACED, .pick = pick };
-        if (mst_uses_avoided_node(&placer, &placed, 1, engine->pass.bears_doubt) &&
+        if (mst_uses_avoided_node(&placer, &placed, 1, engine->pass.picky) &&
             mst_pass_is_dropped(engine, 0))
             return true;
     }

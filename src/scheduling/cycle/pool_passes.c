@@ -7,6 +7,7 @@
 #include "context/context.h"
 #include "cycle/cycles.h"
 #include "cycle/trial.h"
+#include "placement/avoid.h"
 
 struct mst_pool_list mst_open_pools(struct mst_engine *engine, struct mst_ref entity)
 {
@@ -22,18 +23,30 @@ void mst_pool_choose(struct mst_engine *engine, struct mst_ref entity, uint32_t 
     MST_CALL_HOOKS(pool_chosen, engine, entity, pool);
 }
 
+/* Each round accepts one more kind of avoided node, in the order that holds within one pool. */
+static uint32_t picky_rounds(const struct mst_cluster *c, uint8_t least[MST_AVOID_REFUSAL])
+{
+    const bool refusals = c->refusals && c->refusals->list.n;
+    uint32_t n = 0;
+    if (c->has_maintenance || c->stand_ins || refusals)
+        least[n++] = MST_AVOID_DOUBT;
+    if (c->has_maintenance && (c->stand_ins || refusals))
+        least[n++] = MST_AVOID_HOLD;
+    if (refusals && c->nominated_pod_count)
+        least[n++] = MST_AVOID_REFUSAL;
+    return n;
+}
+
 bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *popped)
 {
     const struct mst_pool_list open = mst_open_pools(engine, popped->entity);
-    uint8_t passes[4 * MST_POOLS_MAX];
-    const struct mst_cluster *c = &engine->cluster;
+    uint8_t passes[(MST_AVOID_REFUSAL + 2) * MST_POOLS_MAX];
+    uint8_t least[MST_AVOID_REFUSAL];
     /*
-     * Up to four rounds go through the pools. The first `picky` passes accept no avoided node
-     * (placement/avoid.h), though their second round accepts doubtful ones. The first `sparing`
-     * passes evict nothing, and the rest may preempt.
+     * Several rounds go through the pools. The first `picky` passes reject avoided nodes, the first
+     * `sparing` ones evict nothing, and the rest may preempt.
      */
-    const bool shuns = c->stand_ins || (c->refusals && c->refusals->list.n);
-    const uint32_t picky = open.n > 1 ? (shuns + c->has_maintenance) * open.n : 0;
+    const uint32_t picky = open.n > 1 ? picky_rounds(&engine->cluster, least) * open.n : 0;
     const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
     uint32_t count = sparing;
     bool over = true;
@@ -48,8 +61,7 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
                                           .passes_team = last.passes_team,
                                           .delay_s = last.delay_s,
                                           .tentative = i + 1 < count,
-                                          .picky = i < picky,
-                                          .bears_doubt = i >= open.n,
+                                          .picky = i < picky ? least[i / open.n] : 0,
                                           .spares = i < sparing,
                                           .other_pools = open.n - 1,
                                           .rejecters = engine->pass.rejecters };

@@ -13,7 +13,7 @@ enum { BUDGET_SHARE = 2 };
 struct avoided_node {
     uint32_t row;
     int64_t pods_allowed;
-    bool doubtful;
+    mst_avoidance why;
 };
 typedef MST_LIST(struct avoided_node) avoided_nodes; /* The newest refusal comes first. */
 
@@ -54,26 +54,27 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
         if (!out.v)
             out.v = MST_NEW_N(placer->arena, struct avoided_node,
                               c->refusals->list.n - i + holds + doubts);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], false };
+        out.v[out.n++] =
+            (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_REFUSAL };
     }
     for (uint32_t row = 0; holds && row < c->nodes.count; row++) {
         if (!outranks_hold(c, members->pod, row))
             continue;
         out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, holds + doubts);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], false };
+        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_HOLD };
     }
     for (uint32_t row = 0; doubts && row < c->nodes.count; row++) {
         if (!mst_closing_doubts(c, row))
             continue;
         out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, doubts);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], true };
+        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_DOUBT };
     }
     return out;
 }
 
-static avoided_nodes without_doubtful(avoided_nodes avoided)
+static avoided_nodes at_least(avoided_nodes avoided, mst_avoidance least)
 {
-    while (avoided.n && avoided.v[avoided.n - 1].doubtful)
+    while (avoided.n && avoided.v[avoided.n - 1].why < least)
         avoided.n--;
     return avoided;
 }
@@ -81,7 +82,7 @@ static avoided_nodes without_doubtful(avoided_nodes avoided)
 /* Doubtful nodes have no order, so they are allowed together, and the scores choose among them. */
 static uint32_t fewer(avoided_nodes avoided)
 {
-    const uint32_t n = without_doubtful(avoided).n;
+    const uint32_t n = at_least(avoided, MST_AVOID_HOLD).n;
     return n < avoided.n ? n : n / 2;
 }
 
@@ -95,11 +96,9 @@ static uint32_t position_of(avoided_nodes avoided, uint32_t row)
 }
 
 bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
-                           uint32_t count, bool bears_doubt)
+                           uint32_t count, mst_avoidance least)
 {
-    avoided_nodes avoided = avoided_by(placer, members, count);
-    if (bears_doubt)
-        avoided = without_doubtful(avoided);
+    const avoided_nodes avoided = at_least(avoided_by(placer, members, count), least);
     for (uint32_t i = 0; i < count; i++)
         if (members[i].state == MST_MEMBER_PLACED &&
             position_of(avoided, members[i].pick.node) < avoided.n)

@@ -13,6 +13,9 @@
 
 #include "placement/placement.h"
 
+/* Why a node is avoided, from the weakest reason to the strongest. */
+typedef enum { MST_AVOID_DOUBT = 1, MST_AVOID_HOLD, MST_AVOID_REFUSAL } mst_avoidance;
+
 /* Does mst_placer_pick for a standalone pod on the whole cluster. */
 void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst_pick *out);
 
@@ -20,8 +23,8 @@ void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst
 void mst_place_root(const struct mst_placer *placer, struct mst_group_try *t,
                     struct mst_scope scope);
 
-/* Returns whether a placed member has had to take a node that it avoids. */
+/* Returns whether a placed member has had to take a node that it avoids for `least` or more. */
 bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_member *members,
-                           uint32_t count, bool bears_doubt);
+                           uint32_t count, mst_avoidance least);
 
 #endif
