@@ -226,7 +226,7 @@ mst_nominee_kind mst_eval_kept_for(struct mst_eval *eval, uint32_t row)
     mst_nominee_kind kept = MST_NOMINEE_POD;
     for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
          pod = c->pods.v[pod].nominated_next)
-        if (mst_nominee_texts[c->pods.v[pod].nominee].reason)
+        if (mst_nominee_texts[c->pods.v[pod].nominee].reason && !mst_nominee_is_dormant(c, pod))
             kept = MST_MAX(kept, (mst_nominee_kind)c->pods.v[pod].nominee);
     return kept && mst_verdict_slot(eval->verdict[row]) != eval->fw->extender_slot &&
                    mst_eval_row_verdict(eval, mst_eval_domain_filters(eval), row) == MST_VERDICT_OK
