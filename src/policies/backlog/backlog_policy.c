@@ -147,6 +147,18 @@ static void group_reporting(struct mst_engine *engine, const struct mst_cond *ol
     *skip = *skip || mst_backlog_group_knows(engine, old, next);
 }
 
+/* A preemptor that awaits its victims may have lost the devices that they free. */
+static void inventory_changed(struct mst_engine *engine, mst_kind kind)
+{
+    const struct mst_backlog *b = engine->backlog;
+    (void)kind;
+    if (!b || !engine->cluster.nominated_pod_count)
+        return;
+    for (uint32_t i = 0; i < b->waiters.n; i++)
+        if (b->waiters.v[i]->nominee && b->waiters.v[i]->need.device_class)
+            mst_waiter_requeue(engine, b->waiters.v[i]);
+}
+
 /* Pods may have been listed before the nodes and devices that tell their size. */
 static void take_over(struct mst_engine *engine)
 {
@@ -172,6 +184,7 @@ const struct mst_policy mst_backlog_policy = {
     .group_set = group_set,
     .group_removed = mst_backlog_invalidate,
     .gang_adapted = mst_reservation_gang_adapted,
+    .inventory_changed = inventory_changed,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
     .entity_stopped = mst_backlog_forget,
