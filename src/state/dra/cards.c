@@ -151,7 +151,9 @@ void mst_query_takes(struct mst_device_query *q, uint32_t row, struct mst_takes 
 bool mst_devices_pod_has_claims(const struct mst_devices *d, uint32_t pod)
 {
     const struct mst_pod_claims *claims = mst_pod_claims(d, pod);
-    return claims && claims->uses.n;
+    /* A trial or an explanation leaves a pending pod the claim for its extended resources. */
+    return claims && claims->uses.n &&
+           (!claims->uses.v[0].extended || claims->bound || claims->hold);
 }
 
 bool mst_devices_pod_declares_claims(const struct mst_devices *d, uint32_t pod)
