@@ -34,6 +34,13 @@ static void check_binding(struct sim *s, const sim_holds *holds, int pod)
                  node);
 }
 
+/* The step's attempt follows its move, and may take the destination like any other hold. */
+static bool came_later(const struct sim *s, const struct sim_hold *move, int pod)
+{
+    return sim_waits(&s->world.pods[pod]) && s->attempts[pod].step == s->steps &&
+           sim_hold_may_yield(s, move, pod);
+}
+
 static void check_destination(struct sim *s, const sim_holds *holds, const struct sim_hold *move)
 {
     struct sim_load load = sim_load_add(staying_on(s, move->node), sim_hold_load(move), 1);
@@ -43,9 +50,12 @@ static void check_destination(struct sim *s, const sim_holds *holds, const struc
     for (int i = 0; i < SIM_PODS && s->rested; i++) {
         const struct sim_pod *p = &s->world.pods[i];
         if (sim_waits(p) && p->nominated == move->node && sim_node_of(s, i) == SIM_NONE &&
-            !(s->move.job >> i & 1))
+            !(s->move.job >> i & 1) && !came_later(s, move, i))
             load = sim_load_add(load, sim_load_of(&s->world, p), 1);
     }
+    for (int i = 0; i < SIM_PODS; i++)
+        if (sim_node_of(s, i) == move->node && came_later(s, move, i))
+            load = sim_load_add(load, sim_load_of(&s->world, &s->world.pods[i]), -1);
     if (sim_excess(load, sim_capacity_of(&s->world, move->node), sim_hold_load(move)) != SIM_NONE)
         sim_fail(s, "a move takes a hold or a nomination on n%d", move->node);
 }

@@ -299,16 +299,22 @@ static void check_need(struct sim *s)
         /* Nor does it show every reservation. The world of evictions.c judges those. */
         const bool unseen = sim_may_be_victim(s, i) ||
                             (p->cond.set && mst_str_contains(p->cond.c.message, "were reserved"));
-        if (p->live && (s->attempts[i].preparing || (unseen && sim_together(w, i, pod))))
+        const bool prepared = s->attempts[i].preparing || s->attempts[i].stopped_step == s->steps;
+        if (p->live && (prepared || (unseen && sim_together(w, i, pod))))
             return;
     }
     s->counts[SIM_COUNT_EVICTION_NEEDED]++;
     sim_holds_read(s, &s->holds); /* A stand-in may have moved in this step. */
     struct sim_plan plan = sim_plan_of(s, false);
     const bool tree = sim_parent(w, group) != SIM_NONE;
-    if (group == SIM_NONE ? place_pod(s, &plan, pod, SIM_NONE)
-                          : (tree ? is_regular_tree(&t) : is_regular(&t, group)) &&
-                                place_group(&t, &plan, tree ? SIM_GROUPS : group, SIM_NONE))
+    bool fits = group == SIM_NONE ? place_pod(s, &plan, pod, SIM_NONE)
+                                  : (tree ? is_regular_tree(&t) : is_regular(&t, group)) &&
+                                        place_group(&t, &plan, tree ? SIM_GROUPS : group, SIM_NONE);
+    /* The message of a job with several pools describes only the one in which it evicts. */
+    for (int i = 0; i < SIM_PODS; i++)
+        if (fits && w->queues.pools && plan.placed >> i & 1)
+            fits = !sim_is_reserved(s, plan.at[i]);
+    if (fits)
         sim_fail(s, "pods are evicted for p%d, whose job fits without that", pod);
 }
 

@@ -3,34 +3,14 @@
  *
  * Not here: that this makes no job wait (check_progress.c).
  */
-#include "backlog/holdings.h"
-#include "fit.h"
-
-/*
- * Between two attempts, the API does not tell what a reservation takes. One that can start at once
- * has no condition, and one that was overruled overbooks its node until it is planned again.
- */
-static bool is_reserved(const struct sim *s, int node)
-{
-    const struct sim_world *w = &s->world;
-    MST_AUTO(mst_arena) arena = { 0 };
-    const mst_holdings all = mst_holdings_of(s->engine, &arena);
-    for (uint32_t i = 0; i < all.n; i++)
-        for (uint32_t k = 0; all.v[i].kind == MST_HOLDING_RESERVATION && k < all.v[i].nodes.n;
-             k++) {
-            const int held = sim_index(all.v[i].nodes.v[k].name);
-            if (held == node || (w->domains && w->nodes[held].zone == w->nodes[node].zone))
-                return true;
-        }
-    return false;
-}
+#include "holds.h"
 
 static bool fits_between(const struct sim *s, int pod, int first, int end)
 {
     struct sim_plan plan = sim_plan_of(s, false);
     plan.at[pod] = SIM_NONE;
     for (int node = first; node < end; node++)
-        if (!is_reserved(s, node) && sim_plan_place(s, &plan, pod, node))
+        if (!sim_is_reserved(s, node) && sim_plan_place(s, &plan, pod, node))
             return true;
     return false;
 }

@@ -89,6 +89,17 @@ static bool add_stand_ins(const struct sim *s, int pod, int node, struct sim_loa
     return true;
 }
 
+/* Returns whether a stand-in may take over the room of this terminating pod. */
+static bool is_followed(const struct sim *s, const struct sim_pod *p)
+{
+    const struct sim_pod *model;
+    SIM_EACH_HOLD (h, &s->holds)
+        for (uint32_t at = 0; (model = sim_hold_model(s, h, &at));)
+            if (h->dormant && model == p && p->deleting)
+                return true;
+    return false;
+}
+
 bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int pod, int node,
                           struct sim_load used)
 {
@@ -112,7 +123,7 @@ bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int 
     for (int i = 0; i < SIM_PODS && x.reserved; i++) {
         const struct sim_pod *o = &w->pods[i];
         const bool nominee = o->live && o->nominated == node && i != pod;
-        if ((plan->placed >> i & 1 && plan->at[i] == node) || nominee)
+        if (nominee || (plan->at[i] == node && (plan->placed >> i & 1 || is_followed(s, o))))
             x.newcomers = sim_load_add(x.newcomers, sim_load_of(w, o), 1);
         else if (plan->at[i] == node)
             x.items[x.count++] = sim_load_of(w, o);

@@ -51,7 +51,7 @@ static void print_partition(struct mst_buf *out, unsigned units)
             mst_buf_printf(out, "'u%u':{'value':'1'}%s", unit, units >= 2 * unit ? "," : "}}]},");
 }
 
-static void send_pool(struct sim *s, int pool)
+void sim_send_pool(struct sim *s, int pool)
 {
     const unsigned units = s->world.pools[pool] ? s->world.pools[pool] : 3;
     const bool partitioned = *driver_of(pool) == 'm';
@@ -337,7 +337,7 @@ static void list(struct sim *s)
     send_class(s, "net", "net", 0);
     for (int pool = 0; pool < SIM_POOLS; pool++)
         if (w->pools[pool])
-            send_pool(s, pool);
+            sim_send_pool(s, pool);
     for (uint32_t i = 0; i < w->claims.n; i++) {
         w->claims.v[i].dirty = false;
         if (w->claims.v[i].live)
@@ -352,7 +352,7 @@ static void op(struct sim *s)
         return;
     const int pool = sim_draw(w, SIM_POOLS);
     w->pools[pool] = w->pools[pool] && sim_chance(w, 40) ? 0 : draw_units(w, pool);
-    send_pool(s, pool);
+    sim_send_pool(s, pool);
 }
 
 static void pod_added(struct sim *s, int pod)

@@ -283,6 +283,76 @@ static void hold_enters_full_queue(struct sim *s)
         sim_fail(s, "the hold exceeds the limit of its new queue");
 }
 
+/* A service has two holds and one node, which its replacement's queue may not use. */
+static void replacement_in_other_pool(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    struct sim_pod replica = sim_shape(SIM_NONE, 1000, 0);
+    replica.memory = 10;
+    replica.controller = SIM_FIRST_SERVICE;
+    w->gpus = true;
+    w->service_sizes[0] = 2;
+    w->queues.pools = "01";
+    w->queues.barred[1] = 1u << 0;
+    (void)sim_declare_teams(s);
+    SIM_FEATURES(s, list);
+    for (int node = 0; node < 2; node++) {
+        sim_add_plain_node(s, node, 1000);
+        (void)sim_submit(s, replica);
+    }
+    sim_wait(s, 600 * SIM_SECOND);
+    sim_remove_node(s, 1);
+    sim_remove_pod(s, 0);
+    sim_remove_pod(s, 1);
+    sim_wait(s, 5 * SIM_SECOND);
+    if (s->holds.n != 2)
+        sim_fail(s, "the service has %u holds", s->holds.n);
+    replica.extras.queue++;
+    (void)sim_submit(s, replica);
+    sim_wait(s, 5 * SIM_SECOND);
+}
+
+/* A reservation that awaits the end of a dormant stand-in takes the rest of that node meanwhile. */
+static void reservation_behind_dormant_hold(struct sim *s)
+{
+    sim_add_plain_node(s, 0, 4000);
+    sim_submit_gang(s, 1, 3000);
+    sim_wait(s, 600 * SIM_SECOND);
+    s->grace_s = 100;
+    sim_terminate(s, 0);
+    sim_add_plain_group(s, GANG - 1, 1);
+    (void)sim_submit(s, sim_shape(GANG - 1, 2000, 0));
+    sim_pass(s, 10);
+    const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_pass(s, 5);
+    sim_check_progress.rest(s, SIM_EARLY);
+    if (!sim_waits(&s->world.pods[pod]) ||
+        !mst_str_contains(s->world.pods[pod].cond.c.message, "were reserved"))
+        sim_fail(s, "the pod does not name the reservation");
+}
+
+/* A pod that outranks a moved one takes its destination in the step that begins the move. */
+static void destination_taken_at_once(struct sim *s)
+{
+    struct sim_pod urgent = sim_shape(SIM_NONE, 4000, 0);
+    (void)fragment(s);
+    s->world.nodes[1].unschedulable = true;
+    sim_send_node(s, 1);
+    urgent.priority = 10;
+    urgent.never = true;
+    (void)sim_submit(s, urgent);
+    sim_wait(s, 10 * SIM_SECOND);
+    s->world.nodes[1].unschedulable = false;
+    sim_send_node(s, 1);
+    urgent.never = false;
+    urgent.cpu = 3000;
+    const int pod = sim_submit(s, urgent);
+    sim_wait(s, SIM_SECOND);
+    sim_expect_node(s, pod, 1);
+    if (!s->counts[SIM_COUNT_MOVE])
+        sim_fail(s, "no pod is moved");
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 
@@ -307,5 +377,9 @@ const struct sim_script sim_hold_scenarios[] = {
       .features = { &sim_feature_volumes, &sim_feature_moves } },
     { SCENARIO(replacement_passes_preemptor), .args = MOVES, .features = { &sim_feature_moves } },
     { SCENARIO(hold_enters_full_queue), .args = QUEUES, .features = { &sim_feature_queues } },
+    { SCENARIO(replacement_in_other_pool), .args = "queues: {poolLabel: zone}, ",
+      .features = { &sim_feature_queues, &sim_feature_services } },
+    { SCENARIO(reservation_behind_dormant_hold), .args = "reserveAfter: 2s, drainAfter: 0s, " },
+    { SCENARIO(destination_taken_at_once), .args = MOVES, .features = { &sim_feature_moves } },
     { 0 },
 };

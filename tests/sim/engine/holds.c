@@ -101,6 +101,21 @@ void sim_holds_read(const struct sim *s, sim_holds *out)
             add_holding(s, &all.v[i], out);
 }
 
+bool sim_is_reserved(const struct sim *s, int node)
+{
+    const struct sim_world *w = &s->world;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_holdings all = mst_holdings_of(s->engine, &arena);
+    for (uint32_t i = 0; i < all.n; i++)
+        for (uint32_t k = 0; all.v[i].kind == MST_HOLDING_RESERVATION && k < all.v[i].nodes.n;
+             k++) {
+            const int held = sim_index(all.v[i].nodes.v[k].name);
+            if (held == node || (w->domains && w->nodes[held].zone == w->nodes[node].zone))
+                return true;
+        }
+    return false;
+}
+
 /* A replacement inherits the start of its pod, and the protection of what that has reclaimed. */
 static void note_heirs(struct sim *s, const struct sim_hold *h)
 {

@@ -16,6 +16,11 @@
 void sim_holds_read(const struct sim *s, sim_holds *out);
 /* Brings `holds`, `losses` and what replacements inherit up to date. */
 void sim_holds_refresh(struct sim *s);
+/*
+ * Between two attempts, the API does not tell what a reservation takes. One that can start at once
+ * has no condition, and one that was overruled overbooks its node until it is planned again.
+ */
+bool sim_is_reserved(const struct sim *s, int node);
 /* Returns the next pod that the hold may stand for, or NULL. The cursor starts at 0. */
 const struct sim_pod *sim_hold_model(const struct sim *s, const struct sim_hold *h,
                                      uint32_t *cursor);

@@ -2,6 +2,7 @@
  * scenarios.c - fixed worlds for faults that need an exact order of events. All checks apply.
  */
 #include "backlog/backlog_internal.h"
+#include "dra/cards.h"
 #include "script.h"
 
 enum { GANG = SIM_SCENARIO_GANG };
@@ -202,6 +203,28 @@ static void refusal_outweighs_doubt_across_pools(struct sim *s)
     sim_expect_node(s, pod, SIM_REFUSING_NODES);
 }
 
+/* A refused pod also prefers a node with room beside another team's nomination, which it could take. */
+static void refusal_outweighs_hold_across_pools(struct sim *s)
+{
+    struct sim_pod borrower = sim_shape(SIM_NONE, 2000, 1);
+    s->world.queues.pools = "01";
+    s->world.queues.reclaim = SIM_RECLAIM_GUARANTEE;
+    sim_declare_teams(s)[0].guarantee.n[SIM_CPU] = 1000;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 1000);
+    sim_add_plain_node(s, SIM_REFUSING_NODES, 3000);
+    s->world.nodes[SIM_REFUSING_NODES].zone = 1;
+    sim_send_node(s, SIM_REFUSING_NODES);
+    (void)sim_start_on(s, borrower, SIM_REFUSING_NODES);
+    s->grace_s = 30;
+    borrower.priority = 10;
+    (void)sim_submit(s, borrower);
+    sim_pass(s, 2);
+    const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_pass(s, 2);
+    sim_expect_node(s, pod, SIM_REFUSING_NODES);
+}
+
 /* A pod that awaits the released gang of a teammate does not evict the member that has no node. */
 static void release_beside_preemptor(struct sim *s)
 {
@@ -257,6 +280,109 @@ static void reopened_node_ends_backoff(struct sim *s)
         sim_fail(s, "the gang sits out its backoff");
 }
 
+/* A pod evicts in its first pool, since another team's gang keeps the new node of the second. */
+static void eviction_beside_kept_node(struct sim *s)
+{
+    struct sim_pod urgent = sim_shape(SIM_NONE, 500, 1);
+    s->world.grows = true;
+    s->world.queues.pools = "01";
+    sim_declare_teams(s)[1].priority = 1;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 500);
+    (void)sim_start_on(s, urgent, 0);
+    sim_submit_gang(s, 2, 1000);
+    sim_wait(s, 60 * SIM_SECOND);
+    sim_add_plain_node(s, 1, 2000);
+    s->world.nodes[1].zone = 1;
+    sim_send_node(s, 1);
+    urgent.priority = 10;
+    (void)sim_submit(s, urgent);
+    (void)sim_step(s);
+    if (!s->evictions.n)
+        sim_fail(s, "the pod takes the kept node");
+}
+
+/* The node of a parked preemptor loses its devices, so it evicts on another at once. */
+static void nominated_node_loses_devices(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 1000, 0);
+    user.extras.device = SIM_FULL;
+    s->world.pools[SIM_PARTITION_POOL] = s->world.pools[SIM_PARTITION_POOL + 1] = 3;
+    s->grace_s = 60;
+    SIM_FEATURES(s, list);
+    for (int node = 0; node < 2; node++) {
+        sim_add_plain_node(s, node, 4000);
+        (void)sim_submit(s, user);
+    }
+    sim_pass(s, 5);
+    user.priority = 10;
+    const int pod = sim_submit(s, user);
+    sim_pass(s, 15);
+    const int first = s->world.pods[pod].nominated;
+    s->world.nodes[first].cpu++; /* The second attempt parks the pod. */
+    sim_send_node(s, first);
+    sim_pass(s, 15);
+    s->world.pools[SIM_PARTITION_POOL + first] = 0;
+    sim_send_pool(s, SIM_PARTITION_POOL + first);
+    sim_pass(s, 3);
+    if (s->world.pods[pod].nominated != 1 - first)
+        sim_fail(s, "the preemptor awaits a node without devices");
+}
+
+/* A gang that awaits its volumes is evicted, although the API shows the preemptor's room as free. */
+static void victim_awaits_volume(struct sim *s)
+{
+    struct sim_pod member = sim_shape(GANG, 1000, 0), urgent = sim_shape(SIM_NONE, 1000, 0);
+    sim_add_plain_node(s, 0, 2000);
+    SIM_FEATURES(s, list);
+    sim_add_plain_group(s, GANG, 1);
+    s->world.groups[GANG].whole = true;
+    sim_send_group(s, GANG);
+    member.extras.volume = SIM_DYNAMIC;
+    const int slow = sim_submit(s, member);
+    member.extras.volume = SIM_NO_VOLUME;
+    (void)sim_start_on(s, member, 0);
+    for (int i = 0; i < 10 && !s->writes.n; i++) {
+        s->now += SIM_SECOND;
+        (void)sim_step(s);
+    }
+    sim_answer_all(s);
+    urgent.priority = 10;
+    (void)sim_submit(s, urgent);
+    (void)sim_step(s);
+    if (!s->evictions.n || s->attempts[slow].stopped_step != s->steps)
+        sim_fail(s, "the member is not evicted while it awaits its volume");
+}
+
+/* An explanation places the pod for a trial, which must not make it a pod with claims. */
+static void explanation_leaves_no_claim(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 1000, 0);
+    user.extras.device = SIM_EXTENDED;
+    s->world.pools[0] = 1;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 1000);
+    (void)sim_submit(s, user);
+    for (int i = 0; i < 50; i++)
+        sim_pry(s);
+    if (mst_devices_pod_has_claims(mst_engine_cluster(s->engine)->devices, 0))
+        sim_fail(s, "the pending pod has claims");
+}
+
+/* The checks at rest must not begin while a pod awaits its volume. */
+static void preparation_is_a_placement(struct sim *s)
+{
+    struct sim_pod shape = sim_shape(SIM_NONE, 1000, 0);
+    shape.extras.volume = SIM_LOCAL;
+    SIM_FEATURES(s, list);
+    const int pod = sim_submit(s, shape);
+    sim_wait(s, 60 * SIM_SECOND);
+    sim_add_plain_node(s, 0, 1000);
+    sim_wait(s, 0);
+    if (!s->attempts[pod].preparing || s->last_placement_ns != s->now)
+        sim_fail(s, "the preparation does not count as a placement");
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 
 const struct sim_script sim_scenarios[] = {
@@ -276,10 +402,19 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(reserved_node_deleted), .args = "reserveAfter: 2s, " },
     { SCENARIO(refusal_outweighs_doubt_across_pools), .args = "queues: {poolLabel: zone}, ",
       .features = { &sim_feature_refusals, &sim_feature_queues } },
+    { SCENARIO(refusal_outweighs_hold_across_pools),
+      .args = "queues: {poolLabel: zone, reclaim: Guarantee}, ",
+      .features = { &sim_feature_refusals, &sim_feature_queues } },
     { SCENARIO(release_beside_preemptor),
       .args = "releaseBrokenAfter: 5s, queues: {reclaim: Guarantee}, ",
       .features = { &sim_feature_queues } },
     { SCENARIO(reopened_node_ends_backoff), .args = "assumedRuntime: 150s, horizon: 5m, " },
     { SCENARIO(scattered_around_drain) },
+    { SCENARIO(eviction_beside_kept_node), .args = "queues: {poolLabel: zone, reclaim: Never}, ",
+      .features = { &sim_feature_queues } },
+    { SCENARIO(nominated_node_loses_devices), .features = { &sim_feature_devices } },
+    { SCENARIO(victim_awaits_volume), .features = { &sim_feature_volumes } },
+    { SCENARIO(explanation_leaves_no_claim), .features = { &sim_feature_devices } },
+    { SCENARIO(preparation_is_a_placement), .features = { &sim_feature_volumes } },
     { 0 },
 };

@@ -183,8 +183,10 @@ static void note_failure(struct sim *s, const struct mst_effect *e)
     if (e->object_kind != MST_KIND_POD || !pod_of(s, e))
         return;
     struct sim_attempt *a = &s->attempts[sim_index(e->name)];
-    if (a->preparing && a->step < s->steps)
+    if (a->preparing && a->step < s->steps) {
         sim_changed(s, SIM_NONE, pod_of(s, e)->group);
+        a->stopped_step = s->steps;
+    }
     a->preparing = false;
 }
 
@@ -276,6 +278,8 @@ void sim_take_effects(struct sim *s)
         SIM_CHECKS(s, effect, e);
         take(s, e);
     }
+    if (prepares)
+        s->last_placement_ns = s->now;
     for (int i = 0; i < SIM_PODS; i++)
         s->attempts[i].preparing &= prepares || s->attempts[i].step < s->steps;
     SIM_CHECKS(s, step);

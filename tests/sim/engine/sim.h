@@ -3,7 +3,7 @@
  *
  * A generator (gen_*.c, features.def) adds a feature to the world. A check (check_*.c, checks.def)
  * judges the engine from the world and the effects. The API does not show where capacity is held,
- * so holds.c and check_refusals.c ask the engine. Nothing that check_cache.c sees excuses a fault.
+ * so holds.c asks the engine. Nothing that check_cache.c sees excuses a fault.
  */
 #ifndef MST_SIM_H
 #define MST_SIM_H
@@ -53,6 +53,7 @@ struct sim_attempt {
     bool released;           /* with its gang; its eviction may not have been sent */
     bool unsettled;          /* it may have a nomination that the API does not show */
     bool suspended;          /* it may not preempt, since its bindings failed */
+    uint64_t stopped_step;   /* the last one that ended its preparation by a failure */
     uint64_t nominated_step; /* the last one that patched it while it was nominated */
 };
 
@@ -177,7 +178,7 @@ struct sim {
     uint64_t hold_places;      /* a hash of the nodes of `holds` */
     int64_t unchanged_ns;      /* The engine is as at its last check until then, or an event. */
     int64_t last_supply_ns;    /* of an event about a node or its devices */
-    int64_t last_placement_ns; /* of a binding or an eviction */
+    int64_t last_placement_ns; /* of a binding, its preparation, or an eviction */
     uint64_t counts[SIM_COUNTS];
 
     MST_VEC(struct sim_part) parts;
@@ -381,6 +382,8 @@ const struct mst_value *sim_leader_source(struct sim_world *w, const struct sim_
 bool sim_has_leader(const struct sim_world *w, int group);
 /* gen_devices.c: the claim that a pod names or owns, or NULL. */
 const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod);
+/* Publishes the pool's units, or withdraws them if it has none. */
+void sim_send_pool(struct sim *s, int pool);
 /* gen_rivals.c: adds a pending pod of another scheduler; returns it, or SIM_NONE. */
 int sim_add_rival(struct sim *s, struct sim_pod shape);
 /* holds.c: notes that the pod is leaving its node, and may get a stand-in. */
