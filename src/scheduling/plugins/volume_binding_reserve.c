@@ -235,6 +235,11 @@ static mst_code check_pv(const struct mst_view *view, const struct mst_write *w,
     if (!pv->object.u.pv.claim_set || !pv->object.u.pv.claim_uid.n)
         return no(ret_reason,
                   mst_arena_printf(arena, "ClaimRef got reset for pv \"%.*s\"", MST_ARG(w->name)));
+    /* The write of an earlier attempt may have bound the claim elsewhere. */
+    const struct mst_str volume = pvc->object.u.pvc.volume_name;
+    if (volume.n && !mst_str_eq(volume, w->name))
+        return no(ret_reason, mst_arena_printf(arena, "PVC \"%.*s\" is bound to pv \"%.*s\"",
+                                               MST_ARG(claim_key), MST_ARG(volume)));
     return mst_pvc_fully_bound(&pvc->object.u.pvc) ? MST_SUCCESS : MST_WAIT;
 }
 
