@@ -143,6 +143,14 @@ resumes 3 'pods: 2 bound'
 add_nodes q
 resumes 3 'pods: 4 bound'
 
+# A job whose running pods are all gone is a gang again.
+job "$four" && start 2
+sed -i 's|^    name: node-.*|&\n    annotations: {simulate.muster/delete-at: 5m}|' dump.yaml
+add_nodes p q r
+resumes 3 'pods: 0 bound'
+add_nodes s
+resumes 0 'pods: 4 bound'
+
 # A gang that has started whole stays one when it loses a node.
 job_set "$peers"
 : >dump.yaml

@@ -31,7 +31,7 @@ bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *
     if (gang->judged_run != run)
         gang->started_in_part = (bound || succeeded) && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);
     gang->judged_run = run;
-    if ((was_gang && !grouped) ||
+    if ((was_gang && !grouped) || !(bound || succeeded) ||
         (of_jobs ? !pending : bound + l->parts.v[0].finished >= l->parts.v[0].min + late))
         gang->started_in_part = false;
     l->uses_bindings |= gang->started_in_part;
