@@ -22,14 +22,16 @@ static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t ro
 {
     uint32_t held = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
                                                   : (uint32_t)MST_ROW_NONE;
+    bool outranks = false;
     for (; held != MST_ROW_NONE; held = c->pods.v[held].nominated_next) {
         const struct mst_pod_row *n = &c->pods.v[held];
+        if (n->guided && n->inherits) /* A replacement of this job has its own room here. */
+            return false;
         const bool foreign = n->nominee == MST_NOMINEE_POD && n->team != c->pods.v[pod].team;
-        if ((foreign || mst_pod_stands_in(n)) && !mst_nominee_is_dormant(c, held) &&
-            !mst_nominee_blocks(c, held, mst_pod_ref(pod)))
-            return true;
+        outranks |= (foreign || mst_pod_stands_in(n)) && !mst_nominee_is_dormant(c, held) &&
+                    !mst_nominee_blocks(c, held, mst_pod_ref(pod));
     }
-    return false;
+    return outranks;
 }
 
 static avoided_nodes avoided_by(const struct mst_placer *placer, const struct mst_member *members,

@@ -353,6 +353,26 @@ static void destination_taken_at_once(struct sim *s)
         sim_fail(s, "no pod is moved");
 }
 
+/* A replacement returns to its held node, although a hold that it outranks is there too. */
+static void replacement_beside_lower_hold(struct sim *s)
+{
+    struct sim_pod member = sim_shape(GANG - 1, 1000, 0);
+    sim_add_plain_node(s, 0, 2000);
+    sim_submit_gang(s, 1, 1000);
+    sim_add_plain_group(s, GANG - 1, 1);
+    member.priority = s->world.groups[GANG - 1].priority = 10;
+    sim_send_group(s, GANG - 1);
+    const int lost = sim_submit(s, member);
+    sim_wait(s, 600 * SIM_SECOND);
+    sim_remove_pod(s, 0);
+    sim_remove_pod(s, lost);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_add_plain_node(s, 1, 2000);
+    const int pod = sim_submit(s, member);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_expect_node(s, pod, 0);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 
@@ -381,5 +401,6 @@ const struct sim_script sim_hold_scenarios[] = {
       .features = { &sim_feature_queues, &sim_feature_services } },
     { SCENARIO(reservation_behind_dormant_hold), .args = "reserveAfter: 2s, drainAfter: 0s, " },
     { SCENARIO(destination_taken_at_once), .args = MOVES, .features = { &sim_feature_moves } },
+    { SCENARIO(replacement_beside_lower_hold) },
     { 0 },
 };
