@@ -40,9 +40,10 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
     /* Only an estimate is kept up to date; counts in other messages are not worth a write. */
     if (same && (!holds || mst_str_eq(old->message, message)))
         return;
-    /* A new leader learns of a hold of new nodes only from the message. */
+    /* A new leader learns of a hold of new nodes, and of its end, only from the message. */
     const bool switches =
-        (mst_str_has_prefix(message, PARTIAL) && !mst_str_has_prefix(old->message, PARTIAL)) ||
+        (mst_str_has_prefix(old->message, PARTIAL) ? !w->awaits_nodes
+                                                   : mst_str_has_prefix(message, PARTIAL)) ||
         mst_str_has_prefix(message, NEW_ONLY) != mst_str_has_prefix(old->message, NEW_ONLY);
     if (same && !switches && engine->now_ns - w->published_ns < interval_ns) {
         w->valid_ns = MST_MIN(w->valid_ns, w->published_ns + interval_ns);
