@@ -404,11 +404,12 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
     uint32_t members[PODS];
     uint32_t n = members_of(x, e, members);
     mst_requeue best = MST_REQUEUE_SKIP;
-    bool blamed = false;
+    bool blamed = false, hinted = false;
     for (uint32_t i = 0; i < n; i++) {
         blamed |= (x->pods[members[i]].bad | x->pods[members[i]].pending) != 0;
         bool strict = is_group(x, e) && (!upstream || e->store != MST_STORE_UNSCHEDULABLE);
         mst_requeue how = judge(x, members[i], event, strict);
+        hinted |= how != MST_REQUEUE_SKIP;
         best = MST_MAX(best, wildcard ? MST_REQUEUE_AFTER_BACKOFF : how);
     }
     if (e->store == MST_STORE_UNSCHEDULABLE) {
@@ -419,10 +420,10 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
             requeue(x, e, best);
         if (!upstream && is_group(x, e) && e->store == MST_STORE_ERROR_BACKOFF)
             help_group(x, e);
-    } else if (e->store == MST_STORE_ERROR_BACKOFF && is_group(x, e) && !upstream && !wildcard) {
+    } else if (e->store == MST_STORE_ERROR_BACKOFF && is_group(x, e) && !upstream) {
         bool room = !blamed && e->errors == 0 && event->resource == MST_ON_NODE &&
                     (event->actions & (MST_ACT_ADD | MST_ACT_UPDATE_NODE_LABEL));
-        if (best != MST_REQUEUE_SKIP || room)
+        if (hinted || room)
             help_group(x, e);
     }
 }

@@ -108,7 +108,7 @@ static const struct {
       1000, false },
     { "error, node added", 0, MST_GROUP_ERROR, MST_ON_NODE, MST_ACT_ADD, "k0", 1000, false },
     { "wildcard", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_WILDCARD, MST_ACT_ALL, "k0", 1000,
-      false },
+      true },
 };
 
 static void test_group_in_backoff(struct mst_test *t)
