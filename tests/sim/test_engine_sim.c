@@ -234,7 +234,10 @@ static void test_scenarios(struct mst_test *t)
             continue;
         running_seed = 1;
         (void)snprintf(feature_flags, sizeof(feature_flags), " --scenario %s", x->name);
-        sim_run(&s, &(struct sim_options){ .seed = 1, .script = x, .trace = x == common.script });
+        const struct sim_options o = {
+            .seed = 1, .script = x, .upstream = x->upstream, .trace = x == common.script
+        };
+        sim_run(&s, &o);
         if (s.failed)
             printf("# %s (test_engine_sim%s)\n", s.failure, feature_flags);
         t_ok(t, !s.failed);

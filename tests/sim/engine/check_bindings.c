@@ -12,11 +12,13 @@ static void check_capacity(struct sim *s, int pod, int node)
     const struct sim_world *w = &s->world;
     const struct sim_load load = sim_load_of(w, &w->pods[pod]), capacity = sim_capacity_of(w, node);
     struct sim_load used = load;
+    /* kube-scheduler frees a port that two pods use when the first of them leaves. */
+    const bool counts_ports = !s->o.upstream || !s->shared_port[node];
     for (int i = 0; i < SIM_PODS; i++) {
         if (i == pod || sim_node_of(s, i) != node)
             continue;
         used = sim_load_add(used, sim_load_of(w, &w->pods[i]), 1);
-        if (w->pods[pod].port && w->pods[i].port == w->pods[pod].port)
+        if (counts_ports && w->pods[pod].port && w->pods[i].port == w->pods[pod].port)
             sim_fail(s, "p%d and p%d use the same port of n%d", pod, i, node);
     }
     const int r = sim_excess(used, capacity, load);

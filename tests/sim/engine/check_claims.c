@@ -40,7 +40,7 @@ static void step(struct sim *s)
     unsigned taken[SIM_POOLS] = { 0 };
     for (uint32_t i = 0; i < w->claims.n; i++) {
         const struct sim_claim *c = &w->claims.v[i];
-        if (!c->live)
+        if (!c->live || c->abandoned) /* No pod uses the devices of either. */
             continue;
         if (taken[c->pool] & c->units)
             sim_fail(s, "units %x of pool %d are allocated to claim %s and to another",

@@ -294,6 +294,9 @@ static void check_need(struct sim *s)
     /* The scheduler counts writes in flight, which the world does not show. */
     if (s->o.upstream || !s->calm || s->binds.n || s->writes.n || !sim_waits(&w->pods[pod]))
         return;
+    for (uint32_t i = 0; i < w->claims.n; i++)
+        if (w->claims.v[i].dirty) /* The watch has not yet reported that its devices are free. */
+            return;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
         /* Nor does it show every reservation. The world of evictions.c judges those. */
@@ -329,6 +332,9 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (e->kind == MST_EFFECT_EVICT && s->attempted != SIM_NONE) {
         s->attempts[s->attempted].evicts_now = true;
         s->attempts[s->attempted].preempted = true;
+        const int group = s->world.pods[s->attempted].group;
+        if (group != SIM_NONE) /* The gate of a preemption outlasts the preemptor. */
+            s->had_gate[group] = true;
     }
     if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "PreemptionSuspended"))
         s->attempts[sim_index(e->name)].suspended = true;

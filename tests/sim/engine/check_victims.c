@@ -93,6 +93,8 @@ static bool can_judge(const struct sim *s)
         const struct sim_pod *o = &w->pods[i];
         can &= i == s->attempted || !o->live || (!s->attempts[i].preparing && !sim_reserves(w, o));
     }
+    for (uint32_t k = 0; k < s->binds.n; k++) /* Until the answer, such a pod occupies its node. */
+        can &= !sim_bind_refused(&w->pods[s->binds.v[k].pod], &s->binds.v[k]);
     return can;
 }
 

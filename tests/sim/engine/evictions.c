@@ -58,6 +58,17 @@ static bool is_guaranteed(const struct sim_world *w, const struct sim_pod *membe
     return cpu_of_job(w, member) <= w->queues.v[member->extras.queue - 1].guarantee.n[SIM_CPU];
 }
 
+/* Returns whether the guarantee covers the gang beside the teammates that it cannot evict. */
+static bool may_evict_covered(const struct sim_world *w, const struct sim_pod *member)
+{
+    int64_t cpu = cpu_of_job(w, member);
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        if (p->live && p->node != SIM_NONE && p->extras.queue == member->extras.queue &&
+            p->priority >= member->priority)
+            cpu += p->cpu;
+    return cpu <= w->queues.v[member->extras.queue - 1].guarantee.n[SIM_CPU];
+}
+
 /* Returns the room under the limit that an earlier gang may keep and cannot evict the victim for. */
 static int64_t room_kept(const struct sim_world *w, const struct sim_pod *preemptor,
                          const struct sim_pod *victim)
@@ -67,8 +78,7 @@ static int64_t room_kept(const struct sim_world *w, const struct sim_pod *preemp
     for (const struct sim_pod *p = w->pods; p < preemptor; p++) {
         if (!sim_waits(p) || p->group == SIM_NONE || p->extras.queue != preemptor->extras.queue)
             continue;
-        const bool evicts =
-            p->priority > victim->priority && (!team->guarantee.n[SIM_CPU] || is_guaranteed(w, p));
+        const bool evicts = p->priority > victim->priority && may_evict_covered(w, p);
         if (!evicts && p->priority >= preemptor->priority &&
             cpu_of_job(w, p) <= team->limit.n[SIM_CPU])
             most = MST_MAX(most, cpu_of_job(w, p));
@@ -248,6 +258,18 @@ static void eviction_for_kept_room(struct sim *s)
     expect_one_followed(s);
 }
 
+/* The same, where the gang's guarantee would suffice but for a teammate of its own priority. */
+static void eviction_for_room_beside_peer(struct sim *s)
+{
+    stage(s, 8, (const int[]){ 4, 4, 0 }, 6);
+    take_turn(s, (struct job){ .group = 2, .size = 4, .team = 1 });
+    take_turn(s, (struct job){ .group = 0, .size = 2 });
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10, .half = true });
+    take_turn(s, (struct job){ .group = 1, .size = 4, .priority = 10 });
+    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10, .half = true });
+    expect_one_followed(s);
+}
+
 /* A gang reclaims although another is ending, since a covered gang has reserved one of those nodes. */
 static void eviction_beside_covered_reservation(struct sim *s)
 {
@@ -295,6 +317,7 @@ const struct sim_script sim_eviction_scenarios[] = {
       .features = { &sim_feature_queues } },
     { SCENARIO(eviction_for_another_preemptor), .args = ARGS, .features = { &sim_feature_queues } },
     { SCENARIO(eviction_for_kept_room), .args = ARGS, .features = { &sim_feature_queues } },
+    { SCENARIO(eviction_for_room_beside_peer), .args = ARGS, .features = { &sim_feature_queues } },
     { SCENARIO(eviction_beside_covered_reservation), .args = ARGS,
       .features = { &sim_feature_queues } },
     { 0 },

@@ -127,6 +127,7 @@ const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod)
 static void send_claim(struct sim *s, struct sim_claim *c)
 {
     MST_AUTO(mst_buf) status = { 0 };
+    c->seen = true;
     if (c->units)
         mst_buf_printf(&status, "'allocation':%s,", c->allocation.p);
     const size_t consumers_at = status.n;
@@ -373,6 +374,14 @@ static void pod_added(struct sim *s, int pod)
                      .owner_uid = p->uid });
 }
 
+static void pod_ended(struct sim *s, int pod)
+{
+    for (uint32_t i = 0; i < s->world.claims.n; i++) {
+        struct sim_claim *c = &s->world.claims.v[i];
+        c->abandoned |= !c->seen && c->owner == pod;
+    }
+}
+
 static void decorate(struct sim *s, const struct sim_pod *p, struct mst_pod *pod)
 {
     struct sim_world *w = &s->world;
@@ -433,6 +442,7 @@ const struct sim_feature sim_feature_devices = {
     .list = list,
     .op = op,
     .pod_added = pod_added,
+    .pod_ended = pod_ended,
     .decorate = decorate,
     .sync = sync,
     .kinds = MST_KIND_BIT(MST_KIND_RESOURCE_CLAIM) | MST_KIND_BIT(MST_KIND_POD),

@@ -120,22 +120,27 @@ static void remove_pods(struct sim *s)
             sim_remove_pod(s, i);
 }
 
-/* A failed ProvisioningRequest is deleted once no pod waits for it. */
-static void failed_request_ends(struct sim *s)
+static void answer_request(struct sim *s, struct mst_str type)
 {
     struct sim_world *w = &s->world;
-    sim_add_plain_node(s, 0, 100);
-    sim_submit_gang(s, 2, 1000);
-    sim_wait(s, 5 * SIM_SECOND);
     for (uint32_t i = 0; i < w->orders.n; i++) {
         w->orders.v[i].answer =
-            (struct mst_condition){ .type = MST_STR("Failed"),
+            (struct mst_condition){ .type = type,
                                     .status = MST_STR("True"),
                                     .last_transition = { .unix_s = s->now / SIM_SECOND,
                                                          .set = true } };
         w->orders.v[i].dirty = w->orders.v[i].kind == MST_KIND_PROVISIONING_REQUEST;
     }
     sim_wait(s, SIM_SECOND);
+}
+
+/* A failed ProvisioningRequest is deleted once no pod waits for it. */
+static void failed_request_ends(struct sim *s)
+{
+    sim_add_plain_node(s, 0, 100);
+    sim_submit_gang(s, 2, 1000);
+    sim_wait(s, 5 * SIM_SECOND);
+    answer_request(s, MST_STR("Failed"));
     remove_pods(s);
     sim_wait(s, 20 * SIM_SECOND);
     sim_check_status.rest(s, SIM_LATE);
@@ -329,6 +334,14 @@ static void nominated_node_loses_devices(struct sim *s)
         sim_fail(s, "the preemptor awaits a node without devices");
 }
 
+static void step_until_write(struct sim *s)
+{
+    for (int i = 0; i < 10 && !s->writes.n; i++) {
+        s->now += SIM_SECOND;
+        (void)sim_step(s);
+    }
+}
+
 /* A gang that awaits its volumes is evicted, although the API shows the preemptor's room as free. */
 static void victim_awaits_volume(struct sim *s)
 {
@@ -342,10 +355,7 @@ static void victim_awaits_volume(struct sim *s)
     const int slow = sim_submit(s, member);
     member.extras.volume = SIM_NO_VOLUME;
     (void)sim_start_on(s, member, 0);
-    for (int i = 0; i < 10 && !s->writes.n; i++) {
-        s->now += SIM_SECOND;
-        (void)sim_step(s);
-    }
+    step_until_write(s);
     sim_answer_all(s);
     urgent.priority = 10;
     (void)sim_submit(s, urgent);
@@ -383,6 +393,154 @@ static void preparation_is_a_placement(struct sim *s)
         sim_fail(s, "the preparation does not count as a placement");
 }
 
+/* A claim is bound on another node, while another claim takes the volume that was chosen for it. */
+static void claim_bound_elsewhere(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    struct sim_pod shape = sim_shape(SIM_NONE, 1000, 0);
+    shape.extras.volume = SIM_LOCAL;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 1000);
+    const int pod = sim_submit(s, shape);
+    step_until_write(s);
+    sim_answer_all(s);
+    w->volumes[0].claim = w->pods[pod].uid + 1;
+    w->volumes[1] = (struct sim_local_volume){ .dirty = true, .claim = w->pods[pod].uid };
+    w->pods[pod].pvc.node = 1;
+    (void)sim_sync(s, 100);
+    sim_wait(s, SIM_SECOND);
+    sim_add_plain_node(s, 1, 1000);
+    sim_wait(s, 20 * SIM_SECOND);
+    sim_expect_node(s, pod, 1);
+}
+
+/* A pod ends before the watch shows the claim that was made for it, and another takes its device. */
+static void pod_ends_before_its_claim_is_seen(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 1000, 0);
+    user.extras.device = SIM_EXTENDED;
+    s->world.pools[0] = 1;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 4000);
+    for (int turn = 0; turn < 2; turn++) {
+        const int pod = sim_submit(s, user);
+        for (int i = 0; i < 2; i++) { /* These steps leave the watch behind. */
+            (void)mst_engine_step(s->engine, s->now, &s->out);
+            sim_take_effects(s);
+            sim_answer_all(s);
+        }
+        sim_expect_node(s, pod, 0);
+        sim_remove_pod(s, pod);
+    }
+}
+
+/* A pod evicts for a device, since the watch has not yet shown that another is free. */
+static void eviction_before_release_is_seen(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 1000, 0);
+    user.extras.device = SIM_EXTENDED;
+    user.priority = 20;
+    s->world.pools[0] = s->world.pools[1] = 1;
+    SIM_FEATURES(s, list);
+    for (int node = 0; node < 2; node++, user.priority = 0) {
+        sim_add_plain_node(s, node, 4000);
+        (void)sim_submit(s, user);
+        sim_pass(s, 5);
+    }
+    struct sim_claim *first = &s->world.claims.v[0];
+    first->finalizer = false; /* With a finalizer, the pod would await the claim's controller. */
+    first->dirty = true;
+    sim_pass(s, 1);
+    sim_remove_pod(s, 0);
+    first->live = false;
+    first->dirty = true;
+    user.priority = 10;
+    (void)sim_submit(s, user);
+    (void)sim_step(s);
+    if (!s->evictions.n)
+        sim_fail(s, "the pod does not evict");
+}
+
+/* A pod breaks a gang, since a binding that must fail still fills the node of a spare member. */
+static void eviction_beside_doomed_binding(struct sim *s)
+{
+    struct sim_pod other = sim_shape(SIM_NONE, 1000, 0);
+    sim_add_plain_node(s, 0, 2000);
+    sim_add_plain_node(s, 1, 2000);
+    sim_add_plain_node(s, 2, 1500);
+    sim_add_plain_group(s, GANG, 2);
+    sim_add_plain_group(s, GANG - 1, 2);
+    (void)sim_start_on(s, sim_shape(GANG, 2000, 0), 0);
+    (void)sim_start_on(s, sim_shape(GANG - 1, 1000, 0), 1);
+    for (int i = 0; i < 3; i++)
+        (void)sim_start_on(s, sim_shape(i ? GANG - 1 : GANG, 500, 0), 2);
+    other.priority = 20;
+    const int doomed = sim_submit(s, other);
+    (void)sim_step(s);
+    s->world.pods[doomed].node = 2;
+    other.cpu = 2000;
+    other.priority = 10;
+    (void)sim_submit(s, other);
+    (void)sim_step(s);
+    if (!s->binds.n || !s->evictions.n)
+        sim_fail(s, "the pod does not evict during the binding");
+}
+
+/* Two pods use one port. Profile upstream takes the port for free when one of them leaves. */
+static void port_used_twice(struct sim *s)
+{
+    struct sim_pod user = sim_shape(SIM_NONE, 1000, 0);
+    user.port = 80;
+    sim_add_plain_node(s, 0, 4000);
+    (void)sim_start_on(s, user, 0);
+    sim_remove_pod(s, sim_start_on(s, user, 0));
+    const int pod = sim_submit(s, user);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_expect_node(s, pod, s->o.upstream ? 0 : SIM_NONE);
+}
+
+/* A gang's preemptor is replaced before its eviction is answered. Upstream, the gang stays gated. */
+static void preemptor_replaced(struct sim *s)
+{
+    struct sim_pod victim = sim_shape(SIM_NONE, 1000, 0);
+    victim.priority = -10;
+    sim_add_plain_node(s, 0, 1000);
+    (void)sim_start_on(s, victim, 0);
+    sim_submit_gang(s, 1, 1000);
+    for (int i = 0; i < 10 && !s->evictions.n; i++)
+        (void)sim_step(s);
+    sim_remove_pod(s, 1);
+    s->attempts[1].preempted = false; /* A new pod of the same name would reset this too. */
+    const int pod = sim_submit(s, sim_shape(GANG, 1000, 0));
+    sim_remove_pod(s, 0);
+    sim_wait(s, 60 * SIM_SECOND);
+    sim_check_progress.rest(s, SIM_EARLY);
+    sim_wait(s, s->o.upstream * 360 * SIM_SECOND);
+    sim_expect_node(s, pod, 0);
+}
+
+/* A gang's condition stops naming provisioned nodes as soon as its request has failed. */
+static void hold_of_new_nodes_ends(struct sim *s)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    sim_add_plain_node(s, 0, 2000);
+    (void)sim_start_on(s, sim_shape(SIM_NONE, 2000, 0), 0);
+    sim_submit_gang(s, 2, 1000);
+    s->world.groups[GANG].one_zone = true;
+    sim_send_group(s, GANG);
+    sim_wait(s, 5 * SIM_SECOND);
+    answer_request(s, MST_STR("Provisioned"));
+    sim_add_plain_node(s, 1, 1000);
+    s->world.nodes[1].zone = 1;
+    sim_send_node(s, 1);
+    sim_wait(s, 2 * SIM_SECOND);
+    const struct mst_cond *cond = mst_waiter_condition(c, s->engine->backlog->holders.v[0]);
+    const bool held = mst_str_contains(cond->message, "provisioned nodes");
+    answer_request(s, MST_STR("Failed"));
+    if (!held || mst_str_contains(cond->message, "provisioned nodes"))
+        sim_fail(s, "the condition says: %.*s", MST_ARG(cond->message));
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 
 const struct sim_script sim_scenarios[] = {
@@ -416,5 +574,16 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(victim_awaits_volume), .features = { &sim_feature_volumes } },
     { SCENARIO(explanation_leaves_no_claim), .features = { &sim_feature_devices } },
     { SCENARIO(preparation_is_a_placement), .features = { &sim_feature_volumes } },
+    { SCENARIO(claim_bound_elsewhere), .features = { &sim_feature_volumes } },
+    { SCENARIO(pod_ends_before_its_claim_is_seen), .features = { &sim_feature_devices } },
+    { SCENARIO(eviction_before_release_is_seen), .features = { &sim_feature_devices } },
+    { SCENARIO(eviction_beside_doomed_binding) },
+    { SCENARIO(port_used_twice) },
+    { .name = "port_used_twice_upstream", .run = port_used_twice, .upstream = true },
+    { SCENARIO(preemptor_replaced) },
+    { .name = "preemptor_replaced_upstream", .run = preemptor_replaced, .upstream = true },
+    { SCENARIO(hold_of_new_nodes_ends),
+      .args = "provisioningClassName: atomic, reserveAfter: 2s, drainAfter: 0s, ",
+      .features = { &sim_feature_provisioning } },
     { 0 },
 };

@@ -12,6 +12,7 @@ struct sim_script {
     void (*run)(struct sim *s);
     const char *args; /* These are arguments of GangScheduling, each with a final comma. */
     const struct sim_feature *features[3];
+    bool upstream; /* The profile of a fixed scenario. */
     /* Draws further arguments. Such a script also has the profile "meek", which cannot preempt. */
     void (*configure)(struct sim *s, struct mst_buf *args);
 };

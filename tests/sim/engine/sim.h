@@ -189,6 +189,7 @@ struct sim {
     MST_VEC(struct sim_preemption) preemptions;
     bool lost_success[SIM_GROUPS]; /* the last restart lost the group's condition */
     bool forsaken[SIM_NODES];      /* a pod that was nominated here was bound elsewhere */
+    bool shared_port[SIM_NODES];   /* another component has bound a pod to a port that was in use */
     bool had_gate[SIM_GROUPS];
     int64_t
         refused_until_ns[SIM_PODS]; /* Until then, this engine knows what has refused the pod. */

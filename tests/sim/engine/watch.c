@@ -2,7 +2,7 @@
  * watch.c - tells the engine about the world's objects, at once or late.
  */
 #include "api/availability.h"
-#include "sim.h"
+#include "members.h"
 
 void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *object)
 {
@@ -45,6 +45,10 @@ static struct mst_object *pod_object(struct sim *s, int i)
 
 void sim_send_pod(struct sim *s, int i)
 {
+    const int node = s->world.pods[i].node;
+    for (int k = 0; k < SIM_PODS; k++)
+        if (k != i && node != SIM_NONE && s->world.pods[i].port && sim_node_of(s, k) == node)
+            s->shared_port[node] |= s->world.pods[k].port == s->world.pods[i].port;
     sim_trace(s, "  set p%d\n", i);
     s->world.pods[i].dirty = false;
     sim_send(s, MST_EVENT_SET, pod_object(s, i));

@@ -175,6 +175,7 @@ enum { SIM_PARTITION_POOL = SIM_NODES, SIM_NETWORK_POOL = 2 * SIM_NODES, SIM_POO
 
 struct sim_claim {
     bool live, dirty, finalizer;
+    bool seen, abandoned; /* The watch has shown the claim; its pod has ended before that. */
     uint32_t uid, version;
     struct mst_str name, metadata, spec, allocation; /* the last three in JSON */
     int owner;                                       /* a pod, or SIM_NONE */
