@@ -31,7 +31,7 @@ enum {
 };
 
 static const struct sim_script *const scenarios[] = { sim_scenarios, sim_hold_scenarios,
-                                                      sim_eviction_scenarios };
+                                                      sim_eviction_scenarios, sim_claim_scenarios };
 
 #define EACH_SCENARIO(x)                                                                           \
     for (size_t list = 0; list < MST_COUNT(scenarios); list++)                                     \

@@ -187,7 +187,7 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
 /* Gives the hold a replacement, or with MST_ROW_NONE takes that away. */
 void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart_hold *hold,
                              uint32_t pod);
-/* Returns the team queue that the hold is charged to, which is its replacement's if that inherits. */
+/* Returns the team queue that the hold is charged to: its replacement's, if that inherits. */
 uint32_t mst_restart_hold_team(const struct mst_cluster *c, const struct mst_restart_hold *hold);
 /* Returns INT64_MAX until the first lost member has left its node. */
 int64_t mst_restart_end(const struct mst_restart_gang *gang);

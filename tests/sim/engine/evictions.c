@@ -69,7 +69,7 @@ static bool may_evict_covered(const struct sim_world *w, const struct sim_pod *m
     return cpu <= w->queues.v[member->extras.queue - 1].guarantee.n[SIM_CPU];
 }
 
-/* Returns the room under the limit that an earlier gang may keep and cannot evict the victim for. */
+/* Returns the room under the limit that an earlier gang keeps and cannot evict the victim for. */
 static int64_t room_kept(const struct sim_world *w, const struct sim_pod *preemptor,
                          const struct sim_pod *victim)
 {
@@ -270,7 +270,7 @@ static void eviction_for_room_beside_peer(struct sim *s)
     expect_one_followed(s);
 }
 
-/* A gang reclaims although another is ending, since a covered gang has reserved one of those nodes. */
+/* A gang reclaims although another is ending, since a covered gang has reserved a node of that. */
 static void eviction_beside_covered_reservation(struct sim *s)
 {
     stage(s, 6, (const int[]){ 3, 3, 0 }, 6);
