@@ -81,7 +81,7 @@ struct mst_inference {
 /* `kind` has MST_FETCH_OWNER. Texts are in `arena`, or borrowed from the manifest. */
 struct mst_inference mst_infer(mst_kind kind, const struct mst_value *manifest,
                                struct mst_arena *arena);
-/* This is the same, but the caller says whether evidence counts (adapters/gang_evidence.h). */
+/* Does mst_infer, but the caller says whether evidence counts (adapters/gang_evidence.h). */
 struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manifest, bool evidence,
                                     struct mst_arena *arena);
 /* Adds late members, unless their template keeps them out of the gang of the others. */

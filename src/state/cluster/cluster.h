@@ -360,7 +360,7 @@ struct mst_cluster {
 
     bool has_maintenance; /* Some node may have a closing time or such a condition. */
     bool holds_dated;     /* Restart holds go by the input's clock; in a timeline they do not. */
-    struct mst_stay stay; /* It is that of the job in the current trial. */
+    struct mst_stay stay; /* The stay of the job in the current trial. */
 
     MST_VEC(struct mst_undo) undo;
     MST_VEC(uint32_t) txn_marks; /* of the open transactions, outermost first */
