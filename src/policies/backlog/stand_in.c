@@ -8,6 +8,7 @@
 #include "cluster/job_queue.h"
 #include "cluster/journal.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "effects/requeue.h"
 
@@ -42,12 +43,11 @@ struct mst_stand_in mst_stand_in_begin(struct mst_engine *engine, mst_nominee_ki
 
 void mst_stand_in_detach(struct mst_cluster *c, const struct mst_stand_in *s)
 {
-    struct mst_pod_row *held = &c->pods.v[s->row];
-    if (!held->follows)
+    const uint32_t old = mst_stand_in_old_pod(c, s->row);
+    if (old == MST_ROW_NONE)
         return;
-    c->pods.v[held->follows - 1].stand_in = 0;
-    mst_journal_pod(c, held->follows - 1);
-    held->follows = 0;
+    c->pods.v[old].stand_in = c->pods.v[s->row].follows = 0;
+    mst_journal_pod(c, old);
 }
 
 void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sym node)

@@ -8,6 +8,7 @@
 #include "backlog/reservation.h"
 #include "cluster/fit.h"
 #include "cluster/movable.h"
+#include "cluster/nominees.h"
 #include "consolidate/consolidate_internal.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
@@ -29,7 +30,7 @@ static uint32_t pod_of(const struct mst_engine *engine, const struct mst_move_ho
 
 static bool follows(const struct mst_engine *engine, const struct mst_move_hold *hold, uint32_t pod)
 {
-    return engine->cluster.pods.v[hold->stand_in.row].follows == pod + 1;
+    return mst_stand_in_old_pod(&engine->cluster, hold->stand_in.row) == pod;
 }
 
 static void report(struct mst_engine *engine, struct mst_ref job, bool warning, const char *reason,

@@ -317,12 +317,16 @@ static void depart(struct mst_engine *engine, uint32_t pod)
         return;
     }
     m->served = false;
-    gang->keeps_nodes &= !was_evicted(p);
+    if (was_evicted(p))
+        mst_restart_give_up(engine, gang, MST_HOLD_EVICTED);
     if (m->succeeded) {
         mst_restart_complete(gang, m->part);
         return;
     }
-    gang->keeps_nodes &= p->group != MST_ROW_NONE && !is_out_of_time(engine, pod);
+    if (p->group == MST_ROW_NONE)
+        mst_restart_give_up(engine, gang, MST_HOLD_VANISHED);
+    else if (is_out_of_time(engine, pod))
+        mst_restart_give_up(engine, gang, MST_HOLD_OUT_OF_TIME);
     if (gang->keeps_nodes && !gang->ended && !p->stand_in && p->class_id != UINT32_MAX &&
         p->node != MST_ROW_NONE)
         mst_restart_hold_add(engine, pod);
@@ -337,8 +341,7 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
     const struct mst_restart_gang *gang = s->members.v[pod].gang;
     if (!gang)
         return;
-    const struct mst_pod_row *pods = engine->cluster.pods.v;
-    if (pods[pod].stand_in && pods[pods[pod].stand_in - 1].nominee == MST_NOMINEE_RESTART)
+    if (mst_pod_restart_stand_in(&engine->cluster, pod) != MST_ROW_NONE)
         mst_restart_hold_detach(engine, pod, with_node);
     s->due |= gang->holds.n > 0;
     leave(s, &s->members.v[pod]);
@@ -374,8 +377,8 @@ static void review_member(struct mst_engine *engine, uint32_t pod)
     gang->workload = m->workload;
     gang->replica = m->replica;
     gang->ended &= !is_new;
-    for (uint32_t i = 0; is_new && p->given_up && i < gang->holds.n; i++) /* Its node is back. */
-        gang->holds.v[i].used |= gang->holds.v[i].uid == mst_restart_hash(p->uid);
+    if (is_new && p->given_up)
+        mst_restart_member_returned(gang, p->uid);
     open_gang(engine->restarts, gang);
 }
 

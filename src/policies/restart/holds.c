@@ -55,7 +55,7 @@ struct mst_restart_hold *mst_restart_hold_of(const struct mst_engine *engine,
                                              const struct mst_restart_gang *gang, uint32_t pod)
 {
     const struct mst_restarts *s = engine->restarts;
-    const uint32_t row = engine->cluster.pods.v[pod].stand_in - 1,
+    const uint32_t row = mst_pod_stand_in(&engine->cluster, pod),
                    at = row < s->hold_at.n ? s->hold_at.v[row] : UINT32_MAX;
     return at < gang->holds.n && gang->holds.v[at].stand_in.row == row ? &gang->holds.v[at] : NULL;
 }
@@ -105,10 +105,8 @@ static void limit_replica(struct mst_engine *engine, struct mst_restart_gang *ga
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     const int64_t ran_ns =
         engine->now_ns - mst_runtime_start(&engine->cluster, pod, engine->now_ns);
-    MST_EACH_RESTART_HOLD (h, gang)
-        if (h->stand_in.row == p->stand_in - 1)
-            h->limit_ns =
-                engine->now_ns + (p->evictions ? 0 : MST_MIN(ran_ns, MST_RESTART_HOLD_MAX_NS));
+    mst_restart_hold_of(engine, gang, pod)->limit_ns =
+        engine->now_ns + (p->evictions ? 0 : MST_MIN(ran_ns, MST_RESTART_HOLD_MAX_NS));
     gang->first_left_ns = engine->now_ns;
 }
 
@@ -116,14 +114,15 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
 {
     struct mst_cluster *c = &engine->cluster;
     struct mst_restart_gang *gang = engine->restarts->members.v[pod].gang;
-    const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[p->stand_in - 1];
+    const struct mst_restart_hold *hold = mst_restart_hold_of(engine, gang, pod);
+    const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[hold->stand_in.row];
     /* A pod without a node stays charged for a while. */
     if (engine->quotas && !with_node && held->stands_for == MST_ROW_NONE)
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     c->pods.v[pod].given_up = with_node;
     if (gang->service)
         limit_replica(engine, gang, pod);
-    mst_stand_in_detach(c, &(struct mst_stand_in){ .row = p->stand_in - 1 });
+    mst_stand_in_detach(c, &hold->stand_in);
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
     gang->patience_ns = engine->now_ns + mst_restart_wait(engine, pod);
 }
@@ -140,7 +139,7 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
         return;
     const struct mst_pod_row *p = &c->pods.v[changed];
     mst_stand_in_assign(c, &hold->stand_in, pod);
-    if (!engine->quotas || held->follows)
+    if (!engine->quotas || mst_stand_in_old_pod(c, hold->stand_in.row) != MST_ROW_NONE)
         return;
     if (pod == MST_ROW_NONE)
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
@@ -245,7 +244,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     }
     /* The gang is complete with pods that are no replacements, which its holds would keep out. */
     if (free_holds && strangers >= free_holds && c->groups.v[root].tree.ready) {
-        gang->keeps_nodes = false;
+        mst_restart_give_up(engine, gang, MST_HOLD_STRANGERS);
         return;
     }
     if (waits && news)
@@ -254,12 +253,48 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
         return;
     MST_AUTO(mst_losses) lost = { 0 };
     MST_EACH_RESTART_HOLD (h, gang)
-        if (!c->pods.v[h->stand_in.row].follows)
+        if (mst_stand_in_old_pod(c, h->stand_in.row) == MST_ROW_NONE)
             mst_losses_add(&lost, engine, h->stand_in.row);
     mst_health_expedite(engine, root, gang->created, &lost);
 }
 
 /* ---- the end ---- */
+
+void mst_restart_give_up(struct mst_engine *engine, struct mst_restart_gang *gang, mst_hold_end why)
+{
+    static const char *const reasons[MST_HOLD_ENDS] = {
+        [MST_HOLD_WHOLE] = "Whole",
+        [MST_HOLD_EVICTED] = "Evicted",
+        [MST_HOLD_NOT_REPLACED] = "NotReplaced",
+        [MST_HOLD_CREDIT_SPENT] = "HeldTooLong",
+        [MST_HOLD_WORKLOAD_ENDED] = "WorkloadEnded",
+        [MST_HOLD_VANISHED] = "Vanished",
+        [MST_HOLD_OUTRANKED] = "Outranked",
+        [MST_HOLD_OVER_LIMIT] = "QueueLimit",
+        [MST_HOLD_OVER_QUOTA] = "ResourceQuota",
+        [MST_HOLD_OUT_OF_TIME] = "DeadlinePassed",
+        [MST_HOLD_STRANGERS] = "OtherPods",
+    };
+    if (gang->keeps_nodes && gang->holds.n)
+        mst_log(engine->log, 4, "Restart hold ends",
+                MST_KSTR("namespace", mst_sym_str(engine->syms, gang->ns)),
+                MST_KSTR("gang", gang->name), MST_KSTR("reason", mst_str_of(reasons[why])));
+    gang->keeps_nodes = false;
+}
+
+void mst_restart_forfeit(struct mst_engine *engine, struct mst_restart_gang *gang,
+                         struct mst_restart_hold *hold, mst_hold_end why)
+{
+    hold->used = true;
+    if (!gang->service)
+        mst_restart_give_up(engine, gang, why);
+}
+
+void mst_restart_member_returned(struct mst_restart_gang *gang, struct mst_str uid)
+{
+    MST_EACH_RESTART_HOLD (h, gang)
+        h->used |= h->uid == mst_restart_hash(uid);
+}
 
 int64_t mst_restart_end(const struct mst_restart_gang *gang)
 {
@@ -288,12 +323,12 @@ static bool is_patient(const struct mst_cluster *c, const struct mst_restart_gan
 /* A member that is stuck in termination has no stand-in until it is gone. */
 static int64_t overdue_from(const struct mst_cluster *c, const struct mst_restart_hold *hold)
 {
-    const uint32_t old = c->pods.v[hold->stand_in.row].follows;
+    const uint32_t old = mst_stand_in_old_pod(c, hold->stand_in.row);
     if (hold->limit_ns)
         return hold->limit_ns;
-    return old ? mst_clamped_ns(c->pods.v[old - 1].runtime.deleted_s, INT64_MAX / 2) +
-                     MST_OVERDUE_NS
-               : INT64_MAX;
+    if (old == MST_ROW_NONE)
+        return INT64_MAX;
+    return mst_clamped_ns(c->pods.v[old].runtime.deleted_s, INT64_MAX / 2) + MST_OVERDUE_NS;
 }
 
 static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
@@ -319,9 +354,9 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
             gang->holds.v[kept++] = *h;
             continue;
         }
-        const uint32_t old = c->pods.v[h->stand_in.row].follows;
-        if (old && (h->used || superseded))
-            engine->restarts->members.v[old - 1].served = false;
+        const uint32_t old = mst_stand_in_old_pod(c, h->stand_in.row);
+        if (old != MST_ROW_NONE && (h->used || superseded))
+            engine->restarts->members.v[old].served = false;
         if (gang->service)
             gang->service->matched = false;
         if (engine->quotas)
@@ -334,6 +369,57 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
     gang->carrier = kept ? gang->carrier : 0;
 }
 
+/* Gives up the holds that nobody can use any more. */
+static void end_unwanted(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    if (gang->whole)
+        mst_restart_give_up(engine, gang, MST_HOLD_WHOLE);
+    else if (gang->ended && !gang->service)
+        mst_restart_give_up(engine, gang, MST_HOLD_WORKLOAD_ENDED);
+    else if (gang->crowded && engine->quotas && mst_quotas_displace(engine->quotas, gang->ns))
+        mst_restart_give_up(engine, gang, MST_HOLD_OVER_QUOTA);
+    gang->crowded = false;
+    if (gang->service)
+        mst_service_trim(engine, gang);
+}
+
+/* Gives up the holds for which a team queue's limit has no more room. */
+static void end_over_limit(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
+{
+    for (uint32_t i = gang->holds.n; i-- > 0;) {
+        struct mst_restart_hold *h = &gang->holds.v[i];
+        const bool changed_team = h->team && mst_restart_hold_team(&engine->cluster, h) != h->team;
+        const bool taken = (h->stand_in.outranked || changed_team) &&
+                           mst_hold_exceeds_limit(engine, h->stand_in.row);
+        h->stand_in.outranked = false;
+        h->surplus |= h->service && mst_service_is_full(engine, gang->ns, h->service);
+        if (!taken)
+            continue;
+        mst_restart_forfeit(engine, gang, h,
+                            changed_team ? MST_HOLD_OVER_LIMIT : MST_HOLD_OUTRANKED);
+        drop_holds(engine, gang, root); /* The others may fit the limit now. */
+        i = gang->holds.n;
+    }
+}
+
+static void end_expired(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
+{
+    const int64_t held_ns = engine->now_ns - gang->first_left_ns;
+    if (!gang->keeps_nodes || engine->now_ns < mst_restart_end(gang))
+        return;
+    if (held_ns >= gang->credit_ns)
+        mst_restart_give_up(engine, gang, MST_HOLD_CREDIT_SPENT);
+    else
+        mst_restart_give_up(engine, gang,
+                            gang->vanished_ns ? MST_HOLD_VANISHED : MST_HOLD_NOT_REPLACED);
+    if (root != MST_ROW_NONE && engine->cluster.groups.v[root].known && held_ns > 0)
+        mst_effect_group_event(engine, root, true, "RestartHoldExpired", "Scheduling",
+                               mst_arena_printf(&engine->arena,
+                                                "the gang did not restart within %llds, so other "
+                                                "jobs may take the nodes of its lost members",
+                                                (long long)(held_ns / MST_NS_PER_S)));
+}
+
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -341,37 +427,10 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         gang->vanished_ns = 0;
     else if (!gang->vanished_ns)
         gang->vanished_ns = engine->now_ns;
-    gang->keeps_nodes &=
-        !gang->whole && (gang->service || !gang->ended) &&
-        !(gang->crowded && engine->quotas && mst_quotas_displace(engine->quotas, gang->ns));
-    gang->crowded = false;
-    if (gang->service)
-        mst_service_trim(engine, gang);
-    for (uint32_t i = gang->holds.n; i-- > 0;) {
-        struct mst_restart_hold *h = &gang->holds.v[i];
-        const bool changed_team = h->team && mst_restart_hold_team(c, h) != h->team;
-        const bool taken = (h->stand_in.outranked || changed_team) &&
-                           mst_hold_exceeds_limit(engine, h->stand_in.row);
-        h->stand_in.outranked = false;
-        h->surplus |= h->service && mst_service_is_full(engine, gang->ns, h->service);
-        if (!taken)
-            continue;
-        mst_restart_forfeit(gang, h);
-        drop_holds(engine, gang, root); /* The others may fit the limit now. */
-        i = gang->holds.n;
-    }
+    end_unwanted(engine, gang);
+    end_over_limit(engine, gang, root);
     gang->patient = is_patient(c, gang, root);
-    if (gang->keeps_nodes && engine->now_ns >= mst_restart_end(gang)) {
-        gang->keeps_nodes = false;
-        if (root != MST_ROW_NONE && c->groups.v[root].known && engine->now_ns > gang->first_left_ns)
-            mst_effect_group_event(
-                engine, root, true, "RestartHoldExpired", "Scheduling",
-                mst_arena_printf(&engine->arena,
-                                 "the gang did not restart within %llds, so other jobs may take "
-                                 "the nodes of its lost members",
-                                 (long long)((engine->now_ns - gang->first_left_ns) /
-                                             MST_NS_PER_S)));
-    }
+    end_expired(engine, gang, root);
     drop_holds(engine, gang, root);
     const bool moved = mst_restart_relocate(engine, gang);
     if (moved && gang->patient) /* The replacements need time for their attempt. */

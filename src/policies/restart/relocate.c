@@ -179,7 +179,7 @@ bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *ga
     MST_EACH_RESTART_HOLD (h, gang) {
         /* Another job has taken its room, as it might have by an eviction. */
         if (h->contested && h->stand_in.node == MST_SYM_NONE)
-            mst_restart_forfeit(gang, h);
+            mst_restart_forfeit(engine, gang, h, MST_HOLD_OUTRANKED);
         h->contested = false;
         h->team = mst_restart_hold_team(&engine->cluster, h);
         h->stamp = engine->cluster.nodes.stamps;

@@ -6,6 +6,17 @@
  * of its objects. The other lost pods of a service form a gang of their own, which is never whole,
  * and whose holds end one by one.
  *
+ * Flag of a gang | Set when                          | Cleared when
+ * ---------------|-----------------------------------|------------------------------------------
+ * whole          | a step finds its minimum running  | a step does not
+ * keeps_nodes    | it is whole, or a replica is lost | mst_restart_give_up is called
+ * ended          | its workload makes no more pods   | the workload does, or a new member runs
+ * completing     | a needed member succeeds          | its groups have their full minimum again
+ * patient        | a step finds members terminating, | a step finds neither
+ *                | or replacements lacking a node    |
+ * crowded        | another job of its namespace runs | a step has checked the ResourceQuotas
+ * open           | a member or a hold changes        | a step finds no hold
+ *
  * Invariants: a gang exists while it has members or is in `open`, and it is there while it has
  *             holds. A part's `count` is its holds, and its members that are not terminating.
  */
@@ -14,11 +25,28 @@
 
 #include "backlog/stand_in.h"
 #include "cluster/members.h"
+#include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "context/context.h"
 #include "packing/levels.h"
 
 enum { MST_RESTART_KEYS_MAX = 5 }; /* Each group on the way to the root has one at most. */
+
+/* Why a gang's holds end, in the order of docs/restarts.md. */
+typedef enum {
+    MST_HOLD_WHOLE,
+    MST_HOLD_EVICTED, /* Or released, or moved. */
+    MST_HOLD_NOT_REPLACED,
+    MST_HOLD_CREDIT_SPENT,
+    MST_HOLD_WORKLOAD_ENDED,
+    MST_HOLD_VANISHED,
+    MST_HOLD_OUTRANKED,
+    MST_HOLD_OVER_LIMIT,
+    MST_HOLD_OVER_QUOTA,
+    MST_HOLD_OUT_OF_TIME,
+    MST_HOLD_STRANGERS,
+    MST_HOLD_ENDS
+} mst_hold_end;
 
 /* A part is one PodGroup of the gang. */
 struct mst_restart_part {
@@ -71,15 +99,9 @@ struct mst_restart_gang {
     MST_VEC(struct mst_restart_part) parts;
     MST_VEC(struct mst_restart_hold) holds;
     uint32_t members, terminating;
-    bool whole;       /* It had its minimum at the last look. */
-    bool keeps_nodes; /* Lost members get stand-ins. It is set whenever the gang is found whole. */
-    bool ended;       /* Its workload makes no further pods. */
-    bool open;
-    bool completing;   /* Successes have lowered the minimums of its parts. */
-    bool patient;      /* Members still terminate, or replacements wait for a new node. */
-    bool crowded;      /* Another job of its namespace has started since the last look. */
-    int64_t whole_ns;  /* It last reached its minimum then. */
-    int64_t credit_ns; /* It has run for so much longer than it has held nodes. */
+    bool whole, keeps_nodes, ended, completing, patient, crowded, open; /* See the table above. */
+    int64_t whole_ns;                   /* It last reached its minimum then. */
+    int64_t credit_ns;                  /* It has run for so much longer than it has held nodes. */
     int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
@@ -131,13 +153,6 @@ static inline bool mst_restart_is_pending(const struct mst_pod_row *p)
     return !p->assigned && !p->assumed && !p->deleting;
 }
 
-/* Another job has taken the hold's room. A gang has no use for the rest, but a service has. */
-static inline void mst_restart_forfeit(struct mst_restart_gang *gang, struct mst_restart_hold *h)
-{
-    h->used = true;
-    gang->keeps_nodes &= gang->service != NULL;
-}
-
 /* ---- gangs.c ---- */
 
 struct mst_str mst_restart_key(struct mst_engine *engine, mst_sym ns, struct mst_str name);
@@ -172,6 +187,14 @@ bool mst_restart_adopt(struct mst_engine *engine, struct mst_restart_gang *gang,
 
 /* ---- holds.c ---- */
 
+/* Ends all holds of the gang in the next step. Members get none until the gang is whole again. */
+void mst_restart_give_up(struct mst_engine *engine, struct mst_restart_gang *gang,
+                         mst_hold_end why);
+/* Another job has taken the hold's room. A gang has no use for the rest, but a service has. */
+void mst_restart_forfeit(struct mst_engine *engine, struct mst_restart_gang *gang,
+                         struct mst_restart_hold *hold, mst_hold_end why);
+/* The member's node is back, so the member needs its hold no more. */
+void mst_restart_member_returned(struct mst_restart_gang *gang, struct mst_str uid);
 /* Returns the gang's hold that the pod has, as a lost member or as a replacement, or NULL. */
 struct mst_restart_hold *mst_restart_hold_of(const struct mst_engine *engine,
                                              const struct mst_restart_gang *gang, uint32_t pod);

@@ -10,9 +10,8 @@
 
 static bool is_replacement(const struct mst_cluster *c, uint32_t pod)
 {
-    const uint32_t held = c->pods.v[pod].stand_in;
-    return held && c->pods.v[held - 1].nominee == MST_NOMINEE_RESTART &&
-           c->pods.v[held - 1].stands_for == pod;
+    const uint32_t held = mst_pod_restart_stand_in(c, pod);
+    return held != MST_ROW_NONE && c->pods.v[held].stands_for == pod;
 }
 
 static void pod_assumed(struct mst_engine *engine, uint32_t pod)

@@ -83,7 +83,8 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
                    gang->holds.n == 1 ? "" : "s");
     MST_EACH_RESTART_HOLD (h, gang) {
         const struct mst_pod_row *p = &pods[h->stand_in.row];
-        const struct mst_pod_row *old = p->follows ? &pods[p->follows - 1] : NULL;
+        const uint32_t lost = mst_stand_in_old_pod(&engine->cluster, h->stand_in.row);
+        const struct mst_pod_row *old = lost == MST_ROW_NONE ? NULL : &pods[lost];
         const struct mst_stored_hold next = {
             .scheduler = engine->frameworks[p->profile].scheduler_name,
             .gang = gang->name,
@@ -115,7 +116,7 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
             .like = old ? old->name : member_like(engine, gang, h),
             .uid = old ? (int64_t)h->uid : 0,
             .leaves = old ? old->runtime.deleted_s : 0,
-            .wait = old ? mst_restart_wait(engine, p->follows - 1) / MST_NS_PER_S : 0,
+            .wait = old ? mst_restart_wait(engine, lost) / MST_NS_PER_S : 0,
             .limit = h->limit_ns / MST_NS_PER_S,
             .node = text_of(engine, h->stand_in.node),
         };
@@ -235,7 +236,7 @@ static void restore_hold(const struct restoring *r)
     p->runtime.deadline_s = (int32_t)s->deadline;
     p->runtime.long_grace_s = (int32_t)s->grace;
     p->runtime.reclaimed = s->reclaimed;
-    if (!s->leaves || p->follows)
+    if (!s->leaves || mst_stand_in_old_pod(c, h->stand_in.row) != MST_ROW_NONE)
         return;
     const int64_t left_ns = time_of(r, s->leaves, 0); /* No leader saw it go. */
     if (gang->service)

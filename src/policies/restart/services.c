@@ -185,7 +185,8 @@ bool mst_service_is_full(struct mst_engine *engine, mst_sym ns, uint64_t id)
 
 static bool is_ready(const struct mst_cluster *c, const struct mst_restart_hold *h)
 {
-    return h->stand_in.node != MST_SYM_NONE && !c->pods.v[h->stand_in.row].follows;
+    return h->stand_in.node != MST_SYM_NONE &&
+           mst_stand_in_old_pod(c, h->stand_in.row) == MST_ROW_NONE;
 }
 
 void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang)
@@ -196,8 +197,8 @@ void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang)
         const struct mst_pod_row *p = &c->pods.v[gang->service->pods.v[i]];
         const bool runs = is_running(p);
         surplus += runs;
-        for (uint32_t k = 0; runs && p->given_up && k < gang->holds.n; k++) /* Its node is back. */
-            gang->holds.v[k].used |= gang->holds.v[k].uid == mst_restart_hash(p->uid);
+        if (runs && p->given_up)
+            mst_restart_member_returned(gang, p->uid);
     }
     MST_EACH_RESTART_HOLD (h, gang)
         surplus += !h->used;

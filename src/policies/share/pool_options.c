@@ -2,6 +2,7 @@
  * pool_options.c - the pools in which a pending job can be tried, and their order.
  */
 #include "base/sort.h"
+#include "cluster/nominees.h"
 #include "share/holds.h"
 #include "share/share_internal.h"
 
@@ -14,8 +15,8 @@ uint64_t mst_pools_of_pod(const struct mst_share *s, uint32_t pod, bool in_trial
         return mst_pool_of_node(s, p->node);
     if (state == MST_CHARGE_NOMINATED && !in_trial) {
         /* A hold keeps its pool without a node, unless the replacement preempts in another. */
-        const struct mst_pod_row *held =
-            p->inherits && p->status_nominated == MST_SYM_NONE ? &c->pods.v[p->stand_in - 1] : p;
+        const bool keeps_pool = p->inherits && p->status_nominated == MST_SYM_NONE;
+        const struct mst_pod_row *held = keeps_pool ? &c->pods.v[mst_pod_stand_in(c, pod)] : p;
         return mst_pod_stands_in(held)
                    ? mst_pool_named(s, held->pool)
                    : mst_pool_of_node(s, mst_nodes_row(&c->nodes, p->nominated));

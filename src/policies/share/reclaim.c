@@ -76,11 +76,10 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
 {
     const mst_prospect prospect = r->engine->share->pods.v[pod].prospect;
     const struct mst_cluster *c = &r->engine->cluster;
-    const uint32_t held = c->pods.v[pod].stand_in;
+    const uint32_t held = mst_pod_restart_stand_in(c, pod);
     /* The end of a lost member frees nothing for the jobs that its stand-in keeps out. */
-    if (held && c->pods.v[held - 1].nominee == MST_NOMINEE_RESTART &&
-        !mst_nominee_is_of(c, held - 1, standing->job) &&
-        mst_nominee_blocks(c, held - 1, standing->job))
+    if (held != MST_ROW_NONE && !mst_nominee_is_of(c, held, standing->job) &&
+        mst_nominee_blocks(c, held, standing->job))
         return false;
     /* Its nomination would keep out the job that it is then evicted for, which does not wait. */
     if (prospect >= MST_GONE_LATE && standing->rights == MST_RIGHTS_BORROWED)

@@ -6,6 +6,7 @@
  * limit has stopped are tested again. The other failed jobs are kept in a list here.
  */
 #include "backlog/backlog.h"
+#include "cluster/nominees.h"
 #include "queue/queue_backlog.h"
 #include "share/reclaim_internal.h"
 
@@ -50,7 +51,7 @@ static uint32_t place_of(const struct mst_cluster *c, uint32_t pod)
 {
     const struct mst_pod_row *p = &c->pods.v[pod];
     const mst_sym held = p->inherits && p->nominated == MST_SYM_NONE
-                             ? c->pods.v[p->stand_in - 1].nominated
+                             ? c->pods.v[mst_pod_stand_in(c, pod)].nominated
                              : p->nominated;
     return p->node != MST_ROW_NONE || held == MST_SYM_NONE ? p->node
                                                            : mst_nodes_row(&c->nodes, held);

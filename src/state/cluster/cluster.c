@@ -242,6 +242,21 @@ static void vacate(struct mst_cluster *cluster, uint32_t row)
     p->node_name = MST_SYM_NONE;
 }
 
+/* A new row may move the table. Under AddressSanitizer a small one always moves, to show that. */
+static void expose_stale_rows(struct mst_cluster *cluster)
+{
+#ifdef MST_ASAN
+    struct mst_pod_row *old = cluster->pods.v;
+    if (!old || cluster->pods.cap > 128)
+        return;
+    cluster->pods.v = mst_calloc(cluster->pods.cap, sizeof(*old));
+    memcpy(cluster->pods.v, old, cluster->pods.n * sizeof(*old));
+    mst_free(old);
+#else
+    (void)cluster;
+#endif
+}
+
 uint32_t mst_pod_row_new(struct mst_cluster *cluster, const struct mst_meta *meta)
 {
     struct mst_pod_row fresh = {
@@ -262,6 +277,7 @@ uint32_t mst_pod_row_new(struct mst_cluster *cluster, const struct mst_meta *met
         .nominated_prev = MST_ROW_NONE,
     };
     uint32_t row;
+    expose_stale_rows(cluster);
     if (cluster->free_pods.n) {
         row = cluster->free_pods.v[--cluster->free_pods.n];
         cluster->pods.v[row] = fresh;

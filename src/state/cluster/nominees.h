@@ -41,11 +41,31 @@ static inline bool mst_nominee_blocks(const struct mst_cluster *cluster, uint32_
                 : n->priority >= mst_preemptor_priority(cluster, job);
 }
 
+/* Returns the stand-in of a terminating pod or a replacement, or MST_ROW_NONE. */
+static inline uint32_t mst_pod_stand_in(const struct mst_cluster *c, uint32_t pod)
+{
+    return c->pods.v[pod].stand_in - 1;
+}
+
+/* Returns mst_pod_stand_in if a restart hold owns that stand-in, or else MST_ROW_NONE. */
+static inline uint32_t mst_pod_restart_stand_in(const struct mst_cluster *c, uint32_t pod)
+{
+    const uint32_t row = mst_pod_stand_in(c, pod);
+    const bool restarts = row != MST_ROW_NONE && c->pods.v[row].nominee == MST_NOMINEE_RESTART;
+    return restarts ? row : (uint32_t)MST_ROW_NONE;
+}
+
+/* Returns the pod that the stand-in was made for while that still exists, or MST_ROW_NONE. */
+static inline uint32_t mst_stand_in_old_pod(const struct mst_cluster *c, uint32_t stand_in)
+{
+    return c->pods.v[stand_in].follows - 1;
+}
+
 /* Returns whether a stand-in's old pod is still on a node, in this transaction. */
 static inline bool mst_old_pod_remains(const struct mst_cluster *c, uint32_t stand_in)
 {
-    const uint32_t old = c->pods.v[stand_in].follows;
-    return old && c->pods.v[old - 1].node != MST_ROW_NONE;
+    const uint32_t old = mst_stand_in_old_pod(c, stand_in);
+    return old != MST_ROW_NONE && c->pods.v[old].node != MST_ROW_NONE;
 }
 
 /* A lost member and its stand-in need the same capacity, so only one of them counts. */
@@ -76,7 +96,7 @@ static inline bool mst_nominee_precedes(const struct mst_cluster *cluster, uint3
         return false;
     /* A preemptor there has left the stand-in its room, even while its victims terminate. */
     if (p->guided && p->inherits && n->nominee == MST_NOMINEE_POD && p->nominated == n->nominated &&
-        mst_nominee_blocks(cluster, p->stand_in - 1, mst_pod_ref(nominee)))
+        mst_nominee_blocks(cluster, mst_pod_stand_in(cluster, pod), mst_pod_ref(nominee)))
         return false;
     return nominee != pod && n->node == MST_ROW_NONE && !mst_nominee_is_dormant(cluster, nominee) &&
            (mst_pod_stands_in(p) || mst_nominee_blocks(cluster, nominee, mst_pod_ref(pod)));
