@@ -13,6 +13,7 @@
 #include "adapters/gang_evidence.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
+#include "api/unmodelled.h"
 
 #define KUBEFLOW "training.kubeflow.org/"
 #define JOBSET "jobset.sigs.k8s.io/"
@@ -362,9 +363,13 @@ bool mst_workload_has_ended(const struct mst_value *manifest)
         return false;
     MST_EACH_ELEMENT (condition, conditions) {
         const struct mst_str type = mst_value_text(condition, "type");
-        if (mst_str_is(mst_value_text(condition, "status"), "True") &&
-            (mst_str_is(type, "Complete") || mst_str_is(type, "Completed") ||
-             mst_str_is(type, "Succeeded") || mst_str_is(type, "Failed")))
+        if (!mst_str_is(mst_value_text(condition, "status"), "True"))
+            continue;
+        if (mst_word_in(type, "Complete Completed Succeeded Failed"))
+            return true;
+        /* A Job has these while its last pods terminate. A JobSet may still restart its Job. */
+        if (mst_word_in(type, "FailureTarget SuccessCriteriaMet") &&
+            !belongs_to(manifest, "JobSet"))
             return true;
     }
     return false;
