@@ -7,6 +7,7 @@
 
 #include "api/conditions.h"
 #include "cluster/tree.h"
+#include "codec/doc.h"
 #include "diagnosis/diagnosis.h"
 #include "inspect/report_internal.h"
 #include "manifest/show.h"
@@ -119,13 +120,26 @@ static struct mst_standing pending_standing(struct mst_reporting *r, const struc
     return (struct mst_standing){ "Pending", MST_STYLE_PLAIN, MST_STR_NONE };
 }
 
+static struct mst_str failure_of(struct mst_reporting *r, const struct mst_served *pod)
+{
+    const struct mst_value *list = mst_value_at(pod->object.source, "status.containerStatuses");
+    const struct mst_value *end =
+        list && list->n ? mst_value_at(mst_value_first(list), "state.terminated") : NULL;
+    const struct mst_value *given = mst_value_at(end, "exitCode");
+    const struct mst_str reason = mst_value_text(end, "reason");
+    int64_t code;
+    if (!given || !mst_value_int(given, &code) || !code || !reason.n)
+        return pod->object.u.pod.status.reason;
+    return mst_arena_printf(&r->arena, "%.*s, exit code %lld", MST_ARG(reason), (long long)code);
+}
+
 struct mst_standing mst_report_pod_standing(struct mst_reporting *r, const struct mst_served *pod)
 {
     if (!pod->live)
         return (struct mst_standing){ "Deleted", MST_STYLE_DIM, MST_STR_NONE };
     if (mst_served_finished(&r->run->server, pod)) {
         struct mst_str phase = mst_sym_str(r->run->server.syms, pod->object.u.pod.status.phase);
-        return (struct mst_standing){ phase.p, MST_STYLE_DIM, MST_STR_NONE };
+        return (struct mst_standing){ phase.p, MST_STYLE_DIM, failure_of(r, pod) };
     }
     if (pod->deleting)
         return (struct mst_standing){ "Terminating", MST_STYLE_DIM, MST_STR_NONE };

@@ -51,6 +51,11 @@ static void assign_pod(struct mst_reporting *r, uint32_t served_i)
         stat_of(r, mst_arena_printf(&r->arena, "PodGroup/%.*s/%.*s", MST_ARG(ns), MST_ARG(name)));
     if (!stat || (!pod->live && !mst_served_finished(server, pod)))
         return;
+    /* A workload replaces a failed pod as it does a deleted one. */
+    if (server->reconciler &&
+        mst_reconciler_owner(server->reconciler, served_i) != MST_WORKLOAD_NONE &&
+        mst_str_is(mst_sym_str(server->syms, pod->object.u.pod.status.phase), "Failed"))
+        return;
     const mst_pod_state state =
         mst_gang_add(&r->gangs, &stat->gang, &pod->object.u.pod,
                      pod->ended_ns == MST_NEVER ? 0 : pod->ended_ns / MST_NS_PER_S);
