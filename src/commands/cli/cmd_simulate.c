@@ -403,7 +403,10 @@ const struct mst_command mst_command_simulate = {
         "  simulate.muster/delete-at: 5m    deletion time; bound pods get their grace period\n"
         "  simulate.muster/run-for: 30m     pods: time from binding to Succeeded\n"
         "  simulate.muster/fail-bind: \"2\"   pods: the first two bindings fail\n"
-        "On a workload, run-for and fail-bind apply to each of its pods.\n"
+        "  simulate.muster/fail-at: 1h      a pod, one pod of a workload, or a Node's pods fail\n"
+        "  simulate.muster/unreachable-at: 1h   Nodes: the node stops answering\n"
+        "On a workload, run-for and fail-bind apply to each of its pods. docs/simulate.md also\n"
+        "has exit-code, fail-reason, follow-peers-after and refuse-pods.\n"
         "\n"
         "Exit code 0: all eligible pods were bound. 3: a pod or workload stays unschedulable.\n"
         "2: bad input. 1: a file could not be written, or a replay differs.",

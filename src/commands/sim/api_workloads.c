@@ -10,7 +10,7 @@
 #include "sim/apiserver_internal.h"
 
 /* The `rank` of an MST_DUE_WORKLOAD, and so the order of simultaneous ones. */
-enum { DELETE, APPLY_DAEMON_SET, APPLY, ENQUEUE };
+enum { DELETE, APPLY_DAEMON_SET, APPLY, ENQUEUE, FAIL };
 
 static struct mst_served *find_live(struct mst_apiserver *server, const struct mst_value *manifest)
 {
@@ -115,6 +115,31 @@ static void on_enqueue_at(void *ctx, uint32_t workload, int64_t at_ns)
     schedule(ctx, ENQUEUE, workload, at_ns);
 }
 
+/* A Job has FailureTarget at once. It and its relatives are Failed once no pod terminates. */
+static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexes)
+{
+    struct mst_apiserver *server = ctx;
+    const struct mst_workload_status status = mst_reconciler_status(server->reconciler, workload);
+    struct mst_served *owner = status.plan->owner ? find_live(server, status.plan->owner) : NULL;
+    const mst_kind kind = owner ? owner->object.kind : MST_KIND_UNKNOWN;
+    if (kind != MST_KIND_JOB && kind != MST_KIND_JOB_SET && kind != MST_KIND_MPI_JOB)
+        return;
+    const bool new_indexes =
+        kind == MST_KIND_JOB && failed_indexes.n &&
+        !mst_str_eq(failed_indexes, mst_value_text(owner->object.source, "status.failedIndexes"));
+    if (!new_indexes && !status.failed)
+        return;
+    struct mst_doc *doc = mst_doc_of(&server->arena, owner->object.source);
+    if (new_indexes)
+        mst_doc_at(&server->arena, doc, "status.failedIndexes", MST_STRING)->text =
+            mst_arena_str(&server->arena, failed_indexes);
+    if (status.failed && kind == MST_KIND_JOB)
+        mst_apiserver_set_condition(server, doc, "FailureTarget", "True", NULL);
+    if (status.failed && !status.terminating)
+        mst_apiserver_set_condition(server, doc, "Failed", "True", NULL);
+    mst_apiserver_rewrite(server, owner, doc);
+}
+
 void mst_apiserver_workloads_init(struct mst_apiserver *server)
 {
     const struct mst_scenario *scenario = server->scenario;
@@ -124,7 +149,8 @@ void mst_apiserver_workloads_init(struct mst_apiserver *server)
                                                   .remove = on_remove,
                                                   .delete_pod = on_delete_pod,
                                                   .name_taken = on_name_taken,
-                                                  .enqueue_at = on_enqueue_at };
+                                                  .enqueue_at = on_enqueue_at,
+                                                  .report = on_report };
     if (!scenario->workloads.n)
         return;
     server->reconciler = mst_reconciler_new(&scenario->api, scenario->workload_count, &driver);
@@ -134,6 +160,8 @@ void mst_apiserver_workloads_init(struct mst_apiserver *server)
         schedule(server, daemon ? APPLY_DAEMON_SET : APPLY, i, MST_SIM_START_NS + w->arrive_ns);
         if (w->delete_ns != MST_NEVER)
             schedule(server, DELETE, w->id, MST_SIM_START_NS + w->delete_ns);
+        if (w->faults.fail_ns)
+            schedule(server, FAIL, i, MST_SIM_START_NS + w->faults.fail_ns);
     }
 }
 
@@ -154,10 +182,21 @@ static void delete_owner(struct mst_apiserver *server, uint32_t workload)
         mst_apiserver_delete(server, served);
 }
 
+/* The pod that was created last is a worker, if the workload has any. */
+static void crash_last_pod(struct mst_apiserver *server, const struct mst_workload_doc *w)
+{
+    for (uint32_t i = server->served.n; i-- > 0;)
+        if (mst_reconciler_owner(server->reconciler, i) == w->id &&
+            mst_faults_crash(server, &server->served.v[i], &w->faults))
+            return;
+}
+
 void mst_apiserver_workload_due(struct mst_apiserver *server, const struct mst_due *due)
 {
     if (due->rank == ENQUEUE) {
         mst_reconciler_enqueue(server->reconciler, due->subject);
+    } else if (due->rank == FAIL) {
+        crash_last_pod(server, &server->scenario->workloads.v[due->subject]);
     } else if (due->rank == DELETE) {
         delete_owner(server, due->subject);
         mst_reconciler_workload(server->reconciler, due->subject, NULL, false);

@@ -29,6 +29,7 @@ static void notify(struct mst_apiserver *server, const struct mst_served *served
     if (!served->arena) {
         mst_apiserver_workloads_notify(server, served);
         mst_apiserver_quotas_notify(server, served);
+        mst_faults_notify(server, served);
     }
     mst_claim_controller_notify(server, served);
 }
@@ -173,6 +174,14 @@ static int64_t deadline_of(const struct mst_served *served)
     return s > 0 && s <= INT32_MAX ? s * MST_NS_PER_S : MST_NEVER;
 }
 
+void mst_apiserver_ended(struct mst_apiserver *server, struct mst_served *served)
+{
+    served->ended_ns = server->clock->now_ns;
+    server->change_count++;
+    mst_apiserver_publish(server, served);
+    count_member(server, served, -1);
+}
+
 void mst_apiserver_finish(struct mst_apiserver *server, struct mst_served *served)
 {
     if (mst_served_finished(server, served) || served->deleting)
@@ -185,10 +194,7 @@ void mst_apiserver_finish(struct mst_apiserver *server, struct mst_served *serve
         (doc->run_ns != MST_NEVER || !doc->generated || server->scenario->api.upstream);
     served->object.u.pod.status.phase =
         mst_sym_of_text(server->syms, late ? "Failed" : "Succeeded");
-    served->ended_ns = server->clock->now_ns;
-    server->change_count++;
-    mst_apiserver_publish(server, served);
-    count_member(server, served, -1);
+    mst_apiserver_ended(server, served);
 }
 
 /* A pod that was already terminating on a node that is not ready stays as overdue as it was. */
@@ -282,6 +288,7 @@ void mst_apiserver_started(struct mst_apiserver *server, struct mst_served *serv
     served->bound_ns = server->clock->now_ns;
     if (run_ns != MST_NEVER && !served->arena)
         schedule_for(server, served, MST_DUE_FINISH, served->bound_ns + run_ns);
+    mst_faults_started(server, served);
 }
 
 static void create(struct mst_apiserver *server, struct mst_served *served, uint32_t doc_i)
@@ -412,6 +419,7 @@ static uint32_t arrive(struct mst_apiserver *server, uint32_t doc_i)
         schedule_for(server, served, MST_DUE_DELETE, MST_SIM_START_NS + doc->delete_ns);
     server->change_count++;
     mst_apiserver_publish(server, served);
+    mst_faults_arrived(server, served);
     return (uint32_t)index;
 }
 
@@ -483,6 +491,8 @@ bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
     struct mst_served *served = due.kind == MST_DUE_ARRIVE ? NULL : &server->served.v[due.subject];
     if (served && (!served->live || served->life != due.life))
         return true; /* of an earlier life, or gone already */
+    if (served && mst_faults_defer(server, &due))
+        return true;
     mst_clock_tick(server->clock);
     switch (due.kind) {
     case MST_DUE_WORKLOAD: break;
@@ -490,6 +500,7 @@ bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
         if (mst_apiserver_admit_document(server, due.subject))
             arrive(server, due.subject);
         break;
+    case MST_DUE_FAULT: mst_faults_due(server, &due); break;
     case MST_DUE_FINISH: mst_apiserver_finish(server, served); break;
     case MST_DUE_DELETE: delete_object(server, served, due.at_ns); break;
     case MST_DUE_GONE: mst_apiserver_remove(server, served); break;
@@ -594,6 +605,7 @@ void mst_apiserver_done(struct mst_apiserver *server)
     mst_vec_done(&server->served);
     mst_vec_done(&server->unused);
     mst_vec_done(&server->dues);
+    mst_vec_done(&server->deferred);
     mst_map_done(&server->by_key);
     mst_map_done(&server->members);
     mst_heap_done(&server->due_heap);

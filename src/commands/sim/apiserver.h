@@ -31,6 +31,9 @@ struct mst_served {
     bool came_bound;    /* it had a node when it arrived */
     int64_t ended_ns;   /* finished or gone; MST_NEVER: neither */
     uint32_t binds_failed;
+    uint32_t refusals_left; /* of a node's kubelet */
+    int64_t silent_ns;      /* since when a node does not answer; 0: it does */
+    bool doomed;       /* a pod's peers have been told of its loss, or it has been told of theirs */
     uint32_t attempts; /* by the scheduler, as an entity of its own or as a member */
     /* Set for an object of the feed, which has no document: its memory, and the feed's number. */
     struct mst_arena *arena;
@@ -42,6 +45,7 @@ typedef enum {
     MST_DUE_FINISH,
     MST_DUE_GONE,
     MST_DUE_DELETE,
+    MST_DUE_FAULT,
     MST_DUE_WORKLOAD,
     MST_DUE_ARRIVE
 } mst_due_kind;
@@ -54,6 +58,7 @@ struct mst_due {
     uint32_t
         subject; /* ARRIVE: a document; WORKLOAD: see api_workloads.c; else an index of `served` */
     uint32_t life;
+    uint32_t doc; /* FAULT: the document that asks for it */
 };
 
 /* Work on pods and PodGroups with ResourceClaims. Indices are of `served`. */
@@ -106,6 +111,8 @@ struct mst_apiserver {
     struct mst_map members;            /* "ns/group" -> living members that have not finished */
     MST_VEC(struct mst_due) dues;
     struct mst_heap due_heap;
+    MST_VEC(struct mst_due) deferred; /* until the node of their pod answers or is deleted */
+    bool has_node_faults; /* a node has refused pods or fallen silent, so pods look theirs up */
     struct mst_reconciler *reconciler; /* NULL: the scenario has no workloads */
     struct mst_claim_controller claims;
     struct mst_quota_admission quotas;

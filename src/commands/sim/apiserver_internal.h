@@ -4,6 +4,7 @@
 #ifndef MST_APISERVER_INTERNAL_H
 #define MST_APISERVER_INTERNAL_H
 
+#include "codec/doc.h"
 #include "sim/apiserver.h"
 
 /* A new resourceVersion, and the watcher told. */
@@ -11,6 +12,8 @@ void mst_apiserver_publish(struct mst_apiserver *server, struct mst_served *serv
 void mst_apiserver_schedule(struct mst_apiserver *server, struct mst_due due);
 /* The pod has a node from now on: its run begins. */
 void mst_apiserver_started(struct mst_apiserver *server, struct mst_served *served);
+/* Publishes a pod that has just reached the phase Succeeded or Failed. */
+void mst_apiserver_ended(struct mst_apiserver *server, struct mst_served *served);
 /* A new object that no document of the scenario describes, as if it came with document `doc`. */
 struct mst_served *mst_apiserver_add(struct mst_apiserver *server, const struct mst_object *object,
                                      uint32_t doc);
@@ -54,6 +57,25 @@ void mst_apiserver_quotas_notify(struct mst_apiserver *server, const struct mst_
 bool mst_apiserver_admit_member(void *ctx, uint32_t workload, const struct mst_pod_set *set,
                                 struct mst_str name);
 bool mst_apiserver_admit_document(struct mst_apiserver *server, uint32_t doc);
+
+/* Sets a condition in the status of a manifest that lives in the server's arena. */
+void mst_apiserver_set_condition(struct mst_apiserver *server, struct mst_doc *doc,
+                                 const char *type, const char *status, const char *reason);
+/* Replaces all of an object but its metadata with such a manifest, and publishes it. */
+void mst_apiserver_rewrite(struct mst_apiserver *server, struct mst_served *served,
+                           const struct mst_doc *doc);
+
+/* The hooks of api_faults.c: a document has arrived, a pod has got a node, an object changed. */
+void mst_faults_arrived(struct mst_apiserver *server, struct mst_served *served);
+void mst_faults_started(struct mst_apiserver *server, struct mst_served *pod);
+void mst_faults_notify(struct mst_apiserver *server, const struct mst_served *served);
+/* Executes an MST_DUE_FAULT. */
+void mst_faults_due(struct mst_apiserver *server, const struct mst_due *due);
+/* Returns whether the action needs a kubelet that does not answer, and then keeps it for later. */
+bool mst_faults_defer(struct mst_apiserver *server, const struct mst_due *due);
+/* Lets the first container of a pod exit. Returns false if the pod does not run. */
+bool mst_faults_crash(struct mst_apiserver *server, struct mst_served *pod,
+                      const struct mst_faults *how);
 
 /* Creates the reconciler and schedules the scenario's workloads. */
 void mst_apiserver_workloads_init(struct mst_apiserver *server);

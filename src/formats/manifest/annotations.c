@@ -3,18 +3,36 @@
  */
 #include "manifest/annotations.h"
 
+#include <stdio.h>
+
+#include "api/names.h"
 #include "base/time_text.h"
 
-enum { ARRIVE_AT, DELETE_AT, RUN_FOR, FAIL_BIND, NAME_COUNT };
+enum { PODS = 1, NODES = 2, OTHERS = 4, ANY = PODS | NODES | OTHERS, EXIT_CODE_MAX = 255 };
 
-static const struct {
+#define FIELD(member) offsetof(struct mst_scenario_doc, member)
+
+static const struct known {
     const char *name;
-    bool pods_only;
-} names[NAME_COUNT] = {
-    [ARRIVE_AT] = { "arrive-at", false },
-    [DELETE_AT] = { "delete-at", false },
-    [RUN_FOR] = { "run-for", true },
-    [FAIL_BIND] = { "fail-bind", true },
+    unsigned on;
+    enum { DURATION, MOMENT, DELAY, COUNT, WORD } type;
+    size_t offset;
+    uint32_t min, max; /* of a COUNT */
+    bool needs_fail_at;
+} names[] = {
+    { "simulate.muster/arrive-at", ANY, DURATION, .offset = FIELD(arrive_ns) },
+    { "simulate.muster/delete-at", ANY, DURATION, .offset = FIELD(delete_ns) },
+    { "simulate.muster/run-for", PODS, DURATION, .offset = FIELD(run_ns) },
+    { "simulate.muster/fail-bind", PODS, COUNT, FIELD(fail_binds), .max = MST_FAIL_BINDS_MAX },
+    { "simulate.muster/fail-at", PODS | NODES, MOMENT, .offset = FIELD(faults.fail_ns) },
+    { "simulate.muster/exit-code", PODS | NODES, COUNT, FIELD(faults.exit_code), 1, EXIT_CODE_MAX,
+      true },
+    { "simulate.muster/fail-reason", PODS | NODES, WORD, FIELD(faults.reason),
+      .needs_fail_at = true },
+    { "simulate.muster/follow-peers-after", PODS, DELAY, .offset = FIELD(faults.peers_ns) },
+    { "simulate.muster/refuse-pods", NODES, COUNT, FIELD(faults.refusals),
+      .max = MST_FAIL_BINDS_MAX },
+    { "simulate.muster/unreachable-at", NODES, MOMENT, .offset = FIELD(faults.unreachable_ns) },
 };
 
 /* The annotation's place in the document; the object's own when it has none. */
@@ -51,22 +69,17 @@ static bool read_duration(struct mst_diags *diags, const struct mst_value *at,
     return false;
 }
 
-static bool read_count(struct mst_diags *diags, const struct mst_value *at,
-                       const struct mst_annotation *a, uint32_t *out)
+static void read_count(struct mst_diags *diags, const struct mst_value *at,
+                       const struct mst_annotation *a, const struct known *known, uint32_t *out)
 {
-    uint32_t n = 0;
-    bool ok = a->value.n > 0;
-    for (size_t i = 0; i < a->value.n && ok; i++) {
-        char c = a->value.p[i];
-        ok = c >= '0' && c <= '9' && n <= MST_FAIL_BINDS_MAX;
-        n = ok ? n * 10 + (uint32_t)(c - '0') : n;
-    }
-    if (ok && n <= MST_FAIL_BINDS_MAX) {
-        *out = n;
-        return true;
-    }
-    complain(diags, at, a, "must be a whole number from 0 to 1000000, in quotes");
-    return false;
+    int64_t n = 0;
+    char why[64];
+    snprintf(why, sizeof(why), "must be a whole number from %u to %u, in quotes", known->min,
+             known->max);
+    if (mst_str_int64(a->value, &n) && a->value.p[0] >= '0' && n >= known->min && n <= known->max)
+        *out = (uint32_t)n;
+    else
+        complain(diags, at, a, why);
 }
 
 /* Workloads without a kind descriptor have MST_KIND_UNKNOWN. */
@@ -76,34 +89,65 @@ static bool has_pods(const struct mst_object *object)
            mst_workload_kind_of(object->api_version, mst_str_of(mst_kind_name(object->kind)));
 }
 
-static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
-                     const struct mst_annotation *a, struct mst_str name)
+static void read_value(struct mst_scenario_doc *doc, struct mst_diags *diags,
+                       const struct mst_annotation *a, const struct known *known)
 {
     const struct mst_value *at = place_of(&doc->object, a->key);
-    uint32_t i = 0;
-    while (i < NAME_COUNT && !mst_str_is(name, names[i].name))
-        i++;
-    if (i == NAME_COUNT) {
+    void *field = (char *)doc + known->offset;
+    int64_t *ns = field;
+    if (known->type == COUNT) {
+        read_count(diags, at, a, known, field);
+    } else if (known->type == WORD) {
+        *(struct mst_str *)field = a->value;
+        if (!a->value.n || !mst_name_ok(MST_NAME_LABEL_VALUE, a->value))
+            complain(diags, at, a, "must be one word, such as OOMKilled");
+    } else if (read_duration(diags, at, a, ns) && !*ns) {
+        *ns = known->type == DELAY;
+        if (known->type == MOMENT)
+            complain(diags, at, a, "must be later than 0s");
+    }
+}
+
+static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
+                     const struct mst_annotation *a)
+{
+    static const char *const bearers[ANY] = { [PODS] = "pods and workloads",
+                                              [NODES] = "Nodes",
+                                              [PODS | NODES] = "pods, workloads and Nodes" };
+    const struct mst_value *at = place_of(&doc->object, a->key);
+    const unsigned on = doc->object.kind == MST_KIND_NODE ? NODES
+                        : has_pods(&doc->object)          ? PODS
+                                                          : OTHERS;
+    const struct known *known = names;
+    while (known < names + MST_COUNT(names) && !mst_str_is(a->key, known->name))
+        known++;
+    if (known == names + MST_COUNT(names))
         mst_diag_add(
             diags, MST_DIAG_ERROR, at,
             "metadata.annotations[%.*s]: Unsupported value: supported are " MST_SCENARIO_PREFIX
-            "arrive-at, delete-at, run-for and fail-bind",
+            "arrive-at, delete-at, run-for, fail-bind, fail-at, exit-code, fail-reason, "
+            "follow-peers-after, refuse-pods and unreachable-at",
             MST_ARG(a->key));
-        return;
-    }
-    if (names[i].pods_only && !has_pods(&doc->object)) {
+    else if (!(known->on & on))
         mst_diag_add(diags, MST_DIAG_ERROR, at,
-                     "metadata.annotations[%.*s]: Forbidden: only pods and workloads can have it",
-                     MST_ARG(a->key));
-        return;
-    }
-    if (i == FAIL_BIND)
-        (void)read_count(diags, at, a, &doc->fail_binds);
+                     "metadata.annotations[%.*s]: Forbidden: only %s can have it", MST_ARG(a->key),
+                     bearers[known->on]);
+    else if (known->needs_fail_at &&
+             !mst_meta_annotation(&doc->object.u.meta, MST_SCENARIO_PREFIX "fail-at").p)
+        complain(diags, at, a, "needs " MST_SCENARIO_PREFIX "fail-at beside it");
     else
-        (void)read_duration(diags, at, a,
-                            i == ARRIVE_AT   ? &doc->arrive_ns
-                            : i == DELETE_AT ? &doc->delete_ns
-                                             : &doc->run_ns);
+        read_value(doc, diags, a, known);
+}
+
+static void report_early(const struct mst_scenario_doc *doc, struct mst_diags *diags,
+                         const char *key, const char *rule)
+{
+    MST_AUTO(mst_buf) when = { 0 };
+    mst_duration_print_short(doc->arrive_ns, &when);
+    mst_diag_add(
+        diags, MST_DIAG_ERROR, place_of(&doc->object, mst_str_of(key)),
+        "metadata.annotations[%s]: Invalid value: must %s the arrival of the object at %.*s", key,
+        rule, MST_ARG(mst_buf_span(&when)));
 }
 
 void mst_annotations_read(struct mst_scenario_doc *doc, struct mst_diags *diags)
@@ -111,18 +155,13 @@ void mst_annotations_read(struct mst_scenario_doc *doc, struct mst_diags *diags)
     const struct mst_meta *meta = &doc->object.u.meta;
     for (uint32_t i = 0; i < meta->annotations.n; i++) {
         const struct mst_annotation *a = &meta->annotations.v[i];
-        if (!mst_str_has_prefix(a->key, MST_SCENARIO_PREFIX))
-            continue;
-        size_t skip = sizeof(MST_SCENARIO_PREFIX) - 1;
-        read_one(doc, diags, a, (struct mst_str){ a->key.p + skip, a->key.n - skip });
+        if (mst_str_has_prefix(a->key, MST_SCENARIO_PREFIX))
+            read_one(doc, diags, a);
     }
-    if (doc->delete_ns <= doc->arrive_ns) {
-        struct mst_str key = MST_STR(MST_SCENARIO_PREFIX "delete-at");
-        MST_AUTO(mst_buf) when = { 0 };
-        mst_duration_print_short(doc->arrive_ns, &when);
-        mst_diag_add(diags, MST_DIAG_ERROR, place_of(&doc->object, key),
-                     "metadata.annotations[%.*s]: Invalid value: must be later than the arrival of "
-                     "the object at %.*s",
-                     MST_ARG(key), MST_ARG(mst_buf_span(&when)));
-    }
+    if (doc->delete_ns <= doc->arrive_ns)
+        report_early(doc, diags, MST_SCENARIO_PREFIX "delete-at", "be later than");
+    if (doc->faults.fail_ns && doc->faults.fail_ns < doc->arrive_ns)
+        report_early(doc, diags, MST_SCENARIO_PREFIX "fail-at", "not be before");
+    if (doc->faults.unreachable_ns && doc->faults.unreachable_ns < doc->arrive_ns)
+        report_early(doc, diags, MST_SCENARIO_PREFIX "unreachable-at", "not be before");
 }

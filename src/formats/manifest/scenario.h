@@ -7,6 +7,7 @@
  *   simulate.muster/delete-at  deleted then
  *   simulate.muster/run-for    pods: Succeeded that long after they got a node (default: for ever)
  *   simulate.muster/fail-bind  pods: the first N bindings fail
+ * Further ones describe failures; see struct mst_faults.
  *
  * Objects that a server has stored already (mst_manifest_is_stored, or listed by ourselves) are
  * taken as they are: their priority, say, was worked out from priority classes that may be gone.
@@ -39,6 +40,14 @@
 /* Where a document comes from; a later one replaces an earlier one of the same object. */
 typedef enum { MST_DOC_LISTED, MST_DOC_STORED, MST_DOC_WRITTEN } mst_doc_origin;
 
+/* The failures that a document asks for. Zero means none; times count from the start. */
+struct mst_faults {
+    int64_t fail_ns, unreachable_ns;
+    int64_t peers_ns; /* from the loss of a peer to the pod's own failure */
+    uint32_t exit_code, refusals;
+    struct mst_str reason;
+};
+
 struct mst_scenario_doc {
     struct mst_object object;
     mst_doc_origin origin;
@@ -47,6 +56,7 @@ struct mst_scenario_doc {
     int64_t delete_ns; /* MST_NEVER: not by this document */
     int64_t run_ns;    /* MST_NEVER: for ever */
     uint32_t fail_binds;
+    struct mst_faults faults;
     uint32_t next;  /* the next document of this object, UINT32_MAX: none */
     bool update;    /* not the first document of this object */
     bool implied;   /* nobody wrote it: a namespace that some object is in */

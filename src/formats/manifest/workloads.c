@@ -171,6 +171,7 @@ static void take_workload(struct mst_scenario *scenario, struct mst_api *api,
         mst_annotations_read(&times, api->diags);
     w.arrive_ns = times.arrive_ns;
     w.delete_ns = times.delete_ns;
+    w.faults = times.faults;
     mst_vec_push(&scenario->workloads, w);
 }
 
@@ -302,7 +303,8 @@ static void take_object(struct mst_scenario *scenario, const struct mst_scenario
                                                 .origin = doc->origin,
                                                 .file = doc->file,
                                                 .arrive_ns = doc->arrive_ns,
-                                                .delete_ns = doc->delete_ns });
+                                                .delete_ns = doc->delete_ns,
+                                                .faults = doc->faults });
 }
 
 /* ---- which documents count ---- */

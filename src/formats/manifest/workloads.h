@@ -16,6 +16,7 @@ struct mst_workload_doc {
     mst_doc_origin origin;
     struct mst_str file;
     int64_t arrive_ns, delete_ns;
+    struct mst_faults faults;
     uint32_t id;  /* shared by all versions of the workload; below scenario->workload_count */
     bool settled; /* the input has the pods that a real controller made for it */
     struct mst_str invalid; /* It is stored, and this error keeps it from being expanded. */

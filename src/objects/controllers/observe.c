@@ -1,6 +1,7 @@
 /*
  * observe.c - records pod and node events in the slots of pod sets, and adopts existing pods.
  */
+#include "api/unmodelled.h"
 #include "controllers/plan_internal.h"
 #include "controllers/reconcile_internal.h"
 
@@ -140,7 +141,7 @@ static mst_slot_state state_of(const struct mst_reconciler *r, const struct mst_
 static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod *pod)
 {
     struct mst_set_state *state = find_set(r, &pod->meta);
-    struct mst_pod_place place = { state, UINT32_MAX };
+    struct mst_pod_place place = { state, .slot = UINT32_MAX };
     if (!state)
         return place;
     const mst_slot_state now = state_of(r, state->set, pod);
@@ -192,6 +193,21 @@ static bool lost_its_node(const struct mst_reconciler *r, const struct mst_pod *
     return name.n && mst_map_get(&r->node_ids, name, &id) && !r->nodes.v[id].live;
 }
 
+static const char *limit_text(const struct mst_reconciler *r, const struct mst_pod_set *set,
+                              const struct mst_pod *pod, bool disrupted)
+{
+    const bool failed =
+        !disrupted && mst_str_is(mst_sym_str(r->api.syms, pod->status.phase), "Failed");
+    const bool by_kubelet = pod->status.reason.n || pod->status.container_statuses.n;
+    if (failed && !by_kubelet && pod->spec.active_deadline_s.set)
+        return "failed: its pods ran into their activeDeadlineSeconds";
+    if (set->failure)
+        return set->failure;
+    return failed ? "failed: more of its pods failed than backoffLimit allows"
+                  : "failed: it lost more pods than backoffLimit allows; a podFailurePolicy can "
+                    "ignore DisruptionTarget";
+}
+
 static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
                           const struct mst_pod *pod, int64_t now_ns)
 {
@@ -199,7 +215,7 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     const struct mst_pod_set *set = state->set;
     struct mst_slot *slot = &state->slots.v[place.slot];
     const bool disrupted = is_disrupted(pod) || lost_its_node(r, pod);
-    const mst_failure_action action = disrupted ? set->on_disruption : MST_FAILURE_COUNT;
+    const mst_failure_action action = disrupted ? set->on_disruption : slot->on_exit;
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (set->backoff_limit_per_index.set)
         slot->not_before_ns = now_ns + backoff_ns(slot->failures + 1);
@@ -209,20 +225,55 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
         return;
     slot->failures++;
     if (action == MST_FAILURE_FATAL) {
-        workload->job_failure = "failed: its podFailurePolicy ends it on a disruption";
+        workload->job_failure = disrupted
+                                    ? "failed: its podFailurePolicy ends it on a disruption"
+                                    : "failed: its podFailurePolicy ends it on a pod's exit code";
     } else if (++state->failures > set->backoff_limit) {
-        const bool late = !disrupted && pod->spec.active_deadline_s.set &&
-                          mst_str_is(mst_sym_str(r->api.syms, pod->status.phase), "Failed");
-        workload->job_failure = late ? "failed: its pods ran into their activeDeadlineSeconds"
-                                : set->failure
-                                    ? set->failure
-                                    : "failed: it lost more pods than backoffLimit allows; a "
-                                      "podFailurePolicy can ignore DisruptionTarget";
+        workload->job_failure = limit_text(r, set, pod, disrupted);
     } else if (set->backoff_limit_per_index.set &&
-               slot->failures > set->backoff_limit_per_index.value) {
+               (slot->failures > set->backoff_limit_per_index.value ||
+                action == MST_FAILURE_INDEX)) {
+        slot->failed = true;
         mst_slot_move(state, place.slot, MST_SLOT_DONE);
         workload->status.failed_indexes++;
     }
+}
+
+static void restart_sets(struct mst_workload_state *workload, const struct mst_pod_set *set)
+{
+    for (uint32_t i = 0; i < set->restart_count; i++)
+        workload->sets.v[set->restart_first + i]->recreate = true;
+}
+
+void mst_reconciler_crash(struct mst_reconciler *r, uint32_t id, struct mst_str container,
+                          int64_t exit_code, bool restarts)
+{
+    struct mst_set_state *state = id < r->pods.n ? r->pods.v[id].state : NULL;
+    if (!state || !state->current || r->pods.v[id].slot == UINT32_MAX)
+        return;
+    const struct mst_pod_set *set = state->set;
+    struct mst_workload_state *workload = &r->workloads[state->workload];
+    if (!restarts && set->failure_rules)
+        state->slots.v[r->pods.v[id].slot].on_exit =
+            mst_exit_action(set->failure_rules, container, exit_code);
+    if (restarts && set->restarts_on_crash)
+        restart_sets(workload, set);
+    if (restarts && set->job && !set->failure && ++state->container_restarts >= set->backoff_limit)
+        workload->job_failure = "failed: its containers restarted as often as backoffLimit allows";
+    mst_reconciler_enqueue(r, state->workload);
+}
+
+static void count_terminating(struct mst_reconciler *r, struct mst_pod_place *place,
+                              bool terminating)
+{
+    if (!place->state || place->terminating == terminating)
+        return;
+    struct mst_workload_state *workload = &r->workloads[place->state->workload];
+    place->terminating = terminating;
+    mst_assert(terminating || workload->status.terminating);
+    workload->status.terminating += terminating ? 1 : UINT32_MAX;
+    if (!workload->status.terminating && (workload->restarting || workload->status.failed))
+        mst_reconciler_enqueue(r, place->state->workload);
 }
 
 static void lose(struct mst_reconciler *r, struct mst_pod_place place, const struct mst_pod *pod,
@@ -235,8 +286,8 @@ static void lose(struct mst_reconciler *r, struct mst_pod_place place, const str
     if (slot->deleted || !place.state->current)
         return;
     slot->not_before_ns = now_ns;
-    for (uint32_t i = 0; i < set->restart_count && from != MST_SLOT_TERMINATING; i++)
-        workload->sets.v[set->restart_first + i]->recreate = true;
+    if (from != MST_SLOT_TERMINATING)
+        restart_sets(workload, set);
     if (set->job && slot->state == MST_SLOT_FREE)
         count_failure(r, place, pod, now_ns);
 }
@@ -250,6 +301,9 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
         r->pods.v[id] = r->creating.state ? r->creating : adopt(r, pod);
         r->creating.state = NULL;
     }
+    const bool ended =
+        removed || mst_word_in(mst_sym_str(r->api.syms, pod->status.phase), "Succeeded Failed");
+    count_terminating(r, &r->pods.v[id], pod->meta.deleted.set && !ended);
     const struct mst_pod_place place = r->pods.v[id];
     if (removed)
         r->pods.v[id].state = NULL;
@@ -270,6 +324,7 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
     if (from == MST_SLOT_FREE) {
         slot->pod = id;
         slot->deleted = false;
+        slot->on_exit = MST_FAILURE_COUNT;
     } else if (to == MST_SLOT_FREE || to == MST_SLOT_TERMINATING) {
         lose(r, place, pod, from, now_ns);
     }

@@ -221,7 +221,8 @@ struct mst_owner mst_plan_child(struct mst_planner *p, const char *api_version, 
 /* Annotations for the simulator that a workload passes on to pods without their own. */
 static void inherit_annotations(struct mst_planner *p, struct mst_draft *draft)
 {
-    static const char *const keys[] = { "simulate.muster/run-for", "simulate.muster/fail-bind" };
+    static const char *const keys[] = { "simulate.muster/run-for", "simulate.muster/fail-bind",
+                                        "simulate.muster/follow-peers-after" };
     for (size_t i = 0; i < MST_COUNT(keys); i++) {
         const struct mst_str value = mst_plan_annotation(p->plan->source, keys[i]);
         if (value.p && !mst_plan_annotation(draft->set.template, keys[i]).p)

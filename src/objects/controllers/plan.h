@@ -75,7 +75,12 @@ struct mst_dependency {
 };
 typedef MST_LIST(struct mst_dependency) mst_dependencies;
 
-typedef enum { MST_FAILURE_COUNT, MST_FAILURE_IGNORE, MST_FAILURE_FATAL } mst_failure_action;
+typedef enum {
+    MST_FAILURE_COUNT,
+    MST_FAILURE_IGNORE,
+    MST_FAILURE_INDEX,
+    MST_FAILURE_FATAL
+} mst_failure_action;
 
 /* A Workload or ReplicaSet, a native PodGroup, and the PodGroup of another scheduler. */
 enum { MST_SET_PARENT, MST_SET_GROUP, MST_SET_FOREIGN_GROUP, MST_SET_OBJECTS };
@@ -116,7 +121,8 @@ struct mst_pod_set {
     const char *group_annotation; /* names the set's foreign group; may be NULL */
     /* When a pod is lost, these sets of the plan lose all of theirs. */
     uint32_t restart_first, restart_count;
-    bool ends_others; /* when its pod succeeds, the pods of the other sets are deleted */
+    bool restarts_on_crash; /* so they do when a container restarts */
+    bool ends_others;       /* when its pod succeeds, the pods of the other sets are deleted */
     /* Jobs: a lost pod is a failure. */
     bool job;
     bool work_queue; /* no completions: the first success ends pod creation */
@@ -124,6 +130,7 @@ struct mst_pod_set {
     const char *failure; /* the message when that limit is exceeded; NULL: a Job's */
     struct mst_opt_int backoff_limit_per_index;
     mst_failure_action on_disruption;
+    const struct mst_value *failure_rules; /* of its podFailurePolicy; may be NULL */
 };
 
 struct mst_plan {

@@ -407,6 +407,7 @@ static void add_leader_and_workers(struct mst_planner *p, const struct leader_wo
         draft->set.restart_first = first;
         /* The leader pod owns the workers' StatefulSet, so its loss always ends the group. */
         draft->set.restart_count = lws->restart_group || draft == leader ? 2 : 0;
+        draft->set.restarts_on_crash = lws->restart_group;
     }
     mst_plan_gang(p, (struct mst_gang){ .name = id.name, .first = first + lws->leader_first });
 }

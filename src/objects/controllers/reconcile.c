@@ -74,9 +74,10 @@ static void start_over(struct mst_set_state *state)
         if (state->slots.v[i].state == MST_SLOT_DONE)
             mst_slot_move(state, i, MST_SLOT_FREE);
         state->slots.v[i].failures = 0;
+        state->slots.v[i].failed = false;
         state->slots.v[i].not_before_ns = 0;
     }
-    state->failures = state->failure_streak = 0;
+    state->failures = state->failure_streak = state->container_restarts = 0;
     state->not_before_ns = 0;
     state->recreate = true;
 }
@@ -118,9 +119,9 @@ void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
     }
     w->sets.n = 0;
     if (!plan) {
-        w->status = (struct mst_workload_status){ 0 };
+        w->status = (struct mst_workload_status){ .terminating = w->status.terminating };
         w->job_failure = NULL;
-        w->ended = false;
+        w->ended = w->restarting = false;
         w->restarts = 0;
         return;
     }
@@ -271,7 +272,7 @@ static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32
             if (!create(s, mst_pod_set_claim(set, claim, request.name, arena), false))
                 return false;
     }
-    r->creating = (struct mst_pod_place){ state, index };
+    r->creating = (struct mst_pod_place){ state, .slot = index };
     const bool created = create(s, mst_pod_set_pod(set, &request, arena), false);
     mst_assert(!created || !r->creating.state);
     r->creating.state = NULL;
@@ -441,14 +442,44 @@ static void sync_set(struct sync *s, struct mst_set_state *state)
     if (status->plan->suspended)
         return;
     state->started = state->started || dependencies_met(s->workload, set);
+    state->started &= !s->workload->restarting;
     if (set->job && set->exclusive.n)
         delete_strays(s, state);
     if (set->identity == MST_PODS_PER_NODE)
         cover_nodes(s, state);
-    else if (status->settled)
+    else if (status->settled && !s->workload->restarting)
         replace_lost(s, state);
-    else
+    else if (!status->settled)
         scale(s, state);
+}
+
+/* A JobSet restarts when its Job is Failed, which that is only once no pod terminates. */
+static void fail_or_restart(const struct sync *s)
+{
+    struct mst_workload_state *w = s->workload;
+    w->restarting = w->restarts++ < w->status.plan->restarts_max;
+    w->status.failed = !w->restarting;
+    if (w->status.failed)
+        w->status.failure = mst_str_of(w->job_failure);
+    w->job_failure = NULL;
+    for (uint32_t i = 0; i < w->sets.n; i++) {
+        start_over(w->sets.v[i]);
+        scale_down(s, w->sets.v[i], 0);
+    }
+}
+
+static void report(const struct sync *s, uint32_t id)
+{
+    struct mst_workload_state *w = s->workload;
+    MST_AUTO(mst_buf) indexes = { 0 };
+    if (w->sets.n == 1) {
+        const struct mst_set_state *job = w->sets.v[0];
+        for (uint32_t i = 0; i < job->slots.n; i++)
+            if (job->slots.v[i].failed)
+                mst_buf_printf(&indexes, "%s%u", indexes.n ? "," : "", i);
+        w->status.failed |= indexes.n && !wanted_pods(job);
+    }
+    s->r->driver.report(s->r->driver.ctx, id, mst_buf_span(&indexes));
 }
 
 void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
@@ -464,15 +495,13 @@ void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
     w->status.over_quota = false;
     if (w->retired.n)
         collect_garbage(&s);
-    if (w->job_failure) {
-        if (w->restarts++ >= w->status.plan->restarts_max)
-            w->status.failure = mst_str_of(w->job_failure);
-        w->job_failure = NULL;
-        for (uint32_t i = 0; i < w->sets.n; i++)
-            start_over(w->sets.v[i]);
-    }
+    if (w->job_failure)
+        fail_or_restart(&s);
+    w->restarting &= w->status.terminating > 0;
     for (uint32_t i = 0; i < w->sets.n; i++)
         sync_set(&s, w->sets.v[i]);
+    if (w->status.failed || w->status.failed_indexes)
+        report(&s, id);
     if (s.wake_ns != INT64_MAX && s.wake_ns != w->wake_ns)
         r->driver.enqueue_at(r->driver.ctx, id, s.wake_ns);
     w->wake_ns = s.wake_ns;

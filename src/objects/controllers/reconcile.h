@@ -30,6 +30,8 @@ struct mst_reconciler_driver {
     bool (*name_taken)(void *ctx, mst_sym ns, struct mst_str name);
     /* Requests a call of mst_reconciler_enqueue at that time. */
     void (*enqueue_at)(void *ctx, uint32_t workload, int64_t at_ns);
+    /* Writes the status of a workload that has failed, or whose indexes have. */
+    void (*report)(void *ctx, uint32_t workload, struct mst_str failed_indexes);
 };
 
 struct mst_reconciler;
@@ -48,6 +50,9 @@ void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
 /* Reports a new, changed or removed pod. Never calls the driver. */
 void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_pod *pod,
                         bool removed, int64_t now_ns);
+/* Reports that a running pod's container has exited, before the pod is reported as changed. */
+void mst_reconciler_crash(struct mst_reconciler *r, uint32_t id, struct mst_str container,
+                          int64_t exit_code, bool restarts);
 /* Reports a node. `settled`: it is part of a dump and already has its DaemonSet pods. */
 void mst_reconciler_node(struct mst_reconciler *r, const struct mst_node *node, bool removed,
                          bool settled);
@@ -73,6 +78,8 @@ struct mst_workload_status {
     bool over_quota;         /* or for a ResourceQuota */
     uint32_t adopted;        /* pods that it did not create */
     uint32_t failed_indexes; /* over backoffLimitPerIndex */
+    uint32_t terminating;    /* pods that are deleted, but have not ended */
+    bool failed;             /* it has given up, or has ended with failed indexes */
 };
 /* The state of a workload as of its last sync. */
 struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);

@@ -21,9 +21,11 @@ struct mst_slot {
     mst_slot_state state;
     uint32_t pod;
     uint32_t failures;
-    mst_sym node, domain; /* with exclusive topology: where the pod is, and what it selects */
-    bool lost;            /* it has lost a pod */
-    bool deleted;         /* the controller deleted the current pod, which is no failure */
+    mst_sym node, domain;       /* with exclusive topology: where the pod is, and what it selects */
+    bool lost;                  /* it has lost a pod */
+    bool deleted;               /* the controller deleted the current pod, which is no failure */
+    bool failed;                /* a completion index that is given up */
+    mst_failure_action on_exit; /* for the exit code of the current pod */
     int64_t not_before_ns;
 };
 
@@ -33,7 +35,7 @@ struct mst_set_state {
     MST_VEC(struct mst_slot) slots;
     uint32_t counts[MST_SLOT_STATES]; /* not kept for MST_SLOT_FREE */
     uint32_t first_free;              /* no lower slot is free */
-    uint32_t failures, failure_streak;
+    uint32_t failures, failure_streak, container_restarts;
     uint64_t serial;
     int64_t not_before_ns;
     struct mst_str group; /* of the adopted pods; absent: none was adopted */
@@ -56,12 +58,14 @@ struct mst_workload_state {
     uint32_t restarts;
     int64_t wake_ns;
     bool queued;
-    bool ended; /* see mst_pod_set.ends_others */
+    bool restarting; /* after a Job's failure, until no pod terminates */
+    bool ended;      /* see mst_pod_set.ends_others */
 };
 
 struct mst_pod_place {
     struct mst_set_state *state; /* NULL: not controlled */
     uint32_t slot;               /* UINT32_MAX: it has left its slot */
+    bool terminating;
 };
 
 struct mst_known_node {
