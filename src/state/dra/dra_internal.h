@@ -7,6 +7,7 @@
 #include "cel/cel.h"
 #include "dra/budget.h"
 #include "dra/query.h"
+#include "dra/taint_rules.h"
 
 /* Iterates from *at = 0; NULL ends. */
 static inline void *mst_dra_next(const struct mst_map *map, uint32_t *at)
@@ -401,15 +402,6 @@ static inline uint32_t mst_claim_consumer_count(const struct mst_claim *claim)
 static inline bool mst_claim_settled(const struct mst_claim *claim)
 {
     return !claim->writes_out && claim->resource_version >= claim->written_version;
-}
-
-/* Whether the rule's taint applies to the device. */
-static inline bool mst_rule_selects(const struct mst_device_taint_rule *rule,
-                                    struct mst_device_id id)
-{
-    return (rule->id.pool == MST_SYM_NONE || rule->id.pool == id.pool) &&
-           (rule->id.driver == MST_SYM_NONE || rule->id.driver == id.driver) &&
-           (rule->id.name == MST_SYM_NONE || rule->id.name == id.name);
 }
 
 /* For work that has been done. A step takes about as long as one of CEL. */
