@@ -41,6 +41,9 @@ static const char *why_short(struct mst_layout *l)
     if ((!has_mark(l, MST_ANN_JOBSET_SELECTOR) && note_deadlock(l, MST_ANN_JOBSET_EXCLUSIVE)) ||
         note_deadlock(l, MST_ANN_LWS_EXCLUSIVE))
         return NULL;
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (l->members[i]->deleting || l->members[i]->lost)
+            return "its controller may replace the lost pods only once they are gone";
     if (lacks_launcher(l))
         return "the launcher is missing: with launcherCreationPolicy WaitForWorkersReady, set "
                "runPolicy.schedulingPolicy.minAvailable to the number of workers";
