@@ -53,7 +53,8 @@ function explanationParts(view, gang, { text, cause, data }) {
   const fixes = data.fixes.filter(({ kind }) => kind !== "nothingNeeded");
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
-  const parts = [el("h3", "", gang.depth ? `Why its tree, ${root?.label}, is pending` : cause.deliberate ? "Why it does not run" : "Why it is pending"),
+  const parts = [el("h3", "", cause.failure ? "What has failed"
+    : gang.depth ? `Why its tree, ${root?.label}, is pending` : cause.deliberate ? "Why it does not run" : "Why it is pending"),
     el("div", "cause", cause.text, cause.forecast ? forecastLine(cause.forecast) : ""), ...nearestParts(view)];
   const evidence = data.facts?.evidence ?? [];
   if (evidence.length) parts.push(el("h3", "", "Evidence"), el("ul", "", ...evidence.map((line) => el("li", "", line))));

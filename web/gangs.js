@@ -5,10 +5,15 @@
 /** What a job without pods is called, by the layer that holds it. @type {Map<string | undefined, string>} */
 const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], ["quota", "Over quota"], ["creation", "Not created"]]);
 
+/** What a job is called by its failure, other than "Failing". @type {Map<string, string>} */
+const FAILURES = new Map([["failed-job", "Failed"], ["failed-pods", "Restarting"], ["device", "At risk"]]);
+
 /** @param {Gang} gang */
 function stateLabel(gang) {
   const layer = gang.cause?.layer;
-  const state = layer === "start" ? "Not started" : (gang.state === "Empty" && EMPTY_BECAUSE.get(layer)) || gang.state;
+  const failure = gang.cause?.failure;
+  const state = failure ? FAILURES.get(failure) ?? "Failing"
+    : layer === "start" ? "Not started" : (gang.state === "Empty" && EMPTY_BECAUSE.get(layer)) || gang.state;
   const good = ["Running", "Scheduled"].includes(state);
   const neutral = ["Ended", "Empty", "Gated", "Pending", "Queued", "Suspended", "Terminating"].includes(state);
   return el("span", good ? "good" : neutral ? "dim" : "bad", state);

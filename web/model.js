@@ -10,8 +10,9 @@
  * @typedef {{key: string, count: number, unlabelledNodes: number}} Domains
  * @typedef {{domains?: Domains[], models?: string[]}} Extent
  * @typedef {Named & Extent & {priority: number, requests: Amounts, phases: Phase[]}} Track `requests` are of its most pods.
- * @typedef {{layer: string, text: string, summary: string, deliberate: boolean, stored: boolean, forecast?: string}} Cause
- *   `text` is what is true now, `forecast` what muster would do; `deliberate`: its owner has suspended it;
+ * @typedef {{layer: string, text: string, summary: string, deliberate: boolean, stored: boolean, forecast?: string,
+ *   failure?: string}} Cause
+ *   `text` is what is true now, `forecast` what muster would do; `deliberate`: it is suspended or has failed;
  *   `stored`: an API server has its pending pods.
  *
  * @typedef {Named & Extent & {

@@ -252,7 +252,7 @@ class Evidence(unittest.TestCase):
             items = [node(now=now), group, event("Pod/p", "Unhealthy", "slow", now),
                      pod("p", ("Job", "fit"), {"phase": "Running", "containerStatuses": states}, nodeName="n1",
                          schedulingGroup={"podGroupName": "g"})]
-            self.says(items, "nothing is pending", code=0)
+            self.says(items, "but is failing" if code else "nothing is pending", code=code)
             for target in ("pod/lab/p", "job/lab/fit", "pg/lab/g"):
                 out = self.says(items, words=("explain", target), code=code)
                 self.assertEqual(len(re.findall("but is failing: container c .* after 9 restarts", out)), bool(code))

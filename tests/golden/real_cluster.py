@@ -86,8 +86,8 @@ class DevicePlugin(unittest.TestCase):
 
     def test_a_preemptor_waits_for_its_victims(self):
         dump = Dump(f"{self.driver}-preempting")
-        self.assertEqual(dump.groups("priority", "pending", "terminating", code=3),
-                         {"job/high": (1000, 3, 0), "job/low": (0, 0, 3)})
+        self.assertEqual(dump.groups("state", "priority", "pending", "terminating", code=3),
+                         {"job/high": ("Unschedulable", 1000, 3, 0), "job/low": ("Terminating", 0, 0, 3)})
         self.assertEqual(dump.use(self.resource), dict.fromkeys(NODES, (8, 8)))
         self.assertEqual(dump.held(self.resource), [("nomination", "owner:job-high", dict.fromkeys(NODES, 8))])
         answer = dump.ask("explain", "job/high", code=3)
@@ -108,6 +108,9 @@ class Restart(unittest.TestCase):
         self.assertEqual(dump.held("nvidia.com/gpu"), [("restart", "owner:job-train", dict.fromkeys(NODES, 8))])
         status = dump.ask("status", code=3)
         self.assertEqual([(one["job"], one["notCreated"]) for one in status["blocked"]], [("job/train", 3)])
+        table = subprocess.run([os.environ["MUSTER"], "status", "-f", dump.path], capture_output=True, check=False)
+        self.assertEqual(table.stdout.splitlines()[0], b"1 restarting gang without pods")
+        self.assertRegex(dump.ask("explain", "job/train", code=3)["cause"], r"pod train-1-\w+ failed .*exit code 137")
         self.assertEqual([one["job"] for one in status["podsWithoutGroup"]["jobs"]], ["job/notebook"])
         answer = dump.ask("explain", "job/notebook", code=3)
         self.assertEqual(answer["cause"], "the free capacity is held for a restarting gang or service")

@@ -244,7 +244,22 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
     print_explanation(x, &e,
                       &(struct mst_job_printing){
                           .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide });
+    x->hold_shown[hold - x->diagnosis.holds.v] = true;
     x->pending += !hold->deliberate;
+}
+
+static void explain_ended(struct explaining *x)
+{
+    const mst_sym ns = mst_sym_find(x->setup.syms, x->target.ns);
+    struct mst_explanation e;
+    if (ns == MST_SYM_NONE ||
+        !mst_diagnosis_explain_ended(&x->diagnosis,
+                                     mst_facts_find(&x->diagnosis.facts, ns, x->target.name), &e))
+        return;
+    print_explanation(x, &e,
+                      &(struct mst_job_printing){
+                          .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide });
+    x->pending += e.situation.advice.n > 0;
 }
 
 static struct mst_hold *hold_of_target(struct explaining *x)
@@ -277,6 +292,8 @@ static void explain_holds(struct explaining *x)
 {
     if (!x->target.any && (x->target.workload || !x->shown))
         explain_hold(x, hold_of_target(x));
+    if (!x->target.any && !x->target.workload && x->target.kind == MST_ENTITY_POD && !x->shown)
+        explain_ended(x);
     explain_hold(x, x->members.unstarted);
     for (uint32_t i = 0; x->target.any && i < x->diagnosis.holds.n; i++) {
         struct mst_hold *hold = &x->diagnosis.holds.v[i];
@@ -552,7 +569,7 @@ static int answer(struct explaining *x)
     mst_diagnosis_init(&x->diagnosis,
                        &(struct mst_diagnosis_options){ .run = &x->run,
                                                         .now_s = mst_setup_now(&x->setup),
-                                                        .crashes = !x->target.any });
+                                                        .named = !x->target.any });
     if (!scores && !preempts)
         mst_diagnosis_attempt(&x->diagnosis);
     if (!x->target.any && x->target.kind == MST_ENTITY_GROUP)
@@ -657,8 +674,8 @@ const struct mst_command mst_command_explain = {
         "pytorchjob, tfjob, jaxjob, xgboostjob, paddlejob, mpijob, vcjob (Volcano's Job),\n"
         "sparkapp.\n"
         "\n"
-        "Exit code 0: nothing is pending. 3: something is. 2: invalid input. 1: the cluster\n"
-        "is unreachable or denies access.",
+        "Exit code 0: nothing is pending. 3: something is, or fails. 2: invalid input. 1: the\n"
+        "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,

@@ -36,9 +36,11 @@ static int show(struct mst_status_list *list, const struct mst_setup *setup,
 {
     const struct mst_workload_filter filter = { .scope = mst_scope_of(&setup->live, args) };
     uint32_t incomplete = mst_workload_notes_beside(list->diagnosis, &filter, NULL);
-    for (uint32_t i = 0; i < list->blocked.n; i++)
-        incomplete += !list->blocked.v[i]->deliberate &&
-                      !mst_str_is(list->blocked.v[i]->short_cause, MST_CAUSE_RESTART);
+    for (uint32_t i = 0; i < list->blocked.n; i++) {
+        const struct mst_hold *hold = list->blocked.v[i];
+        incomplete += !hold->deliberate &&
+                      !(hold->passes && mst_str_has_prefix(hold->short_cause, MST_CAUSE_RESTART));
+    }
     const int code = print(list, args, mst_setup_now(setup));
     mst_status_done(list);
     return code ? code : incomplete ? MST_EXIT_PENDING : MST_EXIT_OK;
@@ -132,6 +134,7 @@ const struct mst_command mst_command_status = {
         "  Partial        enough members are bound, others are pending\n"
         "  Broken         fewer than minCount members have been live for 30 s\n"
         "  NotReady       too many members have been unready for 10 min\n"
+        "  Failing        a member keeps crashing, or its node is not ready\n"
         "  Completing     below minCount because members have succeeded\n"
         "  Restarting     the nodes of lost members are held for their replacements\n"
         "  Degraded       some members are bound, but fewer than minCount\n"
@@ -144,11 +147,12 @@ const struct mst_command mst_command_status = {
         "  Pending        not attempted yet\n"
         "  Empty          no pod references the group\n"
         "  Missing        pods reference a group that does not exist\n"
-        "  Terminating    the group is being deleted\n"
+        "  Terminating    the group or its last pods are being deleted\n"
         "muster simulate also shows Waiting (not ready for an attempt) and Finished (all ended).\n"
         "\n"
         "Jobs that a queue, a quota, their controller or their scheduler blocks are listed\n"
-        "with the cause, even if they have no pods. So are bound pods that do not start.\n"
+        "with the cause, even if they have no pods. So are bound pods that do not start,\n"
+        "gangs with a failing pod, node or device, and jobs that failed in the last hour.\n"
         "\n"
         "Exit code 0: nothing is pending. 3: pods or jobs are. 2: bad input. 1: the\n"
         "cluster is unreachable or denies access.",

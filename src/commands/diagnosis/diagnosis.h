@@ -12,11 +12,12 @@
 #define MST_DIAGNOSIS_H
 
 #include "diagnosis/facts.h"
+#include "manifest/stalls.h"
 #include "sim/run.h"
 
 /* This is the short cause of pods whose claim has a Warning instead of a volume. */
 #define MST_CAUSE_VOLUME "its volume cannot be provisioned"
-/* This is that of a gang whose nodes are held until its lost pods are replaced. */
+/* That of a gang whose nodes are held until its lost pods are replaced begins with this. */
 #define MST_CAUSE_RESTART "restarting"
 
 struct mst_hold {
@@ -26,13 +27,14 @@ struct mst_hold {
     uint32_t workload;             /* or MST_WORKLOAD_NONE */
     struct mst_str group;          /* the foreign gang that it is about; may be absent */
     struct mst_str cause, short_cause, advice;
+    const char *check;                 /* doctor's name for a failure; NULL for other causes */
     struct mst_str queue;              /* may be absent */
     struct mst_str reporter, reported; /* what the cluster says; may be absent */
     MST_VEC(uint32_t) pods;            /* its pending or unstarted pods, as indices of `served` */
     MST_VEC(uint32_t) refused;         /* documents of written pods that admission refused */
     const struct mst_pod *sibling;     /* Without templates, this is one of its pending pods. */
     uint32_t uncreated;
-    bool deliberate;  /* suspended by its owner, so it does not count as pending */
+    bool deliberate;  /* suspended or failed, so it does not count as pending */
     bool dormant;     /* the same in a cluster, so it is shown only on request */
     bool unsupported; /* muster cannot expand its kind */
     bool passes;      /* it ends in the normal course, unless the cluster has reported a refusal */
@@ -50,12 +52,22 @@ static inline uint32_t mst_hold_bound(const struct mst_hold *hold)
     return hold->layer == MST_LAYER_START ? hold->pods.n : 0;
 }
 
+/* A pod in phase Failed. The fields after `next` are set if it stands for those of its job. */
+struct mst_job_failure {
+    const struct mst_object *pod;
+    struct mst_pod_end end;
+    struct mst_job_failure *next, *summary;
+    struct mst_str text, advice;
+    bool recent;
+    bool repeats; /* Two earlier attempts of the job have ended in the same way. */
+};
+
 struct mst_diagnosis_options {
     struct mst_run *run;          /* loaded (mst_run_load), and not attempted */
     struct mst_apiserver *server; /* without a run: no forecasts and no explanations */
     int64_t now_s;                /* ages count to it */
     bool simulation;              /* see mst_facts_init */
-    bool crashes;                 /* The last layer also takes failing pods in phase Running. */
+    bool named; /* The user asks about one job, so old failures and pods outside gangs count. */
 };
 
 struct mst_diagnosis {
@@ -76,6 +88,12 @@ struct mst_diagnosis {
     struct mst_tally *tallies;     /* by group row; NULL: not counted yet */
     struct mst_suspects *suspects; /* It is a list with one entry for each device asked about. */
     struct mst_suspects *system_pods;
+    struct mst_map failures; /* It leads from "ns/job" to a list. */
+    struct {
+        bool indexed;
+        struct mst_map devices;
+        MST_VEC(const struct mst_device_taint_rule *) rules;
+    } published;
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
     struct mst_sums *sums;
@@ -109,6 +127,10 @@ const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct m
 /* Returns a sentence about it, with its nodes and its end. */
 struct mst_str mst_restart_text(const struct mst_holding *held, struct mst_arena *arena);
 
+/* Returns the last failure in the job of a pod, or NULL if there was none for an hour. */
+const struct mst_job_failure *mst_recent_failure(struct mst_diagnosis *d,
+                                                 const struct mst_meta *pod);
+
 /* Whether a pod, or a pod of a tree, is pending in fact. */
 bool mst_diagnosis_is_pending(struct mst_diagnosis *d, struct mst_ref entity);
 
@@ -124,6 +146,10 @@ void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
 /* For a hold that no pod or group of the engine stands for. Borrows the hold's texts. */
 void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
                                 struct mst_explanation *out);
+
+/* Returns false unless that pod has ended. Only a failed one gets advice. */
+bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
+                                 struct mst_explanation *out);
 
 /* Returns the newest Event in which an autoscaler refuses a node to a pending member, or NULL. */
 const struct mst_failure_event *mst_refused_scale_up(const struct mst_diagnosis *d,

@@ -58,6 +58,8 @@ static inline const struct mst_plan *mst_hold_plan(const struct mst_diagnosis *d
 void mst_find_queued(struct mst_diagnosis *d);     /* layer_queues.c */
 void mst_find_uncreated(struct mst_diagnosis *d);  /* layer_creation.c */
 void mst_find_restarting(struct mst_diagnosis *d); /* restarting.c */
+void mst_find_failures(struct mst_diagnosis *d);   /* failures.c */
+void mst_find_stuck(struct mst_diagnosis *d);      /* faults.c */
 void mst_find_held_pods(struct mst_diagnosis *d);  /* layer_pods.c */
 void mst_find_stopped(struct mst_diagnosis *d);    /* layer_teams.c */
 
@@ -79,11 +81,22 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
 void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
                     struct mst_explanation *e); /* ahead.c */
 
+/* ---- faults.c ---- */
+
+struct mst_fault {
+    const char *check; /* See struct mst_hold. It is NULL if there is no fault. */
+    struct mst_str brief, text, remedy;
+};
+struct mst_fault mst_node_fault(const struct mst_diagnosis *d, const struct mst_pod *pod,
+                                struct mst_arena *arena);
+struct mst_fault mst_device_fault(struct mst_diagnosis *d, const struct mst_object *pod,
+                                  struct mst_arena *arena);
+
 /* ---- layer_start.c ---- */
 
 void mst_find_unstarted(struct mst_diagnosis *d);
 /* Sets the texts of a hold from its pods. The first of them is quoted. */
-void mst_describe_unstarted(const struct mst_diagnosis *d, struct mst_hold *hold,
+void mst_describe_unstarted(struct mst_diagnosis *d, struct mst_hold *hold,
                             struct mst_arena *arena);
 
 /* ---- path.c ---- */
@@ -100,6 +113,8 @@ void mst_note_path(struct mst_diagnosis *d, const struct mst_hold *hold,
 
 /* ---- suppliers.c ---- */
 
+/* Returns -1 if the list does not have it. */
+int64_t mst_amount_in(mst_resources list, mst_sym name);
 /* Returns whether it has added a failing supplier of the pod's devices to the cause. */
 bool mst_note_suppliers(struct mst_diagnosis *d, const struct mst_pod *pod, struct mst_arena *arena,
                         struct mst_explanation *e);

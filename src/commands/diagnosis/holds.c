@@ -180,6 +180,7 @@ bool mst_hold_claim(struct mst_hold *hold, mst_layer layer)
     if (hold->layer && hold->layer <= layer)
         return false;
     hold->layer = layer;
+    hold->check = NULL;
     hold->awaited.n = 0;
     hold->advice = hold->queue = hold->reporter = hold->reported = MST_STR_NONE;
     hold->deliberate = hold->dormant = hold->passes = hold->schedulable = false;
@@ -244,8 +245,12 @@ static void forget(struct mst_diagnosis *d)
     mst_vec_done(&d->holds);
     mst_sums_close(d);
     mst_map_done(&d->hold_by_key);
+    mst_map_done(&d->failures);
+    mst_map_done(&d->published.devices);
+    mst_vec_done(&d->published.rules);
     mst_arena_done(&d->arena);
-    d->hold_by_key = (struct mst_map){ 0 };
+    memset(&d->published, 0, sizeof(d->published));
+    d->hold_by_key = d->failures = (struct mst_map){ 0 };
     d->arena = (struct mst_arena){ 0 };
     d->tallies = NULL;
     d->suspects = d->system_pods = NULL;
@@ -263,6 +268,7 @@ static void collect(struct mst_diagnosis *d)
     mst_find_uncreated(d);
     mst_find_queued(d);
     mst_find_restarting(d);
+    mst_find_failures(d);
     mst_find_held_pods(d);
     mst_find_stopped(d);
     add_waiting_members(d);

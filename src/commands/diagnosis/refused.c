@@ -4,6 +4,8 @@
 #include "diagnosis/refused.h"
 
 #include "api/refusal.h"
+#include "codec/doc.h"
+#include "codec/packed.h"
 #include "diagnosis/diagnosis_internal.h"
 
 /* Two pods that reach a kubelet within this time may have been given the same capacity. */
@@ -15,8 +17,31 @@ static const struct mst_pod *pod_at(const struct mst_facts *facts, uint32_t inde
     return object && object->kind == MST_KIND_POD ? &object->u.pod : NULL;
 }
 
-/* Returns the pod of another scheduler that started on the node closest to the refusal, or NULL. */
-static const struct mst_pod *find_rival(const struct mst_facts *facts, const struct mst_pod *pod)
+/* The reason "OutOfcpu" names the resource. For a device, the message does, if there is one. */
+static bool competes(const struct mst_facts *facts, const struct mst_pod *pod,
+                     struct mst_str message, const struct mst_pod *other)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str reason = pod->status.reason;
+    mst_requests own = { 0 }, taken = { 0 };
+    mst_pod_requests(facts->server->syms, pod, 0, &arena, &own);
+    mst_pod_requests(facts->server->syms, other, 0, &arena, &taken);
+    MST_EACH_ITEM (r, own) {
+        const struct mst_str name = mst_sym_str(facts->server->syms, r->name);
+        const bool named = !mst_str_contains(message, "/") || mst_str_contains(message, name.p);
+        const bool refused = mst_str_has_prefix(reason, "OutOf")
+                                 ? mst_str_eq(reason, mst_arena_printf(&arena, "OutOf%s", name.p))
+                                 : named && mst_str_contains(name, "/");
+        MST_EACH_ITEM (t, taken)
+            if (refused && t->name == r->name && t->amount > 0)
+                return true;
+    }
+    return mst_str_is(reason, "OutOfpods");
+}
+
+/* Returns the pod of another scheduler that took the resource closest to the refusal, or NULL. */
+static const struct mst_pod *find_rival(const struct mst_facts *facts, const struct mst_pod *pod,
+                                        struct mst_str message)
 {
     const struct mst_pod *rival = NULL;
     int64_t nearest_s = RACE_S + 1;
@@ -28,7 +53,7 @@ static const struct mst_pod *find_rival(const struct mst_facts *facts, const str
             continue;
         const int64_t a = pod->status.start_time.unix_s, b = other->status.start_time.unix_s;
         const int64_t apart_s = a > b ? a - b : b - a;
-        if (apart_s < nearest_s) {
+        if (apart_s < nearest_s && competes(facts, pod, message, other)) {
             nearest_s = apart_s;
             rival = other;
         }
@@ -41,9 +66,14 @@ struct mst_refusal_text mst_refusal_describe(const struct mst_facts *facts,
 {
     const struct mst_syms *syms = facts->server->syms;
     const struct mst_str reason = pod->status.reason;
+    const struct mst_object *object =
+        mst_facts_object(facts, mst_facts_find(facts, pod->meta.namespace_, pod->meta.name));
+    const struct mst_str message =
+        mst_value_text(mst_value_unpack(object->source, arena), "status.message");
     struct mst_refusal_text out = {
-        mst_arena_printf(arena, "was refused by the kubelet of node %.*s: %.*s",
-                         MST_ARG(mst_sym_str(syms, pod->spec.node_name)), MST_ARG(reason)),
+        mst_arena_printf(arena, "was refused by the kubelet of node %.*s: %s",
+                         MST_ARG(mst_sym_str(syms, pod->spec.node_name)),
+                         mst_evidence_quote(reason, message, arena).p),
         "check whether the node has lost capacity, or gets pods from another scheduler, "
         "from static manifests or through spec.nodeName"
     };
@@ -56,8 +86,8 @@ struct mst_refusal_text mst_refusal_describe(const struct mst_facts *facts,
     if (mst_str_is(reason, "UnexpectedAdmissionError"))
         out.remedy =
             "check the node's devices and device plugins, and cordon it until they are healthy";
-    const struct mst_pod *rival = find_rival(facts, pod);
-    if (!rival)
+    const struct mst_pod *rival = find_rival(facts, pod, message);
+    if (!rival || mst_str_contains(message, "no healthy devices"))
         return out;
     out.cause =
         mst_arena_printf(arena, "%s, just as a second scheduler, %.*s, put pod %.*s/%.*s there",

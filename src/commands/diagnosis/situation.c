@@ -74,6 +74,8 @@ static void count_pod(const struct mst_diagnosis *d, uint32_t index, uint32_t ro
         t->bound++;
         t->would_evict += !served->live || served->deleting;
     }
+    if (state == MST_STATE_TERMINATING && mst_hold_of_pod(d, index))
+        t->hold = mst_hold_of_pod(d, index);
     if (state > MST_STATE_GATED || (!stored && (!p || p->assumed)))
         return;
     t->pending++;
@@ -126,8 +128,10 @@ static struct mst_tally tally_of(struct mst_diagnosis *d, struct mst_ref entity)
     }
     const struct mst_pod_row *p = &d->cluster->pods.v[entity.row];
     const uint32_t index = mst_facts_find(&d->facts, p->ns, p->name);
-    if (!p->placeholder && index != UINT32_MAX)
+    if (!p->placeholder && index != UINT32_MAX) {
+        t.last = index + 1;
         count_pod(d, index, entity.row, &t);
+    }
     return t;
 }
 
@@ -144,7 +148,7 @@ struct mst_hold *mst_hold_of_entity(struct mst_diagnosis *d, struct mst_ref enti
     const struct mst_tally t = tally_of(d, entity);
     if (t.unstarted && !t.pending)
         return mst_hold_of_pod(d, t.unstarted - 1);
-    if (t.pending || !mst_ref_is_group(entity))
+    if (t.pending || t.hold || !mst_ref_is_group(entity))
         return t.hold;
     const struct mst_group_row *g = &c->groups.v[mst_group_root(c, entity.row)];
     return t.bound >= g->declared_min_count && t.bound
@@ -465,6 +469,10 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
     if (!pod && t.stored)
         pod = mst_facts_object(&d->facts, t.stored - 1);
     mst_note_path(d, hold, pod, arena, e);
+    const struct mst_job_failure *failure =
+        t.last ? mst_recent_failure(d, &d->server->served.v[t.last - 1].object.u.meta) : NULL;
+    if (failure && !mst_str_contains(e->cause, mst_arena_str(arena, failure->pod->u.meta.name).p))
+        mst_add_evidence(e, failure->text, arena);
 }
 
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,

@@ -68,8 +68,7 @@ static bool hints_at(struct mst_str text, struct mst_str device)
            (mst_str_contains(device, "gpu") && mst_str_contains(text, "gpu"));
 }
 
-/* Returns -1 if the list does not have it. */
-static int64_t amount_in(mst_resources list, mst_sym name)
+int64_t mst_amount_in(mst_resources list, mst_sym name)
 {
     for (uint32_t i = 0; i < list.n; i++)
         if (list.v[i].name == name)
@@ -96,7 +95,7 @@ static bool is_equipped(const struct mst_syms *syms, const struct mst_node *node
 {
     const struct mst_str text = mst_sym_str(syms, device);
     const mst_labels labels = node->meta.labels;
-    bool sign = amount_in(node->capacity, device) >= 0 || hints_at(node->meta.name, text);
+    bool sign = mst_amount_in(node->capacity, device) >= 0 || hints_at(node->meta.name, text);
     for (uint32_t i = 0; i < node->taints.n && !sign; i++)
         sign = hints_at(mst_sym_str(syms, node->taints.v[i].key), text);
     for (uint32_t i = 0; i < labels.n && !sign; i++)
@@ -138,7 +137,7 @@ static bool examine(const struct search *s, mst_sym device, const struct mst_obj
         return false;
     const struct mst_node *node = &served->object.u.node;
     if (is_unready(&node->conditions) ||
-        offered(s, device, row) >= MST_MAX(amount_in(node->capacity, device), (int64_t)1))
+        offered(s, device, row) >= MST_MAX(mst_amount_in(node->capacity, device), (int64_t)1))
         return false;
     MST_EACH_ITEM (r, node->allocatable)
         if (ready && mentions(owner->name, SYM_STR(s->d, r->name)) && offered(s, r->name, row))
@@ -195,7 +194,7 @@ static bool would_help(const struct search *s, const struct suspect *x, mst_sym 
                        int64_t count)
 {
     const struct mst_node *node = &s->d->server->served.v[x->node].object.u.node;
-    const int64_t capacity = amount_in(node->capacity, device);
+    const int64_t capacity = mst_amount_in(node->capacity, device);
     return mst_daemon_selects_node(s->d->syms, &s->pod->spec, node->meta.labels,
                                    x->pod->u.pod.spec.node_name) &&
            (capacity <= 0 || capacity >= count);

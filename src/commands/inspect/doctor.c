@@ -55,6 +55,19 @@ static bool is_group_named(const struct doctor *d, const struct mst_group_row *g
                      (struct mst_str){ colon + 1, (size_t)(g->name.p + g->name.n - colon - 1) }));
 }
 
+/* A failed pod has no row, and names no adapted gang. */
+static void count_failed(struct doctor *d, const struct mst_pod *pod)
+{
+    struct mst_adapters *adapters = mst_engine_adapters(d->run->engine);
+    if (!adapters || mst_gangs_state_of(&d->gangs, pod) != MST_STATE_FAILED)
+        return;
+    const struct mst_str root = mst_adapters_root_of(adapters, &pod->meta);
+    const uint32_t row = root.n ? mst_adapted_root_row(d->cluster, pod->meta.namespace_, root)
+                                : (uint32_t)MST_ROW_NONE;
+    if (row != MST_ROW_NONE)
+        (void)mst_gang_add(&d->gangs, &d->subjects[row].gang, pod, 0);
+}
+
 static void assign_pod(struct doctor *d, uint32_t index)
 {
     const struct mst_apiserver *server = &d->run->server;
@@ -68,8 +81,10 @@ static void assign_pod(struct doctor *d, uint32_t index)
         row == MST_ROW_NONE && !mst_served_finished(server, &server->served.v[index]);
     if (unseen && is_named(d, ns, MST_STR("Pod"), pod->meta.name) && !d->unseen_count++)
         d->unseen = pod;
-    if (row == MST_ROW_NONE && group == MST_ROW_NONE)
+    if (row == MST_ROW_NONE && group == MST_ROW_NONE) {
+        count_failed(d, pod);
         return;
+    }
     struct subject *joined = mark_in_use(d, pod, group);
     struct subject *s = row == MST_ROW_NONE ? &d->subjects[group] : subject_of(d, row);
     const bool unfinished =
@@ -140,8 +155,10 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
         .run = run, .cluster = mst_engine_cluster(run->engine), .options = options, .out = out
     };
     mst_run_load(run);
-    mst_diagnosis_init(&d.diagnosis, &(struct mst_diagnosis_options){
-                                         .run = run, .now_s = options->input_now_s });
+    mst_diagnosis_init(&d.diagnosis,
+                       &(struct mst_diagnosis_options){ .run = run,
+                                                        .now_s = options->input_now_s,
+                                                        .named = options->name.p != NULL });
     if (d.cluster->nodes.count && mst_run_waits_briefly(run)) /* Its end makes other groups. */
         mst_diagnosis_attempt(&d.diagnosis);
     collect(&d);
@@ -174,5 +191,6 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     selected += mst_doctor_check_holds(&d);
     mst_diagnosis_done(&d.diagnosis);
     mst_gangs_done(&d.gangs);
+    mst_map_done(&d.failures);
     return selected;
 }

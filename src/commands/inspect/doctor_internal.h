@@ -32,6 +32,7 @@ struct doctor {
     struct mst_findings *out;
     struct mst_diagnosis diagnosis;
     struct mst_gangs gangs;
+    struct mst_map failures;  /* Those of failed pods that have been reported, by their text. */
     struct subject *subjects; /* by row: groups, then pods */
     uint32_t group_count, count, unseen_count;
     const struct mst_pod *unseen; /* the first pod that no scheduler profile takes */

@@ -144,6 +144,8 @@ static mst_finding_level level_of(const struct doctor *d, const struct mst_hold 
 {
     const struct mst_forecast *f = &hold->forecast;
     const bool fails = lacks_capacity(hold);
+    if (hold->check && !fails)
+        return hold->passes || hold->deliberate ? MST_FINDING_WARNING : MST_FINDING_BLOCKER;
     if (hold->deliberate)
         return !f->checked ? MST_FINDING_UNCHECKED : fails ? MST_FINDING_WARNING : MST_FINDING_INFO;
     /* Manifests without a cluster may rely on a template that it has. */
@@ -174,10 +176,12 @@ static void report_hold(struct doctor *d, struct mst_hold *hold)
     if (lacks_capacity(hold))
         remedy =
             TEXT(d, "%.*s; it also needs more capacity, or smaller or fewer pods", MST_ARG(remedy));
-    mst_findings_add(d->out, (struct mst_finding){ level_of(d, hold), check_of(hold->layer),
-                                                   TEXT(d, "%.*s %.*s/%.*s", MST_ARG(hold->kind),
-                                                        MST_ARG(hold->ns), MST_ARG(hold->name)),
-                                                   message, remedy });
+    mst_findings_add(d->out,
+                     (struct mst_finding){ level_of(d, hold),
+                                           hold->check ? hold->check : check_of(hold->layer),
+                                           TEXT(d, "%.*s %.*s/%.*s", MST_ARG(hold->kind),
+                                                MST_ARG(hold->ns), MST_ARG(hold->name)),
+                                           message, remedy });
 }
 
 uint32_t mst_doctor_check_holds(struct doctor *d)

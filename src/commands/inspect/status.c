@@ -260,13 +260,15 @@ static void judge(struct mst_status_list *list, struct mst_group_status *group)
     const int64_t minimum = minimum_of(group);
     if (group->hold.n)
         set_state(group, "Held", MST_STYLE_BAD, group->hold);
+    else if (!mst_gang_present(&group->gang) && group->gang.in[MST_STATE_TERMINATING])
+        set_state(group, "Terminating", MST_STYLE_DIM,
+                  with_absent(list, group, MST_STR("no member is left")));
     else if (!mst_gang_present(&group->gang) && group->notes.n)
         set_state(group, "Empty", MST_STYLE_DIM, group->notes);
     else if (group->object->u.meta.deleted.set)
         set_state(group, "Terminating", MST_STYLE_DIM, MST_STR_NONE);
     else if (!mst_gang_present(&group->gang) &&
-             (group->gang.in[MST_STATE_TERMINATING] || group->gang.in[MST_STATE_LOST] ||
-              mst_gang_finished(&group->gang)))
+             (group->gang.in[MST_STATE_LOST] || mst_gang_finished(&group->gang)))
         set_state(group, "Empty", MST_STYLE_DIM,
                   with_absent(list, group, MST_STR("no member is left")));
     else if (!mst_gang_present(&group->gang))
@@ -299,10 +301,10 @@ static void judge_blocker(const struct mst_status_list *list, struct mst_group_s
     if (group->blocker && group->blocker->layer != MST_LAYER_GATES &&
         mst_word_in(mst_str_of(group->state), mst_hold_bound(group->blocker)
                                                   ? "Scheduled"
-                                                  : "Empty Incomplete Gated Pending"))
+                                                  : "Empty Terminating Incomplete Gated Pending"))
         group->message = group->blocker->cause;
     /* An inferred gang without pods has no group, so the basic one of its Job stands for it. */
-    if (group->blocker && mst_str_is(group->blocker->short_cause, MST_CAUSE_RESTART))
+    if (group->blocker && mst_str_has_prefix(group->blocker->short_cause, MST_CAUSE_RESTART))
         group->state = "Restarting";
 }
 
@@ -331,6 +333,24 @@ static void judge_health(struct mst_group_status *group)
                   mst_gang_pending(&group->gang) && group->message.n ? group->message : c->message);
     else if (mst_str_is(c->reason, "Completing") && !mst_gang_pending(&group->gang))
         set_state(group, group->health, MST_STYLE_GOOD, MST_STR_NONE);
+}
+
+/* A failure says more than any count of members. */
+static void judge_failure(struct mst_status_list *list, struct mst_group_status *group, bool held)
+{
+    const struct mst_hold *hold = group->blocker;
+    const bool runs = mst_word_in(mst_str_of(group->state), "Running Scheduled");
+    const struct mst_job_failure *last =
+        group->gang.newest ? mst_recent_failure(list->diagnosis, &group->gang.newest->meta) : NULL;
+    if (hold && hold->check)
+        set_state(group, runs && !hold->passes ? "Failing" : group->state, MST_STYLE_BAD,
+                  held ? mst_arena_printf(&list->arena, "%s; %s", hold->short_cause.p,
+                                          group->message.p)
+                       : hold->short_cause);
+    else if (last &&
+             (runs ? !group->message.n : strcmp(group->state, "Degraded") == 0 && !group->waiter))
+        group->message = mst_arena_printf(&list->arena, "pod %.*s has failed: %s",
+                                          MST_ARG(last->pod->u.meta.name), last->end.brief.p);
 }
 
 /* ---- all of them ---- */
@@ -497,6 +517,7 @@ static void finish(struct counting *c)
         const struct mst_holding *held = mst_restart_of(list->diagnosis, group->ns, group->name);
         if (held)
             set_state(group, "Restarting", MST_STYLE_PLAIN, mst_restart_text(held, &list->arena));
+        judge_failure(list, group, held);
         if (row->cycle)
             set_state(group, "Invalid", MST_STYLE_BAD, MST_STR("it is its own ancestor"));
         if (row->parent != MST_FOREST_NONE)

@@ -135,8 +135,13 @@ static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide,
     }
     for (uint32_t i = 0; i < list->groups.n; i++)
         add_group(list, &list->rows[i], now_s, wide, &table);
+    uint32_t held = 0; /* An adapted gang has no group while it has no pod. */
+    MST_EACH_ITEM (hold, list->blocked)
+        held += mst_restart_of(list->diagnosis, (*hold)->ns, (*hold)->group) != NULL;
     if (list->groups.n)
         mst_table_print(&table, colours, out);
+    else if (held)
+        mst_buf_printf(out, "%u restarting gang%s without pods\n", held, mst_plural(held));
     else
         mst_buf_text(out, "no PodGroups\n");
     const uint32_t keys = wide && list->groups.n && list->levels ? list->levels->network_count : 0;
@@ -206,7 +211,7 @@ static void print_blocked(const struct mst_status_list *list, bool wide, bool co
     for (uint32_t i = 0; i < list->blocked.n; i++) {
         const struct mst_hold *hold = list->blocked.v[i];
         const struct mst_str cause =
-            mst_hold_bound(hold) && !wide ? hold->short_cause : hold->cause;
+            (mst_hold_bound(hold) || hold->check) && !wide ? hold->short_cause : hold->cause;
         mst_table_add(&table, MST_STYLE_PLAIN, hold->ns);
         mst_table_add(&table, MST_STYLE_PLAIN, hold->job);
         mst_table_add(&table, hold->deliberate ? MST_STYLE_DIM : MST_STYLE_BAD,
@@ -402,7 +407,7 @@ static void blocked_json(const struct mst_status_list *list, struct mst_json_wri
         mst_jw_put_nonempty(w, "reported", hold->reported);
         mst_jw_put_int(w, "pending", hold->pods.n - mst_hold_bound(hold));
         if (mst_hold_bound(hold))
-            mst_jw_put_int(w, "notStarted", mst_hold_bound(hold));
+            mst_jw_put_int(w, hold->check ? "failing" : "notStarted", mst_hold_bound(hold));
         mst_jw_put_int(w, "notCreated", hold->uncreated);
         mst_jw_object_end(w);
     }

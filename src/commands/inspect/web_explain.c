@@ -41,6 +41,7 @@ bool mst_web_subject_find(struct mst_diagnosis *d, struct mst_str kind, struct m
 struct cause {
     mst_layer layer;
     struct mst_str ns, text, summary, reporter, reported, forecast;
+    const char *check;
     bool deliberate;
     bool stored; /* it has stored pods without a node */
 };
@@ -54,6 +55,7 @@ static struct cause cause_of_hold(const struct mst_hold *hold)
                            .reporter = hold->reporter,
                            .reported = hold->reported,
                            .forecast = hold->forecast.text,
+                           .check = hold->check,
                            .deliberate = hold->deliberate };
 }
 
@@ -68,6 +70,7 @@ static struct cause cause_of(const struct mst_explanation *e, const struct mst_h
                            .reporter = s->reporter,
                            .reported = s->reported,
                            .forecast = s->forecast.text,
+                           .check = hold ? hold->check : NULL,
                            .deliberate = hold && hold->deliberate,
                            .stored = s->scheduler.n > 0 };
     if (hold || !cause.stored)
@@ -99,6 +102,8 @@ static void write_cause(const struct mst_diagnosis *d, const struct cause *cause
     mst_jw_put_str(w, "summary", mst_job_words(scenario, cause->ns, cause->summary, &arena));
     if (cause->forecast.n)
         mst_jw_put_str(w, "forecast", mst_job_words(scenario, cause->ns, cause->forecast, &arena));
+    if (cause->check)
+        mst_jw_put_str(w, "failure", mst_str_of(cause->check));
     mst_jw_put_bool(w, "deliberate", cause->deliberate);
     mst_jw_put_bool(w, "stored", cause->stored);
     mst_jw_object_end(w);

@@ -136,8 +136,7 @@ static bool is_current(const struct mst_failure_event *warning, const struct mst
                             now_s - bound_at_s(pod) >= GRACE_S);
 }
 
-/* A name that no server would accept is not put into a command. */
-static const char *shell_word(struct mst_str name, struct mst_arena *arena)
+const char *mst_shell_name(struct mst_str name, struct mst_arena *arena)
 {
     return mst_name_ok(MST_NAME_SUBDOMAIN, name) ? mst_arena_str(arena, name).p : "NAME";
 }
@@ -166,11 +165,11 @@ struct mst_stall mst_pod_stall(const struct mst_scenario *scenario, const struct
     const bool restarted = c.level == MST_STALL_FAILED &&
                            mst_value_at(status, "lastState.terminated") &&
                            !mst_value_at(status, "state.terminated");
-    const char *ns = shell_word(mst_sym_str(scenario->syms, pod->u.meta.namespace_), &scratch);
-    const char *name = shell_word(pod->u.meta.name, &scratch);
+    const char *ns = mst_shell_name(mst_sym_str(scenario->syms, pod->u.meta.namespace_), &scratch);
+    const char *name = mst_shell_name(pod->u.meta.name, &scratch);
     out.command = restarted || (status && !mst_value_at(status, "state.waiting"))
                       ? mst_arena_printf(arena, "kubectl logs -n %s pod/%s -c %s%s", ns, name,
-                                         shell_word(mst_value_text(status, "name"), &scratch),
+                                         mst_shell_name(mst_value_text(status, "name"), &scratch),
                                          restarted ? " --previous" : "")
                       : mst_arena_printf(arena, "kubectl describe -n %s pod/%s", ns, name);
     return out;
@@ -205,4 +204,46 @@ struct mst_stall mst_pod_unstarted(const struct mst_scenario *scenario,
                                              &node, MST_SAID_CONDITION);
     const bool overdue = observed && scenario->evidence.now_s - bound_at_s(p) >= GRACE_S;
     return stall.level == MST_STALL_FAILED || overdue ? stall : none;
+}
+
+struct mst_pod_end mst_pod_end(const struct mst_scenario *scenario, const struct mst_object *pod,
+                               struct mst_arena *arena)
+{
+    enum { BY_SIGNAL = 128 };
+    MST_AUTO(mst_arena) scratch = { 0 };
+    const struct mst_pod *p = &pod->u.pod;
+    const struct mst_value *source = mst_value_unpack(pod->source, &scratch);
+    const struct mst_value *end =
+        mst_value_at(find_container(source, 0).status, "state.terminated");
+    const struct mst_condition *ready = mst_condition_find(&p->status.conditions, "Ready");
+    const struct mst_condition *stop =
+        mst_condition_find(&p->status.conditions, "DisruptionTarget");
+    const struct mst_stall stall = mst_pod_stall(scenario, pod, arena);
+    struct mst_pod_end out = { .at_s = mst_evidence_time(end, "finishedAt"),
+                               .disrupted = stop && mst_str_is(stop->status, "True"),
+                               .brief = MST_STR("no reason is recorded"),
+                               .text = MST_STR("no reason is recorded"),
+                               .command = stall.command };
+    if (out.at_s <= 0)
+        out.at_s = MST_MAX(bound_at_s(p), ready ? ready->last_transition.unix_s : 0);
+    int64_t code = 0;
+    if (mst_str_int64(number_at(end, "exitCode"), &code)) {
+        const struct mst_str reason = mst_evidence_quote(stall.reason, MST_STR_NONE, arena);
+        out.brief = mst_arena_printf(arena, "%s%sexit code %lld", reason.p, reason.n ? ", " : "",
+                                     (long long)code);
+        out.text = stall.text;
+        out.weight = reason.n && !mst_str_is(reason, "Error") ? 2 : code > BY_SIGNAL;
+    }
+    if (!p->status.reason.n && !out.disrupted)
+        return out;
+    const struct mst_str reason = p->status.reason.n ? p->status.reason : stop->reason;
+    const struct mst_str said =
+        mst_evidence_quote(reason,
+                           p->status.reason.n ? mst_value_text(source, "status.message")
+                                              : stop->message,
+                           arena);
+    out.brief = mst_evidence_quote(reason, MST_STR_NONE, arena);
+    out.text = code ? mst_arena_printf(arena, "%s; %s", said.p, out.text.p) : said;
+    out.weight = 3;
+    return out;
 }

@@ -32,4 +32,18 @@ bool mst_pod_crashes(const struct mst_scenario *scenario, const struct mst_objec
 struct mst_stall mst_pod_unstarted(const struct mst_scenario *scenario,
                                    const struct mst_object *pod, struct mst_arena *arena);
 
+struct mst_pod_end {
+    int64_t at_s;
+    bool disrupted;         /* The cluster has stopped it. */
+    uint32_t weight;        /* It is 0 for a plain error, which may only follow another's end. */
+    struct mst_str brief;   /* An example is "OOMKilled, exit code 137". */
+    struct mst_str text;    /* It adds the container and the message. */
+    struct mst_str command; /* It shows more. */
+};
+/* Describes a pod in phase Failed. */
+struct mst_pod_end mst_pod_end(const struct mst_scenario *scenario, const struct mst_object *pod,
+                               struct mst_arena *arena);
+/* Returns the name for use in a command, or "NAME" if no server would accept it. */
+const char *mst_shell_name(struct mst_str name, struct mst_arena *arena);
+
 #endif

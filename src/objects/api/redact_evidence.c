@@ -14,12 +14,14 @@ SELECT(reporting, INLINE(conditions, "status"));
 
 /* A termination message is the program's own output, so it is not kept. */
 SELECT(waiting, KEEP("reason"), KEEP("message"));
-SELECT(ended, KEEP("reason"), KEEP("exitCode"));
+SELECT(ended, KEEP("reason"), KEEP("exitCode"), KEEP("finishedAt"));
 SELECT(running, KEEP("startedAt"));
 SELECT(state, INLINE(waiting, "waiting"), INLINE(running, "running"), INLINE(ended, "terminated"));
+SELECT(device, KEEP("resourceID"), KEEP("health"));
+SELECT(devices, KEEP("name"), INLINE(device, "resources"));
 SELECT(container, INLINE(state, "state"), INLINE(state, "lastState"), KEEP("ready"),
-       KEEP("restartCount"));
-SELECT(pod_status, INLINE(container, "containerStatuses"),
+       KEEP("restartCount"), INLINE(devices, "allocatedResourcesStatus"));
+SELECT(pod_status, KEEP("message"), INLINE(container, "containerStatuses"),
        INLINE(container, "initContainerStatuses"));
 SELECT(pod, INLINE(pod_status, "status"));
 
@@ -30,8 +32,9 @@ SELECT(event, KEEP("involvedObject"), KEEP("type"), KEEP("reason"), KEEP("messag
 
 SELECT(workload_spec, KEEP("replicas"), KEEP("selector"), KEEP("strategy"), KEEP("paused"),
        KEEP("podManagementPolicy"), KEEP("ordinals"), KEEP("completionMode"), KEEP("managedBy"),
-       KEEP("scheduling"), KEEP("activeDeadlineSeconds"), INLINE(mst_schema_pod, "template"),
-       INLINE(mst_schema_pvc, "volumeClaimTemplates"));
+       KEEP("scheduling"), KEEP("activeDeadlineSeconds"), KEEP("backoffLimit"),
+       KEEP("backoffLimitPerIndex"), KEEP("podFailurePolicy"), KEEP("podReplacementPolicy"),
+       INLINE(mst_schema_pod, "template"), INLINE(mst_schema_pvc, "volumeClaimTemplates"));
 SELECT(workload_status, KEEP("replicas"), KEEP("active"), KEEP("failed"), KEEP("terminating"),
        INLINE(condition, "conditions"));
 SELECT(workload, INLINE(workload_spec, "spec"), INLINE(workload_status, "status"));

@@ -1,0 +1,215 @@
+/*
+ * failures.c - why the pods of a job have failed, and jobs that have failed for good.
+ *
+ * When one rank fails, its peers follow within seconds. Of such a wave, the pod with the most
+ * telling end is quoted.
+ */
+#include "api/refusal.h"
+#include "base/time_text.h"
+#include "codec/doc.h"
+#include "diagnosis/queues_internal.h"
+#include "diagnosis/refused.h"
+#include "manifest/job_names.h"
+#include "manifest/stalls.h"
+
+enum {
+    RECENT_S = 3600, /* Older failures are reported only on request. */
+    WAVE_S = 60,
+};
+
+/* The runs of a CronJob fail independently, unlike the Jobs of a JobSet. */
+static struct mst_str key_of(struct mst_diagnosis *d, const struct mst_meta *pod)
+{
+    const struct mst_owner owner = mst_owner_or_self("Pod", pod);
+    struct mst_str job = mst_job_of_pod(d->scenario, pod);
+    if (!job.n || mst_str_has_prefix(job, "cronjob/"))
+        job = mst_owner_argument(&owner, &d->arena);
+    return TEXT(d, "%s/%.*s", SYM_TEXT(d, pod->namespace_), MST_ARG(job));
+}
+
+static bool has_failed(const struct mst_diagnosis *d, const struct mst_object *pod)
+{
+    return pod->kind == MST_KIND_POD && mst_str_is(SYM_STR(d, pod->u.pod.status.phase), "Failed");
+}
+
+static void index_failures(struct mst_diagnosis *d)
+{
+    for (uint32_t i = 0; i < d->facts.loaded; i++) {
+        const struct mst_object *pod = mst_facts_object(&d->facts, i);
+        if (!mst_facts_stored(&d->facts, i) || !has_failed(d, pod))
+            continue;
+        const struct mst_str key = key_of(d, &pod->u.meta);
+        uint64_t next = 0;
+        (void)mst_map_get(&d->failures, key, &next);
+        struct mst_job_failure *f = MST_NEW(&d->arena, struct mst_job_failure);
+        *f = (struct mst_job_failure){ pod, mst_pod_end(d->scenario, pod, &d->arena),
+                                       .next = (struct mst_job_failure *)(uintptr_t)next };
+        mst_map_set(&d->failures, key, (uintptr_t)f);
+    }
+}
+
+static void describe(struct mst_diagnosis *d, struct mst_job_failure *f)
+{
+    const struct mst_pod *pod = &f->pod->u.pod;
+    const char *node = pod->spec.node_name > MST_SYM_EMPTY ? SYM_TEXT(d, pod->spec.node_name) : "";
+    MST_AUTO(mst_buf) at = { 0 };
+    mst_time_print(f->end.at_s, 0, &at);
+    f->text =
+        TEXT(d, "failed%s%s at %.*s: %s", *node ? " on " : "", node, MST_ARG(at), f->end.text.p);
+    f->advice = TEXT(d, "%s; for details: %s",
+                     mst_str_contains(f->end.brief, "OOMKilled")
+                         ? "raise the container's memory limit, or make it use less"
+                         : "correct what made it fail",
+                     f->end.command.p);
+    if (mst_pod_was_refused(d->syms, pod)) {
+        const struct mst_refusal_text refusal = mst_refusal_describe(&d->facts, pod, &d->arena);
+        f->text = refusal.cause;
+        f->advice = mst_str_of(refusal.remedy);
+    }
+}
+
+static bool tells_more(const struct mst_job_failure *a, const struct mst_job_failure *b)
+{
+    if (a->end.weight != b->end.weight)
+        return a->end.weight > b->end.weight;
+    return a->end.at_s != b->end.at_s ? a->end.at_s < b->end.at_s
+                                      : mst_str_cmp(a->pod->u.meta.name, b->pod->u.meta.name) < 0;
+}
+
+/* A pod that was created after the first end of a wave belongs to the next one. */
+static bool precedes(const struct mst_job_failure *a, const struct mst_job_failure *b)
+{
+    return a->end.at_s < b->pod->u.meta.created.unix_s || a->end.at_s < b->end.at_s - WAVE_S;
+}
+
+static const struct mst_job_failure *summarise(struct mst_diagnosis *d, struct mst_str key)
+{
+    uint64_t found = 0;
+    (void)mst_map_get(&d->failures, key, &found);
+    struct mst_job_failure *first = (struct mst_job_failure *)(uintptr_t)found, *newest = first;
+    if (!first || first->summary)
+        return first ? first->summary : NULL;
+    for (struct mst_job_failure *f = first; f; f = f->next)
+        newest = f->end.at_s > newest->end.at_s ? f : newest;
+    struct mst_job_failure *best = newest;
+    for (struct mst_job_failure *f = first; f; f = f->next)
+        best = !precedes(f, newest) && tells_more(f, best) ? f : best;
+    uint32_t count = 0;
+    const struct mst_job_failure *oldest = best, *previous = NULL; /* Both ended like `best`. */
+    for (const struct mst_job_failure *f = first; f; f = f->next, count++) {
+        if (!precedes(f, best) || best->end.at_s - f->end.at_s >= RECENT_S ||
+            !mst_str_eq(f->end.brief, best->end.brief))
+            continue;
+        oldest = f->end.at_s < oldest->end.at_s ? f : oldest;
+        previous = !previous || f->end.at_s > previous->end.at_s ? f : previous;
+    }
+    describe(d, best);
+    best->repeats = previous && precedes(oldest, previous) && !best->end.disrupted;
+    best->recent = d->scenario->evidence.now_s - newest->end.at_s < RECENT_S;
+    best->text = TEXT(d, "pod %.*s %s", MST_ARG(best->pod->u.meta.name), best->text.p);
+    if (count > 1)
+        APPEND(&d->arena, best->text, "; %u pods have failed%s", count,
+               best->repeats ? ", at least three times in this way" : "");
+    return first->summary = best;
+}
+
+const struct mst_job_failure *mst_recent_failure(struct mst_diagnosis *d,
+                                                 const struct mst_meta *pod)
+{
+    const struct mst_job_failure *f =
+        mst_map_count(&d->failures) ? summarise(d, key_of(d, pod)) : NULL;
+    return f && f->recent ? f : NULL;
+}
+
+static const struct mst_job_failure *failure_of_hold(struct mst_diagnosis *d,
+                                                     const struct mst_hold *hold)
+{
+    const struct mst_plan *plan = mst_hold_plan(d, hold);
+    const struct mst_job_failure *own =
+        summarise(d, TEXT(d, "%.*s/%.*s", MST_ARG(hold->ns), MST_ARG(hold->job)));
+    return own || !plan ? own : summarise(d, key_of(d, &plan->head.meta));
+}
+
+/* The hold says that lost pods will be replaced, which does not help if they fail again. */
+static void add_failure(struct mst_diagnosis *d, struct mst_hold *hold)
+{
+    const struct mst_job_failure *f = failure_of_hold(d, hold);
+    if (!f || !f->recent || mst_str_is(hold->short_cause, "evicted"))
+        return;
+    hold->check = "failed-pods";
+    hold->passes = !f->repeats;
+    hold->short_cause = TEXT(d, "%s: %s", hold->short_cause.p, f->end.brief.p);
+    hold->cause = TEXT(d, "%s; %s", hold->cause.p, f->text.p);
+    if (f->repeats)
+        hold->advice = TEXT(d, "waiting is unlikely to help: %s", f->advice.p);
+    else if (!f->end.disrupted)
+        hold->advice = TEXT(d, "%s; if they fail again, %s", hold->advice.p, f->advice.p);
+    hold->has_forecast |= f->repeats;
+}
+
+/* A Job has FailureTarget while its last pods terminate. */
+static void check_failed(struct mst_diagnosis *d, uint32_t workload)
+{
+    const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
+    const struct mst_value *c = plan ? mst_queue_condition(plan->source, "Failed", "True") : NULL;
+    if (plan && !c)
+        c = mst_queue_condition(plan->source, "FailureTarget", "True");
+    const int64_t age_s = d->scenario->evidence.now_s - mst_evidence_time(c, "lastTransitionTime");
+    if (!c || (age_s >= RECENT_S && !d->options.named))
+        return;
+    struct mst_hold *hold = mst_hold_for_workload(d, workload);
+    const struct mst_job_failure *f = failure_of_hold(d, hold);
+    const struct mst_str reason = mst_value_text(c, "reason");
+    const struct mst_str said = mst_evidence_quote(reason, mst_value_text(c, "message"), &d->arena);
+    hold->layer = MST_LAYER_NONE;
+    (void)mst_hold_claim(hold, MST_LAYER_CREATION);
+    hold->check = "failed-job";
+    hold->uncreated = 0;
+    hold->has_forecast = true;
+    hold->deliberate = !d->options.named;
+    hold->short_cause = mst_evidence_quote(MST_STR("has failed"), reason, &d->arena);
+    hold->cause = mst_evidence_quote(MST_STR("has failed"), said, &d->arena);
+    hold->advice = MST_STR("it will not run again unless you create it anew");
+    if (!f)
+        return;
+    hold->short_cause = TEXT(d, "%s, after %s", hold->short_cause.p, f->end.brief.p);
+    hold->cause = TEXT(d, "%s; %s", hold->cause.p, f->text.p);
+    hold->advice = TEXT(d, "%s; first %s", hold->advice.p, f->advice.p);
+}
+
+void mst_find_failures(struct mst_diagnosis *d)
+{
+    if (d->options.simulation)
+        return;
+    index_failures(d);
+    MST_EACH_ITEM (hold, d->holds)
+        if (hold->layer == MST_LAYER_CREATION && hold->passes)
+            add_failure(d, hold);
+    mst_find_stuck(d);
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++)
+        check_failed(d, i);
+}
+
+bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
+                                 struct mst_explanation *out)
+{
+    const struct mst_object *pod = mst_facts_object(&d->facts, index);
+    if (!pod || !mst_served_finished(d->server, &d->server->served.v[index]))
+        return false;
+    struct mst_job_failure f = { pod, .end.brief = MST_STR("succeeded"),
+                                 .text = MST_STR("has succeeded") };
+    if (has_failed(d, pod)) {
+        f.end = mst_pod_end(d->scenario, pod, &d->arena);
+        describe(d, &f);
+    }
+    *out = (struct mst_explanation){
+        .ns = SYM_STR(d, pod->u.meta.namespace_),
+        .name = pod->u.meta.name,
+        .job = mst_job_of_pod(d->scenario, &pod->u.meta),
+        .state = f.text,
+        .cause = f.text,
+        .short_cause = f.end.brief,
+        .situation = { .diagnosed = true, .kind = MST_STR("Pod"), .advice = f.advice },
+    };
+    return true;
+}
