@@ -5,6 +5,7 @@
  * succeeds, the cheapest way to unblock nodes joins the base. A budget of steps bounds all trials.
  */
 #include "base/sort.h"
+#include "cluster/nominees.h"
 #include "remedy/remedy_internal.h"
 
 enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, PRUNED_MAX = 16 };
@@ -167,7 +168,7 @@ static void try_without_holds(struct mst_advisor *a, const struct mst_draft *bas
     const struct mst_cluster *c = a->cluster;
     mst_row_list held = { MST_NEW_N(&a->arena, uint32_t, c->restart_holds), 0 };
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART && !c->pods.v[pod].follows &&
+        if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART && !mst_nominee_is_dormant(c, pod) &&
             c->pods.v[pod].nominated != MST_SYM_NONE)
             held.v[held.n++] = pod;
     if (held.n)

@@ -11,6 +11,7 @@
 #include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "effects/requeue.h"
+#include "packing/card_count.h"
 
 struct mst_stand_in mst_stand_in_begin(struct mst_engine *engine, mst_nominee_kind kind,
                                        uint32_t pod, mst_sym node, struct mst_str holder)
@@ -85,6 +86,31 @@ bool mst_stand_in_outlasts(const struct mst_engine *engine, const struct mst_sta
                                                 mst_runtime_limit(c, s->row, trusted));
 }
 
+static bool covers_claims(const struct mst_cluster *c, const struct mst_stand_in *s, uint32_t pod)
+{
+    const struct mst_class *own = mst_cluster_class(c, c->pods.v[s->row].class_id),
+                           *other = mst_cluster_class(c, c->pods.v[pod].class_id);
+    if (!mst_devices_pod_has_claims(c->devices, pod))
+        return true;
+    /* A pod cannot start before its claims exist, and is then looked at again. */
+    if (!s->had_claims || other->demand_serial == own->demand_serial ||
+        mst_devices_refusal(other).p)
+        return s->had_claims;
+    MST_AUTO(mst_card_count) count = mst_card_count_of(c, other->profile, (mst_sym_list){ 0 });
+    return mst_card_count_pod(&count, pod) <= mst_card_count_pod(&count, s->row);
+}
+
+void mst_stand_in_review(struct mst_cluster *c, struct mst_stand_in *s)
+{
+    const uint32_t pod = c->pods.v[s->row].stands_for;
+    if (pod == MST_ROW_NONE || !s->had_claims)
+        return;
+    const uint64_t claims = mst_cluster_class(c, c->pods.v[pod].class_id)->demand_serial;
+    if (claims != s->claims_seen)
+        mst_stand_in_assign(c, s, pod);
+    s->claims_seen = claims;
+}
+
 void mst_stand_in_assign(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t pod)
 {
     struct mst_pod_row *held = &c->pods.v[s->row];
@@ -98,7 +124,7 @@ void mst_stand_in_assign(struct mst_cluster *c, const struct mst_stand_in *s, ui
     struct mst_pod_row *p = &c->pods.v[changed];
     p->stand_in = assigns ? s->row + 1 : 0;
     p->inherits =
-        assigns && (s->had_claims || !mst_devices_pod_has_claims(c->devices, pod)) &&
+        assigns && covers_claims(c, s, pod) &&
         mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage));
     p->runtime.first_start_ns = assigns || p->assumed ? held->runtime.first_start_ns : 0;
     if (!p->assumed && !p->assigned)

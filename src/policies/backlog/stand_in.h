@@ -2,19 +2,43 @@
  * stand_in.h - the life of a stand-in (cluster/movable.h): what it takes over from a pod, what it
  * passes on to the replacement, how it makes way for that, and how it ends.
  *
- * Not here: who gets one, and for how long (consolidate/, restart/).
+ * Not here: who gets one, and for how long (consolidate/, restart/); where (restart/relocate.h).
  */
 #ifndef MST_STAND_IN_H
 #define MST_STAND_IN_H
 
 #include "cycle/trial.h"
+#include "packing/levels.h"
+
+enum { MST_DOMAINS_MAX = 5 }; /* Each group on the way to the root has one at most. */
+
+/* The topology domains that a pod must share, innermost first. */
+struct mst_domains {
+    mst_sym keys[MST_DOMAINS_MAX];
+    uint64_t scopes[MST_DOMAINS_MAX]; /* Hashes of the groups whose pods share each. */
+    uint32_t n;
+};
 
 struct mst_stand_in {
     uint32_t row;
     mst_sym node; /* It is MST_SYM_NONE while no node has room. */
     bool lifted;  /* Its pod is in a trial. */
     bool had_claims;
-    bool outranked; /* A job may have taken its room under a limit since the last step. */
+    uint64_t claims_seen; /* The demand of its replacement at the last review. */
+    bool outranked;       /* A job may have taken its room under a limit since the last step. */
+
+    /* The state of restart/relocate.h. */
+    struct mst_domains required;
+    /* The labels of its first node: the required keys, then the cluster's levels. */
+    struct mst_label place[MST_DOMAINS_MAX + MST_LEVELS_MAX];
+    uint32_t place_count;
+    uint32_t loose; /* A bit for each required key whose value is being chosen. */
+    uint64_t stamp; /* The newest stamp of any node when its own was last checked. */
+    uint32_t team;  /* The team queue at the last check, whose pools and limits apply; 0 before. */
+    bool contested; /* A pod that may take the room has come to its node. */
+    bool displaced; /* Such a pod has taken the room, and the last check found no other. */
+    bool refused;   /* The kubelet of its node has refused such a pod. */
+    bool bare;      /* Restored without its constraints, the stand-in cannot move. */
 };
 
 /*
@@ -35,6 +59,8 @@ bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stan
                           uint32_t pod);
 /* Gives it a replacement, or with MST_ROW_NONE takes that away. */
 void mst_stand_in_assign(struct mst_cluster *cluster, const struct mst_stand_in *s, uint32_t pod);
+/* Decides again whether the replacement inherits, if its claims have come or changed since. */
+void mst_stand_in_review(struct mst_cluster *cluster, struct mst_stand_in *s);
 
 /* Returns whether the trial finds nodes for stand-ins, which precede all reservations. */
 static inline bool mst_trial_relocates(const struct mst_cluster *c,

@@ -14,6 +14,7 @@
 struct mst_move_hold {
     struct mst_stand_in stand_in; /* Its pod is the member, or the replacement once that exists. */
     uint64_t owner;               /* of the moved pod; 0 for a member */
+    uint64_t job;                 /* See mst_restart_job_of. */
     uint32_t gang; /* The holds of pods that moved together share it; MST_ROW_NONE: it was alone. */
     bool over;     /* it is released in the next step */
 };
@@ -52,7 +53,7 @@ void mst_move_take_over(struct mst_engine *engine);
 /* Releases the holds that are over or have expired, and activates who may fit now. */
 void mst_move_settle(struct mst_engine *engine);
 /* When mst_move_settle has something to do. */
-int64_t mst_move_deadline(const struct mst_consolidation *s, int64_t now_ns);
+int64_t mst_move_deadline(const struct mst_engine *engine, int64_t now_ns);
 
 /* Hooks. */
 void mst_move_pod_added(struct mst_engine *engine, uint32_t pod);

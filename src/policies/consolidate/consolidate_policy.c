@@ -175,7 +175,7 @@ static void before_pop(struct mst_engine *engine)
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     const struct mst_consolidation *s = engine->consolidation;
-    const int64_t due_ns = s->holds.n ? mst_move_deadline(s, now_ns) : plan_deadline(engine);
+    const int64_t due_ns = s->holds.n ? mst_move_deadline(engine, now_ns) : plan_deadline(engine);
     return MST_MAX(due_ns, now_ns);
 }
 

@@ -2,7 +2,7 @@
  * move.c - carries out a plan: evictions, and holds from their beginning to their end.
  *
  * Invariants: outside of trials every stand-in is nominated to its node, and stands for a pending
- *             pod or for none. Every hold ends by the move's deadline.
+ *             pod or for none. Every hold ends by the move's deadline, plus a Job's back-off.
  */
 #include "backlog/backlog.h"
 #include "backlog/reservation.h"
@@ -13,10 +13,11 @@
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/requeue.h"
+#include "restart/restart.h"
 #include "share/holds.h"
 
 #define MOVING_TO ": moving to node "
-#define ARRIVAL_NS (120 * MST_NS_PER_S) /* for replacements, after the longest grace period */
+#define ARRIVAL_NS (120 * MST_NS_PER_S) /* the least wait for a replacement */
 #define WORKLOAD_PAUSE_NS (1800 * MST_NS_PER_S)
 #define NAMESPACE_PAUSE_NS (600 * MST_NS_PER_S)
 
@@ -64,12 +65,16 @@ static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node)
     if (runs) {
         const int64_t grace_s =
             MST_MIN(MST_USUAL_GRACE_S + p->runtime.long_grace_s, MST_MOVE_GRACE_MAX_S);
+        const int64_t wait_ns =
+            MST_MAX(engine->gang_options[p->profile].hold_for_restart_ns, ARRIVAL_NS);
+        mst_stand_in_locate(engine, &hold.stand_in, mst_domains_of(c, p->group),
+                            mst_nodes_row(&c->nodes, node));
         hold.owner = p->movable_owner;
+        hold.job = mst_restart_job_of(engine, pod);
         mst_vec_push(&s->victims, pod);
         mst_vec_push(&s->moved_ns, engine->now_ns);
         mst_pause_begin(&s->workloads, hold.owner, engine->now_ns, WORKLOAD_PAUSE_NS);
-        s->deadline_ns =
-            MST_MAX(s->deadline_ns, engine->now_ns + grace_s * MST_NS_PER_S + ARRIVAL_NS);
+        s->deadline_ns = MST_MAX(s->deadline_ns, engine->now_ns + grace_s * MST_NS_PER_S + wait_ns);
     } else {
         mst_stand_in_assign(c, &hold.stand_in, pod);
     }
@@ -248,15 +253,33 @@ static void end_job(struct mst_engine *engine, mst_move_end why)
                    : MST_STR("the job did not start while its nodes were held"));
 }
 
+static int64_t end_of(const struct mst_engine *engine, const struct mst_move_hold *hold)
+{
+    return engine->consolidation->deadline_ns +
+           mst_restart_backoff(engine, hold->stand_in.row, hold->job);
+}
+
+/* A destination may close, fail or be taken before the replacement exists. */
+static void relocate(struct mst_engine *engine)
+{
+    struct mst_consolidation *s = engine->consolidation;
+    mst_stand_ins list = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, s->holds.n) };
+    EACH_HOLD(h, s)
+    if (h->owner && !h->over)
+        list.v[list.n++] = &h->stand_in;
+    s->vacated |= list.n && mst_stand_ins_relocate(engine, list, NULL);
+    mst_arena_reset(&engine->arena);
+}
+
 void mst_move_settle(struct mst_engine *engine)
 {
     struct mst_consolidation *s = engine->consolidation;
-    const bool expired = engine->now_ns >= s->deadline_ns;
     uint32_t kept = 0;
-    if (expired)
+    if (engine->now_ns >= s->deadline_ns)
         end_job(engine, MST_MOVE_EXPIRED);
-    else if (s->unmatched)
+    if (s->unmatched)
         match_siblings(engine);
+    relocate(engine);
     for (uint32_t i = 0; i < s->holds.n; i++) {
         struct mst_move_hold hold = s->holds.v[i];
         /* The waiting job's holds have no room under a limit that they could lose. */
@@ -267,7 +290,7 @@ void mst_move_settle(struct mst_engine *engine)
         if (s->vacated && !s->victims.n && pod != MST_ROW_NONE)
             mst_queue_activate(engine->queue, mst_pod_entity(&engine->cluster, pod),
                                engine->now_ns);
-        if (hold.over || expired)
+        if (hold.over || hold.stand_in.displaced || engine->now_ns >= end_of(engine, &hold))
             mst_stand_in_end(engine, &hold.stand_in, true);
         else
             s->holds.v[kept++] = hold;
@@ -277,12 +300,16 @@ void mst_move_settle(struct mst_engine *engine)
     s->vacated = s->unmatched = false;
 }
 
-int64_t mst_move_deadline(const struct mst_consolidation *s, int64_t now_ns)
+int64_t mst_move_deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    bool due = s->vacated;
+    const struct mst_consolidation *s = engine->consolidation;
+    int64_t due_ns = s->vacated ? now_ns : INT64_MAX;
     EACH_HOLD(h, s)
-    due |= h->over || h->stand_in.outranked;
-    return due ? now_ns : s->deadline_ns;
+    {
+        const bool due = h->over || h->stand_in.outranked || h->stand_in.contested;
+        due_ns = MST_MIN(due_ns, due ? now_ns : end_of(engine, h));
+    }
+    return due_ns;
 }
 
 /* ---- pods ---- */
@@ -297,7 +324,8 @@ void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
     EACH_HOLD(h, engine->consolidation)
     {
-        h->stand_in.outranked |= mst_hold_yields_room(engine, h->stand_in.row, pod);
+        if (h->owner)
+            mst_stand_in_contest(engine, &h->stand_in, pod);
         if (pod_of(engine, h) != pod)
             continue;
         if (h->owner)
@@ -355,8 +383,8 @@ void mst_move_trial_begins(struct mst_engine *engine, const struct mst_trial_sco
 {
     uint32_t replacements = 0;
     EACH_HOLD(h, engine->consolidation)
-    replacements +=
-        mst_stand_in_lift(engine, &h->stand_in, trial) && h->owner && trial->kind != MST_WORK_PLAN;
+    if (mst_stand_in_lift(engine, &h->stand_in, trial) && h->owner && trial->kind != MST_WORK_PLAN)
+        replacements += engine->cluster.pods.v[pod_of(engine, h)].inherits;
     if (!replacements || replacements < trial->popped->pod_count)
         return;
     mst_reservations_lift(engine);

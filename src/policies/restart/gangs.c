@@ -8,6 +8,7 @@
 #include "cluster/movable.h"
 #include "cluster/text.h"
 #include "health/health.h"
+#include "packing/card_count.h"
 #include "restart/restart.h"
 
 struct mst_str mst_restart_key(struct mst_engine *engine, mst_sym ns, struct mst_str name)
@@ -78,6 +79,21 @@ bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restar
     return gang->replica < mst_restart_replicas(s, gang);
 }
 
+uint64_t mst_restart_job_of(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_restarts *s = engine->restarts;
+    return s && pod < s->members.n && s->members.v[pod].of_job ? s->members.v[pod].workload : 0;
+}
+
+/* A Job's back-off also grows with failures that its status omits, so the longest counts. */
+int64_t mst_restart_backoff(const struct mst_engine *engine, uint32_t pod, uint64_t job)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const uint64_t name[] = { p->ns, job };
+    const bool wanted = job && mst_map_has(&engine->restarts->workloads, MST_KEY(name));
+    return wanted ? engine->gang_options[p->profile].hold_for_backoff_ns : 0;
+}
+
 /* ---- members ---- */
 
 static int32_t replica_of(const struct mst_owner_link *link)
@@ -94,7 +110,7 @@ void mst_restart_pod_set(struct mst_engine *engine, uint32_t row, const struct m
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
     const bool serves = p->known_profile && mst_service_may_own(&engine->cluster, row);
     const bool runs = p->assigned && p->known_profile &&
-                      (serves || p->group != MST_ROW_NONE ||
+                      (serves || p->group != MST_ROW_NONE || p->movable_owner ||
                        (engine->adapters && mst_adapters_has_pod(engine->adapters, row)));
     while ((serves || runs) && s->members.n <= row)
         mst_vec_push(&s->members, (struct mst_restart_member){ 0 });
@@ -219,7 +235,7 @@ static bool is_out_of_time(const struct mst_engine *engine, uint32_t pod)
              mst_reservations_have_node(engine, p->node_name, start_ns + MST_NS_PER_S)));
 }
 
-static bool was_evicted(const struct mst_pod_row *p)
+bool mst_restart_was_evicted(const struct mst_pod_row *p)
 {
     return p->evictions || mst_pod_preempted(p) ||
            (p->deleting && mst_str_is(p->disruption.reason, MST_REASON_MOVED));
@@ -249,19 +265,11 @@ void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part)
 
 static bool has_accelerators(struct mst_engine *engine, uint32_t pod)
 {
-    const struct mst_cluster *c = &engine->cluster;
-    const struct mst_pod_row *p = &c->pods.v[pod];
-    const struct mst_accelerators all =
-        mst_accelerators_find(c, mst_framework_accelerators(&engine->frameworks[p->profile]));
-    struct mst_takes takes = mst_appetite_of(&all, mst_cluster_usage(c, p->usage)).takes;
-    MST_AUTO(mst_takes_memo) memo = { 0 };
-    if (mst_devices_pod_has_claims(c->devices, pod))
-        mst_devices_pod_takes(c->devices, pod, &memo, &takes);
-    for (uint32_t i = 0; i < takes.n; i++)
-        for (uint32_t k = 0; k < all.n; k++)
-            if (takes.v[i].kind == all.v[k].name)
-                return true;
-    return false;
+    const uint32_t profile = engine->cluster.pods.v[pod].profile;
+    MST_AUTO(mst_card_count) count =
+        mst_card_count_of(&engine->cluster, profile,
+                          mst_framework_accelerators(&engine->frameworks[profile]));
+    return mst_card_count_pod(&count, pod) > 0;
 }
 
 /* No gang needs the pod. The next step ends its hold if its service does not need it either. */
@@ -271,7 +279,7 @@ static void depart_from_service(struct mst_engine *engine, uint32_t pod)
     const struct mst_pod_row *p = &c->pods.v[pod];
     struct mst_restart_member *m = &engine->restarts->members.v[pod];
     if (!m->service || !m->served || !m->eligible || m->succeeded || p->stand_in ||
-        p->class_id == UINT32_MAX || p->node == MST_ROW_NONE || was_evicted(p) ||
+        p->class_id == UINT32_MAX || p->node == MST_ROW_NONE || mst_restart_was_evicted(p) ||
         is_out_of_time(engine, pod) || !has_accelerators(engine, pod))
         return;
     struct mst_restart_part part = { 0 };
@@ -317,7 +325,7 @@ static void depart(struct mst_engine *engine, uint32_t pod)
         return;
     }
     m->served = false;
-    if (was_evicted(p))
+    if (mst_restart_was_evicted(p))
         mst_restart_give_up(engine, gang, MST_HOLD_EVICTED);
     if (m->succeeded) {
         mst_restart_complete(gang, m->part);
@@ -330,21 +338,6 @@ static void depart(struct mst_engine *engine, uint32_t pod)
     if (gang->keeps_nodes && !gang->ended && !p->stand_in && p->class_id != UINT32_MAX &&
         p->node != MST_ROW_NONE)
         mst_restart_hold_add(engine, pod);
-}
-
-void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
-{
-    struct mst_restarts *s = engine->restarts;
-    if (pod >= s->members.n)
-        return;
-    depart(engine, pod);
-    const struct mst_restart_gang *gang = s->members.v[pod].gang;
-    if (!gang)
-        return;
-    if (mst_pod_restart_stand_in(&engine->cluster, pod) != MST_ROW_NONE)
-        mst_restart_hold_detach(engine, pod, with_node);
-    s->due |= gang->holds.n > 0;
-    leave(s, &s->members.v[pod]);
 }
 
 /* ---- steps ---- */
@@ -387,11 +380,7 @@ static void read_part(const struct mst_cluster *c, struct mst_restart_gang *gang
     const uint32_t at = mst_restart_part_of(gang, mst_restart_hash(c->groups.v[group].name));
     struct mst_restart_part *part = &gang->parts.v[at];
     part->minimum = MST_MAX(c->groups.v[group].min_count, (int64_t)1);
-    part->key_count = 0;
-    for (uint32_t g = group; g != MST_ROW_NONE && part->key_count < MST_RESTART_KEYS_MAX;
-         g = c->groups.v[g].tree.parent)
-        if (c->groups.v[g].topology_keys.n)
-            part->keys[part->key_count++] = c->groups.v[g].topology_keys.v[0];
+    part->required = mst_domains_of(c, group);
 }
 
 struct mst_restart_gang *mst_restart_gang_open(struct mst_engine *engine, mst_sym ns,
@@ -417,17 +406,24 @@ static bool runs_its_rest(const struct mst_restart_gang *gang)
     return gang->completing && gang->members && gang->members - gang->terminating >= needed;
 }
 
-static void review_gang(struct mst_engine *engine, struct mst_restart_gang *gang)
+/* A first loss may be a refusal that has not been reported yet, so its hold waits for that. */
+static void earn(struct mst_restart_gang *gang, int64_t ran_ns)
+{
+    const int64_t earned_ns = gang->breaks++ ? ran_ns : MST_MAX(ran_ns, MST_RESTART_CAUSE_NS);
+    gang->credit_ns = MST_MIN(gang->credit_ns + earned_ns, MST_RESTART_HOLD_MAX_NS);
+}
+
+/* Finds out whether the gang is whole, and settles its credit if that has changed. */
+static void note_state(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
+    const uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
     const bool exists = root != MST_ROW_NONE && c->groups.v[root].tree.root == root;
     const bool full = exists && mst_health_is_whole(engine, root);
     const bool whole = full || (exists && runs_its_rest(gang));
     gang->completing &= !full;
     if (gang->whole && !whole)
-        gang->credit_ns =
-            MST_MIN(gang->credit_ns + engine->now_ns - gang->whole_ns, MST_RESTART_HOLD_MAX_NS);
+        earn(gang, engine->now_ns - gang->whole_ns);
     else if (whole && gang->first_left_ns)
         gang->credit_ns -= MST_MIN(gang->credit_ns, engine->now_ns - gang->first_left_ns);
     if (whole && !gang->whole && gang->whole_ns)
@@ -442,14 +438,55 @@ static void review_gang(struct mst_engine *engine, struct mst_restart_gang *gang
         if (!c->groups.v[g].composite)
             read_part(c, gang, g);
     gang->whole = whole;
+}
+
+static void start_keeping(struct mst_restart_gang *gang)
+{
+    gang->keeps_nodes = true;
+    gang->first_left_ns = gang->vanished_ns = 0;
+}
+
+static void review_gang(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    uint32_t root = mst_adapted_root_row(c, gang->ns, gang->name);
+    note_state(engine, gang);
     if (root != MST_ROW_NONE && mst_group_root(c, root) != root)
         root = MST_ROW_NONE;
     if (gang->holds.n)
         mst_restart_settle(engine, gang, root);
-    if (whole) {
-        gang->keeps_nodes = true;
-        gang->first_left_ns = gang->vanished_ns = 0;
-    }
+    if (gang->whole)
+        start_keeping(gang);
+}
+
+/* A kubelet may refuse a pod before any step has seen it bound. */
+static void catch_up(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_restart_member *m = &engine->restarts->members.v[pod];
+    if (!engine->begun || !m->eligible || m->gang)
+        return;
+    review_member(engine, pod);
+    if (!m->gang || m->gang->service || m->gang->keeps_nodes || m->gang->holds.n)
+        return;
+    note_state(engine, m->gang);
+    if (m->gang->whole)
+        start_keeping(m->gang);
+}
+
+void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
+{
+    struct mst_restarts *s = engine->restarts;
+    if (pod >= s->members.n)
+        return;
+    catch_up(engine, pod);
+    depart(engine, pod);
+    const struct mst_restart_gang *gang = s->members.v[pod].gang;
+    if (!gang)
+        return;
+    if (mst_pod_restart_stand_in(&engine->cluster, pod) != MST_ROW_NONE)
+        mst_restart_hold_detach(engine, pod, with_node);
+    s->due |= gang->holds.n > 0;
+    leave(s, &s->members.v[pod]);
 }
 
 void mst_restart_poll(struct mst_engine *engine)

@@ -11,15 +11,9 @@
 
 /* A controller that deletes the group with its pods has so long to create it again. */
 #define VANISHED_NS (10 * MST_NS_PER_S)
+#define ADVANCE_EVERY_NS (3600 * MST_NS_PER_S)
 
 /* ---- the beginning ---- */
-
-static void note_place(struct mst_restart_hold *hold, const struct mst_nodes *nodes, uint32_t row,
-                       mst_sym key)
-{
-    hold->place[hold->place_count++] =
-        (struct mst_label){ key, mst_nodes_label_of(nodes, row, key) };
-}
 
 static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_restart_gang *gang,
                                       uint32_t at, uint32_t pod, mst_sym node)
@@ -29,19 +23,15 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     const struct mst_stand_in stand_in =
         mst_stand_in_begin(engine, MST_NOMINEE_RESTART, pod, node, gang->name);
     const struct mst_pod_row *p = &c->pods.v[pod];
-    const struct mst_levels *levels = mst_framework_levels(&engine->frameworks[p->profile]);
     struct mst_restart_hold hold = { .stand_in = stand_in,
                                      .part = at,
                                      .cycle = engine->cycle,
                                      .deleted = p->deleting,
                                      .uid = mst_restart_hash(p->uid),
                                      .index = mst_index_key(c, pod),
-                                     .required_count = part->key_count };
+                                     .begun_ns = engine->now_ns };
     const uint32_t own = mst_nodes_row(&c->nodes, node), row = own == MST_ROW_NONE ? p->node : own;
-    for (uint32_t i = 0; row != MST_ROW_NONE && i < part->key_count; i++)
-        note_place(&hold, &c->nodes, row, part->keys[i]);
-    for (uint32_t i = 0; row != MST_ROW_NONE && levels && i < levels->n; i++)
-        note_place(&hold, &c->nodes, row, levels->keys[i]);
+    mst_stand_in_locate(engine, &hold.stand_in, part->required, row);
     while (engine->restarts->hold_at.n <= stand_in.row)
         mst_vec_push(&engine->restarts->hold_at, 0);
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
@@ -67,6 +57,12 @@ static uint64_t service_of(const struct mst_engine *engine, uint32_t pod)
     return service && service->watched ? mst_restart_hash(service->name) : 0;
 }
 
+/* A drain, a taint or the kubelet is ending the pod, and not its owner or this scheduler. */
+static bool is_disrupted(const struct mst_pod_row *p)
+{
+    return mst_str_is(p->disruption.status, "True") && !mst_restart_was_evicted(p);
+}
+
 void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_cluster *c = &engine->cluster;
@@ -74,6 +70,8 @@ void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
     struct mst_restart_hold *hold = begin(engine, m->gang, m->part, pod, c->pods.v[pod].node_name);
     hold->service = m->workload || m->gang->service ? 0 : service_of(engine, pod);
     c->pods.v[hold->stand_in.row].priority = m->priority; /* Its group may be gone by now. */
+    if (is_disrupted(&c->pods.v[pod])) /* Its peers may fail long before it is gone. */
+        mst_restart_advance(engine, m->gang, hold);
 }
 
 struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
@@ -89,14 +87,22 @@ struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
     return hold;
 }
 
-/* A Job's back-off also grows with failures that its status omits, so the longest counts. */
 int64_t mst_restart_wait(const struct mst_engine *engine, uint32_t pod)
 {
-    const struct mst_restart_member *m = &engine->restarts->members.v[pod];
-    const struct mst_gang_options *options =
-        &engine->gang_options[engine->cluster.pods.v[pod].profile];
-    const bool backs_off = m->of_job && mst_restart_is_wanted(engine->restarts, m->gang);
-    return options->hold_for_restart_ns + (backs_off ? options->hold_for_backoff_ns : 0);
+    return engine->gang_options[engine->cluster.pods.v[pod].profile].hold_for_restart_ns +
+           mst_restart_backoff(engine, pod, mst_restart_job_of(engine, pod));
+}
+
+void mst_restart_advance(struct mst_engine *engine, struct mst_restart_gang *gang,
+                         struct mst_restart_hold *hold)
+{
+    int64_t *last_ns = gang->service ? &gang->service->advanced_ns : &gang->advanced_ns;
+    if (!*last_ns || engine->now_ns - *last_ns >= ADVANCE_EVERY_NS) {
+        *last_ns = engine->now_ns;
+        gang->credit_ns = MST_RESTART_HOLD_MAX_NS;
+    }
+    if (hold->limit_ns) /* All replicas that are lost meanwhile share the advance. */
+        hold->limit_ns = MST_MAX(hold->limit_ns, *last_ns + MST_RESTART_HOLD_MAX_NS);
 }
 
 /* Each replica earns its own hold, so that an update may take any time. */
@@ -105,8 +111,10 @@ static void limit_replica(struct mst_engine *engine, struct mst_restart_gang *ga
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     const int64_t ran_ns =
         engine->now_ns - mst_runtime_start(&engine->cluster, pod, engine->now_ns);
+    const int64_t earned_ns =
+        MST_MIN(MST_MAX(ran_ns, MST_RESTART_CAUSE_NS), MST_RESTART_HOLD_MAX_NS);
     mst_restart_hold_of(engine, gang, pod)->limit_ns =
-        engine->now_ns + (p->evictions ? 0 : MST_MIN(ran_ns, MST_RESTART_HOLD_MAX_NS));
+        engine->now_ns + (p->evictions ? 0 : earned_ns);
     gang->first_left_ns = engine->now_ns;
 }
 
@@ -114,7 +122,7 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
 {
     struct mst_cluster *c = &engine->cluster;
     struct mst_restart_gang *gang = engine->restarts->members.v[pod].gang;
-    const struct mst_restart_hold *hold = mst_restart_hold_of(engine, gang, pod);
+    struct mst_restart_hold *hold = mst_restart_hold_of(engine, gang, pod);
     const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[hold->stand_in.row];
     /* A pod without a node stays charged for a while. */
     if (engine->quotas && !with_node && held->stands_for == MST_ROW_NONE)
@@ -122,6 +130,9 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
     c->pods.v[pod].given_up = with_node;
     if (gang->service)
         limit_replica(engine, gang, pod);
+    const bool refused = engine->restarts->members.v[pod].refused;
+    if (!p->evictions && (with_node || refused || is_disrupted(p)))
+        mst_restart_advance(engine, gang, hold);
     mst_stand_in_detach(c, &hold->stand_in);
     gang->first_left_ns = gang->first_left_ns ? gang->first_left_ns : engine->now_ns;
     gang->patience_ns = engine->now_ns + mst_restart_wait(engine, pod);
@@ -145,11 +156,6 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
         mst_quotas_stand_in(engine->quotas, p->ns, p->name, held->name);
     else
         mst_quotas_release(engine->quotas, p->ns, held->name);
-}
-
-uint32_t mst_restart_hold_team(const struct mst_cluster *c, const struct mst_restart_hold *hold)
-{
-    return mst_pod_team(c, mst_charged_for(c, hold->stand_in.row));
 }
 
 enum { SEEKERS_FEW = 3 }; /* Fewer replacements in a step cost less without an index. */
@@ -320,7 +326,10 @@ static bool is_patient(const struct mst_cluster *c, const struct mst_restart_gan
             (gang->workload || gang->service || (root != MST_ROW_NONE && c->groups.v[root].known)));
 }
 
-/* A member that is stuck in termination has no stand-in until it is gone. */
+/*
+ * A member that is stuck in termination has no stand-in until it is gone. On a node that does not
+ * answer it will be stuck, so a stand-in that has left that node gets the time of any other hold.
+ */
 static int64_t overdue_from(const struct mst_cluster *c, const struct mst_restart_hold *hold)
 {
     const uint32_t old = mst_stand_in_old_pod(c, hold->stand_in.row);
@@ -328,6 +337,8 @@ static int64_t overdue_from(const struct mst_cluster *c, const struct mst_restar
         return hold->limit_ns;
     if (old == MST_ROW_NONE)
         return INT64_MAX;
+    if (!mst_nominee_is_dormant(c, hold->stand_in.row))
+        return hold->begun_ns + MST_RESTART_HOLD_MAX_NS;
     return mst_clamped_ns(c->pods.v[old].runtime.deleted_s, INT64_MAX / 2) + MST_OVERDUE_NS;
 }
 
@@ -335,7 +346,6 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
 {
     const struct mst_cluster *c = &engine->cluster;
     uint32_t kept = 0;
-    gang->overdue_ns = INT64_MAX;
     MST_EACH_RESTART_HOLD (h, gang) {
         const uint32_t pod = c->pods.v[h->stand_in.row].stands_for;
         /* A larger replacement that has preempted holds its own room, and is charged for that. */
@@ -349,7 +359,6 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
                             : root == MST_ROW_NONE || mst_pod_root(c, pod) != root)))
             mst_restart_hold_assign(engine, h, MST_ROW_NONE);
         if (!ends) {
-            gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
             engine->restarts->hold_at.v[h->stand_in.row] = kept;
             gang->holds.v[kept++] = *h;
             continue;
@@ -388,7 +397,8 @@ static void end_over_limit(struct mst_engine *engine, struct mst_restart_gang *g
 {
     for (uint32_t i = gang->holds.n; i-- > 0;) {
         struct mst_restart_hold *h = &gang->holds.v[i];
-        const bool changed_team = h->team && mst_restart_hold_team(&engine->cluster, h) != h->team;
+        const uint32_t team = h->stand_in.team;
+        const bool changed_team = team && mst_stand_in_team(&engine->cluster, &h->stand_in) != team;
         const bool taken = (h->stand_in.outranked || changed_team) &&
                            mst_hold_exceeds_limit(engine, h->stand_in.row);
         h->stand_in.outranked = false;
@@ -420,6 +430,36 @@ static void end_expired(struct mst_engine *engine, struct mst_restart_gang *gang
                                                 (long long)(held_ns / MST_NS_PER_S)));
 }
 
+/* Adds the scopes of the parts in which members still run. */
+static void find_anchors(struct mst_engine *engine, const struct mst_restart_gang *gang,
+                         struct mst_map *out)
+{
+    int64_t *held = MST_NEW_N(&engine->arena, int64_t, gang->parts.n);
+    MST_EACH_RESTART_HOLD (h, gang)
+        held[h->part]++;
+    for (uint32_t i = 0; i < gang->parts.n; i++) {
+        const struct mst_restart_part *part = &gang->parts.v[i];
+        if (part->count == held[i])
+            continue;
+        for (uint32_t k = 0; k < part->required.n; k++)
+            mst_map_set(out, MST_KEY(part->required.scopes[k]), 0);
+    }
+}
+
+static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    mst_stand_ins list = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, gang->holds.n) };
+    MST_AUTO(mst_map) anchors = { 0 };
+    MST_EACH_RESTART_HOLD (h, gang)
+        list.v[list.n++] = &h->stand_in;
+    find_anchors(engine, gang, &anchors);
+    const bool moved = mst_stand_ins_relocate(engine, list, gang->service ? NULL : &anchors);
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (h->stand_in.displaced) /* as it might have been by an eviction */
+            mst_restart_forfeit(engine, gang, h, MST_HOLD_OUTRANKED);
+    return moved;
+}
+
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -432,7 +472,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
     gang->patient = is_patient(c, gang, root);
     end_expired(engine, gang, root);
     drop_holds(engine, gang, root);
-    const bool moved = mst_restart_relocate(engine, gang);
+    const bool moved = relocate(engine, gang);
     if (moved && gang->patient) /* The replacements need time for their attempt. */
         gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + VANISHED_NS);
     if (gang->keeps_nodes && gang->holds.n && root != MST_ROW_NONE)
@@ -442,7 +482,10 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
     if (gang->service)
         mst_service_match(engine, gang, moved);
     gang->patient = is_patient(c, gang, root);
-    MST_EACH_RESTART_HOLD (h, gang)
+    gang->overdue_ns = INT64_MAX;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
         c->pods.v[h->stand_in.row].runtime.deleted_s =
             MST_MIN(mst_restart_end(gang), h->limit_ns ? h->limit_ns : INT64_MAX) / MST_NS_PER_S;
+    }
 }

@@ -1,48 +1,75 @@
 /*
- * relocate.c - finds another node for a stand-in whose own no longer takes it.
- *
- * This precedes every attempt and ignores reservations, so the gang is ahead of all waiting jobs.
+ * relocate.c - see relocate.h.
  */
+#include "restart/relocate.h"
+
 #include "cluster/closing.h"
 #include "cluster/eligible.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
 #include "cluster/refusals.h"
+#include "dra/binding.h"
 #include "effects/requeue.h"
-#include "restart/restart.h"
+#include "share/holds.h"
 
-/* The filters judge each stand-in alone, but several may share the node. */
-static bool has_room(const struct mst_cluster *c, uint32_t stand_in, uint32_t row)
+enum { DOMAINS_TRIED_MAX = 8 };
+
+#define EACH_STAND_IN(s, list)                                                                     \
+    for (struct mst_stand_in **at_##s = (list).v, *s;                                              \
+         at_##s < (list).v + (list).n && (s = *at_##s); at_##s++)
+
+/* ---- what a stand-in remembers ---- */
+
+struct mst_domains mst_domains_of(const struct mst_cluster *c, uint32_t group)
 {
-    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[stand_in].usage);
-    for (uint32_t i = 0; i < usage->amounts.n; i++) {
-        const uint32_t resource = usage->amounts.v[i].resource;
-        __int128 left = mst_nodes_free(&c->nodes, resource, row);
-        for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
-             pod = c->pods.v[pod].nominated_next)
-            if (c->pods.v[pod].nominee == MST_NOMINEE_RESTART && !mst_nominee_is_dormant(c, pod))
-                left -= mst_usage_amount(mst_cluster_usage(c, c->pods.v[pod].usage), resource);
-        if (left < 0 && usage->amounts.v[i].amount > 0 && c->nodes.allocatable[resource][row] > 0)
-            return false;
+    struct mst_domains all = { 0 };
+    for (uint32_t g = group; g != MST_ROW_NONE && all.n < MST_DOMAINS_MAX;
+         g = c->groups.v[g].tree.parent) {
+        const struct mst_group_row *row = &c->groups.v[g];
+        if (!row->topology_keys.n)
+            continue;
+        all.keys[all.n] = row->topology_keys.v[0];
+        all.scopes[all.n++] = mst_hash(row->name.p, row->name.n) + row->composite;
     }
-    return true;
+    return all;
 }
 
-/* The lost member's devices and volumes are released later than it, so they prove nothing. */
-static bool may_stay(const struct mst_eval *eval, const struct mst_restart_hold *h, uint32_t row)
+void mst_stand_in_locate(struct mst_engine *engine, struct mst_stand_in *s,
+                         struct mst_domains required, uint32_t node)
 {
-    if (!has_room(eval->fw->view.cluster, h->stand_in.row, row) ||
-        mst_closing_refuses(eval->fw->view.cluster, row))
-        return false;
-    const struct mst_nodes *nodes = eval->fw->view.nodes;
-    const struct mst_class *class = mst_cluster_class(eval->fw->view.cluster, eval->class_id);
-    if (eval->pre_code != MST_SUCCESS) /* No filter has run, because a claim has gone with it. */
-        return !nodes->unschedulable[row] && mst_class_selects(class, nodes, row) &&
-               mst_class_tolerates(class, nodes, row, true);
-    if (eval->verdict[row] == MST_VERDICT_OK)
-        return true;
-    const char *plugin = mst_eval_rejecter(eval, eval->verdict[row]);
-    return !h->contested && (strcmp(plugin, "DynamicResources") == 0 || strstr(plugin, "Volume"));
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_levels *levels =
+        mst_framework_levels(&engine->frameworks[c->pods.v[s->row].profile]);
+    s->required = node == MST_ROW_NONE ? (struct mst_domains){ 0 } : required;
+    s->place_count = node == MST_ROW_NONE ? 0 : required.n + (levels ? levels->n : 0);
+    for (uint32_t i = 0; i < s->place_count; i++) {
+        const mst_sym key = i < required.n ? required.keys[i] : levels->keys[i - required.n];
+        s->place[i] = (struct mst_label){ key, mst_nodes_label_of(&c->nodes, node, key) };
+    }
+}
+
+uint32_t mst_stand_in_team(const struct mst_cluster *c, const struct mst_stand_in *s)
+{
+    return mst_pod_team(c, mst_charged_for(c, s->row));
+}
+
+void mst_stand_in_contest(const struct mst_engine *engine, struct mst_stand_in *s, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    s->outranked = s->outranked || mst_hold_yields_room(engine, s->row, pod);
+    s->contested |=
+        s->node == c->pods.v[pod].node_name && !mst_nominee_blocks(c, s->row, mst_pod_ref(pod));
+}
+
+static uint32_t row_of(const struct mst_nodes *nodes, const struct mst_stand_in *s)
+{
+    return s->node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(nodes, s->node);
+}
+
+static struct mst_eval *eval_of(struct mst_engine *engine, const struct mst_stand_in *s)
+{
+    const uint32_t profile = engine->cluster.pods.v[s->row].profile;
+    return mst_eval_of(&engine->evals, &engine->frameworks[profile], s->row);
 }
 
 static bool has_refused(const struct mst_cluster *c, uint32_t stand_in, uint32_t row)
@@ -54,18 +81,105 @@ static bool has_refused(const struct mst_cluster *c, uint32_t stand_in, uint32_t
     return false;
 }
 
+/* ---- whether a stand-in may stay ---- */
+
+/* Takes off the row what the stand-in waits for: its old pod, and for a move all that leaves. */
+static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
+{
+    const uint32_t old = mst_stand_in_old_pod(c, s->row);
+    const bool moves = c->pods.v[s->row].nominee == MST_NOMINEE_MOVE;
+    for (uint32_t pod = c->nodes.first_pod[row], next; pod != MST_ROW_NONE; pod = next) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        next = p->node_next;
+        if (pod == old || (moves && (p->deleting || p->evictions)))
+            mst_cluster_unplace(c, pod);
+    }
+}
+
+/* The filters judge each stand-in alone, but several may share the node. */
+static void place_neighbours(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
+{
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].nominated_next) {
+        const mst_nominee_kind kind = c->pods.v[pod].nominee;
+        const bool counts = kind == MST_NOMINEE_RESTART || kind == c->pods.v[s->row].nominee;
+        if (pod != s->row && counts && !mst_nominee_is_dormant(c, pod))
+            mst_cluster_place(c, pod, row);
+    }
+}
+
+/* Volumes are released later than their pod, and affinity may need peers that are still to come. */
+static bool is_excused(const struct mst_eval *eval, const struct mst_stand_in *s, uint32_t row,
+                       bool early)
+{
+    const mst_verdict verdict = eval->verdict[row];
+    const bool counts_pods = mst_verdict_slot(verdict) < MST_SLOTS_MAX &&
+                             eval->counting >> mst_verdict_slot(verdict) & 1;
+    if (s->contested)
+        return false;
+    return counts_pods ? early : strstr(mst_eval_rejecter(eval, verdict), "Volume") != NULL;
+}
+
+/* Returns whether the pod could start on the row, once the pods that it waits for have left. */
+static bool may_stay(struct mst_engine *engine, const struct mst_stand_in *s, uint32_t row)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *held = &c->pods.v[s->row];
+    const bool early = held->nominee == MST_NOMINEE_MOVE || mst_old_pod_remains(c, s->row);
+    const struct mst_class *class = mst_cluster_class(c, held->class_id);
+    if (mst_closing_refuses(c, row))
+        return false;
+    const uint32_t savepoint = mst_txn_begin(c);
+    vacate(c, s, row);
+    place_neighbours(c, s, row);
+    const struct mst_eval *eval = eval_of(engine, s);
+    bool fits;
+    if (eval->pre_code == MST_SUCCESS)
+        fits = eval->verdict[row] == MST_VERDICT_OK || is_excused(eval, s, row, early);
+    else /* No filter has run, because a claim has gone with the old pod. */
+        fits = !c->nodes.unschedulable[row] && mst_class_selects(class, &c->nodes, row) &&
+               mst_class_tolerates(class, &c->nodes, row, true) &&
+               mst_fit_count(&c->nodes, mst_cluster_usage(c, held->usage), row, MST_FIT_ALL);
+    mst_txn_rollback(c, savepoint);
+    return fits;
+}
+
+/* With affinity or spreading in the cluster, a pod on any node may drive a stand-in out. */
+static bool needs_check(const struct mst_cluster *c, const struct mst_stand_in *s)
+{
+    const uint32_t row = row_of(&c->nodes, s);
+    if (row == MST_ROW_NONE)
+        return s->node != MST_SYM_NONE;
+    return s->refused || mst_stand_in_team(c, s) != s->team ||
+           (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > s->stamp;
+}
+
+static void check_node(struct mst_engine *engine, struct mst_stand_in *s)
+{
+    const uint32_t row = row_of(&engine->cluster.nodes, s);
+    s->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, s->row, row);
+    if (row != MST_ROW_NONE && may_stay(engine, s, row))
+        return;
+    mst_stand_in_move(engine, s, MST_SYM_NONE);
+    if (row != MST_ROW_NONE)
+        mst_engine_nomination_freed(engine, s->row);
+}
+
+/* ---- where else it could be ---- */
+
 /*
- * Returns -1 outside the required domain. Else it has a bit for each level that the node shares
+ * Returns -1 outside the required domains. Else it has a bit for each level that the node shares
  * with the old one, a higher one unless it is doubtful, and the highest if its kubelet has refused
  * no such pod.
  */
-static int64_t nearness(const struct mst_cluster *c, const struct mst_restart_hold *h, uint32_t row)
+static int64_t nearness(const struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
 {
-    int64_t bits = (int64_t)!has_refused(c, h->stand_in.row, row) << (h->place_count + 1) |
-                   (int64_t)!mst_closing_doubts(c, row) << h->place_count;
-    for (uint32_t i = 0; i < h->place_count; i++) {
-        const bool same = mst_nodes_label_of(&c->nodes, row, h->place[i].key) == h->place[i].value;
-        if (!same && i < h->required_count)
+    int64_t bits = (int64_t)!has_refused(c, s->row, row) << (s->place_count + 1) |
+                   (int64_t)!mst_closing_doubts(c, row) << s->place_count;
+    for (uint32_t i = 0; i < s->place_count; i++) {
+        const mst_sym value = mst_nodes_label_of(&c->nodes, row, s->place[i].key);
+        const bool same = s->loose >> i & 1 ? value != MST_SYM_NONE : value == s->place[i].value;
+        if (!same && i < s->required.n)
             return -1;
         bits |= (int64_t)same << i;
     }
@@ -73,19 +187,19 @@ static int64_t nearness(const struct mst_cluster *c, const struct mst_restart_ho
 }
 
 /* Returns the nearest node with room, and of those the one with the highest score. */
-static mst_sym best_node(struct mst_eval *eval, const struct mst_restart_hold *h)
+static uint32_t best_node(struct mst_eval *eval, const struct mst_stand_in *s)
 {
-    const struct mst_nodes *nodes = eval->fw->view.nodes;
-    mst_sym best = MST_SYM_NONE;
+    uint32_t best = MST_ROW_NONE;
     int64_t best_near = -1, best_score = INT64_MAX;
-    for (uint32_t row = 0;
-         eval->pre_code == MST_SUCCESS && eval->feasible_count && row < nodes->count; row++) {
+    if (eval->pre_code != MST_SUCCESS || !eval->feasible_count)
+        return best;
+    for (uint32_t row = 0; row < eval->fw->view.nodes->count; row++) {
         if (eval->verdict[row] != MST_VERDICT_OK)
             continue;
-        const int64_t near = nearness(eval->fw->view.cluster, h, row);
+        const int64_t near = nearness(eval->fw->view.cluster, s, row);
         if ((near == best_near ? eval->total[row] > best_score : near > best_near) &&
-            mst_eval_verdict(eval, h->stand_in.row, row) == MST_VERDICT_OK) {
-            best = nodes->name[row];
+            mst_eval_verdict(eval, s->row, row) == MST_VERDICT_OK) {
+            best = row;
             best_near = near;
             best_score = eval->total[row];
         }
@@ -93,96 +207,212 @@ static mst_sym best_node(struct mst_eval *eval, const struct mst_restart_hold *h
     return best;
 }
 
-static uint32_t row_of(const struct mst_nodes *nodes, const struct mst_restart_hold *h)
+/* Any event may make room, so no stamp can excuse such a stand-in from the search. */
+static bool needs_node(const struct mst_cluster *c, const struct mst_stand_in *s)
 {
-    return h->stand_in.node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE
-                                            : mst_nodes_row(nodes, h->stand_in.node);
+    (void)c;
+    return s->node == MST_SYM_NONE ? !s->bare : s->refused;
 }
 
-static struct mst_eval *eval_of(struct mst_engine *engine, const struct mst_restart_hold *h)
+static void seek_node(struct mst_engine *engine, struct mst_stand_in *s)
 {
-    const uint32_t profile = engine->cluster.pods.v[h->stand_in.row].profile;
-    return mst_eval_of(&engine->evals, &engine->frameworks[profile], h->stand_in.row);
-}
-
-/* With affinity or spreading in the cluster, a pod on any node may drive a stand-in out. */
-static bool needs_check(const struct mst_cluster *c, const struct mst_restart_hold *h)
-{
-    const uint32_t row = row_of(&c->nodes, h);
-    if (row == MST_ROW_NONE)
-        return h->stand_in.node != MST_SYM_NONE;
-    return h->refused || mst_restart_hold_team(c, h) != h->team ||
-           (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > h->stamp;
-}
-
-static bool check_node(struct mst_engine *engine, struct mst_restart_hold *h)
-{
-    const uint32_t row = row_of(&engine->cluster.nodes, h);
-    h->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, h->stand_in.row, row);
-    if (row != MST_ROW_NONE && may_stay(eval_of(engine, h), h, row))
-        return false;
-    mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
+    const struct mst_cluster *c = &engine->cluster;
+    const mst_sym left = s->node;
+    mst_stand_in_move(engine, s, MST_SYM_NONE);
+    uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
+    /* The old pod's own place looks taken, and costs the cluster nothing. */
+    if (c->pods.v[s->row].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, s->row)) {
+        const uint32_t own = c->pods.v[mst_stand_in_old_pod(c, s->row)].node;
+        if (nearness(c, s, own) >= (row == MST_ROW_NONE ? 0 : nearness(c, s, row)) &&
+            may_stay(engine, s, own))
+            row = own;
+    }
     if (row != MST_ROW_NONE)
-        mst_engine_nomination_freed(engine, h->stand_in.row);
+        mst_stand_in_move(engine, s, c->nodes.name[row]);
+    s->refused = row != MST_ROW_NONE && has_refused(c, s->row, row);
+    if (left != MST_SYM_NONE && s->node != left)
+        mst_engine_nomination_freed(engine, s->row);
+}
+
+/* ---- another domain ---- */
+
+/* Returns the index of the scope among the stand-in's required domains, or their number. */
+static uint32_t level_of(const struct mst_stand_in *s, uint64_t scope)
+{
+    uint32_t i = 0;
+    while (i < s->required.n && s->required.scopes[i] != scope)
+        i++;
+    return i;
+}
+
+/* The row decides the domains that were still open for `by`, and so for those who share them. */
+static void pin(const struct mst_nodes *nodes, mst_stand_ins set, const struct mst_stand_in *by,
+                uint32_t levels, uint32_t row)
+{
+    for (uint32_t i = 0; i < by->required.n; i++) {
+        if (!(levels >> i & 1))
+            continue;
+        EACH_STAND_IN (s, set) {
+            const uint32_t at = level_of(s, by->required.scopes[i]);
+            if (at == s->required.n)
+                continue;
+            s->place[at].value = mst_nodes_label_of(nodes, row, s->place[at].key);
+            s->loose &= ~(1u << at);
+        }
+    }
+}
+
+/* Puts all stand-ins of the scope into the row's domain, or else leaves them as they are. */
+static bool try_domain(struct mst_engine *engine, mst_stand_ins set, uint64_t scope, uint32_t row)
+{
+    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    struct mst_stand_in *saved = MST_NEW_N(&engine->arena, struct mst_stand_in, set.n);
+    uint32_t placed = 0;
+    for (uint32_t i = 0; i < set.n; i++) {
+        saved[i] = *set.v[i];
+        set.v[i]->loose = (2u << level_of(set.v[i], scope)) - 1;
+    }
+    pin(nodes, set, set.v[0], 1u << level_of(set.v[0], scope), row);
+    for (; placed < set.n; placed++) {
+        struct mst_stand_in *s = set.v[placed];
+        const uint32_t node = best_node(eval_of(engine, s), s);
+        if (node == MST_ROW_NONE)
+            break;
+        mst_stand_in_move(engine, s, nodes->name[node]);
+        pin(nodes, set, s, s->loose, node);
+    }
+    for (uint32_t i = 0; i < set.n; i++) {
+        if (placed == set.n && saved[i].node != MST_SYM_NONE)
+            mst_engine_nomination_freed(engine, saved[i].row);
+        if (placed == set.n)
+            continue;
+        *set.v[i] = saved[i];
+        if (i < placed)
+            mst_stand_in_move(engine, set.v[i], saved[i].node);
+    }
+    return placed == set.n;
+}
+
+/* Moves the scope's stand-ins to the first domain that has room for all, if there is one. */
+static void change_domain(struct mst_engine *engine, mst_stand_ins all,
+                          const struct mst_stand_in *homeless, uint32_t level)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t usage = c->pods.v[homeless->row].usage;
+    const uint64_t scope = homeless->required.scopes[level];
+    const struct mst_label own = homeless->place[level];
+    mst_stand_ins set = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, all.n) };
+    uint64_t alike = 0;
+    EACH_STAND_IN (s, all) {
+        if (level_of(s, scope) == s->required.n)
+            continue;
+        if (s->bare)
+            return;
+        set.v[set.n++] = s;
+        alike += c->pods.v[s->row].usage == usage;
+    }
+    MST_AUTO(mst_map) room = { 0 }; /* for pods like the homeless one, by domain */
+    uint32_t rows[DOMAINS_TRIED_MAX], found = 0;
+    struct mst_eval *eval = eval_of(engine, homeless);
+    if (eval->pre_code != MST_SUCCESS || !eval->feasible_count)
+        return;
+    for (uint32_t row = 0; row < c->nodes.count && found < DOMAINS_TRIED_MAX; row++) {
+        const mst_sym domain = mst_nodes_label_of(&c->nodes, row, own.key);
+        uint64_t before = 0;
+        if (eval->verdict[row] != MST_VERDICT_OK || domain == MST_SYM_NONE || domain == own.value ||
+            mst_eval_verdict(eval, homeless->row, row) != MST_VERDICT_OK)
+            continue;
+        (void)mst_map_get(&room, MST_KEY(domain), &before);
+        const int64_t fits =
+            mst_fit_count(&c->nodes, mst_cluster_usage(c, usage), row, MST_FIT_ALL);
+        /* The columns know nothing of a resource that devices provide. */
+        const uint64_t after = before + (fits > 0 ? MST_MIN((uint64_t)fits, alike) : alike);
+        mst_map_set(&room, MST_KEY(domain), after);
+        if (before < alike && after >= alike)
+            rows[found++] = row;
+    }
+    for (uint32_t i = 0; i < found; i++)
+        if (try_domain(engine, set, scope, rows[i]))
+            return;
+}
+
+static void change_domains(struct mst_engine *engine, mst_stand_ins all,
+                           const struct mst_map *anchors)
+{
+    MST_AUTO(mst_map) tried = { 0 };
+    EACH_STAND_IN (s, all)
+        for (uint32_t i = 0; i < s->required.n && s->node == MST_SYM_NONE; i++) {
+            const struct mst_str scope = MST_KEY(s->required.scopes[i]);
+            if (!mst_map_has(anchors, scope) && mst_map_set(&tried, scope, 0))
+                change_domain(engine, all, s, i);
+        }
+}
+
+/* ---- one round ---- */
+
+struct round {
+    mst_stand_ins chosen;
+    struct mst_popped popped;
+    struct mst_trial_scope trial;
+};
+
+/* Begins a trial of the chosen stand-ins, unless there are none. Claims of lost pods are free. */
+static bool begin(struct mst_engine *engine, struct round *r, mst_stand_ins list,
+                  bool (*chosen)(const struct mst_cluster *, const struct mst_stand_in *))
+{
+    uint32_t *rows = MST_NEW_N(&engine->arena, uint32_t, list.n);
+    r->chosen = (mst_stand_ins){ .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, list.n) };
+    EACH_STAND_IN (s, list)
+        if (chosen(&engine->cluster, s)) {
+            rows[r->chosen.n] = s->row;
+            r->chosen.v[r->chosen.n++] = s;
+        }
+    if (!r->chosen.n)
+        return false;
+    r->popped = (struct mst_popped){ .entity = mst_pod_ref(rows[0]),
+                                     .pods = rows,
+                                     .pod_count = r->chosen.n };
+    (void)mst_devices_anticipate(engine->cluster.devices, true);
+    r->trial = mst_trial_begin(engine, MST_WORK_PLAN, &r->popped);
     return true;
 }
 
-/* Any event may make room, so no stamp can excuse such a stand-in from the search. */
-static bool needs_node(const struct mst_cluster *c, const struct mst_restart_hold *h)
+static void end(struct mst_engine *engine, const struct round *r)
 {
-    (void)c;
-    return h->stand_in.node == MST_SYM_NONE ? !h->bare : h->refused;
+    mst_trial_end(engine, &r->trial);
+    (void)mst_devices_anticipate(engine->cluster.devices, false);
 }
 
-/* Returns whether the stand-in has got another node. */
-static bool seek_node(struct mst_engine *engine, struct mst_restart_hold *h)
+bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
+                            const struct mst_map *anchors)
 {
-    const mst_sym old = h->stand_in.node;
-    mst_stand_in_move(engine, &h->stand_in, MST_SYM_NONE);
-    if (!h->bare)
-        mst_stand_in_move(engine, &h->stand_in, best_node(eval_of(engine, h), h));
-    const uint32_t row = row_of(&engine->cluster.nodes, h);
-    h->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, h->stand_in.row, row);
-    if (old != MST_SYM_NONE && h->stand_in.node != old)
-        mst_engine_nomination_freed(engine, h->stand_in.row);
-    return h->stand_in.node != old && row != MST_ROW_NONE;
-}
-
-/* Runs `act` on the chosen stand-ins in one trial. Returns whether any call has returned true. */
-static bool in_trial(struct mst_engine *engine, struct mst_restart_gang *gang,
-                     bool (*chosen)(const struct mst_cluster *, const struct mst_restart_hold *),
-                     bool (*act)(struct mst_engine *, struct mst_restart_hold *))
-{
-    uint32_t *rows = MST_NEW_N(&engine->arena, uint32_t, gang->holds.n), count = 0;
-    bool any = false;
-    MST_EACH_RESTART_HOLD (h, gang)
-        if (!mst_nominee_is_dormant(&engine->cluster, h->stand_in.row) &&
-            chosen(&engine->cluster, h))
-            rows[count++] = h->stand_in.row;
-    if (!count)
-        return false;
-    const struct mst_popped popped = { .entity = mst_pod_ref(rows[0]),
-                                       .pods = rows,
-                                       .pod_count = count };
-    const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PLAN, &popped);
-    for (uint32_t i = 0; i < count; i++)
-        any |= act(engine, &gang->holds.v[engine->restarts->hold_at.v[rows[i]]]);
-    mst_trial_end(engine, &trial);
-    return any;
-}
-
-bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
-{
+    struct round r;
+    bool moved = false;
+    EACH_STAND_IN (s, list)
+        mst_stand_in_review(&engine->cluster, s);
     /* A trial frees the devices of its pods, so the stand-ins that stay are not in the second. */
-    (void)in_trial(engine, gang, needs_check, check_node);
-    const bool moved = in_trial(engine, gang, needs_node, seek_node);
-    MST_EACH_RESTART_HOLD (h, gang) {
-        /* Another job has taken its room, as it might have by an eviction. */
-        if (h->contested && h->stand_in.node == MST_SYM_NONE)
-            mst_restart_forfeit(engine, gang, h, MST_HOLD_OUTRANKED);
-        h->contested = false;
-        h->team = mst_restart_hold_team(&engine->cluster, h);
-        h->stamp = engine->cluster.nodes.stamps;
+    if (begin(engine, &r, list, needs_check)) {
+        EACH_STAND_IN (s, r.chosen)
+            check_node(engine, s);
+        end(engine, &r);
+    }
+    if (begin(engine, &r, list, needs_node)) {
+        mst_sym *before = MST_NEW_N(&engine->arena, mst_sym, r.chosen.n);
+        for (uint32_t i = 0; i < r.chosen.n; i++) {
+            before[i] = r.chosen.v[i]->node;
+            seek_node(engine, r.chosen.v[i]);
+        }
+        if (anchors)
+            change_domains(engine, list, anchors);
+        for (uint32_t i = 0; i < r.chosen.n; i++)
+            moved |= r.chosen.v[i]->node != before[i] && r.chosen.v[i]->node != MST_SYM_NONE;
+        end(engine, &r);
+    }
+    EACH_STAND_IN (s, list) {
+        s->displaced = s->contested && s->node == MST_SYM_NONE;
+        s->contested = false;
+        s->team = mst_stand_in_team(&engine->cluster, s);
+        s->stamp = engine->cluster.nodes.stamps;
     }
     return moved;
 }

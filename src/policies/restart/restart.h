@@ -23,14 +23,14 @@
 #ifndef MST_RESTART_H
 #define MST_RESTART_H
 
-#include "backlog/stand_in.h"
 #include "cluster/members.h"
 #include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "context/context.h"
-#include "packing/levels.h"
+#include "restart/relocate.h"
 
-enum { MST_RESTART_KEYS_MAX = 5 }; /* Each group on the way to the root has one at most. */
+/* The watch of finished pods may take so long to report why a member has gone. */
+#define MST_RESTART_CAUSE_NS (5 * MST_NS_PER_S)
 
 /* Why a gang's holds end, in the order of docs/restarts.md. */
 typedef enum {
@@ -52,8 +52,7 @@ typedef enum {
 struct mst_restart_part {
     uint64_t name; /* This is a hash. */
     int64_t minimum, count;
-    mst_sym keys[MST_RESTART_KEYS_MAX]; /* Its members must share these topology domains. */
-    uint32_t key_count;
+    struct mst_domains required;
 };
 
 struct mst_restart_hold {
@@ -61,19 +60,12 @@ struct mst_restart_hold {
     uint32_t part;
     uint32_t cycle;      /* So many attempts preceded it. */
     uint64_t uid, index; /* These are hashes that describe the lost member. */
-    /* The lost member's node had these labels: the part's keys, then the cluster's levels. */
-    struct mst_label place[MST_RESTART_KEYS_MAX + MST_LEVELS_MAX];
-    uint32_t required_count, place_count;
-    uint64_t service; /* This hash names the service of a gang's member that has no workload. */
-    uint64_t stamp;   /* The newest stamp of any node when its own was last checked. */
+    uint64_t service;    /* This hash names the service of a gang's member that has no workload. */
+    int64_t begun_ns;
 
-    uint32_t team;  /* The team queue at the last check, whose pools and limits apply; 0 before. */
-    bool contested; /* A pod that may take it has come to its node. */
-    bool refused;   /* The kubelet of its node has refused such a pod. */
-    bool used;      /* Its replacement has a node, its member has succeeded, or it is forfeit. */
-    bool deleted;   /* Its member was being deleted, so an exit code of 0 is no success. */
-    bool bare;      /* It was restored without its constraints, so it cannot move. */
-    bool surplus;   /* Its service wants fewer pods. */
+    bool used;    /* Its replacement has a node, its member has succeeded, or it is forfeit. */
+    bool deleted; /* Its member was being deleted, so an exit code of 0 is no success. */
+    bool surplus; /* Its service wants fewer pods. */
     int64_t
         limit_ns; /* A service's hold ends then at the latest. It is 0 until its pod has left. */
 };
@@ -85,6 +77,7 @@ struct mst_service {
     int64_t sets, active; /* It has so many ReplicaSets or StatefulSets, and so many want pods. */
     int64_t desired, with_surge, revision;
     MST_VEC(uint32_t) pods; /* These may request accelerators. */
+    int64_t advanced_ns;    /* See mst_restart_advance. */
     bool watched;           /* A set of it has been seen. */
     bool matched;           /* No pending pod could get a better hold. */
 };
@@ -99,9 +92,11 @@ struct mst_restart_gang {
     MST_VEC(struct mst_restart_part) parts;
     MST_VEC(struct mst_restart_hold) holds;
     uint32_t members, terminating;
+    uint32_t breaks; /* How often it has fallen below its minimum. */
     bool whole, keeps_nodes, ended, completing, patient, crowded, open; /* See the table above. */
     int64_t whole_ns;                   /* It last reached its minimum then. */
     int64_t credit_ns;                  /* It has run for so much longer than it has held nodes. */
+    int64_t advanced_ns;                /* See mst_restart_advance. */
     int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
@@ -119,7 +114,8 @@ struct mst_restart_member {
     uint32_t part;
     int32_t priority, replica;
     bool eligible, terminating, succeeded;
-    bool of_job; /* Its controller is a Job, which backs off before it replaces a pod. */
+    bool refused; /* Its kubelet has refused it. */
+    bool of_job;  /* Its controller is a Job, which backs off before it replaces a pod. */
 };
 
 struct mst_restarts {
@@ -170,6 +166,12 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node);
 void mst_restart_workload(struct mst_engine *engine, const struct mst_object *object, bool exists);
 /* Returns whether the gang has a workload that is watched, and that will replace its pods. */
 bool mst_restart_is_wanted(const struct mst_restarts *s, const struct mst_restart_gang *gang);
+/* Returns a hash of the bound pod's workload if a Job replaces the pod, or else 0. */
+uint64_t mst_restart_job_of(const struct mst_engine *engine, uint32_t pod);
+/* Returns how long that Job may back off, while it makes pods. `pod` may be a stand-in. */
+int64_t mst_restart_backoff(const struct mst_engine *engine, uint32_t pod, uint64_t job);
+/* Returns whether a scheduler has preempted, released or moved the pod. */
+bool mst_restart_was_evicted(const struct mst_pod_row *p);
 void mst_restart_success(struct mst_engine *engine, const struct mst_pod *pod);
 /* A needed member of the part has succeeded. */
 void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part);
@@ -210,8 +212,12 @@ void mst_restart_hold_detach(struct mst_engine *engine, uint32_t pod, bool with_
 /* Gives the hold a replacement, or with MST_ROW_NONE takes that away. */
 void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart_hold *hold,
                              uint32_t pod);
-/* Returns the team queue that the hold is charged to: its replacement's, if that inherits. */
-uint32_t mst_restart_hold_team(const struct mst_cluster *c, const struct mst_restart_hold *hold);
+/*
+ * A loss that the job has not caused gets the longest hold, however briefly the job has run. A gang
+ * or service gets that once in an hour, so a loop of refusals ends like one of crashes.
+ */
+void mst_restart_advance(struct mst_engine *engine, struct mst_restart_gang *gang,
+                         struct mst_restart_hold *hold);
 /* Returns INT64_MAX until the first lost member has left its node. */
 int64_t mst_restart_end(const struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
@@ -235,11 +241,6 @@ bool mst_service_is_full(struct mst_engine *engine, mst_sym ns, uint64_t id);
 void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang);
 /* Gives pending pods the holds. After a change, it costs O(pending pods * holds). */
 void mst_service_match(struct mst_engine *engine, struct mst_restart_gang *gang, bool moved);
-
-/* ---- relocate.c ---- */
-
-/* Moves the stand-ins whose nodes no longer take them. Returns whether one has found a new node. */
-bool mst_restart_relocate(struct mst_engine *engine, struct mst_restart_gang *gang);
 
 /* ---- restore.c ---- */
 

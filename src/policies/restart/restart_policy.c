@@ -1,10 +1,10 @@
 /*
  * restart_policy.c - the hooks of restart.h.
  */
+#include "api/refusal.h"
 #include "backlog/reservation.h"
 #include "cluster/nominees.h"
 #include "restart/restart.h"
-#include "share/holds.h"
 
 /* ---- pods ---- */
 
@@ -29,14 +29,9 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
                                        : root != MST_ROW_NONE && p->ns == gang->ns &&
                                              mst_str_eq(c->groups.v[root].name, gang->name);
         gang->crowded |= !own && p->ns == gang->ns && gang->holds.n;
-        MST_EACH_RESTART_HOLD (h, gang) {
-            if (own && !gang->service)
-                break;
-            if (!own && !h->stand_in.outranked)
-                h->stand_in.outranked = mst_hold_yields_room(engine, h->stand_in.row, pod);
-            h->contested |= h->stand_in.node == p->node_name &&
-                            !mst_nominee_blocks(c, h->stand_in.row, mst_pod_ref(pod));
-        }
+        if (!own)
+            MST_EACH_RESTART_HOLD (h, gang)
+                mst_stand_in_contest(engine, &h->stand_in, pod);
         struct mst_restart_hold *h = mst_restart_hold_of(engine, gang, pod);
         if (h && is_replacement(c, pod)) {
             h->used = true;
@@ -75,10 +70,13 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
     const uint64_t uid = mst_restart_hash(pod->meta.uid);
     const bool succeeded =
         mst_member_classify(mst_pod_facts(engine->syms, pod)) == MST_STATE_SUCCEEDED;
+    const bool refused = mst_pod_was_refused(engine->syms, pod);
     if (row < engine->restarts->members.n &&
-        mst_str_eq(engine->cluster.pods.v[row].uid, pod->meta.uid))
-        engine->restarts->members.v[row].succeeded =
-            succeeded && !engine->cluster.pods.v[row].deleting;
+        mst_str_eq(engine->cluster.pods.v[row].uid, pod->meta.uid)) {
+        struct mst_restart_member *m = &engine->restarts->members.v[row];
+        m->succeeded = succeeded && !engine->cluster.pods.v[row].deleting;
+        m->refused = refused;
+    }
     if (succeeded && !pod->meta.deleted.set)
         mst_restart_success(engine, pod);
     if (!engine->cluster.restart_holds)
@@ -92,7 +90,9 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
                 mst_restart_complete(gang, h->part);
                 h->used = true;
             }
-            h->stamp = 0; /* The kubelet may have refused the pod. */
+            if (h->uid == uid && refused)
+                mst_restart_advance(engine, gang, h);
+            h->stand_in.stamp = 0; /* The kubelet may have refused the pod. */
             engine->restarts->due = true;
         }
 }

@@ -149,7 +149,27 @@ static mst_sym sym_of(const struct restoring *r, struct mst_str text)
     return text.n ? mst_sym_of(r->engine->syms, text) : (mst_sym)MST_SYM_EMPTY;
 }
 
-/* The stand-in is made from a pod that has only the requests, and tolerates every taint. */
+/* The lost pod must have tolerated its node's taints, except those that report a failure. */
+static struct mst_toleration *tolerations_on(const struct restoring *r, mst_sym node,
+                                             uint32_t *ret_count)
+{
+    const struct mst_nodes *nodes = &r->engine->cluster.nodes;
+    const uint32_t row = mst_nodes_row(nodes, node);
+    const struct mst_taint_set taints = row == MST_ROW_NONE
+                                            ? (struct mst_taint_set){ 0 }
+                                            : nodes->taint_sets.v[nodes->taint_set[row]];
+    struct mst_toleration *all = MST_NEW_N(&r->engine->arena, struct mst_toleration, taints.n);
+    *ret_count = 0;
+    for (uint32_t i = 0; i < taints.n; i++)
+        if (!mst_str_has_prefix(text_of(r->engine, taints.v[i].key), "node.kubernetes.io/"))
+            all[(*ret_count)++] = (struct mst_toleration){ .key = taints.v[i].key,
+                                                           .op = sym_of(r, MST_STR("Exists")),
+                                                           .value = MST_SYM_EMPTY,
+                                                           .effect = MST_SYM_EMPTY };
+    return all;
+}
+
+/* The stand-in is made from a pod that has only the requests and those tolerations. */
 static void add_bare(const struct restoring *r, uint32_t part, mst_sym node)
 {
     struct mst_engine *engine = r->engine;
@@ -166,21 +186,19 @@ static void add_bare(const struct restoring *r, uint32_t part, mst_sym node)
     struct mst_container container = { .name = MST_STR("c"),
                                        .image = MST_SYM_EMPTY,
                                        .resources = { .requests = requests, .limits = requests } };
-    struct mst_toleration all = { .key = MST_SYM_EMPTY,
-                                  .op = sym_of(r, MST_STR("Exists")),
-                                  .value = MST_SYM_EMPTY,
-                                  .effect = MST_SYM_EMPTY };
+    uint32_t tolerated;
+    struct mst_toleration *tolerations = tolerations_on(r, node, &tolerated);
     const struct mst_object object = {
         .kind = MST_KIND_POD,
         .u.pod = { .meta = { .namespace_ = r->gang->ns, .name = MST_STR(":lost") },
                    .spec = { .scheduler_name = sym_of(r, r->stored.scheduler),
                              .containers = { &container, 1 },
-                             .tolerations = { &all, 1 } } }
+                             .tolerations = { tolerations, tolerated } } }
     };
     const uint32_t model = mst_cluster_pod_add(&engine->cluster, &object.u.pod, r->profile);
     if (engine->quotas)
         mst_quotas_object(engine->quotas, &object, true);
-    mst_restart_hold_like(engine, r->gang, part, model, node)->bare = true;
+    mst_restart_hold_like(engine, r->gang, part, model, node)->stand_in.bare = true;
     if (engine->quotas)
         mst_quotas_object(engine->quotas, &object, false);
     mst_cluster_pod_remove(&engine->cluster, model);
@@ -236,7 +254,15 @@ static void restore_hold(const struct restoring *r)
     p->runtime.deadline_s = (int32_t)s->deadline;
     p->runtime.long_grace_s = (int32_t)s->grace;
     p->runtime.reclaimed = s->reclaimed;
-    if (!s->leaves || mst_stand_in_old_pod(c, h->stand_in.row) != MST_ROW_NONE)
+    if (mst_stand_in_old_pod(c, h->stand_in.row) != MST_ROW_NONE) {
+        const uint32_t row = mst_nodes_row(&c->nodes, node);
+        h->begun_ns = MST_MAX(time_of(r, s->leaves, 0), (int64_t)1);
+        mst_stand_in_move(engine, &h->stand_in, node);
+        if (row != MST_ROW_NONE)
+            mst_stand_in_locate(engine, &h->stand_in, gang->parts.v[part].required, row);
+        return;
+    }
+    if (!s->leaves)
         return;
     const int64_t left_ns = time_of(r, s->leaves, 0); /* No leader saw it go. */
     if (gang->service)

@@ -185,8 +185,7 @@ bool mst_service_is_full(struct mst_engine *engine, mst_sym ns, uint64_t id)
 
 static bool is_ready(const struct mst_cluster *c, const struct mst_restart_hold *h)
 {
-    return h->stand_in.node != MST_SYM_NONE &&
-           mst_stand_in_old_pod(c, h->stand_in.row) == MST_ROW_NONE;
+    return h->stand_in.node != MST_SYM_NONE && !mst_nominee_is_dormant(c, h->stand_in.row);
 }
 
 void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang)
@@ -219,7 +218,7 @@ static int likeness(const struct mst_cluster *c, const struct mst_restart_hold *
         return -1;
     const struct mst_pod_row *p = &c->pods.v[pod], *held = &c->pods.v[h->stand_in.row];
     /* A pod of another queue could drive the hold off its node, and would then change again. */
-    const bool ready = is_ready(c, h) && h->team == mst_pod_team(c, pod);
+    const bool ready = is_ready(c, h) && h->stand_in.team == mst_pod_team(c, pod);
     return 8 * (p->controller == MST_KIND_STATEFUL_SET && h->index == mst_index_key(c, pod)) +
            4 * mst_usage_covers(mst_cluster_usage(c, held->usage), mst_cluster_usage(c, p->usage)) +
            2 * ready + mst_str_eq(held->controller_name, p->controller_name);

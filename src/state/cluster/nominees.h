@@ -68,10 +68,12 @@ static inline bool mst_old_pod_remains(const struct mst_cluster *c, uint32_t sta
     return old != MST_ROW_NONE && c->pods.v[old].node != MST_ROW_NONE;
 }
 
-/* A lost member and its stand-in need the same capacity, so only one of them counts. */
+/* On one node, a lost member and its stand-in need the same capacity, so only one counts. */
 static inline bool mst_nominee_is_dormant(const struct mst_cluster *c, uint32_t nominee)
 {
-    return c->pods.v[nominee].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, nominee);
+    const struct mst_pod_row *n = &c->pods.v[nominee];
+    return n->nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, nominee) &&
+           c->pods.v[mst_stand_in_old_pod(c, nominee)].node_name == n->nominated;
 }
 
 /* Returns whether the nominated pod belongs to the job, or stands in for a pod that does. */
