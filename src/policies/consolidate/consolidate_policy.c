@@ -66,7 +66,7 @@ static int64_t consider(struct mst_engine *engine, struct mst_ref entity)
         return 0;
     const int64_t look_steps = job.pod_count + engine->cluster.nodes.count / MST_CHEAP_PER_STEP;
     const int64_t from_ns = due_from(engine, &job);
-    if (from_ns == INT64_MAX || !mst_free_capacity_suffices(&engine->cluster, &job, &arena))
+    if (from_ns == INT64_MAX || !mst_free_capacity_suffices(engine, &job, &arena))
         return look_steps;
     if (from_ns > engine->now_ns) {
         retry_at(s, from_ns);

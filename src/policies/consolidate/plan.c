@@ -12,6 +12,7 @@
 #include "cluster/nominees.h"
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
+#include "dra/renewal.h"
 #include "share/pools.h"
 
 enum { STEPS_MAX = 200000, PLACEMENT_STEPS = 20000, DOMAINS_MAX = 4 };
@@ -46,23 +47,33 @@ static struct mst_popped needed_members(const struct mst_cluster *c, const struc
     return (struct mst_popped){ .entity = job->entity, .pods = pods, .pod_count = n };
 }
 
-bool mst_free_capacity_suffices(const struct mst_cluster *c, const struct mst_popped *job,
-                                struct mst_arena *arena)
+static bool all_free_suffices(struct mst_estimates *estimates, const struct mst_popped *job,
+                              struct mst_arena *arena)
 {
-    const struct mst_popped needed = needed_members(c, job, arena);
-    double *wanted = MST_NEW_N(arena, double, c->nodes.resource_count);
-    for (uint32_t i = 0; i < needed.pod_count; i++) {
-        const struct mst_usage *u = mst_cluster_usage(c, c->pods.v[needed.pods[i]].usage);
-        for (uint32_t k = 0; k < u->amounts.n; k++)
-            wanted[u->amounts.v[k].resource] += (double)u->amounts.v[k].amount;
+    const struct mst_nodes *nodes = &estimates->cards.cluster->nodes;
+    const uint32_t cards = nodes->resource_count;
+    double *wanted = MST_NEW_N(arena, double, cards + 1);
+    for (uint32_t i = 0; i < job->pod_count; i++) {
+        const mst_request_amounts list = mst_estimate_requests(estimates, job->pods[i]);
+        for (uint32_t k = 0; k < list.n; k++)
+            wanted[MST_MIN(list.v[k].resource, cards)] += list.v[k].amount;
     }
-    for (uint32_t r = c->nodes.resource_count; r-- > 0;) {
-        for (uint32_t row = 0; row < c->nodes.count && wanted[r] > 0; row++)
-            wanted[r] -= (double)MST_MAX(mst_nodes_free(&c->nodes, r, row), (int64_t)0);
+    for (uint32_t r = cards + 1; r-- > 0;) {
+        for (uint32_t row = 0; row < nodes->count && wanted[r] > 0; row++)
+            wanted[r] -=
+                MST_MAX(mst_estimate_free(estimates, row, r == cards ? MST_RES_CARDS : r), 0.0);
         if (wanted[r] > 0)
             return false;
     }
-    return needed.pod_count > 0;
+    return job->pod_count > 0;
+}
+
+bool mst_free_capacity_suffices(const struct mst_engine *engine, const struct mst_popped *job,
+                                struct mst_arena *arena)
+{
+    const struct mst_popped needed = needed_members(&engine->cluster, job, arena);
+    MST_AUTO(mst_estimates) estimates = mst_estimates_of(engine, job->pods[0], arena);
+    return all_free_suffices(&estimates, &needed, arena);
 }
 
 /* ---- real placements ---- */
@@ -171,9 +182,11 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     const struct mst_victim_rule *rule = m->cluster->victim_rule;
     m->cluster->victim_rule = NULL;
     uint32_t *classes = MST_NEW_N(m->placer.arena, uint32_t, pods.n);
+    struct mst_renewal **claims = MST_NEW_N(m->placer.arena, struct mst_renewal *, pods.n);
     for (uint32_t i = 0; i < pods.n; i++) {
         classes[i] = mst_pool_keep(m->engine, pods.v[i]);
         mst_movable_set_pending(m->cluster, pods.v[i], true);
+        claims[i] = mst_renewal_begin(m->cluster->devices, pods.v[i], m->placer.arena);
     }
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     /* No pod is moved to a node that it would have to leave again for maintenance. */
@@ -194,6 +207,7 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     (void)mst_stay_set(m->cluster, stay);
     for (uint32_t i = 0; i < pods.n; i++) {
         mst_movable_set_pending(m->cluster, pods.v[i], false);
+        mst_renewal_end(m->cluster->devices, pods.v[i], claims[i]);
         if (classes[i] != MST_ROW_NONE)
             mst_class_restore(m->cluster, pods.v[i], classes[i]);
     }
@@ -211,9 +225,19 @@ static bool fits_after_replacements(struct mst_mover *m, mst_pod_rows pods, mst_
         return true;
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     take_off(m, pods);
+    /* A running pod would take its devices back on the old node. `verify` has found new ones. */
+    const __auto_type pod_moved = m->cluster->pod_moved;
+    const uint32_t vacated = mst_txn_begin(m->cluster);
+    m->cluster->pod_moved = NULL;
     for (uint32_t i = 0; i < moves.n; i++)
         mst_cluster_place(m->cluster, moves.v[i].pod, moves.v[i].node);
+    m->cluster->pod_moved = pod_moved;
+    const uint32_t replaced = mst_txn_begin(m->cluster);
     const bool fits = place(m, &m->job, NULL);
+    mst_placer_rollback(&m->placer, everywhere, replaced);
+    m->cluster->pod_moved = NULL;
+    mst_txn_rollback(m->cluster, vacated);
+    m->cluster->pod_moved = pod_moved;
     mst_placer_rollback(&m->placer, everywhere, savepoint);
     return fits;
 }
@@ -431,7 +455,9 @@ struct mst_move_plan mst_plan_moves(const struct mst_preview *preview,
 {
     struct mst_engine *engine = preview->engine;
     struct mst_cluster *c = &engine->cluster;
+    MST_AUTO(mst_estimates) estimates = mst_estimates_of(engine, preview->popped.pods[0], arena);
     struct mst_mover m = { .engine = engine,
+                           .estimates = &estimates,
                            .cluster = c,
                            .rules = rules,
                            .placer = preview->placer,
@@ -447,7 +473,7 @@ struct mst_move_plan mst_plan_moves(const struct mst_preview *preview,
     m.placer.batch.batch = NULL;
     engine->evals.asks = NULL;
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB) &&
-        mst_free_capacity_suffices(c, &m.job, arena) && !is_refused(engine, &preview->popped))
+        all_free_suffices(&estimates, &m.job, arena) && !is_refused(engine, &preview->popped))
         plan = plan_for(&m);
     engine->evals.asks = asks;
     plan.retry_ns = m.retry_ns;

@@ -40,7 +40,7 @@ struct mst_move_plan {
  */
 bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod);
 /* False if the free capacity of all nodes together is too small for the job. O(nodes + pods). */
-bool mst_free_capacity_suffices(const struct mst_cluster *cluster, const struct mst_popped *job,
+bool mst_free_capacity_suffices(const struct mst_engine *engine, const struct mst_popped *job,
                                 struct mst_arena *arena);
 /* Outside of any transaction. The result is in `arena`. */
 struct mst_move_plan mst_plan_moves(const struct mst_preview *preview,

@@ -5,6 +5,7 @@
 #define MST_CONSOLIDATE_PLAN_INTERNAL_H
 
 #include "cluster/tree.h"
+#include "consolidate/estimates.h"
 #include "consolidate/plan.h"
 
 typedef MST_LIST(uint32_t) mst_pod_rows;
@@ -22,6 +23,7 @@ struct mst_mover {
     struct mst_cluster *cluster;
     const struct mst_move_rules *rules;
     struct mst_placer placer;
+    struct mst_estimates *estimates;
     int64_t steps;         /* left */
     struct mst_popped job; /* the members that it needs */
     MST_LIST(struct mst_move_unit) units;

@@ -2,10 +2,10 @@
  * units.c - which running pods may move for a job, and which of a node's to take first.
  */
 #include "base/sort.h"
-#include "cluster/fit.h"
 #include "cluster/job_queue.h"
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
+#include "dra/renewal.h"
 #include "share/ledger.h"
 #include "share/report.h"
 
@@ -18,13 +18,7 @@ bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod)
     if (p->class_id == UINT32_MAX || mst_reserved(&engine->held, pod) ||
         (p->extenders && engine->frameworks[p->profile].extenders_choose))
         return false;
-    const struct mst_class *class = mst_cluster_class(c, p->class_id);
-    return !(class->needs & MST_NEEDS_CLAIMS) && !mst_devices_needed(c->devices, class);
-}
-
-static const struct mst_usage *usage_of(const struct mst_cluster *c, uint32_t pod)
-{
-    return mst_cluster_usage(c, c->pods.v[pod].usage);
+    return mst_devices_are_renewable(c->devices, pod);
 }
 
 /* ---- who may move ---- */
@@ -76,9 +70,10 @@ static int64_t movable_from(const struct mst_mover *m, uint32_t pod)
                             : old_ns;
 }
 
-/* Where the requests of a usage fit now. */
+/* Where the requests of a usage fit now, together with so many cards. */
 struct vacancy {
     bool known;
+    double cards;
     uint32_t count, row; /* up to 2 nodes; the first */
 };
 
@@ -86,23 +81,25 @@ struct vacancy {
 static bool may_fit_elsewhere(struct mst_mover *m, struct vacancy *by_usage, uint32_t pod)
 {
     const struct mst_cluster *c = m->cluster;
-    const uint32_t usage = mst_cluster_class(c, c->pods.v[pod].class_id)->usage;
-    struct vacancy *v = &by_usage[usage];
-    for (uint32_t row = 0; !v->known && row < c->nodes.count && v->count < 2; row++)
-        if (mst_fit_count(&c->nodes, mst_cluster_usage(c, usage), row, MST_FIT_ALL) && !v->count++)
-            v->row = row;
-    m->steps -= v->known ? 0 : c->nodes.count / MST_CHEAP_PER_STEP;
-    v->known = true;
+    const double cards = mst_estimate_request(m->estimates, pod, MST_RES_CARDS);
+    struct vacancy *v = &by_usage[c->pods.v[pod].usage];
+    if (!v->known || v->cards != cards) {
+        const mst_request_amounts wanted = mst_estimate_requests(m->estimates, pod);
+        *v = (struct vacancy){ .known = true, .cards = cards };
+        for (uint32_t row = 0; row < c->nodes.count && v->count < 2; row++)
+            if (mst_estimate_fits(m->estimates, wanted, row) && !v->count++)
+                v->row = row;
+        m->steps -= c->nodes.count / MST_CHEAP_PER_STEP;
+    }
     return v->count > 1 || (v->count && v->row != c->pods.v[pod].node);
 }
 
 static double size_of(const struct mst_mover *m, uint32_t pod)
 {
-    const struct mst_usage *job = usage_of(m->cluster, m->job.pods[0]);
+    const mst_request_amounts job = mst_estimate_requests(m->estimates, m->job.pods[0]);
     double size = 0;
-    for (uint32_t i = 0; i < job->amounts.n; i++)
-        size += (double)mst_usage_amount(usage_of(m->cluster, pod), job->amounts.v[i].resource) /
-                (double)job->amounts.v[i].amount;
+    for (uint32_t i = 0; i < job.n; i++)
+        size += mst_estimate_request(m->estimates, pod, job.v[i].resource) / job.v[i].amount;
     return size;
 }
 
@@ -202,24 +199,40 @@ struct ordering {
     const struct mst_mover *m;
     bool small_first;
     uint32_t row;
-    const struct mst_usage *wanted;
+    mst_request_amounts lacks;
 };
+
+/* Returns what the member needs beyond what is free on the row. An amount may be negative. */
+static mst_request_amounts lacks_of(const struct mst_mover *m, uint32_t member, uint32_t row)
+{
+    const mst_request_amounts wanted = mst_estimate_requests(m->estimates, member);
+    const mst_request_amounts lacks = {
+        MST_NEW_N(m->placer.arena, struct mst_request_amount, wanted.n), wanted.n
+    };
+    for (uint32_t i = 0; i < wanted.n; i++) {
+        lacks.v[i] = wanted.v[i];
+        lacks.v[i].amount -= mst_estimate_free(m->estimates, row, wanted.v[i].resource);
+    }
+    return lacks;
+}
+
+static double freed_by(const struct mst_mover *m, mst_pod_rows pods, uint32_t row,
+                       uint32_t resource)
+{
+    double freed = 0;
+    for (uint32_t i = 0; i < pods.n; i++)
+        if (m->cluster->pods.v[pods.v[i]].node == row)
+            freed += mst_estimate_request(m->estimates, pods.v[i], resource);
+    return freed;
+}
 
 /* The share of what the member lacks that the unit frees, for each of its pods. */
 static double gain_of(const struct ordering *o, const struct mst_move_unit *unit)
 {
-    const struct mst_cluster *c = o->m->cluster;
     double gain = 0;
-    for (uint32_t i = 0; i < o->wanted->amounts.n; i++) {
-        const struct mst_amount *a = &o->wanted->amounts.v[i];
-        const double lack =
-            (double)a->amount - (double)mst_nodes_free(&c->nodes, a->resource, o->row);
-        double freed = 0;
-        for (uint32_t k = 0; lack > 0 && k < unit->pods.n; k++)
-            if (c->pods.v[unit->pods.v[k]].node == o->row)
-                freed += (double)mst_usage_amount(usage_of(c, unit->pods.v[k]), a->resource);
-        gain += lack > 0 ? MST_MIN(freed / lack, 1.0) : 0;
-    }
+    for (const struct mst_request_amount *a = o->lacks.v; a < o->lacks.v + o->lacks.n; a++)
+        if (a->amount > 0)
+            gain += MST_MIN(freed_by(o->m, unit->pods, o->row, a->resource) / a->amount, 1.0);
     return gain / unit->pods.n;
 }
 
@@ -254,29 +267,27 @@ mst_pod_rows mst_clearance_units(const struct mst_mover *m, struct mst_clearance
         if (!skip)
             units.v[units.n++] = m->unit_of[pod] - 1;
     }
-    mst_sort(units.v, units.n, sizeof(*units.v), taken_first,
-             &(struct ordering){ m, clearance.small_first, clearance.row, usage_of(c, member) });
+    if (units.n > 1)
+        mst_sort(units.v, units.n, sizeof(*units.v), taken_first,
+                 &(struct ordering){ m, clearance.small_first, clearance.row,
+                                     lacks_of(m, member, clearance.row) });
     return units;
 }
 
 bool mst_clearance_estimate(const struct mst_mover *m, struct mst_clearance *clearance,
                             uint32_t member)
 {
-    const struct mst_cluster *c = m->cluster;
-    const struct mst_usage *wanted = usage_of(c, member);
     const mst_pod_rows units = mst_clearance_units(m, *clearance, member);
+    if (!units.n)
+        return false;
+    const mst_request_amounts lacks = lacks_of(m, member, clearance->row);
     uint32_t taken = 1; /* the obstacle may be a port or affinity */
-    for (uint32_t i = 0; i < wanted->amounts.n && units.n; i++) {
-        const struct mst_amount *a = &wanted->amounts.v[i];
-        double left = (double)mst_nodes_free(&c->nodes, a->resource, clearance->row);
+    for (uint32_t i = 0; i < lacks.n; i++) {
+        double lack = lacks.v[i].amount;
         uint32_t n = 0;
-        for (; n < units.n && left < (double)a->amount; n++) {
-            const mst_pod_rows pods = m->units.v[units.v[n]].pods;
-            for (uint32_t k = 0; k < pods.n; k++)
-                if (c->pods.v[pods.v[k]].node == clearance->row)
-                    left += (double)mst_usage_amount(usage_of(c, pods.v[k]), a->resource);
-        }
-        if (left < (double)a->amount)
+        for (; n < units.n && lack > 0; n++)
+            lack -= freed_by(m, m->units.v[units.v[n]].pods, clearance->row, lacks.v[i].resource);
+        if (lack > 0)
             return false;
         taken = MST_MAX(taken, n);
     }
@@ -284,5 +295,5 @@ bool mst_clearance_estimate(const struct mst_mover *m, struct mst_clearance *cle
         clearance->pods += m->units.v[units.v[i]].pods.n;
         clearance->size += m->units.v[units.v[i]].size;
     }
-    return units.n > 0;
+    return true;
 }

@@ -57,7 +57,6 @@ uint32_t mst_stand_in_add(struct mst_cluster *cluster, mst_nominee_kind kind, ui
                         &(struct mst_meta){ .namespace_ = from.ns, .name = name, .uid = name });
     struct mst_pod_row *p = &cluster->pods.v[row];
     struct mst_class *class = cluster->classes.v[from.class_id];
-    mst_assert(!class->demand);
     p->nominee = kind;
     p->placeholder = p->known_profile = p->never_preempts = true;
     p->stands_for = MST_ROW_NONE;

@@ -31,7 +31,7 @@ uint32_t mst_class_of_replacement(struct mst_cluster *cluster, const struct mst_
  */
 void mst_movable_set_pending(struct mst_cluster *cluster, uint32_t pod, bool pending);
 
-/* `model` must have a class without devices. mst_cluster_pod_remove ends the stand-in. */
+/* mst_devices_copy_claims must follow. mst_cluster_pod_remove ends the stand-in. */
 uint32_t mst_stand_in_add(struct mst_cluster *cluster, mst_nominee_kind kind, uint32_t model,
                           struct mst_str holder);
 

@@ -52,7 +52,8 @@ static struct mst_demand *draft_of(struct mst_devices *d, uint32_t row)
     for (uint32_t i = 0; i < pod->uses.n; i++) {
         const struct mst_use *use = &pod->uses.v[i];
         if (use->extended) {
-            draft->leftover |= use->claim->plan || !mst_claim_settled(use->claim);
+            draft->leftover |=
+                !use->renewed && (use->claim->plan || !mst_claim_settled(use->claim));
             continue;
         }
         draft->refusal = check_use(d, &d->cluster->pods.v[row], use, &d->scratch);

@@ -237,6 +237,7 @@ struct mst_use {
     uint64_t entry;          /* hash of the entry of spec.resourceClaims */
     bool generated, extended;
     bool copied;    /* The claim has no API object, and ends with this use. */
+    bool renewed;   /* The claim stands for that of a replacement (renewal.h). */
     bool for_group; /* the PodGroup is the consumer */
     bool listed;    /* in reservedFor */
     /* Since PreBind. */
@@ -559,6 +560,8 @@ void mst_claims_done(struct mst_devices *d);
 struct mst_pod_claims *mst_pod_claims_of(struct mst_devices *d, uint32_t pod);
 /* Adds an extended resource claim to the pod's uses, once. Returns its index. */
 uint32_t mst_pod_use_extended(struct mst_devices *d, uint32_t pod, struct mst_claim *claim);
+/* Drops the uses from this index on. The pod's share is out of the claims' counts. */
+void mst_pod_claims_truncate(struct mst_devices *d, uint32_t pod, uint32_t count);
 /* Derives the pod's flags and class from its claims. */
 void mst_pod_claims_refresh(struct mst_devices *d, uint32_t pod);
 

@@ -49,10 +49,10 @@ static void add_use(struct mst_pod_claims *pod, uint32_t row, struct mst_use use
         mst_vec_push(&use.claim->users, row);
 }
 
-/* The pod's share is already out of the claims' counts. */
-static void drop_uses(struct mst_devices *d, const struct mst_pod_claims *pod, uint32_t row)
+void mst_pod_claims_truncate(struct mst_devices *d, uint32_t row, uint32_t count)
 {
-    for (uint32_t i = 0; i < pod->uses.n; i++) {
+    struct mst_pod_claims *pod = d->pods.v[row];
+    for (uint32_t i = count; i < pod->uses.n; i++) {
         struct mst_claim *claim = pod->uses.v[i].claim;
         uint32_t at = 0;
         if (!claim)
@@ -67,6 +67,13 @@ static void drop_uses(struct mst_devices *d, const struct mst_pod_claims *pod, u
         mst_claim_refresh(d, claim);
         mst_claim_collect(d, claim);
     }
+    pod->uses.n = count;
+}
+
+/* The pod's share is already out of the claims' counts. */
+static void drop_uses(struct mst_devices *d, const struct mst_pod_claims *pod, uint32_t row)
+{
+    mst_pod_claims_truncate(d, row, 0);
     mst_free(pod->uses.v);
 }
 

@@ -64,7 +64,7 @@ static void check_victim(struct sim *s, int pod)
     if (!p->extras.movable || !controller_of(w, p))
         sim_fail(s, "p%d is moved without %s", pod,
                  p->extras.movable ? "a controller" : "its mark");
-    if (p->other_scheduler || p->extras.device)
+    if (p->other_scheduler || p->extras.device == SIM_SHARED || p->extras.device == SIM_NETWORK)
         sim_fail(s, "p%d is moved, although no plan can place it", pod);
     if (s->move.step != s->steps)
         return; /* the rest of a gang */

@@ -1,0 +1,159 @@
+"""A hold lies where its pod could start, and lasts while a replacement can come, however GPUs are provided."""
+
+import copy
+
+from builders import GPU, make
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service
+
+DRA, DRIVER = "resource.k8s.io/v1", "gpu.nvidia.com"
+MOVABLE = {"scheduling.muster/movable": "true"}
+
+
+def faults(o, **given):
+    o["metadata"]["annotations"] |= {f"simulate.muster/{k.replace('_', '-')}": str(v) for k, v in given.items()}
+    return o
+
+
+def in_rack(name, rack, **how):
+    return node(name, labels={"rack": rack}, **how)
+
+
+def cordoned(name, at):
+    return node(name, at=at) | {"spec": {"unschedulable": True}}
+
+
+def pod_specs(value):
+    if isinstance(value, dict) and "containers" in value:
+        yield value
+    elif isinstance(value, (dict, list)):
+        for child in value.values() if isinstance(value, dict) else value:
+            yield from pod_specs(child)
+
+
+def as_slice(o):
+    name, count = o["metadata"]["name"], o["status"]["allocatable"].pop(GPU)
+    spec = {"driver": DRIVER, "nodeName": name, "devices": [{"name": f"g{i}"} for i in range(count)]}
+    spec["pool"] = {"name": name, "generation": 1, "resourceSliceCount": 1}
+    at = o["metadata"]["annotations"].get("simulate.muster/arrive-at", "0s")
+    return make("ResourceSlice", name, DRA, int(at[:-1]), spec=spec)
+
+
+def with_driver(objects, claims):
+    """The nodes publish their GPUs as devices. With `claims`, the pods claim them from templates."""
+    selector = {"cel": {"expression": f"device.driver == '{DRIVER}'"}}
+    mapping = {} if claims else {"extendedResourceName": GPU}
+    added = {"": make("DeviceClass", DRIVER, DRA, spec={"selectors": [selector]} | mapping)}
+    slices = [as_slice(o) for o in objects if o["kind"] == "Node"]
+    for o in objects if claims else []:
+        prefix = o["metadata"].get("namespace", "default") + "/"
+        for spec in pod_specs(o):
+            count = spec["containers"][0]["resources"]["limits"].pop(GPU)
+            request = {"name": "g", "exactly": {"deviceClassName": DRIVER, "count": count}}
+            body = {"spec": {"devices": {"requests": [request]}}}
+            added[prefix, count] = make("ResourceClaimTemplate", f"{prefix}g{count}", DRA, spec=body)
+            spec["resourceClaims"] = [{"name": "g", "resourceClaimTemplateName": f"g{count}"}]
+    return [*added.values(), *slices, *objects]
+
+
+class DevicePlugin(Case):
+    def provide(self, objects):
+        return objects
+
+    def run_of(self, *parts, **how):
+        objects = [copy.deepcopy(o) for part in parts for o in (part if isinstance(part, list) else [part])]
+        return Run(self.provide(objects), **how)
+
+    def test_refused_pod_outlasts_the_backoff(self):
+        run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=1), job("j", 2), pod("later", 1, at=1))
+        self.expect(run, j=[0, 10], later=[])
+
+    def test_loop_of_refusals_ends(self):
+        run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=999), job("j", 2), pod("later", 1, at=1))
+        assert run.starts["later"] == [900], run.starts
+
+    def test_crash_right_after_the_start_earns_nothing(self):
+        run = self.run_of(nodes(2), faults(job("j", 2), fail_at="1s"), pod("later", 1, at=1))
+        self.expect(run, j=[0], later=[6])
+
+    def test_larger_replacement_passes_no_reservation(self):
+        old, new = members("g", 2, gpus=5, delete=600), members("g", 2, [2, 3], at=610)
+        self.expect(self.run_of(nodes(2), old, new, members("w", 2, at=5)), w=[720], g=[0])
+
+    def dead_node(self, gone, workload):
+        dead = faults(node("n1", delete=gone), unreachable_at="1h")
+        return self.run_of(node("n0"), dead, node("n2", at=60), workload, pod("later", at=HOUR + 351))
+
+    def test_hold_leaves_a_dead_node_when_the_pod_is_evicted(self):
+        run = self.dead_node(HOUR + 1000, job("j", 2))
+        assert (len(run.starts["j"]), run.nodes["j"], run.starts["later"]) == (2, ["n2"], []), run.starts
+
+    def test_replica_keeps_the_spare_of_a_dead_node(self):
+        run = self.dead_node(HOUR + 1000, service("StatefulSet"))
+        assert (run.nodes["s"], run.starts["later"]) == (["n2"], []), run.starts
+
+    def test_spare_is_not_held_for_ever(self):
+        self.expect(self.dead_node(0, job("j", 2)), j=[0], later=[HOUR + 350 + 900])
+
+    def test_hold_leaves_a_failed_gpu(self):
+        broken = faults(node("n0", at=HOUR, gpus=7), fail_at="1h")
+        run = self.run_of(nodes(3), broken, job("j", 2), pod("short", run=HOUR + 5, at=1), pod("later", at=2))
+        self.expect(run, j=[0, HOUR + 10], later=[])
+        assert run.nodes["j"] == ["n2"], run.nodes
+
+    def test_one_of_two_holds_leaves_a_node_that_has_room_for_one(self):
+        waiting = job("large", 3, at=20), pod("busy", at=1, run=HOUR + 5)
+        urgent = pod("urgent", 1, at=HOUR + 1, on="n0", rank="high")
+        run = self.run_of(nodes(3), job("j", 4, gpus=4, crash=HOUR, grace=0), *waiting, urgent, node("n3", at=HOUR))
+        assert run.starts["j"] == [0, HOUR + 80], run.starts
+
+    def lost_rack(self, **fault):
+        train = job("j", 2, gpus=4, grace=0)
+        train["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+        cluster = in_rack("n0", "a", **fault), in_rack("n1", "b", at=5), in_rack("n2", "c", at=5)
+        return cluster, train, pod("long", at=5, run=9 * HOUR), pod("later", at=HOUR + 1)
+
+    def test_gang_without_members_changes_its_domain(self):
+        cluster, *jobs = self.lost_rack(delete=HOUR)
+        run = self.run_of(*cluster, *jobs)
+        assert len(run.starts["j"]) == 2 and run.starts["j"][1] < HOUR + 120, run.starts
+        assert run.starts["later"] == [9 * HOUR + 5], run.starts
+
+    def test_gang_with_a_member_keeps_its_domain(self):
+        train = job("j", 2, grace=0)
+        train["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+        cluster = in_rack("n0", "a"), in_rack("n1", "a", delete=HOUR), in_rack("n2", "b", at=5)
+        self.expect(self.run_of(*cluster, train, pod("later", at=HOUR + 1)), j=[0], later=[HOUR + 1])
+
+    def moved(self, *more, sweep=None):
+        """Six pods of `sweep` leave n0 for n1 at 25 minutes, and their Job backs off for 320 s."""
+        sweep = sweep or job("sweep", 6, gpus=1, at=60, notes=MOVABLE)
+        del sweep["metadata"]["annotations"]["scheduling.muster/gang"]
+        others = pod("short", 2, on="n0", run=900), pod("long", 2, on="n1"), pod("block", 6, on="n1", run=900)
+        return self.run_of(nodes(2), *others, sweep, pod("whole", at=1200), *more, consolidateAfter="5m")
+
+    def test_move_outlasts_the_backoff(self):
+        run = self.moved(pod("later", 2, at=1501))
+        self.expect(run, {"sweep": [1500]}, whole=[1530], sweep=[60, 1850], later=[])
+
+    def test_move_ends_with_its_job(self):
+        run = self.moved(pod("later", 2, at=1501), sweep=faults(job("sweep", 6, gpus=1, at=60, notes=MOVABLE), delete_at="1700s"))
+        self.expect(run, {"sweep": [1500]}, later=[1700])
+
+    def test_move_leaves_a_destination_that_closes(self):
+        run = self.moved(cordoned("n1", 1600), node("n2", at=1601), pod("later", at=1550))
+        self.expect(run, {"sweep": [1500]}, sweep=[60, 1850], later=[])
+        assert run.nodes["sweep"] == ["n2"] * 6, run.nodes
+
+
+class Claims(DevicePlugin):
+    def provide(self, objects):
+        return with_driver(objects, claims=True)
+
+
+class ExtendedResource(DevicePlugin):
+    def provide(self, objects):
+        return with_driver(objects, claims=False)
+
+
+if __name__ == "__main__":
+    main()
