@@ -4,6 +4,7 @@
  * Each seed runs in profile muster, and one in six also in profile upstream. Some run again with
  * other symbol numbers and with explanations in between; the effects must be the same bytes.
  * Each also checks for starvation (engine/stream.c), or a crash loop (engine/crashes.c).
+ * One in two has a failure of a real cluster (engine/mishaps.c).
  * One in four shares a node with another scheduler (engine/races.c).
  * Held capacity is contested in engine/contests.c and engine/hoards.c.
  *
@@ -64,6 +65,7 @@ enum world {
     SURVIVAL,
     EVICTIONS,
     TURNS,
+    MISHAP,
     CONTEST /* Further rounds follow. */
 };
 
@@ -91,6 +93,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.races = world == RACES;
     o.script = world >= CONTEST     ? &sim_contest
                : world == TURNS     ? &sim_turns
+               : world == MISHAP    ? &sim_mishap
                : world == HOARD     ? &sim_hoard
                : world == SURVIVAL  ? &sim_survival
                : world == EVICTIONS ? &sim_evictions
@@ -130,6 +133,8 @@ static void run_share(uint64_t job, struct tally *tally)
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
             run_seed(seed, CONTEST + round, tally);
+        if (one_in(seed, 11, 2))
+            run_seed(seed, MISHAP, tally);
         if (one_in(seed, 7, 4))
             run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))

@@ -69,8 +69,10 @@ void sim_remove_node(struct sim *s, int node)
     MST_AUTO(mst_arena) arena = { 0 };
     sim_trace(s, "  remove n%d\n", node);
     for (int i = 0; i < SIM_PODS; i++)
-        if (w->pods[i].node == node)
+        if (w->pods[i].node == node) {
+            s->any_advance |= w->pods[i].live;
             sim_note_loss(s, i);
+        }
     w->nodes[node].live = false;
     for (int g = 0; g < SIM_GROUPS; g++)
         sim_changed(s, node, g);

@@ -72,6 +72,12 @@ static void check_place(struct sim *s, const struct sim_hold *h)
                  h->pod == SIM_NONE ? 'g' : 'p', MST_MAX(h->pod, h->group), h->node);
 }
 
+/* A stand-in that has left its terminating pod lasts 15 minutes from when an engine saw that. */
+static int64_t apart_until_ns(const struct sim *s)
+{
+    return s->last_termination_ns + (900 + 3) * SIM_SECOND;
+}
+
 static void step(struct sim *s)
 {
     sim_holds holds = { 0 };
@@ -87,7 +93,8 @@ static void step(struct sim *s)
             if (!h->taken)
                 check_destination(s, &holds, h);
         }
-        if (!h->move && !h->dormant && s->now > s->restart_holds_until_ns)
+        if (!h->move && !h->dormant &&
+            s->now > (h->apart ? apart_until_ns(s) : s->restart_holds_until_ns))
             sim_fail(s, "a hold for a restart outlives its bounds");
     }
     mst_vec_done(&holds);
@@ -114,7 +121,7 @@ static void rest(struct sim *s, enum sim_stage stage)
         check_size(s, SIM_FIRST_SERVICE + i);
     s->counts[SIM_COUNT_HOLD_JUDGED] += s->holds.n > 0;
     SIM_EACH_HOLD (h, &s->holds)
-        if (!h->move && h->node != SIM_NONE)
+        if (h->node != SIM_NONE && (!h->move || !h->taken))
             check_place(s, h);
 }
 

@@ -3,11 +3,12 @@
  *
  * The pod must start when a hold ends unused, and at no other time. A hold lasts no longer than
  * the runs before it, so a crash loop gains nothing, and no other job of the tenant inherits it.
+ * Only the loss of a node earns more, once in an hour.
  */
 #include "script.h"
 
 enum { NODE_CPU = 4000, SMALL_CPU = 1000, GANG = 5, NEXT_GANG = 3, ROUNDS = 6 };
-enum { PATIENCE_S = 120, HOLD_MAX_S = 900, SLACK_S = 3 };
+enum { PATIENCE_S = 120, HOLD_MAX_S = 900, SLACK_S = 3, HOUR_S = 3600 };
 
 static void add_members(struct sim *s, int group, int count)
 {
@@ -16,7 +17,7 @@ static void add_members(struct sim *s, int group, int count)
 }
 
 /* Members fail, are deleted, or lose their node. Returns how many, once all are gone. */
-static int crash(struct sim *s)
+static int crash(struct sim *s, bool *ret_with_node)
 {
     struct sim_world *w = &s->world;
     int lost = 0;
@@ -33,6 +34,7 @@ static int crash(struct sim *s)
             int fresh = 0;
             while (w->nodes[fresh].live)
                 fresh++;
+            *ret_with_node = true;
             sim_remove_node(s, w->pods[i].node);
             sim_add_plain_node(s, fresh, NODE_CPU);
         }
@@ -72,12 +74,18 @@ void sim_run_crashes(struct sim *s)
     add_members(s, GANG, size);
     sim_wait(s, SIM_SECOND);
     sim_add_plain_pod(s, SIM_NONE, SMALL_CPU, 0);
+    int64_t advanced_ns = 0;
     for (int round = sim_draw(w, ROUNDS), credit_s = 0; !s->failed; round--) {
         const int run_s = 10 + sim_draw(w, sim_chance(w, 50) ? PATIENCE_S : 3600);
         credit_s = MST_MIN(credit_s + run_s, HOLD_MAX_S);
-        const int hold_s = MST_MIN(credit_s, PATIENCE_S);
         sim_wait(s, (run_s - 1) * SIM_SECOND);
-        const int lost = crash(s);
+        bool with_node = false;
+        const int lost = crash(s, &with_node);
+        if (with_node && s->now - advanced_ns >= HOUR_S * SIM_SECOND) {
+            advanced_ns = s->now;
+            credit_s = HOLD_MAX_S;
+        }
+        const int hold_s = MST_MIN(credit_s, PATIENCE_S);
         if (!round) {
             let_expire(s, hold_s, lost);
             return;

@@ -8,6 +8,7 @@
 #include "sim.h"
 
 #define OWNER_WAIT_NS (30 * SIM_SECOND)
+#define FAILURE_TARGET ",'status':{'conditions':[{'type':'FailureTarget','status':'True'}]}"
 
 static const struct {
     const char *api_version, *kind;
@@ -45,9 +46,10 @@ struct mst_object *sim_owner_object(struct sim_world *w, int i)
                   i, i, g->life, g->min, g->min)
             : sim_object(w,
                          "{'apiVersion':'%s','kind':'%s','metadata':{'name':'g%d','uid':'g%d-%d',"
-                         "'annotations':{'scheduling.muster/gang':'true'}},'spec':{%s%d%s}}",
+                         "'annotations':{'scheduling.muster/gang':'true'}},'spec':{%s%d%s}%s}",
                          owners[k].api_version, owners[k].kind, i, i, g->life, owners[k].before,
-                         g->min - owners[k].others, owners[k].after);
+                         g->min - owners[k].others, owners[k].after,
+                         g->failing ? FAILURE_TARGET : "");
     sim_annotate_foreign(w, g, &o->u.meta);
     return o;
 }

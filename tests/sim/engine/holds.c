@@ -7,7 +7,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 
-enum { HOLD_MAX_S = 900, BACKOFF_S = 3 };
+enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 5 };
 
 void sim_note_loss(struct sim *s, int pod)
 {
@@ -19,7 +19,8 @@ void sim_note_loss(struct sim *s, int pod)
     if (restarts || p->extras.movable)
         mst_vec_push(&s->losses,
                      (struct sim_loss){ pod, *p, s->now + (HOLD_MAX_S + BACKOFF_S) * SIM_SECOND });
-    const int64_t hold_s = MST_MIN(s->now / SIM_SECOND + 1 - SIM_START_S, (int64_t)HOLD_MAX_S);
+    const int64_t ran_s = s->now / SIM_SECOND + 1 - SIM_START_S + CAUSE_S;
+    const int64_t hold_s = s->any_advance ? HOLD_MAX_S : MST_MIN(ran_s, (int64_t)HOLD_MAX_S);
     if (restarts)
         s->restart_holds_until_ns = s->now + (hold_s + BACKOFF_S) * SIM_SECOND;
 }
@@ -62,6 +63,11 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
             hold_of(&s->world, from->name, from->kind == MST_HOLDING_MOVE, from->priority);
         h.taken = c->pods.v[from->nominee].stands_for != MST_ROW_NONE;
         h.node = sim_index(node->name);
+        for (uint32_t row =
+                 mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes,
+                                                              mst_sym_find(c->syms, node->name)));
+             row != MST_ROW_NONE; row = c->pods.v[row].nominated_next)
+            h.apart |= !h.move && mst_old_pod_remains(c, row) && !mst_nominee_is_dormant(c, row);
         for (uint32_t k = 0; k < node->amounts.n; k++)
             for (int r = 0; r < SIM_RESOURCES; r++)
                 if (mst_str_is(node->amounts.v[k].resource, sim_counter_names[r]))
@@ -91,6 +97,7 @@ void sim_holds_read(const struct sim *s, sim_holds *out)
         struct sim_hold h = hold_of(&s->world, mst_stand_in_holder(p),
                                     p->nominee != MST_NOMINEE_RESTART, p->priority);
         h.dormant = dormant;
+        h.apart = !dormant && !h.move && mst_old_pod_remains(c, row);
         if (!dormant)
             h.amounts = largest_model(s, &h);
         mst_vec_push(out, h);

@@ -144,13 +144,15 @@ struct mst_object *sim_node_object(struct sim_world *w, int i)
         node->conditions.v->type = MST_STR("DrainInProgress");
         node->conditions.v->status = MST_STR("True");
     }
-    node->unschedulable = n->unschedulable;
-    if (n->tainted) {
-        node->taints.v = MST_NEW_N(&w->event, struct mst_taint, 1);
-        node->taints.v[0] =
+    node->unschedulable = n->unschedulable && !n->silent;
+    node->taints.v = MST_NEW_N(&w->event, struct mst_taint, 2);
+    if (n->tainted)
+        node->taints.v[node->taints.n++] =
             (struct mst_taint){ sim_sym(w, "dedicated"), MST_SYM_EMPTY, sim_sym(w, "NoSchedule") };
-        node->taints.n = 1;
-    }
+    if (n->unschedulable && n->silent)
+        node->taints.v[node->taints.n++] =
+            (struct mst_taint){ sim_sym(w, "node.kubernetes.io/unreachable"), MST_SYM_EMPTY,
+                                sim_sym(w, "NoSchedule") };
     node->allocatable_set = true;
     node->allocatable.v = MST_NEW_N(&w->event, struct mst_resource, 4);
     node->allocatable.v[0] = sim_amount(w, "cpu", n->cpu);
@@ -252,6 +254,11 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
             status->conditions.v[status->conditions.n++] = p->carried[i].c;
     if (p->cond.set)
         status->conditions.v[status->conditions.n++] = p->cond.c;
+    if (p->unreachable && !p->disrupted)
+        status->conditions.v[status->conditions.n++] =
+            (struct mst_condition){ .type = MST_STR("DisruptionTarget"),
+                                    .status = MST_STR("True"),
+                                    .reason = MST_STR("DeletionByTaintManager") };
     if (p->disrupted)
         status->conditions.v[status->conditions.n++] = (struct mst_condition){
             .type = MST_STR("DisruptionTarget"),

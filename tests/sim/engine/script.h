@@ -24,6 +24,7 @@ enum { SIM_SCENARIO_GANG = 5 };
 extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_eviction_scenarios[];
 extern const struct sim_script sim_claim_scenarios[];
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
+extern const struct sim_script sim_mishap;
 
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);

@@ -124,6 +124,7 @@ struct sim_hold {
     bool move;
     bool taken;     /* The pod that it waits for exists. */
     bool dormant;   /* The lost pod still terminates, so the hold has no node and no amounts. */
+    bool apart;     /* The lost pod still terminates, but its stand-in has left that node. */
     int group, pod; /* The holder is one of these, and the other is SIM_NONE. */
     int node;       /* It is SIM_NONE for a stand-in that only has room under the limits. */
     int priority;
@@ -197,8 +198,11 @@ struct sim {
     bool has_rivals;
     int grace_s; /* If it is set, the script removes terminating pods after that time. */
     bool no_restart_holds;
+    bool
+        any_advance; /* A pod was lost through no fault of its own, which earns the longest hold. */
     sim_holds holds; /* They were read before the latest step, or at rest. */
     MST_VEC(struct sim_loss) losses;
+    int64_t last_termination_ns;    /* An engine was last told of a terminating pod then. */
     int64_t restart_holds_until_ns; /* No hold for a restart may last longer. */
     struct mst_rng pry;
     struct mst_arena pry_arena;
@@ -290,6 +294,8 @@ void sim_send_success(struct sim *s, int i);
 /* Reports that the node has refused a predecessor of the pod. Only the first nodes do that. */
 void sim_send_refusal(struct sim *s, int i, int node);
 enum { SIM_REFUSING_NODES = 2 };
+/* The kubelet refuses the bound pod. */
+void sim_refuse_pod(struct sim *s, int i);
 void sim_set_forbidden(struct sim *s, bool forbidden);
 /* Removes a live pod, or the object of a succeeded one. */
 void sim_remove_pod(struct sim *s, int i);
@@ -385,6 +391,9 @@ bool sim_has_leader(const struct sim_world *w, int group);
 const struct sim_claim *sim_claim_of(const struct sim_world *w, int pod);
 /* Publishes the pool's units, or withdraws them if it has none. */
 void sim_send_pool(struct sim *s, int pool);
+/* gen_failures.c: the node's pods are evicted but stay; the running members of a group fail. */
+void sim_silence_node(struct sim *s, int node);
+void sim_fail_peers(struct sim *s, int group);
 /* gen_rivals.c: adds a pending pod of another scheduler; returns it, or SIM_NONE. */
 int sim_add_rival(struct sim *s, struct sim_pod shape);
 /* holds.c: notes that the pod is leaving its node, and may get a stand-in. */

@@ -51,6 +51,8 @@ void sim_send_pod(struct sim *s, int i)
             s->shared_port[node] |= s->world.pods[k].port == s->world.pods[i].port;
     sim_trace(s, "  set p%d\n", i);
     s->world.pods[i].dirty = false;
+    if (s->world.pods[i].deleting)
+        s->last_termination_ns = s->now;
     sim_send(s, MST_EVENT_SET, pod_object(s, i));
 }
 
@@ -131,6 +133,34 @@ void sim_finish_pod(struct sim *s, int i, bool success)
     if (success && !success_first)
         sim_send_success(s, i);
     SIM_FEATURES(s, pod_ended, i);
+}
+
+static void send_refused(struct sim *s, int i)
+{
+    struct mst_object *o = finished_object(s, i, false);
+    o->u.pod.status.reason = MST_STR("UnexpectedAdmissionError");
+    sim_send(s, s->world.success_watch ? MST_EVENT_REFUSED : MST_EVENT_SET, o);
+}
+
+/* The daemon's two watches report a refusal in any order, and perhaps with a step in between. */
+void sim_refuse_pod(struct sim *s, int i)
+{
+    const bool two_watches = s->world.success_watch;
+    const bool cause_first = !two_watches || sim_chance(&s->world, 50);
+    sim_trace(s, "  p%d is refused\n", i);
+    s->any_advance = true;
+    sim_note_loss(s, i);
+    end_pod(s, i);
+    if (cause_first)
+        send_refused(s, i);
+    if (two_watches)
+        sim_send(s, MST_EVENT_REMOVE, pod_object(s, i));
+    SIM_FEATURES(s, pod_ended, i);
+    if (cause_first)
+        return;
+    (void)sim_step(s);
+    if (!s->world.pods[i].live)
+        send_refused(s, i);
 }
 
 /* ---- groups ---- */

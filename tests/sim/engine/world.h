@@ -30,7 +30,9 @@ struct sim_node {
     int zone;
     int64_t created_s;
     int64_t closes_s; /* This is its label for maintenance, or 0. */
-    bool draining;    /* It has the condition DrainInProgress. */
+    bool silent;      /* If it is unschedulable, that is because it does not answer. */
+    int lost_gpus;
+    bool draining; /* It has the condition DrainInProgress. */
 };
 
 struct sim_cond {
@@ -120,6 +122,7 @@ struct sim_pod {
     int64_t first_start_s;    /* It may have inherited this start from a hold; else it is 0. */
     bool reclaimed;           /* It may have evicted pods of another queue. */
     bool disrupted, released; /* evicted; and that for a broken gang */
+    bool unreachable;         /* evicted from a node that does not answer */
     int64_t disrupted_s;
     struct mst_str moved; /* the message of its eviction, if that was a move */
     uint32_t controller;  /* of a standalone pod; 0: none */
@@ -159,6 +162,7 @@ struct sim_group {
     bool reserves, placeholders_ended;
     /* SIM_OWNER */
     int owner_kind;
+    bool failing;       /* Its Job has the condition FailureTarget. */
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
     int64_t pending_ns; /* it has had pending pods at most since then */
@@ -401,7 +405,7 @@ static inline int64_t sim_gpus(const struct sim_world *w, int64_t pod_memory)
 
 static inline int64_t sim_node_gpus(const struct sim_world *w, const struct sim_node *n)
 {
-    return !w->gpus || n->memory < 30 ? 0 : n->memory < 60 ? 4 : 8;
+    return !w->gpus || n->memory < 30 ? 0 : (n->memory < 60 ? 4 : 8) - n->lost_gpus;
 }
 
 /* Odd and even nodes have different GPU models, and each rack has one. */
