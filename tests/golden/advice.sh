@@ -106,7 +106,7 @@ why 'devices on a1 have the taint x.io/hot'
 first 'repair the tainted devices of a1'
 { nodes a1 a2 && job train 2 2 "$(claims channel)" && object resource.nvidia.com/v1beta1 ComputeDomain 'name: d' \
     'spec: {channel: {resourceClaimTemplate: {name: channel}}}'; } >in.yaml
-expect 0 'a ComputeDomain is not simulated: every node is assumed to have its channel' simulate -f in.yaml
+expect 0 'a ComputeDomain is not simulated: each pod that claims its channel takes the only one of a node' simulate -f in.yaml
 has 'pods: 2 bound'
 
 # ---- admission is not bypassed, and faults are not tolerated ----

@@ -7,6 +7,7 @@
 #include "api/names.h"
 #include "api/unmodelled.h"
 #include "codec/doc.h"
+#include "manifest/compute_domains.h"
 
 #define HOSTNAME "kubernetes.io/hostname"
 #define DEVICE_API "resource.k8s.io/v1"
@@ -423,6 +424,9 @@ static mst_rc write_pool(struct generator *g, const struct pool *pool, size_t en
         for (uint32_t i = 0; i < pool->spec->item_count; i++)
             if (pool->spec->items[i].kind == MST_ITEM_DEVICE)
                 write_devices(g, i);
+        if (g->input->assumes_channels && !pool->model &&
+            !mst_node_spec_find(pool->spec, MST_ITEM_DEVICE, MST_STR(MST_COMPUTE_DOMAIN_DRIVER)))
+            mst_compute_domain_slice(g->name, &g->w);
         /* The others are about as large, so the first node tells. */
         if (begin + (g->w.out->n - begin) * (pool->spec->node_count - node_i) > end_max)
             return mst_fail(err, MST_ELIMIT,

@@ -293,15 +293,17 @@ static void add_channels(struct reading *r)
 {
     r->file = r->diags->file = MST_STR("(the channel of a ComputeDomain)");
     r->served = false;
+    const uint32_t first = r->scenario->docs.n;
     for (uint32_t i = 0; i < r->compute_domains.n; i++) {
-        const uint32_t first = r->scenario->docs.n;
         const struct mst_str text =
             mst_compute_domain_channel(r->scenario, r->compute_domains.v[i]);
         if (text.n)
             read_json(r, text);
-        for (uint32_t k = first; k < r->scenario->docs.n; k++)
-            r->scenario->docs.v[k].implied = true;
     }
+    if (r->scenario->docs.n > first)
+        read_json(r, mst_compute_domain_devices(r->scenario));
+    for (uint32_t i = first; i < r->scenario->docs.n; i++)
+        r->scenario->docs.v[i].implied = true;
     mst_vec_done(&r->compute_domains);
 }
 

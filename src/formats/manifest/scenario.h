@@ -104,6 +104,7 @@ struct mst_scenario {
     struct mst_job_names *job_names; /* see job_names.h */
     bool has_stored_pods;
     mst_node_specs node_specs; /* set before loading, in `arena`: nodes to generate */
+    bool assumes_channels;     /* see compute_domains.h */
     bool no_expand;            /* set before loading: workloads create no pods */
     bool imaginary;            /* The input describes no cluster, apart from generated nodes. */
     bool submits;   /* simulate sets it before loading; nodes that are written out clear it. */
