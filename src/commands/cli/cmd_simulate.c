@@ -357,7 +357,7 @@ static const struct mst_flag flags[] = {
     { .name = "max-attempts",
       .arg = "N",
       .help = "stop after N attempts of any one pod or group (default: when nothing more\n"
-              "can change; with -o effects, 6 attempts after the scenario's last step)" },
+              "can change; -o effects also shows retries, up to the 6th attempt)" },
     { .name = "deletions",
       .arg = "HOW",
       .values = "graceful|instant",

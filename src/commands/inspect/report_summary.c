@@ -62,10 +62,6 @@ static void add_resource(struct mst_reporting *r, struct mst_table *table, uint3
         return;
     if (resource == MST_RES_EPHEMERAL && !use->used && !use->peak)
         return; /* every node has a disk, and few pods request one */
-    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
-    if (!use->of && resource != MST_USE_PODS &&
-        mst_devices_provide(c->devices, 0, c->nodes.resource_name[resource]))
-        return; /* counted under its DeviceClass */
     mst_table_add(table, MST_STYLE_PLAIN, name);
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->used));
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->of));
@@ -129,7 +125,7 @@ static void print_nodes(struct mst_reporting *r, struct mst_buf *out)
             continue;
         MST_AUTO(mst_buf) used = { 0 };
         for (uint32_t res = 0; res < nodes->resource_count; res++) {
-            struct mst_use use = mst_use_of_row(nodes, res, row);
+            struct mst_use use = mst_use_of_row(mst_engine_cluster(r->run->engine), res, row);
             if (!use.used && (!use.of || res == MST_RES_EPHEMERAL))
                 continue;
             struct mst_str name = resource_name(r, nodes, res);

@@ -37,11 +37,7 @@ struct mst_use mst_top_use(const struct mst_top *top, const struct mst_cluster *
                               row);
         return (struct mst_use){ .used = devices.used, .of = devices.total };
     }
-    struct mst_use use = mst_use_of_row(&cluster->nodes, resource, row);
-    if (!use.of && resource != MST_TOP_PODS &&
-        mst_devices_provide(cluster->devices, 0, cluster->nodes.resource_name[resource]))
-        use.used = 0; /* counted in the column of its DeviceClass */
-    return use;
+    return mst_use_of_row(cluster, resource, row);
 }
 
 /* CPU, memory and pods always; disk only when somebody asks for it, as few do. */

@@ -382,7 +382,7 @@ const struct mst_levels *mst_run_levels(const struct mst_run *run)
 static void let_pass(struct mst_run *run, int64_t at_ns)
 {
     if (run->uses_change != run->server.change_count)
-        mst_uses_take(&run->uses, &mst_engine_cluster(run->engine)->nodes);
+        mst_uses_take(&run->uses, mst_engine_cluster(run->engine));
     if (run->uses_change != run->server.change_count && run->options.on_change)
         run->options.on_change(run->options.ctx, run);
     run->uses_change = run->server.change_count;
@@ -399,6 +399,13 @@ bool mst_run_waits_briefly(const struct mst_run *run)
     return waits && run->options.moves_nothing && !run->options.scenario->has_stored_pods;
 }
 
+/* `due_ns` is the world's next moment, and `next_ns` the engine's. */
+static bool goes_on(struct mst_run *run, int64_t due_ns, int64_t next_ns)
+{
+    return due_ns != MST_NEVER ||
+           (next_ns != MST_NEVER && (next_ns <= worth_until(run) || flush_would_help(run)));
+}
+
 /* To the next moment at which something can happen; false when there is none worth waiting for. */
 static bool wait_for_next(struct mst_run *run)
 {
@@ -406,8 +413,7 @@ static bool wait_for_next(struct mst_run *run)
     int64_t next_ns = mst_engine_deadline(run->engine, run->clock.now_ns);
     run->end = MST_RUN_SETTLED;
     run->snapshot &= due_ns == MST_NEVER || mst_apiserver_next_ends_terminating(&run->server);
-    if (due_ns == MST_NEVER &&
-        (next_ns == MST_NEVER || (next_ns > worth_until(run) && !flush_would_help(run))))
+    if (!goes_on(run, due_ns, next_ns))
         return false;
     const bool outlasts =
         !run->options.until_ns && next_ns != MST_NEVER && mst_run_waits_briefly(run);
@@ -424,10 +430,22 @@ static bool wait_for_next(struct mst_run *run)
     return true;
 }
 
+/* A soft limit only stops showing retries that change nothing. The run ends as it would without. */
+static bool outlasts_limit(struct mst_run *run)
+{
+    if (!run->options.attempts_soft || run->options.config->upstream)
+        return false;
+    run->options.retry_unchanged = false;
+    run->options.attempts_max = 0;
+    run->attempts_reached = false;
+    return goes_on(run, mst_apiserver_next(&run->server),
+                   mst_engine_deadline(run->engine, run->clock.now_ns));
+}
+
 static void end(struct mst_run *run)
 {
     run->end_ns = run->clock.now_ns;
-    mst_uses_take(&run->uses, &mst_engine_cluster(run->engine)->nodes);
+    mst_uses_take(&run->uses, mst_engine_cluster(run->engine));
     mst_leftovers_collect(run->engine, &run->leftovers);
 }
 
@@ -449,7 +467,7 @@ void mst_run_go(struct mst_run *run)
             any |= world(run);
         }
         any |= work(run);
-        if (run->attempts_reached) {
+        if (run->attempts_reached && !outlasts_limit(run)) {
             run->end = MST_RUN_ATTEMPTS;
             break;
         }

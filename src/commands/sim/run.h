@@ -30,7 +30,7 @@ struct mst_run_options {
     bool ends_at_once;     /* deleted pods go without their grace period */
     bool moves_nothing;    /* consolidation begins no move */
     bool times_steps;      /* It measures each step; no decision depends on that. */
-    bool attempts_soft;    /* the limit counts only while nothing of the scenario is to come */
+    bool attempts_soft;    /* the limit counts only once nothing more can change */
     /*
      * Also go on when every waiting entity has failed since the last change: for output that shows
      * each retry. Needs attempts_max.

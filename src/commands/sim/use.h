@@ -7,7 +7,7 @@
 #ifndef MST_USE_H
 #define MST_USE_H
 
-#include "cluster/nodes.h"
+#include "cluster/cluster.h"
 
 enum { MST_USE_PODS = MST_RES_MAX, MST_USE_COUNT };
 
@@ -24,7 +24,8 @@ struct mst_use_share {
 /* Zero-initialised is valid. */
 struct mst_uses {
     struct mst_use v[MST_USE_COUNT];
-    mst_sym name[MST_RES_MAX]; /* a column can be freed and given to another resource */
+    mst_sym name[MST_RES_MAX];  /* a column can be freed and given to another resource */
+    bool provided[MST_RES_MAX]; /* by a DeviceClass */
     /* What the sums consist of, so that only changed rows are read again. */
     MST_VEC(struct mst_use_share) shares; /* per row: `resource_count` columns, then pods */
     __int128 used[MST_USE_COUNT], of[MST_USE_COUNT];
@@ -32,10 +33,10 @@ struct mst_uses {
     uint64_t set_generation, change_end;
 };
 
-/* One node's share. */
-struct mst_use mst_use_of_row(const struct mst_nodes *nodes, uint32_t resource, uint32_t row);
+/* One node's share. What a DeviceClass provides in the node's stead is counted under that class. */
+struct mst_use mst_use_of_row(const struct mst_cluster *cluster, uint32_t resource, uint32_t row);
 /* Takes the sums as they are now. O(changed nodes x resources). */
-void mst_uses_take(struct mst_uses *uses, const struct mst_nodes *nodes);
+void mst_uses_take(struct mst_uses *uses, const struct mst_cluster *cluster);
 /* What was taken last held for this long. */
 void mst_uses_passed(struct mst_uses *uses, int64_t ns);
 void mst_uses_done(struct mst_uses *uses);
