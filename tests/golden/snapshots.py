@@ -1,4 +1,4 @@
-"""The commands answer on snapshots of random timelines with node losses, and asking changes no decision.
+"""The commands answer on snapshots of random timelines with failures, and asking changes no decision.
 
 Each seed takes a snapshot shortly after one of its node losses. A command fails the seed if it crashes, hangs, has an
 unexpected exit code or prints invalid JSON. To repeat seed 17 and keep its files:
@@ -65,6 +65,31 @@ class Timeline:
         self.losses = [self.lose(node) for node in self.nodes[:lost]]
         for node in self.nodes[lost:lost + 2] if "faults" in self.features else []:
             self.add_fault(node)
+        if seed % 3:
+            self.add_failures(random.Random(-seed), self.nodes[:lost], self.nodes[lost:])
+
+    def add_failures(self, rng, lost, others):
+        """Lost nodes first fall silent, so that the snapshots also show the time before their deletion."""
+
+        def annotate(o, **given):
+            o["metadata"].setdefault("annotations", {}).update(
+                {f"simulate.muster/{key.replace('_', '-')}": str(value) for key, value in given.items()})
+
+        for node, (_, at) in zip(lost, self.losses):
+            annotate(node, unreachable_at=f"{at - rng.choice((30, 200, 500, 900))}s")
+        for node in others:
+            at = rng.randint(1, SPAN_S)
+            annotate(node, **rng.choice(({}, {"refuse_pods": rng.randint(1, 3)}, {"fail_at": f"{at}s"},
+                                         {"unreachable_at": f"{at}s"})))
+        for o in self.objects:
+            if o["kind"] not in ("Job", "JobSet", "Deployment", "StatefulSet", "LeaderWorkerSet"):
+                continue
+            arrival = int(o["metadata"]["annotations"].get("simulate.muster/arrive-at", "0s")[:-1])
+            annotate(o, fail_at=f"{arrival + rng.randint(1, 900)}s", exit_code=rng.choice((1, 137)))
+            annotate(o, **rng.choice(({}, {"follow_peers_after": "5s"})))
+            if o["kind"] == "Job":
+                o["spec"] |= rng.choice(({}, {"backoffLimit": 0}, {"podReplacementPolicy": "TerminatingOrFailed"},
+                                         {"backoffLimitPerIndex": 0, "completionMode": "Indexed"}))
 
     def some(self, options):
         return {key: value for key, value in options.items() if self.rng.random() < 0.25}
@@ -250,7 +275,10 @@ def check(seed, folder):
     lost = any(pod["spec"]["nodeName"] not in nodes for pod in bound_pods(items))
     advised = any(entry.get("fixes") for entry in answers["explain -A"])
     timed = {"queues", "time limits"} <= timeline.features
-    return {"remedies": advised, "a pod on a deleted node": lost, "both under time limits": advised and lost and timed}
+    failed = any(o["kind"] == "Pod" and o["status"]["phase"] == "Failed" for o in items)
+    silent = {o["metadata"]["name"] for o in items if o["kind"] == "Node" and "NodeStatusUnknown" in json.dumps(o)}
+    return {"remedies": advised, "a pod on a deleted node": lost, "both under time limits": advised and lost and timed,
+            "a failed pod": failed, "a silent node": bool(silent)}
 
 
 def main():
