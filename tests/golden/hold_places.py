@@ -136,7 +136,8 @@ class DevicePlugin(Case):
         self.expect(run, {"sweep": [1500]}, whole=[1530], sweep=[60, 1850], later=[])
 
     def test_move_ends_with_its_job(self):
-        run = self.moved(pod("later", 2, at=1501), sweep=faults(job("sweep", 6, gpus=1, at=60, notes=MOVABLE), delete_at="1700s"))
+        sweep = faults(job("sweep", 6, gpus=1, at=60, notes=MOVABLE), delete_at="1700s")
+        run = self.moved(pod("later", 2, at=1501), sweep=sweep)
         self.expect(run, {"sweep": [1500]}, later=[1700])
 
     def test_move_leaves_a_destination_that_closes(self):

@@ -125,7 +125,8 @@ static bool may_stay(struct mst_engine *engine, const struct mst_stand_in *s, ui
 {
     struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *held = &c->pods.v[s->row];
-    const bool early = held->nominee == MST_NOMINEE_MOVE || mst_old_pod_remains(c, s->row);
+    const bool early =
+        held->nominee == MST_NOMINEE_MOVE || mst_stand_in_old_pod(c, s->row) != MST_ROW_NONE;
     const struct mst_class *class = mst_cluster_class(c, held->class_id);
     if (mst_closing_refuses(c, row))
         return false;
@@ -154,15 +155,30 @@ static bool needs_check(const struct mst_cluster *c, const struct mst_stand_in *
            (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > s->stamp;
 }
 
-static void check_node(struct mst_engine *engine, struct mst_stand_in *s)
+/* All old pods leave at once, or each stand-in of a large gang would cost a pass over the nodes. */
+static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
 {
-    const uint32_t row = row_of(&engine->cluster.nodes, s);
-    s->refused = row != MST_ROW_NONE && has_refused(&engine->cluster, s->row, row);
-    if (row != MST_ROW_NONE && may_stay(engine, s, row))
-        return;
-    mst_stand_in_move(engine, s, MST_SYM_NONE);
-    if (row != MST_ROW_NONE)
-        mst_engine_nomination_freed(engine, s->row);
+    struct mst_cluster *c = &engine->cluster;
+    mst_stand_ins leaving = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, list.n) };
+    const uint32_t savepoint = mst_txn_begin(c);
+    EACH_STAND_IN (s, list)
+        if (row_of(&c->nodes, s) != MST_ROW_NONE)
+            vacate(c, s, row_of(&c->nodes, s));
+    EACH_STAND_IN (s, list) {
+        const uint32_t row = row_of(&c->nodes, s);
+        s->refused = row != MST_ROW_NONE && has_refused(c, s->row, row);
+        if (row != MST_ROW_NONE && may_stay(engine, s, row))
+            continue;
+        mst_cluster_nominate(c, s->row, MST_SYM_NONE); /* Its neighbours may fit now. */
+        leaving.v[leaving.n++] = s;
+    }
+    mst_txn_rollback(c, savepoint);
+    EACH_STAND_IN (s, leaving) {
+        const bool frees_room = row_of(&c->nodes, s) != MST_ROW_NONE;
+        mst_stand_in_move(engine, s, MST_SYM_NONE);
+        if (frees_room)
+            mst_engine_nomination_freed(engine, s->row);
+    }
 }
 
 /* ---- where else it could be ---- */
@@ -392,8 +408,7 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
         mst_stand_in_review(&engine->cluster, s);
     /* A trial frees the devices of its pods, so the stand-ins that stay are not in the second. */
     if (begin(engine, &r, list, needs_check)) {
-        EACH_STAND_IN (s, r.chosen)
-            check_node(engine, s);
+        check_nodes(engine, r.chosen);
         end(engine, &r);
     }
     if (begin(engine, &r, list, needs_node)) {
