@@ -140,6 +140,7 @@ static bool may_stay(struct mst_engine *engine, const struct mst_stand_in *s, ui
     else /* No filter has run, because a claim has gone with the old pod. */
         fits = !c->nodes.unschedulable[row] && mst_class_selects(class, &c->nodes, row) &&
                mst_class_tolerates(class, &c->nodes, row, true) &&
+               mst_class_has_pool_of(class, &c->nodes, row) &&
                mst_fit_count(&c->nodes, mst_cluster_usage(c, held->usage), row, MST_FIT_ALL);
     mst_txn_rollback(c, savepoint);
     return fits;

@@ -139,11 +139,13 @@ struct mst_object *sim_node_object(struct sim_world *w, int i)
     if (n->closes_s)
         sim_label(w, &node->meta, "scheduling.muster/maintenance-time",
                   mst_arena_printf(&w->event, "%lld", (long long)n->closes_s));
-    if (n->draining) {
-        node->conditions = (mst_conditions){ MST_NEW(&w->event, struct mst_condition), 1 };
-        node->conditions.v->type = MST_STR("DrainInProgress");
-        node->conditions.v->status = MST_STR("True");
-    }
+    node->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 2);
+    if (n->draining)
+        node->conditions.v[node->conditions.n++] =
+            (struct mst_condition){ .type = MST_STR("DrainInProgress"), .status = MST_STR("True") };
+    if (n->unschedulable && n->silent)
+        node->conditions.v[node->conditions.n++] =
+            (struct mst_condition){ .type = MST_STR("Ready"), .status = MST_STR("Unknown") };
     node->unschedulable = n->unschedulable && !n->silent;
     node->taints.v = MST_NEW_N(&w->event, struct mst_taint, 2);
     if (n->tainted)
