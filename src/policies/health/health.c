@@ -28,6 +28,7 @@ struct mst_gang_health {
     bool succeeded;   /* a member has, since the gang last reached its minimum */
     bool published;   /* the object has the condition */
     bool blocked;     /* its release is due and has to wait */
+    bool put_off;     /* its release is due, but its replacements are about to fit */
     bool annotated, annotation_invalid;
     uint32_t live; /* as in the condition's message */
     int64_t annotated_ns, due_ns, earliest_check_ns, broken_at_ns;
@@ -58,6 +59,7 @@ void mst_health_done(struct mst_health *health)
     mst_vec_done(&health->gangs);
     mst_vec_done(&health->members);
     mst_vec_done(&health->watched);
+    mst_vec_done(&health->rescues.gangs);
 }
 
 static struct mst_gang_health *gang_at(struct mst_health *health, uint32_t group)
@@ -514,14 +516,21 @@ static bool depends_on_ancestor(const struct mst_engine *engine, uint32_t group)
     return false;
 }
 
-/* Returns whether the release is due but has to wait. */
+int64_t mst_health_release_time(const struct mst_engine *engine, uint32_t group)
+{
+    if (mst_health_of(engine, group) != MST_HEALTH_BROKEN)
+        return INT64_MAX;
+    const int64_t delay_ns = release_delay(engine, group);
+    return delay_ns == INT64_MAX
+               ? delay_ns
+               : engine->health->gangs.v[group].since.unix_s * MST_NS_PER_S + delay_ns;
+}
+
+/* Returns whether the release is due but has to wait for an obstacle. */
 static bool try_release(struct mst_engine *engine, uint32_t group)
 {
     struct mst_gang_health *h = &engine->health->gangs.v[group];
-    const int64_t delay_ns = release_delay(engine, group);
-    if (delay_ns == INT64_MAX)
-        return false;
-    h->due_ns = h->since.unix_s * MST_NS_PER_S + delay_ns;
+    h->due_ns = mst_health_release_time(engine, group);
     if (engine->now_ns < h->due_ns)
         return false;
     h->due_ns = engine->now_ns + RECHECK_NS;
@@ -530,10 +539,16 @@ static bool try_release(struct mst_engine *engine, uint32_t group)
     if (depends_on_ancestor(engine, group))
         return true;
     const struct mst_str obstacle = mst_release_obstacle(engine, group);
-    if (!obstacle.p)
+    const bool was_put_off = h->put_off;
+    h->put_off = !obstacle.p && engine->cluster.groups.v[group].tree.root == group &&
+                 mst_rescue_is_near(engine, group);
+    if (!obstacle.p && !h->put_off)
         mst_release(engine, group, profile_of(&engine->cluster, group), message_of(engine, group));
-    else if (!h->blocked)
-        mst_effect_group_event(engine, group, true, "GangReleaseBlocked", "Releasing", obstacle);
+    else if (h->put_off ? !was_put_off : !h->blocked)
+        mst_effect_group_event(engine, group, true, "GangReleaseBlocked", "Releasing",
+                               h->put_off ? MST_STR("its replacements fit once terminating pods "
+                                                    "and other broken gangs have gone")
+                                          : obstacle);
     return obstacle.p != NULL;
 }
 
@@ -565,6 +580,7 @@ static void check(struct mst_engine *engine, uint32_t group)
                             losses_of(engine->health, group));
     if (!h->below)
         mst_losses_done(losses_of(engine->health, group));
+    h->put_off &= state == MST_HEALTH_BROKEN;
     h->blocked = state == MST_HEALTH_BROKEN && try_release(engine, group);
 }
 

@@ -10,6 +10,7 @@
 
 #include "adapters/adapters.h"
 #include "health/losses.h"
+#include "health/rescue.h"
 
 typedef enum {
     MST_HEALTH_RUNNING,
@@ -28,6 +29,7 @@ struct mst_health {
     MST_VEC(uint32_t) watched;                 /* groups with a check ahead */
     int64_t due_ns;                            /* the earliest of those checks */
     int64_t successes_known_ns;                /* from when the watch of successes is trusted */
+    struct mst_rescues rescues;
 };
 void mst_health_done(struct mst_health *health);
 
@@ -37,6 +39,8 @@ const char *mst_health_name(mst_health_state state);
 mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group);
 /* Counts the started gangs by state, without those of other schedulers. */
 void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES]);
+/* Returns when the release of a Broken gang is due, or INT64_MAX. */
+int64_t mst_health_release_time(const struct mst_engine *engine, uint32_t group);
 /* Whether a release can follow from the passing of time alone. */
 bool mst_health_may_release(const struct mst_engine *engine);
 
