@@ -178,6 +178,8 @@ bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
 bool mst_adapters_pod_serves(const struct mst_adapters *a, uint32_t id);
 /* The root of a finished pod's gang, valid until the next sync; else an absent span. */
 struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod);
+/* The same for a gang whose last member has gone. */
+struct mst_str mst_adapters_past_root_of(struct mst_adapters *a, const struct mst_meta *pod);
 /* Takes foreign kinds, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
 

@@ -352,7 +352,7 @@ struct mst_str mst_adapters_pod_set(struct mst_adapters *a, uint32_t id, const s
     return m->gated || pod->spec.group_name.n || gang->dormant ? MST_STR_NONE : gang->root;
 }
 
-struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod)
+static struct mst_str root_of(struct mst_adapters *a, const struct mst_meta *pod, bool past)
 {
     const struct mst_owner_link link = mst_owner_link_of(a->o.syms, pod);
     const uint32_t adapters = candidates_of(a, pod, &link, 0);
@@ -363,10 +363,20 @@ struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_met
     m->succeeded = m->bound = true;
     join(a, m, adapters);
     for (uint32_t i = 0; i < m->ref_count && !m->initializer && !root.n; i++)
-        if (m->refs[i].gang->published.n)
+        if (past ? !m->refs[i].gang->dormant : m->refs[i].gang->published.n > 0)
             root = m->refs[i].gang->root;
     member_free(a, m);
     return root;
+}
+
+struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod)
+{
+    return root_of(a, pod, false);
+}
+
+struct mst_str mst_adapters_past_root_of(struct mst_adapters *a, const struct mst_meta *pod)
+{
+    return root_of(a, pod, true);
 }
 
 void mst_adapters_succeeded(struct mst_adapters *a, const struct mst_object *object, bool exists)

@@ -3,6 +3,8 @@
  */
 #include "api/refusal.h"
 
+#include "api/conditions.h"
+#include "api/members.h"
 #include "api/operator_labels.h"
 #include "base/map.h"
 
@@ -13,6 +15,16 @@ bool mst_pod_was_refused(const struct mst_syms *syms, const struct mst_pod *pod)
             mst_str_is(reason, "TopologyAffinityError")) &&
            mst_str_is(mst_sym_str(syms, pod->status.phase), "Failed") &&
            mst_sym_str(syms, pod->spec.node_name).n;
+}
+
+bool mst_pod_has_crashed(const struct mst_syms *syms, const struct mst_pod *pod)
+{
+    const struct mst_member_facts facts = mst_pod_facts(syms, pod);
+    const struct mst_condition *target =
+        mst_condition_find(&pod->status.conditions, "DisruptionTarget");
+    return facts.bound && facts.failed && !facts.terminating &&
+           !(target && mst_str_is(target->status, "True")) && !mst_pod_was_refused(syms, pod) &&
+           !mst_str_is(pod->status.reason, "DeadlineExceeded");
 }
 
 uint64_t mst_pod_lineage(const struct mst_syms *syms, const struct mst_pod *pod)

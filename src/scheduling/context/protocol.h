@@ -31,7 +31,7 @@ typedef enum {
     /* From a separate watch, in no order with SET and REMOVE: the pod `object` has succeeded. */
     MST_EVENT_SUCCEEDED,
     MST_EVENT_SUCCESS_WATCH, /* that watch is up to date or, with `gone`, is not */
-    MST_EVENT_REFUSED,       /* A failed pod was refused by its kubelet, or carries a hold. */
+    MST_EVENT_REFUSED,       /* A failed pod was refused, has crashed, or carries a hold. */
 } mst_event_kind;
 
 struct mst_event {

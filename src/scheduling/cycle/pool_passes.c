@@ -30,7 +30,9 @@ static uint32_t picky_rounds(const struct mst_cluster *c, uint8_t least[MST_AVOI
     uint32_t n = 0;
     if (c->has_maintenance || c->stand_ins || refusals)
         least[n++] = MST_AVOID_DOUBT;
-    if (c->has_maintenance && (c->stand_ins || refusals))
+    if (c->has_maintenance && refusals)
+        least[n++] = MST_AVOID_FAILURE;
+    if (refusals || (c->has_maintenance && c->stand_ins))
         least[n++] = MST_AVOID_HOLD;
     if (refusals && c->nominated_pod_count)
         least[n++] = MST_AVOID_REFUSAL;

@@ -3,6 +3,7 @@
  */
 #include "placement/avoid.h"
 
+#include "base/sort.h"
 #include "cluster/closing.h"
 #include "cluster/nominees.h"
 #include "cluster/refusals.h"
@@ -12,10 +13,13 @@ enum { BUDGET_SHARE = 2 };
 
 struct avoided_node {
     uint32_t row;
-    int64_t pods_allowed;
     mst_avoidance why;
+    int64_t pods_allowed; /* the node's own limit */
+    int64_t limit;        /* its limit while a placement is repeated */
+    uint32_t used;        /* members that the last success has placed there */
 };
-typedef MST_LIST(struct avoided_node) avoided_nodes; /* The newest refusal comes first. */
+/* The strongest reason comes first, and among refusals the newest. */
+typedef MST_LIST(struct avoided_node) avoided_nodes;
 
 /* Returns whether the pod may take what a stand-in, or a nominee of another team, holds there. */
 static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t row)
@@ -34,43 +38,55 @@ static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t ro
     return outranks;
 }
 
+static void add(avoided_nodes *list, const struct mst_nodes *nodes, uint32_t row, mst_avoidance why)
+{
+    list->v[list->n++] =
+        (struct avoided_node){ .row = row, .why = why, .pods_allowed = nodes->pods_allowed[row] };
+}
+
+static void add_refusals(avoided_nodes *list, const struct mst_cluster *c,
+                         const struct mst_member *members, uint32_t count, mst_avoidance why)
+{
+    const uint64_t gang = mst_gang_key(c, c->pods.v[members->pod].group);
+    for (uint32_t i = 0; i < c->refusals->list.n; i++) {
+        const struct mst_refusal *r = &c->refusals->list.v[i];
+        if (r->ns != c->pods.v[members->pod].ns || (r->failures > 0) != (why == MST_AVOID_FAILURE))
+            continue;
+        uint32_t k = 0;
+        while (k < count && !mst_refusal_concerns(r, c->pods.v[members[k].pod].lineage, gang))
+            k++;
+        const uint32_t row = mst_nodes_row(&c->nodes, r->node);
+        if (k < count && row != MST_ROW_NONE)
+            add(list, &c->nodes, row, why);
+    }
+}
+
 static avoided_nodes avoided_by(const struct mst_placer *placer, const struct mst_member *members,
                                 uint32_t count)
 {
     const struct mst_cluster *c = placer->cluster;
-    avoided_nodes out = { 0 };
-    const uint32_t holds = count && (c->stand_ins || c->victim_rule) ? c->nominated_pod_count : 0;
-    uint32_t doubts = 0;
-    for (uint32_t row = 0; count && c->stay.wanted_s && row < c->nodes.count; row++)
+    if (!count)
+        return (avoided_nodes){ 0 };
+    const uint32_t holds = c->stand_ins || c->victim_rule ? c->nominated_pod_count : 0;
+    uint32_t doubts = 0, refusals = 0;
+    for (uint32_t row = 0; c->stay.wanted_s && row < c->nodes.count; row++)
         doubts += mst_closing_doubts(c, row);
-    for (uint32_t i = 0; count && c->refusals && i < c->refusals->list.n; i++) {
-        const struct mst_refusal *r = &c->refusals->list.v[i];
-        if (r->ns != c->pods.v[members->pod].ns)
-            continue;
-        uint32_t k = 0;
-        while (k < count && c->pods.v[members[k].pod].lineage != r->lineage)
-            k++;
-        const uint32_t row = mst_nodes_row(&c->nodes, r->node);
-        if (k == count || row == MST_ROW_NONE)
-            continue;
-        if (!out.v)
-            out.v = MST_NEW_N(placer->arena, struct avoided_node,
-                              c->refusals->list.n - i + holds + doubts);
-        out.v[out.n++] =
-            (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_REFUSAL };
-    }
-    for (uint32_t row = 0; holds && row < c->nodes.count; row++) {
-        if (!outranks_hold(c, members->pod, row))
-            continue;
-        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, holds + doubts);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_HOLD };
-    }
-    for (uint32_t row = 0; doubts && row < c->nodes.count; row++) {
-        if (!mst_closing_doubts(c, row))
-            continue;
-        out.v = out.v ? out.v : MST_NEW_N(placer->arena, struct avoided_node, doubts);
-        out.v[out.n++] = (struct avoided_node){ row, c->nodes.pods_allowed[row], MST_AVOID_DOUBT };
-    }
+    for (uint32_t i = 0; c->refusals && i < c->refusals->list.n; i++)
+        refusals += c->refusals->list.v[i].ns == c->pods.v[members->pod].ns;
+    if (!refusals && !holds && !doubts)
+        return (avoided_nodes){ 0 };
+    avoided_nodes out = { MST_NEW_N(placer->arena, struct avoided_node, refusals + holds + doubts),
+                          0 };
+    if (refusals)
+        add_refusals(&out, c, members, count, MST_AVOID_REFUSAL);
+    for (uint32_t row = 0; holds && row < c->nodes.count; row++)
+        if (outranks_hold(c, members->pod, row))
+            add(&out, &c->nodes, row, MST_AVOID_HOLD);
+    if (refusals)
+        add_refusals(&out, c, members, count, MST_AVOID_FAILURE);
+    for (uint32_t row = 0; doubts && row < c->nodes.count; row++)
+        if (mst_closing_doubts(c, row))
+            add(&out, &c->nodes, row, MST_AVOID_DOUBT);
     return out;
 }
 
@@ -81,11 +97,11 @@ static avoided_nodes at_least(avoided_nodes avoided, mst_avoidance least)
     return avoided;
 }
 
-/* Doubtful nodes have no order, so they are allowed together, and the scores choose among them. */
+/* The nodes of a weak reason are allowed together, and the scores choose among them. */
 static uint32_t fewer(avoided_nodes avoided)
 {
-    const uint32_t n = at_least(avoided, MST_AVOID_HOLD).n;
-    return n < avoided.n ? n : n / 2;
+    const mst_avoidance weakest = avoided.v[avoided.n - 1].why;
+    return weakest < MST_AVOID_HOLD ? at_least(avoided, weakest + 1).n : avoided.n / 2;
 }
 
 /* Returns the length of the list if the row is not in it. */
@@ -109,10 +125,11 @@ bool mst_uses_avoided_node(const struct mst_placer *placer, const struct mst_mem
 }
 
 /* Filters, the measures of domains and the search all respect a node's limit of pods. */
-static void set_full(struct mst_nodes *nodes, avoided_nodes avoided, bool full)
+static void set_limits(struct mst_nodes *nodes, avoided_nodes avoided, bool on)
 {
     for (const struct avoided_node *a = avoided.v; a < avoided.v + avoided.n; a++) {
-        nodes->pods_allowed[a->row] = full ? 0 : a->pods_allowed;
+        int64_t *allowed = &nodes->pods_allowed[a->row]; /* A row may be listed for each reason. */
+        *allowed = on ? MST_MIN(*allowed, a->limit) : a->pods_allowed;
         mst_nodes_touch(nodes, a->row);
     }
 }
@@ -127,9 +144,9 @@ void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst
     const uint32_t used = position_of(avoided, out->node);
     for (; avoided.n > used && !mst_devices_run_low(c->devices); avoided.n = fewer(avoided)) {
         struct mst_pick other;
-        set_full(&c->nodes, avoided, true);
+        set_limits(&c->nodes, avoided, true);
         mst_placer_pick(placer, pod, (struct mst_scope){ 0 }, &other);
-        set_full(&c->nodes, avoided, false);
+        set_limits(&c->nodes, avoided, false);
         out->eval = other.eval;
         if (other.code == MST_SUCCESS || other.code == MST_WAIT) {
             *out = other;
@@ -138,31 +155,116 @@ void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst
     }
 }
 
-/* Returns true if `t` has a new result: as many pods are assumed, or it waits for extenders. */
-static bool place_elsewhere(const struct mst_placer *placer, struct mst_group_try *t,
-                            struct mst_scope scope, avoided_nodes avoided)
+/* ---- groups ---- */
+
+struct repetition {
+    struct mst_placer placer; /* All repetitions share its steps. */
+    struct mst_group_try *t;  /* the last success, or a result that waits for extenders */
+    struct mst_scope scope;
+    avoided_nodes avoided;
+    const struct mst_node_set *nearest; /* the domain that came closest without avoided nodes */
+};
+
+/* Returns true if `t` has a new result. With `keep`, as many pods as before are then assumed. */
+static bool place_elsewhere(struct repetition *r, bool keep)
 {
-    struct mst_cluster *c = placer->cluster;
-    struct mst_group_try *other = mst_group_try_clone(t, placer->arena);
-    other->asks_what_if = t->asks_what_if;
+    struct mst_cluster *c = r->placer.cluster;
+    struct mst_group_try *other = mst_group_try_clone(r->t, r->placer.arena);
+    other->asks_what_if = r->t->asks_what_if;
     const uint32_t savepoint = mst_txn_begin(c);
-    set_full(&c->nodes, avoided, true);
-    mst_place_root(placer, other, scope);
-    set_full(&c->nodes, avoided, false);
-    if (!other->waits && (other->code != MST_SUCCESS || other->placed < t->placed)) {
-        mst_placer_rollback(placer, scope, savepoint);
-        return false;
+    set_limits(&c->nodes, r->avoided, true);
+    mst_place_root(&r->placer, other, r->scope);
+    set_limits(&c->nodes, r->avoided, false);
+    const bool works = other->code == MST_SUCCESS && other->placed >= r->t->placed;
+    if (keep && works && !other->waits)
+        mst_txn_commit(c, savepoint);
+    else
+        mst_placer_rollback(&r->placer, r->scope, savepoint);
+    if (works || other->waits)
+        (void)mst_group_try_copy(r->t, other);
+    else if (keep)
+        r->nearest = other->domains.nodes;
+    return works || other->waits;
+}
+
+static bool may_repeat(const struct repetition *r)
+{
+    return !r->t->waits && *r->placer.steps > 0 && !mst_devices_run_low(r->placer.cluster->devices);
+}
+
+/* Returns whether the result uses any of the nodes. */
+static bool count_uses(const struct mst_group_try *t, avoided_nodes avoided)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < avoided.n; i++)
+        avoided.v[i].used = 0;
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        const uint32_t at =
+            m->state == MST_MEMBER_PLACED ? position_of(avoided, m->pick.node) : avoided.n;
+        if (at < avoided.n)
+            avoided.v[at].used++;
+        any |= at < avoided.n;
     }
-    mst_txn_commit(c, savepoint);
-    (void)mst_group_try_copy(t, other);
-    return true;
+    return any;
+}
+
+/* Closes the first `count` places. A node has one for each use, or else is one as a whole. */
+static void close_places(const struct mst_nodes *nodes, avoided_nodes part, int64_t count)
+{
+    const bool any = count > 0;
+    for (struct avoided_node *a = part.v; a < part.v + part.n; a++) {
+        const int64_t places = MST_MAX(a->used, 1u), left = MST_MIN(places, places - count);
+        const int64_t taken = nodes->pod_count[a->row] + nodes->nominated_count[a->row];
+        a->limit = left <= 0 ? 0 : any && a->used ? taken + left : a->pods_allowed;
+        count -= places;
+    }
+}
+
+/* Closes as many places as the group can spare, and returns their number. */
+static uint32_t bisect(struct repetition *r, avoided_nodes part)
+{
+    uint32_t works = 0, fails = 1;
+    for (uint32_t i = 0; i < part.n; i++)
+        fails += MST_MAX(part.v[i].used, 1u);
+    while (works + 1 < fails && may_repeat(r)) {
+        const uint32_t next = (works + fails) / 2;
+        close_places(&r->placer.cluster->nodes, part, next);
+        *(place_elsewhere(r, false) ? &works : &fails) = next;
+    }
+    close_places(&r->placer.cluster->nodes, part, works);
+    return works;
+}
+
+static int usefulness(const struct repetition *r, const struct avoided_node *a)
+{
+    const bool near = r->nearest && mst_node_set_has(&r->placer.cluster->nodes, r->nearest, a->row);
+    return 2 * near + (a->used > 0);
+}
+
+static int least_useful_first(const void *a, const void *b, void *ctx)
+{
+    return usefulness(ctx, a) - usefulness(ctx, b);
+}
+
+/* Leaves the group the fewest nodes of one reason, and then the fewest places on those. */
+static bool narrow(struct repetition *r, avoided_nodes part)
+{
+    (void)count_uses(r->t, part);
+    if (part.v->why != MST_AVOID_REFUSAL)
+        mst_sort(part.v, part.n, sizeof(*part.v), least_useful_first, r);
+    for (uint32_t i = 0; i < part.n; i++)
+        part.v[i].used = 0;
+    const uint32_t closed = bisect(r, part);
+    const avoided_nodes open = { part.v + closed, part.n - closed };
+    return (!r->t->waits && count_uses(r->t, open) && bisect(r, open)) || closed;
 }
 
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope)
 {
     struct mst_cluster *c = placer->cluster;
     const bool has_preferences = !scope.required_only && !scope.keep_going;
-    avoided_nodes avoided = avoided_by(placer, t->members, has_preferences ? t->member_count : 0);
+    const avoided_nodes avoided =
+        avoided_by(placer, t->members, has_preferences ? t->member_count : 0);
     if (!avoided.n) {
         mst_place_root(placer, t, scope);
         return;
@@ -171,28 +273,30 @@ void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct 
     const struct mst_group_try *untried =
         mst_group_try_copy(mst_group_try_clone(t, placer->arena), t);
     const int64_t budget = *placer->steps;
-    int64_t steps = budget / BUDGET_SHARE; /* All repetitions share these. */
-    struct mst_placer again = *placer;
-    again.steps = &steps;
     mst_place_root(placer, t, scope);
-    uint32_t used = avoided.n;
-    for (uint32_t i = 0; i < t->member_count && !t->waits && t->code == MST_SUCCESS; i++)
-        if (t->members[i].state == MST_MEMBER_PLACED)
-            used = MST_MIN(used, position_of(avoided, t->members[i].pick.node));
-    if (used == avoided.n) {
+    if (t->waits || t->code != MST_SUCCESS || !count_uses(t, avoided)) {
         mst_txn_commit(c, savepoint);
         return;
     }
     mst_placer_rollback(placer, scope, savepoint);
-    bool moved = false;
-    for (; !moved && avoided.n > used && steps > 0 && !mst_devices_run_low(c->devices);
-         avoided.n = fewer(avoided))
-        moved = place_elsewhere(&again, t, scope, avoided);
+    int64_t steps = budget / BUDGET_SHARE;
+    struct repetition r = { .placer = *placer, .t = t, .scope = scope, .avoided = avoided };
+    r.placer.steps = &steps;
+    const bool moved = may_repeat(&r) && place_elsewhere(&r, true);
+    bool narrowed = false;
+    close_places(&c->nodes, avoided, 0);
+    for (uint32_t first = moved ? avoided.n : 0, end; first < avoided.n; first = end) {
+        end = at_least(avoided, avoided.v[first].why).n;
+        narrowed |= may_repeat(&r) && narrow(&r, (avoided_nodes){ avoided.v + first, end - first });
+    }
     mst_placer_charge(placer, budget / BUDGET_SHARE - steps);
-    if (moved)
+    if (moved || t->waits)
         return;
     /* mst_place_again would not keep the order in which a search has assigned devices. */
-    steps = budget; /* The same budget gives the same result. */
-    mst_place_root(&again, mst_group_try_copy(t, untried), scope);
+    steps = budget;
+    if (!narrowed || !place_elsewhere(&r, true)) {
+        steps = budget; /* The same budget gives the same result. */
+        mst_place_root(&r.placer, mst_group_try_copy(t, untried), scope);
+    }
     mst_placer_charge(placer, budget - steps);
 }

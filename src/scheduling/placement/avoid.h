@@ -1,10 +1,10 @@
 /*
- * avoid.h - keeps pods off the nodes whose kubelets have refused their like (cluster/refusals.h),
- * off those on which they would take a hold from another job, and off those that maintenance makes
- * doubtful (cluster/closing.h).
+ * avoid.h - keeps pods off the nodes that have refused their like or on which those keep failing
+ * (cluster/refusals.h), off those on which they would take a hold from another job, and off those
+ * that maintenance makes doubtful (cluster/closing.h).
  *
  * A placement that uses such a node is repeated while those nodes appear full. If that places fewer
- * pods, the older half of the nodes is allowed again, and so on.
+ * pods, a group gets back only as much of them as it needs, and a pod the older half, and so on.
  *
  * Invariants: only a success is repeated, so a refusal makes no pod wait or preempt.
  */
@@ -14,7 +14,12 @@
 #include "placement/placement.h"
 
 /* Why a node is avoided, from the weakest reason to the strongest. */
-typedef enum { MST_AVOID_DOUBT = 1, MST_AVOID_HOLD, MST_AVOID_REFUSAL } mst_avoidance;
+typedef enum {
+    MST_AVOID_DOUBT = 1,
+    MST_AVOID_FAILURE, /* A job's own failures are no reason to take the hold of another. */
+    MST_AVOID_HOLD,
+    MST_AVOID_REFUSAL,
+} mst_avoidance;
 
 /* Does mst_placer_pick for a standalone pod on the whole cluster. */
 void mst_pick_avoiding(const struct mst_placer *placer, uint32_t pod, struct mst_pick *out);
