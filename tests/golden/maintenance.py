@@ -6,7 +6,8 @@ from timeline import HOUR, Case, Run, job, main, members, node, pod, team
 START = 1780272000
 OWN, GKE = "scheduling.muster/maintenance-time", "cloud.google.com/scheduled-maintenance-time"
 MOVABLE = {"scheduling.muster/movable": "true"}
-LONG = 10 * HOUR
+LONG, DAY = 10 * HOUR, 24 * HOUR
+BLOCK = "cloud.google.com/gce-topology-block"
 REFUSAL = "close for maintenance before the job would end"
 
 
@@ -67,6 +68,48 @@ class Rules(Case):
         assert Run(announced(status="False"), node("b"), pod("x")).nodes == {"x": ["a"]}
         assert Run(announced(), node("b"), node("c"), members("g", 2)).nodes == {"g": ["b", "c"]}
         self.expect(Run(announced(), node("b"), pod("x"), pod("y", at=1, rank="high")), y=[1])
+
+    def test_condition_of_aks(self):
+        assert Run(announced(kind="VMEventScheduled"), node("b"), pod("x")).nodes == {"x": ["b"]}
+
+    def test_only_a_plan_is_dated_by_the_label(self):
+        for kind, want in ("MaintenancePlanned", "a"), ("VMEventScheduled", "b"), ("DrainInProgress", "b"):
+            both = announced(kind=kind)
+            both["metadata"]["labels"][OWN] = str(START + 60 * DAY)
+            assert Run(both, node("b"), pod("x")).nodes == {"x": [want]}, kind
+
+    def test_job_takes_only_the_closing_nodes_that_it_needs(self):
+        for gang in "true", "false":
+            for size in range(1, 7):
+                x = job("x", size)
+                x["metadata"]["annotations"]["scheduling.muster/gang"] = gang
+                got = Run([closing(name) for name in "abcd"], node("e"), node("f"), x, until=60).nodes["x"]
+                assert (len(got), sum(name < "e" for name in got)) == (size, max(size - 2, 0)), got
+
+    def test_open_node_is_filled_first(self):
+        assert Run(BOTH, members("g", 9, gpus=1)).nodes["g"] == ["a"] + ["b"] * 8
+
+    def test_pods_that_would_spread_share_one_closing_node(self):
+        got = Run([closing(name) for name in "abc"], node("d"), members("g", 7, gpus=0, cpu=16)).nodes["g"]
+        assert (len(set(got)), got.count("d")) == (2, 4), got
+
+    def test_gang_takes_the_required_domain_with_the_fewest_closing_nodes(self):
+        for doubts in (3, 1), (1, 3), (2, 1):
+            racks = [node(f"{rack}{i}", labels={OWN: str(START + LONG)} if i < count else {})
+                     for rack, count in zip("ab", doubts) for i in range(3)]
+            g = job("g", 3)
+            g["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
+            got = Run(racks, g, until=60).nodes["g"]
+            assert got == [f"{'ab'[doubts.index(1)]}{i}" for i in range(3)], got
+
+    def test_far_date_does_not_split_a_gang(self):
+        def blocks(days, **how):
+            due = {GKE: str(START + days * DAY)}
+            all_nodes = [node(name, labels={BLOCK: name[0]} | (due if name < "b" else {}))
+                         for name in ("a0", "a1", "b0", "c0")]
+            return Run(all_nodes, job("g", 2, **how), until=60).nodes["g"]
+        assert blocks(60) == blocks(8) == ["a0", "a1"]
+        assert blocks(6) == blocks(60, deadline=90 * DAY, notes=MOVABLE) == ["b0", "c0"]
 
     def test_preempts_although_the_closing_node_is_free(self):
         run = Run(BUSY, lasting("x", LONG, at=60, rank="high"))

@@ -31,16 +31,24 @@ static int64_t now_of(const struct mst_engine *engine)
     return engine->now_ns / MST_NS_PER_S + engine->cluster.input_ahead_s;
 }
 
-/* Source: k8s.io/api v0.37 core/v1/types.go, NodeConditionType. */
-static bool is_announced(const struct mst_node *node)
+/*
+ * Returns the bits of mst_nodes.maintenance that the node's conditions set.
+ * Source: k8s.io/api v0.37 core/v1/types.go, NodeConditionType; AKS's "node auto-drain".
+ */
+static uint8_t announcement_of(const struct mst_node *node)
 {
-    for (uint32_t i = 0; i < node->conditions.n; i++)
-        if (mst_str_is(node->conditions.v[i].status, "True") &&
-            mst_word_in(node->conditions.v[i].type,
-                        "MaintenancePlanned MaintenanceInProgress DrainInProgress Drained "
-                        "GracefulNodeShutdownInProgress"))
-            return true;
-    return false;
+    uint8_t bits = 0;
+    for (uint32_t i = 0; i < node->conditions.n; i++) {
+        const struct mst_str type = node->conditions.v[i].type;
+        if (!mst_str_is(node->conditions.v[i].status, "True"))
+            continue;
+        if (mst_str_is(type, "MaintenancePlanned"))
+            bits |= MST_NODE_ANNOUNCED;
+        else if (mst_word_in(type, "MaintenanceInProgress DrainInProgress Drained "
+                                   "GracefulNodeShutdownInProgress VMEventScheduled"))
+            bits |= MST_NODE_ANNOUNCED | MST_NODE_IMMINENT;
+    }
+    return bits;
 }
 
 static void report(struct mst_engine *engine, uint32_t row, uint32_t label, mst_sym value,
@@ -87,7 +95,7 @@ static void retry(struct mst_engine *engine, uint32_t pod)
 }
 
 /* Returns whether maintenance concerns the node. */
-static bool review(struct mst_engine *engine, uint32_t row, bool announced)
+static bool review(struct mst_engine *engine, uint32_t row, uint8_t announced)
 {
     struct mst_maintenance *m = engine->maintenance;
     struct mst_nodes *nodes = &engine->cluster.nodes;
@@ -95,7 +103,7 @@ static bool review(struct mst_engine *engine, uint32_t row, bool announced)
     const bool closed = at_s && at_s <= now_of(engine);
     const bool flipped = closed != !!(nodes->maintenance[row] & MST_NODE_CLOSED);
     nodes->closes_s[row] = at_s;
-    nodes->maintenance[row] = (announced ? MST_NODE_ANNOUNCED : 0) | (closed ? MST_NODE_CLOSED : 0);
+    nodes->maintenance[row] = announced | (closed ? MST_NODE_CLOSED : 0);
     if (at_s)
         m->due_s = MST_MIN(m->due_s, closed ? at_s + m->expiry_s : at_s);
     m->opened |= old_s && (!at_s || at_s > old_s);
@@ -124,7 +132,7 @@ static void review_all(struct mst_engine *engine)
     bool any = false;
     engine->maintenance->due_s = INT64_MAX;
     for (uint32_t row = 0; row < nodes->count; row++)
-        any |= review(engine, row, nodes->maintenance[row] & MST_NODE_ANNOUNCED);
+        any |= review(engine, row, nodes->maintenance[row] & ~MST_NODE_CLOSED);
     set_concerned(engine, any);
 }
 
@@ -133,7 +141,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
 {
     const struct mst_nodes *nodes = &engine->cluster.nodes;
     const bool was = !added && (nodes->closes_s[row] || nodes->maintenance[row]);
-    if (review(engine, row, is_announced(node)))
+    if (review(engine, row, announcement_of(node)))
         set_concerned(engine, true);
     else if (was) /* The next step finds out whether it was the last such node. */
         engine->maintenance->due_s = now_of(engine);

@@ -5,6 +5,9 @@
 
 #include "cluster/tree.h"
 
+/* A job that declares no run time disregards maintenance that is further away. */
+enum { FAR_S = 7 * 24 * 3600 };
+
 /* The running members of such a gang idle until it has its minimum again. */
 static bool is_short_of_members(const struct mst_cluster *c, uint32_t root)
 {
@@ -33,7 +36,8 @@ struct mst_stay mst_stay_of(const struct mst_cluster *c, struct mst_stay terms,
         const bool risks = recovers || p->stand_in || mst_pod_stands_in(p) ||
                            (gang ? p->movable_owner != 0 : mst_pod_bears_drain(p));
         terms.needed_s = MST_MAX(terms.needed_s, risks ? terms.start_s : end_s);
-        terms.wanted_s = limit_ns ? MST_MAX(terms.wanted_s, end_s) : INT64_MAX;
+        terms.wanted_s =
+            MST_MAX(terms.wanted_s, limit_ns ? end_s : MST_MAX(end_s, terms.start_s + FAR_S));
     }
     return terms;
 }

@@ -17,6 +17,7 @@
 enum {
     MST_NODE_ANNOUNCED = 1 << 0, /* A condition speaks of maintenance. */
     MST_NODE_CLOSED = 1 << 1,    /* Its time has come. */
+    MST_NODE_IMMINENT = 1 << 2,  /* A condition says that it is at hand, whatever its label says. */
 };
 
 static inline bool mst_closes_by(const struct mst_nodes *nodes, uint32_t row, int64_t time_s)
@@ -32,6 +33,8 @@ static inline bool mst_closing_refuses(const struct mst_cluster *c, uint32_t row
 /* Returns whether the job may use the node, but should prefer any other. */
 static inline bool mst_closing_doubts(const struct mst_cluster *c, uint32_t row)
 {
+    if (c->nodes.maintenance[row] & MST_NODE_IMMINENT)
+        return c->stay.wanted_s && !mst_closing_refuses(c, row);
     if (c->nodes.closes_s[row])
         return c->nodes.closes_s[row] <= c->stay.wanted_s && !mst_closing_refuses(c, row);
     return c->stay.wanted_s && c->nodes.maintenance[row] & MST_NODE_ANNOUNCED;
