@@ -62,6 +62,7 @@ enum world {
     CRASHES,
     RACES,
     HOARD,
+    RECOVERY,
     SURVIVAL,
     EVICTIONS,
     TURNS,
@@ -95,6 +96,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
                : world == TURNS     ? &sim_turns
                : world == MISHAP    ? &sim_mishap
                : world == HOARD     ? &sim_hoard
+               : world == RECOVERY  ? &sim_recovery
                : world == SURVIVAL  ? &sim_survival
                : world == EVICTIONS ? &sim_evictions
                                     : NULL;
@@ -139,6 +141,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))
             run_seed(seed, HOARD, tally);
+        if (one_in(seed, 21, 2))
+            run_seed(seed, RECOVERY, tally);
         if (one_in(seed, 9, 4))
             run_seed(seed, SURVIVAL, tally);
         if (one_in(seed, 4, 4))

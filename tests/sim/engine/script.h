@@ -23,6 +23,7 @@ enum { SIM_SCENARIO_GANG = 5 };
 /* Each list of fixed scenarios ends with one that has no name. */
 extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_eviction_scenarios[];
 extern const struct sim_script sim_claim_scenarios[];
+extern const struct sim_script sim_recovery;
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 extern const struct sim_script sim_mishap;
 
