@@ -67,7 +67,8 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
                  mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes,
                                                               mst_sym_find(c->syms, node->name)));
              row != MST_ROW_NONE; row = c->pods.v[row].nominated_next)
-            h.apart |= !h.move && mst_old_pod_remains(c, row) && !mst_nominee_is_dormant(c, row);
+            h.apart |= c->pods.v[row].nominee == MST_NOMINEE_RESTART &&
+                       mst_old_pod_remains(c, row) && !mst_nominee_is_dormant(c, row);
         for (uint32_t k = 0; k < node->amounts.n; k++)
             for (int r = 0; r < SIM_RESOURCES; r++)
                 if (mst_str_is(node->amounts.v[k].resource, sim_counter_names[r]))

@@ -82,6 +82,14 @@ static void book_capacity(const struct sim_world *w, struct sim_range *capacity)
     }
 }
 
+/* On a node that is not ready, a pod stops counting five minutes after its grace period. */
+static bool is_given_up(const struct sim *s, const struct sim_pod *p, int node)
+{
+    const struct sim_node *n = &s->world.nodes[node];
+    const int64_t due_s = p->due_s ? p->due_s : MST_MAX(p->created_s, p->disrupted_s);
+    return p->deleting && n->silent && n->unschedulable && s->now / SIM_SECOND >= due_s + 300;
+}
+
 static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, int pod,
                      struct sim_books *b)
 {
@@ -98,6 +106,8 @@ static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, in
     if (placed && (p->group != SIM_NONE || p->controller >= SIM_FIRST_SERVICE) &&
         !w->nodes[plan->at[i]].live)
         request.low = (struct sim_amounts){ 0 }; /* It may have passed its charge to a stand-in. */
+    if (placed && is_given_up(s, p, plan->at[i]))
+        request.low = (struct sim_amounts){ 0 };
     if (p->other_scheduler) {
         if (placed && is_schedulable(w, plan->at[i])) {
             sim_amounts_add(&b->capacity.low, request.high, -1);
