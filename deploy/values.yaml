@@ -67,6 +67,8 @@ queues:
   resources: []
   # A duration such as 168h: teams that have used less go first.
   usageHalfLife: ""
+  # ByDevice (the default) counts all claims and MIG partitions as nvidia.com/gpu; ByName does not.
+  countGPUs: ""
   # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/node-pools.md).
   poolLabel: ""
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.

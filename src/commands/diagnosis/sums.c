@@ -333,7 +333,10 @@ static bool is_device(const struct mst_diagnosis *d, const struct mst_sum *sum)
 
 static const char *amount_text(struct mst_diagnosis *d, const struct mst_sum *sum, int64_t amount)
 {
-    return mst_share_amount_text(SYM_STR(d, sum->key.resource), amount, &d->arena).p;
+    const struct mst_str resource = SYM_STR(d, sum->key.resource);
+    if (sum->key.book != MST_BOOK_TEAM && mst_share_unit(resource) > 1) /* It has whole GPUs. */
+        return PHRASE(d, "%lld", (long long)amount);
+    return mst_share_amount_text(resource, amount, &d->arena).p;
 }
 
 static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder *self,
@@ -391,9 +394,12 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
     for (const struct mst_charge *c = b.sum->first; c; c = c->next)
         needed += c->holder && c->holder->podless ? 0 : c->amount;
     const char *last = b.sum->key.book == MST_BOOK_NODE && needed > b.limit ? ", or add nodes" : "";
+    int64_t enough = b.requested + b.sum->used;
+    if (b.sum->key.book == MST_BOOK_TEAM)
+        enough = mst_share_round_up(SYM_STR(d, b.sum->key.resource), enough);
     if (b.field)
         last = PHRASE(d, ", or have the %s of %s raised to %s", b.field, b.owner,
-                      amount_text(d, b.sum, b.requested + b.sum->used));
+                      amount_text(d, b.sum, enough));
     w.advice = TEXT(d, "%s%s%s", first, b.otherwise ? b.otherwise : "", last);
     return w;
 }

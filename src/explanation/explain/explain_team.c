@@ -16,6 +16,13 @@ static const char *amount(const struct mst_share_verdict *v, __int128 value,
         .p;
 }
 
+static const char *new_bound(const struct mst_share_verdict *v, __int128 value,
+                             struct mst_arena *arena)
+{
+    return amount(v, mst_share_round_up(v->resource, (int64_t)MST_MIN(value, (__int128)INT64_MAX)),
+                  arena);
+}
+
 static void describe_bound(struct mst_team_explanation *t, struct mst_arena *arena)
 {
     const struct mst_share_verdict *v = &t->verdict;
@@ -28,12 +35,12 @@ static void describe_bound(struct mst_team_explanation *t, struct mst_arena *are
         t->short_cause = TEXT("larger than the limit of %s", queue);
         t->advice = TEXT("shrink the job to at most %s %.*s, or have the limit of %s raised to %s",
                          amount(v, v->bound, arena), MST_ARG(v->resource), queue,
-                         amount(v, v->requested, arena));
+                         new_bound(v, v->requested, arena));
         break;
     case MST_STOP_LIMIT:
         t->short_cause = TEXT("waits for the limit of %s", queue);
         t->advice = TEXT("wait until jobs of %s release %s, or have its limit raised to %s", queue,
-                         excess, amount(v, total, arena));
+                         excess, new_bound(v, total, arena));
         break;
     case MST_STOP_UNLENT:
         t->short_cause = MST_STR("the rest is kept for other queues");
@@ -45,7 +52,7 @@ static void describe_bound(struct mst_team_explanation *t, struct mst_arena *are
         t->short_cause = TEXT("non-preemptible beyond the guarantee of %s", queue);
         t->advice = TEXT("make the job preemptible, so that it may borrow, or have the guarantee "
                          "of %s raised to %s",
-                         queue, amount(v, total, arena));
+                         queue, new_bound(v, total, arena));
         break;
     case MST_STOP_RESERVED:
         t->short_cause = MST_STR("the room under its limit is reserved");

@@ -210,19 +210,28 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
 
 /* ---- JSON ---- */
 
-/* The members of an open object. */
-static void amounts_json(const struct mst_share_amounts *a, bool shared, struct mst_json_writer *w)
+static void put_amount(struct mst_json_writer *w, const char *key, struct mst_str resource,
+                       int64_t amount)
 {
-    mst_jw_put_int(w, "usage", a->usage);
-    mst_jw_put_int(w, "guarantee", a->guarantee);
-    mst_jw_put_int(w, "unlent", a->unlent);
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_jw_key(w, key);
+    mst_jw_raw(w, mst_share_number(resource, amount, &arena));
+}
+
+/* The members of an open object. */
+static void amounts_json(struct mst_str resource, const struct mst_share_amounts *a, bool shared,
+                         struct mst_json_writer *w)
+{
+    put_amount(w, "usage", resource, a->usage);
+    put_amount(w, "guarantee", resource, a->guarantee);
+    put_amount(w, "unlent", resource, a->unlent);
     if (a->limit != MST_TEAM_UNLIMITED)
-        mst_jw_put_int(w, "limit", a->limit);
+        put_amount(w, "limit", resource, a->limit);
     if (!shared)
         return;
-    mst_jw_put_int(w, "demand", a->demand);
-    mst_jw_put_int(w, "share", a->share);
-    mst_jw_put_int(w, "borrowed", a->borrowed);
+    put_amount(w, "demand", resource, a->demand);
+    put_amount(w, "share", resource, a->share);
+    put_amount(w, "borrowed", resource, a->borrowed);
 }
 
 static void queue_json(const struct mst_share_report *report, const struct mst_share_queue *q,
@@ -249,7 +258,7 @@ static void queue_json(const struct mst_share_report *report, const struct mst_s
     for (uint32_t r = 0; r < report->resources.n; r++) {
         mst_jw_key_str(w, report->resources.v[r].name);
         mst_jw_object_begin(w);
-        amounts_json(&q->amounts[r], report->resources.v[r].shared, w);
+        amounts_json(report->resources.v[r].name, &q->amounts[r], report->resources.v[r].shared, w);
         mst_jw_object_end(w);
     }
     mst_jw_object_end(w);
@@ -265,10 +274,9 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
     mst_jw_put_nonempty(w, "error", report->error);
     mst_jw_put_nonempty(w, "warning", view->warning);
     mst_jw_put_object(w, "capacity");
-    for (uint32_t r = 0; r < report->resources.n; r++) {
-        mst_jw_key_str(w, report->resources.v[r].name);
-        mst_jw_int(w, report->resources.v[r].capacity);
-    }
+    for (uint32_t r = 0; r < report->resources.n; r++)
+        put_amount(w, report->resources.v[r].name.p, report->resources.v[r].name,
+                   report->resources.v[r].capacity);
     mst_jw_object_end(w);
     mst_jw_put_array(w, "queues");
     for (uint32_t i = MST_TEAM_ROOT + 1; i < report->queues.n; i++)
@@ -383,10 +391,10 @@ static void stop_json(const struct mst_share_verdict *v, struct mst_json_writer 
     if (v->stop >= MST_STOP_TOO_LARGE) {
         mst_jw_put_nonempty(w, "queue", v->queue);
         mst_jw_put_nonempty(w, "resource", v->resource);
-        mst_jw_put_int(w, "requested", v->requested);
-        mst_jw_put_int(w, "used", v->used);
-        mst_jw_put_int(w, "kept", v->kept);
-        mst_jw_put_int(w, "bound", v->bound);
+        put_amount(w, "requested", v->resource, v->requested);
+        put_amount(w, "used", v->resource, v->used);
+        put_amount(w, "kept", v->resource, v->kept);
+        put_amount(w, "bound", v->resource, v->bound);
         mst_jw_put_nonempty(w, "holder", v->holder);
     }
     mst_jw_object_end(w);
@@ -402,7 +410,7 @@ void mst_explanation_queue_json(const struct mst_explanation *e, struct mst_json
     mst_jw_put_bool(w, "entitled", v->entitled);
     mst_jw_put_nonempty(w, "resource", e->team.resource);
     if (e->team.resource.n)
-        amounts_json(&e->team.amounts, e->team.shared, w);
+        amounts_json(e->team.resource, &e->team.amounts, e->team.shared, w);
     if (e->team.place.position) {
         mst_jw_put_int(w, "position", e->team.place.position);
         mst_jw_put_int(w, "waitingJobs", e->team.place.waiting);
@@ -416,7 +424,7 @@ void mst_explanation_queue_json(const struct mst_explanation *e, struct mst_json
         mst_jw_object_begin(w);
         mst_jw_put_nonempty(w, "queue", v->borrowers.v[i].queue);
         mst_jw_put_nonempty(w, "resource", v->borrowed_resource);
-        mst_jw_put_int(w, "amount", v->borrowers.v[i].amount);
+        put_amount(w, "amount", v->borrowed_resource, v->borrowers.v[i].amount);
         mst_jw_object_end(w);
     }
     mst_jw_array_end(w);

@@ -67,6 +67,8 @@ struct mst_cel_program *mst_cel_compile(struct mst_str expression, struct mst_er
  */
 struct mst_cel_program *mst_cel_compile_within(struct mst_str expression, uint64_t effort_max,
                                                uint64_t *ret_effort, struct mst_err *err);
+/* Lowers MST_CEL_COST_MAX for this program. The cost of a result then includes the difference. */
+void mst_cel_limit_cost(struct mst_cel_program *program, uint32_t steps);
 void mst_cel_free(struct mst_cel_program *program);
 /* The memory that it holds. */
 size_t mst_cel_bytes(const struct mst_cel_program *program);

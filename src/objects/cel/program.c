@@ -13,7 +13,7 @@ struct mst_cel_program {
     struct mst_str text;
     struct cel_node *root;
     struct cel_value *variables;
-    uint64_t reads, effort_max;
+    uint64_t reads, effort_max, withheld;
 };
 
 void *mst_cel_reject(struct cel_compiler *compiler, uint32_t at, const char *format, ...)
@@ -104,6 +104,11 @@ uint64_t mst_cel_reads(const struct mst_cel_program *program)
     return program->reads;
 }
 
+void mst_cel_limit_cost(struct mst_cel_program *program, uint32_t steps)
+{
+    program->withheld = MST_CEL_COST_MAX - MST_MIN(steps, (uint32_t)MST_CEL_COST_MAX);
+}
+
 void mst_cel_free(struct mst_cel_program *program)
 {
     if (!program)
@@ -135,7 +140,7 @@ mst_rc mst_cel_matches(struct mst_cel_program *program, const struct mst_cel_dev
                            .node = program->root,
                            .extra_max = program->effort_max };
     run.variables[0] = mst_cel_device_value(&run, device);
-    run.cost = 0;
+    run.cost = program->withheld;
     struct cel_value value = mst_cel_eval(&run, program->root);
     if (run.fatal.kind)
         value = run.fatal;

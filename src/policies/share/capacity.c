@@ -4,7 +4,7 @@
  * A node is open unless it is cordoned or its condition Ready is not True.
  */
 #include "cluster/closing.h"
-#include "dra/counts.h"
+#include "dra/gpus.h"
 #include "share/share_internal.h"
 
 #define NODE_AMOUNT_MAX (INT64_C(1) << 46)
@@ -89,38 +89,27 @@ void mst_capacity_node_removed(struct mst_share *s, uint32_t row)
     s->stale = s->nodes_changed = true;
 }
 
-/* KAI counts a MIG device as one GPU for each of its compute slices: 3 for mig-3g.20gb. */
-static int64_t gpus_in(const struct mst_share *s, mst_sym resource)
+/* KAI counts a MIG resource as one GPU for each of its compute slices: 3 for mig-3g.20gb. */
+static int64_t gpus_for_kai(struct mst_str name)
 {
-    static const char mig[] = "nvidia.com/mig-";
-    const size_t at = strlen(mig);
-    const struct mst_str name = mst_sym_str(s->engine->syms, resource);
-    if (mst_str_has_prefix(name, mig) && name.n > at + 1 && name.p[at] >= '1' &&
+    const size_t at = strlen(MST_MIG_PREFIX);
+    if (mst_str_has_prefix(name, MST_MIG_PREFIX) && name.n > at + 1 && name.p[at] >= '1' &&
         name.p[at] <= '9' && name.p[at + 1] == 'g')
         return name.p[at] - '0';
-    const mst_sym provider = mst_devices_provider(s->engine->cluster.devices, resource);
-    for (uint32_t i = 0; i < s->gpu_classes.n; i++)
-        if (s->gpu_classes.v[i] == provider)
-            return 1;
-    return mst_str_is(name, "nvidia.com/gpu") || mst_str_is(name, "amd.com/gpu");
+    return mst_str_is(name, "amd.com/gpu");
 }
 
 int64_t mst_counter_weight(const struct mst_share *s, const struct mst_team_counter *counter,
                            mst_sym resource)
 {
-    if (counter->all_gpus)
-        return gpus_in(s, resource);
-    if (counter->device_class == MST_SYM_NONE)
-        return resource == counter->resource;
-    return mst_devices_provider(s->engine->cluster.devices, resource) == counter->device_class;
-}
-
-mst_sym_list mst_counter_classes(const struct mst_share *s, const struct mst_team_counter *counter)
-{
-    if (counter->all_gpus)
-        return (mst_sym_list){ s->gpu_classes.v, s->gpu_classes.n };
-    return (mst_sym_list){ (mst_sym *)&counter->device_class,
-                           counter->device_class != MST_SYM_NONE };
+    if (resource == counter->resource)
+        return counter->unit;
+    if (counter->unit == 1 && counter->device_class == MST_SYM_NONE)
+        return 0;
+    const bool kai = counter->unit > 1 && s->ledger.args.source == MST_TEAMS_KAI;
+    const int64_t gpus = kai ? gpus_for_kai(mst_sym_str(s->engine->syms, resource)) : 0;
+    const struct mst_device_rule rule = mst_counter_rule(s, counter);
+    return gpus ? gpus * MST_GPU : mst_devices_weight(s->engine->cluster.devices, &rule, resource);
 }
 
 /* Returns what each node has of the counter apart from devices. It resets the scratch arena. */
@@ -135,9 +124,8 @@ static const int64_t *allocatable_of(struct mst_share *s, const struct mst_team_
         return nodes->pods_allowed;
     int64_t *amounts = MST_NEW_N(&s->scratch, int64_t, nodes->count);
     for (uint32_t r = 0; r < nodes->resource_count; r++) {
-        const int64_t weight = r == column    ? 1
-                               : of->all_gpus ? gpus_in(s, nodes->resource_name[r])
-                                              : 0;
+        const bool counts = r == column || (of->unit > 1 && r >= MST_RES_FIXED);
+        const int64_t weight = counts ? mst_counter_weight(s, of, nodes->resource_name[r]) : 0;
         for (uint32_t row = 0; weight && row < nodes->count; row++)
             if (nodes->allocatable[r][row] > 0)
                 amounts[row] += weight * MST_MIN(nodes->allocatable[r][row], NODE_AMOUNT_MAX);
@@ -149,16 +137,17 @@ uint64_t mst_pools_offering(struct mst_share *s, const struct mst_team_counter *
 {
     const struct mst_cluster *c = &s->engine->cluster;
     const int64_t *amounts = allocatable_of(s, counter);
-    const mst_sym_list classes = mst_counter_classes(s, counter);
+    const struct mst_device_rule rule = mst_counter_rule(s, counter);
     bool *rows = MST_NEW_N(&s->scratch, bool, c->nodes.count);
     uint64_t pools = 0;
     for (uint32_t row = 0; row < c->nodes.count; row++)
         pools |= amounts[row] > 0 ? mst_pool_of_node(s, row) : 0;
-    for (uint64_t rest = classes.n ? s->pools.present & ~pools : 0; rest; rest &= rest - 1) {
+    for (uint64_t rest = mst_counter_has_devices(s, counter) ? s->pools.present & ~pools : 0; rest;
+         rest &= rest - 1) {
         const uint64_t pool = rest & -rest;
         for (uint32_t row = 0; row < c->nodes.count; row++)
             rows[row] = mst_pool_of_node(s, row) == pool;
-        pools |= mst_devices_total(c->devices, classes, rows) ? pool : 0;
+        pools |= mst_devices_total(c->devices, &rule, rows) ? pool : 0;
     }
     return pools;
 }
@@ -176,8 +165,10 @@ void mst_supply_count(struct mst_share *s, uint32_t counter, bool devices, struc
         by_driver[row] = amounts[row] <= 0;
         out->nodes += by_driver[row] ? 0 : MST_MIN(amounts[row], NODE_AMOUNT_MAX);
     }
+    const struct mst_device_rule rule = mst_counter_rule(s, of);
     if (devices)
-        out->devices = mst_devices_total(c->devices, mst_counter_classes(s, of), by_driver);
+        out->devices =
+            mst_counter_has_devices(s, of) ? mst_devices_total(c->devices, &rule, by_driver) : 0;
 }
 
 static void recount_jobs(struct mst_share *s)

@@ -4,7 +4,7 @@
 #include "api/api.h"
 #include "cluster/affinity.h"
 #include "cluster/job_queue.h"
-#include "dra/counts.h"
+#include "dra/cards.h"
 #include "share/holds.h"
 #include "share/share_internal.h"
 
@@ -127,13 +127,15 @@ void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, 
             out[r] = counter->pool & pools ? out[counter->total] : 0;
             continue;
         }
-        const mst_sym_list classes = mst_counter_classes(s, counter);
         int64_t sum = counter->resource == s->pods_name;
-        for (uint32_t i = 0; i < classes.n; i++)
-            sum += mst_devices_charged(c->devices, classes.v[i], pod, in_trial);
+        if (mst_counter_has_devices(s, counter)) {
+            const struct mst_device_rule rule = mst_counter_rule(s, counter);
+            sum += mst_devices_charged(c->devices, &rule, pod, in_trial);
+        }
         for (uint32_t i = 0; i < usage->amounts.n; i++)
-            sum += mst_counter_weight(s, counter, usage->amounts.v[i].name) *
-                   MST_MIN(usage->amounts.v[i].amount, MST_POD_AMOUNT_MAX);
+            sum = MST_MIN(sum, MST_POD_AMOUNT_MAX) +
+                  mst_counter_weight(s, counter, usage->amounts.v[i].name) *
+                      MST_MIN(usage->amounts.v[i].amount, MST_POD_AMOUNT_MAX);
         out[r] = MST_MIN(sum, MST_POD_AMOUNT_MAX);
     }
 }
@@ -163,10 +165,19 @@ static void note_pod(void *ctx, uint32_t pod)
 void mst_note_sharers(struct mst_share *s, uint32_t pod)
 {
     for (uint32_t r = 0; s->has_classes && r < s->ledger.counters.n; r++) {
-        const mst_sym_list classes = mst_counter_classes(s, &s->ledger.counters.v[r]);
-        for (uint32_t i = 0; i < classes.n; i++)
-            mst_devices_sharers(s->engine->cluster.devices, classes.v[i], pod, note_pod, s);
+        const struct mst_device_rule rule = mst_counter_rule(s, &s->ledger.counters.v[r]);
+        if (mst_counter_has_devices(s, &s->ledger.counters.v[r]))
+            mst_devices_sharers(s->engine->cluster.devices, &rule, pod, note_pod, s);
     }
+}
+
+void mst_note_device_users(struct mst_share *s)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        if (c->pods.v[pod].live && (mst_devices_pod_declares_claims(c->devices, pod) ||
+                                    requests_devices(c, &c->pods.v[pod])))
+            mst_group_log_add(&s->journal.pods, pod);
 }
 
 /* Without its amounts, which another pod can change. */

@@ -129,3 +129,18 @@ void mst_divide(int64_t total, struct mst_claimant *claimants, uint32_t count,
     else
         divide_surplus(total - (int64_t)guaranteed, claimants, count, parts);
 }
+
+void mst_divide_units(int64_t total, int64_t unit, struct mst_claimant *claimants, uint32_t count,
+                      struct mst_arena *arena)
+{
+    struct mst_claimant *const end = claimants + count;
+    for (const struct mst_claimant *c = claimants; c < end; c++)
+        unit = total % unit || c->demand % unit ? 1 : unit;
+    for (struct mst_claimant *c = claimants; c < end; c++) {
+        c->guarantee /= unit;
+        c->demand /= unit;
+    }
+    mst_divide(total / unit, claimants, count, arena);
+    for (struct mst_claimant *c = claimants; c < end; c++)
+        c->share *= unit;
+}

@@ -19,5 +19,8 @@ struct mst_claimant {
  */
 void mst_divide(int64_t total, struct mst_claimant *claimants, uint32_t count,
                 struct mst_arena *arena);
+/* Likewise, but if the total and the demands are multiples of `unit`, so are the shares. */
+void mst_divide_units(int64_t total, int64_t unit, struct mst_claimant *claimants, uint32_t count,
+                      struct mst_arena *arena);
 
 #endif

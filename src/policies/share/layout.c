@@ -2,7 +2,8 @@
  * layout.c - which teams and counters exist. When that changes, the ledger is built anew.
  */
 #include "base/sort.h"
-#include "dra/counts.h"
+#include "dra/cards.h"
+#include "dra/gpus.h"
 #include "dra/report.h"
 #include "share/share_internal.h"
 
@@ -14,25 +15,54 @@ struct counters {
     uint32_t n;
 };
 
-/* A class and the extended resource that it provides give the same counter, but for its name. */
+/* Returns whether a guarantee or the argument `resources` names the resource, in any pool. */
+static bool is_promised(const struct mst_share *s, struct mst_str resource)
+{
+    const struct mst_team_tree *tree = mst_team_store_tree(s->store);
+    bool named = false;
+    for (uint32_t i = 0; i < s->ledger.args.resource_count; i++)
+        named |= mst_str_eq(s->ledger.args.resources[i], resource);
+    for (uint32_t i = 0; i < tree->resources.n; i++)
+        named |= tree->resources.v[i].guaranteed &&
+                 mst_str_eq(mst_amount_resource(mst_sym_str(tree->syms, tree->resources.v[i].name)),
+                            resource);
+    return named;
+}
+
+/* Returns whether a job under this name would lose its guarantee if nvidia.com/gpu counted it. */
+static bool rivals_gpus(const struct mst_share *s, struct mst_str resource)
+{
+    return !mst_str_is(resource, MST_GPU_RESOURCE) && is_promised(s, resource) &&
+           is_promised(s, MST_STR(MST_GPU_RESOURCE));
+}
+
+/*
+ * A class and the extended resource that it provides give the same counter, but for its name. The
+ * class of nvidia.com/gpu counts less than that resource, and stands for it only as its rival.
+ */
 static struct mst_team_counter counter_named(const struct mst_share *s, mst_sym name)
 {
     const struct mst_devices *devices = s->engine->cluster.devices;
-    const struct mst_str text = mst_amount_resource(mst_sym_str(s->engine->syms, name));
-    const struct mst_str pool = mst_amount_pool(mst_sym_str(s->engine->syms, name));
+    struct mst_syms *syms = s->engine->syms;
+    const struct mst_str text = mst_amount_resource(mst_sym_str(syms, name));
+    const struct mst_str pool = mst_amount_pool(mst_sym_str(syms, name));
     const size_t prefix = strlen(MST_DEVICE_CLASS_PREFIX);
-    struct mst_team_counter counter = { .name = name,
-                                        .resource = mst_sym_of(s->engine->syms, text) };
-    counter.all_gpus = s->ledger.args.source == MST_TEAMS_KAI && mst_str_is(text, "nvidia.com/gpu");
+    struct mst_team_counter counter = { .name = name, .resource = mst_sym_of(syms, text) };
     if (pool.p)
-        counter.pool = mst_pool_named(s, mst_sym_of(s->engine->syms, pool));
+        counter.pool = mst_pool_named(s, mst_sym_of(syms, pool));
     if (mst_str_has_prefix(text, MST_DEVICE_CLASS_PREFIX))
         counter.device_class =
-            mst_sym_of(s->engine->syms, (struct mst_str){ text.p + prefix, text.n - prefix });
+            mst_sym_of(syms, (struct mst_str){ text.p + prefix, text.n - prefix });
     else
         counter.device_class = mst_devices_provider(devices, counter.resource);
     if (counter.device_class != MST_SYM_NONE)
         counter.resource = mst_devices_provided(devices, counter.device_class);
+    if (counter.resource == mst_sym_of_text(syms, MST_GPU_RESOURCE) && rivals_gpus(s, text)) {
+        MST_AUTO(mst_buf) alias = { 0 };
+        mst_buf_printf(&alias, MST_GPU_RESOURCE "%s", text.p + text.n); /* with its "@POOL" */
+        counter.name = mst_sym_of(syms, mst_buf_span(&alias));
+    }
+    counter.unit = mst_share_unit(mst_sym_str(syms, counter.name));
     return counter;
 }
 
@@ -41,7 +71,7 @@ static uint32_t index_of(const struct mst_team_counter *v, uint32_t n,
 {
     uint32_t i = 0;
     while (i < n && (v[i].resource != counter.resource || v[i].pool != counter.pool ||
-                     v[i].device_class != counter.device_class))
+                     v[i].device_class != counter.device_class || v[i].unit != counter.unit))
         i++;
     return i;
 }
@@ -89,27 +119,29 @@ static void share_by_pool(struct mst_share *s, struct counters *all, uint32_t to
         all->v[r].shared |= all->v[r].pool && all->v[r].total == total;
 }
 
-/* KAI takes a class for one of GPUs if its name says so. Returns whether the list has changed. */
-static bool find_gpu_classes(struct mst_share *s)
+static void find_gpu_rule(struct mst_share *s, const struct mst_team_tree *tree)
 {
     const struct mst_devices *devices = s->engine->cluster.devices;
-    const mst_sym_list classes = mst_devices_classes(s->engine->cluster.devices, &s->scratch);
-    const mst_sym provider =
-        mst_devices_provider(devices, mst_sym_of_text(s->engine->syms, "nvidia.com/gpu"));
-    const uint64_t before = s->gpu_classes_hash;
-    s->gpu_classes_hash = s->gpu_classes.n = 0;
-    for (uint32_t i = 0; i < classes.n; i++) {
-        if (classes.v[i] != provider &&
-            !mst_str_contains(mst_sym_str(s->engine->syms, classes.v[i]), "gpu"))
-            continue;
+    const mst_sym_list classes =
+        mst_devices_gpu_classes(devices, s->ledger.args.source == MST_TEAMS_KAI, &s->scratch);
+    s->gpu_classes.n = s->gpus_apart.n = 0;
+    for (uint32_t i = 0; i < classes.n; i++)
         mst_vec_push(&s->gpu_classes, classes.v[i]);
-        s->gpu_classes_hash +=
-            mst_hash_mix(classes.v[i], mst_devices_provided(devices, classes.v[i]));
+    for (uint32_t i = 0; i < tree->resources.n; i++) {
+        const struct mst_team_counter counter = counter_named(s, tree->resources.v[i].name);
+        if (!rivals_gpus(s, mst_amount_resource(mst_sym_str(tree->syms, counter.name))))
+            continue;
+        mst_vec_push(&s->gpus_apart, counter.device_class != MST_SYM_NONE ? counter.device_class
+                                                                          : counter.resource);
     }
-    return s->gpu_classes_hash != before;
+    s->gpu_rule = (struct mst_device_rule){ { s->gpu_classes.v, s->gpu_classes.n },
+                                            MST_GPU,
+                                            !s->ledger.args.gpus_by_name,
+                                            { s->gpus_apart.v, s->gpus_apart.n } };
+    s->has_classes = mst_devices_classes(devices, &s->scratch).n > 0;
 }
 
-/* CPU, memory, and the extended resources that a node or a class offers. */
+/* CPU, memory, the extended resources that a node or a class offers, and NVIDIA's GPUs. */
 static void add_defaults(const struct mst_share *s, struct counters *all)
 {
     const struct mst_cluster *c = &s->engine->cluster;
@@ -121,12 +153,20 @@ static void add_defaults(const struct mst_share *s, struct counters *all)
         if (c->nodes.resource_extended[r] && mst_nodes_most(&c->nodes, r))
             names[n++] = c->nodes.resource_name[r];
     mst_sort(names, n, sizeof(*names), mst_sym_compare, c->syms);
-    for (uint32_t i = 0; i < n; i++)
+    bool gpus = false;
+    for (uint32_t i = 0; i < n; i++) {
         add(s, all, names[i], true);
+        gpus |= mst_gpu_of_resource(mst_sym_str(c->syms, names[i])) > 0;
+    }
     const mst_sym_list classes = mst_devices_classes(c->devices, &s->engine->share->scratch);
     for (uint32_t i = 0; i < classes.n; i++)
         if (mst_devices_provided(c->devices, classes.v[i]) != MST_SYM_NONE)
             add(s, all, mst_devices_provided(c->devices, classes.v[i]), true);
+    const mst_sym_list drivers = mst_devices_drivers(c->devices, &s->engine->share->scratch);
+    for (uint32_t i = 0; i < drivers.n; i++)
+        gpus |= mst_str_is(mst_sym_str(c->syms, drivers.v[i]), MST_GPU_DRIVER);
+    if (gpus && s->gpu_rule.gpus)
+        add(s, all, mst_sym_of_text(c->syms, MST_GPU_RESOURCE), true);
 }
 
 static void find_counters(struct mst_share *s, const struct mst_team_tree *tree,
@@ -145,7 +185,8 @@ static void find_counters(struct mst_share *s, const struct mst_team_tree *tree,
     }
     for (uint32_t i = 0; i < args->resource_count; i++)
         add(s, all, mst_sym_of(s->engine->syms, args->resources[i]), true);
-    if (!guaranteed && !args->resource_count)
+    s->shares_defaults = !guaranteed && !args->resource_count;
+    if (s->shares_defaults)
         add_defaults(s, all);
     for (uint32_t r = 0; r < all->n; r++) {
         const uint64_t offering = pooled[r] ? mst_pools_offering(s, &all->v[r]) : 0;
@@ -168,6 +209,13 @@ static bool has_counters(const struct mst_ledger *l, const struct counters *all)
 
 /* ---- teams ---- */
 
+/* The largest amounts stand for "no bound", and stay as they are. */
+static int64_t in_units(int64_t amount, int64_t unit)
+{
+    return amount > MST_TEAM_AMOUNT_MAX / unit ? MST_MAX(amount, MST_TEAM_AMOUNT_MAX)
+                                               : amount * unit;
+}
+
 /* `counter_of`: by resource of the tree. */
 static void take_amounts(struct mst_share *s, uint32_t team, const uint32_t *counter_of)
 {
@@ -178,9 +226,11 @@ static void take_amounts(struct mst_share *s, uint32_t team, const uint32_t *cou
         of[r] = (struct mst_balance){ .limit = MST_TEAM_UNLIMITED, .weight = t->weight };
     for (uint32_t i = 0; i < tree->resources.n; i++) {
         struct mst_balance *b = &of[counter_of[i]];
-        b->limit = MST_MIN(b->limit, t->amounts[i].limit);
-        b->guarantee = MST_MIN(MST_MAX(b->guarantee, t->amounts[i].guarantee), b->limit);
-        const int64_t unlent = MST_MIN(t->amounts[i].unlent, UNLENT_MAX);
+        const int64_t unit = s->ledger.counters.v[counter_of[i]].unit;
+        b->limit = MST_MIN(b->limit, in_units(t->amounts[i].limit, unit));
+        b->guarantee =
+            MST_MIN(MST_MAX(b->guarantee, in_units(t->amounts[i].guarantee, unit)), b->limit);
+        const int64_t unlent = MST_MIN(in_units(t->amounts[i].unlent, unit), UNLENT_MAX);
         b->unlent = MST_MIN(MST_MAX(b->unlent, unlent), b->limit);
         b->weight = t->amounts[i].weight;
         s->teams[team].limited |= b->limit != MST_TEAM_UNLIMITED;
@@ -236,11 +286,9 @@ static void make_teams(struct mst_share *s)
         };
         s->ranks[team].slot = MST_SLOT_NONE;
     }
-    s->has_unlent = s->has_classes = false;
-    for (uint32_t r = 0; r < n; r++) {
+    s->has_unlent = false;
+    for (uint32_t r = 0; r < n; r++)
         s->supplies[r].uncounted_min = INT64_MAX;
-        s->has_classes |= mst_counter_classes(s, &l->counters.v[r]).n > 0;
-    }
     s->held_ns = s->sweep_ns = s->review_ns = INT64_MAX;
     if (l->tree)
         read_tree(s);
@@ -320,10 +368,18 @@ void mst_layout_update(struct mst_share *s)
     const uint64_t generation = mst_team_store_generation(s->store);
     struct counters all = { .n = 0 };
     mst_arena_reset(&s->scratch);
-    bool changed = mst_pools_list(s, tree);
-    changed |= s->ledger.args.source == MST_TEAMS_KAI && find_gpu_classes(s);
-    if (tree)
+    const bool changed = mst_pools_list(s, tree), had_classes = s->has_classes;
+    bool counts_devices = false;
+    if (tree) {
+        find_gpu_rule(s, tree);
         find_counters(s, tree, &all);
+    }
+    for (uint32_t r = 0; r < all.n; r++)
+        counts_devices |= mst_counter_has_devices(s, &all.v[r]);
+    if (s->inventory_changed && (counts_devices || had_classes))
+        mst_note_device_users(s);
+    s->inventory_changed = false;
+    s->has_classes = counts_devices;
     if (changed || !s->team_count || generation != s->tree_generation ||
         !has_counters(&s->ledger, &all))
         rebuild(s, tree, &all);

@@ -18,7 +18,7 @@ struct mst_team_counter {
     mst_sym resource;     /* in requests and allocatable; MST_SYM_NONE: only claims ask for it */
     mst_sym device_class; /* whose devices count as well, or MST_SYM_NONE */
     bool shared;
-    bool all_gpus;  /* As in KAI, it counts GPUs of every kind. */
+    int64_t unit;   /* mst_share_unit of its name; above 1, it counts by mst_share.gpu_rule */
     uint64_t pool;  /* RESOURCE@POOL has the bit of its pool here (pools_internal.h), others 0. */
     uint32_t total; /* This is the counter of RESOURCE, which comes earlier. */
     int64_t capacity;

@@ -16,13 +16,14 @@ static void back_children(struct mst_reclaim *r, const struct mst_ledger *l, uin
                           uint32_t k)
 {
     const int64_t own = r->backed.v[team * r->shared.n + k];
+    const int64_t unit = l->counters.v[r->shared.v[k]].unit;
     __int128 sum = 0;
     MST_EACH_CHILD_TEAM (child, l->tree, team)
         sum += MST_MIN(r->backed.v[child * r->shared.n + k], own);
     MST_EACH_CHILD_TEAM (child, l->tree, team) {
         int64_t *backed = &r->backed.v[child * r->shared.n + k];
         const int64_t most = MST_MIN(*backed, own);
-        const int64_t part = sum > own ? (int64_t)((__int128)most * own / sum) : most;
+        const int64_t part = sum > own ? (int64_t)((__int128)most * own / sum / unit) * unit : most;
         r->leaves.v[team].overbooked |= part < *backed;
         *backed = part;
     }

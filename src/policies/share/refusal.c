@@ -3,6 +3,7 @@
  */
 #include "cluster/job_queue.h"
 #include "context/counts.h"
+#include "dra/gpus.h"
 #include "effects/failure.h"
 #include "effects/pre_bind.h"
 #include "placement/solver.h"
@@ -10,6 +11,24 @@
 
 #define REASON "NotReadyForScheduling"
 #define PREFIX "queue "
+
+int64_t mst_share_unit(struct mst_str resource)
+{
+    return mst_str_is(mst_amount_resource(resource), MST_GPU_RESOURCE) ? MST_GPU : 1;
+}
+
+int64_t mst_share_round_up(struct mst_str resource, int64_t amount)
+{
+    const int64_t unit = mst_share_unit(resource);
+    return amount >= MST_TEAM_AMOUNT_MAX ? amount : (amount + unit - 1) / unit * unit;
+}
+
+struct mst_str mst_share_number(struct mst_str resource, int64_t amount, struct mst_arena *arena)
+{
+    const int64_t unit = amount >= MST_TEAM_AMOUNT_MAX ? 1 : mst_share_unit(resource);
+    return amount % unit ? mst_arena_printf(arena, "%.15g", (double)amount / (double)unit)
+                         : mst_arena_printf(arena, "%lld", (long long)(amount / unit));
+}
 
 struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                                      struct mst_arena *arena)
@@ -20,7 +39,7 @@ struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                        mst_str_has_prefix(resource, "hugepages-");
     if (bytes || mst_str_is(resource, "cpu"))
         return mst_resource_text(bytes ? MST_RES_MEMORY : MST_RES_CPU, amount, arena);
-    return mst_arena_printf(arena, "%lld", (long long)amount);
+    return mst_share_number(resource, amount, arena);
 }
 
 static struct mst_str hold_text(const struct mst_share *s, uint32_t slot, struct mst_arena *arena)

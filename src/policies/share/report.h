@@ -2,7 +2,7 @@
  * report.h - the state of team queues, for drivers.
  *
  * Every function may be called between steps, also before the first, and changes no decision.
- * Amounts are as in teams/tree.h.
+ * Amounts are as in teams/tree.h, times mst_share_unit.
  */
 #ifndef MST_SHARE_REPORT_H
 #define MST_SHARE_REPORT_H
@@ -132,6 +132,19 @@ void mst_share_limit_preview(struct mst_engine *engine);
 struct mst_str mst_share_exempt_text(struct mst_engine *engine, struct mst_ref job,
                                      struct mst_str resource, struct mst_arena *arena);
 
+/* An amount that nothing provides, or an accelerator that no amount counts. */
+struct mst_share_gap {
+    struct mst_str message, remedy;
+};
+typedef MST_LIST(struct mst_share_gap) mst_share_gaps;
+mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *arena);
+
+/* Returns what one of a resource is in the ledger: 1000 for nvidia.com/gpu, and otherwise 1. */
+int64_t mst_share_unit(struct mst_str resource);
+/* Returns the least amount that a queue can name and that covers `amount`. */
+int64_t mst_share_round_up(struct mst_str resource, int64_t amount);
+/* An amount as a decimal number of GPUs, or else as the integer that it is. */
+struct mst_str mst_share_number(struct mst_str resource, int64_t amount, struct mst_arena *arena);
 /* An amount of a resource as messages print it. */
 struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
                                      struct mst_arena *arena);

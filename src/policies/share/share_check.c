@@ -85,7 +85,7 @@ static void check_team(const struct mst_share *s, uint32_t team, uint32_t counte
     mst_assert(load->idle_below == idle && load->idle == MST_MAX(idle, b->unlent - load->used));
     mst_assert(s->teams[team].wants[counter].sum == wanted);
     mst_assert(b->demand == (l->counters.v[counter].shared ? mst_demand_of(s, team, counter) : 0));
-    mst_divide(b->share, v, n, &arena);
+    mst_divide_units(b->share, l->counters.v[counter].unit, v, n, &arena);
     n = 0;
     MST_EACH_CHILD_TEAM (child, l->tree, team)
         mst_assert(l->accounts[child].of[counter].share == v[n++].share);

@@ -14,6 +14,7 @@
 #include "cluster/limits.h"
 #include "cluster/tree.h"
 #include "context/context.h"
+#include "dra/counts.h"
 #include "queue/queue_backlog.h"
 #include "share/ledger.h"
 #include "share/pools_internal.h"
@@ -209,8 +210,9 @@ struct mst_share {
     struct mst_map closed_nodes; /* by symbol: cordoned (0) or not ready (1) */
     struct mst_map node_amounts; /* by symbol: a hash of what it has */
     bool has_unlent, has_classes;
-    MST_VEC(mst_sym) gpu_classes; /* Their devices count for a counter with `all_gpus`. */
-    uint64_t gpu_classes_hash;
+    bool inventory_changed, shares_defaults; /* the latter: the counters follow the cluster */
+    struct mst_device_rule gpu_rule;         /* of nvidia.com/gpu; its lists are in the next two */
+    MST_VEC(mst_sym) gpu_classes, gpus_apart;
     struct mst_pools pools;
     uint64_t capacity_generation;
 
@@ -297,8 +299,19 @@ bool mst_node_is_unready(const struct mst_share *s, uint32_t row);
 /* Returns how much one unit of a requested or allocatable resource adds to the counter. */
 int64_t mst_counter_weight(const struct mst_share *s, const struct mst_team_counter *counter,
                            mst_sym resource);
-/* Returns the classes whose devices the counter counts. */
-mst_sym_list mst_counter_classes(const struct mst_share *s, const struct mst_team_counter *counter);
+/* Returns which devices the counter counts. */
+static inline struct mst_device_rule mst_counter_rule(const struct mst_share *s,
+                                                      const struct mst_team_counter *counter)
+{
+    const mst_sym_list own = { (mst_sym *)&counter->device_class,
+                               counter->device_class != MST_SYM_NONE };
+    return counter->unit > 1 ? s->gpu_rule : (struct mst_device_rule){ .classes = own, .unit = 1 };
+}
+static inline bool mst_counter_has_devices(const struct mst_share *s,
+                                           const struct mst_team_counter *counter)
+{
+    return s->has_classes && (counter->unit > 1 || counter->device_class != MST_SYM_NONE);
+}
 /* Returns the pools in which some node, open or not, has the counter's resource. */
 uint64_t mst_pools_offering(struct mst_share *s, const struct mst_team_counter *counter);
 /* The `nodes` and, if asked for, the `devices` of a counter's supply. */
@@ -313,6 +326,8 @@ bool mst_pod_is_pinned(const struct mst_share *s, const struct mst_pod *pod);
 void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, int64_t *out);
 /* Notes the pods whose charge for a shared claim depends on this one. */
 void mst_note_sharers(struct mst_share *s, uint32_t pod);
+/* Notes the pods whose amounts depend on classes and slices. */
+void mst_note_device_users(struct mst_share *s);
 /* Notes the jobs of a pod from the journal, if it has changed. */
 void mst_pod_review(struct mst_share *s, uint32_t pod);
 mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod);

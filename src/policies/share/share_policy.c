@@ -43,6 +43,7 @@ static void done(struct mst_engine *engine)
     mst_layout_done(s);
     mst_pools_done(&s->pools);
     mst_vec_done(&s->gpu_classes);
+    mst_vec_done(&s->gpus_apart);
     mst_vec_done(&s->ledger.counters);
     mst_vec_done(&s->ledger.charges);
     mst_vec_done(&s->ledger.amounts);
@@ -151,8 +152,8 @@ static void node_removed(struct mst_engine *engine, uint32_t row)
 static void inventory_changed(struct mst_engine *engine, mst_kind kind)
 {
     struct mst_share *s = engine->share;
-    if (s->has_classes || kind == MST_KIND_DEVICE_CLASS)
-        s->stale = s->nodes_changed = s->devices_changed = true;
+    if (s->has_classes || s->shares_defaults || kind == MST_KIND_DEVICE_CLASS)
+        s->stale = s->nodes_changed = s->devices_changed = s->inventory_changed = true;
 }
 
 static void other_object(struct mst_engine *engine, const struct mst_object *object, bool exists)

@@ -41,7 +41,8 @@ static void pass_on(struct mst_share *s, uint32_t team, uint32_t counter, int64_
     struct mst_want *want = &s->teams[parent].wants[counter];
     const int64_t old_sum = want->sum, lower = MST_MIN(old_demand, b->demand);
     want->sum += b->demand - old_demand;
-    if (want->divide || (lower > b->share && lower >= b->guarantee))
+    const bool same_grain = (b->demand - old_demand) % s->ledger.counters.v[counter].unit == 0;
+    if (want->divide || (lower > b->share && lower >= b->guarantee && same_grain))
         return;
     if (MST_MAX(old_sum, want->sum) <= total && b->weight)
         set_share(s, team, counter, b->demand);
@@ -78,7 +79,8 @@ static void divide(struct mst_share *s, uint32_t team, uint32_t counter)
         v[n++] = (struct mst_claimant){ b->guarantee, b->demand, b->weight,
                                         tree->teams.v[child].priority, 0 };
     }
-    mst_divide(s->ledger.accounts[team].of[counter].share, v, n, &s->scratch);
+    mst_divide_units(s->ledger.accounts[team].of[counter].share, s->ledger.counters.v[counter].unit,
+                     v, n, &s->scratch);
     n = 0;
     MST_EACH_CHILD_TEAM (child, tree, team)
         set_share(s, child, counter, v[n++].share);

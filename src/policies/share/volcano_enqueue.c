@@ -11,8 +11,7 @@
 #include "codec/doc.h"
 #include "context/context.h"
 #include "effects/queue_writes.h"
-#include "share/ledger.h"
-#include "share/report.h"
+#include "share/share_internal.h"
 #include "share/volcano_queues.h"
 
 #define PERIOD_NS MST_NS_PER_S
@@ -156,10 +155,11 @@ struct round {
 static int64_t amount_of(const struct round *r, const struct group *g, uint32_t counter)
 {
     const struct mst_team_counter *c = &r->l->counters.v[counter];
-    for (uint32_t i = 0; i < g->minimum.n; i++)
-        if (g->minimum.v[i].name == c->name || g->minimum.v[i].name == c->resource)
-            return g->minimum.v[i].amount;
-    return 0;
+    __int128 sum = 0;
+    for (const struct mst_request *m = g->minimum.v; m < g->minimum.v + g->minimum.n; m++)
+        sum += (__int128)m->amount *
+               (m->name == c->name ? c->unit : mst_counter_weight(r->engine->share, c, m->name));
+    return (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
 }
 
 static void count_enqueued(const struct round *r, const struct group *g)

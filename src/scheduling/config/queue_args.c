@@ -116,9 +116,9 @@ static const struct mst_value *read_exempt(const struct reading *r, const char *
 struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
                                           const struct mst_value *args)
 {
-    static const char *const fields[] = { "source",          "reclaim",   "resources",
-                                          "usageHalfLife",   "poolLabel", "exemptNamespaces",
-                                          "exemptSchedulers" };
+    static const char *const fields[] = { "source",           "reclaim",   "resources",
+                                          "usageHalfLife",    "poolLabel", "exemptNamespaces",
+                                          "exemptSchedulers", "countGPUs" };
     struct mst_queue_args out = { 0 };
     struct reading r = { mst_args_reading(reader),
                          args ? mst_value_get(args, "queues") : NULL,
@@ -138,6 +138,9 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
     if (mst_cfg_str(&r.rd, r.queues, r.path, "poolLabel", &out.pool_label) && out.pool_label.n &&
         !mst_name_ok(MST_NAME_LABEL_KEY, out.pool_label))
         invalid(&r, "poolLabel", "must be the key of a node label, such as nvidia.com/gpu.product");
+    if (mst_cfg_str(&r.rd, r.queues, r.path, "countGPUs", &text) &&
+        !(out.gpus_by_name = mst_str_is(text, "ByName")) && !mst_str_is(text, "ByDevice"))
+        invalid(&r, "countGPUs", "must be ByDevice or ByName");
     if (mst_cfg_str(&r.rd, r.queues, r.path, "usageHalfLife", &text) &&
         (mst_duration_parse(text, &out.half_life_ns, &err) ||
          (out.half_life_ns && out.half_life_ns < MST_NS_PER_S)))
@@ -145,15 +148,16 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
     return out;
 }
 
-void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_writer *w)
+static void write_fields(const struct mst_queue_args *args, struct mst_json_writer *w)
 {
-    mst_jw_object_begin(w);
     mst_jw_put_str(w, "source", mst_str_of(SOURCES[args->source]));
     mst_jw_put_str(w, "reclaim", mst_str_of(MODES[args->reclaim]));
     if (args->resource_count)
         mst_jw_put_strs(w, "resources", args->resources, args->resource_count);
     mst_cfg_put_duration(w, "usageHalfLife", args->half_life_ns);
     mst_jw_put_nonempty(w, "poolLabel", args->pool_label);
+    if (args->gpus_by_name)
+        mst_jw_put_str(w, "countGPUs", MST_STR("ByName"));
     if (args->exempt_namespaces) {
         mst_jw_key(w, "exemptNamespaces");
         mst_jw_value(w, args->exempt_namespaces);
@@ -162,6 +166,13 @@ void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_wri
         mst_jw_key(w, "exemptSchedulers");
         mst_jw_value(w, args->exempt_schedulers);
     }
+}
+
+/* The default of countGPUs is left out, because released commands read this and reject it. */
+void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    write_fields(args, w);
     mst_jw_object_end(w);
 }
 
@@ -171,8 +182,11 @@ void mst_queue_args_print(const struct mst_args_reader *r, const struct mst_valu
     const struct mst_queue_args given = mst_queue_args_read(r, args);
     if (given.source == MST_TEAMS_OFF)
         return;
-    mst_jw_key(w, "queues");
-    mst_queue_args_write(&given, w);
+    mst_jw_put_object(w, "queues");
+    write_fields(&given, w);
+    if (!given.gpus_by_name)
+        mst_jw_put_str(w, "countGPUs", MST_STR("ByDevice"));
+    mst_jw_object_end(w);
 }
 
 static const struct mst_value *gang_args(const struct mst_cfg_profile *profile)

@@ -15,6 +15,7 @@ struct mst_queue_args {
     mst_team_source source;
     mst_reclaim_mode reclaim;                  /* with the source's default applied */
     int64_t half_life_ns;                      /* usageHalfLife; 0: no history */
+    bool gpus_by_name;                         /* countGPUs: ByName */
     struct mst_str pool_label;                 /* It is empty if there are no pools. */
     const struct mst_value *exempt_namespaces; /* It is a list of names, or NULL. */
     const struct mst_value *exempt_schedulers; /* So is this. */

@@ -50,7 +50,9 @@ static void add_queue(struct mst_metrics *m, const struct mst_share_report *repo
         const struct mst_share_resource *resource = &report->resources.v[r];
         const struct mst_share_amounts *a = &q->amounts[r];
         const struct mst_label_values labels = MST_LABEL_VALUES(q->name, resource->name);
-        const double unit = mst_str_is(mst_amount_resource(resource->name), "cpu") ? 1000 : 1;
+        const double unit = mst_str_is(mst_amount_resource(resource->name), "cpu")
+                                ? 1000
+                                : (double)mst_share_unit(resource->name);
         if (mst_share_concerns(report, q, r) || a->usage_seconds > 0)
             set(m, SECONDS, labels, a->usage_seconds / unit);
         if (!mst_share_concerns(report, q, r))

@@ -6,6 +6,8 @@
 #include "cluster/entity.h"
 #include "cluster/tree.h"
 #include "dra/dra_internal.h"
+#include "dra/gpus.h"
+#include "dra/report.h"
 
 mst_sym mst_devices_provider(const struct mst_devices *d, mst_sym resource)
 {
@@ -20,41 +22,134 @@ mst_sym mst_devices_provided(const struct mst_devices *d, mst_sym class_name)
     return mst_devices_provider(d, resource) == class_name ? resource : MST_SYM_NONE;
 }
 
-static int64_t fewest(mst_options options, mst_sym class_name)
+mst_sym_list mst_devices_gpu_classes(const struct mst_devices *d, bool kai, struct mst_arena *arena)
 {
-    int64_t least = options.n ? INT32_MAX : 0;
-    for (uint32_t i = 0; i < options.n; i++) {
-        const struct mst_option *o = &options.v[i];
-        const int64_t count = o->all ? 1 : MST_MAX(o->spec->count, (int64_t)1);
-        least =
-            MST_MIN(least, o->spec->class_name == class_name && !o->spec->admin_access ? count : 0);
-    }
-    return least;
+    const mst_sym_list all = mst_devices_classes(d, arena);
+    const mst_sym provider = mst_devices_provider(d, mst_sym_of_text(d->syms, MST_GPU_RESOURCE));
+    mst_sym_list found = { all.v, 0 };
+    for (uint32_t i = 0; i < all.n; i++)
+        if (all.v[i] == provider || (kai && mst_str_contains(mst_dra_text(d, all.v[i]), "gpu")))
+            found.v[found.n++] = all.v[i];
+    return found;
 }
 
-static int64_t devices_in(const struct mst_claim *claim, mst_sym class_name)
+static bool is_in(mst_sym_list list, mst_sym name)
+{
+    for (uint32_t i = 0; i < list.n; i++)
+        if (list.v[i] == name)
+            return true;
+    return false;
+}
+
+static bool by_device(const struct mst_device_rule *rule, mst_sym name)
+{
+    return rule->gpus && !is_in(rule->apart, name);
+}
+
+static int64_t by_class(const struct mst_device_rule *rule, mst_sym class_name)
+{
+    return is_in(rule->classes, class_name) ? rule->unit : 0;
+}
+
+static bool in_some_class(const struct mst_devices *d, mst_sym_list names,
+                          const struct mst_offer *offer)
+{
+    for (uint32_t i = 0; i < names.n; i++) {
+        const struct mst_class_row *klass = mst_map_get_ptr(&d->classes, MST_KEY(names.v[i]));
+        if (klass && mst_class_includes(d, klass, offer))
+            return true;
+    }
+    return false;
+}
+
+int64_t mst_devices_total(struct mst_devices *d, const struct mst_device_rule *rule,
+                          const bool *rows)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    int64_t total = 0;
+    for (uint32_t row = 0; row < d->cluster->nodes.count; row++) {
+        const struct mst_node_devices *node = rows[row] ? mst_node_devices(d, row) : NULL;
+        const struct mst_offer *offer;
+        for (struct mst_cursor at = { 0 }; node && (offer = mst_offer_next(node, &at));) {
+            const struct mst_device_id id = offer->account->id;
+            uint64_t key[] = { (uint64_t)id.driver << 32 | id.pool, id.name };
+            int64_t amount = rule->gpus ? mst_gpu_supplied(d, offer, &key[1]) : 0;
+            if (!amount || in_some_class(d, rule->apart, offer))
+                amount =
+                    in_some_class(d, rule->classes, offer) ? (amount ? amount : rule->unit) : 0;
+            const bool alone = key[1] == id.name && offer->account->pool->node != MST_SYM_NONE;
+            if (amount && mst_offer_reaches(d, offer, row) &&
+                (alone || mst_map_set(&seen, MST_KEY(key), 0)))
+                total += amount;
+        }
+    }
+    return total;
+}
+
+int64_t mst_devices_class_weight(const struct mst_devices *d, const struct mst_device_rule *rule,
+                                 mst_sym class_name)
+{
+    const int64_t part = by_device(rule, class_name) ? mst_gpu_of_class(d, class_name) : 0;
+    return part ? part : by_class(rule, class_name);
+}
+
+int64_t mst_devices_weight(const struct mst_devices *d, const struct mst_device_rule *rule,
+                           mst_sym resource)
+{
+    const mst_sym provider = mst_devices_provider(d, resource);
+    const bool named = by_device(rule, resource) && by_device(rule, provider);
+    const int64_t part = named ? mst_gpu_of_resource(mst_dra_text(d, resource)) : 0;
+    return part || provider == MST_SYM_NONE ? part : mst_devices_class_weight(d, rule, provider);
+}
+
+static int64_t asked(const struct mst_devices *d, const struct mst_device_rule *rule,
+                     const struct mst_option *option)
+{
+    const mst_sym name = option->spec->class_name;
+    const int64_t part = by_device(rule, name) ? mst_gpu_of_option(d, option) : 0;
+    const int64_t count = option->all ? 1 : MST_MIN(option->count, (int64_t)INT32_MAX);
+    return part ? part : count * by_class(rule, name);
+}
+
+static int64_t allocated(const struct mst_devices *d, const struct mst_device_rule *rule,
+                         const struct mst_option *option, const struct mst_account *account)
+{
+    const mst_sym name = option->spec->class_name;
+    const int64_t part = by_device(rule, name) ? mst_gpu_of_allocated(d, option, account) : 0;
+    return part ? part : by_class(rule, name);
+}
+
+static int64_t devices_in(const struct mst_devices *d, const struct mst_device_rule *rule,
+                          const struct mst_claim *claim)
 {
     const struct mst_grant *grant = mst_claim_grant(claim);
-    int64_t count = 0;
+    int64_t sum = 0;
     for (uint32_t i = 0; grant && i < grant->allocation->results.n; i++) {
         const struct mst_device_result *result = &grant->allocation->results.v[i];
         const struct mst_option *option = mst_plan_option(claim->plan, result->request);
-        count += option && option->spec->class_name == class_name && !result->admin_access;
+        if (option && !result->admin_access)
+            sum += allocated(d, rule, option, grant->accounts[i]);
     }
-    for (uint32_t i = 0; !grant && i < claim->plan->requests.n; i++)
-        count += fewest(claim->plan->requests.v[i], class_name);
-    return count;
+    for (uint32_t i = 0; !grant && i < claim->plan->requests.n; i++) {
+        const mst_options options = claim->plan->requests.v[i];
+        int64_t least = options.n ? INT64_MAX : 0;
+        for (const struct mst_option *o = options.v; o < options.v + options.n; o++)
+            least = MST_MIN(least, o->spec->admin_access ? 0 : asked(d, rule, o));
+        sum += least;
+    }
+    return sum;
 }
 
-/* Whether the claim exists and asks for the class in some alternative. */
-static bool names_class(const struct mst_use *use, mst_sym class_name)
+int64_t mst_devices_of_claim(const struct mst_devices *d, const struct mst_device_rule *rule,
+                             struct mst_str key)
 {
-    const struct mst_plan *plan = use->claim && !use->extended ? use->claim->plan : NULL;
-    for (uint32_t i = 0; plan && i < plan->requests.n; i++)
-        for (uint32_t k = 0; k < plan->requests.v[i].n; k++)
-            if (plan->requests.v[i].v[k].spec->class_name == class_name)
-                return true;
-    return false;
+    const struct mst_claim *claim = mst_map_get_ptr(&d->claims, key);
+    return claim && claim->plan ? devices_in(d, rule, claim) : 0;
+}
+
+static bool is_declared(const struct mst_use *use)
+{
+    return use->claim && !use->extended && use->claim->plan;
 }
 
 /* Whether the claim counts for `other` rather than for `pod`. */
@@ -72,30 +167,31 @@ static bool yields_to(const struct mst_cluster *c, uint32_t pod, uint32_t other,
     return other_runs || (same_job && !o->deleting && mst_pod_is_older(o, p));
 }
 
-int64_t mst_devices_charged(const struct mst_devices *d, mst_sym class_name, uint32_t row,
-                            bool in_trial)
+int64_t mst_devices_charged(const struct mst_devices *d, const struct mst_device_rule *rule,
+                            uint32_t row, bool in_trial)
 {
     const struct mst_pod_claims *pod = mst_pod_claims(d, row);
-    int64_t count = 0;
+    int64_t sum = 0;
     for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
         const struct mst_claim *claim = pod->uses.v[i].claim;
-        bool counts = names_class(&pod->uses.v[i], class_name);
-        for (uint32_t k = 0; counts && k < claim->users.n; k++)
-            counts = claim->users.v[k] == row ||
-                     !yields_to(d->cluster, row, claim->users.v[k], in_trial);
-        count += counts ? devices_in(claim, class_name) : 0;
+        int64_t amount = is_declared(&pod->uses.v[i]) ? devices_in(d, rule, claim) : 0;
+        for (uint32_t k = 0; amount && k < claim->users.n; k++)
+            if (claim->users.v[k] != row && yields_to(d->cluster, row, claim->users.v[k], in_trial))
+                amount = 0;
+        sum += amount;
     }
-    return count;
+    return sum;
 }
 
-void mst_devices_sharers(const struct mst_devices *d, mst_sym class_name, uint32_t row,
-                         void (*visit)(void *ctx, uint32_t pod), void *ctx)
+void mst_devices_sharers(const struct mst_devices *d, const struct mst_device_rule *rule,
+                         uint32_t row, void (*visit)(void *ctx, uint32_t pod), void *ctx)
 {
     const struct mst_pod_claims *pod = mst_pod_claims(d, row);
     for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
         const struct mst_claim *claim = pod->uses.v[i].claim;
-        const uint32_t users = names_class(&pod->uses.v[i], class_name) ? claim->users.n : 0;
-        for (uint32_t k = 0; k < users; k++)
+        if (!is_declared(&pod->uses.v[i]) || claim->users.n < 2 || !devices_in(d, rule, claim))
+            continue;
+        for (uint32_t k = 0; k < claim->users.n; k++)
             if (claim->users.v[k] != row)
                 visit(ctx, claim->users.v[k]);
     }

@@ -26,11 +26,21 @@ struct mst_selector {
 };
 typedef MST_LIST(struct mst_selector *) mst_selectors;
 
+/* One device that stands for all of its kind in a class (gpus.c). */
+struct mst_sample {
+    uint64_t kind;
+    const struct mst_offer *offer;
+    int64_t part;
+    int32_t fewest, seen; /* of its kind in any slice, and in the one being read */
+};
+
 struct mst_class_row {
     mst_sym name, implicit_resource;
     int64_t created_s;
     struct mst_device_class *spec;
     mst_selectors selectors;
+    MST_VEC(struct mst_sample) samples;
+    uint64_t sampled_at, samples_hash; /* the former: slices_version + 1 */
 };
 
 struct mst_pool {
@@ -168,6 +178,9 @@ struct mst_option {
     int64_t count; /* with `all`: on the node being searched */
     int64_t score;
     const struct mst_class_row *klass; /* after mst_plan_resolve; NULL: it does not exist */
+    int64_t gpus;                      /* mst_gpu_of_option, for the samples_hash in `gpus_for` */
+    uint64_t gpus_for;
+    uint32_t claim_selectors; /* if all options of the plan had as many as this one */
 };
 typedef MST_LIST(struct mst_option) mst_options;
 
@@ -347,6 +360,7 @@ struct mst_devices {
     MST_VEC(struct mst_node_devices *) nodes; /* by symbol of the name */
     struct mst_map selectors;                 /* by text */
     uint64_t inventory_version;               /* classes, rules, slices of remote pools */
+    uint64_t slices_version;                  /* all slices */
     uint64_t remote_version;                  /* charges in remote pools */
     struct mst_map local_drivers; /* by symbol: its node-local pools << 32 | the symbol */
     uint64_t drivers_version;     /* the keys of that map */
@@ -464,6 +478,9 @@ mst_match mst_selectors_match(const struct mst_devices *d, mst_selectors selecto
 /* For reports and estimates: costs nothing, is never cut off and changes no later cost. */
 bool mst_class_includes(const struct mst_devices *d, const struct mst_class_row *klass,
                         const struct mst_offer *offer);
+/* Clears the offers that fail a selector, or on which it is not cheap. Nothing is remembered. */
+void mst_selectors_sift(const struct mst_devices *d, mst_selectors selectors,
+                        const struct mst_offer **offers, uint32_t count);
 /* What matching an option's selectors costs apart from CEL; the caller takes it. */
 static inline int64_t mst_option_steps(const struct mst_option *option)
 {

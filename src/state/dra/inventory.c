@@ -141,6 +141,7 @@ static void add_slice(struct mst_devices *d, const struct mst_resource_slice *ob
                                                .account = mst_account_ref(d, id) };
     }
     mst_slice_fingerprint(d, slice);
+    d->slices_version++;
     mst_map_set(&d->slices, slice->name, (uintptr_t)slice);
     unpublish(d, pool);
     uint32_t at = pool->slices.n;
@@ -167,6 +168,7 @@ static bool remove_slice(struct mst_devices *d, struct mst_slice *slice)
         mst_account_unref(d, slice->offers[i].account);
     pool_unref(d, pool);
     mst_map_delete(&d->slices, slice->name);
+    d->slices_version++;
     mst_text_free(&slice->name);
     mst_vec_done(&slice->matches);
     mst_vec_done(&slice->columns);
@@ -224,6 +226,7 @@ static bool remove_class(struct mst_devices *d, struct mst_class_row *klass)
         return false;
     mst_map_delete(&d->classes, MST_KEY(klass->name));
     mst_selectors_free(d, klass->selectors);
+    mst_vec_done(&klass->samples);
     mst_free(klass->spec);
     mst_free(klass);
     index_classes(d);

@@ -50,6 +50,9 @@ void mst_plan_compile(struct mst_devices *d, struct mst_plan *plan, struct mst_a
     for (uint32_t i = 0; i < spec->requests.n; i++) {
         plan->requests.v[i] = compile_request(d, &spec->requests.v[i], arena);
         plan->scores |= !spec->requests.v[i].exactly;
+        const mst_options options = plan->requests.v[i];
+        for (uint32_t k = 0; k < options.n; k++)
+            options.v[k].claim_selectors = spec->requests.n * options.n * options.v[k].selectors.n;
     }
     plan->constraints.v = MST_NEW_N(arena, struct mst_constraint, spec->constraints.n);
     plan->constraints.n = spec->constraints.n;

@@ -237,6 +237,25 @@ bool mst_class_includes(const struct mst_devices *d, const struct mst_class_row 
     return result == MST_MATCH_YES;
 }
 
+void mst_selectors_sift(const struct mst_devices *d, mst_selectors selectors,
+                        const struct mst_offer **offers, uint32_t count)
+{
+    enum { SIFT_EFFORT = 20000, SIFT_STEPS = 500 };
+    for (uint32_t i = 0; i < selectors.n; i++) {
+        struct mst_err err;
+        struct mst_cel_result result;
+        struct mst_cel_program *program =
+            mst_cel_compile_within(selectors.v[i]->text, SIFT_EFFORT, &result.effort, &err);
+        if (program)
+            mst_cel_limit_cost(program, SIFT_STEPS);
+        for (uint32_t k = 0; k < count; k++)
+            if (!program || !offers[k] || evaluate(d, program, offers[k], &result, &err) ||
+                !result.matches)
+                offers[k] = NULL;
+        mst_cel_free(program);
+    }
+}
+
 struct mst_str mst_selector_error(const struct mst_devices *d, const struct mst_selector *selector,
                                   const struct mst_offer *offer, struct mst_arena *arena)
 {

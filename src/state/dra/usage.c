@@ -3,7 +3,6 @@
  */
 #include "base/sort.h"
 #include "dra/allocator_internal.h"
-#include "dra/counts.h"
 #include "dra/report.h"
 
 mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *arena)
@@ -24,7 +23,6 @@ mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *
 struct tally {
     const struct mst_class_row *klass;
     bool overlaps;        /* a partition without counters left is used */
-    bool again;           /* Other classes may include the same devices. */
     struct mst_map *seen; /* devices of multi-node pools; NULL: there is one node */
     struct mst_device_usage usage;
 };
@@ -37,7 +35,7 @@ static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
         struct mst_node_pool *pool = &node->pools.v[at.pool];
         if (!mst_offer_reaches(d, offer, row) || !mst_class_includes(d, t->klass, offer))
             continue;
-        if (t->seen && (t->again || pool->pool->node == MST_SYM_NONE) &&
+        if (t->seen && pool->pool->node == MST_SYM_NONE &&
             !mst_map_set(t->seen, MST_KEY(offer->account->id), 0))
             continue;
         t->usage.total++;
@@ -58,19 +56,6 @@ struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_n
     for (uint32_t i = 0; row == MST_ROW_NONE && i < d->cluster->nodes.count; i++)
         tally_node(d, i, &t);
     return t.usage;
-}
-
-int64_t mst_devices_total(struct mst_devices *d, mst_sym_list classes, const bool *rows)
-{
-    MST_AUTO(mst_map) seen = { 0 };
-    struct tally t = { .again = classes.n > 1, .seen = &seen };
-    for (uint32_t k = 0; k < classes.n; k++) {
-        t.klass = mst_map_get_ptr(&d->classes, MST_KEY(classes.v[k]));
-        for (uint32_t i = 0; t.klass && i < d->cluster->nodes.count; i++)
-            if (rows[i])
-                tally_node(d, i, &t);
-    }
-    return t.usage.total;
 }
 
 struct mst_device_usage mst_devices_resource_usage(struct mst_devices *d, mst_sym resource,

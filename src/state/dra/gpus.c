@@ -1,0 +1,265 @@
+/*
+ * gpus.c - see gpus.h.
+ *
+ * A request is judged by one sample of each kind of device in its class.
+ *
+ * Invariants: no result depends on what is free, on a budget, or on when it is asked for.
+ */
+#include "dra/gpus.h"
+
+#include "dra/allocator_internal.h"
+#include "dra/cards.h"
+
+enum { EIGHTH = MST_GPU / 8 };
+enum { SIFTS_MAX = 16 }; /* selectors that run for one claim */
+
+/* ---- names ---- */
+
+/* The digit before `letter` at the start of the text, as the 3 of "3g.", or 0. */
+static int slices_in(struct mst_str text, char letter)
+{
+    return text.n > 1 && text.p[0] >= '1' && text.p[0] <= '9' && text.p[1] == letter
+               ? text.p[0] - '0'
+               : 0;
+}
+
+/* A profile is "3g.40gb", or "1c.3g.40gb" for a third of that. The result is 0 for other texts. */
+static int64_t part_of_profile(struct mst_str profile)
+{
+    /* These belong to cards with four slices, or have twice the memory of their size. */
+    static const char *const doubled[] = { "1g.6gb",  "2g.12gb", "4g.24gb", "1g.20gb",
+                                           "1g.24gb", "2g.48gb", "4g.96gb", "1g.35gb",
+                                           "1g.45gb", "1g.47gb", "1g.67gb" };
+    const int used = profile.n > 3 ? slices_in(profile, 'c') : 0;
+    if (used)
+        profile = (struct mst_str){ profile.p + 3, profile.n - 3 };
+    const int slices = slices_in(profile, 'g');
+    int64_t part = EIGHTH * (slices <= 2 ? slices : slices <= 4 ? 4 : 8);
+    for (size_t i = 0; i < MST_COUNT(doubled); i++)
+        part *= mst_str_has_prefix(profile, doubled[i]) ? 2 : 1;
+    return used && used < slices ? part * used / slices : part;
+}
+
+int64_t mst_gpu_of_resource(struct mst_str name)
+{
+    const size_t skip = strlen(MST_MIG_PREFIX);
+    if (!mst_str_has_prefix(name, MST_MIG_PREFIX) || mst_str_contains(name, ".shared"))
+        return mst_str_is(name, MST_GPU_RESOURCE) ? MST_GPU : 0;
+    return part_of_profile((struct mst_str){ name.p + skip, name.n - skip });
+}
+
+/* ---- devices ---- */
+
+static bool is_gpu(const struct mst_devices *d, const struct mst_account *account)
+{
+    return mst_str_is(mst_dra_text(d, account->id.driver), MST_GPU_DRIVER);
+}
+
+static struct mst_str attribute(const struct mst_devices *d, const struct mst_offer *offer,
+                                const char *name)
+{
+    for (uint32_t i = 0; i < offer->device->attributes.n; i++) {
+        const struct mst_attribute *a = &offer->device->attributes.v[i];
+        if (a->values.n && a->values.v->text.p && !strcmp(mst_dra_text(d, a->name).p, name))
+            return a->values.v->text;
+    }
+    return MST_STR("");
+}
+
+/* The sum of a set's memory slices or, with an empty prefix, of all its counters. */
+static mst_nano sum_of(const struct mst_devices *d, const struct mst_counter_set *set,
+                       const char *prefix)
+{
+    mst_nano sum = 0;
+    for (uint32_t i = 0; i < set->counters.n; i++)
+        if (mst_str_has_prefix(mst_dra_text(d, set->counters.v[i].name), prefix))
+            sum += MST_MIN(MST_MAX(set->counters.v[i].value.value.nano, 0), (mst_nano)1 << 100);
+    return sum;
+}
+
+/* The result is 0 while the card's counters are not published. */
+static int64_t part_by_counters(const struct mst_devices *d, const struct mst_offer *offer)
+{
+    const struct mst_counter_set *taken = offer->device->consumes.v;
+    const struct mst_pool *pool = offer->account->pool;
+    const char *prefix = sum_of(d, taken, "memory-slice") ? "memory-slice" : "";
+    for (uint32_t s = 0; s < pool->slices.n; s++) {
+        const struct mst_resource_slice *slice = pool->slices.v[s]->spec;
+        for (uint32_t i = 0; i < slice->counter_sets.n; i++) {
+            const struct mst_counter_set *card = &slice->counter_sets.v[i];
+            const mst_nano all = card->name == taken->name ? sum_of(d, card, prefix) : 0;
+            if (all)
+                return (int64_t)(MST_MIN(sum_of(d, taken, prefix), all) * MST_GPU / all);
+        }
+    }
+    return 0;
+}
+
+static int64_t part_of_device(const struct mst_devices *d, const struct mst_offer *offer)
+{
+    if (!is_gpu(d, offer->account))
+        return 0;
+    const int64_t counted = offer->device->consumes.n ? part_by_counters(d, offer) : 0;
+    const int64_t part = counted ? counted : part_of_profile(attribute(d, offer, "profile"));
+    return part ? part : MST_GPU;
+}
+
+/* A share that reserves nothing can use the whole device, so it counts as that. */
+static int64_t part_taken(const struct mst_devices *d, const struct mst_device_pick *pick,
+                          int64_t part)
+{
+    const int64_t share = mst_offer_shared(d, pick->offer) ? mst_capacity_taken(d, pick) : 0;
+    return share && part ? MST_MAX(part * (share + 1) / MST_CARD, (int64_t)1) : part;
+}
+
+int64_t mst_gpu_of_allocated(const struct mst_devices *d, const struct mst_option *option,
+                             const struct mst_account *account)
+{
+    if (!is_gpu(d, account))
+        return 0;
+    for (uint32_t s = 0; s < account->pool->slices.n; s++) {
+        const struct mst_slice *slice = account->pool->slices.v[s];
+        for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
+            const struct mst_device_pick pick = { .option = option, .offer = &slice->offers[i] };
+            if (pick.offer->account == account)
+                return part_taken(d, &pick, part_of_device(d, pick.offer));
+        }
+    }
+    const int64_t least = option->all ? 0 : mst_gpu_of_option(d, option) / option->count;
+    return least ? least : MST_GPU;
+}
+
+int64_t mst_gpu_supplied(const struct mst_devices *d, const struct mst_offer *offer,
+                         uint64_t *ret_card)
+{
+    if (!is_gpu(d, offer->account))
+        return 0;
+    if (offer->device->consumes.n) {
+        *ret_card = UINT64_C(1) << 32 | offer->device->consumes.v->name;
+        return MST_GPU;
+    }
+    /* For passthrough, the driver publishes a card a second time. */
+    const struct mst_str bus = attribute(d, offer, "resource.kubernetes.io/pciBusID");
+    const int64_t part = part_of_device(d, offer);
+    if (bus.n && part == MST_GPU)
+        *ret_card = mst_hash(bus.p, bus.n);
+    return part;
+}
+
+/* ---- classes and requests ---- */
+
+static uint64_t kind_of(const struct mst_devices *d, const struct mst_offer *offer)
+{
+    if (!is_gpu(d, offer->account))
+        return offer->account->id.driver;
+    const struct mst_str profile = attribute(d, offer, "profile");
+    const struct mst_str model = attribute(d, offer, "productName");
+    const uint64_t parts[] = { offer->shape, mst_hash(profile.p, profile.n),
+                               mst_hash(model.p, model.n),
+                               offer->device->consumes.n ? offer->device->consumes.v->counters.n
+                                                         : 0 };
+    return mst_hash(parts, sizeof(parts));
+}
+
+static void add_samples(const struct mst_devices *d, struct mst_class_row *klass,
+                        const struct mst_slice *slice)
+{
+    for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
+        const struct mst_offer *offer = &slice->offers[i];
+        if (!mst_class_includes(d, klass, offer))
+            continue;
+        const uint64_t kind = kind_of(d, offer);
+        uint32_t k = 0;
+        while (k < klass->samples.n && klass->samples.v[k].kind != kind)
+            k++;
+        if (k == klass->samples.n)
+            mst_vec_push(&klass->samples,
+                         (struct mst_sample){ kind, offer, part_of_device(d, offer),
+                                              .fewest = INT32_MAX });
+        klass->samples.v[k].seen++;
+    }
+    for (struct mst_sample *s = klass->samples.v; s < klass->samples.v + klass->samples.n; s++) {
+        s->fewest = s->seen ? MST_MIN(s->fewest, s->seen) : s->fewest;
+        s->seen = 0;
+    }
+}
+
+/* NULL if the class does not exist. The first call after a slice has changed takes O(devices). */
+static const struct mst_class_row *sampled(const struct mst_devices *d, mst_sym class_name)
+{
+    struct mst_class_row *klass = mst_map_get_ptr(&d->classes, MST_KEY(class_name));
+    const struct mst_slice *slice;
+    if (!klass || klass->sampled_at == d->slices_version + 1)
+        return klass;
+    klass->sampled_at = d->slices_version + 1;
+    klass->samples.n = 0;
+    for (uint32_t at = 0; (slice = mst_dra_next(&d->slices, &at));)
+        add_samples(d, klass, slice);
+    klass->samples_hash = 1;
+    for (uint32_t i = 0; i < klass->samples.n; i++) {
+        const struct mst_sample *s = &klass->samples.v[i];
+        const uint64_t parts[] = { klass->samples_hash, s->offer->slice->serial, s->kind,
+                                   (uint64_t)s->part, (uint64_t)s->fewest };
+        klass->samples_hash = mst_hash(parts, sizeof(parts));
+    }
+    return klass;
+}
+
+mst_sym mst_class_driver(const struct mst_devices *d, mst_sym class_name)
+{
+    const struct mst_class_row *klass = sampled(d, class_name);
+    return klass && klass->samples.n ? klass->samples.v->offer->account->id.driver : MST_SYM_NONE;
+}
+
+int64_t mst_gpu_of_class(const struct mst_devices *d, mst_sym class_name)
+{
+    const struct mst_class_row *klass = sampled(d, class_name);
+    int64_t most = 0;
+    if (!klass || !klass->samples.n) /* The first GPU node may be yet to come. */
+        return mst_str_is(mst_dra_text(d, class_name), MST_GPU_DRIVER) ? MST_GPU : 0;
+    for (uint32_t i = 0; i < klass->samples.n; i++)
+        most = MST_MAX(most, klass->samples.v[i].part);
+    return most;
+}
+
+/* The result is -1 if the option matches no sample. */
+static int64_t least_of(const struct mst_devices *d, const struct mst_class_row *klass,
+                        const struct mst_option *option)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const uint32_t n = klass->samples.n;
+    const struct mst_offer **offers = MST_NEW_N(&arena, const struct mst_offer *, n);
+    struct mst_allocator idle = { .devices = (struct mst_devices *)d };
+    int64_t *amounts = MST_NEW_N(&arena, int64_t, n), least = -1;
+    bool differ = false;
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_sample *s = &klass->samples.v[i];
+        const struct mst_device_pick pick = { .option = option, .offer = s->offer };
+        amounts[i] = part_taken(d, &pick, s->part) *
+                     (option->all ? s->fewest : MST_MIN(option->count, (int64_t)INT32_MAX));
+        offers[i] = mst_check_capacity(&idle, &pick, true) == MST_CHECK_PASSED ? s->offer : NULL;
+        differ |= amounts[i] != amounts[0];
+    }
+    if (differ && option->claim_selectors > SIFTS_MAX)
+        return -1;
+    if (differ)
+        mst_selectors_sift(d, option->selectors, offers, n);
+    for (uint32_t i = 0; i < n; i++)
+        least = offers[i] && (least < 0 || amounts[i] < least) ? amounts[i] : least;
+    return least;
+}
+
+int64_t mst_gpu_of_option(const struct mst_devices *d, const struct mst_option *asked)
+{
+    struct mst_option *option = (struct mst_option *)asked; /* for its cache */
+    const struct mst_class_row *klass = sampled(d, option->spec->class_name);
+    const uint64_t hash = klass ? klass->samples_hash : 1;
+    if (option->gpus_for == hash)
+        return option->gpus;
+    option->gpus_for = hash;
+    option->gpus = klass ? least_of(d, klass, option) : -1;
+    if (option->gpus < 0)
+        option->gpus = mst_gpu_of_class(d, option->spec->class_name) *
+                       (option->all ? 1 : MST_MIN(option->count, (int64_t)INT32_MAX));
+    return option->gpus;
+}

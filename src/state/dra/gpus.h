@@ -1,0 +1,38 @@
+/*
+ * gpus.h - what part of one of NVIDIA's cards a resource, a device or a request is.
+ *
+ * Parts are in thousandths, and 0 for all that is no such GPU. A MIG partition is its part of the
+ * card's memory, so the partitions of a card never add up to more than one.
+ *
+ * Source: NVIDIA's MIG user guide, "Supported MIG Profiles"; the slices of its DRA driver.
+ */
+#ifndef MST_DRA_GPUS_H
+#define MST_DRA_GPUS_H
+
+#include "dra/devices.h"
+
+#define MST_GPU_RESOURCE "nvidia.com/gpu"
+#define MST_GPU_DRIVER "gpu.nvidia.com"
+#define MST_MIG_PREFIX "nvidia.com/mig-"
+enum { MST_GPU = 1000 };
+
+struct mst_option;
+struct mst_offer;
+struct mst_account;
+
+/* The part of one unit of a device plugin's resource. */
+int64_t mst_gpu_of_resource(struct mst_str name);
+/* The largest part among the devices of a class, since a request for any of them may get it. */
+int64_t mst_gpu_of_class(const struct mst_devices *devices, mst_sym class_name);
+/* The least that an option of a claim can get, for all its devices together. */
+int64_t mst_gpu_of_option(const struct mst_devices *devices, const struct mst_option *option);
+/* The part that an option has got with one device. If that is no longer published, the least. */
+int64_t mst_gpu_of_allocated(const struct mst_devices *devices, const struct mst_option *option,
+                             const struct mst_account *account);
+/* What a device adds to the cluster's GPUs. Of those that get the same `*ret_card`, one counts. */
+int64_t mst_gpu_supplied(const struct mst_devices *devices, const struct mst_offer *offer,
+                         uint64_t *ret_card);
+/* The driver of the class's first device, or MST_SYM_NONE. */
+mst_sym mst_class_driver(const struct mst_devices *devices, mst_sym class_name);
+
+#endif
