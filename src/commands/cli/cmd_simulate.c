@@ -12,6 +12,7 @@
 #include "inspect/web_model.h"
 #include "inspect/web_page.h"
 #include "inspect/workload_notes.h"
+#include "share/report.h"
 #include "sim/nodes_trial.h"
 #include "view/table.h"
 #include "warnings/markers.h"
@@ -76,6 +77,14 @@ static void keep_warning(void *ctx, const struct mst_effect *effect, int64_t at_
         return;
     mst_text_escape(effect->note, false, &s->warnings);
     mst_buf_char(&s->warnings, '\n');
+}
+
+static void keep_queue_gaps(struct simulation *s)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_share_gaps gaps = mst_share_find_gaps(s->run.engine, &arena);
+    for (uint32_t i = 0; i < gaps.n; i++)
+        mst_buf_printf(&s->warnings, "warning: %s; %s\n", gaps.v[i].message.p, gaps.v[i].remedy.p);
 }
 
 /* A line on a terminal, at most ten times a second. Nothing of it reaches a decision or a file. */
@@ -253,6 +262,7 @@ static int print_result(struct simulation *s)
     const struct mst_workload_filter all = { .scope.all = true };
     const bool table = s->out_format == OUT_TABLE || s->out_format == OUT_WIDE;
     const uint32_t incomplete = mst_workload_notes(&s->run.server, &all, table ? &s->out : NULL);
+    keep_queue_gaps(s);
     if (table)
         mst_buf_str(&s->out, mst_buf_span(&s->warnings));
     else if (s->warnings.n)

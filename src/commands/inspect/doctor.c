@@ -172,6 +172,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
                      .remedy = MST_STR(
                          "correct the schedulerName, or pass a --config with that profile") });
     check_queues(&d);
+    mst_doctor_check_amounts(&d);
     mst_doctor_check_markers(&d);
     uint32_t selected = mst_doctor_check_workloads(&d) + d.unseen_count;
     for (uint32_t i = 0; i < d.count; i++) {

@@ -124,6 +124,8 @@ static inline bool is_held(struct doctor *d, const struct subject *s)
 void mst_doctor_check_autoscalers(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
+/* doctor_queues.c */
+void mst_doctor_check_amounts(struct doctor *d);
 /* doctor_refusals.c; it returns the number of its findings. */
 uint32_t mst_doctor_check_refusals(struct doctor *d);
 /* doctor_pods.c; the last one attempts everything. */
