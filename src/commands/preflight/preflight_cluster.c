@@ -189,6 +189,10 @@ static void inspect_queues(struct session *s)
         return;
     inspect_config_map(s, "queues", p->own_ns, p->own_config_map);
     inspect_config_map(s, "queues", mst_preflight_lease_namespace(p), MST_STR(MST_QUEUES_NAME));
+    if (!mst_preflight_counts_gpus(p))
+        return;
+    inspect_list(s, "queues", "/apis/resource.k8s.io/v1/deviceclasses?limit=500", "DeviceClass");
+    inspect_list(s, "queues", "/apis/resource.k8s.io/v1/resourceclaims?limit=500", "ResourceClaim");
 }
 
 /* The served kinds from which gangs are inferred. */

@@ -15,6 +15,7 @@ void mst_preflight_levels_init(struct mst_preflight *p)
     mst_cluster_init(&p->cluster, mst_syms_new());
     mst_devices_init(&p->cluster, &(struct mst_device_options){ .partitionable = true,
                                                                 .consumable = true,
+                                                                .extended_resources = true,
                                                                 .now_ns = &now_ns });
 }
 
@@ -63,8 +64,12 @@ void mst_preflight_inspect_hardware(struct mst_preflight *p, const struct mst_do
     mst_api_default(&api, object);
     if (object->kind == MST_KIND_NODE)
         (void)mst_cluster_node_set(&p->cluster, &object->u.node);
-    else if (object->kind == MST_KIND_RESOURCE_SLICE)
+    else if (object->kind == MST_KIND_RESOURCE_SLICE || object->kind == MST_KIND_DEVICE_CLASS)
         (void)mst_inventory_set(p->cluster.devices, object);
+    else if (object->kind == MST_KIND_RESOURCE_CLAIM)
+        (void)mst_claim_set(p->cluster.devices, &object->u.claim);
+    else if (object->kind == MST_KIND_POD)
+        mst_preflight_note_gpus(p, &object->u.pod);
 }
 
 static void check_key(struct mst_preflight *p, mst_sym key)

@@ -196,9 +196,10 @@ static bool is_per_node(const struct mst_value *pod)
     return false;
 }
 
-static void inspect_pod(const struct inspection *in, const struct mst_value *pod)
+static void inspect_pod(const struct inspection *in, const struct mst_document *d)
 {
     struct mst_preflight *p = in->p;
+    const struct mst_value *pod = d->value;
     const struct mst_str phase = mst_value_text(pod, "status.phase");
     const struct mst_str node = mst_value_text(pod, "spec.nodeName");
     const struct mst_str name = mst_value_text(pod, "spec.schedulerName");
@@ -209,9 +210,11 @@ static void inspect_pod(const struct inspection *in, const struct mst_value *pod
     MST_EACH_ELEMENT (container, containers)
         if (runs(container, "muster")) /* It cannot place its own pods. */
             return;
+    const bool ours = mst_str_eq(name.n ? name : MST_STR("default-scheduler"), p->scheduler_name);
+    if (ours)
+        mst_preflight_inspect_hardware(p, d);
     if (!node.n || is_per_node(pod))
         return;
-    const bool ours = mst_str_eq(name.n ? name : MST_STR("default-scheduler"), p->scheduler_name);
     uint64_t users = 0;
     (void)mst_map_get(&p->node_users, node, &users);
     (void)mst_map_set(&p->node_users, node, users | (ours ? USED_BY_US : USED_BY_OTHERS));
@@ -501,7 +504,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
     mst_preflight_inspect_queue(p, d);
     mst_preflight_inspect_dedicated(p, d, in.object);
     if (mst_str_is(d->kind, "Pod"))
-        inspect_pod(&in, d->value);
+        inspect_pod(&in, d);
     else if (mst_str_is(d->api_version, "apps/v1") && count > 0)
         inspect_pod_spec(&in, mst_value_at(d->value, "spec.template.spec"));
     else if (owner != MST_KIND_UNKNOWN)
@@ -509,7 +512,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
     else if (mst_str_is(d->kind, "TrainJob") &&
              mst_str_has_prefix(d->api_version, MST_TRAINER_GROUP "/"))
         inspect_train_job(&in, d->value);
-    else if (mst_str_is(d->kind, "Node") || mst_str_is(d->kind, "ResourceSlice"))
+    else if (mst_str_is(d->kind, "Node") || mst_str_has_prefix(d->api_version, "resource.k8s.io/"))
         mst_preflight_inspect_hardware(p, d);
     else if (mst_str_is(d->kind, "ConfigMap"))
         inspect_config_map(&in, mst_value_at(d->value, "data"));

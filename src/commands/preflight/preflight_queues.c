@@ -5,6 +5,7 @@
  */
 #include "api/queue_objects.h"
 #include "config/queue_args.h"
+#include "dra/gpus.h"
 #include "inspect/volcano.h"
 #include "preflight/preflight.h"
 
@@ -15,6 +16,7 @@ void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value 
         if (!mst_str_is(mst_value_text(plugin, "name"), "GangScheduling") ||
             !mst_value_at(plugin, "args.queues"))
             continue;
+        p->gpus_settled |= mst_value_text(plugin, "args.queues.countGPUs").n > 0;
         const struct mst_str name = mst_value_text(plugin, "args.queues.source");
         for (mst_team_source source = MST_TEAMS_CONFIG_MAP; source <= MST_TEAMS_KAI; source++)
             if (name.n ? mst_str_is(name, mst_team_source_name(source))
@@ -39,6 +41,12 @@ void mst_preflight_inspect_queue(struct mst_preflight *p, const struct mst_docum
     } else if (mst_str_is(d->kind, "ConfigMap") && mst_str_is(name, MST_QUEUES_NAME)) {
         queue.source = MST_TEAMS_CONFIG_MAP;
         queue.rules = MST_STR("its queues");
+        const struct mst_value *list =
+            mst_value_get(mst_value_at(d->value, "data"), MST_QUEUES_KEY);
+        const struct mst_str text =
+            list && list->type == MST_STRING ? mst_value_str(list) : MST_STR("");
+        p->gpus_settled |=
+            mst_str_contains(text, "guarantee") && !mst_str_contains(text, MST_GPU_RESOURCE);
     }
     if (!queue.rules.n)
         return;
