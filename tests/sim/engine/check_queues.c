@@ -45,6 +45,7 @@ static void check_amount(struct sim *s, const struct sim_books *b, int pod, int 
     const struct sim_pod *p = &s->world.pods[pod];
     const bool now = s->attempts[pod].step == s->steps;
     const int leaf = sim_leaf_of(p);
+    s->counts[SIM_COUNT_BY_DEVICE] += r == SIM_CARDS && sim_cards_are_gpus(&s->world);
     for (int q = 0; q < SIM_CLUSTER; q++) {
         const int64_t used = b->charged[q].low.n[r], limit = all->v[q].limit.n[r];
         if (!(p->charge.surely >> q & 1) || limit == SIM_UNLIMITED)

@@ -20,6 +20,13 @@ static const char *driver_of(int pool)
     return pool == SIM_NETWORK_POOL ? "net" : pool >= SIM_PARTITION_POOL ? "mig" : "card";
 }
 
+static const char *domain_of(struct sim_world *w, const char *driver)
+{
+    return sim_cards_are_gpus(w) && *driver != 'n'
+               ? "gpu.nvidia.com"
+               : mst_arena_printf(&w->event, "%s.example.com", driver).p;
+}
+
 static void send_slice(struct sim *s, int pool, char part, const char *content)
 {
     struct sim_world *w = &s->world;
@@ -34,9 +41,9 @@ static void send_slice(struct sim *s, int pool, char part, const char *content)
     sim_send(s, w->pools[pool] ? MST_EVENT_SET : MST_EVENT_REMOVE,
              sim_object(w,
                         "{" DRA ",'kind':'ResourceSlice','metadata':{'name':'s%d%c'},"
-                        "'spec':{'driver':'%s.example.com',%s,"
+                        "'spec':{'driver':'%s',%s,"
                         "'pool':{'name':'p%d','generation':%u,'resourceSliceCount':%d},%s}}",
-                        pool, part, driver_of(pool), access.p, pool, w->version,
+                        pool, part, domain_of(w, driver_of(pool)), access.p, pool, w->version,
                         *driver_of(pool) == 'm' ? 2 : 1, content));
 }
 
@@ -82,18 +89,17 @@ void sim_send_pool(struct sim *s, int pool)
 static void send_class(struct sim *s, const char *name, const char *driver, int halves)
 {
     struct sim_world *w = &s->world;
+    const char *domain = domain_of(w, driver);
     const struct mst_str size =
-        halves
-            ? mst_arena_printf(&w->event,
-                               " && device.attributes[\\'mig.example.com\\'].halves == %d", halves)
-            : MST_STR("");
+        mst_arena_printf(&w->event, " && device.attributes[\\'%s\\'].?halves.orValue(0) == %d",
+                         domain, halves);
     sim_send(s, MST_EVENT_SET,
              sim_object(w,
                         "{" DRA ",'kind':'DeviceClass','metadata':{'name':'%s'},'spec':{%s"
                         "'selectors':[{'cel':{'expression':"
-                        "'device.driver == \\'%s.example.com\\'%s'}}]}}",
+                        "'device.driver == \\'%s\\'%s'}}]}}",
                         name, *name == 'c' ? "'extendedResourceName':'example.com/card'," : "",
-                        driver, size.p));
+                        domain, size.p));
 }
 
 /* Partitions keep their number: one that is no longer published would stop consuming counters. */
@@ -168,10 +174,11 @@ static void add_claim(struct sim_world *w, struct sim_claim claim)
 
 static struct mst_str spec_of(struct sim_world *w, enum sim_device device)
 {
-    const char *class = device == SIM_HALF      ? "half"
-                        : device == SIM_FULL    ? "full"
-                        : device == SIM_NETWORK ? "net"
-                                                : "card";
+    const char *class = device == SIM_HALF                                 ? "half"
+                        : device == SIM_FULL                               ? "full"
+                        : device == SIM_NETWORK                            ? "net"
+                        : device == SIM_TWO_CARDS && sim_cards_are_gpus(w) ? "twin"
+                                                                           : "card";
     return mst_arena_printf(&w->arena,
                             "{'devices':{'requests':[{'name':'r','exactly':"
                             "{'deviceClassName':'%s','count':%d}}]}}",
@@ -333,6 +340,8 @@ static void list(struct sim *s)
 {
     struct sim_world *w = &s->world;
     send_class(s, "card", "card", 0);
+    if (sim_cards_are_gpus(&s->world))
+        send_class(s, "twin", "card", 0);
     send_class(s, "half", "mig", 1);
     send_class(s, "full", "mig", 2);
     send_class(s, "net", "net", 0);

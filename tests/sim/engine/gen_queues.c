@@ -25,8 +25,9 @@ void sim_label_queue(struct sim_world *w, struct mst_meta *meta, int label)
 
 static int64_t draw_amount(struct sim_world *w, int r, int steps)
 {
-    static const int64_t step[SIM_COUNTERS] = { 1000, 10, 1, 1, 1 };
-    return step[r] * sim_draw(w, r == SIM_CARDS ? steps / 2 : steps);
+    static const int64_t step[SIM_RESOURCES] = { 1000, 10, 1, 1 };
+    return r == SIM_CARDS ? sim_card_unit(w) * sim_draw(w, steps / 2)
+                          : step[r] * sim_draw(w, steps);
 }
 
 static void draw_amounts(struct sim_world *w, struct sim_queue *q, bool team)
@@ -36,7 +37,9 @@ static void draw_amounts(struct sim_world *w, struct sim_queue *q, bool team)
         const bool main = w->queues.contested >> r & 1;
         q->guarantee.n[r] = main && guaranteed ? draw_amount(w, r, team ? 9 : 14) : 0;
         q->unlent.n[r] = sim_chance(w, 10) ? q->guarantee.n[r] / (1 + sim_draw(w, 2)) : 0;
-        q->limit.n[r] = sim_chance(w, main ? 35 : 4)
+        q->unlent.n[r] -= r == SIM_CARDS ? q->unlent.n[r] % sim_card_unit(w) : 0;
+        const int percent = r == SIM_CARDS && sim_cards_are_gpus(w) ? 70 : 35;
+        q->limit.n[r] = sim_chance(w, main ? percent : 4)
                             ? q->guarantee.n[r] + draw_amount(w, r, team ? 9 : 14)
                             : SIM_UNLIMITED;
     }
@@ -76,15 +79,25 @@ static void make_implicit(struct sim_queue *q)
 
 /* ---- the document ---- */
 
-static void print_amounts(struct mst_buf *out, const char *field, struct sim_amounts amounts,
-                          int64_t absent, bool by_pool)
+/* Where cards take the name of GPUs, nothing has the other counter. */
+static const char *counter_name(const struct sim_world *w, int r)
 {
+    if (sim_cards_are_gpus(w) && (r == SIM_CARDS || r == SIM_GPUS))
+        return r == SIM_CARDS ? sim_counter_names[SIM_GPUS] : "amd.com/gpu";
+    return sim_counter_names[r];
+}
+
+static void print_amounts(const struct sim_world *w, struct mst_buf *out, const char *field,
+                          struct sim_amounts amounts, int64_t absent)
+{
+    const bool by_pool = w->queues.by_pool;
     bool any = false;
     for (int r = 0; r < SIM_COUNTERS; r++) {
         if (amounts.n[r] == absent)
             continue;
         mst_buf_printf(out, ", %s%s%s%s: %lld%s", any ? "" : field, any ? "" : ": {",
-                       sim_counter_names[r], by_pool ? "@z0" : "", (long long)amounts.n[r],
+                       counter_name(w, r), by_pool ? "@z0" : "",
+                       (long long)amounts.n[r] / (r == SIM_CARDS ? sim_card_unit(w) : 1),
                        r == SIM_CPU ? "m" : "");
         any = true;
     }
@@ -114,9 +127,9 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
     mst_buf_printf(out, "- {name: %s", name_of(w, i).p);
     if (q->parent != SIM_CLUSTER)
         mst_buf_printf(out, ", parent: q%d", q->parent);
-    print_amounts(out, "guarantee", q->guarantee, 0, w->queues.by_pool);
-    print_amounts(out, "unlent", q->unlent, 0, w->queues.by_pool);
-    print_amounts(out, "limit", q->limit, SIM_UNLIMITED, w->queues.by_pool);
+    print_amounts(w, out, "guarantee", q->guarantee, 0);
+    print_amounts(w, out, "unlent", q->unlent, 0);
+    print_amounts(w, out, "limit", q->limit, SIM_UNLIMITED);
     if (w->queues.pools)
         print_pools(&w->queues, i, out);
     if (q->weight != 1)
@@ -350,7 +363,7 @@ static void begin(struct sim *s)
     all->contested = w->gpus && sim_chance(w, 60) ? 1u << SIM_GPUS : 1u << SIM_CPU;
     if (sim_chance(w, 20))
         all->contested |= 1u << SIM_CPU | 1u << SIM_MEMORY;
-    if (w->pools[SIM_NETWORK_POOL] && sim_chance(w, 40))
+    if (w->pools[SIM_NETWORK_POOL] && sim_chance(w, sim_cards_are_gpus(w) ? 80 : 40))
         all->contested |= 1u << SIM_CARDS;
     for (int i = 0; i < SIM_CLUSTER; i++)
         draw_queue(w, i);

@@ -20,6 +20,8 @@ struct sim_range sim_request_of(const struct sim_world *w, const struct sim_pod 
     for (int r = 0; r < SIM_RESOURCES; r++)
         out.low.n[r] = out.high.n[r] = load.n[r];
     if (device && device <= SIM_SHARED)
+        out.high.n[SIM_CARDS] = sim_units_for(device) * sim_card_unit(w);
+    if (sim_cards_are_gpus(w) && (device == SIM_HALF || device == SIM_FULL))
         out.high.n[SIM_CARDS] = sim_units_for(device);
     if (device != SIM_SHARED)
         out.low.n[SIM_CARDS] = out.high.n[SIM_CARDS];
@@ -70,7 +72,8 @@ static void book_capacity(const struct sim_world *w, struct sim_range *capacity)
 {
     for (int node = 0; node < SIM_NODES; node++) {
         const struct sim_load load = sim_capacity_of(w, node);
-        const int cards = __builtin_popcount(w->pools[node]);
+        const bool divided = sim_cards_are_gpus(w) && w->pools[SIM_PARTITION_POOL + node];
+        const int cards = (__builtin_popcount(w->pools[node]) + divided) * sim_card_unit(w);
         capacity->high.n[SIM_CARDS] += cards;
         if (!is_schedulable(w, node))
             continue;

@@ -114,6 +114,7 @@ static void start(struct sim *s, const struct sim_options *o)
         w->topology = o->seed % 7 < 3;
         w->trees = o->seed % 11 < 4;
         w->gpus = o->seed % 13 < 5;
+        w->nvidia = o->seed % 17 < 9;
     }
     w->reserve_after_s = 300;
     w->syms = mst_syms_new();

@@ -294,6 +294,7 @@ struct sim_world {
     bool racks;         /* See gen_racks.c. */
     bool survival;      /* See survival.c. */
     bool gpus;          /* see sim_gpus */
+    bool nvidia;        /* see sim_cards_are_gpus */
     bool success_watch; /* succeeded pods arrive as they do in the daemon */
     struct sim_group composites[SIM_COMPOSITES];
     struct sim_node nodes[SIM_NODES];
@@ -406,6 +407,18 @@ static inline int64_t sim_gpus(const struct sim_world *w, int64_t pod_memory)
 static inline int64_t sim_node_gpus(const struct sim_world *w, const struct sim_node *n)
 {
     return !w->gpus || n->memory < 30 ? 0 : (n->memory < 60 ? 4 : 8) - n->lost_gpus;
+}
+
+/* Without a device plugin, cards and partitions may be NVIDIA's, which queues count by device. */
+static inline bool sim_cards_are_gpus(const struct sim_world *w)
+{
+    return w->nvidia && !w->gpus;
+}
+
+/* The books then count quarters of a card, since a unit of a pool of partitions is one. */
+static inline int sim_card_unit(const struct sim_world *w)
+{
+    return sim_cards_are_gpus(w) ? 4 : 1;
 }
 
 /* Odd and even nodes have different GPU models, and each rack has one. */
