@@ -205,6 +205,19 @@ class Cluster(Env):
         return json.loads(procs.run([self.command[0], *arguments, "-n", self.ns, "-o", "json",
                                      "--kubeconfig", self.plane.kubeconfig], check=False))
 
+    def diagnosed(self, check: str, *words: str) -> dict:
+        """The finding of that check with all these words, which doctor must give within a minute."""
+        def found() -> dict | None:
+            return next((one for one in self.muster("doctor")["findings"]
+                         if one["check"] == check and all(word in one["message"] for word in words)), None)
+        return procs.until(f"doctor reports {check} with {words}", 60, found, every=1)
+
+    def node(self, name: str) -> dict:
+        return self.api.get(f"/api/v1/nodes/{name}")
+
+    def wait_gpus(self, name: str, count: int) -> None:
+        self.until(f"{name} shows {count} GPUs", lambda: self.node(name)["status"]["allocatable"][GPU] == str(count))
+
     def dump(self, name: str) -> None:
         """With --capture, keeps the cluster's present objects."""
         if self.capture:
@@ -234,7 +247,7 @@ class Cluster(Env):
         """Undoes all faults. The kubelets delete the pods, since they would still count one deleted by force."""
         for node in self.nodes.values():
             node.repair()
-        self.plane.kubectl("uncordon", *self.nodes)
+        self.plane.kubectl("uncordon", "-l", "kubernetes.io/hostname")  # A deleted Node may not be back yet.
         self._wait_nodes()
         if self.ns:
             self.api.call("DELETE", JOBS.format(self.ns), {"propagationPolicy": "Background"})
