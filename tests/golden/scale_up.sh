@@ -122,8 +122,8 @@ saw "$(bound small)" 60
 
 args ''
 { small_node s && pair g && pod small "$AT: 15m" && node n1 "$AT: 16m"; } >in.yaml
-run 'a late node was not bought for the gang'
-saw "$(bound small)" 960
+run 'a late node is kept too'
+saw "$(bound small)" 1560
 
 # ---- refused requests ----
 

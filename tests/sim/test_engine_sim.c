@@ -11,6 +11,7 @@
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
  *     test_engine_sim --scenario NAME       one fixed scenario, traced
+ *     ... --only returns                    just the world of engine/returns.c
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
@@ -44,6 +45,7 @@ struct tally {
 
 static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT, jobs = 1;
 static struct sim_options common;
+static bool only_returns;
 static char feature_flags[200];                  /* a seed repeats only with these */
 static volatile unsigned long long running_seed; /* for the signal handler */
 
@@ -66,6 +68,7 @@ enum world {
     SURVIVAL,
     EVICTIONS,
     TURNS,
+    RETURNS,
     MISHAP,
     CONTEST /* Further rounds follow. */
 };
@@ -95,6 +98,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.script = world >= CONTEST     ? &sim_contest
                : world == TURNS     ? &sim_turns
                : world == MISHAP    ? &sim_mishap
+               : world == RETURNS   ? &sim_returns
                : world == HOARD     ? &sim_hoard
                : world == RECOVERY  ? &sim_recovery
                : world == SURVIVAL  ? &sim_survival
@@ -104,6 +108,11 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     sim_run(&plain, &o);
     if (!plain.failed && world >= CONTEST && plain.world.queues.by_pool)
         compare_with_idle_pool(&plain);
+    if (!plain.failed && world == RETURNS && plain.first_bound) { /* again, with the nodes spread */
+        o.turn_of = plain.first_bound;
+        sim_done(&plain);
+        sim_run(&plain, &o);
+    }
     const struct sim *last = &plain;
     if (!plain.failed && one_in(seed, 1, 8)) {
         o.prying = true;
@@ -130,6 +139,9 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
 static void run_share(uint64_t job, struct tally *tally)
 {
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
+        run_seed(seed, RETURNS, tally);
+        if (only_returns)
+            continue;
         run_seed(seed, MUSTER, tally);
         run_seed(seed, EVICTIONS, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
@@ -181,7 +193,7 @@ static void test_engine_sim(struct mst_test *t)
     t_int(t, all->failures, 0);
     for (int i = 0; i < SIM_COUNTS; i++) {
         printf("# %9llu %s\n", (unsigned long long)all->counts[i], descriptions[i]);
-        if (!all->counts[i] && seed_count >= SEEDS_LONG && !common.without)
+        if (!all->counts[i] && seed_count >= SEEDS_LONG && !common.without && !only_returns)
             t_fail(t, "never exercised: %s", descriptions[i]);
     }
     munmap(all, size);
@@ -217,6 +229,8 @@ static bool take_option(const char *flag, const char *value)
             common.script = x;
             return true;
         }
+    if (!strcmp(flag, "--only"))
+        return only_returns = !strcmp(value, sim_returns.name);
     if (*end || !n || *value == '-')
         return false;
     if (!strcmp(flag, "--seed")) {

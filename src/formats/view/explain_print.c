@@ -234,6 +234,13 @@ static void print_class(const struct mst_explanation *e, const struct mst_class_
         print_finding(&c->devices.v[i], colours, out);
 }
 
+static void print_kept(const struct mst_reservation_view *r, struct mst_buf *out)
+{
+    mst_explain_names(out, &r->kept);
+    mst_buf_printf(out, " just became usable: no backfill until %.*s, or later if more follow\n",
+                   MST_ARG(r->kept_until));
+}
+
 static void print_reservation(const struct mst_reservation_view *r, bool colours,
                               struct mst_buf *out)
 {
@@ -243,6 +250,12 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
         mst_buf_printf(out, " for this %s\n", r->pod ? "pod" : "gang");
     else
         mst_buf_printf(out, " for %s%.*s\n", r->pod ? "pod " : "", MST_ARG(r->group));
+    if (r->kept.n) {
+        mst_explain_label(out, colours, "");
+        print_kept(r, out);
+    }
+    if (r->kept.n && r->awaits_nodes)
+        return;
     mst_explain_label(out, colours, r->own ? "start" : "");
     if (r->awaits_nodes) {
         mst_buf_printf(out, "%s the provisioned nodes have arrived\n",
@@ -390,6 +403,10 @@ static void reservations_json(const mst_reservation_views *all, struct mst_json_
         mst_jw_put_str(w, "runTimes", mst_str_of(r->declared ? "declared" : "assumed"));
         if (r->awaits_nodes)
             mst_jw_put_bool(w, "awaitsNodes", true);
+        if (r->kept.n) {
+            mst_jw_put_strs(w, "keptNodes", r->kept.v, r->kept.n);
+            mst_jw_put_str(w, "keptUntil", r->kept_until);
+        }
         mst_jw_put_strs(w, "nodes", r->nodes.v, r->nodes.n);
         mst_jw_put_strs(w, "waitsFor", r->pods.v, r->pods.n);
         mst_jw_object_end(w);

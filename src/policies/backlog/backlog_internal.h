@@ -30,6 +30,7 @@ struct mst_member_hold {
     uint32_t pod;
     mst_sym node;
     bool free;
+    bool kept;          /* Its node has just opened, so nothing is backfilled there. */
     uint64_t node_pods; /* hash of the node's pods when the replaced ones were chosen */
 };
 
@@ -120,12 +121,14 @@ struct mst_waiter {
     bool awaits_nodes;      /* see mst_reservation_await_nodes */
     bool nodes_changed;     /* A node that it may be able to use has changed since the last poll. */
     bool backfilled;        /* the entity being attempted may use its nodes */
+    bool kept_is_open;      /* the entity being planned may use its kept nodes */
     bool displaced;         /* only the reservations ahead keep it from having one */
     bool failed_since_plan; /* it was attempted since it last planned */
     struct mst_start_plan plan; /* its reservation */
     MST_VEC(struct mst_replaced) replaced;
     uint64_t members_key;       /* of the pods of the plan */
     int64_t began_ns, limit_ns; /* of the reservation; 0: it has none */
+    int64_t paused_ns;          /* the end of the pause after a lapse */
     int64_t plan_ns;            /* when it plans next, unless it rests */
     /* It rests until valid_ns, as long as `version` is that of the backlog. */
     uint64_t version;
@@ -141,7 +144,13 @@ struct mst_waiter {
     mst_grows grows;
     int64_t failed_ns, asks_ns; /* It first failed then, and has been Unschedulable since then. */
     int64_t arriving_ns;        /* Until then, `awaits_nodes` is set without a request. */
-    bool new_only; /* Nothing shows an autoscaler, so that hold is limited to new nodes. */
+    bool new_only;        /* Nothing shows an autoscaler, so that hold is limited to new nodes. */
+    bool mends;           /* The gang of that hold is broken, and comes first. */
+    bool had_none;        /* The gang had no reservation when that hold began. */
+    bool reshuffles;      /* Until its next turn, gangs of other teams may plan on what it keeps. */
+    int64_t kept_from_ns; /* The nodes that have opened since then are new. */
+    int64_t bought_ns;    /* Until then, some of them may have been bought for the gang. */
+    int64_t rested_ns;    /* From then on, earlier holds no longer shorten the next. */
 };
 
 /* A pod that got a node, and the place that its entity had in the queue. */
@@ -162,6 +171,7 @@ struct mst_watched_node {
 
 struct mst_indexed_hold {
     uint32_t pod, holder, row, next;
+    bool kept;
 };
 
 /* The namespaces of the plans of a round that gave no reservation. Zero-initialised is valid. */
@@ -223,8 +233,9 @@ struct mst_backlog {
     struct mst_failed_plans failed;
     int64_t scale_ns, scale_due_ns; /* mst_time_scale keeps its result until then. */
     int64_t takeover_ns;
-    bool read_only;  /* see mst_reservations_load */
-    int64_t skew_ns; /* added to the engine's time then */
+    int64_t collected_ns; /* A gang last started on kept nodes then. */
+    bool read_only;       /* see mst_reservations_load */
+    int64_t skew_ns;      /* added to the engine's time then */
     struct mst_reservation_counts counts;
 };
 
@@ -366,6 +377,11 @@ void mst_reservations_poll(struct mst_engine *engine);
 void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, bool wanted);
 void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
                               mst_reservation_end why);
+/* Begins or renews a hold of new nodes, or with the time 0 ends it. */
+void mst_reservation_keep_nodes(struct mst_engine *engine, struct mst_waiter *w, int64_t until_ns,
+                                bool mends);
+/* Returns from when on the waiter may have an ordinary reservation. */
+int64_t mst_reservation_ordinary_from(const struct mst_engine *engine, const struct mst_waiter *w);
 
 /* ---- reservation_branch.c ---- */
 
@@ -394,6 +410,8 @@ struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
                                       const struct mst_popped *popped);
 /* A bit for each of the holders whose reservation the applicant must respect everywhere. */
 uint32_t mst_reservations_against(const struct mst_engine *engine, const struct mst_applicant *a);
+/* Likewise for those of which it must respect only the holds that are `kept`. */
+uint32_t mst_keepers_against(const struct mst_engine *engine, const struct mst_applicant *a);
 /* In place of mst_reservations_apply for a plan, which is never backfilled. */
 void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped);
 /* False if the pod has left the gang, has a node, or has a nomination of its own. */

@@ -277,10 +277,10 @@ void mst_backlog_sync(struct mst_engine *engine)
 
 /* ---- counting ---- */
 
-static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint32_t row)
+static void index_pod(struct mst_backlog *b, uint32_t pod, uint32_t holder, uint32_t row, bool kept)
 {
     mst_vec_push(&b->index,
-                 (struct mst_indexed_hold){ pod, holder, row, b->nodes.v[row].first_hold });
+                 (struct mst_indexed_hold){ pod, holder, row, b->nodes.v[row].first_hold, kept });
     b->nodes.v[row].first_hold = b->index.n;
 }
 
@@ -296,12 +296,12 @@ void mst_backlog_index_holds(struct mst_engine *engine)
             const struct mst_member_hold *hold = &w->plan.holds.v[i];
             const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
             if (row != MST_ROW_NONE && mst_hold_counts(&engine->cluster, w, hold))
-                index_pod(b, hold->pod, h, row);
+                index_pod(b, hold->pod, h, row, hold->kept);
         }
         for (uint32_t i = 0; i < w->replaced.n; i++) {
             const struct mst_replaced *r = &w->replaced.v[i];
             if (mst_replaced_runs(&engine->cluster, r))
-                index_pod(b, r->pod, h, engine->cluster.pods.v[r->pod].node);
+                index_pod(b, r->pod, h, engine->cluster.pods.v[r->pod].node, false);
         }
     }
     b->index_stale = false;
@@ -313,7 +313,7 @@ struct count {
     struct mst_victim_bound bound;
     const bool *has_candidate; /* See candidate_rows. */
     bool knows_holders;        /* few counts find room on a reserved node, and need them */
-    uint32_t holders;
+    uint32_t holders, keepers;
     bool kept_off; /* a reservation takes all the room of the last node */
 };
 
@@ -356,12 +356,15 @@ static int64_t room_on(struct mst_engine *engine, struct count *count, uint32_t 
     const int64_t now = mst_need_room(&w->need, &engine->cluster, row, NULL, 0);
     if (!now || !b->nodes.v[row].first_hold || w->held)
         return now;
-    if (!count->knows_holders)
+    if (!count->knows_holders) {
         count->holders = mst_reservations_against(engine, &w->applicant);
+        count->keepers = count->holders | mst_keepers_against(engine, &w->applicant);
+    }
     count->knows_holders = true;
     b->extra.n = 0;
     for (uint32_t i = b->nodes.v[row].first_hold; i; i = b->index.v[i - 1].next)
-        if (count->holders >> b->index.v[i - 1].holder & 1)
+        if ((b->index.v[i - 1].kept ? count->keepers : count->holders) >> b->index.v[i - 1].holder &
+            1)
             mst_vec_push(&b->extra, b->index.v[i - 1].pod);
     if (!b->extra.n)
         return now;

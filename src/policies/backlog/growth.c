@@ -1,180 +1,26 @@
 /*
- * growth.c - collects the evidence that a cluster grows, and holds new nodes for waiting gangs.
+ * growth.c - keeps the nodes that join or open for the gangs that wait, since more may follow.
  *
  * A node that joins shows no autoscaler, because people add and repair nodes too. Without a label,
- * a taint or the setting, a gang gains only the new nodes themselves.
+ * a taint or the setting, a gang gains only the nodes that have just become usable.
  *
- * Invariants: a hold ends at most MST_NODES_DUE_NS + HOLD_NS after the gang became Unschedulable.
+ * Invariants: a hold ends at most MST_KEEP_NS after its last node, and ALLOWANCE_NS after its
+ *             first. Beyond that allowance, a gang's holds take one part in REST_FACTOR of
+ *             its wait.
+ * Not here:   when a node counts as opened (openings.c).
  */
 #include "backlog/growth.h"
 
-#include "api/unmodelled.h"
 #include "base/time_text.h"
 
-/* A node needs minutes to become ready, and the nodes of one purchase come minutes apart. */
-#define HOLD_NS (10 * MST_MINUTE_NS)
-/* A repair can take days, but a spot node is either replaced soon or not at all. */
-#define REPAIR_NS (MST_MINUTE_NS * 60 * 24 * 7)
-#define SPOT_REPAIR_NS (30 * MST_MINUTE_NS)
-enum { LOST_NODES_MAX = 4096 };
+#define ALLOWANCE_NS (4 * MST_KEEP_NS)
+enum { REST_FACTOR = 10 };
 
 static void watch_leaders(struct mst_engine *engine)
 {
     struct mst_growth *g = engine->growth;
     if (g->has_leaders)
         g->leaders_ns = MST_MIN(g->leaders_ns, engine->now_ns + MST_LEADER_PAUSE_NS);
-}
-
-/* ---- nodes ---- */
-
-static bool is_managed(const struct mst_syms *syms, const struct mst_node *node)
-{
-    const mst_sym pool = mst_sym_find(syms, MST_STR("karpenter.sh/nodepool"));
-    bool managed = pool != MST_SYM_NONE && mst_labels_get(node->meta.labels, pool) != MST_SYM_NONE;
-    for (uint32_t i = 0; i < node->taints.n; i++)
-        managed |=
-            mst_word_in(mst_sym_str(syms, node->taints.v[i].key),
-                        "DeletionCandidateOfClusterAutoscaler ToBeDeletedByClusterAutoscaler");
-    return managed;
-}
-
-/* Returns -1 if the map lacks the node. */
-static int64_t time_in(const struct mst_map *map, mst_sym node)
-{
-    uint64_t ns;
-    return mst_map_get(map, MST_KEY(node), &ns) ? (int64_t)ns : -1;
-}
-
-static mst_sym label_of(const struct mst_engine *engine, uint32_t row, const char *name)
-{
-    const mst_sym key = mst_sym_find(engine->syms, mst_str_of(name));
-    return key == MST_SYM_NONE ? key : mst_nodes_label_of(&engine->cluster.nodes, row, key);
-}
-
-static mst_sym type_of(const struct mst_engine *engine, uint32_t row)
-{
-    return label_of(engine, row, "node.kubernetes.io/instance-type");
-}
-
-static bool is_spot(const struct mst_engine *engine, uint32_t row)
-{
-    static const char *const keys[] = { "eks.amazonaws.com/capacityType",
-                                        "cloud.google.com/gke-spot",
-                                        "cloud.google.com/gke-preemptible",
-                                        "kubernetes.azure.com/scalesetpriority" };
-    for (size_t i = 0; i < MST_COUNT(keys); i++) {
-        const mst_sym value = label_of(engine, row, keys[i]);
-        if (value != MST_SYM_NONE &&
-            mst_word_in(mst_sym_str(engine->syms, value), "SPOT spot true"))
-            return true;
-    }
-    return false;
-}
-
-static bool is_like(const struct mst_engine *engine, uint32_t row, const struct mst_lost_node *lost)
-{
-    if (engine->now_ns > lost->until_ns ||
-        lost->cpu_milli != engine->cluster.nodes.allocatable[MST_RES_CPU][row])
-        return false;
-    const mst_sym type = type_of(engine, row);
-    return type == lost->type || type == MST_SYM_NONE || lost->type == MST_SYM_NONE;
-}
-
-static void note_loss(struct mst_engine *engine, uint32_t row)
-{
-    struct mst_growth *g = engine->growth;
-    const struct mst_nodes *nodes = &engine->cluster.nodes;
-    const int64_t cordoned_ns = time_in(&g->cordons, nodes->name[row]);
-    struct mst_lost_node lost = {
-        .cpu_milli = nodes->allocatable[MST_RES_CPU][row],
-        .until_ns = engine->now_ns + (is_spot(engine, row) ? SPOT_REPAIR_NS : REPAIR_NS),
-        .since_ns = cordoned_ns > 0 ? cordoned_ns : engine->now_ns,
-        .type = type_of(engine, row),
-    };
-    for (uint32_t i = 0; i < g->lost.n; i++)
-        if (g->lost.v[i].since_ns < lost.since_ns && is_like(engine, row, &g->lost.v[i]))
-            lost.since_ns = g->lost.v[i].since_ns;
-    mst_vec_push(&g->lost, lost);
-}
-
-/* Returns the time of the loss that the node makes up for, or 0. Forgets that and old ones. */
-static int64_t take_loss(struct mst_engine *engine, uint32_t row)
-{
-    struct mst_growth *g = engine->growth;
-    int64_t lost_ns = 0;
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < g->lost.n; i++) {
-        const struct mst_lost_node lost = g->lost.v[i];
-        if (!lost_ns && is_like(engine, row, &lost))
-            lost_ns = lost.since_ns;
-        else if (engine->now_ns <= lost.until_ns)
-            g->lost.v[kept++] = lost;
-    }
-    g->lost.n = kept;
-    return lost_ns;
-}
-
-static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
-                     bool added)
-{
-    struct mst_growth *g = engine->growth;
-    const struct mst_str key = MST_KEY(engine->cluster.nodes.name[row]);
-    watch_leaders(engine);
-    /* The mark stays, because Cluster Autoscaler removes its taint once a pending pod fits. */
-    if (is_managed(engine->syms, node))
-        mst_map_set(&g->managed, key, 0);
-    if (!engine->cluster.nodes.unschedulable[row])
-        mst_map_delete(&g->cordons, key);
-    else if (!mst_map_has(&g->cordons, key))
-        mst_map_set(&g->cordons, key, (uint64_t)engine->now_ns);
-    if (!added || !node->meta.created.set)
-        return;
-    const int64_t at_ns =
-        engine->begun ? engine->now_ns : mst_clamped_ns(node->meta.created.unix_s, engine->now_ns);
-    mst_map_set(&g->arrivals, key, (uint64_t)at_ns);
-    g->newest_ns = MST_MAX(g->newest_ns, at_ns);
-    /* Losses before the start are unknown, so only a scale-up that may be in progress counts. */
-    const int64_t lost_ns = take_loss(engine, row);
-    if (lost_ns || at_ns < engine->now_ns - HOLD_NS)
-        mst_map_set(&g->replacements, key, (uint64_t)lost_ns);
-}
-
-static void node_removed(struct mst_engine *engine, uint32_t row)
-{
-    struct mst_growth *g = engine->growth;
-    const struct mst_nodes *nodes = &engine->cluster.nodes;
-    const struct mst_str key = MST_KEY(nodes->name[row]);
-    if (!mst_map_has(&g->managed, key) && g->lost.n < LOST_NODES_MAX)
-        note_loss(engine, row);
-    mst_map_delete(&g->cordons, key);
-    mst_map_delete(&g->managed, key);
-    mst_map_delete(&g->arrivals, key);
-    mst_map_delete(&g->replacements, key);
-}
-
-bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
-{
-    const mst_sym node = engine->cluster.nodes.name[row];
-    return time_in(&engine->growth->arrivals, node) > w->failed_ns &&
-           !mst_map_has(&engine->growth->replacements, MST_KEY(node));
-}
-
-static bool has_started(const struct mst_cluster *c, uint32_t root)
-{
-    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
-        if (c->groups.v[g].scheduled_count ||
-            mst_str_is(c->groups.v[g].initially_scheduled.status, "True"))
-            return true;
-    return false;
-}
-
-/* A gang that did not fit before a loss gains nothing from the replacement, unless it is broken. */
-bool mst_node_is_new(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
-{
-    const mst_sym node = engine->cluster.nodes.name[row];
-    return w->asks_ns && time_in(&engine->growth->arrivals, node) > w->asks_ns &&
-           (time_in(&engine->growth->replacements, node) <= w->asks_ns ||
-            has_started(&engine->cluster, mst_waiter_root(w)));
 }
 
 /* ---- prospects ---- */
@@ -194,17 +40,10 @@ static uint32_t largest_member(const struct mst_engine *engine, const struct mst
     return best;
 }
 
-static uint32_t row_of(const struct mst_cluster *c, const struct mst_map_entry *by_node)
-{
-    mst_sym name;
-    memcpy(&name, by_node->key, sizeof(name));
-    return mst_nodes_row(&c->nodes, name);
-}
-
 /* Returns whether the member could use the node if it were empty. */
 static bool suits(const struct mst_cluster *c, const struct mst_need *need, uint32_t row)
 {
-    bool large = need->count && row != MST_ROW_NONE && mst_need_allows(need, row);
+    bool large = need->count && mst_need_allows(need, row);
     for (uint32_t k = 0; k < need->request_count && large; k++)
         large = c->nodes.allocatable[need->requests[k].resource][row] >= need->requests[k].amount;
     return large;
@@ -233,6 +72,42 @@ static int64_t behind_until(const struct mst_engine *engine, const struct mst_wa
     return until_ns;
 }
 
+bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter *w, uint32_t row)
+{
+    const struct mst_node_past *past = &engine->growth->nodes.v[row];
+    return past->joined_ns > w->failed_ns && !past->replaces;
+}
+
+/* Adds the nodes that have opened for the gang. One that only returns helps no oversized gang. */
+static void add_openings(struct mst_engine *engine, const struct mst_waiter *w,
+                         const struct mst_need *need, struct mst_prospects *out)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const int64_t after_ns = MST_MAX(w->asks_ns, engine->now_ns - MST_KEEP_NS);
+    int64_t judged_cpu = -1;
+    bool repairable = false;
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        struct mst_node_past *past = &engine->growth->nodes.v[row];
+        if (past->opened_ns <= after_ns || !suits(c, need, row) ||
+            !mst_need_room(need, c, row, NULL, 0))
+            continue;
+        const bool joined = past->joined_ns > w->asks_ns;
+        const bool due = joined && past->joined_ns <= w->asks_ns + MST_NODES_DUE_NS;
+        const bool gain = (joined && past->lost_ns <= w->asks_ns) || (due && out->grows);
+        if (!gain && !repairable && judged_cpu != c->nodes.allocatable[MST_RES_CPU][row]) {
+            judged_cpu = c->nodes.allocatable[MST_RES_CPU][row];
+            repairable = mst_repairs_may_suffice(engine, &w->need, row);
+        }
+        if (!gain && !repairable)
+            continue;
+        past->kept = true;
+        out->first_ns = MST_MIN(out->first_ns, past->opened_ns);
+        out->last_ns = MST_MAX(out->last_ns, past->opened_ns);
+        if (due && gain)
+            out->bought_ns = MST_MAX(out->bought_ns, past->joined_ns);
+    }
+}
+
 struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct mst_waiter *w)
 {
     const struct mst_growth *g = engine->growth;
@@ -242,25 +117,18 @@ struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct ms
     mst_plan_trial_begin(&trial, engine, w, true);
     (void)mst_need_init_pod(&need, &trial.placer, largest_member(engine, &trial.popped));
     need.entity = w->entity;
-    struct mst_prospects out = { .grows = w->grows == MST_GROWS_ALWAYS };
+    struct mst_prospects out = { .first_ns = INT64_MAX, .grows = w->grows == MST_GROWS_ALWAYS };
     bool any = false;
-    for (uint32_t row = 0; row < c->nodes.count && !any; row++)
-        any = suits(c, &need, row);
-    const struct mst_map_entry *e;
-    for (uint32_t at = 0; !out.grows && mst_map_next(&g->managed, &at, &e);)
-        out.grows = suits(c, &need, row_of(c, e));
-    for (uint32_t at = 0; mst_map_next(&g->arrivals, &at, &e);) {
-        const int64_t at_ns = (int64_t)e->value;
-        if (at_ns <= MST_MIN(w->failed_ns, w->asks_ns) || !suits(c, &need, row_of(c, e)))
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        if (!suits(c, &need, row))
             continue;
-        const uint32_t row = row_of(c, e);
+        any = true;
+        out.grows |= g->nodes.v[row].managed;
         out.enlarged |= mst_node_is_added(engine, w, row);
-        if (at_ns > MST_MAX(w->asks_ns, out.arrived_ns) && at_ns <= w->asks_ns + MST_NODES_DUE_NS &&
-            (out.grows || mst_node_is_new(engine, w, row)) && mst_need_room(&need, c, row, NULL, 0))
-            out.arrived_ns = at_ns;
     }
+    add_openings(engine, w, &need, &out);
     /* Its node group may be at zero, and then only the others can tell. */
-    out.grows |= !any && mst_map_count(&g->managed);
+    out.grows |= !any && g->managed;
     out.enlarged |= !any && g->newest_ns > w->failed_ns;
     if (mst_waiter_leader(engine, w).alone_from_ns != INT64_MAX)
         out.behind_ns = behind_until(engine, w, &need);
@@ -305,21 +173,8 @@ static void note_reason(struct mst_engine *engine, struct mst_waiter *w)
         w->asks_ns = 0;
     else if (!w->asks_ns)
         w->asks_ns = from_ns;
-    if (inherited && w->asks_ns && engine->growth->newest_ns > w->asks_ns)
+    if (inherited && w->asks_ns && engine->growth->opened_ns > w->asks_ns)
         engine->growth->holds_ns = engine->now_ns;
-}
-
-static void row_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
-                    bool added)
-{
-    (void)row, (void)object, (void)added;
-    watch_leaders(engine);
-}
-
-static void row_removed(struct mst_engine *engine, uint32_t row)
-{
-    (void)row;
-    watch_leaders(engine);
 }
 
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
@@ -334,7 +189,23 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
     watch_leaders(engine);
 }
 
-void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w, bool new_only)
+/* ---- holds ---- */
+
+/* Health gives a gang the place of its creation only if it needs no more than it has lost. */
+static bool is_broken(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t root = mst_waiter_root(w);
+    if (mst_queue_group(engine->queue, root).since_ns >
+        mst_clamped_ns(c->groups.v[root].created.unix_s, INT64_MAX))
+        return false;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        if (c->groups.v[g].scheduled_count)
+            return true;
+    return false;
+}
+
+void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w, struct mst_stored_hold old)
 {
     note_reason(engine, w);
     if (!w->asks_ns || w->awaits_nodes)
@@ -342,41 +213,83 @@ void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w, bool ne
     /* Stored times are whole seconds, and the hold shows that the node came later. */
     w->asks_ns -= w->asks_ns == engine->growth->newest_ns;
     w->awaits_nodes = true;
-    w->new_only = new_only;
-    w->arriving_ns = MST_MIN(w->limit_ns, mst_backlog_now(engine) + HOLD_NS);
+    w->new_only = old.new_only;
+    w->mends = is_broken(engine, w);
+    w->had_none = !old.ordinary;
+    w->expedited = !old.new_only || old.ordinary;
+    /* A snapshot may be later than its newest timestamp. */
+    w->arriving_ns = engine->backlog->read_only
+                         ? old.until_ns
+                         : MST_MIN(old.until_ns, engine->now_ns + MST_KEEP_NS);
+    w->bought_ns = old.new_only ? 0 : w->arriving_ns;
+    w->kept_from_ns = old.nodes.n ? w->arriving_ns - MST_KEEP_NS : w->asks_ns + 1;
+    mst_openings_restore(engine, old.nodes, w->kept_from_ns);
     engine->growth->holds_ns = engine->now_ns;
+}
+
+/* Returns when a hold from that time has used up what earlier ones have left of the allowance. */
+static int64_t allowance_end(const struct mst_waiter *w, int64_t from_ns)
+{
+    return from_ns + ALLOWANCE_NS - MST_MAX(w->rested_ns - from_ns, (int64_t)0) / REST_FACTOR;
+}
+
+/* Returns the end of the gang's hold, which may begin now. */
+static int64_t renew_hold(struct mst_engine *engine, struct mst_waiter *w)
+{
+    const struct mst_prospects p = mst_prospects_of(engine, w);
+    if (p.behind_ns > engine->now_ns)
+        return 0;
+    if (!p.last_ns || (!w->arriving_ns && allowance_end(w, p.first_ns) < p.first_ns + MST_KEEP_NS))
+        return w->arriving_ns;
+    if (!w->arriving_ns) {
+        w->kept_from_ns = p.first_ns;
+        w->new_only = true;
+        w->had_none = !w->plan.holds.n;
+    } else if (!w->plan.holds.n) { /* The time in which other gangs collected nodes is theirs. */
+        w->kept_from_ns = MST_MAX(w->kept_from_ns, engine->backlog->collected_ns - MST_KEEP_NS);
+    }
+    w->bought_ns = MST_MAX(w->bought_ns, p.bought_ns + MST_KEEP_NS);
+    w->new_only &= !p.grows; /* A restart loses signs. */
+    const int64_t end_ns = MST_MIN(p.last_ns + MST_KEEP_NS, allowance_end(w, w->kept_from_ns));
+    return MST_MAX(w->arriving_ns, end_ns);
 }
 
 static void review_holds(struct mst_engine *engine)
 {
     struct mst_growth *g = engine->growth;
     const struct mst_backlog *b = engine->backlog;
+    const int64_t now_ns = engine->now_ns;
     struct mst_failed_plans seen = { 0 };
     g->holds_ns = INT64_MAX;
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
         const mst_sym ns = mst_ref_meta(&engine->cluster, w->entity).ns;
+        const bool was_new_only = w->new_only;
+        const bool opened = g->opened_ns > MST_MAX(w->asks_ns, now_ns - MST_KEEP_NS);
+        const bool ordered = w->awaits_nodes && !w->arriving_ns;
         int64_t until_ns = w->arriving_ns;
-        if (mst_waiter_asks(engine, w) && w->args->enabled && (until_ns || !w->awaits_nodes) &&
-            g->newest_ns > w->asks_ns && mst_failed_plans_admit(&seen, ns) &&
-            engine->now_ns < MST_MIN(g->newest_ns, w->asks_ns + MST_NODES_DUE_NS) + HOLD_NS) {
-            const struct mst_prospects p = mst_prospects_of(engine, w);
+        if (opened && !ordered && mst_waiter_asks(engine, w) && w->args->enabled &&
+            mst_failed_plans_admit(&seen, ns)) {
             seen.ns[seen.n++] = ns;
-            w->new_only = !p.grows && (w->new_only || !until_ns); /* A restart loses signs. */
-            if (p.behind_ns > engine->now_ns)
-                until_ns = 0;
-            else if (p.arrived_ns)
-                until_ns = MST_MAX(until_ns, p.arrived_ns + HOLD_NS);
+            until_ns = renew_hold(engine, w);
         }
-        const bool holds = until_ns > engine->now_ns;
-        if (holds != (w->arriving_ns != 0))
-            mst_reservation_await_nodes(engine, mst_waiter_root(w), holds);
-        if (!holds)
+        if (until_ns <= now_ns && w->arriving_ns) {
+            w->rested_ns = MST_MAX(w->rested_ns, w->kept_from_ns) +
+                           REST_FACTOR * MST_MAX(now_ns - w->kept_from_ns, (int64_t)0);
+            mst_reservation_keep_nodes(engine, w, 0, false);
+        }
+        if (until_ns <= now_ns)
             continue;
-        mst_assert(until_ns <= engine->now_ns + HOLD_NS);
-        w->arriving_ns = until_ns;
-        g->holds_ns = MST_MIN(g->holds_ns, until_ns);
+        mst_assert(until_ns <= now_ns + MST_KEEP_NS);
+        w->new_only |= w->bought_ns <= now_ns;
+        const bool mends = is_broken(engine, w);
+        if (until_ns != w->arriving_ns || w->new_only != was_new_only || mends != w->mends ||
+            g->room_changed)
+            mst_reservation_keep_nodes(engine, w, until_ns, mends);
+        g->holds_ns =
+            MST_MIN(g->holds_ns, w->new_only ? until_ns : MST_MIN(until_ns, w->bought_ns));
     }
+    g->room_changed = false;
 }
 
 void mst_growth_poll(struct mst_engine *engine)
@@ -389,13 +302,66 @@ void mst_growth_poll(struct mst_engine *engine)
         g->holds_ns = engine->now_ns;
     if (engine->asks.open)
         return;
-    if (g->holds_ns <= engine->now_ns)
+    if (g->devices_stale)
+        mst_openings_count_devices(engine);
+    if (g->holds_ns <= engine->now_ns || g->room_changed)
         review_holds(engine);
     if (g->leaders_ns <= engine->now_ns)
         g->leaders_ns = mst_leaders_review(engine);
 }
 
 /* ---- the policy ---- */
+
+static void row_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
+                    bool added)
+{
+    (void)row, (void)object, (void)added;
+    watch_leaders(engine);
+}
+
+static void row_removed(struct mst_engine *engine, uint32_t row)
+{
+    (void)row;
+    watch_leaders(engine);
+}
+
+/* A kubelet that returns first has to end the pods that were deleted while it was away. */
+static void pod_removed(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_growth *g = engine->growth;
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    watch_leaders(engine);
+    if (!p->deleting || p->node == MST_ROW_NONE)
+        return;
+    const int64_t opened_ns = g->nodes.v[p->node].opened_ns;
+    g->room_changed |= engine->now_ns < opened_ns + MST_KEEP_NS &&
+                       mst_clamped_ns(p->runtime.deleted_s, INT64_MAX) <= opened_ns + MST_MINUTE_NS;
+}
+
+/* A gang that has just been passed must keep the rest of its nodes from the next job. */
+static void pod_assumed(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_backlog *b = engine->backlog;
+    (void)pod;
+    for (uint32_t h = 0; b && h < b->holders.n; h++)
+        engine->growth->room_changed |=
+            b->holders.v[h]->arriving_ns && b->holders.v[h]->plan.immediate;
+}
+
+static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
+                     bool added)
+{
+    watch_leaders(engine);
+    mst_openings_node_set(engine, row, node, added);
+    engine->growth->devices_stale |= added; /* Its slices may have come first. */
+}
+
+static void inventory_changed(struct mst_engine *engine, mst_kind kind)
+{
+    (void)kind;
+    engine->growth->devices_stale = true;
+    engine->growth->inventory_ns = engine->begun ? engine->now_ns : 0;
+}
 
 static bool init(struct mst_engine *engine)
 {
@@ -408,10 +374,7 @@ static bool init(struct mst_engine *engine)
 
 static void done(struct mst_engine *engine)
 {
-    mst_map_done(&engine->growth->arrivals);
-    mst_map_done(&engine->growth->managed);
-    mst_map_done(&engine->growth->cordons);
-    mst_map_done(&engine->growth->replacements);
+    mst_vec_done(&engine->growth->nodes);
     mst_vec_done(&engine->growth->lost);
     mst_free(engine->growth);
 }
@@ -429,10 +392,13 @@ const struct mst_policy mst_growth_policy = {
     .done = done,
     .deadline = deadline,
     .pod_set = row_set,
-    .pod_removed = row_removed,
+    .pod_removed = pod_removed,
     .group_set = row_set,
     .group_removed = row_removed,
     .node_set = node_set,
-    .node_removed = node_removed,
+    .node_removed = mst_openings_node_removed,
+    .inventory_changed = inventory_changed,
+    .take_over = mst_openings_count_devices,
+    .pod_assumed = pod_assumed,
     .attempt_ended = attempt_ended,
 };

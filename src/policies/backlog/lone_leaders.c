@@ -94,8 +94,7 @@ int64_t mst_leaders_review(struct mst_engine *engine)
         const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
         /* The whole gang may fit in the attempt that is due, and that leads to another review. */
         if (queued.active || queued.requeued ||
-            (w->grows != MST_GROWS_ALWAYS && g->newest_ns <= w->failed_ns &&
-             !mst_map_count(&g->managed)))
+            (w->grows != MST_GROWS_ALWAYS && g->newest_ns <= w->failed_ns && !g->managed))
             continue;
         const struct mst_prospects p = mst_prospects_of(engine, w);
         if (!p.grows && !p.enlarged)

@@ -8,7 +8,7 @@
  * Invariants: a waiter is among the holders exactly while its plan has holds.
  * Source:     spec/reservations.md 4.1, 4.3.
  */
-#include "backlog/backlog_internal.h"
+#include "backlog/growth.h"
 #include "effects/requeue.h"
 
 enum { PAUSE_PER_STEP_NS = 100000, PLAN_STEPS_MAX = 200000 };
@@ -64,6 +64,8 @@ static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reserva
     mst_assert(kept + 1 == b->holders.n);
     b->holders.n = kept;
     b->counts.ended[why]++;
+    if (why == MST_RESERVATION_STARTED && w->arriving_ns)
+        b->collected_ns = engine->now_ns;
     wake_others(engine, w);
     mst_vec_done(&w->plan.holds);
     w->plan = (struct mst_start_plan){ 0 };
@@ -96,7 +98,7 @@ void mst_reservation_consider(struct mst_engine *engine, struct mst_waiter *w, b
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
         return;
     }
-    if (!w->candidate && !w->expedited)
+    if (!w->candidate && !w->expedited && !w->arriving_ns)
         w->plan_ns = MST_MAX(w->plan_ns, from_ns);
     if (w->plan.immediate)
         w->plan_ns = mst_backlog_now(engine);
@@ -124,11 +126,17 @@ bool mst_backlog_reserved_member(const struct mst_engine *engine, uint32_t i, ui
     return true;
 }
 
+/* Kept nodes stay together until the gang fits. The fair order then decides, as it would have. */
 void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yields)
 {
     struct mst_waiter *w = engine->backlog->holders.v[i];
-    if (w->awaits_nodes && yields == MST_YIELDS_TO_ALL) /* The nodes were ordered for it. */
-        yields = MST_YIELDS_TO_ENTITLED;
+    const bool bought = !w->arriving_ns || engine->now_ns < w->bought_ns;
+    if (w->mends)
+        yields = MST_YIELDS_TO_NONE;
+    else if (w->awaits_nodes && (bought || !w->plan.immediate))
+        yields = MST_MIN(yields, (mst_yields)MST_YIELDS_TO_ENTITLED);
+    else if (w->arriving_ns && w->had_none && yields != MST_YIELDS_TO_NONE)
+        yields = MST_YIELDS_TO_ALL;
     if (yields > w->yields)
         wake_others(engine, w);
     w->yields = yields;
@@ -161,7 +169,7 @@ void mst_reservation_expedite(struct mst_engine *engine, uint32_t root)
     const uint32_t profile = engine->cluster.pods.v[popped.pods[0]].profile;
     struct mst_waiter *w = mst_waiter_of(engine, ref, &engine->frameworks[profile]);
     w->expedited = true;
-    w->valid_ns = 0;
+    w->valid_ns = w->paused_ns = 0;
     engine->backlog->round_ns = w->plan_ns = mst_backlog_now(engine);
     if (mst_queue_entity(engine->queue, ref).parked) /* it may have overtaken a holder */
         mst_waiter_requeue(engine, w);
@@ -172,7 +180,20 @@ static void plan_now(struct mst_engine *engine, struct mst_waiter *w)
 {
     struct mst_backlog *b = engine->backlog;
     w->valid_ns = 0;
+    w->reshuffles = w->arriving_ns && !w->mends;
     b->earliest_round_ns = b->round_ns = w->plan_ns = mst_backlog_now(engine);
+}
+
+/* The order among the holders changes with it. */
+static void set_mends(struct mst_engine *engine, struct mst_waiter *w, bool mends)
+{
+    if (w->mends == mends)
+        return;
+    w->mends = mends;
+    engine->backlog->changed = true;
+    mst_backlog_note_change(engine);
+    wake_others(engine, w);
+    mst_waiter_requeue(engine, w);
 }
 
 void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool ordered)
@@ -180,14 +201,45 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
     if (ordered)
         mst_reservation_expedite(engine, root);
     struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(&engine->cluster, root));
-    if (w)
-        w->arriving_ns = 0;
-    if (!w || w->awaits_nodes == ordered)
+    if (!w || (!w->arriving_ns && w->awaits_nodes == ordered))
         return;
+    set_mends(engine, w, false);
+    w->arriving_ns = 0;
     w->awaits_nodes = ordered;
     plan_now(engine, w);
     if (!ordered)
         wake_others(engine, w); /* they may be backfilled now */
+}
+
+int64_t mst_reservation_ordinary_from(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const int64_t from_ns = mst_backlog_reserves_from(engine, w->entity, w->args);
+    return MST_MAX(w->expedited ? 0 : from_ns, w->paused_ns);
+}
+
+void mst_reservation_keep_nodes(struct mst_engine *engine, struct mst_waiter *w, int64_t until_ns,
+                                bool mends)
+{
+    if (until_ns) {
+        if (!w->new_only)
+            mst_reservation_expedite(engine, mst_waiter_root(w));
+        else if (!w->arriving_ns || !w->candidate)
+            mst_waiter_requeue(engine, w);
+        set_mends(engine, w, mends);
+        w->arriving_ns = until_ns;
+        w->awaits_nodes = true;
+        plan_now(engine, w);
+        return;
+    }
+    mst_reservation_await_nodes(engine, mst_waiter_root(w), false);
+    if (!w->new_only || (w->plan.holds.n && !w->plan.partial))
+        return;
+    /* The kept nodes were all that it had, so no pause is due, and none is cut short. */
+    if (w->plan.holds.n) {
+        mst_reservation_withdraw(engine, w, MST_RESERVATION_LAPSED);
+        w->candidate = true;
+    }
+    w->plan_ns = MST_MAX(w->plan_ns, mst_reservation_ordinary_from(engine, w));
 }
 
 /* ---- planning ---- */
@@ -205,6 +257,7 @@ static void lapse(struct mst_engine *engine, struct mst_waiter *w)
     w->plan_ns = now_ns + MST_MAX(now_ns - w->began_ns, w->args->after_ns);
     if (now_ns < delay_end(engine, w))
         w->plan_ns = MST_MIN(w->plan_ns, delay_end(engine, w));
+    w->paused_ns = w->plan_ns;
     w->lapsed = true;
     w->valid_ns = 0;
     release(engine, w, MST_RESERVATION_LAPSED);
@@ -237,7 +290,8 @@ static bool moves(const struct mst_start_plan *old, const struct mst_start_plan 
     bool same = old->holds.n == next->holds.n;
     for (uint32_t i = 0; i < old->holds.n && same; i++)
         same = old->holds.v[i].pod == next->holds.v[i].pod &&
-               old->holds.v[i].node == next->holds.v[i].node;
+               old->holds.v[i].node == next->holds.v[i].node &&
+               old->holds.v[i].kept == next->holds.v[i].kept;
     return !same;
 }
 
@@ -249,6 +303,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     if (!renewed)
         mst_vec_push(&engine->backlog->holders, w);
     mst_line_leave(engine, w); /* the others must respect its reservation */
+    if (mst_waiter_keeps_new_only(w) && w->plan.partial && !plan->partial)
+        w->limit_ns = 0; /* The ordinary reservation begins only now. */
     if (!w->limit_ns)
         w->began_ns = now_ns;
     if (!w->limit_ns || (plan->restarted && !w->extended && plan->start_ns >= w->limit_ns)) {
@@ -263,6 +319,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
     if (moved || plan->ordinary > w->plan.ordinary ||
         plan->start_ns > MST_MAX(w->plan.start_ns, now_ns))
         wake_others(engine, w);
+    if (w->arriving_ns && plan->immediate && !w->plan.immediate) /* Other teams may pass now. */
+        mst_queue_activate(engine->queue, w->entity, engine->now_ns);
     mst_vec_done(&w->plan.holds);
     w->plan = *plan;
     /* Even a first plan can leave capacity over that makes up for what another one takes. */
@@ -286,11 +344,14 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     /* The reservation of another team is in the way even if its holder is younger. */
     const bool any = engine->cluster.victim_rule && !w->limit_ns && !w->plan.holds.n;
     for (uint32_t h = 0; h < b->holders.n; h++)
-        others_ahead |= any || mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
+        others_ahead |= any || b->holders.v[h]->mends ||
+                        mst_queue_before(engine->queue, b->holders.v[h]->entity, w->entity);
     if (others_ahead) {
         reason = mst_reservation_plan(engine, w, true, &alone);
         w->valid_ns = MST_MIN(w->valid_ns, alone.valid_ns);
     }
+    if (mst_waiter_keeps_new_only(w) && w->plan.partial && !alone.holds.n)
+        release(engine, w, MST_RESERVATION_LAPSED); /* The next node may come at any time. */
     if (alone.holds.n || alone.premature)
         displace(engine, w);
     else if (w->limit_ns || w->plan.holds.n) /* A holder of new nodes may be between two limits. */
@@ -311,8 +372,8 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
     /* The shares of team queues change with time and demand, of which the backlog hears nothing. */
     w->valid_ns = engine->cluster.victim_rule || w->awaits_nodes ? 0 : INT64_MAX;
     w->displaced = false;
-    if (w->awaits_nodes && now_ns >= w->limit_ns) /* the request has a deadline of its own */
-        w->limit_ns = 0;
+    if (w->awaits_nodes && now_ns >= w->limit_ns) /* the hold has a deadline of its own */
+        w->limit_ns = mst_waiter_keeps_new_only(w) && w->limit_ns ? w->arriving_ns : 0;
     /* A reservation that outlasts the delay gets one new limit. */
     const bool renews = w->began_ns < delay_end(engine, w) && delay_end(engine, w) <= now_ns;
     if (renews && now_ns >= w->limit_ns && w->plan.holds.n) {
@@ -385,6 +446,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
 {
     struct mst_backlog *b = engine->backlog;
     const int64_t now_ns = mst_backlog_now(engine);
+    w->reshuffles = false;
     if (w->candidate && !still_waits(engine, w))
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
     if (!w->candidate || (mst_plan_due(b, w) > now_ns && !(w->limit_ns && b->changed)))
@@ -419,7 +481,7 @@ static void take_turns_by_policy(struct mst_engine *engine, struct mst_failed_pl
     MST_VEC(struct mst_ref) due = { 0 };
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         const struct mst_waiter *w = b->waiters.v[i];
-        if (w->candidate && (w->limit_ns || w->plan_ns <= mst_backlog_now(engine)))
+        if (w->candidate && !w->mends && (w->limit_ns || w->plan_ns <= mst_backlog_now(engine)))
             mst_vec_push(&due, w->entity);
     }
     MST_CALL_HOOKS(order_reservers, engine, due.v, due.n);
@@ -435,13 +497,28 @@ static void take_turns_in_order(struct mst_engine *engine, struct mst_failed_pla
     const uint64_t displaced = b->counts.ended[MST_RESERVATION_DISPLACED];
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        take_turn(engine, w, failed);
+        if (!w->mends)
+            take_turn(engine, w, failed);
         w->current = w->version == b->version && !w->displaced;
     }
     for (uint32_t i = 0;
          i < b->waiters.n && displaced == b->counts.ended[MST_RESERVATION_DISPLACED]; i++)
         if (b->waiters.v[i]->current)
             b->waiters.v[i]->version = b->version;
+}
+
+/* Returns whether one of them has a reservation. */
+static bool take_turns_of_broken(struct mst_engine *engine, struct mst_failed_plans *failed)
+{
+    const struct mst_backlog *b = engine->backlog;
+    bool any = false;
+    for (uint32_t i = 0; i < b->waiters.n; i++) {
+        if (!b->waiters.v[i]->mends)
+            continue;
+        take_turn(engine, b->waiters.v[i], failed);
+        any |= b->waiters.v[i]->plan.holds.n > 0;
+    }
+    return any;
 }
 
 static void run_round(struct mst_engine *engine)
@@ -452,12 +529,14 @@ static void run_round(struct mst_engine *engine)
     if (!b->unfinished)
         b->round_steps = b->failed.n = 0;
     b->unfinished = b->progressed = false;
+    const bool mending = take_turns_of_broken(engine, &b->failed);
+    const uint64_t version = b->version;
     if (engine->hooks.order_reservers[0])
         take_turns_by_policy(engine, &b->failed);
     else
         take_turns_in_order(engine, &b->failed);
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
-    b->changed = false;
+    b->changed = mending && b->version != version; /* A higher priority may have taken its node. */
     b->round_version = b->version;
     b->round_ns = b->retry_ns = INT64_MAX;
     for (uint32_t i = 0; i < b->waiters.n; i++) {

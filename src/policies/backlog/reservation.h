@@ -83,11 +83,13 @@ struct mst_reservation_view {
     bool pod;             /* the holder is a standalone pod */
     bool own;             /* it is the entity that was asked about */
     bool declared;        /* no assumed run time went into the estimate */
-    bool awaits_nodes;    /* from an autoscaler: nothing is backfilled */
+    bool awaits_nodes;    /* from an autoscaler, or like `kept`: nothing is backfilled */
     bool trusting;        /* the max-runtime annotation suffices for backfill */
     struct mst_str start; /* estimated, RFC 3339 */
     int64_t start_in_s;   /* a shorter run time is backfilled */
     mst_strs nodes, pods; /* reserved nodes, and the pods that must end there; sorted */
+    mst_strs kept;        /* those that have just become usable, and take no backfill */
+    struct mst_str kept_until;
 };
 typedef MST_LIST(struct mst_reservation_view) mst_reservation_views;
 /* The entity's own reservation and those that it must respect. */

@@ -47,11 +47,14 @@ static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *h
     const struct mst_cluster *c = &engine->cluster;
     if (c->victim_rule && are_of_two_teams(c, holder->entity, entity))
         return true;
+    const int32_t priority = mst_ref_meta(c, entity).priority;
+    const int32_t holder_priority = mst_ref_meta(c, holder->entity).priority;
+    const struct mst_waiter *w = mst_ref_is_group(entity) ? mst_waiter_find(engine, entity) : NULL;
+    if (holder->mends != (w && w->mends) && priority == holder_priority)
+        return holder->mends;
     const struct mst_queued_group queued = mst_queue_entity(engine->queue, entity);
     if (mst_ref_is_group(entity) ? queued.queued : queued.keeps_turn)
         return mst_queue_before(engine->queue, holder->entity, entity);
-    const int32_t priority = mst_ref_meta(c, entity).priority;
-    const int32_t holder_priority = mst_ref_meta(c, holder->entity).priority;
     if (priority != holder_priority)
         return priority < holder_priority;
     const struct mst_queued_group held = mst_queue_entity(engine->queue, holder->entity);
@@ -150,6 +153,13 @@ uint32_t mst_reservations_against(const struct mst_engine *engine, const struct 
                : 0;
 }
 
+uint32_t mst_keepers_against(const struct mst_engine *engine, const struct mst_applicant *a)
+{
+    return engine->backlog->holders.n && !nominee_of(&engine->cluster, a->entity)
+               ? holders_ahead(engine, a, true)
+               : 0;
+}
+
 void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref entity,
                                     struct mst_preemption *found)
 {
@@ -209,7 +219,7 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
     const uint8_t turn = turn_of(b, holder);
     for (uint32_t i = 0; i < w->plan.holds.n; i++) {
         const struct mst_member_hold *hold = &w->plan.holds.v[i];
-        if (!mst_hold_counts(c, w, hold) ||
+        if (!mst_hold_counts(c, w, hold) || (hold->kept ? w->kept_is_open : w->backfilled) ||
             (nominated && is_nominated_to(c, *nominated, hold->node)))
             continue;
         mst_cluster_nominate(c, hold->pod, hold->node);
@@ -220,6 +230,8 @@ static void apply_holder(struct mst_engine *engine, uint32_t holder, bool applic
             mst_nominee_set_domain(c, hold->pod, true);
         mst_vec_push(&b->applied, hold->pod);
     }
+    if (w->backfilled)
+        return;
     for (uint32_t i = 0; i < w->replaced.n; i++) {
         struct mst_pod_row *p = &c->pods.v[w->replaced.v[i].pod];
         if (!mst_replaced_runs(c, &w->replaced.v[i]))
@@ -249,20 +261,29 @@ void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *
         return;
     const struct mst_applicant a = mst_applicant_of(engine, popped);
     const uint32_t backfilled = holders_ahead(engine, &a, true);
-    apply(engine, popped, holders_ahead(engine, &a, false),
-          nominee_of(&engine->cluster, popped->entity));
-    for (uint32_t h = 0; h < b->holders.n; h++)
+    for (uint32_t h = 0; h < b->holders.n; h++) {
         b->holders.v[h]->backfilled = backfilled >> h & 1;
+        b->holders.v[h]->kept_is_open = false;
+    }
+    apply(engine, popped, holders_ahead(engine, &a, false) | backfilled,
+          nominee_of(&engine->cluster, popped->entity));
     for (uint32_t i = 0; backfilled && i < popped->pod_count; i++)
         mst_vec_push(&b->backfilling, popped->pods[i]);
 }
 
+/* Each opening deals the kept nodes anew in the fair order, or two teams could split them. */
 void mst_reservations_apply_ahead(struct mst_engine *engine, const struct mst_popped *popped)
 {
     const struct mst_backlog *b = engine->backlog;
+    const struct mst_waiter *own = mst_waiter_find(engine, popped->entity);
     uint32_t holders = 0;
-    for (uint32_t h = 0; h < b->holders.n; h++)
-        holders |= (uint32_t)is_ahead(engine, b->holders.v[h], popped->entity) << h;
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        struct mst_waiter *w = b->holders.v[h];
+        holders |= (uint32_t)is_ahead(engine, w, popped->entity) << h;
+        w->backfilled = false;
+        w->kept_is_open = w->reshuffles && own && own->arriving_ns && engine->cluster.victim_rule &&
+                          are_of_two_teams(&engine->cluster, w->entity, popped->entity);
+    }
     apply(engine, popped, holders, false);
 }
 

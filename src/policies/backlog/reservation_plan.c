@@ -468,24 +468,6 @@ static struct mst_str find_members(const struct mst_plan_trial *trial, struct ms
     return MST_STR_NONE;
 }
 
-static bool may_keep(const struct mst_engine *engine, const struct mst_waiter *w, mst_sym node)
-{
-    return !mst_waiter_keeps_new_only(w) ||
-           mst_node_is_new(engine, w, mst_nodes_row(&engine->cluster.nodes, node));
-}
-
-static void drop_older_nodes(const struct mst_engine *engine, const struct mst_waiter *w,
-                             struct mst_start_plan *plan)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < plan->holds.n; i++)
-        if (may_keep(engine, w, plan->holds.v[i].node))
-            plan->holds.v[kept++] = plan->holds.v[i];
-    plan->holds.n = kept;
-    if (!kept)
-        mst_vec_done(&plan->holds);
-}
-
 /* `partial`: for the members that fit without waiting for any pod. */
 static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_waiter *w,
                               bool partial, struct mst_start_plan *out)
@@ -567,8 +549,6 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         mst_plan_trial_begin(&trial, engine, w, alone);
         reason = plan_in_time(&trial, w, partial, &plan);
         mst_plan_trial_end(&trial);
-        if (partial)
-            drop_older_nodes(engine, w, &plan);
         const bool better =
             !out->holds.n ||
             (partial ? plan.holds.n > out->holds.n : plan.holds.n && plan.start_ns < out->start_ns);
@@ -588,6 +568,37 @@ uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
     return count;
 }
 
+/* Sets `kept` of the holds, and returns how many have it. */
+static uint32_t mark_kept(const struct mst_engine *engine, const struct mst_waiter *w,
+                          struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++) {
+        struct mst_member_hold *hold = &plan->holds.v[i];
+        const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
+        hold->kept = hold->free && mst_waiter_keeps(engine, w, row);
+        count += hold->kept;
+    }
+    return count;
+}
+
+/* Older nodes are hidden only if they were chosen, because that costs every cached verdict. */
+static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                      struct mst_start_plan *out)
+{
+    (void)plan_once(engine, w, alone, true, out);
+    if (!mst_waiter_keeps_new_only(w) || mark_kept(engine, w, out) == out->holds.n)
+        return;
+    struct mst_whatif whatif = { .cluster = &engine->cluster };
+    for (uint32_t row = 0; row < engine->cluster.nodes.count; row++)
+        if (!mst_waiter_keeps(engine, w, row))
+            mst_whatif_fill(&whatif, row);
+    mst_vec_done(&out->holds);
+    (void)plan_once(engine, w, alone, true, out);
+    mst_whatif_done(&whatif);
+    (void)mark_kept(engine, w, out);
+}
+
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out)
 {
@@ -595,16 +606,17 @@ struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter
     if (!w->awaits_nodes || out->immediate)
         return reason;
     struct mst_start_plan part;
-    (void)plan_once(engine, w, alone, true, &part);
-    const int64_t from_ns = mst_backlog_reserves_from(engine, w->entity, w->args);
+    plan_part(engine, w, alone, &part);
+    const int64_t from_ns = mst_reservation_ordinary_from(engine, w);
     const bool early = mst_waiter_keeps_new_only(w) && out->holds.n &&
                        mst_backlog_now(engine) < from_ns && (!w->plan.holds.n || w->plan.partial);
     if (early) {
         part.review_ns = from_ns;
         part.premature = !part.holds.n;
     } else if (part.holds.n <= mst_start_plan_free_count(out)) {
-        for (uint32_t i = 0; i < out->holds.n; i++)
-            out->ordinary |= out->holds.v[i].free && !may_keep(engine, w, out->holds.v[i].node);
+        out->ordinary = mst_waiter_keeps_new_only(w);
+        if (out->ordinary)
+            (void)mark_kept(engine, w, out);
         mst_vec_done(&part.holds);
         return reason;
     }

@@ -19,7 +19,7 @@ static struct mst_waiter *chosen_loser(struct mst_engine *engine, struct mst_wai
 }
 
 /* The last in queue order among the gangs of the namespaces that would have the most. */
-struct mst_waiter *mst_reservation_loser(struct mst_engine *engine, struct mst_waiter *w)
+static struct mst_waiter *usual_loser(struct mst_engine *engine, struct mst_waiter *w)
 {
     const struct mst_backlog *b = engine->backlog;
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
@@ -44,6 +44,20 @@ struct mst_waiter *mst_reservation_loser(struct mst_engine *engine, struct mst_w
             loser = rival;
         }
     }
+    return loser;
+}
+
+/* A broken gang that collects nodes loses only to another. */
+struct mst_waiter *mst_reservation_loser(struct mst_engine *engine, struct mst_waiter *w)
+{
+    struct mst_waiter *loser = usual_loser(engine, w);
+    if (!loser || !loser->mends)
+        return loser;
+    if (!w->mends)
+        return w;
+    for (uint32_t h = engine->backlog->holders.n; h-- > 0;)
+        if (!engine->backlog->holders.v[h]->mends)
+            return engine->backlog->holders.v[h];
     return loser;
 }
 

@@ -15,8 +15,22 @@
 #define PARTIAL "waiting for provisioned nodes"
 #define NEW_ONLY "keeping new nodes"
 #define HELD_UNTIL "held until "
+#define KEPT "; kept until "
+#define UNLESS "unless more follow:"
 #define NOT_BEFORE "next not before "
 #define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
+
+enum { KEPT_BYTES_MAX = 16384 }; /* The API allows twice as much in a message. */
+
+/* Returns the rest of the message after the label, or an absent span. */
+static struct mst_str text_after(struct mst_str message, const char *label)
+{
+    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
+    if (!at)
+        return MST_STR_NONE;
+    at += strlen(label);
+    return (struct mst_str){ at, message.n - (size_t)(at - message.p) };
+}
 
 static struct mst_str time_text(int64_t ns, struct mst_arena *arena)
 {
@@ -44,7 +58,8 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
     const bool switches =
         (mst_str_has_prefix(old->message, PARTIAL) ? !w->awaits_nodes
                                                    : mst_str_has_prefix(message, PARTIAL)) ||
-        mst_str_has_prefix(message, NEW_ONLY) != mst_str_has_prefix(old->message, NEW_ONLY);
+        mst_str_has_prefix(message, NEW_ONLY) != mst_str_has_prefix(old->message, NEW_ONLY) ||
+        !mst_str_eq(text_after(message, KEPT), text_after(old->message, KEPT));
     if (same && !switches && engine->now_ns - w->published_ns < interval_ns) {
         w->valid_ns = MST_MIN(w->valid_ns, w->published_ns + interval_ns);
         return;
@@ -67,27 +82,45 @@ bool mst_reservation_wants_reason(const struct mst_cluster *c, const struct mst_
            !mst_str_is(old->reason, "CannotFit") && !mst_str_is(old->reason, "Lapsed");
 }
 
+/* Returns the sorted names of the nodes that the waiter keeps because they have just opened. */
+static mst_strs kept_nodes(const struct mst_engine *engine, const struct mst_waiter *w,
+                           struct mst_arena *arena)
+{
+    mst_strs names = { MST_NEW_N(arena, struct mst_str, w->plan.holds.n), 0 };
+    for (uint32_t i = 0; i < w->plan.holds.n; i++)
+        if (w->plan.holds.v[i].kept)
+            names.v[names.n++] =
+                mst_arena_str(arena, mst_sym_str(engine->syms, w->plan.holds.v[i].node));
+    mst_sort_strs(names.v, names.n);
+    uint32_t distinct = 0;
+    for (uint32_t i = 0; i < names.n; i++)
+        if (!distinct || !mst_str_eq(names.v[distinct - 1], names.v[i]))
+            names.v[distinct++] = names.v[i];
+    return (mst_strs){ names.v, distinct };
+}
+
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)
 {
+    struct mst_arena *arena = &engine->arena;
     const uint32_t free_count = mst_start_plan_free_count(&w->plan);
-    if (w->plan.partial) {
-        mst_reservation_publish(
-            engine, w, "Waiting",
-            mst_arena_printf(
-                &engine->arena, "%s; capacity for %u pod(s) is free; " HELD_UNTIL "%s at most",
-                mst_waiter_keeps_new_only(w) ? NEW_ONLY : PARTIAL, free_count,
-                time_text(w->arriving_ns ? w->arriving_ns : w->limit_ns, &engine->arena).p));
-        return;
-    }
-    mst_reservation_publish(
-        engine, w, "Waiting",
-        mst_arena_printf(&engine->arena,
-                         ESTIMATE
-                         "%s (%s run times); capacity for %u of %u pods is free; " HELD_UNTIL
-                         "%s at most",
-                         time_text(w->plan.start_ns, &engine->arena).p,
-                         w->plan.assumed ? "assumed" : "declared", free_count, w->plan.holds.n,
-                         time_text(w->limit_ns, &engine->arena).p));
+    const int64_t until_ns =
+        w->plan.partial && w->arriving_ns ? MST_MIN(w->arriving_ns, w->bought_ns) : w->limit_ns;
+    MST_AUTO(mst_buf) text = { 0 };
+    if (w->plan.partial)
+        mst_buf_printf(&text, "%s; capacity for %u pod(s) is free",
+                       mst_waiter_keeps_new_only(w) ? NEW_ONLY : PARTIAL, free_count);
+    else
+        mst_buf_printf(&text, ESTIMATE "%s (%s run times); capacity for %u of %u pods is free",
+                       time_text(w->plan.start_ns, arena).p,
+                       w->plan.assumed ? "assumed" : "declared", free_count, w->plan.holds.n);
+    const mst_strs kept = kept_nodes(engine, w, arena);
+    if (!w->plan.partial || !kept.n)
+        mst_buf_printf(&text, "; " HELD_UNTIL "%s at most", time_text(until_ns, arena).p);
+    if (kept.n)
+        mst_buf_printf(&text, KEPT "%s " UNLESS, time_text(w->arriving_ns, arena).p);
+    for (uint32_t i = 0; i < kept.n && text.n < KEPT_BYTES_MAX; i++)
+        mst_buf_printf(&text, " %.*s", MST_ARG(kept.v[i]));
+    mst_reservation_publish(engine, w, "Waiting", mst_arena_str(arena, mst_buf_span(&text)));
 }
 
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w)
@@ -163,13 +196,9 @@ void mst_reservation_check_runtime(struct mst_engine *engine, struct mst_ref ent
 
 static struct mst_str word_after(struct mst_str message, const char *label)
 {
-    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
-    if (!at)
-        return MST_STR_NONE;
-    at += strlen(label);
-    const size_t rest = message.n - (size_t)(at - message.p);
-    const char *end = memchr(at, ' ', rest);
-    return (struct mst_str){ at, end ? (size_t)(end - at) : rest };
+    const struct mst_str rest = text_after(message, label);
+    const char *end = rest.n ? memchr(rest.p, ' ', rest.n) : NULL;
+    return end ? (struct mst_str){ rest.p, (size_t)(end - rest.p) } : rest;
 }
 
 int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
@@ -203,8 +232,11 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
                                          &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
     const int64_t max_ns = now_ns + 2 * w->args->horizon_ns;
     w->plan_ns = mst_message_time(cond->message, NOT_BEFORE, max_ns);
+    w->paused_ns = w->plan_ns;
     w->lapsed = w->plan_ns != 0;
-    w->limit_ns = mst_message_time(cond->message, HELD_UNTIL, max_ns);
+    const int64_t kept_ns = mst_message_time(cond->message, KEPT, max_ns);
+    const int64_t held_ns = mst_message_time(cond->message, HELD_UNTIL, max_ns);
+    w->limit_ns = held_ns ? held_ns : kept_ns;
     if (!w->limit_ns)
         return;
     w->began_ns =
@@ -213,9 +245,14 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
     w->scale_ns = mst_time_scale(engine);
     if (engine->backlog->read_only && !mst_waiter_is_pod(w)) /* no provisioner acts on a snapshot */
         MST_CALL_HOOKS(nodes_ordered, engine, mst_waiter_root(w), &w->awaits_nodes);
-    const bool new_only = mst_str_has_prefix(cond->message, NEW_ONLY);
-    if (!w->singly && (new_only || mst_str_has_prefix(cond->message, PARTIAL)))
-        mst_growth_restore(engine, w, new_only);
+    const struct mst_stored_hold hold = {
+        .until_ns = kept_ns ? kept_ns : held_ns,
+        .nodes = text_after(cond->message, UNLESS " "),
+        .new_only = kept_ns || mst_str_has_prefix(cond->message, NEW_ONLY),
+        .ordinary = mst_str_has_prefix(cond->message, ESTIMATE),
+    };
+    if (!w->singly && (hold.new_only || mst_str_has_prefix(cond->message, PARTIAL)))
+        mst_growth_restore(engine, w, hold);
     mst_backlog_tidy(engine);
     mst_waiter_list(engine, w);
     mst_reservation_consider(engine, w, true);
@@ -365,6 +402,8 @@ static struct mst_reservation_view view_of(struct mst_engine *engine, const stru
         .start = time_text(start_ns, arena),
         .start_in_s = (start_ns - outlook.now_ns) / MST_NS_PER_S,
         .nodes = { MST_NEW_N(arena, struct mst_str, w->plan.holds.n), 0 },
+        .kept = kept_nodes(engine, w, arena),
+        .kept_until = time_text(w->arriving_ns, arena),
     };
     uint8_t *state = MST_NEW_N(arena, uint8_t, c->nodes.count);
     uint32_t pods_max = 0;
@@ -402,13 +441,17 @@ mst_reservation_views mst_reservations_for(struct mst_engine *engine,
                                     0 };
     const struct mst_applicant a = mst_applicant_of(engine, popped);
     const uint32_t against = mst_reservations_against(engine, &a);
+    const uint32_t keepers = mst_keepers_against(engine, &a);
     for (uint32_t h = 0; h < b->holders.n; h++) {
         const struct mst_waiter *w = b->holders.v[h];
         const bool own = mst_waiter_is(w, a.entity);
         bool shown = own && !w->plan.holds.n;
-        for (uint32_t i = 0; !shown && (own || (against >> h & 1)) && i < w->plan.holds.n; i++)
-            shown = mst_job_may_use(&engine->cluster, a.entity,
-                                    mst_nodes_row(&engine->cluster.nodes, w->plan.holds.v[i].node));
+        for (uint32_t i = 0; i < w->plan.holds.n && !shown; i++) {
+            const struct mst_member_hold *hold = &w->plan.holds.v[i];
+            shown = (own || ((hold->kept ? against | keepers : against) >> h & 1)) &&
+                    mst_job_may_use(&engine->cluster, a.entity,
+                                    mst_nodes_row(&engine->cluster.nodes, hold->node));
+        }
         if (!shown || !mst_waiter_find(engine, w->entity))
             continue;
         views.v[views.n] = view_of(engine, w, arena);

@@ -119,6 +119,19 @@ struct turn {
     bool entitled;
 };
 
+/* A team has no share while its job is larger than the cluster, but may keep nodes that return. */
+static struct mst_rank reserver_rank(const struct mst_share *s, uint32_t team, bool entitled)
+{
+    struct mst_rank rank = s->ranks[team];
+    bool idle = true;
+    for (uint32_t r = 0; r < s->ledger.counters.n; r++)
+        idle &= !s->ledger.accounts[team].of[r].usage;
+    rank.ratio = idle ? 0 : rank.ratio;
+    rank.entitled = entitled;
+    rank.since_ns = 0; /* the sort is stable */
+    return rank;
+}
+
 static int by_fair_order(const void *a, const void *b, void *ctx)
 {
     struct mst_share *s = ctx;
@@ -133,10 +146,8 @@ static int by_fair_order(const void *a, const void *b, void *ctx)
         else
             q = teams[q].parent;
     }
-    struct mst_rank left = s->ranks[p], right = s->ranks[q];
-    left.entitled = x->entitled;
-    right.entitled = y->entitled;
-    left.since_ns = right.since_ns = 0; /* the sort is stable */
+    const struct mst_rank left = reserver_rank(s, p, x->entitled);
+    const struct mst_rank right = reserver_rank(s, q, y->entitled);
     return mst_rank_compare(&left, &right);
 }
 

@@ -5,20 +5,25 @@
 #include "members.h"
 #include "share/purchases.h"
 
-/* Without an autoscaler, a gang keeps no node that is older than its wait. */
+enum { KEEP_S = 600, ALLOWANCE_S = 2400 };
+
+/* Without an autoscaler, a gang keeps only nodes that have opened lately, and during its wait. */
 static void check_kept_nodes(struct sim *s, struct mst_str name)
 {
     const struct mst_cluster *c = &s->engine->cluster;
     for (uint32_t h = 0; h < s->engine->backlog->holders.n; h++) {
         const struct mst_waiter *holder = s->engine->backlog->holders.v[h];
-        if (!holder->plan.partial || !mst_str_eq(mst_ref_meta(c, holder->entity).name, name))
+        if (!mst_str_eq(mst_ref_meta(c, holder->entity).name, name))
             continue;
-        for (uint32_t k = 0; k < holder->plan.holds.n; k++)
+        const int64_t from_s =
+            MST_MAX(holder->failed_ns / SIM_SECOND, s->now / SIM_SECOND - ALLOWANCE_S);
+        for (uint32_t k = 0; k < holder->plan.holds.n; k++) {
+            const struct mst_member_hold *hold = &holder->plan.holds.v[k];
             for (int i = 0; i < SIM_NODES; i++)
-                if (s->world.nodes[i].live &&
-                    holder->plan.holds.v[k].node == sim_node_sym(&s->world, i) &&
-                    s->world.nodes[i].created_s < holder->failed_ns / SIM_SECOND)
+                if ((holder->plan.partial || hold->kept) && s->world.nodes[i].live &&
+                    hold->node == sim_node_sym(&s->world, i) && s->opened_s[i] < from_s)
                     sim_fail(s, "%.*s keeps the older node n%d", MST_ARG(name), i);
+        }
     }
 }
 
@@ -27,18 +32,23 @@ static void effect(struct sim *s, const struct mst_effect *e)
     const struct sim_world *w = &s->world;
     s->counts[SIM_COUNT_DEFERRED] += e->kind == MST_EFFECT_POD_STATUS &&
                                      mst_str_contains(e->condition.message, MST_NO_MORE_NODES);
+    if (e->kind == MST_EFFECT_BIND && !s->first_bound)
+        s->first_bound = sim_index(e->name) + 1;
     if (e->kind != MST_EFFECT_GROUP_STATUS || !e->condition_set || w->orders.n)
         return;
     const bool all = mst_str_has_prefix(e->condition.message, "waiting for provisioned nodes");
-    if (!all && !mst_str_has_prefix(e->condition.message, "keeping new nodes"))
+    if (!all && !mst_str_contains(e->condition.message, "kept until "))
         return;
-    if (all != w->always_grows)
+    if (all && !w->always_grows)
         sim_fail(s, "%.*s mistakes whether the cluster has an autoscaler", MST_ARG(e->name));
     if (!all)
         check_kept_nodes(s, e->name);
     s->counts[SIM_COUNT_NEW_NODES_HELD]++;
-    if (!w->grows || mst_message_time(e->condition.message, "held until ", INT64_MAX) >
-                         (w->newest_node_s + 601) * SIM_SECOND)
+    int64_t last_s = w->grows ? w->newest_node_s : 0;
+    for (int i = 0; i < SIM_NODES; i++)
+        last_s = all ? last_s : MST_MAX(last_s, s->opened_s[i]);
+    if (mst_message_time(e->condition.message, all ? "held until " : "kept until ", INT64_MAX) >
+        (last_s + KEEP_S + 1) * SIM_SECOND)
         sim_fail(s, "%.*s holds nodes that are not new", MST_ARG(e->name));
 }
 

@@ -64,6 +64,9 @@ void sim_send_pool(struct sim *s, int pool)
     const bool partitioned = *driver_of(pool) == 'm';
     MST_AUTO(mst_buf) devices = { 0 };
     sim_trace(s, "  %s pool %d has units %x\n", driver_of(pool), pool, s->world.pools[pool]);
+    if (pool != SIM_NETWORK_POOL && s->world.pools[pool] != s->sent_pools[pool])
+        s->opened_s[pool % SIM_NODES] = s->now / SIM_SECOND;
+    s->sent_pools[pool] = s->world.pools[pool];
     s->world.version++;
     mst_buf_text(&devices, "'devices':[");
     if (pool == SIM_NETWORK_POOL && !s->o.upstream)

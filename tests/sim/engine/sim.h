@@ -136,7 +136,8 @@ struct sim_options {
     uint64_t seed;
     const struct sim_script *script; /* See script.h. It may be NULL. */
     int round;                       /* Each round of a seed draws another world. */
-    bool idle_pool;                  /* The pool that no team may use has a node. */
+    int turn_of;    /* In returns.c, nodes come one by one, and this pod + 1 must start. */
+    bool idle_pool; /* The pool that no team may use has a node. */
     bool upstream;
     bool stream;  /* The world is that of stream.c. */
     bool crashes; /* The world is that of crashes.c. */
@@ -196,7 +197,12 @@ struct sim {
         refused_until_ns[SIM_PODS]; /* Until then, this engine knows what has refused the pod. */
     bool any_refused;
     bool has_rivals;
-    int grace_s; /* If it is set, the script removes terminating pods after that time. */
+    int first_bound; /* the first pod + 1 that was bound since this was 0 */
+    struct sim_node sent_nodes[SIM_NODES];
+    unsigned sent_pools[SIM_POOLS];
+    int64_t opened_s
+        [SIM_NODES]; /* when the node last joined, lost a barrier or may have gained devices */
+    int grace_s;     /* If it is set, the script removes terminating pods after that time. */
     bool no_restart_holds;
     bool
         any_advance; /* A pod was lost through no fault of its own, which earns the longest hold. */

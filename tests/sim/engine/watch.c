@@ -29,6 +29,12 @@ void sim_send_node(struct sim *s, int i)
     sim_trace(s, "  set n%d cpu %lld memory %lld pods %lld z%d%s%s\n", i, (long long)n->cpu,
               (long long)n->memory, (long long)n->pods, n->zone, n->tainted ? " tainted" : "",
               n->unschedulable ? " cordoned" : "");
+    const struct sim_node *old = &s->sent_nodes[i];
+    if (!old->live || n->created_s != old->created_s || n->unschedulable < old->unschedulable ||
+        n->tainted < old->tainted || (old->closes_s && !n->closes_s) ||
+        sim_node_gpus(&s->world, n) > sim_node_gpus(&s->world, old))
+        s->opened_s[i] = s->now / SIM_SECOND;
+    s->sent_nodes[i] = *n;
     sim_send(s, MST_EVENT_SET, sim_node_object(&s->world, i));
 }
 
