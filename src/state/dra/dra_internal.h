@@ -27,7 +27,7 @@ struct mst_selector {
 typedef MST_LIST(struct mst_selector *) mst_selectors;
 
 /* One device that stands for all of its kind in a class (gpus.c). */
-struct mst_sample {
+struct mst_gpu_sample {
     uint64_t kind;
     const struct mst_offer *offer;
     int64_t part;
@@ -39,7 +39,7 @@ struct mst_class_row {
     int64_t created_s;
     struct mst_device_class *spec;
     mst_selectors selectors;
-    MST_VEC(struct mst_sample) samples;
+    MST_VEC(struct mst_gpu_sample) samples;
     uint64_t sampled_at, samples_hash; /* the former: slices_version + 1 */
 };
 

@@ -174,11 +174,12 @@ static void add_samples(const struct mst_devices *d, struct mst_class_row *klass
             k++;
         if (k == klass->samples.n)
             mst_vec_push(&klass->samples,
-                         (struct mst_sample){ kind, offer, part_of_device(d, offer),
-                                              .fewest = INT32_MAX });
+                         (struct mst_gpu_sample){ kind, offer, part_of_device(d, offer),
+                                                  .fewest = INT32_MAX });
         klass->samples.v[k].seen++;
     }
-    for (struct mst_sample *s = klass->samples.v; s < klass->samples.v + klass->samples.n; s++) {
+    for (struct mst_gpu_sample *s = klass->samples.v; s < klass->samples.v + klass->samples.n;
+         s++) {
         s->fewest = s->seen ? MST_MIN(s->fewest, s->seen) : s->fewest;
         s->seen = 0;
     }
@@ -197,7 +198,7 @@ static const struct mst_class_row *sampled(const struct mst_devices *d, mst_sym 
         add_samples(d, klass, slice);
     klass->samples_hash = 1;
     for (uint32_t i = 0; i < klass->samples.n; i++) {
-        const struct mst_sample *s = &klass->samples.v[i];
+        const struct mst_gpu_sample *s = &klass->samples.v[i];
         const uint64_t parts[] = { klass->samples_hash, s->offer->slice->serial, s->kind,
                                    (uint64_t)s->part, (uint64_t)s->fewest };
         klass->samples_hash = mst_hash(parts, sizeof(parts));
@@ -233,7 +234,7 @@ static int64_t least_of(const struct mst_devices *d, const struct mst_class_row 
     int64_t *amounts = MST_NEW_N(&arena, int64_t, n), least = -1;
     bool differ = false;
     for (uint32_t i = 0; i < n; i++) {
-        const struct mst_sample *s = &klass->samples.v[i];
+        const struct mst_gpu_sample *s = &klass->samples.v[i];
         const struct mst_device_pick pick = { .option = option, .offer = s->offer };
         amounts[i] = part_taken(d, &pick, s->part) *
                      (option->all ? s->fewest : MST_MIN(option->count, (int64_t)INT32_MAX));
