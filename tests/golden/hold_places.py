@@ -1,9 +1,10 @@
 """A hold lies where its pod could start, and lasts while a replacement can come, however GPUs are provided."""
 
 import copy
+import re
 
 from builders import GPU, make
-from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, times
 
 DRA, DRIVER = "resource.k8s.io/v1", "gpu.nvidia.com"
 MOVABLE = {"scheduling.muster/movable": "true"}
@@ -16,6 +17,11 @@ def faults(o, **given):
 
 def in_rack(name, rack, **how):
     return node(name, labels={"rack": rack}, **how)
+
+
+def racked(o):
+    o["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+    return o
 
 
 def cordoned(name, at):
@@ -107,8 +113,7 @@ class DevicePlugin(Case):
         assert run.starts["j"] == [0, HOUR + 80], run.starts
 
     def lost_rack(self, **fault):
-        train = job("j", 2, gpus=4, grace=0)
-        train["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+        train = racked(job("j", 2, gpus=4, grace=0))
         cluster = in_rack("n0", "a", **fault), in_rack("n1", "b", at=5), in_rack("n2", "c", at=5)
         return cluster, train, pod("long", at=5, run=9 * HOUR), pod("later", at=HOUR + 1)
 
@@ -119,10 +124,49 @@ class DevicePlugin(Case):
         assert run.starts["later"] == [9 * HOUR + 5], run.starts
 
     def test_gang_with_a_member_keeps_its_domain(self):
-        train = job("j", 2, grace=0)
-        train["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+        train = racked(job("j", 2, grace=0))
         cluster = in_rack("n0", "a"), in_rack("n1", "a", delete=HOUR), in_rack("n2", "b", at=5)
         self.expect(self.run_of(*cluster, train, pod("later", at=HOUR + 1)), j=[0], later=[HOUR + 1])
+
+    def test_small_domains_do_not_hide_one_that_fits(self):
+        small = [in_rack(f"n{i}", f"r{i}", at=5) for i in range(2, 12)]
+        old = [in_rack(f"n{i}", "a", delete=HOUR) for i in range(2)]
+        later = job("later", 2, at=HOUR + 1)
+        large = [in_rack(f"x{i}", "x", at=5) for i in range(2)]
+        run = self.run_of(old, small, large, racked(job("j", 2)), racked(later))
+        assert (run.nodes["j"], run.starts["later"]) == (["x0", "x1"], []), run.starts
+
+    def test_hold_that_ends_serves_one_without_a_node(self):
+        cluster = node("n0"), cordoned("n0", HOUR - 1), node("n1", at=1)
+        first = faults(job("a"), fail_at="1h")
+        first["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
+        short = members("b", 1, at=HOUR - 20, delete=HOUR - 5)
+        self.expect(self.run_of(*cluster, first, short, pod("later", at=HOUR)), a=[0, HOUR + 10], later=[])
+
+    def test_hold_outlives_the_volume_of_its_pod(self):
+        def with_volume(index, **how):
+            spec = {"accessModes": ["ReadWriteOnce"], "storageClassName": "c"}
+            spec["resources"] = {"requests": {"storage": 1}}
+            claim = make("PersistentVolumeClaim", f"v{index}", spec=spec)
+            claim["metadata"]["annotations"] = times(**how)
+            volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": f"v{index}"}}]
+            return [claim, *members("g", 2, [index], volumes=volumes, **how)]
+
+        storage = make("StorageClass", "c", "storage.k8s.io/v1", provisioner="x.io")
+        storage["volumeBindingMode"] = "WaitForFirstConsumer"
+        cluster = node("m", gpus=1), node("n0"), node("n0", at=HOUR + 5, gpus=7), node("n1", at=HOUR + 6)
+        pods = members("g", 2, [2], gpus=1, on="m"), with_volume(0, delete=HOUR), with_volume(1, at=HOUR + 60)
+        run = self.run_of(storage, *cluster, *pods, pod("later", at=100))
+        assert (run.nodes["g"], run.starts["later"]) == (["n1"], []), run.starts
+
+    def test_failover_keeps_the_gpus_of_a_gang_without_members(self):
+        run = self.run_of(nodes(2), members("g", 2, delete=HOUR), members("g", 2, [2], at=HOUR + 2), until=HOUR + 10)
+        stored = re.findall(r'capacity for [^"]*', run.text)[-1].replace("T01:0", "T00:0")
+        carrier = members("g", 2, [2])[0]
+        condition = {"type": "scheduling.muster/Restarting", "status": "True", "message": stored}
+        carrier["status"] = {"conditions": [condition | {"lastTransitionTime": "2026-06-01T00:00:00Z"}]}
+        run = self.run_of(nodes(2), carrier, pod("later", at=1), members("g", 2, [3], at=60))
+        self.expect(run, g=[60], later=[])
 
     def moved(self, *more, sweep=None):
         """Six pods of `sweep` leave n0 for n1 at 25 minutes, and their Job backs off for 320 s."""
@@ -144,6 +188,21 @@ class DevicePlugin(Case):
         run = self.moved(cordoned("n1", 1600), node("n2", at=1601), pod("later", at=1550))
         self.expect(run, {"sweep": [1500]}, sweep=[60, 1850], later=[])
         assert run.nodes["sweep"] == ["n2"] * 6, run.nodes
+
+    def test_move_for_a_gang_that_fits_in_part(self):
+        others = pod("short", 2, on="n0", run=900), pod("long", 2, on="n1"), pod("block", 6, on="n1", run=900)
+        cluster = *nodes(2), node("n2", at=100)
+        small = job("small", gpus=6, at=60, notes=MOVABLE)
+        run = self.run_of(*cluster, *others, small, job("whole", 2, at=1200), consolidateAfter="5m")
+        self.expect(run, {"small": [1500]}, whole=[1530])
+
+    def test_moved_gang_changes_its_domain(self):
+        others = pod("short", 2, on="n0", run=900), pod("long", 2, on="n1"), pod("block", 6, on="n1", run=900)
+        closed = in_rack("n1", "b", at=1540) | {"spec": {"unschedulable": True}}
+        cluster = in_rack("n0", "a"), in_rack("n1", "b"), closed, in_rack("n2", "c", at=1541)
+        gang = racked(job("g", 2, gpus=3, at=60, notes=MOVABLE))
+        run = self.run_of(*cluster, *others, gang, pod("whole", at=1200), pod("later", at=1535), consolidateAfter="5m")
+        self.expect(run, {"g": [1500]}, g=[60, 1550], later=[])
 
 
 class Claims(DevicePlugin):

@@ -10,6 +10,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 #include "cluster/tree.h"
+#include "cluster/volumes.h"
 #include "effects/requeue.h"
 #include "packing/card_count.h"
 
@@ -100,9 +101,28 @@ static bool covers_claims(const struct mst_cluster *c, const struct mst_stand_in
     return mst_card_count_pod(&count, pod) <= mst_card_count_pod(&count, s->row);
 }
 
+static bool has_lost_a_volume(const struct mst_cluster *c, uint32_t stand_in)
+{
+    const struct mst_pod_volumes *volumes =
+        mst_cluster_volumes(c, mst_cluster_class(c, c->pods.v[stand_in].class_id)->volumes);
+    if (!volumes)
+        return false;
+    for (uint32_t i = 0; i < volumes->list.n; i++) {
+        const struct mst_str key = volumes->list.v[i].claim_key;
+        const struct mst_stored *claim = key.n ? mst_volumes_get(c, MST_VOL_PVC, key) : NULL;
+        if (key.n && (!claim || claim->object.u.meta.deleted.set))
+            return true;
+    }
+    return false;
+}
+
 void mst_stand_in_review(struct mst_cluster *c, struct mst_stand_in *s)
 {
     const uint32_t pod = c->pods.v[s->row].stands_for;
+    if (has_lost_a_volume(c, s->row)) {
+        mst_class_drop_volumes(c, s->row);
+        s->stamp = 0;
+    }
     if (pod == MST_ROW_NONE || !s->had_claims)
         return;
     const uint64_t claims = mst_cluster_class(c, c->pods.v[pod].class_id)->demand_serial;

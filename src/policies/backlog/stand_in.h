@@ -59,7 +59,10 @@ bool mst_stand_in_accepts(const struct mst_engine *engine, const struct mst_stan
                           uint32_t pod);
 /* Gives it a replacement, or with MST_ROW_NONE takes that away. */
 void mst_stand_in_assign(struct mst_cluster *cluster, const struct mst_stand_in *s, uint32_t pod);
-/* Decides again whether the replacement inherits, if its claims have come or changed since. */
+/*
+ * Decides again whether the replacement inherits, if its claims have come or changed since. If a
+ * volume's claim has gone with the old pod, the stand-in loses its volumes, as new ones will come.
+ */
 void mst_stand_in_review(struct mst_cluster *cluster, struct mst_stand_in *s);
 
 /* Returns whether the trial finds nodes for stand-ins, which precede all reservations. */

@@ -16,6 +16,7 @@ struct mst_move_hold {
     uint64_t owner;               /* of the moved pod; 0 for a member */
     uint64_t job;                 /* See mst_restart_job_of. */
     uint32_t gang; /* The holds of pods that moved together share it; MST_ROW_NONE: it was alone. */
+    bool anchored; /* A replacement in its gang has a node, which fixes the gang's domain. */
     bool over;     /* it is released in the next step */
 };
 

@@ -215,6 +215,8 @@ void mst_move_take_over(struct mst_engine *engine)
             mst_mover_can_place(engine, pod))
             add_hold(engine, pod, node);
     }
+    EACH_HOLD(h, engine->consolidation)
+    h->anchored = true; /* Other replacements may run already. */
     for (uint32_t pod = 0; engine->consolidation->holds.n && pod < c->pods.n; pod++)
         if (c->pods.v[pod].live && !c->pods.v[pod].assigned)
             mst_move_pod_added(engine, pod);
@@ -263,11 +265,17 @@ static int64_t end_of(const struct mst_engine *engine, const struct mst_move_hol
 static void relocate(struct mst_engine *engine)
 {
     struct mst_consolidation *s = engine->consolidation;
-    mst_stand_ins list = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, s->holds.n) };
-    EACH_HOLD(h, s)
-    if (h->owner && !h->over)
-        list.v[list.n++] = &h->stand_in;
-    s->vacated |= list.n && mst_stand_ins_relocate(engine, list, NULL);
+    const struct mst_map no_anchors = { 0 };
+    for (uint32_t i = 0, end; i < s->holds.n; i = end) { /* The holds of a gang are adjacent. */
+        const struct mst_move_hold *first = &s->holds.v[i];
+        mst_stand_ins list = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, s->holds.n) };
+        for (end = i; end < s->holds.n && s->holds.v[end].gang == first->gang; end++)
+            if (s->holds.v[end].owner && !s->holds.v[end].over)
+                list.v[list.n++] = &s->holds.v[end].stand_in;
+        if (list.n)
+            s->vacated |=
+                mst_stand_ins_relocate(engine, list, first->anchored ? NULL : &no_anchors);
+    }
     mst_arena_reset(&engine->arena);
 }
 
@@ -320,6 +328,15 @@ void mst_move_pod_added(struct mst_engine *engine, uint32_t pod)
         engine->consolidation->unmatched |= match(engine, pod, MST_ROW_NONE);
 }
 
+static void use_hold(struct mst_engine *engine, struct mst_move_hold *hold)
+{
+    end_hold(engine, hold);
+    if (hold->anchored)
+        return;
+    EACH_HOLD(h, engine->consolidation)
+    h->anchored |= h->gang == hold->gang;
+}
+
 void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
     EACH_HOLD(h, engine->consolidation)
@@ -329,7 +346,7 @@ void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
         if (pod_of(engine, h) != pod)
             continue;
         if (h->owner)
-            end_hold(engine, h);
+            use_hold(engine, h);
         else
             end_job(engine, MST_MOVE_STARTED);
     }

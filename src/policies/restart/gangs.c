@@ -489,6 +489,28 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
     leave(s, &s->members.v[pod]);
 }
 
+static bool lacks_node(const struct mst_restart_gang *gang)
+{
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (h->stand_in.node == MST_SYM_NONE)
+            return true;
+    return false;
+}
+
+/* Trials walk the list of open gangs. A gang's minimum gets its replacements before a service. */
+static void review_gangs(struct mst_engine *engine, bool only_without_node)
+{
+    const struct mst_restarts *s = engine->restarts;
+    for (uint32_t i = 0; i < s->open.n; i++)
+        if (!s->open.v[i]->service && (!only_without_node || lacks_node(s->open.v[i])))
+            review_gang(engine, s->open.v[i]);
+    for (uint32_t i = 0; i < s->open.n; i++) {
+        struct mst_restart_gang *gang = s->open.v[i];
+        if (gang->service && (only_without_node ? lacks_node(gang) : gang->holds.n > 0))
+            mst_restart_settle(engine, gang, MST_ROW_NONE);
+    }
+}
+
 void mst_restart_poll(struct mst_engine *engine)
 {
     struct mst_restarts *s = engine->restarts;
@@ -498,12 +520,11 @@ void mst_restart_poll(struct mst_engine *engine)
     for (uint32_t i = 0; i < s->changed_pods.rows.n; i++)
         review_member(engine, s->changed_pods.rows.v[i]);
     mst_group_log_clear(&s->changed_pods);
-    for (uint32_t i = 0; i < s->open.n; i++) /* The trials of a review walk the whole list. */
-        if (!s->open.v[i]->service)
-            review_gang(engine, s->open.v[i]);
-    for (uint32_t i = 0; i < s->open.n; i++) /* A gang's minimum gets its replacements first. */
-        if (s->open.v[i]->service && s->open.v[i]->holds.n)
-            mst_restart_settle(engine, s->open.v[i], MST_ROW_NONE);
+    /* The room of a hold that ends goes to the stand-ins without a node first. */
+    for (bool again = false; !again || s->freed; again = true) {
+        s->freed = false;
+        review_gangs(engine, again);
+    }
     for (uint32_t i = 0; i < s->open.n; i++) {
         struct mst_restart_gang *gang = s->open.v[i];
         /* Its credit must outlast the bindings of the replacements. */

@@ -371,6 +371,7 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
         if (engine->quotas)
             mst_quotas_release(engine->quotas, gang->ns, c->pods.v[h->stand_in.row].name);
         mst_stand_in_end(engine, &h->stand_in, h->cycle != engine->cycle);
+        engine->restarts->freed |= h->stand_in.node != MST_SYM_NONE;
         gang->parts.v[h->part].count--;
         engine->cluster.restart_holds--;
     }

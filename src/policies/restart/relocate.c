@@ -10,6 +10,7 @@
 #include "cluster/refusals.h"
 #include "dra/binding.h"
 #include "effects/requeue.h"
+#include "packing/card_count.h"
 #include "share/holds.h"
 
 enum { DOMAINS_TRIED_MAX = 8 };
@@ -137,11 +138,12 @@ static bool may_stay(struct mst_engine *engine, const struct mst_stand_in *s, ui
     bool fits;
     if (eval->pre_code == MST_SUCCESS)
         fits = eval->verdict[row] == MST_VERDICT_OK || is_excused(eval, s, row, early);
-    else /* No filter has run, because a claim has gone with the old pod. */
+    else /* No filter has run, for example because a volume is still in use. */
         fits = !c->nodes.unschedulable[row] && mst_class_selects(class, &c->nodes, row) &&
                mst_class_tolerates(class, &c->nodes, row, true) &&
                mst_class_has_pool_of(class, &c->nodes, row) &&
-               mst_fit_count(&c->nodes, mst_cluster_usage(c, held->usage), row, MST_FIT_ALL);
+               (mst_devices_needed(c->devices, class) ||
+                mst_fit_count(&c->nodes, mst_cluster_usage(c, held->usage), row, MST_FIT_ALL));
     mst_txn_rollback(c, savepoint);
     return fits;
 }
@@ -231,12 +233,24 @@ static bool needs_node(const struct mst_cluster *c, const struct mst_stand_in *s
     return s->node == MST_SYM_NONE ? !s->bare : s->refused;
 }
 
-static void seek_node(struct mst_engine *engine, struct mst_stand_in *s)
+/* Returns whether the same nodes would do for both. */
+static bool are_alike(const struct mst_cluster *c, const struct mst_stand_in *a,
+                      const struct mst_stand_in *b)
+{
+    return c->pods.v[a->row].class_id == c->pods.v[b->row].class_id &&
+           a->required.n == b->required.n &&
+           !memcmp(a->place, b->place, a->required.n * sizeof(*a->place));
+}
+
+/* `failed` is a stand-in that has just found no node, or NULL. */
+static void seek_node(struct mst_engine *engine, struct mst_stand_in *s,
+                      const struct mst_stand_in *failed)
 {
     const struct mst_cluster *c = &engine->cluster;
     const mst_sym left = s->node;
     mst_stand_in_move(engine, s, MST_SYM_NONE);
-    uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
+    const bool hopeless = s->bare || (failed && left == MST_SYM_NONE && are_alike(c, s, failed));
+    uint32_t row = hopeless ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
     /* The old pod's own place looks taken, and costs the cluster nothing. */
     if (c->pods.v[s->row].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, s->row)) {
         const uint32_t own = c->pods.v[mst_stand_in_old_pod(c, s->row)].node;
@@ -310,6 +324,22 @@ static bool try_domain(struct mst_engine *engine, mst_stand_ins set, uint64_t sc
     return placed == set.n;
 }
 
+/* Estimates how many pods like the stand-in fit a row that takes one, up to `most`. */
+static uint64_t room_on(struct mst_card_count *count, uint32_t stand_in, uint32_t row,
+                        uint64_t most)
+{
+    const struct mst_cluster *c = count->cluster;
+    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[stand_in].usage);
+    const int64_t by_columns = mst_fit_count(&c->nodes, usage, row, MST_FIT_ALL);
+    const int64_t cards = mst_card_count_pod(count, stand_in);
+    if (by_columns > 0) /* The columns lack a resource that devices provide. */
+        most = MST_MIN(most, (uint64_t)by_columns);
+    if (cards > 0)
+        most =
+            MST_MIN(most, (uint64_t)MST_MAX(mst_card_count_free(count, row) / cards, (int64_t)1));
+    return most;
+}
+
 /* Moves the scope's stand-ins to the first domain that has room for all, if there is one. */
 static void change_domain(struct mst_engine *engine, mst_stand_ins all,
                           const struct mst_stand_in *homeless, uint32_t level)
@@ -333,6 +363,8 @@ static void change_domain(struct mst_engine *engine, mst_stand_ins all,
     struct mst_eval *eval = eval_of(engine, homeless);
     if (eval->pre_code != MST_SUCCESS || !eval->feasible_count)
         return;
+    MST_AUTO(mst_card_count) count = mst_card_count_of(c, c->pods.v[homeless->row].profile,
+                                                       mst_framework_accelerators(eval->fw));
     for (uint32_t row = 0; row < c->nodes.count && found < DOMAINS_TRIED_MAX; row++) {
         const mst_sym domain = mst_nodes_label_of(&c->nodes, row, own.key);
         uint64_t before = 0;
@@ -340,10 +372,7 @@ static void change_domain(struct mst_engine *engine, mst_stand_ins all,
             mst_eval_verdict(eval, homeless->row, row) != MST_VERDICT_OK)
             continue;
         (void)mst_map_get(&room, MST_KEY(domain), &before);
-        const int64_t fits =
-            mst_fit_count(&c->nodes, mst_cluster_usage(c, usage), row, MST_FIT_ALL);
-        /* The columns know nothing of a resource that devices provide. */
-        const uint64_t after = before + (fits > 0 ? MST_MIN((uint64_t)fits, alike) : alike);
+        const uint64_t after = before + room_on(&count, homeless->row, row, alike);
         mst_map_set(&room, MST_KEY(domain), after);
         if (before < alike && after >= alike)
             rows[found++] = row;
@@ -414,9 +443,12 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
     }
     if (begin(engine, &r, list, needs_node)) {
         mst_sym *before = MST_NEW_N(&engine->arena, mst_sym, r.chosen.n);
+        const struct mst_stand_in *failed = NULL;
         for (uint32_t i = 0; i < r.chosen.n; i++) {
-            before[i] = r.chosen.v[i]->node;
-            seek_node(engine, r.chosen.v[i]);
+            struct mst_stand_in *s = r.chosen.v[i];
+            before[i] = s->node;
+            seek_node(engine, s, failed);
+            failed = s->node == MST_SYM_NONE && !s->bare ? s : NULL;
         }
         if (anchors)
             change_domains(engine, list, anchors);

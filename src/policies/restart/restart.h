@@ -128,7 +128,8 @@ struct mst_restarts {
     MST_VEC(uint32_t) hold_at; /* The stand-in of each row is at this index of its gang's holds. */
     struct mst_group_log changed_pods;
 
-    bool due; /* Some hold needs a step. */
+    bool due;   /* Some hold needs a step. */
+    bool freed; /* A stand-in with a node has ended in this step. */
 };
 
 #define MST_EACH_OPEN_GANG(gang, engine)                                                           \

@@ -7,6 +7,7 @@
 #include "base/sort.h"
 #include "cluster/journal.h"
 #include "config/gang_options.h"
+#include "dra/renewal.h"
 #include "placement/placement.h"
 #include "placement/solver.h"
 #include "restart/restart.h"
@@ -34,6 +35,13 @@ static struct mst_str requests_of(struct mst_engine *engine, uint32_t pod)
     mst_sort_strs(words, usage->amounts.n); /* Another process may have other columns. */
     for (uint32_t i = 0; i < usage->amounts.n; i++)
         mst_buf_printf(&text, "%s%s", i ? "," : "", words[i].p);
+    return mst_arena_str(&engine->arena, mst_buf_span(&text));
+}
+
+static struct mst_str devices_of(struct mst_engine *engine, uint32_t stand_in)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_devices_describe_claims(engine->cluster.devices, stand_in, &text);
     return mst_arena_str(&engine->arena, mst_buf_span(&text));
 }
 
@@ -98,6 +106,8 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
             .replica = gang->replica,
             .wanted = mst_restart_is_wanted(engine->restarts, gang),
             .completing = gang->completing,
+            .advanced =
+                (gang->service ? gang->service->advanced_ns : gang->advanced_ns) / MST_NS_PER_S,
             .part = (int64_t)gang->parts.v[h->part].name,
             .minimum = gang->parts.v[h->part].minimum,
             .priority = p->priority,
@@ -113,6 +123,8 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
             .queue = text_of(engine, p->started_in),
             .pool = text_of(engine, p->pool),
             .requests = requests_of(engine, h->stand_in.row),
+            .devices = devices_of(engine, h->stand_in.row),
+            .begun = old ? h->begun_ns / MST_NS_PER_S : 0,
             .like = old ? old->name : member_like(engine, gang, h),
             .uid = old ? (int64_t)h->uid : 0,
             .leaves = old ? old->runtime.deleted_s : 0,
@@ -169,6 +181,20 @@ static struct mst_toleration *tolerations_on(const struct restoring *r, mst_sym 
     return all;
 }
 
+static void add_claims(const struct restoring *r, struct mst_stand_in *held)
+{
+    struct mst_str rest = r->engine->cluster.devices ? r->stored.devices : MST_STR_NONE;
+    for (uint32_t i = 0; rest.n && i < REQUESTS_MAX; i++) {
+        struct mst_str amount = mst_stored_cut(&rest, ',');
+        const mst_sym class_name = sym_of(r, mst_stored_cut(&amount, ':'));
+        int64_t count;
+        if (!mst_str_int64(amount, &count) || count < 0 || count > INT32_MAX)
+            continue;
+        mst_devices_add_claim(r->engine->cluster.devices, held->row, class_name, count);
+        held->had_claims = true;
+    }
+}
+
 /* The stand-in is made from a pod that has only the requests and those tolerations. */
 static void add_bare(const struct restoring *r, uint32_t part, mst_sym node)
 {
@@ -198,7 +224,10 @@ static void add_bare(const struct restoring *r, uint32_t part, mst_sym node)
     const uint32_t model = mst_cluster_pod_add(&engine->cluster, &object.u.pod, r->profile);
     if (engine->quotas)
         mst_quotas_object(engine->quotas, &object, true);
-    mst_restart_hold_like(engine, r->gang, part, model, node)->stand_in.bare = true;
+    struct mst_stand_in *held =
+        &mst_restart_hold_like(engine, r->gang, part, model, node)->stand_in;
+    held->bare = true;
+    add_claims(r, held);
     if (engine->quotas)
         mst_quotas_object(engine->quotas, &object, false);
     mst_cluster_pod_remove(&engine->cluster, model);
@@ -256,7 +285,7 @@ static void restore_hold(const struct restoring *r)
     p->runtime.reclaimed = s->reclaimed;
     if (mst_stand_in_old_pod(c, h->stand_in.row) != MST_ROW_NONE) {
         const uint32_t row = mst_nodes_row(&c->nodes, node);
-        h->begun_ns = MST_MAX(time_of(r, s->leaves, 0), (int64_t)1);
+        h->begun_ns = MST_MAX(time_of(r, s->begun ? s->begun : s->leaves, 0), (int64_t)1);
         mst_stand_in_move(engine, &h->stand_in, node);
         if (row != MST_ROW_NONE)
             mst_stand_in_locate(engine, &h->stand_in, gang->parts.v[part].required, row);
@@ -287,13 +316,16 @@ void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile
     gang->replica = s->replica;
     gang->ended = s->wanted && !mst_restart_is_wanted(engine->restarts, gang);
     gang->completing = s->completing;
-    gang->credit_ns = mst_clamped_ns(s->credit, MST_RESTART_HOLD_MAX_NS);
     gang->first_left_ns = time_of(&r, s->since, 0);
     gang->patience_ns = time_of(&r, s->patience, MST_RESTART_HOLD_MAX_NS);
     gang->vanished_ns = time_of(&r, s->vanished, 0);
     do
         restore_hold(&r);
     while (mst_stored_next(&message, &r.stored));
+    /* These come last, because a member that still terminates has just earned an advance. */
+    gang->credit_ns = mst_clamped_ns(s->credit, MST_RESTART_HOLD_MAX_NS);
+    *(gang->service ? &gang->service->advanced_ns : &gang->advanced_ns) =
+        time_of(&r, s->advanced, 0);
     gang->keeps_nodes = gang->holds.n > 0;
     struct mst_cluster *c = &engine->cluster;
     for (uint32_t pod = MST_ROW_NONE;

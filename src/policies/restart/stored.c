@@ -27,7 +27,8 @@ static const struct field {
     FIELD(first_start, TIME), FIELD(runtime, COUNT),   FIELD(deadline, SIGNED),
     FIELD(grace, SIGNED),     FIELD(like, TEXT),       FIELD(uid, HASH),
     FIELD(leaves, TIME),      FIELD(wait, COUNT),      FIELD(index, HASH),
-    FIELD(limit, TIME),       FIELD(node, TEXT),
+    FIELD(limit, TIME),       FIELD(advanced, TIME),   FIELD(begun, TIME),
+    FIELD(devices, TEXT),     FIELD(node, TEXT),
 };
 #define NODE (&fields[MST_COUNT(fields) - 1])
 

@@ -8,6 +8,7 @@
 #include "api/devices.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
+#include "cluster/movable.h"
 #include "cluster/volumes.h"
 #include "teams/tree.h"
 
@@ -431,6 +432,14 @@ static void replace_class(struct mst_cluster *cluster, uint32_t pod, struct mst_
     take_ties(cluster, &ties, &draft);
     cluster->pods.v[pod].class_id = intern(cluster, &draft);
     mst_class_unref(cluster, old); /* last: the draft borrows from it */
+}
+
+void mst_class_drop_volumes(struct mst_cluster *cluster, uint32_t pod)
+{
+    struct mst_class draft = *cluster->classes.v[cluster->pods.v[pod].class_id];
+    draft.volumes = 0;
+    draft.needs &= ~(uint32_t)MST_NEEDS_VOLUMES;
+    replace_class(cluster, pod, draft);
 }
 
 void mst_class_renew(struct mst_cluster *cluster, uint32_t pod)

@@ -25,6 +25,9 @@ uint64_t mst_movable_owner(const struct mst_cluster *cluster, const struct mst_p
 uint32_t mst_class_of_replacement(struct mst_cluster *cluster, const struct mst_pod *pod,
                                   uint32_t profile);
 
+/* Gives a stand-in the same class without volumes. */
+void mst_class_drop_volumes(struct mst_cluster *cluster, uint32_t pod);
+
 /*
  * Lets a movable pod count as pending, or as running again. A transaction must have taken it off
  * its node, and it must count as running before that is rolled back.

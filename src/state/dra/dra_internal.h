@@ -577,6 +577,8 @@ void mst_claims_done(struct mst_devices *d);
 struct mst_pod_claims *mst_pod_claims_of(struct mst_devices *d, uint32_t pod);
 /* Adds an extended resource claim to the pod's uses, once. Returns its index. */
 uint32_t mst_pod_use_extended(struct mst_devices *d, uint32_t pod, struct mst_claim *claim);
+/* Adds a claim without an API object, which takes over a reference to the plan. */
+void mst_pod_use_copy(struct mst_devices *d, uint32_t stand_in, struct mst_plan *plan);
 /* Drops the uses from this index on. The pod's share is out of the claims' counts. */
 void mst_pod_claims_truncate(struct mst_devices *d, uint32_t pod, uint32_t count);
 /* Derives the pod's flags and class from its claims. */

@@ -164,10 +164,20 @@ bool mst_devices_pod_set(struct mst_devices *d, uint32_t row, const struct mst_p
     return changed;
 }
 
+void mst_pod_use_copy(struct mst_devices *d, uint32_t stand_in, struct mst_plan *plan)
+{
+    const struct mst_pod_row *p = &d->cluster->pods.v[stand_in];
+    struct mst_pod_claims *pod = d->pods.v[stand_in];
+    MST_AUTO(mst_buf) name = { 0 };
+    mst_buf_printf(&name, "%.*s:%u", MST_ARG(p->name), pod->uses.n);
+    struct mst_claim *claim = mst_claim_of(d, p->ns, mst_buf_span(&name));
+    claim->plan = plan;
+    add_use(pod, stand_in, (struct mst_use){ .claim = claim, .copied = true });
+}
+
 void mst_devices_copy_claims(struct mst_devices *d, uint32_t model, uint32_t stand_in)
 {
     const struct mst_pod_claims *from = mst_pod_claims(d, model);
-    const struct mst_pod_row *p = &d->cluster->pods.v[stand_in];
     if (!from)
         return;
     struct mst_pod_claims *pod = mst_pod_claims_of(d, stand_in);
@@ -176,12 +186,8 @@ void mst_devices_copy_claims(struct mst_devices *d, uint32_t model, uint32_t sta
         if (!use->claim || !use->claim->plan || use->extended || use->for_group ||
             use->claim->users.n > 1 || mst_plan_is_remote(d, use->claim->plan))
             continue;
-        MST_AUTO(mst_buf) name = { 0 };
-        mst_buf_printf(&name, "%.*s:%u", MST_ARG(p->name), i);
-        struct mst_claim *claim = mst_claim_of(d, p->ns, mst_buf_span(&name));
-        claim->plan = use->claim->plan;
-        claim->plan->refs++;
-        add_use(pod, stand_in, (struct mst_use){ .claim = claim, .copied = true });
+        use->claim->plan->refs++;
+        mst_pod_use_copy(d, stand_in, use->claim->plan);
     }
     mst_pod_claims_count(d, pod, +1);
     mst_demand_update(d, stand_in);

@@ -24,6 +24,8 @@ bool mst_devices_are_renewable(const struct mst_devices *d, uint32_t row)
         return true;
     for (uint32_t i = 0; i < pod->uses.n; i++) {
         const struct mst_use *use = &pod->uses.v[i];
+        if (use->extended && !use->claim->plan) /* A trial has named it, and none has written it. */
+            continue;
         const bool own = use->claim && (use->generated || use->extended) && !use->for_group &&
                          use->claim->users.n == 1;
         if (!own || !use->claim->plan || use->claim->releasing ||
@@ -78,4 +80,42 @@ void mst_renewal_end(struct mst_devices *d, uint32_t row, const struct mst_renew
     }
     mst_pod_claims_count(d, pod, +1);
     mst_demand_update(d, row);
+}
+
+void mst_devices_describe_claims(const struct mst_devices *d, uint32_t stand_in,
+                                 struct mst_buf *out)
+{
+    const struct mst_pod_claims *pod = d ? mst_pod_claims(d, stand_in) : NULL;
+    if (!pod)
+        return;
+    for (uint32_t i = 0; i < pod->uses.n; i++) {
+        if (!pod->uses.v[i].copied)
+            continue;
+        const struct mst_plan *plan = pod->uses.v[i].claim->plan;
+        for (uint32_t k = 0; k < plan->requests.n; k++) {
+            const mst_options options = plan->requests.v[k];
+            if (options.n && !options.v->spec->admin_access)
+                mst_buf_printf(out, "%s%s:%lld", out->n ? "," : "",
+                               mst_dra_text(d, options.v->spec->class_name).p,
+                               options.v->all ? 0LL : (long long)options.v->count);
+        }
+    }
+}
+
+void mst_devices_add_claim(struct mst_devices *d, uint32_t stand_in, mst_sym class_name,
+                           int64_t count)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    struct mst_exact_request exactly = { .class_name = class_name,
+                                         .mode = count ? MST_STR_NONE : MST_STR("All"),
+                                         .count = count };
+    struct mst_device_request request = { .name = MST_STR("lost"), .exactly = &exactly };
+    mst_buf_printf(&key, "%s:%lld", mst_dra_text(d, class_name).p, (long long)count);
+    const struct mst_resource_claim claim = { .spec.requests = { &request, 1 },
+                                              .spec_json = mst_buf_span(&key) };
+    struct mst_pod_claims *pod = mst_pod_claims_of(d, stand_in);
+    mst_pod_claims_count(d, pod, -1);
+    mst_pod_use_copy(d, stand_in, mst_plan_ref(d, &claim));
+    mst_pod_claims_count(d, pod, +1);
+    mst_demand_update(d, stand_in);
 }
