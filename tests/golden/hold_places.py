@@ -79,7 +79,7 @@ class DevicePlugin(Case):
 
     def test_crash_right_after_the_start_earns_nothing(self):
         run = self.run_of(nodes(2), faults(job("j", 2), fail_at="1s"), pod("later", 1, at=1))
-        self.expect(run, j=[0], later=[6])
+        self.expect(run, j=[0], later=[3])
 
     def test_larger_replacement_passes_no_reservation(self):
         old, new = members("g", 2, gpus=5, delete=600), members("g", 2, [2, 3], at=610)
@@ -137,11 +137,10 @@ class DevicePlugin(Case):
         assert (run.nodes["j"], run.starts["later"]) == (["x0", "x1"], []), run.starts
 
     def test_hold_that_ends_serves_one_without_a_node(self):
-        cluster = node("n0"), cordoned("n0", HOUR - 1), node("n1", at=1)
-        first = faults(job("a"), fail_at="1h")
-        first["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
-        short = members("b", 1, at=HOUR - 20, delete=HOUR - 5)
-        self.expect(self.run_of(*cluster, first, short, pod("later", at=HOUR)), a=[0, HOUR + 10], later=[])
+        cluster = node("n0"), node("n1", delete=HOUR - 5), node("n2", at=2)
+        gang = members("a", 2) + members("a", 2, [2], at=HOUR + 60)
+        deleted = faults(job("b", 2, gpus=4, at=3, crash=HOUR, grace=0), delete_at=f"{HOUR + 8}s")
+        self.expect(self.run_of(*cluster, gang, deleted, pod("later", at=100)), a=[0, HOUR + 60], later=[])
 
     def test_hold_outlives_the_volume_of_its_pod(self):
         def with_volume(index, **how):

@@ -57,6 +57,10 @@ class Openings(Case):
         kind = make("DeviceClass", "gpu", "resource.k8s.io/v1", spec={"extendedResourceName": "nvidia.com/gpu"})
         machines = [node(f"n{i}", gpus=0) for i in range(3)], [devices(f"n{i}", T + i) for i in range(3)]
         self.expect(Run(kind, *machines, job("oldest", 2, at=600), later(3)), oldest=[T + 1], later=[T + 2])
+        failed = [devices(f"n{i}", 0) for i in range(3)]
+        for o in failed:
+            o["spec"]["devices"][0]["taints"] = [{"key": "xid", "effect": "NoSchedule"}]
+        self.expect(Run(kind, failed, *machines, job("oldest", 2, at=600), later(3)), oldest=[T + 1], later=[T + 2])
 
     def test_a_node_whose_old_pod_goes_after_it_has_opened(self):
         old = [pod(f"old-{i}", delete=T - 20, grace=30, nodeName=f"c{i}") for i in range(2)]

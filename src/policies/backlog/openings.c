@@ -11,6 +11,7 @@
 #include "api/unmodelled.h"
 #include "base/time_text.h"
 #include "dra/cards.h"
+#include "dra/hypothesis.h"
 
 /* A repair can take days, but a spot node is either replaced soon or not at all. */
 #define REPAIR_NS (MST_MINUTE_NS * 60 * 24 * 7)
@@ -190,7 +191,8 @@ void mst_openings_count_devices(struct mst_engine *engine)
     MST_AUTO(mst_arena) arena = { 0 };
     const mst_sym_list drivers = mst_devices_drivers(engine->cluster.devices, &arena);
     for (uint32_t row = 0; row < g->nodes.n; row++) {
-        int64_t devices = 0;
+        const mst_sym name = engine->cluster.nodes.name[row];
+        int64_t devices = -(int64_t)mst_devices_tainted(engine->cluster.devices, name).count;
         for (uint32_t i = 0; i < drivers.n; i++)
             devices += mst_devices_cards(engine->cluster.devices, row, drivers.v[i]).total;
         if (devices > g->nodes.v[row].devices) {

@@ -30,7 +30,7 @@
 #include "restart/relocate.h"
 
 /* The watch of finished pods may take so long to report why a member has gone. */
-#define MST_RESTART_CAUSE_NS (5 * MST_NS_PER_S)
+#define MST_RESTART_CAUSE_NS (2 * MST_NS_PER_S)
 
 /* Why a gang's holds end, in the order of docs/restarts.md. */
 typedef enum {

@@ -7,7 +7,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 
-enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 5 };
+enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 2 };
 
 void sim_note_loss(struct sim *s, int pod)
 {
