@@ -97,14 +97,19 @@ static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t
     }
 }
 
-/* The filters judge each stand-in alone, but several may share the node. */
+/*
+ * The filters judge each stand-in alone, but several may share the node. As in the search that
+ * brought the stand-in there, those that came earlier take their devices first.
+ */
 static void place_neighbours(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
 {
-    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].nominated_next) {
+    const uint32_t first = s->node == MST_SYM_NONE ? mst_cluster_nominated_first(c, row)
+                                                   : c->pods.v[s->row].nominated_next;
+    mst_cluster_nominate(c, s->row, MST_SYM_NONE);
+    for (uint32_t pod = first; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next) {
         const mst_nominee_kind kind = c->pods.v[pod].nominee;
         const bool counts = kind == MST_NOMINEE_RESTART || kind == c->pods.v[s->row].nominee;
-        if (pod != s->row && counts && !mst_nominee_is_dormant(c, pod))
+        if (counts && !mst_nominee_is_dormant(c, pod))
             mst_cluster_place(c, pod, row);
     }
 }
@@ -176,12 +181,8 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
         leaving.v[leaving.n++] = s;
     }
     mst_txn_rollback(c, savepoint);
-    EACH_STAND_IN (s, leaving) {
-        const bool frees_room = row_of(&c->nodes, s) != MST_ROW_NONE;
+    EACH_STAND_IN (s, leaving)
         mst_stand_in_move(engine, s, MST_SYM_NONE);
-        if (frees_room)
-            mst_engine_nomination_freed(engine, s->row);
-    }
 }
 
 /* ---- where else it could be ---- */
@@ -261,8 +262,6 @@ static void seek_node(struct mst_engine *engine, struct mst_stand_in *s,
     if (row != MST_ROW_NONE)
         mst_stand_in_move(engine, s, c->nodes.name[row]);
     s->refused = row != MST_ROW_NONE && has_refused(c, s->row, row);
-    if (left != MST_SYM_NONE && s->node != left)
-        mst_engine_nomination_freed(engine, s->row);
 }
 
 /* ---- another domain ---- */
@@ -312,16 +311,14 @@ static bool try_domain(struct mst_engine *engine, mst_stand_ins set, uint64_t sc
         mst_stand_in_move(engine, s, nodes->name[node]);
         pin(nodes, set, s, s->loose, node);
     }
+    if (placed == set.n)
+        return true;
     for (uint32_t i = 0; i < set.n; i++) {
-        if (placed == set.n && saved[i].node != MST_SYM_NONE)
-            mst_engine_nomination_freed(engine, saved[i].row);
-        if (placed == set.n)
-            continue;
         *set.v[i] = saved[i];
         if (i < placed)
             mst_stand_in_move(engine, set.v[i], saved[i].node);
     }
-    return placed == set.n;
+    return false;
 }
 
 /* Estimates how many pods like the stand-in fit a row that takes one, up to `most`. */
@@ -432,35 +429,39 @@ static void end(struct mst_engine *engine, const struct round *r)
 bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
                             const struct mst_map *anchors)
 {
+    const struct mst_nodes *nodes = &engine->cluster.nodes;
+    mst_sym *before = MST_NEW_N(&engine->arena, mst_sym, list.n);
     struct round r;
     bool moved = false;
-    EACH_STAND_IN (s, list)
-        mst_stand_in_review(&engine->cluster, s);
+    for (uint32_t i = 0; i < list.n; i++) {
+        mst_stand_in_review(&engine->cluster, list.v[i]);
+        before[i] =
+            row_of(nodes, list.v[i]) == MST_ROW_NONE ? (mst_sym)MST_SYM_NONE : list.v[i]->node;
+    }
     /* A trial frees the devices of its pods, so the stand-ins that stay are not in the second. */
     if (begin(engine, &r, list, needs_check)) {
         check_nodes(engine, r.chosen);
         end(engine, &r);
     }
     if (begin(engine, &r, list, needs_node)) {
-        mst_sym *before = MST_NEW_N(&engine->arena, mst_sym, r.chosen.n);
         const struct mst_stand_in *failed = NULL;
-        for (uint32_t i = 0; i < r.chosen.n; i++) {
-            struct mst_stand_in *s = r.chosen.v[i];
-            before[i] = s->node;
+        EACH_STAND_IN (s, r.chosen) {
             seek_node(engine, s, failed);
             failed = s->node == MST_SYM_NONE && !s->bare ? s : NULL;
         }
         if (anchors)
             change_domains(engine, list, anchors);
-        for (uint32_t i = 0; i < r.chosen.n; i++)
-            moved |= r.chosen.v[i]->node != before[i] && r.chosen.v[i]->node != MST_SYM_NONE;
         end(engine, &r);
     }
-    EACH_STAND_IN (s, list) {
+    for (uint32_t i = 0; i < list.n; i++) {
+        struct mst_stand_in *s = list.v[i];
+        if (s->node != before[i] && before[i] != MST_SYM_NONE)
+            mst_engine_nomination_freed(engine, s->row);
+        moved |= s->node != before[i] && s->node != MST_SYM_NONE;
         s->displaced = s->contested && s->node == MST_SYM_NONE;
         s->contested = false;
         s->team = mst_stand_in_team(&engine->cluster, s);
-        s->stamp = engine->cluster.nodes.stamps;
+        s->stamp = nodes->stamps;
     }
     return moved;
 }
