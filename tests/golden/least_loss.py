@@ -35,6 +35,11 @@ class Release(Case):
                 assert (run.evictions["s"], run.starts["l"]) == ([DUE], [DUE + 30]), run.starts
                 assert run.text.count("GangReleaseBlocked") == (gap <= 30)
 
+    def test_gang_at_its_limit_is_released_on_time(self):
+        mate = pod("t/mate", gpus=1, at=LOSS + 5, rank="high", on="m")
+        gangs = gang("s", 3, 1, LOSS), gang("t/l", 5, 1, LOSS), node("m", gpus=1), mate
+        assert broken(*gangs, teams=[team("t", limit=40)]).evictions["l"] == [DUE]
+
     def test_one_release_repairs_two_gangs(self):
         for a, b, c in itertools.permutations((0, 5, 10)):
             run = broken(gang("a", 3, 1, LOSS + a), gang("b", 4, 1, LOSS + b), gang("c", 5, 1, LOSS + c))

@@ -11,6 +11,7 @@
 #include "health/health.h"
 #include "health/release.h"
 #include "queue/queue_backlog.h"
+#include "share/report.h"
 
 #define VALID_NS (5 * MST_NS_PER_S)
 #define AHEAD_NS (600 * MST_NS_PER_S)    /* Later releases and deletions do not count. */
@@ -110,7 +111,7 @@ static void judge(struct mst_engine *engine, struct mst_rescues *r)
         gone[g->root] = false;
         for (uint32_t i = 0; i < pools.n && !g->rescued; i++) {
             mst_pool_choose(engine, entity, pools.v[i]);
-            g->rescued = fits_in_pool(engine, g->root, gone);
+            g->rescued = !mst_share_stops(engine, entity) && fits_in_pool(engine, g->root, gone);
         }
         mst_pool_choose(engine, entity, MST_POOL_ANY);
         gone[g->root] = !g->rescued;
