@@ -124,6 +124,14 @@ void mst_devices_hold_for_nominees(struct mst_devices *d, const uint32_t *pods, 
         remote = mst_uses_remote_pools(d, class_of(c, pods[i]));
     if (remote)
         push_turn(d, pods[0], 0, NULL);
+    /* Stand-ins have no group, so those of one trial precede each other. None blocks itself. */
+    for (uint32_t i = 0; i < n; i++) {
+        struct mst_pod_claims *own = mst_pod_claims(d, pods[i]);
+        if (own && own->nominee) {
+            own->nominee = false;
+            mst_hold_release(d, own);
+        }
+    }
     if (remote && c->reservations_applied)
         push_reserved(d, pods[0]);
 }
