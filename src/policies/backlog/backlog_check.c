@@ -97,7 +97,7 @@ static void add_requests(const struct mst_engine *engine, uint32_t pod, struct m
             s->plugin->pre_filter(&fw->view, s->instance,
                                   mst_cluster_class(c, c->pods.v[pod].class_id), arena, &answer);
         for (uint32_t r = 0; answer.code == MST_SUCCESS && r < c->nodes.resource_count; r++)
-            sums[r] += s->plugin->request(answer.state, r);
+            sums[r] += MST_MAX(s->plugin->request(answer.state, r), (int64_t)0);
     }
 }
 

@@ -327,7 +327,8 @@ static bool has_prospect(struct mst_cluster *c, const struct count *count, uint3
         (count->has_candidate ? count->has_candidate[row]
                               : mst_node_may_have_victim(&count->bound, mst_node_entry(c, row)));
     /* The holder of a spare device can be a victim on another node. */
-    need->preempts = need->device_class ? count->w->may_preempt : evicts;
+    need->preempts = evicts || (need->device_class && count->w->may_preempt &&
+                                !mst_devices_held_there(c->devices, row));
     if (evicts)
         return true;
     if (need->request_count && mst_nodes_left(&c->nodes, scarce->resource, row) < scarce->amount)

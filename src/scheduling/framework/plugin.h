@@ -305,7 +305,7 @@ struct mst_plugin {
      * few. For bounds of searches. NULL: as many as there may be.
      */
     int64_t (*room)(const struct mst_view *view, const void *state, uint32_t row);
-    /* The amount of a resource column that the filter requires to be free on every node, or 0. */
+    /* What must be free of a resource column, or 0. Negated: only on nodes that list it. */
     int64_t (*request)(const void *state, uint32_t column);
     /*
      * Appends how `pod` changes the class's verdicts on other nodes than its own. A plugin that has

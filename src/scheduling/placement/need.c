@@ -99,6 +99,7 @@ static void read_requests(struct mst_need *need, const struct mst_eval *eval)
     const struct mst_cluster *c = fw->view.cluster;
     const struct mst_usage *usage =
         mst_cluster_usage(c, mst_cluster_class(c, eval->class_id)->usage);
+    struct mst_amount listed = { 0 };
     for (uint32_t i = 0; i < eval->filter_count && !need->request_count; i++) {
         const uint32_t slot = eval->filters[i];
         const struct mst_plugin *plugin = fw->slots[slot].plugin;
@@ -106,11 +107,24 @@ static void read_requests(struct mst_need *need, const struct mst_eval *eval)
         for (uint32_t k = usage->amounts.n; plugin->request && k-- > 0;) {
             const uint32_t column = usage->amounts.v[k].resource;
             const int64_t amount = plugin->request(eval->filter_state[slot], column);
+            if (amount < 0)
+                listed = (struct mst_amount){ .resource = column, .amount = -amount };
             if (amount > 0 && need->request_count < MST_NEED_RESOURCES_MAX)
                 need->requests[need->request_count++] =
                     (struct mst_amount){ .resource = column, .amount = amount };
         }
     }
+    need->one_more = listed.amount && need->request_count < MST_NEED_RESOURCES_MAX;
+    if (need->one_more)
+        need->requests[need->request_count] = listed;
+}
+
+/* Returns how many of the requests hold on the row. */
+static uint32_t requests_on(const struct mst_need *need, const struct mst_nodes *nodes,
+                            uint32_t row)
+{
+    const uint32_t n = need->request_count;
+    return n + (need->one_more && nodes->allocatable[need->requests[n].resource][row] > 0);
 }
 
 static bool reads_only_node(const struct mst_plugin *plugin)
@@ -276,14 +290,14 @@ static void account(const struct mst_need *need, const struct mst_cluster *c, ui
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     left->pods += sign;
     for (uint32_t i = 0; i < usage->amounts.n; i++)
-        for (uint32_t k = 0; k < need->request_count; k++)
+        for (uint32_t k = 0; k < need->request_count + need->one_more; k++)
             if (usage->amounts.v[i].resource == need->requests[k].resource)
                 left->amounts[k] += (uint64_t)(sign * usage->amounts.v[i].amount);
 }
 
-static bool fits_one(const struct mst_need *need, const struct mst_need_freed *left)
+static bool fits_one(const struct mst_need *need, uint32_t n, const struct mst_need_freed *left)
 {
-    for (uint32_t k = 0; k < need->request_count; k++)
+    for (uint32_t k = 0; k < n; k++)
         if ((int64_t)left->amounts[k] < need->requests[k].amount)
             return false;
     return left->pods > 0;
@@ -322,16 +336,17 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     if (!mst_need_allows(need, row))
         return 0;
     struct mst_need_freed left = { .pods = nodes->pods_allowed[row] - nodes->pod_count[row] };
-    for (uint32_t k = 0; k < need->request_count; k++)
+    const uint32_t n = requests_on(need, nodes, row);
+    for (uint32_t k = 0; k < n; k++)
         left.amounts[k] = (uint64_t)mst_nodes_left(nodes, need->requests[k].resource, row);
     left.pods += d.freed ? d.freed->pods : 0;
-    for (uint32_t k = 0; d.freed && k < need->request_count; k++)
+    for (uint32_t k = 0; d.freed && k < n; k++)
         left.amounts[k] += d.freed->amounts[k];
     uint32_t pod = need->preempts ? nodes->first_pod[row] : (uint32_t)MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
         if (mst_may_evict(cluster, need->entity, pod))
             account(need, cluster, pod, +1, &left);
-    if (!fits_one(need, &left))
+    if (!d.extra_count && !fits_one(need, n, &left))
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
     const bool passes =
@@ -346,13 +361,13 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
             account(need, cluster, d.extra[i], -1, &left);
         else if (!need->preempts || !mst_may_evict(cluster, need->entity, d.extra[i]))
             account(need, cluster, d.extra[i], +1, &left);
-    if (!fits_one(need, &left))
+    if (!fits_one(need, n, &left))
         return 0;
     if (need->repel_key != MST_SYM_NONE &&
         mst_nodes_label_of(nodes, row, need->repel_key) != MST_SYM_NONE)
         return 1;
     int64_t room = MST_MIN(left.pods, need->count);
-    for (uint32_t k = 0; k < need->request_count && room > 1; k++)
+    for (uint32_t k = 0; k < n && room > 1; k++)
         room = MST_MIN(room, (int64_t)left.amounts[k] / need->requests[k].amount);
     return room;
 }
@@ -437,6 +452,8 @@ void mst_need_widen(struct mst_need *need, const struct mst_placer *placer,
         for (uint32_t k = wide.request_count; k-- > 0;)
             if (!wide.requests[k].amount)
                 wide.requests[k] = wide.requests[--wide.request_count];
+        if (need->one_more)
+            wide.requests[wide.request_count] = need->requests[need->request_count];
         if (wide.count > need->count && !is_met(wide, placer->cluster, preempts))
             *need = wide;
     }
@@ -482,11 +499,11 @@ bool mst_need_competes(const struct mst_need *need, const struct mst_cluster *cl
     if (!mst_need_allows(need, row))
         return false;
     account(need, cluster, pod, +1, &taken);
-    for (uint32_t k = 0; k < need->request_count; k++)
+    for (uint32_t k = 0; k < requests_on(need, nodes, row); k++)
         if (taken.amounts[k] &&
             mst_nodes_left(nodes, need->requests[k].resource, row) < need->requests[k].amount)
             return true;
-    return need->device_class && mst_devices_in_use(cluster->devices, pod);
+    return need->device_class && mst_devices_compete(cluster->devices, need->pod, pod);
 }
 
 bool *mst_rows_that_matter(const struct mst_placer *placer, const struct mst_group_try *t)

@@ -29,6 +29,7 @@ struct mst_need {
     int64_t devices_min;   /* This is mst_devices_least of the example. */
     uint32_t request_count;
     struct mst_amount requests[MST_NEED_RESOURCES_MAX];
+    bool one_more; /* requests[request_count] holds too, on the nodes that list its resource. */
     uint64_t *eligible; /* heap; a bit per node */
     uint32_t eligible_words;
     uint64_t pools; /* A policy that narrows `eligible` notes its node pools here. */

@@ -45,7 +45,8 @@ static int64_t enforced_request(const struct mst_eval *eval, uint32_t column)
     for (uint32_t i = 0; i < eval->filter_count; i++) {
         const struct mst_plugin *plugin = eval->fw->slots[eval->filters[i]].plugin;
         if (plugin->request)
-            return plugin->request(eval->filter_state[eval->filters[i]], column);
+            return MST_MAX(plugin->request(eval->filter_state[eval->filters[i]], column),
+                           (int64_t)0);
     }
     return 0;
 }

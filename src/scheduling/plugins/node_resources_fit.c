@@ -370,8 +370,8 @@ static int64_t request(const void *state_, uint32_t column)
 {
     const struct fit_state *state = state_;
     for (uint32_t i = 0; i < state->n; i++)
-        if (state->v[i].column == column && !state->v[i].provided)
-            return state->v[i].amount;
+        if (state->v[i].column == column)
+            return state->v[i].provided ? -state->v[i].amount : state->v[i].amount;
     return 0;
 }
 

@@ -217,6 +217,11 @@ mst_device_outcome mst_answer_search(struct mst_allocator *a)
 void mst_answer_tighten(struct mst_allocator *a)
 {
     struct mst_pending_answer pending;
+    bool divided = false;
+    for (const struct mst_device_pick *p = a->picks; p < a->picks + a->pick_count; p++)
+        divided |= p->offer->device->consumes.n || mst_offer_shared(a->devices, p->offer);
+    if (!divided)
+        return;
     const struct search_answer *known = mst_answer_find(a, MST_ASK_TIGHTEST, &pending);
     if (known)
         (void)recall(a, known);

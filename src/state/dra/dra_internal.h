@@ -147,6 +147,11 @@ struct mst_node_devices {
         uint64_t key;
         struct mst_device_fit fit;
     } fits[MST_NODE_FITS]; /* query.c keeps its latest answers here. */
+    uint32_t rooms_made;
+    struct {
+        uint64_t key;
+        int64_t free;
+    } rooms[MST_NODE_FITS]; /* supply.c keeps its latest counts here. */
 };
 
 /* A position among the devices of a node; zero is the start. */
@@ -248,6 +253,7 @@ struct mst_claim {
 struct mst_use {
     struct mst_claim *claim; /* NULL: not generated yet */
     uint64_t entry;          /* hash of the entry of spec.resourceClaims */
+    uint64_t source;         /* hash of the name of its template */
     bool generated, extended;
     bool copied;    /* The claim has no API object, and ends with this use. */
     bool renewed;   /* The claim stands for that of a replacement (renewal.h). */
@@ -363,7 +369,7 @@ struct mst_devices {
     uint64_t slices_version;                  /* all slices */
     uint64_t remote_version;                  /* charges in remote pools */
     struct mst_map local_drivers; /* by symbol: its node-local pools << 32 | the symbol */
-    uint64_t drivers_version;     /* the keys of that map */
+    uint64_t drivers_version;     /* the slices of those pools */
 
     struct mst_map claims, plans, demands;
     struct mst_map extended_claims;        /* by UID of the owner */
@@ -395,7 +401,7 @@ static inline struct mst_node_devices *mst_node_find(const struct mst_devices *d
 
 static inline void mst_node_forget_index(struct mst_node_devices *node)
 {
-    node->fits_made = node->holders.n = 0;
+    node->fits_made = node->rooms_made = node->holders.n = 0;
 }
 
 static inline struct mst_pod_claims *mst_pod_claims(const struct mst_devices *d, uint32_t pod)

@@ -198,15 +198,38 @@ static const mst_device_holders *holders_of(const struct mst_devices *d, mst_sym
     return &node->holders;
 }
 
-/* Returns false if count_free is below `count` whatever the selectors say, as on most nodes. */
-static bool may_supply(const struct mst_allocator *a, const struct mst_supply_question *question,
-                       int64_t count)
+/*
+ * Returns count_free, or 0 if that is below `count` whatever the selectors say. While the question
+ * frees no device, as on most nodes, the node keeps an answer that was not charged for.
+ */
+static int64_t supply_of(struct mst_allocator *a, struct mst_device_pick pick,
+                         const struct mst_supply_question *question, bool *ret_shares)
 {
-    const mst_device_holders *holders = holders_of(a->devices, a->node->name);
-    for (uint32_t i = 0; i < holders->n && count > 0; i++)
-        if (may_end(a->devices, holders->v[i].claim, question))
-            count -= holders->v[i].devices;
-    return count <= 0;
+    const struct mst_devices *d = a->devices;
+    struct mst_node_devices *node = mst_node_find(d, a->node->name);
+    const mst_device_holders *holders = holders_of(d, node->name);
+    int64_t freed = 0;
+    if (question->preempts || question->extra_count || !mst_devices_held_there(a->devices, a->row))
+        for (uint32_t i = 1; i < holders->n; i++)
+            freed += may_end(d, holders->v[i].claim, question) ? holders->v[i].devices : 0;
+    if (holders->v->devices + freed < least_count(pick.option))
+        return 0;
+    const struct mst_plan *plan = pick.wanted->plan;
+    const bool keeps = !freed && holders->v->devices < UNBOUNDED && plan->serial &&
+                       plan->requests.n == 1 && plan->requests.v->n == 1;
+    for (uint32_t i = 0; i < MST_MIN(node->rooms_made, (uint32_t)MST_NODE_FITS); i++)
+        if (keeps && node->rooms[i].key == plan->serial) {
+            mst_assert_slow(node->rooms[i].free == count_free(a, pick, question, ret_shares));
+            return node->rooms[i].free;
+        }
+    const uint64_t steps = d->budget->work.steps;
+    const int64_t free = count_free(a, pick, question, ret_shares);
+    if (keeps && !d->budget->previews && !d->budget->any_cut && d->budget->work.steps == steps) {
+        const uint32_t at = node->rooms_made++ % MST_NODE_FITS;
+        node->rooms[at].key = plan->serial;
+        node->rooms[at].free = free;
+    }
+    return free;
 }
 
 static bool is_used_on(const struct mst_cluster *c, const struct mst_claim *claim, uint32_t row)
@@ -228,6 +251,13 @@ int32_t mst_devices_spare(struct mst_devices *d, uint32_t row)
         spare += is_used_on(d->cluster, holders->v[i].claim, row) ? 0 : holders->v[i].devices;
     entry->inventory = d->inventory_version + 1;
     return entry->spare_devices = (int32_t)MST_MIN(spare, (int64_t)UNBOUNDED);
+}
+
+bool mst_devices_held_there(struct mst_devices *d, uint32_t row)
+{
+    const int32_t spare = mst_devices_spare(d, row);
+    return spare < UNBOUNDED &&
+           (uint32_t)spare == holders_of(d, mst_node_devices(d, row)->name)->v->devices;
 }
 
 /* Claims that pods share and the claim for extended resources are left out. */
@@ -254,11 +284,9 @@ static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick p
 {
     const struct mst_cluster *c = a->devices->cluster;
     const int64_t count = least_count(pick.option);
-    if (!pick.option->spec->admin_access && !may_supply(a, question, count))
-        return 0;
     bool shares = false;
     int64_t left =
-        pick.option->spec->admin_access ? UNBOUNDED : count_free(a, pick, question, &shares);
+        pick.option->spec->admin_access ? UNBOUNDED : supply_of(a, pick, question, &shares);
     if (left == UNBOUNDED)
         return left;
     uint32_t pod = mst_cluster_nominated_first(c, a->row);
@@ -293,6 +321,31 @@ int64_t mst_devices_room(struct mst_devices *d, const struct mst_supply_question
         }
     mst_budget_leave(d, &outer);
     return room;
+}
+
+bool mst_devices_compete(struct mst_devices *d, uint32_t waiter, uint32_t running)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_pod_claims *claims = mst_pod_claims(d, running);
+    if (!claims || !c->pods.v[waiter].live || c->pods.v[waiter].assigned)
+        return claims != NULL;
+    mst_arena_reset(&d->scratch);
+    struct mst_device_query *q =
+        mst_device_query(d, mst_cluster_class(c, c->pods.v[waiter].class_id), &d->scratch);
+    if (mst_query_refusal(q).p)
+        return false;
+    const struct mst_meter outer = mst_budget_enter(d, waiter);
+    bool same_kind = false;
+    for (uint32_t i = 0; i < claims->uses.n; i++) {
+        const struct mst_claim *claim = claims->uses.v[i].claim;
+        const struct mst_grant *grant = claim ? claim->charged : NULL;
+        for (uint32_t k = 0; grant && k < grant->allocation->results.n; k++)
+            same_kind = same_kind || mst_query_may_use(q, grant->accounts[k]->pool);
+    }
+    const bool competes =
+        same_kind && mst_query_fit(q, c->pods.v[running].node).outcome != MST_DEVICES_FIT;
+    mst_budget_leave(d, &outer);
+    return competes;
 }
 
 bool mst_devices_in_use(const struct mst_devices *d, uint32_t pod)
