@@ -342,8 +342,8 @@ static void add_cause(struct mst_reporting *r, const struct mst_pod_group *group
         !mst_in_tree(&c->groups.v[row]) && !mst_str_is(c->groups.v[row].reserved.status, "True") &&
         mst_engine_framework(r->run->engine, 0)->extender_slot == MST_ROW_NONE &&
         r->causes++ < CAUSES_MAX &&
-        mst_explain_cause(r->run->engine, mst_group_ref(c, row), r->run->clock.now_ns, &arena, &e,
-                          &calls) &&
+        mst_explain_cause_only(r->run->engine, mst_group_ref(c, row), r->run->clock.now_ns, &arena,
+                               &e, &calls) &&
         !e.feasible)
         text = e.cause.n <= MST_REASON_COLUMNS ? e.cause : e.short_cause;
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_words(r, &group->meta, text));

@@ -217,7 +217,8 @@ static mst_device_findings diagnose_devices(const struct mst_trial *t, const str
     }
     if (!n)
         return (mst_device_findings){ 0 };
-    return mst_devices_diagnose(t->placer.cluster->devices, pod, rows, n, t->arena);
+    const struct mst_device_complaint complaint = { pod, rows, n, t->cause_only };
+    return mst_devices_diagnose(t->placer.cluster->devices, complaint, t->arena);
 }
 
 /* Returns false if the trial has no member of that class. */
@@ -509,5 +510,15 @@ bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t
                        struct mst_effects *calls)
 {
     const struct mst_trial t = { .engine = engine, .entity = entity, .arena = arena };
+    return explain(t, now_ns, out, calls);
+}
+
+bool mst_explain_cause_only(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+                            struct mst_arena *arena, struct mst_explanation *out,
+                            struct mst_effects *calls)
+{
+    const struct mst_trial t = {
+        .engine = engine, .entity = entity, .arena = arena, .cause_only = true
+    };
     return explain(t, now_ns, out, calls);
 }

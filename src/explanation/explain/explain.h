@@ -163,6 +163,10 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *ques
 bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                        struct mst_arena *arena, struct mst_explanation *out,
                        struct mst_effects *calls);
+/* The same cause, but the findings about devices may leave nodes out. */
+bool mst_explain_cause_only(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+                            struct mst_arena *arena, struct mst_explanation *out,
+                            struct mst_effects *calls);
 
 /* Sets out->held and out->protections by out->queued and out->feasible. Not in a preview. */
 void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,

@@ -16,6 +16,7 @@ struct mst_trial {
     struct mst_str refusal;       /* why the group is not tried at all; absent if it is */
     bool refusal_is_error;
     bool remedies;                     /* search for them */
+    bool cause_only;                   /* See mst_explain_cause_only. */
     bool brief;                        /* See struct mst_question. */
     const struct mst_catalog *catalog; /* may be NULL */
     struct mst_ref entity;

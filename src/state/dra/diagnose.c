@@ -13,6 +13,7 @@ enum { PREPAID_CHECKS = 1024 }; /* per node */
 struct entry {
     struct mst_device_finding finding;
     struct mst_map nodes, holders;
+    bool held_by_running;
 };
 
 struct diagnosis {
@@ -58,6 +59,7 @@ static void add_holder(const struct diagnosis *x, const struct mst_claim *claim,
         const struct mst_pod_row *p = &c->pods.v[claim->users.v[i]];
         const bool grouped = p->group != MST_ROW_NONE;
         const struct mst_str name = grouped ? c->groups.v[p->group].name : p->name;
+        entry->held_by_running |= p->assigned;
         if (p->assigned || p->node != MST_ROW_NONE)
             mst_map_set(&entry->holders,
                         mst_arena_printf(x->arena, "%s %s/%.*s%s", grouped ? "PodGroup" : "Pod", ns,
@@ -323,13 +325,18 @@ static mst_strs sorted_keys(struct mst_map *map, struct mst_arena *arena)
     return keys;
 }
 
-mst_device_findings mst_devices_diagnose(struct mst_devices *d, uint32_t pod, const uint32_t *rows,
-                                         uint32_t row_count, struct mst_arena *arena)
+mst_device_findings mst_devices_diagnose(struct mst_devices *d,
+                                         struct mst_device_complaint complaint,
+                                         struct mst_arena *arena)
 {
+    const uint32_t pod = complaint.pod;
     const struct mst_class *klass = mst_cluster_class(d->cluster, d->cluster->pods.v[pod].class_id);
     struct diagnosis x = { .query = mst_device_query(d, klass, arena), .pod = pod, .arena = arena };
-    for (uint32_t i = 0; i < row_count && !mst_devices_exhausted(d); i++)
-        diagnose_node(&x, rows[i]);
+    for (uint32_t i = 0; i < complaint.row_count && !mst_devices_exhausted(d); i++) {
+        diagnose_node(&x, complaint.rows[i]);
+        if (complaint.cause_only && x.entries.n && x.entries.v->held_by_running)
+            break;
+    }
     const mst_device_findings out = { MST_NEW_N(arena, struct mst_device_finding, x.entries.n),
                                       x.entries.n };
     for (uint32_t i = 0; i < out.n; i++) {

@@ -21,7 +21,10 @@ struct mst_device_usage mst_devices_usage(struct mst_devices *devices, mst_sym c
 /* What resource scoring counts for an extended resource that a DeviceClass provides. */
 struct mst_device_usage mst_devices_resource_usage(struct mst_devices *devices, mst_sym resource,
                                                    uint32_t row);
-/* The devices of a class that a pod has or prefers. A shared claim counts for one of its pods. */
+/*
+ * The devices of a class that a pod has or prefers, other than by admin access. A shared claim
+ * counts for one of its pods.
+ */
 int64_t mst_devices_of_pod(const struct mst_devices *devices, mst_sym class_name, uint32_t pod);
 /* Extends a comma-separated list by "CLASS COUNT" for each device request of a pod class. */
 void mst_devices_describe(const struct mst_devices *devices, const struct mst_class *klass,
@@ -43,9 +46,16 @@ struct mst_device_finding {
 };
 typedef MST_LIST(struct mst_device_finding) mst_device_findings;
 
+struct mst_device_complaint {
+    uint32_t pod;
+    const uint32_t *rows;
+    uint32_t row_count;
+    bool
+        cause_only; /* Further rows are left out once running pods hold what the first one lacks. */
+};
 /* Why the pod's claims cannot be satisfied on these rows. */
-mst_device_findings mst_devices_diagnose(struct mst_devices *devices, uint32_t pod,
-                                         const uint32_t *rows, uint32_t row_count,
+mst_device_findings mst_devices_diagnose(struct mst_devices *devices,
+                                         struct mst_device_complaint complaint,
                                          struct mst_arena *arena);
 
 #endif

@@ -74,11 +74,12 @@ static int64_t devices_of_claim(const struct mst_claim *claim, mst_sym class_nam
     for (uint32_t i = 0; grant && i < grant->allocation->results.n; i++) {
         const struct mst_option *option =
             mst_plan_option(claim->plan, grant->allocation->results.v[i].request);
-        count += option && option->spec->class_name == class_name;
+        count += option && option->spec->class_name == class_name && !option->spec->admin_access;
     }
     for (uint32_t i = 0; !grant && i < claim->plan->requests.n; i++) {
         const mst_options options = claim->plan->requests.v[i];
-        if (options.n && options.v->spec->class_name == class_name)
+        if (options.n && options.v->spec->class_name == class_name &&
+            !options.v->spec->admin_access)
             count += options.v->all ? 1 : MST_MIN(options.v->count, (int64_t)INT32_MAX);
     }
     return count;
