@@ -8,6 +8,7 @@
 #include "effects/pre_bind.h"
 #include "effects/requeue.h"
 #include "engine/handlers.h"
+#include "packing/levels.h"
 
 void mst_engine_devices_init(struct mst_engine *engine)
 {
@@ -53,9 +54,24 @@ static void inventory_changed(struct mst_engine *engine, mst_kind kind, uint32_t
     mst_queue_event(engine->queue, &event, engine->now_ns);
 }
 
+static void label_model(struct mst_engine *engine, mst_sym node)
+{
+    struct mst_nodes *nodes = &engine->cluster.nodes;
+    const uint32_t row = node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(nodes, node);
+    if (row == MST_ROW_NONE)
+        return;
+    const struct mst_label_set old = nodes->label_sets.v[nodes->label_set[row]];
+    const mst_labels labels =
+        mst_labels_with_model(&engine->cluster, node,
+                              (mst_labels){ (struct mst_label *)old.v, old.n }, &engine->arena);
+    mst_nodes_relabel(nodes, row, &labels);
+}
+
 void mst_engine_inventory_set(struct mst_engine *engine, const struct mst_object *object)
 {
     const bool known = mst_inventory_set(engine->cluster.devices, object);
+    if (object->kind == MST_KIND_RESOURCE_SLICE)
+        label_model(engine, object->u.slice.access.node_name);
     inventory_changed(engine, object->kind, known ? MST_ACT_UPDATE : MST_ACT_ADD);
 }
 

@@ -8,6 +8,7 @@
 #include "context/engine_marks.h"
 #include "effects/requeue.h"
 #include "engine/handlers.h"
+#include "packing/levels.h"
 
 /* Not zeroed: mst_nodes_facts fills as many as there are columns. */
 static int64_t *room_for_amounts(struct mst_engine *engine)
@@ -98,6 +99,9 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
     if (engine->adapters)
         labelled.meta.labels = mst_adapters_node_labels(engine->adapters, node->meta.name,
                                                         node->meta.labels, &engine->arena);
+    labelled.meta.labels =
+        mst_labels_with_model(&engine->cluster, mst_sym_of(engine->syms, node->meta.name),
+                              node->meta.labels, &engine->arena);
     struct mst_nodes *nodes = &engine->cluster.nodes;
     struct mst_node_facts before, after;
     int64_t *old_amounts = room_for_amounts(engine);

@@ -13,8 +13,25 @@ enum { WHOLE = 1 << 16 }; /* This is a share of 1 in fixed point. */
 
 struct demand {
     __int128 *amounts; /* They are by resource column. */
-    __int128 cards;    /* Only pods with claims count here. */
+    __int128 cards;    /* Only claims of an unknown size count here. */
+    __int128 claimed[MST_ACCELERATORS_MAX];
+    struct mst_accelerators all; /* They are found with the first claim. */
+    struct mst_takes_memo memo;
 };
+
+static void add_claims(const struct mst_engine *engine, const struct mst_framework *fw,
+                       uint32_t pod, struct demand *out)
+{
+    struct mst_takes takes = { 0 };
+    if (!out->all.n)
+        out->all = mst_accelerators_find(&engine->cluster, mst_framework_accelerators(fw));
+    mst_devices_pod_takes(engine->cluster.devices, pod, &out->memo, &takes);
+    out->cards += takes.n ? 0 : MST_CARD;
+    for (const struct mst_take *take = takes.v; take < takes.v + takes.n; take++)
+        for (uint32_t i = 0; i < out->all.n; i++)
+            out->claimed[i] +=
+                out->all.v[i].name == take->kind ? (int64_t)take->count * take->share : 0;
+}
 
 /* Adds the members that the minimum lacks. The tree's depth bounds the recursion. */
 static void add_demand(const struct mst_engine *engine, const struct mst_group_try *t,
@@ -32,23 +49,28 @@ static void add_demand(const struct mst_engine *engine, const struct mst_group_t
             if (usage->amounts.v[k].resource < c->nodes.resource_count)
                 out->amounts[usage->amounts.v[k].resource] += usage->amounts.v[k].amount;
         if (mst_devices_pod_declares_claims(c->devices, pod))
-            out->cards += mst_queue_pod_cards(engine->queue, pod);
+            add_claims(engine, t->fw, pod, out);
     }
-}
-
-static __int128 cards_offered(const struct mst_cluster *c, const struct mst_framework *fw)
-{
-    const struct mst_accelerators all = mst_accelerators_find(c, mst_framework_accelerators(fw));
-    __int128 count = 0;
-    for (uint32_t i = 0; i < all.n; i++)
-        for (uint32_t row = 0; row < c->nodes.count; row++)
-            count += mst_accelerator_cards(c, &all.v[i], row).total;
-    return count * MST_CARD;
 }
 
 static int64_t share_of_half(__int128 part, __int128 total)
 {
     return total > 0 ? (int64_t)MST_MIN(2 * part * WHOLE / total, (__int128)WHOLE) : 0;
+}
+
+/* Returns the largest share among the accelerators, as for resources. */
+static int64_t share_of_claims(const struct mst_cluster *c, const struct demand *demand)
+{
+    __int128 all = 0;
+    int64_t share = 0;
+    for (uint32_t i = 0; i < demand->all.n; i++) {
+        __int128 total = 0;
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            total += (int64_t)mst_accelerator_cards(c, &demand->all.v[i], row).total * MST_CARD;
+        share = MST_MAX(share, share_of_half(demand->claimed[i], total));
+        all += total;
+    }
+    return MST_MAX(share, share_of_half(demand->cards, all));
 }
 
 /* The share is squared, because a larger job both holds more nodes and takes longer to get them. */
@@ -60,9 +82,12 @@ int64_t mst_drain_wait(struct mst_engine *engine, const struct mst_waiter *w,
         return INT64_MAX;
     if (w->drains || mst_rights_of(c, w->entity) >= MST_RIGHTS_ENTITLED)
         return 0;
-    struct demand demand = { MST_NEW_N(&engine->arena, __int128, c->nodes.resource_count), 0 };
+    struct demand demand = { .amounts =
+                                 MST_NEW_N(&engine->arena, __int128, c->nodes.resource_count),
+                             .memo.declared_only = true };
     add_demand(engine, t, &demand);
-    int64_t share = demand.cards ? share_of_half(demand.cards, cards_offered(c, t->fw)) : 0;
+    mst_takes_memo_done(&demand.memo);
+    int64_t share = share_of_claims(c, &demand);
     for (uint32_t r = 0; r < c->nodes.resource_count; r++) {
         __int128 total = 0;
         for (uint32_t row = 0; demand.amounts[r] && row < c->nodes.count; row++)

@@ -3,6 +3,7 @@
  */
 #include "dra/cards.h"
 
+#include "api/device_names.h"
 #include "dra/allocator_internal.h"
 
 void mst_cards_put(struct mst_cards *cards, int32_t free)
@@ -91,6 +92,27 @@ struct mst_cards mst_devices_cards(struct mst_devices *d, uint32_t row, mst_sym 
     return cards;
 }
 
+struct mst_str mst_devices_model(const struct mst_devices *d, mst_sym name)
+{
+    const struct mst_node_devices *node = mst_node_find(d, name);
+    if (!node || !d->options.newer_device_fields)
+        return MST_STR_NONE;
+    for (uint32_t i = 0; i < node->local.n; i++) {
+        const struct mst_pool *pool = node->local.v[i];
+        for (uint32_t k = 0; k < pool->slices.n; k++) {
+            const struct mst_resource_slice *slice = pool->slices.v[k]->spec;
+            const uint32_t n = slice->devices.n ? slice->devices.v->attributes.n : 0;
+            for (uint32_t at = 0; at < n; at++) {
+                const struct mst_attribute *a = &slice->devices.v->attributes.v[at];
+                if (mst_str_is(mst_dra_text(d, a->name), "productName") && a->values.n &&
+                    !mst_is_other_device(mst_dra_text(d, pool->id.driver)))
+                    return a->values.v->text;
+            }
+        }
+    }
+    return MST_STR_NONE;
+}
+
 /* ---- takes ---- */
 
 /* What `count` devices like the pick's take. */
@@ -146,6 +168,20 @@ void mst_query_takes(struct mst_device_query *q, uint32_t row, struct mst_takes 
         *(struct mst_takes *)mst_memo_add(a.devices, pending.key, sizeof(takes)) = takes;
     for (uint32_t i = 0; i < takes.n; i++)
         mst_takes_add(out, takes.v[i]);
+}
+
+bool mst_devices_pod_uses(const struct mst_devices *d, uint32_t pod, mst_sym driver)
+{
+    const struct mst_pod_claims *claims = mst_pod_claims(d, pod);
+    for (uint32_t i = 0; claims && i < claims->uses.n; i++) {
+        const struct mst_claim *claim = claims->uses.v[i].claim;
+        const struct mst_grant *grant = claim ? mst_claim_grant(claim) : NULL;
+        for (uint32_t k = 0; grant && k < grant->allocation->results.n; k++)
+            if (grant->accounts[k]->id.driver == driver &&
+                !grant->allocation->results.v[k].admin_access)
+                return true;
+    }
+    return false;
 }
 
 bool mst_devices_pod_has_claims(const struct mst_devices *d, uint32_t pod)

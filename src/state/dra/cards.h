@@ -37,16 +37,32 @@ void mst_takes_add(struct mst_takes *takes, struct mst_take take);
 
 /* The drivers with a node-local pool, in no particular order. `devices` may be NULL. */
 mst_sym_list mst_devices_drivers(const struct mst_devices *devices, struct mst_arena *arena);
-/* Changes when that list does. */
+/* Changes with the slices of those pools. */
 uint64_t mst_devices_drivers_version(const struct mst_devices *devices);
 
 /* Tainted devices count as used. */
 struct mst_cards mst_devices_cards(struct mst_devices *devices, uint32_t row, mst_sym driver);
+/* The attribute productName of the node's own devices, or absent. Only a slice's first counts. */
+struct mst_str mst_devices_model(const struct mst_devices *devices, mst_sym node);
 /* Adds what the unallocated claims would take on the row. Runs selectors, but no search. */
 void mst_query_takes(struct mst_device_query *query, uint32_t row, struct mst_takes *out);
+/* Whether one of the pod's claims takes a device of the driver. */
+bool mst_devices_pod_uses(const struct mst_devices *devices, uint32_t pod, mst_sym driver);
 bool mst_devices_pod_has_claims(const struct mst_devices *devices, uint32_t pod);
 /* Likewise, but the claim that is made for its extended resources does not count. */
 bool mst_devices_pod_declares_claims(const struct mst_devices *devices, uint32_t pod);
+
+/* The scheduler does not watch templates, so it learns one from a claim that was made from it. */
+struct mst_claim_sample {
+    const struct mst_use *use; /* It is NULL if there is none, and valid until its pod changes. */
+    bool awaited;              /* A member names the template, but has no claim yet. */
+};
+/* Looks among the members of the PodGroup. O(members). */
+struct mst_claim_sample mst_devices_find_sample(const struct mst_devices *devices, uint32_t group,
+                                                struct mst_str template);
+/* Gives a new placeholder an unallocated copy, by the rules of mst_devices_copy_claims. */
+void mst_devices_copy_sample(struct mst_devices *devices, struct mst_claim_sample sample,
+                             uint32_t pod);
 
 /* Remembers results during one pass over the pods. Zero-initialised it is empty. */
 struct mst_takes_memo {

@@ -70,13 +70,13 @@ void mst_pool_touch(struct mst_devices *d, struct mst_pool *pool)
 static void count_local_pool(struct mst_devices *d, mst_sym driver, int change)
 {
     uint64_t entry = driver;
-    const bool known = mst_map_get(&d->local_drivers, MST_KEY(driver), &entry);
+    (void)mst_map_get(&d->local_drivers, MST_KEY(driver), &entry);
     entry += (uint64_t)change << 32;
     if (entry >> 32)
         mst_map_set(&d->local_drivers, MST_KEY(driver), entry);
     else
         mst_map_delete(&d->local_drivers, MST_KEY(driver));
-    d->drivers_version += !known || !(entry >> 32);
+    d->drivers_version++;
 }
 
 /* Before the pool's slices change. */

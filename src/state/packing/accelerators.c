@@ -78,7 +78,7 @@ int32_t mst_accelerator_users(const struct mst_cluster *c, const struct mst_acce
     for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].node_next)
         users += a->column == MST_RES_NONE
-                     ? mst_devices_pod_has_claims(c->devices, pod)
+                     ? mst_devices_pod_uses(c->devices, pod, a->name)
                      : requests(mst_cluster_usage(c, c->pods.v[pod].usage), a->column);
     return users;
 }

@@ -48,7 +48,7 @@ static inline struct mst_spare mst_spare_of(const struct mst_nodes *nodes, uint3
 }
 struct mst_cards mst_accelerator_cards(const struct mst_cluster *cluster,
                                        const struct mst_accelerator *accelerator, uint32_t row);
-/* O(pods on the row). For a driver, every pod with a claim counts. */
+/* O(pods on the row). */
 int32_t mst_accelerator_users(const struct mst_cluster *cluster,
                               const struct mst_accelerator *accelerator, uint32_t row);
 

@@ -5,6 +5,8 @@
 
 #include "dra/supply.h"
 
+#define MST_LEVEL_DEVICE_MODEL "scheduling.muster/device-model"
+
 enum kind { SCALE_UP, NETWORK, MODEL };
 
 static const struct {
@@ -121,6 +123,30 @@ void mst_levels_update(struct mst_levels *l, const struct mst_cluster *c)
     for (uint32_t i = l->network_count; i-- > 1;)
         l->v[i - 1] = number_domains(&f, l->keys[i - 1], l->v[i].domain_of);
     mst_assert(l->network_count <= l->n && l->n <= MST_LEVELS_MAX);
+}
+
+mst_labels mst_labels_with_model(const struct mst_cluster *c, mst_sym node, mst_labels labels,
+                                 struct mst_arena *arena)
+{
+    const struct mst_str model = mst_devices_model(c->devices, node);
+    if (!model.n)
+        return labels;
+    const mst_sym key = mst_sym_of_text(c->syms, MST_LEVEL_DEVICE_MODEL);
+    mst_labels out = { MST_NEW_N(arena, struct mst_label, labels.n + 1), 0 };
+    for (const struct mst_label *l = labels.v; l < labels.v + labels.n; l++) {
+        if (l->key == key)
+            continue;
+        for (size_t i = 0; i < MST_COUNT(known_labels); i++)
+            if (known_labels[i].kind == MODEL &&
+                mst_str_is(mst_sym_str(c->syms, l->key), known_labels[i].key))
+                return labels;
+        out.v[out.n++] = *l;
+    }
+    uint32_t at = out.n++;
+    for (; at && out.v[at - 1].key > key; at--)
+        out.v[at] = out.v[at - 1];
+    out.v[at] = (struct mst_label){ key, mst_sym_of(c->syms, model) };
+    return out;
 }
 
 void mst_levels_done(struct mst_levels *levels)

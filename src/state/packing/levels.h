@@ -48,6 +48,9 @@ struct mst_levels {
 void mst_levels_update(struct mst_levels *levels, const struct mst_cluster *cluster);
 void mst_levels_done(struct mst_levels *levels);
 
+/* Adds a label with the model of the node's DRA devices, unless another label names a model. */
+mst_labels mst_labels_with_model(const struct mst_cluster *cluster, mst_sym node, mst_labels labels,
+                                 struct mst_arena *arena);
 /* Returns false for an absent or empty value, and for those that owners set when they know none. */
 bool mst_level_value_is_known(const struct mst_syms *syms, mst_sym value);
 /* Returns whether the pod requests accelerators or has device claims. */
