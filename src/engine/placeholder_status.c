@@ -47,6 +47,14 @@ static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct ms
     mst_placeholder_moved(engine, pod);
 }
 
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
+                    bool added)
+{
+    (void)pod;
+    (void)added;
+    mst_placeholders_claim_reported(engine, row);
+}
+
 /* ---- writing ---- */
 
 struct place {
@@ -252,6 +260,7 @@ static bool init(struct mst_engine *engine)
 static void done(struct mst_engine *engine)
 {
     mst_map_done(&engine->placeholders->changed);
+    mst_map_done(&engine->placeholders->await_claims);
     mst_free(engine->placeholders);
 }
 
@@ -260,6 +269,8 @@ const struct mst_policy mst_placeholders_policy = {
     .done = done,
     .deadline = deadline,
     .node_removed = mst_placeholders_node_removed,
+    .pod_set = pod_set,
+    .claim_reported = mst_placeholders_claim_reported,
     .pod_failing = pod_failing,
     .pod_assumed = mst_placeholder_moved,
 };

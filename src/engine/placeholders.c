@@ -5,15 +5,46 @@
 
 #include "cluster/fit.h"
 #include "cluster/tree.h"
+#include "dra/cards.h"
 #include "effects/effects.h"
 #include "engine/handlers.h"
 #include "queue/queue_backlog.h"
 
-static void add(struct mst_engine *engine, uint32_t group, const struct mst_object *model,
+/* What the placeholders of one task group are made from. */
+struct pattern {
+    const struct mst_object *model;
+    struct mst_claim_sample *samples; /* There is one for each of the model's claims. */
+};
+
+static struct pattern pattern_of(struct mst_engine *engine, uint32_t group,
+                                 const struct mst_object *model)
+{
+    const uint32_t n = model->u.pod.spec.claims.n;
+    const struct pattern pattern = { model, MST_NEW_N(&engine->arena, struct mst_claim_sample, n) };
+    for (uint32_t i = 0; i < n; i++) {
+        const struct mst_str name = model->u.pod.spec.claims.v[i].resource_claim_template_name;
+        pattern.samples[i] = mst_devices_find_sample(engine->cluster.devices, group, name);
+        if (pattern.samples[i].awaited)
+            mst_map_set(&engine->placeholders->await_claims, MST_KEY(group), 0);
+    }
+    return pattern;
+}
+
+void mst_placeholders_claim_reported(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (mst_map_has(&engine->placeholders->await_claims, MST_KEY(p->group)))
+        mst_adapters_resend(engine->adapters, p->ns, c->groups.v[mst_pod_root(c, pod)].name);
+}
+
+static void add(struct mst_engine *engine, uint32_t group, struct pattern pattern,
                 struct mst_str name, uint32_t profile)
 {
     struct mst_cluster *c = &engine->cluster;
+    const struct mst_object *model = pattern.model;
     struct mst_pod pod = model->u.pod;
+    pod.spec.claims.n = 0;
     pod.meta.name = name;
     pod.meta.uid = mst_arena_printf(&engine->arena, "placeholder-%llu",
                                     (unsigned long long)++engine->placeholders->made);
@@ -22,6 +53,8 @@ static void add(struct mst_engine *engine, uint32_t group, const struct mst_obje
     const uint32_t row = mst_cluster_pod_add(c, &pod, profile);
     c->pods.v[row].placeholder = true;
     mst_cluster_regroup(c, row, c->groups.v[group].name);
+    for (uint32_t i = 0; i < model->u.pod.spec.claims.n; i++)
+        mst_devices_copy_sample(c->devices, pattern.samples[i], row);
     MST_CALL_HOOKS(placeholder_added, engine, row, model);
     mst_queue_pod_added(engine->queue, row, engine->now_ns);
 }
@@ -66,12 +99,16 @@ static bool hand_over(struct mst_engine *engine, const struct mst_pod_row *from)
     uint32_t pod = from->assumed ? c->groups.v[from->group].last_pod : (uint32_t)MST_ROW_NONE;
     uint32_t heir = MST_ROW_NONE;
     enum likeness best = UNFIT;
+    const bool has_claims =
+        mst_devices_pod_declares_claims(c->devices, (uint32_t)(from - c->pods.v));
     for (; pod != MST_ROW_NONE && best != EQUAL; pod = c->pods.v[pod].group_prev) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->placeholder || p->assigned || p->assumed || p->deleting ||
             p->nominated != MST_SYM_NONE)
             continue;
-        const enum likeness likeness = likeness_of(c, from, mst_cluster_usage(c, p->usage));
+        enum likeness likeness = likeness_of(c, from, mst_cluster_usage(c, p->usage));
+        if (has_claims != mst_devices_pod_declares_claims(c->devices, pod))
+            likeness = MST_MIN(likeness, has_claims ? SMALLER : LARGER);
         if (likeness > best) {
             best = likeness;
             heir = pod;
@@ -142,6 +179,8 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
     const uint32_t model = real_member(c, group);
     MST_AUTO(mst_map) missing = { 0 }; /* name -> index into `expected` */
     bool changed = false, claims = false;
+    /* Those that were made before a member had its claims are made again. */
+    const bool renew = mst_map_delete(&engine->placeholders->await_claims, MST_KEY(group));
     for (uint32_t i = 0; i < n; i++)
         changed |= expected[i].changed;
     for (uint32_t i = 0; i < n && model != MST_ROW_NONE && c->groups.v[group].known; i++)
@@ -153,9 +192,9 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
     for (uint32_t pod = c->groups.v[group].first_pod, next; pod != MST_ROW_NONE; pod = next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         next = p->group_next;
+        const bool outdated = p->priority != c->groups.v[group].priority || (renew && !p->assumed);
         if (!p->placeholder ||
-            (!changed && !p->lost && p->priority == c->groups.v[group].priority &&
-             mst_map_delete(&missing, p->name)))
+            (!changed && !p->lost && !outdated && mst_map_delete(&missing, p->name)))
             continue;
         if (!changed && !p->lost)
             claims |= hand_over(engine, p);
@@ -164,10 +203,13 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
     if (model == MST_ROW_NONE)
         return false;
     const struct mst_map_entry *e;
+    struct pattern pattern = { 0 };
     for (uint32_t at = 0; mst_map_next(&missing, &at, &e);) {
         const struct mst_str name = { e->key, e->key_n };
+        if (pattern.model != expected[e->value].pod)
+            pattern = pattern_of(engine, group, expected[e->value].pod);
         if (mst_cluster_pod(c, c->groups.v[group].ns, name) == MST_ROW_NONE)
-            add(engine, group, expected[e->value].pod, name, c->pods.v[model].profile);
+            add(engine, group, pattern, name, c->pods.v[model].profile);
     }
     for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].group_next)

@@ -252,7 +252,7 @@ raw 0 'their template is invalid' -o effects
 raw 0 'pods: 1 bound'
 raw 0 'without its followers: Kueue assigns their nodes' -o effects
 
-# The user is told that no devices are held.
+# The user is told if devices are not held, because only the followers name their template.
 claiming=$(template 'resourceClaims: [{name: d, resourceClaimTemplateName: t}],')
 NO_CLAIMS='placeholders hold no ResourceClaims'
 devices() {
@@ -261,10 +261,12 @@ devices() {
     object resource.k8s.io/v1 ResourceSlice 'name: s' \
         'spec: {driver: d.example, nodeName: b1, pool: {name: p, resourceSliceCount: 1}, devices: [{name: a}]}'
 }
-for templates in "workerTemplate: $claiming" "$small, workerTemplate: $claiming"; do
-    { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "$templates"; } >in.yaml
-    run 3 "$NO_CLAIMS" -o effects
-done
+{ node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "$small, workerTemplate: $claiming"; } >in.yaml
+run 3 "$NO_CLAIMS" -o effects
+{ node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "workerTemplate: $claiming"; } >in.yaml
+run 3 'pods: 0 bound'
+run 3 'cannot be satisfied: 1 would fit' -o effects
+absent "$NO_CLAIMS"
 { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "leaderTemplate: $claiming, workerTemplate: $pod"; } >in.yaml
 run 0 'follower on b1' -o effects
 absent "$NO_CLAIMS"

@@ -2,7 +2,7 @@
  * follower_model.c - the pod that stands for a leader's followers.
  *
  * It is a copy of the leader where both have one template, because that includes what admission
- * adds. It has no volumes or ResourceClaims: theirs do not exist yet.
+ * adds. It has no volumes: theirs do not exist yet.
  *
  * Invariants: it depends only on fields that recordings and redacted snapshots keep.
  */
@@ -72,8 +72,9 @@ static void copy_terms(struct mst_arena *arena, struct mst_doc *to, const struct
 static struct mst_doc *reduced_spec(struct mst_arena *arena, const struct mst_value *spec)
 {
     static const char *const copied[] = {
-        "nodeSelector", "affinity.nodeAffinity", "tolerations", "topologySpreadConstraints",
-        "overhead",     "activeDeadlineSeconds", "hostNetwork", "resources",
+        "nodeSelector",   "affinity.nodeAffinity", "tolerations", "topologySpreadConstraints",
+        "overhead",       "activeDeadlineSeconds", "hostNetwork", "resources",
+        "resourceClaims",
     };
     struct mst_doc *pod = mst_doc_new(arena, MST_OBJECT);
     struct mst_doc *to = mst_doc_at(arena, pod, "spec", MST_OBJECT);
@@ -104,8 +105,6 @@ void mst_follower_write_templates(const struct mst_value *first, const struct ms
     struct mst_doc *doc = mst_doc_new(&arena, MST_OBJECT);
     mst_doc_put(&arena, doc, "labels", mst_value_at(template, "metadata.labels"));
     mst_doc_put(&arena, doc, "spec", worker);
-    if (list_at(template, "spec.resourceClaims")->n)
-        mst_doc_set_str(&arena, doc, "claims", MST_STR("true"));
     if (mst_str_is(mst_value_text(template, "spec.schedulerName"), MST_ADOPTER))
         mst_doc_set_str(&arena, doc, "namesAdopter", MST_STR("true"));
     const struct mst_str class = mst_value_text(template, "spec.priorityClassName");
@@ -301,6 +300,26 @@ static void confine(const struct mst_layout *l, struct mst_doc *pod, struct mst_
                     value);
 }
 
+/* Placeholders can copy only the claims that the leader has too. */
+static bool has_other_claim(const struct mst_value *spec, const struct mst_value *leader)
+{
+    const struct mst_value *own = list_at(spec, "resourceClaims"),
+                           *leaders = list_at(leader, "resourceClaims");
+    MST_AUTO(mst_map) names = { 0 };
+    static const char *const fields[] = { "resourceClaimTemplateName", "resourceClaimName" };
+    for (size_t i = 0; i < MST_COUNT(fields); i++) {
+        mst_map_clear(&names);
+        MST_EACH_ELEMENT (claim, leaders)
+            if (mst_value_text(claim, fields[i]).n)
+                mst_map_set(&names, mst_value_text(claim, fields[i]), 0);
+        MST_EACH_ELEMENT (claim, own)
+            if (mst_value_text(claim, fields[i]).n &&
+                !mst_map_has(&names, mst_value_text(claim, fields[i])))
+                return true;
+    }
+    return false;
+}
+
 static bool no_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
 {
     (void)ctx, (void)name, (void)out;
@@ -352,9 +371,9 @@ const struct mst_object *mst_follower_model(struct mst_layout *l,
                                        MST_ARG(mst_diags_first_error(&diags)));
         return NULL;
     }
-    if (!leader->bound && (written ? mst_value_at(written, "claims") != NULL : leader->has_claims))
-        MST_NOTE(l, "the followers' placeholders hold no ResourceClaims: the leader may start "
-                    "where their devices are not free");
+    if (!leader->bound && has_other_claim(mst_value_at(written, "spec"), admitted))
+        MST_NOTE(l, "the followers' placeholders hold no ResourceClaims that the leader lacks: it "
+                    "may start where their devices are not free");
     object->u.pod.status.conditions.n = 0;
     object->u.pod.spec.scheduler_name = leader->scheduler;
     object->u.pod.spec.priority = (struct mst_opt_int){ l->rights.priority, true };

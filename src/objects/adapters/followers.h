@@ -69,7 +69,7 @@ struct mst_follower_rights mst_follower_rights_of(const struct mst_adapters *a,
                                                   struct mst_layout *l, struct mst_str templates);
 /*
  * A follower of l->declarer, in l->arena. With a `topology`, it needs the leader's domain.
- * NULL, with the reason, if the worker template is invalid. Notes claims, which it leaves out.
+ * NULL, with the reason, if the worker template is invalid. Notes claims that the leader lacks.
  */
 const struct mst_object *mst_follower_model(struct mst_layout *l,
                                             const struct mst_follower_rule *rule,

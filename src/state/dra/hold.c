@@ -145,11 +145,10 @@ static struct mst_grant *blockade(struct mst_devices *d, const struct mst_alloca
     const struct mst_offer *offer;
     const bool *selectable = a->wanted_count ? mst_answer_selectable(a) : NULL;
     uint32_t i = 0;
-    for (struct mst_cursor at = { 0 }; a->wanted_count && (offer = mst_offer_next(a->node, &at));
-         i++) {
+    for (struct mst_cursor at = { 0 }; a->node && (offer = mst_offer_next(a->node, &at)); i++) {
         const bool obtainable =
             all || !offer->account->exclusive || held_by_victim(d->cluster, offer->account);
-        /* Without budget for its selectors, it keeps the node's own devices. */
+        /* Without claims, or budget for their selectors, it keeps the node's own devices. */
         if (obtainable && (selectable ? selectable[i] : offer->account->pool->node != MST_SYM_NONE))
             mst_vec_push(&results, (struct mst_device_result){ .id = offer->account->id });
     }
@@ -177,6 +176,14 @@ static bool allocate(struct mst_device_query *q, uint32_t node,
     return mst_allocate_choice(out, choice) || mst_query_run(q, node, out) == MST_DEVICES_FIT;
 }
 
+static bool lacks_claim(const struct mst_pod_claims *pod)
+{
+    for (const struct mst_use *use = pod->uses.v; use < pod->uses.v + pod->uses.n; use++)
+        if (use->generated && (!use->claim || !use->claim->plan))
+            return true;
+    return false;
+}
+
 static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t node,
                                  const struct mst_device_choice *choice)
 {
@@ -189,9 +196,12 @@ static struct mst_hold *hold_new(struct mst_devices *d, uint32_t row, uint32_t n
     struct mst_device_query *q =
         mst_device_query(d, mst_cluster_class(d->cluster, p->class_id), &d->scratch);
     const struct mst_meter outer = mst_budget_enter(d, row);
-    if (!allocate(q, node, choice, &a))
+    if (!allocate(q, node, choice, &a)) {
+        if (!a.wanted_count) /* The heir of a placeholder is nominated before it has its claims. */
+            a.node = lacks_claim(pod) ? mst_node_devices(d, node) : NULL;
         mst_grant_set(d, &hold->blocked,
                       blockade(d, &a, d->anticipates && p->nominee == MST_NOMINEE_RESERVED));
+    }
     mst_budget_leave(d, &outer);
     if (hold->blocked)
         return hold;

@@ -4,6 +4,7 @@
  * Invariants: a pod uses a claim at most once, and is among the claim's users exactly then.
  * Source:     spec/dra.md 5, 7.
  */
+#include "dra/cards.h"
 #include "dra/dra_internal.h"
 
 static uint64_t mix_text(uint64_t hash, struct mst_str text)
@@ -135,6 +136,7 @@ static void replace_uses(struct mst_devices *d, uint32_t row, const struct mst_p
         add_use(pod, row,
                 (struct mst_use){ .claim = claim,
                                   .entry = entry_hash(entry),
+                                  .source = mix_text(1, entry->resource_claim_template_name),
                                   .generated = !entry->resource_claim_name.p });
         if (claim && claim->users.n == 2 && claim->users.v[0] != row)
             mst_demand_update(d, claim->users.v[0]); /* its claim is shared from now on */
@@ -175,22 +177,56 @@ void mst_pod_use_copy(struct mst_devices *d, uint32_t stand_in, struct mst_plan 
     add_use(pod, stand_in, (struct mst_use){ .claim = claim, .copied = true });
 }
 
+/* Copies the claim if the use's pod alone has it, and its devices are those of one node. */
+static void copy_claim(struct mst_devices *d, const struct mst_use *use, uint32_t to)
+{
+    if (!use->claim || !use->claim->plan || use->extended || use->for_group ||
+        use->claim->users.n > 1 || mst_plan_is_remote(d, use->claim->plan))
+        return;
+    use->claim->plan->refs++;
+    mst_pod_use_copy(d, to, use->claim->plan);
+}
+
 void mst_devices_copy_claims(struct mst_devices *d, uint32_t model, uint32_t stand_in)
 {
     const struct mst_pod_claims *from = mst_pod_claims(d, model);
     if (!from)
         return;
     struct mst_pod_claims *pod = mst_pod_claims_of(d, stand_in);
-    for (uint32_t i = 0; i < from->uses.n; i++) {
-        const struct mst_use *use = &from->uses.v[i];
-        if (!use->claim || !use->claim->plan || use->extended || use->for_group ||
-            use->claim->users.n > 1 || mst_plan_is_remote(d, use->claim->plan))
-            continue;
-        use->claim->plan->refs++;
-        mst_pod_use_copy(d, stand_in, use->claim->plan);
-    }
+    for (uint32_t i = 0; i < from->uses.n; i++)
+        copy_claim(d, &from->uses.v[i], stand_in);
     mst_pod_claims_count(d, pod, +1);
     mst_demand_update(d, stand_in);
+}
+
+struct mst_claim_sample mst_devices_find_sample(const struct mst_devices *d, uint32_t group,
+                                                struct mst_str template)
+{
+    const struct mst_cluster *c = d->cluster;
+    const uint64_t source = mix_text(1, template);
+    struct mst_claim_sample sample = { 0 };
+    for (uint32_t row = c->groups.v[group].first_pod; row != MST_ROW_NONE;
+         row = c->pods.v[row].group_next) {
+        const struct mst_pod_claims *pod = mst_pod_claims(d, row);
+        for (uint32_t i = 0; pod && i < pod->uses.n; i++) {
+            const struct mst_use *use = &pod->uses.v[i];
+            if (!use->generated || use->source != source)
+                continue;
+            if (use->claim && use->claim->plan)
+                return (struct mst_claim_sample){ .use = use };
+            sample.awaited = true;
+        }
+    }
+    return sample;
+}
+
+void mst_devices_copy_sample(struct mst_devices *d, struct mst_claim_sample sample, uint32_t pod)
+{
+    if (!sample.use)
+        return;
+    (void)mst_pod_claims_of(d, pod);
+    copy_claim(d, sample.use, pod);
+    mst_demand_update(d, pod);
 }
 
 void mst_devices_pod_remove(struct mst_devices *d, uint32_t row)
