@@ -122,6 +122,8 @@ static inline bool is_held(struct doctor *d, const struct subject *s)
 
 /* doctor_autoscalers.c */
 void mst_doctor_check_autoscalers(struct doctor *d);
+/* doctor_devices.c */
+void mst_doctor_check_devices(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
 /* doctor_queues.c */
