@@ -129,11 +129,15 @@ queue-brute-force: release deps-tests ## check the guarantees of team queues by 
 agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
 	@MUSTER=$(abspath $(BUILD))/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
 
-.PHONY: snapshots
+.PHONY: snapshots equivalence
 snapshots: deps-build deps-tests ## run the commands on snapshots of random timelines with node losses (TIMELINES=750)
 	@tools/build debug $(BUILD)/debug muster
 	@MUSTER=$(abspath $(BUILD))/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/snapshots.py \
 		--count $(or $(TIMELINES),750) --jobs $(JOBS) $(ARGS)
+
+equivalence: release deps-tests ## compare random timelines with a device plugin and with claims (TIMELINES=300)
+	@MUSTER=$(abspath $(BUILD))/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \
+		--count $(or $(TIMELINES),300) --jobs $(JOBS) $(ARGS)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tools/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)

@@ -1,0 +1,125 @@
+"""A timeline that is written in another way gives the same starts and evictions, with about as many attempts.
+
+Each seed runs a random timeline as it is, with GPUs from a device plugin, and again after a variation has rewritten it.
+One seed in a hundred may differ, but none may crash or loop. To repeat seed 17 and keep its files:
+
+    make equivalence ARGS='--seed 17 --keep build/seed-17'
+
+A new variation is a function that changes the timeline's `objects` or `args`, and a row of VARIATIONS.
+"""
+
+import argparse
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from builders import GPU, MUSTER
+from dra_forms import claimed
+from random_timeline import FEATURES, SPAN_S, Timeline
+
+ALWAYS = ("queues", "moves", "time limits", "faults", "workloads", "services", "priorities")
+UNTIL_S, HANG_S, SAMPLE, LOOP = 6 * SPAN_S, 300, 12, 2000
+STEP = re.compile('"op":"(bind|delete|evict)","kind":"Pod"')
+ATTEMPTS_RATIO_MAX, ATTEMPTS_SLACK = 1.5, 20
+
+
+def lose_all_gpus(timeline):
+    """A device plugin does not say which GPU has failed, so the two ways are equal only if all of a node's do."""
+    for o in timeline.objects:
+        if o["kind"] == "Node" and o["status"]["allocatable"][GPU] < 8:
+            o["status"]["allocatable"][GPU] = 0
+
+
+def claims(timeline):
+    timeline.objects = claimed(timeline.objects)
+
+
+VARIATIONS = {"claims": claims}
+
+
+class Outcome:
+    """`steps` has the time, operation and job of each binding and eviction. A pod's name may depend on its template."""
+
+    def __init__(self, timeline, folder):
+        folder.mkdir(parents=True, exist_ok=True)
+        timeline.write(folder)
+        flags = f"-f timeline.json --config config.json --until {UNTIL_S}s --max-attempts {LOOP} -o effects"
+        done = subprocess.run([MUSTER, "simulate", *flags.split()], cwd=folder, capture_output=True, text=True,
+                              timeout=HANG_S, check=False)
+        (folder / "effects.jsonl").write_text(done.stdout)
+        self.error = None if done.returncode in (0, 3) else f"exits with {done.returncode}: {done.stderr.strip()[-500:]}"
+        if f'"attempt":{LOOP}' in done.stdout:
+            self.error = f"attempts one job {LOOP} times"
+        self.attempts = done.stdout.count('"op":"attempt"')
+        effects = [json.loads(line) for line in done.stdout.splitlines() if not self.error and STEP.search(line)]
+        self.steps = Counter((float(e["at"][:-1]), e["op"], e["object"].partition("-")[0]) for e in effects)
+
+
+def difference(plain, varied):
+    if plain.error or varied.error:
+        return f"with the {'plain' if plain.error else 'varied'} timeline, muster {plain.error or varied.error}"
+    if odd := (plain.steps - varied.steps) + (varied.steps - plain.steps):
+        at, op, job = first = min(odd)
+        return f"at {at:g} s, only the {'plain' if first in plain.steps else 'varied'} timeline has: {op} {job}"
+    if varied.attempts > ATTEMPTS_RATIO_MAX * plain.attempts + ATTEMPTS_SLACK:
+        return f"{varied.attempts} attempts instead of {plain.attempts}"
+    return None
+
+
+def check(seed, args, folder):
+    """Returns the outcome of the plain timeline, and that of each variation."""
+    def run(name, vary):
+        timeline = Timeline(seed, ALWAYS, args.without)
+        lose_all_gpus(timeline)
+        vary(timeline)
+        return Outcome(timeline, folder / name)
+
+    return run("plain", lambda _: None), {name: run(name, VARIATIONS[name]) for name in args.variation or VARIATIONS}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--count", type=int, default=SAMPLE, help=f"run the seeds from 1 to this one ({SAMPLE})")
+    parser.add_argument("--seed", type=int, help="run only this seed")
+    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="with --seed: write its files to this folder")
+    parser.add_argument("--variation", choices=VARIATIONS, action="append", help="run only this variation (all)")
+    parser.add_argument("--without", choices=FEATURES, action="append", default=[], help="turn this feature off")
+    parser.add_argument("--jobs", type=int, default=1, help="run this many seeds at a time (1)")
+    args = parser.parse_args()
+    if min(args.count, args.jobs) < 1:
+        parser.error("--count and --jobs must be positive")
+    if args.keep and args.seed is None:
+        parser.error("--keep needs --seed")
+
+    def attempt(seed):
+        with tempfile.TemporaryDirectory() as folder:
+            return check(seed, args, args.keep or Path(folder))
+
+    seeds = range(1, args.count + 1) if args.seed is None else [args.seed]
+    agreed, attempts, operations, failed = Counter(), Counter(), Counter(), False
+    with ThreadPoolExecutor(args.jobs) as pool:
+        for seed, (plain, others) in zip(seeds, pool.map(attempt, seeds)):
+            attempts["plain"] += plain.attempts
+            operations.update(op for _, op, _ in plain.steps.elements())
+            for name, varied in others.items():
+                if why := difference(plain, varied):
+                    print(f"seed {seed}, {name}: {why}", flush=True)
+                agreed[name] += not why
+                failed |= bool(plain.error or varied.error)
+                attempts[name] += varied.attempts
+    print(f"plain: {attempts['plain']} attempts" + "".join(f", {n} times {op}" for op, n in operations.items()))
+    for name, count in agreed.items():
+        print(f"{name}: {count} of {len(seeds)} timelines agree, with {attempts[name]} attempts")
+    if len(seeds) >= SAMPLE and min(operations["bind"], operations["delete"]) < len(seeds):
+        sys.exit("the timelines must have bindings and evictions")
+    if failed or min(agreed.values()) < len(seeds) - len(seeds) // 100:
+        sys.exit("to repeat one: make equivalence ARGS='--seed N --keep FOLDER'")
+
+
+if __name__ == "__main__":
+    main()
