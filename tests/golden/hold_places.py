@@ -4,7 +4,7 @@ import copy
 import re
 
 from builders import GPU, make
-from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, times
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, team, times
 
 DRA, DRIVER = "resource.k8s.io/v1", "gpu.nvidia.com"
 MOVABLE = {"scheduling.muster/movable": "true"}
@@ -54,6 +54,8 @@ def with_driver(objects, claims):
         prefix = o["metadata"].get("namespace", "default") + "/"
         for spec in pod_specs(o):
             count = spec["containers"][0]["resources"]["limits"].pop(GPU)
+            if not count:
+                continue
             request = {"name": "g", "exactly": {"deviceClassName": DRIVER, "count": count}}
             body = {"spec": {"devices": {"requests": [request]}}}
             added[prefix, count] = make("ResourceClaimTemplate", f"{prefix}g{count}", DRA, spec=body)
@@ -96,6 +98,18 @@ class DevicePlugin(Case):
     def test_replica_keeps_the_spare_of_a_dead_node(self):
         run = self.dead_node(HOUR + 1000, service("StatefulSet"))
         assert (run.nodes["s"], run.starts["later"]) == (["n2"], []), run.starts
+
+    def test_replica_gets_a_hold_although_its_gpus_have_vanished(self):
+        dead = faults(node("n0", at=HOUR, delete=HOUR + 400, gpus=0), unreachable_at=f"{HOUR + 1}s")
+        jobs = service("StatefulSet", replicas=1), pod("later", at=HOUR + 360)
+        self.expect(self.run_of(node("n0"), dead, node("n1", at=60), *jobs), s=[0, HOUR + 400], later=[])
+
+    def test_replacements_keep_their_nominations_beside_each_other(self):
+        revisions = [service("Deployment", "t/s", gpus=4, at=at, image=f"i{at}") for at in (0, 400)]
+        for o in revisions:
+            o["spec"]["strategy"] = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 2}}
+        run = self.run_of(nodes(1), revisions, pod("x", 0, at=405, run=5), teams=[team("t", maxRuntime="5m")])
+        assert run.starts["s"] == [0, 430] and '"nominatedNodeName":null' not in run.text, run.starts
 
     def test_spare_is_not_held_for_ever(self):
         self.expect(self.dead_node(0, job("j", 2)), j=[0], later=[HOUR + 350 + 900])

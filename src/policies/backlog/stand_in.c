@@ -174,7 +174,11 @@ bool mst_stand_in_lift(struct mst_engine *engine, struct mst_stand_in *s,
 void mst_stand_in_guide(struct mst_cluster *c, struct mst_stand_in *s)
 {
     const uint32_t pod = c->pods.v[s->row].stands_for;
-    if (!s->lifted || c->pods.v[pod].nominated != MST_SYM_NONE)
+    if (!s->lifted)
+        return;
+    /* A pod that is nominated to that node has no fewer rights there than one that is not. */
+    const mst_sym nominated = c->pods.v[pod].nominated;
+    if (nominated != MST_SYM_NONE && nominated != s->node)
         return;
     c->pods.v[pod].guided = true;
     mst_cluster_nominate(c, pod, s->node);

@@ -275,7 +275,7 @@ void mst_devices_pod_takes(struct mst_devices *d, uint32_t pod, struct mst_takes
             mst_map_set(&memo->plans, MST_KEY(plan), (uintptr_t)takes);
             if (row != MST_ROW_NONE && mst_claim_grant(claim))
                 add_allocated(d, claim, row, takes);
-            else
+            if (!takes->n) /* A device that has failed may be published no more. */
                 add_estimate(d, claim->plan, memo, takes);
         }
         for (uint32_t k = 0; k < takes->n; k++)
