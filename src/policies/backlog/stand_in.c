@@ -59,6 +59,7 @@ void mst_stand_in_move(struct mst_engine *engine, struct mst_stand_in *s, mst_sy
     const uint32_t row =
         node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
     mst_cluster_nominate(c, s->row, s->node = node);
+    held->member_order = ++c->stand_in_moves;
     if (row != MST_ROW_NONE && c->pool_key != MST_SYM_NONE)
         held->pool =
             MST_MAX(mst_nodes_label_of(&c->nodes, row, c->pool_key), (mst_sym)MST_SYM_EMPTY);

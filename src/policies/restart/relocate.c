@@ -103,13 +103,13 @@ static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t
  */
 static void place_neighbours(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
 {
-    const uint32_t first = s->node == MST_SYM_NONE ? mst_cluster_nominated_first(c, row)
-                                                   : c->pods.v[s->row].nominated_next;
+    const int64_t arrival = s->node == MST_SYM_NONE ? INT64_MAX : c->pods.v[s->row].member_order;
     mst_cluster_nominate(c, s->row, MST_SYM_NONE);
-    for (uint32_t pod = first; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next) {
+    for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
+         pod = c->pods.v[pod].nominated_next) {
         const mst_nominee_kind kind = c->pods.v[pod].nominee;
         const bool counts = kind == MST_NOMINEE_RESTART || kind == c->pods.v[s->row].nominee;
-        if (counts && !mst_nominee_is_dormant(c, pod))
+        if (counts && c->pods.v[pod].member_order < arrival && !mst_nominee_is_dormant(c, pod))
             mst_cluster_place(c, pod, row);
     }
 }

@@ -437,7 +437,8 @@ static void replace_class(struct mst_cluster *cluster, uint32_t pod, struct mst_
 void mst_class_drop_volumes(struct mst_cluster *cluster, uint32_t pod)
 {
     struct mst_class draft = *cluster->classes.v[cluster->pods.v[pod].class_id];
-    draft.volumes = 0;
+    mst_volumes_unref(cluster, cluster->pods.v[pod].volumes);
+    draft.volumes = cluster->pods.v[pod].volumes = 0;
     draft.needs &= ~(uint32_t)MST_NEEDS_VOLUMES;
     replace_class(cluster, pod, draft);
 }

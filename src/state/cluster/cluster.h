@@ -87,7 +87,7 @@ struct mst_pod_row {
     uint32_t volumes;    /* id, volumes.h; 0: none */
     mst_kind controller; /* ReplicationController, ReplicaSet, StatefulSet, or MST_KIND_UNKNOWN */
     struct mst_str controller_name; /* heap */
-    int64_t member_order;           /* see mst_adapted_pod */
+    int64_t member_order;           /* see mst_adapted_pod; of a stand-in, its turn on its node */
     mst_sym node_name;              /* of the assigned or assumed node, known to us or not */
     uint32_t away_next, away_prev;  /* see mst_nodes.first_away */
     bool away;
@@ -278,6 +278,7 @@ struct mst_cluster {
     MST_VEC(uint32_t) nominated_head;
     uint32_t nominated_pod_count; /* pods with an entry in the nominator */
     uint32_t stand_ins;           /* So many rows are stand-ins of any kind. */
+    int64_t stand_in_moves;       /* So often has a stand-in changed its node. */
     uint32_t restart_holds;       /* So many rows are MST_NOMINEE_RESTART. */
     bool reservations_applied;    /* Some rows are MST_NOMINEE_RESERVED. */
     bool groups_enabled; /* gate GenericWorkload; set after init, before the first object */

@@ -22,6 +22,8 @@ void sim_silence_node(struct sim *s, int node)
             continue;
         p->deleting = p->unreachable = s->any_advance = true;
         p->due_s = s->now / SIM_SECOND + 30;
+        if (s->now < s->restart_holds_until_ns) /* The gang's earlier holds share the advance. */
+            s->restart_holds_until_ns = s->now + (900 + 3) * SIM_SECOND;
         sim_changed(s, node, p->group);
         sim_send_pod(s, i);
     }

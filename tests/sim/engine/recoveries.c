@@ -54,11 +54,12 @@ static void broken_gangs(struct sim *s)
         sim_pass(s, 1);
     }
     sim_pass(s, BROKEN_AFTER_S + RELEASE_AFTER_S + 2 * s->grace_s + 30);
-    /* Of three gangs, the smallest repairs one, and no release is left that could help the last. */
+    /* Of three gangs, a larger one repairs both others. The smallest repairs only one. */
+    const int releases = count - 1 - (count == 3 && sim_running(w, 0) == sizes[0]);
     int whole = 0;
     for (int g = 1; g < count; g++)
         whole += sim_running(w, g) == sizes[g];
-    if (whole != 1 || s->counts[SIM_COUNT_RELEASE] != (uint64_t)count - 1)
+    if (whole != 1 || s->counts[SIM_COUNT_RELEASE] != (uint64_t)releases)
         sim_fail(s, "of %d broken gangs, %llu are released and %d larger ones repaired", count,
                  (unsigned long long)s->counts[SIM_COUNT_RELEASE], whole);
     s->counts[SIM_COUNT_RESCUED]++;
