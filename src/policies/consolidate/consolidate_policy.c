@@ -97,7 +97,11 @@ static int64_t consider(struct mst_engine *engine, struct mst_ref entity)
         steps += plan.steps;
     }
     mst_pool_choose(engine, entity, MST_POOL_ANY);
-    if (plan.moves.n)
+    /* A ready job that outranks a moved pod could take its destination, so it is tried first. */
+    int32_t lowest = INT32_MAX;
+    for (uint32_t i = 0; i < plan.moves.n; i++)
+        lowest = MST_MIN(lowest, engine->cluster.pods.v[plan.moves.v[i].pod].priority);
+    if (plan.moves.n && !mst_queue_has_ready_above(engine->queue, entity, lowest))
         mst_move_begin(engine, entity, &plan);
     return steps;
 }

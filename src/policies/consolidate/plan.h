@@ -35,7 +35,7 @@ struct mst_move_plan {
 };
 
 /*
- * False if a plan cannot tell where the pod fits: it uses DRA devices, an extender decides, or its
+ * False if a plan cannot tell where the pod fits: it shares a claim, an extender decides, or its
  * volumes are still reserved for a binding whose answer is outstanding.
  */
 bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod);

@@ -180,6 +180,16 @@ bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct ms
     return mst_q_active_before(queue, id_of(a), id_of(b));
 }
 
+bool mst_queue_has_ready_above(const struct mst_queue *queue, struct mst_ref except,
+                               int32_t priority)
+{
+    for (uint32_t i = 0; i < queue->active.count; i++)
+        if (queue->active.ids[i] != id_of(except) &&
+            mst_q_entity(queue, queue->active.ids[i])->priority > priority)
+            return true;
+    return false;
+}
+
 bool mst_queue_would_lead(const struct mst_queue *queue, struct mst_ref entity)
 {
     return !queue->active.count ||

@@ -70,6 +70,9 @@ int64_t mst_queue_oldest(const struct mst_queue *queue);
 
 /* The scheduling order of two queued entities. */
 bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b);
+/* Returns whether another active entity has a higher priority. O(active entities). */
+bool mst_queue_has_ready_above(const struct mst_queue *queue, struct mst_ref except,
+                               int32_t priority);
 /* True if the entity, once active, would be popped first. */
 bool mst_queue_would_lead(const struct mst_queue *queue, struct mst_ref entity);
 
