@@ -501,6 +501,9 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
         (mst_entity_runs_singly(c, w->entity) ? add_next_pod : add_branch)(c, p.placed, out);
         describe(&p, prefix, out);
     }
+    /* With affinity or spread, fewer ends may do what all do not, so their order matters. */
+    for (uint32_t i = 0; !p.placed && c->pods_matter && i < p.leaving_count; i++)
+        p.known_ns = MST_MIN(p.known_ns, p.leaving[i].until_ns);
     mst_heap_done(&p.rest);
     const int64_t ends_ns = MST_MIN(out->start_ns, out->review_ns);
     if (!mst_work_exhausted(engine) && !p.awaits_claims)
