@@ -397,6 +397,7 @@ const struct mst_policy mst_growth_policy = {
     .group_removed = row_removed,
     .node_set = node_set,
     .node_removed = mst_openings_node_removed,
+    .closure_changed = mst_openings_closure_changed,
     .inventory_changed = inventory_changed,
     .take_over = mst_openings_count_devices,
     .pod_assumed = pod_assumed,

@@ -26,6 +26,7 @@ struct mst_node_past {
     uint64_t units;  /* of extended resources */
     int64_t devices; /* of DRA drivers */
     uint32_t barriers;
+    bool marked; /* One of the barriers is a mark for maintenance. */
     bool replaces;
     bool managed; /* The node has had an autoscaler's label or taint. */
     bool kept;    /* A gang has had a use for its last opening. */
@@ -86,6 +87,7 @@ void mst_growth_restore(struct mst_engine *engine, struct mst_waiter *w,
 
 void mst_openings_node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
                            bool added);
+void mst_openings_closure_changed(struct mst_engine *engine, uint32_t row);
 void mst_openings_node_removed(struct mst_engine *engine, uint32_t row);
 /* Opens the nodes that have gained DRA devices. O(nodes + devices). */
 void mst_openings_count_devices(struct mst_engine *engine);

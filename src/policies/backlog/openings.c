@@ -164,6 +164,7 @@ void mst_openings_node_set(struct mst_engine *engine, uint32_t row, const struct
     if (!added && (barriers < past->barriers || units > past->units))
         note_opening(g, past, engine->now_ns);
     past->barriers = barriers;
+    past->marked = engine->cluster.nodes.closes_s[row] != 0;
     past->units = units;
     if (!added || !node->meta.created.set)
         return;
@@ -174,6 +175,17 @@ void mst_openings_node_set(struct mst_engine *engine, uint32_t row, const struct
     past->lost_ns = take_loss(engine, row);
     /* Losses before the start are unknown, so only a scale-up that may be in progress counts. */
     past->replaces = past->lost_ns || past->joined_ns < engine->now_ns - MST_KEEP_NS;
+}
+
+/* A mark for maintenance that is long past ends without an update of the node. */
+void mst_openings_closure_changed(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_growth *g = engine->growth;
+    if (engine->cluster.nodes.closes_s[row] || !g->nodes.v[row].marked)
+        return;
+    g->nodes.v[row].marked = false;
+    g->nodes.v[row].barriers--;
+    note_opening(g, &g->nodes.v[row], engine->now_ns);
 }
 
 void mst_openings_node_removed(struct mst_engine *engine, uint32_t row)

@@ -2,10 +2,20 @@
  * check_growth.c - holds of new nodes are bounded, and a gang is hidden only behind another.
  */
 #include "backlog/growth.h"
+#include "fit.h"
 #include "members.h"
 #include "share/purchases.h"
 
 enum { KEEP_S = 600, ALLOWANCE_S = 2400 };
+
+/* A node also opens when its mark for maintenance expires. */
+static int64_t opened_at(const struct sim *s, int node)
+{
+    const bool expired =
+        s->world.nodes[node].closes_s && !sim_closes_within(&s->world, node, INT64_MAX);
+    const int64_t expiry_s = s->world.nodes[node].closes_s + s->world.horizon_s;
+    return MST_MAX(s->opened_s[node], expired ? expiry_s : 0);
+}
 
 /* Without an autoscaler, a gang keeps only nodes that have opened lately, and during its wait. */
 static void check_kept_nodes(struct sim *s, struct mst_str name)
@@ -21,7 +31,7 @@ static void check_kept_nodes(struct sim *s, struct mst_str name)
             const struct mst_member_hold *hold = &holder->plan.holds.v[k];
             for (int i = 0; i < SIM_NODES; i++)
                 if ((holder->plan.partial || hold->kept) && s->world.nodes[i].live &&
-                    hold->node == sim_node_sym(&s->world, i) && s->opened_s[i] < from_s)
+                    hold->node == sim_node_sym(&s->world, i) && opened_at(s, i) < from_s)
                     sim_fail(s, "%.*s keeps the older node n%d", MST_ARG(name), i);
         }
     }
