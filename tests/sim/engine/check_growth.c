@@ -56,7 +56,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     s->counts[SIM_COUNT_NEW_NODES_HELD]++;
     int64_t last_s = w->grows ? w->newest_node_s : 0;
     for (int i = 0; i < SIM_NODES; i++)
-        last_s = all ? last_s : MST_MAX(last_s, s->opened_s[i]);
+        last_s = all ? last_s : MST_MAX(last_s, opened_at(s, i));
     if (mst_message_time(e->condition.message, all ? "held until " : "kept until ", INT64_MAX) >
         (last_s + KEEP_S + 1) * SIM_SECOND)
         sim_fail(s, "%.*s holds nodes that are not new", MST_ARG(e->name));
