@@ -385,8 +385,7 @@ static int64_t device_room(const struct mst_need *need, const struct mst_cluster
 {
     if (!room || !mst_need_counts_devices(need, cluster))
         return room;
-    const struct mst_supply_question question = { need->pod,      row,     need->entity,
-                                                  need->preempts, d.extra, d.extra_count };
+    const struct mst_supply_question question = { need->pod, row, need->entity, need->preempts, d.extra, d.extra_count, d.freed != NULL };
     const int64_t by_devices = mst_devices_room(cluster->devices, &question);
     return MST_MIN(room, by_devices);
 }
@@ -462,14 +461,16 @@ void mst_need_widen(struct mst_need *need, const struct mst_placer *placer,
 void mst_need_free(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t pod,
                    struct mst_arena *arena, struct mst_need_freed *freed)
 {
-    const uint32_t row = cluster->pods.v[pod].node;
+    const struct mst_pod_row *p = &cluster->pods.v[pod];
+    const bool runs = p->node != MST_ROW_NONE;
     account(need, cluster, pod, +1, freed);
-    freed->has_nominee |= row == MST_ROW_NONE;
-    if (!need->device_class || freed->has_nominee || !mst_devices_in_use(cluster->devices, pod))
+    if (!need->device_class || (runs && !mst_devices_in_use(cluster->devices, pod)))
         return;
+    const uint32_t row = runs ? p->node : mst_nodes_row(&cluster->nodes, p->nominated);
+    const size_t most = (size_t)cluster->nodes.pod_count[row] + cluster->nodes.nominated_count[row];
     if (!freed->gone)
-        freed->gone = MST_NEW_N(arena, uint32_t, cluster->nodes.pod_count[row]);
-    mst_assert(freed->gone_count < cluster->nodes.pod_count[row]);
+        freed->gone = MST_NEW_N(arena, uint32_t, most);
+    mst_assert(freed->gone_count < most);
     freed->gone[freed->gone_count++] = pod;
     freed->counted &= freed->device_room >= need->count;
 }
@@ -479,10 +480,10 @@ int64_t mst_need_room_after(const struct mst_need *need, const struct mst_cluste
 {
     mst_assert(!need->preempts);
     const int64_t room = resource_room(need, cluster, row, (struct difference){ .freed = freed });
-    if (!room || !need->device_class || freed->has_nominee)
+    if (!room || !need->device_class)
         return room;
     /* Counting must leave enough of the budget for the allocation itself. */
-    const struct difference d = { freed->gone, freed->gone_count, NULL };
+    const struct difference d = { freed->gone, freed->gone_count, freed };
     if (!freed->counted)
         freed->device_room = mst_devices_run_low(cluster->devices)
                                  ? need->count

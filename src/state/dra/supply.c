@@ -279,6 +279,14 @@ int64_t mst_devices_least(struct mst_devices *d, uint32_t pod)
     return most;
 }
 
+static bool is_leaving(const struct mst_supply_question *question, uint32_t nominee)
+{
+    for (uint32_t i = 0; question->leaving && i < question->extra_count; i++)
+        if (question->extra[i] == nominee)
+            return true;
+    return false;
+}
+
 static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick pick,
                                const struct mst_supply_question *question)
 {
@@ -292,9 +300,9 @@ static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick p
     uint32_t pod = mst_cluster_nominated_first(c, a->row);
     for (; pod != MST_ROW_NONE && left >= count; pod = c->pods.v[pod].nominated_next)
         if (mst_nominee_precedes(c, pod, question->pod, true) &&
-            !mst_nominee_is_of(c, pod, question->gang))
+            !mst_nominee_is_of(c, pod, question->gang) && !is_leaving(question, pod))
             left -= taken_by(a->devices, pod, a->row, pick.option, shares);
-    for (uint32_t i = 0; i < question->extra_count && left >= count; i++)
+    for (uint32_t i = 0; i < question->extra_count && !question->leaving && left >= count; i++)
         if (c->pods.v[question->extra[i]].node == MST_ROW_NONE)
             left -= taken_by(a->devices, question->extra[i], a->row, pick.option, shares);
     mst_assert(count > 0);

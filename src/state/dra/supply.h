@@ -16,6 +16,7 @@ struct mst_supply_question {
     bool preempts;         /* devices of pods that the gang may evict count as free */
     const uint32_t *extra; /* pending: they count like nominees of the row; running: as absent */
     uint32_t extra_count;
+    bool leaving; /* The pending ones of `extra` are nominees of the row, and count as absent. */
 };
 
 /* How many pods of the pod's class can get their devices on the row, at most. */
