@@ -385,7 +385,9 @@ static int64_t device_room(const struct mst_need *need, const struct mst_cluster
 {
     if (!room || !mst_need_counts_devices(need, cluster))
         return room;
-    const struct mst_supply_question question = { need->pod, row, need->entity, need->preempts, d.extra, d.extra_count, d.freed != NULL };
+    const struct mst_supply_question question = { need->pod,      row,     need->entity,
+                                                  need->preempts, d.extra, d.extra_count,
+                                                  d.freed != NULL };
     const int64_t by_devices = mst_devices_room(cluster->devices, &question);
     return MST_MIN(room, by_devices);
 }

@@ -66,8 +66,11 @@ static void check_place(struct sim *s, const struct sim_hold *h)
 {
     const struct sim_pod *p;
     bool welcome = false;
-    for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)
-        welcome |= sim_welcome(&s->world, p, h->node);
+    for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));) {
+        struct sim_pod model = *p;
+        model.tolerates |= s->tainted_at_start >> h->node & 1;
+        welcome |= sim_welcome(&s->world, &model, h->node);
+    }
     if (!welcome || sim_closes_within(&s->world, h->node, 0) ||
         sim_is_barred(&s->world, sim_hold_charge(s, h).surely, h->node))
         sim_fail(s, "a stand-in of %c%d is on n%d, which its replacement may not use",
@@ -127,4 +130,12 @@ static void rest(struct sim *s, enum sim_stage stage)
             check_place(s, h);
 }
 
-const struct sim_check sim_check_holds = { .step = step, .rest = rest };
+/* Without a model, a new process must assume that a lost pod tolerated the taints of its node. */
+static void restarted(struct sim *s)
+{
+    s->tainted_at_start = 0;
+    for (int i = 0; i < SIM_NODES; i++)
+        s->tainted_at_start |= (unsigned)s->world.nodes[i].tainted << i;
+}
+
+const struct sim_check sim_check_holds = { .step = step, .restarted = restarted, .rest = rest };

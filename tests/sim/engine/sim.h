@@ -203,6 +203,7 @@ struct sim {
     int64_t opened_s
         [SIM_NODES]; /* when the node last joined, lost a barrier or may have gained devices */
     int grace_s;     /* If it is set, the script removes terminating pods after that time. */
+    unsigned tainted_at_start; /* a bit for each node */
     bool no_restart_holds;
     bool
         any_advance; /* A pod was lost through no fault of its own, which earns the longest hold. */
