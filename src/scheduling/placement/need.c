@@ -320,6 +320,8 @@ struct difference {
 /* A replacement may pass the preemptors on its held node (mst_nominee_precedes). */
 static bool has_hold_on(const struct mst_cluster *c, struct mst_ref job, uint32_t row)
 {
+    if (!c->stand_ins)
+        return false;
     for (uint32_t pod = mst_cluster_nominated_first(c, row); pod != MST_ROW_NONE;
          pod = c->pods.v[pod].nominated_next)
         if ((c->pods.v[pod].guided || mst_pod_stands_in(&c->pods.v[pod])) &&
@@ -350,7 +352,7 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
     const bool passes =
-        pod != MST_ROW_NONE && cluster->stand_ins && has_hold_on(cluster, need->entity, row);
+        pod != MST_ROW_NONE && has_hold_on(cluster, need->entity, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
         if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) &&
             mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
@@ -385,9 +387,16 @@ static int64_t device_room(const struct mst_need *need, const struct mst_cluster
 {
     if (!room || !mst_need_counts_devices(need, cluster))
         return room;
-    const struct mst_supply_question question = { need->pod,      row,     need->entity,
-                                                  need->preempts, d.extra, d.extra_count,
-                                                  d.freed != NULL };
+    const struct mst_supply_question question = {
+        .pod = need->pod,
+        .row = row,
+        .gang = need->entity,
+        .preempts = need->preempts,
+        .extra = d.extra,
+        .extra_count = d.extra_count,
+        .leaving = d.freed != NULL,
+        .passes = has_hold_on(cluster, need->entity, row),
+    };
     const int64_t by_devices = mst_devices_room(cluster->devices, &question);
     return MST_MIN(room, by_devices);
 }
