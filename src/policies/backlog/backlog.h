@@ -34,6 +34,15 @@ bool mst_backlog_may_plan(const struct mst_engine *engine);
 void mst_backlog_charge_plan(struct mst_engine *engine, int64_t steps);
 
 /*
+ * Returns the end of a pause between plans. Counted from a whole millisecond, the end does not
+ * depend on how many events came before, which would decide its order with the events of its time.
+ */
+static inline int64_t mst_pause_until(int64_t now_ns, int64_t pause_ns)
+{
+    return now_ns - now_ns % MST_NS_PER_MS + pause_ns;
+}
+
+/*
  * Returns from when on a queued job may reserve, whether nodes or a part of its queue's limit, or
  * INT64_MAX. A gang must be below its minimum. Pods that run singly must have been overtaken for
  * either (mst_queue_set_overtaken), because equal ones are served in order anyway.

@@ -368,7 +368,7 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
 static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_waiter *loser)
 {
     const int64_t now_ns = mst_backlog_now(engine);
-    w->plan_ns = now_ns + MST_MINUTE_NS;
+    w->plan_ns = mst_pause_until(now_ns, MST_MINUTE_NS);
     /* The shares of team queues change with time and demand, of which the backlog hears nothing. */
     w->valid_ns = engine->cluster.victim_rule || w->awaits_nodes ? 0 : INT64_MAX;
     w->displaced = false;
@@ -452,7 +452,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     if (!w->candidate || (mst_plan_due(b, w) > now_ns && !(w->limit_ns && b->changed)))
         return;
     if (!w->plan.holds.n && !may_reserve(engine, w)) {
-        w->plan_ns = now_ns + MST_MINUTE_NS;
+        w->plan_ns = mst_pause_until(now_ns, MST_MINUTE_NS);
         return;
     }
     const mst_sym ns = mst_ref_meta(&engine->cluster, w->entity).ns;
@@ -549,7 +549,7 @@ static void run_round(struct mst_engine *engine)
     if (b->unfinished)
         b->round_ns = now_ns;
     else if (b->round_steps)
-        b->earliest_round_ns = now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
+        b->earliest_round_ns = mst_pause_until(now_ns, MST_MAX(pause_ns, MST_NS_PER_S));
 }
 
 int64_t mst_reservations_deadline(const struct mst_engine *engine)

@@ -158,7 +158,7 @@ static void plan(struct mst_engine *engine)
     }
     const int64_t pause_ns = MST_MIN(s->round_steps * PAUSE_PER_STEP_NS, PAUSE_MAX_NS);
     if (!s->next_job)
-        s->earliest_ns = engine->now_ns + MST_MAX(pause_ns, MST_NS_PER_S);
+        s->earliest_ns = mst_pause_until(engine->now_ns, MST_MAX(pause_ns, MST_NS_PER_S));
     mst_arena_reset(&engine->arena);
 }
 

@@ -351,8 +351,7 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     if (!d.extra_count && !fits_one(need, n, &left))
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
-    const bool passes =
-        pod != MST_ROW_NONE && has_hold_on(cluster, need->entity, row);
+    const bool passes = pod != MST_ROW_NONE && has_hold_on(cluster, need->entity, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
         if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) &&
             mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&

@@ -16,7 +16,7 @@ struct mst_supply_question {
     bool preempts;         /* devices of pods that the gang may evict count as free */
     const uint32_t *extra; /* pending: they count like nominees of the row; running: as absent */
     uint32_t extra_count;
-    bool passes; /* The gang has a hold on the row, so nominated pods take nothing from it. */
+    bool passes;  /* The gang has a hold on the row, so nominated pods take nothing from it. */
     bool leaving; /* The pending ones of `extra` are nominees of the row, and count as absent. */
 };
 
