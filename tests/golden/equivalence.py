@@ -52,7 +52,8 @@ class Outcome:
         done = subprocess.run([MUSTER, "simulate", *flags.split()], cwd=folder, capture_output=True, text=True,
                               timeout=HANG_S, check=False)
         (folder / "effects.jsonl").write_text(done.stdout)
-        self.error = None if done.returncode in (0, 3) else f"exits with {done.returncode}: {done.stderr.strip()[-500:]}"
+        failure = f"exits with {done.returncode}: {done.stderr.strip()[-500:]}"
+        self.error = None if done.returncode in (0, 3) else failure
         if f'"attempt":{LOOP}' in done.stdout:
             self.error = f"attempts one job {LOOP} times"
         self.attempts = done.stdout.count('"op":"attempt"')
@@ -103,7 +104,7 @@ def main():
     seeds = range(1, args.count + 1) if args.seed is None else [args.seed]
     agreed, attempts, operations, failed = Counter(), Counter(), Counter(), False
     with ThreadPoolExecutor(args.jobs) as pool:
-        for seed, (plain, others) in zip(seeds, pool.map(attempt, seeds)):
+        for seed, (plain, others) in zip(seeds, pool.map(attempt, seeds), strict=True):
             attempts["plain"] += plain.attempts
             operations.update(op for _, op, _ in plain.steps.elements())
             for name, varied in others.items():

@@ -158,7 +158,8 @@ class Status(Case):
         self.expect(run, w=[HOUR])
 
     def test_a_job_set_restarts_when_its_pods_are_gone(self):
-        o = failing(job_set(train(spec={"backoffLimit": 0, "podReplacementPolicy": "TerminatingOrFailed"})), fail_at="1h")
+        spec = {"backoffLimit": 0, "podReplacementPolicy": "TerminatingOrFailed"}
+        o = failing(job_set(train(spec=spec)), fail_at="1h")
         o["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
         self.expect(Run(nodes(2), o, pod("w", at=1)), j=[0], w=[HOUR + 30])
         o["spec"]["failurePolicy"] = {"maxRestarts": 1}

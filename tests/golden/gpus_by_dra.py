@@ -17,7 +17,8 @@ def cliques():
 
 def exclusive_job_set(size):
     o = job_set(job("j", size))
-    o["metadata"]["annotations"] = {"scheduling.muster/gang": "true", "alpha.jobset.sigs.k8s.io/exclusive-topology": CLIQUE}
+    o["metadata"]["annotations"] = {"scheduling.muster/gang": "true",
+                                    "alpha.jobset.sigs.k8s.io/exclusive-topology": CLIQUE}
     return o
 
 
@@ -60,7 +61,8 @@ class Placeholders(Case):
         late = template("late", count=8)
         late["metadata"]["annotations"] = {"simulate.muster/arrive-at": "65s"}
         objects[-2]["spec"]["resourceClaims"][0]["resourceClaimTemplateName"] = "late"
-        effects = ask([*objects, late], "simulate", "--no-expand", "--until", "5m", "--max-attempts", "99", "-o", "effects")
+        effects = ask([*objects, late], "simulate", "--no-expand", "--until", "5m", "--max-attempts", "99",
+                      "-o", "effects")
         bound = [e["object"] for e in map(json.loads, effects.splitlines()) if e["op"] == "bind"]
         assert bound == ["default/j-0-0", "default/j-0-1"], bound
 

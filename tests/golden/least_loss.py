@@ -13,7 +13,7 @@ def gang(name, size, lost, at, model=None, **how):
     """The gang fills nodes of its own, and loses the first `lost` of them at that time."""
     own = [node(f"{model or 'n'}{name[-1]}{i}", delete=at if i < lost else 0) for i in range(size)]
     first = members(name, size, grace=30, **how)
-    for p, n in zip(first, own):
+    for p, n in zip(first, own, strict=False):
         p["spec"]["nodeName"] = n["metadata"]["name"]
     return own + first + members(name, size, range(size, size + lost), at=at + 10, **how)
 

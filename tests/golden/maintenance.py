@@ -96,7 +96,7 @@ class Rules(Case):
     def test_gang_takes_the_required_domain_with_the_fewest_closing_nodes(self):
         for doubts in (3, 1), (1, 3), (2, 1):
             racks = [node(f"{rack}{i}", labels={OWN: str(START + LONG)} if i < count else {})
-                     for rack, count in zip("ab", doubts) for i in range(3)]
+                     for rack, count in zip("ab", doubts, strict=True) for i in range(3)]
             g = job("g", 3)
             g["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
             got = Run(racks, g, until=60).nodes["g"]

@@ -32,7 +32,8 @@ class Effects(Case):
         """The pod `never` uses up its attempts before the hold of the lost member ends."""
         gang = members("g", 2, indexes=[0], delete=HOUR, on="n0") + members("g", 2, indexes=[1], on="m0")
         late = [node(f"x{i}", at=HOUR + 10 * i, gpus=0) for i in range(8)]
-        never = pod("never", gpus=0, cpu=1, affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+        never = pod("never", gpus=0, cpu=1,
+                    affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
             {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"no": "such"}}}]}})
         objects = [node("n0"), node("m0"), *gang, *late, never, pod("w", at=1)]
         self.assertRegex(simulate(objects), r"\nw +- +n0 +Bound")

@@ -13,7 +13,8 @@ def published(objects, chosen=lambda node: True):
     out = [make("DeviceClass", DRIVER, DRA, spec={"selectors": [selector], "extendedResourceName": GPU})]
     for o in json.loads(json.dumps(objects)):  # The copy shares no parts, as the pods of a gang do.
         if o["kind"] == "Node" and chosen(name := o["metadata"]["name"]):
-            spec = {"driver": DRIVER, "nodeName": name, "pool": {"name": name, "generation": 1, "resourceSliceCount": 1}}
+            spec = {"driver": DRIVER, "nodeName": name,
+                    "pool": {"name": name, "generation": 1, "resourceSliceCount": 1}}
             spec["devices"] = [{"name": f"gpu-{i}"} for i in range(o["status"]["allocatable"].pop(GPU))]
             out.append(make("ResourceSlice", f"{name}-gpus", DRA, spec=spec))
             out[-1]["metadata"]["annotations"] = {key: when for key, when in o["metadata"]["annotations"].items()

@@ -58,7 +58,7 @@ class Timeline:
             o["metadata"].setdefault("annotations", {}).update(
                 {f"simulate.muster/{key.replace('_', '-')}": str(value) for key, value in given.items()})
 
-        for node, (_, at) in zip(lost, self.losses):
+        for node, (_, at) in zip(lost, self.losses, strict=False):
             annotate(node, unreachable_at=f"{at - rng.choice((30, 200, 500, 900))}s")
         for node in others:
             at = rng.randint(1, SPAN_S)

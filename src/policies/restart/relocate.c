@@ -41,7 +41,8 @@ void mst_stand_in_locate(struct mst_engine *engine, struct mst_stand_in *s,
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_levels *levels =
         mst_framework_levels(&engine->frameworks[c->pods.v[s->row].profile]);
-    s->required = node == MST_ROW_NONE ? (struct mst_domains){ 0 } : required;
+    s->required = required;
+    s->required.n = node == MST_ROW_NONE ? 0 : required.n;
     s->place_count = node == MST_ROW_NONE ? 0 : required.n + (levels ? levels->n : 0);
     for (uint32_t i = 0; i < s->place_count; i++) {
         const mst_sym key = i < required.n ? required.keys[i] : levels->keys[i - required.n];

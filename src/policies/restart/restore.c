@@ -167,9 +167,9 @@ static struct mst_toleration *tolerations_on(const struct restoring *r, mst_sym 
 {
     const struct mst_nodes *nodes = &r->engine->cluster.nodes;
     const uint32_t row = mst_nodes_row(nodes, node);
-    const struct mst_taint_set taints = row == MST_ROW_NONE
-                                            ? (struct mst_taint_set){ 0 }
-                                            : nodes->taint_sets.v[nodes->taint_set[row]];
+    struct mst_taint_set taints = { 0 };
+    if (row != MST_ROW_NONE)
+        taints = nodes->taint_sets.v[nodes->taint_set[row]];
     struct mst_toleration *all = MST_NEW_N(&r->engine->arena, struct mst_toleration, taints.n);
     *ret_count = 0;
     for (uint32_t i = 0; i < taints.n; i++)

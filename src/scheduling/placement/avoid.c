@@ -213,7 +213,7 @@ static void close_places(const struct mst_nodes *nodes, avoided_nodes part, int6
 {
     const bool any = count > 0;
     for (struct avoided_node *a = part.v; a < part.v + part.n; a++) {
-        const int64_t places = MST_MAX(a->used, 1u), left = MST_MIN(places, places - count);
+        const int64_t places = MST_MAX(a->used, 1u), left = places - MST_MAX(count, (int64_t)0);
         const int64_t taken = nodes->pod_count[a->row] + nodes->nominated_count[a->row];
         a->limit = left <= 0 ? 0 : any && a->used ? taken + left : a->pods_allowed;
         count -= places;
