@@ -88,7 +88,7 @@ struct mst_diagnosis {
     struct mst_tally *tallies;     /* by group row; NULL: not counted yet */
     struct mst_suspects *suspects; /* It is a list with one entry for each device asked about. */
     struct mst_suspects *system_pods;
-    struct mst_map failures; /* It leads from "ns/job" to a list. */
+    struct mst_map failures; /* from "ns/job" to a list */
     struct {
         bool indexed;
         struct mst_map devices;

@@ -334,7 +334,8 @@ static bool is_device(const struct mst_diagnosis *d, const struct mst_sum *sum)
 static const char *amount_text(struct mst_diagnosis *d, const struct mst_sum *sum, int64_t amount)
 {
     const struct mst_str resource = SYM_STR(d, sum->key.resource);
-    if (sum->key.book != MST_BOOK_TEAM && mst_share_unit(resource) > 1) /* It has whole GPUs. */
+    if (sum->key.book != MST_BOOK_TEAM &&
+        mst_share_unit(resource) > 1) /* The amount is in whole GPUs. */
         return PHRASE(d, "%lld", (long long)amount);
     return mst_share_amount_text(resource, amount, &d->arena).p;
 }

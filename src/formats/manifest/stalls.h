@@ -20,7 +20,7 @@ struct mst_stall {
     mst_stall_level level;
     struct mst_str reason;  /* An example is "ImagePullBackOff". */
     struct mst_str text;    /* An example is "container main is in ImagePullBackOff: ...". */
-    struct mst_str command; /* It shows more. */
+    struct mst_str command; /* a command that shows more */
 };
 
 /* Describes a pod that has a node and is not ready, in any phase. */
@@ -35,10 +35,10 @@ struct mst_stall mst_pod_unstarted(const struct mst_scenario *scenario,
 struct mst_pod_end {
     int64_t at_s;
     bool disrupted;         /* The cluster has stopped it. */
-    uint32_t weight;        /* It is 0 for a plain error, which may only follow another's end. */
+    uint32_t weight;        /* 0 for a plain error, which may only follow another's end */
     struct mst_str brief;   /* An example is "OOMKilled, exit code 137". */
-    struct mst_str text;    /* It adds the container and the message. */
-    struct mst_str command; /* It shows more. */
+    struct mst_str text;    /* with the container and the message */
+    struct mst_str command; /* a command that shows more */
 };
 /* Describes a pod in phase Failed. */
 struct mst_pod_end mst_pod_end(const struct mst_scenario *scenario, const struct mst_object *pod,

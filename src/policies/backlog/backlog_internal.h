@@ -30,7 +30,7 @@ struct mst_member_hold {
     uint32_t pod;
     mst_sym node;
     bool free;
-    bool kept;          /* Its node has just opened, so nothing is backfilled there. */
+    bool kept;          /* The node has just opened, so nothing is backfilled there. */
     uint64_t node_pods; /* hash of the node's pods when the replaced ones were chosen */
 };
 

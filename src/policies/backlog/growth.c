@@ -353,7 +353,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
 {
     watch_leaders(engine);
     mst_openings_node_set(engine, row, node, added);
-    engine->growth->devices_stale |= added; /* Its slices may have come first. */
+    engine->growth->devices_stale |= added; /* The slices may have come first. */
 }
 
 static void inventory_changed(struct mst_engine *engine, mst_kind kind)

@@ -33,7 +33,7 @@ struct mst_node_past {
 };
 
 struct mst_growth {
-    MST_VEC(struct mst_lost_node) lost;  /* These await a replacement. The oldest comes first. */
+    MST_VEC(struct mst_lost_node) lost;  /* nodes that await a replacement, the oldest first */
     MST_VEC(struct mst_node_past) nodes; /* by row */
     uint32_t managed;                    /* the number of such nodes */
     int64_t newest_ns, opened_ns;        /* No node has joined later, or opened later. */

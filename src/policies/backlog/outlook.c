@@ -15,7 +15,7 @@ struct demand {
     __int128 *amounts; /* They are by resource column. */
     __int128 cards;    /* Only claims of an unknown size count here. */
     __int128 claimed[MST_ACCELERATORS_MAX];
-    struct mst_accelerators all; /* They are found with the first claim. */
+    struct mst_accelerators all; /* found with the first claim */
     struct mst_takes_memo memo;
 };
 

@@ -70,7 +70,7 @@ void mst_restart_hold_add(struct mst_engine *engine, uint32_t pod)
     struct mst_restart_hold *hold = begin(engine, m->gang, m->part, pod, c->pods.v[pod].node_name);
     hold->service = m->workload || m->gang->service ? 0 : service_of(engine, pod);
     c->pods.v[hold->stand_in.row].priority = m->priority; /* Its group may be gone by now. */
-    if (is_disrupted(&c->pods.v[pod])) /* Its peers may fail long before it is gone. */
+    if (is_disrupted(&c->pods.v[pod])) /* Peers may fail long before the pod is gone. */
         mst_restart_advance(engine, m->gang, hold);
 }
 

@@ -178,7 +178,7 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
         s->refused = row != MST_ROW_NONE && has_refused(c, s->row, row);
         if (row != MST_ROW_NONE && may_stay(engine, s, row))
             continue;
-        mst_cluster_nominate(c, s->row, MST_SYM_NONE); /* Its neighbours may fit now. */
+        mst_cluster_nominate(c, s->row, MST_SYM_NONE); /* The neighbours may fit now. */
         leaving.v[leaving.n++] = s;
     }
     mst_txn_rollback(c, savepoint);

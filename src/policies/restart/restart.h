@@ -60,12 +60,12 @@ struct mst_restart_hold {
     uint32_t part;
     uint32_t cycle;      /* So many attempts preceded it. */
     uint64_t uid, index; /* These are hashes that describe the lost member. */
-    uint64_t service;    /* This hash names the service of a gang's member that has no workload. */
+    uint64_t service;    /* hash of the service of a gang's member that has no workload */
     int64_t begun_ns;
 
-    bool used;    /* Its replacement has a node, its member has succeeded, or it is forfeit. */
-    bool deleted; /* Its member was being deleted, so an exit code of 0 is no success. */
-    bool surplus; /* Its service wants fewer pods. */
+    bool used;    /* The replacement has a node, the member succeeded, or the hold is forfeit. */
+    bool deleted; /* The member was being deleted, so an exit code of 0 is no success. */
+    bool surplus; /* The service wants fewer pods. */
     int64_t
         limit_ns; /* A service's hold ends then at the latest. It is 0 until its pod has left. */
 };
@@ -94,8 +94,8 @@ struct mst_restart_gang {
     uint32_t members, terminating;
     uint32_t breaks; /* How often it has fallen below its minimum. */
     bool whole, keeps_nodes, ended, completing, patient, crowded, open; /* See the table above. */
-    int64_t whole_ns;                   /* It last reached its minimum then. */
-    int64_t credit_ns;                  /* It has run for so much longer than it has held nodes. */
+    int64_t whole_ns;                   /* when the gang last reached its minimum */
+    int64_t credit_ns;                  /* how much longer the gang has run than held nodes */
     int64_t advanced_ns;                /* See mst_restart_advance. */
     int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
@@ -114,8 +114,8 @@ struct mst_restart_member {
     uint32_t part;
     int32_t priority, replica;
     bool eligible, terminating, succeeded;
-    bool refused; /* Its kubelet has refused it. */
-    bool of_job;  /* Its controller is a Job, which backs off before it replaces a pod. */
+    bool refused; /* The kubelet has refused the pod. */
+    bool of_job;  /* The controller is a Job, which backs off before it replaces a pod. */
 };
 
 struct mst_restarts {

@@ -322,7 +322,7 @@ void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile
     do
         restore_hold(&r);
     while (mst_stored_next(&message, &r.stored));
-    /* These come last, because a member that still terminates has just earned an advance. */
+    /* The times come last, because a member that still terminates has just earned an advance. */
     gang->credit_ns = mst_clamped_ns(s->credit, MST_RESTART_HOLD_MAX_NS);
     *(gang->service ? &gang->service->advanced_ns : &gang->advanced_ns) =
         time_of(&r, s->advanced, 0);

@@ -87,7 +87,7 @@ int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *clu
 struct mst_need_freed {
     uint64_t amounts[MST_NEED_RESOURCES_MAX];
     int64_t pods;
-    uint32_t *gone; /* It lists stand-ins and pods with claims, if the need has devices. */
+    uint32_t *gone; /* stand-ins and pods with claims, if the need has devices */
     uint32_t gone_count;
     int64_t device_room; /* It is valid while `counted` is set. */
     bool counted;

@@ -54,7 +54,7 @@ bool mst_devices_pod_declares_claims(const struct mst_devices *devices, uint32_t
 
 /* The scheduler does not watch templates, so it learns one from a claim that was made from it. */
 struct mst_claim_sample {
-    const struct mst_use *use; /* It is NULL if there is none, and valid until its pod changes. */
+    const struct mst_use *use; /* NULL if there is none; valid until its pod changes */
     bool awaited;              /* A member names the template, but has no claim yet. */
 };
 /* Looks among the members of the PodGroup. O(members). */

@@ -26,7 +26,7 @@ static int slices_in(struct mst_str text, char letter)
 /* A profile is "3g.40gb", or "1c.3g.40gb" for a third of that. The result is 0 for other texts. */
 static int64_t part_of_profile(struct mst_str profile)
 {
-    /* These belong to cards with four slices, or have twice the memory of their size. */
+    /* Such profiles belong to cards with four slices, or have twice the memory of their size. */
     static const char *const doubled[] = { "1g.6gb",  "2g.12gb", "4g.24gb", "1g.20gb",
                                            "1g.24gb", "2g.48gb", "4g.96gb", "1g.35gb",
                                            "1g.45gb", "1g.47gb", "1g.67gb" };

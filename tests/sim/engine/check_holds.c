@@ -44,7 +44,8 @@ static bool came_later(const struct sim *s, const struct sim_hold *move, int pod
 static void check_destination(struct sim *s, const sim_holds *holds, const struct sim_hold *move)
 {
     struct sim_load load = sim_load_add(staying_on(s, move->node), sim_hold_load(move), 1);
-    const int helped = s->world.pods[__builtin_ctzll(s->move.job)].group; /* It leaves its holds. */
+    const int helped =
+        s->world.pods[__builtin_ctzll(s->move.job)].group; /* The job leaves its holds. */
     SIM_EACH_HOLD (h, holds)
         if (h->node == move->node && !h->move &&
             (h->service || (h->group != move->group && h->group != helped)))

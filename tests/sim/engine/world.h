@@ -32,7 +32,7 @@ struct sim_node {
     int64_t closes_s; /* This is its label for maintenance, or 0. */
     bool silent;      /* If it is unschedulable, that is because it does not answer. */
     int lost_gpus;
-    bool draining; /* It has the condition DrainInProgress. */
+    bool draining; /* The node has the condition DrainInProgress. */
 };
 
 struct sim_cond {
@@ -162,7 +162,7 @@ struct sim_group {
     bool reserves, placeholders_ended;
     /* SIM_OWNER */
     int owner_kind;
-    bool failing;       /* Its Job has the condition FailureTarget. */
+    bool failing;       /* The Job has the condition FailureTarget. */
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
     int64_t pending_ns; /* it has had pending pods at most since then */
