@@ -330,6 +330,13 @@ static bool has_hold_on(const struct mst_cluster *c, struct mst_ref job, uint32_
     return false;
 }
 
+static inline bool holds_against(const struct mst_need *need, const struct mst_cluster *c,
+                                 uint32_t nominee)
+{
+    return mst_nominee_blocks(c, nominee, strongest(need, c)) &&
+           !mst_nominee_is_dormant(c, nominee) && !mst_nominee_is_of(c, nominee, need->entity);
+}
+
 static inline int64_t resource_room(const struct mst_need *need, const struct mst_cluster *cluster,
                                     uint32_t row, struct difference d)
 {
@@ -353,9 +360,7 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
     pod = mst_cluster_nominated_first(cluster, row);
     const bool passes = pod != MST_ROW_NONE && has_hold_on(cluster, need->entity, row);
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
-        if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) &&
-            mst_nominee_blocks(cluster, pod, strongest(need, cluster)) &&
-            !mst_nominee_is_dormant(cluster, pod) && !mst_nominee_is_of(cluster, pod, need->entity))
+        if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) && holds_against(need, cluster, pod))
             account(need, cluster, pod, -1, &left);
     for (uint32_t i = 0; i < d.extra_count; i++)
         if (pods[d.extra[i]].node == MST_ROW_NONE)
@@ -473,7 +478,8 @@ void mst_need_free(const struct mst_need *need, const struct mst_cluster *cluste
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     const bool runs = p->node != MST_ROW_NONE;
-    account(need, cluster, pod, +1, freed);
+    if (runs || holds_against(need, cluster, pod))
+        account(need, cluster, pod, +1, freed);
     if (!need->device_class || (runs && !mst_devices_in_use(cluster->devices, pod)))
         return;
     const uint32_t row = runs ? p->node : mst_nodes_row(&cluster->nodes, p->nominated);
