@@ -111,6 +111,12 @@ class DevicePlugin(Case):
         run = self.run_of(nodes(1), revisions, pod("x", 0, at=405, run=5), teams=[team("t", maxRuntime="5m")])
         assert run.starts["s"] == [0, 430] and '"nominatedNodeName":null' not in run.text, run.starts
 
+    def test_hold_counts_for_the_limit_while_its_pod_is_stuck(self):
+        dead = faults(node("n0", delete=HOUR + 1000), unreachable_at=f"{HOUR}s")
+        jobs = service("StatefulSet", "t/s", replicas=1), pod("t/later", at=HOUR + 700)
+        run = self.run_of(dead, node("n1", at=60), node("n2", at=60), *jobs, teams=[team("t", limit=8)])
+        self.expect(run, s=[0, HOUR + 1000], later=[])
+
     def test_spare_is_not_held_for_ever(self):
         self.expect(self.dead_node(0, job("j", 2)), j=[0], later=[HOUR + 350 + 900])
 

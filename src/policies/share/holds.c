@@ -28,6 +28,16 @@ void mst_holds_tidy(struct mst_share *s)
     s->held.rows.n = kept;
 }
 
+/* A limit counts the old pod while that terminates, unless it is stuck on a silent node. */
+static bool old_pod_counts(const struct mst_share *s, uint32_t stand_in, uint32_t counter)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const uint32_t old = mst_stand_in_old_pod(c, stand_in);
+    return mst_old_pod_remains(c, stand_in) &&
+           mst_ledger_charge(&s->ledger, old).leaf != MST_TEAM_NONE &&
+           mst_ledger_amounts(&s->ledger, old)[counter];
+}
+
 int64_t mst_holds_yielding(struct mst_share *s, uint32_t slot, const struct mst_stop *at)
 {
     const struct mst_cluster *c = &s->engine->cluster;
@@ -40,9 +50,8 @@ int64_t mst_holds_yielding(struct mst_share *s, uint32_t slot, const struct mst_
             mst_pod_slot(c, pod) == slot || !mst_team_within(s->ledger.tree, charge.leaf, at->team))
             continue;
         const int64_t amount = mst_ledger_amounts(&s->ledger, pod)[at->counter];
-        /* A limit counts the old pod while that terminates. */
         if (mst_nominee_is_of(c, row, job) ||
-            (at->kind != MST_STOP_UNLENT && mst_old_pod_remains(c, row)))
+            (at->kind != MST_STOP_UNLENT && old_pod_counts(s, row, at->counter)))
             absent += amount;
         else if (amount && !mst_nominee_blocks(c, row, job))
             weaker += amount;
