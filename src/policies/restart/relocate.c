@@ -85,7 +85,14 @@ static bool has_refused(const struct mst_cluster *c, uint32_t stand_in, uint32_t
 
 /* ---- whether a stand-in may stay ---- */
 
-/* Takes off the row what the stand-in waits for: its old pod, and for a move all that leaves. */
+static bool is_lost_peer(const struct mst_cluster *c, uint32_t old, uint32_t pod)
+{
+    const uint32_t other = mst_pod_restart_stand_in(c, pod);
+    return old != MST_ROW_NONE && other != MST_ROW_NONE && mst_stand_in_old_pod(c, other) == pod &&
+           c->pods.v[pod].group != MST_ROW_NONE && c->pods.v[pod].group == c->pods.v[old].group;
+}
+
+/* Takes off the row what the stand-in waits for: its group's old pods, for a move all that leave. */
 static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
 {
     const uint32_t old = mst_stand_in_old_pod(c, s->row);
@@ -93,7 +100,7 @@ static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t
     for (uint32_t pod = c->nodes.first_pod[row], next; pod != MST_ROW_NONE; pod = next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         next = p->node_next;
-        if (pod == old || (moves && (p->deleting || p->evictions)))
+        if (pod == old || is_lost_peer(c, old, pod) || (moves && (p->deleting || p->evictions)))
             mst_cluster_unplace(c, pod);
     }
 }
