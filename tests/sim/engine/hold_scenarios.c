@@ -331,7 +331,7 @@ static void reservation_behind_dormant_hold(struct sim *s)
         sim_fail(s, "the pod does not name the reservation");
 }
 
-/* A pod that outranks a moved one takes its destination in the step that begins the move. */
+/* No pod is moved if a ready pod that outranks it would take its destination at once. */
 static void destination_taken_at_once(struct sim *s)
 {
     struct sim_pod urgent = sim_shape(SIM_NONE, 4000, 0);
@@ -349,8 +349,8 @@ static void destination_taken_at_once(struct sim *s)
     const int pod = sim_submit(s, urgent);
     sim_wait(s, SIM_SECOND);
     sim_expect_node(s, pod, 1);
-    if (!s->counts[SIM_COUNT_MOVE])
-        sim_fail(s, "no pod is moved");
+    if (s->counts[SIM_COUNT_MOVE])
+        sim_fail(s, "a pod is moved, and has no place to go");
 }
 
 /* A replacement returns to its held node, although a hold that it outranks is there too. */
