@@ -168,6 +168,25 @@ static bool passes_nominee(const struct mst_cluster *c, uint32_t pod)
     return other != MST_ROW_NONE;
 }
 
+/* Lets pods that are off their nodes stand for their replacements, which need new devices. */
+static struct mst_renewal **renew(struct mst_mover *m, mst_pod_rows pods)
+{
+    struct mst_renewal **claims = MST_NEW_N(m->placer.arena, struct mst_renewal *, pods.n);
+    for (uint32_t i = 0; i < pods.n; i++) {
+        mst_movable_set_pending(m->cluster, pods.v[i], true);
+        claims[i] = mst_renewal_begin(m->cluster->devices, pods.v[i], m->placer.arena);
+    }
+    return claims;
+}
+
+static void end_renewal(struct mst_mover *m, mst_pod_rows pods, struct mst_renewal **claims)
+{
+    for (uint32_t i = 0; i < pods.n; i++) {
+        mst_movable_set_pending(m->cluster, pods.v[i], false);
+        mst_renewal_end(m->cluster->devices, pods.v[i], claims[i]);
+    }
+}
+
 /* Whether units that are off their nodes may go, and all find other ones. Changes nothing. */
 static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes *out)
 {
@@ -182,12 +201,9 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
     const struct mst_victim_rule *rule = m->cluster->victim_rule;
     m->cluster->victim_rule = NULL;
     uint32_t *classes = MST_NEW_N(m->placer.arena, uint32_t, pods.n);
-    struct mst_renewal **claims = MST_NEW_N(m->placer.arena, struct mst_renewal *, pods.n);
-    for (uint32_t i = 0; i < pods.n; i++) {
+    for (uint32_t i = 0; i < pods.n; i++)
         classes[i] = mst_pool_keep(m->engine, pods.v[i]);
-        mst_movable_set_pending(m->cluster, pods.v[i], true);
-        claims[i] = mst_renewal_begin(m->cluster->devices, pods.v[i], m->placer.arena);
-    }
+    struct mst_renewal **claims = renew(m, pods);
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     /* No pod is moved to a node that it would have to leave again for maintenance. */
     const struct mst_stay stay =
@@ -205,12 +221,10 @@ static bool fit_elsewhere(struct mst_mover *m, mst_pod_rows units, mst_pod_nodes
         fit = !passes_nominee(m->cluster, pods.v[i]);
     mst_placer_rollback(&m->placer, everywhere, savepoint);
     (void)mst_stay_set(m->cluster, stay);
-    for (uint32_t i = 0; i < pods.n; i++) {
-        mst_movable_set_pending(m->cluster, pods.v[i], false);
-        mst_renewal_end(m->cluster->devices, pods.v[i], claims[i]);
+    end_renewal(m, pods, claims);
+    for (uint32_t i = 0; i < pods.n; i++)
         if (classes[i] != MST_ROW_NONE)
             mst_class_restore(m->cluster, pods.v[i], classes[i]);
-    }
     m->cluster->victim_rule = rule;
     return fit;
 }
@@ -225,19 +239,15 @@ static bool fits_after_replacements(struct mst_mover *m, mst_pod_rows pods, mst_
         return true;
     const uint32_t savepoint = mst_txn_begin(m->cluster);
     take_off(m, pods);
-    /* A running pod would take its devices back on the old node. `verify` has found new ones. */
-    const __auto_type pod_moved = m->cluster->pod_moved;
+    struct mst_renewal **claims = renew(m, pods);
     const uint32_t vacated = mst_txn_begin(m->cluster);
-    m->cluster->pod_moved = NULL;
     for (uint32_t i = 0; i < moves.n; i++)
         mst_cluster_place(m->cluster, moves.v[i].pod, moves.v[i].node);
-    m->cluster->pod_moved = pod_moved;
     const uint32_t replaced = mst_txn_begin(m->cluster);
     const bool fits = place(m, &m->job, NULL);
     mst_placer_rollback(&m->placer, everywhere, replaced);
-    m->cluster->pod_moved = NULL;
     mst_txn_rollback(m->cluster, vacated);
-    m->cluster->pod_moved = pod_moved;
+    end_renewal(m, pods, claims);
     mst_placer_rollback(&m->placer, everywhere, savepoint);
     return fits;
 }
