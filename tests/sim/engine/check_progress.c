@@ -300,7 +300,7 @@ static void check_need(struct sim *s)
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
         /* Nor does it show every reservation. The world of evictions.c judges those. */
-        const bool unseen = sim_may_be_victim(s, i) ||
+        const bool unseen = sim_may_be_victim(s, i) || s->attempts[i].victim ||
                             (p->cond.set && mst_str_contains(p->cond.c.message, "were reserved"));
         const bool prepared = s->attempts[i].preparing || s->attempts[i].stopped_step == s->steps;
         if (p->live && (prepared || (unseen && sim_together(w, i, pod))))
