@@ -116,7 +116,8 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     struct mst_group_row *g = &c->groups.v[row];
     g->unreadable = root->unreadable;
     g->whole_below_min = root->whole_below_min;
-    g->lacks_members = root->progress.reduced || root->progress.present < root->progress.required;
+    g->lacks_members = root->progress.reduced || root->progress.unheld ||
+                       root->progress.present < root->progress.required;
     if (!mst_str_eq(g->notes, root->notes))
         mst_text_set(&g->notes, root->notes);
     if (!mst_str_eq(g->hold, root->hold)) {

@@ -99,6 +99,7 @@ struct mst_gang_progress {
     bool completing;     /* it is short of members because some have succeeded */
     bool reduced;        /* A new start would need more members than it has. */
     bool lacks_launcher; /* Its late launcher has gone, and the minimum no longer counts it. */
+    bool unheld;         /* Some expected pods neither exist nor have placeholders. */
     bool waived;         /* it is short of members, and the pending ones need not wait for them */
 };
 

@@ -216,6 +216,7 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
             MST_NOTE(l, "the leader is placed without its followers: %.*s", MST_ARG(obstacle));
         if (!expected.keeps_minimum)
             l->parts.v[0].min -= expected.count;
+        l->progress.unheld = true;
         return;
     }
     if (expected.pod) {

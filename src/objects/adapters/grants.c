@@ -148,6 +148,7 @@ static void lower(struct mst_layout *l, struct mst_expected_pods *expected, int6
     if (!expected->keeps_minimum)
         l->parts.v[expected->part].min -= expected->count - count;
     expected->count = (uint32_t)count;
+    l->progress.unheld = true;
 }
 
 static void keep_first(struct mst_layout *l, int64_t count)
