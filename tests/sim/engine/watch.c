@@ -123,7 +123,7 @@ void sim_finish_pod(struct sim *s, int i, bool success)
 {
     struct sim_world *w = &s->world;
     sim_trace(s, "  p%d has %s\n", i, success ? "succeeded" : "failed");
-    if (!success || w->pods[i].deleting)
+    if (!success || w->pods[i].deleting || s->attempts[i].victim)
         sim_note_loss(s, i);
     end_pod(s, i);
     w->pods[i].succeeded = success;
