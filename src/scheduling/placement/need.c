@@ -395,6 +395,7 @@ static int64_t device_room(const struct mst_need *need, const struct mst_cluster
         .pod = need->pod,
         .row = row,
         .gang = need->entity,
+        .strongest = strongest(need, cluster),
         .preempts = need->preempts,
         .extra = d.extra,
         .extra_count = d.extra_count,

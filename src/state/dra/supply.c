@@ -300,6 +300,7 @@ static int64_t room_for_option(struct mst_allocator *a, struct mst_device_pick p
     uint32_t pod = mst_cluster_nominated_first(c, a->row);
     for (; pod != MST_ROW_NONE && left >= count; pod = c->pods.v[pod].nominated_next)
         if (mst_nominee_precedes(c, pod, question->pod, true) &&
+            mst_nominee_blocks(c, pod, question->strongest) &&
             !mst_nominee_is_of(c, pod, question->gang) && !is_leaving(question, pod) &&
             !(question->passes && c->pods.v[pod].nominee == MST_NOMINEE_POD))
             left -= taken_by(a->devices, pod, a->row, pick.option, shares);

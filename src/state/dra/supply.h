@@ -13,8 +13,9 @@
 struct mst_supply_question {
     uint32_t pod, row;
     struct mst_ref gang;
-    bool preempts;         /* devices of pods that the gang may evict count as free */
-    const uint32_t *extra; /* pending: they count like nominees of the row; running: as absent */
+    struct mst_ref strongest; /* Only nominees that keep out this member, or the gang, count. */
+    bool preempts;            /* devices of pods that the gang may evict count as free */
+    const uint32_t *extra;    /* pending: they count like nominees of the row; running: as absent */
     uint32_t extra_count;
     bool passes;  /* The gang has a hold on the row, so nominated pods take nothing from it. */
     bool leaving; /* The pending ones of `extra` are nominees of the row, and count as absent. */
