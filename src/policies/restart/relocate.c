@@ -92,7 +92,7 @@ static bool is_lost_peer(const struct mst_cluster *c, uint32_t old, uint32_t pod
            c->pods.v[pod].group != MST_ROW_NONE && c->pods.v[pod].group == c->pods.v[old].group;
 }
 
-/* Takes off the row what the stand-in waits for: its group's old pods, for a move all that leave. */
+/* Takes off the row what the stand-in awaits: its group's old pods, for a move all that leave. */
 static void vacate(struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
 {
     const uint32_t old = mst_stand_in_old_pod(c, s->row);
