@@ -18,8 +18,6 @@ import (
 	api "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 )
 
-const socket = "mock-gpu.sock"
-
 type plugin struct {
 	api.UnimplementedDevicePluginServer
 }
@@ -61,7 +59,8 @@ func (plugin) Allocate(_ context.Context, request *api.AllocateRequest) (*api.Al
 }
 
 func serve() error {
-	os.Remove(api.DevicePluginPath + socket)
+	// A kubelet refuses a socket for which it still has a client, even one whose plugin has gone.
+	socket := fmt.Sprintf("mock-gpu-%d.sock", time.Now().UnixNano())
 	listener, err := net.Listen("unix", api.DevicePluginPath+socket)
 	if err != nil {
 		return err
