@@ -17,7 +17,7 @@
 
 /* This is the short cause of pods whose claim has a Warning instead of a volume. */
 #define MST_CAUSE_VOLUME "its volume cannot be provisioned"
-/* That of a gang whose nodes are held until its lost pods are replaced begins with this. */
+/* The prefix for a gang whose nodes are held until its lost pods are replaced. */
 #define MST_CAUSE_RESTART "restarting"
 
 struct mst_hold {

@@ -44,7 +44,7 @@ static bool has_started(const struct mst_diagnosis *d, const struct mst_object *
     return mst_str_is(SYM_STR(d, pod->u.pod.status.phase), "Running");
 }
 
-/* These levels continue mst_stall_level. A fault comes first, since peers crash because of it. */
+/* Levels beyond those of mst_stall_level. A fault comes first, since peers crash because of it. */
 enum { LEVEL_DEVICE = MST_STALL_FAILED + 1, LEVEL_NODE };
 
 static uint32_t level_of(struct mst_diagnosis *d, const struct mst_object *pod,

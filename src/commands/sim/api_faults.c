@@ -124,7 +124,7 @@ static int64_t follow_delay_ns(const struct mst_apiserver *server, const struct 
     return pod->doomed ? 0 : server->scenario->docs.v[pod->doc].faults.peers_ns;
 }
 
-/* A pod that only follows dooms nobody, or the replacements would fail in turn for ever. */
+/* A pod that only follows makes no peer fail, or the replacements would fail in turn for ever. */
 static void doom_peers(struct mst_apiserver *server, struct mst_served *lost)
 {
     if (!follow_delay_ns(server, lost))

@@ -33,7 +33,7 @@ struct mst_uses {
     uint64_t set_generation, change_end;
 };
 
-/* One node's share. What a DeviceClass provides in the node's stead is counted under that class. */
+/* A node's share. What a DeviceClass provides in the node's stead is counted under that class. */
 struct mst_use mst_use_of_row(const struct mst_cluster *cluster, uint32_t resource, uint32_t row);
 /* Takes the sums as they are now. O(changed nodes x resources). */
 void mst_uses_take(struct mst_uses *uses, const struct mst_cluster *cluster);

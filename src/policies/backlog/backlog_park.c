@@ -363,10 +363,11 @@ static int64_t room_on(struct mst_engine *engine, struct count *count, uint32_t 
     }
     count->knows_holders = true;
     b->extra.n = 0;
-    for (uint32_t i = b->nodes.v[row].first_hold; i; i = b->index.v[i - 1].next)
-        if ((b->index.v[i - 1].kept ? count->keepers : count->holders) >> b->index.v[i - 1].holder &
-            1)
-            mst_vec_push(&b->extra, b->index.v[i - 1].pod);
+    for (uint32_t i = b->nodes.v[row].first_hold; i; i = b->index.v[i - 1].next) {
+        const struct mst_indexed_hold *hold = &b->index.v[i - 1];
+        if ((hold->kept ? count->keepers : count->holders) >> hold->holder & 1)
+            mst_vec_push(&b->extra, hold->pod);
+    }
     if (!b->extra.n)
         return now;
     const int64_t later = mst_need_room(&w->need, &engine->cluster, row, b->extra.v, b->extra.n);

@@ -26,7 +26,7 @@ struct mst_node_past {
     uint64_t units;  /* of extended resources */
     int64_t devices; /* of DRA drivers */
     uint32_t barriers;
-    bool marked; /* One of the barriers is a mark for maintenance. */
+    bool marked; /* The barriers include a mark for maintenance. */
     bool replaces;
     bool managed; /* The node has had an autoscaler's label or taint. */
     bool kept;    /* A gang has had a use for its last opening. */

@@ -379,7 +379,7 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
     gang->carrier = kept ? gang->carrier : 0;
 }
 
-/* Gives up the holds that nobody can use any more. */
+/* Gives up the holds that no replacement can use any more. */
 static void end_unwanted(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     if (gang->whole)

@@ -25,7 +25,7 @@ static bool has_amount(const struct mst_share *s, uint32_t counter)
     return any;
 }
 
-/* One of `resource` and `class_name` is MST_SYM_NONE. */
+/* Either `resource` or `class_name` is MST_SYM_NONE. */
 static bool is_counted(const struct mst_share *s, mst_sym resource, mst_sym class_name)
 {
     bool counted = false;

@@ -229,7 +229,10 @@ static uint32_t bisect(struct repetition *r, avoided_nodes part)
     while (works + 1 < fails && may_repeat(r)) {
         const uint32_t next = (works + fails) / 2;
         close_places(&r->placer.cluster->nodes, part, next);
-        *(place_elsewhere(r, false) ? &works : &fails) = next;
+        if (place_elsewhere(r, false))
+            works = next;
+        else
+            fails = next;
     }
     close_places(&r->placer.cluster->nodes, part, works);
     return works;

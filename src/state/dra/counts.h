@@ -11,7 +11,7 @@ struct mst_device_rule {
     mst_sym_list classes; /* Each device that is requested through one of them is a `unit`. */
     int64_t unit;
     bool gpus;          /* NVIDIA's GPUs count as in gpus.h instead, and through any class. */
-    mst_sym_list apart; /* These classes and resources are left out of the latter. */
+    mst_sym_list apart; /* classes and resources that are left out of the latter */
 };
 
 /* The class that provides an extended resource, or MST_SYM_NONE. */

@@ -26,7 +26,7 @@ struct mst_selector {
 };
 typedef MST_LIST(struct mst_selector *) mst_selectors;
 
-/* One device that stands for all of its kind in a class (gpus.c). */
+/* A device that stands for all of its kind in a class (gpus.c). */
 struct mst_gpu_sample {
     uint64_t kind;
     const struct mst_offer *offer;
