@@ -3,6 +3,7 @@
  */
 
 #include "share/holds.h"
+#include "cluster/job_queue.h"
 #include "cluster/victims.h"
 #include "effects/effects.h"
 #include "health/health.h"
@@ -30,6 +31,8 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
                                      .uid = mst_restart_hash(p->uid),
                                      .index = mst_index_key(c, pod),
                                      .begun_ns = engine->now_ns };
+    if (!gang->service) /* The pod's group may be gone. */
+        c->pods.v[stand_in.row].job_id = mst_job_id_named(gang->ns, gang->name);
     const uint32_t own = mst_nodes_row(&c->nodes, node), row = own == MST_ROW_NONE ? p->node : own;
     mst_stand_in_locate(engine, &hold.stand_in, part->required, row);
     while (engine->restarts->hold_at.n <= stand_in.row)
@@ -81,6 +84,8 @@ struct mst_restart_hold *mst_restart_hold_like(struct mst_engine *engine,
     struct mst_cluster *c = &engine->cluster;
     struct mst_restart_hold *hold = begin(engine, gang, part, model, node);
     mst_stand_in_detach(c, &hold->stand_in);
+    if (gang->service) /* The model is another replica, and so another job. */
+        c->pods.v[hold->stand_in.row].job_id = 0;
     if (engine->quotas)
         mst_quotas_stand_in(engine->quotas, gang->ns, c->pods.v[model].name,
                             c->pods.v[hold->stand_in.row].name);

@@ -111,6 +111,7 @@ struct mst_pod_row {
     uint32_t follows;           /* A stand-in's old pod has this row + 1 while it terminates. */
     uint32_t stand_in;          /* That pod and its replacement have the stand-in's row + 1. */
     mst_sym pool;               /* A stand-in's last node was in this node pool. */
+    uint64_t job_id;            /* of a stand-in; see mst_job_id */
     uint64_t movable_owner;     /* see movable.h; 0: it is not movable */
     int64_t generation;
     uint64_t run; /* of a native group's member; see mst_pod_run */

@@ -69,3 +69,13 @@ struct mst_team_request mst_queue_request_of(const struct mst_cluster *cluster, 
     const mst_labels labels = mst_cluster_namespace_labels(cluster, ns);
     return (struct mst_team_request){ ns, named, mst_labels_get(labels, label_key(cluster)) };
 }
+
+uint64_t mst_job_id(const struct mst_cluster *c, uint32_t pod)
+{
+    const uint32_t root = mst_pod_root(c, pod);
+    if (root != MST_ROW_NONE)
+        return mst_job_id_named(c->groups.v[root].ns, c->groups.v[root].name);
+    const struct mst_pod_row *p =
+        &c->pods.v[c->pods.v[pod].stand_in ? c->pods.v[pod].stand_in - 1 : pod];
+    return p->job_id ? p->job_id : mst_job_id_named(p->ns, p->uid.n ? p->uid : p->name);
+}

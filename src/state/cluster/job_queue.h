@@ -25,4 +25,14 @@ struct mst_team_request mst_job_queue_request(const struct mst_cluster *cluster,
 struct mst_team_request mst_queue_request_of(const struct mst_cluster *cluster, mst_sym ns,
                                              mst_sym named);
 
+/*
+ * Identifies the pod's job, and is never 0. A group is known by namespace and name. A stand-in has
+ * the job of the pod that it was made for, and passes that on to a standalone replacement.
+ */
+uint64_t mst_job_id(const struct mst_cluster *cluster, uint32_t pod);
+static inline uint64_t mst_job_id_named(mst_sym ns, struct mst_str name)
+{
+    return mst_hash_mix(mst_hash(name.n ? name.p : "", name.n), ns) | 1;
+}
+
 #endif
