@@ -58,6 +58,12 @@ static void describe_bound(struct mst_team_explanation *t, struct mst_arena *are
         t->short_cause = MST_STR("the room under its limit is reserved");
         t->advice = TEXT("wait until %.*s has started", MST_ARG(v->holder));
         break;
+    case MST_STOP_JOBS:
+        t->short_cause = TEXT("waits for the maxRunningJobs of %s", queue);
+        t->advice = TEXT(
+            "%shave the maxRunningJobs of %s raised to %s, plus one for each job that waits ahead",
+            v->bound ? "wait until other jobs end, or " : "", queue, amount(v, total, arena));
+        break;
     case MST_STOP_NONE:
     case MST_STOP_NO_TREE:
     case MST_STOP_HELD: mst_assert(!"not a bound");

@@ -25,7 +25,7 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
 struct printer {
     const struct mst_share_report *report;
     struct mst_table table;
-    bool wide, reclaimed;
+    bool wide, reclaimed, capped;
 };
 
 /* An empty cell unless it is `shown`. */
@@ -71,6 +71,11 @@ static void add_jobs(struct printer *p, const struct mst_share_queue *q)
     struct mst_table *table = &p->table;
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", q->running_jobs);
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", q->pending_jobs);
+    if (q->team->max_running_jobs.set)
+        mst_table_addf(table, MST_STYLE_PLAIN, "%u/%lld", q->counted_jobs,
+                       (long long)q->team->max_running_jobs.value);
+    else if (p->capped)
+        mst_table_add(table, MST_STYLE_PLAIN, MST_STR(""));
     if (p->reclaimed)
         mst_table_addf(table, MST_STYLE_PLAIN, "%llu", (unsigned long long)q->reclaimed_pods);
     if (p->wide && q->team->depth) {
@@ -110,11 +115,21 @@ static void set_columns(struct printer *p)
         const char *title;
         bool shown;
     } all[] = {
-        { "QUEUE", true },     { "RESOURCE", true },    { "USED", true },
-        { "GUARANTEE", true }, { "SHARE", true },       { "LIMIT", true },
-        { "BORROWED", true },  { "DEMAND", p->wide },   { "UNLENT", p->wide },
-        { "RUNNING", true },   { "PENDING", true },     { "RECLAIMED", p->reclaimed },
-        { "WEIGHT", p->wide }, { "PRIORITY", p->wide },
+        { "QUEUE", true },
+        { "RESOURCE", true },
+        { "USED", true },
+        { "GUARANTEE", true },
+        { "SHARE", true },
+        { "LIMIT", true },
+        { "BORROWED", true },
+        { "DEMAND", p->wide },
+        { "UNLENT", p->wide },
+        { "RUNNING", true },
+        { "PENDING", true },
+        { "MAX-RUNNING", p->capped },
+        { "RECLAIMED", p->reclaimed },
+        { "WEIGHT", p->wide },
+        { "PRIORITY", p->wide },
     };
     struct mst_column *columns = MST_NEW_N(&p->table.arena, struct mst_column, MST_COUNT(all));
     for (uint32_t i = 0; i < MST_COUNT(all); i++)
@@ -159,8 +174,10 @@ static uint32_t print_table(const struct mst_share_report *report, struct mst_qu
                             struct mst_buf *out)
 {
     struct printer p = { .report = report, .wide = how.wide };
-    for (uint32_t i = 0; i < report->queues.n; i++)
+    for (uint32_t i = 0; i < report->queues.n; i++) {
         p.reclaimed |= report->queues.v[i].reclaimed_pods > 0;
+        p.capped |= report->queues.v[i].team->max_running_jobs.set;
+    }
     set_columns(&p);
     const uint32_t hidden =
         add_queues(&p, how.brief && !how.wide && report->queues.n > BRIEF_ABOVE);
@@ -253,6 +270,10 @@ static void queue_json(const struct mst_share_report *report, const struct mst_s
     mst_jw_put_int(w, "priority", q->team->priority);
     mst_jw_put_int(w, "runningJobs", q->running_jobs);
     mst_jw_put_int(w, "pendingJobs", q->pending_jobs);
+    if (q->team->max_running_jobs.set) {
+        mst_jw_put_int(w, "maxRunningJobs", q->team->max_running_jobs.value);
+        mst_jw_put_int(w, "countedJobs", q->counted_jobs);
+    }
     mst_jw_put_int(w, "reclaimedPods", (int64_t)q->reclaimed_pods);
     mst_jw_put_object(w, "resources");
     for (uint32_t r = 0; r < report->resources.n; r++) {
@@ -380,6 +401,7 @@ static const char *stop_name(mst_stop_kind stop)
     case MST_STOP_UNLENT: return "unlent";
     case MST_STOP_GUARANTEE: return "guarantee";
     case MST_STOP_RESERVED: return "reserved";
+    case MST_STOP_JOBS: return "maxRunningJobs";
     }
     return "";
 }

@@ -139,6 +139,7 @@ static void add_team(const struct builder *b, uint32_t draft, uint32_t parent)
         .priority = d->priority,
         .min_runtime_ns = d->min_runtime_ns.set ? d->min_runtime_ns.value : above->min_runtime_ns,
         .max_runtime_ns = d->max_runtime_ns.set ? d->max_runtime_ns.value : above->max_runtime_ns,
+        .max_running_jobs = d->max_running_jobs,
         .leaf = b->nodes[draft].first_child == MST_TEAM_NONE,
         .reclaimable = !d->protected_,
         .closed = d->closed || above->closed,

@@ -11,7 +11,7 @@
 
 static const char *const FIELDS[] = {
     "name",       "parent",     "guarantee",   "unlent", "limit",      "weight", "priority",
-    "maxRuntime", "minRuntime", "reclaimable", "closed", "namespaces", "pools",
+    "maxRuntime", "minRuntime", "reclaimable", "closed", "namespaces", "pools",  "maxRunningJobs",
 };
 
 static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
@@ -34,8 +34,8 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
     else
         mst_team_fault(drafts, draft, key,
                        "unknown field %s; a queue has name, parent, guarantee, unlent, limit, "
-                       "weight, priority, minRuntime, maxRuntime, reclaimable, closed, "
-                       "namespaces and pools",
+                       "weight, priority, minRuntime, maxRuntime, maxRunningJobs, reclaimable, "
+                       "closed, namespaces and pools",
                        mst_team_quote(drafts, name));
 }
 
@@ -84,6 +84,7 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     (void)mst_team_read_priority(field(drafts, draft, "priority"));
     (void)mst_team_read_min_runtime(field(drafts, draft, "minRuntime"));
     mst_team_read_max_runtime(field(drafts, draft, "maxRuntime"));
+    mst_team_read_max_running_jobs(field(drafts, draft, "maxRunningJobs"));
     (void)mst_team_read_bool(field(drafts, draft, "reclaimable"), &reclaimable);
     (void)mst_team_read_bool(field(drafts, draft, "closed"), &draft->closed);
     read_namespaces(field(drafts, draft, "namespaces"));

@@ -172,6 +172,18 @@ void mst_team_read_max_runtime(struct mst_team_input in)
         in.draft->max_runtime_ns = (struct mst_opt_int){ ns, true };
 }
 
+void mst_team_read_max_running_jobs(struct mst_team_input in)
+{
+    int64_t n = 0;
+    if (!is_given(in))
+        return;
+    struct mst_value number = *in.value;
+    number.type = is_scalar(in.value) ? MST_NUMBER : MST_NULL; /* An annotation is a string. */
+    if (mst_team_expect(in, mst_value_int(&number, &n) && n >= 0 && n <= INT32_MAX,
+                        "an integer from 0 to 2147483647 (omit it for no cap)"))
+        in.draft->max_running_jobs = (struct mst_opt_int){ n, true };
+}
+
 bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out)
 {
     return in.value && mst_team_expect(in, parse(in.value, out), "a quantity such as 8 or 64Gi");

@@ -22,7 +22,7 @@ struct mst_team_draft {
     MST_VEC(struct mst_team_entry) entries;
     int64_t weight;
     int32_t priority;
-    struct mst_opt_int min_runtime_ns, max_runtime_ns;
+    struct mst_opt_int min_runtime_ns, max_runtime_ns, max_running_jobs;
     bool protected_, closed;
     bool lists_namespaces, any_namespace;
     mst_sym_list namespaces;
@@ -70,6 +70,7 @@ bool mst_team_read_weight(struct mst_team_input in, int64_t *out);
 /* Keeps the longer of this duration and the draft's. */
 bool mst_team_read_min_runtime(struct mst_team_input in);
 void mst_team_read_max_runtime(struct mst_team_input in);
+void mst_team_read_max_running_jobs(struct mst_team_input in);
 /* A quantity, which may be negative. */
 bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out);
 /* A map of resources to quantities. Unknown resources are faults in a document, else ignored. */

@@ -44,6 +44,9 @@ static void read_annotations(struct mst_team_drafts *drafts, struct mst_team_dra
     struct mst_team_input in = field(drafts, draft, "maxRuntime");
     in.field = "annotation " MST_ANN_TIME_LIMIT;
     mst_team_read_max_runtime(in);
+    in = field(drafts, draft, "maxRunningJobs");
+    in.field = "annotation " MST_ANN_JOB_CAP;
+    mst_team_read_max_running_jobs(in);
     read_namespaces(drafts, draft);
 }
 

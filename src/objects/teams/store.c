@@ -205,6 +205,7 @@ static void write_queue(const struct mst_foreign_group *queue, struct mst_buf *o
     struct mst_json_writer w = { .out = out };
     const struct mst_str namespaces = mst_meta_annotation(&queue->meta, MST_ANN_NAMESPACES);
     const struct mst_str time_limit = mst_meta_annotation(&queue->meta, MST_ANN_TIME_LIMIT);
+    const struct mst_str cap = mst_meta_annotation(&queue->meta, MST_ANN_JOB_CAP);
     mst_jw_object_begin(&w);
     if (queue->spec) {
         mst_jw_key(&w, "spec");
@@ -214,6 +215,8 @@ static void write_queue(const struct mst_foreign_group *queue, struct mst_buf *o
         mst_jw_put_str(&w, "state", queue->phase);
     if (time_limit.p)
         mst_jw_put_str(&w, "maxRuntime", time_limit);
+    if (cap.p)
+        mst_jw_put_str(&w, "maxRunningJobs", cap);
     if (namespaces.p)
         mst_jw_put_str(&w, "namespaces", namespaces);
     mst_jw_object_end(&w);

@@ -18,8 +18,9 @@
 #define MST_LABEL_QUEUE "scheduling.muster/queue"
 /* On a foreign Queue: who may submit to it. */
 #define MST_ANN_NAMESPACES "scheduling.muster/namespaces"
-/* This annotation is the maxRuntime of such a Queue. */
+/* These annotations are the maxRuntime and the maxRunningJobs of such a Queue. */
 #define MST_ANN_TIME_LIMIT "scheduling.muster/max-runtime"
+#define MST_ANN_JOB_CAP "scheduling.muster/max-running-jobs"
 #define MST_TIME_LIMIT_MIN_NS (60 * MST_NS_PER_S)
 #define MST_LABEL_NODE_GROUP "volcano.sh/nodegroup-name"
 #define MST_TEAM_DEFAULT "default"
@@ -69,8 +70,9 @@ struct mst_team {
     const struct mst_team_amounts *amounts; /* by index into the tree's resources */
     int64_t weight;                         /* for the resources that the tree does not name */
     int32_t priority;
-    int64_t min_runtime_ns; /* its own, or inherited */
-    int64_t max_runtime_ns; /* It is inherited too, and 0 if there is none. */
+    int64_t min_runtime_ns;              /* its own, or inherited */
+    int64_t max_runtime_ns;              /* It is inherited too, and 0 if there is none. */
+    struct mst_opt_int max_running_jobs; /* its own */
     bool leaf;
     bool implicit;           /* the leaf `default`, if nobody declared it */
     bool reclaimable;        /* its own */

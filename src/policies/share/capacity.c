@@ -185,7 +185,7 @@ static void recount_jobs(struct mst_share *s)
 void mst_capacity_update(struct mst_share *s)
 {
     const uint64_t device_nodes = device_nodes_of(s);
-    bool recount = false;
+    bool recount = s->recount;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         struct mst_supply *supply = &s->supplies[r];
         struct mst_team_counter *counter = &s->ledger.counters.v[r];
@@ -205,7 +205,7 @@ void mst_capacity_update(struct mst_share *s)
     }
     if (s->nodes_changed)
         s->device_nodes = device_nodes;
-    s->nodes_changed = s->devices_changed = false;
+    s->nodes_changed = s->devices_changed = s->recount = false;
     if (recount)
         recount_jobs(s);
 }

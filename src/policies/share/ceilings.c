@@ -3,7 +3,8 @@
  *
  * The ceilings are the limits on its path and the capacity, each less what other queues below it do
  * not lend; for a non-preemptible job also its leaf's guarantee. The job's own nominations are no
- * usage to it, and a resource that it does not request cannot stop it.
+ * usage to it, and a resource that it does not request cannot stop it. No eviction gets a job
+ * past a maxRunningJobs (caps.c).
  */
 #include "share/share_internal.h"
 
@@ -112,6 +113,8 @@ static struct mst_stop run(struct test *t, const int64_t *amounts, const int64_t
         return t->stop;
     if (t->job->leaf == MST_TEAM_NONE || t->job->hold != MST_TEAM_ADMITTED)
         return (struct mst_stop){ .kind = s->ledger.tree ? MST_STOP_HELD : MST_STOP_NO_TREE };
+    const struct mst_stop cap = mst_cap_stop(s, t->job);
+    t->weighs_victims &= cap.kind == MST_STOP_NONE;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         if (asked[r] > 0 && s->teams[t->job->leaf].bounded)
             test_path(t, r, amounts[r]);
@@ -119,7 +122,7 @@ static struct mst_stop run(struct test *t, const int64_t *amounts, const int64_t
             test_guarantee(t, r, amounts[r]);
     }
     t->stop.may_evict &= !t->stop.passing;
-    return t->stop;
+    return cap.kind == MST_STOP_NONE || is_final(t->stop.kind) ? t->stop : cap;
 }
 
 struct mst_stop mst_amounts_stop(struct mst_share *s, uint32_t slot, const int64_t *amounts,

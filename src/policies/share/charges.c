@@ -109,15 +109,21 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
                : MST_CHARGE_PENDING;
 }
 
+/* No kubelet will confirm its end. On a ready node it may still run, and so it counts. */
+static bool is_written_off(const struct mst_share *s, uint32_t pod)
+{
+    const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
+    return (p->lost && p->given_up) ||
+           (pod < s->pods.n && s->pods.v[pod].prospect == MST_GONE_OVERDUE &&
+            mst_node_is_unready(s, p->node));
+}
+
 void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, int64_t *out)
 {
     const struct mst_cluster *c = &s->engine->cluster;
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     const uint64_t pools = s->pools.on ? mst_pools_of_pod(s, pod, in_trial) : 0;
-    /* No kubelet will confirm its end. On a ready node it may still run, and so it counts. */
-    if ((c->pods.v[pod].lost && c->pods.v[pod].given_up) ||
-        (pod < s->pods.n && s->pods.v[pod].prospect == MST_GONE_OVERDUE &&
-         mst_node_is_unready(s, c->pods.v[pod].node))) {
+    if (is_written_off(s, pod)) {
         memset(out, 0, s->ledger.counters.n * sizeof(*out));
         return;
     }
@@ -198,7 +204,8 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->group,
         p->priority,
         p->non_preemptible | p->never_preempts << 1 | p->lost << 2 | (p->gates.n > 0) << 3 |
-            p->deleting << 4 | (p->evictions > 0) << 5,
+            p->deleting << 4 | (p->evictions > 0) << 5 | p->inherits << 6 |
+            is_written_off(s, pod) << 7,
         p->started_in,
         p->foreign_queue,
         s->pods.v[pod].label,
@@ -344,6 +351,23 @@ static uint32_t leaf_of(const struct mst_share *s, uint32_t pod, mst_charge_stat
     return mst_team_choose(s->ledger.tree, mst_job_queue_request(c, pod)).leaf;
 }
 
+/* A stand-in keeps its stake, since a replacement may name another queue. */
+struct mst_stake mst_stake_of(const struct mst_share *s, uint32_t pod, struct mst_pod_charge charge)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const bool waits = mst_charge_is_pending(charge.state);
+    uint32_t leaf =
+        charge.state == MST_CHARGE_PENDING || (waits && p->inherits) ? MST_TEAM_NONE : charge.leaf;
+    if (mst_pod_stands_in(p) && s->ledger.tree && p->priority <= MST_USER_PRIORITY_MAX &&
+        !is_exempted(s, p))
+        leaf = mst_team_choose(s->ledger.tree, mst_job_queue_request(c, pod)).leaf;
+    if (leaf == MST_TEAM_NONE || !s->teams[leaf].capped || is_written_off(s, pod))
+        return (struct mst_stake){ 0 };
+    const bool firm = charge.state >= MST_CHARGE_RUNNING || p->nominee >= MST_NOMINEE_MOVE;
+    return (struct mst_stake){ mst_job_id(c, pod), firm ? MST_STAKE_FIRM : 1, leaf };
+}
+
 void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
 {
     struct mst_ledger *l = &s->ledger;
@@ -367,6 +391,10 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     if (p->live && p->node != MST_ROW_NONE && p->team != team) /* The node's index has it. */
         mst_nodes_restamp(&s->engine->cluster.nodes, p->node);
     p->team = team;
+    const struct mst_stake stake = mst_stake_of(s, pod, charge);
+    mst_stake_add(s, stake, +1);
+    mst_stake_add(s, known->stake, -1);
+    known->stake = stake;
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&
         system == l->charges.v[pod].system && capacity == known->capacity &&
         fixed == known->fixed && lingers(s, pod, state) == known->lingers &&

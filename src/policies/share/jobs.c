@@ -215,7 +215,7 @@ static bool counts(struct mst_share *s, struct mst_share_job *job)
 
 void mst_job_recount(struct mst_share *s, struct mst_share_job *job)
 {
-    set_counted(s, job, counts(s, job));
+    set_counted(s, job, counts(s, job) && !mst_cap_stop(s, job).kind);
 }
 
 /* ---- updates ---- */
@@ -280,6 +280,9 @@ static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_
         job->nominations[r] += mst_ledger_amounts(&s->ledger, pod)[r];
     job->nominated |= nominated;
     job->profile = p->profile;
+    /* A replacement continues the job of its stand-in, even in a group with a new name. */
+    if (job->leaf != MST_TEAM_NONE && s->teams[job->leaf].capped && (!job->id || p->stand_in))
+        job->id = mst_job_id(&s->engine->cluster, p->stand_in ? p->stand_in - 1 : pod);
     job->fixed |= s->pods.v[pod].fixed;
     job->runtime_ns = MST_MAX(job->runtime_ns, runtime_of(s, pod));
     return (uint64_t)p->priority << 32 | p->profile << 2 | p->never_preempts << 1 |
@@ -394,8 +397,8 @@ void mst_job_check(struct mst_share *s, uint32_t slot)
     if (fresh.next)
         read_pending(s, slot, &fresh, job->pools);
     mst_assert(fresh.leaf == job->leaf && fresh.hold == job->hold && fresh.waits == job->waits);
-    mst_assert(fresh.running == job->running && fresh.shape == job->shape);
-    mst_assert(job->counted == (fresh.next && counts(s, &fresh)));
+    mst_assert(fresh.running == job->running && fresh.shape == job->shape && fresh.id == job->id);
+    mst_assert(job->counted == (fresh.next && counts(s, &fresh) && !mst_cap_stop(s, job).kind));
     for (uint32_t r = 0; job->counted && r < s->ledger.counters.n; r++)
         mst_assert(fresh.pending && fresh.pending[r] == job->pending[r]);
     mst_free(fresh.next);

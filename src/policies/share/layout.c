@@ -250,8 +250,9 @@ static void read_tree(struct mst_share *s)
     for (uint32_t team = 0; team < s->team_count; team++) {
         const struct mst_team *t = &l->tree->teams.v[team];
         s->teams[team].name = t->name;
-        s->teams[team].bounded =
-            s->teams[team].limited || (team ? s->teams[t->parent].bounded : s->has_unlent);
+        s->teams[team].capped = t->max_running_jobs.set || (team && s->teams[t->parent].capped);
+        s->teams[team].bounded = s->teams[team].capped || s->teams[team].limited ||
+                                 (team ? s->teams[t->parent].bounded : s->has_unlent);
         mst_group_log_add(&s->changed_leaves, team);
     }
     for (uint32_t team = s->team_count; team-- > 0;)
@@ -343,6 +344,7 @@ static void rebuild(struct mst_share *s, const struct mst_team_tree *tree,
     const uint32_t old_count = s->team_count;
     struct mst_team_state *old = drop_teams(s);
     mst_group_log_clear(&s->changed_leaves);
+    mst_map_clear(&s->stakes);
     mst_group_log_clear(&s->loosened);
     mst_group_log_clear(&s->tightened);
     s->ledger.tree = tree;

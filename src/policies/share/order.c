@@ -96,18 +96,19 @@ static bool needs_attempt(struct mst_share *s, uint32_t slot)
            (job->spared && job->nominated && !mst_job_stop(s, slot).passing);
 }
 
-/* One that is behind a stopped job of the same shape is stopped too. */
+/* One that is behind a stopped job of the same shape is stopped too, unless a cap differs. */
 static uint32_t first_admitted(struct mst_share *s, const struct mst_roster *stopped)
 {
     uint64_t refused[SHAPES_KEPT] = { 0 };
     for (uint32_t i = 0; i < stopped->n; i++) {
         const struct mst_roster_entry *e = mst_roster_at(stopped, i);
         uint64_t *seen = &refused[e->shape / 2 % SHAPES_KEPT];
-        if (e->shape && *seen == e->shape)
+        const uint64_t kind = e->shape + mst_cap_stop(s, &s->jobs.v[e->slot]).kind;
+        if (e->shape && *seen == kind)
             continue;
         if (needs_attempt(s, e->slot))
             return e->slot;
-        *seen = e->shape;
+        *seen = kind;
     }
     return MST_SLOT_NONE;
 }

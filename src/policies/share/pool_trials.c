@@ -83,7 +83,8 @@ static void rest(struct mst_share *s, uint32_t slot, struct mst_pool_standing no
 static uint64_t standing_key(const struct mst_share *s, uint32_t slot)
 {
     const struct mst_share_job *job = &s->jobs.v[slot];
-    uint64_t key = mst_hash_mix(job->shape, (uint64_t)job->leaf << 8 | job->hold);
+    uint64_t key =
+        mst_hash_mix(job->shape + mst_cap_stop(s, job).kind, (uint64_t)job->leaf << 8 | job->hold);
     MST_EACH_ANCESTOR (team, s, job->leaf) {
         const uint32_t holder = s->teams[team].room.holder;
         if (holder != MST_SLOT_NONE)

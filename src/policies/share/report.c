@@ -32,6 +32,7 @@ static struct mst_share_queue describe(struct mst_share *s, uint32_t team, struc
         .amounts = MST_NEW_N(arena, struct mst_share_amounts, l->counters.n),
         .running_jobs = account->running_jobs,
         .pending_jobs = account->pending_jobs,
+        .counted_jobs = s->teams[team].counted_jobs,
         .reclaimed_pods = s->teams[team].reclaimed_pods,
         .history = (double)mst_team_history_of(s, team) / (double)MST_HISTORY_ONE,
     };
@@ -57,7 +58,7 @@ static void count_stopped(const struct mst_share *s, uint32_t team, struct mst_s
     const struct mst_roster *stopped = &s->teams[team].rosters[MST_ROSTER_STOPPED];
     for (uint32_t i = 0; i < stopped->n; i++) {
         const struct mst_share_job *job = mst_pending_job(s, mst_roster_at(stopped, i)->slot);
-        if (job)
+        if (job && !mst_cap_stop(s, job).kind)
             queues[job->leaf].stopped_jobs++;
     }
 }
@@ -182,11 +183,13 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
     if (stop.kind == MST_STOP_NO_TREE || stop.kind == MST_STOP_HELD)
         return out;
     out.entitled = mst_job_is_entitled(engine, entity);
-    if (stop.kind != MST_STOP_NONE) {
+    if (stop.kind != MST_STOP_NONE)
         out.queue = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[stop.team].name));
+    if (stop.kind == MST_STOP_JOBS)
+        return out;
+    if (stop.kind != MST_STOP_NONE)
         out.resource =
             mst_arena_str(arena, mst_sym_str(engine->syms, l->counters.v[stop.counter].name));
-    }
     if (stop.kind == MST_STOP_RESERVED)
         out.holder = mst_room_holder_text(s, stop.team, arena);
     find_borrowers(s, job, &stop, arena, &out);

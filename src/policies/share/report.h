@@ -34,7 +34,8 @@ struct mst_share_queue {
     struct mst_str name, parent;       /* empty for the cluster */
     struct mst_share_amounts *amounts; /* by resource */
     uint32_t running_jobs, pending_jobs;
-    uint32_t stopped_jobs;   /* the pending ones that are parked because of a queue */
+    uint32_t counted_jobs;   /* against its maxRunningJobs, if it has one */
+    uint32_t stopped_jobs;   /* the pending ones that a queue stops, but not by a cap */
     uint64_t reclaimed_pods; /* evicted for other queues since the engine began */
     double history;          /* its recent fraction of the cluster; 0 without usageHalfLife */
 };
@@ -86,6 +87,7 @@ typedef enum {
     MST_STOP_UNLENT,    /* `kept` is other queues' unused unlent amount */
     MST_STOP_GUARANTEE, /* it is non-preemptible; `used` and `bound` are of such pods */
     MST_STOP_RESERVED,  /* `kept` is reserved for `holder` */
+    MST_STOP_JOBS,      /* maxRunningJobs; the amounts are jobs, and `resource` is absent */
 } mst_stop_kind;
 
 struct mst_share_borrower {

@@ -9,7 +9,8 @@
 struct sums {
     int64_t *usage, *terminating, *fixed, *pending;
     int64_t capacity[MST_COUNTERS_MAX];
-    uint32_t listed;
+    uint32_t listed, *jobs; /* The latter is by team only. */
+    struct mst_map *stakes;
 };
 
 static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums)
@@ -24,6 +25,12 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
     mst_assert(charge.state == mst_charge_state_of(s, pod));
     mst_assert(has_leaf == (charge.leaf != MST_TEAM_NONE) &&
                p->team == (has_leaf ? charge.leaf : 0));
+    const struct mst_stake stake = mst_stake_of(s, pod, charge);
+    MST_EACH_ANCESTOR (team, s, stake.weight ? stake.leaf : MST_TEAM_NONE) {
+        const uint64_t key[] = { team, stake.job_id };
+        if (l->tree->teams.v[team].max_running_jobs.set)
+            sums->jobs[team] += mst_map_set(sums->stakes, MST_KEY(key), 0);
+    }
     if (charge.state == MST_CHARGE_NONE)
         return;
     mst_assert(!s->pods.v[pod].moved && s->pods.v[pod].slot == mst_pod_slot(c, pod));
@@ -162,7 +169,10 @@ void mst_share_check(struct mst_engine *engine)
     const struct mst_ledger *l = mst_ledger_of(engine);
     const size_t cells = (size_t)s->team_count * l->counters.n;
     MST_AUTO(mst_arena) arena = { 0 };
-    struct sums sums = { .usage = MST_NEW_N(&arena, int64_t, cells),
+    MST_AUTO(mst_map) stakes = { 0 };
+    struct sums sums = { .jobs = MST_NEW_N(&arena, uint32_t, s->team_count),
+                         .stakes = &stakes,
+                         .usage = MST_NEW_N(&arena, int64_t, cells),
                          .terminating = MST_NEW_N(&arena, int64_t, cells),
                          .fixed = MST_NEW_N(&arena, int64_t, cells),
                          .pending = MST_NEW_N(&arena, int64_t, cells) };
@@ -185,6 +195,7 @@ void mst_share_check(struct mst_engine *engine)
         check_counter(s, r, &sums);
     for (uint32_t team = 0; team < s->team_count; team++) {
         rostered -= check_rosters(s, team);
+        mst_assert(s->teams[team].counted_jobs == sums.jobs[team]);
         sums.listed -= l->accounts[team].pods.n;
     }
     mst_assert(!rostered && !sums.listed);

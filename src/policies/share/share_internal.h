@@ -83,7 +83,9 @@ struct mst_team_state {
     struct mst_load *loads; /* by counter */
     struct mst_want *wants; /* likewise */
     bool limited;           /* it has a limit of its own */
-    bool bounded;           /* a limit on its path or an unlent amount can stop its jobs */
+    bool bounded;           /* a limit, cap or unlent amount can stop its jobs */
+    bool capped;            /* by a maxRunningJobs on its path */
+    uint32_t counted_jobs;  /* against its own */
     int64_t held_until_ns;  /* of mst_want.held; 0: nothing is held */
     uint64_t reclaimed_pods;
 
@@ -109,6 +111,13 @@ typedef enum {
     MST_GONE_OVERDUE, /* nobody knows */
 } mst_prospect;
 
+/* A pod or stand-in makes its job count against caps. A firm stake also lets the job pass them. */
+#define MST_STAKE_FIRM (UINT64_C(1) << 32)
+struct mst_stake {
+    uint64_t job_id, weight; /* A nomination weighs 1. */
+    uint32_t leaf;
+};
+
 struct mst_share_pod {
     uint64_t key;  /* a hash of all that the ledger reads of it; 0: a free row */
     uint32_t slot; /* of its job */
@@ -124,6 +133,7 @@ struct mst_share_pod {
     bool moved;      /* within a trial: a member that is placed, or a running pod that is not */
     bool in_trial;   /* it is in mst_share.trial.pods */
     struct mst_pod_pools pools;
+    struct mst_stake stake;
 };
 
 struct mst_share_job {
@@ -143,7 +153,7 @@ struct mst_share_job {
     /* Heap, by counter; all NULL unless it has pending pods that are not exempt. */
     int64_t *next, *pending, *nominations;
     struct mst_job_pools *pools; /* It is on the heap, or NULL if pools do not concern the job. */
-    uint64_t shape;
+    uint64_t shape, id;          /* Only a pending job in a capped leaf has its mst_job_id. */
     uint8_t yields; /* A holder of nodes has this mst_yields, while its inputs have that hash. */
     uint64_t yields_key;
     struct mst_roster_entry entry;
@@ -202,6 +212,8 @@ struct mst_share {
     MST_VEC(struct mst_share_pod) pods;
     MST_VEC(struct mst_share_job) jobs;
     struct mst_group_log held; /* It has the rows of all stand-ins, and some former ones. */
+    struct mst_map stakes;     /* by capped team and job: the sum of the weights */
+    bool recount;              /* A cap has begun or ceased to stop jobs. */
     uint32_t team_count;
     struct mst_team_state *teams; /* without a tree, only the cluster */
     struct mst_rank *ranks;
@@ -331,12 +343,20 @@ void mst_note_device_users(struct mst_share *s);
 /* Notes the jobs of a pod from the journal, if it has changed. */
 void mst_pod_review(struct mst_share *s, uint32_t pod);
 mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod);
+struct mst_stake mst_stake_of(const struct mst_share *s, uint32_t pod,
+                              struct mst_pod_charge charge);
 /* Replaces its charge. `leaf` is that of its job. */
 void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf);
 /* Adds `sign` times a pod's charge to the loads of its path. */
 void mst_loads_add(struct mst_share *s, uint32_t pod, int sign);
 /* Derives `idle` and passes its change on to the parent. */
 void mst_load_settle(struct mst_share *s, uint32_t team, uint32_t counter);
+
+/* ---- caps.c ---- */
+
+void mst_stake_add(struct mst_share *s, struct mst_stake stake, int sign);
+/* Returns the first maxRunningJobs on the job's path that stops it. */
+struct mst_stop mst_cap_stop(const struct mst_share *s, const struct mst_share_job *job);
 
 /* ---- holds.c ---- */
 

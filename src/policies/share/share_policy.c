@@ -55,6 +55,7 @@ static void done(struct mst_engine *engine)
     mst_meters_done(&s->meters);
     mst_vec_done(&s->history.stored);
     mst_buf_done(&s->history.written);
+    mst_map_done(&s->stakes);
     mst_map_done(&s->closed_nodes);
     mst_map_done(&s->node_amounts);
     mst_arena_done(&s->scratch);

@@ -28,8 +28,9 @@ static void sweep(struct mst_share *s, struct mst_team_state *t)
     t->sweep_ns = INT64_MAX;
     for (uint32_t i = 0; i < parked->n; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
-        if (e->shape == admitted || mst_job_is_admitted(s, e->slot)) {
-            admitted = e->shape;
+        const uint64_t kind = e->shape + mst_cap_stop(s, &s->jobs.v[e->slot]).kind;
+        if (kind == admitted || mst_job_is_admitted(s, e->slot)) {
+            admitted = kind;
             continue;
         }
         mst_group_log_add(&s->requeues, e->slot);

@@ -178,7 +178,10 @@ static int claim_of(const struct trial *t, int pod)
 {
     const struct sim_world *w = &t->s->world;
     const struct sim_pod *p = &w->pods[pod];
+    const struct sim_plan plan = sim_plan_of(t->s, false);
     struct sim_roles need = { 0 };
+    if (!sim_caps_admit(t->s, &plan, pod)) /* No job evicts for a slot. */
+        return 0;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (o->live && sim_together(w, i, pod) &&

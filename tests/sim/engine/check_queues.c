@@ -1,10 +1,10 @@
 /*
- * check_queues.c - nothing starts in a queue that it may not use, above a limit, on the unlent
- * amounts of others or, if it cannot be preempted, above its guarantee.
+ * check_queues.c - nothing starts in a queue that it may not use, above a limit or cap, on the
+ * unlent amounts of others or, if it cannot be preempted, above its guarantee.
  *
  * It comes first among the checks, because it keeps the charges of pods up to date for them.
  */
-#include "queues.h"
+#include "holds.h"
 
 static void check_access(struct sim *s, int pod)
 {
@@ -69,6 +69,59 @@ static void check_amount(struct sim *s, const struct sim_books *b, int pod, int 
                  sim_counter_names[r]);
 }
 
+/* Returns whether the pod's job may have had its slot before this step. */
+static bool may_have_slot(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    bool has = s->attempts[pod].step != s->steps;
+    for (int i = 0; i < SIM_PODS; i++)
+        has |= w->pods[i].live && sim_together(w, i, pod) && !s->attempts[i].bound_now &&
+               (sim_node_of(s, i) != SIM_NONE || s->attempts[i].preparing);
+    SIM_EACH_HOLD (h, &s->holds)
+        has |= sim_hold_may_be_for(s, h, pod);
+    return has;
+}
+
+/* Returns how many jobs certainly count in the queue: by a pod, or by a gang's restart hold. */
+static int jobs_in(const struct sim *s, int queue)
+{
+    const struct sim_world *w = &s->world;
+    unsigned groups = 0;
+    int pods = 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        const int node = p->live ? sim_node_of(s, i) : SIM_NONE;
+        if (node == SIM_NONE || !(p->charge.surely >> queue & 1) || !w->nodes[node].live ||
+            (p->deleting && (w->nodes[node].silent || p->node == SIM_NONE)))
+            continue;
+        if (p->group == SIM_NONE)
+            pods++;
+        else
+            groups |= 1u << sim_job_of(w, p->group);
+    }
+    sim_holds holds = { 0 }; /* The step may have ended some of s->holds. */
+    sim_holds_read(s, &holds);
+    SIM_EACH_HOLD (h, &holds)
+        if (h->group != SIM_NONE && !h->move && sim_hold_charge(s, h).surely >> queue & 1)
+            groups |= 1u << h->group;
+    mst_vec_done(&holds);
+    return pods + __builtin_popcount(groups);
+}
+
+static void check_caps(struct sim *s, int pod)
+{
+    const struct sim_queue *v = s->world.queues.v;
+    for (int q = 0; q < SIM_CLUSTER; q++) {
+        if (!v[q].capped || !(s->world.pods[pod].charge.surely >> q & 1) || may_have_slot(s, pod))
+            continue;
+        const int jobs = jobs_in(s, q);
+        s->counts[SIM_COUNT_UNDER_CAP] += jobs == v[q].max_running_jobs;
+        if (jobs > v[q].max_running_jobs)
+            sim_fail(s, "p%d takes q%d to %d jobs, above its maxRunningJobs of %d", pod, q, jobs,
+                     v[q].max_running_jobs);
+    }
+}
+
 /* A binding that waited for claims or volumes is judged unless the world has changed since. */
 static void check_start(struct sim *s, int pod)
 {
@@ -80,6 +133,7 @@ static void check_start(struct sim *s, int pod)
     const struct sim_amounts request = sim_request_of(&s->world, p).low;
     s->counts[SIM_COUNT_QUEUED]++;
     check_access(s, pod);
+    check_caps(s, pod);
     for (int r = 0; r < SIM_COUNTERS && !s->failed; r++)
         if (request.n[r])
             check_amount(s, &b, pod, r);

@@ -8,7 +8,7 @@
 #include "queues.h"
 
 #define LABEL "scheduling.muster/queue"
-enum { TEAMS = 3, RUNTIME_MAX_S = 20 };
+enum { TEAMS = 3, RUNTIME_MAX_S = 20, CAPS_PERCENT = 25 };
 
 static struct mst_str name_of(struct sim_world *w, int queue)
 {
@@ -45,12 +45,19 @@ static void draw_amounts(struct sim_world *w, struct sim_queue *q, bool team)
     }
 }
 
+static void draw_cap(struct sim_queues *all, struct sim_queue *q)
+{
+    q->capped = all->has_caps && mst_rng_below(&all->cap_rng, 2);
+    q->max_running_jobs = (int)mst_rng_below(&all->cap_rng, 5);
+}
+
 static void draw_queue(struct sim_world *w, int i)
 {
     struct sim_queue *q = &w->queues.declared[i];
     const bool fallback = i == SIM_DEFAULT_QUEUE;
     *q = (struct sim_queue){ .live = true, .parent = SIM_CLUSTER, .min_runtime_s = SIM_NONE };
     draw_amounts(w, q, i < TEAMS || fallback);
+    draw_cap(&w->queues, q);
     q->weight = sim_chance(w, 60) ? 1 : 1 + sim_draw(w, 3);
     q->priority = sim_chance(w, 15);
     q->irreclaimable = sim_chance(w, 8);
@@ -136,6 +143,8 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
         mst_buf_printf(out, ", weight: %d", q->weight);
     if (q->priority)
         mst_buf_printf(out, ", priority: %d", q->priority);
+    if (q->capped)
+        mst_buf_printf(out, ", maxRunningJobs: %d", q->max_running_jobs);
     if (q->max_runtime_s)
         mst_buf_printf(out, ", maxRuntime: %ds", q->max_runtime_s);
     if (q->min_runtime_s != SIM_NONE)
@@ -214,10 +223,12 @@ static void edit(struct sim *s)
     struct sim_queues *all = &w->queues;
     const int i = sim_draw(w, SIM_CLUSTER);
     const bool broken = all->fault || all->deleted;
-    if (sim_chance(w, 60) && !all->declared[i].implicit)
+    if (sim_chance(w, 60) && !all->declared[i].implicit) {
         draw_amounts(w, &all->declared[i], i < TEAMS);
-    else
+        draw_cap(all, &all->declared[i]);
+    } else {
         draw_queue(w, i);
+    }
     adopt_orphans(all->declared);
     all->fault = !broken && sim_chance(w, 20) ? faults[sim_draw(w, MST_COUNT(faults))] : NULL;
     all->deleted = !broken && !all->fault && sim_chance(w, 5);
@@ -365,6 +376,8 @@ static void begin(struct sim *s)
         all->contested |= 1u << SIM_CPU | 1u << SIM_MEMORY;
     if (w->pools[SIM_NETWORK_POOL] && sim_chance(w, sim_cards_are_gpus(w) ? 80 : 40))
         all->contested |= 1u << SIM_CARDS;
+    mst_rng_init(&all->cap_rng, mst_hash_mix(s->o.seed, mst_hash("caps", strlen("caps"))));
+    all->has_caps = mst_rng_below(&all->cap_rng, 100) < CAPS_PERCENT;
     for (int i = 0; i < SIM_CLUSTER; i++)
         draw_queue(w, i);
     if (sim_chance(w, 70))

@@ -312,6 +312,51 @@ void sim_book_reserved(const struct sim *s, const struct sim_plan *plan, int pod
     }
 }
 
+/* Returns whether the two pods certainly are one job. A group that is not whole may be several. */
+static bool is_one_job(const struct sim *s, int a, int b)
+{
+    const struct sim_world *w = &s->world;
+    const int group = w->pods[a].group;
+    return a == b || (group != SIM_NONE && group == w->pods[b].group &&
+                      w->groups[group].form == SIM_NATIVE && w->groups[group].live);
+}
+
+/* Returns how many other jobs may count against the queue's cap, or -1 if the pod's job runs. */
+static int jobs_beside(const struct sim *s, const struct sim_plan *plan, int pod, int queue)
+{
+    const struct sim_world *w = &s->world;
+    uint64_t counted = 0;
+    int count = 0;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        const bool placed = p->live && plan->at[i] != SIM_NONE;
+        if (!p->live || !(p->charge.maybe >> queue & 1) || !(placed || may_hold(s, plan, i, pod)))
+            continue;
+        if (is_one_job(s, i, pod) && placed && !p->deleting && !sim_may_be_victim(s, i) &&
+            w->nodes[plan->at[i]].live)
+            return -1;
+        bool known = false;
+        for (int k = 0; k < i; k++)
+            known |= counted >> k & 1 && is_one_job(s, i, k);
+        counted |= UINT64_C(1) << i;
+        count += !known;
+    }
+    SIM_EACH_HOLD (h, &s->holds)
+        if (!plan->unopposed && sim_hold_charge(s, h).maybe >> queue & 1)
+            count += (int)MST_MAX(h->amounts.n[SIM_POD_COUNT], (int64_t)1);
+    return count;
+}
+
+bool sim_caps_admit(const struct sim *s, const struct sim_plan *plan, int pod)
+{
+    const struct sim_queue *v = s->world.queues.v;
+    for (int q = 0; q < SIM_CLUSTER; q++)
+        if (v[q].capped && s->world.pods[pod].charge.maybe >> q & 1 &&
+            jobs_beside(s, plan, pod, q) >= v[q].max_running_jobs)
+            return false;
+    return true;
+}
+
 bool sim_queues_admit(const struct sim *s, const struct sim_plan *plan, int pod)
 {
     const struct sim_world *w = &s->world;
@@ -319,6 +364,8 @@ bool sim_queues_admit(const struct sim *s, const struct sim_plan *plan, int pod)
     const struct sim_pod *p = &w->pods[pod];
     if (!all->on || !p->charge.admitted)
         return !all->on;
+    if (!sim_caps_admit(s, plan, pod))
+        return false;
     struct sim_books b = sim_books_of(s, plan, pod);
     const struct sim_amounts request = sim_request_of(w, p).high;
     const bool marked = sim_is_marked(w, p) && all->reclaim != SIM_RECLAIM_NEVER;

@@ -236,6 +236,8 @@ struct sim_queue {
     int parent, weight, priority;
     int min_runtime_s; /* SIM_NONE: its parent's */
     int max_runtime_s; /* Only turns.c sets it; 0: there is none. */
+    bool capped;
+    int max_running_jobs;
     enum sim_access access;
     struct sim_amounts guarantee, unlent, limit;
     /* In force. */
@@ -258,6 +260,8 @@ struct sim_queues {
     enum sim_reclaim reclaim;
     unsigned contested, configured, shared; /* resources, a bit each */
     int64_t since_ns;
+    struct mst_rng cap_rng; /* Caps have their own, so that they shift no other draw. */
+    bool has_caps;
     /* The ConfigMap. */
     struct sim_queue declared[SIM_CLUSTER];
     const char *fault; /* lines that make it invalid, or NULL */
