@@ -318,6 +318,35 @@ int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns)
     return deadline_ns;
 }
 
+uint64_t mst_engine_rest_stamp(const struct mst_engine *engine)
+{
+    bool rests = !engine->cluster.nominated_pod_count && !engine->evictions.n &&
+                 mst_pre_binds_deadline(engine->pre_binds) == INT64_MAX &&
+                 mst_policies_deadline(engine, engine->now_ns) == INT64_MAX;
+    for (uint32_t i = 0; engine->batches && i < engine->framework_count; i++)
+        rests &= !engine->batches[i].names.n || engine->batches[i].cycle != engine->cycle;
+    const uint64_t draws = mst_hash(&engine->rng, sizeof(engine->rng));
+    return rests ? mst_hash_mix(draws, engine->evals.next_start) : 0;
+}
+
+bool mst_engine_repeat(struct mst_engine *engine, int64_t since_ns, int64_t now_ns)
+{
+    struct mst_ref next;
+    advance(engine, now_ns);
+    mst_queue_tick(engine->queue, now_ns);
+    if (!mst_queue_next(engine->queue, &next) || next.kind == MST_ENTITY_COMPOSITE)
+        return false;
+    const uint32_t like = mst_queue_reject_again(engine->queue, since_ns, now_ns);
+    if (like == MST_ROW_NONE)
+        return false;
+    engine->cycle++;
+    if (like != next.row)
+        mst_effect_pod_status(engine, next.row, "Unschedulable",
+                              engine->cluster.pods.v[like].scheduled.message, MST_NNN_KEEP,
+                              MST_SYM_NONE);
+    return true;
+}
+
 bool mst_engine_waits(const struct mst_engine *engine)
 {
     return engine->asks.open > 0;

@@ -68,6 +68,13 @@ void mst_engine_flush(struct mst_engine *engine, int64_t now_ns, struct mst_effe
 bool mst_engine_has_left(const struct mst_engine *engine);
 /* When to call again if nothing happens; INT64_MAX: never. */
 int64_t mst_engine_deadline(const struct mst_engine *engine, int64_t now_ns);
+/* Hashes what an attempt reads besides the objects. Returns 0 while something is in flight. */
+uint64_t mst_engine_rest_stamp(const struct mst_engine *engine);
+/*
+ * Replaces a step of profile upstream, if its attempt would repeat a failure: the objects and the
+ * stamp must be as at `since_ns`. The attempt has no Events, and leaves its patch to a flush.
+ */
+bool mst_engine_repeat(struct mst_engine *engine, int64_t since_ns, int64_t now_ns);
 /* Calls to extenders are out: no attempt begins before they are answered. */
 bool mst_engine_waits(const struct mst_engine *engine);
 /* Attempts so far. */

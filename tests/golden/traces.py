@@ -53,6 +53,26 @@ class Traces(unittest.TestCase):
         self.assertEqual(got, code, err)
         return json.loads(out)["runs"]
 
+    def test_skipped_retries_change_no_figure_of_profile_upstream(self):
+        for seed in range(24):
+            rng, now, rows = random.Random(seed), 0, HEAD
+            for i in range(40):
+                pods, gpus = rng.choice([(1, 1), (1, 2), (1, 4), (1, 8), (1, 8), (2, 8), (3, 4), (4, 8), (5, 3)])
+                priority = rng.choice([0, 0, 0, 5]) if seed % 3 == 1 else 0
+                rows += f"{now},{rng.randint(1, 100) * 30},{pods},{gpus},{priority},job{i}\n"
+                now += rng.choice([0, 30, 330, rng.randint(1, 600)])  # Many fall on a flush of the queue.
+            flags = ["--nodes", f"4:{GPU}=8", "--profile", "upstream",
+                     "--feature-gates", f"GenericWorkload={str(seed % 2 == 0).lower()}"]
+            flags += {2: ["--seed", "1"], 3: ["--until", "2h"]}.get(seed // 2 % 4, [])
+            if seed % 5 == 0:
+                flags += ["-f", self.file(node("late", times={"arrive-at": "1h", "delete-at": "2h"}))]
+            with self.subTest(seed=seed):
+                # A replay with a log makes every attempt.
+                skipping, full = (muster("--trace", "-", "-o", "json", *flags, *log, text=rows)[:2]
+                                  for log in ([], ["-v", "0"]))
+                self.assertEqual(skipping, full)
+                self.assertGreater(json.loads(full[1])["runs"][0]["attempts"], 100)
+
     def test_waits_equal_those_of_the_same_jobs_as_manifests(self):
         rng, now, rows, items, jobs = random.Random(3), 0, HEAD, [], []
         for i in range(120):

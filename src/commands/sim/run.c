@@ -430,6 +430,36 @@ static bool wait_for_next(struct mst_run *run)
     return true;
 }
 
+/* Moves the clock through repeated failures as the loop would. Returns true if the world is due. */
+static bool skip_repeats(struct mst_run *run)
+{
+    const uint64_t stamp = mst_engine_rest_stamp(run->engine);
+    if (!stamp || stamp + run->server.change_count != run->rest_stamp)
+        run->rest_ns = run->clock.now_ns;
+    run->rest_stamp = stamp + run->server.change_count;
+    const int64_t due_ns = mst_apiserver_next(&run->server);
+    const int64_t end_ns = MST_MIN(due_ns, until_of(run));
+    if (run->rest_ns == run->clock.now_ns || due_ns == MST_NEVER || end_ns <= run->clock.now_ns)
+        return false;
+    const struct mst_queue *queue = mst_engine_queue(run->engine);
+    while (run->clock.now_ns < end_ns && !mst_engine_has_left(run->engine)) {
+        if (mst_engine_repeat(run->engine, run->rest_ns, run->clock.now_ns)) {
+            run->attempt_count++;
+            if (mst_engine_has_left(run->engine)) {
+                mst_engine_flush(run->engine, run->clock.now_ns, &run->effects);
+                take_effects(run);
+            }
+            mst_clock_tick(&run->clock);
+            continue;
+        }
+        const int64_t next_ns = mst_queue_deadline(queue, run->clock.now_ns);
+        if (mst_queue_next(queue, &(struct mst_ref){ 0 }) || next_ns >= end_ns)
+            break;
+        let_pass(run, next_ns);
+    }
+    return run->clock.now_ns >= due_ns;
+}
+
 /* A soft limit only stops showing retries that change nothing. The run ends as it would without. */
 static bool outlasts_limit(struct mst_run *run)
 {
@@ -466,6 +496,8 @@ void mst_run_go(struct mst_run *run)
             mst_apiserver_end_terminating(&run->server);
             any |= world(run);
         }
+        if (run->options.skips_repeats && skip_repeats(run))
+            continue;
         any |= work(run);
         if (run->attempts_reached && !outlasts_limit(run)) {
             run->end = MST_RUN_ATTEMPTS;

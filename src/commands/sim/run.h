@@ -30,6 +30,7 @@ struct mst_run_options {
     bool ends_at_once;     /* deleted pods go without their grace period */
     bool moves_nothing;    /* consolidation begins no move */
     bool times_steps;      /* It measures each step; no decision depends on that. */
+    bool skips_repeats;    /* See mst_engine_repeat; nothing may record or show the attempts. */
     bool attempts_soft;    /* the limit counts only once nothing more can change */
     /*
      * Also go on when every waiting entity has failed since the last change: for output that shows
@@ -74,6 +75,8 @@ struct mst_run {
     int64_t attempt_ns;   /* when the last attempt began */
     uint64_t change_seen; /* change_count when change_ns was taken */
     int64_t change_ns;    /* when the world last changed */
+    uint64_t rest_stamp;  /* It covers the objects and the engine, and is as at `rest_ns`. */
+    int64_t rest_ns;
     uint32_t expiries;
     bool attempts_reached;          /* an entity has had its last attempt */
     bool snapshot;                  /* the input has no later arrivals, ends or deletions */

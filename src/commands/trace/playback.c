@@ -528,6 +528,8 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     struct mst_run_options run_options = options->run;
     run_options.on_progress = options->on_progress ? on_progress : NULL;
     run_options.ctx = &p;
+    run_options.skips_repeats =
+        run_options.config->upstream && !run_options.config->extenders.n && !run_options.log;
     const mst_rc rc = mst_run_init(&p.run, &run_options, err);
     if (rc)
         return rc;

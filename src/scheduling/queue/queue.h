@@ -153,6 +153,8 @@ void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end
 
 /* The entity that would be popped. */
 bool mst_queue_next(const struct mst_queue *queue, struct mst_ref *out);
+/* Rejects it, if it or an equal pod was rejected since then. Returns that row, or MST_ROW_NONE. */
+uint32_t mst_queue_reject_again(struct mst_queue *queue, int64_t since_ns, int64_t now_ns);
 /* That entity backs off until then, whatever happens meanwhile. */
 void mst_queue_postpone(struct mst_queue *queue, struct mst_ref entity, int64_t until_ns);
 /* The popped entity has spent its budget: such a backoff follows, and doubles with each repeat. */

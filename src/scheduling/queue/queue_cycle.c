@@ -175,6 +175,11 @@ static void note_failure(struct mst_queue *queue, uint32_t pod, uint64_t unsched
     mst_q_stamp(queue, e, now_ns);
 }
 
+static uint32_t *last_failed_like(struct mst_queue *queue, const struct mst_pod_row *p)
+{
+    return &queue->last_failed[(p->class_id + 37u * p->priority) % MST_COUNT(queue->last_failed)];
+}
+
 void mst_queue_pod_failed(struct mst_queue *queue, uint32_t pod, uint64_t unschedulable_slots,
                           uint64_t pending_slots, int64_t now_ns)
 {
@@ -190,6 +195,7 @@ void mst_queue_pod_failed(struct mst_queue *queue, uint32_t pod, uint64_t unsche
         queue->popped = MST_Q_NONE;
     p->e.store = MST_STORE_NONE;
     p->at = MST_AT_ENTITY;
+    *last_failed_like(queue, mst_q_row(queue, pod)) = pod;
     note_failure(queue, pod, unschedulable_slots, pending_slots, now_ns);
     mst_q_cause(queue, "ScheduleAttemptFailure");
     if (unschedulable_slots == 0 && pending_slots == 0)
@@ -345,4 +351,46 @@ void mst_queue_group_done(struct mst_queue *queue, uint32_t group, mst_group_end
     mst_q_cause(queue, "ScheduleAttemptFailure");
     mst_q_requeue(queue, id, end == MST_GROUP_SUCCESS ? MST_REQUEUE_NOW : MST_REQUEUE_AFTER_BACKOFF,
                   now_ns);
+}
+
+/* ---- attempts whose result is known ---- */
+
+static bool rejected_since(const struct mst_entity *e, int64_t since_ns)
+{
+    return e->store != MST_STORE_NONE && e->queued_ns >= since_ns && e->unschedulable_count &&
+           !e->errors_count;
+}
+
+static uint32_t rejected_peer(struct mst_queue *queue, uint32_t pod, int64_t since_ns)
+{
+    const uint32_t peer = *last_failed_like(queue, mst_q_row(queue, pod));
+    const struct mst_pod_row *a = mst_q_row(queue, pod), *b = mst_q_row(queue, peer);
+    const bool alike = a->class_id == b->class_id && a->profile == b->profile &&
+                       a->priority == b->priority && a->never_preempts == b->never_preempts;
+    const bool rejected = rejected_since(&queue->pods.v[peer].e, since_ns);
+    return alike && rejected && !a->deleting ? peer : MST_ROW_NONE;
+}
+
+uint32_t mst_queue_reject_again(struct mst_queue *queue, int64_t since_ns, int64_t now_ns)
+{
+    const uint32_t id = mst_q_pop_id(queue, mst_q_pop_heap(queue));
+    struct mst_entity *e = mst_q_entity(queue, id);
+    uint32_t like = id / 2;
+    if (!rejected_since(e, since_ns))
+        like = mst_q_is_group(id) ? MST_ROW_NONE : rejected_peer(queue, like, since_ns);
+    if (like == MST_ROW_NONE)
+        return like;
+    mst_q_leave(queue, id);
+    e->attempts++;
+    if (mst_q_is_group(id)) { /* The members keep their rejecters and their order. */
+        const struct mst_q_members *m = &queue->groups.v[id / 2].members;
+        for (uint32_t i = 0; i < m->n; i++)
+            mst_q_stamp(queue, &queue->pods.v[mst_q_member(m, i)].e, now_ns);
+        settle(queue, e, MST_GROUP_REJECTED, true, now_ns);
+        mst_q_requeue(queue, id, MST_REQUEUE_AFTER_BACKOFF, now_ns);
+    } else {
+        note_failure(queue, id / 2, queue->pods.v[like].e.unschedulable, 0, now_ns);
+        mst_q_enter_unschedulable(queue, id);
+    }
+    return like;
 }

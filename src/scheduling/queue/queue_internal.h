@@ -124,6 +124,7 @@ struct mst_queue {
     int64_t start_ns;                /* first use: origin of the unschedulable flush */
     int64_t next_flush_ns;
     uint32_t popped;                  /* entity id: upstream's last popped entity */
+    uint32_t last_failed[256];        /* The index is a hash of a pod's class and priority. */
     uint32_t chosen;                  /* entity id; see mst_queue_choose */
     struct mst_q_popped before;       /* of the last pop, when unpops is set */
     uint32_t popped_pod;              /* what mst_popped.pods points to for a lone pod */
