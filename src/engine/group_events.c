@@ -103,12 +103,10 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
         .new_min_count = gang_minimum(&c->groups.v[row]),
     };
     mst_engine_handles(engine, event.label);
-    if (known)
-        mst_queue_group_updated(engine->queue, row, engine->now_ns);
-    else if (mst_in_tree(&c->groups.v[row]))
+    if (!known && mst_in_tree(&c->groups.v[row]))
         mst_queue_tree_changed(engine->queue, row, MST_ROW_NONE, engine->now_ns);
     else
-        mst_queue_group_added(engine->queue, row, engine->now_ns);
+        mst_queue_group_updated(engine->queue, row, engine->now_ns);
     if (!known || event.new_min_count < old_min) /* a new group may be a branch of a waiting tree */
         mst_queue_group_changed(engine->queue, mst_group_root(c, row), engine->now_ns);
     MST_CALL_HOOKS(group_set, engine, row, object, !known);

@@ -241,7 +241,7 @@ uint32_t cluster_group(struct world *w, struct group_spec spec)
 uint32_t add_group(struct world *w, struct group_spec spec)
 {
     uint32_t row = cluster_group(w, spec);
-    mst_queue_group_added(w->queue, row, w->now);
+    mst_queue_group_updated(w->queue, row, w->now);
     struct mst_cluster_event event = event_of(MST_ON_POD_GROUP, MST_ACT_ADD);
     event.group = row;
     send(w, event);

@@ -180,10 +180,7 @@ static void do_group(struct sim *s)
     }
     int64_t old = known ? s->w.cluster.groups.v[row].min_count : -1;
     row = cluster_group(&s->w, spec);
-    if (known)
-        mst_queue_group_updated(s->w.queue, row, s->w.now);
-    else
-        mst_queue_group_added(s->w.queue, row, s->w.now);
+    mst_queue_group_updated(s->w.queue, row, s->w.now);
     twin_group_changed(&s->twin, row);
     struct mst_cluster_event e = event_of(MST_ON_POD_GROUP, known ? MST_ACT_UPDATE : MST_ACT_ADD);
     e.group = row;

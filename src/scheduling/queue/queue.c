@@ -424,11 +424,6 @@ static void group_lost(struct mst_queue *queue, uint32_t group, int64_t now_ns)
         mst_q_hold_changed(queue, g->incomplete.v[i]);
 }
 
-void mst_queue_group_added(struct mst_queue *queue, uint32_t group, int64_t now_ns)
-{
-    mst_queue_group_updated(queue, group, now_ns);
-}
-
 void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t now_ns)
 {
     mst_q_first_use(queue, now_ns);

@@ -89,11 +89,9 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
 void mst_queue_pod_removed(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
 /* The group of a pod that is not queued has changed. */
 void mst_queue_pod_regrouped(struct mst_queue *queue, uint32_t pod);
-/* The group's object appeared: its incomplete members enter, all at once. */
-void mst_queue_group_added(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*
- * The object changed: the order of stores is refreshed, nothing moves, unless the group becomes or
- * ceases to be a root (as if added or removed).
+ * The object appeared or changed. If the group becomes a root, its incomplete members enter all at
+ * once, and if it ceases to be one, it counts as removed. Otherwise only the order is refreshed.
  */
 void mst_queue_group_updated(struct mst_queue *queue, uint32_t group, int64_t now_ns);
 /*
