@@ -47,4 +47,37 @@ spec:
 YAML
 expect 0 ' c3 ' simulate -f cluster.yaml -f job.yaml
 absent ' a1 '
+
+# A term about racks scores the nodes of one rack alike, but one about hosts does not.
+near_data() {
+    for node in e1 e2 e3; do
+        echo "{apiVersion: v1, kind: Node, status: {allocatable: {cpu: 96, pods: 9}},
+ metadata: {name: $node, labels: {kubernetes.io/hostname: $node, example.com/rack: rack-e}}}
+---"
+    done
+    cat <<YAML
+{apiVersion: v1, kind: Pod, metadata: {name: data, labels: {app: data}},
+ spec: {nodeName: e3, containers: [{name: c, image: i, resources: {requests: {cpu: 40}}}]}}
+---
+{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: near},
+ spec: {schedulingPolicy: {gang: {minCount: 1}}, schedulingConstraints: {topology: [{key: example.com/rack}]}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: reader}
+spec:
+  schedulingGroup: {podGroupName: near}
+  containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]
+  affinity:
+    podAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+      - {topologyKey: example.com/rack, labelSelector: {matchLabels: {app: data}}}
+      preferredDuringSchedulingIgnoredDuringExecution:
+      - {weight: 100, podAffinityTerm: {topologyKey: $1, labelSelector: {matchLabels: {app: data}}}}
+YAML
+}
+near_data example.com/rack >near.yaml
+expect 0 '"node":"e1"' simulate -f cluster.yaml -f near.yaml -o effects
+near_data kubernetes.io/hostname >near.yaml
+expect 0 '"node":"e3"' simulate -f cluster.yaml -f near.yaml -o effects
 finish

@@ -209,6 +209,26 @@ void mst_eval_links(const struct mst_eval *eval, uint32_t pod, struct mst_links 
     }
 }
 
+/* Terms about racks give all nodes of a rack one score, so a pick within it needs no frame. */
+static bool scores_set_alike(struct mst_eval *eval, uint32_t slot)
+{
+    const struct mst_node_set *set = eval->owner->pick.nodes;
+    const struct mst_slot *s = &eval->fw->slots[slot];
+    const struct mst_view *view = &eval->fw->view;
+    const bool small = set && set->n <= view->nodes->count / 2;
+    if (!small || eval->owner->pick.ties || eval->counting != UINT64_C(1) << slot ||
+        strcmp(s->plugin->name, "InterPodAffinity") != 0 || !mst_eval_counts_pods(eval))
+        return false;
+    mst_vec_reserve(&eval->owner->scratch, view->nodes->count);
+    int64_t *raw = eval->owner->scratch.v;
+    for (const uint32_t *row = set->rows; row < set->rows + set->n; row++) {
+        s->plugin->score(view, s->instance, eval->filter_state[slot], *row, *row + 1, raw);
+        if (raw[*row] != raw[set->rows[0]])
+            return false;
+    }
+    return true;
+}
+
 /* Does any of them score, as far as can be told before the filters? */
 bool mst_domain_may_score(struct mst_eval *eval)
 {
@@ -216,9 +236,11 @@ bool mst_domain_may_score(struct mst_eval *eval)
     for (uint32_t i = 0; i < eval->domain_score_count; i++) {
         uint32_t slot = eval->domain_scores[i].slot;
         const struct mst_slot *s = &fw->slots[slot];
-        if (!s->plugin->pre_score_pick ||
+        const bool skips =
+            s->plugin->pre_score_pick &&
             s->plugin->pre_score_pick(&fw->view, s->instance, eval->filter_state[slot],
-                                      eval->verdict, eval->feasible_count) != MST_SKIP)
+                                      eval->verdict, eval->feasible_count) == MST_SKIP;
+        if (!skips && !scores_set_alike(eval, slot))
             return true;
     }
     return false;

@@ -129,7 +129,10 @@ uint64_t mst_domains_measure(const struct mst_placer *placer, const struct mst_g
         v[i].bound = demand->member_count;
     for (uint32_t k = 0; k < demand->class_count; k++) {
         struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, demand->classes[k].pod);
-        if (!eval->rooms && mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id)))
+        const bool devices = mst_devices_needed(c->devices, mst_cluster_class(c, eval->class_id));
+        if (demand->class_count > 1 && !devices) /* The cache keeps a class from its second use. */
+            eval = mst_eval_of(placer->evals, placer->fw, demand->classes[k].pod);
+        if (!eval->rooms && devices)
             eval->rooms = MST_NEW_N(&eval->arena, struct mst_kept_room, c->nodes.count);
         for (uint32_t f = 0; f < eval->filter_count; f++)
             if (placer->fw->slots[eval->filters[f]].plugin->room)

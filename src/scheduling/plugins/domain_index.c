@@ -3,7 +3,7 @@
  */
 #include "plugins/domain_index.h"
 
-/* A key with more values than CAP_SMALL is usually the host name: the table then fits all rows. */
+/* CAP_SMALL values that do not repeat are usually host names: the table then fits all rows. */
 enum { CAP_FIRST = 8, CAP_SMALL = 256 };
 
 void *mst_arena_grow(struct mst_arena *arena, const void *old, uint32_t old_n, uint32_t new_n,
@@ -69,8 +69,8 @@ static uint32_t number_of(struct mst_domain_index *index, mst_sym value)
         index->first_free = index->next_free[number];
     } else {
         if (index->count == index->cap) {
-            const uint32_t hint = index->cap == CAP_SMALL ? index->row_count + 2 : 0;
-            resize(index, MST_MAX(2 * index->cap, hint));
+            const bool hosts = index->cap == CAP_SMALL && index->rows[1] <= 2;
+            resize(index, MST_MAX(2 * index->cap, hosts ? index->row_count + 2 : 0));
             slot = slot_of(index, value);
         }
         number = index->count++;

@@ -481,6 +481,12 @@ static bool set_share(const struct mst_view *view, struct ipa_state *state, stru
 bool mst_ipa_row_changed(const struct mst_view *view, struct ipa_state *state, uint32_t row)
 {
     mst_assert(row < state->row_count);
+    const bool is_new = row >= state->reported_end;
+    state->reported_end = MST_MAX(state->reported_end, row + 1);
+    const bool may_match = state->term_count && view->nodes->first_pod[row] != MST_ROW_NONE;
+    if (is_new && !may_match && !view->nodes->affinity_pod_count[row] &&
+        !view->nodes->nominated_count[row])
+        return false;
     bool changed = false;
     /* May add keys: they know the row's labels as they are now. */
     const uint32_t hostname_pods = count_row(view, state, row);

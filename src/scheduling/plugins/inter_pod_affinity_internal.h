@@ -96,8 +96,8 @@ struct ipa_state {
     const struct mst_class *klass;
     const struct ipa_instance *instance;
     struct mst_arena *arena;
-    uint32_t row_count;
-    struct ipa_term *terms; /* required affinity, required anti-affinity, preferred */
+    uint32_t row_count, reported_end; /* No row from `reported_end` on has been counted yet. */
+    struct ipa_term *terms;           /* required affinity, required anti-affinity, preferred */
     uint32_t term_count, affinity_count, anti_count;
     bool self_matches; /* the class matches all its required affinity terms */
     bool open;   /* as the verdicts have it: nobody matches anywhere, so the first pod may go */
