@@ -76,6 +76,27 @@ static void test_a_new_node_costs_no_failed_attempt(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_start_deep_in_a_long_queue_overtakes_its_head(struct mst_test *t)
+{
+    struct host *h = full_node("");
+    for (int i = 0; i < 60; i++) {
+        const char *cpu = i == 40 ? "1" : mst_arena_printf(&h->arena, "%dm", 3000 + i).p;
+        host_add(h, POD(.name = numbered(h, "p", i), .cpu = cpu));
+        host_run(h);
+    }
+    host_wait(h, MINUTES(20));
+    host_forget(h);
+    t_int(t, reservations(h), 0);
+    end_pod(h, "r0");
+    t_ok(t, host_saw(h, "bind default/p40 n1"));
+    t_int(t, host_count(h, "try "), 1);
+    t_int(t, reservations(h), 1);
+    for (int i = 1; i < 4; i++)
+        end_pod(h, numbered(h, "r", i));
+    t_ok(t, host_saw(h, "bind default/p0 n1"));
+    host_free(h);
+}
+
 static void test_unequal_pods_and_gangs_start_in_queue_order(struct mst_test *t)
 {
     struct host *h = full_node("");
@@ -256,6 +277,7 @@ static void test_repeated_events_back_off(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_freed_capacity_wakes_as_many_as_it_holds),
               T(test_a_new_node_costs_no_failed_attempt),
+              T(test_a_start_deep_in_a_long_queue_overtakes_its_head),
               T(test_unequal_pods_and_gangs_start_in_queue_order),
               T(test_a_pod_that_changes_leaves_its_line), T(test_a_parked_pod_preempts_a_newcomer),
               T(test_an_overtaken_pod_reserves), T(test_a_new_leader_keeps_the_order),

@@ -2,7 +2,6 @@
  * backlog.c - the list of waiters, and what is reported when one fails again.
  */
 #include "backlog/growth.h"
-#include "cluster/journal.h"
 #include "cluster/nominees.h"
 #include "effects/effects.h"
 
@@ -15,6 +14,7 @@ struct mst_backlog *mst_backlog_of(struct mst_engine *engine)
         engine->backlog->round_ns = INT64_MAX;
         engine->backlog->reminders =
             (struct mst_heap){ .before = mst_reminder_before, .ctx = engine->backlog };
+        mst_stretches_divide(engine->backlog);
     }
     return engine->backlog;
 }
@@ -41,6 +41,9 @@ void mst_backlog_free(struct mst_backlog *backlog)
     }
     mst_map_done(&backlog->lines);
     mst_heap_done(&backlog->reminders);
+    for (uint32_t i = 0; i < backlog->stretches.n; i++)
+        mst_vec_done(&backlog->stretches.v[i].digest.kinds);
+    mst_vec_done(&backlog->stretches);
     mst_vec_done(&backlog->waiters);
     mst_vec_done(&backlog->by_entity);
     mst_vec_done(&backlog->nodes);
@@ -65,73 +68,29 @@ struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_r
                : NULL;
 }
 
-/* The number of listed waiters ahead of `w`. */
-static uint32_t place_of(const struct mst_engine *engine, const struct mst_waiter *w)
-{
-    const struct mst_backlog *b = engine->backlog;
-    uint32_t low = 0;
-    for (uint32_t high = b->waiters.n; low < high;) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (mst_queue_before(engine->queue, b->waiters.v[middle]->entity, w->entity))
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-static void set_listed(const struct mst_engine *engine, struct mst_waiter *w, bool listed)
-{
-    w->listed = listed;
-    if (mst_waiter_is_pod(w))
-        mst_journal_pod(&engine->cluster, w->entity.row);
-}
-
 bool mst_backlog_watches(const struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_waiter *w = mst_waiter_find(engine, entity);
     return w && w->listed;
 }
 
-void mst_waiter_list(struct mst_engine *engine, struct mst_waiter *w)
-{
-    struct mst_backlog *b = engine->backlog;
-    if (w->listed)
-        return;
-    const uint32_t at = place_of(engine, w);
-    mst_vec_push(&b->waiters, w);
-    memmove(&b->waiters.v[at + 1], &b->waiters.v[at],
-            (b->waiters.n - 1 - at) * sizeof(struct mst_waiter *));
-    b->waiters.v[at] = w;
-    set_listed(engine, w, true);
-}
-
 void mst_waiter_unlist(struct mst_engine *engine, struct mst_waiter *w)
 {
-    struct mst_backlog *b = engine->backlog;
     mst_assert(!w->plan.holds.n);
     w->candidate = w->displaced = false;
-    if (!w->listed)
-        return;
-    const uint32_t at = place_of(engine, w);
-    mst_assert(b->waiters.v[at] == w);
-    memmove(&b->waiters.v[at], &b->waiters.v[at + 1],
-            (--b->waiters.n - at) * sizeof(struct mst_waiter *));
-    set_listed(engine, w, false);
+    mst_waiter_take_out(engine, w);
 }
 
 typedef MST_VEC(struct mst_waiter *) waiter_vec;
 
-/* Marks and collects the waiters that the queue has moved. Returns how many of them are listed. */
-static uint32_t mark_moved(struct mst_engine *engine, waiter_vec *out)
+/* Marks and collects the waiters that the queue has moved. */
+static void mark_moved(struct mst_engine *engine, waiter_vec *out)
 {
-    uint32_t listed = 0;
     struct mst_ref entity;
     for (uint32_t i = 0; mst_queue_moved(engine->queue, i, &entity); i++) { /* may grow */
         struct mst_waiter *w = engine->backlog->by_entity.v[mst_entity_slot(entity)];
         if (!w->moved)
             mst_vec_push(out, w);
-        listed += !w->moved && w->listed;
         w->moved = true;
         w->valid_ns = 0;
         if (w->candidate)
@@ -144,25 +103,15 @@ static uint32_t mark_moved(struct mst_engine *engine, waiter_vec *out)
             mst_waiter_requeue(engine, w);
     }
     mst_queue_clear_moved(engine->queue);
-    return listed;
 }
 
 void mst_backlog_tidy(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
     waiter_vec moved = { 0 };
-    uint32_t first = b->waiters.n;
-    for (uint32_t left = mark_moved(engine, &moved); left;)
-        left -= b->waiters.v[--first]->moved;
-    uint32_t kept = first;
-    for (uint32_t i = first; i < b->waiters.n; i++) {
-        struct mst_waiter *w = b->waiters.v[i];
-        if (w->moved)
-            set_listed(engine, w, false);
-        else
-            b->waiters.v[kept++] = w;
-    }
-    b->waiters.n = kept;
+    mark_moved(engine, &moved);
+    for (uint32_t i = 0; i < moved.n; i++)
+        mst_waiter_take_out(engine, moved.v[i]);
     for (uint32_t i = 0; i < moved.n; i++) {
         struct mst_waiter *w = moved.v[i];
         w->moved = false;
@@ -186,6 +135,7 @@ struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entit
                                  const struct mst_framework *fw)
 {
     struct mst_waiter *w = mst_waiter_find(engine, entity);
+    mst_waiter_touch(engine, w);
     if (w)
         return w;
     struct mst_backlog *b = mst_backlog_of(engine);
@@ -473,10 +423,10 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
         return;
     const uint32_t root = mst_group_root(c, group);
     mst_backlog_note_change(engine);
-    if (mst_waiter_find(engine, mst_group_ref(c, root)))
-        engine->backlog->changed = true;
-    if (mst_queue_group(engine->queue, root).parked)
-        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+    struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(c, root));
+    engine->backlog->changed |= w != NULL;
+    if (w && mst_queue_group(engine->queue, root).parked)
+        mst_waiter_requeue(engine, w);
     /* The priority of its pods as victims may change. */
     for (uint32_t pod = mst_tree_first_pod(c, group); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, group, pod))

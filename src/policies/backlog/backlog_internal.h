@@ -87,8 +87,9 @@ struct mst_line {
 /* An entity whose last attempt failed. */
 struct mst_waiter {
     struct mst_ref entity;
-    bool moved;  /* within mst_backlog_tidy */
-    bool listed; /* in mst_backlog.waiters */
+    bool moved;             /* within mst_backlog_tidy */
+    bool listed;            /* in mst_backlog.waiters */
+    uint32_t stretch, kind; /* indices, while it is listed and while that stretch has a digest */
     const struct mst_reservation_args *args;
     uint64_t cause;   /* of the failure that the members know */
     int64_t event_ns; /* of the last FailedScheduling event on the entity */
@@ -153,6 +154,24 @@ struct mst_waiter {
     int64_t rested_ns;    /* From then on, earlier holds no longer shorten the next. */
 };
 
+struct mst_waiter_kind {
+    const struct mst_waiter *first;
+    struct mst_applicant applicant; /* It passes every reservation that one of them could pass. */
+    struct mst_turn known, alarm;   /* A later start is news to one, or may make it a candidate. */
+    struct mst_turn overtaker, found; /* the latest start that competes with all; its next value */
+};
+
+/* It keeps `seen` and `overtaker` for its waiters. Without kinds, there is no digest. */
+struct mst_digest {
+    MST_VEC(struct mst_waiter_kind) kinds;
+    uint64_t seen;
+};
+
+struct mst_stretch {
+    uint32_t begin, end; /* in mst_backlog.waiters */
+    struct mst_digest digest;
+};
+
 /* A pod that got a node, and the place that its entity had in the queue. */
 struct mst_start {
     uint32_t pod; /* row + 1; 0: none */
@@ -187,6 +206,7 @@ struct mst_backlog {
      * and the pods that have had a reservation since their last failure.
      */
     MST_VEC(struct mst_waiter *) waiters;
+    MST_VEC(struct mst_stretch) stretches;
     MST_VEC(struct mst_waiter *) by_entity; /* by mst_entity_slot; NULL: not waiting */
     struct mst_waiter *current;             /* whose failure is being submitted */
     bool repeated;                          /* with the same cause as before */
@@ -244,6 +264,11 @@ static inline int64_t mst_backlog_now(const struct mst_engine *engine)
     return engine->now_ns + engine->backlog->skew_ns;
 }
 
+static inline uint64_t mst_log_end(const struct mst_backlog *b)
+{
+    return b->log_first + b->log.n;
+}
+
 static inline bool mst_group_may_preempt(const struct mst_engine *engine,
                                          const struct mst_group_try *t)
 {
@@ -292,11 +317,28 @@ struct mst_waiter *mst_waiter_find(const struct mst_engine *engine, struct mst_r
 /* The entity must be queued or popped. */
 struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entity,
                                  const struct mst_framework *fw);
-/* Add it to mst_backlog.waiters, or remove it; both are idempotent. No waiter may have moved. */
-void mst_waiter_list(struct mst_engine *engine, struct mst_waiter *w);
+/* Takes it out of mst_backlog.waiters, and ends its time as a candidate. */
 void mst_waiter_unlist(struct mst_engine *engine, struct mst_waiter *w);
 /* Drops the waiters that have left the queue, and restores the order. O(1) if none has moved. */
 void mst_backlog_tidy(struct mst_engine *engine);
+
+/* ---- stretch.c ---- */
+
+/* Adds it to mst_backlog.waiters, unless it is there. No waiter may have moved. */
+void mst_waiter_list(struct mst_engine *engine, struct mst_waiter *w);
+void mst_waiter_take_out(struct mst_engine *engine, struct mst_waiter *w);
+/* Ends the digest of its stretch, so that its fields are its own again. `w` may be NULL. */
+void mst_waiter_touch(const struct mst_engine *engine, const struct mst_waiter *w);
+void mst_stretches_divide(struct mst_backlog *b);
+void mst_backlog_wake_first(struct mst_engine *engine);
+
+/* ---- digest.c ---- */
+
+/* Adds the next waiter in queue order, or returns false if it has to see every change itself. */
+bool mst_digest_add(struct mst_digest *d, struct mst_engine *engine, struct mst_waiter *w);
+/* Follows the changes up to now, or returns false if the waiters have to count them. */
+bool mst_digest_review(struct mst_digest *d, struct mst_engine *engine);
+void mst_digest_apply(const struct mst_digest *d, struct mst_waiter *w);
 
 /* ---- backlog_pods.c ---- */
 
@@ -310,6 +352,8 @@ bool mst_cond_is_wait(const struct mst_cond *cond);
 int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod);
 /* Parks a pod that has just failed, or lets it yield its turn. */
 void mst_pod_waiter_settle(struct mst_engine *engine, struct mst_waiter *w);
+/* Returns the last start on the node if that pod is still there, or NULL. */
+const struct mst_start *mst_last_start(const struct mst_engine *engine, uint32_t row);
 /* Makes a listed waiter that runs singly a candidate if the last start on the node overtook it. */
 void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint32_t row);
 /* Returns true also for a waiter that has reserved already. */
@@ -348,7 +392,11 @@ static inline bool mst_waiter_outdated_by(const struct mst_waiter *w, mst_rights
 void mst_backlog_index_holds(struct mst_engine *engine);
 /* Parks it and returns true if its need is not met. */
 bool mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w);
-void mst_backlog_wake_first(struct mst_engine *engine);
+/* Returns false if the node has too little free of the need's scarcest resource, or of devices. */
+bool mst_need_may_find(const struct mst_need *need, struct mst_cluster *c, uint32_t row);
+/* The reference: counts from that position on, and returns whether the digest has that result. */
+bool mst_digest_agrees(const struct mst_digest *d, struct mst_engine *engine, struct mst_waiter *w,
+                       uint64_t seen);
 
 /* True if the backlog has seen the nodes as they are, their pods aside. */
 bool mst_backlog_knows_nodes(const struct mst_engine *engine);

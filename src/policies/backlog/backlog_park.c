@@ -16,11 +16,6 @@ enum { LOG_MIN = 1024 };
 
 /* ---- changed nodes ---- */
 
-static uint64_t log_end(const struct mst_backlog *b)
-{
-    return b->log_first + b->log.n;
-}
-
 void mst_backlog_log(struct mst_backlog *b, uint32_t row)
 {
     if (b->log.n >= LOG_MIN + 8 * b->nodes.n) { /* a group that lags counts all nodes again */
@@ -135,6 +130,7 @@ static void review_needs(struct mst_engine *engine, bool all)
                                            mst_calloc(b->nodes.n + 1, sizeof(mst_verdict)) };
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
+        mst_waiter_touch(engine, w);
         /* The first of a line hands its need on, even after it was activated. */
         const bool counts =
             w->need.count && (w->line || mst_queue_entity(engine->queue, w->entity).parked);
@@ -198,7 +194,7 @@ static void start_over(struct mst_engine *engine)
     b->inventory_version = mst_devices_inventory_version(c->devices);
     b->stamps_given = c->nodes.stamps;
     b->change_end = mst_nodes_change_end(&c->nodes);
-    b->log_first = log_end(b);
+    b->log_first = mst_log_end(b);
     b->log.n = b->nodes.n = b->stamps.n = b->index.n = 0;
     b->index_stale = true;
     for (uint32_t row = 0; row < c->nodes.count; row++) {
@@ -317,11 +313,19 @@ struct count {
     bool kept_off; /* a reservation takes all the room of the last node */
 };
 
+bool mst_need_may_find(const struct mst_need *need, struct mst_cluster *c, uint32_t row)
+{
+    const struct mst_amount *scarce = need->requests;
+    if (need->request_count && mst_nodes_left(&c->nodes, scarce->resource, row) < scarce->amount)
+        return false;
+    return !need->devices_min || mst_devices_spare(c->devices, row) >= need->devices_min ||
+           !mst_need_counts_devices(need, c);
+}
+
 /* Returns false if the index shows that the node has no room. Sets need.preempts for the node. */
 static bool has_prospect(struct mst_cluster *c, const struct count *count, uint32_t row)
 {
     struct mst_need *need = &count->w->need;
-    const struct mst_amount *scarce = need->requests;
     const bool evicts =
         count->w->may_preempt &&
         (count->has_candidate ? count->has_candidate[row]
@@ -329,12 +333,7 @@ static bool has_prospect(struct mst_cluster *c, const struct count *count, uint3
     /* The holder of a spare device can be a victim on another node. */
     need->preempts = evicts || (need->device_class && count->w->may_preempt &&
                                 !mst_devices_held_there(c->devices, row));
-    if (evicts)
-        return true;
-    if (need->request_count && mst_nodes_left(&c->nodes, scarce->resource, row) < scarce->amount)
-        return false;
-    return !need->devices_min || mst_devices_spare(c->devices, row) >= need->devices_min ||
-           !mst_need_counts_devices(need, c);
+    return evicts || mst_need_may_find(need, c, row);
 }
 
 /* The reference for has_prospect. */
@@ -459,7 +458,7 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
             mst_vec_push(&w->rows, row);
         w->met_reservation |= count.kept_off;
     }
-    w->seen = log_end(b);
+    w->seen = mst_log_end(b);
     if (w->room >= w->need.count)
         recount(engine, &count);
     return w->room >= w->need.count;
@@ -477,26 +476,16 @@ bool mst_waiter_park(struct mst_engine *engine, struct mst_waiter *w)
     return !may_fit(engine, w, true) && mst_queue_park(engine->queue, w->entity);
 }
 
-void mst_backlog_wake_first(struct mst_engine *engine)
+bool mst_digest_agrees(const struct mst_digest *d, struct mst_engine *engine, struct mst_waiter *w,
+                       uint64_t seen)
 {
-    struct mst_backlog *b = engine->backlog;
-    if (b->scanned == log_end(b))
-        return;
-    for (uint32_t i = 0; i < b->waiters.n; i++) {
-        struct mst_waiter *w = b->waiters.v[i];
-        if (w->seen == log_end(b) && w->room < w->need.count)
-            continue;
-        if (!mst_queue_entity(engine->queue, w->entity).parked)
-            continue;
-        if (!mst_queue_would_lead(engine->queue, w->entity))
-            return;
-        /* One attempt lets its message name the reservation, or the free node would look lost. */
-        const bool met_before = w->met_reservation;
-        if (!w->need.count || may_fit(engine, w, w->seen < b->log_first) ||
-            w->met_reservation != met_before)
-            mst_queue_activate(engine->queue, w->applicant.entity, engine->now_ns);
-    }
-    b->scanned = log_end(b);
+    struct mst_waiter kept = *w;
+    mst_digest_apply(d, &kept);
+    const bool parked = mst_queue_entity(engine->queue, w->entity).parked;
+    w->seen = parked ? seen : w->seen;
+    return !(parked && may_fit(engine, w, false)) && d->kinds.n && w->room == kept.room &&
+           w->met_reservation == kept.met_reservation &&
+           !memcmp(&w->overtaker, &kept.overtaker, sizeof(kept.overtaker));
 }
 
 bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights)
@@ -513,8 +502,8 @@ bool mst_backlog_take_changes(struct mst_engine *engine)
     if (!b || !b->waiters.n)
         return false;
     mst_backlog_sync(engine);
-    const bool changed = b->scanned != log_end(b);
-    b->scanned = log_end(b);
+    const bool changed = b->scanned != mst_log_end(b);
+    b->scanned = mst_log_end(b);
     b->needs_changed = false;
     return changed;
 }
@@ -523,11 +512,13 @@ bool mst_backlog_may_fit(struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_backlog *b = engine->backlog;
     struct mst_waiter *w = b->by_entity.v[mst_entity_slot(entity)];
-    if (w->seen == log_end(b) && w->room < w->need.count && !w->outdated)
+    mst_waiter_touch(engine, w);
+    if (w->seen == mst_log_end(b) && w->room < w->need.count && !w->outdated)
         return false;
     const bool met_before = w->met_reservation;
     if (!w->need.count || may_fit(engine, w, w->seen < b->log_first))
         return true;
+    /* One attempt lets its message name the reservation, or the free node would look lost. */
     if (w->met_reservation != met_before)
         mst_queue_activate(engine->queue, entity, engine->now_ns);
     return false;

@@ -114,15 +114,20 @@ void mst_pod_waiter_consider(struct mst_engine *engine, struct mst_waiter *w)
         mst_reservation_consider(engine, w, true);
 }
 
-void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint32_t row)
+const struct mst_start *mst_last_start(const struct mst_engine *engine, uint32_t row)
 {
     const struct mst_start *start = &engine->backlog->nodes.v[row].started;
+    const struct mst_pod_row *p = start->pod ? &engine->cluster.pods.v[start->pod - 1] : NULL;
+    return p && p->live && p->node == row ? start : NULL;
+}
+
+void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint32_t row)
+{
+    const struct mst_start *start = mst_last_start(engine, row);
     const struct mst_cluster *c = &engine->cluster;
+    if (!start || (w->nominee && c->pods.v[w->need.pod].nominated != c->nodes.name[row]))
+        return; /* A nominee has its place already. */
     const uint32_t pod = start->pod - 1;
-    if (!start->pod || !c->pods.v[pod].live || c->pods.v[pod].node != row)
-        return;
-    if (w->nominee && c->pods.v[w->need.pod].nominated != c->nodes.name[row])
-        return; /* It has its place already. */
     /* A higher priority gives no right over another team queue. */
     const uint32_t team = c->pods.v[w->need.pod].team;
     const bool foreign = team && c->pods.v[pod].team && c->pods.v[pod].team != team;

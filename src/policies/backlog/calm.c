@@ -88,7 +88,7 @@ static bool concerns(const struct mst_calm *calm, struct mst_engine *engine, uin
 mst_calm_state mst_calm_review(struct mst_calm *calm, struct mst_engine *engine)
 {
     const struct mst_backlog *b = engine->backlog;
-    const uint64_t end = b->log_first + b->log.n;
+    const uint64_t end = mst_log_end(b);
     calm->valid &= calm->team && calm->to >= b->log_first;
     for (; calm->valid && calm->read < end; calm->read += calm->valid)
         calm->valid = !concerns(calm, engine, b->log.v[calm->read - b->log_first]);

@@ -91,6 +91,7 @@ void mst_line_leave(struct mst_engine *engine, struct mst_waiter *w)
     struct mst_line *line = w->line;
     if (!line)
         return;
+    mst_waiter_touch(engine, w);
     *(w->ahead ? &w->ahead->behind : &line->first) = w->behind;
     *(w->behind ? &w->behind->ahead : &line->last) = w->ahead;
     if (!line->first) {

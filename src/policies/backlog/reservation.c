@@ -82,6 +82,7 @@ static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reserva
 void mst_reservation_withdraw(struct mst_engine *engine, struct mst_waiter *w,
                               mst_reservation_end why)
 {
+    mst_waiter_touch(engine, w);
     w->candidate = w->displaced = false;
     release(engine, w, why);
     const struct mst_cond *published = mst_waiter_condition(&engine->cluster, w);
