@@ -142,6 +142,7 @@ struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entit
     mst_backlog_tidy(engine);
     w = mst_calloc(1, sizeof(*w));
     *w = (struct mst_waiter){ .entity = entity,
+                              .ns = mst_ref_meta(&engine->cluster, entity).ns,
                               .args = &fw->reservation,
                               .singly = mst_entity_runs_singly(&engine->cluster, entity),
                               .overtaker.since_ns = INT64_MIN };
@@ -424,7 +425,8 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group)
     const uint32_t root = mst_group_root(c, group);
     mst_backlog_note_change(engine);
     struct mst_waiter *w = mst_waiter_find(engine, mst_group_ref(c, root));
-    engine->backlog->changed |= w != NULL;
+    if (w)
+        engine->backlog->changed = w->updated = true;
     if (w && mst_queue_group(engine->queue, root).parked)
         mst_waiter_requeue(engine, w);
     /* The priority of its pods as victims may change. */

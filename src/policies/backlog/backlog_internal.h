@@ -87,6 +87,7 @@ struct mst_line {
 /* An entity whose last attempt failed. */
 struct mst_waiter {
     struct mst_ref entity;
+    mst_sym ns;
     bool moved;             /* within mst_backlog_tidy */
     bool listed;            /* in mst_backlog.waiters */
     uint32_t stretch, kind; /* indices, while it is listed and while that stretch has a digest */
@@ -134,6 +135,7 @@ struct mst_waiter {
     /* It rests until valid_ns, as long as `version` is that of the backlog. */
     uint64_t version;
     int64_t valid_ns, verified_ns;
+    bool updated;     /* A pod or group of it has been updated since its last turn. */
     bool current;     /* Its result was up to date after its turn in this round. */
     int64_t drain_ns; /* This is mst_drain_wait as of its last plan. */
     int64_t scale_ns; /* This is the largest mst_time_scale of its plans without a reservation. */

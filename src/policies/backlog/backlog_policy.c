@@ -26,6 +26,16 @@ static uint64_t times_key(const struct mst_engine *engine, uint32_t row)
     return mst_hash(parts, sizeof(parts));
 }
 
+/* Any update may gate a waiter. A member that joins or leaves also unparks its group. */
+static void note_update(const struct mst_engine *engine, uint32_t pod, bool unparks)
+{
+    struct mst_waiter *w = mst_waiter_find(engine, mst_pod_entity(&engine->cluster, pod));
+    if (w)
+        w->updated = true;
+    if (unparks)
+        mst_waiter_touch(engine, w);
+}
+
 static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
 {
     (void)pod;
@@ -54,8 +64,8 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     if (pod->u.pod.status.conditions.n)
         read_reservation(engine, row, &pod->u.pod);
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (b && (added || p->assigned)) /* A member that joins or leaves unparks its group. */
-        mst_waiter_touch(engine, mst_waiter_find(engine, mst_pod_entity(&engine->cluster, row)));
+    if (b)
+        note_update(engine, row, added || p->assigned);
     /* The hash of its node leaves out its labels and times. */
     if (b && (p->node != MST_ROW_NONE || p->nominated != MST_SYM_NONE) &&
         (engine->cluster.pods_matter || b->times_before != times_key(engine, row)))
@@ -70,7 +80,7 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     struct mst_backlog *b = engine->backlog;
     const uint32_t slot = mst_entity_slot(mst_pod_ref(row)),
                    node = engine->cluster.pods.v[row].node;
-    mst_waiter_touch(engine, mst_waiter_find(engine, mst_pod_entity(&engine->cluster, row)));
+    note_update(engine, row, true);
     if (b && b->index.n && (node >= b->nodes.n || b->nodes.v[node].first_hold))
         b->index_stale = true;
     if (!b || slot >= b->by_entity.n || !b->by_entity.v[slot])

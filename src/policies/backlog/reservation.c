@@ -447,7 +447,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
 {
     struct mst_backlog *b = engine->backlog;
     const int64_t now_ns = mst_backlog_now(engine);
-    w->reshuffles = false;
+    w->reshuffles = w->updated = false;
     if (w->candidate && !still_waits(engine, w))
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
     if (!w->candidate || (mst_plan_due(b, w) > now_ns && !(w->limit_ns && b->changed)))
@@ -456,9 +456,8 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
         w->plan_ns = mst_pause_until(now_ns, MST_MINUTE_NS);
         return;
     }
-    const mst_sym ns = mst_ref_meta(&engine->cluster, w->entity).ns;
     struct mst_waiter *loser = mst_reservation_loser(engine, w);
-    const bool admitted = mst_failed_plans_admit(failed, ns);
+    const bool admitted = mst_failed_plans_admit(failed, w->ns);
     if (!admitted && !w->limit_ns && loser != w)
         return;
     /* Holders and new nodes cannot wait, because the next attempt could take their capacity. */
@@ -473,7 +472,7 @@ static void take_turn(struct mst_engine *engine, struct mst_waiter *w,
     b->progressed |= !urgent && loser != w;
     w->version = b->version;
     if (admitted && loser != w && !w->plan.holds.n)
-        failed->ns[failed->n++] = ns;
+        failed->ns[failed->n++] = w->ns;
 }
 
 static void take_turns_by_policy(struct mst_engine *engine, struct mst_failed_plans *failed)
@@ -491,15 +490,48 @@ static void take_turns_by_policy(struct mst_engine *engine, struct mst_failed_pl
     mst_vec_done(&due);
 }
 
+/* The namespaces whose later candidates lose too. With more than there are holders, all do. */
+struct refusals {
+    uint64_t version;
+    uint32_t n;
+    mst_sym ns[MST_RESERVATIONS_MAX + 1];
+};
+
+/* Returns whether a displaced candidate would only be displaced again. */
+static bool loses_again(struct mst_engine *engine, struct mst_waiter *w, struct refusals *r)
+{
+    if (r->version != engine->backlog->version)
+        *r = (struct refusals){ .version = engine->backlog->version };
+    bool known = r->n == MST_COUNT(r->ns);
+    for (uint32_t i = 0; i < r->n && !known; i++)
+        known = r->ns[i] == w->ns;
+    mst_assert_slow(!known || mst_reservation_loser(engine, w) == w);
+    if (known || mst_reservation_loser(engine, w) != w)
+        return known;
+    r->ns[r->n++] = w->ns;
+    return true;
+}
+
 /* A plan does not depend on what the waiters behind it do, unless they displace a holder. */
-static void take_turns_in_order(struct mst_engine *engine, struct mst_failed_plans *failed)
+static void take_turns_in_order(struct mst_engine *engine, struct mst_failed_plans *failed,
+                                bool mending)
 {
     const struct mst_backlog *b = engine->backlog;
+    const int64_t now_ns = mst_backlog_now(engine),
+                  next_ns = mst_pause_until(now_ns, MST_MINUTE_NS);
+    struct refusals refusals = { 0 };
     const uint64_t displaced = b->counts.ended[MST_RESERVATION_DISPLACED];
     for (uint32_t i = 0; i < b->waiters.n; i++) {
         struct mst_waiter *w = b->waiters.v[i];
-        if (!w->mends)
+        const bool idle = w->displaced && w->valid_ns == INT64_MAX && !w->updated && !mending;
+        const bool due = mst_plan_due(b, w) <= now_ns;
+        mst_assert_slow(!idle || still_waits(engine, w));
+        if (idle && due && loses_again(engine, w, &refusals)) {
+            w->plan_ns = next_ns;
+            w->version = b->version;
+        } else if (!w->mends && (due || !idle)) {
             take_turn(engine, w, failed);
+        }
         w->current = w->version == b->version && !w->displaced;
     }
     for (uint32_t i = 0;
@@ -535,7 +567,7 @@ static void run_round(struct mst_engine *engine)
     if (engine->hooks.order_reservers[0])
         take_turns_by_policy(engine, &b->failed);
     else
-        take_turns_in_order(engine, &b->failed);
+        take_turns_in_order(engine, &b->failed, mending);
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = mending && b->version != version; /* A higher priority may have taken its node. */
     b->round_version = b->version;
