@@ -190,6 +190,13 @@ struct mst_watched_node {
     struct mst_start started; /* the last one here */
 };
 
+/* A pod on a node, as all the plans of a round see it (mst_running_list). */
+struct mst_running {
+    uint32_t pod, row, job; /* The job is an entity's slot. */
+    int32_t priority;       /* as a victim */
+    int64_t end_ns;         /* It is 0 unless the pod has declared an end within the horizon. */
+};
+
 struct mst_indexed_hold {
     uint32_t pod, holder, row, next;
     bool kept;
@@ -242,6 +249,9 @@ struct mst_backlog {
     MST_VEC(struct mst_waiter *) holders;
     MST_VEC(uint32_t) applied; /* members and replaced pods that have a turn in this trial */
     MST_VEC(uint32_t) backfilling;
+    MST_VEC(struct mst_running) running;
+    const struct mst_reservation_args *running_args; /* `running` is up to date for these. */
+    bool in_round;
     bool plans_alone;   /* the plan being tried ignores the reservations ahead */
     bool changed;       /* pods or nodes, since the last round of planning */
     bool nodes_changed; /* added or given other properties, since the last poll */
@@ -501,6 +511,12 @@ struct mst_leaving {
 /* False: the pod, which is on a node, is not expected to end. */
 bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, uint32_t pod,
                     struct mst_leaving *out);
+
+/* Fills mst_backlog.running. Within a round, it takes O(running pods) only once. */
+void mst_running_list(struct mst_engine *engine, const struct mst_outlook *o);
+/* Returns the result of mst_pod_leaves, mostly without reading the pod. */
+bool mst_running_leaves(const struct mst_cluster *c, const struct mst_outlook *o,
+                        const struct mst_running *r, struct mst_leaving *out);
 
 /* ---- reservation_plan.c ---- */
 

@@ -6,6 +6,7 @@
  * Source:     spec/reservations.md 3.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/prefetch.h"
 #include "cluster/victims.h"
 #include "packing/accelerators.h"
 
@@ -194,6 +195,46 @@ bool mst_pod_leaves(const struct mst_cluster *c, const struct mst_outlook *o, ui
         out->until_ns = out->end_ns + o->patience_ns;
     out->end_ns = MST_MAX(out->end_ns, o->now_ns);
     return out->until_ns > o->now_ns;
+}
+
+void mst_running_list(struct mst_engine *engine, const struct mst_outlook *o)
+{
+    struct mst_backlog *b = engine->backlog;
+    const struct mst_cluster *c = &engine->cluster;
+    if (b->running_args == o->waiter->args)
+        return;
+    const struct mst_waiter nobody = { mst_pod_ref(c->pods.n), .args = o->waiter->args };
+    const struct mst_outlook plain = { .waiter = &nobody, .now_ns = o->now_ns };
+    b->running_args = b->in_round ? nobody.args : NULL;
+    b->running.n = 0;
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        mst_prefetch_pods(c, NULL, row);
+        for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
+             pod = c->pods.v[pod].node_next) {
+            struct mst_leaving l;
+            const bool declared =
+                mst_pod_leaves(c, &plain, pod, &l) && !l.assumed && l.known_ns == INT64_MAX;
+            mst_vec_push(&b->running,
+                         (struct mst_running){ pod, row, mst_entity_slot(mst_pod_entity(c, pod)),
+                                               mst_pod_victim_priority(c, pod),
+                                               declared ? l.end_ns : 0 });
+        }
+    }
+}
+
+bool mst_running_leaves(const struct mst_cluster *c, const struct mst_outlook *o,
+                        const struct mst_running *r, struct mst_leaving *out)
+{
+    const struct mst_waiter *w = o->waiter;
+    const bool may_evict = w->may_preempt && (c->victim_rule || r->priority < o->priority);
+    if (!r->end_ns || may_evict || w->lapsed || r->job == mst_entity_slot(w->entity))
+        return mst_pod_leaves(c, o, r->pod, out);
+    mst_assert_slow(mst_pod_leaves(c, o, r->pod, out) && out->row == r->row &&
+                    out->end_ns == r->end_ns && out->until_ns == r->end_ns + o->patience_ns &&
+                    out->known_ns == INT64_MAX && !out->assumed);
+    *out = (struct mst_leaving){ r->pod,    r->row, r->end_ns, r->end_ns + o->patience_ns,
+                                 INT64_MAX, false };
+    return true;
 }
 
 int64_t mst_expected_end(struct mst_engine *engine, struct mst_ref entity,

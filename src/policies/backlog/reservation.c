@@ -562,12 +562,15 @@ static void run_round(struct mst_engine *engine)
     if (!b->unfinished)
         b->round_steps = b->failed.n = 0;
     b->unfinished = b->progressed = false;
+    b->in_round = true;
     const bool mending = take_turns_of_broken(engine, &b->failed);
     const uint64_t version = b->version;
     if (engine->hooks.order_reservers[0])
         take_turns_by_policy(engine, &b->failed);
     else
         take_turns_in_order(engine, &b->failed, mending);
+    b->in_round = false;
+    b->running_args = NULL;
     mst_assert(b->holders.n <= MST_RESERVATIONS_MAX);
     b->changed = mending && b->version != version; /* A higher priority may have taken its node. */
     b->round_version = b->version;

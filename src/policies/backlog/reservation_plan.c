@@ -15,7 +15,6 @@
 #include "cluster/affinity.h"
 #include "cluster/closing.h"
 #include "cluster/nominees.h"
-#include "cluster/prefetch.h"
 #include "cluster/whatif.h"
 #include "context/work.h"
 #include "cycle/pool_passes.h"
@@ -24,7 +23,7 @@
 #include "placement/domains.h"
 #include "placement/probe.h"
 
-enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8, LATER_STARTS_MAX = 3 };
+enum { GROWTH = 4, TRIAL_BUDGET_SHARE = 8, LATER_STARTS_MAX = 3, FIRST_LOOK_S = 300 };
 
 void mst_plan_trial_begin(struct mst_plan_trial *trial, struct mst_engine *engine,
                           const struct mst_waiter *w, bool alone)
@@ -64,6 +63,7 @@ struct planner {
     uint32_t leaving_count;
     int64_t known_ns;     /* This is the earliest of all running pods. */
     struct mst_heap rest; /* sorted on demand: most plans need a short prefix */
+    int64_t heaped_s;     /* The pods that end earlier have been put into `rest`. */
     uint32_t *order;
     uint32_t sorted;
     uint32_t removed;                /* the prefix that is off its nodes */
@@ -100,36 +100,32 @@ static bool ends_before(const void *ctx, uint32_t a, uint32_t b)
 static void collect(struct planner *p, const struct mst_outlook *outlook)
 {
     struct mst_cluster *c = p->placer.cluster;
-    size_t running = c->stand_ins;
-    for (uint32_t row = 0; row < c->nodes.count; row++)
-        running += c->nodes.pod_count[row];
+    const struct mst_backlog *b = p->engine->backlog;
+    mst_running_list(p->engine, outlook);
+    const size_t running = (size_t)c->stand_ins + b->running.n;
     p->leaving = mst_arena_alloc(p->placer.arena, running * sizeof(*p->leaving));
     p->order = mst_arena_alloc(p->placer.arena, running * sizeof(*p->order));
     uint32_t n = 0;
     /* The end of a pod on any node makes room under a queue's limit. */
     const bool *matters =
         c->limits || !c->nodes.count ? NULL : mst_rows_that_matter(&p->placer, &p->gang);
-    for (uint32_t row = 0; row < c->nodes.count; row++) {
-        if (matters && !matters[row])
+    for (uint32_t i = 0; i < b->running.n; i++) {
+        if (matters && !matters[b->running.v[i].row])
             continue;
-        mst_prefetch_pods(c, NULL, row);
-        uint32_t pod = c->nodes.first_pod[row];
-        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
-            p->order[n] = n;
-            const bool leaves = mst_pod_leaves(c, outlook, pod, &p->leaving[n]);
-            p->known_ns = MST_MIN(p->known_ns, p->leaving[n].known_ns);
-            n += leaves;
-        }
-        /* A stand-in is expected to stay as its pod would have. Vacated room is never planned. */
-        pod = c->stand_ins && p->gang.member_count ? mst_cluster_nominated_first(c, row)
-                                                   : (uint32_t)MST_ROW_NONE;
+        const bool leaves = mst_running_leaves(c, outlook, &b->running.v[i], &p->leaving[n]);
+        p->known_ns = MST_MIN(p->known_ns, p->leaving[n].known_ns);
+        n += leaves;
+    }
+    /* A stand-in is expected to stay as its pod would have. Vacated room is never planned. */
+    const uint32_t rows = c->stand_ins && p->gang.member_count ? c->nodes.count : 0;
+    for (uint32_t row = 0; row < rows; row++) {
+        uint32_t pod =
+            matters && !matters[row] ? (uint32_t)MST_ROW_NONE : mst_cluster_nominated_first(c, row);
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
             if (c->pods.v[pod].nominee >= MST_NOMINEE_MOVE &&
                 mst_nominee_blocks(c, pod, mst_pod_ref(p->gang.members->pod)) &&
-                mst_pod_leaves(c, outlook, pod, &p->leaving[n])) {
-                p->order[n] = n;
+                mst_pod_leaves(c, outlook, pod, &p->leaving[n]))
                 p->leaving[n++].row = row;
-            }
     }
     p->leaving_count = n;
     p->levels = is_pod(&p->gang) ? NULL : mst_compact_levels(&p->placer, &p->gang);
@@ -138,16 +134,30 @@ static void collect(struct planner *p, const struct mst_outlook *outlook)
                   : NULL;
     p->rest = (struct mst_heap){ .before = ends_before, .ctx = p };
     (void)mst_nodes_rank(&c->nodes);
-    mst_heap_build(&p->rest, p->order, n);
     /* Pending pods stand for the waiters, which the round visits. */
     p->engine->backlog->round_steps += c->pods.n + c->nodes.count;
+}
+
+/* Each call looks GROWTH times as far ahead. Only pods of one second are not ordered by time. */
+static void heap_more(struct planner *p)
+{
+    const int64_t now_s = mst_backlog_now(p->engine) / MST_NS_PER_S, from_s = p->heaped_s;
+    p->heaped_s = now_s + (from_s ? GROWTH * (from_s - now_s) : FIRST_LOOK_S);
+    for (uint32_t i = 0; i < p->leaving_count; i++) {
+        const int64_t end_s = p->leaving[i].end_ns / MST_NS_PER_S;
+        if (end_s < p->heaped_s && end_s >= from_s)
+            mst_heap_put(&p->rest, i);
+    }
 }
 
 static const struct mst_leaving *nth(struct planner *p, uint32_t i)
 {
     mst_assert(i < p->leaving_count);
-    while (p->sorted <= i)
+    while (p->sorted <= i) {
+        while (!p->rest.count)
+            heap_more(p);
         p->order[p->sorted++] = mst_heap_pop(&p->rest);
+    }
     return &p->leaving[p->order[i]];
 }
 
