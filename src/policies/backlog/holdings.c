@@ -55,22 +55,32 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
                                                meta.name, mst_sym_str(c->syms, node), pod });
 }
 
+static void add_pod(struct survey *s, uint32_t pod)
+{
+    const struct mst_pod_row *p = &s->cluster->pods.v[pod];
+    if (!s->with_dormant && mst_nominee_is_dormant(s->cluster, pod))
+        return;
+    if (p->nominee == MST_NOMINEE_RESTART)
+        add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
+    else if (mst_pod_stands_in(p))
+        add_item(s, MST_HOLDING_MOVE, pod, p->nominated);
+    else if (p->placeholder)
+        add_item(s, MST_HOLDING_PLACEHOLDERS, pod, p->assumed ? p->node_name : p->nominated);
+    else if (!p->assigned && !p->assumed)
+        add_item(s, MST_HOLDING_NOMINATION, pod, p->nominated);
+}
+
 static void collect(struct survey *s, const struct mst_engine *engine)
 {
     const struct mst_cluster *c = s->cluster;
-    const bool any = c->nominated_pod_count || engine->adapters;
-    for (uint32_t pod = 0; pod < c->pods.n && any; pod++) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!s->with_dormant && mst_nominee_is_dormant(c, pod))
-            continue;
-        if (p->nominee == MST_NOMINEE_RESTART)
-            add_item(s, MST_HOLDING_RESTART, pod, p->nominated);
-        else if (mst_pod_stands_in(p))
-            add_item(s, MST_HOLDING_MOVE, pod, p->nominated);
-        else if (p->live && p->placeholder)
-            add_item(s, MST_HOLDING_PLACEHOLDERS, pod, p->assumed ? p->node_name : p->nominated);
-        else if (p->live && !p->assigned && !p->assumed && p->nominated != MST_SYM_NONE)
-            add_item(s, MST_HOLDING_NOMINATION, pod, p->nominated);
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        uint32_t pod = mst_cluster_nominated_first(c, row);
+        for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
+            if (!c->pods.v[pod].assumed)
+                add_pod(s, pod);
+        for (pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
+            if (c->pods.v[pod].placeholder && c->pods.v[pod].assumed)
+                add_pod(s, pod);
     }
     for (uint32_t h = 0; engine->backlog && h < engine->backlog->holders.n; h++) {
         const struct mst_waiter *w = engine->backlog->holders.v[h];
@@ -93,8 +103,9 @@ static int by_holder_and_node(const void *a, const void *b, void *ctx)
 {
     const struct item *x = a, *y = b;
     (void)ctx;
-    const int order = compare_holders(x, y);
-    return order ? order : mst_str_cmp(x->node, y->node);
+    int order = compare_holders(x, y);
+    order = order ? order : mst_str_cmp(x->node, y->node);
+    return order ? order : (x->pod > y->pod) - (x->pod < y->pod);
 }
 
 static void add(int64_t *sum, int64_t amount)

@@ -44,7 +44,7 @@ typedef MST_LIST(struct mst_holding) mst_holdings;
 
 /* "placeholders", "nomination", "reservation", "restart" or "move". */
 const char *mst_holding_kind_name(mst_holding_kind kind);
-/* By kind, namespace and name; in `arena`. Not during an attempt or a preview. O(pods). */
+/* By kind, namespace and name; in `arena`. Not during an attempt or a preview. O(placed pods). */
 mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena);
 /* This adds the places of lost members that still terminate, and so still use them. */
 mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena);
