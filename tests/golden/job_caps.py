@@ -77,6 +77,19 @@ class Stopped(Case):
         self.expect(run(2, 1, *parts), y=[2000])
         self.expect(run(2, 2, *parts), g=[3000], y=[])
 
+    def test_small_jobs_do_not_starve_a_gang_of_its_slot(self):
+        small = [pod(f"t/s{i}", gpus=0, at=2 + 300 * i, run=1000) for i in range(12)]
+        others = [pod(f"u/o{i}", at=500 * i, run=990, deadline=990) for i in range(8)]
+        for cap in 1, 2:
+            result = run(2, cap, small, others, job("t/g", 2, at=1))
+            assert result.starts["g"] and result.starts["g"][0] <= 2000, result.starts
+
+    def test_a_reserved_slot_is_free_when_the_reservation_ends(self):
+        parts = pod("u/x", deadline=3000), members("t/g", 2, at=1, delete=2500), pod("t/b", gpus=0, at=2000)
+        result = run(2, 1, *parts)
+        self.expect(result, b=[2500])
+        assert "running 0, reserved 1, maxRunningJobs 1" in result.text
+
     def test_it_is_no_demand(self):
         waiting = [pod(f"{ns}/w{i}", at=1) for ns in "tu" for i in range(4)]
         result = Run(nodes(4), pod("t/a"), waiting, teams=[capped("t", 1, 8), team("u", 8)], until=60)

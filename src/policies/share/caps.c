@@ -1,6 +1,7 @@
 /*
  * caps.c - counts each job once against the maxRunningJobs on its path, and stops the next one.
  */
+#include "backlog/backlog.h"
 #include "share/share_internal.h"
 
 static uint64_t stakes_of(const struct mst_share *s, uint32_t team, uint64_t job_id)
@@ -31,15 +32,51 @@ void mst_stake_add(struct mst_share *s, struct mst_stake stake, int sign)
     }
 }
 
+/* Smaller jobs must not take the slot of a job that reserves nodes, or it would never start. */
+static int64_t reserved_ahead(const struct mst_share *s, const struct mst_share_job *job,
+                              uint32_t team)
+{
+    struct mst_ref entity;
+    int64_t count = 0;
+    bool earlier = true;
+    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &entity); i++) {
+        const struct mst_share_job *other = mst_pending_job(s, mst_entity_slot(entity));
+        earlier &= other != job;
+        if (other && other->id && mst_team_within(s->ledger.tree, other->leaf, team) &&
+            !stakes_of(s, team, other->id))
+            count +=
+                other->leaf == job->leaf ? mst_roster_before(&other->entry, &job->entry) : earlier;
+    }
+    return count;
+}
+
+/* A cap that is reached comes before one that only reservations fill, and has nothing `kept`. */
 struct mst_stop mst_cap_stop(const struct mst_share *s, const struct mst_share_job *job)
 {
+    struct mst_stop stop = { 0 };
     MST_EACH_ANCESTOR (team, s, job->id && !job->running ? job->leaf : MST_TEAM_NONE) {
         const struct mst_opt_int cap = s->ledger.tree->teams.v[team].max_running_jobs;
         const uint64_t own = cap.set ? stakes_of(s, team, job->id) : MST_STAKE_FIRM;
-        const int64_t others = s->teams[team].counted_jobs - (own > 0);
-        if (own < MST_STAKE_FIRM && others >= cap.value)
-            return (struct mst_stop){ MST_STOP_JOBS, team, .requested = 1, .used = others,
-                                      .bound = cap.value };
+        struct mst_stop at = { MST_STOP_JOBS, team, .requested = 1,
+                               .used = s->teams[team].counted_jobs - (own > 0),
+                               .bound = cap.value };
+        if (own < MST_STAKE_FIRM && at.used >= at.bound)
+            return at;
+        at.kept = own ? 0 : reserved_ahead(s, job, team);
+        if (at.kept && at.used + at.kept >= at.bound)
+            stop = at;
     }
-    return (struct mst_stop){ 0 };
+    return stop;
+}
+
+uint64_t mst_cap_reservers(const struct mst_share *s)
+{
+    struct mst_ref entity;
+    uint64_t hash = 0;
+    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &entity); i++) {
+        const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
+        if (job && job->id)
+            hash = mst_hash_mix(hash + job->leaf, mst_hash(&job->entry, sizeof(job->entry)));
+    }
+    return hash;
 }

@@ -213,9 +213,15 @@ static bool counts(struct mst_share *s, struct mst_share_job *job)
     return pools->viable != 0;
 }
 
+static bool is_capped(const struct mst_share *s, const struct mst_share_job *job)
+{
+    const struct mst_stop stop = mst_cap_stop(s, job);
+    return stop.kind != MST_STOP_NONE && !stop.kept;
+}
+
 void mst_job_recount(struct mst_share *s, struct mst_share_job *job)
 {
-    set_counted(s, job, counts(s, job) && !mst_cap_stop(s, job).kind);
+    set_counted(s, job, counts(s, job) && !is_capped(s, job));
 }
 
 /* ---- updates ---- */
@@ -398,7 +404,7 @@ void mst_job_check(struct mst_share *s, uint32_t slot)
         read_pending(s, slot, &fresh, job->pools);
     mst_assert(fresh.leaf == job->leaf && fresh.hold == job->hold && fresh.waits == job->waits);
     mst_assert(fresh.running == job->running && fresh.shape == job->shape && fresh.id == job->id);
-    mst_assert(job->counted == (fresh.next && counts(s, &fresh) && !mst_cap_stop(s, job).kind));
+    mst_assert(job->counted == (fresh.next && counts(s, &fresh) && !is_capped(s, job)));
     for (uint32_t r = 0; job->counted && r < s->ledger.counters.n; r++)
         mst_assert(fresh.pending && fresh.pending[r] == job->pending[r]);
     mst_free(fresh.next);

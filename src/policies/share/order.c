@@ -328,6 +328,11 @@ static void review_calm(struct mst_share *s, uint32_t team, bool possible)
 static void take_changes(struct mst_share *s)
 {
     const struct mst_team_tree *tree = s->ledger.tree;
+    if (s->cap_reservers != mst_cap_reservers(s)) {
+        s->cap_reservers = mst_cap_reservers(s);
+        mst_group_log_add(&s->loosened, MST_TEAM_ROOT);
+        mst_group_log_add(&s->tightened, MST_TEAM_ROOT);
+    }
     for (uint32_t i = 0; tree && i < s->loosened.rows.n; i++)
         for (uint32_t team = s->loosened.rows.v[i]; team < tree->teams.v[s->loosened.rows.v[i]].end;
              team++)

@@ -74,11 +74,11 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
         return hold_text(s, slot, arena);
     const struct mst_syms *syms = s->engine->syms;
     if (stop->kind == MST_STOP_JOBS)
-        return mst_arena_printf(arena,
-                                PREFIX
-                                "\"%s\" starts no more jobs: running %lld, maxRunningJobs %lld",
-                                mst_sym_str(syms, s->teams[stop->team].name).p,
-                                (long long)stop->used, (long long)stop->bound);
+        return mst_arena_printf(
+            arena, PREFIX "\"%s\" starts no more jobs: running %lld%s, maxRunningJobs %lld",
+            mst_sym_str(syms, s->teams[stop->team].name).p, (long long)stop->used,
+            stop->kept ? mst_arena_printf(arena, ", reserved %lld", (long long)stop->kept).p : "",
+            (long long)stop->bound);
     const struct mst_team_counter *counter = &s->ledger.counters.v[stop->counter];
     const struct mst_str resource = mst_sym_str(syms, counter->name);
     const bool cluster = stop->team == MST_TEAM_ROOT;

@@ -214,6 +214,7 @@ struct mst_share {
     struct mst_group_log held; /* It has the rows of all stand-ins, and some former ones. */
     struct mst_map stakes;     /* by capped team and job: the sum of the weights */
     bool recount;              /* A cap has begun or ceased to stop jobs. */
+    uint64_t cap_reservers;    /* as last seen */
     uint32_t team_count;
     struct mst_team_state *teams; /* without a tree, only the cluster */
     struct mst_rank *ranks;
@@ -357,6 +358,8 @@ void mst_load_settle(struct mst_share *s, uint32_t team, uint32_t counter);
 void mst_stake_add(struct mst_share *s, struct mst_stake stake, int sign);
 /* Returns the first maxRunningJobs on the job's path that stops it. */
 struct mst_stop mst_cap_stop(const struct mst_share *s, const struct mst_share_job *job);
+/* Returns a hash of the jobs in capped leaves that reserve nodes. No event tells of a change. */
+uint64_t mst_cap_reservers(const struct mst_share *s);
 
 /* ---- holds.c ---- */
 

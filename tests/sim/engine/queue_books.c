@@ -3,6 +3,8 @@
  */
 #include "holds.h"
 
+#include "backlog/backlog.h"
+
 /* ---- amounts ---- */
 
 void sim_amounts_add(struct sim_amounts *sum, struct sim_amounts amounts, int times)
@@ -344,6 +346,11 @@ static int jobs_beside(const struct sim *s, const struct sim_plan *plan, int pod
     SIM_EACH_HOLD (h, &s->holds)
         if (!plan->unopposed && sim_hold_charge(s, h).maybe >> queue & 1)
             count += (int)MST_MAX(h->amounts.n[SIM_POD_COUNT], (int64_t)1);
+    if (plan->unopposed)
+        return count;
+    struct mst_ref holder;
+    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &holder); i++)
+        count++;
     return count;
 }
 
