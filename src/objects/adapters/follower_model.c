@@ -72,9 +72,8 @@ static void copy_terms(struct mst_arena *arena, struct mst_doc *to, const struct
 static struct mst_doc *reduced_spec(struct mst_arena *arena, const struct mst_value *spec)
 {
     static const char *const copied[] = {
-        "nodeSelector",   "affinity.nodeAffinity", "tolerations", "topologySpreadConstraints",
-        "overhead",       "activeDeadlineSeconds", "hostNetwork", "resources",
-        "resourceClaims",
+        "nodeSelector", "affinity.nodeAffinity", "tolerations", "topologySpreadConstraints",
+        "overhead",     "activeDeadlineSeconds", "hostNetwork", "resources",
     };
     struct mst_doc *pod = mst_doc_new(arena, MST_OBJECT);
     struct mst_doc *to = mst_doc_at(arena, pod, "spec", MST_OBJECT);
@@ -82,6 +81,8 @@ static struct mst_doc *reduced_spec(struct mst_arena *arena, const struct mst_va
         copy_containers(arena, to, spec, container_lists[i]);
     for (size_t i = 0; i < MST_COUNT(copied); i++)
         mst_doc_put(arena, to, copied[i], mst_value_at(spec, copied[i]));
+    if (list_at(spec, "resourceClaims")->n) /* Each byte counts towards maxPlaceholders. */
+        mst_doc_put(arena, to, "resourceClaims", list_at(spec, "resourceClaims"));
     copy_terms(arena, to, spec, "affinity.podAffinity." REQUIRED);
     copy_terms(arena, to, spec, "affinity.podAntiAffinity." REQUIRED);
     mst_redact(pod, MST_STR("v1"), MST_STR("Pod"));
