@@ -86,8 +86,14 @@ void mst_queue_choose(struct mst_queue *queue, struct mst_ref entity)
 
 void mst_q_unpark(struct mst_queue *queue, uint32_t group)
 {
-    if (group < queue->groups.n && queue->groups.v[group].e.parked)
-        mst_q_enter_heap(queue, mst_q_group_id(group), MST_STORE_ERROR_BACKOFF);
+    if (group >= queue->groups.n || !queue->groups.v[group].e.parked)
+        return;
+    /* A Job's pods come and go just when nodes become free, which a backoff would give away. */
+    if (queue->o.cluster->groups.v[group].policy != MST_POLICY_GANG) {
+        queue->groups.v[group].e.backoff_ns = queue->groups.v[group].e.queued_ns - MST_Q_SECOND;
+        queue->groups.v[group].e.timed_retry = true;
+    }
+    mst_q_enter_heap(queue, mst_q_group_id(group), MST_STORE_ERROR_BACKOFF);
 }
 
 void mst_queue_requeue(struct mst_queue *queue, struct mst_ref entity, int64_t now_ns)
