@@ -12,7 +12,7 @@
 static bool are_of_one_kind(const struct mst_waiter *a, const struct mst_waiter *b)
 {
     const struct mst_need *x = &a->need, *y = &b->need;
-    return x->requests->amount == y->requests->amount &&
+    return !x->request_count == !y->request_count && x->requests->amount == y->requests->amount &&
            x->requests->resource == y->requests->resource && x->devices_min == y->devices_min &&
            x->priority == y->priority && a->may_preempt == b->may_preempt &&
            !memcmp(x->eligible, y->eligible, x->eligible_words * sizeof(*x->eligible));
@@ -63,7 +63,7 @@ static bool is_kept_off(const struct mst_engine *engine, const struct mst_waiter
         else if (respected >> b->index.v[i - 1].holder & 1)
             left -= amount;
     }
-    return scarce->amount && left < scarce->amount;
+    return kind->first->need.request_count && left < scarce->amount;
 }
 
 /* Returns whether the waiters have to count. If not, `found` covers the last start on the node. */
