@@ -133,12 +133,11 @@ for source in ConfigMap Volcano KAI; do
     equals; job a a 0 4 2; job b b 10 2 2
     gives 'only the surplus is evicted' 'a=2 b=2' a=2
 
-    for mode in Guarantee:1 Share:2; do
-        begin 4 "${mode%:*}"
+    for mode in Guarantee Share; do
+        begin 4 "$mode"
         queue p 16; queue a 8 parent=p; queue b 8 parent=p; queue q 16; queue c 16 parent=q
         job c c 0 4 1; job a a 10 4 1
-        pods=${mode#*:}
-        gives "an idle sibling, by ${mode%:*}" "a=$pods c=$((4 - pods))" "c=$pods"
+        gives "a team claims the guarantee of an idle sibling, by $mode" 'a=2 c=2' c=2
     done
 
     if [ $source != Volcano ]; then

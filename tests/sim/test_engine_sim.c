@@ -11,7 +11,7 @@
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
  *     test_engine_sim --scenario NAME       one fixed scenario, traced
- *     ... --only returns                    just the world of engine/returns.c
+ *     ... --only WORLD                      just that of engine/returns.c or engine/evictions.c
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
@@ -45,7 +45,7 @@ struct tally {
 
 static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT, jobs = 1;
 static struct sim_options common;
-static bool only_returns;
+static bool only_returns, only_evictions;
 static char feature_flags[200];                  /* a seed repeats only with these */
 static volatile unsigned long long running_seed; /* for the signal handler */
 
@@ -139,11 +139,13 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
 static void run_share(uint64_t job, struct tally *tally)
 {
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
-        run_seed(seed, RETURNS, tally);
-        if (only_returns)
+        if (!only_evictions)
+            run_seed(seed, RETURNS, tally);
+        if (!only_returns)
+            run_seed(seed, EVICTIONS, tally);
+        if (only_returns || only_evictions)
             continue;
         run_seed(seed, MUSTER, tally);
-        run_seed(seed, EVICTIONS, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
             run_seed(seed, CONTEST + round, tally);
@@ -193,7 +195,8 @@ static void test_engine_sim(struct mst_test *t)
     t_int(t, all->failures, 0);
     for (int i = 0; i < SIM_COUNTS; i++) {
         printf("# %9llu %s\n", (unsigned long long)all->counts[i], descriptions[i]);
-        if (!all->counts[i] && seed_count >= SEEDS_LONG && !common.without && !only_returns)
+        if (!all->counts[i] && seed_count >= SEEDS_LONG && !common.without && !only_returns &&
+            !only_evictions)
             t_fail(t, "never exercised: %s", descriptions[i]);
     }
     munmap(all, size);
@@ -229,8 +232,11 @@ static bool take_option(const char *flag, const char *value)
             common.script = x;
             return true;
         }
-    if (!strcmp(flag, "--only"))
-        return only_returns = !strcmp(value, sim_returns.name);
+    if (!strcmp(flag, "--only")) {
+        only_returns = !strcmp(value, sim_returns.name);
+        only_evictions = !strcmp(value, sim_evictions.name);
+        return only_returns || only_evictions;
+    }
     if (*end || !n || *value == '-')
         return false;
     if (!strcmp(flag, "--seed")) {

@@ -79,7 +79,12 @@ bool mst_backlog_reserved_member(const struct mst_engine *engine, uint32_t i, ui
                                  uint32_t *ret_pod, uint32_t *ret_row);
 /* This says which jobs of other team queues pass a reservation. */
 typedef enum { MST_YIELDS_TO_NONE, MST_YIELDS_TO_ENTITLED, MST_YIELDS_TO_ALL } mst_yields;
-void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yields);
+struct mst_yielding {
+    mst_yields to;
+    uint32_t
+        from_level; /* At the levels before this one (share/bounds.h), a guarantee covers it. */
+};
+void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, struct mst_yielding yielding);
 /* Whether a listed entity may have begun to fit since the last call. */
 bool mst_backlog_take_changes(struct mst_engine *engine);
 /* Whether that parked entity is worth an attempt. It may activate one that has news to report. */
@@ -104,7 +109,8 @@ void mst_backlog_invalidate(struct mst_engine *engine, uint32_t group);
 /* Whether its profile and preemptionPolicy let a queued entity evict. */
 bool mst_queued_may_preempt(const struct mst_engine *engine, struct mst_ref entity);
 /* Of a parked entity. Returns true if it has to count again because they have changed. */
-bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights);
+bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity,
+                             mst_rights_by_level rights);
 /* The node has a new candidate for eviction, although its pods are the same. */
 void mst_backlog_recount_node(struct mst_engine *engine, uint32_t row);
 /* A preview has removed the nodes that it added: the rows are those of `set_generation` again. */

@@ -108,18 +108,18 @@ struct mst_waiter {
     struct mst_need need; /* without one, a parked pod is attempted when its turn comes */
     struct mst_applicant applicant;
     bool may_preempt;
-    bool held;              /* see mst_backlog_note_hold */
-    bool met_reservation;   /* one has kept it off a node with room */
-    uint8_t rights;         /* mst_rights: the least with which `rows` were counted */
-    bool outdated;          /* it has more by now */
-    MST_VEC(uint32_t) rows; /* includes every node with room; may have duplicates */
-    int64_t room;           /* If it is below the need, no domain has more. */
-    uint64_t seen;          /* position in the log of changed nodes */
+    bool held;                  /* see mst_backlog_note_hold */
+    bool met_reservation;       /* one has kept it off a node with room */
+    mst_rights_by_level rights; /* mst_rights: the least with which `rows` were counted */
+    bool outdated;              /* it has more by now */
+    MST_VEC(uint32_t) rows;     /* includes every node with room; may have duplicates */
+    int64_t room;               /* If it is below the need, no domain has more. */
+    uint64_t seen;              /* position in the log of changed nodes */
 
     bool candidate; /* it has something to reserve for, and preemption does not help */
     bool expedited, lapsed;
     bool extended; /* A restart in its way has moved `limit_ns`, which it does once. */
-    mst_yields yields;
+    struct mst_yielding yields;
     bool awaits_nodes;      /* see mst_reservation_await_nodes */
     bool nodes_changed;     /* A node that it may be able to use has changed since the last poll. */
     bool backfilled;        /* the entity being attempted may use its nodes */
@@ -396,9 +396,9 @@ void mst_backlog_sync(struct mst_engine *engine);
 void mst_backlog_expect_pod(struct mst_engine *engine, uint32_t pod);
 void mst_backlog_log(struct mst_backlog *b, uint32_t row);
 /* Returns whether it has to count again. With fewer rights, a nominee may lose its victims. */
-static inline bool mst_waiter_outdated_by(const struct mst_waiter *w, mst_rights rights)
+static inline bool mst_waiter_outdated_by(const struct mst_waiter *w, mst_rights_by_level rights)
 {
-    return w->nominee ? rights != w->rights : rights > w->rights;
+    return w->nominee ? rights != w->rights : mst_rights_exceed(rights, w->rights);
 }
 /* Brings mst_watched_node.first_hold up to date. */
 void mst_backlog_index_holds(struct mst_engine *engine);

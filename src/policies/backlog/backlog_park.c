@@ -430,15 +430,15 @@ static bool may_fit(struct mst_engine *engine, struct mst_waiter *w, bool all)
     struct count count = { .w = w };
     if (w->may_preempt)
         count.bound = mst_victim_bound_of(&engine->cluster, w->applicant.entity);
-    const mst_rights rights = mst_rights_of(&engine->cluster, w->applicant.entity);
-    all |= rights > w->rights;
-    w->rights = (uint8_t)rights;
+    const mst_rights_by_level rights = mst_all_rights_of(&engine->cluster, w->applicant.entity);
+    all |= mst_rights_exceed(rights, w->rights);
+    w->rights = rights;
     w->outdated = false;
     if (all)
         w->room = w->rows.n = 0;
     const uint32_t end = all ? b->nodes.n : b->log.n;
     /* A job that reclaims has to ask about most pods for these, and usually finds room sooner. */
-    const uint32_t marks_at = rights >= MST_RIGHTS_ENTITLED ? end / 16 : 0;
+    const uint32_t marks_at = mst_rights_at(rights, 0) >= MST_RIGHTS_ENTITLED ? end / 16 : 0;
     const uint64_t pass = ++b->visits;
     for (uint32_t i = all ? 0 : (uint32_t)(w->seen - b->log_first); i < end; i++) {
         const uint32_t row = all ? i : b->log.v[i];
@@ -488,7 +488,8 @@ bool mst_digest_agrees(const struct mst_digest *d, struct mst_engine *engine, st
            !memcmp(&w->overtaker, &kept.overtaker, sizeof(kept.overtaker));
 }
 
-bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity, mst_rights rights)
+bool mst_backlog_note_rights(struct mst_engine *engine, struct mst_ref entity,
+                             mst_rights_by_level rights)
 {
     struct mst_waiter *w = mst_waiter_find(engine, entity);
     if (w)

@@ -12,7 +12,7 @@ void mst_calm_add(struct mst_calm *calm, struct mst_engine *engine, struct mst_r
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_waiter *w = engine->backlog->by_entity.v[mst_entity_slot(job)];
     const struct mst_amount scarce = w->need.requests[0];
-    const bool entitled = w->rights >= MST_RIGHTS_ENTITLED;
+    const bool entitled = mst_rights_at(w->rights, 0) >= MST_RIGHTS_ENTITLED;
     calm->valid = calm->valid && w->room < w->need.count && w->need.request_count &&
                   w->rights != MST_RIGHTS_EXEMPT && !(entitled && w->may_preempt) &&
                   (!calm->least.amount || calm->least.resource == scarce.resource);
@@ -118,5 +118,5 @@ bool mst_calm_agrees(const struct mst_engine *engine, struct mst_ref job, uint64
     for (uint64_t i = from - b->log_first; agrees && i < to - b->log_first; i++)
         agrees = !mst_need_room(&need, &engine->cluster, b->log.v[i], NULL, 0);
     /* New rights make it count all nodes again. */
-    return agrees || mst_waiter_outdated_by(w, mst_rights_of(&engine->cluster, job));
+    return agrees || mst_waiter_outdated_by(w, mst_all_rights_of(&engine->cluster, job));
 }

@@ -128,8 +128,9 @@ bool mst_backlog_reserved_member(const struct mst_engine *engine, uint32_t i, ui
 }
 
 /* Kept nodes stay together until the gang fits. The fair order then decides, as it would have. */
-void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yields)
+void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, struct mst_yielding yielding)
 {
+    mst_yields yields = yielding.to;
     struct mst_waiter *w = engine->backlog->holders.v[i];
     const bool bought = !w->arriving_ns || engine->now_ns < w->bought_ns;
     if (w->mends)
@@ -138,9 +139,9 @@ void mst_backlog_set_yields(struct mst_engine *engine, uint32_t i, mst_yields yi
         yields = MST_MIN(yields, (mst_yields)MST_YIELDS_TO_ENTITLED);
     else if (w->arriving_ns && w->had_none && yields != MST_YIELDS_TO_NONE)
         yields = MST_YIELDS_TO_ALL;
-    if (yields > w->yields)
+    if (yields > w->yields.to || yielding.from_level < w->yields.from_level)
         wake_others(engine, w);
-    w->yields = yields;
+    w->yields = (struct mst_yielding){ yields, yielding.from_level };
 }
 
 uint32_t mst_reservation_free_members(struct mst_engine *engine, uint32_t root, uint32_t **ret_pods)
@@ -312,6 +313,9 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         w->extended = w->limit_ns != 0;
         w->limit_ns = plan->start_ns + plan->patience_ns;
     }
+    /* Teammates that pass it delay the start, which is no sign of a wrong estimate. */
+    if (now_ns < w->passable_ns + MST_MINUTE_NS && plan->start_ns >= w->limit_ns && w->passable_ns)
+        w->limit_ns = plan->start_ns + plan->patience_ns;
     const bool moved = moves(&w->plan, plan);
     engine->backlog->changed |= moved; /* The holders behind must keep clear of it. */
     if (moved)
@@ -410,8 +414,10 @@ static void plan(struct mst_engine *engine, struct mst_waiter *w, struct mst_wai
         mst_vec_done(&next.holds);
         mst_reservation_withdraw(engine, w, MST_RESERVATION_WITHDRAWN);
     } else {
-        if (loser)
+        if (loser) {
             displace(engine, loser);
+            w->valid_ns = 0; /* The plan has kept clear of the loser's nodes. */
+        }
         adopt(engine, w, &next);
     }
     mst_arena_reset(&engine->arena);

@@ -7,6 +7,7 @@
 #include "base/time_text.h"
 #include "cluster/nominees.h"
 #include "cluster/reserved.h"
+#include "preempt/preempt.h"
 
 struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
                                       const struct mst_popped *popped)
@@ -36,9 +37,15 @@ static bool are_of_two_teams(const struct mst_cluster *c, struct mst_ref a, stru
 static bool is_overruled(const struct mst_cluster *c, const struct mst_waiter *holder,
                          struct mst_ref entity)
 {
-    return c->victim_rule && are_of_two_teams(c, holder->entity, entity) &&
-           holder->yields != MST_YIELDS_TO_NONE &&
-           (holder->yields == MST_YIELDS_TO_ALL || mst_rights_of(c, entity) >= MST_RIGHTS_ENTITLED);
+    const struct mst_victim_rule *rule = c->victim_rule;
+    if (!rule || holder->yields.to == MST_YIELDS_TO_NONE ||
+        !are_of_two_teams(c, holder->entity, entity))
+        return false;
+    const uint32_t level =
+        rule->level_between(rule->ctx, mst_job_team(c, holder->entity), mst_job_team(c, entity));
+    return level >= holder->yields.from_level &&
+           (holder->yields.to == MST_YIELDS_TO_ALL ||
+            mst_rights_at(mst_all_rights_of(c, entity), level) >= MST_RIGHTS_ENTITLED);
 }
 
 static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *holder,
@@ -118,12 +125,32 @@ static bool are_teammates(const struct mst_cluster *c, struct mst_ref a, struct 
     return mst_job_team(c, a) != MST_ROW_NONE && mst_job_team(c, a) == mst_job_team(c, b);
 }
 
-/* A spared borrower would let one job after another pass, so that ends at the planned start. */
+/* One job after another could pass, so that ends at the planned start. */
 static bool may_pass(const struct mst_engine *engine, const struct mst_waiter *holder,
                      struct mst_ref entity)
 {
     return are_teammates(&engine->cluster, holder->entity, entity) &&
            (!holder->passable_ns || engine->now_ns < holder->passable_ns);
+}
+
+static bool is_uncovered(const struct mst_waiter *holder)
+{
+    return holder->yields.to != MST_YIELDS_TO_NONE && !holder->yields.from_level;
+}
+
+/* A guarantee does not idle for a reservation that it does not cover. */
+static bool uses_idle_guarantee(const struct mst_cluster *c, const struct mst_waiter *holder,
+                                struct mst_ref entity)
+{
+    return is_uncovered(holder) && mst_rights_are_guaranteed(mst_rights_of(c, entity));
+}
+
+static void begin_passing(struct mst_engine *engine, struct mst_waiter *holder,
+                          struct mst_ref entity)
+{
+    if (!holder->passable_ns && are_teammates(&engine->cluster, holder->entity, entity) &&
+        is_ahead(engine, holder, entity))
+        holder->passable_ns = MST_MAX(holder->plan.start_ns, engine->now_ns + MST_MINUTE_NS);
 }
 
 static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_applicant *a,
@@ -141,7 +168,8 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
         if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
             is_ahead(engine, b->holders.v[h], a->entity) &&
             !is_overruled(&engine->cluster, b->holders.v[h], a->entity) &&
-            !(passes_team && may_pass(engine, b->holders.v[h], a->entity)))
+            !((passes_team || uses_idle_guarantee(&engine->cluster, b->holders.v[h], a->entity)) &&
+              may_pass(engine, b->holders.v[h], a->entity)))
             holders |= UINT32_C(1) << h;
     return holders;
 }
@@ -165,13 +193,21 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
 {
     const struct mst_backlog *b = engine->backlog;
     const struct mst_cluster *c = &engine->cluster;
-    bool yields = false, reclaims = false;
-    if (!c->reservations_applied || !c->victim_rule)
+    bool yields = false, reclaims = false, uncovered = false;
+    if (!b || !b->holders.n || !c->victim_rule)
         return;
     const uint32_t team = mst_job_team(c, entity);
     for (uint32_t i = 0; i < b->applied.n && team != MST_ROW_NONE; i++)
         yields |= c->pods.v[b->applied.v[i]].nominee == MST_NOMINEE_RESERVED &&
                   mst_pod_team(c, b->applied.v[i]) == team;
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        const bool passable = may_pass(engine, b->holders.v[h], entity);
+        yields |= passable && engine->pass.other_pools; /* It may pass in this pool alone. */
+        uncovered |= passable && is_uncovered(b->holders.v[h]);
+    }
+    /* Without its victims the job would use idle guarantee, and pass anyway. */
+    reclaims = yields && uncovered && mst_rights_of(c, entity) >= MST_RIGHTS_ENTITLED &&
+               mst_evicts_running_pod(c, found);
     for (uint32_t i = 0; i < found->victims.n && yields; i++) {
         const uint32_t victim = found->victims.pods[i], other = mst_pod_team(c, victim);
         reclaims |= other != team && other != MST_ROW_NONE && !c->pods.v[victim].deleting;
@@ -182,11 +218,8 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
         MST_CALL_HOOKS(may_reserve, engine, entity, &beside);
     if ((!reclaims && beside) || engine->pass.passes_team)
         return;
-    for (uint32_t h = 0; h < b->holders.n; h++) {
-        struct mst_waiter *w = b->holders.v[h];
-        if (!w->passable_ns && are_teammates(c, w->entity, entity) && is_ahead(engine, w, entity))
-            w->passable_ns = MST_MAX(w->plan.start_ns, engine->now_ns + MST_MINUTE_NS);
-    }
+    for (uint32_t h = 0; h < b->holders.n; h++)
+        begin_passing(engine, b->holders.v[h], entity);
     engine->pass.passes_team = engine->pass.tentative = true;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
 }
@@ -264,6 +297,8 @@ void mst_reservations_apply(struct mst_engine *engine, const struct mst_popped *
     for (uint32_t h = 0; h < b->holders.n; h++) {
         b->holders.v[h]->backfilled = backfilled >> h & 1;
         b->holders.v[h]->kept_is_open = false;
+        if (engine->pass.real && uses_idle_guarantee(&engine->cluster, b->holders.v[h], a.entity))
+            begin_passing(engine, b->holders.v[h], a.entity);
     }
     apply(engine, popped, holders_ahead(engine, &a, false) | backfilled,
           nominee_of(&engine->cluster, popped->entity));

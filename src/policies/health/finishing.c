@@ -3,7 +3,7 @@
  *
  * The members of a gang succeed, or are deleted, one after another. A preemptor that comes between
  * them is nominated as usual, but evicts only if it still has to once the gang is gone or quiet.
- * It also waits for terminating pods that it may not evict, if they alone make enough room.
+ * It also waits for terminating pods that its search for victims has left out, if they make room.
  *
  * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do.
  */
@@ -13,9 +13,11 @@
 #include "health/health.h"
 #include "placement/need.h"
 #include "preempt/preempt.h"
+#include "restart/restart.h"
+#include "share/pools.h"
 
 #define QUIET_NS (5 * MST_NS_PER_S)
-#define WAIT_MAX_NS (MST_USUAL_GRACE_S * MST_NS_PER_S + QUIET_NS)
+#define WAIT_MAX_NS (MST_USUAL_GRACE_S * MST_NS_PER_S + MST_VANISHED_NS + QUIET_NS)
 #define FORGET_NS (300 * MST_NS_PER_S)
 
 struct ending {
@@ -26,6 +28,7 @@ struct ending {
 struct waiter {
     struct mst_ref job;
     int64_t since_ns, retry_ns; /* The latter is INT64_MAX once it has been activated. */
+    int64_t held_ns;            /* The restart holds of the awaited pods may end by then. */
 };
 
 struct mst_finishing {
@@ -77,6 +80,7 @@ struct forecast {
     struct mst_engine *engine;
     struct mst_need need;
     struct mst_need_freed *freed; /* It is by node. */
+    int64_t held_ns;              /* see struct waiter */
 };
 
 /* Counts the pod as gone, and returns whether its node then takes a further member. */
@@ -92,30 +96,33 @@ static bool makes_room(struct forecast *f, uint32_t pod)
     return mst_need_room_after(&f->need, c, row, &f->freed[row]) > before;
 }
 
-/* Returns when the terminating pods have made room for `count` members, or 0. */
-static int64_t deletions_end(struct forecast *f, int64_t count, int64_t limit_ns)
+/* Returns when the terminating pods have made room that the victims' search has not counted. */
+static int64_t deletions_end(struct forecast *f, const struct mst_need *searched, int64_t limit_ns)
 {
     const struct mst_finishing *s = f->engine->finishing;
     const struct mst_cluster *c = &f->engine->cluster;
     int64_t until_ns = 0;
-    /* Those that the job may evict go first, as the search for victims has considered them. */
     for (int awaited = 0; awaited < 2; awaited++)
         for (uint32_t i = 0; i < s->deleted.n; i++) {
             const uint32_t pod = s->deleted.v[i];
             const int64_t end_ns = mst_clamped_ns(c->pods.v[pod].runtime.deleted_s, limit_ns);
-            if (c->pods.v[pod].deleting && end_ns < limit_ns &&
-                mst_pod_is_placed(&c->pods.v[pod]) &&
-                mst_may_evict(c, f->need.entity, pod) != awaited && makes_room(f, pod) && awaited)
-                until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
+            if (!c->pods.v[pod].deleting || end_ns >= limit_ns ||
+                !mst_pod_is_placed(&c->pods.v[pod]))
+                continue;
+            const bool counted = mst_may_evict(c, f->need.entity, pod) &&
+                                 mst_need_allows(searched, c->pods.v[pod].node);
+            if (counted == awaited || !makes_room(f, pod) || !awaited)
+                continue;
+            until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
+            if (mst_pod_restart_stand_in(c, pod) != MST_ROW_NONE)
+                f->held_ns = MST_MAX(f->held_ns, end_ns + MST_VANISHED_NS + MST_NS_PER_S);
         }
-    for (uint32_t row = 0; until_ns && row < c->nodes.count && count > 0; row++)
-        count -= mst_need_room_after(&f->need, c, row, &f->freed[row]);
-    return count > 0 ? 0 : until_ns;
+    return until_ns;
 }
 
 /* Returns until when waiting could spare victims. */
 static int64_t hope_ends(struct mst_engine *engine, struct mst_ref job,
-                         const struct mst_preemption *found, int64_t limit_ns)
+                         const struct mst_preemption *found, int64_t limit_ns, int64_t *held_ns)
 {
     const struct mst_finishing *s = engine->finishing;
     const struct mst_cluster *c = &engine->cluster;
@@ -123,13 +130,17 @@ static int64_t hope_ends(struct mst_engine *engine, struct mst_ref job,
     const uint32_t pod = mst_ref_is_group(job) ? found->nominations[count - 1].pod : job.row;
     const struct mst_placer placer =
         mst_engine_placer(engine, &engine->frameworks[c->pods.v[pod].profile]);
-    struct forecast f = { .engine = engine };
-    if (!mst_need_init_pod(&f.need, &placer, pod))
+    struct forecast f = { .engine = engine, .held_ns = *held_ns };
+    struct mst_need searched;
+    if (!mst_need_init_pod(&searched, &placer, pod))
         return 0;
+    const uint32_t own_class = mst_pools_widen(engine, pod);
+    const bool known = mst_need_init_pod(&f.need, &placer, pod);
+    mst_assert(known);
     f.need.entity = job;
     f.need.count = INT16_MAX; /* Room on a node that has some already can help under a limit. */
     f.freed = MST_NEW_N(&engine->arena, struct mst_need_freed, c->nodes.count);
-    int64_t until_ns = deletions_end(&f, count, limit_ns);
+    int64_t until_ns = deletions_end(&f, &searched, limit_ns);
     for (uint32_t g = 0; g < s->gangs.n; g++) {
         const uint32_t root = s->gangs.v[g].root;
         uint32_t i = c->groups.v[root].known ? mst_tree_first_pod(c, root) : MST_ROW_NONE;
@@ -140,7 +151,11 @@ static int64_t hope_ends(struct mst_engine *engine, struct mst_ref job,
                 until_ns = s->gangs.v[g].until_ns;
     }
     mst_need_done(&f.need);
-    return MST_MIN(until_ns, limit_ns);
+    mst_need_done(&searched);
+    if (own_class != MST_ROW_NONE)
+        mst_class_restore(&engine->cluster, pod, own_class);
+    *held_ns = f.held_ns;
+    return MST_MIN(MST_MAX(until_ns, f.held_ns), limit_ns);
 }
 
 /* ---- preemptors ---- */
@@ -164,19 +179,17 @@ static void victims_found(struct mst_engine *engine, struct mst_ref job,
                           struct mst_preemption *found)
 {
     struct mst_finishing *s = engine->finishing;
-    const struct mst_cluster *c = &engine->cluster;
-    bool evicts = false;
-    for (uint32_t i = 0; s->gangs.n + s->deleted.n && i < found->victims.n; i++)
-        evicts |= !c->pods.v[found->victims.pods[i]].deleting;
-    if (!evicts)
+    if (!(s->gangs.n + s->deleted.n + s->waiters.n) ||
+        !mst_evicts_running_pod(&engine->cluster, found))
         return;
     const struct waiter *old = waiter_of(s, job);
     const int64_t since_ns = old ? old->since_ns : engine->now_ns;
-    const int64_t until_ns = hope_ends(engine, job, found, since_ns + WAIT_MAX_NS);
+    int64_t held_ns = old ? old->held_ns : 0;
+    const int64_t until_ns = hope_ends(engine, job, found, since_ns + WAIT_MAX_NS, &held_ns);
     if (until_ns <= engine->now_ns)
         return;
     forget(s, job);
-    mst_vec_push(&s->waiters, (struct waiter){ job, since_ns, until_ns });
+    mst_vec_push(&s->waiters, (struct waiter){ job, since_ns, until_ns, held_ns });
     found->victims = (struct mst_victims){ .node = found->victims.node };
     found->ongoing = true;
     found->message = MST_STR("waiting some seconds for pods that are ending");

@@ -11,7 +11,6 @@
 #include "restart/restart.h"
 
 /* A controller that deletes the group with its pods has so long to create it again. */
-#define VANISHED_NS (10 * MST_NS_PER_S)
 #define ADVANCE_EVERY_NS (3600 * MST_NS_PER_S)
 
 /* ---- the beginning ---- */
@@ -314,7 +313,7 @@ int64_t mst_restart_end(const struct mst_restart_gang *gang)
     int64_t end_ns = gang->first_left_ns + gang->credit_ns;
     if (!gang->patient)
         end_ns = MST_MIN(end_ns, gang->patience_ns);
-    return gang->vanished_ns ? MST_MIN(end_ns, gang->vanished_ns + VANISHED_NS) : end_ns;
+    return gang->vanished_ns ? MST_MIN(end_ns, gang->vanished_ns + MST_VANISHED_NS) : end_ns;
 }
 
 /* A machine takes longer to replace than a pod. A job without its objects does not return. */
@@ -480,7 +479,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
     drop_holds(engine, gang, root);
     const bool moved = relocate(engine, gang);
     if (moved && gang->patient) /* The replacements need time for their attempt. */
-        gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + VANISHED_NS);
+        gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + MST_VANISHED_NS);
     if (gang->keeps_nodes && gang->holds.n && root != MST_ROW_NONE)
         match(engine, gang, root, moved);
     if (!gang->keeps_nodes || gang->service)

@@ -101,7 +101,7 @@ static void test_guarantee(struct test *t, uint32_t counter, int64_t requested)
                                  .counter = counter,
                                  .requested = requested,
                                  .used = MST_MAX(used, (int64_t)0),
-                                 .bound = t->s->ledger.accounts[leaf].of[counter].guarantee };
+                                 .bound = mst_own_guarantee(&t->s->ledger, leaf, counter) };
     if (at.requested + at.used > at.bound)
         exceeds(t, at, 0);
 }

@@ -28,8 +28,10 @@ static void try_job(struct mst_reclaim *r, const struct mst_unit_source *s, mst_
         job->units.v[i].fits = all;
     }
     if (!all && !none)
-        mst_units_try(s, &(struct mst_unit_trial){
-                             .leaf = mst_leaf_units(r, s->leaf), .job = job, .bounds = bounds });
+        mst_units_try(s, &(struct mst_unit_trial){ .leaf = mst_leaf_units(r, s->leaf),
+                                                   .job = job,
+                                                   .bounds = bounds,
+                                                   .first = mst_bound_within(s, bound) });
 }
 
 /* Sets `fits` of the job's units that are within the bound. */
@@ -67,10 +69,10 @@ static bool grant(struct mst_reclaim *r, const struct mst_unit_source *s, mst_ri
 
 /* Returns whether the leaf has some of its guarantee left, of all that the unit requests. */
 static bool is_short_of_guarantee(const struct mst_reclaim *r, const struct mst_unit_source *s,
-                                  uint32_t unit)
+                                  mst_bound bound, uint32_t unit)
 {
     int64_t bounds[MST_COUNTERS_MAX];
-    mst_bounds_of(r, s->ledger, s->leaf, MST_BOUND_BACKED, bounds);
+    mst_bounds_of(r, s->ledger, s->leaf, bound, bounds);
     for (uint32_t k = 0; k < s->shared_count; k++)
         if (mst_unit_amounts(s, &r->job_units, unit)[k] &&
             s->ledger->accounts[s->leaf].of[s->shared[k]].usage >= bounds[k])
@@ -78,62 +80,104 @@ static bool is_short_of_guarantee(const struct mst_reclaim *r, const struct mst_
     return true;
 }
 
-static void grant_rights(struct mst_reclaim *r, const struct mst_unit_source *s)
+static void grant_rights(struct mst_reclaim *r, const struct mst_unit_source *s, uint32_t level)
 {
     const uint32_t reversals = r->leaves.v[s->leaf].reversals;
     const bool by_share =
         s->ledger->args.reclaim == MST_RECLAIM_SHARE && reversals < MST_REVERSALS_WITHOUT_SHARE;
-    const bool overbooked = r->leaves.v[s->ledger->tree->teams.v[s->leaf].parent].overbooked;
+    const mst_bound own = mst_bound_at(MST_BOUND_OWN, level);
+    const mst_bound backed = mst_bound_at(MST_BOUND_BACKED, level);
+    bool overbooked = false;
+    MST_EACH_ANCESTOR (team, r->engine->share, s->leaf)
+        overbooked |= s->ledger->accounts[team].overbooked;
     const mst_rights middle = by_share ? MST_RIGHTS_WITHIN_SHARE : MST_RIGHTS_GUARANTEED;
-    try_job(r, s, MST_BOUND_OWN);
+    try_job(r, s, own);
     if (!grant(r, s, MST_RIGHTS_BORROWED, MST_RIGHTS_COVERED))
         return;
     if (!by_share)
-        try_job(r, s, MST_BOUND_GUARANTEE);
+        try_job(r, s, mst_bound_at(MST_BOUND_GUARANTEE, level));
     if (!grant(r, s, MST_RIGHTS_COVERED, MST_RIGHTS_ENTITLED) || reversals >= MST_REVERSALS_MAX ||
         s->ledger->args.reclaim == MST_RECLAIM_NEVER)
         return;
     if (by_share)
-        try_totals(r, s, MST_BOUND_OWN);
+        try_totals(r, s, own);
     else if (overbooked)
-        try_job(r, s, MST_BOUND_BACKED);
+        try_job(r, s, backed);
     if (!grant(r, s, MST_RIGHTS_ENTITLED, middle))
         return;
-    try_totals(r, s, MST_BOUND_BACKED);
+    try_totals(r, s, backed);
     /* Its leaf then exceeds the guarantee by less than this unit, so nobody can take it back. */
     if (!by_share)
         r->job_units.units.v[r->job_units.order.v[0]].fits |=
-            is_short_of_guarantee(r, s, r->job_units.order.v[0]);
+            is_short_of_guarantee(r, s, backed, r->job_units.order.v[0]);
     (void)grant(r, s, middle, MST_RIGHTS_WITHIN_GUARANTEE);
 }
 
-/* Lists the job's units with their rights. The job has the most that a waiting unit has. */
+/* Returns the most rights that a waiting unit with `claims` has at the level. */
+static mst_rights judge_level(struct mst_reclaim *r, const struct mst_unit_source *s,
+                              uint32_t level)
+{
+    struct mst_share_unit *v = r->job_units.units.v;
+    mst_rights most = MST_RIGHTS_BORROWED;
+    for (uint32_t i = 0; i < r->job_units.units.n; i++)
+        v[i].rights = MST_RIGHTS_BORROWED;
+    grant_rights(r, s, level);
+    for (uint32_t i = r->job_units.units.n; i-- > 0;) {
+        if (v[i].rights == MST_RIGHTS_COVERED &&
+            r->leaves.v[s->leaf].reversals >= MST_REVERSALS_WITHOUT_SHARE)
+            v[i].rights = MST_RIGHTS_BORROWED;
+        if (v[i].waits && v[i].claims)
+            most = MST_MAX(most, (mst_rights)v[i].rights);
+        if (v[i].waits && v[i].needs != MST_NO_UNIT) /* it cannot start without its minimum */
+            v[v[i].needs].rights = MST_MAX(v[v[i].needs].rights, v[i].rights);
+    }
+    return most;
+}
+
+static bool fits_alone(const struct mst_reclaim *r, const struct mst_unit_source *s)
+{
+    int64_t bounds[MST_COUNTERS_MAX];
+    bool fits = r->job_units.order.n > 0;
+    mst_bounds_of(r, s->ledger, s->leaf, MST_BOUND_OWN, bounds);
+    for (uint32_t k = 0; fits && k < s->shared_count; k++)
+        fits = mst_unit_amounts(s, &r->job_units, r->job_units.order.v[0])[k] <= bounds[k];
+    return fits;
+}
+
+/* Lists the job's units. What the job may do to a near queue, it may do to those further away. */
 static void judge(struct mst_reclaim *r, struct mst_ref job, struct mst_standing *out)
 {
     const struct mst_unit_source s = mst_unit_source_of(r, out->leaf);
+    const struct mst_team_account *account = &s.ledger->accounts[s.leaf];
     struct mst_unit_list *list = &r->job_units;
     mst_units_of_job(&s, job, list);
     struct mst_share_unit *v = list->units.v;
-    for (uint32_t i = 0; i < list->units.n; i++)
-        v[i].rights = MST_RIGHTS_BORROWED;
-    grant_rights(r, &s);
-    out->rights = MST_RIGHTS_BORROWED;
     out->takes_turn = s.ledger->tree->has_time_limits;
-    for (uint32_t i = list->units.n; i-- > 0;) {
-        if (v[i].rights == MST_RIGHTS_COVERED &&
-            r->leaves.v[s.leaf].reversals >= MST_REVERSALS_WITHOUT_SHARE)
-            v[i].rights = MST_RIGHTS_BORROWED;
-        if (!v[i].waits)
-            continue;
-        out->takes_turn &= !v[i].expired_ns;
-        out->rights = MST_MAX(out->rights, (mst_rights)v[i].rights);
-        if (v[i].needs != MST_NO_UNIT) /* it cannot start without its minimum */
-            v[v[i].needs].rights = MST_MAX(v[v[i].needs].rights, v[i].rights);
+    for (uint32_t i = 0; i < list->units.n; i++) {
+        v[i].claims = true;
+        out->takes_turn &= !v[i].waits || !v[i].expired_ns;
     }
     out->nominated = false;
-    for (uint32_t i = 0; i < list->members.n; i++)
-        out->nominated |=
-            mst_ledger_charge(s.ledger, list->members.v[i].pod).state == MST_CHARGE_NOMINATED;
+    out->created_ns = INT64_MAX;
+    for (uint32_t i = 0; i < list->members.n; i++) {
+        const uint32_t pod = list->members.v[i].pod;
+        out->nominated |= mst_ledger_charge(s.ledger, pod).state == MST_CHARGE_NOMINATED;
+        out->created_ns = mst_clamped_ns(s.cluster->pods.v[pod].created.unix_s, out->created_ns);
+    }
+    /* A nominee is charged in one pool, so its units say nothing about the others. */
+    const bool away =
+        out->nominated && mst_is_nominated_elsewhere(r->engine->share, mst_entity_slot(job));
+    out->rights = MST_RIGHTS_BORROWED;
+    out->levels = 0;
+    for (uint32_t level = account->inner_level + 1; level-- > 0;) {
+        const bool may_gain = level == account->inner_level || account->inheritance;
+        const mst_rights rights = may_gain && !away ? judge_level(r, &s, level) : out->rights;
+        for (uint32_t i = 0; rights > out->rights && i < list->units.n; i++)
+            v[i].claims &= v[i].rights >= rights;
+        out->rights = MST_MAX(out->rights, rights);
+        out->levels = out->levels << MST_RIGHTS_BITS | out->rights;
+    }
+    out->levels |= out->takes_turn && fits_alone(r, &s) ? MST_FITS_ALONE : 0;
     r->job = job;
     r->job_standing = *out;
     r->displaced.n = 0;
@@ -146,13 +190,21 @@ static struct mst_standing standing_of_running(struct mst_reclaim *r, uint32_t p
     const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), pod);
     if (charge.leaf == MST_TEAM_NONE)
         return (struct mst_standing){ .leaf = MST_TEAM_NONE };
-    const bool covered = charge.state == MST_CHARGE_RUNNING &&
-                         mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_OWN);
+    mst_rights_by_level levels = 0;
+    for (uint32_t level = r->engine->share->ledger.accounts[charge.leaf].inner_level + 1;
+         level-- > 0;) {
+        const bool covered =
+            charge.state == MST_CHARGE_RUNNING &&
+            mst_unit_covered(mst_unit_of_pod(r, pod), mst_bound_at(MST_BOUND_OWN, level));
+        levels = levels << MST_RIGHTS_BITS | (covered ? MST_RIGHTS_COVERED : MST_RIGHTS_BORROWED);
+    }
     return (struct mst_standing){
         .job = mst_pod_ref(pod),
         .priority = mst_preemptor_priority(&r->engine->cluster, mst_pod_ref(pod)),
+        .created_ns = INT64_MAX,
         .leaf = charge.leaf,
-        .rights = covered ? MST_RIGHTS_COVERED : MST_RIGHTS_BORROWED,
+        .rights = mst_rights_at(levels, 0),
+        .levels = levels,
     };
 }
 
@@ -198,9 +250,13 @@ struct mst_standing mst_standing_of(struct mst_reclaim *r, struct mst_ref job)
     return *known;
 }
 
-bool mst_job_is_entitled(struct mst_engine *engine, struct mst_ref entity)
+uint32_t mst_job_entitled_levels(struct mst_engine *engine, struct mst_ref entity)
 {
-    return mst_standing_of(engine->reclaim, entity).rights >= MST_RIGHTS_ENTITLED;
+    const mst_rights_by_level levels = mst_standing_of(engine->reclaim, entity).levels;
+    uint32_t n = 0;
+    while (mst_rights_at(levels, n) >= MST_RIGHTS_ENTITLED)
+        n++;
+    return n;
 }
 
 /* Makes r->job_units those of the job. */
@@ -217,18 +273,20 @@ static struct mst_standing list_job(struct mst_reclaim *r, struct mst_ref job)
     return standing;
 }
 
-bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity,
+bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity, uint32_t level,
                                 const int64_t *taken)
 {
     struct mst_reclaim *r = engine->reclaim;
-    if (!mst_job_is_entitled(engine, entity))
+    if (mst_job_entitled_levels(engine, entity) <= level)
         return false;
     const struct mst_unit_source s = mst_unit_source_of(r, list_job(r, entity).leaf);
     int64_t bounds[MST_COUNTERS_MAX];
     bool any = false;
-    mst_bounds_of(r, s.ledger, s.leaf,
-                  s.ledger->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_OWN : MST_BOUND_GUARANTEE,
-                  bounds);
+    const mst_bound bound =
+        mst_bound_at(s.ledger->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_OWN
+                                                                 : MST_BOUND_GUARANTEE,
+                     level);
+    mst_bounds_of(r, s.ledger, s.leaf, bound, bounds);
     for (uint32_t k = 0; k < s.shared_count; k++) {
         bounds[k] -= taken[s.shared[k]];
         any |= taken[s.shared[k]] > 0;
@@ -237,10 +295,11 @@ bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity
         return true;
     mst_units_try(&s, &(struct mst_unit_trial){ .leaf = mst_leaf_units(r, s.leaf),
                                                 .job = &r->job_units,
-                                                .bounds = bounds });
+                                                .bounds = bounds,
+                                                .first = mst_bound_within(&s, bound) });
     for (uint32_t i = 0; i < r->job_units.units.n; i++) {
         const struct mst_share_unit *u = &r->job_units.units.v[i];
-        if (u->waits && u->fits && u->rights >= MST_RIGHTS_ENTITLED)
+        if (u->waits && u->fits && u->claims)
             return true;
     }
     return false;
@@ -253,7 +312,7 @@ static void list_claimed(struct mst_reclaim *r, const struct mst_standing *stand
     bool later = false;
     for (uint32_t i = 0; i < list->order.n; i++) {
         const struct mst_share_unit *u = &list->units.v[list->order.v[i]];
-        if (u->rights < standing->rights)
+        if (!u->claims)
             continue;
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next)
             mst_map_set(&r->claimed, MST_KEY(list->members.v[m].pod), later);
@@ -287,7 +346,7 @@ bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod)
                                                     .job = &r->job_units,
                                                     .bounds = bounds,
                                                     .whole = true,
-                                                    .rights_min = (uint8_t)standing.rights });
+                                                    .claims = true });
         for (uint32_t i = 0; i < list->units.n; i++)
             mst_vec_push(&r->displaced, !list->units.v[i].fits);
     }

@@ -247,6 +247,7 @@ static void read_tree(struct mst_share *s)
             index_of(l->counters.v, l->counters.n, counter_named(s, l->tree->resources.v[i].name));
     for (uint32_t team = 0; team < s->team_count; team++)
         take_amounts(s, team, counter_of);
+    mst_bounds_lay_out(&s->ledger);
     for (uint32_t team = 0; team < s->team_count; team++) {
         const struct mst_team *t = &l->tree->teams.v[team];
         s->teams[team].name = t->name;

@@ -70,6 +70,7 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
     drain(s, &s->moved_jobs, mst_order_place);
     mst_capacity_update(s);
     mst_shares_update(s);
+    mst_bounds_update(s);
     return &s->ledger;
 }
 

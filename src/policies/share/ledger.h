@@ -27,6 +27,7 @@ struct mst_team_counter {
 /* One queue's amounts of one counter, descendants included. */
 struct mst_balance {
     int64_t guarantee, unlent, limit, weight; /* as in struct mst_team_amounts */
+    int64_t backed;                           /* see MST_BOUND_BACKED */
     int64_t usage;                            /* of running, nominated and lingering pods */
     int64_t terminating;                      /* counts against limits too */
     int64_t lingering;                        /* of deleted pods that stay for long */
@@ -39,9 +40,13 @@ struct mst_team_account {
     struct mst_balance *of; /* by counter */
     mst_charged_pods pods;  /* of a leaf: the running and nominated ones, in no order */
     uint32_t running_jobs, pending_jobs; /* of a leaf; a job may be both */
+    /* bounds.c sets these three. */
+    uint32_t inner_level; /* the deepest level at which the queue has a rival */
+    uint64_t inheritance; /* a hash of what a leaf has in addition at other levels; 0: nothing */
+    bool overbooked;      /* The children's guarantees exceed the backed part of the queue's. */
     /* Values of mst_ledger.generation at the last change. */
     uint64_t usage_generation; /* of any pod at or below it, or of that pod's job */
-    uint64_t share_generation;
+    uint64_t share_generation; /* of its share or its bounds */
 };
 
 /* Of its last change of either kind. */
@@ -79,6 +84,7 @@ struct mst_ledger {
     struct mst_team_account *accounts; /* by team */
     uint64_t generation;               /* grows with any usage_generation or share_generation */
     uint64_t layout;                   /* grows when teams or counters get other indexes */
+    uint32_t levels;                   /* 1 more than the deepest inner_level */
     MST_VEC(struct mst_pod_charge) charges; /* by row of the pod */
     MST_VEC(int64_t) amounts;               /* likewise, times the counters */
     mst_charged_pods unshielded; /* See mst_charge_is_unshielded. They are in no order. */
@@ -116,10 +122,10 @@ void mst_ledger_retest(struct mst_engine *engine, uint32_t leaf);
 
 /* ---- what the policy asks of the rules for units (entitlement.c) ---- */
 
-/* Whether the next unit of a pending job with a leaf is entitled. */
-bool mst_job_is_entitled(struct mst_engine *engine, struct mst_ref entity);
-/* Returns whether it would still be if its leaf also used these amounts, which are by counter. */
-bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity,
+/* Returns at how many levels (bounds.h), from 0, the next unit of a pending job is entitled. */
+uint32_t mst_job_entitled_levels(struct mst_engine *engine, struct mst_ref entity);
+/* Returns whether it would still be at the level if these amounts, by counter, were used too. */
+bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity, uint32_t level,
                                 const int64_t *taken);
 /*
  * Whether the job may evict pods at or below `team` that have at least `amount` of the counter. If

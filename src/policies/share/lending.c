@@ -1,7 +1,7 @@
 /*
  * lending.c - what a queue may lose to a job of another one.
  *
- * A leaf may lose the units that its bound does not cover. To a job that is within its own bound,
+ * A leaf may lose the units that its bound (bounds.h) does not cover. To a job that is within its own bound,
  * it may instead lose any units, as long as it keeps the bound. Each of its ancestors below the
  * common one keeps its bound too, apart from the overshoot of one uncovered unit.
  *
@@ -11,44 +11,10 @@
 
 /* ---- bounds ---- */
 
-/* Where children are promised more than their parent, they have that in proportion. */
-static void back_children(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
-                          uint32_t k)
-{
-    const int64_t own = r->backed.v[team * r->shared.n + k];
-    const int64_t unit = l->counters.v[r->shared.v[k]].unit;
-    __int128 sum = 0;
-    MST_EACH_CHILD_TEAM (child, l->tree, team)
-        sum += MST_MIN(r->backed.v[child * r->shared.n + k], own);
-    MST_EACH_CHILD_TEAM (child, l->tree, team) {
-        int64_t *backed = &r->backed.v[child * r->shared.n + k];
-        const int64_t most = MST_MIN(*backed, own);
-        const int64_t part = sum > own ? (int64_t)((__int128)most * own / sum / unit) * unit : most;
-        r->leaves.v[team].overbooked |= part < *backed;
-        *backed = part;
-    }
-}
-
-void mst_lending_lay_out(struct mst_reclaim *r, const struct mst_ledger *l)
-{
-    r->backed.n = 0;
-    for (uint32_t team = 0; team < l->tree->teams.n; team++)
-        for (uint32_t k = 0; k < r->shared.n; k++)
-            mst_vec_push(&r->backed, l->accounts[team].of[r->shared.v[k]].guarantee);
-    for (uint32_t team = MST_TEAM_ROOT + 1; team < l->tree->teams.n; team++)
-        for (uint32_t k = 0; k < r->shared.n; k++)
-            if (r->backed.v[team * r->shared.n + k] < MST_TEAM_AMOUNT_MAX)
-                back_children(r, l, team, k);
-}
-
 static int64_t bound_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
                         mst_bound bound, uint32_t k)
 {
-    const struct mst_balance *b = &l->accounts[team].of[r->shared.v[k]];
-    int64_t amount = bound & MST_BOUND_BACKED ? r->backed.v[team * r->shared.n + k] : b->guarantee;
-    if (bound & MST_BOUND_OUTRANKED && b->share < b->usage)
-        amount = MST_MIN(amount, b->share);
-    return bound & MST_BOUND_SHARE ? MST_MAX(amount, b->share) : amount;
+    return mst_bound_amount(l, team, bound, r->shared.v[k]);
 }
 
 static int64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
@@ -62,6 +28,14 @@ void mst_bounds_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint
 {
     for (uint32_t k = 0; k < r->shared.n; k++)
         out[k] = bound_of(r, l, team, bound, k);
+}
+
+mst_bound mst_bound_within(const struct mst_unit_source *s, mst_bound bound)
+{
+    const struct mst_team_account *account = &s->ledger->accounts[s->leaf];
+    return account->inheritance && bound / MST_BOUNDS < account->inner_level
+               ? (bound & ~MST_BOUND_SHARE) + MST_BOUNDS
+               : 0;
 }
 
 bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
@@ -94,44 +68,58 @@ static int64_t spare_of(const struct mst_reclaim *r, const struct mst_unit_sourc
     return MST_MAX(spare, (int64_t)0);
 }
 
-/* Returns a bit for each bound that has these amounts. Mostly there are one or two kinds. */
-static unsigned equal_bounds(const struct mst_reclaim *r, const struct mst_unit_source *s,
-                             const int64_t *amounts)
+static bool are_equal(const struct mst_reclaim *r, const struct mst_unit_source *s, mst_bound a,
+                      mst_bound b)
 {
-    unsigned equal = (1u << MST_BOUNDS) - 1;
-    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+    do {
         for (uint32_t k = 0; k < s->shared_count; k++)
-            if (bound_of(r, s->ledger, s->leaf, bound, k) != amounts[k])
-                equal &= ~(1u << bound);
-    return equal;
+            if (bound_of(r, s->ledger, s->leaf, a, k) != bound_of(r, s->ledger, s->leaf, b, k))
+                return false;
+        a = mst_bound_within(s, a);
+        b = mst_bound_within(s, b);
+    } while (a != b);
+    return true;
 }
 
-void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s)
+static void cover_level(struct mst_reclaim *r, const struct mst_unit_source *s, uint32_t level)
 {
     struct mst_leaf_units *leaf = &r->leaves.v[s->leaf];
     struct mst_unit_list *list = &leaf->list;
     int64_t amounts[MST_COUNTERS_MAX];
     unsigned done = 0;
-    while (leaf->spare.n < MST_BOUNDS * s->shared_count)
-        mst_vec_push(&leaf->spare, 0);
-    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++) {
-        if (done >> bound & 1)
+    for (mst_bound bits = 0; bits < MST_BOUNDS; bits++) {
+        const mst_bound bound = mst_bound_at(bits, level);
+        if (done >> bits & 1)
             continue;
         mst_bounds_of(r, s->ledger, s->leaf, bound, amounts);
-        mst_units_try(s,
-                      &(struct mst_unit_trial){ .leaf = list, .bounds = amounts, .whole = true });
-        const unsigned equal = equal_bounds(r, s, amounts);
-        for (uint32_t i = 0; i < list->units.n; i++)
-            list->units.v[i].covered =
-                (uint8_t)((list->units.v[i].covered & done) | (list->units.v[i].fits ? equal : 0));
+        mst_units_try(s, &(struct mst_unit_trial){ .leaf = list,
+                                                   .bounds = amounts,
+                                                   .whole = true,
+                                                   .first = mst_bound_within(s, bound) });
+        unsigned equal = 1u << bits; /* Mostly there are one or two kinds of bounds. */
+        for (mst_bound other = bits + 1; other < MST_BOUNDS; other++)
+            equal |= (unsigned)are_equal(r, s, bound, mst_bound_at(other, level)) << other;
+        for (uint32_t i = 0; i < list->units.n; i++) {
+            struct mst_share_unit *u = &list->units.v[i];
+            u->covered[level] = (uint8_t)((u->covered[level] & done) | (u->fits ? equal : 0));
+        }
         for (uint32_t k = 0; k < s->shared_count; k++) {
             const int64_t spare = spare_of(r, s, bound, k);
-            for (mst_bound same = bound; same < MST_BOUNDS; same++)
+            for (mst_bound same = bits; same < MST_BOUNDS; same++)
                 if (equal >> same & 1)
-                    leaf->spare.v[same * s->shared_count + k] = spare;
+                    leaf->spare.v[mst_bound_at(same, level) * s->shared_count + k] = spare;
         }
         done |= equal;
     }
+}
+
+void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s)
+{
+    const uint32_t levels = s->ledger->accounts[s->leaf].inner_level + 1;
+    while (r->leaves.v[s->leaf].spare.n < MST_BOUNDS * levels * s->shared_count)
+        mst_vec_push(&r->leaves.v[s->leaf].spare, 0);
+    for (uint32_t level = levels; level-- > 0;)
+        cover_level(r, s, level);
 }
 
 /* A guarantee of CPU that the leaf does not use up protects no GPUs of which it has too many. */
@@ -167,38 +155,39 @@ bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_sourc
 
 /* ---- one victim ---- */
 
-struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst_ledger *l,
-                                   const struct mst_standing *standing, uint32_t leaf)
+struct mst_demand_on mst_demand_on(const struct mst_ledger *l, const struct mst_standing *standing,
+                                   uint32_t leaf)
 {
     const struct mst_team *teams = l->tree->teams.v;
-    const mst_rights rights = standing->rights;
+    const uint32_t own = mst_team_branch(l->tree, standing->leaf, leaf);
+    const uint32_t level = teams[own].depth - 1;
+    const mst_rights rights = mst_rights_at(standing->levels, level);
     const bool by_share = rights == MST_RIGHTS_ENTITLED || rights == MST_RIGHTS_WITHIN_SHARE;
-    struct mst_demand_on d = { .bound = by_share ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE,
-                               .any = rights >= MST_RIGHTS_WITHIN_SHARE,
-                               .unshared = rights > MST_RIGHTS_ENTITLED,
-                               .branch = leaf };
-    const bool reclaims = mst_standing_reclaims(l, standing);
-    if (!reclaims) { /* It can take only what is borrowed and has expired. */
+    struct mst_demand_on d = {
+        .bound = by_share ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE,
+        .reclaims = rights >= MST_RIGHTS_ENTITLED && l->args.reclaim != MST_RECLAIM_NEVER,
+        .any = rights >= MST_RIGHTS_WITHIN_SHARE,
+        .unshared = rights > MST_RIGHTS_ENTITLED,
+        .branch = leaf,
+    };
+    if (!d.reclaims) { /* It can take only what is borrowed and has expired. */
         d.bound = l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE;
         d.unshared = true;
     }
-    while (teams[d.branch].reclaimable &&
-           !mst_team_within(l->tree, standing->leaf, teams[d.branch].parent)) {
+    while (teams[d.branch].reclaimable && teams[d.branch].depth > teams[own].depth) {
         d.branch = teams[d.branch].parent;
-        d.bound |= r->leaves.v[d.branch].overbooked ? MST_BOUND_BACKED : 0;
+        d.bound |= l->accounts[d.branch].overbooked ? MST_BOUND_BACKED : 0;
     }
     if (!teams[d.branch].reclaimable ||
-        !(reclaims || (standing->takes_turn && teams[leaf].max_runtime_ns)))
+        !(d.reclaims || (standing->takes_turn && teams[leaf].max_runtime_ns)))
         return (struct mst_demand_on){ .branch = MST_TEAM_NONE };
-    uint32_t own = standing->leaf;
-    while (teams[own].parent != teams[d.branch].parent)
-        own = teams[own].parent;
     if (teams[own].priority > teams[d.branch].priority && d.any)
         d.bound |= MST_BOUND_OUTRANKED;
+    d.bound = mst_bound_at(d.bound, level);
     return d;
 }
 
-static mst_bound bound_at(const struct mst_demand_on *d, uint32_t team)
+static mst_bound bound_for(const struct mst_demand_on *d, uint32_t team)
 {
     return (mst_bound)(team == d->branch ? d->bound & ~MST_BOUND_BACKED : d->bound);
 }
@@ -224,8 +213,8 @@ static bool ancestor_spares_hold(struct mst_reclaim *r, const struct mst_demand_
             found = u == held;
             for (uint32_t k = 0; k < s.shared_count && u->waits && !mst_unit_covered(u, d->bound);
                  k++) {
-                spares |=
-                    found && amounts[k] && offered[k] < excess_of(r, l, team, bound_at(d, team), k);
+                spares |= found && amounts[k] &&
+                          offered[k] < excess_of(r, l, team, bound_for(d, team), k);
                 offered[k] += amounts[k];
             }
         }
@@ -237,12 +226,12 @@ bool mst_lending_offers(struct mst_reclaim *r, const struct mst_ledger *l,
                         const struct mst_standing *standing, uint32_t pod)
 {
     const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
-    const struct mst_demand_on d = mst_demand_on(r, l, standing, leaf);
+    const struct mst_demand_on d = mst_demand_on(l, standing, leaf);
     if (d.branch == MST_TEAM_NONE)
         return false;
     bool over = true, requests = false;
     for (uint32_t team = leaf; over && team >= d.branch; team = l->tree->teams.v[team].parent)
-        over = mst_team_is_over(r, l, team, bound_at(&d, team));
+        over = mst_team_is_over(r, l, team, bound_for(&d, team));
     for (uint32_t k = 0; k < r->shared.n; k++)
         requests |= mst_ledger_amounts(l, pod)[r->shared.v[k]] > 0;
     if (!over && (requests || !d.unshared))
@@ -306,7 +295,7 @@ static void add_victim(struct mst_reclaim *r, const struct mst_standing *standin
                        uint32_t pod)
 {
     const struct mst_unit_source s = mst_unit_source_of(r, leaf);
-    const struct mst_demand_on d = mst_demand_on(r, s.ledger, standing, leaf);
+    const struct mst_demand_on d = mst_demand_on(s.ledger, standing, leaf);
     struct mst_unit_list *list = mst_leaf_units(r, leaf);
     struct mst_unit_member *m = &list->members.v[r->member_of.v[pod]];
     lose(r, &s, &d, m);
@@ -335,7 +324,7 @@ static bool path_bears(struct mst_reclaim *r, const struct mst_standing *standin
                        uint32_t unit)
 {
     const struct mst_unit_source s = mst_unit_source_of(r, leaf);
-    const struct mst_demand_on d = mst_demand_on(r, s.ledger, standing, leaf);
+    const struct mst_demand_on d = mst_demand_on(s.ledger, standing, leaf);
     const struct mst_leaf_units *units = &r->leaves.v[leaf];
     const struct mst_team *teams = s.ledger->tree->teams.v;
     const struct mst_loss_of *loss = losses_of(r, leaf);
@@ -344,7 +333,7 @@ static bool path_bears(struct mst_reclaim *r, const struct mst_standing *standin
         bears &= !loss[k].covered ||
                  (d.any && loss[k].total <= units->spare.v[d.bound * s.shared_count + k]);
     for (uint32_t team = teams[leaf].parent; bears && team >= d.branch; team = teams[team].parent)
-        bears = ancestor_bears(r, s.ledger, team, bound_at(&d, team),
+        bears = ancestor_bears(r, s.ledger, team, bound_for(&d, team),
                                mst_unit_amounts(&s, &units->list, unit));
     return bears;
 }

@@ -218,15 +218,24 @@ int mst_rank_compare(const struct mst_rank *a, const struct mst_rank *b)
     return (a->since_ns > b->since_ns) - (a->since_ns < b->since_ns);
 }
 
-static bool is_entitled(struct mst_share *s, uint32_t leaf, uint32_t slot)
+int mst_past_compare(struct mst_share *s, uint32_t a, uint32_t b)
+{
+    const struct mst_team_tree *tree = s->ledger.tree;
+    const struct mst_rank *x = mst_rank_of(s, mst_team_branch(tree, a, b));
+    const struct mst_rank *y = mst_rank_of(s, mst_team_branch(tree, b, a));
+    return mst_rank_compare(&(struct mst_rank){ .priority = x->priority, .history = x->history },
+                            &(struct mst_rank){ .priority = y->priority, .history = y->history });
+}
+
+static uint32_t entitled_levels(struct mst_share *s, uint32_t leaf, uint32_t slot)
 {
     struct mst_team_state *t = &s->teams[leaf];
     const uint64_t generation = mst_account_generation(&s->ledger.accounts[leaf]);
     if (t->entitlement.slot != slot || t->entitlement.generation != generation)
-        t->entitlement.value = mst_job_is_entitled(s->engine, mst_slot_entity(s, slot));
+        t->entitlement.levels = mst_job_entitled_levels(s->engine, mst_slot_entity(s, slot));
     t->entitlement.slot = slot;
     t->entitlement.generation = generation;
-    return t->entitlement.value;
+    return t->entitlement.levels;
 }
 
 /* MST_TEAM_DEPTH_MAX bounds the recursion. */
@@ -262,7 +271,8 @@ static void update_rank(struct mst_share *s, uint32_t team)
     rank->since_ns = own ? own->since_ns : best->since_ns;
     if (team == MST_TEAM_ROOT)
         return;
-    rank->entitled = own ? is_entitled(s, team, own->slot) : best->entitled;
+    rank->levels = own ? entitled_levels(s, team, own->slot) : best->levels;
+    rank->entitled = rank->levels >= tree->teams.v[team].depth;
     (void)mst_rank_of(s, team);
 }
 

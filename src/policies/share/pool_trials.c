@@ -5,6 +5,7 @@
 #include "backlog/confinement.h"
 #include "cluster/victims.h"
 #include "cycle/attempt.h"
+#include "preempt/preempt.h"
 #include "share/share_internal.h"
 
 enum { STANDINGS_KEPT = 128 };
@@ -24,8 +25,7 @@ void mst_pools_view(struct mst_share *s, uint32_t slot, uint64_t view)
 
 /* ---- the standing in each pool ---- */
 
-/* Its rights are then those of another pool, where its victims may be terminating. */
-static bool is_nominated_elsewhere(const struct mst_share *s, uint32_t slot)
+bool mst_is_nominated_elsewhere(const struct mst_share *s, uint32_t slot)
 {
     MST_EACH_JOB_POD (pod, s, slot)
         if (s->ledger.charges.v[pod].state == MST_CHARGE_NOMINATED && s->pods.v[pod].pools.pooled &&
@@ -44,16 +44,18 @@ static struct mst_pool_standing standing_of(struct mst_share *s, uint32_t slot)
         mst_pools_view(s, slot, pool);
         const struct mst_stop stop = mst_job_stop_in_view(s, slot);
         /* A nominee goes on waiting for the victims that make room under its limit. */
-        const bool preempts = !is_nominated_elsewhere(s, slot);
+        const bool preempts = !mst_is_nominated_elsewhere(s, slot);
         if (stop.kind != MST_STOP_NONE && !stop.may_evict &&
             !(stop.passing && preempts && s->jobs.v[slot].nominated))
             continue;
         out.open |= pool;
         if (!preempts)
             continue;
-        const mst_rights rights = mst_rights_of(&s->engine->cluster, mst_slot_entity(s, slot));
+        const mst_rights_by_level rights =
+            mst_all_rights_of(&s->engine->cluster, mst_slot_entity(s, slot));
         out.preempts |= pool;
-        for (uint32_t k = 0; k <= rights; k++)
+        out.inner_rights += rights >> MST_RIGHTS_BITS;
+        for (uint32_t k = 0; k <= mst_rights_at(rights, 0); k++)
             out.rights[k] |= pool;
     }
     mst_pools_view(s, slot, view);
@@ -120,7 +122,7 @@ static void review_jobs(struct mst_share *s)
             kept[at].standing = standing_of(s, slot);
         kept[at].key = key;
         const struct mst_pool_standing old = pools_of(s, slot)->seen, now = kept[at].standing;
-        uint64_t gained = now.open & ~old.open;
+        uint64_t gained = (now.open & ~old.open) | (now.inner_rights > old.inner_rights);
         for (size_t k = 0; k < MST_COUNT(now.rights); k++)
             gained |= now.rights[k] & ~old.rights[k];
         if ((gained && pools_of(s, slot)->options.n > 1) || now.preempts & old.open & ~old.preempts)
@@ -233,6 +235,16 @@ void mst_pools_release(struct mst_share *s)
     }
 }
 
+uint32_t mst_pools_widen(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_share *s = engine->share;
+    const uint32_t slot = s && s->pools.on ? s->pods.v[pod].slot : MST_SLOT_NONE;
+    if (!s || !pools_of(s, slot) || !mst_charge_is_pending(s->ledger.charges.v[pod].state))
+        return MST_ROW_NONE;
+    return confine(s, pod,
+                   mst_member_pools(s, &s->jobs.v[slot], pod, pools_of(s, slot)->seen.open));
+}
+
 uint32_t mst_pool_keep(struct mst_engine *engine, uint32_t pod)
 {
     struct mst_share *s = engine->share;
@@ -303,6 +315,23 @@ static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct m
     mst_pools_release(engine->share);
 }
 
+/* Terminating pods may make room in a later pool, where the job would have to evict nothing. */
+static void victims_found(struct mst_engine *engine, struct mst_ref entity,
+                          struct mst_preemption *found)
+{
+    const struct mst_share *s = engine->share;
+    bool ending = false;
+    (void)entity;
+    for (uint32_t r = 0; r < s->ledger.counters.n; r++)
+        ending |=
+            s->ledger.counters.v[r].pool && s->ledger.accounts[MST_TEAM_ROOT].of[r].terminating;
+    if (!ending || !engine->pass.later_pools || engine->pass.awaits == MST_AWAITED ||
+        !mst_evicts_running_pod(&engine->cluster, found))
+        return;
+    engine->pass.awaits = MST_AWAITING;
+    *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
+}
+
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
     (void)entity;
@@ -325,6 +354,7 @@ const struct mst_policy mst_pool_trials_policy = {
     .pool_chosen = pool_chosen,
     .group_decided = group_decided,
     .pod_rejected = pod_rejected,
+    .victims_found = victims_found,
     .attempt_ended = attempt_ended,
     .poll = poll,
 };

@@ -13,5 +13,7 @@ struct mst_str mst_pool_name(const struct mst_engine *engine, uint32_t pool);
 struct mst_str mst_pools_warning(struct mst_engine *engine, struct mst_arena *arena);
 /* Confines a running pod to its pool, as mst_class_confine. Without pools, returns MST_ROW_NONE. */
 uint32_t mst_pool_keep(struct mst_engine *engine, uint32_t pod);
+/* Likewise lets a pod that is being tried in one pool use all that are open to its job. */
+uint32_t mst_pools_widen(struct mst_engine *engine, uint32_t pod);
 
 #endif

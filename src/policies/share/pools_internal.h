@@ -39,6 +39,7 @@ struct mst_pod_pools {
 struct mst_pool_standing {
     uint64_t open, preempts;
     uint64_t rights[MST_RIGHTS_WITHIN_GUARANTEE + 1]; /* It has at least these. */
+    uint64_t inner_rights; /* not a mask: the sum of its rights beyond level 0 */
 };
 
 struct mst_job_pools {
@@ -106,6 +107,8 @@ void mst_options_show(struct mst_share *s, uint32_t slot, struct mst_share_job *
 
 /* ---- pool_trials.c ---- */
 
+/* Returns whether the job has a nomination outside the pools in view. */
+bool mst_is_nominated_elsewhere(const struct mst_share *s, uint32_t slot);
 /* Changes the view of a job that is in the ledger. */
 void mst_pools_view(struct mst_share *s, uint32_t slot, uint64_t view);
 /* Records the standing with which the job is attempted. */

@@ -61,7 +61,16 @@ struct giving {
     struct mst_unit_list *list;
     int64_t usage[MST_COUNTERS_MAX], share[MST_COUNTERS_MAX], guarantee[MST_COUNTERS_MAX];
     uint32_t position, depth;
+    const struct mst_share_unit *last;
 };
+
+/* Returns whether only their age and size set the two units apart. */
+static bool are_equals(const struct mst_share_unit *u, const struct mst_share_unit *v)
+{
+    return u->priority == v->priority && u->leads == v->leads && u->expired_ns == v->expired_ns &&
+           (u->needs == MST_NO_UNIT) == (v->needs == MST_NO_UNIT) &&
+           (u->grade == GRADE_GUARANTEED) == (v->grade == GRADE_GUARANTEED);
+}
 
 /* Depths compare units of several leaves, so that the largest excess is reclaimed first. */
 static void give_up(struct giving *g, uint32_t unit)
@@ -85,6 +94,8 @@ static void give_up(struct giving *g, uint32_t unit)
     const uint32_t depth = (uint32_t)((2 + MST_MIN(part, 1.0)) * DEPTH_MAX / 3);
     g->depth = u->depth = MST_MIN(depth, MST_MAX(g->depth, 1u) - 1);
     u->position = g->position++;
+    u->first_equal = g->last && are_equals(u, g->last) ? g->last->first_equal : unit;
+    g->last = u;
 }
 
 /* Gives up the units in [from, to) of the order that have none of the bits `covered`. */
@@ -93,7 +104,7 @@ static void give_up_range(struct giving *g, uint32_t from, uint32_t to, unsigned
 {
     for (uint32_t i = to; i-- > from;) {
         const struct mst_share_unit *u = &g->list->units.v[g->list->order.v[i]];
-        if (u->position == UNPLACED && u->leads == heads && !(u->covered & covered))
+        if (u->position == UNPLACED && u->leads == heads && !(u->covered[0] & covered))
             give_up(g, g->list->order.v[i]);
     }
 }
@@ -126,7 +137,7 @@ static int32_t in_tier(int tier, int64_t value)
     return (int32_t)(INT32_MIN + tier * TIER_SIZE + MST_MAX(0, MST_MIN(value, TIER_SIZE - 1)));
 }
 
-int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim)
+int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim, bool coarse)
 {
     struct mst_reclaim *r = ctx;
     const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), victim);
@@ -141,6 +152,8 @@ int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim)
     const bool promoted = unit->leads || (head && unit->needs != MST_NO_UNIT);
     while (head && unit->needs != MST_NO_UNIT)
         unit = &leaf->list.units.v[unit->needs];
+    if (coarse)
+        unit = &leaf->list.units.v[unit->first_equal];
     if (charge.leaf == mst_standing_of(r, preemptor).leaf)
         return in_tier(!promoted && mst_job_displaces(r, preemptor, victim) ? TIER_DISPLACED
                                                                             : TIER_OWN_LEAF,

@@ -28,9 +28,14 @@ static mst_sym team_name(void *ctx, uint32_t team)
     return mst_reclaim_ledger(ctx)->tree->teams.v[team].name;
 }
 
-static mst_rights rights(void *ctx, struct mst_ref job)
+static mst_rights_by_level rights(void *ctx, struct mst_ref job)
 {
-    return mst_standing_of(ctx, job).rights;
+    return mst_standing_of(ctx, job).levels;
+}
+
+static uint32_t level_between(void *ctx, uint32_t a, uint32_t b)
+{
+    return mst_level_between(mst_reclaim_ledger(ctx)->tree, a, b);
 }
 
 static uint64_t generation(void *ctx)
@@ -96,12 +101,25 @@ static bool waits_for(struct mst_reclaim *r, const struct mst_ledger *l,
 
 /*
  * Returns whether the job may displace a lower priority of its own leaf. What a small entitled job
- * has reclaimed must not go to a large one that could not have.
+ * has got by evictions must not go to a large one that could not have got it.
  */
-static bool displaces(const struct mst_standing *standing, const struct mst_share_unit *unit)
+static bool displaces(const struct mst_ledger *l, const struct mst_standing *standing,
+                      const struct mst_share_unit *unit)
 {
-    return !mst_unit_covered(unit, MST_BOUND_OWN) ||
-           standing->rights >= (unit->reclaimed ? MST_RIGHTS_ENTITLED : MST_RIGHTS_COVERED);
+    const uint32_t inner = l->accounts[standing->leaf].inner_level;
+    const bool outdid = unit->evicted_ns > standing->created_ns;
+    for (uint32_t level = 0; level <= inner; level++) {
+        const mst_rights rights = mst_rights_at(standing->levels, level);
+        const bool guaranteed = mst_unit_covered(unit, mst_bound_at(MST_BOUND_BACKED, level));
+        /* Below level 0, a share matters only if other teams can claim it. */
+        const bool covered = !level || l->args.reclaim == MST_RECLAIM_SHARE
+                                 ? mst_unit_covered(unit, mst_bound_at(MST_BOUND_OWN, level))
+                                 : guaranteed;
+        const bool earned = unit->reclaimed || (outdid && guaranteed);
+        if (covered && rights < (earned ? MST_RIGHTS_ENTITLED : MST_RIGHTS_COVERED))
+            return false;
+    }
+    return true;
 }
 
 /* The pod runs, or is charged as if it did. */
@@ -111,10 +129,11 @@ static int64_t exposed_from(struct mst_reclaim *r, const struct mst_ledger *l,
     const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
     const bool own = leaf == standing->leaf;
     if (!(own ? lower
-              : mst_standing_reclaims(l, standing) && mst_lending_offers(r, l, standing, pod)))
+              : mst_standing_reclaims(l, standing) && mst_lending_offers(r, l, standing, pod) &&
+                    mst_demand_on(l, standing, leaf).reclaims))
         return MST_EVICTABLE_NEVER;
     const struct mst_share_unit *unit = mst_unit_of_pod(r, pod);
-    if (unit->non_preemptible || (own && !displaces(standing, unit)))
+    if (unit->non_preemptible || (own && !displaces(l, standing, unit)))
         return MST_EVICTABLE_NEVER;
     return mst_unit_protected_until(r, &l->tree->teams.v[leaf], unit);
 }
@@ -134,8 +153,12 @@ static int64_t expires_for(struct mst_reclaim *r, const struct mst_ledger *l,
     if (leaf == standing->leaf ? priority > standing->priority
                                : !mst_lending_offers(r, l, standing, pod))
         return MST_EVICTABLE_NEVER;
-    if (r->leaves.v[leaf].expired_pods && mst_unit_of_pod(r, pod)->expired_ns)
-        return MST_EVICTABLE_NOW;
+    if (r->leaves.v[leaf].expired_pods && mst_unit_of_pod(r, pod)->expired_ns) {
+        /* The team must not give up guaranteed work for a job that others could evict at once. */
+        const bool kept = leaf == standing->leaf && !(standing->levels & MST_FITS_ALONE) &&
+                          mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_BACKED);
+        return kept ? MST_EVICTABLE_NEVER : MST_EVICTABLE_NOW;
+    }
     return p->clock.end_ns ? p->clock.end_ns : mst_time_limits_now(r) + mst_time_limit_of(r, pod);
 }
 
@@ -187,20 +210,21 @@ static bool keeps_out(void *ctx, uint32_t nominee, struct mst_ref job)
         return false;
     if (own ? !lower : n->nominee == MST_NOMINEE_RESERVED || !mst_may_preempt(c, job))
         return true;
+    const uint32_t level = own ? 0 : mst_level_between(l->tree, charge.leaf, standing.leaf);
+    const mst_rights claim = mst_rights_at(standing.levels, level);
     if (charge.state != MST_CHARGE_NOMINATED) /* It is no part of its leaf's units yet. */
-        return own ? standing.rights < MST_RIGHTS_COVERED
-                   : !mst_standing_reclaims(l, &standing) ||
-                         mst_demand_on(r, l, &standing, charge.leaf).branch == MST_TEAM_NONE ||
+        return own ? claim < MST_RIGHTS_COVERED
+                   : !mst_demand_on(l, &standing, charge.leaf).reclaims ||
                          l->tree->teams.v[charge.leaf].min_runtime_ns || n->non_preemptible ||
-                         rights(r, mst_pod_ref(pod)) >= MST_RIGHTS_ENTITLED;
+                         mst_job_entitled_levels(r->engine, mst_pod_ref(pod)) > level;
     if (own && !mst_pod_stands_in(n)) /* A job that has not started has no work to protect. */
-        return !displaces(&standing, mst_unit_of_pod(r, pod));
+        return !displaces(l, &standing, mst_unit_of_pod(r, pod));
     if (!mst_pod_stands_in(n) && n->runtime.reclaimed) /* Its victims must not go for nothing. */
         return true;
     /* A nomination shifts the shares, so two jobs that went by those could take turns for ever. */
-    if (!mst_pod_stands_in(n) && ((standing.rights != MST_RIGHTS_GUARANTEED &&
-                                   standing.rights != MST_RIGHTS_WITHIN_GUARANTEE) ||
-                                  mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_GUARANTEE)))
+    if (!mst_pod_stands_in(n) &&
+        (!mst_rights_are_guaranteed(claim) ||
+         mst_unit_covered(mst_unit_of_pod(r, pod), mst_bound_at(MST_BOUND_GUARANTEE, level))))
         return true;
     return exposed_from(r, l, &standing, pod, lower) != MST_EVICTABLE_NOW;
 }
@@ -247,7 +271,7 @@ static bool has_candidates(struct mst_reclaim *r, const struct mst_standing *sta
                mst_leaf_priority_min(r, leaf) < standing->priority;
     if (!l->accounts[leaf].pods.n)
         return false;
-    const struct mst_demand_on d = mst_demand_on(r, l, standing, leaf);
+    const struct mst_demand_on d = mst_demand_on(l, standing, leaf);
     return d.branch != MST_TEAM_NONE && (d.unshared || mst_team_is_over(r, l, leaf, d.bound));
 }
 
@@ -306,7 +330,7 @@ static bool is_rationed(void *ctx, struct mst_ref preemptor, uint32_t victim)
     const struct mst_unit_source s = mst_unit_source_of(ctx, charge.leaf);
     const struct mst_unit_list *list = mst_leaf_units(ctx, charge.leaf);
     const struct mst_share_unit *u = mst_unit_of_pod(ctx, victim);
-    return mst_unit_covered(u, mst_demand_on(ctx, l, &standing, charge.leaf).bound) &&
+    return mst_unit_covered(u, mst_demand_on(l, &standing, charge.leaf).bound) &&
            (u->leads || u->elastic ||
             mst_unit_requests_shared(&s, list, (uint32_t)(u - list->units.v)));
 }
@@ -317,6 +341,7 @@ struct mst_victim_rule mst_reclaim_rule(struct mst_reclaim *r)
                                      .team_of = team_of,
                                      .team_name = team_name,
                                      .rights = rights,
+                                     .level_between = level_between,
                                      .keeps_out = keeps_out,
                                      .generation = generation,
                                      .evictable_from = evictable_from,
@@ -343,7 +368,9 @@ void mst_reclaim_note_victims(struct mst_reclaim *r, uint32_t leaf, const uint32
     for (uint32_t i = 0; i < count; i++) {
         const struct mst_pod_charge charge = mst_ledger_charge(l, victims[i]);
         if (charge.state == MST_CHARGE_RUNNING && charge.leaf != leaf &&
-            mst_unit_covered(mst_unit_of_pod(r, victims[i]), MST_BOUND_OWN))
+            mst_unit_covered(mst_unit_of_pod(r, victims[i]),
+                             mst_bound_at(MST_BOUND_OWN,
+                                          mst_level_between(l->tree, leaf, charge.leaf))))
             takes = r->leaves.v[charge.leaf].ceded = true;
     }
     if (!takes || !own->ceded)
@@ -386,7 +413,7 @@ bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t
             continue;
         const struct mst_team_account *account = &l->accounts[leaf];
         const bool own = leaf == standing.leaf;
-        const mst_bound bound = own ? MST_BOUND_OWN : mst_demand_on(r, l, &standing, leaf).bound;
+        const mst_bound bound = own ? MST_BOUND_OWN : mst_demand_on(l, &standing, leaf).bound;
         __int128 offered = 0, most = 0; /* Another leaf loses no more than it has uncovered. */
         for (uint32_t i = 0; i < account->pods.n && freed + MST_MIN(offered, most) < amount; i++) {
             const uint32_t pod = account->pods.v[i];

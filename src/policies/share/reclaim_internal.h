@@ -17,20 +17,10 @@ struct mst_reclaim_stamp {
     uint64_t preview;    /* 0: outside of one */
 };
 
-/* How much of a resource a queue keeps against a job: its guarantee, changed by these bits. */
-enum {
-    MST_BOUND_GUARANTEE = 0,
-    MST_BOUND_SHARE = 1,     /* It keeps its share too. */
-    MST_BOUND_OUTRANKED = 2, /* The job's queue has priority, so a shortage cuts the guarantee. */
-    MST_BOUND_BACKED = 4,    /* The guarantee counts only as far as its ancestors' back it. */
-    MST_BOUND_OWN = MST_BOUND_SHARE | MST_BOUND_BACKED, /* This one holds within a leaf. */
-    MST_BOUNDS = 8,
-};
-typedef uint32_t mst_bound;
-
 /* What a job may take from another leaf. */
 struct mst_demand_on {
     mst_bound bound;
+    bool reclaims;   /* Otherwise only expired units may go. */
     bool any;        /* Covered units may go too, while the leaf keeps the bound. */
     bool unshared;   /* Units that request no shared resource may go. */
     uint32_t branch; /* The leaf's ancestor below the common one; MST_TEAM_NONE: nothing may go. */
@@ -46,7 +36,6 @@ struct mst_loss_of {
 struct mst_leaf_units {
     struct mst_unit_list list;
     MST_VEC(int64_t) spare; /* By bound and shared counter: what it may lose if covered units go. */
-    bool overbooked;        /* Its children's guarantees exceed the backed part of its own. */
     uint32_t loss_at;       /* An index into mst_reclaim.losses, plus 1. */
     /* See reclaim.c. Both start again when one of its pods ends without an eviction. */
     bool ceded;
@@ -71,14 +60,19 @@ struct mst_leaf_units {
     bool has_candidate;      /* a new one, since the waiting jobs were looked at */
 };
 
+/* A right beyond all levels: with time limits, share or guarantee would cover the job by itself. */
+#define MST_FITS_ALONE (UINT64_C(1) << MST_RIGHTS_BITS * (MST_TEAM_DEPTH_MAX + 1))
+
 /* The standing of a pending job. */
 struct mst_standing {
     struct mst_reclaim_stamp stamp;
     struct mst_ref job;
-    int64_t min_count; /* with `priority`: what a preview may edit */
+    int64_t min_count;  /* with `priority`: what a preview may edit */
+    int64_t created_ns; /* of its oldest pod */
     int32_t priority;
     uint32_t leaf;
-    mst_rights rights;
+    mst_rights rights; /* at level 0, where the job has the most */
+    mst_rights_by_level levels;
     bool nominated;
     bool takes_turn; /* Time limits exist, and it would start unexpired. */
 };
@@ -86,7 +80,7 @@ struct mst_standing {
 /* A job whose attempt failed, and which no count of capacity watches. */
 struct mst_reclaim_waiter {
     struct mst_ref job;
-    mst_rights rights;
+    mst_rights_by_level levels;
 };
 
 struct mst_reclaim {
@@ -96,7 +90,6 @@ struct mst_reclaim {
     MST_VEC(uint32_t) shared;
     bool devices[MST_COUNTERS_MAX];         /* See mst_unit_source. */
     MST_VEC(struct mst_leaf_units) leaves;  /* by team */
-    MST_VEC(int64_t) backed;                /* by team and shared counter; see MST_BOUND_BACKED */
     MST_VEC(uint32_t) member_of;            /* by row of the pod, in the list of its leaf */
     MST_VEC(struct mst_standing) standings; /* by mst_entity_slot */
     uint64_t preview, previews;
@@ -131,7 +124,7 @@ struct mst_reclaim {
     /* reclaim_wake.c */
     uint64_t seen_layout, seen_generation, seen_prospects;
     int64_t protected_until;    /* the earliest of the leaves' */
-    MST_VEC(uint32_t) exposure; /* by row of the pod */
+    MST_VEC(uint32_t) exposure; /* by row of the pod, times the levels */
     MST_VEC(struct mst_reclaim_waiter) waiting;
     MST_VEC(uint32_t) waiting_at; /* by mst_entity_slot: index into `waiting`, plus 1 */
     bool seen_claimed;   /* The last search for candidates was also for jobs of other leaves. */
@@ -151,10 +144,6 @@ bool mst_stamp_is_current(const struct mst_reclaim *r, struct mst_reclaim_stamp 
 struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf);
 /* The unit of a running or nominated pod. */
 const struct mst_share_unit *mst_unit_of_pod(struct mst_reclaim *r, uint32_t pod);
-static inline bool mst_unit_covered(const struct mst_share_unit *unit, mst_bound bound)
-{
-    return unit->covered >> bound & 1;
-}
 /* When the minimum runtime of a unit ends; MST_EVICTABLE_NOW if it has, or if there is none. */
 int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_team *leaf,
                                  const struct mst_share_unit *unit);
@@ -162,18 +151,18 @@ int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf);
 
 /* ---- lending.c ---- */
 
-/* Sets `backed` and `overbooked` for a new layout. */
-void mst_lending_lay_out(struct mst_reclaim *r, const struct mst_ledger *l);
 /* `out` is by shared counter. */
 void mst_bounds_of(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
                    mst_bound bound, int64_t *out);
+/* Returns `first` of a trial with the bound, since a leaf's own guarantee is handed out first. */
+mst_bound mst_bound_within(const struct mst_unit_source *s, mst_bound bound);
 /* Whether the queue uses more than the bound of some shared resource. */
 bool mst_team_is_over(const struct mst_reclaim *r, const struct mst_ledger *l, uint32_t team,
                       mst_bound bound);
 /* Sets `covered` of the leaf's units, and its `spare`. */
 void mst_lending_cover(struct mst_reclaim *r, const struct mst_unit_source *s);
-struct mst_demand_on mst_demand_on(const struct mst_reclaim *r, const struct mst_ledger *l,
-                                   const struct mst_standing *standing, uint32_t leaf);
+struct mst_demand_on mst_demand_on(const struct mst_ledger *l, const struct mst_standing *standing,
+                                   uint32_t leaf);
 /* Whether the leaf keeps the bound without this member of a covered unit. */
 bool mst_leaf_can_spare(const struct mst_reclaim *r, const struct mst_unit_source *s,
                         mst_bound bound, const struct mst_unit_member *m);
@@ -192,7 +181,7 @@ void mst_preference_rank_leaves(struct mst_reclaim *r, const struct mst_team_tre
 /* Sets `grade`, `position` and `depth` of the leaf's units, from `covered`. */
 void mst_preference_order(struct mst_reclaim *r, const struct mst_unit_source *s);
 /* The hook `importance` of the victim rule. */
-int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim);
+int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim, bool coarse);
 
 /* ---- entitlement.c ---- */
 

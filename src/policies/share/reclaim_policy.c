@@ -32,7 +32,6 @@ static void done(struct mst_engine *engine)
     mst_vec_done(&r->shared);
     mst_vec_done(&r->leaves);
     mst_vec_done(&r->member_of);
-    mst_vec_done(&r->backed);
     mst_vec_done(&r->heads.pods);
     mst_vec_done(&r->losses);
     mst_vec_done(&r->saved_losses);
@@ -75,8 +74,9 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     mst_heads_set(&engine->reclaim->heads, engine->syms, row, NULL);
     mst_reclaim_note_end(engine->reclaim, row);
-    if (row < engine->reclaim->exposure.n)
-        engine->reclaim->exposure.v[row] = 0;
+    const uint32_t levels = engine->share->ledger.levels;
+    for (uint32_t i = row * levels; i < (row + 1) * levels && i < engine->reclaim->exposure.n; i++)
+        engine->reclaim->exposure.v[i] = 0;
 }
 
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
@@ -118,7 +118,7 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
 {
     const struct mst_ledger *l = mst_reclaim_ledger(engine->reclaim);
     const uint32_t own = mst_standing_of(engine->reclaim, preemptor).leaf;
-    bool reclaims = false;
+    bool reclaims = false, displaces = false;
     if (own != MST_TEAM_NONE)
         mst_reclaim_note_victims(engine->reclaim, own, victims->pods, victims->n);
     for (uint32_t i = 0; i < victims->n; i++) {
@@ -130,15 +130,19 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
         if (row != MST_ROW_NONE)
             mst_backlog_recount_node(engine, row);
         mst_ledger_hold_demand(engine, charge.leaf, engine->now_ns + DEMAND_HOLD_NS);
+        displaces |= own == charge.leaf;
         if (own == MST_TEAM_NONE || own == charge.leaf)
             continue;
         mst_ledger_count_reclaimed(engine, charge.leaf, 1);
         reclaims = true;
     }
-    if (!reclaims)
+    if (!reclaims && !displaces)
         return;
-    MST_EACH_JOB_POD (pod, engine->share, mst_entity_slot(preemptor))
-        engine->cluster.pods.v[pod].runtime.reclaimed |= !engine->cluster.pods.v[pod].assigned;
+    MST_EACH_JOB_POD (pod, engine->share, mst_entity_slot(preemptor)) {
+        struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+        p->runtime.reclaimed |= reclaims && !p->assigned;
+        p->runtime.evicted_ns = displaces && !p->assigned ? engine->now_ns : p->runtime.evicted_ns;
+    }
     mst_units_touch(engine->share, own);
 }
 

@@ -24,25 +24,24 @@ static uint64_t excess_of(const struct mst_reclaim *r, const struct mst_ledger *
     if (team == MST_TEAM_ROOT)
         return 0;
     uint64_t hash = r->leaves.v[l->tree->teams.v[team].parent].seen_excess;
-    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+    for (mst_bound bound = 0; bound < mst_bound_at(0, l->accounts[team].inner_level + 1); bound++)
         if (mst_team_is_over(r, l, team, bound))
-            hash = mst_hash_mix(hash, team * MST_BOUNDS + bound);
+            hash = mst_hash_mix(hash, (uint64_t)team << 32 | bound);
     return hash;
 }
 
 static uint32_t exposure_of(const struct mst_reclaim *r, const struct mst_unit_source *s,
-                            const struct mst_unit_member *m)
+                            const struct mst_unit_member *m, uint32_t level)
 {
     const struct mst_unit_list *list = &r->leaves.v[s->leaf].list;
+    const uint32_t uncovered = (uint8_t)~list->units.v[m->unit].covered[level];
     if (!r->seen_claimed)
-        return EXPOSED_RUNS | (~(uint32_t)list->units.v[m->unit].covered & 1u << MST_BOUND_OWN);
-    uint32_t bits =
-        EXPOSED_RUNS | (mst_unit_requests_shared(s, list, m->unit) ? 0 : EXPOSED_UNSHARED);
-    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++) {
-        const bool uncovered = !mst_unit_covered(&list->units.v[m->unit], bound);
-        bits |= (uint32_t)uncovered << bound;
-        bits |= (uint32_t)(uncovered || mst_leaf_can_spare(r, s, bound, m)) << (MST_BOUNDS + bound);
-    }
+        return EXPOSED_RUNS | (uncovered & 1u << MST_BOUND_OWN);
+    uint32_t bits = EXPOSED_RUNS | uncovered |
+                    (mst_unit_requests_shared(s, list, m->unit) ? 0 : EXPOSED_UNSHARED);
+    for (mst_bound bound = 0; bound < MST_BOUNDS; bound++)
+        if (uncovered >> bound & 1 || mst_leaf_can_spare(r, s, mst_bound_at(bound, level), m))
+            bits |= 1u << (MST_BOUNDS + bound);
     return bits;
 }
 
@@ -57,15 +56,16 @@ static uint32_t place_of(const struct mst_cluster *c, uint32_t pod)
                                                            : mst_nodes_row(&c->nodes, held);
 }
 
-/* Returns the exposure that some pod has gained. */
-static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf, bool wider)
+/* Returns the exposure that some pod has gained at the level. */
+static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32_t leaf,
+                       uint32_t level, bool wider)
 {
     const struct mst_cluster *c = &r->engine->cluster;
     const struct mst_unit_list *list = mst_leaf_units(r, leaf);
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     const struct mst_unit_source source = mst_unit_source_of(r, leaf);
     uint32_t any = 0;
-    while (r->exposure.n < c->pods.n)
+    while (r->exposure.n < c->pods.n * l->levels)
         mst_vec_push(&r->exposure, 0);
     for (uint32_t i = 0; i < list->units.n; i++) {
         const struct mst_share_unit *u = &list->units.v[i];
@@ -75,13 +75,15 @@ static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next) {
             const uint32_t pod = list->members.v[m].pod, row = place_of(c, pod);
             const bool open = from_ns == MST_EVICTABLE_NOW && !u->non_preemptible;
-            const uint32_t now =
-                open && row != MST_ROW_NONE ? exposure_of(r, &source, &list->members.v[m]) : 0;
+            const uint32_t now = open && row != MST_ROW_NONE
+                                     ? exposure_of(r, &source, &list->members.v[m], level)
+                                     : 0;
+            uint32_t *seen = &r->exposure.v[pod * l->levels + level];
             const uint32_t as_hold = c->pods.v[pod].node == MST_ROW_NONE ? EXPOSED_AS_HOLD : 0;
-            if ((r->exposure.v[pod] & EXPOSED_AS_HOLD) != as_hold) /* Its start exposes it anew. */
-                r->exposure.v[pod] = 0;
-            const uint32_t gained = now & (~r->exposure.v[pod] | (wider ? EXPOSED_TO_OTHERS : 0));
-            r->exposure.v[pod] = now | as_hold;
+            if ((*seen & EXPOSED_AS_HOLD) != as_hold) /* Its start exposes it anew. */
+                *seen = 0;
+            const uint32_t gained = now & (~*seen | (wider ? EXPOSED_TO_OTHERS : 0));
+            *seen = now | as_hold;
             if (gained)
                 mst_backlog_recount_node(r->engine, row);
             if (gained && l->tree->teams.v[leaf].min_runtime_ns) /* for deferred resizes */
@@ -96,14 +98,13 @@ static void review_parked(struct mst_reclaim *r, uint32_t leaf)
 {
     struct mst_share *s = r->engine->share;
     const struct mst_roster *parked = &s->teams[leaf].rosters[MST_ROSTER_PARKED];
-    mst_rights rights = MST_RIGHTS_EXEMPT;
-
+    mst_rights_by_level rights = 0;
     for (uint32_t i = 0; i < parked->n; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
         const struct mst_ref job = mst_slot_entity(s, e->slot);
         if (!i || e->shape != mst_roster_at(parked, i - 1)->shape)
-            rights = mst_standing_of(r, job).rights;
-        r->leaves.v[leaf].has_claimant |= rights >= MST_RIGHTS_ENTITLED;
+            rights = mst_standing_of(r, job).levels;
+        r->leaves.v[leaf].has_claimant |= mst_rights_at(rights, 0) >= MST_RIGHTS_ENTITLED;
         if (mst_backlog_note_rights(r->engine, job, rights))
             mst_order_rescan(s, leaf, MST_ROSTER_PARKED);
     }
@@ -171,13 +172,16 @@ static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, 
         return 0;
     units->seen_generation = generation;
     units->seen_excess = excess;
-    units->seen_over = mst_team_is_over(r, l, leaf, MST_BOUND_OWN);
+    units->seen_over =
+        mst_team_is_over(r, l, leaf, mst_bound_at(MST_BOUND_OWN, l->accounts[leaf].inner_level));
     units->protected_until = INT64_MAX;
     /* To its own jobs such pods are covered from their start, and the start changes their node. */
     if (!r->seen_claimed && !units->seen_over && !was_over && !units->has_waiter &&
         !l->tree->teams.v[leaf].min_runtime_ns)
         return 0;
-    const uint32_t gained = expose(r, l, leaf, wider);
+    uint32_t gained = 0;
+    for (uint32_t level = 0; level <= l->accounts[leaf].inner_level; level++)
+        gained |= expose(r, l, leaf, level, wider);
     if (!r->seen_claimed)
         return gained;
     const __int128 before = units->seen_spare;
@@ -239,9 +243,10 @@ static void requeue_waiting(struct mst_reclaim *r, bool borrowed, bool all)
         const struct mst_share_job *job = mst_pending_job(engine->share, mst_entity_slot(w->job));
         if (all && job && job->nominated) /* a group stays gated until its last victim ends */
             mst_queue_activate(engine->queue, w->job, engine->now_ns);
-        else if (all || standing.rights > w->rights || (has_candidate && !(job && job->nominated)))
+        else if (all || mst_rights_exceed(standing.levels, w->levels) ||
+                 (has_candidate && !(job && job->nominated)))
             mst_queue_requeue(engine->queue, w->job, engine->now_ns);
-        w->rights = standing.rights;
+        w->levels = standing.levels;
     }
 }
 
@@ -319,7 +324,7 @@ void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job)
     const struct mst_queued_group queued = mst_queue_entity(r->engine->queue, job);
     if (!queued.queued || queued.parked || queued.stopped || standing.leaf == MST_TEAM_NONE)
         return;
-    mst_vec_push(&r->waiting, (struct mst_reclaim_waiter){ job, standing.rights });
+    mst_vec_push(&r->waiting, (struct mst_reclaim_waiter){ job, standing.levels });
     r->waiting_at.v[slot] = r->waiting.n;
     r->leaves.v[standing.leaf].has_waiter = true;
 }

@@ -182,7 +182,7 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
         out.leaf = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[job->leaf].name));
     if (stop.kind == MST_STOP_NO_TREE || stop.kind == MST_STOP_HELD)
         return out;
-    out.entitled = mst_job_is_entitled(engine, entity);
+    out.entitled = mst_job_entitled_levels(engine, entity) > 0;
     if (stop.kind != MST_STOP_NONE)
         out.queue = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[stop.team].name));
     if (stop.kind == MST_STOP_JOBS)
@@ -213,7 +213,7 @@ struct mst_str mst_share_exempt_text(struct mst_engine *engine, struct mst_ref j
     for (uint32_t r = 0; own.leaf != MST_TEAM_NONE && r < l->counters.n; r++) {
         const struct mst_balance *a = &l->accounts[own.leaf].of[r];
         if (!mst_str_eq(resource, mst_sym_str(c->syms, l->counters.v[r].name)) ||
-            own.next[r] > a->guarantee - a->usage)
+            own.next[r] > mst_bound_amount(l, own.leaf, MST_BOUND_GUARANTEE, r) - a->usage)
             continue;
         for (uint32_t pod = 0; pod < l->charges.n; pod++) {
             const struct mst_pod_row *p = &c->pods.v[pod];

@@ -2,11 +2,11 @@
  * reservers.c - which jobs get the reservations of nodes (backlog/reservation.h), across leaves.
  *
  * Leaves take turns in fair order. A holder is not displaced for a better ratio, which changes with
- * every start: its nodes would never drain. But while its leaf has its share, it binds no other
+ * every start: its nodes would never drain. But while its leaf has its due, it binds no other
  * leaf, or a long backlog would be served by equal numbers of reservations instead of by weight.
  *
  * A reservation counts like a running job against those behind it: for the limits on its path,
- * and for its leaf's guarantee.
+ * and for the guarantees there.
  */
 #include "backlog/backlog.h"
 #include "base/sort.h"
@@ -18,9 +18,19 @@ static uint32_t leaf_of(const struct mst_share *s, struct mst_ref entity)
     return job && job->leaf != MST_TEAM_NONE ? job->leaf : MST_TEAM_ROOT;
 }
 
-static bool is_entitled(const struct mst_share *s, struct mst_ref entity)
+static uint32_t entitled_levels(const struct mst_share *s, struct mst_ref entity)
 {
-    return leaf_of(s, entity) == MST_TEAM_ROOT || mst_job_is_entitled(s->engine, entity);
+    return leaf_of(s, entity) == MST_TEAM_ROOT ? MST_TEAM_DEPTH_MAX
+                                               : mst_job_entitled_levels(s->engine, entity);
+}
+
+/* Compares jobs of two leaves by whether they are entitled against each other. */
+static int by_entitlement(const struct mst_share *s, struct mst_ref a, struct mst_ref b)
+{
+    const uint32_t x = leaf_of(s, a), y = leaf_of(s, b);
+    const uint32_t level =
+        x == MST_TEAM_ROOT || y == MST_TEAM_ROOT ? 0 : mst_level_between(s->ledger.tree, x, y);
+    return (entitled_levels(s, b) > level) - (entitled_levels(s, a) > level);
 }
 
 /* This is a holder that queues apply to. */
@@ -66,17 +76,16 @@ static uint32_t list_ahead(const struct mst_share *s, uint32_t slot,
 {
     const struct mst_share_job *job = &s->jobs.v[slot];
     const uint32_t count = list_holders(s, out);
-    const bool entitled = count && is_entitled(s, mst_slot_entity(s, slot));
     uint32_t n = 0;
     bool earlier = true;
     for (uint32_t i = 0; i < count; i++) {
         earlier &= out[i].slot != slot;
-        const bool ahead =
+        const int order =
             out[i].job->leaf == job->leaf
-                ? out[i].slot != slot && mst_roster_before(&out[i].job->entry, &job->entry)
-            : is_entitled(s, mst_slot_entity(s, out[i].slot)) == entitled ? earlier
-                                                                          : !entitled;
-        if (ahead)
+                ? (out[i].slot != slot && mst_roster_before(&out[i].job->entry, &job->entry) ? -1
+                                                                                             : 1)
+                : by_entitlement(s, mst_slot_entity(s, out[i].slot), mst_slot_entity(s, slot));
+        if (order ? order < 0 : earlier)
             out[n++] = out[i];
     }
     return n;
@@ -116,18 +125,20 @@ void mst_share_may_reserve(struct mst_engine *engine, struct mst_ref entity, boo
 /* The candidates of one leaf. */
 struct turn {
     uint32_t leaf, first; /* an index into the entities; then see `next` */
-    bool entitled;
+    uint32_t levels;
 };
 
 /* A team has no share while its job is larger than the cluster, but may keep nodes that return. */
-static struct mst_rank reserver_rank(const struct mst_share *s, uint32_t team, bool entitled)
+static struct mst_rank reserver_rank(const struct mst_share *s, const struct turn *own,
+                                     const struct turn *other)
 {
+    const uint32_t team = mst_team_branch(s->ledger.tree, own->leaf, other->leaf);
     struct mst_rank rank = s->ranks[team];
     bool idle = true;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
         idle &= !s->ledger.accounts[team].of[r].usage;
     rank.ratio = idle ? 0 : rank.ratio;
-    rank.entitled = entitled;
+    rank.entitled = own->levels >= s->ledger.tree->teams.v[team].depth;
     rank.since_ns = 0; /* the sort is stable */
     return rank;
 }
@@ -138,16 +149,7 @@ static int by_fair_order(const void *a, const void *b, void *ctx)
     const struct turn *x = a, *y = b;
     if (x->leaf == MST_TEAM_ROOT || y->leaf == MST_TEAM_ROOT)
         return (y->leaf == MST_TEAM_ROOT) - (x->leaf == MST_TEAM_ROOT);
-    const struct mst_team *teams = s->ledger.tree->teams.v;
-    uint32_t p = x->leaf, q = y->leaf;
-    while (teams[p].parent != teams[q].parent) {
-        if (teams[p].depth > teams[q].depth)
-            p = teams[p].parent;
-        else
-            q = teams[q].parent;
-    }
-    const struct mst_rank left = reserver_rank(s, p, x->entitled);
-    const struct mst_rank right = reserver_rank(s, q, y->entitled);
+    const struct mst_rank left = reserver_rank(s, x, y), right = reserver_rank(s, y, x);
     return mst_rank_compare(&left, &right);
 }
 
@@ -169,7 +171,7 @@ void mst_share_order_reservers(struct mst_engine *engine, struct mst_ref *entiti
         if (last[leaf])
             next[last[leaf] - 1] = i;
         else
-            turns[n++] = (struct turn){ leaf, i, is_entitled(s, given[i]) };
+            turns[n++] = (struct turn){ leaf, i, entitled_levels(s, given[i]) };
         for (uint32_t team = leaf; !last[leaf] && team != MST_TEAM_ROOT;
              team = mst_parent_team(s, team))
             (void)mst_rank_of(s, team);
@@ -214,35 +216,35 @@ void mst_share_choose_loser(struct mst_engine *engine, const struct mst_ref *ent
             last = i;
         }
     }
-    const bool outranks = most == 1 && is_entitled(s, entities[applicant]);
-    for (uint32_t i = applicant; outranks && last == applicant && i-- > 0;)
-        if (!is_entitled(s, entities[i]))
+    for (uint32_t i = applicant; most == 1 && last == applicant && i-- > 0;)
+        if (by_entitlement(s, entities[applicant], entities[i]) < 0)
             last = i;
     *loser = last;
 }
 
 /* Only by the pods that are ahead of the job: those that have overtaken it must not count. */
-static bool has_its_share(const struct mst_share *s, const struct mst_share_job *job,
-                          uint32_t counter)
+static bool has_its_due(const struct mst_share *s, const struct mst_share_job *job,
+                        uint32_t counter, int64_t due)
 {
     const struct mst_team_account *account = &s->ledger.accounts[job->leaf];
     int64_t usage = account->of[counter].usage;
-    for (uint32_t i = 0; i < account->pods.n && usage >= account->of[counter].share; i++) {
+    for (uint32_t i = 0; i < account->pods.n && usage >= due; i++) {
         const struct mst_pod_row *p = &s->engine->cluster.pods.v[account->pods.v[i]];
         const bool behind = p->priority != job->entry.priority
                                 ? p->priority < job->entry.priority
                                 : p->created.unix_s > job->entry.since_ns / MST_NS_PER_S;
         usage -= behind ? mst_ledger_amounts(&s->ledger, account->pods.v[i])[counter] : 0;
     }
-    return usage >= account->of[counter].share;
+    return usage >= due;
 }
 
-static bool is_served(const struct mst_share *s, const struct mst_share_job *job)
+static bool is_served(const struct mst_share *s, const struct mst_share_job *job,
+                      const int64_t *due)
 {
     bool served = false;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
-        served =
-            served || (s->ledger.counters.v[r].shared && job->next[r] && has_its_share(s, job, r));
+        served = served ||
+                 (s->ledger.counters.v[r].shared && job->next[r] && has_its_due(s, job, r, due[r]));
     return served;
 }
 
@@ -256,20 +258,40 @@ static void watch_backfill(struct mst_share *s, const struct mst_share_job *job)
     }
 }
 
-/* Its guarantee covers `taken` already, for reservations of its leaf that are ahead. */
-static mst_yields yields_of(struct mst_share *s, const struct holder *h, const int64_t *taken)
+/* Sums up the earlier reservations that use the guarantees which the holder has at the level. */
+static void sum_ahead(const struct mst_share *s, const struct holder *all, const struct holder *h,
+                      uint32_t level, int64_t *taken)
+{
+    memset(taken, 0, s->ledger.counters.n * sizeof(*taken));
+    for (const struct holder *ahead = all; ahead < h; ahead++) {
+        const bool beside =
+            ahead->job->leaf == h->job->leaf ||
+            mst_level_between(s->ledger.tree, ahead->job->leaf, h->job->leaf) > level;
+        if (beside && ahead->job->yielding.from_level > level)
+            for (uint32_t r = 0; r < s->ledger.counters.n; r++)
+                taken[r] += MST_MAX(ahead->amounts[r] - ahead->job->nominations[r], (int64_t)0);
+    }
+}
+
+static struct mst_yielding yielding_of(struct mst_share *s, const struct holder *all,
+                                       const struct holder *h, const int64_t *due)
 {
     const uint64_t view = h->pool ? h->job->pools->view : 0;
+    const uint32_t inner = s->ledger.accounts[h->job->leaf].inner_level;
+    uint32_t levels = inner + 1;
     if (h->pool)
         mst_pools_view(s, h->slot, h->pool);
-    const mst_yields yields =
-        mst_job_is_entitled_beside(s->engine, mst_slot_entity(s, h->slot), taken)
-            ? MST_YIELDS_TO_NONE
-        : is_served(s, h->job) ? MST_YIELDS_TO_ALL
-                               : MST_YIELDS_TO_ENTITLED;
+    for (int64_t taken[MST_COUNTERS_MAX]; levels; levels--) {
+        sum_ahead(s, all, h, levels - 1, taken);
+        if (mst_job_is_entitled_beside(s->engine, mst_slot_entity(s, h->slot), levels - 1, taken))
+            break;
+    }
+    const mst_yields to = levels > inner              ? MST_YIELDS_TO_NONE
+                          : is_served(s, h->job, due) ? MST_YIELDS_TO_ALL
+                                                      : MST_YIELDS_TO_ENTITLED;
     if (h->pool)
         mst_pools_view(s, h->slot, view);
-    return yields;
+    return (struct mst_yielding){ to, levels };
 }
 
 static int by_queue_order(const void *a, const void *b, void *ctx)
@@ -286,18 +308,20 @@ void mst_holders_review(struct mst_share *s)
     const uint32_t count = list_holders(s, all), counters = s->ledger.counters.n;
     mst_sort(all, count, sizeof(*all), by_queue_order, NULL);
     for (const struct holder *h = all; h < all + count; h++) {
-        int64_t taken[MST_COUNTERS_MAX] = { 0 };
-        for (const struct holder *ahead = all; ahead < h; ahead++)
-            if (ahead->job->leaf == h->job->leaf && ahead->job->yields == MST_YIELDS_TO_NONE)
-                for (uint32_t r = 0; r < counters; r++)
-                    taken[r] += MST_MAX(ahead->amounts[r] - ahead->job->nominations[r], (int64_t)0);
-        const uint64_t key =
-            mst_hash_mix(mst_hash(taken, counters * sizeof(*taken)) + h->pool,
-                         mst_account_generation(&s->ledger.accounts[h->job->leaf]));
+        const struct mst_team_account *account = &s->ledger.accounts[h->job->leaf];
+        int64_t taken[MST_COUNTERS_MAX], due[MST_COUNTERS_MAX];
+        for (uint32_t r = 0; r < counters; r++)
+            due[r] = mst_due_of(s, h->job->leaf, r);
+        uint64_t key = mst_hash_mix(mst_hash(due, counters * sizeof(*due)) + h->pool,
+                                    mst_account_generation(account));
+        for (uint32_t level = 0; level <= account->inner_level; level++) {
+            sum_ahead(s, all, h, level, taken);
+            key = mst_hash_mix(key, mst_hash(taken, counters * sizeof(*taken)));
+        }
         if (h->job->yields_key != key)
-            h->job->yields = (uint8_t)yields_of(s, h, taken);
+            h->job->yielding = yielding_of(s, all, h, due);
         h->job->yields_key = key;
         watch_backfill(s, h->job);
-        mst_backlog_set_yields(s->engine, h->index, h->job->yields);
+        mst_backlog_set_yields(s->engine, h->index, h->job->yielding);
     }
 }

@@ -8,6 +8,7 @@
 #include "backlog/backlog.h"
 #include "backlog/reservation.h"
 #include "base/sort.h"
+#include "cluster/victims.h"
 #include "share/share_internal.h"
 
 #define REVIEW_NS (60 * MST_NS_PER_S)
@@ -61,6 +62,19 @@ void mst_room_release(struct mst_share *s, uint32_t slot, uint32_t leaf)
     }
 }
 
+/* A teammate within the guarantee passes as it does on nodes (backlog/reservation_apply.c). */
+static bool passes_holder(const struct mst_share *s, uint32_t slot, const struct mst_room *room)
+{
+    const struct mst_share_job *job = &s->jobs.v[slot], *holder = &s->jobs.v[room->holder];
+    const struct mst_ref entity = mst_slot_entity(s, slot);
+    if (job->leaf == holder->leaf)
+        return mst_roster_before(&job->entry, &holder->entry) ||
+               (!room->levels && s->engine->now_ns < room->passable_ns &&
+                mst_rights_are_guaranteed(mst_rights_of(&s->engine->cluster, entity)));
+    const uint32_t level = mst_level_between(s->ledger.tree, job->leaf, holder->leaf);
+    return room->levels <= level && mst_job_entitled_levels(s->engine, entity) > level;
+}
+
 int64_t mst_room_kept(struct mst_share *s, uint32_t slot, uint32_t team, uint32_t counter)
 {
     const struct mst_room *room = &s->teams[team].room;
@@ -68,9 +82,7 @@ int64_t mst_room_kept(struct mst_share *s, uint32_t slot, uint32_t team, uint32_
     if (slot == room->holder || job->nominated ||
         job->runtime_ns < room->start_ns - s->engine->now_ns)
         return 0;
-    if (job->leaf == holder->leaf
-            ? mst_roster_before(&job->entry, &holder->entry)
-            : !room->entitled && mst_job_is_entitled(s->engine, mst_slot_entity(s, slot)))
+    if (passes_holder(s, slot, room))
         return 0;
     /* Two holders must not wait for each other: the one under the higher limit goes first. */
     for (uint32_t above = mst_parent_team(s, team); above != MST_TEAM_NONE;
@@ -172,8 +184,8 @@ static int64_t estimate_start(struct mst_share *s, uint32_t slot, uint32_t team)
 
 /* ---- overtaking ---- */
 
-/* Another leaf overtakes only a leaf that is below its share, so that weights still count. */
-static bool takes_what_it_lacks(const struct mst_share *s, const struct mst_share_job *starter,
+/* Another leaf overtakes only a leaf that is below its due, so that weights still count. */
+static bool takes_what_it_lacks(struct mst_share *s, const struct mst_share_job *starter,
                                 uint32_t slot, uint32_t team)
 {
     int64_t lack[MST_COUNTERS_MAX];
@@ -188,7 +200,7 @@ static bool takes_what_it_lacks(const struct mst_share *s, const struct mst_shar
         if (job->leaf == starter->leaf || !s->ledger.counters.v[r].shared)
             takes |= lack[r] > 0;
         else
-            takes |= own->usage < own->share && job->next[r] != starter->next[r] &&
+            takes |= own->usage < mst_due_of(s, job->leaf, r) && job->next[r] != starter->next[r] &&
                      lack[r] + starter->next[r] > 0;
     }
     return takes;
@@ -245,7 +257,7 @@ static bool waits_for_room(struct mst_share *s, uint32_t slot, uint32_t team)
         return false;
     for (uint32_t r = 0; job->fixed && r < s->ledger.counters.n; r++)
         if (s->ledger.counters.v[r].shared &&
-            job->next[r] > s->ledger.accounts[job->leaf].of[r].guarantee)
+            job->next[r] > mst_own_guarantee(&s->ledger, job->leaf, r))
             return false;
     return true;
 }
@@ -291,16 +303,18 @@ static bool keeps_room(struct mst_share *s, uint32_t team)
     return false;
 }
 
-/* Within a leaf by queue order; among leaves an entitled gang, then the holder, then the oldest. */
-static bool precedes(const struct mst_share *s, const struct mst_room *a, const struct mst_room *b,
+/* Among leaves an entitled gang is first, then the holder, then past usage and age decide. */
+static bool precedes(struct mst_share *s, const struct mst_room *a, const struct mst_room *b,
                      uint32_t holder)
 {
     const struct mst_share_job *x = &s->jobs.v[a->holder], *y = &s->jobs.v[b->holder];
     if (x->leaf == y->leaf)
         return mst_roster_before(&x->entry, &y->entry);
-    if (a->entitled != b->entitled)
-        return a->entitled;
-    return b->holder != holder && x->entry.since_ns < y->entry.since_ns;
+    const uint32_t level = mst_level_between(s->ledger.tree, x->leaf, y->leaf);
+    if ((a->levels > level) != (b->levels > level))
+        return a->levels > level;
+    const int order = s->ledger.args.half_life_ns ? mst_past_compare(s, x->leaf, y->leaf) : 0;
+    return b->holder != holder && (order ? order < 0 : x->entry.since_ns < y->entry.since_ns);
 }
 
 static void review(struct mst_share *s, uint32_t team)
@@ -312,13 +326,13 @@ static void review(struct mst_share *s, uint32_t team)
     room->review_ns = INT64_MAX;
     if (old.holder != MST_SLOT_NONE && keeps_room(s, team)) {
         best = old;
-        best.entitled = mst_job_is_entitled(engine, mst_slot_entity(s, old.holder));
+        best.levels = mst_job_entitled_levels(engine, mst_slot_entity(s, old.holder));
     }
     for (uint32_t leaf = team; leaf < s->ledger.tree->teams.v[team].end; leaf++) {
         struct mst_room other = { .holder = first_in_leaf(s, leaf, team) };
         if (other.holder == MST_SLOT_NONE)
             continue;
-        other.entitled = mst_job_is_entitled(engine, mst_slot_entity(s, other.holder));
+        other.levels = mst_job_entitled_levels(engine, mst_slot_entity(s, other.holder));
         if (best.holder == MST_SLOT_NONE || precedes(s, &other, &best, old.holder))
             best = other;
     }
@@ -326,9 +340,10 @@ static void review(struct mst_share *s, uint32_t team)
         review_at(s, team, engine->now_ns + REVIEW_NS);
     best.start_ns = best.holder == MST_SLOT_NONE ? INT64_MAX : estimate_start(s, best.holder, team);
     best.holder = best.start_ns == INT64_MAX ? MST_SLOT_NONE : best.holder;
+    best.passable_ns = best.holder == old.holder ? old.passable_ns : best.start_ns;
     best.review_ns = room->review_ns;
     *room = best;
-    if (best.holder != old.holder || best.entitled != old.entitled || best.start_ns > old.start_ns)
+    if (best.holder != old.holder || best.levels != old.levels || best.start_ns > old.start_ns)
         mst_group_log_add(&s->loosened, team);
     if (best.holder != old.holder)
         mst_group_log_add(&s->tightened, team);

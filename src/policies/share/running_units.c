@@ -9,7 +9,7 @@ void mst_reclaim_forget(struct mst_reclaim *r)
         mst_unit_list_done(&r->leaves.v[--r->leaves.n].list);
         mst_vec_done(&r->leaves.v[r->leaves.n].spare);
     }
-    r->shared.n = r->standings.n = 0;
+    r->shared.n = r->standings.n = r->exposure.n = 0;
     r->job_standing = (struct mst_standing){ 0 };
     r->asked.generation = 0;
 }
@@ -33,7 +33,6 @@ const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r)
         mst_vec_push(&r->leaves, (struct mst_leaf_units){ .seen_lowest = INT32_MAX,
                                                           .protected_until = INT64_MAX });
     mst_preference_rank_leaves(r, l->tree);
-    mst_lending_lay_out(r, l);
     return l;
 }
 
@@ -128,7 +127,8 @@ int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t cou
     struct mst_reclaim *r = engine->reclaim;
     const struct mst_ledger *l = mst_reclaim_ledger(r);
     const mst_bound bound =
-        l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE;
+        mst_bound_at(l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE,
+                     l->accounts[leaf].inner_level);
     if (!mst_team_is_over(r, l, leaf, bound))
         return 0;
     const struct mst_team_account *account = &l->accounts[leaf];

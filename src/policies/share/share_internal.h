@@ -9,6 +9,7 @@
 #ifndef MST_SHARE_INTERNAL_H
 #define MST_SHARE_INTERNAL_H
 
+#include "backlog/backlog.h"
 #include "backlog/calm.h"
 #include "cluster/journal.h"
 #include "cluster/limits.h"
@@ -16,7 +17,7 @@
 #include "context/context.h"
 #include "dra/counts.h"
 #include "queue/queue_backlog.h"
-#include "share/ledger.h"
+#include "share/bounds.h"
 #include "share/pools_internal.h"
 #include "share/report.h"
 #include "share/roster.h"
@@ -53,7 +54,9 @@ typedef enum {
 struct mst_rank {
     uint32_t slot; /* MST_SLOT_NONE: there is no such job */
     uint32_t leaf;
-    bool entitled, stale;
+    uint32_t levels; /* see mst_job_entitled_levels */
+    bool entitled;   /* among the siblings */
+    bool stale;
     /* Uncounted parked jobs at or below it may fit, and may be entitled (backlog/calm.h). */
     bool doubtful, may_be_entitled;
     int32_t priority;
@@ -64,9 +67,10 @@ struct mst_rank {
 
 /* Room under a team's limit that a waiting gang has reserved. */
 struct mst_room {
-    uint32_t holder; /* or MST_SLOT_NONE */
-    bool entitled;
-    int64_t start_ns; /* an estimate */
+    uint32_t holder;     /* or MST_SLOT_NONE */
+    uint32_t levels;     /* see mst_job_entitled_levels */
+    int64_t start_ns;    /* an estimate */
+    int64_t passable_ns; /* the holder's first estimate */
     int64_t review_ns;
 };
 
@@ -93,8 +97,7 @@ struct mst_team_state {
     uint32_t woken[MST_ROSTER_NONE]; /* the first parked and stopped jobs worth an attempt */
     bool rescan[MST_ROSTER_NONE];    /* that may be another one now */
     struct {
-        uint32_t slot;
-        bool value;
+        uint32_t slot, levels;
         uint64_t generation;
     } entitlement;              /* the last answer for its next job */
     int64_t sweep_ns, swept_ns; /* see sweep.c */
@@ -152,9 +155,9 @@ struct mst_share_job {
     int64_t pause_ns;      /* it reserves no room before then */
     /* Heap, by counter; all NULL unless it has pending pods that are not exempt. */
     int64_t *next, *pending, *nominations;
-    struct mst_job_pools *pools; /* It is on the heap, or NULL if pools do not concern the job. */
-    uint64_t shape, id;          /* Only a pending job in a capped leaf has its mst_job_id. */
-    uint8_t yields; /* A holder of nodes has this mst_yields, while its inputs have that hash. */
+    struct mst_job_pools *pools;  /* It is on the heap, or NULL if pools do not concern the job. */
+    uint64_t shape, id;           /* Only a pending job in a capped leaf has its mst_job_id. */
+    struct mst_yielding yielding; /* of a holder of nodes, while its inputs have the next hash */
     uint64_t yields_key;
     struct mst_roster_entry entry;
     uint32_t roster_team;
@@ -227,7 +230,7 @@ struct mst_share {
     struct mst_device_rule gpu_rule;         /* of nvidia.com/gpu; its lists are in the next two */
     MST_VEC(mst_sym) gpu_classes, gpus_apart;
     struct mst_pools pools;
-    uint64_t capacity_generation;
+    uint64_t capacity_generation, bounds_generation;
 
     int64_t held_ns, sweep_ns, review_ns; /* not later than any team's */
 
@@ -247,7 +250,8 @@ struct mst_share {
         int64_t placed[MST_COUNTERS_MAX];
         int64_t members, victims; /* that are placed; that are off their nodes */
         int64_t turn;
-        bool started; /* A pod of it has got a node. */
+        int64_t due[MST_COUNTERS_MAX]; /* with `turn`; see mst_due_of */
+        bool started;                  /* A pod of it has got a node. */
     } trial;
     bool refusing;
 
@@ -300,6 +304,13 @@ static inline struct mst_share_job *mst_pending_job(const struct mst_share *s, u
 /* Follows the tree and the counters. If they have changed, every pod and job is noted. */
 void mst_layout_update(struct mst_share *s);
 void mst_layout_done(struct mst_share *s);
+
+/* ---- bounds.c ---- */
+
+/* Derives what follows from a new tree's guarantees. */
+void mst_bounds_lay_out(struct mst_ledger *l);
+/* Follows usage. O(teams at the top + teams below those whose usage has changed). */
+void mst_bounds_update(struct mst_share *s);
 
 /* ---- capacity.c ---- */
 
@@ -397,6 +408,8 @@ void mst_job_check(struct mst_share *s, uint32_t slot);
 
 int64_t mst_demand_of(const struct mst_share *s, uint32_t team, uint32_t counter);
 void mst_shares_update(struct mst_share *s);
+/* Returns what the team gets in the fair order: its share, unless past usage counts. */
+int64_t mst_due_of(struct mst_share *s, uint32_t team, uint32_t counter);
 /* Notes that the children of the team need new shares. */
 void mst_shares_redivide(struct mst_share *s, uint32_t team, uint32_t counter);
 /* Ends the holds on demand that are over. */
@@ -459,6 +472,8 @@ uint32_t mst_order_next(struct mst_share *s);
 const struct mst_rank *mst_rank_of(struct mst_share *s, uint32_t team);
 /* Of siblings; 0 if only their names differ. */
 int mst_rank_compare(const struct mst_rank *a, const struct mst_rank *b);
+/* Compares two teams, neither below the other, by the priority and past usage of their branches. */
+int mst_past_compare(struct mst_share *s, uint32_t a, uint32_t b);
 
 /* ---- sweep.c ---- */
 

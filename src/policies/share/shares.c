@@ -104,6 +104,26 @@ void mst_shares_update(struct mst_share *s)
     s->divides = false;
 }
 
+/* tidy: allow recursion: MST_TEAM_DEPTH_MAX bounds it */
+int64_t mst_due_of(struct mst_share *s, uint32_t team, uint32_t counter)
+{
+    const struct mst_balance *own = &s->ledger.accounts[team].of[counter];
+    const int64_t guaranteed = MST_MIN(own->guarantee, own->demand);
+    if (!s->ledger.args.half_life_ns || team == MST_TEAM_ROOT || !own->weight ||
+        own->share < guaranteed)
+        return own->share;
+    __int128 spare = mst_due_of(s, mst_parent_team(s, team), counter);
+    int64_t most = own->demand;
+    MST_EACH_CHILD_TEAM (other, s->ledger.tree, mst_parent_team(s, team)) {
+        const struct mst_balance *b = &s->ledger.accounts[other].of[counter];
+        const bool competes = other != team && b->demand > b->guarantee && b->weight;
+        const int order = competes ? mst_past_compare(s, other, team) : 1;
+        spare -= order < 0 ? b->demand : MST_MIN(b->guarantee, b->demand);
+        most = order ? most : own->share;
+    }
+    return (int64_t)MST_MIN(guaranteed + MST_MAX(spare, (__int128)0), (__int128)most);
+}
+
 void mst_ledger_hold_demand(struct mst_engine *engine, uint32_t leaf, int64_t until_ns)
 {
     struct mst_share *s = engine->share;

@@ -1,7 +1,7 @@
 /*
  * trial_limits.c - the ceilings of one job as cluster/limits.h, for the length of a trial.
  *
- * While another leaf has a job to attempt, a group stops above its minimum where its leaf's share
+ * While another leaf has a job to attempt, a group stops above its minimum where its leaf's due
  * ends. The other members are deferred to its next attempt, which follows in fair order.
  *
  * Invariants: afterwards the loads are as before. Pods that the trial has started are charged by
@@ -72,7 +72,7 @@ static bool is_deferred(const struct mst_share *s, const int64_t *sum, const int
         return false;
     const struct mst_balance *of = l->accounts[s->jobs.v[s->trial.slot].leaf].of;
     for (uint32_t r = 0; r < l->counters.n; r++)
-        if (l->counters.v[r].shared && own[r] && of[r].usage + sum[r] > of[r].share)
+        if (l->counters.v[r].shared && own[r] && of[r].usage + sum[r] > s->trial.due[r])
             return true;
     return false;
 }
@@ -144,6 +144,8 @@ void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool att
     if (job->leaf != MST_TEAM_NONE && job->hold == MST_TEAM_ADMITTED && !job->fixed &&
         !s->teams[job->leaf].bounded && !s->trial.turn)
         return;
+    for (uint32_t r = 0; s->trial.turn && r < s->ledger.counters.n; r++)
+        s->trial.due[r] = mst_due_of(s, job->leaf, r);
     s->trial.members = s->trial.victims = 0;
     s->trial.slot = mst_entity_slot(entity);
     s->trial.limits = (struct mst_limits){ moved, admit, s, mst_job_slots(s, job) };

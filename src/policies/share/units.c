@@ -125,6 +125,7 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
         u->expired_ns = s->cluster->pods.v[pod].clock.end_ns;
     u->non_preemptible |= mst_pod_is_protected(&s->cluster->pods.v[pod]);
     u->reclaimed |= s->cluster->pods.v[pod].runtime.reclaimed;
+    u->evicted_ns = MST_MAX(u->evicted_ns, s->cluster->pods.v[pod].runtime.evicted_ns);
     u->waits |= state_of(b, pod) != MST_CHARGE_RUNNING;
     for (uint32_t k = 0; k < s->shared_count; k++) {
         int64_t *sum = &list->amounts.v[(size_t)unit * s->shared_count + k];
@@ -294,10 +295,15 @@ static struct builder begin(const struct mst_unit_source *source, struct mst_uni
  */
 static void waive_unnamed(const struct mst_unit_source *s, int64_t *amounts)
 {
-    const struct mst_balance *of = s->ledger->accounts[s->leaf].of;
+    const struct mst_balance *of =
+        NULL; /* of the nearest queue that has a guarantee for the unit */
     bool guaranteed = false;
-    for (uint32_t k = 0; k < s->shared_count; k++)
-        guaranteed |= amounts[k] && of[s->shared[k]].guarantee;
+    for (uint32_t team = s->leaf; !guaranteed && team != MST_TEAM_ROOT;
+         team = s->ledger->tree->teams.v[team].parent) {
+        of = s->ledger->accounts[team].of;
+        for (uint32_t k = 0; k < s->shared_count; k++)
+            guaranteed |= amounts[k] && of[s->shared[k]].guarantee;
+    }
     for (uint32_t k = 0; guaranteed && k < s->shared_count; k++)
         if (!s->devices[k] && !of[s->shared[k]].guarantee &&
             s->ledger->args.source != MST_TEAMS_KAI)
@@ -389,6 +395,24 @@ static void try_unit(const struct mst_unit_source *s, struct mst_unit_list *list
         left[k] -= amounts[k];
 }
 
+static bool is_replaced(const struct mst_unit_trial *trial, const struct mst_share_unit *u)
+{
+    const struct mst_unit_list *job = trial->job;
+    return job && job->units.n && u->job.kind == job->units.v[0].job.kind &&
+           u->job.row == job->units.v[0].job.row;
+}
+
+static void fit_first(const struct mst_unit_source *s, const struct mst_unit_trial *trial,
+                      int64_t *left)
+{
+    for (uint32_t i = 0; i < trial->leaf->units.n; i++) {
+        struct mst_share_unit *u = &trial->leaf->units.v[i];
+        u->fits = mst_unit_covered(u, trial->first) && !is_replaced(trial, u);
+        for (uint32_t k = 0; u->fits && k < s->shared_count; k++)
+            left[k] -= MST_MIN(left[k], mst_unit_amounts(s, trial->leaf, i)[k]);
+    }
+}
+
 void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_trial *trial)
 {
     const struct mst_balance *of = source->ledger->accounts[source->leaf].of;
@@ -397,15 +421,16 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
     int64_t left[MST_COUNTERS_MAX];
     for (uint32_t k = 0; k < source->shared_count; k++)
         left[k] = MST_MAX(trial->bounds[k] - of[source->shared[k]].lingering, (int64_t)0);
+    if (trial->first)
+        fit_first(source, trial, left);
     for (uint32_t i = 0, own = 0; own < own_count || (trial->whole && i < leaf->order.n);) {
         struct mst_share_unit *u = i < leaf->order.n ? &leaf->units.v[leaf->order.v[i]] : NULL;
         struct mst_share_unit *v = own < own_count ? &job->units.v[job->order.v[own]] : NULL;
-        if (u && own_count && u->job.kind == job->units.v[0].job.kind &&
-            u->job.row == job->units.v[0].job.row) {
+        if (u && (is_replaced(trial, u) || (trial->first && mst_unit_covered(u, trial->first)))) {
             i++;
         } else if (!v || (u && compare_units(source->cluster, u, v) < 0)) {
             try_unit(source, leaf, leaf->order.v[i++], left);
-        } else if (v->waits && v->rights < trial->rights_min) {
+        } else if (v->waits && trial->claims && !v->claims) {
             v->fits = false;
             own++;
         } else {

@@ -10,8 +10,8 @@
 #ifndef MST_SHARE_UNITS_H
 #define MST_SHARE_UNITS_H
 
+#include "share/bounds.h"
 #include "share/heads.h"
-#include "share/ledger.h"
 
 #define MST_NO_UNIT UINT32_MAX
 /* In place of the start of a unit without a bound pod. They sort after every real one. */
@@ -22,6 +22,7 @@
 struct mst_share_unit {
     int64_t start_ns;   /* of its oldest member */
     int64_t expired_ns; /* Its time limit ended then; 0: it has not. */
+    int64_t evicted_ns; /* see mst_runtime */
     struct mst_ref job;
     uint32_t first_pod, last_pod; /* indices into mst_unit_list.members */
     uint32_t size;
@@ -32,14 +33,20 @@ struct mst_share_unit {
     bool reclaimed; /* Pods of another leaf were evicted for it. */
     bool elastic;   /* Other units need it. */
     /* For the users of a list. */
-    bool fits;       /* by the latest mst_units_try */
-    bool leads;      /* It is a head (heads.h) whose dependents are other jobs. */
-    uint8_t rights;  /* mst_rights, of a unit that waits */
-    uint8_t covered; /* It has a bit for each mst_bound that the unit fits into. */
-    uint8_t grade;   /* See preference.c for these three. */
-    uint32_t position, depth;
+    bool fits;      /* by the latest mst_units_try */
+    bool leads;     /* It is a head (heads.h) whose dependents are other jobs. */
+    uint8_t rights; /* mst_rights, of a unit that waits */
+    bool claims;    /* The unit has the rights of its job at each level. */
+    uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
+    uint8_t grade;                       /* See preference.c for these four. */
+    uint32_t position, depth, first_equal;
     uint32_t lost; /* lending.c counts victims here. */
 };
+
+static inline bool mst_unit_covered(const struct mst_share_unit *unit, mst_bound bound)
+{
+    return unit->covered[bound / MST_BOUNDS] >> bound % MST_BOUNDS & 1;
+}
 
 struct mst_unit_member {
     uint32_t pod, next; /* next: of the same unit, or MST_NO_UNIT */
@@ -92,7 +99,8 @@ struct mst_unit_trial {
     struct mst_unit_list *job; /* replaces that job's units in `leaf`; may be NULL */
     const int64_t *bounds;     /* by shared counter */
     bool whole;                /* else it ends with the job's last unit */
-    uint8_t rights_min;        /* the job's waiting units with less are left out */
+    bool claims;               /* the job's waiting units without `claims` are left out */
+    mst_bound first; /* unless 0, the leaf's units that this covers fit before all others */
 };
 /* Goes down the order and sets `fits`. A unit that does not fit takes nothing. O(units). */
 void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_trial *trial);

@@ -42,7 +42,10 @@ struct mst_pass {
     uint8_t picky;    /* The least mst_avoidance that fails the pass (placement/avoid.h), or 0. */
     bool spares;      /* It looks for no victims. */
     bool passes_team; /* It ignores the reservations of the job's own team queue. */
-    int64_t delay_s;  /* Victims need so long to leave, which matters on nodes that close. */
+    bool later_pools; /* The job can still preempt in another pool, or return to an earlier one. */
+    /* While it is awaiting, the job looks for a later pool in which all its victims terminate. */
+    enum { MST_NOT_AWAITING, MST_AWAITING, MST_AWAITED } awaits;
+    int64_t delay_s;      /* Victims need so long to leave, which matters on nodes that close. */
     uint32_t other_pools; /* They share the budget with this one. */
     uint64_t rejecters;   /* These plugins have rejected the job in earlier passes. */
 };

@@ -57,12 +57,15 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
     for (uint32_t i = 0; i < open.n; i++)
         if (!(open.spared >> i & 1))
             passes[count++] = open.v[i];
-    for (uint32_t i = 0; i < count && (!i || engine->pass.failed);) {
+    for (uint32_t i = 0, postponed = 0; i < count && (!i || engine->pass.failed);) {
         const struct mst_pass last = engine->pass;
+        const bool later = i + 1 < count || last.awaits == MST_AWAITING;
         engine->pass = (struct mst_pass){ .real = true,
                                           .passes_team = last.passes_team,
                                           .delay_s = last.delay_s,
-                                          .tentative = i + 1 < count,
+                                          .tentative = later,
+                                          .later_pools = later,
+                                          .awaits = last.awaits,
                                           .picky = i < picky ? least[i / open.n] : 0,
                                           .spares = i < sparing,
                                           .other_pools = open.n - 1,
@@ -72,11 +75,18 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
         over = mst_ref_is_group(popped->entity) ? mst_engine_group_cycle(engine, popped)
                                                 : mst_engine_pod_cycle(engine, popped);
         mst_trial_end(engine, &trial);
+        postponed = engine->pass.awaits != last.awaits ? i : postponed;
         /* A job that has gained this right begins again, as it may now fit without victims. */
-        if (engine->pass.failed && engine->pass.passes_team != last.passes_team)
+        if (engine->pass.failed && engine->pass.passes_team != last.passes_team) {
             i = 0;
-        else if (!engine->pass.failed || engine->pass.delay_s == last.delay_s)
+            engine->pass.awaits = MST_NOT_AWAITING;
+        } else if (!engine->pass.failed || engine->pass.delay_s == last.delay_s) {
             i++;
+        }
+        if (i == count && engine->pass.awaits == MST_AWAITING) {
+            i = postponed;
+            engine->pass.awaits = MST_AWAITED;
+        }
     }
     mst_pool_choose(engine, popped->entity, MST_POOL_ANY);
     engine->pass = (struct mst_pass){ 0 };

@@ -533,6 +533,20 @@ static bool select_on_shortlist(struct search *s, struct mst_preemption *out)
     return true;
 }
 
+/* Returns the units as `x` ranks them. */
+static struct mst_units ranked_anew(const struct mst_preempt *x, struct mst_units units)
+{
+    const struct mst_unit *old = units.v;
+    if (!x->rule)
+        return units;
+    units.v = MST_NEW_N(x->arena, struct mst_unit, units.n);
+    for (uint32_t i = 0; i < units.n; i++) {
+        units.v[i] = old[i];
+        (void)mst_unit_apply_rule(x, x->preemptor, &units.v[i]);
+    }
+    return units;
+}
+
 /* Replaces the result by one in the narrowest domain, or else in few, if that costs no more. */
 static void prefer_compact(const struct search *first, struct mst_preemption *out)
 {
@@ -542,8 +556,12 @@ static void prefer_compact(const struct search *first, struct mst_preemption *ou
     struct mst_compact compact;
     if (!wide.levels || !mst_compact_of(g->placer, g->attempt, wide, &compact) || compact.by_role)
         return;
-    const struct mst_domain_cost limit = cost_of(first, out);
-    struct search s = { .x = first->x, .g = g, .units = first->units, .others = &wide };
+    struct mst_preempt x = *first->x; /* A rule ranks no two units of a team alike otherwise. */
+    x.coarse = true;
+    struct mst_domain_cost limit = cost_of(first, out);
+    limit.victims = ranked_anew(&x, limit.victims);
+    mst_units_sort(&x, MST_AS_MUSTER, limit.victims.v, limit.victims.n);
+    struct search s = { .x = &x, .g = g, .units = ranked_anew(&x, first->units), .others = &wide };
     struct mst_preemption other = { .code = MST_WAIT, .victims.node = MST_ROW_NONE };
     if (choose_domain(&s, (struct mst_domain_survey){
                               .compact = &compact, .parent = wide.nodes, .limit = &limit })) {
@@ -558,7 +576,10 @@ static void prefer_compact(const struct search *first, struct mst_preemption *ou
     if (other.code != MST_SUCCESS)
         return;
     const struct mst_domain_cost cost = cost_of(&s, &other);
-    if (!mst_domain_costs_more(s.x, &cost, &limit))
+    /* Victims that only seem cheaper would shift the losses from one team to another. */
+    const bool shifts =
+        x.rule && cost.victims.n >= limit.victims.n && mst_domain_costs_more(&x, &limit, &cost);
+    if (!mst_domain_costs_more(&x, &cost, &limit) && !shifts)
         *out = other;
 }
 

@@ -29,6 +29,7 @@ struct mst_preempt {
     struct mst_arena *arena;
     struct mst_dry_cache *cache; /* NULL: none */
     /* The search sets these for a preemptor that may evict from other teams. */
+    bool coarse; /* see mst_victim_rule.importance */
     const struct mst_victim_rule *rule;
     struct mst_ref preemptor;
 };
@@ -127,5 +128,15 @@ bool mst_awaits_volumes(const struct mst_view *view, struct mst_str uid, mst_sym
 /* For a group that is unschedulable (spec/preemption.md 6). */
 void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *group,
                        struct mst_preemption *out);
+
+/* Returns whether some victim is not terminating yet. */
+static inline bool mst_evicts_running_pod(const struct mst_cluster *cluster,
+                                          const struct mst_preemption *found)
+{
+    for (uint32_t i = 0; i < found->victims.n; i++)
+        if (!cluster->pods.v[found->victims.pods[i]].deleting)
+            return true;
+    return false;
+}
 
 #endif

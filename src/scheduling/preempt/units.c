@@ -152,7 +152,7 @@ bool mst_unit_apply_rule(const struct mst_preempt *x, struct mst_ref preemptor,
     for (uint32_t i = 0; i < unit->n; i++) {
         if (of_team && follows_gang(c, unit->pods[i]))
             continue;
-        const int32_t importance = rule->importance(rule->ctx, preemptor, unit->pods[i]);
+        const int32_t importance = rule->importance(rule->ctx, preemptor, unit->pods[i], x->coarse);
         unit->priority = MST_MAX(unit->priority, importance);
         evictable = evictable && mst_may_evict(c, preemptor, unit->pods[i]);
     }

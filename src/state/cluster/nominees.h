@@ -113,8 +113,9 @@ static inline uint64_t mst_rights_key(const struct mst_cluster *cluster, uint32_
     const uint64_t meek = !mst_may_preempt(cluster, mst_pod_ref(pod));
     if (!rule)
         return meek;
-    return rule->generation(rule->ctx) << 28 | (mst_pod_team(cluster, pod) + 1) << 4 | meek << 3 |
-           mst_rights_of(cluster, mst_pod_ref(pod));
+    return mst_hash_mix(rule->generation(rule->ctx) << 28 | (mst_pod_team(cluster, pod) + 1) << 1 |
+                            meek,
+                        mst_all_rights_of(cluster, mst_pod_ref(pod)));
 }
 
 #endif

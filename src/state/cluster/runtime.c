@@ -32,6 +32,7 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,
         .overran = runtime->overran,
         .backfilled = runtime->backfilled,
+        .evicted_ns = runtime->evicted_ns,
         .reclaimed = runtime->reclaimed,
     };
     for (uint32_t i = 0; i < pod->meta.owners.n; i++) {

@@ -21,6 +21,7 @@ struct mst_runtime {
     int64_t declared_ns;    /* the annotation; 0: absent */
     int64_t deleted_s;      /* deletionTimestamp, or the end of a restart's stand-in */
     int64_t seen_ns;        /* when the engine first saw the pod assigned; 0: not yet */
+    int64_t evicted_ns;     /* Pods of its own team queue were evicted for it then; 0: none were. */
     int64_t first_start_ns; /* The member that it has replaced started then; 0: there is none. */
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */

@@ -22,6 +22,31 @@ typedef enum {
     MST_RIGHTS_WITHIN_GUARANTEE, /* It takes any pods of a team that keeps its guarantee. */
 } mst_rights;
 
+/* Returns whether the guarantee, and not just the share, covers a job with these rights. */
+static inline bool mst_rights_are_guaranteed(mst_rights rights)
+{
+    return rights == MST_RIGHTS_GUARANTEED || rights == MST_RIGHTS_WITHIN_GUARANTEE;
+}
+
+/* A job's rights at each level (share/bounds.h) at which it has rivals. Level 0 has the most. */
+typedef uint64_t mst_rights_by_level;
+enum { MST_RIGHTS_BITS = 3 };
+
+static inline mst_rights mst_rights_at(mst_rights_by_level rights, uint32_t level)
+{
+    return (mst_rights)((rights >> MST_RIGHTS_BITS * level) % (1u << MST_RIGHTS_BITS));
+}
+
+/* Returns whether `now` is more at some level. */
+static inline bool mst_rights_exceed(mst_rights_by_level now, mst_rights_by_level before)
+{
+    while (now && mst_rights_at(now, 0) <= mst_rights_at(before, 0)) {
+        now >>= MST_RIGHTS_BITS;
+        before >>= MST_RIGHTS_BITS;
+    }
+    return now != 0;
+}
+
 #define MST_EVICTABLE_NOW INT64_MIN
 #define MST_EVICTABLE_NEVER INT64_MAX
 
@@ -30,7 +55,8 @@ struct mst_victim_rule {
     /* MST_ROW_NONE for an exempt pod. */
     uint32_t (*team_of)(void *ctx, uint32_t pod);
     mst_sym (*team_name)(void *ctx, uint32_t team);
-    mst_rights (*rights)(void *ctx, struct mst_ref job);
+    mst_rights_by_level (*rights)(void *ctx, struct mst_ref job);
+    uint32_t (*level_between)(void *ctx, uint32_t team, uint32_t other);
     /* This takes the place of priority in mst_nominee_blocks. */
     bool (*keeps_out)(void *ctx, uint32_t nominee, struct mst_ref job);
     /* The result changes whenever those of `keeps_out` may, unless the node gets a new stamp. */
@@ -58,8 +84,8 @@ struct mst_victim_rule {
     void (*revoke)(void *ctx);
     /* Whether the pod is a candidate only while other pods of its team stay. */
     bool (*is_rationed)(void *ctx, struct mst_ref preemptor, uint32_t victim);
-    /* Takes the place of a candidate's priority in the search. */
-    int32_t (*importance)(void *ctx, struct mst_ref preemptor, uint32_t victim);
+    /* Takes the place of a candidate's priority in the search. With `coarse`, age is ignored. */
+    int32_t (*importance)(void *ctx, struct mst_ref preemptor, uint32_t victim, bool coarse);
     /* Whether pods may be evicted for this pending member; with `least`, to start just one unit. */
     bool (*evicts_for)(void *ctx, struct mst_ref preemptor, uint32_t member, bool least);
 };

@@ -23,10 +23,16 @@ static inline bool mst_pod_is_placed(const struct mst_pod_row *pod)
     return pod->live && pod->node != MST_ROW_NONE;
 }
 
-static inline mst_rights mst_rights_of(const struct mst_cluster *cluster, struct mst_ref job)
+static inline mst_rights_by_level mst_all_rights_of(const struct mst_cluster *cluster,
+                                                    struct mst_ref job)
 {
     const struct mst_victim_rule *rule = cluster->victim_rule;
     return rule ? rule->rights(rule->ctx, job) : MST_RIGHTS_EXEMPT;
+}
+
+static inline mst_rights mst_rights_of(const struct mst_cluster *cluster, struct mst_ref job)
+{
+    return mst_rights_at(mst_all_rights_of(cluster, job), 0);
 }
 
 /* The rule for this preemptor; NULL if priority decides. */

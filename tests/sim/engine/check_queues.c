@@ -39,6 +39,19 @@ static int64_t unlent_of_others(const struct sim_queues *all, const struct sim_b
     return sum;
 }
 
+/* An only child has its parent's guarantee too. */
+static int64_t own_guarantee(const struct sim_queues *all, int leaf, int r)
+{
+    int64_t most = all->v[leaf].guarantee.n[r];
+    for (int q = leaf; all->v[q].parent != SIM_CLUSTER; q = all->v[q].parent) {
+        for (int i = 0; i < SIM_CLUSTER; i++)
+            if (i != q && all->v[i].live && all->v[i].parent == all->v[q].parent)
+                return most;
+        most = MST_MAX(most, all->v[all->v[q].parent].guarantee.n[r]);
+    }
+    return most;
+}
+
 static void check_amount(struct sim *s, const struct sim_books *b, int pod, int r)
 {
     const struct sim_queues *all = &s->world.queues;
@@ -64,7 +77,7 @@ static void check_amount(struct sim *s, const struct sim_books *b, int pod, int 
         all->reclaim == SIM_RECLAIM_NEVER || !(all->shared >> r & 1))
         return;
     s->counts[SIM_COUNT_MARKED]++;
-    if (b->marked[leaf].low.n[r] > all->v[leaf].guarantee.n[r])
+    if (b->marked[leaf].low.n[r] > own_guarantee(all, leaf, r))
         sim_fail(s, "the non-preemptible p%d takes q%d above its guarantee of %s", pod, leaf,
                  sim_counter_names[r]);
 }

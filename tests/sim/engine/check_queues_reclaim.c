@@ -49,11 +49,12 @@ bool sim_may_be_victim(const struct sim *s, int pod)
     return s->world.queues.on && (s->attempts[pod].victim || s->attempts[pod].released);
 }
 
-/* Whether each waiting pod of the job is too large for its guarantee. */
-static bool exceeds_guarantee(const struct sim_world *w, int pod, int leaf)
+/* Whether each waiting pod of the job is too large for the queue's guarantee. */
+static bool exceeds_guarantee(const struct sim_world *w, int pod, int queue, int leaf)
 {
+    const struct sim_amounts own = w->queues.v[leaf].guarantee;
     const bool guaranteed =
-        !sim_is_within(w->queues.v[leaf].guarantee, (struct sim_amounts){ 0 }, w->queues.shared);
+        !sim_is_within(w->queues.v[queue].guarantee, (struct sim_amounts){ 0 }, w->queues.shared);
     bool all = true;
     for (int i = 0; i < SIM_PODS; i++) {
         if (!sim_waits(&w->pods[i]) || !sim_together(w, i, pod))
@@ -61,12 +62,25 @@ static bool exceeds_guarantee(const struct sim_world *w, int pod, int leaf)
         const struct sim_amounts request = sim_request_of(w, &w->pods[i]).low;
         bool exceeds = false;
         for (int r = 0; r < SIM_RESOURCES; r++)
-            exceeds |= w->queues.shared >> r & 1 &&
-                       (w->queues.v[leaf].guarantee.n[r] || !guaranteed) &&
-                       request.n[r] > w->queues.v[leaf].guarantee.n[r];
+            exceeds |= w->queues.shared >> r & 1 && (own.n[r] || !guaranteed) &&
+                       request.n[r] > w->queues.v[queue].guarantee.n[r];
         all &= exceeds;
     }
     return all;
+}
+
+/* The same for the leaf and its ancestors below the one that it shares with `other`. */
+static bool exceeds_guarantees(const struct sim_world *w, int pod, int leaf, int other)
+{
+    const struct sim_queue *v = w->queues.v;
+    int named = leaf; /* The nearest queue with a guarantee says which resources count. */
+    for (int q = leaf; !(v[other].path >> q & 1); q = v[q].parent) {
+        if (sim_is_within(v[named].guarantee, (struct sim_amounts){ 0 }, sim_shared_by(w, pod)))
+            named = q;
+        if (!exceeds_guarantee(w, pod, q, named))
+            return false;
+    }
+    return true;
 }
 
 static bool requests_shared(const struct sim_world *w, int pod)
@@ -87,7 +101,7 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
         return "reclaim is off";
     if (!sim_is_reclaimable(w, leaf, branch))
         return "its queue is not reclaimable";
-    const bool by_share = exceeds_guarantee(w, s->attempted, own) &&
+    const bool by_share = exceeds_guarantees(w, s->attempted, own, leaf) &&
                           (!expired || w->queues.reclaim == SIM_RECLAIM_SHARE);
     if (w->queues.reclaim == SIM_RECLAIM_GUARANTEE && by_share)
         return "the preemptor exceeds its guarantee";
@@ -197,10 +211,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
     for (int i = 0; i < SIM_PODS && s->attempted != SIM_NONE; i++)
         s->attempts[i].unsettled |= sim_together(w, i, s->attempted);
     w->queues.evicted_ns = s->now;
+    for (int i = 0; i < SIM_PODS && x; i++)
+        w->pods[i].reclaimed |= sim_together(w, i, x->preemptor);
     if (x && sim_may_be_rivals(&w->pods[x->preemptor], &w->pods[pod])) {
         w->queues.reversed |= w->queues.lost & w->pods[x->preemptor].charge.maybe;
-        for (int i = 0; i < SIM_PODS; i++)
-            w->pods[i].reclaimed |= sim_together(w, i, x->preemptor);
         w->queues.lost |= w->pods[pod].charge.maybe;
     }
 }

@@ -129,22 +129,12 @@ static bool respects_reservation(const struct sim_world *w, int preemptor, uint6
     return false;
 }
 
-/* A job within its guarantee may take the nomination of another team, and its victims with that. */
-static bool is_outranked(const struct sim_world *w, int preemptor, uint64_t nominated)
-{
-    for (int i = 0; i < SIM_PODS; i++)
-        if (nominated >> i & 1 && w->pods[i].node != SIM_NONE && is_guaranteed(w, &w->pods[i]) &&
-            w->pods[i].extras.queue != w->pods[preemptor].extras.queue)
-            return true;
-    return false;
-}
-
 /* `reserving` is of the time before the turn. */
 static void follow_evictions(struct sim *s, uint64_t reserving)
 {
     const struct sim_world *w = &s->world;
     struct sim_pod victims[SIM_PODS];
-    uint64_t seen = 0, nominated = 0;
+    uint64_t seen = 0;
     int count = 0, preemptor = SIM_NONE, preemptors = 0;
     for (int second = 0, end = TURN_S; second < end; second++) {
         sim_pass(s, 1);
@@ -159,16 +149,13 @@ static void follow_evictions(struct sim *s, uint64_t reserving)
                 preemptor = i;
             }
             s->attempts[i].preempted = false;
-            if (sim_waits(&w->pods[i]) && w->pods[i].nominated != SIM_NONE)
-                nominated |= UINT64_C(1) << i;
         }
     }
     if (preemptors != 1 || !count) /* One preemptor may outrank another. */
         return;
     s->counts[SIM_COUNT_EVICTION_FOLLOWED]++;
     if (sim_waits(&w->pods[preemptor])) {
-        if (!is_outranked(w, preemptor, nominated))
-            sim_fail(s, "p%d has evicted pods, and does not start", preemptor);
+        sim_fail(s, "p%d has evicted pods, and does not start", preemptor);
     } else if (fit_beside(s, victims, count, preemptor) &&
                !respects_reservation(w, preemptor, reserving)) {
         sim_fail(s, "p%d has evicted pods, and starts where they were not in its way", preemptor);
@@ -247,19 +234,8 @@ static void expect_one_followed(struct sim *s)
         sim_fail(s, "no job has evicted pods");
 }
 
-/* A pod evicts a covered teammate, which the gang that keeps room under the limit may not evict. */
-static void eviction_for_kept_room(struct sim *s)
-{
-    stage(s, 8, (const int[]){ 3, 5, 0 }, 5);
-    take_turn(s, (struct job){ .group = 2, .size = 5, .team = 1 });
-    take_turn(s, (struct job){ .group = 0, .size = 2 });
-    take_turn(s, (struct job){ .group = 1, .size = 4, .priority = 10 });
-    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10 });
-    expect_one_followed(s);
-}
-
-/* The same, where the gang's guarantee would suffice but for a teammate of its own priority. */
-static void eviction_for_room_beside_peer(struct sim *s)
+/* A pod within the guarantee passes the room that a larger gang keeps under the limit. */
+static void passing_of_kept_room(struct sim *s)
 {
     stage(s, 8, (const int[]){ 4, 4, 0 }, 6);
     take_turn(s, (struct job){ .group = 2, .size = 4, .team = 1 });
@@ -267,7 +243,8 @@ static void eviction_for_room_beside_peer(struct sim *s)
     take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10, .half = true });
     take_turn(s, (struct job){ .group = 1, .size = 4, .priority = 10 });
     take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10, .half = true });
-    expect_one_followed(s);
+    if (s->counts[SIM_COUNT_EVICTION_FOLLOWED] || sim_waits(&s->world.pods[11]))
+        sim_fail(s, "the pod does not start beside the running ones");
 }
 
 /* A gang reclaims although another is ending, since a covered gang has reserved a node of that. */
@@ -296,28 +273,10 @@ static void eviction_beside_borrowers_reservation(struct sim *s)
     expect_one_followed(s);
 }
 
-/* A guaranteed pod takes a borrower's nomination, once its teammate's reservation has lapsed. */
-static void eviction_for_another_preemptor(struct sim *s)
-{
-    stage(s, 6, (const int[]){ 0, 0, 1 }, 6);
-    take_turn(s, (struct job){ .group = 0, .size = 3, .team = 2 });
-    take_turn(s, (struct job){ .group = 1, .size = 4, .team = 2 });
-    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .team = 2, .half = true });
-    take_turn(s, (struct job){ .group = 2, .size = 3, .team = 2 });
-    take_turn(s, (struct job){ .group = 3, .size = 2 });
-    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .priority = 10 });
-    take_turn(s, (struct job){ .group = 4, .size = 2, .team = 1 });
-    take_turn(s, (struct job){ .group = 5, .size = 4, .team = 1 });
-    take_turn(s, (struct job){ .group = SIM_NONE, .size = 1, .team = 1, .priority = 10 });
-    expect_one_followed(s);
-}
-
 const struct sim_script sim_eviction_scenarios[] = {
     { SCENARIO(eviction_beside_borrowers_reservation), .args = ARGS,
       .features = { &sim_feature_queues } },
-    { SCENARIO(eviction_for_another_preemptor), .args = ARGS, .features = { &sim_feature_queues } },
-    { SCENARIO(eviction_for_kept_room), .args = ARGS, .features = { &sim_feature_queues } },
-    { SCENARIO(eviction_for_room_beside_peer), .args = ARGS, .features = { &sim_feature_queues } },
+    { SCENARIO(passing_of_kept_room), .args = ARGS, .features = { &sim_feature_queues } },
     { SCENARIO(eviction_beside_covered_reservation), .args = ARGS,
       .features = { &sim_feature_queues } },
     { 0 },

@@ -156,6 +156,11 @@ struct sim_range sim_kept_by(const struct sim_world *w, const struct sim_books *
             kept.low.n[r] = least;
         if (by_share)
             kept.high.n[r] = MST_MAX(kept.high.n[r], share.high.n[r]);
+        for (int q = all->v[queue].parent; !(all->v[own].path >> q & 1); q = all->v[q].parent) {
+            const int64_t others = b->usage[q].low.n[r] - b->usage[queue].high.n[r];
+            kept.high.n[r] =
+                MST_MAX(kept.high.n[r], all->v[q].guarantee.n[r] - MST_MAX(others, (int64_t)0));
+        }
     }
     return kept;
 }
@@ -263,6 +268,28 @@ static uint64_t borrowed_by_others(const struct sim *s, const struct sim_books *
     return found;
 }
 
+/* Returns the pods outside the lowest ancestor whose guarantee certainly has room for the job. */
+static uint64_t outside_department(const struct sim *s, const struct sim_books *b, int pod,
+                                   int count)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_queue *v = w->queues.v;
+    const unsigned shared = sim_shared_by(w, pod);
+    int q = v[sim_leaf_of(&w->pods[pod])].parent;
+    for (; q != SIM_CLUSTER; q = v[q].parent) {
+        struct sim_amounts needed = b->usage[q].high;
+        sim_amounts_add(&needed, b->placeholders[q], 1);
+        sim_amounts_add(&needed, sim_request_of(w, &w->pods[pod]).high, count);
+        if (sim_is_within(needed, sim_kept_by(w, b, q, q, false).low, shared))
+            break;
+    }
+    uint64_t outside = 0;
+    for (int i = 0; i < SIM_PODS && w->queues.reclaim != SIM_RECLAIM_NEVER && without_cards(shared);
+         i++)
+        outside |= (uint64_t)(q != SIM_CLUSTER && !(w->pods[i].charge.maybe >> q & 1)) << i;
+    return outside;
+}
+
 uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
 {
     const struct sim_world *w = &s->world;
@@ -280,9 +307,12 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
     const bool guaranteed =
         without_cards(shared) &&
         sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, false).low, shared);
+    const uint64_t outside = reversed ? 0 : outside_department(s, &b, pod, count);
     if (!guaranteed &&
-        (reversed || !sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, true).low, shared)))
-        return 0;
+        (reversed || !sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, true).low, shared))) {
+        sim_books_want(w, &b, leaf, wanted);
+        return outside ? outside & borrowed_by_others(s, &b, leaf, true) : 0;
+    }
     const bool entitled = w->queues.reclaim != SIM_RECLAIM_NEVER && without_cards(shared) &&
                           (w->queues.reclaim == SIM_RECLAIM_SHARE ||
                            sim_is_within(needed, w->queues.v[leaf].guarantee, shared));
@@ -292,10 +322,11 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
             rank_of(s, i).priority_high < sim_least_priority(w, p) &&
             (entitled || !rank_of(s, i).reclaimed))
             found |= UINT64_C(1) << i;
-    if (!entitled)
+    if (!entitled && !outside)
         return found;
     sim_books_want(w, &b, leaf, wanted);
-    return found |
-           borrowed_by_others(s, &b, leaf,
-                              !guaranteed || reversed || w->queues.reclaim == SIM_RECLAIM_SHARE);
+    const uint64_t borrowed =
+        borrowed_by_others(s, &b, leaf,
+                           !guaranteed || reversed || w->queues.reclaim == SIM_RECLAIM_SHARE);
+    return found | (entitled ? borrowed : borrowed & outside);
 }

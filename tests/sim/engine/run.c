@@ -177,7 +177,7 @@ static void check_soon(struct sim *s)
 /* A gang is Broken after 30 s, and may then be released. */
 static void outlast_timers(struct sim *s)
 {
-    const int64_t quiet_ns = (35 + s->world.release_after_s + s->world.timers_s) * SIM_SECOND;
+    const int64_t quiet_ns = (45 + s->world.release_after_s + s->world.timers_s) * SIM_SECOND;
     for (int n = 0; !s->failed && (!n || s->now - s->last_placement_ns < quiet_ns ||
                                    s->now <= s->restart_holds_until_ns);
          n++) {
