@@ -39,7 +39,20 @@ def claims(timeline):
     timeline.objects = claimed(timeline.objects)
 
 
-VARIATIONS = {"claims": claims}
+def parents(timeline, idle_sibling=False):
+    """Each team gets a parent of its own, which takes over its guarantee and its place among its siblings."""
+    idle_sibling &= timeline.args.get("queues", {}).get("reclaim") != "Share"  # A share would count against it.
+    data = next((o["data"] for o in timeline.objects if o["kind"] == "ConfigMap"), {})
+    teams = json.loads(data.get("queues.yaml", "[]"))
+    for team in [team for team in teams if "namespaces" in team]:
+        moved = {key: team.pop(key) for key in ("guarantee", "parent", "priority", "weight") if key in team}
+        team["parent"] = f"{team['name']}-parent"
+        teams.append({"name": team["parent"], **moved})
+        teams += [{"name": f"{team['name']}-idle", "parent": team["parent"]}] * idle_sibling
+    data["queues.yaml"] = json.dumps(teams)
+
+
+VARIATIONS = {"claims": claims, "parents": parents, "departments": lambda t: parents(t, idle_sibling=True)}
 
 
 class Outcome:

@@ -7,6 +7,8 @@ start the job if any permitted set makes room for it. The arithmetic follows the
 A leaf's units are sorted by priority, minimums before spare members, and age. A unit is covered if it fits into the
 guarantee beside the covered units ahead. A leaf must keep as much as its covered units add up to. It must give up any
 set that has only uncovered units, or that leaves it its guarantee. Between these bounds, both results pass.
+
+Trees have up to three levels. A job reclaims from the queues outside any of its ancestors that is within its guarantee.
 """
 import argparse
 import copy
@@ -92,9 +94,11 @@ class Cluster:
         self.draw_running()
         if rng.random() < 0.6:
             self.tighten(shortage=rng.random() < 0.3)
-        for parent in filter(self.children, self.queues):
+        for parent in filter(self.children, reversed(self.queues)):
             extra = Counter({rng.choice(self.shared): rng.choice([0, 0, 2])})
             parent.guarantee = total(q.guarantee for q in self.children(parent)) + extra
+        for queue in self.job.leaf.path()[:-1][:rng.choice([0, 1, 2])]:  # Only an ancestor then has the guarantee.
+            queue.guarantee = total(q.guarantee for q in self.children(queue))
 
     def draw_queues(self):
         rng = self.rng
@@ -108,10 +112,12 @@ class Cluster:
         for r in self.shared:
             for leaf in rng.choices(self.leaves, weights, k=round(capacity[r] * promised)):
                 leaf.guarantee[r] += 1
-        parents = [Queue(f"p{i}", rng.choice(priorities)) for i in range(rng.choice([0, 0, 0, 1, 2]))]
+        parents = [Queue(f"p{i}", rng.choice(priorities)) for i in range(rng.choice([0, 0, 1, 2, 3]))]
+        for parent in parents[1:]:
+            parent.parent = rng.choice([None, parents[0], parents[0]])
         for leaf in self.leaves:
             leaf.parent = rng.choice([None, *parents, *parents])
-        self.queues = [p for p in parents if any(q.parent is p for q in self.leaves)] + self.leaves
+        self.queues = [p for p in parents if any(p in q.path() for q in self.leaves)] + self.leaves
 
     def tighten(self, shortage):
         """Moves the guarantees close to the usage, where the choice of victims is hardest."""
@@ -203,16 +209,16 @@ class Cluster:
 
 def counted(leaf, amounts):
     """A guarantee comes with the CPU and memory that it does not name."""
-    named = any(leaf.guarantee[r] for r in amounts)
-    return Counter({r: n for r, n in amounts.items() if GPU in r or leaf.guarantee[r] or not named})
+    named = next((q.guarantee for q in leaf.path() if any(q.guarantee[r] for r in amounts)), None)
+    return Counter({r: n for r, n in amounts.items() if GPU in r or not named or named[r]})
 
 
-def covered_units(c, leaf, guarantee):
-    """Returns a (job, is spare, pods) for each covered unit."""
+def covered_units(c, leaf, guarantee, first=frozenset()):
+    """Returns a (job, is spare, pods) for each covered unit. Those with pods in `first` precede the others."""
     units = [(j, False, j.pods[:j.minimum]) for j in c.jobs(leaf)]
     units += [(j, True, [p]) for j in c.jobs(leaf) for p in j.pods[j.minimum:]]
     covered, used = [], Counter()
-    for job, spare, pods in sorted(units, key=lambda unit: (-unit[0].priority, unit[1])):
+    for job, spare, pods in sorted(units, key=lambda unit: (unit[2][0] not in first, -unit[0].priority, unit[1])):
         amounts = counted(leaf, c.charge(pods))
         if amounts and within(amounts, used, guarantee) and (not spare or any(u[0] is job for u in covered)):
             covered.append((job, spare, pods))
@@ -220,8 +226,8 @@ def covered_units(c, leaf, guarantee):
     return covered
 
 
-def covered_pods(c, leaf, guarantee):
-    return {p for _, _, pods in covered_units(c, leaf, guarantee) for p in pods}
+def covered_pods(c, leaf, guarantee, first=frozenset()):
+    return {p for _, _, pods in covered_units(c, leaf, guarantee, first) for p in pods}
 
 
 def guarantee_towards_job(c, queue, pool, least):
@@ -268,21 +274,41 @@ class Rules:
         self.need = counted(c.job.leaf, c.charge(c.job.pods[:c.job.minimum], pool))
         self.covers = {q: [covered_pods(c, q, g) for g in self.guarantees(q)] for q in self.leaves}
         self.covered = {p for covers in self.covers.values() for pods in covers for p in pods}
+        for leaf in self.leaves:  # The leaf of a parent within its guarantee need not offer what that covers.
+            *_, most = self.inherited(leaf, leaf.guarantee, [q for q in leaf.path() if q in others])
+            if most != leaf.guarantee:
+                cut = any(self.least[q] != q.guarantee for q in leaf.path() if q in others)
+                own = covered_pods(c, leaf, leaf.guarantee)
+                self.covered |= set(c.pods(leaf)) if cut else covered_pods(c, leaf, most, own)
+                self.most[leaf] = most
 
     def guarantees(self, queue):
         ranges = [range(self.least[queue][r], self.most[queue][r] + 1) for r in self.c.shared]
         return [Counter(dict(zip(self.c.shared, amounts, strict=True))) for amounts in itertools.product(*ranges)]
 
-    def is_guaranteed(self):
-        leaf = self.c.job.leaf
-        return bool(self.need) and within(self.need, self.usage[leaf], leaf.guarantee)
+    def side(self, other):
+        """Returns the job's leaf and its ancestors below the one that it shares with the other queue."""
+        return [q for q in self.c.job.leaf.path() if other is None or q not in other.path()]
 
-    def may_reclaim(self):
+    def is_guaranteed(self, against=None):
+        return bool(self.need) and any(within(self.need, self.usage[q], q.guarantee) for q in self.side(against))
+
+    def may_reclaim(self, against):
         """A job may also claim the part of the guarantee that later units of its own leaf use."""
         job = self.c.job
-        ahead = [p for j, spare, pods in covered_units(self.c, job.leaf, job.leaf.guarantee) for p in pods
-                 if j.priority > job.priority or j.priority == job.priority and not spare]
-        return bool(self.need) and within(self.need, self.c.charge(ahead), job.leaf.guarantee)
+        for guarantee in self.inherited(job.leaf, job.leaf.guarantee, self.side(against)):
+            ahead = [p for j, spare, pods in covered_units(self.c, job.leaf, guarantee) for p in pods
+                     if j.priority > job.priority or j.priority == job.priority and not spare]
+            if self.need and within(self.need, self.c.charge(ahead), guarantee):
+                return True
+        return False
+
+    def inherited(self, leaf, guarantee, side):
+        """Yields the guarantee, and that with what the others leave of each further ancestor's."""
+        for queue in side:
+            if queue is not leaf:
+                guarantee = guarantee | queue.guarantee - (self.usage[queue] - self.usage[leaf])
+            yield guarantee
 
     def lost_units(self, queue, victims):
         units = []
@@ -295,6 +321,8 @@ class Rules:
         return within(self.c.charge(pods), self.most[queue], self.usage[queue])
 
     def leaf_offers(self, leaf):
+        if not self.is_guaranteed(leaf):
+            return [set()]
         choices = [[lost for n in (len(j.pods), *range(len(j.pods) - j.minimum, -1, -1))
                     for lost in itertools.combinations(j.pods, n)] for j in self.c.jobs(leaf)]
         sets = (set().union(*choice) for choice in itertools.product(*choices))
@@ -327,9 +355,9 @@ class Rules:
 
     def objections(self, victims):
         c = self.c
-        if victims.difference(c.pods(c.job.leaf)) and not self.may_reclaim():
-            yield "a job beyond its guarantee reclaims", c.job.leaf.name
         for leaf in self.leaves:
+            if victims.intersection(c.pods(leaf)) and not self.may_reclaim(leaf):
+                yield "a job beyond its guarantee reclaims", f"from {leaf.name}"
             left = c.charge(set(c.pods(leaf)) - victims)
             # Borrowed GPUs take along the CPU and memory that the guarantee does not name or has to spare.
             for unit in map(c.charge, self.lost_units(leaf, victims)):
@@ -398,6 +426,8 @@ def judge(c, rounds, bound):
             c.fits(r.pool, {p for q in r.leaves for p in c.pods(q)} - r.covered) for r in claims),
         "promise 3: ... for a gang": witness and len(c.job.pods) > 1,
         "promise 3: ... with two levels": witness and c.queues != c.leaves,
+        "promise 3: ... with three levels": witness and any(len(q.path()) == 3 for q in c.leaves),
+        "promise 3: ... only by an ancestor's guarantee": witness and not c.job.leaf.guarantee,
         "promise 3: ... with two pools": witness and len(c.pools) > 1,
         "promise 3: ... with nodes that the job cannot use": witness and not all(map(c.allows, c.nodes)),
         "promise 4: a job without shared resources is evicted": any(not c.charge(j.pods) for j in hit),

@@ -1,0 +1,141 @@
+"""Guarantees and past usage count at every level of the queues, and a job evicts only what it needs."""
+
+from builders import GPU, document
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
+
+RACK = "topology.k8s.aws/network-node-layer-3"
+
+
+def department(name, guarantee=0, **rest):
+    return {"name": name} | ({"guarantee": {GPU: guarantee}} if guarantee else {}) | rest
+
+
+def singles(name, count, **how):
+    return [pod(f"{name}-{i}", **how) for i in range(count)]
+
+
+def evicted_pods(run):
+    return run.text.count('"op":"delete","kind":"Pod"')
+
+
+class Departments(Case):
+    LAB = team("a", 8, parent="lab"), team("b", 8, parent="lab"), department("lab"), team("x", 8)
+
+    def test_a_team_without_a_guarantee_claims_its_departments(self):
+        teams = team("a", parent="lab"), team("b", parent="lab"), department("lab", 16), team("x")
+        parts = singles("x/old", 4), pod("a/one", at=60), pod("b/two", at=120), pod("a/three", at=180)
+        self.expect(Run(nodes(4), *parts, teams=teams), {"old": [60, 120]}, one=[60], two=[120], three=[])
+
+    def test_a_gang_claims_the_guarantees_of_two_teams(self):
+        run = Run(nodes(3), singles("x/old", 3, grace=30), members("a/big", 2, at=60), teams=self.LAB)
+        self.expect(run, {"old": [60]}, big=[90])
+
+    def test_a_sibling_takes_its_own_guarantee_back(self):
+        parts = pod("x/old"), members("a/big", 2), pod("b/own", at=60)
+        self.expect(Run(nodes(3), *parts, teams=self.LAB), {"big": [60]}, own=[60])
+
+    def test_a_department_within_its_guarantee_keeps_its_jobs(self):
+        parts = pod("a/one", on="n0"), pod("a/two", on="n1"), pod("x/new", on="n1", at=60)
+        self.expect(Run(nodes(3), *parts, teams=self.LAB), new=[])
+
+    def test_the_departments_guarantee_gives_no_claim_on_a_sibling(self):
+        teams = team("a", parent="lab"), team("b", parent="lab"), department("lab", 32)
+        self.expect(Run(nodes(2), singles("b/old", 2), pod("a/new", at=60), teams=teams), new=[])
+
+    def test_a_claim_arises_when_a_sibling_ends(self):
+        teams = team("a", parent="lab"), team("b", parent="lab"), department("lab", 8), team("x")
+        parts = pod("b/first", on="n0", run=600), pod("x/old", on="n1"), pod("a/new", on="n1", at=60)
+        self.expect(Run(nodes(2), *parts, teams=teams), {"old": [600]}, new=[600])
+
+    def test_each_of_three_levels_counts_against_those_outside(self):
+        teams = (team("a", parent="group"), team("b", parent="group"), department("group", 8, parent="lab"),
+                 team("c", parent="lab"), department("lab", 24), team("x"))
+        parts = pod("c/near", on="n0"), pod("c/nearer", on="n1"), pod("x/far", on="n2")
+        claims = pod("a/one", on="n0", at=60), pod("a/two", on="n1", at=120), pod("a/three", on="n2", at=180)
+        run = Run(nodes(3), *parts, *claims, teams=teams)
+        self.expect(run, {"near": [60], "far": [180]}, one=[60], two=[], three=[180])
+
+    def test_a_team_keeps_its_claim_when_its_department_borrows(self):
+        parts = singles("a/many", 3), pod("x/old", on="n3"), pod("b/own", on="n3", at=60)
+        teams = *self.LAB[:3], team("x")
+        self.expect(Run(nodes(4), *parts, teams=teams), {"old": [60]}, own=[60])
+
+
+class IdleGuarantees(Case):
+    TEAMS = team("a", 8), team("x")
+
+    def test_a_covered_job_passes_its_teams_reservation_until_the_planned_start(self):
+        parts = members("x/old", 2, run=2 * HOUR, deadline=2 * HOUR), members("a/large", 3, at=60)
+        long = {"run": 4 * HOUR, "deadline": 4 * HOUR}
+        small = pod("a/note", 1, at=HOUR, **long), pod("a/late", 1, at=3 * HOUR, **long)
+        run = Run(nodes(3), *parts, *small, teams=self.TEAMS)
+        self.expect(run, note=[HOUR], large=[5 * HOUR], late=[])
+
+    def test_it_passes_reserved_room_under_a_limit_too(self):
+        teams = team("a", 8, parent="lab"), team("x", parent="lab"), department("lab", limit={GPU: 24})
+        parts = members("x/old", 2, run=2 * HOUR, deadline=2 * HOUR), members("a/large", 3, at=60)
+        run = Run(nodes(6), *parts, pod("a/note", 1, at=HOUR, run=2 * HOUR), teams=teams)
+        self.expect(run, note=[HOUR], large=[3 * HOUR])
+
+
+class PastUsage(Case):
+    def light_part(self, count, submit):
+        """Returns how much of the spare GPU time goes to the team that was idle on the first day."""
+        teams = document([team("heavy", 8), team("light", 8)])
+        day = job("heavy/day", count, run=24 * HOUR)
+        parts = submit("heavy/h", 24 * HOUR - 600), submit("light/l", 24 * HOUR - 300)
+        run = Run(nodes(count), teams, day, *parts, until=28 * HOUR - 60,
+                  queues={"source": "ConfigMap", "usageHalfLife": "168h", "reclaim": "Never"})
+        binds = [line for line in run.text.splitlines() if '"op":"bind"' in line and "/day" not in line]
+        light = sum('"light/' in line for line in binds)
+        return min(light - 4, len(binds) - 8) / (len(binds) - 8)
+
+    def test_the_team_that_has_used_less_gets_the_spare_capacity(self):
+        for count in 6, 16, 32:
+            def large(name, at, n=count):
+                o = job(name, 2 * n, at=at, run=HOUR)
+                o["spec"]["completions"] = 8 * n
+                del o["metadata"]["annotations"]["scheduling.muster/gang"]
+                return o
+
+            def small(name, at, n=count):
+                return [job(f"{name}{i}", at=at, run=HOUR) for i in range(5 * n)]
+
+            def gangs(name, at, n=count):
+                return [job(f"{name}{i}", 2, at=at, run=HOUR) for i in range(3 * n)]
+
+            for submit in large, small, gangs:
+                with self.subTest(count=count, kind=submit.__name__):
+                    part = self.light_part(count, submit)
+                    assert part >= 0.85, part
+
+
+class Victims(Case):
+    def test_terminating_pods_count_although_they_do_not_suffice(self):
+        parts = members("first", 3, rank="high", grace=30, delete=600), singles("low", 4, at=1, grace=30)
+        run = Run(nodes(7), *parts, members("second", 4, rank="high", at=603))
+        self.expect(run, {"low": [641]}, second=[671])
+        assert evicted_pods(run) == 1
+
+    def test_an_uncovered_job_leaves_an_expired_teammate_its_guarantee(self):
+        teams = team("a", 16, maxRuntime="1h"), team("x", 8)
+        parts = members("a/train", 2, grace=30), members("a/large", 3, at=60), pod("x/one", on="n0", at=120)
+        self.expect(Run(nodes(3), *parts, teams=teams), large=[], one=[])
+
+    def test_a_waiting_teammate_does_not_take_what_a_covered_job_has_evicted_for(self):
+        classes = [{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "top"},
+                    "value": 20, "preemptionPolicy": "Never"}]
+        parts = members("a/low", 2, grace=30), members("a/top", 3, rank="top", at=60)
+        run = Run(nodes(3), classes, *parts, members("a/mid", 2, rank="high", at=120), teams=[team("a", 16)])
+        self.expect(run, {"low": [120]}, mid=[150], top=[])
+
+    def test_a_replacement_reclaims_in_its_own_rack(self):
+        near = [node(f"near{i}", labels={RACK: "near"}, delete=600 * (i == 0), at=i // 2) for i in range(3)]
+        far = [node(f"far{i}", labels={RACK: "far"}, at=1) for i in range(3)]
+        borrowers = pod("x/close", on="near2", at=10), singles("x/away", 3, at=20)
+        run = Run(near, far, job("a/train", 2), *borrowers, teams=[team("a", 16), team("x")], until=HOUR)
+        assert list(run.evictions) == ["close"] and run.nodes["train"] == ["near2"], (run.evictions, run.nodes)
+
+
+if __name__ == "__main__":
+    main()
