@@ -28,10 +28,12 @@ static void try_job(struct mst_reclaim *r, const struct mst_unit_source *s, mst_
         job->units.v[i].fits = all;
     }
     if (!all && !none)
-        mst_units_try(s, &(struct mst_unit_trial){ .leaf = mst_leaf_units(r, s->leaf),
-                                                   .job = job,
-                                                   .bounds = bounds,
-                                                   .first = mst_bound_within(s, bound) });
+        mst_units_try_job(s,
+                          &(struct mst_unit_trial){ .leaf = mst_leaf_units(r, s->leaf),
+                                                    .job = job,
+                                                    .bounds = bounds,
+                                                    .first = mst_bound_within(s, bound) },
+                          bound);
 }
 
 /* Sets `fits` of the job's units that are within the bound. */
@@ -353,11 +355,11 @@ bool mst_job_displaces(struct mst_reclaim *r, struct mst_ref job, uint32_t pod)
     return r->displaced.v[unit - r->leaves.v[standing.leaf].list.units.v];
 }
 
-void mst_standing_forget(struct mst_engine *engine, struct mst_ref entity)
+void mst_standing_forget(struct mst_engine *engine, uint32_t slot)
 {
     struct mst_reclaim *r = engine->reclaim;
-    if (mst_entity_slot(entity) < r->standings.n)
-        r->standings.v[mst_entity_slot(entity)] = (struct mst_standing){ 0 };
+    if (slot < r->standings.n)
+        r->standings.v[slot] = (struct mst_standing){ 0 };
     r->job_standing = (struct mst_standing){ 0 };
     r->asked.generation = 0;
 }

@@ -353,6 +353,19 @@ void mst_units_touch(struct mst_share *s, uint32_t leaf)
     mst_order_touch(s, leaf);
 }
 
+/* A job that only waits changes nothing for the other jobs of its leaf, except through demand. */
+static void touch(struct mst_share *s, uint32_t slot, uint32_t leaf, bool has_units)
+{
+    if (leaf == MST_TEAM_NONE)
+        return;
+    if (has_units)
+        mst_units_touch(s, leaf);
+    s->ledger.generation++;
+    s->teams[leaf].entitlement.generation = 0;
+    mst_standing_forget(s->engine, slot);
+    mst_order_touch(s, leaf);
+}
+
 void mst_job_update(struct mst_share *s, uint32_t slot)
 {
     struct mst_share_job *job = mst_share_job(s, slot);
@@ -366,8 +379,11 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
                                    .roster_team = old.roster_team,
                                    .roster = old.roster };
     choose_leaf(s, slot, job);
-    MST_EACH_JOB_POD (pod, s, slot)
+    bool has_units = old.running || old.nominated;
+    MST_EACH_JOB_POD (pod, s, slot) {
         mst_pod_recharge(s, pod, job->leaf);
+        has_units |= s->ledger.charges.v[pod].state != MST_CHARGE_PENDING;
+    }
     if (job->next) {
         read_pending(s, slot, job, old.pools);
         job->pause_ns = old.pause_ns;
@@ -375,10 +391,9 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
         mst_job_recount(s, job);
     }
     count_job(s, job, 1);
-    if (old.leaf != MST_TEAM_NONE && old.leaf != job->leaf)
-        mst_units_touch(s, old.leaf);
-    if (job->leaf != MST_TEAM_NONE)
-        mst_units_touch(s, job->leaf);
+    if (old.leaf != job->leaf)
+        touch(s, slot, old.leaf, has_units);
+    touch(s, slot, job->leaf, has_units);
     if (job->leaf != MST_TEAM_NONE && job->running) /* it may have become a victim of others */
         mst_order_rescan(s, job->leaf, MST_ROSTER_STOPPED);
     if (old.next && old.leaf != MST_TEAM_NONE &&

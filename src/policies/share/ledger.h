@@ -45,7 +45,7 @@ struct mst_team_account {
     uint64_t inheritance; /* a hash of what a leaf has in addition at other levels; 0: nothing */
     bool overbooked;      /* The children's guarantees exceed the backed part of the queue's. */
     /* Values of mst_ledger.generation at the last change. */
-    uint64_t usage_generation; /* of any pod at or below it, or of that pod's job */
+    uint64_t usage_generation; /* of a running or nominated pod at or below it, or of its job */
     uint64_t share_generation; /* of its share or its bounds */
 };
 
@@ -82,9 +82,9 @@ struct mst_ledger {
     const struct mst_team_tree *tree; /* NULL: there is none, and no counter or account */
     MST_VEC(struct mst_team_counter) counters;
     struct mst_team_account *accounts; /* by team */
-    uint64_t generation;               /* grows with any usage_generation or share_generation */
-    uint64_t layout;                   /* grows when teams or counters get other indexes */
-    uint32_t levels;                   /* 1 more than the deepest inner_level */
+    uint64_t generation; /* grows with any job, usage_generation or share_generation */
+    uint64_t layout;     /* grows when teams or counters get other indexes */
+    uint32_t levels;     /* 1 more than the deepest inner_level */
     MST_VEC(struct mst_pod_charge) charges; /* by row of the pod */
     MST_VEC(int64_t) amounts;               /* likewise, times the counters */
     mst_charged_pods unshielded; /* See mst_charge_is_unshielded. They are in no order. */
@@ -133,9 +133,10 @@ bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity
  */
 bool mst_job_may_free(struct mst_engine *engine, struct mst_ref entity, uint32_t team,
                       uint32_t counter, int64_t amount);
-/* Drops what is cached about a pending job, because its amounts are now those of another pool. */
-void mst_standing_forget(struct mst_engine *engine, struct mst_ref entity);
-/* The amount of a shared counter that the borrowed units of a leaf have. */
-int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t counter);
+/* Drops what is cached about a pending job, because the job or its pools in view have changed. */
+void mst_standing_forget(struct mst_engine *engine, uint32_t slot);
+/* The amount of a shared counter that the units of a leaf have that are borrowed at the level. */
+int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t level,
+                          uint32_t counter);
 
 #endif

@@ -20,7 +20,7 @@ void mst_pools_view(struct mst_share *s, uint32_t slot, uint64_t view)
     if (!pools_of(s, slot) || pools_of(s, slot)->view == view)
         return;
     mst_options_show(s, slot, &s->jobs.v[slot], view);
-    mst_standing_forget(s->engine, mst_slot_entity(s, slot));
+    mst_standing_forget(s->engine, slot);
 }
 
 /* ---- the standing in each pool ---- */

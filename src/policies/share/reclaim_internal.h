@@ -36,7 +36,8 @@ struct mst_loss_of {
 struct mst_leaf_units {
     struct mst_unit_list list;
     MST_VEC(int64_t) spare; /* By bound and shared counter: what it may lose if covered units go. */
-    uint32_t loss_at;       /* An index into mst_reclaim.losses, plus 1. */
+    MST_VEC(int64_t) borrowed; /* mst_leaf_borrowed by level and counter; -1: unknown */
+    uint32_t loss_at;          /* An index into mst_reclaim.losses, plus 1. */
     /* See reclaim.c. Both start again when one of its pods ends without an eviction. */
     bool ceded;
     uint32_t reversals;

@@ -20,6 +20,17 @@ struct mst_str mst_share_stored_history(const struct mst_engine *engine)
     return mst_buf_span(&engine->share->history.written);
 }
 
+/* Returns what the queue's siblings could reclaim from it, or any queue from the cluster's. */
+static int64_t borrowed_below(struct mst_share *s, uint32_t team, uint32_t counter)
+{
+    const struct mst_team *t = &s->ledger.tree->teams.v[team];
+    int64_t sum = 0;
+    for (uint32_t leaf = team; leaf < t->end; leaf++)
+        if (s->ledger.accounts[leaf].pods.n)
+            sum += mst_leaf_borrowed(s->engine, leaf, MST_MAX(t->depth, 1u) - 1, counter);
+    return sum;
+}
+
 static struct mst_share_queue describe(struct mst_share *s, uint32_t team, struct mst_arena *arena)
 {
     const struct mst_ledger *l = &s->ledger;
@@ -45,8 +56,7 @@ static struct mst_share_queue describe(struct mst_share *s, uint32_t team, struc
             .guarantee = b->guarantee,
             .unlent = b->unlent,
             .share = b->share,
-            .borrowed =
-                t->leaf && l->counters.v[r].shared ? mst_leaf_borrowed(s->engine, team, r) : 0,
+            .borrowed = l->counters.v[r].shared ? borrowed_below(s, team, r) : 0,
             .limit = b->limit,
         };
     }
@@ -90,8 +100,6 @@ struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_a
         parent->running_jobs += queue->running_jobs;
         parent->pending_jobs += queue->pending_jobs;
         parent->stopped_jobs += queue->stopped_jobs;
-        for (uint32_t r = 0; r < l->counters.n; r++)
-            parent->amounts[r].borrowed += queue->amounts[r].borrowed;
     }
     return out;
 }
@@ -141,9 +149,11 @@ static void find_borrowers(struct mst_share *s, const struct mst_share_job *job,
     out->borrowers.v =
         MST_NEW_N(arena, struct mst_share_borrower, l->tree->teams.v[stop->team].end - stop->team);
     for (uint32_t team = stop->team; team < l->tree->teams.v[stop->team].end; team++) {
-        const int64_t amount = l->accounts[team].pods.n && team != job->leaf
-                                   ? mst_leaf_borrowed(s->engine, team, counter)
-                                   : 0;
+        const int64_t amount =
+            l->accounts[team].pods.n && team != job->leaf
+                ? mst_leaf_borrowed(s->engine, team, mst_level_between(l->tree, team, job->leaf),
+                                    counter)
+                : 0;
         if (amount)
             out->borrowers.v[out->borrowers.n++] = (struct mst_share_borrower){
                 mst_arena_str(arena, mst_sym_str(s->engine->syms, s->teams[team].name)), amount
@@ -182,7 +192,12 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
         out.leaf = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[job->leaf].name));
     if (stop.kind == MST_STOP_NO_TREE || stop.kind == MST_STOP_HELD)
         return out;
-    out.entitled = mst_job_entitled_levels(engine, entity) > 0;
+    const uint32_t levels = mst_job_entitled_levels(engine, entity);
+    out.entitled = levels > 0;
+    MST_EACH_ANCESTOR (team, s, job->leaf)
+        if (levels && levels <= l->accounts[job->leaf].inner_level &&
+            l->tree->teams.v[team].depth == levels)
+            out.claimant = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[team].name));
     if (stop.kind != MST_STOP_NONE)
         out.queue = mst_arena_str(arena, mst_sym_str(engine->syms, s->teams[stop.team].name));
     if (stop.kind == MST_STOP_JOBS)

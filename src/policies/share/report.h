@@ -97,7 +97,8 @@ struct mst_share_borrower {
 
 /* What queues mean for a pending job. */
 struct mst_share_verdict {
-    struct mst_str leaf; /* absent: queues do not apply to it, or there is no tree */
+    struct mst_str claimant; /* If only a parent's guarantee entitles the job, that parent. */
+    struct mst_str leaf;     /* absent: queues do not apply to it, or there is no tree */
     bool entitled;
     mst_stop_kind stop;
     mst_team_hold hold;

@@ -8,6 +8,7 @@ void mst_reclaim_forget(struct mst_reclaim *r)
     while (r->leaves.n) {
         mst_unit_list_done(&r->leaves.v[--r->leaves.n].list);
         mst_vec_done(&r->leaves.v[r->leaves.n].spare);
+        mst_vec_done(&r->leaves.v[r->leaves.n].borrowed);
     }
     r->shared.n = r->standings.n = r->exposure.n = 0;
     r->job_standing = (struct mst_standing){ 0 };
@@ -79,6 +80,7 @@ struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
     }
     if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)
         return list;
+    list->left.n = units->borrowed.n = 0;
     mst_lending_cover(r, &s);
     mst_preference_order(r, &s);
     return list;
@@ -122,19 +124,34 @@ int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf)
     return units->priority_min;
 }
 
-int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t counter)
+static int64_t sum_borrowed(const struct mst_ledger *l, const struct mst_unit_list *list,
+                            mst_bound bound, uint32_t counter)
+{
+    __int128 sum = 0;
+    for (uint32_t i = 0; i < list->members.n; i++)
+        if (!mst_unit_covered(&list->units.v[list->members.v[i].unit], bound))
+            sum += mst_ledger_amounts(l, list->members.v[i].pod)[counter];
+    return (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
+}
+
+int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t level,
+                          uint32_t counter)
 {
     struct mst_reclaim *r = engine->reclaim;
     const struct mst_ledger *l = mst_reclaim_ledger(r);
+    level = MST_MIN(level, l->accounts[leaf].inner_level);
     const mst_bound bound =
         mst_bound_at(l->args.reclaim == MST_RECLAIM_SHARE ? MST_BOUND_SHARE : MST_BOUND_GUARANTEE,
-                     l->accounts[leaf].inner_level);
+                     level);
     if (!mst_team_is_over(r, l, leaf, bound))
         return 0;
-    const struct mst_team_account *account = &l->accounts[leaf];
-    __int128 sum = 0;
-    for (uint32_t i = 0; i < account->pods.n; i++)
-        if (!mst_unit_covered(mst_unit_of_pod(r, account->pods.v[i]), bound))
-            sum += mst_ledger_amounts(l, account->pods.v[i])[counter];
-    return (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
+    const struct mst_unit_list *list = mst_leaf_units(r, leaf);
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    const uint32_t at = level * l->counters.n + counter;
+    while (units->borrowed.n <= at)
+        mst_vec_push(&units->borrowed, -1);
+    if (units->borrowed.v[at] < 0)
+        units->borrowed.v[at] = sum_borrowed(l, list, bound, counter);
+    mst_assert_slow(units->borrowed.v[at] == sum_borrowed(l, list, bound, counter));
+    return units->borrowed.v[at];
 }

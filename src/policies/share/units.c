@@ -15,6 +15,7 @@ void mst_unit_list_done(struct mst_unit_list *list)
     mst_vec_done(&list->members);
     mst_vec_done(&list->amounts);
     mst_vec_done(&list->order);
+    mst_vec_done(&list->left);
 }
 
 static int order_of(int64_t a, int64_t b)
@@ -434,7 +435,51 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
             v->fits = false;
             own++;
         } else {
+            if (!own && trial->ret_left)
+                memcpy(trial->ret_left, left, source->shared_count * sizeof(*left));
             try_unit(source, job, job->order.v[own++], left);
         }
     }
+}
+
+/* Returns whether the job's units follow each other, at a place that only their rank decides. */
+static bool is_one_run(const struct mst_unit_list *job)
+{
+    bool one = job->units.n > 0;
+    for (uint32_t i = 0; one && i < job->units.n; i++) {
+        const struct mst_share_unit *u = &job->units.v[i];
+        one = u->start_ns == MST_START_PENDING && u->needs == MST_NO_UNIT && !u->expired_ns &&
+              u->priority == job->units.v->priority &&
+              u->non_preemptible == job->units.v->non_preemptible;
+    }
+    return one;
+}
+
+void mst_units_try_job(const struct mst_unit_source *source, const struct mst_unit_trial *trial,
+                       mst_bound bound)
+{
+    struct mst_unit_list *leaf = trial->leaf, *job = trial->job;
+    const uint32_t width = source->shared_count + 1;
+    if (!is_one_run(job)) {
+        mst_units_try(source, trial);
+        return;
+    }
+    const int64_t key =
+        ((int64_t)job->units.v->priority * 2 + job->units.v->non_preemptible) * 256 + bound;
+    uint32_t at = 0;
+    while (at < leaf->left.n && leaf->left.v[at] != key)
+        at += width;
+    struct mst_unit_trial full = *trial;
+    int64_t left[MST_COUNTERS_MAX];
+    full.ret_left = left;
+    if (at == leaf->left.n) {
+        mst_units_try(source, &full);
+        for (uint32_t k = 0; k < width; k++)
+            mst_vec_push(&leaf->left, k ? left[k - 1] : key);
+    }
+    const size_t size = source->shared_count * sizeof(*left);
+    mst_assert_slow((mst_units_try(source, &full), !memcmp(left, leaf->left.v + at + 1, size)));
+    memcpy(left, leaf->left.v + at + 1, size);
+    for (uint32_t i = 0; i < job->order.n; i++)
+        try_unit(source, job, job->order.v[i], left);
 }

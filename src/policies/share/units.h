@@ -62,6 +62,7 @@ struct mst_unit_list {
     MST_VEC(struct mst_unit_member) members;
     MST_VEC(int64_t) amounts; /* by unit, times the shared counters */
     MST_VEC(uint32_t) order;  /* indices of units, the most important first */
+    MST_VEC(int64_t) left;    /* mst_units_try_job's keys, each with amounts by shared counter */
 };
 void mst_unit_list_done(struct mst_unit_list *list);
 
@@ -100,9 +101,16 @@ struct mst_unit_trial {
     const int64_t *bounds;     /* by shared counter */
     bool whole;                /* else it ends with the job's last unit */
     bool claims;               /* the job's waiting units without `claims` are left out */
+    int64_t *ret_left;         /* unless NULL, gets what is left for the job's first unit */
     mst_bound first; /* unless 0, the leaf's units that this covers fit before all others */
 };
 /* Goes down the order and sets `fits`. A unit that does not fit takes nothing. O(units). */
 void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_trial *trial);
+/*
+ * Sets only the job's `fits`, usually in O(job's units). `bound` names trial->bounds, and whoever
+ * changes those or the leaf's `covered` must clear its `left`.
+ */
+void mst_units_try_job(const struct mst_unit_source *source, const struct mst_unit_trial *trial,
+                       mst_bound bound);
 
 #endif
