@@ -218,8 +218,12 @@ void mst_reservations_weigh_victims(struct mst_engine *engine, struct mst_ref en
         MST_CALL_HOOKS(may_reserve, engine, entity, &beside);
     if ((!reclaims && beside) || engine->pass.passes_team)
         return;
-    for (uint32_t h = 0; h < b->holders.n; h++)
-        begin_passing(engine, b->holders.v[h], entity);
+    for (uint32_t h = 0; h < b->holders.n; h++) {
+        struct mst_waiter *w = b->holders.v[h];
+        begin_passing(engine, w, entity);
+        if (!beside && w->passable_ns && are_teammates(c, w->entity, entity))
+            w->passable_ns = MST_MAX(w->passable_ns, engine->now_ns + 1);
+    }
     engine->pass.passes_team = engine->pass.tentative = true;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
 }

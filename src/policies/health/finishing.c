@@ -7,6 +7,7 @@
  *
  * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do.
  */
+#include "backlog/backlog.h"
 #include "cluster/tree.h"
 #include "cluster/victims.h"
 #include "context/context.h"
@@ -28,7 +29,7 @@ struct ending {
 struct waiter {
     struct mst_ref job;
     int64_t since_ns, retry_ns; /* The latter is INT64_MAX once it has been activated. */
-    int64_t held_ns;            /* The restart holds of the awaited pods may end by then. */
+    int64_t held_ns;            /* The job waits until then, even if no pod is ending any more. */
 };
 
 struct mst_finishing {
@@ -114,7 +115,7 @@ static int64_t deletions_end(struct forecast *f, const struct mst_need *searched
             if (counted == awaited || !makes_room(f, pod) || !awaited)
                 continue;
             until_ns = MST_MAX(until_ns, end_ns + QUIET_NS);
-            if (mst_pod_restart_stand_in(c, pod) != MST_ROW_NONE)
+            if (mst_pod_restart_stand_in(c, pod) != MST_ROW_NONE) /* The hold may end soon after. */
                 f->held_ns = MST_MAX(f->held_ns, end_ns + MST_VANISHED_NS + MST_NS_PER_S);
         }
     return until_ns;
@@ -155,7 +156,7 @@ static int64_t hope_ends(struct mst_engine *engine, struct mst_ref job,
     if (own_class != MST_ROW_NONE)
         mst_class_restore(&engine->cluster, pod, own_class);
     *held_ns = f.held_ns;
-    return MST_MIN(MST_MAX(until_ns, f.held_ns), limit_ns);
+    return until_ns;
 }
 
 /* ---- preemptors ---- */
@@ -175,24 +176,45 @@ static void forget(struct mst_finishing *s, struct mst_ref job)
         *w = s->waiters.v[--s->waiters.n];
 }
 
+/* A nomination that ends a reservation may let an entitled job through, which then takes it. */
+static bool may_be_outranked(const struct mst_engine *engine, struct mst_ref job)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const mst_rights rights = mst_rights_of(c, job);
+    struct mst_ref holder;
+    if (rights == MST_RIGHTS_EXEMPT || rights >= MST_RIGHTS_ENTITLED)
+        return false;
+    for (uint32_t i = 0; mst_backlog_holder(engine, i, &holder); i++)
+        if (mst_job_team(c, holder) != mst_job_team(c, job))
+            return true;
+    return false;
+}
+
 static void victims_found(struct mst_engine *engine, struct mst_ref job,
                           struct mst_preemption *found)
 {
     struct mst_finishing *s = engine->finishing;
-    if (!(s->gangs.n + s->deleted.n + s->waiters.n) ||
-        !mst_evicts_running_pod(&engine->cluster, found))
+    if (!mst_evicts_running_pod(&engine->cluster, found))
         return;
     const struct waiter *old = waiter_of(s, job);
     const int64_t since_ns = old ? old->since_ns : engine->now_ns;
     int64_t held_ns = old ? old->held_ns : 0;
-    const int64_t until_ns = hope_ends(engine, job, found, since_ns + WAIT_MAX_NS, &held_ns);
+    if (!old && may_be_outranked(engine, job))
+        held_ns = since_ns + QUIET_NS;
+    const int64_t limit_ns = since_ns + WAIT_MAX_NS;
+    if (s->gangs.n + s->deleted.n == 0 && !held_ns)
+        return;
+    const int64_t hope_ns = hope_ends(engine, job, found, limit_ns, &held_ns);
+    const int64_t until_ns = MST_MIN(MST_MAX(hope_ns, held_ns), limit_ns);
     if (until_ns <= engine->now_ns)
         return;
     forget(s, job);
     mst_vec_push(&s->waiters, (struct waiter){ job, since_ns, until_ns, held_ns });
     found->victims = (struct mst_victims){ .node = found->victims.node };
     found->ongoing = true;
-    found->message = MST_STR("waiting some seconds for pods that are ending");
+    found->message = hope_ns || held_ns > since_ns + QUIET_NS
+                         ? MST_STR("waiting some seconds for pods that are ending")
+                         : MST_STR("waiting some seconds for jobs that may take the room");
 }
 
 static void pod_removed(struct mst_engine *engine, uint32_t row)

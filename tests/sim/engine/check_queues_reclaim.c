@@ -212,9 +212,11 @@ static void effect(struct sim *s, const struct mst_effect *e)
         s->attempts[i].unsettled |= sim_together(w, i, s->attempted);
     w->queues.evicted_ns = s->now;
     for (int i = 0; i < SIM_PODS && x; i++)
-        w->pods[i].reclaimed |= sim_together(w, i, x->preemptor);
+        w->pods[i].evicted_others |= sim_together(w, i, x->preemptor);
     if (x && sim_may_be_rivals(&w->pods[x->preemptor], &w->pods[pod])) {
         w->queues.reversed |= w->queues.lost & w->pods[x->preemptor].charge.maybe;
+        for (int i = 0; i < SIM_PODS; i++)
+            w->pods[i].reclaimed |= sim_together(w, i, x->preemptor);
         w->queues.lost |= w->pods[pod].charge.maybe;
     }
 }

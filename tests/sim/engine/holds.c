@@ -137,6 +137,7 @@ static void note_heirs(struct sim *s, const struct sim_hold *h)
             if (first_s && (!p->first_start_s || first_s < p->first_start_s))
                 p->first_start_s = first_s;
             p->reclaimed |= m->reclaimed;
+            p->evicted_others |= m->evicted_others;
         }
     }
 }

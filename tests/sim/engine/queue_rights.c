@@ -51,7 +51,7 @@ static struct rank rank_of(const struct sim *s, int pod)
         rank.priority_high = MST_MAX(rank.priority_high, o->priority);
         rank.start_s = o->node == SIM_NONE ? rank.start_s : MST_MIN(rank.start_s, o->started_s);
         rank.first_s = o->first_start_s ? MST_MIN(rank.first_s, o->first_start_s) : rank.first_s;
-        rank.reclaimed |= o->reclaimed;
+        rank.reclaimed |= o->evicted_others;
         rank.minimum &= o->charge.pinned && !o->deleting && !s->attempts[i].victim &&
                         sim_leaf_of(o) == sim_leaf_of(p);
     }

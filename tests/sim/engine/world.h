@@ -121,6 +121,7 @@ struct sim_pod {
     int64_t created_s, started_s;
     int64_t first_start_s;    /* It may have inherited this start from a hold; else it is 0. */
     bool reclaimed;           /* It may have evicted pods of another queue. */
+    bool evicted_others;      /* of any queue */
     bool disrupted, released; /* evicted; and that for a broken gang */
     bool unreachable;         /* evicted from a node that does not answer */
     int64_t disrupted_s;
