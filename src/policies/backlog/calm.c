@@ -7,32 +7,89 @@
 #include "cluster/fit.h"
 #include "cluster/victims.h"
 
+/* Returns whether the job can gain only from free capacity, and from victims of its own team. */
+static bool is_modest(const struct mst_waiter *w)
+{
+    return w->room < w->need.count && w->need.request_count && w->rights != MST_RIGHTS_EXEMPT &&
+           !(mst_rights_at(w->rights, 0) >= MST_RIGHTS_ENTITLED && w->may_preempt);
+}
+
+/* Returns whether a start may overtake the job, or one in its line. */
+static bool watches(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    if (w->singly && !w->candidate && !w->nominee)
+        return true;
+    if (!w->behind)
+        return false;
+    const struct mst_queued_group last = mst_queue_entity(engine->queue, w->line->last->entity);
+    return last.since_ns + last.delay_ns >= w->overtaker.since_ns;
+}
+
+static bool may_have_victim(struct mst_cluster *c, uint32_t team, int32_t priority, uint32_t row)
+{
+    const struct mst_victim_bound bound = { priority, mst_team_bit(team), false };
+    const struct mst_node_entry *entry = mst_node_entry(c, row);
+    uint32_t pod = mst_node_may_have_victim(&bound, entry) ? c->nodes.first_pod[row] : MST_ROW_NONE;
+    while (pod != MST_ROW_NONE && c->pods.v[pod].team != team)
+        pod = c->pods.v[pod].node_next;
+    return pod != MST_ROW_NONE || entry->exempt_lowest < priority;
+}
+
+static struct mst_glance glance_for(struct mst_engine *engine, const struct mst_waiter *w)
+{
+    const struct mst_backlog *b = engine->backlog;
+    struct mst_cluster *c = &engine->cluster;
+    const uint32_t team = c->pods.v[w->need.pod].team;
+    struct mst_glance g = { w->seen, w->need.priority, w->need.requests->resource, .taken = true };
+    for (uint64_t at = w->seen; at < mst_log_end(b) && g.most < INT64_MAX; at++) {
+        const uint32_t row = at < b->log_first ? UINT32_MAX : b->log.v[at - b->log_first];
+        const bool plain =
+            team && row < c->nodes.count && !may_have_victim(c, team, g.priority, row);
+        g.most = plain ? MST_MAX(g.most, mst_nodes_left(&c->nodes, g.resource, row)) : INT64_MAX;
+    }
+    return g;
+}
+
+bool mst_glance_suffices(struct mst_glance *g, struct mst_engine *engine, struct mst_ref job)
+{
+    const struct mst_backlog *b = engine->backlog;
+    struct mst_waiter *w = b->by_entity.v[mst_entity_slot(job)];
+    if (!is_modest(w) || w->nominee || w->outdated)
+        return false;
+    if (!g->taken || g->from != w->seen || g->priority != w->need.priority ||
+        g->resource != w->need.requests->resource)
+        *g = glance_for(engine, w);
+    if (g->most >= w->need.requests->amount)
+        return false;
+    mst_assert_slow(mst_calm_agrees(engine, job, w->seen, mst_log_end(b)));
+    if (w->singly && watches(engine, w))
+        for (uint64_t at = w->seen - b->log_first; at < b->log.n; at++)
+            if (mst_need_allows(&w->need, b->log.v[at]))
+                mst_pod_waiter_watch(engine, w, b->log.v[at]);
+    w->seen = mst_log_end(b);
+    return true;
+}
+
 void mst_calm_add(struct mst_calm *calm, struct mst_engine *engine, struct mst_ref job)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_waiter *w = engine->backlog->by_entity.v[mst_entity_slot(job)];
     const struct mst_amount scarce = w->need.requests[0];
-    const bool entitled = mst_rights_at(w->rights, 0) >= MST_RIGHTS_ENTITLED;
-    calm->valid = calm->valid && w->room < w->need.count && w->need.request_count &&
-                  w->rights != MST_RIGHTS_EXEMPT && !(entitled && w->may_preempt) &&
+    calm->valid = calm->valid && is_modest(w) &&
                   (!calm->least.amount || calm->least.resource == scarce.resource);
     if (!calm->valid)
         return;
     if (!calm->least.amount) {
         calm->team = c->pods.v[w->need.pod].team;
-        calm->bound = (struct mst_victim_bound){ INT32_MIN, mst_team_bit(calm->team), false };
+        calm->priority = INT32_MIN;
         calm->least = scarce;
         calm->since_ns = mst_backlog_now(engine);
         calm->from = calm->to = calm->read = w->seen;
     }
-    calm->entitled |= entitled;
+    calm->entitled |= mst_rights_at(w->rights, 0) >= MST_RIGHTS_ENTITLED;
     calm->awaits |= w->nominee;
-    const struct mst_queued_group last =
-        w->behind ? mst_queue_entity(engine->queue, w->line->last->entity)
-                  : (struct mst_queued_group){ 0 };
-    calm->watches |= (w->singly && !w->candidate && !w->nominee) ||
-                     (w->behind && last.since_ns + last.delay_ns >= w->overtaker.since_ns);
-    calm->bound.priority = MST_MAX(calm->bound.priority, w->need.priority);
+    calm->watches = calm->watches || watches(engine, w);
+    calm->priority = MST_MAX(calm->priority, w->need.priority);
     calm->least.amount = MST_MIN(calm->least.amount, scarce.amount);
 }
 
@@ -67,18 +124,12 @@ static bool concerns(const struct mst_calm *calm, struct mst_engine *engine, uin
     const struct mst_pod_row *pods = c->pods.v;
     mst_assert(row < engine->backlog->nodes.n); /* The loss of a node ends every calm. */
     const struct mst_watched_node *node = &engine->backlog->nodes.v[row];
-    const struct mst_node_entry *entry = mst_node_entry(c, row);
     /* A job that a reservation keeps off free capacity reports that at once. */
     if ((calm->watches && node->started.at_ns >= calm->since_ns) ||
-        entry->exempt_lowest < calm->bound.priority ||
+        may_have_victim(c, calm->team, calm->priority, row) ||
         (node->first_hold && has_capacity(calm, c, row)))
         return true;
-    uint32_t pod =
-        mst_node_may_have_victim(&calm->bound, entry) ? c->nodes.first_pod[row] : MST_ROW_NONE;
-    for (; pod != MST_ROW_NONE; pod = pods[pod].node_next)
-        if (pods[pod].team == calm->team)
-            return true;
-    pod = calm->awaits ? mst_cluster_nominated_first(c, row) : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = calm->awaits ? mst_cluster_nominated_first(c, row) : (uint32_t)MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
         if (pods[pod].team == calm->team)
             return true;

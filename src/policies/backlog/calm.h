@@ -16,7 +16,7 @@ struct mst_calm {
     bool entitled; /* One of them is, although it evicts nothing. */
     bool awaits;   /* One of them waits for its victims. */
     uint32_t team;
-    struct mst_victim_bound bound;
+    int32_t priority;        /* the highest */
     struct mst_amount least; /* Each job asks for this much per pod. */
     int64_t since_ns;
     uint64_t from, to; /* The jobs may skip these positions in the log of changed nodes. */
@@ -28,6 +28,21 @@ typedef enum {
     MST_CALM_IN_DOUBT, /* A job may fit, which matters only if it would be attempted next. */
     MST_CALM_OVER,     /* The jobs have to count now. */
 } mst_calm_state;
+
+/* What the changed nodes from one position on offer to a team's jobs of one priority. */
+struct mst_glance {
+    uint64_t from;
+    int32_t priority;
+    uint32_t resource;
+    int64_t most; /* free on one node; INT64_MAX: a node may have a victim */
+    bool taken;
+};
+
+/*
+ * Counts for a job that is too large for every changed node, or returns false. A glance begins as
+ * zero, and serves the jobs of one team without time limits while nothing changes.
+ */
+bool mst_glance_suffices(struct mst_glance *glance, struct mst_engine *engine, struct mst_ref job);
 
 /* Adds a job that has just been counted. The first one needs a `calm` with nothing but `valid`. */
 void mst_calm_add(struct mst_calm *calm, struct mst_engine *engine, struct mst_ref job);

@@ -323,10 +323,14 @@ static uint64_t measure_options(struct mst_share *s, uint32_t slot, struct mst_s
 static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_job *job,
                          const struct mst_job_pools *old)
 {
-    uint64_t pods = 0;
-    MST_EACH_JOB_POD (pod, s, slot)
-        if (mst_charge_is_pending(s->ledger.charges.v[pod].state))
-            pods += mst_hash_mix(1, add_pending(s, pod, job));
+    uint64_t pods = 0, sizes = 0;
+    MST_EACH_JOB_POD (pod, s, slot) {
+        if (!mst_charge_is_pending(s->ledger.charges.v[pod].state))
+            continue;
+        pods += mst_hash_mix(1, add_pending(s, pod, job));
+        sizes +=
+            mst_hash(mst_ledger_amounts(&s->ledger, pod), s->ledger.counters.n * sizeof(int64_t));
+    }
     if (s->pools.on)
         mst_options_find(s, slot, job);
     if (job->pools && job->pools->options.n)
@@ -334,6 +338,9 @@ static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_jo
     else
         find_next(s, slot, job);
     job->shape = shape_of(s, slot, job, pods);
+    const bool plain = !job->pools && !job->running && !job->nominated &&
+                       !(slot & 1 && s->engine->cluster.groups.v[slot / 2].composite);
+    job->claim = plain ? mst_hash_mix(pods + sizes, job->terms) | 1 : job->shape;
     if (!job->pools)
         return;
     if (old) {

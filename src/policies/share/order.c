@@ -124,18 +124,20 @@ static void scan_parked(struct mst_share *s, struct mst_team_state *t)
         mst_calm_apply(&t->calm, s->engine, mst_slot_entity(s, mst_roster_at(parked, i)->slot));
     t->calm = (struct mst_calm){ 0 };
     t->doubtful = false;
-    struct mst_calm calm = { .valid = t != &s->teams[MST_TEAM_ROOT] &&
-                                      !s->ledger.tree->has_time_limits };
+    const bool plain = t != &s->teams[MST_TEAM_ROOT] && !s->ledger.tree->has_time_limits;
+    struct mst_calm calm = { .valid = plain };
+    struct mst_glance glance = { 0 };
     for (uint32_t i = 0; i < parked->n && t->woken[MST_ROSTER_PARKED] == MST_SLOT_NONE; i++) {
         const struct mst_roster_entry *e = mst_roster_at(parked, i);
         if (ready->n && mst_roster_before(mst_roster_at(ready, 0), e))
             return;
         const uint32_t slot = e->slot;
         const struct mst_ref entity = mst_slot_entity(s, slot);
-        if (mst_backlog_may_fit(s->engine, entity)) {
+        const bool too_large = plain && mst_glance_suffices(&glance, s->engine, entity);
+        if (!too_large && mst_backlog_may_fit(s->engine, entity)) {
             if (mst_job_is_admitted(s, slot))
                 t->woken[MST_ROSTER_PARKED] = slot;
-        } else if (!mst_queue_entity(s->engine->queue, entity).parked) {
+        } else if (!too_large && !mst_queue_entity(s->engine->queue, entity).parked) {
             return; /* the count has activated it, and the next one would shift the roster */
         }
         mst_calm_add(&calm, s->engine, entity);

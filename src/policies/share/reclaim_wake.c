@@ -10,6 +10,8 @@
 #include "queue/queue_backlog.h"
 #include "share/reclaim_internal.h"
 
+enum { CLAIMS_KEPT = 64 };
+
 /* Unless a pod is protected, the lower bits say by bound if it is uncovered, or can be spared. */
 enum {
     EXPOSED_UNSHARED = 1 << 2 * MST_BOUNDS,
@@ -98,12 +100,19 @@ static void review_parked(struct mst_reclaim *r, uint32_t leaf)
 {
     struct mst_share *s = r->engine->share;
     const struct mst_roster *parked = &s->teams[leaf].rosters[MST_ROSTER_PARKED];
-    mst_rights_by_level rights = 0;
+    struct {
+        uint64_t claim;
+        mst_rights_by_level rights;
+    } kept[CLAIMS_KEPT] = { 0 };
     for (uint32_t i = 0; i < parked->n; i++) {
-        const struct mst_roster_entry *e = mst_roster_at(parked, i);
-        const struct mst_ref job = mst_slot_entity(s, e->slot);
-        if (!i || e->shape != mst_roster_at(parked, i - 1)->shape)
-            rights = mst_standing_of(r, job).levels;
+        const uint32_t slot = mst_roster_at(parked, i)->slot;
+        const struct mst_ref job = mst_slot_entity(s, slot);
+        const uint64_t claim = s->jobs.v[slot].claim, at = claim / 2 % CLAIMS_KEPT;
+        if (!claim || kept[at].claim != claim)
+            kept[at].rights = mst_standing_of(r, job).levels;
+        kept[at].claim = claim;
+        const mst_rights_by_level rights = kept[at].rights;
+        mst_assert_slow(claim == s->jobs.v[slot].shape || rights == mst_standing_of(r, job).levels);
         r->leaves.v[leaf].has_claimant |= mst_rights_at(rights, 0) >= MST_RIGHTS_ENTITLED;
         if (mst_backlog_note_rights(r->engine, job, rights))
             mst_order_rescan(s, leaf, MST_ROSTER_PARKED);

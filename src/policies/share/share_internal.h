@@ -157,6 +157,7 @@ struct mst_share_job {
     int64_t *next, *pending, *nominations;
     struct mst_job_pools *pools;  /* It is on the heap, or NULL if pools do not concern the job. */
     uint64_t shape, id;           /* Only a pending job in a capped leaf has its mst_job_id. */
+    uint64_t claim;               /* Jobs of one leaf with the same hash have the same rights. */
     struct mst_yielding yielding; /* of a holder of nodes, while its inputs have the next hash */
     uint64_t yields_key;
     struct mst_roster_entry entry;
