@@ -117,6 +117,10 @@ struct mst_outlook mst_outlook_of(const struct mst_engine *engine, const struct 
                              .since_ns = mst_queue_entity(engine->queue, w->entity).since_ns };
     o.priority = mst_ref_meta(&engine->cluster, w->entity).priority;
     o.team = mst_job_team(&engine->cluster, w->entity);
+    const struct mst_victim_rule *rule = engine->cluster.victim_rule;
+    o.any_priority = w->may_preempt && rule &&
+                     (rule->limits_time(rule->ctx) ||
+                      mst_may_evict_some(&engine->cluster, w->entity, INT32_MAX));
     o.waited_ns = MST_MAX(o.now_ns - o.since_ns, (int64_t)0);
     o.patience_ns = assumed_after(w, (o.waited_ns - w->drain_ns) / 2);
     return o;
@@ -226,7 +230,7 @@ bool mst_running_leaves(const struct mst_cluster *c, const struct mst_outlook *o
                         const struct mst_running *r, struct mst_leaving *out)
 {
     const struct mst_waiter *w = o->waiter;
-    const bool may_evict = w->may_preempt && (c->victim_rule || r->priority < o->priority);
+    const bool may_evict = w->may_preempt && (o->any_priority || r->priority < o->priority);
     if (!r->end_ns || may_evict || w->lapsed || r->job == mst_entity_slot(w->entity))
         return mst_pod_leaves(c, o, r->pod, out);
     mst_assert_slow(mst_pod_leaves(c, o, r->pod, out) && out->row == r->row &&

@@ -27,25 +27,23 @@ struct mst_applicant mst_applicant_of(const struct mst_engine *engine,
     return a;
 }
 
-static bool are_of_two_teams(const struct mst_cluster *c, struct mst_ref a, struct mst_ref b)
+static bool are_two_teams(uint32_t x, uint32_t y)
 {
-    const uint32_t x = mst_job_team(c, a), y = mst_job_team(c, b);
     return x != y && x != MST_ROW_NONE && y != MST_ROW_NONE;
 }
 
-/* Only in attempts: plans that ignored each other could overlap in a cycle. */
-static bool is_overruled(const struct mst_cluster *c, const struct mst_waiter *holder,
-                         struct mst_ref entity)
+static bool are_of_two_teams(const struct mst_cluster *c, struct mst_ref a, struct mst_ref b)
 {
-    const struct mst_victim_rule *rule = c->victim_rule;
-    if (!rule || holder->yields.to == MST_YIELDS_TO_NONE ||
-        !are_of_two_teams(c, holder->entity, entity))
-        return false;
-    const uint32_t level =
-        rule->level_between(rule->ctx, mst_job_team(c, holder->entity), mst_job_team(c, entity));
-    return level >= holder->yields.from_level &&
+    return are_two_teams(mst_job_team(c, a), mst_job_team(c, b));
+}
+
+/* Only in attempts: plans that ignored each other could overlap in a cycle. */
+static bool is_overruled(const struct mst_waiter *holder, mst_rights_by_level rights,
+                         uint32_t level)
+{
+    return holder->yields.to != MST_YIELDS_TO_NONE && level >= holder->yields.from_level &&
            (holder->yields.to == MST_YIELDS_TO_ALL ||
-            mst_rights_at(mst_all_rights_of(c, entity), level) >= MST_RIGHTS_ENTITLED);
+            mst_rights_at(rights, level) >= MST_RIGHTS_ENTITLED);
 }
 
 static bool is_ahead(const struct mst_engine *engine, const struct mst_waiter *holder,
@@ -164,13 +162,23 @@ static uint32_t holders_ahead(const struct mst_engine *engine, const struct mst_
     const struct mst_pod_row *nominee =
         b->holders.n ? nominee_of(&engine->cluster, a->entity) : NULL;
     const bool passes_team = engine->pass.passes_team || (nominee && nominee->runtime.reclaimed);
-    for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++)
-        if (ends_in_time(engine, b->holders.v[h], a) == backfilled &&
-            is_ahead(engine, b->holders.v[h], a->entity) &&
-            !is_overruled(&engine->cluster, b->holders.v[h], a->entity) &&
-            !((passes_team || uses_idle_guarantee(&engine->cluster, b->holders.v[h], a->entity)) &&
-              may_pass(engine, b->holders.v[h], a->entity)))
-            holders |= UINT32_C(1) << h;
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t team = mst_job_team(c, a->entity);
+    const mst_rights_by_level rights = mst_all_rights_of(c, a->entity);
+    for (uint32_t h = 0; h < b->holders.n && !a->daemon; h++) {
+        const struct mst_waiter *w = b->holders.v[h];
+        if (ends_in_time(engine, w, a) != backfilled)
+            continue;
+        const uint32_t other = mst_job_team(c, w->entity);
+        const bool passes =
+            are_two_teams(team, other)
+                ? is_overruled(w, rights,
+                               c->victim_rule->level_between(c->victim_rule->ctx, other, team))
+                : !is_ahead(engine, w, a->entity) ||
+                      ((passes_team || uses_idle_guarantee(c, w, a->entity)) &&
+                       may_pass(engine, w, a->entity));
+        holders |= (uint32_t)!passes << h;
+    }
     return holders;
 }
 

@@ -67,10 +67,13 @@ static bool passes_holder(const struct mst_share *s, uint32_t slot, const struct
 {
     const struct mst_share_job *job = &s->jobs.v[slot], *holder = &s->jobs.v[room->holder];
     const struct mst_ref entity = mst_slot_entity(s, slot);
+    /* The job then passes in every pool, or it would evict in one while another is free. */
+    const bool elsewhere = job->pools && job->pools->seen.rights[MST_RIGHTS_WITHIN_GUARANTEE];
     if (job->leaf == holder->leaf)
         return mst_roster_before(&job->entry, &holder->entry) ||
                (!room->levels && s->engine->now_ns < room->passable_ns &&
-                mst_rights_are_guaranteed(mst_rights_of(&s->engine->cluster, entity)));
+                (elsewhere ||
+                 mst_rights_are_guaranteed(mst_rights_of(&s->engine->cluster, entity))));
     const uint32_t level = mst_level_between(s->ledger.tree, job->leaf, holder->leaf);
     return room->levels <= level && mst_job_entitled_levels(s->engine, entity) > level;
 }
