@@ -69,6 +69,8 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
                    : mst_map_delete(&s->closed_nodes, MST_KEY(name));
     if (added || flipped)
         note_pods(s, row);
+    if (added && s->engine->cluster.stand_ins) /* A lost pod there counts in place of its hold. */
+        mst_group_log_add(&s->loosened, MST_TEAM_ROOT);
     if (note_amounts(s, row) || added || flipped ||
         (s->has_classes && device_nodes_of(s) != s->device_nodes))
         s->stale = s->nodes_changed = true;
