@@ -8,6 +8,8 @@
 #include "holds.h"
 #include "queues.h"
 
+enum { VICTIMS_LEAVE_S = 45 }; /* The scheduler allows so long until a preemptor starts. */
+
 struct trial {
     const struct sim *s;
     enum sim_stage stage;
@@ -216,11 +218,16 @@ static int find_entitled(const struct trial *t, uint64_t *ret_victims)
         if (!*ret_victims || awaits_terminating(s, i, count))
             continue;
         struct sim_plan plan = sim_plan_of(s, false);
+        const int64_t end_s =
+            (p->extras.deadline_s ? p->extras.deadline_s : w->assumed_runtime_s) + VICTIMS_LEAVE_S;
+        for (int k = 0; k < SIM_PODS; k++)
+            if (*ret_victims >> k & 1 && sim_closes_within(w, w->pods[k].node, end_s))
+                *ret_victims &= ~(UINT64_C(1) << k);
         for (int k = 0; k < SIM_PODS; k++) /* a pod's victims are all on one node */
             if (*ret_victims >> k & 1 && !(w->pods[k].wish == SIM_APART && w->pods[k].by_zone))
                 plan.at[k] = SIM_NONE;
-        if (p->group == SIM_NONE ? place_pod(s, &plan, i, SIM_NONE)
-                                 : place_group(t, &plan, p->group, SIM_NONE))
+        if (*ret_victims && (p->group == SIM_NONE ? place_pod(s, &plan, i, SIM_NONE)
+                                                  : place_group(t, &plan, p->group, SIM_NONE)))
             return i;
     }
     return SIM_NONE;

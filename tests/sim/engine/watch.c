@@ -25,6 +25,9 @@ void sim_changed(struct sim *s, int node, int group)
 
 void sim_send_node(struct sim *s, int i)
 {
+    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
+        if (p->live && p->deleting && p->node == i) /* Its stand-in may leave the node now. */
+            s->last_termination_ns = s->now;
     const struct sim_node *n = &s->world.nodes[i];
     sim_trace(s, "  set n%d cpu %lld memory %lld pods %lld z%d%s%s\n", i, (long long)n->cpu,
               (long long)n->memory, (long long)n->pods, n->zone, n->tainted ? " tainted" : "",
