@@ -367,7 +367,7 @@ static void touch(struct mst_share *s, uint32_t slot, uint32_t leaf, bool has_un
         return;
     if (has_units)
         mst_units_touch(s, leaf);
-    s->ledger.generation++;
+    s->teams[leaf].job_generation = ++s->ledger.generation;
     s->teams[leaf].entitlement.generation = 0;
     mst_standing_forget(s->engine, slot);
     mst_order_touch(s, leaf);

@@ -50,6 +50,7 @@ struct mst_leaf_units {
     uint32_t expired_pods;
     /* As of the last search for new candidates (reclaim_wake.c). */
     uint64_t seen_generation;
+    uint64_t exposed;     /* what the exposure of its pods was last derived from */
     uint64_t seen_excess; /* see excess_of */
     uint64_t reviewed_generation;
     __int128 seen_spare;     /* the sum of `spare` */

@@ -171,15 +171,17 @@ static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, 
                              bool first_claim)
 {
     struct mst_leaf_units *units = &r->leaves.v[leaf];
-    const uint64_t generation = mst_account_generation(&l->accounts[leaf]);
+    const uint64_t own = mst_account_generation(&l->accounts[leaf]);
+    const uint64_t generation = MST_MAX(own, r->engine->share->teams[leaf].job_generation);
+    const uint64_t exposed = own << 1 | r->seen_claimed;
     const uint64_t excess = r->seen_claimed && l->accounts[leaf].pods.n
                                 ? r->leaves.v[l->tree->teams.v[leaf].parent].seen_excess
                                 : units->seen_excess;
     const bool wider = first_claim || excess != units->seen_excess, was_over = units->seen_over;
-    if (units->seen_generation == generation && !wider &&
-        units->protected_until > r->engine->now_ns)
-        return 0;
+    const bool known = units->seen_generation == generation || units->exposed == exposed;
     units->seen_generation = generation;
+    if (known && !wider && units->protected_until > r->engine->now_ns)
+        return 0;
     units->seen_excess = excess;
     units->seen_over =
         mst_team_is_over(r, l, leaf, mst_bound_at(MST_BOUND_OWN, l->accounts[leaf].inner_level));
@@ -189,6 +191,7 @@ static uint32_t look_at_leaf(struct mst_reclaim *r, const struct mst_ledger *l, 
         !l->tree->teams.v[leaf].min_runtime_ns)
         return 0;
     uint32_t gained = 0;
+    units->exposed = exposed;
     for (uint32_t level = 0; level <= l->accounts[leaf].inner_level; level++)
         gained |= expose(r, l, leaf, level, wider);
     if (!r->seen_claimed)

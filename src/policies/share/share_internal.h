@@ -92,6 +92,7 @@ struct mst_team_state {
     uint32_t counted_jobs;  /* against its own */
     int64_t held_until_ns;  /* of mst_want.held; 0: nothing is held */
     uint64_t reclaimed_pods;
+    uint64_t job_generation; /* mst_ledger.generation at the last change of one of its jobs */
 
     struct mst_roster rosters[MST_ROSTER_NONE];
     uint32_t woken[MST_ROSTER_NONE]; /* the first parked and stopped jobs worth an attempt */
