@@ -216,8 +216,8 @@ void mst_running_list(struct mst_engine *engine, const struct mst_outlook *o)
         for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
              pod = c->pods.v[pod].node_next) {
             struct mst_leaving l;
-            const bool declared =
-                mst_pod_leaves(c, &plain, pod, &l) && !l.assumed && l.known_ns == INT64_MAX;
+            const bool declared = !c->pods.v[pod].evictions && mst_pod_leaves(c, &plain, pod, &l) &&
+                                  !l.assumed && l.known_ns == INT64_MAX;
             mst_vec_push(&b->running,
                          (struct mst_running){ pod, row, mst_entity_slot(mst_pod_entity(c, pod)),
                                                mst_pod_victim_priority(c, pod),

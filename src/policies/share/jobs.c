@@ -306,6 +306,18 @@ static uint64_t shape_of(const struct mst_share *s, uint32_t slot, const struct 
     return mst_hash(parts, sizeof(parts)) | 1;
 }
 
+/* Unlike the shape, the claim leaves out the run time, in which most jobs differ. */
+static uint64_t claim_of(const struct mst_share *s, uint32_t slot, const struct mst_share_job *job,
+                         uint64_t pods)
+{
+    const struct mst_group_row *g = slot & 1 ? &s->engine->cluster.groups.v[slot / 2] : NULL;
+    if (job->pools || job->running || job->nominated || (g && g->composite))
+        return job->shape;
+    const uint64_t parts[] = { pods, g ? terms_of(g) : 0, g ? g->policy : 0,
+                               g && g->tree.victim_unit != MST_ROW_NONE, g && g->whole_below_min };
+    return mst_hash(parts, sizeof(parts)) | 1;
+}
+
 /* Returns a hash of the options. The last one stays in view. */
 static uint64_t measure_options(struct mst_share *s, uint32_t slot, struct mst_share_job *job)
 {
@@ -329,6 +341,7 @@ static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_jo
             continue;
         pods += mst_hash_mix(1, add_pending(s, pod, job));
         sizes +=
+            !s->engine->cluster.pods.v[pod].gates.p *
             mst_hash(mst_ledger_amounts(&s->ledger, pod), s->ledger.counters.n * sizeof(int64_t));
     }
     if (s->pools.on)
@@ -338,9 +351,7 @@ static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_jo
     else
         find_next(s, slot, job);
     job->shape = shape_of(s, slot, job, pods);
-    const bool plain = !job->pools && !job->running && !job->nominated &&
-                       !(slot & 1 && s->engine->cluster.groups.v[slot / 2].composite);
-    job->claim = plain ? mst_hash_mix(pods + sizes, job->terms) | 1 : job->shape;
+    job->claim = claim_of(s, slot, job, pods + sizes);
     if (!job->pools)
         return;
     if (old) {
