@@ -54,7 +54,7 @@ static int64_t reserved_ahead(const struct mst_share *s, const struct mst_share_
 struct mst_stop mst_cap_stop(const struct mst_share *s, const struct mst_share_job *job)
 {
     struct mst_stop stop = { 0 };
-    MST_EACH_ANCESTOR (team, s, job->id && !job->running ? job->leaf : MST_TEAM_NONE) {
+    MST_EACH_ANCESTOR (team, s, job->id ? job->leaf : MST_TEAM_NONE) {
         const struct mst_opt_int cap = s->ledger.tree->teams.v[team].max_running_jobs;
         const uint64_t own = cap.set ? stakes_of(s, team, job->id) : MST_STAKE_FIRM;
         struct mst_stop at = { MST_STOP_JOBS, team, .requested = 1,

@@ -340,9 +340,9 @@ static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_jo
         if (!mst_charge_is_pending(s->ledger.charges.v[pod].state))
             continue;
         pods += mst_hash_mix(1, add_pending(s, pod, job));
-        sizes +=
-            !s->engine->cluster.pods.v[pod].gates.p *
-            mst_hash(mst_ledger_amounts(&s->ledger, pod), s->ledger.counters.n * sizeof(int64_t));
+        if (!s->engine->cluster.pods.v[pod].gates.p)
+            sizes += mst_hash(mst_ledger_amounts(&s->ledger, pod),
+                              s->ledger.counters.n * sizeof(int64_t));
     }
     if (s->pools.on)
         mst_options_find(s, slot, job);
