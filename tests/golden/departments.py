@@ -60,6 +60,14 @@ class Departments(Case):
         teams = *self.LAB[:3], team("x")
         self.expect(Run(nodes(4), *parts, teams=teams), {"old": [60]}, own=[60])
 
+    def test_the_commands_show_whose_guarantee_counts(self):
+        teams = team("a", parent="lab"), team("b", parent="lab"), department("lab", 16), team("x", reclaimable=False)
+        text = Run(nodes(2), pod("b/one"), pod("x/old"), pod("a/new", at=60), teams=teams).at(120, "--explain")
+        assert "this job may reclaim what queues outside lab borrow" in text, text
+        rows = {row[0].lstrip("├└─"): row for row in map(str.split, text.splitlines()) if row}
+        borrowed = rows["QUEUE"].index("BORROWED")
+        assert [rows[name][borrowed] for name in ("lab", "b", "(cluster)")] == ["0", "8", "8"], text
+
 
 class IdleGuarantees(Case):
     TEAMS = team("a", 8), team("x")
@@ -128,6 +136,32 @@ class Victims(Case):
         parts = members("a/low", 2, grace=30), members("a/top", 3, rank="top", at=60)
         run = Run(nodes(3), classes, *parts, members("a/mid", 2, rank="high", at=120), teams=[team("a", 16)])
         self.expect(run, {"low": [120]}, mid=[150], top=[])
+
+    def test_a_borrower_lets_other_teams_react_to_its_nomination_first(self):
+        parts = pod("a/low", on="n0"), pod("x/old", on="n1"), members("x/large", 2, at=1)
+        run = Run(nodes(2), *parts, pod("a/urgent", on="n0", rank="high", at=600), teams=[team("a"), team("x")])
+        assert run.evictions == {"low": [605]}, run.evictions
+
+    def test_a_job_waits_for_terminating_pods_in_another_pool(self):
+        teams = team("a", {f"{GPU}@X": 8, f"{GPU}@Y": 8}), team("b")
+        parts = pod("b/stays", on="x0"), pod("b/leaves", on="y0", delete=600, grace=30), pod("a/new", at=601)
+        run = Run(node("x0"), node("y0"), *parts, teams=teams, pools=True)
+        self.expect(run, new=[630])
+
+    def test_a_job_starts_in_the_pool_in_which_it_has_evicted(self):
+        teams = team("a", {f"{GPU}@X": 8}), team("b", {f"{GPU}@Y": 8}), team("c")
+        cluster = [node(name) for name in ("x0", "y0", "y1")]
+        running = pod("b/victim", on="x0", grace=30), pod("b/stays", 4, on="y0"), pod("b/ends", 1, on="y0", run=605)
+        waiting = members("c/large", 2, at=60, nodeSelector={"model": "Y"}), members("a/new", 2, at=600, gpus=4)
+        run = Run(cluster, *running, *waiting, teams=teams, pools=True, until=HOUR)
+        assert run.evictions == {"victim": [600]} and run.nodes["new"] == ["x0", "x0"], (run.evictions, run.nodes)
+
+    def test_a_job_passes_room_under_a_limit_in_every_pool_before_it_evicts(self):
+        teams = team("a", {f"{GPU}@X": 8}, 24), team("b")
+        cluster = [node(name) for name in ("x0", "y0", "y1", "y2")]
+        running = pod("b/victim", on="x0"), pod("a/old", on="y0", run=2 * HOUR, deadline=2 * HOUR)
+        waiting = members("a/large", 3, at=60), pod("a/new", at=HOUR, run=4 * HOUR, deadline=4 * HOUR)
+        self.expect(Run(cluster, *running, *waiting, teams=teams, pools=True), new=[HOUR])
 
     def test_a_replacement_reclaims_in_its_own_rack(self):
         near = [node(f"near{i}", labels={RACK: "near"}, delete=600 * (i == 0), at=i // 2) for i in range(3)]
