@@ -317,7 +317,7 @@ struct difference {
     const struct mst_need_freed *freed;
 };
 
-/* A replacement may pass the preemptors on its held node (mst_nominee_precedes). */
+/* A replacement may pass preemptors and reservations on its held node (mst_nominee_precedes). */
 static bool has_hold_on(const struct mst_cluster *c, struct mst_ref job, uint32_t row)
 {
     if (!c->stand_ins)
@@ -359,9 +359,12 @@ static inline int64_t resource_room(const struct mst_need *need, const struct ms
         return 0;
     pod = mst_cluster_nominated_first(cluster, row);
     const bool passes = pod != MST_ROW_NONE && has_hold_on(cluster, need->entity, row);
-    for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next)
-        if (!(passes && pods[pod].nominee == MST_NOMINEE_POD) && holds_against(need, cluster, pod))
+    for (; pod != MST_ROW_NONE; pod = pods[pod].nominated_next) {
+        const bool yields =
+            pods[pod].nominee == MST_NOMINEE_POD || pods[pod].nominee == MST_NOMINEE_RESERVED;
+        if (!(passes && yields) && holds_against(need, cluster, pod))
             account(need, cluster, pod, -1, &left);
+    }
     for (uint32_t i = 0; i < d.extra_count; i++)
         if (pods[d.extra[i]].node == MST_ROW_NONE)
             account(need, cluster, d.extra[i], -1, &left);
