@@ -10,6 +10,8 @@
 /* Returns whether the job can gain only from free capacity, and from victims of its own team. */
 static bool is_modest(const struct mst_waiter *w)
 {
+    if (w->held) /* A replacement waits for the terminating pods of any team. */
+        return false;
     return w->room < w->need.count && w->need.request_count && w->rights != MST_RIGHTS_EXEMPT &&
            !(mst_rights_at(w->rights, 0) >= MST_RIGHTS_ENTITLED && w->may_preempt);
 }

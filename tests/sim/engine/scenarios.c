@@ -300,10 +300,10 @@ static void eviction_beside_kept_node(struct sim *s)
     s->world.nodes[1].zone = 1;
     sim_send_node(s, 1);
     urgent.priority = 10;
-    (void)sim_submit(s, urgent);
-    (void)sim_step(s);
-    if (!s->evictions.n)
-        sim_fail(s, "the pod takes the kept node");
+    const int pod = sim_submit(s, urgent);
+    sim_wait(s, 60 * SIM_SECOND);
+    if (s->world.pods[pod].node != 0)
+        sim_fail(s, "the pod does not start in its first pool");
 }
 
 /* A pod breaks a gang, since a binding that must fail still fills the node of a spare member. */
