@@ -8,13 +8,13 @@
  * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do.
  */
 #include "backlog/backlog.h"
+#include "cluster/nominees.h"
 #include "cluster/tree.h"
 #include "cluster/victims.h"
 #include "context/context.h"
 #include "health/health.h"
 #include "placement/need.h"
 #include "preempt/preempt.h"
-#include "restart/restart.h"
 #include "share/pools.h"
 
 #define QUIET_NS (5 * MST_NS_PER_S)

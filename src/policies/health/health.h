@@ -12,6 +12,9 @@
 #include "health/losses.h"
 #include "health/rescue.h"
 
+/* A gang without a known workload keeps its holds for so long after its last object has gone. */
+#define MST_VANISHED_NS (10 * MST_NS_PER_S)
+
 typedef enum {
     MST_HEALTH_RUNNING,
     MST_HEALTH_COMPLETING,

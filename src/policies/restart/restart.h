@@ -31,8 +31,6 @@
 
 /* The watch of finished pods may take so long to report why a member has gone. */
 #define MST_RESTART_CAUSE_NS (2 * MST_NS_PER_S)
-/* A gang without a known workload keeps its holds for so long after its last object has gone. */
-#define MST_VANISHED_NS (10 * MST_NS_PER_S)
 
 /* Why a gang's holds end, in the order of docs/restarts.md. */
 typedef enum {

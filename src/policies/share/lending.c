@@ -1,9 +1,9 @@
 /*
  * lending.c - what a queue may lose to a job of another one.
  *
- * A leaf may lose the units that its bound (bounds.h) does not cover. To a job that is within its own bound,
- * it may instead lose any units, as long as it keeps the bound. Each of its ancestors below the
- * common one keeps its bound too, apart from the overshoot of one uncovered unit.
+ * A leaf may lose the units that its bound (bounds.h) does not cover. To a job that is within its
+ * own bound, it may instead lose any units, as long as it keeps the bound. Each of its ancestors
+ * below the common one keeps its bound too, apart from the overshoot of one uncovered unit.
  *
  * Invariants: every part of a permitted set is permitted.
  */
