@@ -177,6 +177,9 @@ void mst_adapters_pod_lost(struct mst_adapters *a, uint32_t id, bool lost);
 bool mst_adapters_has_pod(const struct mst_adapters *a, uint32_t id);
 /* Returns whether its workload runs until it is deleted, although the pod does not show that. */
 bool mst_adapters_pod_serves(const struct mst_adapters *a, uint32_t id);
+/* Returns the UID of a workload that gangs are inferred from, or an empty span. */
+struct mst_str mst_adapters_owner_uid(struct mst_adapters *a, mst_kind kind, mst_sym ns,
+                                      struct mst_str name);
 /* The root of a finished pod's gang, valid until the next sync; else an absent span. */
 struct mst_str mst_adapters_root_of(struct mst_adapters *a, const struct mst_meta *pod);
 /* The same for a gang whose last member has gone. */

@@ -79,6 +79,15 @@ static void forget_if_unused(struct mst_adapters *a, struct mst_known_owner *own
     release(owner);
 }
 
+struct mst_str mst_adapters_owner_uid(struct mst_adapters *a, mst_kind kind, mst_sym ns,
+                                      struct mst_str name)
+{
+    struct mst_known_owner *owner = record_of(a, kind, ns, name);
+    const struct mst_str uid = owner->version ? mst_buf_span(&owner->uid) : MST_STR("");
+    forget_if_unused(a, owner);
+    return uid;
+}
+
 void mst_owners_done(struct mst_adapters *a)
 {
     const struct mst_map_entry *e;
