@@ -88,6 +88,40 @@ void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warn
                    action, note);
 }
 
+struct mst_object_name mst_workload_of(const struct mst_engine *engine, struct mst_ref entity)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const bool group = mst_ref_is_group(entity);
+    uint32_t pod = group ? mst_tree_first_pod(c, entity.row) : entity.row;
+    while (group && c->pods.v[pod].placeholder &&
+           mst_tree_next_pod(c, entity.row, pod) != MST_ROW_NONE)
+        pod = mst_tree_next_pod(c, entity.row, pod);
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    struct mst_object_name owner = { p->workload, p->ns, p->workload_name, p->workload_uid };
+    /* Pods name a LeaderWorkerSet without its UID, by which `kubectl describe` finds Events. */
+    if (owner.name.n && !owner.uid.n && engine->adapters)
+        owner.uid = mst_adapters_owner_uid(engine->adapters, owner.kind, owner.ns, owner.name);
+    if (owner.name.n)
+        return owner;
+    entity = group && c->groups.v[entity.row].known ? entity : mst_pod_ref(pod);
+    const struct mst_entity_meta meta = mst_ref_meta(c, entity);
+    return (struct mst_object_name){ mst_entity_api_kind(entity.kind), p->ns, meta.name, meta.uid };
+}
+
+void mst_effect_workload_event(struct mst_engine *engine, struct mst_ref entity, bool warning,
+                               const char *reason, struct mst_str note)
+{
+    if (!leads(engine))
+        return;
+    const struct mst_object_name on = mst_workload_of(engine, entity);
+    struct mst_effect *e =
+        mst_effect_add(engine, MST_EFFECT_EVENT, mst_entity_api_kind(entity.kind), entity.row);
+    e->object_kind = on.kind;
+    e->name = keep(engine, on.name);
+    e->uid = keep(engine, on.uid.n ? on.uid : MST_STR(""));
+    fill_event(engine, e, warning, reason, "Scheduling", note);
+}
+
 struct mst_condition mst_effect_condition(struct mst_engine *engine, const char *type,
                                           const struct mst_cond *cond)
 {

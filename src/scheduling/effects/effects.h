@@ -5,6 +5,7 @@
 #define MST_EFFECTS_H
 
 #include "context/context.h"
+#include "effects/queue_writes.h"
 
 struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kind,
                                   mst_kind object_kind, uint32_t row);
@@ -13,6 +14,14 @@ void mst_effect_group_event(struct mst_engine *engine, uint32_t group, bool warn
                             const char *reason, const char *action, struct mst_str note);
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
                       const char *action, struct mst_str note);
+/*
+ * Returns the Job, JobSet or other known owner of the entity's first pod. Without one, it is the
+ * group, or that pod if the group does not exist. The texts are borrowed.
+ */
+struct mst_object_name mst_workload_of(const struct mst_engine *engine, struct mst_ref entity);
+/* Emits an Event on that object. The entity must still have a pod, which may be running. */
+void mst_effect_workload_event(struct mst_engine *engine, struct mst_ref entity, bool warning,
+                               const char *reason, struct mst_str note);
 void mst_effect_node_warning(struct mst_engine *engine, uint32_t row, const char *reason,
                              struct mst_str note);
 /*

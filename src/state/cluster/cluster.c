@@ -5,6 +5,7 @@
  * Invariants: a pod with node_name is on that node's list when the node is known, else on the list
  * of pods of that unknown node; a row's references to class and usage are counted.
  */
+#include "adapters/inference.h"
 #include "cluster/awaited.h"
 #include "cluster/budgets.h"
 #include "cluster/cluster_internal.h"
@@ -38,6 +39,8 @@ static void free_text(struct mst_pod_row *p)
     mst_text_free(&p->uid);
     mst_text_free(&p->gates);
     mst_text_free(&p->controller_name);
+    mst_text_free(&p->workload_name);
+    mst_text_free(&p->workload_uid);
     mst_cond_free(&p->scheduled);
     mst_cond_free(&p->disruption);
     mst_pod_set_reserved(p, NULL);
@@ -219,6 +222,19 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
     mst_cond_set(&p->disruption, &pod->status.conditions, "DisruptionTarget");
 }
 
+static void take_workload(const struct mst_cluster *cluster, struct mst_pod_row *p,
+                          const struct mst_meta *meta)
+{
+    struct mst_owner_link link = mst_owner_link_of(cluster->syms, meta);
+    for (uint32_t i = 0; i < meta->owners.n && !link.name.n; i++)
+        if (meta->owners.v[i].controller.value)
+            link = (struct mst_owner_link){ p->controller, p->controller_name,
+                                            .uid = meta->owners.v[i].uid };
+    p->workload = link.kind;
+    mst_text_set(&p->workload_name, link.name);
+    mst_text_set(&p->workload_uid, link.uid);
+}
+
 static void occupy(struct mst_cluster *cluster, uint32_t row, mst_sym node_name)
 {
     struct mst_pod_row *p = &cluster->pods.v[row];
@@ -312,6 +328,8 @@ static void take_ties(struct mst_cluster *cluster, uint32_t row, const struct ms
     struct mst_str controller_name;
     p->controller = mst_controller_of(pod, &controller_name);
     mst_text_set(&p->controller_name, controller_name);
+    if (p->known_profile && (pod->meta.owners.n || p->workload_name.n))
+        take_workload(cluster, p, &pod->meta);
     if (affinity != old_affinity && node != MST_ROW_NONE)
         mst_cluster_unplace(cluster, row);
     p->affinity = affinity;

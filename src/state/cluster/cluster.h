@@ -87,9 +87,11 @@ struct mst_pod_row {
     uint32_t volumes;    /* id, volumes.h; 0: none */
     mst_kind controller; /* ReplicationController, ReplicaSet, StatefulSet, or MST_KIND_UNKNOWN */
     struct mst_str controller_name; /* heap */
-    int64_t member_order;           /* see mst_adapted_pod; of a stand-in, its turn on its node */
-    mst_sym node_name;              /* of the assigned or assumed node, known to us or not */
-    uint32_t away_next, away_prev;  /* see mst_nodes.first_away */
+    mst_kind workload;              /* See mst_workload_of. It has no meaning without a name. */
+    struct mst_str workload_name, workload_uid; /* heap */
+    int64_t member_order;          /* see mst_adapted_pod; of a stand-in, its turn on its node */
+    mst_sym node_name;             /* of the assigned or assumed node, known to us or not */
+    uint32_t away_next, away_prev; /* see mst_nodes.first_away */
     bool away;
     uint32_t group_next, group_prev;
     mst_sym status_nominated; /* as in the API, as far as we know */
