@@ -388,6 +388,16 @@ bool mst_need_counts_devices(const struct mst_need *need, const struct mst_clust
            mst_cluster_class(cluster, example->class_id)->serial + 1 == need->device_class;
 }
 
+int64_t mst_need_capacity(const struct mst_need *need, const struct mst_cluster *c, uint32_t row)
+{
+    int64_t room = mst_need_allows(need, row) ? c->nodes.pods_allowed[row] : 0;
+    for (const struct mst_amount *r = need->requests; r < need->requests + need->request_count; r++)
+        room = MST_MIN(room, c->nodes.allocatable[r->resource][row] / r->amount);
+    if (room && need->devices_min && mst_need_counts_devices(need, c))
+        room = MST_MIN(room, mst_devices_offered(c->devices, row) / need->devices_min);
+    return room;
+}
+
 /* Lowers the room that the node's resources leave to what its devices allow. */
 static int64_t device_room(const struct mst_need *need, const struct mst_cluster *cluster,
                            uint32_t row, struct difference d, int64_t room)

@@ -83,6 +83,10 @@ bool mst_need_counts_devices(const struct mst_need *need, const struct mst_clust
 int64_t mst_need_room(const struct mst_need *need, const struct mst_cluster *cluster, uint32_t row,
                       const uint32_t *extra, uint32_t extra_count);
 
+/* How many of the pods the node would take at most if it were empty. */
+int64_t mst_need_capacity(const struct mst_need *need, const struct mst_cluster *cluster,
+                          uint32_t row);
+
 /* What pods give up on one node, by the need's requests. Unsigned, because sums of a node wrap. */
 struct mst_need_freed {
     uint64_t amounts[MST_NEED_RESOURCES_MAX];

@@ -253,6 +253,15 @@ int32_t mst_devices_spare(struct mst_devices *d, uint32_t row)
     return entry->spare_devices = (int32_t)MST_MIN(spare, (int64_t)UNBOUNDED);
 }
 
+int64_t mst_devices_offered(struct mst_devices *d, uint32_t row)
+{
+    const mst_device_holders *holders = holders_of(d, mst_node_devices(d, row)->name);
+    int64_t total = 0;
+    for (uint32_t i = 0; i < holders->n; i++)
+        total += holders->v[i].devices;
+    return total;
+}
+
 bool mst_devices_held_there(struct mst_devices *d, uint32_t row)
 {
     const int32_t spare = mst_devices_spare(d, row);

@@ -27,6 +27,8 @@ int64_t mst_devices_room(struct mst_devices *devices, const struct mst_supply_qu
 /* A pod that needs more devices than a node's pods leave spare has room only if some of them go. */
 int64_t mst_devices_least(struct mst_devices *devices, uint32_t pod);
 int32_t mst_devices_spare(struct mst_devices *devices, uint32_t row);
+/* Counts the row's devices, whether they are free or not. */
+int64_t mst_devices_offered(struct mst_devices *devices, uint32_t row);
 /* Whether each of the row's devices is free, or held by a pod on that row. */
 bool mst_devices_held_there(struct mst_devices *devices, uint32_t row);
 
