@@ -61,6 +61,27 @@ def batch_job(env, name, annotations):
         add_pod(env, name, i, owned_by(job))
 
 
+@test("kubectl describe shows why a Job and a JobSet wait, also after a change of leader")
+def waiting_event(env):
+    env.namespace()
+    sets = install(env, "jobset.x-k8s.io", "v1alpha2", "JobSet")
+    try:
+        with env.scheduler():
+            batch_job(env, "batch", {"scheduling.muster/gang": "true"})
+            staged_job_set(env, sets)  # Its pods do not know its UID.
+            for kind, name in (("job", "batch"), ("jobset", "set")):
+                procs.until(f"describe explains {name}", 60, lambda kind=kind, name=name:
+                            "exceeds the cluster" in env.plane.kubectl("-n", env.ns, "describe", kind, name))
+            assert all("Insufficient" in env.pod_condition(f"batch-{i}")[2] for i in range(3))
+            assert "in line: " in env.events("WaitingToStart", "batch")[0]["note"]
+        with env.scheduler():
+            procs.until("the next leader renews it", 60, lambda: len(env.events("WaitingToStart", "batch")) == 2)
+        env.check_permissions()
+    finally:
+        env.api.call("DELETE", "/api/v1/nodes?labelSelector=pool%20in%20(batch,set)")
+        env.api.delete("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/jobsets.jobset.x-k8s.io")
+
+
 @test("an XGBoostJob and a PaddleJob are gangs; with a ClusterRole that lacks them, their pods are bound one by one")
 def inference_siblings(env):
     env.namespace()

@@ -116,7 +116,7 @@ for source in ConfigMap Volcano KAI; do
 
     equals; job a a 0 4 4; job b b 10 1 1
     gives 'a large gang is evicted once' b=1 a=4
-    check "$source: and its new pods wait" [ "$(pods_with FailedScheduling | sort -u | tally)" = 'a=4 b=1' ]
+    check "$source: and its new pods wait" [ "$(pods_with '"reason":"Unschedulable"' | sort -u | tally)" = 'a=4 b=1' ]
 
     if [ $source = ConfigMap ]; then
         equals; job a a 0 4 4; job b b 10 2 2

@@ -265,11 +265,11 @@ static void test_repeated_events_back_off(struct mst_test *t)
     struct host *h = full_node("");
     host_add(h, POD(.name = "p", .cpu = "0", .more = "nodeSelector: {zone: none}"));
     host_wait(h, MINUTES(60));
-    t_int(t, host_count(h, "event default/p "), 4);
+    t_int(t, host_count(h, "event default/p FailedScheduling"), 4);
     for (int i = 0; i < 5; i++) {
         host_forget(h);
         host_wait(h, MINUTES(50));
-        const int events = host_count(h, "event default/p ");
+        const int events = host_count(h, "event default/p FailedScheduling");
         t_ok(t, events >= 1 && events <= 2 && host_count(h, "try ") > 8);
     }
     host_free(h);

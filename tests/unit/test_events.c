@@ -62,6 +62,8 @@ static void test_events_gated_member_holds_the_group(struct mst_test *t)
     host_wait(h, 20);
     t_str(t, host_log(h),
           "pod default/a NotReadyForScheduling: waiting for pod \"b\" of the pod group: "
+          "waiting for scheduling gates: [x w]\n"
+          "event default/g WaitingToStart: waiting for pod \"b\" of the pod group: "
           "waiting for scheduling gates: [x w]\n");
     bool gated;
     (void)host_store(h, "a", &gated);
@@ -328,6 +330,8 @@ static void test_events_group_with_a_parent(struct mst_test *t)
           "pod default/a NotReadyForScheduling: compositepodgroup/default/tree not found in "
           "workload forest\n"
           "group default/g False SchedulerError: compositepodgroup/default/tree not found in "
+          "workload forest\n"
+          "event default/g WaitingToStart: compositepodgroup/default/tree not found in "
           "workload forest\n");
     t_int(t, host_store(h, "a", NULL), MST_STORE_INCOMPLETE);
     host_free(h);

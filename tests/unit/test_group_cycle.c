@@ -100,6 +100,9 @@ static void test_group_cycle_texts(struct mst_test *t)
 #define T1 "0/1 placements are available, first placement status: "
 #define NO ", pod group preemption: No preemption victims found for incoming preemptor"
 #define FIT "0/1 nodes are available: 1 Insufficient cpu."
+#define CAUSE                                                                                      \
+    FIT " the job exceeds the cluster: even when empty, the nodes that it may use hold 1 of the "  \
+        "3 pods that it needs"
     static const struct {
         const char *name;
         bool upstream;
@@ -108,12 +111,12 @@ static void test_group_cycle_texts(struct mst_test *t)
     } cases[] = {
         { "upstream", true, NULL, CANNOT(1, 1) NO, G ", " CANNOT(1, 1) NO, FIT, CANNOT(1, 1) },
         { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false",
-          WOULD NO, G ", " WOULD NO, FIT, WOULD },
+          WOULD NO, G ", " WOULD NO "; " CAUSE, CAUSE, WOULD "; " CAUSE },
         { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true",
           G ", " T1 CANNOT(1, 1) NO, G ", " G ", " T1 CANNOT(1, 1) NO, FIT,
           G ", " T1 CANNOT(1, 1) },
-        { "muster, placements", false, NULL, G ", " T1 WOULD NO, G ", " T1 WOULD NO, FIT,
-          G ", " T1 WOULD },
+        { "muster, placements", false, NULL, G ", " T1 WOULD NO, G ", " T1 WOULD NO "; " CAUSE,
+          CAUSE, G ", " T1 WOULD "; " CAUSE },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_with(cases[i].upstream, NULL, cases[i].gates);
@@ -126,10 +129,13 @@ static void test_group_cycle_texts(struct mst_test *t)
         t_ok(t, saw(h, "pod default/a Unschedulable: ", cases[i].placed));
         t_ok(t, saw(h, "pod default/b Unschedulable: ", cases[i].rejected));
         t_ok(t, saw(h, "pod default/c Unschedulable: ", cases[i].untried));
-        t_ok(t, saw(h, "event default/c FailedScheduling: ", cases[i].untried));
+        t_ok(t, saw(h, "event default/b FailedScheduling: ", cases[i].rejected));
+        t_bool(t, saw(h, "event default/c FailedScheduling: ", cases[i].untried),
+               cases[i].upstream);
         t_int(t, mst_engine_cluster(h->engine)->nodes.pod_count[0], 0);
         host_free(h);
     }
+#undef CAUSE
 #undef CANNOT
 #undef WOULD
 #undef G

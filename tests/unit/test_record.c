@@ -140,7 +140,7 @@ static void test_replay_refuses_damage(struct mst_test *t)
         { "{}", "line 1: this is no recording of muster" },
         { "[1]", "line 1: this is no recording of muster" },
         { "{\"muster\":\"recording\"}", "line 1: a recording of another version" },
-        { "{\"muster\":\"recording\",\"version\":5}", "line 1: a recording of another version" },
+        { "{\"muster\":\"recording\",\"version\":6}", "line 1: a recording of another version" },
         { "{\"muster\":\"recording\",\"version\":2,\"gates\":\"GenericWorkload=maybe\"}",
           "line 1: gates: " },
         { "{\"muster\":\"recording\",\"version\":2}", "line 1: the recording breaks off" },

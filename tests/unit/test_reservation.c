@@ -285,8 +285,9 @@ static void test_repeated_failure_is_reported_on_the_group(struct mst_test *t)
     }
     t_int(t, host_count(h, "try default/g"), 3);
     t_int(t, host_count(h, "pod default/") + host_count(h, "group default/"), 0);
-    t_int(t, host_count(h, "event default/"), 1);
+    t_int(t, host_count(h, "event default/"), 2);
     t_ok(t, host_saw(h, "event default/g FailedScheduling*"));
+    t_ok(t, host_saw(h, "event default/g WaitingToStart*"));
     host_node(h, "cordoned", "cpu: 1", "unschedulable: true");
     retry(h, "g");
     t_ok(t, host_count(h, "pod default/g1 Unschedulable: 0/5 nodes"));

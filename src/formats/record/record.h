@@ -5,7 +5,7 @@
  * the end. "body" is what an extender answered: a replay asks nobody. Effects are kept as hashes:
  * enough to say where a replay first differs.
  *
- *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
+ *   {"muster":"recording","version":5,"profile":"muster","gates":"A=true,...","config":"...",
  *    "cluster":"live","seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
@@ -24,9 +24,9 @@
 /*
  * Older versions have the same lines. The engine of version 3 parked neither standalone pods nor
  * for shared devices, and had the defects that `replays_before_4` marks; that of version 2 also
- * lacked topology, trees and devices.
+ * lacked topology, trees and devices. No engine before version 5 wrote Events on workloads.
  */
-enum { MST_RECORD_VERSION = 4, MST_RECORD_VERSION_MIN = 2 };
+enum { MST_RECORD_VERSION = 5, MST_RECORD_VERSION_MIN = 2 };
 
 /* A running hash over effects: same bytes, same value. Zero-initialised is the beginning. */
 struct mst_effect_hash {

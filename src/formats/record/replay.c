@@ -266,6 +266,7 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
     r->config.behaviour.replays_before_4 = version < 4;
     r->config.behaviour.pods_wait_like_gangs &= version > 3;
     r->config.behaviour.park_for_shares &= version > 3;
+    r->config.behaviour.report_waits &= version > 4;
     const bool live = mst_str_is(text_of(mst_value_get(head, "cluster")), "live");
     struct mst_engine_options options = { .config = &r->config,
                                           .registry = r->registry,

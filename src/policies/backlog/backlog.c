@@ -6,6 +6,7 @@
 #include "effects/effects.h"
 
 #define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
+#define EXCEEDS "the job exceeds the cluster"
 
 struct mst_backlog *mst_backlog_of(struct mst_engine *engine)
 {
@@ -252,6 +253,67 @@ static uint64_t cause_of(const struct mst_engine *engine, const struct mst_group
     return mst_hash(parts, sizeof(parts));
 }
 
+struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waiter *w,
+                               struct mst_arena *arena)
+{
+    const struct mst_need *need = &w->need;
+    struct mst_domain_tally *tally = &engine->backlog->tally;
+    if (!need->count || !mst_need_allowed_count(need))
+        return MST_STR_NONE;
+    mst_domain_tally_reset(tally, &engine->cluster.nodes, need->domain_key);
+    for (uint32_t row = 0; row < engine->cluster.nodes.count && tally->max < need->count; row++)
+        mst_domain_tally_add(tally, row, mst_need_capacity(need, &engine->cluster, row));
+    if (tally->max >= need->count)
+        return MST_STR_NONE;
+    return mst_arena_printf(
+        arena,
+        EXCEEDS
+        ": even when empty, the nodes that it may use hold %lld of the %lld pods that it needs%s%s",
+        (long long)tally->max, (long long)need->count, tally->values ? " in one " : "",
+        tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
+}
+
+bool mst_text_names_hold(struct mst_str text)
+{
+    bool any = false;
+    for (int kind = MST_NOMINEE_RESERVED; kind < MST_NOMINEE_KINDS; kind++)
+        any |= mst_str_contains(text, mst_nominee_texts[kind].reason);
+    return any;
+}
+
+static void note_rejection(struct mst_engine *engine, struct mst_waiter *w,
+                           const struct mst_group_try *t)
+{
+    struct mst_backlog *b = engine->backlog;
+    const struct mst_member *m = t->members, *end = m + t->member_count;
+    while (m < end && m->state != MST_MEMBER_REJECTED)
+        m++;
+    b->rejection = m < end ? m->pick.message : MST_STR_NONE;
+    b->rejection_has_event = m < end && !engine->cluster.pods.v[m->pod].placeholder;
+    b->excess = w->singly ? MST_STR_NONE : mst_excess_text(engine, w, &engine->arena);
+    w->exceeds = b->excess.n > 0;
+}
+
+/* The commands find a rejected member by the "0/" with which its message begins. */
+void mst_backlog_share_cause(struct mst_engine *engine, const struct mst_failure *failure,
+                             struct mst_pod_report *report)
+{
+    const struct mst_backlog *b = engine->backlog;
+    struct mst_arena *arena = &engine->arena;
+    struct mst_str cause = failure->own ? report->message : b->rejection;
+    if (!b->rejection.n || failure->error)
+        return;
+    if (b->excess.n && mst_text_names_hold(cause))
+        cause = mst_arena_printf(arena, "0/%u nodes are available: %.*s.",
+                                 engine->cluster.nodes.count, MST_ARG(b->excess));
+    else if (b->excess.n)
+        cause = mst_arena_printf(arena, "%.*s %.*s", MST_ARG(cause), MST_ARG(b->excess));
+    if (!failure->own)
+        cause = mst_arena_printf(arena, "%.*s; %.*s", MST_ARG(report->message), MST_ARG(cause));
+    report->note = report->message = cause;
+    report->silent |= !failure->own && b->rejection_has_event;
+}
+
 bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
                               const struct mst_failure *failure, struct mst_str *message)
 {
@@ -263,6 +325,7 @@ bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
         return false;
     const struct mst_waiter *w = engine->backlog->current;
     const bool own = failure->own || mst_waiter_is_pod(w) ||
+                     mst_str_contains(old->message, EXCEEDS) != w->exceeds ||
                      mst_str_contains(old->message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
     if (!failure->error && (!own || wording_of(old->message) == wording_of(*message)))
         *message = old->message;
@@ -337,6 +400,9 @@ void mst_backlog_note_result(struct mst_engine *engine, const struct mst_group_t
         mst_need_widen(&w->need, &placer, t, w->may_preempt);
     else
         mst_need_done(&w->need);
+    w->exceeds = false;
+    if (lacks_capacity && behaviour->report_waits)
+        note_rejection(engine, w, t);
     mst_reservation_consider(engine, w, lacks_capacity);
 }
 
@@ -369,6 +435,7 @@ void mst_backlog_end_attempt(struct mst_engine *engine, struct mst_ref entity)
     }
     b->turn_ns = 0;
     b->current = NULL;
+    b->rejection = MST_STR_NONE;
     b->repeated = b->keeps_turn = b->held = false;
 }
 

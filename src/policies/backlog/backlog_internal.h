@@ -95,6 +95,7 @@ struct mst_waiter {
     uint64_t cause;   /* of the failure that the members know */
     int64_t event_ns; /* of the last FailedScheduling event on the entity */
 
+    bool exceeds;              /* Its members were told that it exceeds the cluster. */
     bool singly;               /* See mst_entity_runs_singly. */
     struct mst_turn overtaker; /* the last in order that took capacity which it lacks */
 
@@ -220,6 +221,9 @@ struct mst_backlog {
     struct mst_waiter *current;             /* whose failure is being submitted */
     bool repeated;                          /* with the same cause as before */
     bool event_due;                         /* a standalone pod gets an Event all the same */
+    struct mst_str rejection;               /* This has stopped the gang. It may be absent. */
+    bool rejection_has_event;               /* The rejected member is no placeholder. */
+    struct mst_str excess;                  /* This is its mst_excess_text. */
     bool keeps_turn;                        /* the attempt succeeded, but a branch still waits */
     int64_t turn_ns;     /* Unless this is 0, the rest of the group counts as waiting since then. */
     bool held;           /* of the entity being attempted */
@@ -333,6 +337,15 @@ struct mst_waiter *mst_waiter_of(struct mst_engine *engine, struct mst_ref entit
 void mst_waiter_unlist(struct mst_engine *engine, struct mst_waiter *w);
 /* Drops the waiters that have left the queue, and restores the order. O(1) if none has moved. */
 void mst_backlog_tidy(struct mst_engine *engine);
+
+/* Says that the waiter's need exceeds the empty nodes, or returns an absent span. O(nodes). */
+struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waiter *w,
+                               struct mst_arena *arena);
+/* Returns whether a message says that capacity is reserved or held for another job. */
+bool mst_text_names_hold(struct mst_str text);
+/* Gives a member the cause of its gang's failure. Only rejected members get an Event. */
+void mst_backlog_share_cause(struct mst_engine *engine, const struct mst_failure *failure,
+                             struct mst_pod_report *report);
 
 /* ---- stretch.c ---- */
 
@@ -561,6 +574,8 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
 /* Returns false if the message of CannotFit would not be written. */
 bool mst_reservation_wants_reason(const struct mst_cluster *c, const struct mst_waiter *w);
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
+void mst_reservation_publish_misfit(struct mst_engine *engine, struct mst_waiter *w,
+                                    struct mst_str reason);
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w);
 /* One Warning for each pod that outlives its declared run time on a node that the holder awaits. */
 void mst_reservation_report_overruns(struct mst_engine *engine, struct mst_waiter *w);

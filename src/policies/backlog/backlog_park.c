@@ -112,7 +112,7 @@ static bool review_need(struct mst_engine *engine, struct mst_waiter *w,
     bool concerned = !w->need.covers_all || before != after;
     for (uint32_t i = 0; w->awaits_nodes && i < rows.n; i++)
         concerned |= mst_need_allows(&w->need, rows.v[i]);
-    if (w->awaits_nodes && concerned)
+    if ((w->awaits_nodes && concerned) || (w->exceeds && !mst_excess_text(engine, w, arena).n))
         return false;
     /* Its message must tell a lack of capacity from a lack of suitable nodes. */
     return !before == !after && (!w->nominee || mst_pod_awaits_victim(c, w->need.pod));

@@ -151,6 +151,8 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
 static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
                         struct mst_pod_report *report)
 {
+    if (engine->backlog)
+        mst_backlog_share_cause(engine, failure, report);
     report->silent |= mst_backlog_member_knows(engine, pod, failure, &report->message);
 }
 

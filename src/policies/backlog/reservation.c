@@ -362,10 +362,7 @@ static void give_up(struct mst_engine *engine, struct mst_waiter *w, struct mst_
     else if (w->limit_ns || w->plan.holds.n) /* A holder of new nodes may be between two limits. */
         lapse(engine, w);
     else
-        mst_reservation_publish(
-            engine, w, "CannotFit",
-            mst_arena_printf(&engine->arena, "does not fit even after the running jobs end: %.*s",
-                             MST_ARG(reason)));
+        mst_reservation_publish_misfit(engine, w, reason);
     mst_vec_done(&alone.holds);
 }
 

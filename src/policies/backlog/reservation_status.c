@@ -18,6 +18,9 @@
 #define KEPT "; kept until "
 #define UNLESS "unless more follow:"
 #define NOT_BEFORE "next not before "
+#define STAYERS                                                                                    \
+    "the pods that are expected to end would not make room, and services, overdue pods and old "   \
+    "pods without a near deadline are expected to stay"
 #define IGNORED "annotation " MST_ANN_MAX_RUNTIME " is ignored: "
 
 enum { KEPT_BYTES_MAX = 16384 }; /* The API allows twice as much in a message. */
@@ -121,6 +124,19 @@ void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *
     for (uint32_t i = 0; i < kept.n && text.n < KEPT_BYTES_MAX; i++)
         mst_buf_printf(&text, " %.*s", MST_ARG(kept.v[i]));
     mst_reservation_publish(engine, w, "Waiting", mst_arena_str(arena, mst_buf_span(&text)));
+}
+
+void mst_reservation_publish_misfit(struct mst_engine *engine, struct mst_waiter *w,
+                                    struct mst_str reason)
+{
+    if (!mst_reservation_wants_reason(&engine->cluster, w))
+        return;
+    struct mst_str why = mst_excess_text(engine, w, &engine->arena);
+    why = why.n ? why : MST_STR(STAYERS);
+    mst_reservation_publish(
+        engine, w, "CannotFit",
+        mst_arena_printf(&engine->arena, "no reservation, so later jobs can pass it: %.*s: %.*s",
+                         MST_ARG(why), MST_ARG(reason)));
 }
 
 void mst_reservation_publish_lapse(struct mst_engine *engine, struct mst_waiter *w)

@@ -67,6 +67,11 @@ struct mst_str mst_room_holder_text(const struct mst_share *s, uint32_t team,
                             MST_ARG(holder.name));
 }
 
+static mst_sym ns_of(const struct mst_share *s, uint32_t slot)
+{
+    return mst_ref_meta(&s->engine->cluster, mst_slot_entity(s, slot)).ns;
+}
+
 struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const struct mst_stop *stop,
                              struct mst_arena *arena)
 {
@@ -97,8 +102,10 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
         rest = mst_arena_printf(arena, ", unlent %.*s", MST_ARG(kept));
     } else if (stop->kind == MST_STOP_RESERVED) {
         what = "keeps room for a gang that has waited longer";
-        rest = mst_arena_printf(arena, ", reserved %.*s for %.*s", MST_ARG(kept),
-                                MST_ARG(mst_room_holder_text(s, stop->team, arena)));
+        rest = mst_arena_printf(arena, ", reserved %.*s for %s", MST_ARG(kept),
+                                ns_of(s, slot) == ns_of(s, s->teams[stop->team].room.holder)
+                                    ? mst_room_holder_text(s, stop->team, arena).p
+                                    : "a job of another namespace");
     }
     return mst_arena_printf(arena,
                             PREFIX "\"%.*s\" %s: %.*s requested %.*s, used %.*s%.*s, %s %.*s",
@@ -137,6 +144,7 @@ void mst_refuse_if_stopped(struct mst_engine *engine, const struct mst_popped *p
         return;
     const struct mst_str text = mst_stop_text(s, slot, &stop, &engine->arena);
     *refused = s->refusing = true;
+    s->refused_pod = popped->pods[0];
     s->jobs.v[slot].spared = stop.passing;
     MST_CALL_HOOKS(entity_stopped, engine, entity);
     if (!mst_ref_is_group(entity))
@@ -196,6 +204,9 @@ void mst_refusal_pod_failing(struct mst_engine *engine, uint32_t pod,
     report->silent =
         mst_str_is(old->reason, REASON) && same_but_amounts(old->message, failure->message);
     report->message = report->silent ? old->message : failure->message;
+    /* One Event serves all pods of a refused group. */
+    report->silent |=
+        s->refusing && pod != s->refused_pod && engine->config->behaviour.report_waits;
 }
 
 void mst_refusal_group_reporting(struct mst_engine *engine, const struct mst_cond *old,

@@ -256,6 +256,7 @@ struct mst_share {
         bool started;                  /* A pod of it has got a node. */
     } trial;
     bool refusing;
+    uint32_t refused_pod; /* This pod gets the Event of that refusal. */
 
     /* history.c */
     struct {

@@ -386,6 +386,20 @@ static void hold_of_new_nodes_ends(struct sim *s)
         sim_fail(s, "the condition says: %.*s", MST_ARG(cond->message));
 }
 
+/* check_notices.c judges the Events of a gang and a pod that wait for hours, under two leaders. */
+static void long_wait(struct sim *s)
+{
+    sim_add_plain_node(s, 0, 2000);
+    (void)sim_start_on(s, sim_shape(SIM_NONE, 2000, 0), 0);
+    sim_submit_gang(s, 2, 1000);
+    (void)sim_submit(s, sim_shape(SIM_NONE, 1000, 0));
+    sim_wait(s, 2 * 3600 * SIM_SECOND);
+    sim_restart(s);
+    sim_wait(s, 3 * 3600 * SIM_SECOND);
+    if (s->counts[SIM_COUNT_NOTICE] < 12 || s->counts[SIM_COUNT_NOTICE] > 18)
+        sim_fail(s, "two jobs got %d Events in five hours", (int)s->counts[SIM_COUNT_NOTICE]);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 
 const struct sim_script sim_scenarios[] = {
@@ -395,6 +409,11 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(refused_beside_kept_node), .args = QUEUES,
       .features = { &sim_feature_refusals, &sim_feature_queues } },
     { SCENARIO(first_node) },
+    { SCENARIO(long_wait) },
+    { .name = "long_wait_in_queue",
+      .run = long_wait,
+      .args = QUEUES,
+      .features = { &sim_feature_queues } },
     { SCENARIO(one_attempt_for_new_rights), .args = "queues: {reclaim: Guarantee}, ",
       .features = { &sim_feature_queues } },
     { SCENARIO(last_victim_outlives_gang), .args = QUEUES, .features = { &sim_feature_queues } },

@@ -132,6 +132,14 @@ struct sim_hold {
 };
 typedef MST_VEC(struct sim_hold) sim_holds;
 
+enum { SIM_REPLICA_SETS = 8 };
+
+/* A workload got its last Event at `at_ns`. The other fields say since when a pod waits. */
+struct sim_notice {
+    int64_t at_ns, waits_ns;
+    uint32_t uid;
+};
+
 struct sim_options {
     uint64_t seed;
     const struct sim_script *script; /* See script.h. It may be NULL. */
@@ -183,6 +191,7 @@ struct sim {
     int64_t last_placement_ns; /* of a binding, its preparation, or an eviction */
     uint64_t counts[SIM_COUNTS];
 
+    struct sim_notice notices[SIM_PODS + SIM_GROUPS + SIM_REPLICA_SETS];
     MST_VEC(struct sim_part) parts;
     MST_VEC(struct sim_blow) blows;
     struct sim_move move;

@@ -1,0 +1,238 @@
+/*
+ * notices.c - the Event WaitingToStart on the workload of each waiting job: its cause and place.
+ *
+ * The notices follow from the pods' conditions, so they cover every cause, and a new leader needs
+ * no state. One sweep ranks all jobs, and the pause after it grows with their number.
+ *
+ * Source: spec/reservations.md 5.
+ */
+#include "backlog/backlog_internal.h"
+#include "base/sort.h"
+#include "cluster/members.h"
+#include "effects/effects.h"
+
+#define FIRST_NS (10 * MST_NS_PER_S)    /* A shorter wait is not worth a write. */
+#define REVIEW_NS (5 * MST_MINUTE_NS)   /* A new cause is reported at most so often. */
+#define RENEWAL_NS (48 * MST_MINUTE_NS) /* By default, the API server keeps an Event for an hour. */
+#define PAUSE_PER_POD_NS (20 * MST_NS_PER_MS)
+#define NO_LINE UINT32_MAX
+
+enum { NOTICES_MAX = 4000 }; /* The writer would drop the Events of a much larger sweep. */
+
+struct mst_notices {
+    struct mst_group_log pods; /* These rows include every pod that waits. */
+    struct mst_map told;       /* A workload has the second of its Event << 32 | a hash of it. */
+    int64_t due_ns, earliest_ns;
+};
+
+struct job {
+    struct mst_ref entity;
+    uint32_t pod;  /* The condition of this pod gives the cause. */
+    uint32_t line; /* This is its team, or NO_LINE. */
+};
+
+static bool waits(const struct mst_pod_row *p)
+{
+    return p->live && !p->assigned && !p->assumed && !p->deleting && !p->placeholder &&
+           !p->gates.n && mst_str_is(p->scheduled.status, "False") &&
+           !mst_str_is(p->scheduled.reason, "SchedulingGated");
+}
+
+/* ---- words ---- */
+
+/* Rewords the list that follows "0/N nodes are available: ". Its counts are soon outdated. */
+static void print_reasons(const char *at, bool exceeds, struct mst_buf *out)
+{
+    static const char *const plain[][2] = {
+        { "Insufficient ", "not enough free " },
+        { "node(s) had untolerated taint(s)", "some nodes have a taint that it does not tolerate" },
+        { "node(s) were unschedulable", "some nodes are cordoned" },
+        { "node(s) ", "some nodes " },
+        { "cannot allocate all claims", "not enough free devices for its claims" },
+        { "", "" },
+    };
+    for (const char *end; at; at = *end == ',' ? end + 1 : NULL) {
+        at += strspn(at, "0123456789 ");
+        for (end = at; *end && !(strchr(",.", *end) && strchr(" ;", end[1]));)
+            end++;
+        const struct mst_str reason = { at, (size_t)(end - at) };
+        if (exceeds && (!mst_str_has_prefix(reason, "node(s) ") || mst_text_names_hold(reason)))
+            continue;
+        size_t i = 0;
+        while (!mst_str_has_prefix(reason, plain[i][0]))
+            i++;
+        const size_t skip = strlen(plain[i][0]);
+        mst_buf_printf(out, "%s%s%.*s", out->n ? ", " : "", plain[i][1], (int)(reason.n - skip),
+                       at + skip);
+    }
+}
+
+static struct mst_str cause_text(struct mst_engine *engine, const struct job *job,
+                                 struct mst_arena *arena)
+{
+    static const char list[] = " nodes are available: ";
+    const struct mst_pod_row *p = &engine->cluster.pods.v[job->pod];
+    const struct mst_waiter *w = mst_waiter_find(engine, job->entity);
+    const struct mst_str message = mst_arena_str(arena, p->scheduled.message);
+    const char *reasons = mst_str_find(message, list);
+    if (!mst_str_is(p->scheduled.reason, "Unschedulable"))
+        return message;
+    if (p->nominated != MST_SYM_NONE)
+        return MST_STR("other pods are leaving the nodes on which it will start");
+    MST_AUTO(mst_buf) text = { 0 };
+    w = w && w->line ? w->line->first : w;
+    const struct mst_str excess = w ? mst_excess_text(engine, w, arena) : MST_STR_NONE;
+    const bool nowhere = w && w->need.count && !mst_need_allowed_count(&w->need);
+    mst_buf_str(&text, nowhere ? MST_STR("no node could take it even when empty") : excess);
+    if (reasons)
+        print_reasons(reasons + strlen(list), excess.n > 0, &text);
+    return text.n ? mst_arena_str(arena, mst_buf_span(&text)) : message;
+}
+
+/* ---- sweeps ---- */
+
+static int by_turn(const void *a, const void *b, void *queue)
+{
+    const struct job *x = a, *y = b;
+    if (x->line != y->line || x->line == NO_LINE)
+        return (x->line > y->line) - (x->line < y->line);
+    return mst_queue_before(queue, x->entity, y->entity) ? -1 : 1;
+}
+
+/* Lists the jobs by line and turn, and forgets the pods that no longer wait. */
+static uint32_t list_jobs(struct mst_engine *engine, struct job *jobs, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_group_log *pods = &engine->notices->pods;
+    uint32_t *index = MST_NEW_N(arena, uint32_t, 2 * MST_MAX(c->pods.n, c->groups.n));
+    uint32_t n = 0, kept = 0;
+    for (uint32_t i = 0; i < pods->rows.n; i++) {
+        const uint32_t pod = pods->rows.v[i];
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        pods->listed.v[pod] = waits(p);
+        if (!pods->listed.v[pod])
+            continue;
+        pods->rows.v[kept++] = pod;
+        const struct mst_ref entity = mst_pod_entity(c, pod);
+        uint32_t *at = &index[mst_entity_slot(entity)];
+        if (*at && !mst_str_has_prefix(p->scheduled.message, "0/")) /* Prefer a rejected member. */
+            continue;
+        const struct mst_queued_group queued = mst_queue_entity(engine->queue, entity);
+        const bool competes = queued.queued && !queued.gated && (p->team || !c->victim_rule);
+        *at = *at ? *at : ++n;
+        jobs[*at - 1] = (struct job){ entity, pod, competes ? p->team : NO_LINE };
+    }
+    pods->rows.n = kept;
+    mst_sort(jobs, n, sizeof(*jobs), by_turn, engine->queue);
+    return n;
+}
+
+/* Returns whether the job needs a new Event. If so, and `may_tell`, it counts as sent. */
+static bool is_due(struct mst_engine *engine, const struct job *job, struct mst_map *told,
+                   bool may_tell)
+{
+    const struct mst_object_name on = mst_workload_of(engine, job->entity);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[job->pod];
+    const uint64_t id[] = { on.kind, on.ns, mst_hash(on.name.p, on.name.n),
+                            on.uid.n ? mst_hash(on.uid.p, on.uid.n) : 0 };
+    if (mst_map_has(told, MST_KEY(id))) /* The first job of a workload speaks for the others. */
+        return false;
+    const struct mst_str message = p->scheduled.message.n ? p->scheduled.message : MST_STR("");
+    const uint32_t news =
+        (uint32_t)mst_hash(message.p, message.n) + mst_reservation_is_held(engine, job->entity);
+    uint64_t last = 0;
+    const bool known = mst_map_get(&engine->notices->told, MST_KEY(id), &last);
+    const int64_t now_s = engine->now_ns / MST_NS_PER_S,
+                  age_ns = (now_s - (int64_t)(last >> 32)) * MST_NS_PER_S;
+    const bool due = !known || age_ns >= ((uint32_t)last == news ? RENEWAL_NS : REVIEW_NS);
+    if (known || may_tell)
+        mst_map_set(told, MST_KEY(id), due && may_tell ? (uint64_t)now_s << 32 | news : last);
+    return due;
+}
+
+static void tell(struct mst_engine *engine, const struct job *job, uint32_t place, uint32_t of,
+                 struct mst_arena *arena)
+{
+    const struct mst_cond *reserved =
+        mst_waiter_condition(&engine->cluster, &(struct mst_waiter){ .entity = job->entity });
+    MST_AUTO(mst_buf) note = { 0 };
+    if (job->line != NO_LINE)
+        mst_buf_printf(&note, "place %u of %u in %s: ", place, of,
+                       job->line ? "its team's line" : "line");
+    mst_buf_str(&note, cause_text(engine, job, arena));
+    const struct mst_str start =
+        reserved ? mst_reservation_estimate(reserved->message) : MST_STR("");
+    if (start.n)
+        mst_buf_printf(&note, "; nodes are reserved for it, estimated start %.*s", MST_ARG(start));
+    else if (reserved && mst_str_is(reserved->reason, "CannotFit"))
+        mst_buf_text(&note, "; it has no reservation, so later jobs can pass it");
+    mst_effect_workload_event(engine, job->entity, false, "WaitingToStart", mst_buf_span(&note));
+}
+
+static void poll(struct mst_engine *engine)
+{
+    struct mst_notices *all = engine->notices;
+    if (engine->now_ns < all->due_ns)
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct job *jobs = MST_NEW_N(&arena, struct job, all->pods.rows.n);
+    struct mst_map told = { 0 };
+    const uint32_t n = list_jobs(engine, jobs, &arena);
+    uint32_t due = 0;
+    for (uint32_t i = 0, first = 0, end = 0; i < n; i++) {
+        first = i == end ? i : first;
+        while (end < n && jobs[end].line == jobs[first].line)
+            end++;
+        if (is_due(engine, &jobs[i], &told, due < NOTICES_MAX) && due++ < NOTICES_MAX)
+            tell(engine, &jobs[i], i - first + 1, end - first, &arena);
+    }
+    mst_map_done(&all->told);
+    all->told = told;
+    all->earliest_ns = mst_pause_until(engine->now_ns, MST_MIN(all->pods.rows.n * PAUSE_PER_POD_NS,
+                                                               90 * MST_NS_PER_S));
+    all->due_ns = n ? engine->now_ns - engine->now_ns % REVIEW_NS + REVIEW_NS : INT64_MAX;
+    if (due > NOTICES_MAX)
+        all->due_ns = all->earliest_ns;
+}
+
+/* ---- hooks ---- */
+
+/* The row still has the pod's earlier condition. A new leader gets here for each pending pod. */
+static void pod_unscheduled(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_notices *all = engine->notices;
+    const uint32_t before = all->pods.rows.n;
+    mst_group_log_add(&all->pods, pod);
+    const int64_t soon_ns = MST_MAX(mst_pause_until(engine->now_ns, FIRST_NS), all->earliest_ns);
+    if (all->pods.rows.n > before || !waits(&engine->cluster.pods.v[pod]))
+        all->due_ns = MST_MIN(all->due_ns, soon_ns);
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    return MST_MAX(engine->notices->due_ns, now_ns);
+}
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.report_waits)
+        return false;
+    engine->notices = mst_calloc(1, sizeof(*engine->notices));
+    engine->notices->due_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_group_log_done(&engine->notices->pods);
+    mst_map_done(&engine->notices->told);
+    mst_free(engine->notices);
+}
+
+const struct mst_policy mst_notices_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .pod_unscheduled = pod_unscheduled,
+    .poll = poll,
+};
