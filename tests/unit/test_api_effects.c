@@ -28,7 +28,7 @@ static void init(struct server_fixture *s, const char *text)
 {
     fixture_init(&s->f, ".yaml", text);
     mst_assert(s->f.loaded);
-    mst_clock_init(&s->clock);
+    mst_clock_init(&s->clock, MST_SIM_START_S);
     mst_apiserver_init(&s->server, &s->f.scenario, &s->clock, watch, &s->answers);
     while (mst_apiserver_step(&s->server, MST_SIM_START_NS))
         continue;

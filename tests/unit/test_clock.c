@@ -6,7 +6,7 @@
 static void test_clock_moves_forward_only(struct mst_test *t)
 {
     struct mst_clock clock;
-    mst_clock_init(&clock);
+    mst_clock_init(&clock, MST_SIM_START_S);
     t_int(t, clock.now_ns, MST_SIM_START_NS);
     mst_clock_advance(&clock, MST_SIM_START_NS - 1);
     t_int(t, clock.now_ns, MST_SIM_START_NS);

@@ -47,8 +47,7 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
 {
     MST_AUTO(mst_findings) findings = { .scenario = &setup->scenario };
     MST_AUTO(mst_buf) out = { 0 };
-    struct mst_doctor_options options = { .scope = mst_scope_of(&setup->live, args),
-                                          .now_s = setup->live.read ? mst_setup_now(setup) : 0 };
+    struct mst_doctor_options options = { .scope = mst_scope_of(&setup->live, args) };
     options.lists_all = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
     if (args->words.n && !read_name(args, &findings.arena, &options))
         return MST_EXIT_BAD_INPUT;
@@ -56,7 +55,6 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
     options.on_unschedulable = json ? NULL : print_blockers;
     options.all_remedies = mst_args_has(args, "all-remedies");
     options.configured = setup->configured;
-    options.input_now_s = mst_setup_now(setup);
     const uint32_t selected = mst_doctor_check(run, &options, &findings);
     const char *where = options.scope.all
                             ? ""

@@ -568,7 +568,7 @@ static int answer(struct explaining *x)
     mst_run_load(&x->run);
     mst_diagnosis_init(&x->diagnosis,
                        &(struct mst_diagnosis_options){ .run = &x->run,
-                                                        .now_s = mst_setup_now(&x->setup),
+                                                        .now_s = x->setup.scenario.start_s,
                                                         .named = !x->target.any });
     if (!scores && !preempts)
         mst_diagnosis_attempt(&x->diagnosis);

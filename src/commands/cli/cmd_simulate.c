@@ -92,7 +92,7 @@ static void on_progress(void *ctx, const struct mst_run *run)
 {
     struct simulation *s = ctx;
     MST_AUTO(mst_buf) time = { 0 };
-    const int64_t elapsed_ns = run->clock.now_ns - MST_SIM_START_NS;
+    const int64_t elapsed_ns = run->clock.now_ns - run->clock.start_ns;
     mst_duration_print_short(elapsed_ns - elapsed_ns % MST_NS_PER_S, &time);
     if (elapsed_ns < s->horizon_ns)
         mst_buf_printf(&time, " (%d%%%s)", (int)((__int128)elapsed_ns * 100 / s->horizon_ns),
@@ -115,7 +115,7 @@ static void on_change(void *ctx, const struct mst_run *run)
     struct simulation *s = ctx;
     s->history.levels = mst_run_levels(run);
     mst_history_sample(&s->history, mst_engine_cluster(run->engine),
-                       (run->clock.now_ns - MST_SIM_START_NS) / MST_NS_PER_MS);
+                       (run->clock.now_ns - run->clock.start_ns) / MST_NS_PER_MS);
 }
 
 /* ---- before and after ---- */
@@ -255,7 +255,7 @@ static int print_result(struct simulation *s)
         break;
     case OUT_EFFECTS:
         mst_effect_lines_flush(&s->lines, &s->out);
-        mst_effects_end_print(s->run.cycle, s->run.end_ns - MST_SIM_START_NS, &s->run.leftovers,
+        mst_effects_end_print(s->run.cycle, s->run.end_ns - s->run.clock.start_ns, &s->run.leftovers,
                               &s->out);
         break;
     }

@@ -41,7 +41,7 @@ static int show(struct mst_status_list *list, const struct mst_setup *setup,
         incomplete += !hold->deliberate &&
                       !(hold->passes && mst_str_has_prefix(hold->short_cause, MST_CAUSE_RESTART));
     }
-    const int code = print(list, args, mst_setup_now(setup));
+    const int code = print(list, args, setup->scenario.start_s);
     mst_status_done(list);
     return code ? code : incomplete ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
@@ -69,7 +69,7 @@ static int show_with_engine(struct mst_setup *setup, const struct mst_args *args
         mst_diagnosis_init(&diagnosis,
                            &(struct mst_diagnosis_options){ .run = needs_run(setup) ? &world : NULL,
                                                             .server = &world.server,
-                                                            .now_s = mst_setup_now(setup) });
+                                                            .now_s = setup->scenario.start_s });
         list.run = &world;
         mst_status_collect_facts(&list, &diagnosis, &scope);
         code = show(&list, setup, args);
@@ -97,7 +97,7 @@ static int run(const struct mst_args *args)
     } else if (!code) {
         struct mst_status_list list = { 0 };
         const struct mst_ns_scope scope = mst_scope_of(&setup.live, args);
-        mst_status_collect(&list, &setup.scenario, &scope, mst_setup_now(&setup));
+        mst_status_collect(&list, &setup.scenario, &scope, setup.scenario.start_s);
         code = show(&list, &setup, args);
     }
     mst_setup_done(&setup);

@@ -7,7 +7,6 @@
 #include <stdio.h>
 
 #include "cli/name_profiles.h"
-#include "client/clock.h"
 #include "manifest/markers.h"
 #include "manifest/node_checks.h"
 #include "manifest/workloads.h"
@@ -167,6 +166,7 @@ static int read_cluster(struct mst_setup *setup, const struct mst_args *args)
         mst_snapshot_documents(setup->live.snapshot, &count);
     for (uint32_t i = 0; i < count; i++)
         mst_files_add_served(&setup->scenario.files, documents[i].label, documents[i].text);
+    setup->scenario.read_s = mst_client_server_time(setup->live.client);
     return MST_EXIT_OK;
 }
 
@@ -244,24 +244,12 @@ int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by
                                "cluster with --kubeconfig FILE");
     }
     int code = load_files(setup, args);
-    if (setup->live.read)
-        setup->scenario.evidence.now_s = mst_setup_now(setup);
     if (!code && !setup->configured)
         mst_name_profiles(&setup->config, &setup->registry, &setup->scenario, &setup->config_text);
     code = code ? code : mst_setup_queues_apply(setup, args);
     if (setup->no_extenders) /* The step above may have read the configuration again. */
         setup->config.extenders.n = 0;
     return code;
-}
-
-int64_t mst_setup_now(const struct mst_setup *setup)
-{
-    int64_t now_s = MST_SIM_START_S;
-    if (setup->live.read)
-        return mst_wall_now() / MST_NS_PER_S;
-    for (uint32_t i = 0; i < setup->scenario.docs.n; i++)
-        now_s = MST_MAX(now_s, setup->scenario.docs.v[i].object.u.meta.created.unix_s);
-    return now_s;
 }
 
 void mst_setup_done(struct mst_setup *setup)

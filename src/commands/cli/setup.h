@@ -129,9 +129,6 @@ bool mst_setup_send(void *ctx, const struct mst_extender_call *call, struct mst_
 bool mst_setup_send_no_bind(void *ctx, const struct mst_extender_call *call, struct mst_str url,
                             struct mst_str body, struct mst_buf *ret_text);
 
-/* The time that ages count to: now for a cluster, a fixed one for manifests. Unix seconds. */
-int64_t mst_setup_now(const struct mst_setup *setup);
-
 /* Prints what is in diags to standard error and forgets it. */
 void mst_diags_show(struct mst_diags *diags);
 /* The same for those of the setup, or to its `messages`. */

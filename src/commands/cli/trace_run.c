@@ -226,7 +226,8 @@ static void on_progress(void *ctx, const struct mst_outcome *so_far)
 {
     struct replay *r = ctx;
     const uint64_t ended = so_far->finished + so_far->never_fit;
-    const int64_t passed_ns = *r->variants[so_far - r->outcomes].setup.now_ns - MST_SIM_START_NS;
+    const struct mst_setup *setup = &r->variants[so_far - r->outcomes].setup;
+    const int64_t passed_ns = *setup->now_ns - setup->scenario.start_s * MST_NS_PER_S;
     mst_status_line_show(&r->progress,
                          "run %d of %u, day %d: %d%% of %u jobs ended, %u running, %u waiting",
                          (int)(so_far - r->outcomes) + 1, r->count,

@@ -74,7 +74,7 @@ static void state_describe(struct mst_web_state *state, const struct mst_web_sou
     MST_AUTO(mst_history) history = { 0 };
     MST_AUTO(mst_buf) files = { 0 };
     MST_AUTO(mst_arena) arena = { 0 };
-    const int64_t now_s = mst_setup_now(&state->setup);
+    const int64_t now_s = state->setup.scenario.start_s;
     mst_run_load(&state->run);
     mst_diagnosis_init(&state->diagnosis,
                        &(struct mst_diagnosis_options){ .run = &state->run, .now_s = now_s });

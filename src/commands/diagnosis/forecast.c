@@ -260,7 +260,7 @@ static void release_pods(struct mst_diagnosis *d, const struct mst_hold *hold, s
     for (uint32_t i = 0; i < hold->refused.n; i++)
         mst_apiserver_submit(server, server->scenario->docs.v[hold->refused.v[i]].object.source,
                              MST_STR_NONE);
-    while (mst_apiserver_step(server, MST_SIM_START_NS))
+    while (mst_apiserver_step(server, server->clock->start_ns))
         continue;
     find_pods(d, hold, s);
     for (uint32_t i = 0; i < s->pods.n; i++)

@@ -525,7 +525,7 @@ static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const stru
     MST_AUTO(mst_buf) at = { 0 };
     mst_time_print(last->at_s, 0, &at);
     hold->uncreated = wanted_pods(plan) - MST_MIN(census->present, census->stored);
-    hold->passes = MST_MAX(all->now_s, d->options.now_s) - last->at_s < BACKOFF_AND_GRACE_S;
+    hold->passes = d->options.now_s - last->at_s < BACKOFF_AND_GRACE_S;
     hold->short_cause = MST_STR("evicted");
     hold->cause = TEXT(d, "evicted at %.*s: %s", MST_ARG(at),
                        mst_evidence_quote(MST_STR(""), last->message, &d->arena).p);

@@ -14,9 +14,7 @@ struct mst_doctor_options {
     struct mst_str kind; /* of `name`, as a title in any case: "Job", "PodGroup"; absent: any */
     struct mst_str job;  /* with a `kind` of workload, both as a job: "job/train" */
     bool lists_all;      /* equal pods do not share a finding */
-    int64_t now_s;       /* 0: the time of the newest event */
     bool configured;     /* the user gave a configuration */
-    int64_t input_now_s; /* the ages of objects count to it */
     bool all_remedies;   /* A list has no limits, just as a named job has none. */
     /* It is called after each finding that a job does not fit, and may be NULL. */
     void (*on_unschedulable)(struct mst_findings *findings);

@@ -51,8 +51,8 @@ void mst_doctor_check_events(struct doctor *d)
 {
     const struct mst_scenario *scenario = d->run->server.scenario;
     const struct mst_cluster *c = d->cluster;
-    int64_t now_s = d->options->now_s;
-    for (uint32_t i = 0; i < scenario->evidence.list.n && !d->options->now_s; i++)
+    int64_t now_s = scenario->evidence.now_s;
+    for (uint32_t i = 0; i < scenario->evidence.list.n && !scenario->read_s; i++)
         if (scenario->evidence.list.v[i].said == MST_SAID_UNSCHEDULED)
             now_s = MST_MAX(now_s, scenario->evidence.list.v[i].at_s);
     for (uint32_t i = 0; i < scenario->evidence.list.n; i++) {

@@ -240,7 +240,7 @@ void mst_report_groups_collect(struct mst_reporting *r)
         mst_sort(stat->bound_ns.v, stat->bound_ns.n, sizeof(int64_t), by_time, NULL);
         min = pods_needed(stat);
         if (stat->bound_ns.n >= min)
-            stat->quorum_ns = min > 0 ? stat->bound_ns.v[min - 1] : MST_SIM_START_NS;
+            stat->quorum_ns = min > 0 ? stat->bound_ns.v[min - 1] : r->run->clock.start_ns;
         if (row->parent != MST_FOREST_NONE)
             add_child(&r->groups.v[row->parent], stat);
     }

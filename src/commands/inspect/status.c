@@ -586,9 +586,9 @@ void mst_status_collect(struct mst_status_list *list, struct mst_scenario *scena
                         const struct mst_ns_scope *scope, int64_t now_s)
 {
     struct mst_status_source *s = list->source = MST_NEW(&list->arena, struct mst_status_source);
-    mst_clock_init(&s->clock);
+    mst_clock_init(&s->clock, scenario->start_s);
     mst_apiserver_init(&s->server, scenario, &s->clock, discard_event, NULL);
-    while (mst_apiserver_step(&s->server, MST_SIM_START_NS))
+    while (mst_apiserver_step(&s->server, s->clock.start_ns))
         continue;
     mst_diagnosis_init(&s->diagnosis,
                        &(struct mst_diagnosis_options){ .server = &s->server, .now_s = now_s });

@@ -262,13 +262,13 @@ static void resume(struct mst_apiserver *server)
 void mst_faults_arrived(struct mst_apiserver *server, struct mst_served *served)
 {
     const struct mst_scenario_doc *doc = &server->scenario->docs.v[served->doc];
-    const int64_t fail_ns = MST_SIM_START_NS + doc->faults.fail_ns;
+    const int64_t fail_ns = server->clock->start_ns + doc->faults.fail_ns;
     const bool is_node = served->object.kind == MST_KIND_NODE;
     const bool spared = doc->generated && fail_ns <= server->clock->now_ns;
     if (doc->faults.fail_ns && !spared && (is_node || served->object.kind == MST_KIND_POD))
         schedule(server, served, is_node ? CRASH_ALL : CRASH, fail_ns);
     if (doc->faults.unreachable_ns)
-        schedule(server, served, SILENCE, MST_SIM_START_NS + doc->faults.unreachable_ns);
+        schedule(server, served, SILENCE, server->clock->start_ns + doc->faults.unreachable_ns);
     served->refusals_left = doc->faults.refusals;
     server->has_node_faults |= doc->faults.refusals > 0;
     if (!served->silent_ns)

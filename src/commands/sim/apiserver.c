@@ -254,7 +254,7 @@ static void resume_deletion(struct mst_apiserver *server, const struct mst_serve
     if (server->ends_terminating && served->object.kind == MST_KIND_POD &&
         served->object.u.meta.deleted.set)
         schedule_for(server, served, MST_DUE_DELETE,
-                     MST_SIM_START_NS + server->scenario->docs.v[served->doc].arrive_ns);
+                     server->clock->start_ns + server->scenario->docs.v[served->doc].arrive_ns);
 }
 
 void mst_apiserver_end_terminating(struct mst_apiserver *server)
@@ -416,7 +416,7 @@ static uint32_t arrive(struct mst_apiserver *server, uint32_t doc_i)
     else
         create(server, served, doc_i);
     if (doc->delete_ns != MST_NEVER)
-        schedule_for(server, served, MST_DUE_DELETE, MST_SIM_START_NS + doc->delete_ns);
+        schedule_for(server, served, MST_DUE_DELETE, server->clock->start_ns + doc->delete_ns);
     server->change_count++;
     mst_apiserver_publish(server, served);
     mst_faults_arrived(server, served);
@@ -435,7 +435,7 @@ struct mst_served *mst_apiserver_create(struct mst_apiserver *server,
     mst_clock_tick(server->clock);
     const int64_t now_ns = server->clock->now_ns;
     doc.object.u.meta.created = (struct mst_time){ .unix_s = now_ns / MST_NS_PER_S, .set = true };
-    if (doc.delete_ns <= now_ns - MST_SIM_START_NS)
+    if (doc.delete_ns <= now_ns - server->clock->start_ns)
         doc.delete_ns = MST_NEVER; /* a template's delete-at spares later pods */
     mst_vec_push(&server->scenario->docs, doc);
     const uint32_t index = arrive(server, server->scenario->docs.n - 1);
@@ -464,7 +464,7 @@ static int64_t next_due(const struct mst_apiserver *server)
 int64_t mst_apiserver_next(const struct mst_apiserver *server)
 {
     if (reconciler_busy(server) || claims_busy(server))
-        return MST_SIM_START_NS;
+        return server->clock->start_ns;
     const int64_t feed_ns = server->feed.next ? server->feed.next(server->feed.ctx) : MST_NEVER;
     return MST_MIN(next_due(server), feed_ns);
 }
@@ -564,7 +564,7 @@ static void schedule_arrivals(struct mst_apiserver *server)
                                                  .ns = mst_sym_str(server->syms, meta->namespace_),
                                                  .name = meta->name });
         else
-            mst_apiserver_schedule(server, (struct mst_due){ .at_ns = MST_SIM_START_NS +
+            mst_apiserver_schedule(server, (struct mst_due){ .at_ns = server->clock->start_ns +
                                                                       scenario->docs.v[i].arrive_ns,
                                                              .kind = MST_DUE_ARRIVE,
                                                              .rank = i,
@@ -572,7 +572,7 @@ static void schedule_arrivals(struct mst_apiserver *server)
     }
     mst_sort(first.v, first.n, sizeof(*first.v), by_first, NULL);
     for (uint32_t i = 0; i < first.n; i++)
-        mst_apiserver_schedule(server, (struct mst_due){ .at_ns = MST_SIM_START_NS,
+        mst_apiserver_schedule(server, (struct mst_due){ .at_ns = server->clock->start_ns,
                                                          .kind = MST_DUE_ARRIVE,
                                                          .rank = i,
                                                          .subject = first.v[i].doc });

@@ -3,9 +3,9 @@
  */
 #include "sim/clock.h"
 
-void mst_clock_init(struct mst_clock *clock)
+void mst_clock_init(struct mst_clock *clock, int64_t start_s)
 {
-    clock->now_ns = MST_SIM_START_NS;
+    clock->now_ns = clock->start_ns = start_s * MST_NS_PER_S;
 }
 
 void mst_clock_advance(struct mst_clock *clock, int64_t at_ns)

@@ -12,10 +12,10 @@
 #define MST_SIM_TICK_NS 1000LL
 
 struct mst_clock {
-    int64_t now_ns; /* Unix time; never goes back */
+    int64_t start_ns, now_ns; /* Unix time; never goes back */
 };
 
-void mst_clock_init(struct mst_clock *clock);
+void mst_clock_init(struct mst_clock *clock, int64_t start_s);
 /* To `at_ns`, or not at all when that is in the past. */
 void mst_clock_advance(struct mst_clock *clock, int64_t at_ns);
 /* One tick on. */

@@ -51,12 +51,6 @@ static void watch(void *ctx, const struct mst_event *event)
         forget_entity(run, event->object);
 }
 
-/* The input was read at `now_s`, which the start of the virtual clock stands for. */
-static void set_input_time(struct mst_engine *engine, int64_t now_s)
-{
-    mst_engine_cluster(engine)->input_ahead_s = now_s - MST_SIM_START_S;
-}
-
 mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, struct mst_err *err)
 {
     mst_assert(!options->retry_unchanged || options->attempts_max);
@@ -72,12 +66,10 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
     struct mst_engine *engine = mst_engine_new(&engine_options, err);
     if (!engine)
         return mst_wrap(err, "the scheduler cannot be made");
-    if (options->scenario->evidence.now_s && !options->recorder) /* A replay has one clock. */
-        set_input_time(engine, options->scenario->evidence.now_s);
     if (options->moves_nothing)
         mst_consolidation_suspend(engine);
     *run = (struct mst_run){ .options = *options, .engine = engine };
-    mst_clock_init(&run->clock);
+    mst_clock_init(&run->clock, options->scenario->start_s);
     run->change_ns = run->attempt_ns = run->clock.now_ns;
     mst_apiserver_init(&run->server, options->scenario, &run->clock, watch, run);
     run->server.ends_at_once = options->ends_at_once;
@@ -138,7 +130,7 @@ static void note_expiry(struct mst_run *run)
     enum { TURNS_MAX = 100 };
     if (run->options.until_ns == MST_NEVER && !run->server.feed.ctx &&
         ++run->expiries / TURNS_MAX >= mst_engine_cluster(run->engine)->pods.n)
-        run->options.until_ns = run->clock.now_ns - MST_SIM_START_NS;
+        run->options.until_ns = run->clock.now_ns - run->clock.start_ns;
 }
 
 static void take_effect(struct mst_run *run, const struct mst_effect *effect)
@@ -159,7 +151,7 @@ static void take_effect(struct mst_run *run, const struct mst_effect *effect)
         run->bind_failed_count += error.n > 0;
     }
     if (run->options.on_effect)
-        run->options.on_effect(run->options.ctx, &shown, run->clock.now_ns - MST_SIM_START_NS,
+        run->options.on_effect(run->options.ctx, &shown, run->clock.now_ns - run->clock.start_ns,
                                error);
 }
 
@@ -332,7 +324,7 @@ static bool flush_would_help(struct mst_run *run)
 static int64_t until_of(const struct mst_run *run)
 {
     return run->options.until_ns == MST_NEVER ? MST_NEVER
-                                              : MST_SIM_START_NS + run->options.until_ns;
+                                              : run->clock.start_ns + run->options.until_ns;
 }
 
 /* What the world does by now. True if it did anything. */
@@ -354,9 +346,6 @@ static bool world(struct mst_run *run)
 static void load_stored(struct mst_run *run)
 {
     const struct mst_scenario *scenario = run->options.scenario;
-    const int64_t written_s = mst_stored_holds_written_s(run->engine);
-    if (written_s > scenario->evidence.now_s)
-        set_input_time(run->engine, written_s);
     mst_placeholders_load(run->engine);
     mst_successes_load(run->engine);
     mst_stored_holds_load(run->engine);
@@ -367,7 +356,7 @@ static void load_stored(struct mst_run *run)
 
 void mst_run_load(struct mst_run *run)
 {
-    while (mst_apiserver_step(&run->server, MST_SIM_START_NS))
+    while (mst_apiserver_step(&run->server, run->clock.start_ns))
         continue;
     mst_apiserver_assume_claims(&run->server);
     load_stored(run);
@@ -515,5 +504,5 @@ void mst_run_go(struct mst_run *run)
 int64_t mst_run_elapsed(const struct mst_run *run)
 {
     /* Ticks count in microseconds; people and exact durations of scenarios in milliseconds. */
-    return (run->end_ns - MST_SIM_START_NS) / 1000000 * 1000000;
+    return (run->end_ns - run->clock.start_ns) / 1000000 * 1000000;
 }

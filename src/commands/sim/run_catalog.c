@@ -48,26 +48,6 @@ static struct mst_str job(void *ctx, const struct mst_meta *pod)
     return mst_job_of_pod(((const struct mst_run *)ctx)->server.scenario, pod);
 }
 
-/* A snapshot is as old as its newest timestamp. */
-static int64_t now_ns(void *ctx)
-{
-    const struct mst_run *run = ctx;
-    const struct mst_scenario *scenario = run->server.scenario;
-    int64_t newest_s = 0;
-    for (uint32_t i = 0; scenario->has_stored_pods && i < scenario->docs.n; i++) {
-        const struct mst_scenario_doc *doc = &scenario->docs.v[i];
-        if (doc->object.kind != MST_KIND_POD || doc->generated || doc->origin == MST_DOC_WRITTEN)
-            continue;
-        const struct mst_pod *pod = &doc->object.u.pod;
-        newest_s = MST_MAX(newest_s, pod->meta.created.unix_s);
-        newest_s = MST_MAX(newest_s, pod->status.start_time.unix_s);
-        for (uint32_t k = 0; k < pod->status.conditions.n; k++)
-            newest_s = MST_MAX(newest_s, pod->status.conditions.v[k].last_transition.unix_s);
-    }
-    return newest_s ? mst_clamped_ns(newest_s, INT64_MAX / 4) + mst_run_elapsed(run)
-                    : run->clock.now_ns;
-}
-
 static struct mst_str cannot_start(void *ctx, struct mst_str ns, struct mst_str name,
                                    struct mst_arena *arena)
 {
@@ -142,7 +122,7 @@ static const char *selector_source(void *ctx, const struct mst_catalog_entry *po
 struct mst_catalog mst_run_catalog(struct mst_run *run)
 {
     const struct mst_catalog catalog = {
-        run, find, next, job, now_ns, cannot_start, selector_source, .endings = &run->endings
+        run, find, next, job, cannot_start, selector_source, .endings = &run->endings
     };
     const uint64_t stamp = run->server.change_count + run->step_count + 1;
     if (run->endings_stamp != stamp)

@@ -120,7 +120,7 @@ static void take_shares(const struct playback *p, double out[MST_TRACE_RESOURCES
 /* Moves the outcome's end to now. Later events of the manifests and idle retries do not count. */
 static void extend(struct playback *p)
 {
-    mst_outcome_pass(p->out, to_ms(p->run.clock.now_ns - MST_SIM_START_NS), p->gpus_running,
+    mst_outcome_pass(p->out, to_ms(p->run.clock.now_ns - p->run.clock.start_ns), p->gpus_running,
                      p->gpus_waiting);
     if (p->next == p->trace->jobs.n || p->run.end == MST_RUN_UNTIL)
         take_shares(p, p->out->overall);
@@ -170,7 +170,7 @@ static mst_compactness compactness_of(struct playback *p, struct active_job *job
 static void start(struct playback *p, uint32_t tag)
 {
     struct active_job *job = p->jobs.v[tag];
-    const int64_t last_ns = MST_SIM_START_NS + MST_DURATION_MAX_NS;
+    const int64_t last_ns = p->run.clock.start_ns + MST_DURATION_MAX_NS;
     enter(p, job, JOB_RUNNING);
     job->compactness = compactness_of(p, job);
     p->waits_ms[job->index] = to_ms(job->waited_ns);
@@ -361,7 +361,7 @@ static int64_t next_arrival(const struct playback *p)
 {
     return p->next == p->trace->jobs.n
                ? MST_NEVER
-               : MST_SIM_START_NS + p->trace->jobs.v[p->next].submit_ms * MST_NS_PER_MS;
+               : p->run.clock.start_ns + p->trace->jobs.v[p->next].submit_ms * MST_NS_PER_MS;
 }
 
 static int64_t next_due(const struct playback *p)

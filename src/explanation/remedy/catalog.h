@@ -39,8 +39,6 @@ struct mst_catalog {
     const struct mst_object *(*next)(void *ctx, mst_kind kind, uint32_t *at);
     /* "job/train", or absent for a pod without an owner. */
     struct mst_str (*job)(void *ctx, const struct mst_meta *pod);
-    /* The present, on the clock of the objects' timestamps. */
-    int64_t (*now_ns)(void *ctx);
     /*
      * Returns why a pod that came with a node cannot start, as in "container main is in
      * ImagePullBackOff: ...". The result is absent if it runs or is starting normally.

@@ -161,7 +161,7 @@ static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret
         if (!yields && (limit_ns < 0 || (!limit_ns && !c->pods.v[pod].deleting)))
             continue;
         if (!*ret_now_ns)
-            *ret_now_ns = a->catalog ? a->catalog->now_ns(a->catalog->ctx) : a->placer.batch.now_ns;
+            *ret_now_ns = a->placer.batch.now_ns;
         if (limit_ns > INT64_MAX / 2 - *ret_now_ns) /* as good as undeclared */
             continue;
         end[pod] = c->pods.v[pod].deleting
@@ -258,8 +258,7 @@ static bool offer_consolidation(struct mst_advisor *a, const struct mst_draft *b
         any = a->cluster->pods.v[pod].movable_owner;
     if (!any)
         return false;
-    struct mst_move_rules rules = { a->catalog ? a->catalog->now_ns(a->catalog->ctx)
-                                               : a->placer.batch.now_ns,
+    struct mst_move_rules rules = { a->placer.batch.now_ns,
                                     options->move_min_runtime_ns, options->moves_per_hour,
                                     mst_consolidation_pauses(engine) };
     mst_draft_load(a, NULL);

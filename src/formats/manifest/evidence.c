@@ -76,8 +76,7 @@ struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
     for (size_t i = 0; i < MST_COUNT(sources) && !e.reporter.n; i++)
         e.reporter = mst_value_text(event, sources[i]);
     /* The server sets this time, whereas a tenant can put any date into the others. */
-    evidence->now_s =
-        MST_MAX(evidence->now_s, mst_evidence_time(event, "metadata.creationTimestamp"));
+    mst_evidence_see_time(evidence, mst_evidence_time(event, "metadata.creationTimestamp"));
     /* Cluster Autoscaler gives its refusal the type Normal. */
     const bool declined = mst_str_is(e.reason, "NotTriggerScaleUp");
     const bool karpenter = mst_str_is(e.reporter, "karpenter"), pod = mst_str_is(e.kind, "Pod");
@@ -119,8 +118,6 @@ struct mst_failure_event *mst_evidence_add_condition(struct mst_evidence *eviden
         const struct mst_str type = mst_value_text(c, "type");
         /* The other conditions of a node are faults, whatever their names. */
         const bool step = !mst_str_is(kind, "Node") || mst_str_is(type, "Ready");
-        if (mst_str_is(kind, "Node"))
-            evidence->now_s = MST_MAX(evidence->now_s, mst_evidence_time(c, "lastHeartbeatTime"));
         if (!(names_a_fault(type) ? holds : step && unready && !holds) ||
             (e.reason.n && message.n <= e.message.n))
             continue;
@@ -190,6 +187,13 @@ struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
     }
     mst_buf_text(&line, i < text.n ? "..." : "");
     return mst_arena_str(arena, mst_buf_span(&line));
+}
+
+void mst_evidence_see_time(struct mst_evidence *evidence, int64_t unix_s)
+{
+    static const int64_t year_2000 = 946684800, year_2100 = 4102444800;
+    if (unix_s >= year_2000 && unix_s < year_2100) /* Sums of nanoseconds must stay in range. */
+        evidence->now_s = MST_MAX(evidence->now_s, unix_s);
 }
 
 void mst_evidence_done(struct mst_evidence *evidence)

@@ -38,7 +38,7 @@ struct mst_failure_event {
 struct mst_evidence {
     MST_VEC(struct mst_failure_event) list;
     struct mst_map last_by_object;
-    int64_t now_s; /* It is the newest timestamp of the input, unless a cluster was read. */
+    int64_t now_s; /* the present (present.h); 0: the input has no dates */
 };
 
 /* Each returns what it has added, or NULL. The pointer is valid until the next addition. */
@@ -61,6 +61,8 @@ struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
                                   struct mst_arena *arena);
 /* Returns the timestamp at that path in seconds, or 0. */
 int64_t mst_evidence_time(const struct mst_value *v, const char *path);
+/* Notes that the input was read no earlier than that. */
+void mst_evidence_see_time(struct mst_evidence *evidence, int64_t unix_s);
 void mst_evidence_done(struct mst_evidence *evidence);
 
 #endif

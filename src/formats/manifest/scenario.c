@@ -14,11 +14,12 @@
 #include "manifest/job_names.h"
 #include "manifest/node_checks.h"
 #include "manifest/node_manifests.h"
+#include "manifest/present.h"
 #include "manifest/queue_maps.h"
 #include "manifest/workloads.h"
 
 /* Objects without creationTimestamp are as old as their place in the input, well before the run. */
-#define EPOCH_S 1767225600LL /* 2026-01-01T00:00:00Z */
+#define WRITTEN_AGE_S (151 * 86400LL)
 
 struct mst_api mst_scenario_api(struct mst_syms *syms, const struct mst_gates *gates, bool upstream,
                                 struct mst_arena *arena, struct mst_diags *diags)
@@ -216,15 +217,23 @@ static void fill_in(struct mst_scenario *scenario, struct mst_scenario_doc *doc,
         meta->uid = make_uid(scenario, &doc->object);
 }
 
-/* Created when it arrives; what is there from the start is as old as its place in the input. */
-static void fill_in_created(struct mst_scenario_doc *doc, uint32_t index)
+/*
+ * Created when it arrives; what is there from the start is as old as its place in the input. A job
+ * that is added to a cluster is its newest.
+ */
+static void fill_in_created(const struct mst_scenario *scenario, struct mst_scenario_doc *doc,
+                            uint32_t index)
 {
     struct mst_time *created = &doc->object.u.meta.created;
+    const mst_kind kind = doc->object.kind;
+    const bool added = scenario->evidence.now_s && doc->origin == MST_DOC_WRITTEN &&
+                       (kind == MST_KIND_POD || kind == MST_KIND_POD_GROUP ||
+                        kind == MST_KIND_COMPOSITE_POD_GROUP);
     if (created->set)
         return;
     created->set = true;
-    created->unix_s =
-        doc->arrive_ns ? MST_SIM_START_S + doc->arrive_ns / MST_NS_PER_S : EPOCH_S + index;
+    created->unix_s = scenario->start_s + (doc->arrive_ns || added ? doc->arrive_ns / MST_NS_PER_S
+                                                                   : index - WRITTEN_AGE_S);
 }
 
 /* A pod that came with a node says so, as it would had the scheduler bound it. */
@@ -587,9 +596,10 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     mst_check_generated_names(scenario, diags);
     replace(scenario);
     mst_queue_maps_choose(scenario, diags);
+    mst_present_find(scenario);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         set_place(scenario, &scenario->docs.v[i], diags);
-        fill_in_created(&scenario->docs.v[i], i);
+        fill_in_created(scenario, &scenario->docs.v[i], i);
         note_class(scenario, i, diags);
         note_adoption(scenario, &scenario->docs.v[i], diags);
     }

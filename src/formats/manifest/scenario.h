@@ -31,7 +31,7 @@
 #include "manifest/loader.h"
 #include "manifest/node_specs.h"
 
-/* Every run begins on 2026-06-01T00:00:00Z, so that two runs of one scenario are the same bytes. */
+/* An input without dates begins on 2026-06-01T00:00:00Z, so that its runs are the same bytes. */
 #define MST_SIM_START_S 1780272000LL
 
 #define MST_SCENARIO_PREFIX "simulate.muster/"
@@ -96,6 +96,8 @@ struct mst_scenario {
     MST_VEC(struct mst_runtime_doc) runtimes;
     MST_VEC(struct mst_queue_doc) queues;
     struct mst_evidence evidence;
+    int64_t read_s;  /* set before loading: the server's time, if a cluster is read */
+    int64_t start_s; /* the present (present.h) */
     MST_VEC(struct mst_failure_event) failed_creates;
     bool has_autoscaler_status; /* The input has Cluster Autoscaler's ConfigMap. */
     struct mst_map ignored;     /* kind -> number of documents */

@@ -382,7 +382,7 @@ static void identify(struct mst_scenario *scenario, struct mst_workload_doc *w,
         w->delete_ns = MST_MIN(w->delete_ns, previous->delete_ns);
         return;
     }
-    meta->created.unix_s = MST_SIM_START_S + w->arrive_ns / MST_NS_PER_S;
+    meta->created.unix_s = scenario->start_s + w->arrive_ns / MST_NS_PER_S;
     if (!meta->uid.n)
         meta->uid = mst_uid_from(mst_arena_printf(&diags->arena, "%.*s %lld",
                                                   MST_ARG(diags->object), (long long)w->arrive_ns),
@@ -516,9 +516,6 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
                                         .ctx = &index };
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
-        if (doc->origin != MST_DOC_WRITTEN)
-            scenario->evidence.now_s =
-                MST_MAX(scenario->evidence.now_s, doc->object.u.meta.created.unix_s);
         if (doc->object.kind == MST_KIND_NODE)
             (void)mst_evidence_add_condition(&scenario->evidence, scenario->syms, MST_STR("Node"),
                                              doc->object.source);

@@ -271,13 +271,12 @@ struct mst_backlog {
     int64_t takeover_ns;
     int64_t collected_ns; /* A gang last started on kept nodes then. */
     bool read_only;       /* see mst_reservations_load */
-    int64_t skew_ns;      /* added to the engine's time then */
     struct mst_reservation_counts counts;
 };
 
 static inline int64_t mst_backlog_now(const struct mst_engine *engine)
 {
-    return engine->now_ns + engine->backlog->skew_ns;
+    return engine->now_ns;
 }
 
 static inline uint64_t mst_log_end(const struct mst_backlog *b)

@@ -50,11 +50,10 @@ int64_t mst_pod_waits_since(const struct mst_engine *engine, uint32_t pod)
     const int64_t queued_ns = mst_queue_since(engine->queue, pod);
     if (queued_ns == INT64_MIN)
         return INT64_MAX;
-    const int64_t since_ns = queued_ns + engine->backlog->skew_ns;
     if (queued_ns > engine->backlog->takeover_ns || !cond->last_transition.set ||
         !mst_cond_is_wait(cond))
-        return since_ns;
-    return mst_clamped_ns(cond->last_transition.unix_s + 1, since_ns);
+        return queued_ns;
+    return mst_clamped_ns(cond->last_transition.unix_s + 1, queued_ns);
 }
 
 /* The newest pod that starts counts too, or one that never fits would keep all others ahead. */

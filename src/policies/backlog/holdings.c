@@ -159,9 +159,8 @@ static struct mst_holding holding_of(const struct survey *s, const struct item *
     for (uint32_t i = 0; out.service && i < n; i++)
         out.replaced += s->cluster->pods.v[items[i].pod].stands_for != MST_ROW_NONE;
     const int64_t end_s = s->cluster->pods.v[items->pod].runtime.deleted_s;
-    const int64_t ahead_s = s->cluster->holds_dated ? s->cluster->input_ahead_s : 0;
     if (out.kind == MST_HOLDING_RESTART && end_s < INT64_MAX / MST_NS_PER_S)
-        out.until = (struct mst_time){ .unix_s = end_s + ahead_s, .set = true };
+        out.until = (struct mst_time){ .unix_s = end_s, .set = true };
     out.nodes.v = MST_NEW_N(s->arena, struct mst_held_node, MST_MIN(n, s->cluster->nodes.count));
     for (uint32_t i = 0, end = 0; i < n; i = end) {
         while (end < n && mst_str_eq(items[end].node, items[i].node))

@@ -598,9 +598,7 @@ int64_t mst_reservations_deadline(const struct mst_engine *engine)
         return INT64_MAX;
     const int64_t round_ns =
         b->version == b->round_version ? b->round_ns : MST_MIN(b->round_ns, b->retry_ns);
-    const int64_t due_ns =
-        b->changed && b->holders.n ? b->earliest_round_ns : MST_MAX(round_ns, b->earliest_round_ns);
-    return due_ns == INT64_MAX ? due_ns : due_ns - b->skew_ns;
+    return b->changed && b->holders.n ? b->earliest_round_ns : MST_MAX(round_ns, b->earliest_round_ns);
 }
 
 /* Returns whether a reserved node is gone, or no longer accepts its member. */

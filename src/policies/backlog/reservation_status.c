@@ -348,22 +348,16 @@ void mst_reservation_gang_adapted(struct mst_engine *engine, uint32_t row,
 void mst_reservations_load(struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    int64_t newest_s = 0;
+    bool any = false;
     for (uint32_t i = 0; i < c->groups.n; i++)
-        if (mst_str_is(c->groups.v[i].reserved.status, "True"))
-            newest_s = MST_MAX(newest_s, c->groups.v[i].reserved.last_transition.unix_s);
+        any |= mst_str_is(c->groups.v[i].reserved.status, "True");
     for (uint32_t i = 0; i < c->pods.n; i++) {
         const struct mst_pod_row *p = &c->pods.v[i];
-        if (p->reserved && p->group == MST_ROW_NONE && mst_str_is(p->reserved->status, "True"))
-            newest_s = MST_MAX(newest_s, p->reserved->last_transition.unix_s);
+        any |= p->reserved && p->group == MST_ROW_NONE && mst_str_is(p->reserved->status, "True");
     }
-    if (!newest_s || engine->backlog || !engine->config->behaviour.reserve_capacity)
+    if (!any || engine->backlog || !engine->config->behaviour.reserve_capacity)
         return;
-    for (uint32_t i = 0; i < c->pods.n; i++)
-        newest_s = MST_MAX(newest_s, c->pods.v[i].scheduled.last_transition.unix_s);
-    struct mst_backlog *b = mst_backlog_of(engine);
-    b->read_only = true;
-    b->skew_ns = mst_clamped_ns(newest_s, INT64_MAX / 2) - engine->now_ns;
+    mst_backlog_of(engine)->read_only = true;
     mst_reservations_take_over(engine);
     mst_backlog_poll(engine);
 }

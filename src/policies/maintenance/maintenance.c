@@ -28,7 +28,7 @@ struct mst_maintenance {
 
 static int64_t now_of(const struct mst_engine *engine)
 {
-    return engine->now_ns / MST_NS_PER_S + engine->cluster.input_ahead_s;
+    return engine->now_ns / MST_NS_PER_S;
 }
 
 /*
@@ -195,7 +195,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
     if (m->opened)
         return now_ns;
     return m->due_s == INT64_MAX ? INT64_MAX
-                                 : (m->due_s - engine->cluster.input_ahead_s) * MST_NS_PER_S;
+                                 : m->due_s * MST_NS_PER_S;
 }
 
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)

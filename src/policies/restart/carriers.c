@@ -286,7 +286,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 
 /* ---- a new leader ---- */
 
-static void restore(struct mst_engine *engine, int64_t ahead_s)
+static void restore(struct mst_engine *engine)
 {
     struct mst_stored_holds *s = engine->stored_holds;
     if (s->restored || !s->copies.n)
@@ -302,7 +302,7 @@ static void restore(struct mst_engine *engine, int64_t ahead_s)
         if (!newest)
             continue;
         mst_restart_restore(engine, x->on.ns, x->profile, x->message,
-                            MST_MAX(ahead_s, x->written_s - engine->now_ns / MST_NS_PER_S));
+                            MST_MAX(x->written_s - engine->now_ns / MST_NS_PER_S, (int64_t)0));
         struct mst_restart_gang *gang = mst_restart_gang_find(engine, x->on.ns, x->gang);
         if (!gang || !gang->holds.n)
             continue;
@@ -313,29 +313,12 @@ static void restore(struct mst_engine *engine, int64_t ahead_s)
     }
 }
 
-static void take_over(struct mst_engine *engine)
-{
-    restore(engine, 0);
-}
-
-int64_t mst_stored_holds_written_s(const struct mst_engine *engine)
-{
-    const struct mst_stored_holds *s = engine->stored_holds;
-    if (!s)
-        return 0;
-    int64_t newest_s = 0;
-    for (uint32_t i = 0; i < s->copies.n; i++)
-        newest_s = MST_MAX(newest_s, s->copies.v[i].written_s);
-    return newest_s;
-}
-
 void mst_stored_holds_load(struct mst_engine *engine)
 {
     const struct mst_stored_holds *s = engine->stored_holds;
     if (!s || !s->copies.n || s->restored || engine->begun)
         return;
-    engine->cluster.holds_dated = true;
-    restore(engine, engine->cluster.input_ahead_s);
+    restore(engine);
     mst_restart_poll(engine);
 }
 
@@ -363,6 +346,6 @@ const struct mst_policy mst_stored_holds_policy = {
     .group_set = group_set,
     .group_removed = group_removed,
     .other_object = other_object,
-    .take_over = take_over,
+    .take_over = restore,
     .poll = poll,
 };

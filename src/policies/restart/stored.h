@@ -43,9 +43,7 @@ const struct mst_condition *mst_stored_find(const mst_conditions *list,
 struct mst_str mst_stored_by(const struct mst_object *object);
 
 struct mst_engine;
-/* Returns when the newest hold was written, or 0. The input was read no earlier. */
-int64_t mst_stored_holds_written_s(const struct mst_engine *engine);
-/* Restores the holds in an engine that has made no step, by the input's clock. */
+/* Restores the holds in an engine that has made no step. */
 void mst_stored_holds_load(struct mst_engine *engine);
 
 #endif

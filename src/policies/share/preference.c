@@ -160,7 +160,7 @@ int32_t mst_preference_of(void *ctx, struct mst_ref preemptor, uint32_t victim, 
                        (int64_t)unit->position << HEAD_BITS | head);
     if (unit->expired_ns) { /* These fill the upper half of the tier, the longest overdue first. */
         const int64_t overdue_s =
-            mst_time_limits_now(r) / MST_NS_PER_S - unit->expired_ns / MST_NS_PER_S;
+            r->engine->now_ns / MST_NS_PER_S - unit->expired_ns / MST_NS_PER_S;
         const int64_t place = TIER_SIZE / 4 - MST_MIN(overdue_s + 1, TIER_SIZE / 8);
         return in_tier(TIER_DISPLACED, 4 * place + (unit->needs == MST_NO_UNIT) + head);
     }

@@ -159,7 +159,7 @@ static int64_t expires_for(struct mst_reclaim *r, const struct mst_ledger *l,
                           mst_unit_covered(mst_unit_of_pod(r, pod), MST_BOUND_BACKED);
         return kept ? MST_EVICTABLE_NEVER : MST_EVICTABLE_NOW;
     }
-    return p->clock.end_ns ? p->clock.end_ns : mst_time_limits_now(r) + mst_time_limit_of(r, pod);
+    return p->clock.end_ns ? p->clock.end_ns : r->engine->now_ns + mst_time_limit_of(r, pod);
 }
 
 static bool limits_time(void *ctx)

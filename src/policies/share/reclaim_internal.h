@@ -117,7 +117,7 @@ struct mst_reclaim {
     struct {
         int64_t next_ns;
         uint32_t warned_cycle;
-        bool dated;   /* The clocks of jobs go by the time of a snapshot. */
+        bool dated;   /* The input is a snapshot, so no start is recorded. */
         bool used;    /* Some queue has had a time limit. */
         bool changed; /* The waiting jobs have not seen some expiry yet. */
         bool any_expired;
@@ -210,17 +210,6 @@ bool mst_standing_reaches_out(struct mst_reclaim *r, const struct mst_standing *
 
 /* ---- time_limits.c ---- */
 
-/* Returns how far the clocks of jobs are ahead of the engine's. The bound keeps sums in range. */
-static inline int64_t mst_time_limits_ahead_ns(const struct mst_reclaim *r)
-{
-    const int64_t ahead_s = r->limits.dated ? r->engine->cluster.input_ahead_s : 0;
-    return MST_MIN(ahead_s, INT64_MAX / 4 / MST_NS_PER_S) * MST_NS_PER_S;
-}
-/* Returns the time by which the clocks of jobs go. */
-static inline int64_t mst_time_limits_now(const struct mst_reclaim *r)
-{
-    return r->engine->now_ns + mst_time_limits_ahead_ns(r);
-}
 /* Returns the limit that the pod has or would start with, or 0. */
 int64_t mst_time_limit_of(struct mst_reclaim *r, uint32_t pod);
 void mst_time_limits_read(struct mst_pod_row *p, const struct mst_pod *pod);

@@ -111,7 +111,7 @@ static void add_member(const struct mst_reclaim *r, uint32_t pod, struct job *jo
         p->runtime.first_start_ns ? p->runtime.first_start_ns : mst_pod_bound_at(p);
     job->start_ns =
         least(job->start_ns,
-              p->clock.start_ns ? p->clock.start_ns : first_ns + mst_time_limits_ahead_ns(r));
+              p->clock.start_ns ? p->clock.start_ns : first_ns);
     job->declared_ns = least(least(job->declared_ns, job->shown_declared_ns), p->clock.declared_ns);
     job->reported |= p->clock.expired;
 }
@@ -155,7 +155,7 @@ static void set_clock(struct mst_reclaim *r, uint32_t pod, int64_t max_ns, struc
         .start_ns = job->start_ns,
         .declared_ns = job->declared_ns,
         .end_ns = end_ns,
-        .expired = end_ns && end_ns <= mst_time_limits_now(r),
+        .expired = end_ns && end_ns <= r->engine->now_ns,
         .recorded = old.recorded && old.declared_ns == job->declared_ns,
     };
     r->limits.changed |= old.expired != p->clock.expired || (old.end_ns && old.end_ns != end_ns);
@@ -225,12 +225,12 @@ void mst_time_limits_poll(struct mst_engine *engine)
         struct mst_leaf_units *units = &r->leaves.v[leaf];
         const uint64_t generation = l->accounts[leaf].usage_generation + 1;
         if (units->dated_generation != generation ||
-            (units->expiry_ns && units->expiry_ns <= mst_time_limits_now(r)))
+            (units->expiry_ns && units->expiry_ns <= r->engine->now_ns))
             review_leaf(r, l, leaf);
         units->dated_generation = generation;
         if (units->expiry_ns)
             r->limits.next_ns =
-                MST_MIN(r->limits.next_ns, units->expiry_ns - mst_time_limits_ahead_ns(r));
+                MST_MIN(r->limits.next_ns, units->expiry_ns);
         r->limits.any_expired |= units->expired_pods > 0;
     }
 }
@@ -241,7 +241,7 @@ void mst_time_limits_load(struct mst_engine *engine)
     if (!r || !r->rule.limits_time(r))
         return;
     r->limits.dated = true;
-    const int64_t now_ns = mst_time_limits_now(r);
+    const int64_t now_ns = r->engine->now_ns;
     for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++) {
         struct mst_pod_row *p = &engine->cluster.pods.v[pod];
         if (p->live && p->assigned && p->start_time.set)

@@ -129,5 +129,7 @@ bool mst_client_unsent(const struct mst_request_handle *handle);
 
 /* Requests that are sent or wait to be. */
 uint32_t mst_client_pending(const struct mst_client *client);
+/* Returns the present in Unix seconds, by the server's clock if an answer has shown it. */
+int64_t mst_client_server_time(const struct mst_client *client);
 
 #endif

@@ -14,6 +14,7 @@
 
 #include "client/answer.h"
 #include "client/client_internal.h"
+#include "client/clock.h"
 #include "credentials/curl_help.h"
 
 enum {
@@ -62,6 +63,22 @@ static size_t take_body(char *bytes, size_t size, size_t n, void *ctx)
     return count;
 }
 
+static void note_date(struct mst_client *client, const char *text, size_t count)
+{
+    char date[64];
+    snprintf(date, sizeof(date), "%.*s", (int)MST_MIN(count, sizeof(date) - 1), text);
+    const int64_t server_s = curl_getdate(date, NULL);
+    client->dated = true;
+    client->ahead_s = server_s > 0 ? server_s - mst_wall_now() / MST_NS_PER_S : 0;
+}
+
+int64_t mst_client_server_time(const struct mst_client *client)
+{
+    enum { ROUNDING_S = 2 }; /* The header has whole seconds, and took time to arrive. */
+    return mst_wall_now() / MST_NS_PER_S +
+           (MST_MAX(client->ahead_s, -client->ahead_s) > ROUNDING_S ? client->ahead_s : 0);
+}
+
 static size_t take_header(char *bytes, size_t size, size_t n, void *ctx)
 {
     struct mst_request_handle *r = ctx;
@@ -82,6 +99,8 @@ static size_t take_header(char *bytes, size_t size, size_t n, void *ctx)
     if (count > 12 && (bytes[0] == 'R' || bytes[0] == 'r') &&
         strncasecmp(bytes, "retry-after:", 12) == 0)
         r->retry_after = true;
+    if (!r->client->dated && count > 5 && strncasecmp(bytes, "date:", 5) == 0)
+        note_date(r->client, bytes + 5, count - 5);
     if (r->spec.idle_ms > 0)
         r->last_ns = mst_client_now_ns();
     return count;

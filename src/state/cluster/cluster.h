@@ -359,11 +359,7 @@ struct mst_cluster {
 
     const struct mst_refusals *refusals; /* It is borrowed, and may be NULL (refusals.h). */
 
-    /* The input's clock minus the engine's. Only a driver that reads a snapshot sets it. */
-    int64_t input_ahead_s;
-
     bool has_maintenance; /* Some node may have a closing time or such a condition. */
-    bool holds_dated;     /* Restart holds go by the input's clock; in a timeline they do not. */
     struct mst_stay stay; /* The stay of the job in the current trial. */
 
     MST_VEC(struct mst_undo) undo;
