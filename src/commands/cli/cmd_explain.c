@@ -119,9 +119,9 @@ static bool is_represented(const struct explaining *x, struct mst_ref entity)
 static struct mst_job_printing printing_of(struct explaining *x, struct mst_ref entity,
                                            struct mst_arena *arena)
 {
-    struct mst_job_printing how = { .scenario = &x->setup.scenario,
-                                    .colours = x->colours,
-                                    .wide = x->wide };
+    struct mst_job_printing how = {
+        .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide, .brief = !x->wide
+    };
     if (!mst_ref_is_group(entity))
         how.equal = mst_equal_pods_names(&x->equal, entity.row, arena);
     return how;
@@ -144,6 +144,7 @@ static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
     mst_buf_printf(key, "%.*s\n%.*s\n%.*s\n%.*s\n%.*s\n%.*s", MST_ARG(e->ns), MST_ARG(e->cause),
                    MST_ARG(s->advice), MST_ARG(s->reported), MST_ARG(s->forecast.text),
                    MST_ARG(e->notes));
+    mst_buf_printf(key, "\n%.*s\n%.*s", MST_ARG(s->start.text), MST_ARG(s->evicted));
     for (uint32_t i = 0; i < e->fixes.n; i++)
         fix_key(&e->fixes.v[i], key);
     for (uint32_t i = 0; i < e->classes.n; i++)
@@ -242,8 +243,10 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
     print_explanation(x, &e,
-                      &(struct mst_job_printing){
-                          .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide });
+                      &(struct mst_job_printing){ .scenario = &x->setup.scenario,
+                                                  .colours = x->colours,
+                                                  .wide = x->wide,
+                                                  .brief = !x->wide });
     x->hold_shown[hold - x->diagnosis.holds.v] = true;
     x->pending += !hold->deliberate;
 }
@@ -257,8 +260,10 @@ static void explain_ended(struct explaining *x)
                                      mst_facts_find(&x->diagnosis.facts, ns, x->target.name), &e))
         return;
     print_explanation(x, &e,
-                      &(struct mst_job_printing){
-                          .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide });
+                      &(struct mst_job_printing){ .scenario = &x->setup.scenario,
+                                                  .colours = x->colours,
+                                                  .wide = x->wide,
+                                                  .brief = !x->wide });
     x->pending += e.situation.advice.n > 0;
 }
 
@@ -569,6 +574,7 @@ static int answer(struct explaining *x)
     mst_diagnosis_init(&x->diagnosis,
                        &(struct mst_diagnosis_options){ .run = &x->run,
                                                         .now_s = x->setup.scenario.start_s,
+                                                        .forecasts = true,
                                                         .named = !x->target.any });
     if (!scores && !preempts)
         mst_diagnosis_attempt(&x->diagnosis);
@@ -648,7 +654,7 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "text|table|wide|json",
-      .help = "output format (default text, also called table); wide keeps all that repeats,\n"
+      .help = "output format (default text, also called table); wide has every detail,\n"
               "and json is one line per object" },
 };
 
@@ -657,7 +663,9 @@ const struct mst_command mst_command_explain = {
     .summary = "why a pod or a group is pending, and what would change that",
     .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
     .about =
-        "Prints the cause, then remedies, least disruptive first, then the reason of each node.\n"
+        "Prints the cause, the expected start (see muster forecast) and up to three remedies, "
+        "least\n"
+        "disruptive first. -o wide adds all remedies, the queue, and the reason of each node.\n"
         "Changes of pods and nodes are tried in memory, unless marked \"not verified\". Advice on\n"
         "queues, quotas and other components is not tried. Nothing is written to the cluster.\n"
         "\n"

@@ -255,8 +255,8 @@ static int print_result(struct simulation *s)
         break;
     case OUT_EFFECTS:
         mst_effect_lines_flush(&s->lines, &s->out);
-        mst_effects_end_print(s->run.cycle, s->run.end_ns - s->run.clock.start_ns, &s->run.leftovers,
-                              &s->out);
+        mst_effects_end_print(s->run.cycle, s->run.end_ns - s->run.clock.start_ns,
+                              &s->run.leftovers, &s->out);
         break;
     }
     const struct mst_workload_filter all = { .scope.all = true };

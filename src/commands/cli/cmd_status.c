@@ -56,7 +56,7 @@ static bool needs_run(const struct mst_setup *setup)
 }
 
 /* Usage, shares and levels are the engine's, so it loads the objects; it attempts nothing. */
-static int show_with_engine(struct mst_setup *setup, const struct mst_args *args)
+static int show_with_engine(struct mst_setup *setup, const struct mst_args *args, bool times)
 {
     const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
     struct mst_extender_client *client = NULL;
@@ -66,10 +66,11 @@ static int show_with_engine(struct mst_setup *setup, const struct mst_args *args
     int code = mst_snapshot_run_init(&world, setup, args, &client);
     if (!code) {
         mst_run_load(&world);
-        mst_diagnosis_init(&diagnosis,
-                           &(struct mst_diagnosis_options){ .run = needs_run(setup) ? &world : NULL,
-                                                            .server = &world.server,
-                                                            .now_s = setup->scenario.start_s });
+        mst_diagnosis_init(&diagnosis, &(struct mst_diagnosis_options){
+                                           .run = needs_run(setup) || times ? &world : NULL,
+                                           .forecasts = times,
+                                           .server = &world.server,
+                                           .now_s = setup->scenario.start_s });
         list.run = &world;
         mst_status_collect_facts(&list, &diagnosis, &scope);
         code = show(&list, setup, args);
@@ -93,7 +94,7 @@ static int run(const struct mst_args *args)
     int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
     const bool shows_domains = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
     if (!code && (shows_domains || needs_run(&setup))) {
-        code = show_with_engine(&setup, args);
+        code = show_with_engine(&setup, args, shows_domains);
     } else if (!code) {
         struct mst_status_list list = { 0 };
         const struct mst_ns_scope scope = mst_scope_of(&setup.live, args);
@@ -115,8 +116,8 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json|yaml",
-      .help = "output format (default table); wide adds priority, workload, nodes,\n"
-              "and the topology domains and GPU models that each group spans" },
+      .help = "output format (default table); wide adds the expected start, priority, workload,\n"
+              "nodes, and the topology domains and GPU models that each group spans" },
 };
 
 const struct mst_command mst_command_status = {

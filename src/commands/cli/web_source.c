@@ -76,8 +76,9 @@ static void state_describe(struct mst_web_state *state, const struct mst_web_sou
     MST_AUTO(mst_arena) arena = { 0 };
     const int64_t now_s = state->setup.scenario.start_s;
     mst_run_load(&state->run);
-    mst_diagnosis_init(&state->diagnosis,
-                       &(struct mst_diagnosis_options){ .run = &state->run, .now_s = now_s });
+    mst_diagnosis_init(&state->diagnosis, &(struct mst_diagnosis_options){ .run = &state->run,
+                                                                           .now_s = now_s,
+                                                                           .forecasts = true });
     const struct mst_cluster *cluster = mst_engine_cluster(state->run.engine);
     const struct mst_equal_pods equal = mst_equal_pods_of(cluster, &state->setup.scenario, &arena);
     const uint32_t rows = cluster->pods.n;

@@ -12,6 +12,7 @@
 #define MST_DIAGNOSIS_H
 
 #include "diagnosis/facts.h"
+#include "forecast/starts.h"
 #include "manifest/stalls.h"
 #include "sim/run.h"
 
@@ -67,6 +68,7 @@ struct mst_diagnosis_options {
     struct mst_apiserver *server; /* without a run: no forecasts and no explanations */
     int64_t now_s;                /* ages count to it */
     bool simulation;              /* see mst_facts_init */
+    bool forecasts;               /* Explanations get the expected start. It needs a run. */
     bool named; /* The user asks about one job, so old failures and pods outside gangs count. */
 };
 
@@ -96,6 +98,7 @@ struct mst_diagnosis {
     } published;
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
+    struct mst_starts *starts;
     struct mst_sums *sums;
     bool attempted;
 };
@@ -136,6 +139,11 @@ bool mst_diagnosis_is_pending(struct mst_diagnosis *d, struct mst_ref entity);
 
 /* After mst_diagnosis_attempt. The first call for a hold may load the cluster a second time. */
 const struct mst_forecast *mst_hold_forecast(struct mst_diagnosis *d, struct mst_hold *hold);
+
+/* Returns NULL without the option `forecasts`, or without nodes. The first call loads a copy. */
+struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d);
+/* Returns NULL unless the job waits for a team queue or for nodes, and there is a forecast. */
+const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity);
 
 /* mst_run_explain with the facts applied and out->situation set. After mst_diagnosis_attempt. */
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,

@@ -65,8 +65,6 @@ void mst_find_stopped(struct mst_diagnosis *d);    /* layer_teams.c */
 
 /* Adds the holders to the explanation of a job that a team queue stops, and judges its wait. */
 void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct mst_explanation *e);
-/* The team queue of a pod or a root group of the run; absent if it has none. */
-struct mst_str mst_diagnosis_queue_of(const struct mst_diagnosis *d, struct mst_ref entity);
 
 /* Each adds to the explanation of pods that do not fit. `index` is that of a stored pending pod. */
 void mst_note_dedicated(const struct mst_diagnosis *d, mst_sym scheduler, struct mst_arena *arena,
@@ -80,6 +78,20 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
                             struct mst_explanation *e);
 void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
                     struct mst_explanation *e); /* ahead.c */
+
+/* ---- start.c ---- */
+
+/* Returns the waiting jobs that would take new capacity before that one. */
+mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,
+                              struct mst_arena *arena);
+void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
+                    struct mst_explanation *e);
+
+/* ---- rules.c ---- */
+
+/* `start` may be NULL. */
+void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct mst_start *start,
+                    struct mst_arena *arena, struct mst_explanation *e);
 
 /* ---- faults.c ---- */
 
@@ -136,6 +148,9 @@ struct mst_victim_log {
 void mst_victim_log_run(struct mst_victim_log *evictions, struct mst_run *run);
 bool mst_victim_is_for(const struct mst_logged_victim *eviction, const struct mst_cluster *c,
                        struct mst_ref entity);
+/* Returns when and for whom the cluster last evicted a pod of the workload, or an absent span. */
+struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload,
+                                 struct mst_arena *arena);
 void mst_victim_log_done(struct mst_victim_log *evictions);
 
 /* ---- forecast.c ---- */

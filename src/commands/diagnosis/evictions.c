@@ -1,5 +1,5 @@
 /*
- * evictions.c - records which attempt of a run evicts which pods.
+ * evictions.c - which attempt of a run evicts which pods, and what the cluster has evicted.
  */
 #include "cluster/movable.h"
 #include "diagnosis/diagnosis_internal.h"
@@ -52,4 +52,20 @@ void mst_victim_log_done(struct mst_victim_log *evictions)
     mst_vec_done(&evictions->list);
     mst_vec_done(&evictions->attempts);
     mst_arena_done(&evictions->arena);
+}
+
+struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload,
+                                 struct mst_arena *arena)
+{
+    if (workload == MST_WORKLOAD_NONE)
+        return MST_STR_NONE;
+    const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
+    const struct mst_failure_event *last =
+        plan ? mst_evidence_eviction(&d->scenario->evidence, plan, 0) : NULL;
+    if (!last)
+        return MST_STR_NONE;
+    MST_AUTO(mst_buf) at = { 0 };
+    mst_time_print(last->at_s, 0, &at);
+    return mst_arena_printf(arena, "at %.*s: %s", MST_ARG(at),
+                            mst_evidence_quote(MST_STR(""), last->message, arena).p);
 }

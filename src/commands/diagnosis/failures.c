@@ -170,6 +170,16 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
     hold->short_cause = mst_evidence_quote(MST_STR("has failed"), reason, &d->arena);
     hold->cause = mst_evidence_quote(MST_STR("has failed"), said, &d->arena);
     hold->advice = MST_STR("it will not run again unless you create it anew");
+    const struct mst_str evicted = mst_last_eviction(d, workload, &d->arena);
+    if (evicted.n && (!f || f->end.disrupted) && mst_str_is(reason, "BackoffLimitExceeded")) {
+        hold->short_cause = TEXT(d, "%s, after an eviction", hold->short_cause.p);
+        hold->cause = TEXT(d, "%s; it was evicted %s", hold->cause.p, evicted.p);
+        hold->advice = TEXT(d,
+                            "%s; give it a podFailurePolicy that ignores DisruptionTarget, so "
+                            "that evictions do not count as failures",
+                            hold->advice.p);
+        return;
+    }
     if (!f)
         return;
     hold->short_cause = TEXT(d, "%s, after %s", hold->short_cause.p, f->end.brief.p);

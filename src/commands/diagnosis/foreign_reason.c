@@ -3,6 +3,7 @@
  *
  * Its report becomes the cause. muster adds only what the input shows about it.
  */
+#include "cluster/nominees.h"
 #include "diagnosis/queues_internal.h"
 
 #define POOL "kai.scheduler/node-pool"
@@ -57,6 +58,9 @@ static struct mst_str advice_for(struct mst_diagnosis *d, const struct mst_pod *
     if (strstr(reason, "scheduler-enforced node affinity"))
         return MST_STR("that scheduler uses only nodes with certain labels (dedicatedNodes or "
                        "addedAffinity); unless they have changed since, pass its --config");
+    if (strstr(reason, mst_nominee_texts[MST_NOMINEE_RESTART].reason))
+        return MST_STR("wait some minutes: muster holds those nodes for a job that has lost its "
+                       "pods, and frees them unless that job returns");
     if (strcasestr(reason, "queue") || strcasestr(reason, "quota"))
         return about_queue(d, pod, reason).advice;
 

@@ -118,7 +118,8 @@ static void enter_pod(const struct mst_foreign_sums *s, const struct mst_pod *po
         /* As team queues, they also count pods without such a PodGroup. */
         const uint32_t row =
             mst_cluster_pod(mst_engine_cluster(run->engine), pod->meta.namespace_, pod->meta.name);
-        m.queue = row == MST_ROW_NONE ? m.queue : mst_diagnosis_queue_of(s->d, mst_pod_ref(row));
+        m.queue =
+            row == MST_ROW_NONE ? m.queue : mst_share_leaf_name(run->engine, mst_pod_ref(row));
     }
     if (!m.queue.n)
         return;

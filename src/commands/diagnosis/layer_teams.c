@@ -154,14 +154,3 @@ void mst_find_stopped(struct mst_diagnosis *d)
             hold_pod(d, i, entity, t);
     }
 }
-
-struct mst_str mst_diagnosis_queue_of(const struct mst_diagnosis *d, struct mst_ref entity)
-{
-    struct mst_engine *engine = d->options.run->engine;
-    const uint32_t leaf =
-        mst_share_is_on(engine) ? mst_share_leaf_of(engine, entity) : MST_TEAM_NONE;
-    if (leaf == MST_TEAM_NONE)
-        return MST_STR_NONE;
-    const struct mst_team_tree *tree = mst_team_store_tree(mst_share_store(engine));
-    return mst_sym_str(tree->syms, tree->teams.v[leaf].name);
-}

@@ -240,8 +240,9 @@ static void find_victims(struct mst_diagnosis *d, struct mst_ref entity, struct 
         const struct mst_meta *pod = &d->server->served.v[victim->victim].object.u.meta;
         const uint32_t row = mst_cluster_pod(c, pod->namespace_, pod->name);
         const struct mst_str queue =
-            row == MST_ROW_NONE ? MST_STR_NONE : mst_diagnosis_queue_of(d, mst_pod_ref(row));
-        if (queue.n && !mst_str_eq(queue, mst_diagnosis_queue_of(d, entity)))
+            row == MST_ROW_NONE ? MST_STR_NONE
+                                : mst_share_leaf_name(d->options.run->engine, mst_pod_ref(row));
+        if (queue.n && !mst_str_eq(queue, mst_share_leaf_name(d->options.run->engine, entity)))
             add_once(&s->reclaimed_from, queue);
     }
 }
@@ -469,6 +470,9 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
     if (!pod && t.stored)
         pod = mst_facts_object(&d->facts, t.stored - 1);
     mst_note_path(d, hold, pod, arena, e);
+    if (t.stored && !e->feasible)
+        e->situation.evicted =
+            mst_last_eviction(d, mst_diagnosis_workload_of(d, t.stored - 1), arena);
     const struct mst_job_failure *failure =
         t.last ? mst_recent_failure(d, &d->server->served.v[t.last - 1].object.u.meta) : NULL;
     if (failure && !mst_str_contains(e->cause, mst_arena_str(arena, failure->pod->u.meta.name).p))
@@ -481,7 +485,11 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     struct mst_hold *hold = mst_hold_of_entity(d, entity);
     if (hold)
         (void)mst_hold_forecast(d, hold);
+    const struct mst_start *start = mst_diagnosis_start(d, entity);
+    if (start)
+        d->options.run->ahead = mst_find_ahead(d, start, arena);
     mst_run_explain(d->options.run, entity, arena, out);
+    d->options.run->ahead.n = 0;
     /* Attempts on the virtual clock have lost the order in which the cluster's jobs wait. */
     for (uint32_t i = 0; out->team.place.position && i < d->positions.n; i++) {
         const struct mst_ref job = d->positions.v[i].entity;
@@ -489,6 +497,9 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
             out->team.place = d->positions.v[i];
     }
     apply_with_evidence(d, entity, hold, arena, out);
+    mst_note_rules(d, entity, start, arena, out);
+    if (start)
+        mst_note_start(d, start, arena, out);
     mst_explain_unremedied(out);
 }
 

@@ -220,6 +220,12 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
         message = reserved->message;
         group->estimated_start = mst_reservation_estimate(message);
     }
+    if (group->estimated_start.n) { /* The plan leaves out what the forecast knows. */
+        const char *rest = memchr(message.p, ';', message.n);
+        message =
+            mst_arena_printf(&list->arena, "nodes are reserved for it%.*s",
+                             rest ? (int)(message.p + message.n - rest) : 0, rest ? rest : "");
+    }
     if (group->quorum_bound >= minimum)
         set_state(group, "Partial", MST_STYLE_BAD, message);
     else if (group->gang.in[MST_STATE_LIVE])
@@ -547,6 +553,23 @@ static void collect_teams(struct mst_status_list *list, const struct mst_run *ru
     }
 }
 
+static void collect_starts(struct mst_status_list *list, const struct mst_ns_scope *scope)
+{
+    struct mst_starts *starts = list->pending ? mst_diagnosis_starts(list->diagnosis) : NULL;
+    if (!starts)
+        return;
+    list->forecast = mst_forecast_list(list->diagnosis, starts, scope, &list->arena);
+    MST_EACH_ITEM (group, list->groups) {
+        const struct mst_start *start =
+            mst_start_of(starts, group->composite ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP,
+                         group->ns, group->name);
+        if (start && (!group->blocker || group->blocker->layer == MST_LAYER_TEAM_QUEUE))
+            group->expected_start = mst_start_time(start, &list->arena);
+        if (group->estimated_start.n && group->expected_start.n)
+            group->estimated_start = group->expected_start;
+    }
+}
+
 void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis *d,
                               const struct mst_ns_scope *scope)
 {
@@ -574,6 +597,7 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
         if (!hold->dormant && hold->layer != MST_LAYER_GATES && mst_scope_has(scope, hold->ns))
             mst_vec_push(&list->blocked, hold);
     }
+    collect_starts(list, scope);
 }
 
 static void discard_event(void *ctx, const struct mst_event *event)

@@ -10,6 +10,7 @@
 
 #include "api/availability.h"
 #include "diagnosis/diagnosis.h"
+#include "inspect/forecast_list.h"
 #include "inspect/gangs.h"
 #include "inspect/scope.h"
 #include "sim/apiserver.h"
@@ -33,6 +34,7 @@ struct mst_group_status {
     const char *health;           /* of a gang that has started, else NULL */
     struct mst_str health_message;
     struct mst_str estimated_start; /* RFC 3339; absent without a reservation */
+    struct mst_str expected_start;  /* RFC 3339; absent without a forecast */
     const char *state;
     mst_style style;
     struct mst_str message;
@@ -73,6 +75,7 @@ struct mst_status_list {
     struct mst_queues_view teams;             /* only with a run */
     MST_VEC(const struct mst_hold *) blocked; /* jobs, except those that only have gates */
     MST_LIST(struct mst_waiting_job) waiting; /* They are sorted by queue and position. */
+    struct mst_forecast_list forecast;        /* only if the diagnosis forecasts */
     struct mst_diagnosis *diagnosis;
     struct mst_status_source *source;  /* what the list has made for itself, or NULL */
     const struct mst_forest_row *rows; /* the groups in tree order */

@@ -284,6 +284,10 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
     print_lone_jobs(list, wide, colours, out);
     print_blocked(list, wide, colours, out);
     print_waiting(list, wide, colours, out);
+    if (list->forecast.timed) {
+        mst_buf_text(out, "\nExpected starts:\n");
+        mst_forecast_list_print(&list->forecast, false, colours, out);
+    }
     if (list->teams.source) {
         mst_buf_char(out, '\n');
         mst_queues_print(&list->teams, (struct mst_queues_printing){ colours, wide, true }, out);
@@ -333,6 +337,7 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
         mst_jw_put_nonempty(w, "layer", mst_str_of(mst_layer_name(group->blocker->layer)));
     if (group->estimated_start.n)
         mst_jw_put_nonempty(w, "estimatedStart", group->estimated_start);
+    mst_jw_put_nonempty(w, "expectedStart", group->expected_start);
     if (group->health) {
         mst_jw_put_nonempty(w, "health", mst_str_of(group->health));
         mst_jw_put_nonempty(w, "healthMessage", group->health_message);
@@ -446,6 +451,10 @@ void mst_status_json(struct mst_status_list *list, int64_t now_s, struct mst_buf
         waiting_json(list, &w);
     }
     blocked_json(list, &w);
+    if (list->forecast.jobs.n) {
+        mst_jw_key(&w, "forecast");
+        mst_forecast_list_json(&list->forecast, &w);
+    }
     mst_jw_put_object(&w, "podsWithoutGroup");
     mst_jw_put_int(&w, "unschedulable", list->lone_unschedulable);
     mst_jw_put_int(&w, "gated", list->lone_gated);

@@ -157,7 +157,8 @@ void mst_apiserver_workloads_init(struct mst_apiserver *server)
     for (uint32_t i = 0; i < scenario->workloads.n; i++) {
         const struct mst_workload_doc *w = &scenario->workloads.v[i];
         const bool daemon = w->plan.sets.n && w->plan.sets.v[0].identity == MST_PODS_PER_NODE;
-        schedule(server, daemon ? APPLY_DAEMON_SET : APPLY, i, server->clock->start_ns + w->arrive_ns);
+        schedule(server, daemon ? APPLY_DAEMON_SET : APPLY, i,
+                 server->clock->start_ns + w->arrive_ns);
         if (w->delete_ns != MST_NEVER)
             schedule(server, DELETE, w->id, server->clock->start_ns + w->delete_ns);
         if (w->faults.fail_ns)

@@ -8,6 +8,7 @@
 
 #include "api/unmodelled.h"
 #include "base/sort.h"
+#include "cluster/runtime.h"
 #include "codec/doc.h"
 
 #define PROTECTION "scheduling.k8s.io/podgroup-protection"
@@ -188,13 +189,25 @@ void mst_apiserver_finish(struct mst_apiserver *server, struct mst_served *serve
         return;
     /* Without run-for, the deadline is all that is known of how long a workload's pods need. */
     const struct mst_scenario_doc *doc =
-        served->arena ? NULL : &server->scenario->docs.v[served->doc];
+        served->arena || server->without_timeline ? NULL : &server->scenario->docs.v[served->doc];
     const bool late =
         doc && deadline_of(served) < doc->run_ns &&
         (doc->run_ns != MST_NEVER || !doc->generated || server->scenario->api.upstream);
     served->object.u.pod.status.phase =
         mst_sym_of_text(server->syms, late ? "Failed" : "Succeeded");
     mst_apiserver_ended(server, served);
+}
+
+void mst_apiserver_drop_timeline(struct mst_apiserver *server)
+{
+    mst_heap_clear(&server->due_heap);
+    server->without_timeline = true;
+}
+
+void mst_apiserver_finish_at(struct mst_apiserver *server, const struct mst_served *pod,
+                             int64_t at_ns)
+{
+    schedule_for(server, pod, MST_DUE_FINISH, at_ns);
 }
 
 /* A pod that was already terminating on a node that is not ready stays as overdue as it was. */
@@ -281,13 +294,28 @@ static bool has_node(const struct mst_object *object)
            object->u.pod.spec.node_name != MST_SYM_EMPTY;
 }
 
+/* Returns how long a stored pod has run when the input is read. */
+static int64_t head_start(const struct mst_apiserver *server, const struct mst_served *served)
+{
+    const struct mst_time start = served->object.u.pod.status.start_time;
+    if (!served->came_bound || !start.set ||
+        server->scenario->docs.v[served->doc].origin == MST_DOC_WRITTEN)
+        return 0;
+    return server->clock->start_ns - mst_clamped_ns(start.unix_s, server->clock->start_ns);
+}
+
 /* The pod has a node from now on: its run begins. */
 void mst_apiserver_started(struct mst_apiserver *server, struct mst_served *served)
 {
     int64_t run_ns = MST_MIN(server->scenario->docs.v[served->doc].run_ns, deadline_of(served));
     served->bound_ns = server->clock->now_ns;
-    if (run_ns != MST_NEVER && !served->arena)
+    if (server->without_timeline)
+        return;
+    if (run_ns != MST_NEVER && !served->arena) {
+        /* What is overdue still runs at the start, as the input says. */
+        run_ns = MST_MAX(run_ns - head_start(server, served), MST_MIN(run_ns, MST_NS_PER_S));
         schedule_for(server, served, MST_DUE_FINISH, served->bound_ns + run_ns);
+    }
     mst_faults_started(server, served);
 }
 

@@ -120,6 +120,7 @@ struct mst_apiserver {
     MST_VEC(uint32_t) unused; /* entries of `served` that the feed gave back */
     uint64_t resource_version;
     bool ends_at_once;       /* deleted pods go without their grace period */
+    bool without_timeline;   /* see mst_apiserver_drop_timeline */
     bool ends_terminating;   /* see mst_apiserver_end_terminating */
     uint64_t change_count;   /* changes that may matter to a decision: all but status patches */
     uint32_t claims_checked; /* So many of `served` were looked at for claims. */
@@ -141,6 +142,11 @@ void mst_apiserver_done(struct mst_apiserver *server);
 void mst_apiserver_end_terminating(struct mst_apiserver *server);
 /* Whether the next thing due is the end of such a pod. */
 bool mst_apiserver_next_ends_terminating(const struct mst_apiserver *server);
+
+/* Drops all that is still due. From now on, a pod runs until mst_apiserver_finish_at says. */
+void mst_apiserver_drop_timeline(struct mst_apiserver *server);
+void mst_apiserver_finish_at(struct mst_apiserver *server, const struct mst_served *pod,
+                             int64_t at_ns);
 
 /* When something happens next by itself; MST_NEVER: nothing will. */
 int64_t mst_apiserver_next(const struct mst_apiserver *server);

@@ -349,6 +349,8 @@ static void load_stored(struct mst_run *run)
     mst_placeholders_load(run->engine);
     mst_successes_load(run->engine);
     mst_stored_holds_load(run->engine);
+    if (run->options.forecasts)
+        return;
     if (scenario->has_stored_pods && scenario->evidence.now_s)
         mst_time_limits_load(run->engine);
     mst_reservations_load(run->engine);
@@ -465,7 +467,8 @@ static void end(struct mst_run *run)
 {
     run->end_ns = run->clock.now_ns;
     mst_uses_take(&run->uses, mst_engine_cluster(run->engine));
-    mst_leftovers_collect(run->engine, &run->leftovers);
+    if (!run->options.forecasts)
+        mst_leftovers_collect(run->engine, &run->leftovers);
 }
 
 void mst_run_go(struct mst_run *run)
@@ -474,7 +477,8 @@ void mst_run_go(struct mst_run *run)
     for (;;) {
         int64_t before_ns = run->clock.now_ns;
         bool any = world(run);
-        if (!run->step_count && mst_apiserver_next(&run->server) == MST_NEVER) {
+        if (!run->step_count && !run->options.forecasts &&
+            mst_apiserver_next(&run->server) == MST_NEVER) {
             run->snapshot = true;
             if (!run->options.recorder) /* a replay could not repeat it */
                 load_stored(run);

@@ -29,6 +29,7 @@ struct mst_run_options {
     uint32_t attempts_max; /* of one entity; 0: no limit */
     bool ends_at_once;     /* deleted pods go without their grace period */
     bool moves_nothing;    /* consolidation begins no move */
+    bool forecasts;        /* The engine takes over as a new leader would (forecast/starts.h). */
     bool times_steps;      /* It measures each step; no decision depends on that. */
     bool skips_repeats;    /* See mst_engine_repeat; nothing may record or show the attempts. */
     bool attempts_soft;    /* the limit counts only once nothing more can change */
@@ -91,6 +92,7 @@ struct mst_run {
     /* A command that lists jobs sets this, so that its explanations share one budget. */
     bool limits_remedies;
     int64_t remedy_steps; /* All explanations so far took this many. */
+    mst_jobs_ahead ahead; /* See catalog.h. The caller of mst_run_explain may set it. */
     struct mst_endings endings;
     uint64_t endings_stamp; /* It tells the state that they were found in. */
 };

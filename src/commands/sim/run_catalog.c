@@ -121,9 +121,14 @@ static const char *selector_source(void *ctx, const struct mst_catalog_entry *po
 
 struct mst_catalog mst_run_catalog(struct mst_run *run)
 {
-    const struct mst_catalog catalog = {
-        run, find, next, job, cannot_start, selector_source, .endings = &run->endings
-    };
+    const struct mst_catalog catalog = { run,
+                                         find,
+                                         next,
+                                         job,
+                                         cannot_start,
+                                         selector_source,
+                                         .endings = &run->endings,
+                                         .ahead = run->ahead };
     const uint64_t stamp = run->server.change_count + run->step_count + 1;
     if (run->endings_stamp != stamp)
         mst_endings_find(run->engine, &catalog, &run->endings);

@@ -44,6 +44,16 @@ struct mst_forecast {
 /* Sets the text from the counts. `cause` is why some pods do not fit; it may be absent. */
 void mst_forecast_describe(struct mst_forecast *f, struct mst_str cause, struct mst_arena *arena);
 
+/* What the forecast says of a job (forecast/starts.h). Without `text`, none was made. */
+struct mst_expected_start {
+    struct mst_str text, terms; /* when it starts or why that is unknown; what the time rests on */
+    struct mst_str time;        /* RFC 3339; if absent, so are the other fields */
+    int64_t seconds;
+    uint32_t before;
+    const char *basis;
+    mst_strs after;
+};
+
 /* Zero-initialised: not diagnosed. */
 struct mst_situation {
     bool diagnosed;
@@ -58,7 +68,10 @@ struct mst_situation {
     struct mst_str advice; /* for a layer before placement */
     mst_strs awaited;      /* The advice waits for these jobs, as "job/NAMESPACE/train". */
     struct mst_forecast forecast;
-    mst_strs evicts; /* "ns/name" of the pods that it would preempt */
+    struct mst_expected_start start;
+    mst_strs rules;         /* Each sentence names a rule that decides the wait. */
+    struct mst_str evicted; /* when and for whom the cluster last evicted it */
+    mst_strs evicts;        /* "ns/name" of the pods that it would preempt */
     mst_strs evicted_jobs, broken_gangs;
     mst_strs reclaimed_from; /* the other team queues that those pods are in */
 };

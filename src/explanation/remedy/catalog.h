@@ -30,6 +30,10 @@ static inline struct mst_str mst_plan_job(const struct mst_plan *plan, struct ms
     return mst_workload_argument(plan->kind, plan->head.meta.name, arena);
 }
 
+/* A longer list only says that there are more. */
+enum { MST_AHEAD_MAX = 32 };
+typedef MST_LIST(struct mst_ref) mst_jobs_ahead;
+
 struct mst_catalog {
     void *ctx;
     /* `ns` is empty for a cluster-scoped kind. */
@@ -49,6 +53,7 @@ struct mst_catalog {
     const char *(*selector_source)(void *ctx, const struct mst_catalog_entry *pod, mst_sym key,
                                    struct mst_arena *arena);
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
+    mst_jobs_ahead ahead; /* These waiting jobs would get new capacity before the subject. */
 };
 
 /* These return the entry and the `job` of a row. The catalog may be NULL. */

@@ -280,6 +280,31 @@ static void obstacle_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     MST_CAUSE(a, label, "%s%s", s->everywhere ? "" : progress(a, s), text);
 }
 
+/* Returns the cause if the required pods need more of a resource than all nodes have, or NULL. */
+static const char *excess_of(struct mst_advisor *a, const struct mst_shortfall *s)
+{
+    const uint32_t needed = s->placed + s->missing;
+    for (uint32_t k = s->usage.amounts.n; needed > 1 && needed <= a->pods.n && k-- > 0;) {
+        const uint32_t r = s->usage.amounts.v[k].resource;
+        __int128 least = 0, total = 0;
+        int64_t largest = 0;
+        for (uint32_t i = 0; i < a->pods.n; i++) {
+            least += mst_advisor_request(a, a->pods.v[i], r);
+            largest = MST_MAX(largest, mst_advisor_request(a, a->pods.v[i], r));
+        }
+        least -= (__int128)largest * (a->pods.n - needed);
+        for (uint32_t row = 0; row < a->node_count; row++)
+            total += MST_MAX(a->nodes->allocatable[r][row], mst_advisor_capacity(a, r, row));
+        const mst_sym name = a->nodes->resource_name[r];
+        if (total && least > total && least <= INT64_MAX)
+            return MST_PHRASE(a, MST_CAUSE_EXCEEDS ": it needs %s %s, and all nodes have %s",
+                              mst_advisor_amount(a, name, (int64_t)least),
+                              mst_advisor_text(a, name),
+                              mst_advisor_amount(a, name, (int64_t)total));
+    }
+    return NULL;
+}
+
 void mst_remedy_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     if (!a->node_count) {
@@ -290,10 +315,13 @@ void mst_remedy_cause(struct mst_advisor *a, const struct mst_shortfall *s)
         block_causes(a, s);
     } else {
         const bool known = exclusive_cause(a, s) || volume_cause(a, s);
-        if (!known && (s->reason.n || s->resource == MST_RES_NONE))
+        const char *excess = known || s->everywhere ? NULL : excess_of(a, s);
+        if (!known && !excess && (s->reason.n || s->resource == MST_RES_NONE))
             obstacle_cause(a, s);
-        else if (!known)
+        else if (!known && s->resource != MST_RES_NONE)
             capacity_cause(a, s);
+        if (excess)
+            mst_advisor_cause(a, "larger than the cluster", mst_str_of(excess));
         if (!s->everywhere)
             side_causes(a, s);
     }

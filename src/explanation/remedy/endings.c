@@ -9,7 +9,7 @@
 
 enum { STEPS_MAX = 4000000, TRIAL_STEPS = 10000 };
 
-static mst_fitting place(struct mst_preview *preview, struct mst_ref job)
+mst_fitting mst_place_job(struct mst_preview *preview, struct mst_ref job)
 {
     const struct mst_cluster *c = preview->placer.cluster;
     if (!mst_ref_is_group(job))
@@ -51,7 +51,7 @@ mst_fitting mst_fits_without(struct mst_engine *engine, const bool *gone,
             mst_cluster_nominate(c, pod, MST_SYM_NONE); /* Such a hold is temporary. */
     mst_fitting fits = MST_FITS_WHOLE;
     for (uint32_t i = 0; i < count && fits; i++) {
-        const mst_fitting next = place(&preview, jobs[i]);
+        const mst_fitting next = mst_place_job(&preview, jobs[i]);
         fits = MST_MIN(fits, next);
     }
     mst_placer_rollback(&preview.placer, (struct mst_scope){ 0 }, savepoint);

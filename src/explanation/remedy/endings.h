@@ -40,6 +40,9 @@ struct mst_pod_ending mst_ending_of(const struct mst_endings *endings, const str
 bool *mst_endings_mask(const struct mst_endings *endings, const struct mst_cluster *c,
                        struct mst_arena *arena);
 typedef enum { MST_FITS_NOT, MST_FITS_MINIMUM, MST_FITS_WHOLE } mst_fitting;
+struct mst_preview;
+/* Places a standalone pod or a root group within a transaction of the preview. */
+mst_fitting mst_place_job(struct mst_preview *preview, struct mst_ref job);
 /* Returns how well the pods and root groups fit without the marked pods. Queues are ignored. */
 mst_fitting mst_fits_without(struct mst_engine *engine, const bool *gone,
                              const struct mst_ref *jobs, uint32_t count);

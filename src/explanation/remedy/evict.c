@@ -137,99 +137,9 @@ static struct mst_edit free_edit(struct mst_advisor *a, const struct mst_shortfa
 
 /* ---- waiting ---- */
 
-static int earliest_first(const void *a, const void *b, void *ctx)
-{
-    const int64_t *end = ctx;
-    const uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-    return end[x] != end[y] ? (end[x] < end[y] ? -1 : 1) : (x > y) - (x < y);
-}
-
-/* The pods that are terminating or within a run time or time limit, by `end`, which it fills. */
-static mst_row_list timed_pods(struct mst_advisor *a, int64_t *end, int64_t *ret_now_ns)
-{
-    const struct mst_cluster *c = a->cluster;
-    mst_row_list timed = mst_advisor_rows(a, c->pods.n);
-    *ret_now_ns = 0;
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        if (!mst_pod_is_placed(&c->pods.v[pod]))
-            continue;
-        const int64_t limit_ns =
-            mst_advisor_may_await(a, pod) ? mst_runtime_limit(c, pod, true) : -1;
-        const int64_t expiry_ns = c->pods.v[pod].clock.end_ns;
-        const bool yields = expiry_ns && mst_may_preempt(c, a->subject) &&
-                            mst_evictable_from(c, a->subject, pod) == expiry_ns;
-        if (!yields && (limit_ns < 0 || (!limit_ns && !c->pods.v[pod].deleting)))
-            continue;
-        if (!*ret_now_ns)
-            *ret_now_ns = a->placer.batch.now_ns;
-        if (limit_ns > INT64_MAX / 2 - *ret_now_ns) /* as good as undeclared */
-            continue;
-        end[pod] = c->pods.v[pod].deleting
-                       ? *ret_now_ns + MST_USUAL_GRACE_S * MST_NS_PER_S
-                       : MST_MIN(mst_runtime_start(c, pod, *ret_now_ns), *ret_now_ns) + limit_ns;
-        if (yields && (end[pod] <= *ret_now_ns || expiry_ns < end[pod]))
-            end[pod] = expiry_ns;
-        if (end[pod] > *ret_now_ns)
-            timed.v[timed.n++] = pod;
-    }
-    mst_sort(timed.v, timed.n, sizeof(*timed.v), earliest_first, end);
-    return timed;
-}
-
-/* The earliest time at which it fits, if all pods that must end declare their run time. */
-static bool offer_timed_wait(struct mst_advisor *a, const struct mst_draft *base,
-                             const struct mst_shortfall *s)
-{
-    mst_draft_load(a, base);
-    int64_t now_ns, *end = MST_NEW_N(&a->arena, int64_t, a->cluster->pods.n);
-    bool *allowed = MST_NEW_N(&a->arena, bool, a->cluster->pods.n);
-    struct mst_draft d =
-        mst_draft_with(base,
-                       (struct mst_edit){ MST_FIX_WAIT_JOBS, .pods = timed_pods(a, end, &now_ns) });
-    struct mst_edit *e = &d.v[d.n - 1];
-    if (d.n == base->n || !e->pods.n || !mst_draft_fits(a, &d))
-        return false;
-    mst_draft_bisect(a, &d, &e->pods.n, 0);
-    const mst_row_list all = e->pods;
-    for (uint32_t i = 0; i < all.n; i++)
-        allowed[all.v[i]] = true;
-    e->pods = mst_remedy_clear(a, base, s, allowed, NULL);
-    if (!e->pods.n || !mst_draft_fits(a, &d)) {
-        e->pods = all;
-        mst_draft_prune(a, &d, &e->pods);
-    }
-    for (uint32_t i = 0; i < e->pods.n; i++)
-        e->end_ns = MST_MAX(e->end_ns, end[e->pods.v[i]]);
-    e->seconds = (e->end_ns - now_ns + MST_NS_PER_S - 1) / MST_NS_PER_S;
-    mst_advisor_offer(a, &d);
-    return true;
-}
-
-/* The scheduler holds nodes for a gang with a reservation, so its plan is the one that counts. */
-static bool offer_reserved_wait(struct mst_advisor *a, const struct mst_draft *base)
-{
-    mst_draft_load(a, NULL);
-    const mst_reservation_views all =
-        mst_reservations_for(a->preview->engine, &a->preview->popped, &a->arena);
-    for (const struct mst_reservation_view *r = all.v; r < all.v + all.n && !base->n; r++) {
-        if (!r->own || r->awaits_nodes)
-            continue;
-        struct mst_edit e = { MST_FIX_WAIT_JOBS, .seconds = MST_MAX(r->start_in_s, (int64_t)1),
-                              .assumed = !r->declared, .pods = mst_advisor_rows(a, r->pods.n) };
-        for (uint32_t i = 0; i < r->pods.n; i++) {
-            uint64_t row;
-            if (mst_map_get(&a->cluster->pod_ids, r->pods.v[i], &row) &&
-                mst_advisor_may_await(a, (uint32_t)row))
-                e.pods.v[e.pods.n++] = (uint32_t)row;
-        }
-        return e.pods.n && mst_advisor_try(a, base, e);
-    }
-    return false;
-}
-
-/* Without an estimate: for the cheapest victims, if they end. */
-static void offer_open_wait(struct mst_advisor *a, const struct mst_draft *base,
-                            const struct mst_shortfall *s, mst_row_list victims)
+/* Waits for the cheapest victims, if they end. Only a forecast tells for how long. */
+static void offer_wait(struct mst_advisor *a, const struct mst_draft *base,
+                       const struct mst_shortfall *s, mst_row_list victims)
 {
     mst_draft_load(a, base);
     bool *allowed = MST_NEW_N(&a->arena, bool, a->cluster->pods.n), all = victims.n;
@@ -258,9 +168,8 @@ static bool offer_consolidation(struct mst_advisor *a, const struct mst_draft *b
         any = a->cluster->pods.v[pod].movable_owner;
     if (!any)
         return false;
-    struct mst_move_rules rules = { a->placer.batch.now_ns,
-                                    options->move_min_runtime_ns, options->moves_per_hour,
-                                    mst_consolidation_pauses(engine) };
+    struct mst_move_rules rules = { a->placer.batch.now_ns, options->move_min_runtime_ns,
+                                    options->moves_per_hour, mst_consolidation_pauses(engine) };
     mst_draft_load(a, NULL);
     struct mst_move_plan plan = mst_plan_moves(a->preview, &rules, &a->arena);
     a->steps -= plan.steps;
@@ -303,8 +212,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
         victims = needed_victims(a, base, s, move.pods);
     if (victims.n)
         (void)mst_advisor_try(a, base, free_edit(a, s, victims));
-    if (!offer_reserved_wait(a, base) && !offer_timed_wait(a, base, s))
-        offer_open_wait(a, base, s, victims);
+    offer_wait(a, base, s, victims);
     if (chosen.victims.n && a->steps > 0)
         offer_priority(a, base, chosen);
 }

@@ -27,14 +27,12 @@ struct mst_edit {
     uint32_t group, count;
     mst_sym key, value, effect, new_key, new_value;
     int64_t amount;
-    int64_t end_ns, seconds; /* MST_FIX_WAIT_JOBS; 0: unknown */
-    bool enforced;           /* MST_FIX_RUNTIME: as activeDeadlineSeconds */
-    bool assumed;            /* MST_FIX_WAIT_JOBS: not all run times are declared */
-    bool premature;          /* MST_FIX_CONSOLIDATE: a pod has not run long enough */
-    bool mistake;            /* it ranks as a correction, whatever its kind */
-    bool of_request;         /* MST_FIX_TOLERATE: the taint is named like a requested resource */
-    bool staged;             /* MST_FIX_MIN_COUNT: to the size of the first stage */
-    bool selectors;          /* MST_FIX_EDIT_CLAIM removes those of a request. */
+    bool enforced;   /* MST_FIX_RUNTIME: as activeDeadlineSeconds */
+    bool premature;  /* MST_FIX_CONSOLIDATE: a pod has not run long enough */
+    bool mistake;    /* it ranks as a correction, whatever its kind */
+    bool of_request; /* MST_FIX_TOLERATE: the taint is named like a requested resource */
+    bool staged;     /* MST_FIX_MIN_COUNT: to the size of the first stage */
+    bool selectors;  /* MST_FIX_EDIT_CLAIM removes those of a request. */
     const struct mst_field *referrer; /* MST_FIX_REFERENCE changes this field. */
     mst_row_list nodes, pods;
     mst_row_list together; /* root groups that must all fit, in place of the subject */
@@ -77,6 +75,7 @@ struct mst_advisor {
     struct mst_whatif whatif;
     struct mst_device_hypothesis devices;
     uint32_t landed; /* after a trial that fits: the node of the first member */
+    bool behind;     /* Trials first place the jobs that are ahead. */
     bool backfills;  /* reservations are applied for an edited run time */
     struct mst_ref entity;
     mst_row_vec pods;
@@ -423,5 +422,12 @@ const char *mst_edit_pair(struct mst_advisor *a, const struct mst_edit *e);
 const char *mst_advisor_node_names(struct mst_advisor *a, mst_row_list rows);
 /* "1500m", "4Gi". */
 const char *mst_advisor_amount(struct mst_advisor *a, mst_sym resource, int64_t amount);
+
+/* Both are in ahead.c. */
+/* Places the jobs that are ahead and fit, within a trial's transaction. */
+void mst_place_ahead(struct mst_advisor *a);
+/* mst_draft_describe for an offer, which first grows if the jobs ahead would take its nodes. */
+struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
+                                  struct mst_arena *arena);
 
 #endif

@@ -213,24 +213,9 @@ void mst_write_wait_jobs(struct mst_writing *w, struct mst_change *c)
 {
     const holders all = find_holders(w, c);
     c->nodes = nodes_of_pods(w);
-    c->seconds = w->edit->seconds;
-    mst_buf_text(&w->text, c->seconds ? "wait about " : "wait");
-    if (c->seconds)
-        mst_duration_print_short((c->seconds > 60 ? (c->seconds + 59) / 60 * 60 : c->seconds) *
-                                     MST_NS_PER_S,
-                                 &w->text);
-    mst_buf_text(&w->text, " for ");
+    mst_buf_text(&w->text, "wait for ");
     write_holders(w, c, all);
-    mst_buf_text(&w->text, " to end (");
-    if (w->edit->end_ns) {
-        mst_buf_text(&w->text, "by ");
-        mst_time_print(w->edit->end_ns / MST_NS_PER_S, 0, &w->text);
-    } else if (c->seconds) {
-        MST_WRITE(w, "by %s run times", w->edit->assumed ? "assumed" : "declared");
-    } else {
-        mst_buf_text(&w->text, "no estimate without declared run times");
-    }
-    mst_buf_char(&w->text, ')');
+    mst_buf_text(&w->text, " to end");
 }
 
 /* ---- repairs ---- */

@@ -121,6 +121,8 @@ bool mst_draft_fits(struct mst_advisor *a, const struct mst_draft *d)
     const uint32_t savepoint = mst_txn_begin(a->cluster);
     for (uint32_t i = 0; i < d->n; i++)
         evict(a, &d->v[i]);
+    if (a->behind)
+        mst_place_ahead(a);
     const struct mst_group_try t = d->n && d->v->together.n
                                        ? place_together(a, &placer, d->v->together)
                                        : place(a, &placer, (struct mst_scope){ 0 });

@@ -153,6 +153,13 @@ void mst_remedy_lower_request(struct mst_advisor *a, const struct mst_draft *bas
 
 enum { CLOSING_TIMES_MAX = 8 };
 
+/* Returns the whole minutes of a window that leave time to edit and submit the job. */
+static int64_t minutes_within(int64_t window_s)
+{
+    enum { MARGIN_S = 600 };
+    return (window_s - MST_MIN(window_s / 4 + 1, (int64_t)MARGIN_S)) / 60;
+}
+
 /* Tries the run times that end just before a refused node closes, the longest first. */
 static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *base)
 {
@@ -166,7 +173,7 @@ static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *ba
             if (mst_closes_by(a->nodes, row, by_s))
                 last_s = MST_MAX(last_s, a->nodes->closes_s[row]);
         by_s = last_s - 1;
-        const int64_t minutes = (by_s - stay.start_s - grace_s) / 60;
+        const int64_t minutes = minutes_within(by_s - stay.start_s - grace_s);
         if (minutes <= 0)
             break;
         if (MST_TRY(a, base, MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = !stay.trusted))
@@ -186,7 +193,7 @@ void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
     int64_t *minutes = MST_NEW_N(&a->arena, int64_t, all.n);
     bool enforced = false;
     for (uint32_t i = 0; i < all.n; i++) {
-        minutes[i] = all.v[i].own ? 0 : (all.v[i].start_in_s - 1) / 60;
+        minutes[i] = all.v[i].own ? 0 : minutes_within(all.v[i].start_in_s);
         enforced |= !all.v[i].own && !all.v[i].trusting;
     }
     mst_sort(minutes, all.n, sizeof(*minutes), ascending, NULL);

@@ -58,7 +58,8 @@ static struct mst_str kind_name(const struct mst_explanation *e)
     return e->situation.kind.n ? e->situation.kind : mst_str_of(mst_entity_kind_name(e->kind));
 }
 
-static void print_head(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+static void print_head(const struct mst_explanation *e, bool brief, bool colours,
+                       struct mst_buf *out)
 {
     MST_AUTO(mst_buf) title = { 0 };
     mst_buf_printf(&title, "%.*s %.*s/%.*s", MST_ARG(kind_name(e)), MST_ARG(e->ns),
@@ -72,11 +73,16 @@ static void print_head(const struct mst_explanation *e, bool colours, struct mst
     mst_styled(out, colours, MST_STYLE_PLAIN, e->cause);
     mst_buf_char(out, '\n');
     mst_situation_print(e, colours, out);
-    mst_explanation_queue_print(e, colours, out);
+    if (!brief)
+        mst_explanation_queue_print(e, colours, out);
     if (e->notes.n) {
         mst_explain_label(out, colours, "note");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->notes));
     }
+}
+
+static void print_members(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+{
     if (e->kind == MST_ENTITY_POD)
         return;
     mst_explain_label(out, colours, "members");
@@ -241,7 +247,8 @@ static void print_kept(const struct mst_reservation_view *r, struct mst_buf *out
                    MST_ARG(r->kept_until));
 }
 
-static void print_reservation(const struct mst_reservation_view *r, bool colours,
+/* With a forecast, the plan for the job's own start is left out. */
+static void print_reservation(const struct mst_reservation_view *r, bool forecast, bool colours,
                               struct mst_buf *out)
 {
     mst_explain_label(out, colours, "reserved");
@@ -254,7 +261,7 @@ static void print_reservation(const struct mst_reservation_view *r, bool colours
         mst_explain_label(out, colours, "");
         print_kept(r, out);
     }
-    if (r->kept.n && r->awaits_nodes)
+    if ((r->kept.n && r->awaits_nodes) || (r->own && forecast && !r->awaits_nodes))
         return;
     mst_explain_label(out, colours, r->own ? "start" : "");
     if (r->awaits_nodes) {
@@ -283,11 +290,19 @@ static void print_request(const struct mst_request_view *r, bool colours, struct
     print_line("scale-up", mst_buf_span(&text), colours, out);
 }
 
+void mst_explanation_print_brief(const struct mst_explanation *e, bool colours, struct mst_buf *out)
+{
+    print_head(e, true, colours, out);
+    if (e->request.name.n)
+        print_request(&e->request, colours, out);
+}
+
 void mst_explanation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
-    print_head(e, colours, out);
+    print_head(e, false, colours, out);
+    print_members(e, colours, out);
     for (uint32_t i = 0; i < e->reservations.n; i++)
-        print_reservation(&e->reservations.v[i], colours, out);
+        print_reservation(&e->reservations.v[i], e->situation.start.text.n > 0, colours, out);
     mst_explanation_held_print(e, colours, out);
     if (e->request.name.n)
         print_request(&e->request, colours, out);
@@ -384,13 +399,14 @@ static void class_json(const struct mst_class_explanation *c, struct mst_json_wr
     mst_jw_object_end(w);
 }
 
-static void reservations_json(const mst_reservation_views *all, struct mst_json_writer *w)
+static void reservations_json(const mst_reservation_views *all, struct mst_str expected,
+                              struct mst_json_writer *w)
 {
     if (!all->n)
         return;
     for (uint32_t i = 0; i < all->n; i++)
         if (all->v[i].own && !all->v[i].awaits_nodes)
-            mst_jw_put_str(w, "estimatedStart", all->v[i].start);
+            mst_jw_put_str(w, "estimatedStart", expected.n ? expected : all->v[i].start);
     mst_jw_put_array(w, "reservations");
     for (uint32_t i = 0; i < all->n; i++) {
         const struct mst_reservation_view *r = &all->v[i];
@@ -458,7 +474,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     }
     mst_situation_json(&e->situation, w);
     mst_explanation_queue_json(e, w);
-    reservations_json(&e->reservations, w);
+    reservations_json(&e->reservations, e->situation.start.time, w);
     mst_explanation_held_json(e, w);
     if (e->request.name.n)
         request_json(&e->request, w);

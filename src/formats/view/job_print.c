@@ -82,6 +82,27 @@ static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
         *reported = MST_STR_NONE;
 }
 
+/* The line `start` says more than a wait, and a remedy that others would use is none. */
+static void shorten(struct mst_explanation *e, struct mst_arena *arena)
+{
+    enum { REMEDIES_MAX = 3 };
+    struct mst_situation *s = &e->situation;
+    const mst_fixes all = e->fixes;
+    e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
+    for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
+        const bool waits = all.v[i].kind == MST_FIX_WAIT_JOBS && all.v[i].changes.n == 1;
+        if (s->start.time.n && (waits || all.v[i].overtaken))
+            continue;
+        struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
+        *fix = all.v[i];
+        fix->commands.n = fix->intrusive ? 0 : fix->commands.n;
+    }
+    if (s->layer == MST_LAYER_PLACEMENT && mst_str_contains(s->reporter, "muster"))
+        s->reported = MST_STR_NONE;
+    if (s->start.time.n)
+        s->forecast.text = MST_STR_NONE;
+}
+
 void mst_job_explanation_print(const struct mst_explanation *e, const struct mst_job_printing *how,
                                struct mst_buf *out)
 {
@@ -98,7 +119,9 @@ void mst_job_explanation_print(const struct mst_explanation *e, const struct mst
     }
     if (!how->wide)
         drop_repeats(&shown, &arena);
-    mst_explanation_print(&shown, how->colours, &text);
+    if (how->brief)
+        shorten(&shown, &arena);
+    (how->brief ? mst_explanation_print_brief : mst_explanation_print)(&shown, how->colours, &text);
     const mst_entity_kind kind = e->situation.kind.n ? MST_ENTITY_GROUP : e->kind;
     finish(mst_buf_span(&text), &(struct subject){ kind, e->ns, e->name }, how, out);
 }

@@ -19,6 +19,11 @@ static void print_line(const char *label, mst_style style, struct mst_str text, 
 void mst_situation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     const struct mst_situation *s = &e->situation;
+    print_line("evicted", MST_STYLE_PLAIN, s->evicted, colours, out);
+    for (uint32_t i = 0; i < s->rules.n; i++)
+        print_line("rule", MST_STYLE_PLAIN, s->rules.v[i], colours, out);
+    print_line("start", MST_STYLE_BOLD, s->start.text, colours, out);
+    print_line("", MST_STYLE_DIM, s->start.terms, colours, out);
     print_line(e->fixes.n ? "first" : "remedy", MST_STYLE_GOOD, s->advice, colours, out);
     /* After advice, the remedies are for the placement that follows. */
     if (!s->advice.n)
@@ -74,6 +79,22 @@ static void facts_json(const struct mst_situation *s, struct mst_json_writer *w)
     mst_jw_object_end(w);
 }
 
+static void start_json(const struct mst_expected_start *start, struct mst_json_writer *w)
+{
+    if (!start->text.n)
+        return;
+    mst_jw_put_nonempty(w, "expectedStart", start->time);
+    mst_jw_put_object(w, "start");
+    mst_jw_put_str(w, "text", start->text);
+    if (start->time.n) {
+        mst_jw_put_int(w, "seconds", start->seconds);
+        mst_jw_put_int(w, "jobsBefore", start->before);
+        mst_jw_put_str(w, "basis", mst_str_of(start->basis));
+        key_list(w, "after", start->after);
+    }
+    mst_jw_object_end(w);
+}
+
 void mst_situation_json(const struct mst_situation *s, struct mst_json_writer *w)
 {
     if (s->layer)
@@ -82,5 +103,8 @@ void mst_situation_json(const struct mst_situation *s, struct mst_json_writer *w
         facts_json(s, w);
     mst_jw_put_nonempty(w, "advice", s->advice);
     key_list(w, "waitsFor", s->awaited);
+    key_list(w, "rules", s->rules);
+    mst_jw_put_nonempty(w, "evicted", s->evicted);
+    start_json(&s->start, w);
     forecast_json(s, w);
 }

@@ -598,7 +598,8 @@ int64_t mst_reservations_deadline(const struct mst_engine *engine)
         return INT64_MAX;
     const int64_t round_ns =
         b->version == b->round_version ? b->round_ns : MST_MIN(b->round_ns, b->retry_ns);
-    return b->changed && b->holders.n ? b->earliest_round_ns : MST_MAX(round_ns, b->earliest_round_ns);
+    return b->changed && b->holders.n ? b->earliest_round_ns
+                                      : MST_MAX(round_ns, b->earliest_round_ns);
 }
 
 /* Returns whether a reserved node is gone, or no longer accepts its member. */

@@ -194,8 +194,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
     const struct mst_maintenance *m = engine->maintenance;
     if (m->opened)
         return now_ns;
-    return m->due_s == INT64_MAX ? INT64_MAX
-                                 : m->due_s * MST_NS_PER_S;
+    return m->due_s == INT64_MAX ? INT64_MAX : m->due_s * MST_NS_PER_S;
 }
 
 static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)

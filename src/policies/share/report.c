@@ -115,6 +115,13 @@ uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity)
     return slot < engine->share->jobs.n ? engine->share->jobs.v[slot].leaf : MST_TEAM_NONE;
 }
 
+struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity)
+{
+    const uint32_t leaf = mst_share_leaf_of(engine, entity);
+    return leaf == MST_TEAM_NONE ? MST_STR_NONE
+                                 : mst_sym_str(engine->syms, engine->share->teams[leaf].name);
+}
+
 /* ---- verdicts ---- */
 
 /* The shared counter of which the job requests the largest fraction, or the number of counters. */

@@ -65,6 +65,8 @@ static inline bool mst_share_concerns(const struct mst_share_report *report,
  * MST_TEAM_NONE if it is exempt, has no pods, or there is no tree.
  */
 uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity);
+/* Returns the name of that leaf, or an absent span. */
+struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity);
 
 /* A job's place among the waiting jobs of its leaf. Gated, held and exempt jobs have none. */
 struct mst_share_position {

@@ -109,9 +109,7 @@ static void add_member(const struct mst_reclaim *r, uint32_t pod, struct job *jo
     }
     const int64_t first_ns =
         p->runtime.first_start_ns ? p->runtime.first_start_ns : mst_pod_bound_at(p);
-    job->start_ns =
-        least(job->start_ns,
-              p->clock.start_ns ? p->clock.start_ns : first_ns);
+    job->start_ns = least(job->start_ns, p->clock.start_ns ? p->clock.start_ns : first_ns);
     job->declared_ns = least(least(job->declared_ns, job->shown_declared_ns), p->clock.declared_ns);
     job->reported |= p->clock.expired;
 }
@@ -229,8 +227,7 @@ void mst_time_limits_poll(struct mst_engine *engine)
             review_leaf(r, l, leaf);
         units->dated_generation = generation;
         if (units->expiry_ns)
-            r->limits.next_ns =
-                MST_MIN(r->limits.next_ns, units->expiry_ns);
+            r->limits.next_ns = MST_MIN(r->limits.next_ns, units->expiry_ns);
         r->limits.any_expired |= units->expired_pods > 0;
     }
 }

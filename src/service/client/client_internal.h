@@ -122,8 +122,8 @@ struct mst_client {
     struct mst_arena scratch; /* of one reply */
     int64_t ahead_s;          /* the server's clock minus ours, if `dated` */
     bool dated;
-    bool in_curl;             /* libcurl is at work: it must not be called */
-    bool telling;             /* a `done` is at work: the client must not be freed */
+    bool in_curl; /* libcurl is at work: it must not be called */
+    bool telling; /* a `done` is at work: the client must not be freed */
     /* what follows from the connection */
     bool tls, gzip;
     struct mst_buf base_url, host_header, user_agent, proxy;

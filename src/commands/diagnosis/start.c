@@ -1,0 +1,119 @@
+/*
+ * start.c - gives an explanation the job's start from the forecast, and words its waits by that.
+ */
+#include "diagnosis/diagnosis_internal.h"
+#include "forecast/start_text.h"
+
+struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
+{
+    if (!d->starts && d->options.forecasts && d->cluster->nodes.count)
+        d->starts = mst_starts_new(&(struct mst_starts_options){
+            .like = &d->options.run->options, .until_ns = MST_NEVER, .effort = 1 });
+    return d->starts;
+}
+
+const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity)
+{
+    const struct mst_hold *hold = mst_hold_of_entity(d, entity);
+    if ((hold && hold->layer != MST_LAYER_TEAM_QUEUE) || !mst_diagnosis_is_pending(d, entity) ||
+        !mst_diagnosis_starts(d))
+        return NULL;
+    entity = mst_whole_of(d->cluster, entity);
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
+    return mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
+}
+
+/* A later job of the same queue starts earlier only where this one does not fit. */
+static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
+{
+    if (!mst_str_eq(other->queue, own->queue))
+        return own->at_ns != MST_NEVER;
+    return other->priority != own->priority ? other->priority > own->priority
+                                            : other->since_s <= own->since_s;
+}
+
+mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,
+                              struct mst_arena *arena)
+{
+    const mst_start_list all = mst_starts_so_far(d->starts);
+    mst_jobs_ahead ahead = { MST_NEW_N(arena, struct mst_ref, MST_AHEAD_MAX + 1), 0 };
+    for (uint32_t i = 0; i < all.n && all.v[i] != own && ahead.n <= MST_AHEAD_MAX; i++) {
+        if (!is_ahead(all.v[i], own) || mst_start_seconds(d->starts, all.v[i]) < 2)
+            continue;
+        const struct mst_ref job = mst_start_entity(all.v[i], d->cluster);
+        if (job.row != MST_ROW_NONE && !mst_share_stops(d->options.run->engine, job))
+            ahead.v[ahead.n++] = job;
+    }
+    return ahead;
+}
+
+static bool only_waits(const struct mst_fix *fix)
+{
+    return fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1;
+}
+
+static void reword_fix(const struct mst_start *start, const struct mst_expected_start *said,
+                       struct mst_arena *arena, struct mst_fix *fix)
+{
+    struct mst_change *c = fix->changes.v;
+    c->seconds = said->seconds;
+    c->text = fix->text =
+        mst_arena_printf(arena, "wait about %s%s%s%s", mst_wait_text(said->seconds, arena).p,
+                         said->after.n ? " for " : "", mst_some_names(said->after, arena),
+                         said->after.n ? " to end" : "");
+    c->jobs = said->after;
+    c->pods = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
+    c->nodes = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
+    MST_EACH_ITEM (leaver, start->after) {
+        c->pods.v[c->pods.n++] =
+            mst_arena_printf(arena, "%.*s/%s", MST_ARG((*leaver)->ns), (*leaver)->pod.p);
+        c->nodes.v[c->nodes.n++] = (*leaver)->node;
+    }
+    fix->node = c->nodes.n ? c->nodes.v[0] : MST_STR_NONE;
+}
+
+/* The advice of a queue has picked any jobs that would make enough room. */
+static void reword_advice(const struct mst_start *start, struct mst_arena *arena,
+                          struct mst_situation *s)
+{
+    const char *end = s->awaited.n ? strstr(s->advice.p, " to end") : NULL;
+    if (!end || !start->after.n || !mst_str_has_prefix(s->advice, "wait for "))
+        return;
+    s->advice =
+        mst_arena_printf(arena, "wait for %s%s", mst_some_names(s->start.after, arena), end);
+    s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
+}
+
+void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
+                    struct mst_explanation *e)
+{
+    struct mst_situation *s = &e->situation;
+    if (s->layer < MST_LAYER_TEAM_QUEUE && !s->evicts.n)
+        return;
+    if (start->at_ns == MST_NEVER) {
+        s->start.text =
+            mst_arena_printf(arena, "no time: %s",
+                             mst_no_start_text(d->starts, start, e->short_cause, arena).p);
+        return;
+    }
+    const struct mst_str basis = mst_basis_text(d->starts, start->basis, arena);
+    const struct mst_str occasion = mst_start_occasion(start, arena);
+    s->start = (struct mst_expected_start){ .time = mst_start_time(start, arena),
+                                            .seconds = mst_start_seconds(d->starts, start),
+                                            .before = start->before,
+                                            .basis = mst_basis_name(start->basis),
+                                            .after = mst_start_awaited(start, start->ns, arena) };
+    const struct mst_str wait = mst_wait_text(s->start.seconds, arena);
+    s->start.text =
+        mst_arena_printf(arena, "%s%s, at %s%s%s", mst_str_is(wait, "now") ? "" : "in about ",
+                         wait.p, s->start.time.p, occasion.n ? ", " : "", occasion.p);
+    s->start.terms =
+        mst_arena_printf(arena, "%s%sif no other job arrives", basis.p, basis.n ? ", " : "");
+    if (start->before)
+        APPEND(arena, s->start.terms, "; %u waiting job%s before it", start->before,
+               start->before == 1 ? " starts" : "s start");
+    MST_EACH_ITEM (fix, e->fixes)
+        if (only_waits(fix))
+            reword_fix(start, &s->start, arena, fix);
+    reword_advice(start, arena, s);
+}

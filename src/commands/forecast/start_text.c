@@ -1,0 +1,115 @@
+/*
+ * start_text.c - see start_text.h.
+ */
+#include "forecast/start_text.h"
+
+#include "base/sort.h"
+
+static struct mst_str time_text(int64_t unix_s, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(unix_s, 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+struct mst_str mst_start_time(const struct mst_start *start, struct mst_arena *arena)
+{
+    return start->at_ns == MST_NEVER ? MST_STR_NONE : time_text(start->at_ns / MST_NS_PER_S, arena);
+}
+
+int64_t mst_start_seconds(const struct mst_starts *starts, const struct mst_start *start)
+{
+    return start->at_ns / MST_NS_PER_S - mst_starts_summary(starts).now_s;
+}
+
+struct mst_str mst_wait_text(int64_t seconds, struct mst_arena *arena)
+{
+    enum { MINUTE = 60, HOUR = 3600, DAY = 86400 };
+    MST_AUTO(mst_buf) text = { 0 };
+    const int64_t unit = seconds < 2 * MINUTE ? 1 : seconds < 2 * DAY ? MINUTE : HOUR;
+    seconds = (seconds + unit / 2) / unit * unit;
+    if (unit == HOUR)
+        mst_buf_printf(&text, "%lldd", (long long)(seconds / DAY));
+    if (unit != HOUR || seconds % DAY)
+        mst_duration_print_short((unit == HOUR ? seconds % DAY : seconds) * MST_NS_PER_S, &text);
+    return seconds < 2 ? MST_STR("now") : mst_arena_str(arena, mst_buf_span(&text));
+}
+
+mst_strs mst_start_awaited(const struct mst_start *start, struct mst_str ns,
+                           struct mst_arena *arena)
+{
+    mst_strs jobs = { MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
+    MST_AUTO(mst_map) seen = { 0 };
+    MST_EACH_ITEM (item, start->after) {
+        const struct mst_leaver *leaver = *item;
+        const int cut = (int)strcspn(leaver->job.p, "/");
+        const struct mst_str job = mst_str_eq(leaver->ns, ns)
+                                       ? leaver->job
+                                       : mst_arena_printf(arena, "%.*s/%.*s%s", cut, leaver->job.p,
+                                                          MST_ARG(leaver->ns), leaver->job.p + cut);
+        if (mst_map_set(&seen, job, 0))
+            jobs.v[jobs.n++] = job;
+    }
+    mst_sort_strs(jobs.v, jobs.n);
+    return jobs;
+}
+
+struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_arena *arena)
+{
+    static const char *const endings[][2] = {
+        [MST_LEFT_ENDED] = { "ends", "have ended" },
+        [MST_LEFT_EXPIRED] = { "is evicted at its time limit", "are evicted at their time limit" },
+        [MST_LEFT_EVICTED] = { "is evicted", "are evicted" },
+    };
+    if (!start->after.n)
+        return MST_STR("");
+    const mst_strs jobs = mst_start_awaited(start, start->ns, arena);
+    const mst_leaving how = start->after.v[0]->how;
+    const char *ending = endings[how][jobs.n > 1];
+    MST_EACH_ITEM (leaver, start->after)
+        if ((*leaver)->how != how)
+            ending = "have ended or are evicted";
+    return mst_arena_printf(arena, "when %s %s", mst_some_names(jobs, arena), ending);
+}
+
+struct mst_str mst_basis_text(const struct mst_starts *starts, mst_basis basis,
+                              struct mst_arena *arena)
+{
+    switch (basis) {
+    case MST_BASIS_NONE: break;
+    case MST_BASIS_DECLARED: return MST_STR("by declared run times");
+    case MST_BASIS_FINISHED:
+        return mst_arena_printf(arena, "estimated from how long %u finished jobs ran",
+                                mst_starts_summary(starts).finished_jobs);
+    case MST_BASIS_AGES: return MST_STR("a rough guess from the ages of the running jobs");
+    }
+    return MST_STR("");
+}
+
+const char *mst_basis_name(mst_basis basis)
+{
+    static const char *const names[] = { "none", "declared", "finishedJobs", "ages" };
+    return names[basis];
+}
+
+struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
+                                 struct mst_str known, struct mst_arena *arena)
+{
+    struct mst_str cause;
+    const mst_no_start why = mst_start_why_none(starts, start, &cause);
+    const char *detail = cause.n && !mst_str_eq(cause, known)
+                             ? mst_arena_printf(arena, " (%.*s)", MST_ARG(cause)).p
+                             : "";
+    switch (why) {
+    case MST_NO_START_FITS_NOT:
+        return mst_arena_printf(arena, "it would not fit even after the running jobs end%s",
+                                detail);
+    case MST_NO_START_STOPPED:
+        return mst_arena_printf(arena, "not before %s, where the forecast stops",
+                                time_text(mst_starts_summary(starts).stopped_s, arena).p);
+    case MST_NO_START_UNKNOWN:
+        return MST_STR("running jobs declare no run time, and no others show how long they take");
+    case MST_NO_START_HELD: break;
+    }
+    return mst_arena_printf(arena, "it still waits after the other jobs have ended%s", detail);
+}

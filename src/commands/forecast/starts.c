@@ -1,0 +1,464 @@
+/*
+ * starts.c - see starts.h.
+ */
+#include "forecast/starts.h"
+
+#include "base/sort.h"
+#include "manifest/job_names.h"
+#include "queue/queue_backlog.h"
+#include "view/status_line.h"
+
+#define HORIZON_NS (366 * 86400 * MST_NS_PER_S)
+#define JUST_NOW_NS (60 * MST_NS_PER_S)
+/* A step costs as much as there are nodes and waiting jobs. This budget takes some seconds. */
+#define WORK_MAX INT64_C(400000000)
+enum { CAUSES_MAX = 200, PROGRESS_DELAY_MS = 1000 };
+
+/* The members of a gang end together. */
+struct gang {
+    uint32_t members;
+    int64_t end_ns;
+    mst_basis basis;
+};
+
+struct running {
+    bool runs, unknown;
+    uint32_t gang; /* a root's row + 1, or 0 */
+    mst_basis basis;
+};
+
+struct mst_starts {
+    struct mst_scenario *scenario;
+    __typeof__(((struct mst_scenario *)NULL)->docs) docs; /* These two are the scenario's ... */
+    struct mst_job_names *job_names;                      /* ... only while the run works. */
+    struct mst_config config;                             /* It borrows from the real one. */
+    struct mst_run run;
+    struct mst_run_times times;
+    struct mst_arena arena;
+    MST_VEC(struct mst_start *) all;
+    MST_VEC(const struct mst_start *) started;
+    struct mst_map by_key;
+    mst_start_list by_job;
+    uint32_t jobs_started, unknown_pods, causes;
+    MST_VEC(struct running) running; /* by index of `served` */
+    MST_VEC(struct gang) gangs;      /* by row */
+    struct mst_map leavers;          /* from a node's name to the last one */
+    const struct mst_leaver *last_leaver;
+    const struct mst_start *awaited;
+    int64_t until_ns, work_left;
+    uint64_t steps_counted;
+    bool asked, over;
+    struct mst_starts_summary summary;
+    struct mst_status_line progress;
+};
+
+static void swap_docs(struct mst_starts *s)
+{
+    const __typeof__(s->docs) docs = s->scenario->docs;
+    struct mst_job_names *names = s->scenario->job_names;
+    s->scenario->docs = s->docs;
+    s->scenario->job_names = s->job_names;
+    s->docs = docs;
+    s->job_names = names;
+}
+
+/* Returns the slot for the start of an entity, or for one that stands for a job. */
+static struct mst_start **slot_of(struct mst_starts *s, const char *kind, struct mst_str ns,
+                                  struct mst_str name)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t slot;
+    if (!mst_map_get(&s->by_key, mst_apiserver_key(kind, ns, name, &key), &slot)) {
+        slot = (uintptr_t)MST_NEW(&s->arena, struct mst_start *);
+        mst_map_set(&s->by_key, mst_buf_span(&key), slot);
+    }
+    return (struct mst_start **)(uintptr_t)slot;
+}
+
+static struct mst_start **slot_of_entity(struct mst_starts *s, struct mst_ref entity)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    const struct mst_entity_meta meta = mst_ref_meta(c, entity);
+    return slot_of(s, mst_entity_kind_name(entity.kind), mst_sym_str(c->syms, meta.ns), meta.name);
+}
+
+static struct mst_served *served_of(struct mst_starts *s, const struct mst_pod_row *p)
+{
+    if (!p->live || p->placeholder)
+        return NULL;
+    return mst_apiserver_find(&s->run.server, MST_KIND_POD, mst_sym_str(s->scenario->syms, p->ns),
+                              p->name);
+}
+
+static struct mst_str job_of(struct mst_starts *s, const struct mst_pod *pod)
+{
+    const struct mst_str job = mst_job_of_pod(s->scenario, &pod->meta),
+                         group = pod->spec.group_name;
+    return job.n ? mst_arena_str(&s->arena, job)
+                 : mst_arena_printf(&s->arena, "%s/%.*s", group.n ? "podgroup" : "pod",
+                                    MST_ARG(group.n ? group : pod->meta.name));
+}
+
+/* ---- pods run and end ---- */
+
+static void let_run(struct mst_starts *s, uint32_t row, struct mst_served *served)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    const uint32_t root = mst_pod_root(c, row);
+    const uint32_t index = (uint32_t)(served - s->run.server.served.v);
+    const int64_t now_ns = s->run.clock.now_ns;
+    const int64_t start_ns = served->came_bound ? mst_runtime_start(c, row, now_ns) : now_ns;
+    const struct mst_run_time time =
+        mst_run_time_of(&s->times, &s->run, row, served, now_ns - start_ns);
+    struct gang own = { 1, time.ns == MST_NEVER ? time.ns : start_ns + time.ns, time.basis };
+    struct running running = { .runs = true };
+    if (root != MST_ROW_NONE && c->groups.v[root].policy == MST_POLICY_GANG) {
+        while (s->gangs.n <= root)
+            mst_vec_push(&s->gangs, (struct gang){ 0 });
+        struct gang *gang = &s->gangs.v[root];
+        if (!gang->members++)
+            *gang = own;
+        if (gang->end_ns != MST_NEVER && (own.basis != MST_BASIS_DECLARED || time.ns == MST_NEVER))
+            own = *gang;
+        running.gang = root + 1;
+    }
+    running.basis = own.basis;
+    running.unknown = own.basis == MST_BASIS_NONE && !c->pods.v[row].per_node;
+    s->unknown_pods += running.unknown;
+    while (s->running.n <= index)
+        mst_vec_push(&s->running, (struct running){ 0 });
+    s->running.v[index] = running;
+    if (own.end_ns != MST_NEVER && !c->pods.v[row].per_node)
+        mst_apiserver_finish_at(&s->run.server, served, MST_MAX(own.end_ns, now_ns + MST_NS_PER_S));
+}
+
+static mst_leaving leaving_of(const struct mst_pod *pod)
+{
+    const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "DisruptionTarget");
+    if (!c || !mst_str_is(c->status, "True"))
+        return MST_LEFT_ENDED;
+    return mst_str_contains(c->message, MST_PAST_LIMIT) ? MST_LEFT_EXPIRED : MST_LEFT_EVICTED;
+}
+
+static void on_object(void *ctx, const struct mst_served *served)
+{
+    struct mst_starts *s = ctx;
+    const uint32_t index = (uint32_t)(served - s->run.server.served.v);
+    if (index >= s->running.n || !s->running.v[index].runs ||
+        (served->live && !mst_served_finished(&s->run.server, served)))
+        return;
+    struct running *running = &s->running.v[index];
+    const struct mst_pod *pod = &served->object.u.pod;
+    struct mst_leaver *leaver = MST_NEW(&s->arena, struct mst_leaver);
+    *leaver = (struct mst_leaver){ mst_sym_str(s->scenario->syms, pod->meta.namespace_),
+                                   job_of(s, pod),
+                                   mst_arena_str(&s->arena, pod->meta.name),
+                                   mst_sym_str(s->scenario->syms, pod->spec.node_name),
+                                   leaving_of(pod),
+                                   s->run.clock.now_ns };
+    mst_map_set(&s->leavers, leaver->node, (uintptr_t)leaver);
+    s->last_leaver = leaver;
+    if (served->live)
+        s->summary.basis = MST_MAX(s->summary.basis, running->basis);
+    if (running->gang)
+        s->gangs.v[running->gang - 1].members--;
+    s->unknown_pods -= running->unknown;
+    *running = (struct running){ 0 };
+}
+
+/* ---- jobs start ---- */
+
+static void pause_run(struct mst_starts *s)
+{
+    s->run.options.until_ns = s->run.clock.now_ns - s->run.clock.start_ns;
+}
+
+static bool is_recent(const struct mst_starts *s, const struct mst_leaver *leaver)
+{
+    return leaver && s->run.clock.now_ns - leaver->at_ns < JUST_NOW_NS;
+}
+
+static void begin(struct mst_starts *s, struct mst_start *start)
+{
+    struct mst_start **first = slot_of(s, "job", start->ns, start->job);
+    start->at_ns = s->run.clock.now_ns;
+    start->basis = s->summary.basis;
+    start->before = s->jobs_started - (*first != NULL);
+    s->jobs_started += !*first;
+    *first = start;
+    mst_vec_push(&s->started, start);
+    if (start == s->awaited || s->started.n == s->all.n)
+        pause_run(s);
+}
+
+/* The last pod to leave the node has made room, or else one elsewhere has, under a limit. */
+static void note_room(struct mst_starts *s, struct mst_start *start, struct mst_str node)
+{
+    uint64_t found = 0;
+    (void)mst_map_get(&s->leavers, node, &found);
+    const struct mst_leaver *leaver = (const struct mst_leaver *)(uintptr_t)found;
+    if (!start->after.n && is_recent(s, s->last_leaver))
+        mst_vec_push(&start->after, s->last_leaver);
+    if (leaver && start->after.n && start->pods > 1 &&
+        leaver != start->after.v[start->after.n - 1] && leaver != start->after.v[0])
+        mst_vec_push(&start->after, leaver);
+    else if (is_recent(s, leaver) && start->pods == 1)
+        start->after.v[0] = leaver;
+}
+
+static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
+                      struct mst_str error)
+{
+    struct mst_starts *s = ctx;
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    (void)at_ns;
+    if (effect->kind != MST_EFFECT_BIND || error.n)
+        return;
+    const uint32_t row = mst_cluster_pod(c, mst_sym_find(c->syms, effect->ns), effect->name);
+    mst_assert(row != MST_ROW_NONE);
+    struct mst_served *served = served_of(s, &c->pods.v[row]);
+    struct mst_start *start = *slot_of_entity(s, mst_pod_entity(c, row));
+    let_run(s, row, served);
+    if (start && start->at_ns == MST_NEVER)
+        begin(s, start);
+    if (start && s->run.clock.now_ns - start->at_ns < MST_NS_PER_S)
+        note_room(s, start, mst_sym_str(c->syms, served->object.u.pod.spec.node_name));
+}
+
+static void on_progress(void *ctx, const struct mst_run *run)
+{
+    struct mst_starts *s = ctx;
+    const int64_t size = s->all.n - s->started.n + mst_engine_cluster(run->engine)->nodes.count / 8;
+    s->work_left -= (int64_t)(run->step_count - s->steps_counted) * (100 + size);
+    s->steps_counted = run->step_count;
+    if (s->work_left < 0 && !s->over)
+        pause_run(s);
+    s->over |= s->work_left < 0;
+    mst_status_line_show(&s->progress, "forecast: %u of %u starts, %lld hours ahead", s->started.n,
+                         s->all.n,
+                         (long long)((run->clock.now_ns - run->clock.start_ns) / MST_NS_PER_S /
+                                     3600));
+}
+
+static void go(struct mst_starts *s, const struct mst_start *awaited)
+{
+    if (s->over || s->started.n == s->all.n || (awaited && awaited->at_ns != MST_NEVER))
+        return;
+    s->awaited = awaited;
+    s->run.options.until_ns = s->until_ns;
+    swap_docs(s);
+    mst_status_line_init(&s->progress, PROGRESS_DELAY_MS);
+    mst_run_go(&s->run);
+    mst_status_line_done(&s->progress);
+    swap_docs(s);
+    s->over |= !awaited || awaited->at_ns == MST_NEVER;
+    if (s->over && s->run.end != MST_RUN_SETTLED && s->started.n < s->all.n)
+        s->summary.stopped_s = s->run.clock.now_ns / MST_NS_PER_S;
+}
+
+/* ---- the present ---- */
+
+static struct mst_start *add_start(struct mst_starts *s, struct mst_ref entity,
+                                   const struct mst_pod *pod)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    const struct mst_entity_meta meta = mst_ref_meta(c, entity);
+    const struct mst_str ns = mst_sym_str(c->syms, meta.ns);
+    const struct mst_str label =
+        mst_ref_is_group(entity)
+            ? mst_job_group_label(s->scenario, entity.kind == MST_ENTITY_COMPOSITE, ns, meta.name)
+            : MST_STR_NONE;
+    struct mst_start *start = MST_NEW(&s->arena, struct mst_start);
+    *start = (struct mst_start){ .kind = entity.kind,
+                                 .ns = ns,
+                                 .name = mst_arena_str(&s->arena, meta.name),
+                                 .job = label.n ? mst_arena_str(&s->arena, label) : job_of(s, pod),
+                                 .queue = mst_share_leaf_name(s->run.engine, entity),
+                                 .priority = meta.priority,
+                                 .since_s = s->summary.now_s,
+                                 .at_ns = MST_NEVER };
+    if (!label.n && mst_ref_is_group(entity) && !mst_job_of_pod(s->scenario, &pod->meta).n)
+        start->job =
+            mst_arena_printf(&s->arena, "%s/%s", mst_entity_label(entity.kind), start->name.p);
+    mst_vec_push(&s->all, start);
+    return start;
+}
+
+static void add_waiting(struct mst_starts *s, uint32_t row, const struct mst_served *served)
+{
+    const struct mst_pod *pod = &served->object.u.pod;
+    const struct mst_ref entity = mst_pod_entity(mst_engine_cluster(s->run.engine), row);
+    struct mst_start **slot = slot_of_entity(s, entity);
+    struct mst_start *start = *slot = *slot ? *slot : add_start(s, entity, pod);
+    start->pods++;
+    start->cards += mst_queue_pod_cards(mst_engine_queue(s->run.engine), row);
+    if (s->scenario->docs.v[served->doc].origin != MST_DOC_WRITTEN)
+        start->since_s = MST_MIN(start->since_s, pod->meta.created.unix_s);
+}
+
+static void load(struct mst_starts *s)
+{
+    mst_run_load(&s->run);
+    mst_apiserver_drop_timeline(&s->run.server);
+    s->run.server.feed.notify = on_object;
+    s->run.server.feed.ctx = s;
+    mst_run_times_init(&s->times, &s->run);
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    const struct mst_endings *endings = mst_run_endings(&s->run);
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        struct mst_served *served = served_of(s, p);
+        if (served && p->assigned && mst_ending_of(endings, c, row).ending < MST_STAYS_PARTIAL)
+            let_run(s, row, served);
+        else if (served && !p->assigned && !p->deleting)
+            add_waiting(s, row, served);
+    }
+}
+
+struct mst_starts *mst_starts_new(const struct mst_starts_options *options)
+{
+    const struct mst_run_options *like = options->like;
+    struct mst_starts *s = mst_calloc(1, sizeof(*s));
+    struct mst_err err;
+    s->scenario = like->scenario;
+    s->job_names = mst_job_names_new();
+    MST_EACH_ITEM (doc, s->scenario->docs)
+        if (!doc->generated)
+            mst_vec_push(&s->docs, *doc);
+    s->config = *like->config;
+    s->config.extenders.n = 0;
+    s->until_ns =
+        options->until_ns == MST_NEVER ? HORIZON_NS : MST_MAX(options->until_ns, MST_NS_PER_S);
+    s->work_left = options->until_ns == MST_NEVER ? WORK_MAX * options->effort : INT64_MAX;
+    s->summary.now_s = s->scenario->start_s;
+    s->summary.skips_extenders = like->config->extenders.n > 0;
+    swap_docs(s);
+    const mst_rc rc = mst_run_init(&s->run,
+                                   &(struct mst_run_options){ .scenario = s->scenario,
+                                                              .config = &s->config,
+                                                              .registry = like->registry,
+                                                              .random_ties = like->random_ties,
+                                                              .seed = like->seed,
+                                                              .forecasts = true,
+                                                              .on_effect = on_effect,
+                                                              .on_progress = on_progress,
+                                                              .ctx = s },
+                                   &err);
+    mst_assert(rc == MST_OK); /* as it did for the run that it is like */
+    load(s);
+    s->summary.finished_jobs = s->times.finished_jobs;
+    swap_docs(s);
+    return s;
+}
+
+void mst_starts_free(struct mst_starts *s)
+{
+    if (!s)
+        return;
+    mst_run_done(&s->run);
+    mst_run_times_done(&s->times);
+    mst_job_names_free(s->job_names);
+    MST_EACH_ITEM (start, s->all)
+        mst_vec_done(&(*start)->after);
+    mst_vec_done(&s->docs);
+    mst_vec_done(&s->all);
+    mst_vec_done(&s->started);
+    mst_vec_done(&s->running);
+    mst_vec_done(&s->gangs);
+    mst_map_done(&s->by_key);
+    mst_map_done(&s->leavers);
+    mst_arena_done(&s->arena);
+    mst_free(s);
+}
+
+/* ---- questions ---- */
+
+const struct mst_start *mst_start_of(struct mst_starts *s, mst_entity_kind kind, struct mst_str ns,
+                                     struct mst_str name)
+{
+    const struct mst_start *start = *slot_of(s, mst_entity_kind_name(kind), ns, name);
+    if (start && start->at_ns == MST_NEVER) {
+        go(s, s->asked ? NULL : start);
+        s->asked = true;
+    }
+    return start;
+}
+
+mst_start_list mst_starts_so_far(const struct mst_starts *s)
+{
+    return (mst_start_list){ s->started.v, s->started.n };
+}
+
+static int by_start(const void *a, const void *b, void *ctx)
+{
+    const struct mst_start *x = *(const struct mst_start *const *)a;
+    const struct mst_start *y = *(const struct mst_start *const *)b;
+    (void)ctx;
+    if (x->at_ns != y->at_ns)
+        return x->at_ns < y->at_ns ? -1 : 1;
+    return (x->since_s > y->since_s) - (x->since_s < y->since_s);
+}
+
+mst_start_list mst_starts_by_job(struct mst_starts *s)
+{
+    go(s, NULL);
+    if (s->by_job.v)
+        return s->by_job;
+    s->by_job.v = MST_NEW_N(&s->arena, const struct mst_start *, s->all.n + 1);
+    MST_EACH_ITEM (item, s->all) {
+        const struct mst_start *start = *item;
+        struct mst_start **sum = slot_of(s, "sum", start->ns, start->job);
+        if (!*sum || start->kind != MST_ENTITY_POD) {
+            s->by_job.v[s->by_job.n++] = *sum = MST_NEW(&s->arena, struct mst_start);
+            **sum = *start;
+            continue;
+        }
+        const struct mst_start old = **sum;
+        **sum = start->at_ns < old.at_ns ? *start : old;
+        (*sum)->pods = old.pods + start->pods;
+        (*sum)->cards = old.cards + start->cards;
+        (*sum)->since_s = MST_MIN(old.since_s, start->since_s);
+    }
+    mst_sort(s->by_job.v, s->by_job.n, sizeof(const struct mst_start *), by_start, NULL);
+    return s->by_job;
+}
+
+struct mst_starts_summary mst_starts_summary(const struct mst_starts *s)
+{
+    return s->summary;
+}
+
+mst_no_start mst_start_why_none(struct mst_starts *s, const struct mst_start *start,
+                                struct mst_str *ret_cause)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->run.engine);
+    const struct mst_ref entity = mst_start_entity(start, c);
+    bool fits = true;
+    mst_assert(s->over && start->at_ns == MST_NEVER);
+    *ret_cause = MST_STR_NONE;
+    if (entity.row != MST_ROW_NONE && s->causes++ < CAUSES_MAX) {
+        MST_AUTO(mst_arena) arena = { 0 };
+        struct mst_explanation e;
+        swap_docs(s);
+        mst_run_explain_cause(&s->run, entity, &arena, &e);
+        fits = e.feasible || e.situation.layer || !e.classes.n ||
+               mst_fits_without(s->run.engine,
+                                mst_endings_mask(mst_run_endings(&s->run), c, &arena), &entity, 1);
+        swap_docs(s);
+        *ret_cause = mst_arena_str(&s->arena, e.short_cause);
+    }
+    return !fits                  ? MST_NO_START_FITS_NOT
+           : s->summary.stopped_s ? MST_NO_START_STOPPED
+           : s->unknown_pods      ? MST_NO_START_UNKNOWN
+                                  : MST_NO_START_HELD;
+}
+
+struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_cluster *c)
+{
+    const mst_sym ns = mst_sym_find(c->syms, start->ns);
+    return (struct mst_ref){ start->kind,
+                             start->kind == MST_ENTITY_POD
+                                 ? mst_cluster_pod(c, ns, start->name)
+                                 : mst_cluster_group_as(c, start->kind == MST_ENTITY_COMPOSITE, ns,
+                                                        start->name) };
+}

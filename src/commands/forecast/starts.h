@@ -1,0 +1,86 @@
+/*
+ * starts.h - when each waiting job will start: the engine, run forward from the present.
+ *
+ * No job arrives, pods end as run_times.h expects, and controllers replace the victims. The run
+ * goes only as far as the questions need.
+ *
+ * Owns:       a run of its own, and the answers. Borrows the scenario and the configuration.
+ * Invariants: another run of the scenario is not changed. No extender is called.
+ */
+#ifndef MST_STARTS_H
+#define MST_STARTS_H
+
+#include "forecast/run_times.h"
+
+/* Why a pod has left its node. */
+typedef enum { MST_LEFT_ENDED, MST_LEFT_EXPIRED, MST_LEFT_EVICTED } mst_leaving;
+
+struct mst_leaver {
+    struct mst_str ns, job, pod, node;
+    mst_leaving how;
+    int64_t at_ns;
+};
+
+/* A standalone pod or a root group that has pods without a node. */
+struct mst_start {
+    mst_entity_kind kind;
+    struct mst_str ns, name;
+    struct mst_str job;   /* "job/train", else "podgroup/NAME" or "pod/NAME" */
+    struct mst_str queue; /* absent without team queues */
+    uint32_t pods;
+    int64_t cards; /* in units of MST_CARD */
+    int32_t priority;
+    int64_t since_s;
+    int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
+    uint32_t before; /* so many other jobs start earlier */
+    mst_basis basis; /* the worst of the pods that have ended by then */
+    MST_VEC(const struct mst_leaver *) after; /* It starts because these have left. */
+};
+
+/* Returns it in any run of the scenario. The row is MST_ROW_NONE if it is gone. */
+struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_cluster *c);
+
+struct mst_starts_options {
+    const struct mst_run_options *like; /* for the scenario, configuration and ties */
+    int64_t until_ns; /* how far to look, whatever it costs; MST_NEVER: as the budget allows */
+    uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
+};
+
+struct mst_starts;
+/* Loads the scenario a second time, and finds the waiting jobs. */
+struct mst_starts *mst_starts_new(const struct mst_starts_options *options);
+void mst_starts_free(struct mst_starts *starts);
+
+/* Returns NULL if it does not wait. Runs until it has started; a second call runs to the end. */
+const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind kind,
+                                     struct mst_str ns, struct mst_str name);
+
+typedef MST_LIST(const struct mst_start *) mst_start_list;
+/* Returns those that have started so far, in that order. */
+mst_start_list mst_starts_so_far(const struct mst_starts *starts);
+/*
+ * Runs to the end, and returns one entry for each job: in the order of their starts, and then by
+ * age. The entry of standalone pods has the pods and cards of all of them.
+ */
+mst_start_list mst_starts_by_job(struct mst_starts *starts);
+
+struct mst_starts_summary {
+    int64_t now_s;
+    int64_t stopped_s;      /* The limit on time or work was reached then; 0: it was not. */
+    uint32_t finished_jobs; /* so many gave their run times */
+    mst_basis basis;        /* the worst so far */
+    bool skips_extenders;
+};
+struct mst_starts_summary mst_starts_summary(const struct mst_starts *starts);
+
+typedef enum {
+    MST_NO_START_FITS_NOT, /* even after all that can end has ended */
+    MST_NO_START_STOPPED,  /* see stopped_s */
+    MST_NO_START_UNKNOWN,  /* Nothing tells how long some running jobs take. */
+    MST_NO_START_HELD,     /* Something else keeps it waiting. */
+} mst_no_start;
+/* For a job without a time, after the run has ended. `ret_cause` is the short cause by then. */
+mst_no_start mst_start_why_none(struct mst_starts *starts, const struct mst_start *start,
+                                struct mst_str *ret_cause);
+
+#endif

@@ -1,0 +1,90 @@
+/*
+ * ahead.c - checks a remedy that adds capacity against the waiting jobs that would get it first.
+ */
+#include "remedy/endings.h"
+#include "remedy/remedy_internal.h"
+
+enum { CHECK_STEPS = 400000, ADDED_MAX = 4096 };
+
+void mst_place_ahead(struct mst_advisor *a)
+{
+    const struct mst_placer *placer = &a->preview->placer;
+    MST_EACH_ITEM (job, a->catalog->ahead) {
+        const uint32_t savepoint = mst_txn_begin(a->cluster);
+        mst_preview_rewind(a->preview);
+        if (mst_place_job(a->preview, *job))
+            mst_txn_commit(a->cluster, savepoint);
+        else
+            mst_placer_rollback(placer, (struct mst_scope){ 0 }, savepoint);
+        a->steps -= a->node_count;
+    }
+}
+
+static bool adds_capacity(const struct mst_draft *d)
+{
+    bool adds = false;
+    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++) {
+        if (e->kind == MST_FIX_PRIORITY || e->kind == MST_FIX_CONSOLIDATE)
+            return false; /* The scheduler keeps that room for the job. */
+        adds |= e->kind == MST_FIX_UNCORDON || e->kind == MST_FIX_MOVE || e->kind == MST_FIX_FREE ||
+                (e->kind >= MST_FIX_RECOVER && e->kind <= MST_FIX_DEVICES) ||
+                (e->kind >= MST_FIX_NODES && e->kind <= MST_FIX_LARGER_NODES);
+    }
+    return adds && mst_draft_is_triable(d);
+}
+
+/* Returns whether the draft fits behind those jobs, if need be with more nodes. */
+static bool fits_behind(struct mst_advisor *a, struct mst_draft *d)
+{
+    struct mst_edit *last = &d->v[d->n - 1];
+    const uint32_t alone = last->count;
+    if (mst_draft_fits(a, d))
+        return true;
+    while (last->kind == MST_FIX_NODES && last->key == MST_SYM_NONE && last->count < ADDED_MAX &&
+           a->steps > 0) {
+        const uint32_t fails = last->count;
+        last->count *= 4;
+        if (mst_draft_fits(a, d)) {
+            mst_draft_bisect(a, d, &last->count, fails);
+            return true;
+        }
+    }
+    last->count = alone;
+    return false;
+}
+
+static bool is_intrusive(const struct mst_advisor *a, const struct mst_draft *d)
+{
+    const struct mst_pod_row *pods = a->cluster->pods.v, *own = &pods[a->pending.v[0]];
+    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++)
+        for (uint32_t i = 0; (e->kind == MST_FIX_FREE || e->kind == MST_FIX_MOVE) && i < e->pods.n;
+             i++)
+            if (own->team ? pods[e->pods.v[i]].team != own->team : pods[e->pods.v[i]].ns != own->ns)
+                return true;
+    return false;
+}
+
+struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
+                                  struct mst_arena *arena)
+{
+    const uint32_t ahead = a->catalog && adds_capacity(d) ? a->catalog->ahead.n : 0;
+    const uint32_t alone = d->v[d->n - 1].count;
+    bool overtaken = ahead > MST_AHEAD_MAX;
+    if (ahead && !overtaken) {
+        const int64_t steps = a->steps;
+        a->steps = CHECK_STEPS;
+        a->behind = true;
+        overtaken = !fits_behind(a, d);
+        a->behind = false;
+        mst_draft_load(a, NULL);
+        a->steps += steps - CHECK_STEPS;
+    }
+    struct mst_fix fix = mst_draft_describe(a, d, arena);
+    fix.overtaken = overtaken;
+    fix.intrusive = is_intrusive(a, d);
+    if (overtaken || d->v[d->n - 1].count != alone)
+        fix.text = mst_arena_printf(arena, "%s%s", fix.text.p,
+                                    overtaken ? "; the jobs ahead of it would get that first"
+                                              : ", for it and the jobs ahead of it");
+    return fix;
+}
