@@ -73,7 +73,7 @@ def event(about, reason, message, minute=2, source="kubelet", level="Warning", *
 
 
 def present():
-    """A live command judges ages by the real clock."""
+    """A live command judges ages by the server's clock, which is the real one by default."""
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
 
@@ -99,11 +99,12 @@ def running(*command):
 
 
 @contextlib.contextmanager
-def cluster(items, prefix=""):
+def cluster(items, prefix="", date=None):
     with tempfile.TemporaryDirectory() as work:
         objects, config = Path(work, "objects"), Path(work, "config")
         objects.write_text(dump(items))
-        with running(sys.executable, Path(__file__).parents[1] / "golden/live/apiserver.py", objects) as output:
+        mock = Path(__file__).parents[1] / "golden/live/apiserver.py"
+        with running(sys.executable, mock, objects, *([date] if date else [])) as output:
             server = f"http://127.0.0.1:{output.readline().strip()}{prefix}"
             config.write_text(json.dumps({
                 "apiVersion": "v1", "kind": "Config", "current-context": "c", "users": [{"name": "c", "user": {}}],

@@ -223,6 +223,7 @@ int mst_live_read(struct mst_live *live, const struct mst_args *args, const stru
     if (code)
         return code;
     live->read = true;
+    live->read_s = mst_client_server_time(live->client);
     const struct mst_str *notes = mst_snapshot_notes(live->snapshot, &count);
     for (uint32_t i = 0; i < count; i++)
         mst_print_error("muster: warning: %.*s\n", MST_ARG(notes[i]));

@@ -42,6 +42,7 @@ struct mst_live {
     bool diagnoses;   /* likewise: Events, finished pods and all else that the diagnosis reads */
     bool shows_holds; /* Failed pods are read, because one may carry a restart hold. */
     bool watches;     /* likewise: connections that fall silent are probed and closed */
+    int64_t read_s;   /* the server's time when `snapshot` was read */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

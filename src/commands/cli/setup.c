@@ -166,7 +166,7 @@ static int read_cluster(struct mst_setup *setup, const struct mst_args *args)
         mst_snapshot_documents(setup->live.snapshot, &count);
     for (uint32_t i = 0; i < count; i++)
         mst_files_add_served(&setup->scenario.files, documents[i].label, documents[i].text);
-    setup->scenario.read_s = mst_client_server_time(setup->live.client);
+    setup->scenario.read_s = setup->live.read_s;
     return MST_EXIT_OK;
 }
 

@@ -182,7 +182,8 @@ static int load(struct replay *r, struct variant *v)
     v->setup.nodes_suffice = true;
     v->borrows_snapshot = first->read; /* all variants start from the same cluster */
     if (v->borrows_snapshot)
-        v->setup.live = (struct mst_live){ .read = true, .snapshot = first->snapshot };
+        v->setup.live =
+            (struct mst_live){ .read = true, .read_s = first->read_s, .snapshot = first->snapshot };
     const int code = mst_setup_load(&v->setup, &v->args, false);
     if (code)
         return code;

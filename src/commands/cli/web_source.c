@@ -53,7 +53,9 @@ static bool state_read(struct mst_web_state *state, const struct mst_args *args,
         const struct mst_str *notes = mst_snapshot_notes(live->snapshot, &count);
         for (uint32_t i = 0; i < count; i++)
             mst_buf_printf(&state->messages, "%.*s\n", MST_ARG(notes[i]));
-        setup->live = (struct mst_live){ .read = true, .snapshot = live->snapshot };
+        setup->live = (struct mst_live){ .read = true,
+                                         .read_s = mst_client_server_time(live->client),
+                                         .snapshot = live->snapshot };
         live->snapshot = NULL;
     }
     return mst_setup_load(setup, args, true) == MST_EXIT_OK &&

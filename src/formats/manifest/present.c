@@ -35,7 +35,7 @@ static void see_stored(struct mst_evidence *evidence, const struct mst_object *o
 
 void mst_present_find(struct mst_scenario *scenario)
 {
-    struct mst_evidence *evidence = &scenario->evidence;
+    struct mst_evidence *evidence = &scenario->evidence, served = { 0 };
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
         if (doc->object.kind == MST_KIND_NODE && !doc->arrive_ns)
@@ -43,7 +43,8 @@ void mst_present_find(struct mst_scenario *scenario)
         if (doc->origin != MST_DOC_WRITTEN && !doc->arrive_ns)
             see_stored(evidence, &doc->object);
     }
-    if (scenario->read_s)
-        evidence->now_s = scenario->read_s;
+    mst_evidence_see_time(&served, scenario->read_s); /* An absurd date does not count. */
+    if (served.now_s)
+        evidence->now_s = served.now_s;
     scenario->start_s = evidence->now_s ? evidence->now_s : MST_SIM_START_S;
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """apiserver.py - lists of a cluster's objects over plain HTTP, as kube-apiserver answers them.
 
-    apiserver.py LIST.json      prints its port, serves until killed
+    apiserver.py LIST.json [DATE]     prints its port, serves until killed; DATE replaces the header Date
 
 Field selectors apply to all but pods, so a command that also lists finished pods gets every pod twice.
 What is odd is chosen by the prefix of the server's address, so that one server does for all checks:
@@ -111,6 +111,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
         self.wfile.flush()
+
+    def date_time_string(self, timestamp=None):
+        return sys.argv[2] if len(sys.argv) > 2 else super().date_time_string(timestamp)
 
     def log_message(self, *args):
         pass
