@@ -19,6 +19,7 @@ from remedy_situations import GPU, Doc, doc, owned, pod
 
 KUEUE, VOLCANO = "kueue.x-k8s.io", "scheduling.volcano.sh/v1beta1"
 SCHEDULERS = {"Volcano": "volcano", "KAI": "kai-scheduler"}
+STAYS = r'"waiting"|"kind": "(Replica|Stateful|Daemon)Set"'  # A pod that matches does not end.
 
 
 class Wrong(Exception):
@@ -179,9 +180,8 @@ def runs(muster: str, dump: Dump, name: str, ended: set[str]) -> bool:
 def finishing(muster: str, dump: Dump, subject: str) -> set[str]:
     """Returns the jobs with bound pods that finish, one after another, while the subject waits."""
     pods = [(job_of(d, dump.docs), d) for d in dump.docs if d["kind"] == "Pod"]
-    stays = r'"waiting"|"kind": "(Replica|Stateful|Daemon)Set"'
     able = ({name for name, d in pods if "nodeName" in d["spec"]} - {subject}
-            - {name for name, d in pods if re.search(stays, json.dumps(d))})
+            - {name for name, d in pods if re.search(STAYS, json.dumps(d))})
     ended = able - {name for name, d in pods if "nodeName" not in d["spec"]}
     while more := {name for name in able - ended if runs(muster, dump, name, ended)}:
         ended |= more
@@ -230,6 +230,15 @@ def check_claims(entry: Doc) -> None:
                 raise Wrong(f"it requests at most {limit} {c['key']} already")
 
 
+def ending_in(wait: Doc, dump: Dump) -> list[str]:
+    """A wait with a time names the last jobs to end on its nodes; the others there may end earlier."""
+    jobs = list(wait["jobs"])
+    if "seconds" in wait:
+        jobs += [job_of(d, dump.docs) for d in dump.docs if d["kind"] == "Pod"
+                 and d["spec"].get("nodeName") in wait["nodes"] and not re.search(STAYS, json.dumps(d))]
+    return jobs
+
+
 def check_entry(muster: str, dump: Dump, name: str, entry: Doc) -> str:
     if not has_answer(entry):
         raise Wrong("it has no remedy and does not say what is unknown")
@@ -239,7 +248,7 @@ def check_entry(muster: str, dump: Dump, name: str, entry: Doc) -> str:
         raise Wrong(f"not all of {sorted(named)} can finish")
     advice = entry.get("advice", "")
     waits = [entry.get("waitsFor", [])] if advice else [
-        fix["changes"][0]["jobs"] for fix in entry["fixes"]
+        ending_in(fix["changes"][0], dump) for fix in entry["fixes"]
         if [c["kind"] for c in fix.get("changes", [])] == ["waitForJobs"]]
     awaited = {key.split("/")[-1] for jobs in waits for key in jobs}
     if awaited:

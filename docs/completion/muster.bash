@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command=${COMP_WORDS[1]} words
     if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate explain doctor status top ui snapshot preflight config version completion help" -- "$cur"))
+        COMPREPLY=($(compgen -W "scheduler simulate explain forecast doctor status top ui snapshot preflight config version completion help" -- "$cur"))
         return
     fi
     case $command:$prev in
@@ -376,6 +376,74 @@ _muster() {
         COMPREPLY=($(compgen -W "text table wide json" -- "$cur"))
         return
         ;;
+    forecast:--filename | forecast:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--context)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--reclaim)
+        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
+        return
+        ;;
+    forecast:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    forecast:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--seed)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--verbosity | forecast:-v)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--log-format)
+        COMPREPLY=($(compgen -W "text json" -- "$cur"))
+        return
+        ;;
+    forecast:--namespace | forecast:-n)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--until)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--output | forecast:-o)
+        COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
+        return
+        ;;
     doctor:--filename | doctor:-f)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
@@ -665,6 +733,7 @@ _muster() {
     scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --compare --movable --move-cost --trace-column --trace-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --output -o --help" ;;
+    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --output -o --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --help" ;;
     top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups namespaces queues --help" ;;
@@ -674,7 +743,7 @@ _muster() {
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="scheduler simulate explain doctor status top ui snapshot preflight config version completion help --help" ;;
+    help) words="scheduler simulate explain forecast doctor status top ui snapshot preflight config version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }

@@ -125,7 +125,7 @@ def check_live_explain(env):
     env.api.create(f"/api/v1/namespaces/{env.ns}/limitranges", {
         "metadata": {"name": "l"},
         "spec": {"limits": [{"type": "Container", "default": {"memory": "9Ti"}}]}})
-    result = explain("job/new", "-f", "-", manifests=[job("new", meta={"namespace": env.ns})])
+    result = explain("job/new", "-f", "-", "-o", "wide", manifests=[job("new", meta={"namespace": env.ns})])
     assert result.returncode == 3 and "Insufficient memory" in result.stdout, result
 
 

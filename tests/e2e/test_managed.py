@@ -149,7 +149,7 @@ def managed_failing_group(env):
         env.pod("held-orphan", labels={"pod-group.scheduling.sigs.k8s.io": "o"})
         env.gang("free", 2)
         scheduler = env.add_scheduler(wait=False)
-        said = run("explain", "-n", env.ns, "pod/held-0")
+        said = run("explain", "-n", env.ns, "pod/held-0", "-o", "wide")
         assert f"APIService v1alpha1.{repaired}" in said, said
         assert f"able to list podgangs.{repaired}" in " ".join(said.split()), said
         assert f"/apis/{repaired}/v1alpha1" in run("preflight")

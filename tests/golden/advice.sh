@@ -30,6 +30,7 @@ owner() { echo "ownerReferences: [{apiVersion: $1, kind: $2, name: $3, uid: $3, 
 one_rack='schedulingConstraints: {topology: [{key: rack}]},'
 why() { expect 3 "$1" explain -f in.yaml; }
 # first TEXT - the first remedy of the last output
+wide() { expect 3 "$1" explain -f in.yaml -o wide; }
 first() { has "^  remedy +$1"; }
 # kinds KIND... - all remedies of the only pending job, in order
 kinds() {
@@ -164,13 +165,16 @@ old_gang() { group old 2 && member old-0 old 'nodeName: a1,' && member old-1 old
 { nodes a1 a2 a3 && old_gang && running s1 a3 2 && running s2 a3 2 && job train 1; } >in.yaml
 why 'kubectl delete -n default pod/s1 pod/s2'
 first 'wait for pod/s1, pod/s2 to end'
-has 'PriorityClass of value 1, which evicts pod/s1, pod/s2$'
+absent PriorityClass
+check 'the hint comes once, at the end' [ "$(grep -n -e '-o wide' out)" = "$(grep -c '' out):Add -o wide for the details." ]
+wide 'create and use a PriorityClass of value 1, which evicts pod/s1, pod/s2'
+absent '-o wide'
 has 'kubectl create priorityclass preempt-1 --value=1'
 kinds waitForJobs addNodes freeResource raisePriority
 { object scheduling.k8s.io/v1 PriorityClass 'name: top' 'value: 90' &&
     object scheduling.k8s.io/v1 PriorityClass 'name: polite' 'value: 5
 preemptionPolicy: Never' && object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10'; } >>in.yaml
-why 'use the PriorityClass high (10), which evicts pod/s1, pod/s2'
+wide 'use the PriorityClass high (10), which evicts pod/s1, pod/s2'
 { nodes a1 a2 && old_gang && job train 1; } >in.yaml
 why ': stop podgroup/old'
 absent 'kubectl delete'
@@ -180,13 +184,14 @@ why 'submitting this would evict default/old-1 and break the gang default/old'
 # The earliest end counts, not the fewest pods.
 { nodes a1 a2 && running long a1 4 'activeDeadlineSeconds: 7200,' && running s1 a2 2 'activeDeadlineSeconds: 600,' &&
     running s2 a2 2 'activeDeadlineSeconds: 1800,' && job train 1; } >in.yaml
-why 'wait about 30m for pod/s1, pod/s2 to end (by 2026-06-01T00:30:00Z)'
+why 'in about 30m, at 2026-06-01T00:30:00Z, when pod/s2 ends'
+wide 'remedy   wait about 30m for pod/s2 to end'
 # A snapshot is as old as its newest timestamp.
 stored() { echo "uid: $1, resourceVersion: '1', creationTimestamp: '2027-01-01T$2:00Z'"; }
 { nodes a1 && running long a1 4 'activeDeadlineSeconds: 7200,' "$(stored u1 10:00)" &&
     echo "status: {phase: Running, startTime: '2027-01-01T10:00:00Z'}" &&
     object v1 Pod "name: p, $(stored u2 11:15)" "$(spec 4)"; } >in.yaml
-why 'wait about 45m for pod/long to end (by 2027-01-01T12:00:00Z)'
+why 'in about 45m, at 2027-01-01T12:00:00Z, when pod/long ends'
 { nodes a1 && running web-1 a1 4 '' "$(owner apps/v1 ReplicaSet web)" && job train 1; } >in.yaml
 why 'stop 1 pod of replicaset/web'
 kinds addNodes freeResource raisePriority
@@ -229,7 +234,8 @@ pinned apps/v1 ReplicaSet >in.yaml
 why 'kubectl delete -n default pod/g-0'
 # The end of this run time does not fit into a timestamp.
 { nodes a1 && running long a1 4 '' 'annotations: {scheduling.muster/max-runtime: 2562047h}' && job train 1; } >in.yaml
-why 'wait for pod/long to end (no estimate'
+why 'start    no estimate: '
+first 'wait for pod/long to end$'
 replicas() {
     object apps/v1 Deployment 'name: web' "spec: {replicas: 2, selector: {matchLabels: {a: b}},
   template: {metadata: {labels: {a: b}}, $(spec 4)}}"

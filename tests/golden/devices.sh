@@ -87,7 +87,7 @@ on 3 '0 bound' simulate --profile upstream
     claim c "$fast"
     pod p c
 } >in.yaml
-on 3 "request r: selector #0 rejects devices: device.attributes['d.io'].fast" explain pod/p
+on 3 "request r: selector #0 rejects devices: device.attributes['d.io'].fast" explain pod/p -o wide
 for cause in taint pool class; do on 3 "\"$cause\"" explain pod/p -o json; done
 
 # A claim takes 256 pods, or any number as a group claim.

@@ -5,6 +5,7 @@ set -eu
 . "$(dirname "$0")/../support/expect.sh"
 gpus='containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]'
 old='resourceVersion: "1", creationTimestamp: "2026-05-31T20:00:00Z"'
+beat='conditions: [{type: Ready, status: "True", lastHeartbeatTime: "2026-06-01T00:00:00Z"}]' # It sets the present.
 KUEUE=kueue.x-k8s.io
 
 # object VERSION KIND METADATA FIELDS
@@ -12,7 +13,7 @@ object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {%s}, %s}\n' "$@
 stored() { echo "name: $1, uid: u-$1, $old"; }
 owned() { echo "ownerReferences: [{apiVersion: ${3-batch/v1}, kind: ${2-Job}, name: $1, uid: u-$1, controller: true}]"; }
 nodes() {
-    for i in $(seq "$1"); do object v1 Node "name: n$i" 'status: {allocatable: {pods: 9, cpu: 8, nvidia.com/gpu: 8}}'; done
+    for i in $(seq "$1"); do object v1 Node "name: n$i" "status: {allocatable: {pods: 9, cpu: 8, nvidia.com/gpu: 8}, $beat}"; done
 }
 # pod METADATA [SPEC] [STATUS]
 pod() { object v1 Pod "$1" "spec: {$gpus, ${2-}}, status: {${3-}}"; }
@@ -106,7 +107,7 @@ check 'one entry' [ "$(grep -c 'did you mean' out)" -eq 1 ]
 says 3 'submitting this would evict default/old-2 and break the gang default/old' explain
 absent terminating
 says 3 '"evicts":["default/old-2"],"brokenGangs":["default/old"]' explain -o json
-says 0 '2 known, 2 scheduled' explain podgroup/old
+says 0 '2 known, 2 scheduled' explain podgroup/old -o wide
 finds 0 '"check": "preemption"'
 
 # ---- suspended, or queued in Kueue ----

@@ -276,7 +276,7 @@ if [ "$code" -ne 3 ] || ! "$MUSTER" simulate --replay "$work/run.jsonl" | grep -
     failed=$((failed + 1))
     echo "the recording does not replay"
 fi
-if ! grep -q 'odd node' "$work/explained"; then
+if ! grep -q 'odd node' "$work/explained" || ! grep -q 'start    no estimate' "$work/explained"; then
     failed=$((failed + 1))
     echo "explain does not say what the extender says:"
     cat "$work/explained"

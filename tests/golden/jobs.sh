@@ -63,7 +63,7 @@ named cronjob/w
 object ray.io/v1 RayJob 'name: w, labels: {volcano.sh/queue-name: q}' "spec: {submissionMode: HTTPMode, rayClusterSpec:
     {headGroupSpec: {$template}, workerGroupSpecs: [{groupName: g, replicas: 2, minReplicas: 2, $template}]}}" >in.yaml
 named rayjob/w
-run 3 'rayjob/w+g ' explain
+run 3 'rayjob/w+g ' explain -o wide
 {
     object trainer.kubeflow.org/v1alpha1 TrainJob 'name: w' 'spec: {runtimeRef: {name: r}}'
     object trainer.kubeflow.org/v1alpha1 ClusterTrainingRuntime 'name: r' \
@@ -113,7 +113,7 @@ run 3 'PodGroup default/mine (gang' explain
 run 3 '"name":"mine","job":"job/w"' explain -o json
 object v1 Pod 'name: other' "spec: {schedulingGroup: {podGroupName: mine}, $container}" >>in.yaml
 run 3 '"name": "mine"' status -o json
-absent '"job"'
+check 'a shared group has no job' python3 -c 'import json; assert "job" not in json.load(open("out"))["groups"][0]'
 
 # A gang in the way, and a victim.
 {
@@ -176,7 +176,7 @@ has '^deployment/api \(2 equal pods\)'
 has "remedy .*--nodes '11:cpu=2'"
 absent 'stop deployment/web'
 absent 'delete'
-lines '^[A-Za-z]' 3
+lines '^[A-Za-z].*: ' 3
 run 3 'Pod default/large' explain -o wide
 lines '^Pod default/web-' 20
 run 3 '"job":"deployment/web"' explain -o json

@@ -212,8 +212,8 @@ class Explain(Case):
     def test_names_the_time_and_a_run_time_that_works(self):
         text = self.explain(closing(), lasting("x", LONG))
         assert "a closes for maintenance at 2026-06-01T02:00:00Z, before the job would end" in text, text
-        assert "at most 119m" in text, text
-        self.expect(Run(closing(), lasting("x", 119 * 60)), x=[0])
+        assert "at most 109m" in text, text  # That leaves ten minutes to submit it.
+        self.expect(Run(closing(), lasting("x", 109 * 60, at=600)), x=[600])
 
     def test_snapshot_is_judged_at_its_own_time(self):
         x = lasting("x", 60)
@@ -225,7 +225,7 @@ class Explain(Case):
     def test_waiting_helps_only_if_enough_time_is_left(self):
         for seconds, helps in (600, True), (HOUR, False):
             text = self.explain(closing(), lasting("first", 5400, nodeName="a"), lasting("x", seconds))
-            assert ("pod/first to end" in text) == helps, text
+            assert ("at 2026-06-01T01:30:00Z, when pod/first ends" in text) == helps, text
 
 
 main()

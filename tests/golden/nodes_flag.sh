@@ -31,9 +31,9 @@ lands node-00 --nodes "16:$gpu"
 lands node-09 --nodes 9:cpu=4 --nodes "2:$gpu"
 lands dgx-0 --nodes 9:cpu=4 --nodes "10: $gpu, name=dgx"
 expect 0 '0/110' top -f pod.yaml --nodes "1:$gpu"
-expect 3 'Insufficient nvidia.com/gpu' explain -f pod.yaml --nodes 2:nvidia.com/gpu=7
-expect 3 'affinity/selector' explain -f pod.yaml --nodes "1:$gpu,label:kubernetes.io/os=windows"
-expect 3 'untolerated taint' explain -f pod.yaml --nodes "1:$gpu,taint:gpu:NoSchedule"
+expect 3 'Insufficient nvidia.com/gpu' explain -f pod.yaml --nodes 2:nvidia.com/gpu=7 -o wide
+expect 3 'affinity/selector' explain -f pod.yaml --nodes "1:$gpu,label:kubernetes.io/os=windows" -o wide
+expect 3 'untolerated taint' explain -f pod.yaml --nodes "1:$gpu,taint:gpu:NoSchedule" -o wide
 pod 'tolerations: [{key: gpu, value: big}]'
 lands node-1 --nodes "1:$gpu,taint:gpu=small:NoSchedule" --nodes "1:$gpu,taint:gpu=big:NoSchedule"
 pod 'nodeSelector: {example.com/rack: r-2, zone: z-1}'

@@ -178,12 +178,13 @@ class Placement(unittest.TestCase):
 class Commands(unittest.TestCase):
     def test_explain(self):
         r = Run(queues(limit={H: 8}), pod("b/x", nodeName="t1"), *gang("a/g"))
-        lines = [x for x in r.ask("explain", "-n", "a", "podgroup/g").splitlines() if x.split()[:1] == ["pool"]]
+        text = r.ask("explain", "-n", "a", "podgroup/g", "-o", "wide")
+        lines = [x for x in text.splitlines() if x.split()[:1] == ["pool"]]
         assert len(lines) == 2 and "limit 8" in lines[0] and "T (would borrow)" in lines[1], lines
 
     def test_a_nominee_is_not_called_entitled_in_other_pools(self):
         running = [pod(f"{ns}/{n}", nodeName=n) for ns, n in (("a", "h1"), ("b", "t1"), ("b", "t2"))]
-        text = Run(queues(limit={H: 8}), *running, pod("a/p")).ask("explain", "-n", "a", "pod/p")
+        text = Run(queues(limit={H: 8}), *running, pod("a/p")).ask("explain", "-n", "a", "pod/p", "-o", "wide")
         assert "T (entitled)" in text and "H (entitled)" not in text, text
 
     def test_units_and_warning(self):

@@ -75,7 +75,7 @@ class Waits(Case):
     def test_not_in_a_circle(self):
         drivers = [runs("x", "n0"), runs("y", "n1")]
         text = ask(*nodes(2), *drivers, waits("x-1", "Pod/x"), waits("y-1", "Pod/y"))
-        first, second = text.split("\n\n")
+        first, second, _ = text.split("\n\n")
         says(first, "stop pod/y", never=["wait for", "stop pod/x"])
         says(second, "stop pod/x", never=["wait for", "stop pod/y"])
 
@@ -96,7 +96,7 @@ class Waits(Case):
     def test_for_pods_that_run_in_turns(self):
         sweep = meta(job("s", 2), annotations={"scheduling.muster/gang": "false"}) | {"status": {"active": 2}}
         pods = [runs("s-0", "n0", "Job/s"), waits("s-1", "Job/s"), waits("x")]
-        own, other = ask(node("n0"), sweep, *pods).split("\n\n")
+        own, other, _ = ask(node("n0"), sweep, *pods).split("\n\n")
         says(own, "the pods of job/s run in turns", never=["wait for", "only if"])
         says(other, "wait for job/s", never=["waits too"])
 
@@ -154,7 +154,7 @@ class Causes(Case):
     def test_ready_plugin_that_offers_nothing(self):
         bare = make("Node", "n0", status={"allocatable": {"cpu": 8, "pods": 9}})
         plugin = runs("np", "n0", "DaemonSet/nvidia-device-plugin", gpus=0)
-        says(ask(bare, plugin, waits("p")).splitlines()[1], f"if n0 has {GPU}, read the log of default/np")
+        says(ask(bare, plugin, waits("p")).splitlines()[2], f"if n0 has {GPU}, read the log of default/np")
         says(ask(bare, plugin, waits("p"), node("n1"), runs("b", "n1")), "wait for pod/b", never=["log"])
 
     def test_closest_node_has_the_devices(self):
@@ -215,8 +215,9 @@ class Short(Case):
         return ask(node("n0"), runs("r", "n0"), *jobs, command=command)
 
     def test_each_thing_once(self):
-        a, b, c = self.sweep("explain").split("\n\n")
-        says(a.splitlines()[1], "remedy   wait for pod/r")
+        a, b, c, hint = self.sweep("explain").split("\n\n")
+        assert hint == "Add -o wide for the details.\n", hint
+        says(a.splitlines()[2], "remedy   wait for pod/r")
         says(a, "reported by", never=["  state", "  message"])
         assert b.splitlines()[1:] == ["  remedy   as for job/a, above"], b
         says(c, "wait for pod/r")
@@ -234,7 +235,7 @@ class Short(Case):
         p = waits("p")
         for name, amount in (("memory", "64G"), ("memory", "1000Mi"), ("hugepages-2Mi", "2Gi"), ("x.io/mem", "16000")):
             p["spec"]["containers"][0]["resources"]["limits"] = {"cpu": 1, name: amount}
-            says(ask(node("n0"), p), f"{name} {amount}\n")
+            says(ask(node("n0"), p, command="explain -o wide"), f"{name} {amount}\n")
 
     def test_status_names_pods_that_wait_alone(self):
         assert re.search(r"default +job/b +1 +no room", self.sweep("status"))

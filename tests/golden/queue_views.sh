@@ -80,7 +80,7 @@ expect 0 'same effects' simulate --replay run.jsonl
 
 # ---- explanations ----
 
-run 3 "$GPU requested 8, used 8, limit 8" explain
+run 3 "$GPU requested 8, used 8, limit 8" explain -o wide
 has "remedy wait for pod/talk to end, or have the limit of queue speech raised to 16" \
     'then the pod would fit' "queue speech uses 8 $GPU (guarantee 8, share 8, limit 8)"
 run 3 '"layer":"teamQueue"' explain -o json
@@ -109,11 +109,13 @@ run 3 'would evict default/' explain
 has 'to reclaim what the queue vision borrows'
 run 3 '"reclaimedFrom":["vision"]' explain -o json
 run 3 'node-' explain --preemption
-run 3 'reclaim is off' explain --reclaim Never
+run 3 'borrowers are not evicted (reclaim: Never)' explain --reclaim Never
+run 3 'reclaim is off' explain --reclaim Never -o wide
 has "borrowed $GPU: 8 by vision" 'add 1 node'
 absent 'evicts pod/extra'
 { cat running.yaml; gang big serving - -; } >in.yaml
-run 3 'this job would borrow, so it cannot reclaim' explain
+run 3 'the guarantee of queue serving does not cover it' explain
+run 3 'this job would borrow, so it cannot reclaim' explain -o wide
 
 cat >bounds.yaml <<EOF
 - {name: org, limit: {$GPU: 16, cpu: 10}, namespaces: ["*"]}
@@ -124,8 +126,10 @@ cat >bounds.yaml <<EOF
 EOF
 { gang train a 0 1; pod b b; pod d d; } >in.yaml
 expect 3 'wait for podgroup/train to end, or have the limit of queue org raised' explain -f in.yaml --nodes $NODES --queues bounds.yaml
-has "borrowed $GPU: 16 by a" "queue d uses 0 $GPU" 'by lowering their unlent amounts'
+has "queue c keeps 16 $GPU free for itself (unlent)" 'by lowering their unlent amounts'
 absent equal
+expect 3 "borrowed $GPU: 16 by a" explain -f in.yaml --nodes $NODES --queues bounds.yaml -o wide
+has "queue d uses 0 $GPU"
 expect 0 'QUEUE' top queues -f in.yaml --nodes $NODES --queues bounds.yaml
 has 'org cpu 0 - - 10 - 1 1'
 check 'no trailing space' [ "$(grep -c ' $' out)" -eq 0 ]

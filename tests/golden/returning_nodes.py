@@ -91,7 +91,7 @@ class Openings(Case):
         run = Run(nodes(2), in_turn(3, gap=MINUTE), busy, blocker, job("g", 3, at=600), *short)
         self.expect(run, short=[T + 10], g=[T + 2 * MINUTE], other=[T + 10 + HOUR])
         assert run.nodes["short"] == ["n1"], run.nodes
-        text = explain(run, T + 30, "pod/other")
+        text = explain(run, T + 30, "pod/other", "-o", "wide")
         assert "c0 just became usable: no backfill until" in text, text
 
     def test_the_way_back(self):
@@ -103,6 +103,7 @@ class Openings(Case):
         assert "1 node(s) were reserved for a waiting gang" in run.at(T + 25, "-o", "yaml")
         text = explain(run, T + 25, "pod/later")
         assert "reserved c0, c1 for job/oldest" in text, text
+        text = explain(run, T + 25, "pod/later", "-o", "wide")
         assert "no backfill until 2026-06-01T02:10:20Z, or later if more follow" in text, text
         assert "provisioned" not in text, text
         kept = json.loads(explain(run, T + 25, "pod/later", "-o", "json"))["reservations"][0]

@@ -225,7 +225,8 @@ check 'with its state' grep -q ': Accepted (why)' out
 run 'nodes for a tree'
 saw '"bind"' '300 300 300 300'
 state 270s
-expect 3 'no backfill until the provisioned nodes have arrived' explain -f state.yaml pod/small
+expect 3 'no backfill until the provisioned nodes have arrived' explain -f state.yaml pod/small -o wide
+absent 'now, at'
 check 'all three are reserved' grep -q 'n1, n2, n3 for default/t' out
 expect 3 '"awaitsNodes":true' explain -f state.yaml pod/small -o json
 

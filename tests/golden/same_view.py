@@ -27,7 +27,7 @@ class Exempt(Case):
         web = ev.pod("web", gpus=4, nodeName="n1", status={"phase": "Running"})
         web["metadata"]["namespace"] = "shop"
         record = make("ConfigMap", f"kube-system/{source}", data={"schedulerNames": names})
-        return [ev.node(), web, ev.pod(schedulerName="muster"), document([team("lab", {ev.GPU: 4})]), record]
+        return [ev.node(now=1), web, ev.pod(schedulerName="muster"), document([team("lab", {ev.GPU: 4})]), record]
 
     def test_the_scheduler_records_its_names(self):
         items = [node("n"), pod("a/p", schedulerName="muster"), document([team("a")])]

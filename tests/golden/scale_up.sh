@@ -111,7 +111,7 @@ args ''
 run 'a hold ends ten minutes after the last node'
 saw "$(bound small)" 720
 state 4m
-expect 3 'no backfill until' explain pod/small -f state.yaml
+expect 3 'no backfill until' explain pod/small -f state.yaml -o wide
 node n3 "$AT: 9m" >>in.yaml
 run 'the nodes go to the gang'
 saw "$(bound g-)" '540 540 540'

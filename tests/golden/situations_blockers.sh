@@ -9,7 +9,7 @@ here=$(realpath "$(dirname "$0")")
 situation() { sed -e "${2-}" "$here/situations/$1"-*.yaml >in.yaml; }
 why() { expect 3 "$1" explain -f in.yaml -A; }
 first() { has "^  remedy +$1"; }
-entries() { check "has $1 entries" test "$(grep -c '^  members ' out)" = "$1"; }
+entries() { check "has $1 entries" test "$(grep -c '^  remedy ' out)" = "$1"; }
 
 # ---- a minimum that counts a later stage ----
 
@@ -61,8 +61,8 @@ absent 'block each other'
 # ---- jobs in the way ----
 
 situation 16
-why 'stop job/moe'
-first 'wait for job/moe to end'
+expect 3 'stop job/moe' explain -f in.yaml -A -o wide
+first 'wait about 9h30m for job/moe to end' # It is expected to run as long again as it has.
 has 'kubectl patch -n ml job/moe .*"suspend":true'
 absent 'pod of job/moe'
 absent 'PriorityClass'

@@ -5,6 +5,7 @@ set -eu
 . "$(dirname "$0")/../support/workloads.sh"
 
 why() { expect 3 "$1" explain -f in.yaml -A; }
+wide() { expect 3 "$1" explain -f in.yaml -A -o wide; }
 first() { has "^  remedy +$1"; }
 edit() { sed -i "$1" in.yaml; }
 # starts SED_SCRIPT - everything fits after that edit
@@ -35,15 +36,17 @@ replica() {
 
 { node a && replica x 3 && job 'name: fit' 6; } >in.yaml
 why 'not enough free cpu (a pod requests 6, and at most 5 is left on a node)'
+absent 'kubectl scale' # The service is another team's.
+wide 'stop 1 pod of deployment/web/wiki'
 check 'others come last' test "$(awk '$1 == "remedy" || $1 == "or" {print $2}' out | xargs)" = 'request add free create'
 has 'kubectl scale -n web deployment/wiki --current-replicas=1 --replicas=0$'
 absent 'kubectl delete'
 absent 'deletion-cost'
 replica y 1 >>in.yaml
-why 'kubectl annotate -n web pod/wiki-5d-x --overwrite controller.kubernetes.io/pod-deletion-cost=-1000'
+wide 'kubectl annotate -n web pod/wiki-5d-x --overwrite controller.kubernetes.io/pod-deletion-cost=-1000'
 has 'current-replicas=2 --replicas=1$'
 edit 's/kind: ReplicaSet/kind: StatefulSet/'
-why 'scale the service down'
+wide 'scale the service down'
 absent 'kubectl scale'
 absent 'kubectl delete'
 

@@ -37,11 +37,11 @@ expect 0 'wait for its controller' doctor -f state.yaml
 absent broken-gang
 expect 3 'capacity for 2 lost pods is held on' simulate -f state.yaml --until 0 -o html
 
-# A snapshot has its own clock. A timeline that starts from it has the virtual one.
+# A snapshot has its own clock, and a timeline that starts from it keeps that.
 sed 's/2026-06-01/2026-09-01/g' state.yaml >later.yaml
 pod late "$AT: 20s" >late.yaml
 expect 3 'until 2026-09-01T00:12:00Z' simulate -f later.yaml --until 0 --explain
-expect 3 'until 2026-06-01T00:01:59Z' simulate -f later.yaml -f late.yaml --until 30s --explain
+expect 3 'until 2026-09-01T00:12:00Z' simulate -f later.yaml -f late.yaml --until 30s --explain
 
 hand_over 'the hold ends when it would have'
 bound small 119
@@ -94,7 +94,7 @@ bound small 150
 } >in.yaml
 state 610s
 hand_over 'rank and times are kept' "s|later:|$DELETE:|; s/like=/unknown=/"
-saw 'priority=7 queue=a requests=cpu:1 [^ ]* first_start=2026-05-31T23:49:59Z runtime=7200 deadline=7200' '1 6'
+saw 'priority=7 queue=a requests=cpu:1 [^ ]* first_start=2026-06-01T00:00:00Z runtime=7200 deadline=7200' '1 6'
 
 # ---- on a member ----
 

@@ -189,7 +189,9 @@ class Commands(Case):
         run(1, pods, teams=[timed("default")], until=60)
         for command in "explain pod/waiting", "doctor", "simulate --until 1m --explain", "simulate --until 1m -o html":
             text = muster(*command.split(), *self.INPUT)
-            assert "wait about 2h for pod/running to end (by 2026-06-01T02:00:00Z)" in text, (command, text[-2000:])
+            timed_answer = "in about 2h, at 2026-06-01T02:00:00Z, when pod/running is evicted at its time limit"
+            answer = timed_answer if command.startswith("explain") else "wait for pod/running to end"
+            assert answer in text, (command, text[-2000:])
             assert "pod/lost" not in text, command
 
     def test_a_simulation_of_endless_turns_ends(self):

@@ -9,8 +9,8 @@ racks=20:cpu=96,nvidia.com/gpu=8,label:example.com/rack=rack/2
 
 expect 3 '"nearest":"rack-a"' explain podgroup/train -f cluster.yaml -f 3-train.yaml -o json
 check "what the rack lacks" grep -qF '"lacks":"cpu 64, nvidia.com/gpu 8"' out
-expect 3 'and 2 more' explain podgroup/train --nodes "$racks" -f 3-train.yaml
-expect 3 '0 candidates; 3 nodes lack the label' explain podgroup/train --nodes 3:cpu=96 -f 3-train.yaml
+expect 3 'and 2 more' explain podgroup/train --nodes "$racks" -f 3-train.yaml -o wide
+expect 3 '0 candidates; 3 nodes lack the label' explain podgroup/train --nodes 3:cpu=96 -f 3-train.yaml -o wide
 absent 'would succeed'
 
 expect 0 '(no label)' top -f cluster.yaml --nodes 1:cpu=8,nvidia.com/gpu=64 --by example.com/block

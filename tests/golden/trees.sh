@@ -49,10 +49,10 @@ absent Degraded
 expect 0 '"childrenScheduled": 2' status -f bound.yaml -o json
 
 for target in cpg/root compositepodgroup/default/mid podgroup/a; do
-    expect 3 'PodGroup b fails' explain -f tree.yaml --nodes 3:cpu=1 "$target"
+    expect 3 'PodGroup b fails' explain -f tree.yaml --nodes 3:cpu=1 "$target" -o wide
 done
 expect 3 'add 2 nodes like' explain -f tree.yaml --nodes 3:cpu=1
-check 'a tree is explained once' [ "$(grep -c '^[A-Z]' out)" -eq 1 ]
+check 'a tree is explained once' [ "$(grep -c '^[A-Za-z]*Group ' out)" -eq 1 ]
 expect 3 '"failingChild":{"kind":"PodGroup","name":"b"' explain -f tree.yaml --nodes 3:cpu=1 -o json
 expect 3 'child mid/b' explain -f tree.yaml --nodes 3:cpu=1 --preemption podgroup/a
 expect 3 'PodGroup b fails' simulate -f tree.yaml --nodes 3:cpu=1 --explain

@@ -45,7 +45,7 @@ half() {
 says 'waiting will not help: it and job/old are each partly bound and block each other'
 has "remedy   free 4 $GPU on n2: stop job/old (scheduling such jobs as gangs"
 absent 'wait for'
-says 'for job/old to end' 's/nodeName: n2/&, activeDeadlineSeconds: 600/'
+says 'in about 10m, at 2026-06-01T00:10:00Z, when job/old ends' 's/nodeName: n2/&, activeDeadlineSeconds: 600/'
 { nodes 3; half new n1; half old n2; pod third-0 'nodeName: n3' "$RUNS"; } >base.yaml
 says 'wait for job/third to end'
 absent 'block each other'

@@ -220,9 +220,10 @@ static void test_backfill(struct mst_test *t)
     host_run(h);
     explain(h, "p", NULL, &e);
     t_str(t, e.short_cause, "capacity reserved");
-    t_str(t, e.fixes.v[0].manifest, "activeDeadlineSeconds: 3600\n");
+    t_str(t, e.fixes.v[0].manifest, "activeDeadlineSeconds: 3000\n");
+    host_wait(h, 600); /* the margin */
     host_add(h, (struct host_pod_spec){
-                    .name = "q", .cpu = "2", .more = "activeDeadlineSeconds: 3600" });
+                    .name = "q", .cpu = "2", .more = "activeDeadlineSeconds: 3000" });
     host_run(h);
     t_ok(t, host_saw(h, "bind default/q n1"));
     host_free(h);

@@ -18,6 +18,8 @@
 #include "view/job_print.h"
 #include "view/table.h"
 
+#define HINT "Add -o wide for the details.\n"
+
 struct explaining {
     const struct mst_args *args;
     struct mst_setup setup;
@@ -26,6 +28,7 @@ struct explaining {
     struct mst_diagnosis diagnosis;
     bool *hold_shown; /* by index of the diagnosis' holds */
     bool running, json, wide, colours;
+    struct mst_job_printing how;
     struct mst_explain_target target;
     struct mst_workload_target members; /* of target.workload */
     struct mst_ns_scope scope;          /* without a target */
@@ -119,9 +122,7 @@ static bool is_represented(const struct explaining *x, struct mst_ref entity)
 static struct mst_job_printing printing_of(struct explaining *x, struct mst_ref entity,
                                            struct mst_arena *arena)
 {
-    struct mst_job_printing how = {
-        .scenario = &x->setup.scenario, .colours = x->colours, .wide = x->wide, .brief = !x->wide
-    };
+    struct mst_job_printing how = x->how;
     if (!mst_ref_is_group(entity))
         how.equal = mst_equal_pods_names(&x->equal, entity.row, arena);
     return how;
@@ -145,6 +146,8 @@ static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
                    MST_ARG(s->advice), MST_ARG(s->reported), MST_ARG(s->forecast.text),
                    MST_ARG(e->notes));
     mst_buf_printf(key, "\n%.*s\n%.*s", MST_ARG(s->start.text), MST_ARG(s->evicted));
+    MST_EACH_ITEM (rule, s->rules)
+        mst_buf_printf(key, "\n%.*s", MST_ARG(*rule));
     for (uint32_t i = 0; i < e->fixes.n; i++)
         fix_key(&e->fixes.v[i], key);
     for (uint32_t i = 0; i < e->classes.n; i++)
@@ -242,11 +245,7 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
     if (x->write_code || !hold || x->hold_shown[hold - x->diagnosis.holds.v])
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
-    print_explanation(x, &e,
-                      &(struct mst_job_printing){ .scenario = &x->setup.scenario,
-                                                  .colours = x->colours,
-                                                  .wide = x->wide,
-                                                  .brief = !x->wide });
+    print_explanation(x, &e, &x->how);
     x->hold_shown[hold - x->diagnosis.holds.v] = true;
     x->pending += !hold->deliberate;
 }
@@ -259,11 +258,7 @@ static void explain_ended(struct explaining *x)
         !mst_diagnosis_explain_ended(&x->diagnosis,
                                      mst_facts_find(&x->diagnosis.facts, ns, x->target.name), &e))
         return;
-    print_explanation(x, &e,
-                      &(struct mst_job_printing){ .scenario = &x->setup.scenario,
-                                                  .colours = x->colours,
-                                                  .wide = x->wide,
-                                                  .brief = !x->wide });
+    print_explanation(x, &e, &x->how);
     x->pending += e.situation.advice.n > 0;
 }
 
@@ -611,6 +606,8 @@ static int answer(struct explaining *x)
     }
     if (x->target.any || filter.kind)
         summarise(x, &filter, !scores && !preempts);
+    if (x->shown && x->pending && x->how.brief && !x->json && !scores && !preempts)
+        mst_buf_text(&x->out, x->out.n ? HINT : "\n" HINT);
     flush(x);
     return x->write_code ? x->write_code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
@@ -621,6 +618,9 @@ static int run(const struct mst_args *args)
                             .colours = mst_colours_wanted(),
                             .wide = strcmp(mst_args_text(args, "output", "text"), "wide") == 0,
                             .json = strcmp(mst_args_text(args, "output", "text"), "json") == 0 };
+    x.how = (struct mst_job_printing){
+        .scenario = &x.setup.scenario, .colours = x.colours, .wide = x.wide, .brief = !x.wide
+    };
     int code = load(&x);
     if (!code)
         code = answer(&x);
@@ -654,8 +654,8 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "text|table|wide|json",
-      .help = "output format (default text, also called table); wide has every detail,\n"
-              "and json is one line per object" },
+      .help = "output format (default text, also called table); wide has every detail\n"
+              "and every pod, and json is one line per object" },
 };
 
 const struct mst_command mst_command_explain = {
@@ -663,9 +663,8 @@ const struct mst_command mst_command_explain = {
     .summary = "why a pod or a group is pending, and what would change that",
     .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
     .about =
-        "Prints the cause, the expected start (see muster forecast) and up to three remedies, "
-        "least\n"
-        "disruptive first. -o wide adds all remedies, the queue, and the reason of each node.\n"
+        "Prints the cause, the expected start (see muster forecast) and up to three remedies,\n"
+        "least disruptive first. -o wide adds all remedies, the queue, and each node's reason.\n"
         "Changes of pods and nodes are tried in memory, unless marked \"not verified\". Advice on\n"
         "queues, quotas and other components is not tried. Nothing is written to the cluster.\n"
         "\n"

@@ -102,33 +102,49 @@ static bool outranks_another_team(const struct judging *j)
 static void name_borrowing(const struct judging *j)
 {
     const struct mst_share_queue *own = &j->report.queues.v[j->leaf], *least = NULL;
-    RULE(j, "the guarantee of queue %.*s does not cover it, so it waits for spare capacity%s",
-         MST_ARG(own->name),
-         outranks_another_team(j) ? "; its priority does not count against other teams' jobs" : "");
     MST_EACH_ITEM (q, j->report.queues)
         if (q != own && q->team->leaf && q->running_jobs + q->pending_jobs &&
             (!least || q->history < least->history))
             least = q;
-    if (least && own->history > 0)
+    if (!least) /* No other team competes. */
+        return;
+    RULE(j, "the guarantee of queue %.*s does not cover it, so it waits for spare capacity%s",
+         MST_ARG(own->name),
+         outranks_another_team(j) ? "; its priority does not count against other teams' jobs" : "");
+    if (own->history > 0)
         RULE(j,
              "spare capacity goes first to the team that has used less lately: %.*s has used "
              "%.0f %% of the cluster, and %.*s %.0f %% (usageHalfLife)",
              MST_ARG(own->name), 100 * own->history, MST_ARG(least->name), 100 * least->history);
 }
 
+/* Other schedulers make no reservations, and a partly bound gang has started. */
+static bool may_reserve(const struct judging *j)
+{
+    const struct mst_situation *s = &j->e->situation;
+    return j->e->min_count > 1 && !s->bound &&
+           j->d->options.run->options.config->behaviour.reserve_capacity &&
+           (mst_str_contains(s->scheduler, "muster") ||
+            mst_str_is(s->scheduler, "default-scheduler"));
+}
+
 /* A gang that has not waited long has no reason to miss one. */
-static void name_missing_reservation(const struct judging *j, int64_t waited_s)
+static void name_missing_reservation(const struct judging *j, const struct mst_start *start)
 {
     enum { USUAL_WAIT_S = 300 };
+    const int64_t waited_s = j->d->options.now_s - start->since_s;
     const struct mst_cluster *c = j->d->cluster;
     const struct mst_cond *said = mst_ref_is_group(j->job) ? &c->groups.v[j->job.row].reserved
                                                            : c->pods.v[j->job.row].reserved;
     if (mst_reservation_is_held(j->d->options.run->engine, j->job) ||
         (said && mst_str_is(said->status, "True")))
         return;
-    if (said && said->message.n)
+    if (said && mst_str_is(said->reason, "CannotFit") && start->at_ns != MST_NEVER)
+        RULE(j, "it has no reservation, so later jobs can pass it: too few of the running jobs "
+                "are expected to end soon");
+    else if (said && said->message.n)
         RULE(j, "it has no reservation, so later jobs can pass it: %.*s", MST_ARG(said->message));
-    else if (j->e->min_count > 1 && waited_s > USUAL_WAIT_S)
+    else if (may_reserve(j) && waited_s > USUAL_WAIT_S)
         RULE(j, "it has no reservation yet, so later jobs can pass it");
 }
 
@@ -145,9 +161,9 @@ void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct
         others_hold |= fix->kind == MST_FIX_WAIT_JOBS || fix->kind == MST_FIX_FREE;
     if (e->fixes_omitted)
         return;
-    if (e->team.verdict.leaf.n) {
+    j.leaf = e->team.verdict.leaf.n ? mst_share_leaf_of(engine, j.job) : MST_TEAM_NONE;
+    if (j.leaf != MST_TEAM_NONE) {
         j.report = mst_share_report(engine, arena);
-        j.leaf = mst_share_leaf_of(engine, j.job);
         if (e->team.verdict.stop == MST_STOP_UNLENT)
             name_unlent(&j);
         else if (lacks_room && others_hold && e->team.verdict.entitled)
@@ -156,5 +172,5 @@ void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct
             name_borrowing(&j);
     }
     if (lacks_room && others_hold && start)
-        name_missing_reservation(&j, d->options.now_s - start->since_s);
+        name_missing_reservation(&j, start);
 }

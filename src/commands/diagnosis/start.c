@@ -4,6 +4,8 @@
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/start_text.h"
 
+#define NO_ESTIMATE "no estimate: "
+
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
 {
     if (!d->starts && d->options.forecasts && d->cluster->nodes.count)
@@ -23,6 +25,11 @@ const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_
     return mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
 }
 
+static bool starts_at_once(const struct mst_diagnosis *d, const struct mst_start *start)
+{
+    return start->at_ns != MST_NEVER && mst_start_seconds(d->starts, start) < 2;
+}
+
 /* A later job of the same queue starts earlier only where this one does not fit. */
 static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
 {
@@ -38,7 +45,7 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
     const mst_start_list all = mst_starts_so_far(d->starts);
     mst_jobs_ahead ahead = { MST_NEW_N(arena, struct mst_ref, MST_AHEAD_MAX + 1), 0 };
     for (uint32_t i = 0; i < all.n && all.v[i] != own && ahead.n <= MST_AHEAD_MAX; i++) {
-        if (!is_ahead(all.v[i], own) || mst_start_seconds(d->starts, all.v[i]) < 2)
+        if (!is_ahead(all.v[i], own) || starts_at_once(d, all.v[i]))
             continue;
         const struct mst_ref job = mst_start_entity(all.v[i], d->cluster);
         if (job.row != MST_ROW_NONE && !mst_share_stops(d->options.run->engine, job))
@@ -84,15 +91,29 @@ static void reword_advice(const struct mst_start *start, struct mst_arena *arena
     s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
 }
 
+/* The forecast calls no extender, for example, and so starts at once what one of them refuses. */
+static bool overlooks_obstacle(const struct mst_diagnosis *d, const struct mst_start *start,
+                               const struct mst_explanation *e)
+{
+    const bool fits = mst_starts_summary(d->starts).skips_extenders
+                          ? e->feasible && e->situation.forecast.checked /* The attempt bound it. */
+                          : e->feasible || e->would_fit;
+    return starts_at_once(d, start) && !start->after.n && !fits && !e->situation.evicts.n;
+}
+
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
                     struct mst_explanation *e)
 {
     struct mst_situation *s = &e->situation;
     if (s->layer < MST_LAYER_TEAM_QUEUE && !s->evicts.n)
         return;
+    if (overlooks_obstacle(d, start, e)) {
+        s->start.text = MST_STR(NO_ESTIMATE "the forecast does not cover this cause");
+        return;
+    }
     if (start->at_ns == MST_NEVER) {
         s->start.text =
-            mst_arena_printf(arena, "no time: %s",
+            mst_arena_printf(arena, NO_ESTIMATE "%s",
                              mst_no_start_text(d->starts, start, e->short_cause, arena).p);
         return;
     }
@@ -109,6 +130,8 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
                          wait.p, s->start.time.p, occasion.n ? ", " : "", occasion.p);
     s->start.terms =
         mst_arena_printf(arena, "%s%sif no other job arrives", basis.p, basis.n ? ", " : "");
+    if (mst_starts_summary(d->starts).skips_extenders)
+        APPEND(arena, s->start.terms, " %s", "and no extender refuses it");
     if (start->before)
         APPEND(arena, s->start.terms, "; %u waiting job%s before it", start->before,
                start->before == 1 ? " starts" : "s start");

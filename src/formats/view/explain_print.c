@@ -75,6 +75,8 @@ static void print_head(const struct mst_explanation *e, bool brief, bool colours
     mst_situation_print(e, colours, out);
     if (!brief)
         mst_explanation_queue_print(e, colours, out);
+    else if (!e->situation.start.time.n) /* A start says how many jobs are ahead. */
+        mst_explanation_position_print(e, colours, out);
     if (e->notes.n) {
         mst_explain_label(out, colours, "note");
         mst_buf_printf(out, "%.*s\n", MST_ARG(e->notes));
@@ -247,9 +249,7 @@ static void print_kept(const struct mst_reservation_view *r, struct mst_buf *out
                    MST_ARG(r->kept_until));
 }
 
-/* With a forecast, the plan for the job's own start is left out. */
-static void print_reservation(const struct mst_reservation_view *r, bool forecast, bool colours,
-                              struct mst_buf *out)
+static void print_reserved(const struct mst_reservation_view *r, bool colours, struct mst_buf *out)
 {
     mst_explain_label(out, colours, "reserved");
     mst_explain_names(out, &r->nodes);
@@ -257,16 +257,25 @@ static void print_reservation(const struct mst_reservation_view *r, bool forecas
         mst_buf_printf(out, " for this %s\n", r->pod ? "pod" : "gang");
     else
         mst_buf_printf(out, " for %s%.*s\n", r->pod ? "pod " : "", MST_ARG(r->group));
+}
+
+/* With a forecast, the plan for the job's own start is left out. */
+static void print_reservation(const struct mst_reservation_view *r, bool forecast, bool colours,
+                              struct mst_buf *out)
+{
+    print_reserved(r, colours, out);
     if (r->kept.n) {
         mst_explain_label(out, colours, "");
         print_kept(r, out);
     }
     if ((r->kept.n && r->awaits_nodes) || (r->own && forecast && !r->awaits_nodes))
         return;
-    mst_explain_label(out, colours, r->own ? "start" : "");
+    mst_explain_label(out, colours, r->own && !forecast ? "start" : "");
     if (r->awaits_nodes) {
         mst_buf_printf(out, "%s the provisioned nodes have arrived\n",
-                       r->own ? "when" : "no backfill until");
+                       !r->own    ? "no backfill until"
+                       : forecast ? "until"
+                                  : "when");
         return;
     }
     mst_buf_printf(out, "%s %.*s (in ", r->own ? "estimated" : "backfill must end before",
@@ -293,6 +302,9 @@ static void print_request(const struct mst_request_view *r, bool colours, struct
 void mst_explanation_print_brief(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     print_head(e, true, colours, out);
+    MST_EACH_ITEM (r, e->reservations)
+        print_reserved(r, colours, out);
+    mst_explanation_held_print(e, colours, out);
     if (e->request.name.n)
         print_request(&e->request, colours, out);
 }

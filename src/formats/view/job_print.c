@@ -101,6 +101,15 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
         s->reported = MST_STR_NONE;
     if (s->start.time.n)
         s->forecast.text = MST_STR_NONE;
+    if (s->evicts.n) /* The nomination exists only in the trial. */
+        e->held.n = 0;
+}
+
+/* Without a remedy, the reasons of the nodes are all that the user can go by. */
+static bool is_unexplained(const struct mst_explanation *e)
+{
+    return e->situation.layer == MST_LAYER_PLACEMENT &&
+           mst_str_has_prefix(e->situation.advice, "unknown");
 }
 
 void mst_job_explanation_print(const struct mst_explanation *e, const struct mst_job_printing *how,
@@ -119,9 +128,10 @@ void mst_job_explanation_print(const struct mst_explanation *e, const struct mst
     }
     if (!how->wide)
         drop_repeats(&shown, &arena);
-    if (how->brief)
+    const bool brief = how->brief && !is_unexplained(e);
+    if (brief)
         shorten(&shown, &arena);
-    (how->brief ? mst_explanation_print_brief : mst_explanation_print)(&shown, how->colours, &text);
+    (brief ? mst_explanation_print_brief : mst_explanation_print)(&shown, how->colours, &text);
     const mst_entity_kind kind = e->situation.kind.n ? MST_ENTITY_GROUP : e->kind;
     finish(mst_buf_span(&text), &(struct subject){ kind, e->ns, e->name }, how, out);
 }

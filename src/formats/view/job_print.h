@@ -11,7 +11,7 @@ struct mst_job_printing {
     const struct mst_scenario *scenario;
     bool colours;
     bool wide;      /* It keeps the lines that repeat others. */
-    bool brief;     /* It prints the cause, the start and three remedies. */
+    bool brief;     /* only the cause, the start, three remedies and held capacity */
     mst_strs equal; /* see mst_equal_pods_names */
 };
 

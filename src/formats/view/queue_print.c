@@ -359,6 +359,16 @@ static void pools_json(mst_pool_explanations pools, struct mst_json_writer *w)
     mst_jw_array_end(w);
 }
 
+void mst_explanation_position_print(const struct mst_explanation *e, bool colours,
+                                    struct mst_buf *out)
+{
+    if (!e->team.place.position)
+        return;
+    mst_explain_label(out, colours, "position");
+    mst_buf_printf(out, "%u of %u waiting in this queue\n", e->team.place.position,
+                   e->team.place.waiting);
+}
+
 void mst_explanation_queue_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     const struct mst_share_verdict *v = &e->team.verdict;
@@ -371,11 +381,7 @@ void mst_explanation_queue_print(const struct mst_explanation *e, bool colours, 
     mst_explain_label(out, colours, "queue");
     mst_styled(out, false, MST_STYLE_PLAIN, mst_buf_span(&line));
     mst_buf_char(out, '\n');
-    if (e->team.place.position) {
-        mst_explain_label(out, colours, "position");
-        mst_buf_printf(out, "%u of %u waiting in this queue\n", e->team.place.position,
-                       e->team.place.waiting);
-    }
+    mst_explanation_position_print(e, colours, out);
     print_pools(&e->team, colours, out);
     if (!v->borrowers.n)
         return;

@@ -31,6 +31,9 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
 /* The lines "queue" and "borrowed", and the key "teamQueue"; nothing if queues do not apply. */
 void mst_explanation_queue_print(const struct mst_explanation *e, bool colours,
                                  struct mst_buf *out);
+/* Prints only the line "position" of those. */
+void mst_explanation_position_print(const struct mst_explanation *e, bool colours,
+                                    struct mst_buf *out);
 void mst_explanation_queue_json(const struct mst_explanation *e, struct mst_json_writer *w);
 
 #endif
