@@ -11,6 +11,15 @@ function ticksUntil(end) {
   return Array.from({ length: Math.floor(end / step) + 1 }, (_, i) => i * step);
 }
 
+/** @param {number} end */
+function timeAxis(end) {
+  return el("div", "axis", ...ticksUntil(end).map((at) => {
+    const tick = el("span", at > 0.95 * end ? "last" : "", formatDuration(at));
+    tick.style.left = `${(100 * at) / end}%`;
+    return tick;
+  }));
+}
+
 /** @param {Model} model */
 function renderUtilisation(model) {
   const { name, total } = chosenResource(model);
@@ -20,14 +29,9 @@ function renderUtilisation(model) {
   const attributes = { viewBox: "0 0 100 100", preserveAspectRatio: "none", role: "img", "aria-label": `${name} over time` };
   for (const [key, value] of Object.entries(attributes)) chart.setAttribute(key, value);
   chart.appendChild(document.createElementNS(SVG, "path")).setAttribute("d", `M0 100${steps.join("")}H100V100Z`);
-  const ticks = ticksUntil(model.end).map((at) => {
-    const tick = el("span", at > 0.95 * model.end ? "last" : "", formatDuration(at));
-    tick.style.left = `${(100 * at) / model.end}%`;
-    return tick;
-  });
   byId("utilisation").replaceChildren(
     el("div", "lane", el("span", "", `${name}\n`, el("span", "dim", "0 to 100%")), el("div", "chart", chart, el("b", "cursor"))),
-    el("div", "lane", el("span", ""), el("div", "axis", ...ticks)));
+    el("div", "lane", el("span", ""), timeAxis(model.end)));
 }
 
 /** @param {string} className @param {number} from @param {number} to shares of the width */

@@ -21,9 +21,10 @@ function stateLabel(gang) {
 
 /** @param {Gang} gang @param {Model} model */
 function formatStart(gang, model) {
-  if (!gang.estimatedStart) return undefined;
-  const left = Date.parse(gang.estimatedStart) - model.now;
-  return left > 0 ? `in ${formatDuration(left)}` : "due";
+  const start = isPending(gang) && expectedStartOf(model, gang);
+  if (!start) return undefined;
+  const left = Date.parse(start) - model.now;
+  return left >= 2000 ? `in ${formatDuration(left)}` : "now";
 }
 
 /** The trees in which a gang matches the search and the namespace. @param {Gang[]} gangs */

@@ -51,6 +51,7 @@ function renderGangs() {
   const matching = filterGangs(view.gangs);
   renderRows(view, matching, rowLimit);
   renderCauses(matching);
+  renderStarts(view.model, matching);
   if (hasTimeline(view.model)) {
     renderTimeline(matching, rowLimit, view.model.end);
     renderWaits(matching);

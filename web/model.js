@@ -18,7 +18,7 @@
  * @typedef {Named & Extent & {
  *   state: string, members: number, bound: number, message?: string, minCount?: number,
  *   minGroupCount?: number, priority?: number, notes?: string, ageSeconds?: number,
- *   health?: string, healthMessage?: string, estimatedStart?: string, nodes?: string[],
+ *   health?: string, healthMessage?: string, expectedStart?: string, nodes?: string[],
  * }} Status A group of `muster status -o json`.
  *
  * @typedef {{kind: string, nodes?: string[], jobs?: string[]}} Change
@@ -38,6 +38,10 @@
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
  * @typedef {Named & {kind: string, queue: string, position: number, waitingJobs: number}} Waiting
+ * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,
+ *   after?: string[]}} Start
+ * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
+ *   `muster forecast -o json`
  *
  * @typedef {object} Model
  * @property {"cluster" | "files" | "simulation"} mode
@@ -48,7 +52,8 @@
  * @property {{name: string, cordoned: boolean, fault?: string}[]} nodes
  * @property {Level[]} levels
  * @property {Resource[]} resources
- * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues, waiting?: Waiting[]}} status
+ * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues, waiting?: Waiting[],
+ *   forecast?: Forecast}} status
  * @property {Record<string, Record<string, string>>} annotations by gang id
  * @property {Record<string, string>} jobs "job/NAME" by gang id
  * @property {Record<string, Cause>} causes by gang id

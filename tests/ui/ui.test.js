@@ -483,3 +483,17 @@ test("a real API server: empty, then updated, lost and back", async (t) => {
   assert.ok(await page.locator("#problem").isHidden());
   assert.equal(await ui.stop(), 0);
 });
+
+test("the coming starts are those of muster forecast, and lead to their jobs", async (t) => {
+  const input = ["-f", "examples/busy-cluster", "--nodes", "4:nvidia.com/gpu=8"];
+  const { items } = JSON.parse(muster("forecast", ...input, "-o", "json").stdout);
+  const page = await open(t, (await serve(t, ...input)).url);
+  await see(page, "#starts-basis", "By declared run times, if no other job arrives");
+  const lanes = await texts(page, "#start-lanes .lane[title]");
+  assert.deepEqual(lanes.map((text) => text.split(" ")[0]), items.filter((item) => item.expectedStart).map(({ job }) => job));
+  await see(page, "#start-lanes .lane", "job/finetune 16 GPUsin 2h");
+  await see(page, "#rows tr", "in 2h");
+  await screenshot(page, "starts");
+  await page.click("#start-lanes .lane:has-text('job/finetune')");
+  await see(page, "#detail", "finetune");
+});
