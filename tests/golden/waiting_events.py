@@ -15,7 +15,9 @@ def effects(run, op):
 
 def notices(run, kind, name):
     """Returns the time and the note of each."""
-    found = [e for e in effects(run, "event") if (e["reason"], e["kind"], e["object"]) == ("WaitingToStart", kind, name)]
+    found = [
+        e for e in effects(run, "event") if (e["reason"], e["kind"], e["object"]) == ("WaitingToStart", kind, name)
+    ]
     return sorted((float(e["at"][:-1]), e["note"]) for e in found)
 
 
@@ -38,7 +40,9 @@ class Renewal(Case):
     def test_every_kind_of_workload(self):
         gang = job_set(job("w", 2), at=60)
         gang["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
-        group = make("PodGroup", "native", "scheduling.k8s.io/v1beta1", spec={"schedulingPolicy": {"gang": {"minCount": 1}}})
+        group = make(
+            "PodGroup", "native", "scheduling.k8s.io/v1beta1", spec={"schedulingPolicy": {"gang": {"minCount": 1}}}
+        )
         native = pod("native-0", at=60, schedulingGroup={"podGroupName": "native"})
         parts = job("gang", 2, at=60), job("one", at=60), gang, pod("bare", at=60), group, native
         run = Run(nodes(2), full(2), *parts, service("StatefulSet", at=60), until=5 * HOUR - 1)
@@ -60,7 +64,9 @@ class Renewal(Case):
     def test_a_job_that_a_limit_stops(self):
         run = Run(nodes(8), full(2, name="a/old"), job("a/next", 2, at=60), teams=[team("a", limit=16)])
         self.always_shown(run, "Job", "a/next", 60, 5 * HOUR)
-        assert notices(run, "Job", "a/next")[0][1].startswith('place 1 of 1 in its team\'s line: queue "a" would exceed its limit')
+        assert notices(run, "Job", "a/next")[0][1].startswith(
+            'place 1 of 1 in its team\'s line: queue "a" would exceed its limit'
+        )
         assert sum(e["reason"] == "FailedScheduling" for e in effects(run, "event")) == 1
 
     def test_a_gang_that_lacks_members_has_no_place(self):
@@ -100,7 +106,9 @@ class Cause(Case):
         run = Run(nodes(16), full(16), job("gang", 16, at=60), until=5 * HOUR - 1)
         assert ["Insufficient nvidia.com/gpu" in text for text in messages(run, "default/gang")] == [True] * 16
         assert sum(e["object"].startswith("default/gang") for e in effects(run, "event")) <= 10
-        assert notices(run, "Job", "default/gang")[1][1].endswith("reserved for it, estimated start 2026-06-01T05:00:00Z")
+        assert notices(run, "Job", "default/gang")[1][1].endswith(
+            "reserved for it, estimated start 2026-06-01T05:00:00Z"
+        )
 
     def test_a_taint_is_named(self):
         tainted = node("t") | {"spec": {"taints": [{"key": "k", "effect": "NoSchedule"}]}}
@@ -129,7 +137,9 @@ class Cause(Case):
         run = Run(nodes(4), service("StatefulSet"), job("big", 3, at=60), pod("clock", gpus=0, run=2 * HOUR))
         (text,) = messages(run, "default/big", "scheduling.muster/Reserved")
         assert text.startswith("no reservation, so later jobs can pass it") and "expected to stay" in text, text
-        assert notices(run, "Job", "default/big")[-1][1].endswith(f"{GPUS}; it has no reservation, so later jobs can pass it")
+        assert notices(run, "Job", "default/big")[-1][1].endswith(
+            f"{GPUS}; it has no reservation, so later jobs can pass it"
+        )
 
 
 if __name__ == "__main__":

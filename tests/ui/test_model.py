@@ -70,7 +70,7 @@ class ModelTest(unittest.TestCase):
                 self.assertEqual(state["model"]["status"]["pending"], 5)
                 self.assertNotIn("model", get(f"state?version={state['version']}"))
                 self.assertEqual(get("explain?kind=PodGroup&namespace=default&name=train")["text"],
-                                 muster("explain", *args, "pg/train"))
+                                 muster("explain", *args, "pg/train", "-o", "wide"))
             finally:
                 server.terminate()
         self.assertEqual(server.returncode, 0)

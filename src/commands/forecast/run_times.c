@@ -174,8 +174,8 @@ struct mst_run_time mst_run_time_of(const struct mst_run_times *times, struct ms
     /* A job that has outlasted all others is taken to be half done. */
     int64_t ns = median_ns ? median_ns : 2 * MST_MIN(age_ns, MST_DURATION_MAX_NS / 4);
     const int64_t turn_ns = like->runs.n < ENOUGH ? time_limit_of(run->engine, row) : 0;
-    if (turn_ns) /* Its queue's limit says more than so few jobs do. */
-        ns = MST_MAX(ns, turn_ns + MST_OVERDUE_NS);
+    if (turn_ns) /* So few jobs are no reason to expect an end before its queue's limit. */
+        ns = MST_MAX(ns, 2 * MST_MIN(turn_ns, MST_DURATION_MAX_NS / 4));
     else if (!like->runs.n)
         return (struct mst_run_time){ MST_NEVER, MST_BASIS_NONE };
     return (struct mst_run_time){ ns, median_ns && !like->has_ages ? MST_BASIS_FINISHED

@@ -1,9 +1,9 @@
 /*
- * run_times.h - how long a pod will run, judged by what it declares and by the cluster's other jobs.
+ * run_times.h - how long a pod will run, judged by what it declares and by the other jobs.
  *
- * A pod runs for the median time of the finished jobs that ran longer than it has so far. A declared
- * limit shrinks to the median part of theirs that such jobs used. With few finished jobs, the ages
- * of the running ones count too. Jobs with and without accelerators are compared with their like.
+ * A pod runs for the median time of the finished jobs that ran longer than it has so far. A
+ * declared limit shrinks to the median part of theirs that such jobs used. With few finished jobs,
+ * the ages of the running ones count too. Jobs with and without accelerators are kept apart.
  */
 #ifndef MST_RUN_TIMES_H
 #define MST_RUN_TIMES_H

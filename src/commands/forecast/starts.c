@@ -327,6 +327,7 @@ struct mst_starts *mst_starts_new(const struct mst_starts_options *options)
             mst_vec_push(&s->docs, *doc);
     s->config = *like->config;
     s->config.extenders.n = 0;
+    s->config.behaviour.report_waits = false;
     s->until_ns =
         options->until_ns == MST_NEVER ? HORIZON_NS : MST_MAX(options->until_ns, MST_NS_PER_S);
     s->work_left = options->until_ns == MST_NEVER ? WORK_MAX * options->effort : INT64_MAX;
@@ -436,7 +437,8 @@ mst_no_start mst_start_why_none(struct mst_starts *s, const struct mst_start *st
     bool fits = true;
     mst_assert(s->over && start->at_ns == MST_NEVER);
     *ret_cause = MST_STR_NONE;
-    if (entity.row != MST_ROW_NONE && s->causes++ < CAUSES_MAX) {
+    /* A forecast that has stopped leaves many jobs, and that is reason enough for each. */
+    if (entity.row != MST_ROW_NONE && (!s->summary.stopped_s || s->causes++ < CAUSES_MAX)) {
         MST_AUTO(mst_arena) arena = { 0 };
         struct mst_explanation e;
         swap_docs(s);

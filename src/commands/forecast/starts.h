@@ -71,6 +71,7 @@ struct mst_starts_summary {
     mst_basis basis;        /* the worst so far */
     bool skips_extenders;
 };
+/* Describes the run as far as it has gone. */
 struct mst_starts_summary mst_starts_summary(const struct mst_starts *starts);
 
 typedef enum {

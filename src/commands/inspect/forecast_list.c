@@ -83,7 +83,7 @@ static void add_row(const struct mst_forecast_list *list, const struct mst_liste
                                  : mst_wait_text(waited_s, arena));
     mst_table_add(table, timed ? MST_STYLE_GOOD : MST_STYLE_BAD,
                   timed ? mst_wait_text(mst_start_seconds(list->starts, start), arena)
-                        : MST_STR("no time"));
+                        : MST_STR("unknown"));
     mst_table_add(table, MST_STYLE_PLAIN, mst_start_time(start, arena));
     if (wide) {
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", start->pods);

@@ -329,6 +329,7 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
         lose(r, place, pod, from, now_ns);
     }
     if (to == MST_SLOT_DONE) {
+        place.state->successes += from != MST_SLOT_FREE;
         place.state->failure_streak = 0;
         place.state->not_before_ns = 0;
         r->workloads[place.state->workload].ended |= place.state->set->ends_others;

@@ -325,6 +325,28 @@ static void scale(struct sync *s, struct mst_set_state *state)
     s->workload->status.withheld += wanted - MST_MIN(wanted, active(state));
 }
 
+/* A Job with more completions than parallelism follows each success with another pod. */
+static void continue_job(struct sync *s, struct mst_set_state *state)
+{
+    const struct mst_pod_set *set = state->set;
+    int64_t stored = 0; /* The input may lack the pods that have succeeded. */
+    if (!set->job || set->work_queue || !state->successes || set->total <= set->parallelism)
+        return;
+    (void)mst_value_int(mst_value_at(s->workload->status.plan->source, "status.succeeded"),
+                        &stored);
+    const int64_t done = MST_MAX(stored + state->successes, (int64_t)state->counts[MST_SLOT_DONE]);
+    int64_t missing = MST_MIN(set->total - done, (int64_t)set->parallelism) - active(state) -
+                      state->counts[MST_SLOT_TERMINATING];
+    for (uint32_t i = mst_slot_first_free(state); missing > 0 && i < set->total; i++) {
+        const struct mst_slot *slot = mst_slot_at(state, i);
+        if (slot->state != MST_SLOT_FREE)
+            continue;
+        missing--;
+        if (is_due(s, state, slot) && !create_pod(s, state, i))
+            return;
+    }
+}
+
 static void replace_lost(struct sync *s, struct mst_set_state *state)
 {
     for (uint32_t i = 0; i < state->slots.n && active(state) < state->set->parallelism; i++) {
@@ -333,6 +355,7 @@ static void replace_lost(struct sync *s, struct mst_set_state *state)
             is_due(s, state, slot) && !create_pod(s, state, i))
             return;
     }
+    continue_job(s, state);
 }
 
 /* ---- DaemonSets ---- */

@@ -43,7 +43,8 @@ void mst_reconciler_free(struct mst_reconciler *r);
 
 /*
  * Creates or updates a workload; a NULL plan deletes it. Report it before the pods it should adopt.
- * `settled`: a real controller has acted on it, so only pods lost from now on are replaced.
+ * `settled`: a real controller has acted on it, so only pods that end from now on are followed
+ * by others.
  */
 void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
                              const struct mst_plan *plan, bool settled);

@@ -36,6 +36,7 @@ struct mst_set_state {
     uint32_t counts[MST_SLOT_STATES]; /* not kept for MST_SLOT_FREE */
     uint32_t first_free;              /* no lower slot is free */
     uint32_t failures, failure_streak, container_restarts;
+    uint32_t successes; /* of the pods that it has seen running */
     uint64_t serial;
     int64_t not_before_ns;
     struct mst_str group; /* of the adopted pods; absent: none was adopted */

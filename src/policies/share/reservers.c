@@ -309,7 +309,7 @@ void mst_holders_review(struct mst_share *s)
     mst_sort(all, count, sizeof(*all), by_queue_order, NULL);
     for (const struct holder *h = all; h < all + count; h++) {
         const struct mst_team_account *account = &s->ledger.accounts[h->job->leaf];
-        int64_t taken[MST_COUNTERS_MAX], due[MST_COUNTERS_MAX];
+        int64_t taken[MST_COUNTERS_MAX], due[MST_COUNTERS_MAX] = { 0 };
         for (uint32_t r = 0; r < counters; r++)
             due[r] = mst_due_of(s, h->job->leaf, r);
         uint64_t key = mst_hash_mix(mst_hash(due, counters * sizeof(*due)) + h->pool,
