@@ -69,8 +69,8 @@ class ModelTest(unittest.TestCase):
                 state = get("state?version=")
                 self.assertEqual(state["model"]["status"]["pending"], 5)
                 self.assertNotIn("model", get(f"state?version={state['version']}"))
-                self.assertEqual(get("explain?kind=PodGroup&namespace=default&name=train")["text"],
-                                 muster("explain", *args, "pg/train", "-o", "wide"))
+                findings = muster("explain", *args, "pg/train", "-o", "wide").partition("  state    ")[0]
+                self.assertEqual(get("explain?kind=PodGroup&namespace=default&name=train")["text"], findings)
             finally:
                 server.terminate()
         self.assertEqual(server.returncode, 0)

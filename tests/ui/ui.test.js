@@ -491,8 +491,8 @@ test("the coming starts are those of muster forecast, and lead to their jobs", a
   await see(page, "#starts-basis", "By declared run times, if no other job arrives");
   const lanes = await texts(page, "#start-lanes .lane[title]");
   assert.deepEqual(lanes.map((text) => text.split(" ")[0]), items.filter((item) => item.expectedStart).map(({ job }) => job));
-  await see(page, "#start-lanes .lane", "job/finetune 16 GPUsin 2h");
-  await see(page, "#rows tr", "in 2h");
+  await see(page, "#start-lanes .lane", "job/finetune 16 GPUsin 2h 30m");
+  await see(page, "#rows tr", "in 2h 30m");
   await screenshot(page, "starts");
   await page.click("#start-lanes .lane:has-text('job/finetune')");
   await see(page, "#detail", "finetune");
