@@ -205,7 +205,8 @@ test("a busy cluster at 1440 by 900", async (t) => {
   const stored = loose("refused", "0");
   Object.assign(stored.metadata, { uid: "0", resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z" });
   stored.spec.schedulerName = "other";
-  stored.status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: MARKUP }] };
+  stored.status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: MARKUP,
+    lastTransitionTime: "2026-01-01T01:00:00Z" }] };
   const urgent = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name: "urgent" }, value: 50, preemptionPolicy: "Never" };
   const wide = job("wide", 2, 9, { namespace: "vision" });
   wide.spec.template.spec.priorityClassName = "urgent";
@@ -304,14 +305,14 @@ test("the report of a busy day at 1440 by 900", async (t) => {
   });
 });
 
-test("health and the estimated start are shown", async (t) => {
+test("a report shows health and the wait so far", async (t) => {
   const broken = gang("broken", 2, { runFor: "50m", spec: { activeDeadlineSeconds: 3600 } });
   broken[2].metadata.annotations["simulate.muster/delete-at"] = "1m";
   const next = gang("next", 2, { annotations: { "simulate.muster/arrive-at": "2m" } });
   const page = await open(t, report("-f", manifest(node("a"), node("b"), broken, next), "--until", "20m"));
   const [first, second] = await texts(page, "#rows tr");
   assert.match(first, /^broken.*Broken.*1\/1/);
-  assert.match(second, /^next.*18min 4\dm/);
+  assert.match(second, /^next.*2m18m1 of 2 required pods fit/);
 });
 
 test("markup in an annotation and a message stays text", async (t) => {
@@ -370,7 +371,7 @@ test("a phone needs no sideways scrolling and shows the selected gang", async (t
   await pick(page, "pretrain");
   await screenshot(page, "phone-selected", false);
   const overflow = await page.locator("html, .scroll, #detail").evaluateAll((all) => all.map((e) => e.scrollWidth - e.clientWidth));
-  assert.deepEqual(overflow, [0, 0, 0, 0, 0]);
+  assert.deepEqual(overflow, [0, 0, 0, 0, 0, 0]);
   const { y } = await page.locator(".cause").boundingBox();
   assert.ok(y > 0 && y < 740);
   await page.getByText("Close").click();

@@ -5,7 +5,7 @@
 #include "inspect/forecast_list.h"
 #include "view/table.h"
 
-enum { EFFORT = 10 };
+enum { EFFORT = 5 };
 
 static int print(const struct mst_forecast_list *list, const struct mst_args *args)
 {

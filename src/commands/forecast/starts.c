@@ -12,6 +12,7 @@
 #define JUST_NOW_NS (60 * MST_NS_PER_S)
 /* A step costs as much as there are nodes and waiting jobs. This budget takes some seconds. */
 #define WORK_MAX INT64_C(400000000)
+enum { TEAMS_WEIGHT = 4 }; /* With team queues, a step costs so many times as much. */
 enum { CAUSES_MAX = 200, PROGRESS_DELAY_MS = 1000 };
 
 /* The members of a gang end together. */
@@ -229,7 +230,8 @@ static void on_progress(void *ctx, const struct mst_run *run)
 {
     struct mst_starts *s = ctx;
     const int64_t size = s->all.n - s->started.n + mst_engine_cluster(run->engine)->nodes.count / 8;
-    s->work_left -= (int64_t)(run->step_count - s->steps_counted) * (100 + size);
+    const int64_t weight = mst_share_is_on(run->engine) ? TEAMS_WEIGHT : 1;
+    s->work_left -= (int64_t)(run->step_count - s->steps_counted) * (100 + size) * weight;
     s->steps_counted = run->step_count;
     if (s->work_left < 0 && !s->over)
         pause_run(s);
