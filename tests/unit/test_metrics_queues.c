@@ -193,7 +193,7 @@ static void test_scheduler_awaits_no_pod_on_a_deleted_node(struct mst_test *t)
     host_add(w.h, (struct host_pod_spec){ .name = "second", .cpu = "1" });
     host_run(w.h);
     explain_second(&w, false);
-    has(t, &w, "remedy   wait about 1d for pod/first to end");
+    has(t, &w, "remedy   wait for pod/first to end");
     t_ok(t, !strstr(w.text.p, "lost"));
     stop(&w);
 }

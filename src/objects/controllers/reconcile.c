@@ -332,8 +332,9 @@ static void continue_job(struct sync *s, struct mst_set_state *state)
     int64_t stored = 0; /* The input may lack the pods that have succeeded. */
     if (!set->job || set->work_queue || !state->successes || set->total <= set->parallelism)
         return;
-    (void)mst_value_int(mst_value_at(s->workload->status.plan->source, "status.succeeded"),
-                        &stored);
+    const struct mst_value *v = mst_value_at(s->workload->status.plan->source, "status.succeeded");
+    if (v && mst_value_int(v, &stored))
+        stored = MST_MIN(stored, (int64_t)INT32_MAX);
     const int64_t done = MST_MAX(stored + state->successes, (int64_t)state->counts[MST_SLOT_DONE]);
     int64_t missing = MST_MIN(set->total - done, (int64_t)set->parallelism) - active(state) -
                       state->counts[MST_SLOT_TERMINATING];
