@@ -39,7 +39,7 @@ struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_s
     bool *listed = MST_NEW_N(arena, bool, d->holds.n + 1);
     list.jobs.v = MST_NEW_N(arena, struct mst_listed_job, all.n + d->holds.n + 1);
     for (uint32_t i = 0; i < 2 * all.n; i++) { /* The first round takes those with a time. */
-        const struct mst_start *start = all.v[i % all.n];
+        const struct mst_start *start = all.v[i < all.n ? i : i - all.n];
         const struct mst_hold *hold = blocker_of(d, start);
         const bool timed = !hold && start->at_ns != MST_NEVER;
         const struct mst_hold *of_job = mst_hold_of_job(d, start->ns, start->job);
@@ -61,11 +61,6 @@ struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_s
 
 /* ---- the table ---- */
 
-static struct mst_str gpus_of(const struct mst_start *start, struct mst_arena *arena)
-{
-    return mst_arena_printf(arena, "%.10g", (double)(start->cards * 1000 / MST_CARD) / 1000);
-}
-
 static void add_row(const struct mst_forecast_list *list, const struct mst_listed_job *job,
                     bool wide, struct mst_table *table)
 {
@@ -76,7 +71,8 @@ static void add_row(const struct mst_forecast_list *list, const struct mst_liste
     mst_table_add(table, MST_STYLE_PLAIN, start->ns);
     mst_table_add(table, MST_STYLE_PLAIN, start->job);
     mst_table_add(table, MST_STYLE_PLAIN, start->queue);
-    mst_table_add(table, MST_STYLE_PLAIN, start->pods ? gpus_of(start, arena) : MST_STR_NONE);
+    mst_table_add(table, MST_STYLE_PLAIN,
+                  start->pods ? mst_cards_text(start->cards, arena) : MST_STR_NONE);
     mst_table_add(table, MST_STYLE_PLAIN,
                   !start->pods   ? MST_STR_NONE
                   : waited_s < 2 ? MST_STR("0s")
@@ -157,7 +153,7 @@ static void job_json(const struct mst_forecast_list *list, const struct mst_list
     if (start->pods) {
         mst_jw_put_int(w, "pods", start->pods);
         mst_jw_key(w, "gpus");
-        mst_jw_raw(w, gpus_of(start, &arena));
+        mst_jw_raw(w, mst_cards_text(start->cards, &arena));
         mst_jw_put_int(w, "priority", start->priority);
         mst_jw_put_int(w, "waitedSeconds", mst_starts_summary(list->starts).now_s - start->since_s);
     }

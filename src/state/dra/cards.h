@@ -30,6 +30,13 @@ struct mst_takes {
     struct mst_take v[MST_TAKES_MAX];
 };
 
+/* Returns an amount in units of MST_CARD as a decimal number of cards, to three places. */
+static inline struct mst_str mst_cards_text(int64_t amount, struct mst_arena *arena)
+{
+    const int64_t thousandths = (int64_t)((__int128)amount * 1000 / MST_CARD);
+    return mst_arena_printf(arena, "%.12g", (double)thousandths / 1000);
+}
+
 /* Adds free capacity to a card that `total` already counts. */
 void mst_cards_put(struct mst_cards *cards, int32_t free);
 /* Merges equal shares. Ignores an empty take, and those beyond MST_TAKES_MAX. */
