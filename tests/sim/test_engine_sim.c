@@ -70,6 +70,7 @@ enum world {
     TURNS,
     RETURNS,
     MISHAP,
+    CALM,
     CONTEST /* Further rounds follow. */
 };
 
@@ -98,6 +99,7 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
     o.script = world >= CONTEST     ? &sim_contest
                : world == TURNS     ? &sim_turns
                : world == MISHAP    ? &sim_mishap
+               : world == CALM      ? &sim_calm
                : world == RETURNS   ? &sim_returns
                : world == HOARD     ? &sim_hoard
                : world == RECOVERY  ? &sim_recovery
@@ -151,6 +153,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, CONTEST + round, tally);
         if (one_in(seed, 11, 2))
             run_seed(seed, MISHAP, tally);
+        if (one_in(seed, 23, 4))
+            run_seed(seed, CALM, tally);
         if (one_in(seed, 7, 4))
             run_seed(seed, TURNS, tally);
         if (one_in(seed, 5, 8))
