@@ -115,10 +115,10 @@ for flag in --config=config.yaml --profile=muster; do
     sim 0 'pods: 4 bound' 4 --no-expand "$flag"
 done
 half_old "$(at delete-at 1s)" "$(at arrive-at 5m)" >in.yaml
-sim 3 'pods: 1 bound, 2 pending' 4 --no-expand --config config.yaml
+sim 3 'pods: 1 bound, 2 pending' 4 --no-expand --config config.yaml --until 19m
 # The pods of an earlier job of that name do not lower the minimum.
 half_old | sed '/{name: [ab],/{n;s/uid: u/uid: earlier/;}' >in.yaml
-sim 3 'pods: 2 bound, 2 pending' 4 --no-expand --config config.yaml
+sim 3 'pods: 2 bound, 2 pending' 4 --no-expand --config config.yaml --until 14m
 # Nor does a worker of the previous revision let a new leader start alone.
 # revised NAME WORKER_INDEX REVISION [SPEC]
 revised() {

@@ -142,6 +142,7 @@ struct mst_layout {
     int64_t non_preemptible_from; /* a priority */
     bool marks_minimum; /* Exactly its minimum is marked, so no other member needs protection. */
     bool never_preempts, needs_object;
+    bool yields;        /* Another gang of its members applies. */
     bool needs_name;    /* its only member is to be annotated by Volcano's controller */
     mst_kind lacks;     /* it is held for want of an object of this kind */
     bool lacks_level;   /* it is held for want of a topology level */
@@ -167,7 +168,7 @@ extern const struct mst_adapter mst_adapter_labels, mst_adapter_coscheduling, ms
     mst_adapter_kai, mst_adapter_koordinator, mst_adapter_grove, mst_adapter_yunikorn,
     mst_adapter_kueue, mst_adapter_owner;
 extern const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT];
-enum { MST_KUEUE = MST_ADAPTER_OWNER - 1 }; /* its index there */
+enum { MST_TWO_LABELS, MST_COSCHEDULING, MST_KUEUE = MST_ADAPTER_OWNER - 1 }; /* indexes there */
 
 /* Whether a pod with the two labels also has options that only Koordinator's adapter reads. */
 bool mst_has_koordinator_options(const struct mst_gang_member *pod);

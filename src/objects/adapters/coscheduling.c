@@ -5,8 +5,23 @@
  */
 #include "adapters/adapter_internal.h"
 
+#define LABEL "scheduling.x-k8s.io/pod-group"
+
+static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_member *pod,
+                              struct mst_arena *arena)
+{
+    const struct mst_str name = mst_member_label(syms, pod, LABEL);
+    (void)arena;
+    if (name.n || mst_member_text(syms, pod, MST_LABEL_GANG_MIN).p ||
+        mst_has_koordinator_options(pod))
+        return name;
+    return mst_member_label(syms, pod, MST_LABEL_GANG_NAME);
+}
+
 static void lay_out(struct mst_layout *l)
 {
+    if (!l->object && !mst_member_label(l->syms, l->newest, LABEL).n)
+        return; /* labels.c reports the missing minimum. */
     l->needs_object = !l->object;
     l->parts.v[0].min = mst_layout_count(l, l->spec, "minMember", 1);
     /* In a real gang, minResources only repeats the members' requests. */
@@ -18,6 +33,7 @@ const struct mst_adapter mst_adapter_coscheduling = {
     .name = "coscheduling",
     .scheduler = "scheduler-plugins-scheduler",
     .kind = MST_KIND_COSCHEDULING_GROUP,
-    .label = "scheduling.x-k8s.io/pod-group",
+    .label = LABEL,
+    .gang_of = gang_of,
     .lay_out = lay_out,
 };

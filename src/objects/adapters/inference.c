@@ -473,6 +473,9 @@ static const struct chain {
       .role = TEXT("spark-role"), .only_role = "executor" },
     { TEXT("StatefulSet"), TEXT("apps/v1"), MST_KIND_LEADER_WORKER_SET, TEXT(MST_LWS_PREFIX "name"),
       .replica = TEXT(MST_LWS_PREFIX "group-index") },
+    /* With groupIdentity: Hash, a Deployment manages the leaders. */
+    { TEXT("ReplicaSet"), TEXT("apps/v1"), MST_KIND_LEADER_WORKER_SET, TEXT(MST_LWS_PREFIX "name"),
+      .replica = TEXT(MST_LWS_PREFIX "group-index") },
 };
 
 /* The manifest is searched only if the result could change something. */

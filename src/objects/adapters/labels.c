@@ -3,7 +3,7 @@
  *
  * Source: spec/adapters.md 2.
  */
-#include "adapters/adapter_internal.h"
+#include "adapters/store_internal.h"
 #include "api/names.h"
 
 #define MATCH_KEYS "scheduling.muster/match-label-keys"
@@ -26,8 +26,21 @@ static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_membe
     return name;
 }
 
+/* RoleBasedGroup sets only the name, and puts the minimum in a PodGroup of Coscheduling. */
+static bool has_group_object(const struct mst_gang_member *m)
+{
+    for (uint32_t i = 0; i < m->ref_count; i++)
+        if (m->refs[i].gang->object.n && m->refs[i].gang->adapter == MST_COSCHEDULING)
+            return true;
+    return false;
+}
+
 static void lay_out(struct mst_layout *l)
 {
+    l->yields =
+        has_group_object(l->newest) && !mst_member_text(l->syms, l->newest, MST_LABEL_GANG_MIN).p;
+    if (l->yields)
+        return;
     l->parts.v[0].min = mst_layout_minimum(l, l->newest, MST_LABEL_GANG_MIN);
     struct mst_str keys = mst_meta_annotation(&l->newest->meta, MATCH_KEYS);
     for (uint32_t i = 0; keys.n && !l->hold.p; i++) {

@@ -48,6 +48,7 @@ static uint32_t candidates_of(const struct mst_adapters *a, const struct mst_met
     uint32_t bits = by_scheduler;
     for (uint32_t i = 0; i < meta->labels.n; i++)
         bits |= matches(a->labels, meta->labels.v[i].key);
+    bits |= (bits >> MST_TWO_LABELS & 1) << MST_COSCHEDULING; /* Both read the gang's name. */
     for (uint32_t i = 0; i < meta->annotations.n; i++)
         bits |= readers_of(meta->annotations.v[i].key);
     if (link->kind != MST_KIND_UNKNOWN)

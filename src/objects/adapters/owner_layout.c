@@ -9,6 +9,8 @@
 
 /* How far the watch of the owners may lag behind that of the pods. */
 #define OWNER_WAIT_NS (30 * MST_NS_PER_S)
+/* A Job's back-off delays a replacement by at most ten minutes. */
+#define MEMBERS_WAIT_NS (900 * MST_NS_PER_S)
 #define JOBSET_ATTEMPT "jobset.sigs.k8s.io/restart-attempt"
 #define NO_GANG "not scheduled as a gang: "
 
@@ -101,8 +103,11 @@ static mst_sym current_revision(struct mst_adapters *a, struct mst_known_owner *
         while (k < gang->members.n &&
                (gang->members.v[k]->deleting || gang->members.v[k]->succeeded))
             k++;
-        if (k < gang->members.n && mst_str_int64(gang->members.v[k]->workload.replica, &index) &&
-            index > last_index) {
+        if (k == gang->members.n)
+            continue;
+        if (!mst_str_int64(gang->members.v[k]->workload.replica, &index)) /* a hash */
+            index = gang->members.v[k]->meta.created.unix_s;
+        if (index > last_index) {
             last = gang->members.v[k];
             last_index = index;
         }
@@ -235,6 +240,32 @@ static bool lay_out_spared(struct mst_adapters *a, struct mst_foreign_gang *gang
     } else if (owner->masters && owner->plain_min > 1 && !a->o.no_trees) {
         require_masters(owner->masters, l);
     }
+    return true;
+}
+
+bool mst_owner_gives_up(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                        struct mst_layout *l)
+{
+    const struct mst_adapter_settings *settings = l->newest->settings;
+    if (!settings || (settings->gang_kinds & MST_KIND_BIT(gang->owner->kind)) || l->expected.n ||
+        mst_value_get(l->annotations, MST_ANN_GANG))
+        return false;
+    /* A LeaderWorkerSet creates no worker before its leader exists. */
+    bool leaderless = l->newest->workload.replica.n > 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        if (!mst_gang_member_counts(l->members[i]))
+            return false;
+        leaderless &= !mst_str_is(mst_member_label(l->syms, l->members[i], MST_LABEL_WORKER), "0");
+    }
+    const int64_t wait_ns = leaderless ? OWNER_WAIT_NS : MEMBERS_WAIT_NS;
+    const int64_t created_s = MST_MIN(l->newest->meta.created.unix_s, l->now_ns / MST_NS_PER_S);
+    const int64_t since_ns = MST_MAX(gang->short_since_ns, MST_MAX(created_s, 0) * MST_NS_PER_S);
+    const bool has_quota = mst_apis_unreadable(&a->apis, MST_KIND_RESOURCE_QUOTA) ||
+                           (a->o.quotas && mst_quotas_apply(a->o.quotas, l->ns));
+    if ((has_quota && !leaderless) || mst_layout_before(l, since_ns + wait_ns))
+        return false;
+    MST_NOTE(l, NO_GANG "muster has not found %s of %s in %d s",
+             leaderless ? "the leader" : "all pods", title_of(l).p, (int)(wait_ns / MST_NS_PER_S));
     return true;
 }
 

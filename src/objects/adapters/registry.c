@@ -6,8 +6,8 @@
 #include "adapters/adapter_internal.h"
 
 const struct mst_adapter *const mst_adapter_list[MST_ADAPTER_COUNT] = {
-    &mst_adapter_labels,
-    &mst_adapter_coscheduling,
+    [MST_TWO_LABELS] = &mst_adapter_labels,
+    [MST_COSCHEDULING] = &mst_adapter_coscheduling,
     &mst_adapter_volcano,
     &mst_adapter_kai,
     &mst_adapter_koordinator,

@@ -192,6 +192,10 @@ static void set_group(struct mst_adapters *a, uint32_t adapter,
         mst_gang_of(a, adapter, group->meta.namespace_, group->meta.name);
     const bool same = gang->object.n && mst_str_eq(mst_buf_span(&gang->uid), group->meta.uid);
     mst_gang_touch(a, gang);
+    if (adapter == MST_COSCHEDULING) /* The gang of two labels may yield to this object. */
+        for (uint32_t i = 0; i < gang->members.n; i++)
+            for (uint32_t k = 0; k < gang->members.v[i]->ref_count; k++)
+                mst_gang_touch(a, gang->members.v[i]->refs[k].gang);
     gang->object.n = gang->uid.n = 0;
     gang->new_phase &= exists && same;
     gang->new_condition &= gang->new_phase;

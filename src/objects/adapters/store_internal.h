@@ -219,6 +219,9 @@ bool mst_owner_next_outsider(struct mst_adapters *a, uint32_t id, uint32_t *at, 
  */
 bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *l, bool of_jobs,
                               int64_t late, bool grouped);
+/* Returns whether a gang that is short of members, and has none bound, stops waiting for them. */
+bool mst_owner_gives_up(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                        struct mst_layout *l);
 /* Before an inferred gang is freed. */
 void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang);
 void mst_owners_done(struct mst_adapters *a);

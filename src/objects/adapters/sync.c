@@ -142,7 +142,7 @@ static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
         await_name(a, gang, l);
     else if (l->needs_object)
         await_object(a, gang, l);
-    else if (!gang->owner || l->parts.v[0].min)
+    else if (l->parts.v[0].min || !(gang->owner || l->yields))
         read_own_annotations(l);
     if (l->priority_class.n && !mst_map_has(&a->classes, l->priority_class))
         need_list(a, MST_KIND_PRIORITY_CLASS, l);

@@ -43,14 +43,21 @@ struct mst_str mst_with_absent(struct mst_str text, uint32_t terminating, uint32
 uint64_t mst_pod_run(const struct mst_syms *syms, const struct mst_meta *pod)
 {
     struct mst_str owner = pod->owners.n ? pod->owners.v[0].uid : MST_STR_NONE;
-    struct mst_str restart = MST_STR("");
+    struct mst_str restart = MST_STR(""), job = MST_STR_NONE;
+    bool mpi = false;
     for (uint32_t i = 0; i < pod->labels.n; i++) {
         const struct mst_str key = mst_sym_str(syms, pod->labels.v[i].key);
         if (mst_str_is(key, "jobset.sigs.k8s.io/jobset-uid"))
             owner = mst_sym_str(syms, pod->labels.v[i].value);
         else if (mst_str_is(key, "jobset.sigs.k8s.io/restart-attempt"))
             restart = mst_sym_str(syms, pod->labels.v[i].value);
+        else if (mst_str_is(key, "training.kubeflow.org/job-name"))
+            job = mst_sym_str(syms, pod->labels.v[i].value);
+        else if (mst_str_is(key, "training.kubeflow.org/operator-name"))
+            mpi = mst_str_is(mst_sym_str(syms, pod->labels.v[i].value), "mpi-operator");
     }
+    if (mpi && job.n) /* The launcher belongs to a Job, and lacks the UID that the workers have. */
+        owner = job;
     return owner.n ? mst_hash_mix(mst_hash(owner.p, owner.n), mst_hash(restart.p, restart.n)) : 0;
 }
 

@@ -415,7 +415,7 @@ static void add_leader_and_workers(struct mst_planner *p, const struct leader_wo
 void mst_plan_leader_worker_set(struct mst_planner *p)
 {
     const struct mst_value *t = mst_plan_require(p, p->spec, "leaderWorkerTemplate", MST_OBJECT);
-    const uint32_t replicas = mst_plan_count(p, p->spec, "replicas", 1);
+    uint32_t replicas = mst_plan_count(p, p->spec, "replicas", 1);
     struct leader_worker lws = {
         .leaders = mst_plan_child(p, "apps/v1", "StatefulSet", p->self.name),
         .topology = mst_plan_annotation(p->plan->source, MST_LWS_PREFIX "exclusive-topology"),
@@ -434,6 +434,12 @@ void mst_plan_leader_worker_set(struct mst_planner *p)
         lws.leader = lws.worker;
     if (!lws.size)
         mst_plan_fail(p, t, "size", MST_STR("Invalid value: 0: must be at least 1"));
+    if (mst_plan_either(p, p->spec, "groupIdentity", "Ordinal", "Hash")) {
+        /* Pods that exist have random names, and could not be told from missing ones. */
+        replicas = mst_value_get(p->plan->source, "status") ? 0 : replicas;
+        if (replicas)
+            mst_plan_warn(p, mst_value_at(p->spec, "groupIdentity"), "is simulated as Ordinal");
+    }
     if (mst_value_at(t, "subGroupPolicy"))
         mst_diag_add(p->api->diags, MST_DIAG_WARNING, t, "subGroupPolicy is not simulated");
     (void)mst_plan_within_limit(p, p->spec, (uint64_t)replicas * lws.size);

@@ -530,6 +530,12 @@ void mst_quotas_release(struct mst_quotas *q, mst_sym ns, struct mst_str holder)
     replace(q, ns, true, holder, NULL);
 }
 
+bool mst_quotas_apply(const struct mst_quotas *q, mst_sym ns)
+{
+    const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));
+    return space && space->quotas.n;
+}
+
 bool mst_quotas_exceeded(const struct mst_quotas *q, mst_sym ns)
 {
     const struct space *space = mst_map_get_ptr(&q->spaces, MST_KEY(ns));

@@ -24,6 +24,9 @@ void mst_quotas_free(struct mst_quotas *q);
 /* Takes ResourceQuotas, pods and DeviceClasses; ignores the rest. */
 void mst_quotas_object(struct mst_quotas *q, const struct mst_object *object, bool exists);
 
+/* Returns whether the namespace has a ResourceQuota. */
+bool mst_quotas_apply(const struct mst_quotas *q, mst_sym ns);
+
 struct mst_quota_request {
     struct mst_str holder;     /* unique in the pod's namespace, and without a hold */
     const struct mst_pod *pod; /* defaulted */

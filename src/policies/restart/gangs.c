@@ -96,10 +96,12 @@ int64_t mst_restart_backoff(const struct mst_engine *engine, uint32_t pod, uint6
 
 /* ---- members ---- */
 
+enum { REPLICA_DIGITS_MAX = 8 };
+
 static int32_t replica_of(const struct mst_owner_link *link)
 {
     int32_t n = 0;
-    for (size_t i = 0; i < MST_MIN(link->replica.n, (size_t)8); i++)
+    for (size_t i = 0; i < link->replica.n; i++)
         n = 10 * n + (link->replica.p[i] & 0xf);
     return n;
 }
@@ -125,11 +127,15 @@ void mst_restart_pod_set(struct mst_engine *engine, uint32_t row, const struct m
         return;
     const struct mst_owner_link link = mst_owner_link_of(engine->syms, &pod->meta);
     m->workload = mst_restart_workload_key(link.kind, link.name);
-    m->replica = replica_of(&link);
+    /* A replica that is named by a hash returns under another name, and could not use its hold. */
+    const bool hashed = link.replica.n > REPLICA_DIGITS_MAX;
+    const bool renamed =
+        hashed && !mst_str_is(mst_meta_annotation(&pod->meta, MST_ANN_LWS_SIZE), "1");
+    m->replica = hashed ? 0 : replica_of(&link);
     for (uint32_t i = 0; i < pod->meta.owners.n; i++)
         m->of_job |= mst_str_is(pod->meta.owners.v[i].kind, "Job");
     /* Kueue keeps the quota of its workloads, and evicts them to admit others. */
-    m->eligible = engine->gang_options[p->profile].hold_for_restart_ns > 0 &&
+    m->eligible = engine->gang_options[p->profile].hold_for_restart_ns > 0 && !renamed &&
                   !mst_meta_annotation(&pod->meta, "kueue.x-k8s.io/workload").p;
     mst_restart_touch(engine, row);
 }

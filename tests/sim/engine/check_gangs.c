@@ -206,6 +206,11 @@ static bool may_run(struct sim *s, int group, struct tally t)
     if (g->had_success && t.binds && t.decided < s->steps && s->group_changed[group] >= t.decided &&
         !sim_suffice(g, existing(s, group, m)))
         return true;
+    /* A gang that nobody asked for stops waiting for pods that are not created. */
+    const int64_t wait_s = g->led && !sim_has_leader(&s->world, group) ? 30 : 900;
+    if (g->form == SIM_OWNER && g->unasked && s->now - g->added_ns >= wait_s * SIM_SECOND &&
+        !sim_suffice(g, existing(s, group, m)))
+        return true;
     /* A running foreign gang that lacks members for good has its pending ones scheduled singly. */
     return g->form != SIM_NATIVE && was_running(s, group) &&
            (t.decided < s->steps || !sim_suffice(g, existing(s, group, m)));

@@ -43,6 +43,7 @@ struct mst_object *sim_replica_object(struct sim_world *w, int i)
                                                                       .memory = g->memory,
                                                                       .zone = g->zone,
                                                                       .tolerates = g->tolerates });
+    w->groups[i].unasked = !is_job_set(w, i);
     struct mst_object *o =
         is_job_set(w, i)
             ? sim_object(

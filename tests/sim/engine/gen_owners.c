@@ -36,8 +36,9 @@ struct mst_object *sim_owner_object(struct sim_world *w, int i)
 {
     const struct sim_group *g = &w->groups[i];
     const int k = g->owner_kind;
+    w->groups[i].unasked = rests_on_evidence(w, i);
     struct mst_object *o =
-        rests_on_evidence(w, i)
+        g->unasked
             ? sim_object(
                   w,
                   "{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':'g%d','uid':'g%d-%d'},"
@@ -104,6 +105,7 @@ static void pod_added(struct sim *s, int pod)
                    (w->pods[i].node == SIM_NONE || w->pods[i].dirty);
     if (!pending || !g->pending_ns)
         g->pending_ns = s->now;
+    g->added_ns = s->now;
     p->owner_life = g->life;
     p->other_scheduler = false; /* it would be no member */
 }
