@@ -15,7 +15,7 @@ args() {
   profiles: [{pluginConfig: [{name: GangScheduling, args: {$1}}]}]}" >config.yaml
 }
 # worker CONTAINER_FIELDS [POD_FIELDS]
-worker() { echo "{spec: {${2-} restartPolicy: Never, containers: [{name: c, image: i, resources: {limits: {cpu: 1, nvidia.com/gpu: 4}}, $1}]}}"; }
+worker() { echo "{spec: {${2-} restartPolicy: Never, containers: [{name: c, image: i, resources: {limits: {cpu: 1, nvidia.com/gpu: 3}}, $1}]}}"; }
 indexed() { echo "{parallelism: $1, completions: $1, completionMode: Indexed, template: $2}"; }
 # Each of these has four pods, and takes TEMPLATE [ANNOTATIONS [SPEC_FIELDS]].
 job() { object batch/v1 Job "name: w, annotations: {${2-}}" "spec: $(indexed 4 "$1")" >in.yaml; }
@@ -62,8 +62,8 @@ job "$(host w-0.net)" && binds 3 3
 job_set "$(worker '')" '' 'coordinator: {replicatedJob: a},' && whole coordinator
 job_set "$(worker '')" "$EXCLUSIVE" && whole exclusive-topology
 job "$(worker '' "nodeSelector: {$TPU: 4x4},")" && whole tpu-slice
-sed -i s/4x4/2x2/ in.yaml
-expect 3 'pods: 3 bound' simulate -f in.yaml --nodes "3:${NODE%4x4}2x2"
+sed -i s/4x4/1x3/ in.yaml
+expect 3 'pods: 3 bound' simulate -f in.yaml --nodes "3:${NODE%4x4}1x3"
 for words in --nnodes=4 "--nnodes, '4'" "'run --nnodes 4:4 x'" "'--nnodes=\"\${ALL}\"'" '--nnodes=$(ALL)'; do
     job "$(launch "$words")" && whole node-count
     elastic "$(launch "$words")" && whole node-count=4
@@ -75,10 +75,48 @@ done
 elastic "$(launch --nnodes=3)" && binds 3 3 && binds 0 2
 elastic "$(launch --nnodes=9)" && binds 4 4
 
+job "$(launch "--num_machines, '4'")" && whole machine-count
+job "$(worker "env: [{name: PET_NNODES, value: '4'}]")" && whole node-variable
+job "$(launch "'--nnodes=\${UNSET:-4}'")" && whole node-count
+job "$(launch "'echo \"# 1\" \$#; run --nnodes=4'")" && whole node-count
+job "$(launch '"run # --nnodes=4 w-0.net\nrun"' | sed 's/restartPolicy/subdomain: net, &/')" && binds 3 3
+
+# A count is compared with the pods of its own replicated job, and a range with all.
+beside() {
+    object jobset.x-k8s.io/v1alpha2 JobSet 'name: w' "spec: {replicatedJobs: [{name: a, template: {spec: $(indexed 3 "$1")}},
+  {name: b, template: {spec: $(indexed 1 "$2")}}]}" >in.yaml
+}
+beside "$(launch --nnodes=3)" "$(launch --nnodes=1)" && whole node-count
+beside "$(launch --nnodes=3:4)" "$(launch --nnodes=3:4)" && binds 3 3
+
+# ---- size ----
+
+large() { sed -i 's/gpu: 3/gpu: 4/g' in.yaml; }
+ray() {
+    object ray.io/v1 RayCluster "name: w, annotations: {${2-}}" "spec: {${1-} headGroupSpec: {template: $(worker '')},
+  workerGroupSpecs: [{groupName: g, replicas: 3, minReplicas: 0, template: $(worker '')}]}" >in.yaml
+}
+job_set "$(worker '')" && large && whole size
+ray && binds 3 3 && large && whole size
+expect 0 'four or more accelerators' preflight -f in.yaml --to 1.37 --scheduler-name default-scheduler -o json
+ray 'enableInTreeAutoscaling: true,' && large && binds 3 3
+ray '' "$GANG: 'false'" && large && binds 3 3
+job "$(worker '')" && large && binds 3 3
+job_set "$(worker '')" && large && sed -i 's/completions: 2/completions: 9/' in.yaml && binds 3 3
+beside "$(worker '')" "$(worker '' | sed 's/gpu: 3/gpu: 4/')" && binds 3 3
+
 # ---- jobs that work in part ----
 
+for words in "'--nnodes=\${MIN:-2}:\${MAX:-4}'" "'N=2:4; run --nnodes=\$N'" "'ALL=\"\$A:\$B\"; run --nnodes \$ALL'" \
+    --num_elastic_slices=1; do
+    job_set "$(launch "$words")" '' 'coordinator: {replicatedJob: a},' && large && binds 3 3
+done
+job_set "$(worker "env: [{name: PET_NNODES, value: '2:4'}]")" '' 'coordinator: {replicatedJob: a},' && binds 3 3
+job_set "$(launch --num_elastic_slices=1)" "$EXCLUSIVE" && binds 2 3
+job_set "$(launch --num_elastic_slices=0)" "$EXCLUSIVE" && binds 0 3
+
 peers=$(host w-a-0-0.w)
-for edit in 's|nvidia.com/gpu: 4||' 's|gpu: 4|gpu: 0|' 's|nvidia.com/gpu|rdma/ib|' 's/completions: 2/completions: 9/' \
+for edit in 's|nvidia.com/gpu: 3||' 's|gpu: 3|gpu: 0|' 's|nvidia.com/gpu|rdma/ib|' 's/completions: 2/completions: 9/' \
     's/env:/args: [--nnodes=2:4], &/' 's/env:/args: [--nnodes=$MIN:$MAX], &/'; do
     job_set "$peers" && sed -i "$edit" in.yaml && binds 3 3
 done
@@ -142,6 +180,9 @@ add_nodes p
 resumes 3 'pods: 2 bound'
 add_nodes q
 resumes 3 'pods: 4 bound'
+
+ray && large && start 2 && add_nodes p
+resumes 3 'pods: 3 bound, 1 pending'
 
 # A job whose running pods are all gone is a gang again.
 job "$four" && start 2

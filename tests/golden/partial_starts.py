@@ -35,8 +35,9 @@ def template(**how):
     return {"spec": pod("p", **how)["spec"]}
 
 
-def ray(**rest):
-    workers = {"groupName": "w", "replicas": 3, "minReplicas": 1, "maxReplicas": 3, "template": template()}
+def ray(gpus=8, cpu=1, **rest):
+    workers = {"groupName": "w", "replicas": 3, "minReplicas": 1, "maxReplicas": 3}
+    workers["template"] = template(gpus=gpus, cpu=cpu)
     return {"headGroupSpec": {"template": template(gpus=0)}, "workerGroupSpecs": [workers], **rest}
 
 
@@ -62,10 +63,10 @@ class NoGang(Case):
         inner = {"spec": plain()["spec"]}
         for o in (
             plain(),
-            job_set(plain()),
+            job_set(plain(size=9, gpus=2)),
             make("CronJob", "j", "batch/v1", spec={"schedule": "0 * * * *", "jobTemplate": inner}),
-            make("RayCluster", "j", "ray.io/v1", spec=ray()),
-            make("RayJob", "j", "ray.io/v1", spec={"rayClusterSpec": ray()}),
+            make("RayCluster", "j", "ray.io/v1", spec=ray(gpus=2, cpu=60)),
+            make("RayJob", "j", "ray.io/v1", spec={"rayClusterSpec": ray(gpus=2, cpu=60)}),
             torch("j", {"Worker": 3}, elasticPolicy={"minReplicas": 1, "maxReplicas": 3}),
         ):
             with self.subTest(o["kind"]):
@@ -111,7 +112,7 @@ class NoGang(Case):
             assert WARNING not in ask(command, "--profile", "upstream")
 
     def test_no_job_waits_for_itself(self):
-        o = plain()
+        o = plain(gpus=2, cpu=60)
         for completions in (3, 9):
             o["spec"]["completions"] = completions
             Run(nodes(2), job_set(o), until=60)
@@ -132,7 +133,7 @@ class NoGang(Case):
             "starts whole later": [job("first", 2, run=60), plain(size=2, at=1)],
             "preempts": [pod("first", grace=30), job_set(plain(size=2, rank="high"), at=1)],
             "Deployment": make("Deployment", "j", "apps/v1", spec=service),
-            "RayService": make("RayService", "j", "ray.io/v1", spec={"rayClusterConfig": ray()}),
+            "RayService": make("RayService", "j", "ray.io/v1", spec={"rayClusterConfig": ray(gpus=2, cpu=60)}),
             "has its minimum": make("RayCluster", "j", "ray.io/v1", spec=ray(enableInTreeAutoscaling=True)),
         }.items():
             with self.subTest(name):

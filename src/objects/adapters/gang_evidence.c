@@ -6,14 +6,24 @@
  */
 #include "adapters/gang_evidence.h"
 
+#include "adapters/inference.h"
 #include "api/device_names.h"
 #include "base/map.h"
 
 #define VERDICT "snapshot.muster/gang-evidence"
 #define EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
-#define NNODES "--nnodes"
 
-enum { PEER_HOST, COORDINATOR, NODE_COUNT, TPU_SLICE, EXCLUSIVE_TOPOLOGY, ROWS };
+enum {
+    PEER_HOST,
+    COORDINATOR,
+    NODE_COUNT,
+    MACHINE_COUNT,
+    NODE_VARIABLE,
+    TPU_SLICE,
+    EXCLUSIVE_TOPOLOGY,
+    SIZE,
+    ROWS
+};
 
 /* The manual prints this table, and recordings store its names. The first row that holds counts. */
 static const struct {
@@ -22,18 +32,24 @@ static const struct {
     [PEER_HOST] = { "peer-host", "it names one of its own pods as a host" },
     [COORDINATOR] = { "coordinator", "it has a coordinator" },
     [NODE_COUNT] = { "node-count", "its command sets --nnodes" },
+    [MACHINE_COUNT] = { "machine-count", "its command sets --num_machines" },
+    [NODE_VARIABLE] = { "node-variable", "it sets PET_NNODES" },
     [TPU_SLICE] = { "tpu-slice", "it selects a TPU slice of several hosts" },
     [EXCLUSIVE_TOPOLOGY] = { "exclusive-topology", "it has exclusive topology" },
+    [SIZE] = { "size", "several of its pods take four or more accelerators each" },
 };
 
-/* Each look-up of a variable reads a container's whole environment. */
-enum { LOOKUPS_MAX = 16 };
+/* Each look-up of a variable compares its name with a container's whole environment and script. */
+enum { LOOKUPS_MAX = 16, VARIABLE_NAME_MAX = 128 };
+enum { LARGE_POD_ACCELERATORS = 4 };
 
 struct search {
     bool holds[ROWS];
-    bool in_waves;
-    int64_t pods;  /* So many have accelerators. */
-    int64_t nodes; /* This is the lowest --nnodes, or 0. */
+    bool in_waves, elastic, elastic_slices;
+    int64_t pods, large_pods; /* So many have accelerators, and so many have enough for SIZE. */
+    int64_t own_pods;         /* So many of `pods` are of the present replicated job. */
+    int64_t nodes;            /* the lowest count of nodes, or 0 */
+    int nodes_row;
     struct mst_str name, subdomain;
     const struct mst_map *roles; /* These replicated jobs have accelerators. A Job has NULL. */
     const struct mst_value *env; /* It is that of the present container, as is `lookups`. */
@@ -161,51 +177,140 @@ static void read_hosts(struct search *s, struct mst_str text)
     }
 }
 
-/* ---- --nnodes ---- */
+/* ---- counts of nodes ---- */
 
-/* Takes NAME, {NAME} or (NAME), and returns the value that the container gives it. */
-static struct mst_str take_variable(struct search *s, struct mst_str *rest)
+struct count {
+    int64_t least; /* 0 if unknown */
+    bool range;
+};
+
+static struct count take_range(struct search *s, struct mst_str *rest, struct mst_str script);
+
+/* Returns what follows the script's last NAME=, or an absent span. */
+static struct mst_str assignment_of(struct mst_str script, struct mst_str name)
 {
+    for (size_t end = script.n; end-- > name.n;) {
+        const char *at = script.p + end - name.n;
+        if (script.p[end] == '=' && memcmp(at, name.p, name.n) == 0 &&
+            (at == script.p || !is_in_variable(at[-1])))
+            return after(script, script.p + end + 1);
+    }
+    return MST_STR_NONE;
+}
+
+/* Takes a count, $NAME, $(NAME), ${NAME} or ${NAME:-DEFAULT}. LOOKUPS_MAX bounds the recursion. */
+static struct count take_operand(struct search *s, struct mst_str *rest, struct mst_str script)
+{
+    if (!take(rest, MST_STR("$")))
+        return (struct count){ take_count(rest), false };
     const bool enclosed = take(rest, MST_STR("{")) || take(rest, MST_STR("("));
     const struct mst_str name = take_while(rest, is_in_variable);
-    struct mst_str value = MST_STR_NONE;
-    if (enclosed && !take(rest, MST_STR("}")) && !take(rest, MST_STR(")")))
+    struct count count = { 0 };
+    if (!name.n || name.n > VARIABLE_NAME_MAX || s->lookups++ >= LOOKUPS_MAX)
+        return count;
+    if (enclosed && take(rest, MST_STR(":-")))
+        count = take_range(s, rest, script);
+    if (enclosed && !take(rest, MST_STR("}")) && !take(rest, MST_STR(")"))) {
         rest->n = 0;
-    else if (s->lookups++ < LOOKUPS_MAX)
-        MST_EACH_ELEMENT (entry, s->env)
-            if (mst_str_eq(mst_value_text(entry, "name"), name))
-                value = mst_value_text(entry, "value");
-    return value;
+        return (struct count){ 0 };
+    }
+    const struct mst_value *given = NULL;
+    MST_EACH_ELEMENT (entry, s->env)
+        given = mst_str_eq(mst_value_text(entry, "name"), name) ? entry : given;
+    struct mst_str value = mst_value_text(given, "value");
+    if (given)
+        count = take_range(s, &value, MST_STR_NONE);
+    /* An assignment may be conditional, so it only ever casts doubt. */
+    value = assignment_of(script, name);
+    if (!value.n)
+        return count;
+    const struct count assigned =
+        take_range(s, &value, (struct mst_str){ script.p, (size_t)(value.p - script.p) - 1 });
+    return assigned.range ? assigned : count;
 }
 
-/* Reads N or MIN:MAX. A range whose start is unknown may begin at 1. */
-static void read_node_count(struct search *s, struct mst_str rest)
+/* Takes N or MIN:MAX. A range whose start is unknown may begin at 1. See take_operand. */
+static struct count take_range(struct search *s, struct mst_str *rest, struct mst_str script)
 {
-    (void)take_while(&rest, is_filler);
-    struct mst_str value = take(&rest, MST_STR("$")) ? take_variable(s, &rest) : rest;
-    int64_t nodes = take_count(&value);
-    (void)take(&rest, MST_STR("\""));
-    if (!nodes && take(&rest, MST_STR(":")))
-        nodes = 1;
-    if (nodes && (!s->nodes || nodes < s->nodes))
-        s->nodes = nodes;
+    (void)take_while(rest, is_filler);
+    const struct count first = take_operand(s, rest, script);
+    (void)take(rest, MST_STR("\""));
+    if (!take(rest, MST_STR(":")))
+        return first;
+    (void)take(rest, MST_STR("\""));
+    const int64_t least = MST_MAX(first.least, (int64_t)1);
+    return (struct count){ least, take_operand(s, rest, script).least != least };
 }
 
-/* `due` says that the previous word ended with the flag. Returns the same of the last word. */
-static bool read_words(struct search *s, const struct mst_value *words, bool due)
+/* A range may be for several replicated jobs, such as a master and its workers. */
+static void read_node_count(struct search *s, int row, struct mst_str rest, struct mst_str script)
 {
+    const struct count count = take_range(s, &rest, script);
+    if (row == ROWS)
+        s->elastic_slices |= count.least > 0;
+    if (row == ROWS || !count.least)
+        return;
+    s->elastic |= count.least < (count.range || !s->own_pods ? s->pods : s->own_pods);
+    s->holds[row] |= count.least > 1;
+    if (!s->nodes || count.least < s->nodes) {
+        s->nodes = count.least;
+        s->nodes_row = row;
+    }
+}
+
+/* Blanks the comments of a shell script. A quote is taken to end with its line. */
+static struct mst_str without_comments(struct mst_str text, struct mst_buf *copy)
+{
+    if (!text.n || !memchr(text.p, '#', text.n))
+        return text;
+    mst_buf_set(copy, text);
+    char open = 0; /* the quote or '#' that has begun */
+    for (size_t i = 0; i < text.n; i++) {
+        const char c = text.p[i];
+        if (c == '\n' || (c == open && c != '#'))
+            open = 0;
+        else if (!open &&
+                 (c == '"' || c == '\'' || (c == '#' && (!i || strchr(" \t\n;", text.p[i - 1])))))
+            open = c;
+        copy->p[i] = open == '#' ? ' ' : c;
+    }
+    return mst_buf_span(copy);
+}
+
+/* The row ROWS stands for the flag that is no evidence. */
+static const struct flag {
+    const char *name;
+    int row;
+} flags[] = { { "--nnodes", NODE_COUNT },
+              { "--num_machines", MACHINE_COUNT },
+              { "--num-machines", MACHINE_COUNT },
+              { "--num_elastic_slices", ROWS } };
+
+/* `due` is the flag that the previous word ended with, or NULL. Returns that of the last word. */
+static const struct flag *read_words(struct search *s, const struct mst_value *words,
+                                     const struct flag *due)
+{
+    MST_AUTO(mst_buf) copy = { 0 };
     MST_EACH_ELEMENT (word, words) {
-        struct mst_str rest = text_of(word);
+        const struct mst_str text = without_comments(text_of(word), &copy);
         if (s->subdomain.n)
-            read_hosts(s, rest);
+            read_hosts(s, text);
         if (due)
-            read_node_count(s, rest);
-        due = false;
-        for (const char *flag; (flag = mst_str_find(rest, NNODES));) {
-            rest = after(rest, flag + strlen(NNODES));
-            due = !rest.n;
-            if (rest.n && is_filler(*rest.p))
-                read_node_count(s, rest);
+            read_node_count(s, due->row, text, MST_STR_NONE);
+        due = NULL;
+        struct mst_str rest = text;
+        for (const char *at; (at = mst_str_find(rest, "--n"));) {
+            const struct mst_str script = { text.p, (size_t)(at - text.p) };
+            const struct flag *flag = flags;
+            rest = after(rest, at);
+            while (flag < flags + MST_COUNT(flags) && !take(&rest, mst_str_of(flag->name)))
+                flag++;
+            if (flag == flags + MST_COUNT(flags))
+                rest = after(rest, at + 1);
+            else if (!rest.n)
+                due = flag;
+            else if (is_filler(*rest.p))
+                read_node_count(s, flag->row, rest, script);
         }
     }
     return due;
@@ -219,24 +324,20 @@ static void read_commands(struct search *s, const struct mst_value *pod)
         MST_EACH_ELEMENT (container, all) {
             s->env = list_in(container, "env", MST_ARRAY);
             s->lookups = 0;
-            const bool due = read_words(s, list_in(container, "command", MST_ARRAY), false);
+            const struct flag *due = read_words(s, list_in(container, "command", MST_ARRAY), NULL);
             (void)read_words(s, list_in(container, "args", MST_ARRAY), due);
-            if (s->subdomain.n)
-                MST_EACH_ELEMENT (entry, s->env)
-                    read_hosts(s, text_of(mst_value_get(entry, "value")));
+            MST_EACH_ELEMENT (entry, s->env) {
+                const struct mst_str value = text_of(mst_value_get(entry, "value"));
+                if (s->subdomain.n)
+                    read_hosts(s, value);
+                if (mst_str_eq(text_of(mst_value_get(entry, "name")), MST_STR("PET_NNODES")))
+                    read_node_count(s, NODE_VARIABLE, value, MST_STR_NONE);
+            }
         }
     }
 }
 
 /* ---- accelerators ---- */
-
-/* The commonest name is spared the search of the list. */
-static bool is_accelerator(struct mst_str resource)
-{
-    return mst_str_eq(resource, MST_STR("nvidia.com/gpu")) ||
-           (mst_str_contains(resource, "/") && !mst_str_contains(resource, "kubernetes.io/") &&
-            !mst_is_other_device(resource));
-}
 
 /* An extended resource must have a limit, but files for the simulator often give only a request. */
 static int64_t count_accelerators(const struct mst_value *pod)
@@ -251,7 +352,7 @@ static int64_t count_accelerators(const struct mst_value *pod)
             MST_EACH_MEMBER (key, all) {
                 struct mst_str amount = mst_value_str(key + 1);
                 if ((key[1].type == MST_STRING || key[1].type == MST_NUMBER) &&
-                    is_accelerator(mst_value_str(key)))
+                    mst_is_accelerator(mst_value_str(key)))
                     count += take_count(&amount);
             }
         }
@@ -264,32 +365,47 @@ static bool has_accelerators(const struct mst_value *pod)
     return count_accelerators(pod) || list_in(pod, "resourceClaims", MST_ARRAY)->n;
 }
 
-/* A topology such as 2x2x4 counts the chips of a slice, and a pod takes all those of its host. */
+int64_t mst_tpu_chips(struct mst_str topology)
+{
+    int64_t chips = take_count(&topology);
+    while (chips <= INT32_MAX && take(&topology, MST_STR("x")))
+        chips *= take_count(&topology);
+    return chips;
+}
+
+/* A pod takes all chips of its host. */
 static bool spans_tpu_hosts(const struct mst_value *pod)
 {
-    struct mst_str shape = text_in(pod, "nodeSelector", "cloud.google.com/gke-tpu-topology");
-    int64_t chips = take_count(&shape);
-    while (chips <= INT32_MAX && take(&shape, MST_STR("x")))
-        chips *= take_count(&shape);
+    const int64_t chips = mst_tpu_chips(text_in(pod, "nodeSelector", MST_LABEL_TPU_TOPOLOGY));
     const int64_t own = chips ? count_accelerators(pod) : 0;
     return own && chips > own;
 }
 
+static void add_large_pods(struct search *s, const struct mst_value *template, int64_t pods)
+{
+    if (count_accelerators(mst_value_get(template, "spec")) >= LARGE_POD_ACCELERATORS &&
+        !mst_str_is(text_in(mst_value_get(template, "metadata"), "annotations",
+                            MST_ANN_IGNORE_GROUP),
+                    "true"))
+        s->large_pods += MST_MIN(pods, (int64_t)INT32_MAX);
+}
+
 /* ---- kinds ---- */
 
-/* Returns whether these Jobs have pods with accelerators. */
-static bool add_jobs(struct search *s, const struct mst_value *spec, int64_t jobs, bool exclusive)
+/* Returns how many pods with accelerators these Jobs have. */
+static int64_t add_jobs(struct search *s, const struct mst_value *spec, int64_t jobs,
+                        bool exclusive)
 {
     const struct mst_value *pod = mst_value_at(spec, "template.spec");
     const int64_t parallelism = count_in(spec, "parallelism", 1);
     const int64_t pods = count_in(spec, "completions", parallelism);
     if (!jobs || !pods || !has_accelerators(pod))
-        return false;
+        return 0;
     s->in_waves |= pods > parallelism;
     s->pods = MST_MIN(s->pods + jobs * pods, (int64_t)INT32_MAX);
     s->holds[TPU_SLICE] |= pods > 1 && spans_tpu_hosts(pod);
     s->holds[EXCLUSIVE_TOPOLOGY] |= pods > 1 && exclusive;
-    return true;
+    return jobs * pods;
 }
 
 static void read_job(struct search *s, const struct mst_value *spec)
@@ -308,19 +424,34 @@ static void read_job_set(struct search *s, const struct mst_value *spec, bool ex
     MST_AUTO(mst_map) roles = { 0 };
     MST_EACH_ELEMENT (entry, entries) {
         const struct mst_str name = mst_value_text(entry, "name");
-        if (name.n &&
-            add_jobs(
-                s, mst_value_at(entry, "template.spec"), count_in(entry, "replicas", 1),
-                exclusive ||
-                    text_in(mst_value_at(entry, "template.metadata"), "annotations", EXCLUSIVE).p))
-            mst_map_set(&roles, name, 1);
+        const struct mst_value *job = mst_value_at(entry, "template.spec");
+        const bool apart =
+            exclusive ||
+            text_in(mst_value_at(entry, "template.metadata"), "annotations", EXCLUSIVE).p;
+        const int64_t pods = name.n ? add_jobs(s, job, count_in(entry, "replicas", 1), apart) : 0;
+        if (pods)
+            mst_map_set(&roles, name, (uint64_t)pods);
+        add_large_pods(s, mst_value_get(job, "template"), pods);
     }
     s->holds[COORDINATOR] = mst_value_at(spec, "coordinator") != NULL;
     s->subdomain = subdomain.n ? subdomain : s->name;
     s->roles = &roles;
-    MST_EACH_ELEMENT (entry, entries)
+    MST_EACH_ELEMENT (entry, entries) {
+        const struct mst_str name = mst_value_text(entry, "name");
+        uint64_t pods = 0;
+        s->own_pods = name.n && mst_map_get(&roles, name, &pods) ? (int64_t)pods : 0;
         read_commands(s, mst_value_at(entry, "template.spec.template.spec"));
+    }
     s->roles = NULL;
+}
+
+static void read_ray_cluster(struct search *s, const struct mst_value *spec)
+{
+    const struct mst_value *groups = list_in(spec, "workerGroupSpecs", MST_ARRAY);
+    add_large_pods(s, mst_value_at(spec, "headGroupSpec.template"), 1);
+    MST_EACH_ELEMENT (group, groups)
+        add_large_pods(s, mst_value_get(group, "template"), mst_ray_group_minimum(spec, group));
+    s->pods = s->large_pods;
 }
 
 static struct mst_gang_evidence verdict(int row, int64_t pods)
@@ -340,12 +471,13 @@ static struct mst_gang_evidence find_in_elastic_job(const struct mst_value *spec
         if (has_accelerators(pod))
             read_commands(&s, pod);
     }
-    return s.nodes > 1 ? verdict(NODE_COUNT, s.nodes) : (struct mst_gang_evidence){ 0 };
+    return s.nodes > 1 ? verdict(s.nodes_row, s.nodes) : (struct mst_gang_evidence){ 0 };
 }
 
 struct mst_gang_evidence mst_gang_evidence_find(mst_kind kind, const struct mst_value *manifest)
 {
-    if (kind != MST_KIND_JOB && kind != MST_KIND_JOB_SET && kind != MST_KIND_PYTORCH_JOB)
+    if (kind != MST_KIND_JOB && kind != MST_KIND_JOB_SET && kind != MST_KIND_PYTORCH_JOB &&
+        kind != MST_KIND_RAY_CLUSTER)
         return (struct mst_gang_evidence){ 0 };
     const struct mst_value *spec = mst_value_get(manifest, "spec");
     const struct mst_value *meta = mst_value_get(manifest, "metadata");
@@ -359,14 +491,16 @@ struct mst_gang_evidence mst_gang_evidence_find(mst_kind kind, const struct mst_
     struct search s = { .name = text_of(mst_value_get(meta, "name")) };
     if (kind == MST_KIND_JOB)
         read_job(&s, spec);
+    else if (kind == MST_KIND_RAY_CLUSTER)
+        read_ray_cluster(&s, spec);
     else
         read_job_set(&s, spec, text_in(meta, "annotations", EXCLUSIVE).p != NULL);
-    s.holds[NODE_COUNT] = s.nodes >= s.pods;
-    /* The pods of an elastic job also meet at one of them. */
-    if (s.nodes && s.nodes < s.pods)
-        s.holds[PEER_HOST] = s.holds[COORDINATOR] = false;
-    for (int row = 0; row < ROWS && s.pods > 1 && !s.in_waves; row++)
-        if (s.holds[row])
+    s.holds[SIZE] = s.large_pods > 1;
+    if (s.pods < 2 || s.in_waves || s.elastic_slices)
+        return (struct mst_gang_evidence){ 0 };
+    /* The pods of an elastic job also meet at one of them, but a slice or domain is still whole. */
+    for (int row = 0; row < ROWS; row++)
+        if (s.holds[row] && (!s.elastic || row == TPU_SLICE || row == EXCLUSIVE_TOPOLOGY))
             return verdict(row, 0);
     return (struct mst_gang_evidence){ 0 };
 }

@@ -396,6 +396,15 @@ static bool is_true(const struct mst_value *v, const char *path)
     return v && v->type == MST_TRUE;
 }
 
+int64_t mst_ray_group_minimum(const struct mst_value *spec, const struct mst_value *group)
+{
+    const int64_t given =
+        is_true(spec, "enableInTreeAutoscaling") ? 0 : count_at(group, "replicas", 0);
+    const int64_t asked = MST_MAX(count_at(group, "minReplicas", 0), given);
+    const int64_t replicas = MST_MIN(asked, count_at(group, "maxReplicas", INT32_MAX));
+    return is_true(group, "suspend") ? 0 : capped(replicas * count_at(group, "numOfHosts", 1));
+}
+
 static void read_ray_cluster(struct reading *r)
 {
     const struct mst_value *groups = mst_value_at(r->spec, "workerGroupSpecs");
@@ -407,15 +416,9 @@ static void read_ray_cluster(struct reading *r)
     r->out.masters = autoscales ? r->out.min : 0;
     if (!groups || groups->type != MST_ARRAY)
         return;
-    MST_EACH_ELEMENT (group, groups) {
-        const int64_t asked = MST_MAX(count_at(group, "minReplicas", 0),
-                                      autoscales ? 0 : count_at(group, "replicas", 0));
-        const int64_t replicas = MST_MIN(asked, count_at(group, "maxReplicas", INT32_MAX));
-        if (!is_true(group, "suspend"))
-            r->out.min =
-                capped(r->out.min + members_of(r, mst_value_at(group, "template"),
-                                               replicas * count_at(group, "numOfHosts", 1)));
-    }
+    MST_EACH_ELEMENT (group, groups)
+        r->out.min = capped(r->out.min + members_of(r, mst_value_at(group, "template"),
+                                                    mst_ray_group_minimum(r->spec, group)));
 }
 
 /* ---- SparkApplication ---- */

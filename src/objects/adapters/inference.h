@@ -101,6 +101,8 @@ struct mst_str mst_foreign_gang_advice(const char *kind, const struct mst_infere
                                        struct mst_arena *arena);
 /* Returns whether the annotation says that it is no gang. `manifest` may be NULL. */
 bool mst_gang_declined(const struct mst_value *manifest);
+/* Returns how many pods of a worker group a RayCluster with this spec needs. */
+int64_t mst_ray_group_minimum(const struct mst_value *spec, const struct mst_value *group);
 /* By the conditions in its status. */
 bool mst_workload_has_ended(const struct mst_value *manifest);
 /* Returns how many of its gangs the workload keeps running, or INT64_MAX for all. */

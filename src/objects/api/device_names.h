@@ -6,6 +6,10 @@
 
 #include "base/base.h"
 
+#define MST_LABEL_TPU_TOPOLOGY "cloud.google.com/gke-tpu-topology"
+#define MST_LABEL_NODE_POOL "cloud.google.com/gke-nodepool" /* A TPU slice is a node pool. */
+#define MST_ANN_TPU_SLICE "cloud.google.com/gke-tpu-slice-topology"
+
 static inline bool mst_is_other_device(struct mst_str name)
 {
     static const char *const words[] = {
@@ -17,6 +21,14 @@ static inline bool mst_is_other_device(struct mst_str name)
         if (memmem(name.p, name.n, words[i], strlen(words[i])))
             return true;
     return false;
+}
+
+/* The commonest name is spared the search of the list. */
+static inline bool mst_is_accelerator(struct mst_str resource)
+{
+    return mst_str_eq(resource, MST_STR("nvidia.com/gpu")) ||
+           (mst_str_contains(resource, "/") && !mst_str_contains(resource, "kubernetes.io/") &&
+            !mst_is_other_device(resource));
 }
 
 #endif
