@@ -135,13 +135,16 @@ void mst_placeholders_claim(struct mst_engine *engine, uint32_t group)
     mst_queue_set_first(engine->queue, group, all);
 }
 
-/* A real member that this scheduler is responsible for, or MST_ROW_NONE. */
+/* A real member that this scheduler is responsible for, else one of its tree, or MST_ROW_NONE. */
 static uint32_t real_member(const struct mst_cluster *c, uint32_t group)
 {
-    uint32_t pod = c->groups.v[group].first_pod;
-    while (pod != MST_ROW_NONE && (c->pods.v[pod].placeholder || !c->pods.v[pod].known_profile))
-        pod = c->pods.v[pod].group_next;
-    return pod;
+    const uint32_t scopes[] = { group, c->groups.v[group].tree.root };
+    for (size_t i = 0; i < MST_COUNT(scopes) && scopes[i] != MST_ROW_NONE; i++)
+        for (uint32_t pod = mst_tree_first_pod(c, scopes[i]); pod != MST_ROW_NONE;
+             pod = mst_tree_next_pod(c, scopes[i], pod))
+            if (!c->pods.v[pod].placeholder && c->pods.v[pod].known_profile)
+                return pod;
+    return MST_ROW_NONE;
 }
 
 void mst_placeholders_node_removed(struct mst_engine *engine, uint32_t node)
@@ -232,7 +235,7 @@ void mst_placeholders_set(struct mst_engine *engine, const struct mst_adapted_ro
     for (uint32_t i = 0; i < root->branches.n; i++) {
         const struct mst_adapted_branch *b = &root->branches.v[i];
         claims |= set_leaf(engine, mst_cluster_group(c, root->ns, b->name), b->expected,
-                           b->expected != NULL);
+                           b->expected_count);
     }
     row = mst_cluster_group_as(c, root->composite, root->ns, root->name);
     if (claims && row != MST_ROW_NONE)

@@ -2,9 +2,11 @@
  * workload.c - remedies in which the workload asks for less: looser constraints, smaller
  * requests, less time, fewer pods.
  */
+#include "api/device_names.h"
 #include "base/sort.h"
 #include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
+#include "remedy/text_internal.h"
 
 enum { LEVELS_MAX = 8, SPLITS_MAX = 3, MIN_COUNT_ROUNDS = 4 };
 
@@ -58,6 +60,9 @@ static void widen(struct mst_advisor *a, const struct mst_draft *base, uint32_t 
         mst_members_live(a->cluster, group,
                          NULL)) /* the constraint is immutable, and a restart may keep it */
         return;
+    if (mst_str_is(mst_sym_str(a->syms, keys.v[0]), MST_LABEL_NODE_POOL) &&
+        !mst_topology_field(a, group, keys.v[0]).path.n)
+        return; /* A TPU job crashes outside its slice. */
     struct mst_edit e = { MST_FIX_TOPOLOGY, .group = group, .key = keys.v[0] };
     struct mst_draft unconstrained = mst_draft_with(base, e);
     if (!mst_draft_fits(a, &unconstrained))

@@ -157,6 +157,7 @@ static const struct marker *check_spelling(struct check *c, struct mst_str key, 
 struct pod_view {
     struct mst_str scheduler;
     bool gang, has_name, has_minimum;
+    bool one_gang; /* All templates of the workload are in the same inferred gang. */
 };
 
 static void check_honoured(struct check *c, const struct marker *m, const struct pod_view *pod,
@@ -212,12 +213,13 @@ static const struct mst_value *find_in(const struct mst_value *object, const cha
     return label ? label : mst_value_get(mst_value_at(object, "metadata.annotations"), key);
 }
 
-static bool reaches_pods(const struct mst_plan *plan, const char *key)
+/* Returns how many sets of pods have the key. */
+static uint32_t reaches_pods(const struct mst_plan *plan, const char *key)
 {
+    uint32_t n = 0;
     for (uint32_t i = 0; i < plan->sets.n; i++)
-        if (find_in(plan->sets.v[i].pod, key))
-            return true;
-    return false;
+        n += find_in(plan->sets.v[i].pod, key) != NULL;
+    return n;
 }
 
 static bool reaches_group(const struct mst_plan *plan, const char *key)
@@ -251,7 +253,7 @@ static void check_place(struct check *c, const struct mst_plan *plan, const stru
                         const struct pod_view *pods, const struct mst_value *at)
 {
     const char *what = noun(m->traits & LABEL ? LABEL : ANNOTATION);
-    const bool on_pods = reaches_pods(plan, m->key);
+    const uint32_t on_pods = reaches_pods(plan, m->key);
     const bool on_workload = find_in(plan->source, m->key) || find_in(plan->owner, m->key) ||
                              find_in(mst_value_at(plan->source, "spec.jobTemplate"), m->key);
     /* Kueue can manage the pods of a kind that cannot be suspended. */
@@ -262,6 +264,14 @@ static void check_place(struct check *c, const struct mst_plan *plan, const stru
         add(c, at,
             TEXT(c, "the %s %s is ignored here, since it does not reach the pods", what, m->key),
             MST_STR("move it to the metadata of the pod template"));
+    else if ((m->traits & OF_GANG) && pods->one_gang && on_pods && on_pods < plan->sets.n &&
+             !find_in(plan->owner, m->key))
+        add(c, at,
+            TEXT(c,
+                 "the annotation %s is in only some pod templates, and is ignored unless the "
+                 "newest pod has it",
+                 m->key),
+            TEXT(c, "move it to the metadata of the %s", plan->kind->name));
     else if ((m->traits & ON_WORKLOAD) && !on_workload && !by_pod)
         add(c, at, TEXT(c, "the %s %s is ignored in a template", what, m->key),
             TEXT(c, "move it to the metadata of the %s", plan->kind->name));
@@ -324,7 +334,8 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
     if (mst_map_has(&c->scenario->admission.adopted, mst_sym_str(c->scenario->syms, c->subject.ns)))
         mst_inference_adopt(&in);
     const bool inferred = (in.wanted && !in.obstacle.n) || mst_inference_largest_job(&in);
-    struct pod_view all = { .gang = inferred };
+    struct pod_view all = { .gang = inferred,
+                            .one_gang = inferred && !in.later.n && !in.exclusive.n };
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
         all.scheduler = mst_admission_scheduler(&c->scenario->admission, c->scenario->syms,
@@ -333,7 +344,7 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
         if (!i || set->template != set[-1].template)
             check_pod_view(c, &(struct pod_view){
                                   all.scheduler, false, find_in(set->pod, GANG "name") != NULL,
-                                  find_in(set->pod, GANG "min-available") != NULL });
+                                  find_in(set->pod, GANG "min-available") != NULL, false });
     }
     for (uint32_t i = 0; i < plan->source->span; i++) {
         const struct mst_value *meta = mst_value_get(plan->source + i, "metadata");

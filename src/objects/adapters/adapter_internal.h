@@ -15,6 +15,8 @@
 #define MST_LABEL_GANG_NAME "pod-group.scheduling.sigs.k8s.io/name"
 #define MST_LABEL_GANG_MIN "pod-group.scheduling.sigs.k8s.io/min-available"
 #define MST_HOLD_FOR_NAME "waiting for Volcano's controller"
+/* The name sorts last, so these pods take no room before each other leaf has its domain. */
+#define MST_PART_OTHERS "~others"
 #define MST_PART_NONE UINT32_MAX
 enum { MST_ALL_CHILDREN = -1, MST_GANG_REFS_MAX = 4 };
 /* Every group repeats the gang's name, so without these a small object could fill the memory. */
@@ -42,6 +44,8 @@ struct mst_gang_member {
     bool awaits_name;            /* by its status, a scheduler holds it with MST_HOLD_FOR_NAME */
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
     bool has_claims;             /* it names ResourceClaims or their templates */
+    bool works;                  /* The pod has accelerators or claims. */
+    int64_t slice_hosts;         /* of the TPU slice that muster must find for it, or 0 */
     bool had_hold;               /* It has carried a restart hold of its gang. */
     bool initializer;            /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */

@@ -109,6 +109,7 @@ struct mst_adapted_branch {
     bool composite;
     struct mst_gang_progress progress;
     const struct mst_expected_pods *expected; /* It is NULL if the group has no placeholders. */
+    uint32_t expected_count;
 };
 
 struct mst_adapted_root {
@@ -188,8 +189,8 @@ struct mst_str mst_adapters_past_root_of(struct mst_adapters *a, const struct ms
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
 
 /* A node's labels, with one for each tier of its HyperNodes. They are replaced if present. */
-mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str node,
-                                    mst_labels labels, struct mst_arena *arena);
+mst_labels mst_adapters_node_labels(struct mst_adapters *a, struct mst_str node, mst_labels labels,
+                                    struct mst_arena *arena);
 /* Until then, leaves the status of this adapter's objects to the system's own scheduler. */
 void mst_adapters_yield(struct mst_adapters *a, uint32_t adapter, int64_t now_ns, int64_t until_ns);
 

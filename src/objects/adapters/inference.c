@@ -11,6 +11,7 @@
 
 #include "adapters/adapter_internal.h"
 #include "adapters/gang_evidence.h"
+#include "api/device_names.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
 #include "api/unmodelled.h"
@@ -69,11 +70,20 @@ void mst_inference_add_late(struct mst_inference *inference, struct mst_late_mem
         inference->late = late;
 }
 
-/* In the gang of the `first` template, late members would share its priority and its domain. */
+static bool selects_slice(const struct mst_value *template)
+{
+    return mst_value_get(mst_value_at(template, "spec.nodeSelector"), MST_LABEL_TPU_TOPOLOGY);
+}
+
+/*
+ * In the gang of the `first` template, late members would share its priority and its domain.
+ * Placeholders cannot choose a TPU slice of their own.
+ */
 static bool can_follow(const struct reading *r, const struct mst_value *first,
                        const struct mst_value *late)
 {
-    return !annotation_of(r->manifest, MST_ANN_TOPOLOGY_KEY).p &&
+    return (selects_slice(first) || !selects_slice(late)) &&
+           !annotation_of(r->manifest, MST_ANN_TOPOLOGY_KEY).p &&
            !annotation_of(first, MST_ANN_TOPOLOGY_KEY).p &&
            !annotation_of(late, MST_ANN_TOPOLOGY_KEY).p &&
            mst_str_eq(mst_value_text(first, "spec.priorityClassName"),

@@ -83,7 +83,9 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     for (uint32_t i = 0; i < root->branches.n; i++) {
         const struct mst_adapted_branch *branch = &root->branches.v[i];
         entry = entry_of(listing, branch->composite, root->ns, branch->name);
-        entry->due = branch->expected ? branch->expected->count : 0;
+        entry->due = 0;
+        for (uint32_t k = 0; k < branch->expected_count; k++)
+            entry->due += branch->expected[k].count;
         entry->held = holds ? entry->due : 0;
     }
 }

@@ -303,6 +303,7 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     m->settings = settings;
     m->shared_device = mst_koordinator_device(a->o.syms, pod);
     m->has_claims = pod->spec.claims.n > 0;
+    mst_member_read_accelerators(a->o.syms, pod, m);
     take_state(a, m, pod);
     if (native)
         add_ref(a, m, mst_gang_of(a, MST_NATIVE, pod->meta.namespace_, pod->spec.group_name));

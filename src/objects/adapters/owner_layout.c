@@ -176,9 +176,8 @@ static void join_jobs(struct mst_adapters *a, const struct mst_foreign_gang *gan
 {
     const struct mst_known_owner *owner = gang->owner;
     const bool current = has_current_status(owner, l);
-    /* The name sorts last, so these pods take no room before each Job has its domain. */
     const uint32_t others =
-        !later && owner->min ? mst_layout_add(l, 0, MST_STR("~others"), owner->min) : 0;
+        !later && owner->min ? mst_layout_add(l, 0, MST_STR(MST_PART_OTHERS), owner->min) : 0;
     const uint32_t first = l->parts.n;
     for (uint32_t i = 0; i < l->member_count; i++) {
         struct mst_gang_member *m = l->members[i];

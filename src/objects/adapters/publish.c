@@ -306,12 +306,14 @@ static void list_branches(const struct publishing *p, struct mst_adapted_root *r
     const struct mst_layout *l = p->l;
     root->branches.v = MST_NEW_N(l->arena, struct mst_adapted_branch, l->parts.n);
     for (uint32_t i = 1, next = 0; i < l->parts.n; i++) {
-        const struct mst_expected_pods *expected =
-            next < l->expected.n && l->expected.v[next].part == i ? &l->expected.v[next++] : NULL;
+        const uint32_t first = next;
+        while (next < l->expected.n && l->expected.v[next].part == i)
+            next++;
         if (p->names[i].n)
-            root->branches.v[root->branches.n++] =
-                (struct mst_adapted_branch){ p->names[i], l->parts.v[i].composite,
-                                             l->parts.v[i].progress, expected };
+            root->branches.v[root->branches.n++] = (struct mst_adapted_branch){
+                p->names[i], l->parts.v[i].composite, l->parts.v[i].progress,
+                next > first ? &l->expected.v[first] : NULL, next - first
+            };
     }
 }
 

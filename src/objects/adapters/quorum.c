@@ -55,9 +55,12 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
             *(m->bound ? &totals.bound : &totals.pending) += 1;
         }
     }
-    /* A Job that waits for room for its placeholders is not short, and keeps its minimum. */
-    for (uint32_t i = 0; i < l->expected.n && l->of_jobs; i++)
-        l->parts.v[l->expected.v[i].part].present += l->expected.v[i].count;
+    for (uint32_t i = 0; i < l->expected.n; i++) {
+        const struct mst_expected_pods *e = &l->expected.v[i];
+        l->parts.v[e->part].pods += gang->owner ? e->count : 0;
+        /* A Job that waits for room for its placeholders is not short, and keeps its minimum. */
+        l->parts.v[e->part].present += l->of_jobs ? e->count : 0;
+    }
     return totals;
 }
 

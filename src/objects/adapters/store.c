@@ -283,9 +283,10 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
                 set_group(a, i, &object->u.foreign, exists);
 }
 
-mst_labels mst_adapters_node_labels(const struct mst_adapters *a, struct mst_str node,
-                                    mst_labels labels, struct mst_arena *arena)
+mst_labels mst_adapters_node_labels(struct mst_adapters *a, struct mst_str node, mst_labels labels,
+                                    struct mst_arena *arena)
 {
+    mst_slices_see_node(a, labels);
     return mst_network_labels(&a->network, a->o.syms, node, labels, arena);
 }
 

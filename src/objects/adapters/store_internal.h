@@ -95,6 +95,7 @@ struct mst_foreign_gang {
     int64_t awaits_owner_ns;       /* since when; INT64_MAX: it does not */
     uint64_t judged_run;           /* `started_in_part` is about this run (evident.c). */
     bool started_in_part;
+    int64_t others; /* the most members without accelerators that it had beside its workers */
     struct mst_followers followers;
     bool dormant; /* its workload is no gang: members come and go without a layout */
 
@@ -139,6 +140,7 @@ struct mst_adapters {
     struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
+    bool slices_unnamed;       /* A TPU node had no node pool, so the cluster is not GKE. */
     bool leading;              /* reports are being taken */
     struct mst_buf key;
     struct mst_arena scratch;
@@ -227,6 +229,16 @@ void mst_owner_leave(struct mst_adapters *a, const struct mst_foreign_gang *gang
 void mst_owners_done(struct mst_adapters *a);
 /* Writes the member "annotations" with those that adapters read. */
 void mst_write_annotations(const struct mst_meta *meta, struct mst_json_writer *w);
+
+/* Sets `works` and `slice_hosts` (confine.c). */
+void mst_member_read_accelerators(const struct mst_syms *syms, const struct mst_pod *pod,
+                                  struct mst_gang_member *m);
+/* Requires a domain of `key` for the workers of a part. Its other members only prefer it. */
+void mst_gang_confine(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                      struct mst_layout *l, uint32_t part, struct mst_str key);
+/* Requires a node pool for each TPU slice that has no required domain yet. */
+void mst_gang_confine_slices(const struct mst_adapters *a, struct mst_layout *l);
+void mst_slices_see_node(struct mst_adapters *a, mst_labels labels);
 
 /* Frees a member without removing it from its gangs. */
 void mst_gang_member_free(struct mst_gang_member *m);

@@ -45,18 +45,18 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
         l->queue = mst_value_text(l->object, "queueLabel");
 }
 
-static void read_own_annotations(struct mst_layout *l)
+static void read_own_annotations(const struct mst_adapters *a, struct mst_foreign_gang *gang,
+                                 struct mst_layout *l)
 {
     if (!l->annotations && !l->newest->meta.annotations.n)
         return;
     const struct mst_str key = mst_layout_annotation(l, MST_ANN_TOPOLOGY_KEY);
     const struct mst_str mode = mst_layout_annotation(l, DISRUPTION_MODE);
+    const uint32_t shared = l->of_jobs ? mst_layout_find(l, MST_STR(MST_PART_OTHERS)) : 0;
     if (key.p && !mst_name_ok(MST_NAME_LABEL_KEY, key))
         MST_HOLD(l, MST_ANN_TOPOLOGY_KEY ": expected a node label key, got \"%.*s\"", MST_ARG(key));
-    else if (key.p && !l->of_jobs)
-        l->parts.v[0].required = key;
     for (uint32_t i = 1; i < l->parts.n && l->of_jobs; i++) {
-        l->parts.v[i].required = key.p ? key : l->parts.v[i].required;
+        l->parts.v[i].required = key.p && i != shared ? key : l->parts.v[i].required;
         l->parts.v[i].preferred = mst_layout_annotation(l, TOPOLOGY_PREFERRED);
     }
     if (mst_str_is(mode, "all") || mst_str_is(mode, "single"))
@@ -65,6 +65,8 @@ static void read_own_annotations(struct mst_layout *l)
         MST_HOLD(l, DISRUPTION_MODE ": expected all or single, got \"%.*s\"", MST_ARG(mode));
     if (!l->parts.v[0].preferred.n && !l->of_jobs)
         l->parts.v[0].preferred = mst_layout_annotation(l, TOPOLOGY_PREFERRED);
+    if (key.p && shared != MST_PART_NONE && !l->hold.p)
+        mst_gang_confine(a, gang, l, shared, key);
 }
 
 /* Holds the gang if `kind`, which it depends on, cannot be read. */
@@ -143,7 +145,9 @@ static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
     else if (l->needs_object)
         await_object(a, gang, l);
     else if (l->parts.v[0].min || !(gang->owner || l->yields))
-        read_own_annotations(l);
+        read_own_annotations(a, gang, l);
+    if (gang->owner && l->parts.v[0].min && !l->hold.p)
+        mst_gang_confine_slices(a, l);
     if (l->priority_class.n && !mst_map_has(&a->classes, l->priority_class))
         need_list(a, MST_KIND_PRIORITY_CLASS, l);
     if (l->lacks != MST_KIND_UNKNOWN)

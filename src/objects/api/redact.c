@@ -7,6 +7,7 @@
  */
 #include "api/redact.h"
 
+#include "api/device_names.h"
 #include "api/devices_internal.h"
 #include "api/kinds.h"
 #include "api/operator_labels.h"
@@ -36,6 +37,7 @@ static const char *const kept_annotations[] = {
     "pod-group-name",
     "gpu-fraction",
     "gpu-memory",
+    MST_ANN_TPU_SLICE,
     "gang.scheduling.koordinator.sh/",
     "yunikorn.apache.org/app-id",
     "yunikorn.apache.org/task-group-name",

@@ -17,6 +17,7 @@ from .workloads import (
     LWS_EXCLUSIVE,
     LWS_LEADER_READY,
     MPI,
+    RACK,
     RAY,
     REPLICA,
     RUNTIME,
@@ -187,6 +188,30 @@ def late_launcher(env: Cluster, workload: Workload) -> None:
     env.rest("it runs", lambda: runs(env, "one", workload.pods))
 
 
+def launcher_outside(env: Cluster, workload: Workload) -> None:
+    """a gang by its size alone needs one rack for its workers, and its launcher runs on a CPU node in no rack"""
+    pod = {"schedulerName": "muster", "nodeSelector": {"role": "cpu"}, "containers": [{"name": "c", "image": "pause"}]}
+    launched = workload.edited({
+        "0.metadata.annotations": {GANG: None, "scheduling.muster/topology-key": RACK},
+        "0.spec.replicatedJobs.1": {"name": "launcher", "template": {"spec": {"template": {"spec": pod}}}}})
+    env.submit(launched.render(env, "one"))
+    env.rest("its pods exist", lambda: len(env.live("one")) == 5)
+    env.cordon(["b-3"])
+    (cpu,) = env.hollow.add_nodes(1, "cpu", labels={"role": "cpu"})
+    try:
+        env.rest("it still waits", lambda: len(env.live("one")) == 5)
+        assert not ever_bound(env, "one"), f"bound: {ever_bound(env, 'one')}"
+        env.cordon(["b-3"], False)
+        for restarts in (False, True):
+            if restarts:
+                env.api.delete(f"{PODS.format(env.ns)}/{env.live('one')[-1]['metadata']['name']}")
+            env.rest("it runs", lambda: runs(env, "one", 5))
+            assert sorted(env.placed("one").values()) == ["b-0", "b-1", "b-2", "b-3", cpu], env.placed("one")
+    finally:
+        env.hollow.nodes.remove(cpu)
+        env.api.delete(f"/api/v1/nodes/{cpu}")
+
+
 def waiting_launcher(env: Cluster, workload: Workload) -> None:
     """two jobs whose launcher trains too and waits for three nodes run in turn on six"""
     pod = {"spec": {"schedulerName": "muster",
@@ -266,7 +291,7 @@ SCENARIOS = [
       if (workload, scenario) != (MPI, resubmit)),
     *((workload.edited({f"{JOB}.backoffLimit": None}, name=f"{workload.name}_backoff"), lost_pod)
       for workload in (JOBSET, JOBSET_EXCLUSIVE)),
-    (JOBSET_PEERS, compete),
+    (JOBSET_PEERS, compete), (JOBSET, launcher_outside),
     *((workload, restart) for workload in (BATCH_JOB, JOBSET, JOBSET_EXCLUSIVE, LWS, LWS_LEADER_READY, MPI)),
     (JOBSET_EXCLUSIVE, small_rack), (LWS_EXCLUSIVE, small_rack), (JOBSET_EXCLUSIVE, in_turn), (MPI, late_launcher),
     (LWS, rolling_update), (LWS_EXCLUSIVE, rolling_update), (LWS, rolling_surge), (TRAINER, waiting_launcher),

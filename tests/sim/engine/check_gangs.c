@@ -31,6 +31,20 @@ static bool is_overtaken(const struct sim *s, int group, uint64_t decided)
     return volumes && changed;
 }
 
+static bool has_accelerators(const struct sim_world *w, const struct sim_pod *p)
+{
+    return p->extras.device || sim_gpus(w, p->memory);
+}
+
+/* The domain of a foreign gang does not bind a member without accelerators beside one with them. */
+static bool may_run_outside(const struct sim_world *w, const struct sim_pod *p)
+{
+    bool workers = false;
+    for (const struct sim_pod *o = w->pods; o < w->pods + SIM_PODS; o++)
+        workers |= o->uid && o->group == p->group && has_accelerators(w, o);
+    return workers && w->groups[p->group].form != SIM_NATIVE && !has_accelerators(w, p);
+}
+
 static struct tally tally_of(const struct sim *s, int group)
 {
     struct tally t = { .decided = UINT64_MAX };
@@ -38,7 +52,8 @@ static struct tally tally_of(const struct sim *s, int group)
         const struct sim_pod *p = &s->world.pods[i];
         if (p->group != group)
             continue;
-        if (sim_is_live(s, i) && s->world.nodes[sim_node_of(s, i)].live)
+        if (sim_is_live(s, i) && s->world.nodes[sim_node_of(s, i)].live &&
+            !may_run_outside(&s->world, p))
             t.zones |= 1u << s->world.nodes[sim_node_of(s, i)].zone;
         /* Members that were rightly placed one by one do not wait for a later gang. */
         const bool single = s->attempts[i].alone && s->attempts[i].step < s->steps &&
