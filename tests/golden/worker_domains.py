@@ -234,6 +234,23 @@ class Slices(Case):
             del o["metadata"]["labels"][POOL]
         assert running([*unnamed, job(2, TPU)]) == "ab"
 
+    def test_groups_with_affinity_pass_over_a_slice_that_lacks_a_host(self):
+        def group(name):
+            term = {"topologyKey": POOL, "labelSelector": {"matchLabels": {"part": name}}}
+            pod = template(TPU, affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
+            pod["metadata"]["labels"] = {"part": name}
+            del pod["spec"]["nodeSelector"]
+            return {"groupName": name, "replicas": 1, "numOfHosts": 64, "template": pod}
+
+        o = ray(None)
+        o["spec"]["workerGroupSpecs"] = [group("actor"), group("learner")]
+        for hosts, result in ((128, "pods: 129 bound"), (127, "proven infeasible")):
+            flags = [
+                f"--nodes={n}:name={name},cpu=8,memory=9Gi,{TPU}=4,label:{POOL}={name}/64"
+                for name, n in (("a", 63), ("b", hosts))
+            ]
+            assert result in simulate([o], "--explain", *flags)
+
 
 class Random(Case):
     def test_jobs_compete_and_lose_nodes(self):

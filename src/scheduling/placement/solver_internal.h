@@ -26,6 +26,7 @@ struct mst_family {
     MST_LIST(uint32_t) enablers; /* families whose pods can turn a rejection into a fit */
     bool exclusive;              /* its pods repel each other, by `exclusion` */
     struct mst_link exclusion;
+    struct mst_link attraction; /* the only link among its own pods, or one without a key */
 };
 
 struct mst_candidate_node {

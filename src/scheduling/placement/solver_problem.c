@@ -170,6 +170,8 @@ static void link_pair(struct mst_problem *p, uint32_t target, const struct mst_p
     const struct mst_probe_class *class = p->probe->families.v[target];
     const struct mst_links *links = mst_probe_links(p->probe, class, source->pod);
     bool enables = false;
+    if (source->family == target && links->n == 1 && links->v->kind == MST_LINK_ATTRACTS)
+        family->attraction = *links->v;
     for (uint32_t i = 0; i < links->n; i++) {
         const struct mst_link *link = &links->v[i];
         family->linked = true;
@@ -378,6 +380,51 @@ static void find_types(struct mst_problem *p)
     }
 }
 
+/* Returns whether the demand's first pod, on node `first`, keeps the next out of other domains. */
+static bool fixes_domain(struct mst_problem *p, uint32_t demand, const mst_sym *domains,
+                         uint32_t first)
+{
+    uint32_t other = 0;
+    while (other < p->nodes.n &&
+           (!p->nodes.v[other].capacity[demand] || domains[other] == domains[first]))
+        other++;
+    if (other == p->nodes.n || !mst_problem_push(p, demand, first, NULL))
+        return false;
+    const bool fixed = !mst_problem_fits(p, demand, other);
+    mst_problem_pop(p);
+    return fixed;
+}
+
+/* Pods that attract each other would otherwise try every order in a domain that is too small. */
+static void drop_small_domains(struct mst_problem *p, uint32_t demand)
+{
+    const struct mst_demand *d = &p->demands.v[demand];
+    const struct mst_family *family = mst_family_of(p, d);
+    const struct mst_quorum *quorum = &p->quorums[d->quorum];
+    const int64_t needed = (int64_t)d->count - (quorum->pod_count - quorum->need);
+    if (family->attraction.key == MST_SYM_NONE || family->enablers.n || d->class->stateful ||
+        needed < 2)
+        return;
+    mst_sym *domains = MST_NEW_N(p->arena, mst_sym, p->nodes.n);
+    MST_AUTO(mst_map) room = { 0 };
+    uint32_t first = p->nodes.n;
+    for (uint32_t i = p->nodes.n; i-- > 0;) {
+        uint64_t sum = 0;
+        domains[i] = mst_link_domain(&p->cluster->nodes, &family->attraction, p->nodes.v[i].row);
+        (void)mst_map_get(&room, MST_KEY(domains[i]), &sum);
+        mst_map_set(&room, MST_KEY(domains[i]), sum + p->nodes.v[i].capacity[demand]);
+        first = p->nodes.v[i].capacity[demand] ? i : first;
+    }
+    p->probe->steps += p->nodes.n;
+    if (first == p->nodes.n || !fixes_domain(p, demand, domains, first))
+        return;
+    for (uint32_t i = 0; i < p->nodes.n; i++) {
+        uint64_t sum = 0;
+        if (mst_map_get(&room, MST_KEY(domains[i]), &sum) && (int64_t)sum < needed)
+            p->nodes.v[i].capacity[demand] = 0;
+    }
+}
+
 /* Tightest first, which makes first fit a best fit. */
 static int compare_nodes(const void *a, const void *b, void *ctx)
 {
@@ -409,8 +456,10 @@ bool mst_problem_classify(struct mst_problem *p)
     p->nodes.n = kept;
     p->probe->steps += kept;
     bool symmetric = p->ordered_count == 0;
-    for (uint32_t d = 0; d < p->demands.n; d++)
+    for (uint32_t d = 0; d < p->demands.n; d++) {
         symmetric &= !p->demands.v[d].class->stateful;
+        drop_small_domains(p, d);
+    }
     if (symmetric)
         find_types(p);
     mst_sort(p->nodes.v, p->nodes.n, sizeof(*p->nodes.v), compare_nodes, NULL);
