@@ -4,6 +4,7 @@
  * The pools are shaped for the job's pods. Their node counts and the sizes of topology domains are
  * then raised generously, and lowered one after the other for as long as a trial succeeds.
  */
+#include "api/device_names.h"
 #include "cluster/tree.h"
 #include "manifest/job_names.h"
 #include "manifest/node_manifests.h"
@@ -220,6 +221,24 @@ static uint32_t node_count_of(mst_node_specs specs)
     return count;
 }
 
+/* The usual node has GPUs, unless the pods ask only for other accelerators. */
+static const char *usual_node(struct search *s)
+{
+    waiting_list pods = { 0 };
+    bool gpus = false, others = false;
+    collect_pods(s, &pods);
+    for (uint32_t i = 0; i < pods.n; i++) {
+        const struct mst_usage *usage = mst_cluster_usage(s->cluster, pods.v[i].row->usage);
+        for (uint32_t k = 0; k < usage->amounts.n; k++) {
+            const struct mst_str name = mst_sym_str(s->cluster->syms, usage->amounts.v[k].name);
+            gpus |= mst_str_is(name, "nvidia.com/gpu");
+            others |= mst_is_accelerator(name);
+        }
+    }
+    mst_vec_done(&pods);
+    return others && !gpus ? "1:cpu=96,memory=1Ti" : "1:cpu=96,memory=1Ti,nvidia.com/gpu=8";
+}
+
 static struct mst_nodes_answer find_answer(struct search *s)
 {
     const mst_node_specs given = s->run->server.scenario->node_specs;
@@ -229,7 +248,7 @@ static struct mst_nodes_answer find_answer(struct search *s)
         .specs = { MST_NEW_N(&s->arena, struct mst_node_spec, MST_SHAPE_POOLS_MAX), given.n }
     };
     mst_node_specs first = given;
-    const char *usual = "1:cpu=96,memory=1Ti,nvidia.com/gpu=8";
+    const char *usual = usual_node(s);
     struct mst_err err;
     const mst_rc rc = given.n ? MST_OK : mst_node_specs_parse(&usual, 1, &s->arena, &first, &err);
     mst_assert(rc == MST_OK);

@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 
+#include "api/device_names.h"
 #include "api/devices.h"
 #include "api/names.h"
 #include "manifest/node_manifests.h"
@@ -78,22 +79,30 @@ static __int128 taken_by_daemons(const struct fitting *f, mst_sym resource)
     return sum;
 }
 
-/* What is lacking is sized so that the pods fill the nodes as the other resources allow. */
+/*
+ * What is lacking is sized so that the pods fill the nodes as the other resources allow. No host is
+ * known to have more of a new accelerator than one pod takes.
+ */
 static void fit_resources(struct fitting *f)
 {
     enum { NANO_PER_MILLI = 1000000, NANO_PER_UNIT = 1000000000 };
     mst_requests requests;
     mst_pod_requests(f->syms, f->need->pod, 0, f->shape->arena, &requests);
     __int128 *daemons = MST_NEW_N(f->shape->arena, __int128, requests.n);
+    bool known = false, unknown = false;
     for (uint32_t i = 0; i < requests.n; i++) {
         const struct mst_request *r = &requests.v[i];
         const int64_t has = offered(f, r->name);
+        if (r->amount > 0 && mst_is_accelerator(mst_sym_str(f->syms, r->name)))
+            *(has > 0 ? &known : &unknown) = true;
         daemons[i] = taken_by_daemons(f, r->name);
         if (r->amount > 0 && has > 0)
             f->pods_per_node =
                 (int64_t)MST_MIN((__int128)f->pods_per_node,
                                  MST_MAX((has - daemons[i]) / r->amount, (__int128)1));
     }
+    if (unknown && !known)
+        f->pods_per_node = 1;
     for (uint32_t i = 0; i < requests.n; i++) {
         const struct mst_request *r = &requests.v[i];
         const struct mst_str name = mst_sym_str(f->syms, r->name);
@@ -401,8 +410,7 @@ static void fit_request(struct fitting *f, const struct mst_claim_spec *claim,
     if (!item || item->count < count)
         set(f, driver,
             TEXT(f, "device:%.*s=%llu", MST_ARG(driver),
-                 (unsigned long long)MST_MIN(count * (uint64_t)(item ? 1 : f->pods_per_node),
-                                             (uint64_t)MST_NODE_SPEC_DEVICES_MAX)));
+                 (unsigned long long)MST_MIN(count, (uint64_t)MST_NODE_SPEC_DEVICES_MAX)));
     scan_selectors(f, class_selectors(f, request->class_name), driver);
     scan_selectors(f, request->selectors, driver);
     for (uint32_t i = 0; i < request->capacity.n; i++)

@@ -189,6 +189,37 @@ static bool add_given(struct mst_scenario *s, const struct mst_scenario *base)
 
 /* ---- trials ---- */
 
+/*
+ * Lists the jobs with a pod that has no node, or got one only after another pod of the job had
+ * ended. With `at_once`, the end of any pod counts.
+ */
+static void find_pending(const struct mst_run *run, bool at_once, struct mst_map *out)
+{
+    const int64_t long_ns = 60 * MST_NS_PER_S; /* longer than any back-off of the scheduler */
+    MST_AUTO(mst_buf) key = { 0 };
+    MST_AUTO(mst_map) first_ends = { 0 };
+    for (int judging = 0; judging < 2; judging++)
+        for (uint32_t i = 0; i < run->server.served.n; i++) {
+            const struct mst_served *pod = &run->server.served.v[i];
+            if (pod->object.kind != MST_KIND_POD)
+                continue;
+            key.n = 0;
+            mst_nodes_trial_key(run->server.scenario, &pod->object.u.meta, &key);
+            const struct mst_str job = mst_buf_span(&key), scope = at_once ? MST_STR("*") : job;
+            uint64_t first_end = MST_NEVER;
+            (void)mst_map_get(&first_ends, scope, &first_end);
+            const int64_t end_ns = (int64_t)first_end,
+                          until_ns = MST_MIN(pod->bound_ns, pod->ended_ns);
+            const bool took_turns =
+                until_ns != MST_NEVER && end_ns <= until_ns &&
+                (pod->arrived_ns < end_ns || until_ns - pod->arrived_ns >= long_ns);
+            if (!judging)
+                mst_map_set(&first_ends, scope, (uint64_t)MST_MIN(end_ns, pod->ended_ns));
+            else if (took_turns || mst_nodes_trial_waits(&run->server, pod))
+                mst_map_set(out, job, 0);
+        }
+}
+
 /* Returns its cost. */
 static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, struct trial *out)
 {
@@ -212,15 +243,8 @@ static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, stru
                  add_given(&scenario, base->options.scenario) &&
                  mst_run_init(&run, &options, &err) == MST_OK;
     if (out->valid) {
-        MST_AUTO(mst_buf) key = { 0 };
         mst_run_go(&run);
-        for (uint32_t i = 0; i < run.server.served.n; i++) {
-            if (!mst_nodes_trial_waits(&run.server, &run.server.served.v[i]))
-                continue;
-            key.n = 0;
-            mst_nodes_trial_key(&scenario, &run.server.served.v[i].object.u.meta, &key);
-            mst_map_set(&out->pending, mst_buf_span(&key), 0);
-        }
+        find_pending(&run, !base->options.scenario->node_specs.n, &out->pending);
         mst_run_done(&run);
     }
     const uint64_t cost = scenario.docs.n + OBJECTS_PER_TRIAL;

@@ -30,7 +30,7 @@ struct mst_nodes_job *mst_nodes_job_of(struct mst_run *run, struct mst_str key);
 struct mst_arena *mst_nodes_arena(struct mst_run *run);
 
 typedef enum { MST_NODES_FIT, MST_NODES_DO_NOT_FIT, MST_NODES_UNTRIED } mst_nodes_verdict;
-/* Whether all pods with one of the keys get a node. Untried: the budget is spent. */
+/* Whether all pods with one of the keys have a node at once. Untried: the budget is spent. */
 mst_nodes_verdict mst_nodes_try(struct mst_run *run, mst_node_specs specs,
                                 const struct mst_map *keys);
 void mst_nodes_trials_free(struct mst_nodes_trials *trials);
