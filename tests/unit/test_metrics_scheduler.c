@@ -299,6 +299,21 @@ static void test_reservations(struct mst_test *t)
     stop(&w);
 }
 
+static void expect_free(struct mst_test *t, const struct world *w, const int *cards)
+{
+    static const char *const reasons[] = { "reserved", "held",     "unlent",
+                                           "closing",  "stranded", "unwanted" };
+    for (size_t i = 0; i < MST_COUNT(reasons); i++) {
+        MST_AUTO(mst_arena) arena = { 0 };
+        const struct mst_str line =
+            mst_arena_printf(&arena,
+                             "muster_free_accelerators{reason=\"%s\",resource=\"a.io/gpu\"} %d\n",
+                             reasons[i], cards[i]);
+        t_case(t, reasons[i]);
+        t_ok(t, strstr(w->text.p, line.p) != NULL);
+    }
+}
+
 static void test_fragmentation(struct mst_test *t)
 {
     struct world w;
@@ -311,15 +326,33 @@ static void test_fragmentation(struct mst_test *t)
     print(&w);
     t_ok(t, strstr(w.text.p, "muster_whole_free_nodes{resource=\"a.io/gpu\"} 1\n") != NULL);
     t_ok(t, strstr(w.text.p, "muster_stranded_accelerators{resource=\"a.io/gpu\"} 6\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_accelerators{resource=\"a.io/gpu\"} 16\n") != NULL);
+    expect_free(t, &w, (const int[]){ 0, 0, 0, 0, 6, 9 });
     host_remove(w.h, MST_KIND_NODE, "n1");
     host_remove(w.h, MST_KIND_NODE, "n2");
     print(&w);
     t_ok(t, strstr(w.text.p, "muster_whole_free_nodes{resource=\"a.io/gpu\"} 0\n") != NULL);
     t_ok(t, strstr(w.text.p, "muster_stranded_accelerators{resource=\"a.io/gpu\"} 0\n") != NULL);
+    t_ok(t, strstr(w.text.p, "muster_accelerators{resource=\"a.io/gpu\"} 0\n") != NULL);
+    expect_free(t, &w, (const int[]){ 0, 0, 0, 0, 0, 0 });
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_fragmentation), T(test_reservations), T(test_search_results),
-              T(test_scheduled_pods), T(test_a_failed_bind_is_an_error), T(test_unschedulable_pods),
-              T(test_gated_pods_and_groups), T(test_preemption), T(test_batching), T(test_reset),
-              T(test_gates), T(test_counting_changes_nothing))
+static void test_a_held_node_is_not_whole(struct mst_test *t)
+{
+    struct world w;
+    start(&w, NULL);
+    host_node(w.h, "n1", "cpu: 4, a.io/gpu: 8", NULL);
+    host_apply(w.h, "{apiVersion: v1, kind: Pod, metadata: {name: p}, status: {nominatedNodeName: "
+                    "n1}, spec: {containers: [{name: c, image: i, resources: {limits: "
+                    "{a.io/gpu: 2}}}]}}");
+    print(&w);
+    t_ok(t, strstr(w.text.p, "muster_whole_free_nodes{resource=\"a.io/gpu\"} 0\n") != NULL);
+    expect_free(t, &w, (const int[]){ 0, 2, 0, 0, 0, 6 });
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_fragmentation), T(test_a_held_node_is_not_whole), T(test_reservations),
+              T(test_search_results), T(test_scheduled_pods), T(test_a_failed_bind_is_an_error),
+              T(test_unschedulable_pods), T(test_gated_pods_and_groups), T(test_preemption),
+              T(test_batching), T(test_reset), T(test_gates), T(test_counting_changes_nothing))

@@ -43,6 +43,8 @@ static void shown_init(struct shown *s, const char *text, bool groups)
     const mst_rc rc = mst_run_init(&s->run, &options, &err);
     mst_assert(rc == MST_OK);
     mst_run_load(&s->run);
+    if (!groups)
+        s->top.idle = mst_idle_of(s->run.engine, 0, &s->top.arena);
     if (groups)
         mst_top_groups(&s->top, mst_engine_cluster(s->run.engine), &scope);
     else
@@ -62,16 +64,20 @@ static void test_top_nodes(struct mst_test *t)
     struct shown s;
     shown_init(&s, WORLD, false);
     mst_top_print(&s.top, false, &s.out);
-    t_str(t, mst_buf_span(&s.out),
-          "NODE             PODS     %    CPU      %   MEMORY    %   example.com/gpu     %\n"
-          "g1               1/10   10%    2/8    25%   0/16Gi   0%               6/8   75%\n"
-          "g2               1/10   10%    2/8    25%   0/16Gi   0%               3/8   37%\n"
-          "g3 (cordoned)    0/10    0%    0/8     0%   0/16Gi   0%               0/8    0%\n"
-          "plain           1/110    0%    4/4   100%    0/8Gi   0%                 -     -\n"
-          "(all 4)         3/140    2%   8/28    28%   0/56Gi   0%              9/24   37%\n"
-          "\n"
-          "example.com/gpu: 7 free on 2 nodes, at most 5 on one (g2)\n"
-          "example.com/gpu: 0 of 2 nodes wholly free, 2 of 7 free devices stranded\n");
+    t_str(
+        t, mst_buf_span(&s.out),
+        "NODE             PODS     %    CPU      %   MEMORY    %   example.com/gpu     %   NOTES\n"
+        "g1               1/10   10%    2/8    25%   0/16Gi   0%               6/8   75%   "
+        "2 stranded\n"
+        "g2               1/10   10%    2/8    25%   0/16Gi   0%               3/8   37%   -\n"
+        "g3 (cordoned)    0/10    0%    0/8     0%   0/16Gi   0%               0/8    0%   "
+        "8 closing (cordoned)\n"
+        "plain           1/110    0%    4/4   100%    0/8Gi   0%                 -     -   -\n"
+        "(all 4)         3/140    2%   8/28    28%   0/56Gi   0%              9/24   37%   -\n"
+        "\n"
+        "example.com/gpu: 7 free on 2 nodes, at most 5 on one (g2)\n"
+        "example.com/gpu: 0 of 2 nodes wholly free, 2 of 7 free devices stranded\n"
+        "example.com/gpu: free on all nodes: 8 closing; 2 stranded; 5 unwanted\n");
     shown_done(&s);
 }
 
@@ -121,6 +127,7 @@ static void test_top_json(struct mst_test *t)
     t_str(
         t, mst_buf_span(&s.out),
         "{\n  \"nodes\": [\n    {\n      \"name\": \"g1\",\n      \"unschedulable\": false,\n"
+        "      \"freeMilliByReason\": {\n        \"unwanted\": 8000\n      },\n"
         "      \"resources\": {\n"
         "        \"pods\": {\n          \"requested\": 0,\n          \"allocatable\": 10,\n"
         "          \"percent\": 0\n        },\n"
@@ -134,7 +141,8 @@ static void test_top_json(struct mst_test *t)
         "      \"nodes\": 1,\n      \"largest\": 8,\n      \"largestOn\": \"g1\"\n    }\n  ],\n"
         "  \"accelerators\": [\n    {\n      \"resource\": \"example.com/gpu\",\n"
         "      \"nodes\": 1,\n      \"wholeFreeNodes\": 1,\n      \"freeMilli\": 8000,\n"
-        "      \"strandedMilli\": 0\n    }\n  ]\n"
+        "      \"strandedMilli\": 0,\n"
+        "      \"freeMilliByReason\": {\n        \"unwanted\": 8000\n      }\n    }\n  ]\n"
         "}\n");
     shown_done(&s);
 }

@@ -91,14 +91,16 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     if (shows(args, "queues"))
         return show_queues(run, args);
     top.levels = shows(args, "nodes") ? mst_run_levels(run) : NULL;
+    const mst_holdings held = top.held = mst_holdings_of(run->engine, &top.arena);
+    if (shows(args, "nodes"))
+        top.idle = mst_idle_of(run->engine, run->clock.start_ns, &top.arena);
     if (shows(args, "groups"))
         mst_top_groups(&top, cluster, &scope);
     else if (shows(args, "namespaces"))
         mst_top_namespaces(&top, cluster, &scope);
     else
         mst_top_nodes(&top, cluster);
-    const mst_holdings held = mst_holdings_of(run->engine, &top.arena);
-    top.held.v = held.v;
+    top.held.n = 0;
     for (uint32_t i = 0; i < held.n; i++)
         if (!top.groups || ((top.namespaces || mst_ref_is_group(held.v[i].holder)) &&
                             mst_scope_has(&scope, held.v[i].ns)))
@@ -187,8 +189,9 @@ const struct mst_command mst_command_top = {
         "  nodes (default)  requested/allocatable and its percentage; for extended resources\n"
         "                   such as GPUs, also the largest free amount on one node, the\n"
         "                   nodes that are wholly free, and the stranded devices: free, but\n"
-        "                   not usable by pods like those that run or wait; then the\n"
-        "                   levels of compact placement: racks, zones and GPU models\n"
+        "                   not usable by pods like those that run or wait; why devices\n"
+        "                   are free, and for whom; then the levels of compact placement:\n"
+        "                   racks, zones and GPU models\n"
         "  groups           requests of bound members/of all members, and the bound members'\n"
         "                   share of the cluster\n"
         "  namespaces       the same for all pods of each namespace, in a group or not\n"

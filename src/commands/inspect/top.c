@@ -5,6 +5,7 @@
 
 #include "base/sort.h"
 #include "dra/report.h"
+#include "view/held_print.h"
 #include "view/job_words.h"
 
 _Static_assert((int)MST_TOP_PODS == (int)MST_USE_PODS, "one number for the column of pods");
@@ -142,6 +143,9 @@ static void merge_rows(struct mst_top *top)
         struct mst_top_row *sum = &top->rows.v[n - 1];
         sum->nodes++;
         sum->cordoned &= row->cordoned;
+        sum->lost += row->lost;
+        for (int reason = 0; reason < MST_IDLE_REASONS; reason++)
+            sum->idle[reason] += row->idle[reason];
         for (uint32_t c = 0; c < top->resources.n; c++) {
             sum->amounts[c].used = add(sum->amounts[c].used, row->amounts[c].used);
             sum->amounts[c].of = add(sum->amounts[c].of, row->amounts[c].of);
@@ -156,13 +160,17 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
     const struct mst_nodes *nodes = &cluster->nodes;
     mst_top_columns(top, cluster);
     top->nodes = nodes;
-    top->accelerators = mst_fragmentation_of(cluster, (mst_sym_list){ 0 }, &top->arena);
+    const struct mst_str *notes =
+        mst_idle_notes(top->scenario, nodes, &top->idle, top->held, &top->arena);
     for (uint32_t i = 0; i < nodes->count; i++) {
         struct mst_top_row *row = add_row(top);
         const mst_sym name = top->key.n ? domain_of(top, nodes, i) : nodes->name[i];
         row->name = name == MST_SYM_NONE ? MST_STR("") : mst_sym_str(nodes->syms, name);
         row->nodes = 1;
         row->cordoned = nodes->unschedulable[i];
+        row->lost = top->idle.nodes[i].lost;
+        row->notes = notes[i];
+        memcpy(row->idle, top->idle.nodes[i].milli, sizeof(row->idle));
         for (uint32_t c = 0; c < top->resources.n; c++) {
             const struct mst_use use = mst_top_use(top, cluster, top->resources.v[c], i);
             row->amounts[c] = (struct mst_top_amount){ .used = use.used, .of = use.of };
@@ -172,6 +180,12 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
     }
     sort_by_name(top);
     merge_rows(top);
+    for (uint32_t i = 0; i < top->rows.n; i++) {
+        struct mst_top_row *row = &top->rows.v[i];
+        if (top->key.n)
+            row->notes = mst_idle_text(row->idle, NULL, row->lost, &top->arena);
+        top->has_notes |= row->notes.n > 0;
+    }
     for (uint32_t c = 0; c < top->resources.n; c++) {
         const uint32_t resource = top->resources.v[c];
         if (resource >= MST_TOP_DEVICES ||

@@ -10,9 +10,9 @@
 
 #include "backlog/holdings.h"
 #include "cluster/cluster.h"
+#include "explain/idle.h"
 #include "inspect/scope.h"
 #include "manifest/scenario.h"
-#include "packing/fragmentation.h"
 #include "sim/use.h"
 #include "view/level_print.h"
 
@@ -31,6 +31,9 @@ struct mst_top_row {
     uint32_t nodes;                 /* groups: that its members are on; domains: in it */
     uint32_t domains;               /* groups: that its members are in */
     bool cordoned;                  /* nodes: spec.unschedulable */
+    int64_t idle[MST_IDLE_REASONS]; /* nodes: see mst_idle_node */
+    uint32_t lost;                  /* likewise */
+    struct mst_str notes;           /* nodes: see mst_idle_notes */
     struct mst_top_amount *amounts; /* by column */
 };
 
@@ -48,6 +51,7 @@ struct mst_top {
     struct mst_str key; /* input, may be absent: the node label that defines domains */
     const struct mst_scenario *scenario; /* input, for groups: names their jobs */
     mst_holdings held;                   /* input */
+    struct mst_idle idle;                /* input, for nodes */
     const struct mst_levels *levels;     /* The caller may set it for nodes. */
     const struct mst_nodes *nodes;
     struct mst_arena arena;
@@ -57,7 +61,7 @@ struct mst_top {
     MST_VEC(int64_t) allocatable, used; /* by column: of all nodes */
     MST_VEC(struct mst_top_row) rows;
     MST_VEC(struct mst_top_block) blocks; /* nodes only */
-    mst_fragmentations accelerators;      /* likewise */
+    bool has_notes;                       /* Some row has them. */
 };
 
 /* Only the columns and their sums, without rows. */

@@ -57,6 +57,8 @@ static void add_row(struct mst_top *top, const struct mst_top_row *row, struct m
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", top->groups ? row->domains : row->nodes);
     for (uint32_t c = 0; c < top->resources.n; c++)
         add_amount(top, &row->amounts[c], c, table);
+    if (top->has_notes)
+        mst_table_add(table, MST_STYLE_PLAIN, row->notes);
 }
 
 /* The sum of all nodes, as the last row. */
@@ -75,6 +77,8 @@ static void add_sum(struct mst_top *top, struct mst_table *table)
         const struct mst_top_amount sum = { .used = top->used.v[c], .of = top->allocatable.v[c] };
         add_amount(top, &sum, c, table);
     }
+    if (top->has_notes)
+        mst_table_add(table, MST_STYLE_PLAIN, MST_STR(""));
 }
 
 static const char *title_of(struct mst_top *top, uint32_t column)
@@ -115,15 +119,19 @@ static const char *cards_text(struct mst_top *top, int64_t milli)
 
 static void print_accelerators(struct mst_top *top, struct mst_buf *out)
 {
-    for (uint32_t i = 0; i < top->accelerators.n; i++) {
-        const struct mst_fragmentation *f = &top->accelerators.v[i];
+    for (uint32_t i = 0; i < top->idle.accelerators.n; i++) {
+        const struct mst_idle_accelerator *f = &top->idle.accelerators.v[i];
         mst_buf_printf(
             out, "%.*s: %u of %u node%s wholly free%s, %s of %s free devices stranded\n",
-            MST_ARG(f->name), f->whole_nodes - f->held_nodes, f->nodes, f->nodes == 1 ? "" : "s",
-            f->held_nodes
-                ? mst_arena_printf(&top->arena, ", %u more held for a restart", f->held_nodes).p
+            MST_ARG(f->name), f->empty_nodes - f->kept_nodes, f->nodes, f->nodes == 1 ? "" : "s",
+            f->kept_nodes
+                ? mst_arena_printf(&top->arena, ", %u more held or reserved", f->kept_nodes).p
                 : "",
             cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
+        const struct mst_str kept = mst_idle_text(f->milli, NULL, 0, &top->arena);
+        if (kept.n)
+            mst_buf_printf(out, "%.*s: free on all nodes: %.*s; %s unwanted\n", MST_ARG(f->name),
+                           MST_ARG(kept), cards_text(top, f->milli[MST_IDLE_UNWANTED]));
     }
 }
 
@@ -150,6 +158,8 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
         mst_vec_push(&columns, (struct mst_column){ title_of(top, c), true, 0 });
         mst_vec_push(&columns, (struct mst_column){ "%", true, 0 });
     }
+    if (top->has_notes)
+        mst_vec_push(&columns, (struct mst_column){ "NOTES", false, 0 });
     struct mst_table table = { .columns = columns.v, .column_count = columns.n };
     for (uint32_t i = 0; i < top->rows.n; i++)
         add_row(top, &top->rows.v[i], &table);
@@ -191,6 +201,15 @@ static void amounts_json(const struct mst_top *top, const struct mst_top_row *ro
     mst_jw_object_end(w);
 }
 
+static void reasons_json(const int64_t *milli, struct mst_json_writer *w)
+{
+    mst_jw_put_object(w, "freeMilliByReason");
+    for (int reason = 0; reason < MST_IDLE_REASONS; reason++)
+        if (milli[reason])
+            mst_jw_put_int(w, mst_idle_reason_names[reason], milli[reason]);
+    mst_jw_object_end(w);
+}
+
 static void row_json(const struct mst_top *top, const struct mst_top_row *row,
                      struct mst_json_writer *w)
 {
@@ -204,6 +223,10 @@ static void row_json(const struct mst_top *top, const struct mst_top_row *row,
         mst_jw_put_int(w, "nodes", row->nodes);
     } else {
         mst_jw_put_bool(w, "unschedulable", row->cordoned);
+        reasons_json(row->idle, w);
+        if (row->lost)
+            mst_jw_put_int(w, "lostDevices", row->lost);
+        mst_jw_put_nonempty(w, "notes", row->notes);
     }
     if (top->key.n) {
         mst_jw_key(w, top->groups ? "domains" : "nodes");
@@ -234,16 +257,19 @@ static void blocks_json(const struct mst_top *top, struct mst_json_writer *w)
 static void accelerators_json(const struct mst_top *top, struct mst_json_writer *w)
 {
     mst_jw_put_array(w, "accelerators");
-    for (uint32_t i = 0; i < top->accelerators.n; i++) {
-        const struct mst_fragmentation *f = &top->accelerators.v[i];
+    for (uint32_t i = 0; i < top->idle.accelerators.n; i++) {
+        const struct mst_idle_accelerator *f = &top->idle.accelerators.v[i];
         mst_jw_object_begin(w);
         mst_jw_put_str(w, "resource", f->name);
         mst_jw_put_int(w, "nodes", f->nodes);
-        mst_jw_put_int(w, "wholeFreeNodes", f->whole_nodes);
-        if (f->held_nodes)
-            mst_jw_put_int(w, "heldForRestartNodes", f->held_nodes);
+        mst_jw_put_int(w, "wholeFreeNodes", f->empty_nodes);
+        if (f->kept_nodes)
+            mst_jw_put_int(w, "heldOrReservedNodes", f->kept_nodes);
+        if (f->restart_nodes)
+            mst_jw_put_int(w, "heldForRestartNodes", f->restart_nodes);
         mst_jw_put_int(w, "freeMilli", f->free_milli);
         mst_jw_put_int(w, "strandedMilli", f->stranded_milli);
+        reasons_json(f->milli, w);
         mst_jw_object_end(w);
     }
     mst_jw_array_end(w);

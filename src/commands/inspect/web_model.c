@@ -8,6 +8,7 @@
 #include "inspect/web_json.h"
 #include "inspect/workload_notes.h"
 #include "manifest/job_names.h"
+#include "view/held_print.h"
 
 enum { LABEL_KEYS_MAX = 256 };
 
@@ -90,16 +91,18 @@ static bool level_json(const struct mst_web_model *m, const struct mst_node *con
     return true;
 }
 
-/* Why a node is unhealthy, or absent. A cordon is no fault. */
-static struct mst_str fault_of(const struct mst_syms *syms, const struct mst_node *node)
+static void marks_json(const struct mst_idle_node *node, struct mst_str notes,
+                       struct mst_json_writer *w)
 {
-    for (uint32_t i = 0; i < node->taints.n; i++) {
-        const struct mst_str key = mst_sym_str(syms, node->taints.v[i].key);
-        if (mst_taint_is_fault(key))
-            return key;
-    }
-    const struct mst_condition *ready = mst_report_condition(&node->conditions, "Ready");
-    return ready && !mst_str_is(ready->status, "True") ? MST_STR("not ready") : MST_STR_NONE;
+    const char *mark = node->held          ? "held"
+                       : node->reserved    ? "reserved"
+                       : node->maintenance ? "closing"
+                                           : "";
+    mst_jw_put_nonempty(w, "fault", node->fault);
+    mst_jw_put_nonempty(w, "kept", mst_str_of(mark));
+    mst_jw_put_nonempty(w, "notes", notes);
+    if (node->lost)
+        mst_jw_put_int(w, "lost", node->lost);
 }
 
 static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
@@ -109,6 +112,10 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_map) seen = { 0 };
     const struct mst_node **nodes = MST_NEW_N(&arena, const struct mst_node *, h->nodes.n);
+    const struct mst_nodes *rows = &mst_engine_cluster(m->run->engine)->nodes;
+    const struct mst_idle idle = mst_idle_of(m->run->engine, m->now_s * MST_NS_PER_S, &arena);
+    const struct mst_str *notes = mst_idle_notes(server->scenario, rows, &idle,
+                                                 mst_holdings_of(m->run->engine, &arena), &arena);
     mst_jw_put_array(w, "nodes");
     for (uint32_t i = 0; i < h->nodes.n; i++) {
         const struct mst_str name = mst_sym_str(server->syms, h->nodes.v[i]);
@@ -119,9 +126,9 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
         mst_jw_object_begin(w);
         mst_jw_put_str(w, "name", name);
         mst_jw_put_bool(w, "cordoned", nodes[i]->unschedulable);
-        const struct mst_str fault = fault_of(server->syms, nodes[i]);
-        if (fault.n)
-            mst_jw_put_str(w, "fault", fault);
+        const uint32_t row = mst_nodes_row(rows, h->nodes.v[i]);
+        if (row != MST_ROW_NONE)
+            marks_json(&idle.nodes[row], notes[row], w);
         mst_jw_object_end(w);
     }
     mst_jw_array_end(w);

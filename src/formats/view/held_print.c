@@ -8,7 +8,7 @@
 #include "view/job_words.h"
 #include "view/table.h"
 
-enum { HOLDINGS_SHOWN = 8 };
+enum { HOLDINGS_SHOWN = 8, HOLDERS_WIDTH = 60 };
 
 static void print_amounts(const struct mst_holding *h, struct mst_buf *out)
 {
@@ -116,6 +116,83 @@ void mst_explanation_held_print(const struct mst_explanation *e, bool colours, s
         mst_explain_names(out, &p->pods);
         mst_buf_printf(out, " from preemption%s\n", p->honoured ? "" : " with trustNonPreemptible");
     }
+}
+
+/* ---- why nodes are empty ---- */
+
+struct mst_str mst_idle_text(const int64_t *milli, const struct mst_str *details, uint32_t lost,
+                             struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    for (int reason = 0; reason < MST_IDLE_UNWANTED; reason++) {
+        const struct mst_str detail = details ? details[reason] : MST_STR_NONE;
+        if (!milli[reason] && !detail.n)
+            continue;
+        mst_buf_text(&text, text.n ? "; " : "");
+        if (milli[reason])
+            mst_buf_printf(&text, "%.15g ", (double)milli[reason] / 1000);
+        mst_buf_text(&text, mst_idle_reason_names[reason]);
+        mst_buf_str(&text, detail);
+    }
+    if (lost)
+        mst_buf_printf(&text, "%s%u device%s lost", text.n ? "; " : "", lost, lost == 1 ? "" : "s");
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+static struct mst_str closing_detail(const struct mst_nodes *nodes, uint32_t row,
+                                     const struct mst_idle_node *node, struct mst_arena *arena)
+{
+    if (node->fault.n)
+        return mst_arena_printf(arena, " (%.*s)", MST_ARG(node->fault));
+    if (!node->maintenance)
+        return nodes->unschedulable[row] ? MST_STR(" (cordoned)") : MST_STR_NONE;
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_text(&text, nodes->closes_s[row] ? " for maintenance at " : " for maintenance");
+    if (nodes->closes_s[row])
+        mst_time_print(nodes->closes_s[row], 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+static struct mst_str with_holder(struct mst_str list, struct mst_str name, struct mst_arena *arena)
+{
+    if (!list.n)
+        return mst_arena_printf(arena, " for %.*s", MST_ARG(name));
+    if (list.p[list.n - 1] == '.')
+        return list;
+    return mst_arena_printf(arena, "%.*s, %s", MST_ARG(list),
+                            list.n < HOLDERS_WIDTH ? name.p : "...");
+}
+
+const struct mst_str *mst_idle_notes(const struct mst_scenario *scenario,
+                                     const struct mst_nodes *nodes, const struct mst_idle *idle,
+                                     mst_holdings held, struct mst_arena *arena)
+{
+    struct mst_str *notes = MST_NEW_N(arena, struct mst_str, nodes->count);
+    struct mst_str *details =
+        MST_NEW_N(arena, struct mst_str, (size_t)nodes->count * MST_IDLE_REASONS);
+    for (uint32_t at = 0; at < held.n; at++) {
+        const struct mst_holding *h = &held.v[at];
+        const bool reserved = h->kind == MST_HOLDING_RESERVATION;
+        MST_AUTO(mst_buf) holder = { 0 };
+        print_holder(h, &holder);
+        if (!reserved)
+            mst_buf_printf(&holder, " (%s)", mst_holding_kind_name(h->kind));
+        const struct mst_str name = mst_job_words(scenario, h->ns, mst_buf_span(&holder), arena);
+        for (uint32_t i = 0; i < h->nodes.n; i++) {
+            const size_t row = mst_nodes_row(nodes, mst_sym_find(nodes->syms, h->nodes.v[i].name));
+            struct mst_str *detail =
+                &details[row * MST_IDLE_REASONS + (reserved ? MST_IDLE_RESERVED : MST_IDLE_HELD)];
+            if (reserved ? idle->nodes[row].reserved : idle->nodes[row].held)
+                *detail = with_holder(*detail, name, arena);
+        }
+    }
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const struct mst_idle_node *node = &idle->nodes[row];
+        struct mst_str *own = &details[(size_t)row * MST_IDLE_REASONS];
+        own[MST_IDLE_CLOSING] = closing_detail(nodes, row, node, arena);
+        notes[row] = mst_idle_text(node->milli, own, node->lost, arena);
+    }
+    return notes;
 }
 
 /* ---- JSON ---- */

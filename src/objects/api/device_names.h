@@ -31,4 +31,10 @@ static inline bool mst_is_accelerator(struct mst_str resource)
             !mst_is_other_device(resource));
 }
 
+/* What a node has by the thousand is megabytes, or a right that every pod can have. */
+static inline bool mst_are_cards(struct mst_str name, int64_t on_one_node)
+{
+    return on_one_node < 1000 && !mst_is_other_device(name);
+}
+
 #endif

@@ -10,20 +10,12 @@
 #include "dra/report.h"
 #include "placement/solver.h"
 
-/* The capacity for one pod. */
-struct item {
-    mst_holding_kind kind;
-    struct mst_ref holder;
-    struct mst_str ns, name, node;
-    uint32_t pod;
-};
-
 struct survey {
     const struct mst_cluster *cluster;
     struct mst_arena *arena;
     mst_sym_list classes;
     bool with_dormant;
-    MST_VEC(struct item) items;
+    MST_VEC(struct mst_held_place) items;
     int64_t *sums; /* by resource column, then by device class */
 };
 
@@ -50,9 +42,11 @@ static void add_item(struct survey *s, mst_holding_kind kind, uint32_t pod, mst_
         else if (p->nominee == MST_NOMINEE_RESTART)
             holder = (struct mst_ref){ MST_ENTITY_GROUP, root };
     }
-    if (node != MST_SYM_NONE && mst_nodes_row(&c->nodes, node) != MST_ROW_NONE)
-        mst_vec_push(&s->items, (struct item){ kind, holder, mst_sym_str(c->syms, meta.ns),
-                                               meta.name, mst_sym_str(c->syms, node), pod });
+    const uint32_t row = node == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
+    if (row != MST_ROW_NONE)
+        mst_vec_push(&s->items,
+                     (struct mst_held_place){ kind, holder, mst_sym_str(c->syms, meta.ns),
+                                              meta.name, mst_sym_str(c->syms, node), pod, row });
 }
 
 static void add_pod(struct survey *s, uint32_t pod)
@@ -73,6 +67,7 @@ static void add_pod(struct survey *s, uint32_t pod)
 static void collect(struct survey *s, const struct mst_engine *engine)
 {
     const struct mst_cluster *c = s->cluster;
+    mst_assert(!c->reservations_applied && !c->txn_depth);
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         uint32_t pod = mst_cluster_nominated_first(c, row);
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next)
@@ -91,7 +86,7 @@ static void collect(struct survey *s, const struct mst_engine *engine)
     }
 }
 
-static int compare_holders(const struct item *x, const struct item *y)
+static int compare_holders(const struct mst_held_place *x, const struct mst_held_place *y)
 {
     int order = (int)x->kind - (int)y->kind;
     order = order ? order : mst_str_cmp(x->ns, y->ns);
@@ -101,7 +96,7 @@ static int compare_holders(const struct item *x, const struct item *y)
 
 static int by_holder_and_node(const void *a, const void *b, void *ctx)
 {
-    const struct item *x = a, *y = b;
+    const struct mst_held_place *x = a, *y = b;
     (void)ctx;
     int order = compare_holders(x, y);
     order = order ? order : mst_str_cmp(x->node, y->node);
@@ -113,7 +108,8 @@ static void add(int64_t *sum, int64_t amount)
     *sum += MST_MIN(amount, INT64_MAX - *sum);
 }
 
-static mst_held_amounts sum_of(const struct survey *s, const struct item *items, uint32_t n)
+static mst_held_amounts sum_of(const struct survey *s, const struct mst_held_place *items,
+                               uint32_t n)
 {
     const struct mst_cluster *c = s->cluster;
     const uint32_t columns = c->nodes.resource_count, all = columns + s->classes.n;
@@ -140,7 +136,8 @@ static mst_held_amounts sum_of(const struct survey *s, const struct item *items,
     return out;
 }
 
-static struct mst_holding holding_of(const struct survey *s, const struct item *items, uint32_t n)
+static struct mst_holding holding_of(const struct survey *s, const struct mst_held_place *items,
+                                     uint32_t n)
 {
     struct mst_holding out = { .kind = items->kind,
                                .holder = items->holder,
@@ -175,7 +172,6 @@ static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct ms
 {
     const struct mst_cluster *c = &engine->cluster;
     struct survey s = { .cluster = c, .arena = arena, .with_dormant = with_dormant };
-    mst_assert(!c->reservations_applied && !c->txn_depth);
     collect(&s, engine);
     if (!s.items.n)
         return (mst_holdings){ 0 };
@@ -203,4 +199,15 @@ mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
 mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena)
 {
     return list(engine, true, arena);
+}
+
+mst_held_places mst_held_places_of(struct mst_engine *engine, struct mst_arena *arena)
+{
+    struct survey s = { .cluster = &engine->cluster };
+    collect(&s, engine);
+    const mst_held_places out = { MST_NEW_N(arena, struct mst_held_place, s.items.n), s.items.n };
+    for (uint32_t i = 0; i < out.n; i++)
+        out.v[i] = s.items.v[i];
+    mst_vec_done(&s.items);
+    return out;
 }

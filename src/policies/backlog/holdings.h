@@ -14,6 +14,15 @@ typedef enum {
     MST_HOLDING_MOVE,
 } mst_holding_kind;
 
+/* The capacity for one pod. */
+struct mst_held_place {
+    mst_holding_kind kind;
+    struct mst_ref holder;
+    struct mst_str ns, name, node;
+    uint32_t pod, row;
+};
+typedef MST_LIST(struct mst_held_place) mst_held_places;
+
 struct mst_held_amount {
     struct mst_str resource; /* or a DeviceClass */
     struct mst_str text;
@@ -48,5 +57,7 @@ const char *mst_holding_kind_name(mst_holding_kind kind);
 mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena);
 /* This adds the places of lost members that still terminate, and so still use them. */
 mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena);
+/* What mst_holdings_of sums up, in no order. */
+mst_held_places mst_held_places_of(struct mst_engine *engine, struct mst_arena *arena);
 
 #endif

@@ -228,12 +228,19 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
           .type = MST_COUNTER, .help = "Pod group attempts that used up their attemptBudget." },
     [MST_FAM_WHOLE_NODES] =
         { .name = "muster_whole_free_nodes", .stability = "ALPHA", .type = MST_GAUGE,
-          .help = "Number of schedulable nodes on which every device of an accelerator is free.",
+          .help = "Number of nodes on which every device of an accelerator is free for any job.",
           .labels = { "resource" } },
     [MST_FAM_STRANDED] =
         { .name = "muster_stranded_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Free accelerators that pods like the running and pending ones cannot use.",
           .labels = { "resource" } },
+    [MST_FAM_ACCELERATORS] =
+        { .name = "muster_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Allocatable accelerators on all nodes.", .labels = { "resource" } },
+    [MST_FAM_FREE_ACCELERATORS] =
+        { .name = "muster_free_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Accelerators that no pod on a node requests, by why they are free.",
+          .labels = { "resource", "reason" } },
     [MST_FAM_RESERVATIONS] =
         { .name = "muster_reservations", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of waiting gangs and pods that hold a reservation." },

@@ -9,12 +9,12 @@
 #include "consolidate/consolidate.h"
 #include "engine/census.h"
 #include "engine/engine.h"
+#include "explain/idle.h"
 #include "health/health.h"
 #include "health/incomplete.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_marks.h"
 #include "metrics/metrics_queues.h"
-#include "packing/fragmentation.h"
 #include "warnings/rivals.h"
 
 enum { ATTEMPTS_LABEL_MAX = 15 };
@@ -404,20 +404,28 @@ static void set_to_zero(struct mst_sched_metrics *m, mst_fam family,
     }
 }
 
-static void look_at_accelerators(struct mst_sched_metrics *m, struct mst_engine *engine)
+static void set_accelerator(struct mst_sched_metrics *m, const struct mst_idle_accelerator *a)
 {
-    const struct mst_cluster *c = mst_engine_cluster(engine);
+    set(m, MST_FAM_WHOLE_NODES, MST_LABEL_VALUES(a->name), a->empty_nodes - a->kept_nodes);
+    set(m, MST_FAM_STRANDED, MST_LABEL_VALUES(a->name), (double)a->stranded_milli / 1000);
+    set(m, MST_FAM_ACCELERATORS, MST_LABEL_VALUES(a->name), (double)a->total_milli / 1000);
+    for (int i = 0; i < MST_IDLE_REASONS; i++)
+        set(m, MST_FAM_FREE_ACCELERATORS,
+            MST_LABEL_VALUES(a->name, mst_str_of(mst_idle_reason_names[i])),
+            (double)a->milli[i] / 1000);
+}
+
+static void look_at_accelerators(struct mst_sched_metrics *m, struct mst_engine *engine,
+                                 int64_t now_ns)
+{
     MST_AUTO(mst_arena) arena = { 0 };
-    const mst_fragmentations all =
-        mst_fragmentation_of(c, mst_framework_accelerators(mst_engine_framework(engine, 0)),
-                             &arena);
-    set_to_zero(m, MST_FAM_WHOLE_NODES, &m->accelerators);
-    set_to_zero(m, MST_FAM_STRANDED, &m->accelerators);
-    for (uint32_t at = 0; at < all.n; at++) {
-        const struct mst_fragmentation *f = &all.v[at];
-        mst_map_set(&m->accelerators, f->name, 0);
-        set(m, MST_FAM_WHOLE_NODES, MST_LABEL_VALUES(f->name), f->whole_nodes);
-        set(m, MST_FAM_STRANDED, MST_LABEL_VALUES(f->name), (double)f->stranded_milli / 1000);
+    const struct mst_idle idle = mst_idle_of(engine, now_ns, &arena);
+    const struct mst_map_entry *e;
+    for (uint32_t at = 0; mst_map_next(&m->accelerators, &at, &e);)
+        set_accelerator(m, &(struct mst_idle_accelerator){ .name = { e->key, e->key_n } });
+    for (uint32_t i = 0; i < idle.accelerators.n; i++) {
+        mst_map_set(&m->accelerators, idle.accelerators.v[i].name, 0);
+        set_accelerator(m, &idle.accelerators.v[i]);
     }
 }
 
@@ -508,7 +516,7 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look_at_batches(m, engine);
     look_at_reservations(m, engine);
     look_at_moves(m, engine);
-    look_at_accelerators(m, engine);
+    look_at_accelerators(m, engine, now_ns);
     look_at_rivals(m, engine);
     look_at_apis(m, engine);
     mst_metrics_print(m->registry, out);

@@ -10,6 +10,8 @@
 #include "cluster/nodes_internal.h"
 
 #include "api/api.h"
+#include "api/conditions.h"
+#include "api/device_names.h"
 #include "base/vector.h"
 
 enum { CHANGES_MIN = 4096 };
@@ -35,6 +37,8 @@ enum { CHANGES_MIN = 4096 };
     X(volume_pod_count)                                                                            \
     X(nominated_count)                                                                             \
     X(unschedulable)                                                                               \
+    X(unready)                                                                                     \
+    X(lost_devices)                                                                                \
     X(maintenance)                                                                                 \
     X(closes_s)                                                                                    \
     X(overhead_once)                                                                               \
@@ -264,6 +268,24 @@ static uint64_t extended_hash(const struct mst_nodes *nodes, uint32_t row)
     return hash;
 }
 
+/* A device plugin takes an unhealthy device out of allocatable, and leaves it in capacity. */
+static uint32_t count_lost_devices(const struct mst_nodes *nodes, uint32_t row,
+                                   const mst_resources *capacity)
+{
+    int64_t lost = 0;
+    for (uint32_t i = 0; i < capacity->n; i++) {
+        const struct mst_resource *has = &capacity->v[i];
+        const uint32_t r = mst_nodes_resource_find(nodes, has->name);
+        if (r == MST_RES_NONE || !nodes->resource_extended[r])
+            continue;
+        const int64_t amount = mst_quantity_value(&has->quantity);
+        const int64_t usable = MST_MAX(nodes->allocatable[r][row], (int64_t)0);
+        if (amount > usable && mst_are_cards(mst_sym_str(nodes->syms, has->name), amount))
+            lost += amount - usable;
+    }
+    return (uint32_t)lost;
+}
+
 void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_node *node)
 {
     const uint64_t extended = extended_hash(nodes, row);
@@ -287,6 +309,9 @@ void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_no
     }
     nodes->extended_generation += extended != extended_hash(nodes, row);
     nodes->unschedulable[row] = node->unschedulable;
+    const struct mst_condition *ready = mst_condition_find(&node->conditions, "Ready");
+    nodes->unready[row] = ready && !mst_str_is(ready->status, "True");
+    nodes->lost_devices[row] = count_lost_devices(nodes, row, &node->capacity);
     nodes->overhead_once[row] = mst_kubernetes_minor(node->kubelet_version) >= 38;
     nodes->taint_set[row] = mst_nodes_intern_taints(nodes, node->taints.v, node->taints.n);
     nodes->feature_set[row] = mst_nodes_intern_features(nodes, &node->declared_features);

@@ -56,21 +56,27 @@ static bool is_local(const struct mst_node_pool *pool)
     return pool->pool->node != MST_SYM_NONE && pool->state == MST_POOL_USABLE;
 }
 
+/* A part of a counter set is no card, nor is a shared device without a limit. */
+static bool is_card(const struct mst_devices *d, const struct mst_offer *offer)
+{
+    return !offer->device->consumes.n &&
+           (offer->device->capacities.n || !mst_offer_shared(d, offer));
+}
+
 static void add_devices(const struct mst_devices *d, const struct mst_slice *slice,
                         struct mst_cards *out)
 {
     const struct mst_allocator idle = { .devices = (struct mst_devices *)d };
     for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
         const struct mst_offer *offer = &slice->offers[i];
-        const bool shared = mst_offer_shared(d, offer);
-        if (offer->device->consumes.n || (shared && !offer->device->capacities.n))
-            continue; /* part of a counter set, or without a limit */
+        if (!is_card(d, offer))
+            continue;
         out->total++;
         if (offer->account->exclusive || mst_blocking_taint(d, offer, NULL))
             continue;
         if (!offer->account->charges.n)
             mst_cards_put(out, MST_CARD);
-        else if (shared)
+        else if (mst_offer_shared(d, offer))
             mst_cards_put(out, mst_capacity_left(&idle, offer));
     }
 }
@@ -90,6 +96,23 @@ struct mst_cards mst_devices_cards(struct mst_devices *d, uint32_t row, mst_sym 
             add_devices(d, pool->slices.v[i], &cards);
     }
     return cards;
+}
+
+struct mst_tainted_cards mst_devices_tainted_cards(struct mst_devices *d, uint32_t row,
+                                                   mst_sym driver)
+{
+    struct mst_tainted_cards out = { 0 };
+    const struct mst_allocator a = { .node = mst_node_devices(d, row) };
+    struct mst_device_pick pick = { 0 };
+    for (struct mst_cursor at = { 0 }; mst_pick_next(&a, &at, &pick);) {
+        const struct mst_account *account = pick.offer->account;
+        if (account->id.driver != driver || !is_local(pick.pool) ||
+            !mst_blocking_taint(d, pick.offer, NULL))
+            continue;
+        out.devices++;
+        out.unused_cards += is_card(d, pick.offer) && !account->exclusive && !account->charges.n;
+    }
+    return out;
 }
 
 struct mst_str mst_devices_model(const struct mst_devices *d, mst_sym name)

@@ -49,6 +49,13 @@ uint64_t mst_devices_drivers_version(const struct mst_devices *devices);
 
 /* Tainted devices count as used. */
 struct mst_cards mst_devices_cards(struct mst_devices *devices, uint32_t row, mst_sym driver);
+/* The driver's tainted devices on the row, and the cards among them that no claim uses. */
+struct mst_tainted_cards {
+    uint32_t devices;
+    int32_t unused_cards;
+};
+struct mst_tainted_cards mst_devices_tainted_cards(struct mst_devices *devices, uint32_t row,
+                                                   mst_sym driver);
 /* The attribute productName of the node's own devices, or absent. Only a slice's first counts. */
 struct mst_str mst_devices_model(const struct mst_devices *devices, mst_sym node);
 /* Adds what the unallocated claims would take on the row. Runs selectors, but no search. */

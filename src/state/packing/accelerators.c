@@ -6,15 +6,13 @@
 #include "api/device_names.h"
 #include "base/sort.h"
 
-enum { TOKENS_MIN = 1000 }; /* per node: megabytes, or a right that every pod can have */
-
 bool mst_accelerator_counts(const struct mst_syms *syms, mst_sym_list wanted,
                             struct mst_accelerator a)
 {
     for (uint32_t i = 0; i < wanted.n; i++)
         if (wanted.v[i] == a.name)
             return true;
-    return !wanted.n && a.most < TOKENS_MIN && !mst_is_other_device(mst_sym_str(syms, a.name));
+    return !wanted.n && mst_are_cards(mst_sym_str(syms, a.name), a.most);
 }
 
 static int by_name(const void *a, const void *b, void *syms)
