@@ -140,10 +140,9 @@ static void test_replay_refuses_damage(struct mst_test *t)
         { "{}", "line 1: this is no recording of muster" },
         { "[1]", "line 1: this is no recording of muster" },
         { "{\"muster\":\"recording\"}", "line 1: a recording of another version" },
-        { "{\"muster\":\"recording\",\"version\":6}", "line 1: a recording of another version" },
+        { "{\"muster\":\"recording\",\"version\":5}", "line 1: a recording of another version" },
         { "{\"muster\":\"recording\",\"version\":2,\"gates\":\"GenericWorkload=maybe\"}",
           "line 1: gates: " },
-        { "{\"muster\":\"recording\",\"version\":2}", "line 1: the recording breaks off" },
         { "{\"muster\":\"recording\",\"version\":2,\"seed\":\"x\"}",
           "line 1: the seed is no number" },
         { "{\"muster\":\"recording\",\"version\":2,\"config\":\"kind: Pod\"}",
@@ -171,7 +170,7 @@ static void test_replay_refuses_damage(struct mst_test *t)
     }
 }
 
-/* Every cut and many flipped bytes: an error or a difference, never a crash. */
+/* A cut recording is never taken for a whole one, and never differs. */
 static void test_replay_of_noise(struct mst_test *t)
 {
     MST_AUTO(mst_buf) text = { 0 };
@@ -182,8 +181,8 @@ static void test_replay_of_noise(struct mst_test *t)
         struct mst_replay result;
         struct mst_err err;
         size_t n = mst_rng_below(&rng, text.n);
-        t_ok(t, replay((struct mst_str){ text.p, n }, &result, &err) != MST_OK || !result.same ||
-                    n + 1 >= text.n);
+        t_ok(t, replay((struct mst_str){ text.p, n }, &result, &err) != MST_OK ||
+                    (result.same && !result.whole) || n + 1 >= text.n);
         mst_replay_done(&result);
     }
 }

@@ -3,8 +3,10 @@
  *
  * Source: spec/plugins.md 7; kubernetes v1.37 cmd/kube-scheduler/app/options.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cli/scheduler_flags.h"
 #include "cli/serving_flags.h"
@@ -166,12 +168,31 @@ static bool connect_to(struct starting *x)
     return false;
 }
 
+/* Renames the last run's file to the first free name of PATH.1, PATH.2 and so on. */
+static bool keep_recording(const char *path)
+{
+    struct stat status;
+    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) || !status.st_size)
+        return true;
+    MST_AUTO(mst_arena) arena = { 0 };
+    const char *kept;
+    unsigned number = 0;
+    do
+        kept = mst_arena_printf(&arena, "%s.%u", path, ++number).p;
+    while (lstat(kept, &status) == 0);
+    if (rename(path, kept) == 0)
+        return true;
+    fprintf(stderr, "muster scheduler: flag --record: cannot keep the last recording as %s: %s\n",
+            kept, strerror(errno));
+    return false;
+}
+
 static bool begin_recording(struct starting *x)
 {
     const char *path = mst_args_text(x->args, "record", NULL);
     if (!path)
         return true;
-    x->record = fopen(path, "we");
+    x->record = keep_recording(path) ? fopen(path, "we") : NULL;
     if (!x->record) {
         fprintf(stderr, "muster scheduler: flag --record: %s cannot be written\n", path);
         return false;

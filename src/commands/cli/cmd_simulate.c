@@ -327,6 +327,8 @@ static int replay(const struct mst_args *args, const char *path)
                            (unsigned long long)result.effects);
         else
             mst_buf_printf(&out, "%s: %.*s", path, MST_ARG(mst_buf_span(&result.difference)));
+        if (!result.whole)
+            mst_buf_text(&out, "the recording breaks off, as after a crash or in a copy\n");
         code = mst_print(&out);
         if (!code && !result.same)
             code = MST_EXIT_FAILED;

@@ -124,9 +124,6 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 #define MST_CAUSE_CONTROL_PLANE "the control plane's taint"
 #define MST_CAUSE_BAD_SELECTOR "a device selector fails"
 
-/* The list must not grow meanwhile. */
-#define MST_EACH_ITEM(x, list) for (__auto_type x = (list).v; x && x < (list).v + (list).n; x++)
-
 /* True for a live pod that an attempt would try to place. */
 static inline bool mst_pod_awaits_attempt(const struct mst_pod_row *p)
 {

@@ -14,7 +14,8 @@ uint64_t mst_effect_hash_step(struct mst_effect_hash *hash, const struct mst_eff
 {
     hash->scratch.n = 0;
     for (uint32_t i = 0; i < effects->list.n; i++) {
-        const struct mst_effect *effect = &effects->list.v[i];
+        struct mst_effect numbered = effects->list.v[i], *effect = &numbered;
+        numbered.id -= (uint64_t)hash->id_shift;
         /* These bodies quote pods as they were written; a recording has them with defaults. */
         if (effect->object_kind == MST_KIND_POD_TEMPLATE ||
             effect->object_kind == MST_KIND_PROVISIONING_REQUEST)
@@ -50,7 +51,8 @@ static void key_hash(struct mst_json_writer *w, uint64_t hash)
 static void write_line(struct mst_recorder *recorder)
 {
     mst_buf_char(&recorder->line, '\n');
-    if (fwrite(recorder->line.p, 1, recorder->line.n, recorder->file) != recorder->line.n)
+    if (fwrite(recorder->line.p, 1, recorder->line.n, recorder->file) != recorder->line.n ||
+        (recorder->live && fflush(recorder->file) != 0))
         recorder->failed = true;
     recorder->line.n = 0;
 }
@@ -58,7 +60,8 @@ static void write_line(struct mst_recorder *recorder)
 void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *path,
                         struct mst_syms *syms, const struct mst_recording_head *head)
 {
-    *recorder = (struct mst_recorder){ .file = file, .path = path, .syms = syms };
+    *recorder =
+        (struct mst_recorder){ .file = file, .path = path, .syms = syms, .live = head->live };
     struct mst_json_writer w = { .out = &recorder->line };
     mst_jw_object_begin(&w);
     mst_jw_put_str(&w, "muster", MST_STR("recording"));

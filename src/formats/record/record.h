@@ -5,7 +5,7 @@
  * the end. "body" is what an extender answered: a replay asks nobody. Effects are kept as hashes:
  * enough to say where a replay first differs.
  *
- *   {"muster":"recording","version":5,"profile":"muster","gates":"A=true,...","config":"...",
+ *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
  *    "cluster":"live","seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
@@ -24,14 +24,15 @@
 /*
  * Older versions have the same lines. The engine of version 3 parked neither standalone pods nor
  * for shared devices, and had the defects that `replays_before_4` marks; that of version 2 also
- * lacked topology, trees and devices. No engine before version 5 wrote Events on workloads.
+ * lacked topology, trees and devices.
  */
-enum { MST_RECORD_VERSION = 5, MST_RECORD_VERSION_MIN = 2 };
+enum { MST_RECORD_VERSION = 4, MST_RECORD_VERSION_MIN = 2 };
 
 /* A running hash over effects: same bytes, same value. Zero-initialised is the beginning. */
 struct mst_effect_hash {
     uint64_t hash;
     uint64_t steps, effects;
+    int64_t id_shift; /* A replay has made so many more effects than its recording. */
     struct mst_buf scratch;
 };
 /* The hash of this step alone; the running one takes it in. */
@@ -46,6 +47,7 @@ struct mst_recorder {
     struct mst_buf line;
     struct mst_arena arena;
     struct mst_effect_hash hash;
+    bool live;   /* Each line is flushed, so that a crash loses none. */
     bool failed; /* a write failed; said once, by mst_recorder_end */
 };
 
@@ -75,13 +77,14 @@ void mst_recorder_done(struct mst_recorder *recorder);
 struct mst_replay {
     uint64_t events, steps, effects;
     bool same;
+    bool whole;                /* The recording has its last line. */
     struct mst_buf difference; /* for people, when not the same */
 };
 
 /*
  * Feeds a recording to a new engine and compares what it does.
  *
- * text      the whole file.
+ * text      the whole file. It may break off, also within a line.
  * Errors    MST_EDECODE and the like: this is no recording, or it is damaged ("line N: ...").
  */
 mst_rc mst_replay_run(struct mst_str text, const struct mst_registry *registry,

@@ -6,6 +6,11 @@
 #include "record/effect_lines.h"
 #include "record/record.h"
 
+/* The recorded answers to these effects fit the replay's, whose numbers are `shift` higher. */
+struct answered {
+    int64_t first, last, shift;
+};
+
 struct replaying {
     mst_event_kind pod_event; /* It tells from which watch a pod on the current line comes. */
     struct mst_replay *out;
@@ -23,8 +28,9 @@ struct replaying {
     struct mst_arena kept; /* names of classes */
     uint32_t default_class;
     uint64_t line;
-    uint64_t differing; /* So many steps have had other effects. */
-    bool lost;          /* Effects have other numbers now, so the recorded answers no longer fit. */
+    uint64_t differing;                /* So many steps have had other effects. */
+    bool renumbered;                   /* A step has had another number of effects. */
+    MST_VEC(struct answered) answered; /* ascending */
     bool ended;
 };
 
@@ -131,8 +137,13 @@ static mst_rc feed_answer(struct replaying *r, const struct mst_value *id,
     const struct mst_value *body = mst_value_get(line, "body");
     if (!mst_value_int(id, &number) || number < 1)
         return damaged(r, err, "an answer needs the number of an effect");
+    uint32_t after = r->answered.n;
+    while (after && r->answered.v[after - 1].first > number)
+        after--;
+    if (!after || r->answered.v[after - 1].last < number)
+        return MST_OK;
     struct mst_event event = { .kind = MST_EVENT_EFFECT_DONE,
-                               .effect_id = (uint64_t)number,
+                               .effect_id = (uint64_t)(number + r->answered.v[after - 1].shift),
                                .gone = mst_value_get(line, "gone") != NULL };
     if (body && body->type == MST_STRING)
         event.body = mst_value_str(body);
@@ -150,7 +161,9 @@ static void tell_difference(struct replaying *r, const struct mst_value *line, i
     int64_t count = -1;
     (void)mst_value_int(mst_value_get(line, "effects"), &count);
     r->out->same = false;
-    r->lost = count != r->effects.list.n;
+    count = MST_MIN(count, (int64_t)INT32_MAX);
+    r->renumbered |= count != r->effects.list.n;
+    r->hash.id_shift += r->effects.list.n - MST_MAX(count, (int64_t)0);
     if (r->differing++)
         return;
     mst_buf_printf(out, "line %llu, step %llu: the recording has %lld effects, the replay %u",
@@ -161,6 +174,32 @@ static void tell_difference(struct replaying *r, const struct mst_value *line, i
     for (uint32_t i = 0; i < r->effects.list.n && i < SHOWN_MAX; i++) {
         mst_effect_print(&r->effects.list.v[i], at_ns, MST_STR_NONE, true, out);
         mst_buf_char(out, '\n');
+    }
+}
+
+static void await_answers(struct replaying *r)
+{
+    const int64_t shift = r->hash.id_shift;
+    MST_EACH_ITEM (effect, r->effects.list) {
+        const int64_t id = (int64_t)effect->id - shift;
+        struct answered *last = r->answered.n ? &r->answered.v[r->answered.n - 1] : NULL;
+        if (last && last->shift == shift && (!r->renumbered || last->last + 1 == id))
+            last->last = MST_MAX(last->last, id);
+        else
+            mst_vec_push(&r->answered, (struct answered){ id, id, shift });
+    }
+}
+
+/* No recorded answer belongs to these effects, so they succeed. No extender can be asked. */
+static void answer_at_once(struct replaying *r, int64_t at_ns)
+{
+    MST_EACH_ITEM (effect, r->effects.list) {
+        const struct mst_event event = {
+            .kind = effect->call ? MST_EVENT_EFFECT_FAILED : MST_EVENT_EFFECT_DONE,
+            .effect_id = effect->id,
+            .reason = effect->call ? MST_STR("the recording has no answer") : MST_STR_NONE
+        };
+        mst_engine_event(r->engine, &event, at_ns);
     }
 }
 
@@ -192,8 +231,13 @@ static mst_rc feed_line(struct replaying *r, const struct mst_value *line, struc
         else
             (void)mst_engine_step(r->engine, at_ns, &r->effects);
         uint64_t hash = mst_effect_hash_step(&r->hash, &r->effects, at_ns);
-        if (!is_hash(mst_value_get(line, "hash"), hash))
+        const bool differs = !is_hash(mst_value_get(line, "hash"), hash);
+        if (differs)
             tell_difference(r, line, at_ns);
+        if (differs && r->renumbered)
+            answer_at_once(r, at_ns);
+        else
+            await_answers(r);
         return MST_OK;
     }
     r->out->events++;
@@ -266,7 +310,6 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
     r->config.behaviour.replays_before_4 = version < 4;
     r->config.behaviour.pods_wait_like_gangs &= version > 3;
     r->config.behaviour.park_for_shares &= version > 3;
-    r->config.behaviour.report_waits &= version > 4;
     const bool live = mst_str_is(text_of(mst_value_get(head, "cluster")), "live");
     struct mst_engine_options options = { .config = &r->config,
                                           .registry = r->registry,
@@ -305,7 +348,7 @@ static mst_rc each_line(struct replaying *r, struct mst_str text, struct mst_err
                                        struct mst_err *))
 {
     r->line = 0;
-    while (text.n && !r->lost && !r->ended) {
+    while (text.n && !r->ended) {
         struct mst_str line = next_line(&text);
         const struct mst_value *value;
         r->line++;
@@ -313,6 +356,8 @@ static mst_rc each_line(struct replaying *r, struct mst_str text, struct mst_err
             continue;
         mst_arena_reset(&r->arena);
         mst_rc rc = mst_json_parse(line, NULL, &r->arena, &r->diags, &value, err);
+        if (rc && r->line > 1 && line.p + line.n == text.p) /* A crash has cut the last line. */
+            return MST_OK;
         if (rc)
             return bad_json(r, rc, err);
         rc = take(r, value, err);
@@ -355,12 +400,11 @@ mst_rc mst_replay_run(struct mst_str text, const struct mst_registry *registry,
         rc = mst_fail(err, MST_EDECODE, "the file is empty");
     if (!rc)
         rc = each_line(&r, text, err, take_line);
-    if (!rc && out->same && !r.ended)
-        rc = damaged(&r, err, "the recording breaks off: it has no end");
-    if (r.differing > r.lost)
-        mst_buf_printf(&out->difference, "replayed %s: %llu of %llu steps differ\n",
-                       r.ended ? "to the end" : "in part", (unsigned long long)r.differing,
-                       (unsigned long long)r.hash.steps);
+    if (r.differing)
+        mst_buf_printf(&out->difference, "replayed to the end: %llu of %llu steps differ\n",
+                       (unsigned long long)r.differing, (unsigned long long)r.hash.steps);
+    out->whole = r.ended;
+    mst_vec_done(&r.answered);
     out->steps = r.hash.steps;
     out->effects = r.hash.effects;
     mst_engine_free(r.engine);
