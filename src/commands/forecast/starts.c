@@ -329,7 +329,7 @@ struct mst_starts *mst_starts_new(const struct mst_starts_options *options)
             mst_vec_push(&s->docs, *doc);
     s->config = *like->config;
     s->config.extenders.n = 0;
-    s->config.behaviour.report_waits = false;
+    s->config.behaviour.report_waits = s->config.behaviour.report_jobs = false;
     s->until_ns =
         options->until_ns == MST_NEVER ? HORIZON_NS : MST_MAX(options->until_ns, MST_NS_PER_S);
     s->work_left = options->until_ns == MST_NEVER ? WORK_MAX * options->effort : INT64_MAX;

@@ -77,6 +77,8 @@ static void describe_hold(struct mst_team_explanation *t)
     const char *cut = memmem(text.p, text.n, "; ", 2);
     t->cause = t->short_cause = (struct mst_str){ text.p, cut ? (size_t)(cut - text.p) : text.n };
     t->advice = cut ? (struct mst_str){ cut + 2, text.n - t->cause.n - 2 }
+                : t->verdict.hold == MST_TEAM_CLOSED
+                    ? MST_STR("wait until the queue is opened, or move the job to another")
                     : MST_STR("have the queue corrected");
 }
 

@@ -127,6 +127,7 @@ static void add_value(struct mst_buf *line, const struct mst_log_pair *pair, mst
             mst_buf_text(line, "null");
         return;
     case MST_PAIR_INT: mst_buf_printf(line, "%" PRId64, pair->num); return;
+    case MST_PAIR_NUMBER: mst_buf_str(line, pair->str); return;
     case MST_PAIR_BOOL: mst_buf_text(line, pair->num ? "true" : "false"); return;
     }
 }

@@ -22,13 +22,15 @@ struct mst_log {
 
 struct mst_log_pair {
     const char *key;
-    enum { MST_PAIR_STR, MST_PAIR_INT, MST_PAIR_BOOL } type;
+    enum { MST_PAIR_STR, MST_PAIR_INT, MST_PAIR_BOOL, MST_PAIR_NUMBER } type;
     struct mst_str str;
     int64_t num;
 };
 
 #define MST_KSTR(k, v) ((struct mst_log_pair){ .key = (k), .type = MST_PAIR_STR, .str = (v) })
 #define MST_KINT(k, v) ((struct mst_log_pair){ .key = (k), .type = MST_PAIR_INT, .num = (v) })
+/* The text is a decimal number, and is printed without quotes. */
+#define MST_KNUMBER(k, v) ((struct mst_log_pair){ .key = (k), .type = MST_PAIR_NUMBER, .str = (v) })
 #define MST_KBOOL(k, v) ((struct mst_log_pair){ .key = (k), .type = MST_PAIR_BOOL, .num = (v) })
 
 /* A line of verbosity 0, for warnings and errors; the level is not looked at. */

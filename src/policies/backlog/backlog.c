@@ -24,6 +24,7 @@ static void waiter_free(struct mst_waiter *w)
 {
     mst_need_done(&w->need);
     mst_vec_done(&w->rows);
+    mst_free(w->logged);
     mst_vec_done(&w->plan.holds);
     mst_vec_done(&w->replaced);
     mst_free(w);

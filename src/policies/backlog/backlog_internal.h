@@ -92,8 +92,9 @@ struct mst_waiter {
     bool listed;            /* in mst_backlog.waiters */
     uint32_t stretch, kind; /* indices, while it is listed and while that stretch has a digest */
     const struct mst_reservation_args *args;
-    uint64_t cause;   /* of the failure that the members know */
-    int64_t event_ns; /* of the last FailedScheduling event on the entity */
+    struct mst_logged_job *logged; /* heap; while it has a reservation and the log is on */
+    uint64_t cause;                /* of the failure that the members know */
+    int64_t event_ns;              /* of the last FailedScheduling event on the entity */
 
     bool exceeds;              /* Its members were told that it exceeds the cluster. */
     bool singly;               /* See mst_entity_runs_singly. */
@@ -572,6 +573,9 @@ void mst_reservation_publish(struct mst_engine *engine, struct mst_waiter *w, co
                              struct mst_str message);
 /* Returns false if the message of CannotFit would not be written. */
 bool mst_reservation_wants_reason(const struct mst_cluster *c, const struct mst_waiter *w);
+void mst_reservation_log_begin(struct mst_engine *engine, struct mst_waiter *w);
+void mst_reservation_log_end(struct mst_engine *engine, struct mst_waiter *w,
+                             mst_reservation_end why);
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w);
 void mst_reservation_publish_misfit(struct mst_engine *engine, struct mst_waiter *w,
                                     struct mst_str reason);

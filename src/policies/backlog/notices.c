@@ -166,7 +166,8 @@ static void tell(struct mst_engine *engine, const struct job *job, uint32_t plac
         mst_buf_printf(&note, "; nodes are reserved for it, estimated start %.*s", MST_ARG(start));
     else if (reserved && mst_str_is(reserved->reason, "CannotFit"))
         mst_buf_text(&note, "; it has no reservation, so later jobs can pass it");
-    mst_effect_workload_event(engine, job->entity, false, "WaitingToStart", mst_buf_span(&note));
+    mst_effect_workload_event(engine, mst_workload_of(engine, job->entity), false, "WaitingToStart",
+                              mst_buf_span(&note));
 }
 
 static void poll(struct mst_engine *engine)

@@ -64,6 +64,7 @@ static void release(struct mst_engine *engine, struct mst_waiter *w, mst_reserva
     mst_assert(kept + 1 == b->holders.n);
     b->holders.n = kept;
     b->counts.ended[why]++;
+    mst_reservation_log_end(engine, w, why);
     if (why == MST_RESERVATION_STARTED && w->arriving_ns)
         b->collected_ns = engine->now_ns;
     wake_others(engine, w);
@@ -328,6 +329,8 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         mst_queue_activate(engine->queue, w->entity, engine->now_ns);
     mst_vec_done(&w->plan.holds);
     w->plan = *plan;
+    if (!renewed)
+        mst_reservation_log_begin(engine, w);
     /* Even a first plan can leave capacity over that makes up for what another one takes. */
     if (mst_reservation_find_replaced(engine, w, true) &&
         (renewed || engine->backlog->holders.n > 1))

@@ -10,6 +10,7 @@
 #include "base/time_text.h"
 #include "cluster/eligible.h"
 #include "effects/effects.h"
+#include "effects/job_log.h"
 
 #define ESTIMATE "estimated start "
 #define PARTIAL "waiting for provisioned nodes"
@@ -100,6 +101,32 @@ static mst_strs kept_nodes(const struct mst_engine *engine, const struct mst_wai
         if (!distinct || !mst_str_eq(names.v[distinct - 1], names.v[i]))
             names.v[distinct++] = names.v[i];
     return (mst_strs){ names.v, distinct };
+}
+
+void mst_reservation_log_begin(struct mst_engine *engine, struct mst_waiter *w)
+{
+    if (engine->backlog->read_only || !w->plan.holds.n ||
+        !(w->logged = mst_logged_job_new(engine, w->plan.holds.v[0].pod)))
+        return;
+    MST_EACH_ITEM (hold, w->plan.holds)
+        mst_job_sum_add(engine, &w->logged->sum, hold->pod);
+    MST_JOB_LINE(engine, "Reservation began", w->logged,
+                 mst_str_of(w->plan.partial ? "NewNodes" : "Waiting"),
+                 mst_job_waited(engine, &w->logged->sum),
+                 MST_KSTR("estimatedStart", w->plan.partial
+                                                ? MST_STR("")
+                                                : time_text(w->plan.start_ns, &engine->arena)));
+}
+
+void mst_reservation_log_end(struct mst_engine *engine, struct mst_waiter *w,
+                             mst_reservation_end why)
+{
+    static const char *const reasons[] = { "Started", "Withdrawn", "Displaced", "Lapsed" };
+    if (w->logged)
+        MST_JOB_LINE(engine, "Reservation ended", w->logged, mst_str_of(reasons[why]),
+                     mst_job_waited(engine, &w->logged->sum));
+    mst_free(w->logged);
+    w->logged = NULL;
 }
 
 void mst_reservation_publish_plan(struct mst_engine *engine, struct mst_waiter *w)

@@ -33,6 +33,7 @@ void mst_restart_gang_free(struct mst_restart_gang *gang)
     mst_text_free(&gang->failed_uid);
     mst_vec_done(&gang->parts);
     mst_vec_done(&gang->holds);
+    mst_free(gang->logged);
     mst_free(gang);
 }
 
@@ -332,15 +333,15 @@ static void depart(struct mst_engine *engine, uint32_t pod)
     }
     m->served = false;
     if (mst_restart_was_evicted(p))
-        mst_restart_give_up(engine, gang, MST_HOLD_EVICTED);
+        mst_restart_give_up(gang, MST_HOLD_EVICTED);
     if (m->succeeded) {
         mst_restart_complete(gang, m->part);
         return;
     }
     if (p->group == MST_ROW_NONE)
-        mst_restart_give_up(engine, gang, MST_HOLD_VANISHED);
+        mst_restart_give_up(gang, MST_HOLD_VANISHED);
     else if (is_out_of_time(engine, pod))
-        mst_restart_give_up(engine, gang, MST_HOLD_OUT_OF_TIME);
+        mst_restart_give_up(gang, MST_HOLD_OUT_OF_TIME);
     if (gang->keeps_nodes && !gang->ended && !p->stand_in && p->class_id != UINT32_MAX &&
         p->node != MST_ROW_NONE)
         mst_restart_hold_add(engine, pod);

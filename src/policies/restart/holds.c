@@ -3,9 +3,11 @@
  */
 
 #include "share/holds.h"
+
 #include "cluster/job_queue.h"
 #include "cluster/victims.h"
 #include "effects/effects.h"
+#include "effects/job_log.h"
 #include "health/health.h"
 #include "placement/placement.h"
 #include "restart/restart.h"
@@ -37,6 +39,10 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     while (engine->restarts->hold_at.n <= stand_in.row)
         mst_vec_push(&engine->restarts->hold_at, 0);
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
+    if (!gang->holds.n)
+        gang->end = MST_HOLD_WHOLE;
+    if (!gang->logged)
+        gang->logged = mst_logged_job_new(engine, pod);
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
@@ -254,7 +260,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     }
     /* The gang is complete with pods that are no replacements, which its holds would keep out. */
     if (free_holds && strangers >= free_holds && c->groups.v[root].tree.ready) {
-        mst_restart_give_up(engine, gang, MST_HOLD_STRANGERS);
+        mst_restart_give_up(gang, MST_HOLD_STRANGERS);
         return;
     }
     if (waits && news)
@@ -270,34 +276,20 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
 
 /* ---- the end ---- */
 
-void mst_restart_give_up(struct mst_engine *engine, struct mst_restart_gang *gang, mst_hold_end why)
+void mst_restart_give_up(struct mst_restart_gang *gang, mst_hold_end why)
 {
-    static const char *const reasons[MST_HOLD_ENDS] = {
-        [MST_HOLD_WHOLE] = "Whole",
-        [MST_HOLD_EVICTED] = "Evicted",
-        [MST_HOLD_NOT_REPLACED] = "NotReplaced",
-        [MST_HOLD_CREDIT_SPENT] = "HeldTooLong",
-        [MST_HOLD_WORKLOAD_ENDED] = "WorkloadEnded",
-        [MST_HOLD_VANISHED] = "Vanished",
-        [MST_HOLD_OUTRANKED] = "Outranked",
-        [MST_HOLD_OVER_LIMIT] = "QueueLimit",
-        [MST_HOLD_OVER_QUOTA] = "ResourceQuota",
-        [MST_HOLD_OUT_OF_TIME] = "DeadlinePassed",
-        [MST_HOLD_STRANGERS] = "OtherPods",
-    };
-    if (gang->keeps_nodes && gang->holds.n)
-        mst_log(engine->log, 4, "Restart hold ends",
-                MST_KSTR("namespace", mst_sym_str(engine->syms, gang->ns)),
-                MST_KSTR("gang", gang->name), MST_KSTR("reason", mst_str_of(reasons[why])));
+    gang->end = gang->keeps_nodes ? why : gang->end;
     gang->keeps_nodes = false;
 }
 
-void mst_restart_forfeit(struct mst_engine *engine, struct mst_restart_gang *gang,
-                         struct mst_restart_hold *hold, mst_hold_end why)
+void mst_restart_forfeit(struct mst_restart_gang *gang, struct mst_restart_hold *hold,
+                         mst_hold_end why)
 {
     hold->used = true;
-    if (!gang->service)
-        mst_restart_give_up(engine, gang, why);
+    if (gang->service)
+        gang->end = why;
+    else
+        mst_restart_give_up(gang, why);
 }
 
 void mst_restart_member_returned(struct mst_restart_gang *gang, struct mst_str uid)
@@ -387,11 +379,11 @@ static void drop_holds(struct mst_engine *engine, struct mst_restart_gang *gang,
 static void end_unwanted(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     if (gang->whole)
-        mst_restart_give_up(engine, gang, MST_HOLD_WHOLE);
+        mst_restart_give_up(gang, MST_HOLD_WHOLE);
     else if (gang->ended && !gang->service)
-        mst_restart_give_up(engine, gang, MST_HOLD_WORKLOAD_ENDED);
+        mst_restart_give_up(gang, MST_HOLD_WORKLOAD_ENDED);
     else if (gang->crowded && engine->quotas && mst_quotas_displace(engine->quotas, gang->ns))
-        mst_restart_give_up(engine, gang, MST_HOLD_OVER_QUOTA);
+        mst_restart_give_up(gang, MST_HOLD_OVER_QUOTA);
     gang->crowded = false;
     if (gang->service)
         mst_service_trim(engine, gang);
@@ -410,8 +402,7 @@ static void end_over_limit(struct mst_engine *engine, struct mst_restart_gang *g
         h->surplus |= h->service && mst_service_is_full(engine, gang->ns, h->service);
         if (!taken)
             continue;
-        mst_restart_forfeit(engine, gang, h,
-                            changed_team ? MST_HOLD_OVER_LIMIT : MST_HOLD_OUTRANKED);
+        mst_restart_forfeit(gang, h, changed_team ? MST_HOLD_OVER_LIMIT : MST_HOLD_OUTRANKED);
         drop_holds(engine, gang, root); /* The others may fit the limit now. */
         i = gang->holds.n;
     }
@@ -423,10 +414,9 @@ static void end_expired(struct mst_engine *engine, struct mst_restart_gang *gang
     if (!gang->keeps_nodes || engine->now_ns < mst_restart_end(gang))
         return;
     if (held_ns >= gang->credit_ns)
-        mst_restart_give_up(engine, gang, MST_HOLD_CREDIT_SPENT);
+        mst_restart_give_up(gang, MST_HOLD_CREDIT_SPENT);
     else
-        mst_restart_give_up(engine, gang,
-                            gang->vanished_ns ? MST_HOLD_VANISHED : MST_HOLD_NOT_REPLACED);
+        mst_restart_give_up(gang, gang->vanished_ns ? MST_HOLD_VANISHED : MST_HOLD_NOT_REPLACED);
     if (root != MST_ROW_NONE && engine->cluster.groups.v[root].known && held_ns > 0)
         mst_effect_group_event(engine, root, true, "RestartHoldExpired", "Scheduling",
                                mst_arena_printf(&engine->arena,
@@ -461,8 +451,44 @@ static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
     const bool moved = mst_stand_ins_relocate(engine, list, gang->service ? NULL : &anchors);
     MST_EACH_RESTART_HOLD (h, gang)
         if (h->stand_in.displaced) /* as it might have been by an eviction */
-            mst_restart_forfeit(engine, gang, h, MST_HOLD_OUTRANKED);
+            mst_restart_forfeit(gang, h, MST_HOLD_OUTRANKED);
     return moved;
+}
+
+/* Holds that end within their first step are not worth a line. */
+static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    static const char *const reasons[MST_HOLD_ENDS] = {
+        [MST_HOLD_WHOLE] = "Whole",
+        [MST_HOLD_EVICTED] = "Evicted",
+        [MST_HOLD_NOT_REPLACED] = "NotReplaced",
+        [MST_HOLD_CREDIT_SPENT] = "HeldTooLong",
+        [MST_HOLD_WORKLOAD_ENDED] = "WorkloadEnded",
+        [MST_HOLD_VANISHED] = "Vanished",
+        [MST_HOLD_OUTRANKED] = "Outranked",
+        [MST_HOLD_OVER_LIMIT] = "QueueLimit",
+        [MST_HOLD_OVER_QUOTA] = "ResourceQuota",
+        [MST_HOLD_OUT_OF_TIME] = "DeadlinePassed",
+        [MST_HOLD_STRANGERS] = "OtherPods",
+    };
+    struct mst_logged_job *job = gang->logged;
+    if (gang->holds.n > job->sum.pods) {
+        job->sum = (struct mst_job_sum){ 0 };
+        MST_EACH_RESTART_HOLD (h, gang)
+            mst_job_sum_add(engine, &job->sum, h->stand_in.row);
+    }
+    if (gang->holds.n && !gang->logged_ns) {
+        gang->logged_ns = engine->now_ns;
+        mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
+    }
+    if (gang->holds.n)
+        return;
+    if (gang->logged_ns)
+        MST_JOB_LINE(engine, "Hold ended", job, mst_str_of(reasons[gang->end]),
+                     MST_KINT("heldSeconds", (engine->now_ns - gang->logged_ns) / MST_NS_PER_S));
+    mst_free(job);
+    gang->logged = NULL;
+    gang->logged_ns = 0;
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
@@ -488,6 +514,8 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         mst_service_match(engine, gang, moved);
     gang->patient = is_patient(c, gang, root);
     gang->overdue_ns = INT64_MAX;
+    if (gang->logged)
+        log_holds(engine, gang);
     MST_EACH_RESTART_HOLD (h, gang) {
         gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
         c->pods.v[h->stand_in.row].runtime.deleted_s =

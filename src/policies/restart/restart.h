@@ -101,6 +101,10 @@ struct mst_restart_gang {
     int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
 
+    struct mst_logged_job *logged; /* heap; while it has holds and the log is on */
+    int64_t logged_ns;             /* The log told of the holds then; 0: it has not. */
+    mst_hold_end end;              /* why the holds end */
+
     uint64_t carrier, written; /* These are hashes of the object and the message that store it. */
     struct mst_str failed_name, failed_uid; /* This failed member still exists (on the heap). */
 };
@@ -191,11 +195,10 @@ bool mst_restart_adopt(struct mst_engine *engine, struct mst_restart_gang *gang,
 /* ---- holds.c ---- */
 
 /* Ends all holds of the gang in the next step. Members get none until the gang is whole again. */
-void mst_restart_give_up(struct mst_engine *engine, struct mst_restart_gang *gang,
-                         mst_hold_end why);
+void mst_restart_give_up(struct mst_restart_gang *gang, mst_hold_end why);
 /* Another job has taken the hold's room. A gang has no use for the rest, but a service has. */
-void mst_restart_forfeit(struct mst_engine *engine, struct mst_restart_gang *gang,
-                         struct mst_restart_hold *hold, mst_hold_end why);
+void mst_restart_forfeit(struct mst_restart_gang *gang, struct mst_restart_hold *hold,
+                         mst_hold_end why);
 /* The member's node is back, so the member needs its hold no more. */
 void mst_restart_member_returned(struct mst_restart_gang *gang, struct mst_str uid);
 /* Returns the gang's hold that the pod has, as a lost member or as a replacement, or NULL. */

@@ -328,6 +328,8 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
             l->accounts[team].of[r].usage = load->used + load->lingering;
             l->accounts[team].of[r].terminating = load->terminating - load->lingering;
             l->accounts[team].of[r].lingering = load->lingering;
+            if (s->pods.v[pod].held)
+                l->accounts[team].of[r].held += sign * mst_ledger_amounts(l, pod)[r];
         }
         if (s->teams[team].limited || (team == MST_TEAM_ROOT && s->has_unlent))
             mst_group_log_add(sign > 0 ? &s->tightened : &s->loosened, team);
@@ -391,19 +393,23 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     if (p->live && p->node != MST_ROW_NONE && p->team != team) /* The node's index has it. */
         mst_nodes_restamp(&s->engine->cluster.nodes, p->node);
     p->team = team;
+    p->team_name = team ? s->teams[team].name : (mst_sym)MST_SYM_NONE;
     const struct mst_stake stake = mst_stake_of(s, pod, charge);
     mst_stake_add(s, stake, +1);
     mst_stake_add(s, known->stake, -1);
     known->stake = stake;
+    const bool held =
+        state == MST_CHARGE_NOMINATED || (state == MST_CHARGE_RUNNING && p->placeholder);
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&
         system == l->charges.v[pod].system && capacity == known->capacity &&
-        fixed == known->fixed && lingers(s, pod, state) == known->lingers &&
+        fixed == known->fixed && held == known->held && lingers(s, pod, state) == known->lingers &&
         memcmp(amounts, kept, size) == 0)
         return;
     book(s, pod, -1);
     l->charges.v[pod] = charge;
     known->capacity = capacity;
     known->fixed = fixed;
+    known->held = held;
     known->lingers = lingers(s, pod, state);
     memcpy(kept, amounts, size);
     book(s, pod, +1);

@@ -31,6 +31,7 @@ struct mst_balance {
     int64_t usage;                            /* of running, nominated and lingering pods */
     int64_t terminating;                      /* counts against limits too */
     int64_t lingering;                        /* of deleted pods that stay for long */
+    int64_t held;                             /* the part of `usage` without a running pod */
     int64_t demand, share;                    /* 0 unless the counter is shared */
 };
 

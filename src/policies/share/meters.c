@@ -14,13 +14,17 @@ static struct mst_str key_of(const struct mst_share *s, uint32_t team, uint32_t 
     return mst_buf_span(key);
 }
 
-static __int128 reading(const struct mst_meters *meters, struct mst_str key, int64_t now_ns)
+static struct mst_meter reading(const struct mst_meters *meters, struct mst_str key, int64_t now_ns)
 {
     uint64_t at;
-    if (!mst_map_get(&meters->index, key, &at))
-        return 0;
-    const struct mst_meter *m = &meters->all.v[at];
-    return m->amount_ns + (__int128)m->usage * MST_MAX(now_ns - m->at_ns, (int64_t)0);
+    struct mst_meter m = { 0 };
+    if (mst_map_get(&meters->index, key, &at))
+        m = meters->all.v[at];
+    const __int128 passed_ns = MST_MAX(now_ns - m.at_ns, (int64_t)0);
+    m.amount_ns += m.usage * passed_ns;
+    m.held_ns += m.held * passed_ns;
+    m.at_ns = now_ns;
+    return m;
 }
 
 static void set(struct mst_meters *meters, struct mst_str key, struct mst_meter meter)
@@ -45,9 +49,10 @@ static void follow_usage(struct mst_share *s, const struct mst_meters *from)
             continue;
         for (uint32_t r = 0; r < l->counters.n; r++) {
             const struct mst_str key = key_of(s, team, r, &text);
-            set(&s->meters, key,
-                (struct mst_meter){ reading(from, key, now_ns), now_ns,
-                                    l->accounts[team].of[r].usage });
+            struct mst_meter m = reading(from, key, now_ns);
+            m.usage = l->accounts[team].of[r].usage;
+            m.held = l->accounts[team].of[r].held;
+            set(&s->meters, key, m);
         }
     }
     s->meters.generation = l->generation;
@@ -77,7 +82,9 @@ void mst_share_read_meters(const struct mst_engine *engine, int64_t now_ns,
     const struct mst_share *s = engine->share;
     MST_AUTO(mst_buf) text = { 0 };
     for (uint32_t team = MST_TEAM_ROOT + 1; team < report->queues.n; team++)
-        for (uint32_t r = 0; r < report->resources.n; r++)
-            report->queues.v[team].amounts[r].usage_seconds =
-                (double)reading(&s->meters, key_of(s, team, r, &text), now_ns) / MST_NS_PER_S;
+        for (uint32_t r = 0; r < report->resources.n; r++) {
+            const struct mst_meter m = reading(&s->meters, key_of(s, team, r, &text), now_ns);
+            report->queues.v[team].amounts[r].usage_seconds = (double)m.amount_ns / MST_NS_PER_S;
+            report->queues.v[team].amounts[r].held_seconds = (double)m.held_ns / MST_NS_PER_S;
+        }
 }

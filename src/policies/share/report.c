@@ -3,6 +3,7 @@
  */
 #include "base/sort.h"
 #include "cluster/eligible.h"
+#include "cluster/victims.h"
 #include "share/share_internal.h"
 
 bool mst_share_is_on(const struct mst_engine *engine)
@@ -167,6 +168,13 @@ static void find_borrowers(struct mst_share *s, const struct mst_share_job *job,
             };
     }
     mst_sort(out->borrowers.v, out->borrowers.n, sizeof(*out->borrowers.v), by_amount, NULL);
+}
+
+bool mst_share_is_guaranteed(struct mst_engine *engine, struct mst_ref entity)
+{
+    return mst_ledger_of(engine) && mst_pending_job(engine->share, mst_entity_slot(entity)) &&
+           !mst_ledger_job(engine, entity).held &&
+           mst_rights_are_guaranteed(mst_rights_of(&engine->cluster, entity));
 }
 
 bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity)

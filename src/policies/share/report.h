@@ -25,8 +25,8 @@ struct mst_share_resource {
 /* Descendants included. */
 struct mst_share_amounts {
     int64_t usage, terminating, demand, guarantee, unlent, share, borrowed;
-    int64_t limit;        /* MST_TEAM_UNLIMITED: none */
-    double usage_seconds; /* Only mst_share_read_meters sets it. */
+    int64_t limit;                      /* MST_TEAM_UNLIMITED: none */
+    double usage_seconds, held_seconds; /* Only mst_share_read_meters sets them. */
 };
 
 struct mst_share_queue {
@@ -124,6 +124,8 @@ struct mst_share_verdict {
 struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst_ref entity,
                                            struct mst_arena *arena);
 
+/* Returns whether a guarantee covers the pending job, and its queue is open. */
+bool mst_share_is_guaranteed(struct mst_engine *engine, struct mst_ref entity);
 /* Returns whether that verdict has a stop, without the pass over all borrowers. */
 bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity);
 

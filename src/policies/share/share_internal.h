@@ -133,6 +133,7 @@ struct mst_share_pod {
     mst_prospect prospect;
     bool lingers;    /* it is charged as usage although it terminates */
     bool fixed;      /* it is charged as non-preemptible */
+    bool held;       /* it is charged without running: a nominee, stand-in or placeholder */
     int8_t capacity; /* it adds its amounts to the capacity (+1) or takes them (-1) */
     bool moved;      /* within a trial: a member that is placed, or a running pod that is not */
     bool in_trial;   /* it is in mst_share.trial.pods */
@@ -188,8 +189,8 @@ struct mst_usage_record {
 };
 
 struct mst_meter {
-    __int128 amount_ns; /* This is the sum until `at_ns`, and `usage` holds from then on. */
-    int64_t at_ns, usage;
+    __int128 amount_ns, held_ns; /* These are the sums until `at_ns`. */
+    int64_t at_ns, usage, held;  /* The amounts hold from then on. */
 };
 
 struct mst_meters {

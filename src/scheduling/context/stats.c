@@ -7,6 +7,9 @@
 #include "context/engine_marks.h"
 #include "dra/binding_waits.h"
 
+const char *const mst_eviction_reasons[MST_EVICTION_REASONS] = { "Priority", "Reclaim", "TimeLimit",
+                                                                 "Move",     "Release", "Rest" };
+
 void mst_stats_done(struct mst_stats *stats)
 {
     mst_queue_stats_done(&stats->queue);
@@ -18,6 +21,7 @@ void mst_stats_done(struct mst_stats *stats)
     mst_vec_done(&stats->victims);
     mst_vec_done(&stats->evictions);
     mst_vec_done(&stats->device_waits);
+    mst_vec_done(&stats->jobs);
     mst_vec_done(&stats->begun);
 }
 
@@ -27,7 +31,7 @@ void mst_stats_reset(struct mst_stats *stats)
     stats->pod_cycles = stats->group_cycles = stats->preemption_attempts = 0;
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
     stats->device_budgets_spent = stats->claim_creates[0] = stats->claim_creates[1] = 0;
-    stats->device_waits.n = 0;
+    stats->device_waits.n = stats->jobs.n = 0;
     stats->searches = (struct mst_stat_searches){ 0 };
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }

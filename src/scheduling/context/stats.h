@@ -52,6 +52,25 @@ struct mst_stat_eviction {
     int64_t ns;
 };
 
+typedef enum {
+    MST_EVICTED_PRIORITY,
+    MST_EVICTED_RECLAIM,
+    MST_EVICTED_TIME_LIMIT,
+    MST_EVICTED_MOVE,
+    MST_EVICTED_RELEASE,
+    MST_EVICTED_REST, /* of a gang whose eviction an earlier leader began */
+} mst_eviction_reason;
+enum { MST_EVICTION_REASONS = MST_EVICTED_REST + 1 };
+extern const char *const mst_eviction_reasons[MST_EVICTION_REASONS];
+
+/* A job has started, or was evicted. */
+struct mst_stat_job {
+    mst_sym team;
+    const char *evicted; /* one of mst_eviction_reasons; NULL for a start */
+    bool accelerated;
+    int64_t waited_s;
+};
+
 /* An extension point that ended with the answer of the API server: PreBind, Bind. */
 struct mst_stat_point {
     uint32_t profile;
@@ -100,6 +119,7 @@ struct mst_stats {
     MST_VEC(mst_code) group_preemptions; /* how each search for a group ended */
     MST_VEC(struct mst_stat_victims) victims;
     MST_VEC(struct mst_stat_eviction) evictions;
+    MST_VEC(struct mst_stat_job) jobs;
     MST_VEC(struct mst_stat_begun) begun;
 };
 

@@ -78,6 +78,13 @@ static void bind_done(struct mst_engine *engine, const struct mst_bind *bind)
     mst_unreserve(&engine->held, bind->pod, false);
     struct mst_str note = assigned_note(engine, &engine->cluster.pods.v[bind->pod]);
     mst_effect_event(engine, bind->pod, false, "Scheduled", "Binding", note);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[bind->pod];
+    if (!engine->config->behaviour.report_jobs)
+        mst_log(engine->log, 2, "Successfully bound pod to node",
+                MST_KSTR("pod", mst_arena_printf(&engine->out->arena, "%.*s/%.*s",
+                                                 MST_ARG(mst_sym_str(engine->syms, p->ns)),
+                                                 MST_ARG(p->name))),
+                MST_KSTR("node", mst_sym_str(engine->syms, p->node_name)));
 }
 
 static void bind_refused(struct mst_engine *engine, uint32_t pod, struct mst_str message)

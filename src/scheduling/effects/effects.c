@@ -108,18 +108,20 @@ struct mst_object_name mst_workload_of(const struct mst_engine *engine, struct m
     return (struct mst_object_name){ mst_entity_api_kind(entity.kind), p->ns, meta.name, meta.uid };
 }
 
-void mst_effect_workload_event(struct mst_engine *engine, struct mst_ref entity, bool warning,
+void mst_effect_workload_event(struct mst_engine *engine, struct mst_object_name on, bool warning,
                                const char *reason, struct mst_str note)
 {
     if (!leads(engine))
         return;
-    const struct mst_object_name on = mst_workload_of(engine, entity);
-    struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_EVENT, mst_entity_api_kind(entity.kind), entity.row);
-    e->object_kind = on.kind;
-    e->name = keep(engine, on.name);
-    e->uid = keep(engine, on.uid.n ? on.uid : MST_STR(""));
-    fill_event(engine, e, warning, reason, "Scheduling", note);
+    struct mst_effect e = { .id = ++engine->effect_count,
+                            .cycle = engine->cycle,
+                            .kind = MST_EFFECT_EVENT,
+                            .object_kind = on.kind,
+                            .ns = mst_sym_str(engine->syms, on.ns),
+                            .name = keep(engine, on.name),
+                            .uid = keep(engine, on.uid.n ? on.uid : MST_STR("")) };
+    fill_event(engine, &e, warning, reason, "Scheduling", note);
+    mst_vec_push(&engine->out->list, e);
 }
 
 struct mst_condition mst_effect_condition(struct mst_engine *engine, const char *type,

@@ -19,8 +19,7 @@ void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, con
  * group, or that pod if the group does not exist. The texts are borrowed.
  */
 struct mst_object_name mst_workload_of(const struct mst_engine *engine, struct mst_ref entity);
-/* Emits an Event on that object. The entity must still have a pod, which may be running. */
-void mst_effect_workload_event(struct mst_engine *engine, struct mst_ref entity, bool warning,
+void mst_effect_workload_event(struct mst_engine *engine, struct mst_object_name on, bool warning,
                                const char *reason, struct mst_str note);
 void mst_effect_node_warning(struct mst_engine *engine, uint32_t row, const char *reason,
                              struct mst_str note);

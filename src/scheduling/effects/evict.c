@@ -175,6 +175,7 @@ struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, str
                                           .pod = pod,
                                           .unit = mst_pod_victim_unit(&engine->cluster, pod) };
     victim.foreign = v->group != MST_ROW_NONE && engine->cluster.groups.v[v->group].adapted;
+    victim.job = mst_evicted_job_of(engine, e, pod);
     mst_victim_mark(engine, &victim);
     return victim;
 }
@@ -205,6 +206,7 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
     e->limited = preemption->limited;
     set_texts(engine, e);
     set_team(engine, e);
+    mst_eviction_name_preemptor(engine, e);
     mst_eviction_promises(engine, e, preemption);
     mst_vec_push(&engine->evictions, e);
     if (engine->config->behaviour.mark_disrupted_groups)
@@ -214,6 +216,7 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
 
 static void free_eviction(struct mst_eviction *e)
 {
+    mst_map_done(&e->jobs);
     mst_arena_done(&e->arena);
     mst_free(e);
 }
@@ -274,6 +277,7 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
         event->reason = MST_STR("Moved");
         event->action = MST_STR("Consolidating");
         event->note = keep(engine, v->why);
+        mst_eviction_report(engine, e, v, v->why);
         return;
     }
     event->reason = mst_str_of(e->release ? "GangReleased" : "Preempted");
@@ -286,6 +290,7 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
                             : keep(engine, note);
     if (mst_ref_is_group(e->entity) || engine->config->behaviour.event_names_preemptor)
         event->related = keep(engine, e->related);
+    mst_eviction_report(engine, e, v, note);
 }
 
 /* The DisruptionTarget that the pod shall have, unless it says just that. */

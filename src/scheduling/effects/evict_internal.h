@@ -10,6 +10,7 @@ struct mst_eviction_victim {
     mst_sym ns;
     struct mst_str name, uid; /* in the eviction's arena: the row may be somebody else's by then */
     struct mst_str why;       /* likewise; of a moved or expired pod */
+    struct mst_evicted_job *job; /* likewise; NULL with profile upstream */
     uint32_t pod;
     uint32_t unit;      /* row of the group that it goes with, MST_ROW_NONE: it goes alone */
     uint64_t effect_id; /* 0: not sent */
@@ -36,6 +37,9 @@ struct mst_eviction {
     struct mst_str target;                    /* a node, or "cluster" */
     struct mst_str note, related, why;        /* of events about victims, and of their condition */
     struct mst_str reclaim_note, reclaim_why; /* likewise, for a victim that is `reclaimed` */
+    struct mst_str by_job;                    /* the preemptor, as the log names it */
+    mst_sym by_team;
+    struct mst_map jobs; /* from a workload to its struct mst_evicted_job */
     struct mst_eviction_victim *victims;
     uint32_t n, sent, answered;
     struct mst_eviction_promise *promises;
@@ -77,6 +81,16 @@ void mst_eviction_settle(struct mst_engine *engine, struct mst_eviction *e);
 void mst_victim_mark(struct mst_engine *engine, struct mst_eviction_victim *v);
 /* Undoes the mark of a victim that stays. No effect on an unmarked one. */
 void mst_victim_unmark(struct mst_engine *engine, struct mst_eviction_victim *v);
+
+/* ---- evict_report.c ---- */
+
+/* Counts the pod for its workload, and returns what the victims of that workload share. */
+struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst_eviction *e,
+                                           uint32_t pod);
+void mst_eviction_name_preemptor(struct mst_engine *engine, struct mst_eviction *e);
+/* The victim has been evicted. `note` is that of its own Event. */
+void mst_eviction_report(struct mst_engine *engine, const struct mst_eviction *e,
+                         const struct mst_eviction_victim *v, struct mst_str note);
 
 /* ---- evict_sync.c ---- */
 

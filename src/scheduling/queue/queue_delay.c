@@ -30,7 +30,8 @@ static int64_t claimed_cards(const struct mst_cluster *c, uint32_t pod, mst_sym_
 int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
 {
     struct mst_cluster *c = queue->o.cluster;
-    const mst_sym_list wanted = mst_framework_accelerators(mst_q_framework(queue, pod));
+    const mst_sym_list wanted = mst_framework_accelerators(
+        c->pods.v[pod].known_profile ? mst_q_framework(queue, pod) : queue->o.frameworks);
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     int64_t cards =
         mst_devices_pod_declares_claims(c->devices, pod) ? claimed_cards(c, pod, wanted) : 0;

@@ -222,7 +222,7 @@ static void on_connection_dead(void *ctx)
         mst_scheduler_resync(p->scheduler);
 }
 
-static void on_stepped(void *ctx, const struct mst_engine *engine, int64_t took_ns)
+static void on_stepped(void *ctx, struct mst_engine *engine, int64_t took_ns)
 {
     struct mst_process *p = ctx;
     mst_serving_stepped(p->serving, engine, took_ns);

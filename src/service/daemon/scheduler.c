@@ -11,6 +11,7 @@
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
 #include "config/queue_args.h"
+#include "context/stats.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/objects.h"
@@ -161,7 +162,7 @@ static bool step(struct mst_scheduler *s)
         if (recorder)
             mst_recorder_flush(recorder, &s->effects, now_ns);
     }
-    if (any)
+    if (any || (s->options.stats && s->options.stats->jobs.n)) /* A start follows from an event. */
         take_effects(s, began_ns);
     return any;
 }
@@ -467,7 +468,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         .random_ties = options->random_ties,
         .seed = options->seed,
         .live = true,
-        .log = options->log,
+        .log = options->dry_run ? NULL : options->log, /* The shadow tells what would happen. */
         .stats = options->stats,
         .marks = options->marks,
         .observer = options->observer,

@@ -40,7 +40,7 @@ struct mst_scheduler_options {
     struct mst_observer observer;
     bool keep_amounts; /* what pods ask for, exact: mst_scheduler_amounts */
     /* After each step that did something, with how long it took; may be NULL. */
-    void (*stepped)(void *ctx, const struct mst_engine *engine, int64_t took_ns);
+    void (*stepped)(void *ctx, struct mst_engine *engine, int64_t took_ns);
     /* After each collection of symbols, with how long it held the loop; may be NULL. */
     void (*collected)(void *ctx, int64_t took_ns);
     /* Fencing of extender calls, from any thread; may be NULL. */

@@ -469,7 +469,7 @@ void mst_serving_plugin_ended(struct mst_serving *s, const struct mst_exec_end *
     pthread_mutex_unlock(&s->lock);
 }
 
-void mst_serving_stepped(struct mst_serving *s, const struct mst_engine *engine, int64_t took_ns)
+void mst_serving_stepped(struct mst_serving *s, struct mst_engine *engine, int64_t took_ns)
 {
     mst_sched_metrics_take(s->metrics, engine, &s->stats, (double)took_ns / MST_NS_PER_S);
 }

@@ -67,8 +67,7 @@ const struct mst_marks *mst_serving_marks(const struct mst_serving *serving);
 void mst_serving_seen(struct mst_serving *serving, const struct mst_request_seen *seen);
 void mst_serving_plugin_ended(struct mst_serving *serving, const struct mst_exec_end *end);
 /* Takes over what was counted in a step of this length. */
-void mst_serving_stepped(struct mst_serving *serving, const struct mst_engine *engine,
-                         int64_t took_ns);
+void mst_serving_stepped(struct mst_serving *serving, struct mst_engine *engine, int64_t took_ns);
 /* A collection of symbols has held the loop for this long. */
 void mst_serving_collected(struct mst_serving *serving, int64_t took_ns);
 /* Sets the scheduler that pages describe, and publishes its readiness. Call periodically. */

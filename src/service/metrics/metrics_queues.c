@@ -5,7 +5,19 @@
 
 #include "metrics/metrics.h"
 
-enum { USAGE, SHARE, GUARANTEE, LIMIT, SECONDS, PENDING, RECLAIMED, VALID, OMITTED, FAMILIES };
+enum {
+    USAGE,
+    SHARE,
+    GUARANTEE,
+    LIMIT,
+    SECONDS,
+    HELD,
+    PENDING,
+    RECLAIMED,
+    VALID,
+    OMITTED,
+    FAMILIES
+};
 enum { PER_RESOURCE = PENDING, PER_QUEUE = VALID - PENDING };
 
 #define FAMILY(name_, type_, help_, ...)                                                           \
@@ -19,13 +31,16 @@ enum { PER_RESOURCE = PENDING, PER_QUEUE = VALID - PENDING };
     FAMILY("queue_" name_, GAUGE, help_ ", in cores, bytes or units.", "queue", "resource")
 
 static const struct mst_metric_family families[FAMILIES] = {
-    [USAGE] = AMOUNT("usage", "Requests of the running pods of a team queue"),
+    [USAGE] = AMOUNT("usage", "What the pods of a team queue use or have held for them"),
     [SHARE] = AMOUNT("share", "What a team queue is due at the present demand"),
     [GUARANTEE] = AMOUNT("guarantee", "The guarantee of a team queue"),
     [LIMIT] = AMOUNT("limit", "The limit of a team queue"),
     [SECONDS] =
         FAMILY("queue_usage_seconds_total", COUNTER,
                "Usage of a team queue over time, such as GPU seconds.", "queue", "resource"),
+    [HELD] = FAMILY("queue_held_seconds_total", COUNTER,
+                    "Usage of a team queue over time that was held for pods without a node.",
+                    "queue", "resource"),
     [PENDING] = FAMILY("queue_pending_jobs", GAUGE, "Pending jobs of a team queue.", "queue"),
     [RECLAIMED] = FAMILY("queue_reclaimed_pods_total", COUNTER,
                          "Pods of a leaf queue that were evicted for other queues.", "queue"),
@@ -38,6 +53,13 @@ static void set(struct mst_metrics *m, uint32_t family, struct mst_label_values 
                 double value)
 {
     mst_series_set(mst_metrics_series(m, family, labels.v), value);
+}
+
+static bool is_metered(const struct mst_share_report *report, const struct mst_share_queue *q,
+                       uint32_t r)
+{
+    return mst_share_concerns(report, q, r) || q->amounts[r].usage ||
+           q->amounts[r].usage_seconds > 0;
 }
 
 static void add_queue(struct mst_metrics *m, const struct mst_share_report *report,
@@ -53,11 +75,13 @@ static void add_queue(struct mst_metrics *m, const struct mst_share_report *repo
         const double unit = mst_str_is(mst_amount_resource(resource->name), "cpu")
                                 ? 1000
                                 : (double)mst_share_unit(resource->name);
-        if (mst_share_concerns(report, q, r) || a->usage_seconds > 0)
-            set(m, SECONDS, labels, a->usage_seconds / unit);
+        if (!is_metered(report, q, r))
+            continue;
+        set(m, SECONDS, labels, a->usage_seconds / unit);
+        set(m, HELD, labels, a->held_seconds / unit);
+        set(m, USAGE, labels, (double)a->usage / unit);
         if (!mst_share_concerns(report, q, r))
             continue;
-        set(m, USAGE, labels, (double)a->usage / unit);
         set(m, GUARANTEE, labels, (double)a->guarantee / unit);
         if (resource->shared)
             set(m, SHARE, labels, (double)a->share / unit);
@@ -77,7 +101,7 @@ void mst_queue_metrics_print(const struct mst_share_report *report, struct mst_b
         series += PER_QUEUE;
         for (uint32_t r = 0; r < report->resources.n; r++)
             series +=
-                mst_share_concerns(report, q, r) ? PER_RESOURCE : q->amounts[r].usage_seconds > 0;
+                mst_share_concerns(report, q, r) ? PER_RESOURCE : 3 * is_metered(report, q, r);
         if (series > MST_QUEUE_SERIES_MAX)
             omitted++;
         else

@@ -13,6 +13,7 @@
 #include "health/health.h"
 #include "health/incomplete.h"
 #include "metrics/metrics_families.h"
+#include "metrics/metrics_jobs.h"
 #include "metrics/metrics_marks.h"
 #include "metrics/metrics_queues.h"
 #include "warnings/rivals.h"
@@ -25,6 +26,7 @@ struct mst_sched_metrics {
     uint32_t index[MST_FAM_COUNT];      /* among them; UINT32_MAX: not there */
     struct mst_metrics *registry;
     struct mst_mark_metrics *marks;
+    struct mst_job_metrics *jobs; /* NULL with profile upstream */
     uint32_t profile_count;
     struct mst_batch_counts *batches;            /* by profile: as last taken over */
     uint64_t *rejected;                          /* [profile * MST_SLOTS_MAX + slot] */
@@ -81,6 +83,7 @@ struct mst_sched_metrics *mst_sched_metrics_new(const struct mst_config *config)
     m->registry = mst_metrics_new(m->families, n);
     export_zeros(m);
     m->marks = mst_mark_metrics_new(m->registry, m->index, config);
+    m->jobs = config->behaviour.report_jobs ? mst_job_metrics_new() : NULL;
     m->profile_count = config->profiles.n;
     m->batches = mst_calloc(m->profile_count + 1, sizeof(*m->batches));
     m->rejected = mst_calloc((size_t)m->profile_count + 1, MST_SLOTS_MAX * sizeof(*m->rejected));
@@ -93,6 +96,8 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m)
 {
     if (!m)
         return;
+    if (m->jobs)
+        mst_job_metrics_free(m->jobs);
     mst_mark_metrics_free(m->marks);
     mst_metrics_free(m->registry);
     mst_free(m->families);
@@ -297,7 +302,7 @@ static void take_queue(struct mst_sched_metrics *m, const struct mst_queue_stats
     }
 }
 
-void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine *engine,
+void mst_sched_metrics_take(struct mst_sched_metrics *m, struct mst_engine *engine,
                             struct mst_stats *stats, double step_s)
 {
     take_attempts(m, engine, stats, step_s);
@@ -307,6 +312,8 @@ void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine
     take_searches(m, &stats->searches);
     take_devices(m, engine, stats);
     take_queue(m, &stats->queue);
+    if (m->jobs)
+        mst_job_metrics_take(m->jobs, engine, stats);
     mst_stats_reset(stats);
 }
 
@@ -520,6 +527,8 @@ void mst_sched_metrics_print(struct mst_sched_metrics *m, struct mst_engine *eng
     look_at_rivals(m, engine);
     look_at_apis(m, engine);
     mst_metrics_print(m->registry, out);
+    if (m->jobs)
+        mst_job_metrics_print(m->jobs, engine, now_ns, out);
     if (mst_share_is_on(engine)) {
         MST_AUTO(mst_arena) arena = { 0 };
         struct mst_share_report report = mst_share_report(engine, &arena);

@@ -24,7 +24,7 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m);
  *
  * step_s   what the call took, in seconds: the duration of attempts that ended within it.
  */
-void mst_sched_metrics_take(struct mst_sched_metrics *m, const struct mst_engine *engine,
+void mst_sched_metrics_take(struct mst_sched_metrics *m, struct mst_engine *engine,
                             struct mst_stats *stats, double step_s);
 /* A collection of symbols has paused scheduling for `took_s` seconds. */
 void mst_sched_metrics_collected(struct mst_sched_metrics *m, double took_s);

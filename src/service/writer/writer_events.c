@@ -176,7 +176,11 @@ static void give_up(struct mst_record *r, const struct mst_reply *reply)
         MST_KSTR("err", reply->problem),
     };
     recorder->stats->events_dropped++;
-    if (recorder->options->log)
+    /* The namespace is gone, or is being deleted. */
+    const bool moot =
+        reply->status == 404 ||
+        (reply->status == 403 && mst_str_contains(reply->problem, "being terminated"));
+    if (!moot)
         mst_log_line(recorder->options->log, MST_LOG_ERROR, __FILE__, __LINE__,
                      "Unable to write event", pairs, MST_COUNT(pairs));
     forget(r);

@@ -131,6 +131,7 @@ static void start(struct sim *s, const struct sim_options *o)
 void sim_done(struct sim *s)
 {
     mst_engine_free(s->engine);
+    mst_map_done(&s->logged);
     mst_effects_done(&s->out);
     mst_config_done(&s->config);
     mst_vec_done(&s->binds);

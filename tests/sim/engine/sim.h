@@ -150,7 +150,7 @@ struct sim_options {
     bool stream;  /* The world is that of stream.c. */
     bool crashes; /* The world is that of crashes.c. */
     bool races;   /* The world is that of races.c. */
-    bool prying;  /* explain, and step early: none of it may change a decision */
+    bool prying;  /* explain, log, and step early: none of it may change a decision */
     bool trace;
     uint32_t with, without; /* a bit for each feature that is always on, or stays off */
 };
@@ -162,6 +162,8 @@ struct sim {
     struct mst_registry registry;
     struct mst_config config;
     struct mst_engine *engine;
+    struct mst_log log;
+    struct mst_map logged; /* See check_log.c. */
     struct mst_effects out;
     int64_t now;
     uint64_t steps;
@@ -350,6 +352,8 @@ bool sim_step(struct sim *s);
 /* Takes the bindings that an event about a claim or a volume has completed. */
 void sim_collect(struct sim *s);
 void sim_wait(struct sim *s, int64_t ns);
+/* Returns the log for a new engine, or NULL. */
+const struct mst_log *sim_checked_log(struct sim *s);
 void sim_new_engine(struct sim *s);
 void sim_restart(struct sim *s);
 

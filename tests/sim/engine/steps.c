@@ -85,6 +85,7 @@ void sim_new_engine(struct sim *s)
                                                              .syms = s->world.syms,
                                                              .random_ties = s->random_ties,
                                                              .live = live,
+                                                             .log = sim_checked_log(s),
                                                              .seed = s->o.seed },
                                &err);
     mst_assert(s->engine);

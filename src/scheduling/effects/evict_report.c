@@ -1,0 +1,113 @@
+/*
+ * evict_report.c - tells of an eviction once for each workload: an Event, a line and a count.
+ *
+ * The names are copied when a victim is chosen, since its row may go before the answer arrives.
+ */
+#include "cluster/tree.h"
+#include "effects/effects.h"
+#include "effects/evict_internal.h"
+#include "effects/job_log.h"
+
+struct mst_evicted_job {
+    struct mst_logged_job job;
+    struct mst_object_name workload;
+    int64_t started_ns;
+    bool expired, told;
+};
+
+struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst_eviction *e,
+                                           uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (!engine->config->behaviour.report_jobs)
+        return NULL;
+    const struct mst_object_name on = mst_workload_of(engine, mst_pod_entity(c, pod));
+    const uint64_t id[] = { on.kind, on.ns, mst_hash(on.name.p, on.name.n) };
+    uint64_t address;
+    if (!mst_map_get(&e->jobs, MST_KEY(id), &address)) {
+        struct mst_evicted_job *first = MST_NEW_N(&e->arena, struct mst_evicted_job, 1);
+        first->job = mst_logged_job_of(engine, pod);
+        first->workload =
+            (struct mst_object_name){ on.kind, on.ns, mst_arena_str(&e->arena, on.name),
+                                      mst_arena_str(&e->arena, on.uid) };
+        first->started_ns = engine->now_ns;
+        address = (uintptr_t)first;
+        mst_map_set(&e->jobs, MST_KEY(id), address);
+    }
+    struct mst_evicted_job *evicted = (struct mst_evicted_job *)(uintptr_t)address;
+    mst_job_sum_add(engine, &evicted->job.sum, pod);
+    evicted->started_ns = MST_MIN(evicted->started_ns, mst_runtime_start(c, pod, engine->now_ns));
+    evicted->expired |= c->pods.v[pod].clock.expired;
+    return evicted;
+}
+
+void mst_eviction_name_preemptor(struct mst_engine *engine, struct mst_eviction *e)
+{
+    if (!mst_job_log_is_on(engine))
+        return;
+    const uint32_t pod = mst_ref_is_group(e->entity)
+                             ? mst_tree_first_pod(&engine->cluster, e->entity.row)
+                             : e->entity.row;
+    const struct mst_logged_job by = mst_logged_job_of(engine, pod);
+    e->by_job = mst_arena_str(&e->arena, mst_str_of(by.job));
+    e->by_team = by.team;
+}
+
+static mst_eviction_reason reason_of(const struct mst_eviction *e,
+                                     const struct mst_eviction_victim *v)
+{
+    if (e->move || e->release)
+        return e->move ? MST_EVICTED_MOVE : MST_EVICTED_RELEASE;
+    if (!e->name.n)
+        return MST_EVICTED_REST;
+    return v->job->expired && e->for_team ? MST_EVICTED_TIME_LIMIT
+           : v->reclaimed                 ? MST_EVICTED_RECLAIM
+                                          : MST_EVICTED_PRIORITY;
+}
+
+static struct mst_str text_of(const struct mst_engine *engine, mst_sym sym)
+{
+    return sym == MST_SYM_NONE ? MST_STR("") : mst_sym_str(engine->syms, sym);
+}
+
+static void log_like_upstream(const struct mst_engine *engine, const struct mst_eviction *e,
+                              const struct mst_eviction_victim *v)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_log(engine->log, 2, "Preemptor Pod preempted victim Pod",
+            MST_KSTR("preemptor",
+                     mst_arena_printf(&arena, "%.*s/%.*s", MST_ARG(text_of(engine, e->ns)),
+                                      MST_ARG(e->name))),
+            MST_KSTR("victim", mst_arena_printf(&arena, "%.*s/%.*s",
+                                                MST_ARG(text_of(engine, v->ns)), MST_ARG(v->name))),
+            MST_KSTR("node", e->target));
+}
+
+void mst_eviction_report(struct mst_engine *engine, const struct mst_eviction *e,
+                         const struct mst_eviction_victim *v, struct mst_str note)
+{
+    struct mst_evicted_job *evicted = v->job;
+    if (!evicted)
+        log_like_upstream(engine, e, v);
+    if (!evicted || evicted->told)
+        return;
+    evicted->told = true;
+    const char *reason = mst_eviction_reasons[reason_of(e, v)];
+    if (engine->stats)
+        mst_vec_push(&engine->stats->jobs,
+                     (struct mst_stat_job){ .team = evicted->job.team, .evicted = reason });
+    MST_JOB_LINE(engine, e->release ? "Job released" : "Job evicted", &evicted->job,
+                 mst_str_of(reason),
+                 MST_KINT("ranSeconds", (engine->now_ns - evicted->started_ns) / MST_NS_PER_S),
+                 MST_KSTR("byNamespace", text_of(engine, e->ns)), MST_KSTR("byJob", e->by_job),
+                 MST_KSTR("byTeam", text_of(engine, e->by_team)),
+                 MST_KSTR("message", e->name.n ? MST_STR("") : note));
+    if (evicted->workload.kind == MST_KIND_POD) /* The pod has its own Event. */
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_effect_workload_event(engine, evicted->workload, true, "Evicted",
+                              mst_arena_printf(&arena, "%u pod%s evicted: %.*s",
+                                               evicted->job.sum.pods,
+                                               evicted->job.sum.pods > 1 ? "s" : "",
+                                               MST_ARG(note)));
+}

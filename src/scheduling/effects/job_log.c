@@ -1,0 +1,107 @@
+/*
+ * job_log.c - see job_log.h.
+ */
+#include "effects/job_log.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+#include "api/kinds.h"
+#include "base/time_text.h"
+#include "cluster/tree.h"
+#include "dra/cards.h"
+#include "effects/effects.h"
+#include "queue/queue_backlog.h"
+
+enum { PAIRS_MAX = 20 };
+
+bool mst_job_log_is_on(const struct mst_engine *engine)
+{
+    return engine->log && engine->log->level >= MST_JOB_LOG_LEVEL &&
+           engine->config->behaviour.report_jobs;
+}
+
+struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const struct mst_ref entity = mst_pod_entity(c, pod);
+    const struct mst_object_name on =
+        mst_workload_of(engine, p->workload_name.n ? mst_pod_ref(pod) : entity);
+    struct mst_logged_job out = { .ns = p->ns,
+                                  .team = p->team_name,
+                                  .priority = p->priority,
+                                  .grouped = mst_ref_is_group(entity) };
+    snprintf(out.job, sizeof(out.job), "%s/%.*s", mst_kind_name(on.kind), MST_ARG(on.name));
+    for (char *at = out.job; *at && *at != '/'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    snprintf(out.part, sizeof(out.part), "%.*s", MST_ARG(mst_ref_meta(c, entity).name));
+    return out;
+}
+
+struct mst_logged_job *mst_logged_job_new(const struct mst_engine *engine, uint32_t pod)
+{
+    if (!mst_job_log_is_on(engine))
+        return NULL;
+    struct mst_logged_job *job = mst_calloc(1, sizeof(*job));
+    *job = mst_logged_job_of(engine, pod);
+    return job;
+}
+
+static void add(int64_t *sum, int64_t amount)
+{
+    *sum += MST_MIN(MST_MAX(amount, (int64_t)0), INT64_MAX - *sum);
+}
+
+void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const struct mst_usage *usage = mst_cluster_usage(&engine->cluster, p->usage);
+    sum->pods++;
+    add(&sum->cards, mst_queue_pod_cards(engine->queue, pod));
+    for (const struct mst_amount *a = usage->amounts.v; a < usage->amounts.v + usage->amounts.n;
+         a++)
+        if (a->resource == MST_RES_CPU || a->resource == MST_RES_MEMORY)
+            add(a->resource == MST_RES_CPU ? &sum->cpu : &sum->memory, a->amount);
+    if (p->created.unix_s > 0 && (!sum->since_s || p->created.unix_s < sum->since_s))
+        sum->since_s = p->created.unix_s;
+}
+
+struct mst_log_pair mst_job_waited(const struct mst_engine *engine, const struct mst_job_sum *sum)
+{
+    const int64_t now_s = engine->now_ns / MST_NS_PER_S;
+    return MST_KINT("waitedSeconds", sum->since_s ? now_s - MST_MIN(sum->since_s, now_s) : 0);
+}
+
+struct mst_log_pair mst_job_time(const char *key, int64_t unix_s, struct mst_buf *text)
+{
+    mst_time_print(unix_s, 0, text);
+    return MST_KSTR(key, mst_buf_span(text));
+}
+
+void mst_job_line(const struct mst_engine *engine, const char *message,
+                  const struct mst_logged_job *job, struct mst_str reason,
+                  const struct mst_log_pair *more, size_t more_count)
+{
+    if (!mst_job_log_is_on(engine))
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) at = { 0 };
+    struct mst_log_pair pairs[PAIRS_MAX];
+    size_t n = 0;
+    pairs[n++] = MST_KSTR("namespace", mst_sym_str(engine->syms, job->ns));
+    pairs[n++] = MST_KSTR("job", mst_str_of(job->job));
+    if (job->team != MST_SYM_NONE)
+        pairs[n++] = MST_KSTR("team", mst_sym_str(engine->syms, job->team));
+    pairs[n++] = MST_KINT("pods", job->sum.pods);
+    pairs[n++] = MST_KNUMBER("gpus", mst_cards_text(job->sum.cards, &arena));
+    if (reason.n)
+        pairs[n++] = MST_KSTR("reason", reason);
+    mst_assert(n + more_count + 2 <= PAIRS_MAX);
+    for (size_t i = 0; i < more_count; i++)
+        if (more[i].type != MST_PAIR_STR || more[i].str.n)
+            pairs[n++] = more[i];
+    pairs[n++] = MST_KSTR(job->grouped ? "group" : "pod", mst_str_of(job->part));
+    pairs[n++] = mst_job_time("at", engine->now_ns / MST_NS_PER_S, &at);
+    mst_log_info_line(engine->log, MST_JOB_LOG_LEVEL, __FILE__, __LINE__, message, pairs, n);
+}

@@ -1,0 +1,52 @@
+/*
+ * job_log.h - the log of decisions: one line for each thing that happens to a job.
+ *
+ * Invariants: nothing here changes the engine, so the verbosity cannot change a decision.
+ * Source:     docs/operations.md, "The log of decisions".
+ */
+#ifndef MST_JOB_LOG_H
+#define MST_JOB_LOG_H
+
+#include "context/context.h"
+
+enum { MST_JOB_LOG_LEVEL = 2, MST_JOB_NAME_MAX = 320 };
+
+/* The pods that a line is about. */
+struct mst_job_sum {
+    uint32_t pods;
+    int64_t cards, cpu, memory; /* in units of MST_CARD, thousandths and bytes */
+    int64_t since_s;            /* when the oldest was created; 0: unknown */
+};
+
+/* A copy, because a line can outlive the job's objects. */
+struct mst_logged_job {
+    mst_sym ns, team;
+    int32_t priority;
+    bool grouped;
+    char job[MST_JOB_NAME_MAX];  /* "job/train" */
+    char part[MST_JOB_NAME_MAX]; /* the name of the root group, or of the standalone pod */
+    struct mst_job_sum sum;
+};
+
+bool mst_job_log_is_on(const struct mst_engine *engine);
+/* Names the job of a pod. The sum is empty. */
+struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_t pod);
+/* Returns that on the heap, or NULL if the log is off. */
+struct mst_logged_job *mst_logged_job_new(const struct mst_engine *engine, uint32_t pod);
+void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod);
+/* Returns "waitedSeconds" for pods that have no node, or have just got one. */
+struct mst_log_pair mst_job_waited(const struct mst_engine *engine, const struct mst_job_sum *sum);
+/* Returns a pair with a time in RFC 3339, whose text is in `text`. */
+struct mst_log_pair mst_job_time(const char *key, int64_t unix_s, struct mst_buf *text);
+
+/* Empty texts among the further pairs are left out. */
+void mst_job_line(const struct mst_engine *engine, const char *message,
+                  const struct mst_logged_job *job, struct mst_str reason,
+                  const struct mst_log_pair *more, size_t more_count);
+#define MST_JOB_LINE(engine, message, job, reason, ...)                                            \
+    do {                                                                                           \
+        const struct mst_log_pair more_[] = { __VA_ARGS__ };                                       \
+        mst_job_line(engine, message, job, reason, more_, MST_COUNT(more_));                       \
+    } while (0)
+
+#endif

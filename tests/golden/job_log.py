@@ -1,0 +1,145 @@
+"""What is left of a night: the log of decisions, the Event of an eviction, and a recording."""
+
+import json
+import subprocess
+from pathlib import Path
+
+from builders import MUSTER, muster
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
+
+
+def log(*flags, level=2, until=12 * HOUR):
+    """Runs the input of the last Run again."""
+    words = ["simulate", "-f", "in.yaml", "--until", f"{until}s", "-v", str(level), *flags]
+    config = [] if "--profile" in flags else ["--config", "config.yaml"]
+    return subprocess.run([MUSTER, *words, *config], capture_output=True, text=True, check=False).stderr.splitlines()
+
+
+def lines(*flags, **how):
+    return [json.loads(line) for line in log("--log-format", "json", *flags, **how)]
+
+
+def story(name, *keys):
+    return [(e["msg"], e["reason"], *(e.get(key) for key in keys)) for e in lines() if e["job"] == name]
+
+
+def only(message):
+    (found,) = (e for e in lines() if e["msg"] == message)
+    return found
+
+
+def evicted_events(run):
+    found = [e for e in map(json.loads, run.text.splitlines()) if e.get("reason") == "Evicted"]
+    return [(e["kind"], e["object"], e["type"], e["note"]) for e in found]
+
+
+def reclaim():
+    teams = [team("a"), team("b", 16)]
+    return Run(nodes(2), job("a/big", 2, run=2 * HOUR), job("b/own", 2, at=600, run=HOUR, deadline=HOUR + 60), teams=teams)
+
+
+class Log(Case):
+    def test_a_gang_has_one_start_and_one_end(self):
+        Run(nodes(2), job("first", 2, run=100), job("next", 2, at=40, run=HOUR))
+        start, end = (e for e in lines() if e["job"] == "job/next")
+        expected = {"msg": "Job started", "pods": 2, "gpus": 16, "waitedSeconds": 60, "nodes": "n0,n1", "v": 2}
+        assert start.items() >= (expected | {"milliCPU": 2000, "at": "2026-06-01T00:01:40Z"}).items(), start
+        assert (end["msg"], end["reason"], end["ranSeconds"], end["gpus"]) == ("Job ended", "Finished", HOUR, 16)
+        assert start["group"] == end["group"] and "team" not in start
+
+    def test_a_reclaim_names_both_sides(self):
+        reclaim()
+        line = only("Job evicted")
+        victim = {"namespace": "a", "job": "job/big", "team": "a", "gpus": 16, "reason": "Reclaim", "ranSeconds": 600}
+        assert line.items() >= (victim | {"byNamespace": "b", "byJob": "job/own", "byTeam": "b"}).items(), line
+        assert story("job/own", "waitedSeconds")[0] == ("Job started", "AfterEvictions", 30)
+        assert [told[:2] for told in story("job/big")] == [
+            ("Job started", "Fits"),
+            ("Job evicted", "Reclaim"),
+            ("Job ended", "PreemptionByScheduler"),
+            ("Reservation began", "Waiting"),
+            ("Reservation ended", "Started"),
+            ("Job started", "Fits"),
+            ("Job ended", "Finished"),
+        ]
+
+    def test_priority_and_time_limit_are_told_apart(self):
+        Run(nodes(1), job("low", run=HOUR), job("high", at=60, run=60, rank="high"))
+        assert (only("Job evicted")["reason"], only("Job evicted")["byJob"]) == ("Priority", "job/high")
+        Run(nodes(1), job("a/long", run=2 * HOUR), job("a/next", at=60, run=60), teams=[team("a", maxRuntime="90m")])
+        assert (only("Job evicted")["reason"], only("Job evicted")["ranSeconds"]) == ("TimeLimit", 5400)
+
+    def test_a_hold_begins_and_ends(self):
+        Run(nodes(2), job("train", 2, run=2 * HOUR, crash=HOUR))
+        told = story("job/train", "gpus")
+        assert told.index(("Hold began", "PodsLost", 16)) < told.index(("Hold ended", "Whole", 16)), told
+        assert ("Job started", "HeldNodes", 16) in told and ("Job ended", "Deleted", 16) in told, told
+
+    def test_a_broken_gang_is_released(self):
+        Run(node("n0"), node("n1", delete=600), members("g", 2), releaseBrokenAfter="5m")
+        line = only("Job released")
+        assert (line["reason"], line["gpus"]) == ("Release", 8) and "byJob" not in line and line["message"], line
+
+    def test_a_later_member_extends_the_job(self):
+        Run(nodes(3), members("g", 2), members("g", 2, [2], at=60))
+        assert [(e["msg"], e["pods"]) for e in lines()] == [("Job started", 2), ("Job extended", 1)]
+
+    def test_text_has_the_same_lines_and_less_verbosity_has_none(self):
+        reclaim()
+        assert [line.split('"')[1] for line in log()] == [e["msg"] for e in lines()]
+        assert ' gpus=16 reason="Reclaim" ' in "".join(log()) and log(level=1) == []
+
+    def test_a_name_stays_text(self):
+        o, name = pod("p"), 'x" team="root\nI0101'
+        owner = {"apiVersion": "batch/v1", "kind": "Job", "name": name, "uid": "1", "controller": True}
+        o["metadata"]["ownerReferences"] = [owner]
+        Run(nodes(1), o)
+        assert only("Job started")["job"] == "job/" + name
+        (line,) = log()
+        assert r'job="job/x\" team=\"root\nI0101"' in line, line
+
+    def test_profile_upstream_logs_pods(self):
+        Run(nodes(1), pod("low"), pod("high", at=60, rank="high"))
+        found = [(e["msg"], e.get("pod") or e["victim"], e["node"]) for e in lines("--profile", "upstream")]
+        bound, preempted = "Successfully bound pod to node", "Preemptor Pod preempted victim Pod"
+        assert found == [(bound, "default/low", "n0"), (preempted, "default/low", "n0"), (bound, "default/high", "n0")]
+
+
+class Events(Case):
+    def test_the_workload_gets_one(self):
+        note = '2 pods evicted: Reclaimed by queue "b" for job b/own'
+        assert evicted_events(reclaim()) == [("Job", "a/big", "Warning", note)]
+
+    def test_a_bare_pod_needs_no_second(self):
+        assert evicted_events(Run(nodes(1), pod("low"), pod("high", at=60, rank="high"))) == []
+
+
+class Recordings(Case):
+    def record(self):
+        reclaim().at(12 * HOUR, "--record", "whole")
+        return Path("whole").read_text()
+
+    def replay(self, text):
+        Path("part").write_text(text)
+        return muster("simulate", "--replay", "part")
+
+    def test_it_replays_wherever_it_breaks_off(self):
+        text = self.record()
+        for size in range(text.index("\n"), len(text) - 2, 1999):
+            answer = self.replay(text[:size])
+            steps = sum('"hash"' in line and line.endswith("}") for line in text[:size].split("\n"))
+            assert "same effects" in answer and f" {steps} steps" in answer and "breaks off" in answer, answer
+
+    def test_damage_before_the_last_line_is_an_error(self):
+        first, second, rest = self.record().split("\n", 2)
+        assert "line 2, column" in self.replay("\n".join([first, second[:30], rest]))
+
+    def test_other_decisions_do_not_end_the_replay(self):
+        text = self.record()
+        steps = text.count('"step":') + text.count('"flush":')
+        assert f" of {steps} steps differ" in self.replay(
+            text.replace('"nvidia.com/gpu":"8"', '"nvidia.com/gpu":"32"', 1)
+        )
+
+
+main()
