@@ -43,7 +43,7 @@ nav:
   - guide/switch.md
   - repository/examples/README.md
 - Reference:
-  - Lists: [arguments.md, labels.md, metrics.md, plugins.md]
+  - Lists: [arguments.md, labels.md, metrics.md, alerts.md, plugins.md]
   - Gangs: [inferred-gangs.md, operators.md, adapters.md, gang-health.md, restarts.md]
   - Placement: [packing.md, topology.md, devices.md, cel.md, extenders.md]
   - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md, scale-up.md]

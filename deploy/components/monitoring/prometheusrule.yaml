@@ -15,6 +15,7 @@ spec:
       annotations:
         summary: No muster instance can be scraped
         description: New pods stay pending. Check the pods of Deployment muster in kube-system.
+        runbook: docs/alerts.md#no-scheduler-runs
     - alert: MusterNoLeader
       expr: max(leader_election_master_status{job="muster-metrics"}) == 0
       for: 2m
@@ -22,6 +23,7 @@ spec:
       annotations:
         summary: No muster instance holds the Lease
         description: Check /readyz and the holder of the Lease. If kube-scheduler holds it, restart kube-scheduler.
+        runbook: docs/alerts.md#no-scheduler-runs
     - alert: MusterNotScheduling
       expr: >-
         sum(scheduler_pending_pods{job="muster-metrics", queue="active"}
@@ -32,6 +34,7 @@ spec:
       annotations:
         summary: Pods are queued but the leader makes no attempts
         description: Check the leader's /readyz, and its log for failing lists or writes.
+        runbook: docs/alerts.md#the-scheduler-fails
     - alert: MusterErrors
       expr: >-
         sum(rate(scheduler_schedule_attempts_total{job="muster-metrics", result="error"}[10m]))
@@ -41,6 +44,7 @@ spec:
       annotations:
         summary: Over 5% of scheduling attempts end in an error
         description: The log and the PodScheduled conditions with reason SchedulerError give the cause.
+        runbook: docs/alerts.md#the-scheduler-fails
     - alert: MusterResourceUnreadable
       expr: max by (resource) (muster_resource_unavailable{job="muster-metrics", reason!="NotServed"}) > 0
       for: 10m
@@ -48,6 +52,7 @@ spec:
       annotations:
         summary: muster cannot list a resource, and holds the pods that need it
         description: Run `muster preflight`, and apply the RBAC rules of this release.
+        runbook: docs/alerts.md#the-scheduler-fails
     - alert: MusterQueuesInvalid
       expr: >-
         min(muster_queues_valid{job="muster-metrics"}
@@ -57,6 +62,7 @@ spec:
       annotations:
         summary: The team queues are invalid or missing, so an older version applies or jobs are held
         description: Run `kubectl muster top queues` to see the error.
+        runbook: docs/alerts.md#the-queues-are-invalid
     - alert: MusterGangPartiallyBound
       expr: >-
         sum(muster_gangs_partly_bound{job="muster-metrics"}
@@ -65,7 +71,8 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: A gang holds nodes with fewer than minCount members
-        description: Find it with `kubectl muster status`, and check the events of its PodGroup.
+        description: Find it with `kubectl muster status -A`.
+        runbook: docs/alerts.md#a-gang-is-incomplete
     - alert: MusterGangUnhealthy
       expr: >-
         sum(muster_gangs{job="muster-metrics", health=~"Broken|NotReady"}
@@ -75,6 +82,31 @@ spec:
       annotations:
         summary: A running gang has too few live or ready members
         description: Find it with `kubectl muster status -A`. Replace its lost members, or delete the job to free its nodes.
+        runbook: docs/alerts.md#a-gang-is-incomplete
+    - alert: MusterTeamBelowGuarantee
+      expr: >-
+        max by (queue) (muster_longest_wait_seconds{job="muster-metrics", guaranteed="true"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: A team has had a job waiting within its guarantee for 30 minutes
+        description: Run `kubectl muster explain -A`, and look for the jobs of this alert's queue.
+        runbook: docs/alerts.md#a-team-waits-below-its-guarantee
+    - alert: MusterIdleWhileJobsWait
+      expr: >-
+        sum(muster_free_accelerators{job="muster-metrics"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0)
+        > 0.2 * sum(muster_accelerators{job="muster-metrics"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0)
+        and sum(muster_waiting_accelerators{job="muster-metrics"}
+        unless on (instance) leader_election_master_status{job="muster-metrics"} == 0) > 0
+      for: 1h
+      labels: {severity: warning}
+      annotations:
+        summary: Over 20% of the accelerators have been free for an hour while jobs wait for some
+        description: Run `kubectl muster top nodes` to see why they are free.
+        runbook: docs/alerts.md#gpus-are-idle-while-jobs-wait
     - alert: MusterGangsPending
       expr: >-
         sum(scheduler_queued_entities{job="muster-metrics", type="podgroup", queue=~"active|backoff|unschedulable"}
@@ -83,7 +115,8 @@ spec:
       labels: {severity: info}
       annotations:
         summary: Pod groups have been pending for an hour
-        description: Run `kubectl muster explain podgroup/NAME` to see what each one lacks.
+        description: Run `kubectl muster explain -A` to see what each one lacks.
+        runbook: docs/alerts.md#jobs-wait-long
     - alert: MusterSlowGroupAttempts
       expr: >-
         histogram_quantile(0.99, sum by (le) (rate(
@@ -93,6 +126,7 @@ spec:
       annotations:
         summary: The P99 of pod group attempts exceeds 1 s
         description: Other pods wait during these attempts. Check for CPU throttling and very large pending groups.
+        runbook: docs/alerts.md#scheduling-is-slow
     - alert: MusterFailedAttemptStorm
       expr: >-
         sum(rate(scheduler_podgroup_schedule_attempts_total{job="muster-metrics", result=~"unschedulable|error"}[5m]))
@@ -102,6 +136,7 @@ spec:
       annotations:
         summary: Over 10 pod group attempts per second fail, and few succeed
         description: scheduler_queue_incoming_entities_total shows which event requeues the groups.
+        runbook: docs/alerts.md#scheduling-is-slow
     - alert: MusterSlowBinding
       expr: >-
         histogram_quantile(0.99, sum by (le) (rate(
@@ -111,6 +146,7 @@ spec:
       annotations:
         summary: The P99 of bindings exceeds 0.2 s, the last bucket
         description: Check API server latency, API Priority and Fairness, and clientConnection.qps.
+        runbook: docs/alerts.md#scheduling-is-slow
     - alert: MusterBindingThroughputLow
       expr: >-
         (sum(rate(scheduler_schedule_attempts_total{job="muster-metrics", result="scheduled"}[30m])) or vector(0))
@@ -123,9 +159,14 @@ spec:
       annotations:
         summary: The binding rate is under half of yesterday's despite a backlog
         description: Check API server latency, admission webhooks and the duration of scheduling attempts.
+        runbook: docs/alerts.md#scheduling-is-slow
     - alert: MusterPreemptsALot
-      expr: sum(increase(scheduler_workload_preemption_victims_sum{job="muster-metrics"}[1h])) > 100
+      expr: >-
+        sum(increase(scheduler_workload_preemption_victims_sum{job="muster-metrics"}[1h])) > 100
+        unless sum(increase(scheduler_workload_preemption_victims_sum{job="muster-metrics"}[1h]))
+        <= max(scheduler_cache_size{job="muster-metrics", type="nodes"})
       labels: {severity: warning}
       annotations:
-        summary: Pod groups preempted over 100 pods in an hour
+        summary: Pod groups preempted over 100 pods in an hour, and more pods than there are nodes
         description: There may be too many priority levels, or too little capacity.
+        runbook: docs/alerts.md#many-jobs-are-evicted
