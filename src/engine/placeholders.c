@@ -181,11 +181,13 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
         return false;
     const uint32_t model = real_member(c, group);
     MST_AUTO(mst_map) missing = { 0 }; /* name -> index into `expected` */
-    bool changed = false, claims = false;
+    bool changed = false, overdue = false, claims = false;
     /* Those that were made before a member had its claims are made again. */
     const bool renew = mst_map_delete(&engine->placeholders->await_claims, MST_KEY(group));
-    for (uint32_t i = 0; i < n; i++)
+    for (uint32_t i = 0; i < n; i++) {
         changed |= expected[i].changed;
+        overdue |= expected[i].overdue;
+    }
     for (uint32_t i = 0; i < n && model != MST_ROW_NONE && c->groups.v[group].known; i++)
         for (uint32_t k = 0; k < expected[i].count; k++)
             mst_map_set(&missing,
@@ -195,7 +197,8 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
     for (uint32_t pod = c->groups.v[group].first_pod, next; pod != MST_ROW_NONE; pod = next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         next = p->group_next;
-        const bool outdated = p->priority != c->groups.v[group].priority || (renew && !p->assumed);
+        const bool outdated =
+            p->priority != c->groups.v[group].priority || (p->assumed ? overdue : renew);
         if (!p->placeholder ||
             (!changed && !p->lost && !outdated && mst_map_delete(&missing, p->name)))
             continue;

@@ -141,6 +141,33 @@ static void test_a_hard_gang_never_starts_without_placeholders(struct mst_test *
     host_free(h);
 }
 
+#define SPARE                                                                                      \
+    "labels: {applicationId: g}, annotations: {yunikorn.apache.org/task-group-name: w, "           \
+    "yunikorn.apache.org/schedulingPolicyParameters: 'gangSchedulingStyle=Hard', "                 \
+    "yunikorn.apache.org/task-groups: '[" TASK("d", "1") ", " TASK("w", "0") "]'}"
+
+static void test_placeholders_keep_no_node_without_a_pod(struct mst_test *t)
+{
+    struct host *h = foreign_cluster_with(1, "placeholders: Always");
+    foreign_pods(h, "w", SPARE, "nodeSelector: {a: b}");
+    t_str(t, foreign_after(h, 1), "");
+    foreign_pods(h, "n", "", "");
+    t_str(t, foreign_after(h, 1), "n");
+    host_free(h);
+}
+
+static void test_overdue_placeholders_leave_their_nodes(struct mst_test *t)
+{
+    struct host *h = foreign_cluster_with(2, "placeholders: Always");
+    foreign_pods(h, "v", SPARE, "");
+    t_str(t, foreign_after(h, 1), "v");
+    foreign_pods(h, "w", SPARE, "nodeSelector: {a: b}");
+    host_remove(h, MST_KIND_POD, "v");
+    foreign_pods(h, "mn", "", "");
+    t_str(t, foreign_after(h, 1000), "mn");
+    host_free(h);
+}
+
 static void test_the_total_is_limited_and_shared(struct mst_test *t)
 {
     struct host *h = foreign_cluster_with(99, WITHIN ", maxPlaceholders: 12");
@@ -324,7 +351,8 @@ static void test_a_standby_keeps_no_events(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_placeholders_need_consent),
+MST_TEST_MAIN(T(test_placeholders_need_consent), T(test_placeholders_keep_no_node_without_a_pod),
+              T(test_overdue_placeholders_leave_their_nodes),
               T(test_placeholders_beyond_the_quota_hold_their_gang),
               T(test_unreadable_quotas_hold_only_gangs_with_placeholders),
               T(test_placeholders_give_way_to_pods_of_their_namespace),

@@ -83,6 +83,7 @@ struct mst_expected_pods {
     const struct mst_object *pod;
     uint32_t count;
     bool changed; /* placeholders that exist are of another pod */
+    bool overdue; /* Their time is up, so they may be tried, but keep no node. */
 
     /* Only the adapters use the rest. */
     bool keeps_minimum; /* Their group needs them even if they get no placeholders. */

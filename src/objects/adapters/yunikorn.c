@@ -118,8 +118,9 @@ static bool count_task_group(struct mst_layout *l, const struct mst_value *entry
     l->parts.v[0].min += expects || !app->started ? min : MST_MIN(count, min);
     const struct mst_object *pod = expects ? template_of(l, entry, app->first) : NULL;
     if (pod)
-        l->expected.v[l->expected.n++] =
-            (struct mst_expected_pods){ .pod = pod, .count = (uint32_t)(min - count) };
+        l->expected.v[l->expected.n++] = (struct mst_expected_pods){
+            .pod = pod, .count = (uint32_t)(min - count), .overdue = app->expired
+        };
     return count > min;
 }
 
@@ -130,6 +131,11 @@ static void add_task_groups(struct mst_layout *l, const struct mst_value *list,
     l->expected.v = MST_NEW_N(l->arena, struct mst_expected_pods, list->n);
     MST_EACH_ELEMENT (entry, list)
         surplus |= count_task_group(l, entry, app);
+    int64_t placeholders = 0;
+    MST_EACH_ITEM (expected, l->expected)
+        placeholders += expected->count;
+    if (placeholders && !app->started) /* Without a real pod, they would keep nodes for nothing. */
+        l->parts.v[0].min = MST_MAX(l->parts.v[0].min, placeholders + 1);
     /* Only a surplus could take the place of another task group's pods. */
     if (!surplus || l->expected.n || list->n == 1)
         return;
