@@ -174,7 +174,8 @@ def alert_series(env):
         raise Skip("includes muster's own metrics")
     env.namespace()
     with open(os.path.join(env.root, "tests", "alerts", "series.json")) as f:
-        wanted = set(json.load(f).values()) - {"muster_queues_valid"}  # needs queues; see test_metrics_queues
+        # The others need queues or GPUs; see test_night.
+        wanted = {line for key, line in json.load(f).items() if key not in ("queues_valid", "cards", "reserved")}
     proxy = FaultProxy(env.plane, lambda method, path:
                        {"status": 403} if path.endswith("/denied/binding") or path.startswith("/api/v1/services")
                        else None)

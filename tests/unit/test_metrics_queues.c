@@ -3,7 +3,9 @@
  */
 #include "metrics/metrics_queues.h"
 
+#include "base/time_text.h"
 #include "daemon/serving.h"
+#include "metrics/metrics_jobs.h"
 #include "metrics_helper.h"
 
 #define CONFIG                                                                                     \
@@ -63,7 +65,7 @@ static void test_amounts_follow_the_document(struct mst_test *t)
     set_queues(&w, "[{name: a, namespaces: [default]}]");
     has(t, &w, "\nmuster_queues_valid 1\n");
     has(t, &w, "\nmuster_queue_usage{queue=\"a\",resource=\"cpu\"} 3\n");
-    t_ok(t, !strstr(w.text.p, "queue=\"b\""));
+    t_ok(t, !strstr(w.text.p, "muster_queue_pending_jobs{queue=\"b\""));
     stop(&w);
 }
 
@@ -127,7 +129,7 @@ static void test_absent_without_queues(struct mst_test *t)
 
 static void test_series_are_bounded(struct mst_test *t)
 {
-    enum { QUEUES = 4000, SERIES_EACH = 7 };
+    enum { QUEUES = 4000, SERIES_EACH = 8 };
     MST_AUTO(mst_arena) arena = { 0 };
     struct world w = { 0 };
     const struct mst_team leaf = { .leaf = true, .depth = 1 };
@@ -147,7 +149,7 @@ static void test_series_are_bounded(struct mst_test *t)
         labelled += w.text.p[i] == '{';
     mst_buf_char(&w.text, '\0');
     t_ok(t, labelled == MST_QUEUE_SERIES_MAX / SERIES_EACH * SERIES_EACH);
-    has(t, &w, "\nmuster_queues_omitted 429\n");
+    has(t, &w, "\nmuster_queues_omitted 875\n");
     mst_buf_done(&w.text);
 }
 
@@ -211,6 +213,82 @@ static void test_amounts_of_a_pool(struct mst_test *t)
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_amounts_of_a_pool), T(test_amounts_follow_the_document), T(test_gpu_seconds),
+static void test_plain_resource_beside_pools(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, CONFIG);
+    host_start(w.h);
+    host_node(w.h, "n1", "cpu: 8, " AMD ": 8", "");
+    host_apply(w.h, "{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: "
+                    "{containers: [{name: c, image: i, resources: {limits: {" AMD ": 4}}}]}}");
+    set_queues(&w, "[{name: a, guarantee: {" AMD "@: 2}, namespaces: [default]}]");
+    has(t, &w, "\nmuster_queue_usage{queue=\"a\",resource=\"" AMD "\"} 4\n");
+    stop(&w);
+}
+
+#define LONGEST(guaranteed, queue, value)                                                          \
+    "\nmuster_longest_wait_seconds{guaranteed=\"" guaranteed "\",queue=\"" queue "\"} " value "\n"
+
+static void add_gpu_pod(struct world *w, const char *name, const char *queue, int gpus)
+{
+    MST_AUTO(mst_buf) created = { 0 };
+    mst_time_print(w->h->now / HOST_SECOND, 0, &created);
+    host_apply(w->h, mst_arena_printf(&w->h->arena,
+                                      "{apiVersion: v1, kind: Pod, metadata: {name: %s, namespace: "
+                                      "default, creationTimestamp: '%.*s', labels: "
+                                      "{scheduling.muster/queue: %s}}, spec: {containers: [{name: "
+                                      "c, image: i, resources: {limits: {" AMD ": %d}}}]}}",
+                                      name, MST_ARG(created), queue, gpus)
+                         .p);
+    host_run(w->h);
+}
+
+static void test_waits_and_evictions(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, CONFIG);
+    host_start(w.h);
+    host_node(w.h, "n1", "cpu: 8, " AMD ": 8", "");
+    set_queues(&w, "[{name: a, minRuntime: 10m, namespaces: [default]}, {name: b, guarantee: {" AMD
+                   ": 8}, namespaces: [default]}]");
+    has(t, &w, "\nmuster_job_evictions_total{queue=\"a\",reason=\"Reclaim\"} 0\n");
+    add_gpu_pod(&w, "borrows", "a", 8);
+    add_gpu_pod(&w, "claims", "b", 8);
+    add_gpu_pod(&w, "waits", "a", 2);
+    scrape_after(&w, 100);
+    has(t, &w, LONGEST("true", "b", "100"));
+    has(t, &w, LONGEST("true", "a", "0"));
+    has(t, &w, LONGEST("false", "a", "100"));
+    has(t, &w, "\nmuster_waiting_accelerators{queue=\"a\"} 2\n");
+    host_wait(w.h, 600);
+    print(&w);
+    has(t, &w, "\nmuster_job_evictions_total{queue=\"a\",reason=\"Reclaim\"} 1\n");
+    stop(&w);
+}
+
+static void test_job_series_are_bounded(struct mst_test *t)
+{
+    struct world w;
+    MST_AUTO(mst_buf) list = { 0 };
+    metrics_world_init(&w, false, CONFIG);
+    host_start(w.h);
+    for (int i = 0; i < 2 * MST_JOB_METRICS_QUEUES_MAX; i++)
+        mst_buf_printf(&list, "%s{name: q%d}", i ? ", " : "[", i);
+    mst_buf_printf(&list, "]%c", 0);
+    set_queues(&w, list.p);
+    int series = 0;
+    for (const char *at = w.text.p; (at = strstr(at + 1, "\nmuster_waiting_accelerators{"));)
+        series++;
+    t_ok(t, series == MST_JOB_METRICS_QUEUES_MAX + 1);
+    has(t, &w, LONGEST("false", "(other)", "0"));
+    set_queues(&w, "[{name: later}]");
+    has(t, &w, LONGEST("false", "later", "0"));
+    t_ok(t, !strstr(w.text.p, "(other)"));
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_plain_resource_beside_pools), T(test_waits_and_evictions),
+              T(test_job_series_are_bounded), T(test_amounts_of_a_pool),
+              T(test_amounts_follow_the_document), T(test_gpu_seconds),
               T(test_absent_without_queues), T(test_series_are_bounded),
               T(test_scheduler_explains_a_limit), T(test_scheduler_awaits_no_pod_on_a_deleted_node))

@@ -120,6 +120,18 @@ static void add_pod(struct mst_job_metrics *m, struct mst_engine *engine, uint32
             MST_MAX(all[index].longest_s[guaranteed], now_s - created_s);
 }
 
+/* Once deleted queues fill a fifth of the labels, all counts begin anew. */
+static void forget_deleted(struct mst_job_metrics *m, const struct mst_share_report *report)
+{
+    uint32_t deleted = mst_map_count(&m->queues);
+    MST_EACH_ITEM (q, report->queues)
+        deleted -= q->name.n && mst_map_has(&m->queues, q->name);
+    if (!report->queues.n || deleted < MST_JOB_METRICS_QUEUES_MAX / 5)
+        return;
+    mst_metrics_reset(m->counted);
+    mst_map_clear(&m->queues);
+}
+
 void mst_job_metrics_print(struct mst_job_metrics *m, struct mst_engine *engine, int64_t now_ns,
                            struct mst_buf *out)
 {
@@ -128,6 +140,7 @@ void mst_job_metrics_print(struct mst_job_metrics *m, struct mst_engine *engine,
     uint64_t index;
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_share_report report = mst_share_report(engine, &arena);
+    forget_deleted(m, &report);
     MST_EACH_ITEM (q, report.queues)
         if (q->team->leaf && q->name.n)
             (void)label_of(m, q->name, &index);
