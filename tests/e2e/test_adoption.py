@@ -91,7 +91,7 @@ def adoption_by_label(env):
         job(env, "new", 2, "3", "true")
         procs.until("the gang is refused", 60,
                     lambda: all(condition(p, "PodScheduled")[1] == "Unschedulable" for p in env.pods("new")))
-        assert "becomes a gang" in findings(env, "gangs")[f"Job {env.ns}/new"]
+        assert "is a gang by its annotation" in findings(env, "gangs")[f"Job {env.ns}/new"]
         with charts.dedicated(env, ["node-1"], *LABELS):
             env.wait_bound(2, "new")
         assert {p["spec"]["nodeName"] for p in env.pods("new")} == {"node-0", "node-1"}

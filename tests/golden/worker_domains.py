@@ -277,5 +277,17 @@ class Random(Case):
             assert all(group == group[0] * 2 for group in groups), (seed, pools)
 
 
+class Causes(Case):
+    def test_a_pool_that_the_job_may_not_use_is_not_the_cause(self):
+        for other in "a", "z":  # The pool of CPUs comes first or last.
+            waiting = keyed(job(2, GPU, "late", 5))
+            objects = [node(other), node("g0", GPU), node("g1", GPU), job(2, GPU, "first", 0), waiting]
+            waiting["spec"]["template"]["spec"]["nodeSelector"] = {POOL: "g"}
+            Path("in.yaml").write_text("\n---\n".join(map(json.dumps, objects)))
+            text = muster("simulate", "-f", "in.yaml", "--until", "1m", "--explain")
+            assert "unknown" not in text and "selector" not in text.partition("remedy")[0], text
+            assert f"not enough free {GPU}" in text and "nearest  g is" in text, text
+
+
 if __name__ == "__main__":
     main()

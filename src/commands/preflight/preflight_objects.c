@@ -303,6 +303,12 @@ static void inspect_owner(struct inspection *in, mst_kind kind, const struct mst
                                ": \"false\" or gangEvidence is false",
                                gang.evidence),
             MST_STR_NONE);
+    else if (mst_value_get(mst_value_at(workload, "metadata.annotations"), MST_ANN_GANG))
+        MST_PREFLIGHT_ADD(
+            p, OK, "gangs", in->object,
+            MST_PREFLIGHT_TEXT(p, "is a gang by its annotation: %lld pods start together",
+                               (long long)pods),
+            MST_STR_NONE);
     else
         MST_PREFLIGHT_ADD(
             p, OK, "gangs", in->object,

@@ -24,6 +24,7 @@ struct run {
     int64_t apart_floor; /* A wider level offers this, so no domain with less is tried. */
     const struct mst_compact *compact;   /* It is NULL for the group's own levels. */
     const struct mst_group_try *failure; /* the one to report */
+    bool barred;                         /* See is_barred; it is of that failure. */
     uint64_t slots;                      /* plugins that rejected a member in any domain */
 };
 
@@ -151,6 +152,20 @@ static void place_directly(const struct mst_placer *placer, struct mst_group_try
     mst_mark_halt(marks, MST_PART_PLACEMENT);
 }
 
+/* Returns whether a member is barred from the whole domain, as a GPU pod is from a rack of CPUs. */
+static bool is_barred(const struct mst_group_try *t, const struct mst_nodes *nodes)
+{
+    const struct mst_member *m = t->members, *end = t->members + t->member_count;
+    while (m < end && m->state != MST_MEMBER_REJECTED)
+        m++;
+    if (m == end || !m->pick.verdict || t->placed || !t->fw->view.behaviour.report_nearest_domain)
+        return false;
+    for (uint32_t i = 0; i < mst_node_set_size(m->nodes, nodes); i++)
+        if (!mst_verdict_excludes(t->fw, m->pick.verdict[i]))
+            return false;
+    return true;
+}
+
 static void remember(struct run *r, struct mst_domain_candidate *c)
 {
     const struct mst_group_try *t = r->t;
@@ -158,10 +173,13 @@ static void remember(struct run *r, struct mst_domain_candidate *c)
     for (uint32_t i = 0; i < t->member_count; i++)
         if (t->members[i].state == MST_MEMBER_REJECTED)
             r->slots |= t->members[i].pick.slots | t->members[i].other_slots;
-    if (t->code == MST_SUCCESS)
+    if (t->code == MST_SUCCESS) {
         c->result = save_result(r);
-    else if (!r->failure || (nearest && t->placed > r->failure->placed))
+    } else if (!r->failure || (nearest && t->placed > r->failure->placed) ||
+               (r->barred && !is_barred(t, &r->placer->cluster->nodes))) {
         r->failure = save_result(r);
+        r->barred = is_barred(t, &r->placer->cluster->nodes);
+    }
 }
 
 /* A queue's limit rejects a member in every domain alike. */
@@ -339,7 +357,7 @@ static int64_t pods_needed(const struct mst_cluster *cluster, const struct mst_g
     return sum;
 }
 
-/* Tries the remaining domains. Of those that are too small only the largest, for the message. */
+/* Tries the remaining domains. Of those that are too small only the largest, or one that is not barred, for the message. */
 static bool try_rest(struct run *r)
 {
     const bool prune = r->t->fw->view.behaviour.report_nearest_domain && !r->scope.keep_going;
@@ -350,7 +368,8 @@ static bool try_rest(struct run *r)
             largest = &r->candidates[i];
     for (uint32_t i = 0; i < r->placements.n; i++) {
         struct mst_domain_candidate *c = &r->candidates[i];
-        if (!c->tried && (c->bound >= needed || c == largest) && attempt(r, c, KEEP_NONE))
+        if (!c->tried && (c->bound >= needed || c == largest || r->barred) &&
+            attempt(r, c, KEEP_NONE))
             return true;
     }
     return false;
