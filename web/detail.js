@@ -55,7 +55,7 @@ function explanationParts(view, gang, { text, cause, data }) {
   /** @type {Node[]} */
   const parts = [el("h3", "", cause.failure ? "What has failed"
     : gang.depth ? `Why its tree, ${root?.label}, is pending` : cause.deliberate ? "Why it does not run" : "Why it is pending"),
-    el("div", "cause", cause.text, cause.forecast ? forecastLine(cause.forecast) : ""), ...nearestParts(view)];
+    el("div", "cause", ...causeParts(cause)), ...nearestParts(view)];
   const evidence = data.facts?.evidence ?? [];
   if (evidence.length) parts.push(el("h3", "", "Evidence"), el("ul", "", ...evidence.map((line) => el("li", "", line))));
   if (data.advice) parts.push(el("h3", "", fixes.length ? "First" : "What would help"), el("p", "advice", data.advice));

@@ -34,7 +34,7 @@ function filterGangs(gangs) {
   /** @param {Gang} gang */
   const matches = (gang) => {
     const text = [`${gang.namespace}/${gang.name}`, gang.label, stateLabel(gang).textContent, gang.health,
-      isPending(gang) ? `pending ${gang.cause?.text ?? gang.message ?? ""}` : ""].join(" ").toLowerCase();
+      isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : ""].join(" ").toLowerCase();
     return (!namespace || gang.namespace === namespace) && words.every((word) =>
       text.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
   };
@@ -51,15 +51,20 @@ function nameButton({ depth, label }) {
 
 /** What muster would do, marked so that it is not taken for the state of the cluster. @param {string} text */
 function forecastLine(text) {
-  return el("div", "forecast", el("b", "", "Forecast"), " ", text);
+  return Object.assign(el("div", "forecast", el("b", "", "Forecast"), " ", text), { title: text });
+}
+
+/** The short cause comes first, and a scheduler's own long message last. @param {Partial<Cause> & {text: string}} cause */
+function causeParts({ summary, text, forecast, stored }) {
+  const details = [Object.assign(el("div", "reason", text), { title: text }), forecast ? forecastLine(forecast) : ""];
+  const plain = summary && !text.startsWith(summary) ? el("div", "plain", summary) : "";
+  return [plain, ...(stored ? details.reverse() : details)];
 }
 
 /** @param {Gang} gang */
 function causeCell(gang) {
   const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
-  if (!text) return undefined;
-  const forecast = gang.cause?.forecast;
-  return el("div", "", Object.assign(el("div", "reason", text), { title: text }), forecast ? forecastLine(forecast) : "");
+  return text ? el("div", "", ...causeParts({ ...gang.cause, text })) : undefined;
 }
 
 /** @param {Domains} domains */
@@ -85,7 +90,7 @@ function columnsOf(model) {
   const duration = (/** @type {number | undefined} */ ms) => (ms === undefined ? undefined : formatDuration(ms));
   return [
     { title: "Job", className: "name", cell: nameButton },
-    { title: "Namespace", className: "wide", cell: ({ namespace }) => namespace },
+    { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => namespace },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide",
       cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },

@@ -49,7 +49,8 @@
  * @property {string} notes
  * @property {number} now Unix time of the state
  * @property {number} end length of the simulation
- * @property {{name: string, cordoned: boolean, fault?: string}[]} nodes
+ * @property {{name: string, cordoned: boolean, fault?: string, kept?: "reserved" | "held" | "closing", lost?: number,
+ *   notes?: string}[]} nodes at the end; `notes` are those of `muster top nodes`
  * @property {Level[]} levels
  * @property {Resource[]} resources
  * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues, waiting?: Waiting[],

@@ -2,12 +2,14 @@
 
 /** The map takes the first style with which it needs no scrolling. Cells are in pixels. */
 const MAP_STYLES = [
-  { cell: 18, captions: true }, { cell: 14, captions: true }, { cell: 10, captions: true },
-  { cell: 14, captions: false }, { cell: 10, captions: false }, { cell: 5, captions: false },
+  ...[128, 104, 84, 64, 52, 44, 36, 30, 26, 22, 18, 14, 10].map((cell) => ({ cell, captions: true })),
+  ...[14, 12, 10, 8, 5].map((cell) => ({ cell, captions: false })),
 ];
+/** Larger cells only fill a low panel, and from the second size on they have room for a name. */
+const USUAL_CELL = 18;
+const NAMED_CELL = 64;
 /** More than this fit on no screen, so the style is not tried. */
 const CAPTIONS_MAX = 120;
-const MAP_PIXELS_MAX = 400000;
 /** The kinds of remedies that name occupied nodes. */
 const FREEING = ["waitForJobs", "freeResource"];
 /** Label keys that usually name topology levels, narrowest first. */
@@ -59,13 +61,14 @@ function splitNodes(nodes, level) {
   return [...parts].sort(([a], [b]) => compareNames(a, b));
 }
 
-/** @param {[string, number[]]} domain */
-function domainBox([name, nodes]) {
+/** @param {Model} model @param {[string, number[]]} domain */
+function domainBox(model, [name, nodes]) {
   const use = el("span", "dim");
   const grid = el("div", "cells");
   const cells = nodes.map((node) => {
     const element = grid.appendChild(el("i", ""));
     element.dataset.node = String(node);
+    element.dataset.name = model.nodes[node].name;
     return { node, element };
   });
   domains.push({ use, cells });
@@ -80,7 +83,7 @@ function buildMap(model) {
   domains = [];
   const boxes = splitNodes(all, outer).map(([name, nodes]) => el("div", "",
     outer ? el("b", "caption", name) : "",
-    el("div", "domains", ...splitNodes(nodes, level).map(domainBox))));
+    el("div", "domains", ...splitNodes(nodes, level).map((domain) => domainBox(model, domain)))));
   byId("map").replaceChildren(...boxes, all.length ? "" : el("p", "dim", "No nodes."));
   fitMap(model);
 }
@@ -88,11 +91,14 @@ function buildMap(model) {
 /** @param {Model} model */
 function fitMap({ nodes }) {
   const map = byId("map");
+  const pixels = (map.clientWidth * innerHeight) / 2;
   const styles = MAP_STYLES.filter(({ cell, captions }, i) => i === MAP_STYLES.length - 1 ||
-    (nodes.length * (cell + 2) ** 2 <= MAP_PIXELS_MAX && (!captions || domains.length <= CAPTIONS_MAX)));
+    (nodes.length * (cell + 2) ** 2 <= pixels && (!captions || domains.length <= CAPTIONS_MAX)));
   for (const style of styles) {
     map.style.setProperty("--cell", `${style.cell}px`);
     map.classList.toggle("overview", !style.captions);
+    map.classList.toggle("roomy", style.cell > USUAL_CELL);
+    map.classList.toggle("named", style.cell >= NAMED_CELL);
     if (style === styles.at(-1) || map.scrollHeight <= map.clientHeight) break;
   }
 }
@@ -127,9 +133,10 @@ function paintMap(view) {
     const sum = { used: 0, capacity: 0 };
     for (const { node, element } of cells) {
       const { used, capacity } = useAt(resource.byNode[node], time);
-      const { name, cordoned, fault } = model.nodes[node];
+      const { name, cordoned, fault, kept, lost } = model.nodes[node];
+      const mark = fault ? "unhealthy" : cordoned ? "cordoned" : time === model.end && kept;
       const shade = !capacity ? "absent" : `use${used >= capacity ? 4 : Math.ceil((3 * used) / capacity)}`;
-      const className = shade + (fault ? " unhealthy" : cordoned ? " cordoned" : "") +
+      const className = shade + (mark ? ` ${mark}` : "") + (lost && time === model.end ? " lost" : "") +
         (members.has(name) ? " member" : wanted.has(name) ? " wanted" : "");
       if (element.className !== className) element.className = className;
       sum.used += used;
@@ -147,8 +154,9 @@ function describeNode({ model, time }, node) {
   });
   const level = chosenLevel(model);
   const domain = level?.values[level.byNode[node]];
-  const { name, cordoned, fault } = model.nodes[node];
-  return [name + (domain ? ` in ${domain}` : ""), fault, cordoned && "cordoned", ...lines].filter(Boolean).join("\n");
+  const { name, cordoned, fault, notes } = model.nodes[node];
+  const why = time === model.end && notes ? notes.split("; ") : [fault, cordoned && "cordoned"];
+  return [name + (domain ? ` in ${domain}` : ""), ...why, ...lines].filter(Boolean).join("\n");
 }
 
 /** Scrolls the map, but not the page, to the selected gang. */

@@ -22,12 +22,12 @@ function meanPercent(series, end) {
   return sum.capacity ? Number((100n * sum.used) / sum.capacity) : 0;
 }
 
-/** Healthy, uncordoned nodes that have the resource, with none of it requested. @param {Model} model */
+/** Unmarked nodes that have the resource, with none of it requested. @param {Model} model */
 function wholeFreeNodes(model) {
   const { byNode } = chosenResource(model);
-  return model.nodes.filter(({ cordoned, fault }, node) => {
+  return model.nodes.filter(({ cordoned, fault, kept, lost }, node) => {
     const { used, capacity } = useAt(byNode[node], model.end);
-    return capacity && !used && !cordoned && !fault;
+    return capacity && !used && !cordoned && !fault && !kept && !lost;
   }).length;
 }
 
@@ -45,7 +45,7 @@ function renderSummary({ model, gangs }) {
     ["Longest wait", longest],
     ["Pending at the end", pending],
   ] : [
-    ["Unhealthy", formatNumber(model.nodes.filter(({ fault }) => fault).length)],
+    ["Unhealthy", formatNumber(model.nodes.filter(({ fault, lost }) => fault || lost).length)],
     ["Whole nodes free", formatNumber(wholeFreeNodes(model))],
     [`${unitName(name)} in use`, formatUse(name, used, capacity)],
     ["Jobs", formatNumber(roots.length)],
@@ -69,13 +69,16 @@ function renderCauses(gangs) {
   update(byId("causes"), causes.map(([cause, { length }]) => numberRow(cause, [formatNumber(length)])));
 }
 
-/** Amounts include pods without a group. @param {View} view */
+/** Amounts include pods without a group. Namespaces that request none of the resource come last. @param {View} view */
 function renderTeams({ model, gangs }) {
   const { name: resource } = chosenResource(model);
   const unit = unitName(resource);
   const jobs = groupBy(rootsOf(gangs), ({ namespace }) => namespace);
   const amounts = new Map(model.namespaces.map((team) => [team.name, team]));
-  const names = [...new Set([...jobs.keys(), ...amounts.keys()])].sort(compareNames);
+  /** @param {string} name */
+  const idle = (name) => Number(!hasTimeline(model) &&
+    !amountOf(amounts.get(name)?.used, resource) && !amountOf(amounts.get(name)?.pending, resource));
+  const names = [...new Set([...jobs.keys(), ...amounts.keys()])].sort((a, b) => idle(a) - idle(b) || compareNames(a, b));
   const titles = hasTimeline(model) ? ["Jobs", "Median wait", "Longest wait"] : [`${unit} in use`, "Pending jobs", `Pending ${unit}`];
   byId("totals").hidden = !names.length;
   update(byId("team-columns"), [el("th", "", "Name"), ...titles.map((title) => el("th", "number", title))]);

@@ -224,7 +224,7 @@ test("a busy cluster at 1440 by 900", async (t) => {
     assert.equal(await count(page, "#map .unhealthy"), 2);
     assert.equal(await count(page, "#map .cordoned"), 4);
     await page.locator("#map .unhealthy").first().hover();
-    assert.match(await page.locator("#map .unhealthy").first().getAttribute("title"), /^gpu-0 .*\nnode.kubernetes.io\/unreachable/);
+    assert.match(await page.locator("#map .unhealthy").first().getAttribute("title"), /^gpu-0 .*\n8 closing \(node.kubernetes.io\/unreachable\)/);
     await see(page, "#summary div", `Whole nodes free${200 - 64 - 2 - 4}`);
   });
   await t.test("rows name jobs, also a suspended one", () => {
@@ -247,10 +247,10 @@ test("a busy cluster at 1440 by 900", async (t) => {
   await t.test("a stored pod is pending for its scheduler's reason, and what muster would do is marked", async () => {
     assert.deepEqual([row("pod/refused-0").State, row("pod/refused-0").Bound], ["Unschedulable", "0/1"]);
     assert.deepEqual(await texts(page, "#rows tr:has-text('refused') :is(.reason, .forecast)"),
-      [`other reports: ${MARKUP}`, "Forecast muster would schedule it now"]);
+      ["Forecast muster would schedule it now", `other reports: ${MARKUP}`]);
   });
   await t.test("namespaces have totals", async () => {
-    assert.deepEqual((await rowsOf(page, "#team-columns", "#teams")).slice(1), [
+    assert.deepEqual((await rowsOf(page, "#team-columns", "#teams")).slice(0, 2), [
       { Name: "speech", "GPUs in use": "512", "Pending jobs": "0", "Pending GPUs": "0" },
       { Name: "vision", "GPUs in use": "0", "Pending jobs": "5", "Pending GPUs": String(64 + 18 + 32 + 12) }]);
   });
@@ -268,6 +268,78 @@ test("a busy cluster at 1440 by 900", async (t) => {
     await pick(page, "job/paused");
     await see(page, "#detail .forecast", "both pods would fit");
   });
+});
+
+/** A snapshot in which `big` has reserved nodes, and `broken` has lost a member. `idle` namespaces run a pod without GPUs. */
+function markedCluster(size, idle = 0) {
+  const nodes = Array.from({ length: size }, (_, i) => node(`gpu-${i}`));
+  nodes[0].status.allocatable = { ...nodes[0].status.capacity, "nvidia.com/gpu": "7" };
+  nodes[1].metadata.labels = { "scheduling.muster/maintenance-time": String(Date.parse("2026-06-01T02:00:00Z") / 1000) };
+  const on = (i, deadline) => ({ nodeSelector: { at: `gpu-${i}` }, activeDeadlineSeconds: deadline });
+  for (const i of [2, 3, 4, 5]) nodes[i].metadata.labels = { at: `gpu-${i}`, pair: i < 4 ? "a" : "b" };
+  const broken = gang("broken", 2, { spec: { ...on(2), terminationGracePeriodSeconds: 0 } });
+  Object.assign(broken[2].spec, on(3));
+  broken[2].metadata.annotations["simulate.muster/delete-at"] = "1h";
+  const big = gang("big", 2, { annotations: { "simulate.muster/arrive-at": "1m" }, spec: { nodeSelector: { pair: "b" } } });
+  const quiet = Array.from({ length: idle }, (_, i) => gang("shell", 1, { namespace: `a-user-with-a-long-name-${i}`,
+    spec: { containers: [{ name: "main", image: "example.com/main" }] } }));
+  const queues = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-queues", namespace: "kube-system" },
+    data: { "queues.yaml": JSON.stringify([{ name: "research", namespaces: ["default"] }]) } };
+  const later = gang("later", 1, { annotations: { "simulate.muster/arrive-at": "2h" } });
+  const input = ["-f", manifest(nodes, broken, gang("old", 1, { spec: on(4, 7200) }), big, later, queues, ...quiet), "--until", "3610s"];
+  const url = report(...input);
+  const { items } = JSON.parse(muster("simulate", ...input, "-o", "json").stdout.replaceAll("simulate.muster/", "past/"));
+  return { url, path: manifest(items) };
+}
+
+test("the map says why nodes are empty, and for whom", async (t) => {
+  const { url, path } = markedCluster(7);
+  const live = await open(t, (await serve(t, "-f", path)).url);
+  const simulated = await open(t, url);
+  for (const page of [live, simulated]) {
+    const cells = page.locator("#map i");
+    assert.deepEqual(await cells.evaluateAll((all) => all.map(({ className }) => className)),
+      ["use0 lost", "use0 closing", "use4", "use0 held", "use4 reserved", "use0 reserved", "use0"]);
+    for (const [i, note] of [[0, "7 stranded\n1 device lost"], [1, "8 closing for maintenance at 2026-06-01T02:00:00Z"],
+      [3, "8 held for PodGroup default/broken (restart)"], [5, "8 reserved for PodGroup default/big"]]) {
+      await cells.nth(i).hover();
+      assert.equal((await cells.nth(i).getAttribute("title")).match(/\n(.*)\npods /s)[1], note);
+    }
+    const looks = await page.locator("#nodes .legend i.use0").evaluateAll((all) => all.map((e) =>
+      [getComputedStyle(e).background, getComputedStyle(e).boxShadow, getComputedStyle(e, "::before").background].join()));
+    assert.deepEqual([looks.length, new Set(looks).size], [8, 8]);
+  }
+  await screenshot(live, "marks");
+  assert.deepEqual((await texts(live, "#summary div")).slice(1, 3), ["Unhealthy1", "Whole nodes free1"]);
+  await pick(simulated, "big");
+  const [summary, panel] = await Promise.all(["#summary", "#nodes"].map((id) => simulated.locator(id).boundingBox()));
+  assert.ok(panel.y - summary.y - summary.height <= 10);
+  await simulated.fill("#time", "0");
+  assert.equal(await count(simulated, "#map :is(.held, .reserved)"), 0);
+});
+
+test("the map fills its panel, and many namespaces hide nothing", async (t) => {
+  const { url } = await serve(t, "-f", markedCluster(40, 60).path);
+  for (const viewport of [{ width: 1400, height: 1500 }, { width: 1000, height: 800 }]) {
+    const page = await open(t, url, { viewport });
+    await screenshot(page, `forty-${viewport.width}`, false);
+    const [summary, panel, map, cell] = await Promise.all(["#summary", "#nodes", "#map", "#map i"]
+      .map((selector) => page.locator(selector).first().boundingBox()));
+    assert.equal(await inSight(page, "#map i"), 40);
+    assert.ok(panel.y - summary.y - summary.height <= 10);
+    assert.ok(panel.height - map.height < 130);
+    assert.ok(40 * cell.width * cell.height > (map.width * map.height) / 2);
+    assert.equal(await inSight(page, "#teams tr:first-child td:first-child"), 1);
+    assert.equal(await page.locator("#teams td").first().evaluate((td) => {
+      const range = document.createRange();
+      range.selectNodeContents(td);
+      return `${td.textContent}, ${range.getClientRects().length} line`;
+    }), "default, 1 line");
+    if (viewport.height > 1000) assert.equal(await inSight(page, "#queue-rows tr"), 2);
+    const parts = page.locator("#rows tr:has-text('big') .why > div > *");
+    assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["plain", "forecast", "reason"]);
+    assert.ok((await texts(page, "#causes td")).includes(await parts.first().textContent()));
+  }
 });
 
 test("the report of a busy day at 1440 by 900", async (t) => {
@@ -312,7 +384,7 @@ test("a report shows health and the wait so far", async (t) => {
   const page = await open(t, report("-f", manifest(node("a"), node("b"), broken, next), "--until", "20m"));
   const [first, second] = await texts(page, "#rows tr");
   assert.match(first, /^broken.*Broken.*1\/1/);
-  assert.match(second, /^next.*2m18m1 of 2 required pods fit/);
+  assert.match(second, /^next.*2m18mnot enough nvidia.com\/gpu1 of 2 required pods fit/);
 });
 
 test("markup in an annotation and a message stays text", async (t) => {
