@@ -18,7 +18,7 @@ struct mst_share_pod *mst_share_pod(struct mst_share *s, uint32_t pod)
 static void want_charge(struct mst_ledger *l, uint32_t pod)
 {
     while (l->charges.n <= pod)
-        mst_vec_push(&l->charges, (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE, false });
+        mst_vec_push(&l->charges, (struct mst_pod_charge){ .leaf = MST_TEAM_NONE });
     while (l->amounts.n <= (size_t)l->charges.n * l->counters.n) /* one more: never NULL */
         mst_vec_push(&l->amounts, 0);
 }
@@ -381,7 +381,8 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     const mst_charge_state state = mst_charge_state_of(s, pod);
     const bool system = state == MST_CHARGE_EXEMPT && p->group == MST_ROW_NONE &&
                         p->priority > MST_USER_PRIORITY_MAX;
-    const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf), system };
+    const struct mst_pod_charge charge = { state, leaf_of(s, pod, state, leaf), system,
+                                           p->live && p->succeeded && p->assigned };
     const int8_t capacity = capacity_sign(s, pod, state);
     const bool fixed = mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER;
     int64_t *kept = l->amounts.v + (size_t)pod * l->counters.n;
@@ -401,9 +402,9 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     const bool held =
         state == MST_CHARGE_NOMINATED || (state == MST_CHARGE_RUNNING && p->placeholder);
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&
-        system == l->charges.v[pod].system && capacity == known->capacity &&
-        fixed == known->fixed && held == known->held && lingers(s, pod, state) == known->lingers &&
-        memcmp(amounts, kept, size) == 0)
+        charge.finished == l->charges.v[pod].finished && system == l->charges.v[pod].system &&
+        capacity == known->capacity && fixed == known->fixed && held == known->held &&
+        lingers(s, pod, state) == known->lingers && memcmp(amounts, kept, size) == 0)
         return;
     book(s, pod, -1);
     l->charges.v[pod] = charge;

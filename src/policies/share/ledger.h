@@ -69,12 +69,13 @@ struct mst_pod_charge {
     mst_charge_state state;
     uint32_t leaf; /* MST_TEAM_NONE for the first two states, and without a tree */
     bool system;   /* It is exempt and in no group, and its priority is above those of users. */
+    bool finished; /* It has succeeded, and is still on its node. */
 };
 
 /* Returns whether no guarantee protects the pod from a team's job. No account lists such a pod. */
 static inline bool mst_charge_is_unshielded(struct mst_pod_charge charge)
 {
-    return charge.state == MST_CHARGE_TERMINATING ||
+    return charge.state == MST_CHARGE_TERMINATING || charge.finished ||
            (charge.state == MST_CHARGE_EXEMPT && !charge.system);
 }
 
@@ -97,7 +98,7 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine);
 static inline struct mst_pod_charge mst_ledger_charge(const struct mst_ledger *l, uint32_t pod)
 {
     return pod < l->charges.n ? l->charges.v[pod]
-                              : (struct mst_pod_charge){ MST_CHARGE_NONE, MST_TEAM_NONE, false };
+                              : (struct mst_pod_charge){ .leaf = MST_TEAM_NONE };
 }
 /* By counter, for a pod that has a leaf. A shared claim is in those of one consumer. */
 static inline const int64_t *mst_ledger_amounts(const struct mst_ledger *l, uint32_t pod)
