@@ -66,7 +66,7 @@ static struct run *join(struct mst_engine *engine, uint32_t pod, bool confirmed)
 static struct mst_logged_job names_of(const struct mst_engine *engine, const struct run *run,
                                       uint32_t pod)
 {
-    struct mst_logged_job job = run->names ? *run->names : mst_logged_job_of(engine, pod);
+    struct mst_logged_job job = run->names ? *run->names : mst_logged_pod_of(engine, pod);
     const mst_sym team = engine->cluster.pods.v[pod].team_name;
     job.team = team ? team : job.team;
     return job;

@@ -21,11 +21,11 @@ bool mst_job_log_is_on(const struct mst_engine *engine)
            engine->config->behaviour.report_jobs;
 }
 
-struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_t pod)
+static struct mst_logged_job named(const struct mst_engine *engine, uint32_t pod,
+                                   struct mst_ref entity)
 {
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    const struct mst_ref entity = mst_pod_entity(c, pod);
     const struct mst_object_name on =
         mst_workload_of(engine, p->workload_name.n ? mst_pod_ref(pod) : entity);
     struct mst_logged_job out = { .ns = p->ns,
@@ -37,6 +37,16 @@ struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_
         *at = (char)tolower((unsigned char)*at);
     snprintf(out.part, sizeof(out.part), "%.*s", MST_ARG(mst_ref_meta(c, entity).name));
     return out;
+}
+
+struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_t pod)
+{
+    return named(engine, pod, mst_pod_entity(&engine->cluster, pod));
+}
+
+struct mst_logged_job mst_logged_pod_of(const struct mst_engine *engine, uint32_t pod)
+{
+    return named(engine, pod, mst_pod_ref(pod));
 }
 
 struct mst_logged_job *mst_logged_job_new(const struct mst_engine *engine, uint32_t pod)

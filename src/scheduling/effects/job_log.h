@@ -31,7 +31,9 @@ struct mst_logged_job {
 bool mst_job_log_is_on(const struct mst_engine *engine);
 /* Names the job of a pod. The sum is empty. */
 struct mst_logged_job mst_logged_job_of(const struct mst_engine *engine, uint32_t pod);
-/* Returns that on the heap, or NULL if the log is off. */
+/* The same for a pod that has started alone, whatever group it is in by now. */
+struct mst_logged_job mst_logged_pod_of(const struct mst_engine *engine, uint32_t pod);
+/* Returns mst_logged_job_of on the heap, or NULL if the log is off. */
 struct mst_logged_job *mst_logged_job_new(const struct mst_engine *engine, uint32_t pod);
 void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod);
 /* Returns "waitedSeconds" for pods that have no node, or have just got one. */

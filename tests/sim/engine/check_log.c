@@ -15,6 +15,7 @@ static void read_line(void *ctx, const char *line, size_t n)
     const char *text = strchr(mst_arena_str(&arena, (struct mst_str){ line, n }).p, '"');
     const char *part = strstr(text, " group=") ? strstr(text, " group=") : strstr(text, " pod=");
     const char *ns = strstr(text, " namespace=");
+    sim_trace(s, "  log %s", text);
     for (size_t i = 0; i < MST_COUNT(messages); i++) {
         if (!mst_str_has_prefix(mst_str_of(text), messages[i]))
             continue;
