@@ -88,6 +88,7 @@ static void tell_start(struct mst_engine *engine, struct run *run, uint32_t pod)
         MST_JOB_LINE(engine, run->started_ns ? "Job extended" : "Job started", &job,
                      mst_str_of(run->how), waited, MST_KINT("priority", job.priority),
                      MST_KINT("milliCPU", job.sum.cpu), MST_KINT("memoryBytes", job.sum.memory),
+                     MST_KINT("gpuPods", job.sum.gpu_pods),
                      MST_KSTR("nodes", mst_buf_span(&run->nodes)));
     }
     if (run->running > run->most.pods) {

@@ -68,6 +68,7 @@ void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, u
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     const struct mst_usage *usage = mst_cluster_usage(&engine->cluster, p->usage);
     sum->pods++;
+    sum->gpu_pods += mst_queue_pod_cards(engine->queue, pod) > 0;
     add(&sum->cards, mst_queue_pod_cards(engine->queue, pod));
     for (const struct mst_amount *a = usage->amounts.v; a < usage->amounts.v + usage->amounts.n;
          a++)

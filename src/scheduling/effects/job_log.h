@@ -13,7 +13,7 @@ enum { MST_JOB_LOG_LEVEL = 2, MST_JOB_NAME_MAX = 320 };
 
 /* The pods that a line is about. */
 struct mst_job_sum {
-    uint32_t pods;
+    uint32_t pods, gpu_pods;
     int64_t cards, cpu, memory; /* in units of MST_CARD, thousandths and bytes */
     int64_t since_s;            /* when the oldest was created; 0: unknown */
 };
