@@ -32,6 +32,7 @@ nav:
   - index.md
   - getting-started.md
   - how-muster-decides.md
+  - guide/evaluate.md
   - guide/install.md
   - guide/run-a-job.md
   - guide/teams.md

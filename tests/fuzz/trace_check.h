@@ -8,8 +8,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static inline void check_trace(const struct mst_trace *trace)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    struct mst_wait_summary recorded;
+    MST_AUTO(mst_outcome) recorded = { 0 };
     mst_assert(trace->jobs.n && trace->jobs.v[0].submit_ms == 0);
     for (uint32_t i = 0; i < trace->jobs.n; i++) {
         const struct mst_trace_job *job = &trace->jobs.v[i];
@@ -17,13 +16,14 @@ static inline void check_trace(const struct mst_trace *trace)
         mst_assert(job->duration_ms >= 0 && job->duration_ms <= INT64_MAX / MST_NS_PER_MS);
         mst_assert(job->pods <= MST_TRACE_PODS_MAX && job->team < trace->teams.list.n);
         mst_assert(job->priority_class <= trace->classes.list.n && job->id < trace->ids.n);
+        mst_assert(job->model <= trace->models.list.n);
         mst_assert(!job->limit_s || job->limit_s * 1000LL >= job->duration_ms);
         for (uint32_t k = 0; k < MST_TRACE_RESOURCES; k++)
             mst_assert(job->amounts[k] >= 0);
     }
-    mst_waits_recorded(trace, &arena, &recorded);
-    mst_assert(recorded.all.jobs == trace->jobs.n);
-    mst_assert(recorded.all.median_ms <= recorded.all.p99_ms);
+    mst_outcome_recorded(trace, &recorded);
+    mst_assert(recorded.waits.all.jobs == trace->jobs.n);
+    mst_assert(recorded.waits.all.median_ms <= recorded.waits.all.p99_ms);
 }
 
 /* Reads `head` and then `data`, without and with options. The head selects a format's reader. */

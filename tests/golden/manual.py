@@ -37,6 +37,8 @@ READERS_FILES = {
     "snapshot.yaml": "examples/stuck-job",
     "nodes.yaml": "examples/trace/nodes.yaml",
     "jobs.csv": "examples/trace/jobs.csv",
+    "history": "examples/trace/workloads.yaml",
+    "queues.yaml": "examples/trace/teams/queues.yaml",
     "scheduler.yaml": "deploy/overlays/second-scheduler/scheduler.yaml",
     "examples": "examples",
     "docs": "docs",
@@ -49,7 +51,7 @@ sacct() { cat examples/trace/sacct.txt; }
 CONFIGURATION = re.compile(r"^(kind: KubeSchedulerConfiguration|(profiles|plugins|pluginConfig|extenders):|"
                            r"- name: \w+\n  args:|args:)", re.M)
 CALL = re.compile(r"(?:^|[|$] |kubectl |-- )muster ([a-z]+)([^|#<>;]*)")
-READS_FILES = re.compile(r"^(sacct .*\|\s*)?muster (config|(?!ui|scheduler).* (-f|--trace|--replay) (?!/))")
+READS_FILES = re.compile(r"^(sacct .*\|\s*)?muster (config|(?!ui|scheduler).* (-f|--trace|--replay) (?!/|cluster))")
 NEEDS_CLUSTER = re.compile(r"--context|--kubeconfig|kubectl |\| *jq ")
 
 

@@ -170,7 +170,7 @@ static void test_sacct(struct mst_test *t)
           "0+65 2x2/4000/" GIB
           " waited60; 60+0 1x3 max86400 [1@2 still running, replayed with the run time so far] "
           "[1@3 job step] [2@4 never started] [1@6 part of a heterogeneous job, replayed as a job "
-          "of its own]"),
+          "of its own] [1@6 GPUs of several models, replayed on any]"),
         E("JobIDRaw|Submit|Eligible|ElapsedRaw|TimelimitRaw|NCPUS|NNodes|ReqMem\n"
           "1|" T0 "|" T1 "|5|2|4|2|256Mc\n2|" T0 "|Unknown|5|2|1K|2|0.50Gn\n",
           "0+5 2x0/1024000/" GIB " max120; 60+5 2x0/4000/" GIB " max120"),
@@ -358,12 +358,13 @@ static void test_waits_by_nearest_rank(struct mst_test *t)
     MST_AUTO(mst_trace) trace = { 0 };
     MST_AUTO(mst_diags) diags = { 0 };
     MST_AUTO(mst_buf) text = { 0 };
-    struct mst_wait_summary waits;
+    MST_AUTO(mst_outcome) recorded = { 0 };
     mst_buf_text(&text, "submit,start,duration,gpus,team\n0,,1,33,odd\n");
     for (int i = 200; i > 0; i--)
         mst_buf_printf(&text, "0,%d,1,%d,%s\n", i, i > 150 ? 5 : 4, i % 2 ? "odd" : "even");
     t_ok(t, mst_trace_read(&trace, mst_buf_span(&text), &(struct mst_trace_options){ 0 }, &diags));
-    mst_waits_recorded(&trace, &trace.arena, &waits);
+    mst_outcome_recorded(&trace, &recorded);
+    const struct mst_wait_summary waits = recorded.waits;
     t_int(t, waits.all.jobs, 201);
     t_int(t, waits.all.started, 200);
     t_int(t, waits.all.mean_ms, 100500);

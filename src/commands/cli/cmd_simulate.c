@@ -407,6 +407,7 @@ const struct mst_command mst_command_simulate = {
         "KubeRay, Volcano and Spark are expanded to pods.\n"
         "\n"
         "With --trace it replays a history of jobs on the nodes and summarises their waits.\n"
+        "It shows the recorded waits beside them, and can find the fewest nodes for a goal.\n"
         "On nodes in racks it also reports how compactly the jobs ran.\n"
         "\n"
         "Annotations add a timeline:\n"
@@ -434,6 +435,8 @@ const struct mst_command mst_command_simulate = {
         "  muster simulate --trace jobs.csv -f nodes.yaml --compare config=other.yaml\n"
         "  muster simulate --trace jobs.csv -f nodes.yaml --compare queues=queues.yaml\n"
         "  muster simulate --trace sacct.txt --nodes " MST_NODE_SPEC_EXAMPLE " --compare nodes=+4\n"
+        "  muster simulate --trace cluster --context prod -o html >report.html\n"
+        "  muster simulate --trace jobs.json --nodes 8:nvidia.com/gpu=8 --size-for 90%:2h\n"
         "  muster simulate -f jobs/ --record run.jsonl && muster simulate --replay run.jsonl\n",
     .plugin = true,
     .run = run,

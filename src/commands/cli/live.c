@@ -94,6 +94,7 @@ enum {
     DIAGNOSIS = 2,
     ADDITIONS = 4, /* The command adds objects to those of the cluster. */
     HOLDS = 8,
+    HISTORY = 16,
 };
 
 #define KUEUE                                                                                      \
@@ -126,8 +127,8 @@ static const struct extra {
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,reason%3DPreempted") },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPersistentVolumeClaim") },
     { DIAGNOSIS, DIAGNOSIS, CORE("events", "type%3DWarning") },
-    { DIAGNOSIS, DIAGNOSIS, CORE("pods", "status.phase%3DSucceeded") },
-    { DIAGNOSIS | HOLDS, DIAGNOSIS, CORE("pods", "status.phase%3DFailed") },
+    { DIAGNOSIS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DSucceeded") },
+    { DIAGNOSIS | HOLDS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DFailed") },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "node.k8s.io", { "v1" }, "runtimeclasses", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "", { "v1" }, "limitranges", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "apps", { "v1" }, "daemonsets", NULL },
@@ -190,7 +191,7 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
     mst_arena_reset(&live->arena);
     add_extras(live,
                ALWAYS | (live->shows_holds ? HOLDS : 0U) | (live->diagnoses ? DIAGNOSIS : 0U) |
-                   (adds_objects(args) ? ADDITIONS : 0U),
+                   (live->wants_history ? HISTORY : 0U) | (adds_objects(args) ? ADDITIONS : 0U),
                &options);
     live->snapshot = mst_snapshot_new(&options);
 }

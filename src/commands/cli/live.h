@@ -39,10 +39,11 @@
 struct mst_live {
     bool read;                                /* a cluster was */
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
-    bool diagnoses;   /* likewise: Events, finished pods and all else that the diagnosis reads */
-    bool shows_holds; /* Failed pods are read, because one may carry a restart hold. */
-    bool watches;     /* likewise: connections that fall silent are probed and closed */
-    int64_t read_s;   /* the server's time when `snapshot` was read */
+    bool diagnoses;     /* likewise: Events, finished pods and all else that the diagnosis reads */
+    bool shows_holds;   /* Failed pods are read, because one may carry a restart hold. */
+    bool wants_history; /* All finished pods are read. */
+    bool watches;       /* likewise: connections that fall silent are probed and closed */
+    int64_t read_s;     /* the server's time when `snapshot` was read */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;

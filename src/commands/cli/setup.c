@@ -234,7 +234,7 @@ int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by
 {
     if (add_nodes(setup, args) || mst_setup_queues_read(setup, args))
         return MST_EXIT_BAD_INPUT;
-    if (mst_setup_reads_cluster(args, by_default)) {
+    if (setup->live.read || mst_setup_reads_cluster(args, by_default)) {
         const int code = read_cluster(setup, args);
         if (code)
             return code;

@@ -3,6 +3,7 @@
  */
 #include "cli/trace_run.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -12,9 +13,10 @@
 #include "config/gang_options.h"
 #include "trace/playback.h"
 #include "trace/trace_page.h"
+#include "trace/values.h"
 #include "view/output.h"
 
-enum { PROGRESS_DELAY_MS = 100 };
+enum { PROGRESS_DELAY_MS = 100, SIZES_AROUND = 2, NODES_MAX = 5000 };
 
 struct variant {
     const char *label;
@@ -34,6 +36,10 @@ struct replay {
     struct variant *variants;
     struct mst_outcome *outcomes;
     uint32_t count;
+    struct mst_live cluster; /* For --trace cluster, it has what the jobs run on. */
+    struct mst_goal goal;
+    struct mst_outcome **sizes; /* With --size-for, these are the runs by count of nodes. */
+    const struct variant *running;
     struct mst_status_line progress;
     struct mst_arena arena;
 };
@@ -55,19 +61,20 @@ bool mst_trace_wanted(const struct mst_args *args)
 {
     return mst_args_has(args, "trace") || mst_args_has(args, "compare") ||
            mst_args_has(args, "trace-column") || mst_args_has(args, "trace-format") ||
-           mst_args_has(args, "movable") || mst_args_has(args, "move-cost");
+           mst_args_has(args, "movable") || mst_args_has(args, "move-cost") ||
+           mst_args_has(args, "size-for");
 }
 
 /* Each run of a comparison reads the manifests and the configuration anew. */
 static bool reads_pipe_again(const struct mst_args *args, const struct mst_given *given)
 {
     struct stat file;
+    const bool again = mst_args_has(args, "compare") || mst_args_has(args, "size-for");
     if (!is_flag(given, "filename") && !is_flag(given, "config") && !is_flag(given, "queues"))
         return false;
     if (strcmp(given->value, "-") == 0)
-        return mst_args_has(args, "compare") || has_value(args, "trace", "-");
-    return mst_args_has(args, "compare") && stat(given->value, &file) == 0 &&
-           S_ISFIFO(file.st_mode);
+        return again || has_value(args, "trace", "-");
+    return again && stat(given->value, &file) == 0 && S_ISFIFO(file.st_mode);
 }
 
 static int check_flags(const struct mst_args *args)
@@ -80,7 +87,8 @@ static int check_flags(const struct mst_args *args)
                                "manifests, annotate pods with " MST_ANN_MOVABLE ": \"true\"");
     if (!mst_args_has(args, "trace"))
         return mst_usage_error(
-            args->command, "flags --compare, --trace-column and --trace-format: need --trace FILE");
+            args->command,
+            "flags --compare, --size-for, --trace-column and --trace-format: need --trace FILE");
     for (size_t i = 0; i < MST_COUNT(others); i++)
         if (mst_args_has(args, others[i]))
             return mst_usage_error(args->command, "flag --%s: has no meaning with --trace",
@@ -100,7 +108,7 @@ static int check_flags(const struct mst_args *args)
                                    "flag --%s %s: a pipe can be read only once; save it to a file",
                                    args->given.v[i].flag->name, args->given.v[i].value);
     if (!mst_args_has(args, "nodes") && !mst_args_has(args, "filename") &&
-        !mst_setup_reads_cluster(args, false))
+        !has_value(args, "trace", "cluster") && !mst_setup_reads_cluster(args, false))
         return mst_usage_error(
             args->command,
             "flag --trace: needs a cluster to run on, as in --nodes " MST_NODE_SPEC_EXAMPLE
@@ -109,6 +117,31 @@ static int check_flags(const struct mst_args *args)
 }
 
 /* ---- input ---- */
+
+/* The pods that run now would hold their GPUs through the whole history, so they are left out. */
+static int read_cluster(struct replay *r, struct mst_buf *text)
+{
+    MST_AUTO(mst_live) live = { .wants_history = true };
+    uint32_t count;
+    const int code = mst_live_read(&live, r->args, NULL);
+    if (code)
+        return code;
+    const struct mst_snapshot_document *pages = mst_snapshot_documents(live.snapshot, &count);
+    r->cluster = (struct mst_live){ .read = true,
+                                    .read_s = live.read_s,
+                                    .snapshot = mst_snapshot_new_empty() };
+    for (const struct mst_snapshot_document *page = pages; page < pages + count; page++) {
+        const char *name = page->label.p + strlen("cluster/");
+        const struct mst_str plural = { name, strcspn(name, "#") };
+        if (mst_trace_word_in(plural, "pods|jobs|jobsets|workloads"))
+            mst_buf_str(text, page->text);
+        else if (mst_trace_word_in(plural, "priorityclasses|configmaps|queues|deviceclasses") ||
+                 (mst_trace_word_in(plural, "nodes|resourceslices") &&
+                  !mst_args_has(r->args, "nodes")))
+            mst_snapshot_add(r->cluster.snapshot, *page);
+    }
+    return MST_EXIT_OK;
+}
 
 static int read_trace(struct replay *r)
 {
@@ -129,9 +162,15 @@ static int read_trace(struct replay *r)
     for (uint32_t i = 0; i < args->given.n; i++)
         if (is_flag(&args->given.v[i], "trace-column"))
             renames[options.rename_count++] = mst_str_of(args->given.v[i].value);
-    if (mst_file_read(r->path, &text, &err)) {
+    if (strcmp(r->path, "cluster") == 0) {
+        const int code = read_cluster(r, &text);
+        if (code)
+            return code;
+    } else if (mst_file_read(r->path, &text, &err)) {
         mst_print_error("muster simulate: flag --trace: %s%s\n", err.text,
-                        err.rc == MST_ELIMIT ? "; export fewer columns or a shorter period" : "");
+                        err.rc == MST_ELIMIT
+                            ? "; export fewer columns or a shorter period, or use --trace cluster"
+                            : "");
         return MST_EXIT_BAD_INPUT;
     }
     const bool ok = mst_trace_read(&r->trace, mst_buf_span(&text), &options, &diags);
@@ -175,7 +214,7 @@ static void warn_of_no_moves(const struct replay *r)
 static int load(struct replay *r, struct variant *v)
 {
     MST_AUTO(mst_diags) diags = { .file = mst_str_of(r->path) };
-    const struct mst_live *first = &r->variants[0].setup.live;
+    const struct mst_live *first = r->cluster.read ? &r->cluster : &r->variants[0].setup.live;
     struct mst_err err;
     if (!mst_setup_init(&v->setup, &v->args))
         return MST_EXIT_BAD_INPUT;
@@ -203,9 +242,10 @@ static int load_variants(struct replay *r)
     const struct mst_args *args = r->args;
     struct mst_err err;
     r->variants = MST_NEW_N(&r->arena, struct variant, args->given.n + 1);
-    r->outcomes = MST_NEW_N(&r->arena, struct mst_outcome, args->given.n + 1);
+    r->outcomes = MST_NEW_N(&r->arena, struct mst_outcome, args->given.n + 2 + 2 * SIZES_AROUND);
     r->variants[r->count++] =
-        (struct variant){ .label = mst_args_has(args, "compare") ? "baseline" : "simulated",
+        (struct variant){ .label = mst_args_has(args, "compare") || r->goal.jobs ? "baseline"
+                                                                                 : "simulated",
                           .args = *args };
     int code = load(r, r->variants);
     for (uint32_t i = 0; i < args->given.n && !code; i++) {
@@ -227,23 +267,28 @@ static void on_progress(void *ctx, const struct mst_outcome *so_far)
 {
     struct replay *r = ctx;
     const uint64_t ended = so_far->finished + so_far->never_fit;
-    const struct mst_setup *setup = &r->variants[so_far - r->outcomes].setup;
+    const struct mst_setup *setup = &r->running->setup;
+    const char *run = r->sizes ? r->running->label
+                               : mst_arena_printf(&r->arena, "run %td of %u",
+                                                  r->running - r->variants + 1, r->count)
+                                     .p;
     const int64_t passed_ns = *setup->now_ns - setup->scenario.start_s * MST_NS_PER_S;
-    mst_status_line_show(&r->progress,
-                         "run %d of %u, day %d: %d%% of %u jobs ended, %u running, %u waiting",
-                         (int)(so_far - r->outcomes) + 1, r->count,
-                         (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
+    mst_status_line_show(&r->progress, "%s, day %d: %d%% of %u jobs ended, %u running, %u waiting",
+                         run, (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
                          (int)(ended * 100 / r->trace.jobs.n), r->trace.jobs.n, so_far->running,
                          so_far->waiting);
 }
 
-static int run_variant(struct replay *r, uint32_t i)
+static int run_variant(struct replay *r, struct variant *v, bool gives_up, struct mst_outcome *out)
 {
-    struct variant *v = &r->variants[i];
+    const struct mst_job_teams *teams = &(r->sizes ? r->variants : v)->maker.teams; /* is kept */
     struct mst_err err;
+    r->running = v;
     mst_status_line_init(&r->progress, PROGRESS_DELAY_MS);
     const struct mst_playback_options options = {
-        .first = i ? &r->outcomes[0] : NULL,
+        .first = v != r->variants ? &r->outcomes[0] : NULL,
+        .goal = r->goal.jobs ? &r->goal : NULL,
+ .gives_up = gives_up,
         .maker = &v->maker,
         .run = {
             .scenario = &v->setup.scenario,
@@ -262,16 +307,95 @@ static int run_variant(struct replay *r, uint32_t i)
         .on_progress = r->progress.terminal && !v->setup.logging ? on_progress : NULL,
         .ctx = r,
     };
-    r->outcomes[i].label = mst_str_of(v->label);
-    r->outcomes[i].queues = v->maker.teams.namespaces != NULL;
-    r->outcomes[i].teams_without_queue = v->maker.teams.unmatched.v;
-    r->outcomes[i].teams_without_queue_count = v->maker.teams.unmatched.n;
-    const mst_rc rc = mst_playback_run(&options, &r->outcomes[i], &err);
+    out->label = mst_str_of(v->label);
+    out->queues = teams->namespaces != NULL;
+    out->teams_without_queue = teams->unmatched.v;
+    out->teams_without_queue_count = teams->unmatched.n;
+    const mst_rc rc = mst_playback_run(&options, out, &err);
+    r->running = NULL;
     mst_status_line_done(&r->progress);
     if (rc)
         mst_print_error("muster simulate: %s\n", err.text);
     return rc ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
 }
+
+static void variant_done(struct variant *v)
+{
+    if (v->borrows_snapshot)
+        v->setup.live = (struct mst_live){ .read = false };
+    mst_job_maker_done(&v->maker);
+    mst_extender_client_free(v->client);
+    mst_setup_done(&v->setup);
+}
+
+/* ---- sizing ---- */
+
+static int read_goal(struct replay *r, const char *text)
+{
+    struct mst_goal *goal = &r->goal;
+    struct mst_str rest;
+    if (mst_trace_number(mst_str_of(text), '.', &goal->percent, &rest) || rest.n < 3 ||
+        !mst_str_has_prefix(rest, "%:") || goal->percent <= 0 || goal->percent > 100 ||
+        mst_trace_duration(mst_str_of(rest.p + 2), &(struct mst_notation){ .decimal = '.' }, 0,
+                           &goal->wait_ms) ||
+        !mst_args_has(r->args, "nodes") || mst_args_has(r->args, "until"))
+        return mst_usage_error(r->args->command,
+                               "flag --size-for %s: expected a share and a wait, as in 90%%:2h, "
+                               "with --nodes and without --until",
+                               text);
+    MST_EACH_ITEM (job, r->trace.jobs)
+        goal->jobs += job->amounts[MST_TRACE_GPUS] > 0;
+    goal->gpus_only = goal->jobs > 0;
+    goal->jobs = goal->gpus_only ? goal->jobs : r->trace.jobs.n;
+    goal->late_max = (uint32_t)floor(goal->jobs * (100 - goal->percent) / 100 + 1e-6);
+    goal->never_fit_max = UINT32_MAX;
+    return MST_EXIT_OK;
+}
+
+/* Returns whether so many nodes meet the goal. Unless `whole`, a run stops once it has missed. */
+static bool try_size(struct replay *r, uint32_t count, bool whole, int *code)
+{
+    struct mst_outcome **out = &r->sizes[count];
+    if (!*code && (!*out || (whole && (*out)->gave_up))) {
+        struct variant v = { .label = mst_arena_printf(&r->arena, "nodes=%u", count).p };
+        struct mst_err err;
+        const mst_rc rc = mst_compare_args(r->args, v.label, &r->arena, &v.args, &err);
+        mst_assert(rc == MST_OK);
+        if (*out)
+            mst_outcome_done(*out);
+        *out = MST_NEW(&r->arena, struct mst_outcome);
+        *code = load(r, &v);
+        *code = *code ? *code : run_variant(r, &v, !whole, *out);
+        variant_done(&v);
+        mst_args_done(&v.args);
+    }
+    return !*code && mst_goal_is_met(&r->goal, *out);
+}
+
+/* Waits can grow with the cluster, so the search ends only where smaller sizes miss too. */
+static int find_size(struct replay *r)
+{
+    uint32_t missed = 0, met = 0, guess = r->outcomes[0].nodes;
+    int code = MST_EXIT_OK;
+    r->sizes = MST_NEW_N(&r->arena, struct mst_outcome *, NODES_MAX + SIZES_AROUND + 1);
+    MST_EACH_ITEM (job, r->trace.jobs) /* Each pod can have a node of its own. */
+        met = MST_MIN(met + mst_job_pod_count(&r->variants[0].maker, job), (uint32_t)NODES_MAX);
+    if (!try_size(r, met, true, &code))
+        return code;
+    r->goal.never_fit_max = r->sizes[met]->never_fit; /* No size may win by dropping large jobs. */
+    while (met - missed > 1) {
+        const uint32_t count = MST_MIN((missed + met) / 2, MST_MAX(guess, 2 * missed));
+        *(try_size(r, count, met - missed <= 2 * SIZES_AROUND, &code) ? &met : &missed) = count;
+    }
+    for (uint32_t count = met - 1; count && count + SIZES_AROUND >= met; count--)
+        met = try_size(r, count, true, &code) ? count : met;
+    for (uint32_t count = met + 1; count <= met + SIZES_AROUND; count++)
+        try_size(r, count, true, &code);
+    r->goal.fewest = met;
+    return code;
+}
+
+/* ---- the end ---- */
 
 static int print_report(struct replay *r)
 {
@@ -280,24 +404,32 @@ static int print_report(struct replay *r)
                                        .trace = &r->trace,
                                        .runs = r->outcomes,
                                        .run_count = r->count,
+                                       .goal = r->sizes ? &r->goal : NULL,
                                        .wide = strcmp(format, "table") != 0 };
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) json = { 0 };
     struct mst_err err;
-    mst_waits_recorded(&r->trace, &r->arena, &report.recorded);
+    mst_outcome_recorded(&r->trace, &report.recorded);
+    const int fewest = (int)r->goal.fewest;
+    for (int count = MST_MAX(fewest - SIZES_AROUND, 1); fewest && count <= fewest + SIZES_AROUND;
+         count++) {
+        r->sizes[count]->brief = count != fewest;
+        r->outcomes[report.run_count++] = *r->sizes[count]; /* The copy is not freed. */
+    }
     if (strcmp(format, "html") == 0)
         mst_trace_page(&report, &out);
     else if (strcmp(format, "json") == 0 || strcmp(format, "yaml") == 0)
         mst_trace_json(&report, format[0] == 'j' ? &out : &json);
     else
         mst_trace_print(&report, mst_colours_wanted(), &out);
+    mst_outcome_done(&report.recorded);
     if (json.n && mst_output_yaml(mst_buf_span(&json), &out, &err)) {
         mst_print_error("muster simulate: %s\n", err.text);
         return MST_EXIT_FAILED;
     }
     int code = mst_print(&out);
     for (uint32_t i = 0; i < r->count && !code; i++)
-        if (r->outcomes[i].never_fit || r->outcomes[i].waiting)
+        if (r->outcomes[i].never_fit || r->outcomes[i].waiting || (r->sizes && !fewest))
             code = MST_EXIT_PENDING;
     return code;
 }
@@ -305,16 +437,15 @@ static int print_report(struct replay *r)
 static void replay_done(struct replay *r)
 {
     for (uint32_t i = r->count; i-- > 0;) {
-        struct variant *v = &r->variants[i];
-        if (v->borrows_snapshot)
-            v->setup.live = (struct mst_live){ .read = false };
         mst_outcome_done(&r->outcomes[i]);
-        mst_job_maker_done(&v->maker);
-        mst_extender_client_free(v->client);
-        mst_setup_done(&v->setup);
+        variant_done(&r->variants[i]);
         if (i)
-            mst_args_done(&v->args);
+            mst_args_done(&r->variants[i].args);
     }
+    for (uint32_t count = 0; count <= NODES_MAX + SIZES_AROUND; count++)
+        if (r->sizes && r->sizes[count])
+            mst_outcome_done(r->sizes[count]);
+    mst_live_done(&r->cluster);
     mst_trace_done(&r->trace);
     mst_arena_done(&r->arena);
 }
@@ -329,12 +460,16 @@ int mst_trace_run(const struct mst_args *args)
         code = MST_EXIT_BAD_INPUT;
     if (!code)
         code = read_trace(&r);
+    if (!code && mst_args_has(args, "size-for"))
+        code = read_goal(&r, mst_args_text(args, "size-for", ""));
     if (!code)
         code = load_variants(&r);
     if (!code)
         warn_of_no_moves(&r);
     for (uint32_t i = 0; i < r.count && !code; i++)
-        code = run_variant(&r, i);
+        code = run_variant(&r, &r.variants[i], false, &r.outcomes[i]);
+    if (!code && r.goal.jobs)
+        code = find_size(&r);
     if (!code)
         code = print_report(&r);
     replay_done(&r);

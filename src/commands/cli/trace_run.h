@@ -8,12 +8,18 @@
 
 #define MST_TRACE_FLAGS                                                                            \
     { .name = "trace",                                                                             \
-      .arg = "FILE|-",                                                                             \
+      .arg = "FILE|-|cluster",                                                                     \
       .file = true,                                                                                \
       .help =                                                                                      \
           "replay a history of jobs and summarise their waits: a CSV file with columns\n"          \
           "such as submit,duration,pods,gpus, the output of Slurm's sacct -P or sacct --json,\n"   \
-          "Slurm's job table, or the Standard Workload Format (SWF)" },                            \
+          "Slurm's job table, the Standard Workload Format (SWF), finished Pods, Jobs,\n"          \
+          "JobSets and Kueue Workloads, Prometheus' series of kube-state-metrics, or the\n"        \
+          "scheduler's log; cluster reads the finished objects of the kubeconfig's cluster" },     \
+        { .name = "size-for",                                                                      \
+          .arg = "PERCENT%:WAIT",                                                                  \
+          .help = "find the smallest count of the first --nodes at which so many of the trace's\n" \
+                  "jobs start within WAIT, as in 90%:2h" },                                        \
         { .name = "compare",                                                                       \
           .arg = "KEY=VALUE,...",                                                                  \
           .repeats = true,                                                                         \

@@ -51,6 +51,8 @@ static const struct {
     [F_PRIORITY] = { "priority", MST_UNITS_NONE, "priority|prio priorityclass|priorityclassname" },
     [F_TEAM] = { "team", MST_UNITS_NONE,
                  "team account tenant project vc namespace queue group user|username iduser" },
+    [F_MODEL] = { "GPU model", MST_UNITS_NONE,
+                  "gpumodel|gputype|gpuproduct|gpuspec acceleratortype|acceleratormodel" },
     [F_ID] = { "job name", MST_UNITS_NONE, "jobid jobidraw id job idjob name jobname" },
     [F_ALLOC_TRES] = { "resources per job", MST_UNITS_NONE, "alloctres tresalloc|tresallocated" },
     [F_REQ_TRES] = { "requested resources per job", MST_UNITS_NONE,
@@ -230,11 +232,13 @@ static void check_renames(struct mst_trace_reader *r, const struct mst_trace_opt
         struct mst_str name, title;
         struct mst_trace_source source;
         const char *problem = "the header has no such title";
+        const bool models = mst_str_is(options->renames[i], "ignore=gpu_model"); /* also in TRES */
+        r->ignores_models |= models;
         if (!split_rename(options->renames[i], &name, &title) ||
             (!mst_str_is(name, "ignore") && field_of(name, &source) == FIELDS))
             problem = "expected NAME=TITLE, with a NAME such as submit, duration_min, pods, gpus, "
                       "cpu, memory_gib, priority, team or ignore";
-        else if (name_site_tres(r, name, title))
+        else if (name_site_tres(r, name, title) || models)
             problem = NULL;
         else
             for (uint32_t k = 0; k < r->csv.cells.n; k++)

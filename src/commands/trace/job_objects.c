@@ -7,6 +7,7 @@
 #include "api/unmodelled.h"
 #include "cluster/movable.h"
 #include "codec/json.h"
+#include "trace/gpu_models.h"
 
 #define USUAL_GPU "nvidia.com/gpu"
 
@@ -32,6 +33,35 @@ static struct mst_str find_gpu_resource(const struct mst_scenario *scenario)
     return found.n ? found : MST_STR(USUAL_GPU);
 }
 
+static void add_to_model(struct mst_job_maker *maker, uint32_t model, const struct mst_node *node,
+                         const struct mst_node_shape *shape)
+{
+    const struct mst_syms *syms = maker->scenario->syms;
+    struct mst_model_nodes *nodes = &maker->models[model];
+    if (model) {
+        const struct mst_label *label =
+            mst_model_label_of(syms, node, maker->trace->models.list.v[model - 1].text.p);
+        if (!label)
+            return;
+        MST_AUTO(mst_buf) term = { 0 };
+        mst_buf_printf(
+            &term,
+            ",{\"matchExpressions\":[{\"key\":\"%s\",\"operator\":\"In\",\"values\":[\"%s\"]}]}",
+            mst_sym_str(syms, label->key).p, mst_sym_str(syms, label->value).p);
+        if (!nodes->count++ || !memmem(nodes->terms.p, nodes->terms.n, term.p, term.n))
+            nodes->terms =
+                mst_arena_printf(&maker->arena, "%.*s%.*s", MST_ARG(nodes->terms), MST_ARG(term));
+    }
+    for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
+        nodes->largest[i] = MST_MAX(nodes->largest[i], shape->amounts[i]);
+}
+
+static const struct mst_model_nodes *nodes_of(const struct mst_job_maker *maker,
+                                              const struct mst_trace_job *job)
+{
+    return &maker->models[maker->models[job->model].count ? job->model : 0];
+}
+
 static void add_node(struct mst_job_maker *maker, const struct mst_node *node,
                      struct mst_map *known)
 {
@@ -44,9 +74,10 @@ static void add_node(struct mst_job_maker *maker, const struct mst_node *node,
                 continue;
             shape.amounts[i] = i == MST_TRACE_CPU ? mst_quantity_milli(&resource->quantity)
                                                   : mst_quantity_value(&resource->quantity);
-            maker->largest.amounts[i] = MST_MAX(maker->largest.amounts[i], shape.amounts[i]);
         }
     }
+    for (uint32_t model = 0; model <= maker->trace->models.list.n; model++)
+        add_to_model(maker, model, node, &shape);
     const struct mst_str key = { (const char *)shape.amounts, sizeof(shape.amounts) };
     uint64_t index = maker->shapes.n;
     if (!mst_map_get(known, key, &index)) {
@@ -66,8 +97,9 @@ static void check_classes(struct mst_job_maker *maker, struct mst_diags *diags)
             continue;
         mst_diag_add_at(diags, MST_DIAG_ERROR, name->line, name->col,
                         "the priority \"%.*s\" names no PriorityClass; add its manifest with -f, "
-                        "write a number, or add --trace-column ignore=TITLE",
-                        MST_ARG(name->text));
+                        "write a number, or add --trace-column ignore=%s",
+                        MST_ARG(name->text),
+                        maker->trace->format >= MST_TRACE_OBJECTS ? "priority" : "TITLE");
         return;
     }
 }
@@ -87,6 +119,7 @@ bool mst_job_maker_init(struct mst_job_maker *maker, const struct mst_trace *tra
                                      .scheduler_name = config->profiles.v[0].scheduler_name,
                                      .gangs = config->gates.on[MST_GATE_GenericWorkload],
                                      .resources = { gpu, MST_STR("cpu"), MST_STR("memory") } };
+    maker->models = MST_NEW_N(&maker->arena, struct mst_model_nodes, trace->models.list.n + 1);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_object *object = &scenario->docs.v[i].object;
         if (object->kind == MST_KIND_NODE)
@@ -127,7 +160,7 @@ void mst_job_maker_done(struct mst_job_maker *maker)
 uint32_t mst_job_pod_count(const struct mst_job_maker *maker, const struct mst_trace_job *job)
 {
     const mst_trace_resource by = job->amounts[MST_TRACE_GPUS] ? MST_TRACE_GPUS : MST_TRACE_CPU;
-    const int64_t most = maker->largest.amounts[by], all = job->amounts[by];
+    const int64_t most = nodes_of(maker, job)->largest[by], all = job->amounts[by];
     if (job->pods)
         return job->pods;
     return most && all ? (uint32_t)MST_MIN((all - 1) / most + 1, (int64_t)MST_TRACE_PODS_MAX) : 1;
@@ -153,12 +186,13 @@ bool mst_job_exceeds_nodes(const struct mst_job_maker *maker, const struct mst_t
 {
     const uint32_t pods = mst_job_pod_count(maker, job), first = maker->gpus_are_devices;
     for (uint32_t i = first; i < MST_TRACE_RESOURCES; i++) {
-        if (share_of(job, i, pods, 0) <= maker->largest.amounts[i])
+        if (share_of(job, i, pods, 0) <= nodes_of(maker, job)->largest[i])
             continue;
         mst_buf_printf(why, "a pod requests %.*s=", MST_ARG(maker->resources[i]));
         print_amount(i, share_of(job, i, pods, 0), why);
-        mst_buf_text(why, ", and the largest node has ");
-        print_amount(i, maker->largest.amounts[i], why);
+        mst_buf_printf(why, ", and the largest node%s has ",
+                       nodes_of(maker, job)->count ? " of its model" : "");
+        print_amount(i, nodes_of(maker, job)->largest[i], why);
         return true;
     }
     int64_t fitting = 0;
@@ -268,6 +302,11 @@ static void write_pod(struct mst_job_maker *maker, const struct mst_submission *
     if (job->amounts[MST_TRACE_GPUS]) /* as the admission plugin ExtendedResourceToleration */
         mst_buf_printf(text, "\"tolerations\":[{\"key\":\"%.*s\",\"operator\":\"Exists\"}],",
                        MST_ARG(maker->resources[MST_TRACE_GPUS]));
+    if (nodes_of(maker, job)->count)
+        mst_buf_printf(text,
+                       "\"affinity\":{\"nodeAffinity\":{\"requiredDuringSchedulingIgnored"
+                       "DuringExecution\":{\"nodeSelectorTerms\":[%s]}}},",
+                       nodes_of(maker, job)->terms.p + 1);
     mst_buf_text(text, "\"restartPolicy\":\"Never\",\"containers\":[{\"name\":\"job\","
                        "\"image\":\"job\",\"resources\":{\"limits\":{");
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++) {
@@ -293,7 +332,8 @@ static void make_pod(struct mst_job_maker *maker, const struct mst_submission *s
                               job->amounts[MST_TRACE_MEMORY],
                               job->limit_s,
                               job->priority,
-                              job->priority_class };
+                              job->priority_class,
+                              job->model };
     const struct mst_str key = { (const char *)parts, sizeof(parts) };
     uint64_t known = 0;
     if (mst_job_pod_count(maker, job) > 1 || (!mst_map_get(&maker->templates, key, &known) &&

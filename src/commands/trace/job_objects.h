@@ -18,6 +18,13 @@ struct mst_node_shape {
     int64_t count;
 };
 
+/* The nodes for the jobs of one GPU model. If no node has the model, they are all nodes. */
+struct mst_model_nodes {
+    uint32_t count; /* of the nodes that have the model */
+    int64_t largest[MST_TRACE_RESOURCES];
+    struct mst_str terms; /* of a node affinity, in JSON */
+};
+
 struct mst_job_maker {
     const struct mst_trace *trace;
     struct mst_scenario *scenario;
@@ -28,7 +35,7 @@ struct mst_job_maker {
     struct mst_str resources[MST_TRACE_RESOURCES];
     bool gpus_are_devices;                 /* a DeviceClass provides the GPU resource */
     MST_VEC(struct mst_node_shape) shapes; /* of every node that the scenario ever has */
-    struct mst_node_shape largest;         /* per resource */
+    struct mst_model_nodes *models;        /* by a job's `model` */
     struct mst_buf text;
     struct mst_map templates; /* what a standalone pod consists of -> an object in `arena` */
     struct mst_arena arena;

@@ -71,8 +71,11 @@ void mst_waits_summarise(const struct mst_trace *trace, const int64_t *waits_ms,
     MST_VEC(struct sample) samples = { 0 };
     uint32_t of[3];
     for (uint32_t i = 0; i < trace->jobs.n; i++) {
-        tallies_of(&trace->jobs.v[i], of);
+        const struct mst_trace_job *job = &trace->jobs.v[i];
+        tallies_of(job, of);
         for (size_t k = 0; k < MST_COUNT(of); k++) {
+            tallies[of[k]].waits.gpu_hours +=
+                (double)job->amounts[MST_TRACE_GPUS] * (double)job->duration_ms / 3600e3;
             tallies[of[k]].waits.jobs++;
             tallies[of[k]].waits.started += waits_ms[i] >= 0;
         }
@@ -95,14 +98,25 @@ void mst_waits_summarise(const struct mst_trace *trace, const int64_t *waits_ms,
     mst_free(tallies);
 }
 
-void mst_waits_recorded(const struct mst_trace *trace, struct mst_arena *arena,
-                        struct mst_wait_summary *out)
+void mst_outcome_recorded(const struct mst_trace *trace, struct mst_outcome *out)
 {
     int64_t *waits_ms = mst_calloc(trace->jobs.n, sizeof(*waits_ms));
-    for (uint32_t i = 0; i < trace->jobs.n; i++)
-        waits_ms[i] = trace->jobs.v[i].waited_ms;
-    mst_waits_summarise(trace, waits_ms, arena, out);
+    MST_EACH_ITEM (job, trace->jobs) {
+        waits_ms[job - trace->jobs.v] = job->waited_ms;
+        if (job->waited_ms >= 0)
+            mst_outcome_pass(out, job->submit_ms + job->waited_ms + job->duration_ms, 0, 0);
+    }
+    mst_waits_summarise(trace, waits_ms, &out->arena, &out->waits);
     mst_free(waits_ms);
+    const int64_t end_ms = out->end_ms;
+    MST_EACH_ITEM (job, trace->jobs) { /* The slices have their final width now. */
+        if (job->waited_ms < 0)
+            continue;
+        out->end_ms = job->submit_ms;
+        mst_outcome_pass(out, out->end_ms + job->waited_ms, 0, job->amounts[MST_TRACE_GPUS]);
+        mst_outcome_pass(out, out->end_ms + job->duration_ms, job->amounts[MST_TRACE_GPUS], 0);
+    }
+    out->end_ms = end_ms;
 }
 
 static void widen_slices(struct mst_outcome *outcome)

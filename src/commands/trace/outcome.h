@@ -20,6 +20,7 @@ enum {
 struct mst_waits {
     uint32_t jobs, started;
     int64_t mean_ms, median_ms, p99_ms, longest_ms;
+    double gpu_hours; /* of all the jobs, by their run times in the history */
 };
 
 struct mst_wait_summary {
@@ -38,6 +39,15 @@ struct mst_outcome_slice {
     double running, waiting;
 };
 
+/* So many percent of the jobs should wait at most so long. */
+struct mst_goal {
+    double percent;
+    int64_t wait_ms;
+    bool gpus_only; /* Jobs without GPUs do not count, unless there are no others. */
+    uint32_t jobs, late_max, never_fit_max;
+    uint32_t fewest; /* This count of the first --nodes is the smallest that meets it; 0: none. */
+};
+
 /* Zero-initialised is valid and empty. */
 struct mst_outcome {
     struct mst_str label; /* of the run, in a comparison */
@@ -46,6 +56,7 @@ struct mst_outcome {
     bool queues;                               /* team queues apply */
     const struct mst_str *teams_without_queue; /* borrowed */
     uint32_t teams_without_queue_count;
+    uint32_t *model_nodes;       /* For each model of the trace, so many nodes have it. */
     struct mst_str gpu_resource; /* what the jobs' GPUs were requested as */
     int64_t capacity[MST_TRACE_RESOURCES];
     int64_t other_gpus; /* that pods of the manifests hold at the end */
@@ -62,6 +73,8 @@ struct mst_outcome {
     double multi_node_gpu_hours, compact_gpu_hours;
     MST_LIST(struct mst_str) named_levels; /* These are the keys of compactLevels. */
     struct mst_wait_summary waits;
+    uint32_t late;       /* With a goal, so many of its jobs have waited too long or never fit. */
+    bool gave_up, brief; /* A brief run appears only in the overview. */
     MST_VEC(struct mst_unfit_job) unfit; /* in the order of the trace */
     int64_t slice_ms;
     struct mst_outcome_slice slices[MST_OUTCOME_SLICES];
@@ -75,9 +88,13 @@ const char *mst_trace_size_name(uint32_t size);
 /* `waits_ms` has one entry per job, negative if it did not start. `out` points into `arena`. */
 void mst_waits_summarise(const struct mst_trace *trace, const int64_t *waits_ms,
                          struct mst_arena *arena, struct mst_wait_summary *out);
-/* The same for the waits that the file records. */
-void mst_waits_recorded(const struct mst_trace *trace, struct mst_arena *arena,
-                        struct mst_wait_summary *out);
+/* Fills an empty outcome with the waits that the file records, and with their jobs' GPUs. */
+void mst_outcome_recorded(const struct mst_trace *trace, struct mst_outcome *out);
+
+static inline bool mst_goal_is_met(const struct mst_goal *goal, const struct mst_outcome *outcome)
+{
+    return outcome->late <= goal->late_max && outcome->never_fit <= goal->never_fit_max;
+}
 
 /* So many GPUs ran and waited from `end_ms` to `to_ms`, which becomes the end. */
 void mst_outcome_pass(struct mst_outcome *outcome, int64_t to_ms, int64_t running, int64_t waiting);

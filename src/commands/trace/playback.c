@@ -47,6 +47,7 @@ struct playback {
     MST_VEC(uint32_t) unused;
     struct mst_heap due;
     int64_t *waits_ms;
+    uint32_t late_ended; /* jobs of the goal that have finished late, or exceed the nodes */
     int64_t gpus_running, gpus_waiting;
     struct mst_levels levels;
 };
@@ -69,6 +70,26 @@ static double gpu_hours(const struct playback *p, const struct active_job *job, 
 static struct mst_served *object_of(struct playback *p, const struct active_job *job, uint32_t i)
 {
     return &p->run.server.served.v[job->objects.v[i]];
+}
+
+static bool is_late(const struct playback *p, uint32_t index, int64_t waited_ns)
+{
+    const struct mst_goal *goal = p->options->goal;
+    return goal && to_ms(waited_ns) > goal->wait_ms &&
+           (!goal->gpus_only || p->trace->jobs.v[index].amounts[MST_TRACE_GPUS]);
+}
+
+/* At the end, a job that still waits does so for ever. */
+static void count_late(struct playback *p, bool at_end)
+{
+    p->out->late = p->late_ended;
+    for (uint32_t tag = 0; tag < p->jobs.n; tag++) {
+        const struct active_job *job = p->jobs.v[tag];
+        const int64_t more_ns = at_end ? MST_DURATION_MAX_NS : p->run.clock.now_ns - job->since_ns;
+        if (!job->finished)
+            p->out->late +=
+                is_late(p, job->index, job->waited_ns + (job->state == JOB_WAITING ? more_ns : 0));
+    }
 }
 
 /* ---- states ---- */
@@ -291,6 +312,7 @@ static void arrive(struct playback *p)
     if (mst_job_exceeds_nodes(p->options->maker, &p->trace->jobs.v[index], &why)) {
         if (p->out->never_fit++ < MST_OUTCOME_UNFIT_MAX)
             add_unfit(p, index, mst_buf_span(&why));
+        p->late_ended += is_late(p, index, 2 * MST_DURATION_MAX_NS);
         extend(p);
         return;
     }
@@ -320,6 +342,7 @@ static void finish(struct playback *p, uint32_t tag)
     struct active_job *job = p->jobs.v[tag];
     job->finished = true;
     p->out->finished++;
+    p->late_ended += is_late(p, job->index, job->waited_ns);
     enter(p, job, JOB_REMOVED);
     for (uint32_t i = 0; i < job->pods; i++) {
         mst_clock_tick(&p->run.clock);
@@ -475,15 +498,25 @@ static void conclude(struct playback *p)
     out->gangs = p->options->maker->gangs;
     out->gpu_resource = mst_arena_str(&out->arena, p->options->maker->resources[MST_TRACE_GPUS]);
     count_other_gpus(p);
+    count_late(p, true);
+    out->model_nodes = MST_NEW_N(&out->arena, uint32_t, p->trace->models.list.n);
+    for (uint32_t i = 0; i < p->trace->models.list.n; i++)
+        out->model_nodes[i] = p->options->maker->models[i + 1].count;
     out->attempts = p->run.attempt_count;
     mst_waits_summarise(p->trace, p->waits_ms, &out->arena, &out->waits);
 }
 
 static void on_progress(void *ctx, const struct mst_run *run)
 {
-    const struct playback *p = ctx;
-    (void)run;
-    p->options->on_progress(p->options->ctx, p->out);
+    struct playback *p = ctx;
+    if (p->options->on_progress)
+        p->options->on_progress(p->options->ctx, p->out);
+    if (!p->options->gives_up || p->out->gave_up)
+        return;
+    count_late(p, false);
+    p->out->gave_up = !mst_goal_is_met(p->options->goal, p->out);
+    if (p->out->gave_up)
+        p->run.options.until_ns = run->clock.now_ns - run->clock.start_ns + 1;
 }
 
 /* A run without compact placement is measured too, so that it can be compared. */
@@ -526,7 +559,7 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
 {
     struct playback p = { .options = options, .trace = options->maker->trace, .out = out };
     struct mst_run_options run_options = options->run;
-    run_options.on_progress = options->on_progress ? on_progress : NULL;
+    run_options.on_progress = on_progress;
     run_options.ctx = &p;
     run_options.skips_repeats =
         run_options.config->upstream && !run_options.config->extenders.n && !run_options.log;

@@ -5,11 +5,14 @@
 #define MST_TRACE_READER_INTERNAL_H
 
 #include "codec/encoding.h"
+#include "codec/json.h"
 #include "trace/csv.h"
 #include "trace/values.h"
 
 #define MST_SACCT_COMMAND                                                                          \
     "sacct -a -D -X -P -o JobID,Account,Submit,Start,Elapsed,Timelimit,AllocTRES"
+
+#define MST_DAMAGED_JSON "the JSON is damaged or cut off: %s; export it again"
 
 /* Times come first, and the resources are in the order of mst_trace_resource. */
 typedef enum {
@@ -27,6 +30,7 @@ typedef enum {
     F_NODES,
     F_PRIORITY,
     F_TEAM,
+    F_MODEL,
     F_ID,
     F_ALLOC_TRES,
     F_REQ_TRES,
@@ -66,7 +70,9 @@ struct mst_trace_reader {
     bool cells_have_units;       /* a time is written like 11h */
     mst_moment_kind moment_kind; /* of the first time in the file */
     struct mst_buf scratch;
-    uint32_t errors_max;
+    struct mst_diags odd; /* one error for each row that cannot be read */
+    bool refused;         /* The last of them concerns the whole file. */
+    bool ignores_models;
     struct mst_trace_source other_team; /* This is the best column apart from `queue`. */
     bool queue_holds_waits;
     struct mst_str gpu_title; /* This unknown title mentions GPUs. */
@@ -75,10 +81,9 @@ struct mst_trace_reader {
     const char *gpu_tres_guess; /* This is the remark, once an id was taken for GPUs. */
 };
 
-static inline bool mst_trace_goes_on(const struct mst_trace_reader *r)
-{
-    return r->diags->error_count < r->errors_max;
-}
+/* A few such rows are skipped, and more refuse the file. */
+#define MST_ODD_ROW(r, line, col, ...)                                                             \
+    mst_diag_add_at(&(r)->odd, MST_DIAG_ERROR, line, col, __VA_ARGS__)
 
 /* Returns true if times are as Slurm stores them: limits are minutes, and 0 is no time. */
 static inline bool mst_trace_is_raw_slurm(const struct mst_trace *trace)
@@ -99,8 +104,12 @@ void mst_trace_row_read(struct mst_trace_reader *r);
 extern const char mst_swf_titles[], mst_sacct_json_titles[];
 bool mst_swf_begins(struct mst_str text);
 void mst_swf_read(struct mst_trace_reader *r, struct mst_str text);
-bool mst_sacct_json_begins(struct mst_str text);
 void mst_sacct_json_read(struct mst_trace_reader *r, struct mst_str text);
+void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format, struct mst_str text,
+                    const struct mst_trace_options *options);
+
+/* After a whole value, starts `js` on the next one of its text. False at the end. */
+bool mst_trace_next_export(struct mst_json *js);
 
 /* These name a format that is not read and the remedy, or return NULL. */
 const char *mst_trace_binary_advice(struct mst_str text);

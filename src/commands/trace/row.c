@@ -9,7 +9,9 @@
 #include "base/time_text.h"
 #include "trace/reader_internal.h"
 
-enum { SHOWN_BYTES_MAX = 60, DAY_MS = 86400000 };
+#define TYPED_GPU "gres/gpu:"
+
+enum { SHOWN_BYTES_MAX = 60, MODELS_MAX = 100, DAY_MS = 86400000 };
 
 static const mst_units resource_units[] = { MST_UNITS_NONE, MST_UNITS_CPU, MST_UNITS_BYTES };
 /* Of one job. The sums over all jobs stay far from overflow. */
@@ -19,7 +21,8 @@ struct row {
     struct mst_trace_reader *r;
     struct mst_trace_job job;
     double amounts[MST_TRACE_RESOURCES]; /* negative: not given */
-    bool failed;
+    struct mst_str model;
+    bool several_models, failed;
 };
 
 /* Empty without such a column. */
@@ -56,9 +59,9 @@ static bool check(struct row *row, mst_trace_field field, const char *problem)
         const struct mst_csv_cell *at = &r->csv.cells.v[column];
         const struct mst_str shown = { at->text.p, MST_MIN(at->text.n, (size_t)SHOWN_BYTES_MAX) };
         const struct mst_str text = mst_trace_text(r, shown);
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, at->line, at->col, "column %.*s: \"%.*s%s\" %s",
-                        MST_ARG(r->trace->columns.v[column].title), MST_ARG(text),
-                        shown.n < at->text.n ? "..." : "", problem);
+        MST_ODD_ROW(r, at->line, at->col, "column %.*s: \"%.*s%s\" %s",
+                    MST_ARG(r->trace->columns.v[column].title), MST_ARG(text),
+                    shown.n < at->text.n ? "..." : "", problem);
     }
     row->failed |= problem != NULL;
     return !problem;
@@ -123,6 +126,8 @@ static const char *why_skipped(const struct row *row)
     }
     if (is_total(row))
         return "total";
+    if (mst_str_is(cell(row, s[F_PODS].present ? F_PODS : F_NODES), "0"))
+        return "no pods or nodes";
     if (!has(row, F_SUBMIT) && !has(row, F_ELIGIBLE))
         return "no submit time";
     if (!has(row, F_DURATION) && !(has(row, F_START) && has(row, F_END)))
@@ -234,7 +239,7 @@ static bool counts_gpus(struct row *row, mst_trace_field field, struct mst_str i
                   "gres/gpu with sacctmgr show tres, and add --trace-column gpus=ID",
                   MST_ARG(id), MST_ARG(r->site_tres.v[r->site_tres.n - 1].id))
                   .p);
-        r->errors_max = 0;
+        r->refused = true;
         return false;
     }
     r->gpu_tres_guess = mst_arena_printf(arena,
@@ -271,10 +276,14 @@ static void read_tres(struct row *row, mst_trace_field field)
         const bool by_id = mst_trace_is_site_tres(name) && counts_gpus(row, field, name);
         if (by_id && row->r->gpu_tres_guess)
             assume(row, row->r->gpu_tres_guess);
-        if (by_id || mst_str_has_prefix(name, "gres/gpu:"))
+        if (by_id || mst_str_has_prefix(name, TYPED_GPU))
             check(row, field, mst_trace_amount(value, &notation, MST_UNITS_NONE, 0, &amount));
         else if (mst_trace_word_in(name, "node|4"))
             row->job.pods = read_count(row, field, value);
+        if (amount && !by_id) {
+            row->several_models = row->model.n > 0;
+            row->model = (struct mst_str){ name.p + strlen(TYPED_GPU), name.n - strlen(TYPED_GPU) };
+        }
         typed += amount;
         rest = (struct mst_str){ rest.p + n + !!comma, rest.n - n - !!comma };
     }
@@ -342,10 +351,11 @@ static void read_resources(struct row *row)
 /* ---- names ---- */
 
 /* Names that differ only in case are one, spelled like the first. */
-static uint32_t intern(struct row *row, struct mst_trace_names *names, mst_trace_field field)
+static uint32_t intern(struct row *row, struct mst_trace_names *names, mst_trace_field field,
+                       struct mst_str name)
 {
     struct mst_trace_reader *r = row->r;
-    const struct mst_str key = mst_trace_text(r, cell(row, field));
+    const struct mst_str key = mst_trace_text(r, name);
     uint64_t index = names->list.n;
     for (size_t i = 0; i < key.n; i++)
         if (key.p[i] >= 'A' && key.p[i] <= 'Z')
@@ -353,9 +363,8 @@ static uint32_t intern(struct row *row, struct mst_trace_names *names, mst_trace
     if (!mst_map_get(&names->index, key, &index)) {
         const struct mst_csv_cell *at = &r->csv.cells.v[r->sources[field].column];
         mst_map_set(&names->index, key, index);
-        const struct mst_str text =
-            mst_arena_str(&r->trace->arena, mst_trace_text(r, cell(row, field)));
-        mst_vec_push(&names->list, (struct mst_trace_name){ text, at->line, at->col });
+        const struct mst_str text = mst_arena_str(&r->trace->arena, mst_trace_text(r, name));
+        mst_vec_push(&names->list, (struct mst_trace_name){ text, at->line, at->col, 0 });
     }
     return (uint32_t)index;
 }
@@ -368,7 +377,7 @@ static void read_priority(struct row *row)
     if (!has(row, F_PRIORITY))
         return;
     if ((text.p[0] | 0x20) >= 'a' && (text.p[0] | 0x20) <= 'z') {
-        row->job.priority_class = 1 + intern(row, &row->r->trace->classes, F_PRIORITY);
+        row->job.priority_class = 1 + intern(row, &row->r->trace->classes, F_PRIORITY, text);
         return;
     }
     if (!check(row, F_PRIORITY, mst_trace_number(text, row->r->notation.decimal, &value, &suffix)))
@@ -377,6 +386,19 @@ static void read_priority(struct row *row)
         check(row, F_PRIORITY, "must be a whole number up to 1000000000, or name a PriorityClass");
     else
         row->job.priority = (int32_t)value;
+}
+
+static void read_model(struct row *row)
+{
+    const struct mst_str model = has(row, F_MODEL) ? cell(row, F_MODEL) : row->model;
+    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models)
+        return;
+    if (row->several_models)
+        assume(row, "GPUs of several models, replayed on any");
+    else if (row->r->trace->models.list.n > MODELS_MAX)
+        assume(row, "over 100 GPU models, so replayed on any");
+    else
+        row->job.model = 1 + intern(row, &row->r->trace->models, F_MODEL, model);
 }
 
 void mst_trace_row_read(struct mst_trace_reader *r)
@@ -399,7 +421,8 @@ void mst_trace_row_read(struct mst_trace_reader *r)
     if (!row.job.amounts[MST_TRACE_GPUS] && !row.job.amounts[MST_TRACE_CPU] &&
         !row.job.amounts[MST_TRACE_MEMORY])
         assume(&row, "the job requests nothing");
-    row.job.team = intern(&row, &trace->teams, F_TEAM);
+    row.job.team = intern(&row, &trace->teams, F_TEAM, cell(&row, F_TEAM));
+    read_model(&row);
     row.job.id = (uint32_t)trace->ids.n;
     mst_buf_str(&trace->ids, mst_trace_text(r, id));
     mst_buf_char(&trace->ids, '\0');

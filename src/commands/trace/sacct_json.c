@@ -101,7 +101,7 @@ static bool read_jobs(struct mst_trace_reader *r, struct mst_json *js)
 {
     if (mst_json_next(js) != MST_TOKEN_ARRAY_BEGIN)
         return false;
-    while (mst_trace_goes_on(r)) {
+    while (!r->refused) {
         const struct mst_value *job;
         const mst_token token = mst_json_next(js);
         if (token != MST_TOKEN_OBJECT_BEGIN)
@@ -137,33 +137,28 @@ static bool read_export(struct mst_trace_reader *r, struct mst_json *js)
     return found && !js->err.rc;
 }
 
-bool mst_sacct_json_begins(struct mst_str text)
+/* The exports of several periods may follow each other. */
+bool mst_trace_next_export(struct mst_json *js)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    struct mst_json js;
-    mst_json_init(&js, text, &arena);
-    const mst_token first = mst_json_next(&js);
-    return first == MST_TOKEN_OBJECT_BEGIN ||
-           (first == MST_TOKEN_ARRAY_BEGIN && mst_json_next(&js) == MST_TOKEN_OBJECT_BEGIN);
+    const struct mst_json last = *js;
+    if (mst_json_next(js) == MST_TOKEN_END)
+        return false;
+    mst_json_init(js, (struct mst_str){ last.at, (size_t)(last.end - last.at) }, last.arena);
+    js->line = last.line;
+    js->line_begin = last.line_begin;
+    return true;
 }
 
-/* The exports of several periods may follow each other. */
 void mst_sacct_json_read(struct mst_trace_reader *r, struct mst_str text)
 {
     struct mst_json js;
     mst_json_init(&js, text, &r->csv.arena);
-    while (read_export(r, &js)) {
-        const struct mst_json last = js;
-        if (mst_json_next(&js) == MST_TOKEN_END)
+    while (read_export(r, &js))
+        if (!mst_trace_next_export(&js))
             return;
-        mst_json_init(&js, (struct mst_str){ last.at, (size_t)(last.end - last.at) }, last.arena);
-        js.line = last.line;
-        js.line_begin = last.line_begin;
-    }
     if (js.err.rc)
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0,
-                        "the JSON is damaged or cut off: %s; export it again", js.err.text);
-    else if (mst_trace_goes_on(r))
+        mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, MST_DAMAGED_JSON, js.err.text);
+    else if (!r->refused)
         mst_diag_add_at(
             r->diags, MST_DIAG_ERROR, js.token_line, js.token_col,
             "this JSON is not from sacct --json, whose list \"jobs\" gives "

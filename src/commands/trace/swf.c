@@ -80,13 +80,13 @@ static void read_job(struct mst_trace_reader *r)
 void mst_swf_read(struct mst_trace_reader *r, struct mst_str text)
 {
     r->csv.rest = text;
-    while (mst_trace_goes_on(r) && next_words(&r->csv)) {
+    while (next_words(&r->csv)) {
         if (r->csv.cells.n == SWF_FIELDS)
             read_job(r);
         else
-            mst_diag_add_at(r->diags, MST_DIAG_ERROR, r->csv.lines, 0,
-                            "the row has %u fields, and the Standard Workload Format has %d; write "
-                            "-1 for an unknown value, and begin a comment with ;",
-                            r->csv.cells.n, SWF_FIELDS);
+            MST_ODD_ROW(r, r->csv.lines, 0,
+                        "the row has %u fields, and the Standard Workload Format has %d; write "
+                        "-1 for an unknown value, and begin a comment with ;",
+                        r->csv.cells.n, SWF_FIELDS);
     }
 }

@@ -16,6 +16,7 @@ void mst_trace_remark(struct mst_trace *trace, const char *text, bool skipped, u
     for (uint32_t i = 0; i < trace->remarks.n; i++) {
         if (strcmp(trace->remarks.v[i].text, text) == 0) {
             trace->remarks.v[i].rows++;
+            trace->remarks.v[i].first_line = MST_MIN(trace->remarks.v[i].first_line, line);
             return;
         }
     }
@@ -99,16 +100,16 @@ static void read_row(struct mst_trace_reader *r)
     if (mst_str_has_prefix(first, "# ") || (mst_str_has_prefix(first, "#") && csv->cells.n == 1)) {
         mst_trace_remark(r->trace, "comment", true, line);
     } else if (csv->bad_quote) {
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, last->line, last->col,
-                        "this quote is not closed at the end of its cell; inside quotes, write a "
-                        "quote as \"\"");
+        MST_ODD_ROW(r, last->line, last->col,
+                    "this quote is not closed at the end of its cell; inside quotes, write a "
+                    "quote as \"\"");
     } else if (csv->cells.n != columns) {
-        mst_diag_add_at(r->diags, MST_DIAG_ERROR, last->line, last->col,
-                        "the row has %u cells and the header %u; %s", csv->cells.n, columns,
-                        csv->cells.n < columns ? "complete or remove the row"
-                        : r->trace->format == MST_TRACE_SACCT
-                            ? "export without free text such as JobName"
-                            : "quote the cell that contains the separator");
+        MST_ODD_ROW(r, last->line, last->col, "the row has %u cells and the header %u; %s",
+                    csv->cells.n, columns,
+                    csv->cells.n < columns ? "complete or remove the row"
+                    : r->trace->format == MST_TRACE_SACCT
+                        ? "export without free text such as JobName"
+                        : "quote the cell that contains the separator");
     } else if (repeats_header(r)) {
         mst_trace_remark(r->trace, "repeated header", true, line);
     } else {
@@ -174,12 +175,17 @@ static void check_span(struct mst_trace_reader *r)
 
 static void order_jobs(struct mst_trace_reader *r)
 {
+    static const char *const endings[] = {
+        [MST_TRACE_SACCT_JSON] = "in the file",
+        [MST_TRACE_SWF] = "in the file",
+        [MST_TRACE_OBJECTS] = "have finished; for deleted ones use Prometheus, for manifests -f",
+        [MST_TRACE_PROMETHEUS] = "in the response; see docs/guide/evaluate.md for the query",
+        [MST_TRACE_LOG] = "have ended in the log; muster logs jobs at -v=2",
+    };
     struct mst_trace *trace = r->trace;
     if (!trace->jobs.n) {
         mst_diag_add_at(r->diags, MST_DIAG_ERROR, 0, 0, "no jobs %s",
-                        trace->format == MST_TRACE_SWF || trace->format == MST_TRACE_SACCT_JSON
-                            ? "in the file"
-                            : "below the header");
+                        endings[trace->format] ? endings[trace->format] : "below the header");
         for (uint32_t i = 0; i < trace->remarks.n; i++)
             mst_diag_add_at(r->diags, MST_DIAG_WARNING, trace->remarks.v[i].first_line, 0,
                             "skipped, %u in all: %s", trace->remarks.v[i].rows,
@@ -198,8 +204,52 @@ static void order_jobs(struct mst_trace_reader *r)
         merge_repeated_jobs(trace);
     check_span(r);
     const int64_t origin_ms = trace->jobs.v[0].submit_ms;
-    for (uint32_t i = 0; i < trace->jobs.n; i++)
-        trace->jobs.v[i].submit_ms -= origin_ms;
+    MST_EACH_ITEM (job, trace->jobs) {
+        job->submit_ms -= origin_ms;
+        if (job->model)
+            trace->models.list.v[job->model - 1].jobs++;
+    }
+}
+
+/* Where many rows cannot be read, the others would give a wrong picture. */
+static void judge_odd_rows(struct mst_trace_reader *r)
+{
+    const uint32_t count = r->odd.error_count, jobs = r->trace->jobs.n;
+    const bool few = !r->refused && count < jobs && count <= 1 + jobs / 100;
+    for (uint32_t i = 0; i < MST_MIN(r->odd.list.n, (uint32_t)ERRORS_MAX); i++) {
+        const struct mst_diag *d = &r->odd.list.v[i];
+        mst_diag_add_at(r->diags, few ? MST_DIAG_WARNING : MST_DIAG_ERROR, d->line, d->col,
+                        "%s%.*s", few ? "skipped: " : "", MST_ARG(d->text));
+    }
+    if (count)
+        mst_vec_push(&r->trace->remarks, (struct mst_trace_remark){ "cannot be read", true, count,
+                                                                    r->odd.list.v[0].line });
+}
+
+/* Returns MST_TRACE_CSV for all formats that have a header. */
+static mst_trace_format format_of(struct mst_str text)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_json js;
+    if (!text.n || mst_trace_binary_advice(text))
+        return MST_TRACE_CSV;
+    mst_json_init(&js, text, &arena);
+    mst_token token = mst_json_next(&js);
+    token = token == MST_TOKEN_ARRAY_BEGIN ? mst_json_next(&js) : token;
+    const bool json = token == MST_TOKEN_OBJECT_BEGIN;
+    const struct mst_str key = json && mst_json_next(&js) == MST_TOKEN_KEY ? js.text : MST_STR("");
+    if (mst_trace_word_in(key, "apiversion|kind|items|metadata"))
+        return MST_TRACE_OBJECTS;
+    for (struct mst_str rest = { text.p, MST_MIN(text.n, (size_t)4096) }; rest.n;)
+        if (mst_str_has_prefix(mst_text_take_line(&rest), "apiVersion:"))
+            return MST_TRACE_OBJECTS;
+    if ((mst_str_contains(text, "\"Job ") &&
+         (mst_str_contains(text, "waitedSeconds") || mst_str_contains(text, "ranSeconds"))) ||
+        mst_str_is(key, "ts"))
+        return MST_TRACE_LOG;
+    if (mst_trace_word_in(key, "status|data|metric|error"))
+        return MST_TRACE_PROMETHEUS;
+    return json ? MST_TRACE_SACCT_JSON : mst_swf_begins(text) ? MST_TRACE_SWF : MST_TRACE_CSV;
 }
 
 bool mst_trace_read(struct mst_trace *trace, struct mst_str text,
@@ -208,30 +258,34 @@ bool mst_trace_read(struct mst_trace *trace, struct mst_str text,
     struct mst_trace_reader r = {
         .trace = trace,
         .diags = diags,
-        .errors_max = diags->error_count + ERRORS_MAX,
         .notation = { .order = options->order,
                       .order_given = options->order != MST_ORDER_UNKNOWN,
                       .decimal = options->decimal },
     };
     const uint32_t before = diags->error_count;
-    if (text.n && mst_sacct_json_begins(text)) {
+    const mst_trace_format format = format_of(text);
+    if (format >= MST_TRACE_OBJECTS) {
+        mst_parts_read(&r, format, text, options);
+    } else if (format == MST_TRACE_SACCT_JSON) {
         if (mst_trace_header_set(&r, MST_TRACE_SACCT_JSON, mst_sacct_json_titles, options))
             mst_sacct_json_read(&r, text);
-    } else if (mst_swf_begins(text)) {
+    } else if (format == MST_TRACE_SWF) {
         if (mst_trace_header_set(&r, MST_TRACE_SWF, mst_swf_titles, options))
             mst_swf_read(&r, text);
     } else if (mst_trace_header_read(&r, text, options)) {
         survey(&r);
         mst_trace_doubt_queue(&r);
-        while (mst_trace_goes_on(&r) && mst_csv_next(&r.csv))
+        while (!r.refused && mst_csv_next(&r.csv))
             if (!is_blank(&r.csv))
                 read_row(&r);
     }
+    judge_odd_rows(&r);
     if (diags->error_count == before)
         order_jobs(&r);
     mst_csv_done(&r.csv);
     mst_buf_done(&r.scratch);
     mst_vec_done(&r.site_tres);
+    mst_diags_done(&r.odd);
     return diags->error_count == before;
 }
 
@@ -246,6 +300,7 @@ void mst_trace_done(struct mst_trace *trace)
     mst_vec_done(&trace->jobs);
     names_done(&trace->teams);
     names_done(&trace->classes);
+    names_done(&trace->models);
     mst_vec_done(&trace->remarks);
     mst_vec_done(&trace->columns);
     mst_buf_done(&trace->ids);

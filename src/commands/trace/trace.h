@@ -1,5 +1,5 @@
 /*
- * trace.h - a history of jobs, read from CSV, SWF, the output of `sacct` or Slurm's job table.
+ * trace.h - a history of jobs, read from a table, from Slurm or from Kubernetes.
  *
  * Owns:       the jobs and all their text; nothing points into the file.
  * Invariants: jobs are ordered by submit time, then by line, and the first is submitted at 0. Each
@@ -28,6 +28,7 @@ struct mst_trace_job {
     int32_t priority;
     uint32_t priority_class; /* index into `classes` + 1; 0: `priority` counts */
     uint32_t team;           /* index into `teams` */
+    uint32_t model;          /* index into `models` + 1; 0: any GPU */
     uint32_t line;
     uint32_t id; /* see mst_trace_job_id */
 };
@@ -35,7 +36,7 @@ struct mst_trace_job {
 /* A text, and where it first occurs. */
 struct mst_trace_name {
     struct mst_str text;
-    uint32_t line, col;
+    uint32_t line, col, jobs; /* Jobs are counted only for models. */
 };
 
 struct mst_trace_names {
@@ -61,12 +62,15 @@ typedef enum {
     MST_TRACE_SACCT_JSON,
     MST_TRACE_SLURM_TABLE,
     MST_TRACE_SWF,
+    MST_TRACE_OBJECTS, /* This and the next two come from Kubernetes (parts.h). */
+    MST_TRACE_PROMETHEUS,
+    MST_TRACE_LOG,
 } mst_trace_format;
 
 /* Zero-initialised is valid and empty. */
 struct mst_trace {
     MST_VEC(struct mst_trace_job) jobs;
-    struct mst_trace_names teams, classes; /* jobs without a team have the team "" */
+    struct mst_trace_names teams, classes, models; /* jobs without a team have the team "" */
     MST_VEC(struct mst_trace_remark) remarks;
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */
@@ -86,7 +90,8 @@ struct mst_trace_options {
 };
 
 /*
- * text     UTF-8 without a byte order mark, or Latin-1; at most MST_DOCUMENT_BYTES_MAX.
+ * text     UTF-8 without a byte order mark, or Latin-1. Only objects may exceed
+ *          MST_DOCUMENT_BYTES_MAX.
  * Returns  false after errors in `diags`; `trace` must be freed either way.
  */
 bool mst_trace_read(struct mst_trace *trace, struct mst_str text,

@@ -31,6 +31,7 @@ static void put_waits(struct mst_json_writer *w, const struct mst_waits *waits)
     mst_jw_object_begin(w);
     mst_jw_put_int(w, "jobs", waits->jobs);
     mst_jw_put_int(w, "started", waits->started);
+    put_real(w, "gpuHours", waits->gpu_hours);
     put_real(w, "meanSeconds", (double)waits->mean_ms / per_second);
     put_real(w, "medianSeconds", (double)waits->median_ms / per_second);
     put_real(w, "p99Seconds", (double)waits->p99_ms / per_second);
@@ -69,7 +70,10 @@ static void put_input(struct mst_json_writer *w, const struct mst_trace_report *
                                            [MST_TRACE_SACCT] = "sacct",
                                            [MST_TRACE_SACCT_JSON] = "sacct-json",
                                            [MST_TRACE_SLURM_TABLE] = "slurm-table",
-                                           [MST_TRACE_SWF] = "swf" };
+                                           [MST_TRACE_SWF] = "swf",
+                                           [MST_TRACE_OBJECTS] = "objects",
+                                           [MST_TRACE_PROMETHEUS] = "prometheus",
+                                           [MST_TRACE_LOG] = "log" };
     put_text(w, "format", mst_str_of(formats[trace->format]));
     mst_jw_put_int(w, "jobs", trace->jobs.n);
     put_real(w, "lastSubmitSeconds", (double)trace->jobs.v[trace->jobs.n - 1].submit_ms / 1e3);
@@ -109,7 +113,7 @@ static void put_use(struct mst_json_writer *w, const struct mst_outcome *run)
 }
 
 static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
-                    const struct mst_outcome *run)
+                    const struct mst_goal *goal, const struct mst_outcome *run)
 {
     mst_jw_object_begin(w);
     put_text(w, "name", run->label);
@@ -121,6 +125,14 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     if (run->queues)
         mst_jw_put_strs(w, "teamsWithoutQueue", run->teams_without_queue,
                         run->teams_without_queue_count);
+    mst_jw_put_object(w, "nodesByGPUModel");
+    for (uint32_t i = 0; i < trace->models.list.n; i++)
+        mst_jw_put_int(w, trace->models.list.v[i].text.p, run->model_nodes[i]);
+    mst_jw_object_end(w);
+    if (goal) {
+        put_real(w, "shareInTime", (double)(goal->jobs - run->late) / goal->jobs);
+        mst_jw_put_bool(w, "goalMet", mst_goal_is_met(goal, run));
+    }
     mst_jw_put_int(w, "finished", run->finished);
     mst_jw_put_int(w, "running", run->running);
     mst_jw_put_int(w, "waiting", run->waiting);
@@ -159,11 +171,13 @@ void mst_trace_json(const struct mst_trace_report *report, struct mst_buf *out)
     struct mst_json_writer w = { .out = out, .indent = 2 };
     mst_jw_object_begin(&w);
     put_input(&w, report);
-    if (report->recorded.all.started)
-        put_summary(&w, "recordedWaits", report->trace, &report->recorded);
+    if (report->recorded.waits.all.started)
+        put_summary(&w, "recordedWaits", report->trace, &report->recorded.waits);
+    if (report->goal)
+        put_real(&w, "fewestNodes", report->goal->fewest ? (double)report->goal->fewest : NAN);
     mst_jw_put_array(&w, "runs");
     for (uint32_t i = 0; i < report->run_count; i++)
-        put_run(&w, report->trace, &report->runs[i]);
+        put_run(&w, report->trace, report->goal, &report->runs[i]);
     mst_jw_array_end(&w);
     mst_jw_object_end(&w);
     mst_buf_char(out, '\n');

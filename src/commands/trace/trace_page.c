@@ -66,11 +66,19 @@ static double level(const struct mst_outcome *run, int64_t slice, bool waiting)
     return (waiting ? run->slices[slice].waiting : run->slices[slice].running) / (double)ms;
 }
 
+/* The lanes are the runs, and then the history if it records waits. Returns NULL after them. */
+static const struct mst_outcome *lane(const struct mst_trace_report *report, uint32_t i)
+{
+    if (i < report->run_count)
+        return &report->runs[i];
+    return i == report->run_count && report->recorded.waits.all.started ? &report->recorded : NULL;
+}
+
 static struct scale scale_of(const struct mst_trace_report *report)
 {
     struct scale scale = { .end_ms = 1 };
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        const struct mst_outcome *run = &report->runs[i];
+    for (uint32_t i = 0; lane(report, i); i++) {
+        const struct mst_outcome *run = lane(report, i);
         scale.end_ms = MST_MAX(scale.end_ms, run->end_ms);
         scale.top[0] = MST_MAX(scale.top[0], (double)run->capacity[MST_TRACE_GPUS]);
         for (int k = 0; k < 2 * MST_OUTCOME_SLICES; k++)
@@ -104,10 +112,10 @@ static void add_charts(const struct mst_trace_report *report, const struct mst_t
             continue;
         mst_buf_printf(out, "<section>\n<h2>GPUs of %s jobs, from 0 to %.0f</h2>\n",
                        waiting ? "waiting" : "running", scale.top[waiting]);
-        for (uint32_t i = 0; i < report->run_count; i++) {
+        for (uint32_t i = 0; lane(report, i); i++) {
             mst_buf_text(out, "<div class=\"lane\">");
             add_element("span", "", view->labels[i], out);
-            add_chart(&report->runs[i], &scale, waiting, out);
+            add_chart(lane(report, i), &scale, waiting, out);
             mst_buf_text(out, "</div>\n");
         }
         mst_buf_text(out, "<div class=\"lane\"><span></span><div class=\"ticks\">");

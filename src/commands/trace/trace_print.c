@@ -51,7 +51,8 @@ static void note_columns(struct mst_trace_view *view, const struct mst_trace *tr
 
 static void add_labels(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
-    view->labels = MST_NEW_N(&view->arena, struct mst_str, report->run_count);
+    view->labels = MST_NEW_N(&view->arena, struct mst_str, report->run_count + 1);
+    view->labels[report->run_count] = MST_STR("recorded");
     for (uint32_t i = 0; i < report->run_count; i++) {
         view->labels[i] = report->runs[i].label;
         if (view->labels[i].n <= LABEL_WIDTH)
@@ -79,14 +80,37 @@ static void note_teams(struct mst_trace_view *view, const struct mst_outcome *ru
              MST_ARG(where), MST_ARG(list));
 }
 
+/* A later run gets a note only where it differs from the first. */
+static void note_models(struct mst_trace_view *view, const struct mst_trace_report *report,
+                        uint32_t i)
+{
+    MST_EACH_ITEM (model, report->trace->models.list) {
+        const ptrdiff_t k = model - report->trace->models.list.v;
+        const bool found = report->runs[i].model_nodes[k] > 0;
+        if (!i || found != (report->runs[0].model_nodes[k] > 0))
+            NOTE(view, "GPU model %s, %u job%s%s%s: %s%s", model->text.p, model->jobs,
+                 plural(model->jobs), i ? " in " : "", i ? view->labels[i].p : "",
+                 found ? "kept on its nodes"
+                       : "no node has it, so run on any GPU; name it in --nodes with "
+                         "label:nvidia.com/gpu.product=",
+                 found ? "" : model->text.p);
+    }
+}
+
 static void add_notes(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
     const struct mst_trace *trace = report->trace;
-    note_columns(view, trace, true);
-    note_columns(view, trace, false);
+    const bool table = trace->format < MST_TRACE_OBJECTS;
+    if (table) {
+        note_columns(view, trace, true);
+        note_columns(view, trace, false);
+    }
     for (uint32_t i = 0; i < trace->remarks.n; i++) {
         const struct mst_trace_remark *remark = &trace->remarks.v[i];
-        NOTE(view, "%s %u row%s (%sline %u): %s", remark->skipped ? "Skipped" : "In", remark->rows,
+        NOTE(view, "%s %u %s%s (%sline %u): %s", remark->skipped ? "Skipped" : "In", remark->rows,
+             table             ? "row"
+             : remark->skipped ? "record"
+                               : "job",
              plural(remark->rows), remark->rows == 1 ? "" : "first: ", remark->first_line,
              remark->text);
     }
@@ -97,7 +121,10 @@ static void add_notes(struct mst_trace_view *view, const struct mst_trace_report
             report->run_count > 1
                 ? mst_arena_printf(&view->arena, " in %.*s", MST_ARG(view->labels[i]))
                 : MST_STR("");
+        if (run->brief)
+            continue;
         note_teams(view, run, where);
+        note_models(view, report, i);
         if (run->compact_key.n &&
             (!i || !mst_str_eq(run->compact_key, report->runs[0].compact_key)))
             NOTE(view,
@@ -138,7 +165,7 @@ struct figure {
     struct mst_str value;
 };
 
-enum { FIGURES = 19 };
+enum { FIGURES = 21 };
 
 static struct mst_str number(struct mst_arena *arena, int64_t value, bool shown)
 {
@@ -150,34 +177,44 @@ static struct mst_str percent(struct mst_arena *arena, double share, bool shown)
     return shown && !isnan(share) ? mst_arena_printf(arena, "%.1f%%", 100 * share) : MST_STR_NONE;
 }
 
-static void figures_of(const struct mst_outcome *run, struct mst_arena *arena, struct figure *out)
+static void figures_of(const struct mst_trace_report *report, uint32_t i, struct mst_arena *arena,
+                       struct figure *out)
 {
+    const bool replayed = i < report->run_count; /* A history records only waits and times. */
+    const struct mst_outcome *run = replayed ? &report->runs[i] : &report->recorded;
+    const struct mst_goal *goal = report->goal;
     const struct mst_waits *waits = &run->waits.all;
     const bool cut = run->running || run->waiting || run->unsubmitted;
     const bool gpus = run->capacity[MST_TRACE_GPUS] > 0;
     const mst_trace_resource main = gpus ? MST_TRACE_GPUS : MST_TRACE_CPU;
     const struct figure figures[FIGURES] = {
-        { "Nodes", number(arena, run->nodes, true) },
-        { "GPUs", number(arena, run->capacity[MST_TRACE_GPUS], true) },
-        { "Jobs finished", number(arena, run->finished, true) },
+        { "Nodes", number(arena, run->nodes, replayed) },
+        { "GPUs", number(arena, run->capacity[MST_TRACE_GPUS], replayed) },
+        { "Jobs finished", number(arena, replayed ? run->finished : waits->started, true) },
         { "Jobs still running", number(arena, run->running, cut) },
         { "Jobs still waiting", number(arena, run->waiting, cut) },
         { "Jobs not yet submitted", number(arena, run->unsubmitted, cut) },
-        { "Jobs that never fit", number(arena, run->never_fit, true) },
+        { "Jobs that never fit", number(arena, run->never_fit, replayed) },
+        { "Started in time",
+          goal && replayed
+              ? percent(arena, floor(1e3 * (goal->jobs - run->late) / goal->jobs) / 1e3, true)
+              : MST_STR_NONE },
+        { "Goal", goal && replayed ? mst_str_of(mst_goal_is_met(goal, run) ? "met" : "missed")
+                                   : MST_STR_NONE },
         { "Mean wait", waits->started ? duration(arena, waits->mean_ms) : MST_STR("") },
         { "Median wait", waits->started ? duration(arena, waits->median_ms) : MST_STR("") },
         { "P99 wait", waits->started ? duration(arena, waits->p99_ms) : MST_STR("") },
         { "GPU use until the last submission", percent(arena, run->busy[main], gpus) },
         { "GPU use until the end", percent(arena, run->overall[main], gpus) },
-        { "CPU use until the last submission", percent(arena, run->busy[main], !gpus) },
-        { "CPU use until the end", percent(arena, run->overall[main], !gpus) },
+        { "CPU use until the last submission", percent(arena, run->busy[main], replayed && !gpus) },
+        { "CPU use until the end", percent(arena, run->overall[main], replayed && !gpus) },
         { "Compact share", percent(arena, mst_outcome_compact_share(run), true) },
-        { "Evictions", number(arena, (int64_t)run->evictions, true) },
+        { "Evictions", number(arena, (int64_t)run->evictions, replayed) },
         { "Moves", number(arena, (int64_t)run->moves, run->movable) },
         { "Lost GPU hours", run->lost_gpu_hours > 0
                                 ? mst_arena_printf(arena, "%.1f (%.1f%%)", run->lost_gpu_hours,
                                                    100 * run->lost_gpu_hours / run->gpu_hours)
-                                : MST_STR("0") },
+                                : number(arena, 0, replayed) },
         { "End", duration(arena, run->end_ms) },
     };
     memcpy(out, figures, sizeof(figures));
@@ -185,7 +222,7 @@ static void figures_of(const struct mst_outcome *run, struct mst_arena *arena, s
 
 static void add_overview(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
-    const uint32_t runs = report->run_count;
+    const uint32_t runs = report->run_count + (report->recorded.waits.all.started > 0);
     struct mst_column *columns = MST_NEW_N(&view->arena, struct mst_column, runs + 1);
     struct figure *figures = MST_NEW_N(&view->arena, struct figure, (size_t)runs * FIGURES);
     columns[0].title = "RUN";
@@ -194,7 +231,7 @@ static void add_overview(struct mst_trace_view *view, const struct mst_trace_rep
         mst_text_escape(view->labels[i], false, &title);
         columns[i + 1] =
             (struct mst_column){ mst_arena_str(&view->arena, mst_buf_span(&title)).p, true, 0 };
-        figures_of(&report->runs[i], &view->arena, figures + (size_t)i * FIGURES);
+        figures_of(report, i, &view->arena, figures + (size_t)i * FIGURES);
     }
     struct mst_table *table = add_section(view, "Overview", columns, runs + 1);
     for (uint32_t k = 0; k < FIGURES; k++) {
@@ -214,12 +251,12 @@ static struct mst_table *add_wait_section(const struct builder *b, const char *t
                                           const char *key)
 {
     struct mst_column columns[] = {
-        { key, false, NAME_WIDTH }, { "JOBS", true, 0 },    { "RUN", false, 0 },
-        { "STARTED", true, 0 },     { "MEAN", true, 0 },    { "MEDIAN", true, 0 },
-        { "P99", true, 0 },         { "LONGEST", true, 0 },
+        { key, false, NAME_WIDTH }, { "JOBS", true, 0 },    { "GPU HOURS", true, 0 },
+        { "RUN", false, 0 },        { "STARTED", true, 0 }, { "MEAN", true, 0 },
+        { "MEDIAN", true, 0 },      { "P99", true, 0 },     { "LONGEST", true, 0 },
     };
     if (!b->labelled)
-        memmove(columns + 2, columns + 3, sizeof(columns) - 3 * sizeof(*columns));
+        memmove(columns + 3, columns + 4, sizeof(columns) - 4 * sizeof(*columns));
     return add_section(b->view, title, columns, MST_COUNT(columns) - !b->labelled);
 }
 
@@ -228,21 +265,25 @@ static void add_waits(const struct builder *b, struct mst_table *table, struct m
                       bool team, uint32_t index)
 {
     const struct mst_trace_report *report = b->report;
-    for (uint32_t i = 0; i < report->run_count + (report->recorded.all.started > 0); i++) {
+    for (uint32_t i = 0; i < report->run_count + (report->recorded.waits.all.started > 0); i++) {
         const bool recorded = i == report->run_count;
         const struct mst_wait_summary *summary =
-            recorded ? &report->recorded : &report->runs[i].waits;
+            recorded ? &report->recorded.waits : &report->runs[i].waits;
         const struct mst_waits *waits = team ? &summary->teams[index] : &summary->sizes[index];
         const int64_t times[] = { waits->mean_ms, waits->median_ms, waits->p99_ms,
                                   waits->longest_ms };
         const mst_style style = recorded ? MST_STYLE_DIM : MST_STYLE_PLAIN;
         if (!waits->jobs)
             return;
+        if (!recorded && report->runs[i].brief)
+            continue;
         mst_table_add(table, MST_STYLE_PLAIN, i ? MST_STR(" ") : name);
         mst_table_add(table, MST_STYLE_PLAIN,
                       i ? MST_STR(" ") : number(&table->arena, waits->jobs, true));
+        mst_table_add(table, MST_STYLE_PLAIN,
+                      i ? MST_STR(" ") : mst_arena_printf(&table->arena, "%.1f", waits->gpu_hours));
         if (b->labelled)
-            mst_table_add(table, style, recorded ? MST_STR("recorded") : b->view->labels[i]);
+            mst_table_add(table, style, b->view->labels[i]);
         mst_table_addf(table, style, "%u", waits->started);
         for (size_t k = 0; k < MST_COUNT(times); k++)
             mst_table_add(table, style,
@@ -254,7 +295,7 @@ static int by_jobs(const void *a, const void *b, void *ctx)
 {
     const struct mst_trace_report *report = ctx;
     const uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-    const struct mst_waits *teams = report->recorded.teams;
+    const struct mst_waits *teams = report->recorded.waits.teams;
     if (teams[x].jobs != teams[y].jobs)
         return teams[x].jobs > teams[y].jobs ? -1 : 1;
     return mst_str_cmp(report->trace->teams.list.v[x].text, report->trace->teams.list.v[y].text);
@@ -294,6 +335,8 @@ static void add_unfit(const struct builder *b)
     bool more = false;
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct mst_outcome *run = &report->runs[i];
+        if (run->brief)
+            continue;
         const uint32_t shown =
             report->wide ? run->unfit.n : MST_MIN(run->unfit.n, (uint32_t)UNFIT_SHOWN);
         more |= shown < run->never_fit;
@@ -320,7 +363,7 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
 {
     const struct mst_trace *trace = report->trace;
     const struct builder b = { view, report,
-                               report->run_count > 1 || report->recorded.all.started };
+                               report->run_count > 1 || report->recorded.waits.all.started };
     *view = (struct mst_trace_view){ 0 };
     const struct mst_str span = duration(&view->arena, trace->jobs.v[trace->jobs.n - 1].submit_ms);
     view->headline =
@@ -333,6 +376,13 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
         add_waits(&b, table, mst_str_of(mst_trace_size_name(i)), false, i);
     add_teams(&b);
     add_unfit(&b);
+    const struct mst_goal *goal = report->goal;
+    if (goal)
+        NOTE(view, "Fewest nodes on which %g%% of the jobs%s start within %s: %s", goal->percent,
+             goal->jobs < trace->jobs.n ? " with GPUs" : "",
+             duration(&view->arena, goal->wait_ms).p,
+             goal->fewest ? number(&view->arena, goal->fewest, true).p
+                          : "no number of the first --nodes is enough");
 }
 
 void mst_trace_view_done(struct mst_trace_view *view)

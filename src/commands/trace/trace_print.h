@@ -12,8 +12,9 @@ struct mst_trace_report {
     const struct mst_trace *trace;
     const struct mst_outcome *runs;
     uint32_t run_count;
-    struct mst_wait_summary recorded; /* none started if the file has no start times */
-    bool wide;                        /* all teams, and all listed jobs that never fit */
+    struct mst_outcome recorded; /* No job has started if the file has no start times. */
+    const struct mst_goal *goal; /* It may be NULL. */
+    bool wide;                   /* all teams, and all listed jobs that never fit */
 };
 
 struct mst_trace_section {
@@ -24,7 +25,7 @@ struct mst_trace_section {
 /* What the terminal and the page both show. Zero-initialised is valid and empty. */
 struct mst_trace_view {
     struct mst_str headline;
-    struct mst_str *labels;        /* of the runs; a long one is a number that a note explains */
+    struct mst_str *labels;        /* of the runs, then "recorded"; a long one becomes a number */
     MST_VEC(struct mst_str) notes; /* how the file was read, and what limits the figures */
     struct mst_trace_section sections[4];
     uint32_t section_count;

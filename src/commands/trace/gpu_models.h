@@ -1,0 +1,16 @@
+/*
+ * gpu_models.h - the nodes that a job's GPU model stands for.
+ */
+#ifndef MST_TRACE_GPU_MODELS_H
+#define MST_TRACE_GPU_MODELS_H
+
+#include "api/types.h"
+
+/* These are the keys of the node labels that name GPU models, each followed by "|". */
+extern const char mst_model_labels[];
+
+/* Returns the node's label that has all words of `model`, or of one side of a "|"; else NULL. */
+const struct mst_label *mst_model_label_of(const struct mst_syms *syms, const struct mst_node *node,
+                                           const char *model);
+
+#endif

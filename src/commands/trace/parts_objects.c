@@ -1,0 +1,228 @@
+/*
+ * parts_objects.c - Pods, Jobs, JobSets and Kueue's Workloads as the parts of a history.
+ */
+#include "api/api.h"
+#include "codec/documents.h"
+#include "trace/gpu_models.h"
+#include "trace/parts.h"
+
+enum { PIECE_BYTES = 1 << 16 };
+
+struct source {
+    struct mst_parts *all;
+    struct mst_str rest;
+    const struct mst_value *object;
+    struct mst_part common; /* what all pod templates of the object share */
+    uint32_t templates;
+};
+
+/* Returns a list, which is empty if the value is none. */
+static const struct mst_value *list_at(const struct mst_value *v, const char *path)
+{
+    static const struct mst_value empty = { .span = 1, .type = MST_ARRAY };
+    v = mst_value_at(v, path);
+    return v && v->type == MST_ARRAY ? v : &empty;
+}
+
+static int64_t time_at(const struct mst_value *v, const char *path)
+{
+    struct mst_time time;
+    const struct mst_str text = mst_value_text(v, path);
+    return text.n && mst_time_parse(text, &time) ? MST_MAX(time.unix_s, (int64_t)0) : 0;
+}
+
+static int64_t count_at(const struct mst_value *v, const char *path, int64_t n)
+{
+    v = mst_value_at(v, path);
+    return (v && !mst_value_int(v, &n)) || n < 0 ? 0 : MST_MIN(n, (int64_t)INT32_MAX);
+}
+
+/* Returns when a condition of one of the `types` got this status, but at least `otherwise`. */
+static int64_t since(const struct source *s, const char *types, const char *status,
+                     int64_t otherwise)
+{
+    MST_EACH_ELEMENT (c, list_at(s->object, "status.conditions"))
+        if (mst_trace_word_in(mst_value_text(c, "type"), types) &&
+            mst_trace_word_in(mst_value_text(c, "status"), status))
+            return MST_MAX(time_at(c, "lastTransitionTime"), otherwise);
+    return otherwise;
+}
+
+static void take_spec(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
+{
+    MST_AUTO(mst_buf) models = { 0 };
+    mst_requests requests;
+    bool devices = pod->spec.claims.n > 0;
+    mst_pod_requests(all->syms, pod, MST_REQUEST_POD_LEVEL, &all->scratch, &requests);
+    MST_EACH_ITEM (request, requests) {
+        const struct mst_str name = mst_sym_str(all->syms, request->name);
+        const double amount = (double)request->amount * part->pods;
+        if (mst_trace_is_gpu_resource(name))
+            part->amounts[MST_TRACE_GPUS] += amount;
+        else if (mst_trace_word_in(name, "cpu|memory"))
+            part->amounts[name.p[0] == 'c' ? MST_TRACE_CPU : MST_TRACE_MEMORY] = amount;
+        devices |= mst_resource_classify(name) == MST_RESOURCE_EXTENDED;
+    }
+    if (devices && !part->amounts[MST_TRACE_GPUS])
+        part->remark = "claims or devices other than whole GPUs, replayed without them";
+    MST_EACH_ITEM (term, pod->spec.node_affinity.required.terms)
+        MST_EACH_ITEM (rule, term->match_expressions)
+            MST_EACH_ITEM (value, rule->values)
+                if (rule->op == MST_OP_IN &&
+                    mst_trace_word_in(mst_sym_str(all->syms, rule->key), mst_model_labels))
+                    mst_buf_printf(&models, "%s%.*s", models.n ? "|" : "",
+                                   MST_ARG(mst_sym_str(all->syms, *value)));
+    part->model = mst_parts_text(all, mst_buf_span(&models));
+    part->group = pod->spec.group_name.n ? mst_parts_text(all, pod->spec.group_name) : part->group;
+    part->priority = mst_parts_text(all, pod->spec.priority_class_name);
+}
+
+static bool keep_pod(void *ctx, struct mst_object *object)
+{
+    *(struct mst_object **)ctx = object;
+    return true;
+}
+
+/* An object that the file repeats counts once. */
+static void add_pods(struct source *s, const struct mst_value *template, int64_t count)
+{
+    struct mst_parts *all = s->all;
+    const struct mst_part *common = &s->common;
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_api api = {
+        .syms = all->syms, .arena = &all->scratch, .diags = &diags, .claims = true
+    };
+    struct mst_object *pod = NULL;
+    if (template)
+        mst_api_decode_item(&api, template, MST_STR("v1"), MST_STR("Pod"), 0, keep_pod, &pod);
+    if (!pod || pod->kind != MST_KIND_POD || !common->name.n) {
+        struct mst_diag why = { .line = common->line, .text = MST_STR("no name or no pod spec") };
+        MST_EACH_ITEM (diag, diags.list)
+            why = diag->level == MST_DIAG_ERROR ? *diag : why;
+        MST_ODD_ROW(all->rows, why.line, why.col, "%s/%s: %s", common->ns.p, common->name.p,
+                    why.text.p);
+        return;
+    }
+    const struct mst_str key =
+        common->kind == MST_PART_JOB
+            ? MST_SCRATCH(all, "%s/job/%s", common->ns.p, common->name.p)
+            : MST_SCRATCH(all, "%d %s %s %lld %u", common->kind, common->ns.p, common->name.p,
+                          (long long)common->created_s, s->templates++);
+    struct mst_part *part = mst_parts_at(all, key, 0);
+    if (part->ended_s && part->created_s != common->created_s) /* A Job has reused the name. */
+        part =
+            mst_parts_at(all, MST_SCRATCH(all, "%s %lld", key.p, (long long)common->created_s), 0);
+    if (part->ended_s)
+        return;
+    *part = *common;
+    part->pods = (uint32_t)MST_MIN(count, (int64_t)MST_TRACE_PODS_MAX + 1);
+    part->limit_s = (uint32_t)count_at(template, "spec.activeDeadlineSeconds", 0);
+    mst_api_default(&api, pod);
+    take_spec(all, part, &pod->u.pod);
+    mst_parts_labels(all, part, mst_value_at(template, "spec.nodeSelector"));
+    const struct mst_value *number = mst_value_at(s->object, "spec.priority");
+    int64_t priority;
+    if (number && mst_value_int(number, &priority) && priority <= MST_USER_PRIORITY_MAX)
+        part->priority = mst_parts_text(all, mst_value_str(number));
+}
+
+static void add_job(struct source *s, const struct mst_value *job, int64_t jobs)
+{
+    const int64_t at_once = count_at(job, "spec.parallelism", 1);
+    add_pods(s, mst_value_at(job, "spec.template"),
+             jobs * MST_MIN(at_once, count_at(job, "spec.completions", at_once)));
+}
+
+static void read_pod(struct source *s, struct mst_part *part)
+{
+    part->started_s = since(s, "podscheduled", "true", 0);
+    part->started_s = part->started_s ? part->started_s : time_at(s->object, "status.startTime");
+    part->remark = NULL;
+    MST_EACH_ELEMENT (c, list_at(s->object, "status.containerStatuses"))
+        part->ended_s = MST_MAX(part->ended_s, time_at(c, "state.terminated.finishedAt"));
+    part->ended_s = part->ended_s ? part->ended_s : since(s, "ready", "false", part->started_s);
+    if (!mst_trace_word_in(mst_value_text(s->object, "status.phase"), "succeeded|failed"))
+        part->ended_s = 0;
+    add_pods(s, s->object, 1);
+}
+
+static void read_kind(struct source *s, struct mst_part *part, struct mst_str kind)
+{
+    if (mst_str_is(kind, "/Pod")) {
+        read_pod(s, part);
+    } else if (mst_str_is(kind, "batch/Job")) {
+        part->kind = MST_PART_JOB;
+        part->started_s = time_at(s->object, "status.startTime");
+        part->ended_s =
+            since(s, "complete|failed", "true", time_at(s->object, "status.completionTime"));
+        add_job(s, s->object, 1);
+    } else if (mst_str_is(kind, "jobset.x-k8s.io/JobSet")) {
+        part->kind = MST_PART_JOB_SET;
+        part->owner_kind = MST_STR("JobSet");
+        part->owner = part->name;
+        part->started_s = since(s, "suspended", "false", part->created_s);
+        part->ended_s = since(s, "completed|failed", "true", 0);
+        MST_EACH_ELEMENT (role, list_at(s->object, "spec.replicatedJobs"))
+            add_job(s, mst_value_at(role, "template"), count_at(role, "replicas", 1));
+    } else if (mst_str_is(kind, "kueue.x-k8s.io/Workload")) {
+        part->kind = MST_PART_WORKLOAD;
+        part->group = part->owner.n ? part->group : part->name; /* as for a group of pods */
+        part->name = part->owner.n ? part->owner : part->name;
+        part->queue = mst_parts_text(s->all, mst_value_text(s->object, "spec.queueName"));
+        part->started_s = since(s, "admitted", "true", 0);
+        part->ended_s = since(s, "finished", "true", 0);
+        MST_EACH_ELEMENT (set, list_at(s->object, "spec.podSets"))
+            add_pods(s, mst_value_at(set, "template"), count_at(set, "count", 1));
+    } else {
+        mst_trace_remark(s->all->rows->trace, "not a Pod, Job, JobSet or Workload", true,
+                         part->line);
+    }
+}
+
+static bool on_document(void *ctx, const struct mst_document *document)
+{
+    struct source *s = ctx;
+    struct mst_parts *all = s->all;
+    const struct mst_value *meta = mst_value_at(document->value, "metadata");
+    const struct mst_str ns = mst_value_text(meta, "namespace");
+    const char *version = mst_parts_text(all, document->api_version).p;
+    mst_arena_reset(&all->scratch);
+    s->object = document->value;
+    s->templates = 0;
+    s->common =
+        (struct mst_part){ .ns = ns.n ? mst_parts_text(all, ns) : MST_STR("default"),
+                           .name = mst_parts_text(all, mst_value_text(meta, "name")),
+                           .created_s = time_at(meta, "creationTimestamp"),
+                           .line = s->object->line,
+                           .remark = "no pods found, so a wait for nodes counts as run time" };
+    MST_EACH_ELEMENT (ref, list_at(meta, "ownerReferences")) {
+        if (!mst_value_at(ref, "controller") || mst_value_at(ref, "controller")->type != MST_TRUE)
+            continue;
+        s->common.owner_kind = mst_parts_text(all, mst_value_text(ref, "kind"));
+        s->common.owner = mst_parts_text(all, mst_value_text(ref, "name"));
+    }
+    mst_parts_labels(all, &s->common, mst_value_at(meta, "labels"));
+    mst_parts_labels(all, &s->common, mst_value_at(meta, "annotations"));
+    read_kind(s, &s->common,
+              MST_SCRATCH(all, "%.*s/%.*s", strchr(version, '/') ? (int)strcspn(version, "/") : 0,
+                          version, MST_ARG(document->kind)));
+    return true;
+}
+
+static bool read_more(void *ctx, struct mst_buf *out)
+{
+    struct mst_str *rest = &((struct source *)ctx)->rest;
+    const size_t n = MST_MIN(rest->n, (size_t)PIECE_BYTES);
+    mst_buf_add(out, rest->p, n);
+    *rest = (struct mst_str){ rest->p + n, rest->n - n };
+    return n > 0;
+}
+
+void mst_objects_read(struct mst_parts *all, struct mst_str text)
+{
+    struct source s = { .all = all, .rest = text };
+    mst_documents_read(&(struct mst_documents_options){ .read = read_more,
+                                                        .each = on_document,
+                                                        .ctx = &s },
+                       all->rows->diags);
+}
