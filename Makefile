@@ -44,6 +44,10 @@ containers: release deps-e2e deps-containers ## test muster as a pod on real kub
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
 
+.PHONY: history
+history: release deps-e2e ## replay real jobs from their objects, Prometheus and the log (builds kube-state-metrics once)
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/history
+
 karpenter: release deps-e2e ## test muster with the real Karpenter (builds it once; needs Go 1.26.11)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/karpenter
 

@@ -26,6 +26,7 @@ jobs:
         - e2e-v138 GOTOOLCHAIN=go1.27.3
         - operators
         - kueue
+        - history
         - karpenter
         - other-builds first-run
         - image-test
