@@ -60,7 +60,7 @@ volcano: release deps-e2e ## test muster behind Volcano's real controllers (VOLC
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
 
-upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=0fbdecaa; ten minutes)
+upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=c5d3d8c5; ten minutes)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and headless Chromium

@@ -9,11 +9,28 @@
 #include "effects/job_log.h"
 
 struct mst_evicted_job {
-    struct mst_logged_job job;
-    struct mst_object_name workload;
+    struct mst_logged_job *logged;   /* NULL if the log is off */
+    struct mst_object_name workload; /* A pod without one has no names here. */
     int64_t started_ns;
+    mst_sym team;
+    uint32_t pods;
     bool expired, told;
 };
+
+static struct mst_evicted_job *find_or_add(struct mst_eviction *e, struct mst_object_name on)
+{
+    if (on.kind == MST_KIND_POD)
+        return MST_NEW_N(&e->arena, struct mst_evicted_job, 1);
+    const uint64_t id[] = { on.kind, on.ns, mst_hash(on.name.p, on.name.n) };
+    struct mst_evicted_job *evicted = mst_map_get_ptr(&e->jobs, MST_KEY(id));
+    if (evicted)
+        return evicted;
+    evicted = MST_NEW_N(&e->arena, struct mst_evicted_job, 1);
+    evicted->workload = (struct mst_object_name){ on.kind, on.ns, mst_arena_str(&e->arena, on.name),
+                                                  mst_arena_str(&e->arena, on.uid) };
+    mst_map_set(&e->jobs, MST_KEY(id), (uintptr_t)evicted);
+    return evicted;
+}
 
 struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst_eviction *e,
                                            uint32_t pod)
@@ -21,23 +38,20 @@ struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst
     const struct mst_cluster *c = &engine->cluster;
     if (!engine->config->behaviour.report_jobs)
         return NULL;
-    const struct mst_object_name on = mst_workload_of(engine, mst_pod_entity(c, pod));
-    const uint64_t id[] = { on.kind, on.ns, mst_hash(on.name.p, on.name.n) };
-    uint64_t address;
-    if (!mst_map_get(&e->jobs, MST_KEY(id), &address)) {
-        struct mst_evicted_job *first = MST_NEW_N(&e->arena, struct mst_evicted_job, 1);
-        first->job = mst_logged_job_of(engine, pod);
-        first->workload =
-            (struct mst_object_name){ on.kind, on.ns, mst_arena_str(&e->arena, on.name),
-                                      mst_arena_str(&e->arena, on.uid) };
-        first->started_ns = engine->now_ns;
-        address = (uintptr_t)first;
-        mst_map_set(&e->jobs, MST_KEY(id), address);
-    }
-    struct mst_evicted_job *evicted = (struct mst_evicted_job *)(uintptr_t)address;
-    mst_job_sum_add(engine, &evicted->job.sum, pod);
-    evicted->started_ns = MST_MIN(evicted->started_ns, mst_runtime_start(c, pod, engine->now_ns));
+    struct mst_evicted_job *evicted =
+        find_or_add(e, mst_workload_of(engine, mst_pod_entity(c, pod)));
+    evicted->pods++;
+    evicted->team = c->pods.v[pod].team_name;
     evicted->expired |= c->pods.v[pod].clock.expired;
+    if (!mst_job_log_is_on(engine))
+        return evicted;
+    if (!evicted->logged) {
+        evicted->logged = MST_NEW_N(&e->arena, struct mst_logged_job, 1);
+        *evicted->logged = mst_logged_job_of(engine, pod);
+        evicted->started_ns = engine->now_ns;
+    }
+    mst_job_sum_add(engine, &evicted->logged->sum, pod);
+    evicted->started_ns = MST_MIN(evicted->started_ns, mst_runtime_start(c, pod, engine->now_ns));
     return evicted;
 }
 
@@ -95,19 +109,18 @@ void mst_eviction_report(struct mst_engine *engine, const struct mst_eviction *e
     const char *reason = mst_eviction_reasons[reason_of(e, v)];
     if (engine->stats)
         mst_vec_push(&engine->stats->jobs,
-                     (struct mst_stat_job){ .team = evicted->job.team, .evicted = reason });
-    MST_JOB_LINE(engine, e->release ? "Job released" : "Job evicted", &evicted->job,
-                 mst_str_of(reason),
-                 MST_KINT("ranSeconds", (engine->now_ns - evicted->started_ns) / MST_NS_PER_S),
-                 MST_KSTR("byNamespace", text_of(engine, e->ns)), MST_KSTR("byJob", e->by_job),
-                 MST_KSTR("byTeam", text_of(engine, e->by_team)),
-                 MST_KSTR("message", e->name.n ? MST_STR("") : note));
-    if (evicted->workload.kind == MST_KIND_POD) /* The pod has its own Event. */
+                     (struct mst_stat_job){ .team = evicted->team, .evicted = reason });
+    if (evicted->logged)
+        MST_JOB_LINE(engine, e->release ? "Job released" : "Job evicted", evicted->logged,
+                     mst_str_of(reason),
+                     MST_KINT("ranSeconds", (engine->now_ns - evicted->started_ns) / MST_NS_PER_S),
+                     MST_KSTR("byNamespace", text_of(engine, e->ns)), MST_KSTR("byJob", e->by_job),
+                     MST_KSTR("byTeam", text_of(engine, e->by_team)),
+                     MST_KSTR("message", e->name.n ? MST_STR("") : note));
+    if (!evicted->workload.name.n) /* The pod has its own Event. */
         return;
-    MST_AUTO(mst_arena) arena = { 0 };
     mst_effect_workload_event(engine, evicted->workload, true, "Evicted",
-                              mst_arena_printf(&arena, "%u pod%s evicted: %.*s",
-                                               evicted->job.sum.pods,
-                                               evicted->job.sum.pods > 1 ? "s" : "",
+                              mst_arena_printf(&engine->out->arena, "%u pod%s evicted: %.*s",
+                                               evicted->pods, evicted->pods > 1 ? "s" : "",
                                                MST_ARG(note)));
 }
