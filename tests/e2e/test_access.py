@@ -95,6 +95,13 @@ def access_role_without_xgboost(env):
         schedules_pods_and_gangs(env)
 
 
+@test("with the ClusterRole of c5d3d8c5 pods and gangs are scheduled")
+def access_role_of_0_4_0(env):
+    begin(env)
+    with role_of(env, "c5d3d8c5"), env.scheduler():
+        schedules_pods_and_gangs(env)
+
+
 @contextlib.contextmanager
 def static_pod(env):
     """The static pod's configuration, as the user that kubeadm gives to the scheduler."""

@@ -13,6 +13,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 9 of 126 steps differ" simulate --replay "$recording" ;;
     *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames, and workloads had no Events.
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
+    *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
+        expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done
@@ -35,4 +37,9 @@ expect 3 'pod/second' status -A -f "$pools"
 check "the gang is read" grep -Eq 'train +gang +2 .* Running' out
 expect 0 'reclaim Guarantee' top queues -f "$pools"
 check "usage and guarantee are per pool" grep -Eq 'vision +cpu@fast +8 +8 ' out
+
+# This one has the condition of a restart hold, and queues with time limits.
+expect 3 'capacity for 1 lost pod is held on t2-gpu-0' status -A -f "$stored/0.4.0-hold.yaml"
+expect 0 'reclaim Guarantee' top queues -f "$stored/0.4.0-hold.yaml"
+check "the held place counts" grep -Eq '^b +nvidia.com/gpu +16 +16 ' out
 finish
