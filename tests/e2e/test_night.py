@@ -4,6 +4,7 @@ import json
 import re
 import subprocess
 import textwrap
+import time
 from pathlib import Path
 
 from harness import procs, prometheus
@@ -123,5 +124,12 @@ def night(env):
             held = server.query(f'muster_queue_held_seconds_total{{queue="b", resource="{GPU}"}}')
             assert 8 <= held < server.query(f'muster_queue_usage_seconds_total{{queue="b", resource="{GPU}"}}')
             check_dashboard_and_alerts(env, server)
+
+            brief = job("brief", 2, "1", 3)
+            brief["spec"]["template"]["metadata"] = {"labels": {LABEL: "b"}}
+            env.api.create(f"/apis/batch/v1/namespaces/{env.ns}/jobs", brief)
+            assert wait_told(leader, "Job ended", "job/brief")["reason"] == "Finished"
+            time.sleep(3)
+            assert {line["job"] for line in told(leader, "Hold began")} == {"job/own"}
         check_recording(env, leader, recording, flags)
         env.check_permissions()

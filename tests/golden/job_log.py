@@ -35,7 +35,9 @@ def evicted_events(run):
 
 def reclaim():
     teams = [team("a"), team("b", 16)]
-    return Run(nodes(2), job("a/big", 2, run=2 * HOUR), job("b/own", 2, at=600, run=HOUR, deadline=HOUR + 60), teams=teams)
+    return Run(
+        nodes(2), job("a/big", 2, run=2 * HOUR), job("b/own", 2, at=600, run=HOUR, deadline=HOUR + 60), teams=teams
+    )
 
 
 class Log(Case):

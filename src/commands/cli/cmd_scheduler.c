@@ -176,6 +176,7 @@ static bool keep_recording(const char *path)
         return true;
     MST_AUTO(mst_arena) arena = { 0 };
     const char *kept;
+    char why[128];
     unsigned number = 0;
     do
         kept = mst_arena_printf(&arena, "%s.%u", path, ++number).p;
@@ -183,7 +184,7 @@ static bool keep_recording(const char *path)
     if (rename(path, kept) == 0)
         return true;
     fprintf(stderr, "muster scheduler: flag --record: cannot keep the last recording as %s: %s\n",
-            kept, strerror(errno));
+            kept, strerror_r(errno, why, sizeof(why)));
     return false;
 }
 

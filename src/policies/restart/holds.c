@@ -41,8 +41,10 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
     if (!gang->holds.n)
         gang->end = MST_HOLD_WHOLE;
-    if (!gang->logged)
+    if (!gang->logged) {
         gang->logged = mst_logged_job_new(engine, pod);
+        gang->logged_ns = engine->now_ns;
+    }
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
@@ -455,7 +457,7 @@ static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
     return moved;
 }
 
-/* Holds that end within their first step are not worth a line. */
+/* The first line waits for the cause, since a member that has succeeded has a hold until then. */
 static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     static const char *const reasons[MST_HOLD_ENDS] = {
@@ -477,18 +479,18 @@ static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
         MST_EACH_RESTART_HOLD (h, gang)
             mst_job_sum_add(engine, &job->sum, h->stand_in.row);
     }
-    if (gang->holds.n && !gang->logged_ns) {
-        gang->logged_ns = engine->now_ns;
+    if (gang->holds.n && !gang->told && engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
+        gang->told = true;
         mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
     }
     if (gang->holds.n)
         return;
-    if (gang->logged_ns)
+    if (gang->told)
         MST_JOB_LINE(engine, "Hold ended", job, mst_str_of(reasons[gang->end]),
                      MST_KINT("heldSeconds", (engine->now_ns - gang->logged_ns) / MST_NS_PER_S));
     mst_free(job);
     gang->logged = NULL;
-    gang->logged_ns = 0;
+    gang->told = false;
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)

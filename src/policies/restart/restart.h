@@ -102,7 +102,8 @@ struct mst_restart_gang {
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
 
     struct mst_logged_job *logged; /* heap; while it has holds and the log is on */
-    int64_t logged_ns;             /* The log told of the holds then; 0: it has not. */
+    int64_t logged_ns;             /* The first of them began then. */
+    bool told;                     /* The log has their first line. */
     mst_hold_end end;              /* why the holds end */
 
     uint64_t carrier, written; /* These are hashes of the object and the message that store it. */

@@ -176,9 +176,12 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
     int64_t due_ns = engine->restarts->due ? now_ns : INT64_MAX;
     if (!engine->cluster.restart_holds)
         return INT64_MAX;
-    MST_EACH_OPEN_GANG (gang, engine)
+    MST_EACH_OPEN_GANG (gang, engine) {
         if (gang->holds.n)
             due_ns = MST_MIN(due_ns, MST_MIN(gang->overdue_ns, mst_restart_end(gang)));
+        if (gang->holds.n && gang->logged && !gang->told)
+            due_ns = MST_MIN(due_ns, gang->logged_ns + MST_RESTART_CAUSE_NS);
+    }
     return MST_MAX(due_ns, now_ns);
 }
 

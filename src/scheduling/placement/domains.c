@@ -357,7 +357,10 @@ static int64_t pods_needed(const struct mst_cluster *cluster, const struct mst_g
     return sum;
 }
 
-/* Tries the remaining domains. Of those that are too small only the largest, or one that is not barred, for the message. */
+/*
+ * Tries the remaining domains. Of those that are too small only the largest, for the message, and
+ * further ones while the job is barred from it.
+ */
 static bool try_rest(struct run *r)
 {
     const bool prune = r->t->fw->view.behaviour.report_nearest_domain && !r->scope.keep_going;

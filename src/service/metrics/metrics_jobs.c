@@ -16,29 +16,22 @@ enum { HOUR = 3600, DAY = 24 * HOUR };
 static const double WAITS[] = { 10,       60,       300, 900,     1800,    HOUR,   2 * HOUR,
                                 4 * HOUR, 8 * HOUR, DAY, 2 * DAY, 4 * DAY, 7 * DAY };
 
+#define FAMILY(name_, type_, help_)                                                                \
+    .name = "muster_" name_, .stability = "ALPHA", .type = MST_##type_, .help = help_
+
 static const struct mst_metric_family families[FAMILIES] = {
-    [WAIT] = { "muster_job_wait_duration_seconds",
-               "Time from the creation of a job's pods to its start.",
-               "ALPHA",
-               MST_HISTOGRAM,
-               { "queue", "accelerated" },
-               .bounds = WAITS,
+    [WAIT] = { FAMILY("job_wait_duration_seconds", HISTOGRAM,
+                      "Time from the creation of a job's pods to its start."),
+               .labels = { "queue", "accelerated" }, .bounds = WAITS,
                .bucket_count = MST_COUNT(WAITS) },
-    [EVICTIONS] = { "muster_job_evictions_total",
-                    "Times that a job has lost pods to an eviction.",
-                    "ALPHA",
-                    MST_COUNTER,
-                    { "queue", "reason" } },
-    [WAITING] = { "muster_waiting_accelerators",
-                  "Accelerators that pods without a node request.",
-                  "ALPHA",
-                  MST_GAUGE,
-                  { "queue" } },
-    [LONGEST] = { "muster_longest_wait_seconds",
-                  "Age of the oldest pod without a node.",
-                  "ALPHA",
-                  MST_GAUGE,
-                  { "queue", "guaranteed" } },
+    [EVICTIONS] = { FAMILY("job_evictions_total", COUNTER,
+                           "Times that a job has lost pods to an eviction."),
+                    .labels = { "queue", "reason" } },
+    [WAITING] = { FAMILY("waiting_accelerators", GAUGE,
+                         "Accelerators that pods without a node request."),
+                  .labels = { "queue" } },
+    [LONGEST] = { FAMILY("longest_wait_seconds", GAUGE, "Age of the oldest pod without a node."),
+                  .labels = { "queue", "guaranteed" } },
 };
 
 struct mst_job_metrics {

@@ -1,7 +1,7 @@
 /*
  * check_log.c - in one process's log of decisions, the beginnings and ends of a job alternate.
  *
- * Only the run with explanations logs, so the comparison of both shows that logging decides nothing.
+ * Only the run with explanations logs, so comparing both shows that logging decides nothing.
  */
 #include "sim.h"
 
