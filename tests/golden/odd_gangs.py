@@ -108,6 +108,16 @@ class NameWithoutMinimum(Case):
         assert "min-available: expected a positive integer" in run.text
 
 
+class LatePodGroup(Case):
+    def test_a_pod_waits_for_it(self):
+        kinds = {"scheduling.x-k8s.io": "scheduling.x-k8s.io/pod-group", "scheduling.sigs.k8s.io": GANG[:-1]}
+        for api, label in kinds.items():
+            member = pod("j-0")
+            member["metadata"]["labels"] = {label: "g"}
+            group = make("PodGroup", "g", f"{api}/v1alpha1", 3, spec={"minMember": 1})
+            self.expect(Run(nodes(1), member, group), j=[3])
+
+
 class SuggestedNodes(Case):
     def suggestion(self, *pods):
         write(*pods)

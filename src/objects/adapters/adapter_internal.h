@@ -257,4 +257,7 @@ const struct mst_value *mst_layout_json(struct mst_layout *l, const char *key, s
 /* An annotation of the group object, else of the newest member. */
 struct mst_str mst_layout_annotation(const struct mst_layout *l, const char *key);
 
+/* Reads a PodGroup of Coscheduling or Koordinator, or waits for it. */
+void mst_lay_out_pod_group(struct mst_layout *l);
+
 #endif

@@ -18,15 +18,20 @@ static struct mst_str gang_of(struct mst_syms *syms, const struct mst_gang_membe
     return mst_member_label(syms, pod, MST_LABEL_GANG_NAME);
 }
 
-static void lay_out(struct mst_layout *l)
+void mst_lay_out_pod_group(struct mst_layout *l)
 {
-    if (!l->object && !mst_member_label(l->syms, l->newest, LABEL).n)
-        return; /* labels.c reports the missing minimum. */
     l->needs_object = !l->object;
     l->parts.v[0].min = mst_layout_count(l, l->spec, "minMember", 1);
     /* In a real gang, minResources only repeats the members' requests. */
     if (l->parts.v[0].min <= 1)
         mst_layout_ignored(l, (const char *const[]){ "minResources", NULL });
+}
+
+static void lay_out(struct mst_layout *l)
+{
+    /* Otherwise the pods have only the label of labels.c, which reports the missing minimum. */
+    if (l->object || mst_member_label(l->syms, l->newest, LABEL).n)
+        mst_lay_out_pod_group(l);
 }
 
 const struct mst_adapter mst_adapter_coscheduling = {

@@ -114,7 +114,7 @@ static void lay_out(struct mst_layout *l)
 {
     const bool by_object = !l->newest || mst_member_label(l->syms, l->newest, OBJECT_LABEL).n;
     if (by_object)
-        mst_adapter_coscheduling.lay_out(l);
+        mst_lay_out_pod_group(l);
     else
         l->parts.v[0].min = minimum_of(l, l->newest);
     const struct mst_str groups = mst_layout_annotation(l, GROUPS);
