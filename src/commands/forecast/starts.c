@@ -30,9 +30,9 @@ struct running {
 
 struct mst_starts {
     struct mst_scenario *scenario;
-    __typeof__(((struct mst_scenario *)NULL)->docs) docs; /* These two are the scenario's ... */
+    __typeof__(((struct mst_scenario *)NULL)->docs) docs; /* Both fields are the scenario's ... */
     struct mst_job_names *job_names;                      /* ... only while the run works. */
-    struct mst_config config;                             /* It borrows from the real one. */
+    struct mst_config config; /* A copy that borrows from the real one. */
     struct mst_run run;
     struct mst_run_times times;
     struct mst_arena arena;

@@ -34,7 +34,7 @@ struct mst_start {
     int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
     uint32_t before; /* so many other jobs start earlier */
     mst_basis basis; /* the worst of the pods that have ended by then */
-    MST_VEC(const struct mst_leaver *) after; /* It starts because these have left. */
+    MST_VEC(const struct mst_leaver *) after; /* The pods whose leaving made room. */
 };
 
 /* Returns it in any run of the scenario. The row is MST_ROW_NONE if it is gone. */

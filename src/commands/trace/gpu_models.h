@@ -6,7 +6,7 @@
 
 #include "api/types.h"
 
-/* These are the keys of the node labels that name GPU models, each followed by "|". */
+/* The keys of the node labels that name GPU models, each followed by "|". */
 extern const char mst_model_labels[];
 
 /* Returns the node's label that has all words of `model`, or of one side of a "|"; else NULL. */

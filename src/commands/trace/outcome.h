@@ -45,7 +45,7 @@ struct mst_goal {
     int64_t wait_ms;
     bool gpus_only; /* Jobs without GPUs do not count, unless there are no others. */
     uint32_t jobs, late_max, never_fit_max;
-    uint32_t fewest; /* This count of the first --nodes is the smallest that meets it; 0: none. */
+    uint32_t fewest; /* the smallest count of the first --nodes that meets the goal; 0: none */
 };
 
 /* Zero-initialised is valid and empty. */

@@ -94,7 +94,7 @@ static struct mst_str workload_of(struct mst_parts *all, const struct mst_part *
     } else if (!name.n || mst_trace_word_in(kind, SERVICES)) {
         kind = mst_str_of(part->group.n ? "podgroup" : "pod");
         name = part->group.n ? part->group : part->name;
-    } else if (mst_trace_word_in(kind, "trainjob")) { /* Its JobSet has the same name. */
+    } else if (mst_trace_word_in(kind, "trainjob")) { /* A TrainJob's JobSet has its name. */
         kind = MST_STR("jobset");
     }
     char *text =
@@ -128,7 +128,7 @@ static const char *why_unusable(const struct mst_part *part)
 struct job {
     struct mst_part sum;
     double weight, weighted_s; /* for the mean run time */
-    bool later;                /* It is not the workload's first. */
+    bool later;                /* not the workload's first job */
 };
 
 static void join(struct job *job, const struct mst_part *part)

@@ -22,7 +22,7 @@ struct mst_part {
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
     uint32_t pods, limit_s, line;
-    const char *remark; /* It is counted for the job, unless it is NULL. */
+    const char *remark; /* counted for the job, unless NULL */
 };
 
 struct mst_parts {

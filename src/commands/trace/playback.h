@@ -15,7 +15,7 @@
 
 struct mst_playback_options {
     const struct mst_outcome *first; /* A comparison measures by its levels. It may be NULL. */
-    const struct mst_goal *goal;     /* It may be NULL. */
+    const struct mst_goal *goal;     /* may be NULL */
     bool gives_up;                   /* The run ends once it has missed the goal. */
     struct mst_job_maker *maker;
     struct mst_run_options run; /* without callbacks other than `send` */

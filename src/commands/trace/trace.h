@@ -62,7 +62,7 @@ typedef enum {
     MST_TRACE_SACCT_JSON,
     MST_TRACE_SLURM_TABLE,
     MST_TRACE_SWF,
-    MST_TRACE_OBJECTS, /* This and the next two come from Kubernetes (parts.h). */
+    MST_TRACE_OBJECTS, /* the first of three formats of Kubernetes (parts.h) */
     MST_TRACE_PROMETHEUS,
     MST_TRACE_LOG,
 } mst_trace_format;

@@ -13,7 +13,7 @@ struct mst_trace_report {
     const struct mst_outcome *runs;
     uint32_t run_count;
     struct mst_outcome recorded; /* No job has started if the file has no start times. */
-    const struct mst_goal *goal; /* It may be NULL. */
+    const struct mst_goal *goal; /* may be NULL */
     bool wide;                   /* all teams, and all listed jobs that never fit */
 };
 

@@ -26,7 +26,7 @@ extern const char *const mst_idle_reason_names[MST_IDLE_REASONS];
 struct mst_idle_node {
     int64_t milli[MST_IDLE_REASONS]; /* of all accelerators; unlent cards count as unwanted */
     bool reserved, held;             /* for its cards if it has any, even while they are in use */
-    bool maintenance;                /* It is under way or near. */
+    bool maintenance;                /* under way or near */
     struct mst_str fault;            /* a taint's key or "not ready"; absent if it is healthy */
     uint32_t lost;                   /* devices that have failed or are tainted */
 };

@@ -53,7 +53,7 @@ struct mst_catalog {
     const char *(*selector_source)(void *ctx, const struct mst_catalog_entry *pod, mst_sym key,
                                    struct mst_arena *arena);
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
-    mst_jobs_ahead ahead; /* These waiting jobs would get new capacity before the subject. */
+    mst_jobs_ahead ahead; /* the waiting jobs that would get new capacity before the subject */
 };
 
 /* These return the entry and the `job` of a row. The catalog may be NULL. */

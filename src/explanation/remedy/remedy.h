@@ -102,7 +102,7 @@ struct mst_fix {
     struct mst_str text;
     bool tried; /* false: the trial lacked something, such as extenders or missing child groups */
     bool overtaken; /* The jobs ahead would take the capacity that it adds. */
-    bool intrusive; /* Its commands stop or move another team's pods. */
+    bool intrusive; /* The commands stop or move another team's pods. */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;
     mst_strs notes;          /* the fields in words, one for each object */
@@ -117,7 +117,7 @@ typedef MST_LIST(struct mst_fix) mst_fixes;
 #define MST_CAUSE_REPLICAS "replicas block each other"
 /* The short cause of a gang whose minimum counts pods that are created only after it runs. */
 #define MST_CAUSE_STAGES "minimum counts later pods"
-/* This is part of the cause of a job that needs more than all nodes have. */
+/* A part of the cause of a job that needs more than all nodes have. */
 #define MST_CAUSE_EXCEEDS "the job exceeds the cluster"
 
 /* These are short causes for which there is advice, but no remedy to try. */

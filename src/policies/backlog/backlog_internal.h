@@ -96,7 +96,7 @@ struct mst_waiter {
     uint64_t cause;                /* of the failure that the members know */
     int64_t event_ns;              /* of the last FailedScheduling event on the entity */
 
-    bool exceeds;              /* Its members were told that it exceeds the cluster. */
+    bool exceeds;              /* The members were told that the job exceeds the cluster. */
     bool singly;               /* See mst_entity_runs_singly. */
     struct mst_turn overtaker; /* the last in order that took capacity which it lacks */
 
@@ -222,9 +222,9 @@ struct mst_backlog {
     struct mst_waiter *current;             /* whose failure is being submitted */
     bool repeated;                          /* with the same cause as before */
     bool event_due;                         /* a standalone pod gets an Event all the same */
-    struct mst_str rejection;               /* This has stopped the gang. It may be absent. */
+    struct mst_str rejection;               /* what has stopped the gang; may be absent */
     bool rejection_has_event;               /* The rejected member is no placeholder. */
-    struct mst_str excess;                  /* This is its mst_excess_text. */
+    struct mst_str excess;                  /* the gang's mst_excess_text */
     bool keeps_turn;                        /* the attempt succeeded, but a branch still waits */
     int64_t turn_ns;     /* Unless this is 0, the rest of the group counts as waiting since then. */
     bool held;           /* of the entity being attempted */

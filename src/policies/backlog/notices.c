@@ -20,7 +20,7 @@
 enum { NOTICES_MAX = 4000 }; /* The writer would drop the Events of a much larger sweep. */
 
 struct mst_notices {
-    struct mst_group_log pods; /* These rows include every pod that waits. */
+    struct mst_group_log pods; /* rows that include every pod that waits */
     struct mst_map told;       /* A workload has the second of its Event << 32 | a hash of it. */
     int64_t due_ns, earliest_ns;
 };
@@ -28,7 +28,7 @@ struct mst_notices {
 struct job {
     struct mst_ref entity;
     uint32_t pod;  /* The condition of this pod gives the cause. */
-    uint32_t line; /* This is its team, or NO_LINE. */
+    uint32_t line; /* the job's team, or NO_LINE */
 };
 
 static bool waits(const struct mst_pod_row *p)

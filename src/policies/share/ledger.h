@@ -69,7 +69,7 @@ struct mst_pod_charge {
     mst_charge_state state;
     uint32_t leaf; /* MST_TEAM_NONE for the first two states, and without a tree */
     bool system;   /* It is exempt and in no group, and its priority is above those of users. */
-    bool finished; /* It has succeeded, and is still on its node. */
+    bool finished; /* The pod has succeeded, and is still on its node. */
 };
 
 /* Returns whether no guarantee protects the pod from a team's job. No account lists such a pod. */

@@ -189,7 +189,7 @@ struct mst_usage_record {
 };
 
 struct mst_meter {
-    __int128 amount_ns, held_ns; /* These are the sums until `at_ns`. */
+    __int128 amount_ns, held_ns; /* the sums until `at_ns` */
     int64_t at_ns, usage, held;  /* The amounts hold from then on. */
 };
 
@@ -257,7 +257,7 @@ struct mst_share {
         bool started;                  /* A pod of it has got a node. */
     } trial;
     bool refusing;
-    uint32_t refused_pod; /* This pod gets the Event of that refusal. */
+    uint32_t refused_pod; /* the pod that gets the Event of that refusal */
 
     /* history.c */
     struct {

@@ -128,7 +128,7 @@ struct mst_nodes {
     uint32_t *volume_pod_count;   /* pods on the row with volumes that matter (volumes.h) */
     uint32_t *nominated_count;    /* pods nominated here, not assumed */
     uint8_t *unschedulable;
-    uint8_t *unready;       /* Its condition Ready is there, and is not True. */
+    uint8_t *unready;       /* The condition Ready is there, and is not True. */
     uint32_t *lost_devices; /* accelerators that are in its capacity, but not allocatable */
     uint8_t *overhead_once; /* The kubelet is v1.38 or later; see mst_usage_mode. */
     uint8_t *maintenance;   /* See closing.h. */

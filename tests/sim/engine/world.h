@@ -167,7 +167,7 @@ struct sim_group {
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
     int64_t pending_ns; /* it has had pending pods at most since then */
-    bool unasked;       /* Its owner was last sent without the gang annotation. */
+    bool unasked;       /* The owner was last sent without the gang annotation. */
     int64_t added_ns;   /* when its newest pod was created */
     uint64_t sent_step; /* when the engine last got one of its pods */
     /* YuniKorn */
