@@ -96,6 +96,38 @@ bound urgent 605 n3
 run 'larger replacements do not pass a reservation'
 bound 'w-[12]' '720 720'
 
+# ---- restarts that lack nodes ----
+
+# both SIZE - g of two and h of SIZE lose a node and all members; the nodes return at 15m and 16m
+both() {
+    nodes $((2 + $1)); cordon n2 9m; cordon n3 9m; node n2 "$AT: 15m"; node n3 "$AT: 16m"
+    gang g 2; for k in 1 2; do pod "g-$k" "$DELETE: 10m" "nodeName: n$k, $NOW"; done; again 610s
+    gang h "$1"
+    for k in $(seq "$1"); do pod "h-$k" "$DELETE: 10m" "nodeName: n$((2 + k)), $NOW"; pod "h-new$k" "$AT: 615s"; done
+    small
+}
+both 2 >in.yaml
+run 'two restarts do not block each other'
+bound 'g-[34]' '610 610'
+bound 'h-new[12]' '960 960'
+bound small ''
+both 3 >in.yaml
+run 'the smaller one gives way'
+bound 'h-new[123]' '615 615 615'
+bound 'g-[34]' '960 960'
+both 2 | sed 's/metadata: {name: h[-a-z0-9]*/&, namespace: other/' >in.yaml
+run 'but not to a stranger'
+bound 'g-[34]' '900 900'
+bound 'h-new[12]' '960 960'
+echo '[{name: team, namespaces: [default, other]}]' >queues.yaml
+scenario='a team spans namespaces'
+"$MUSTER" simulate -f in.yaml --queues queues.yaml -o effects --until 20m >out
+bound 'g-[34]' '610 610'
+echo '[{name: a, namespaces: [default]}, {name: b, namespaces: [other]}]' >queues.yaml
+scenario='another team keeps its nodes'
+"$MUSTER" simulate -f in.yaml --queues queues.yaml -o effects --until 20m >out
+bound 'g-[34]' '900 900'
+
 # ---- the end ----
 
 { nodes 2; lost 10m; small; } >in.yaml

@@ -496,26 +496,29 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
     leave(s, &s->members.v[pod]);
 }
 
-static bool lacks_node(const struct mst_restart_gang *gang)
-{
-    MST_EACH_RESTART_HOLD (h, gang)
-        if (h->stand_in.node == MST_SYM_NONE)
-            return true;
-    return false;
-}
-
 /* Trials walk the list of open gangs. A gang's minimum gets its replacements before a service. */
 static void review_gangs(struct mst_engine *engine, bool only_without_node)
 {
     const struct mst_restarts *s = engine->restarts;
     for (uint32_t i = 0; i < s->open.n; i++)
-        if (!s->open.v[i]->service && (!only_without_node || lacks_node(s->open.v[i])))
+        if (!s->open.v[i]->service && (!only_without_node || mst_restart_lacks_node(s->open.v[i])))
             review_gang(engine, s->open.v[i]);
     for (uint32_t i = 0; i < s->open.n; i++) {
         struct mst_restart_gang *gang = s->open.v[i];
-        if (gang->service && (only_without_node ? lacks_node(gang) : gang->holds.n > 0))
+        if (gang->service && (only_without_node ? mst_restart_lacks_node(gang) : gang->holds.n > 0))
             mst_restart_settle(engine, gang, MST_ROW_NONE);
     }
+}
+
+/* Returns whether a gang has got its missing nodes from other restarts, which must look again. */
+static bool unblock_one(struct mst_engine *engine)
+{
+    MST_EACH_OPEN_GANG (gang, engine)
+        if (mst_restart_unblock(engine, gang)) {
+            review_gang(engine, gang);
+            return !mst_restart_lacks_node(gang);
+        }
+    return false;
 }
 
 void mst_restart_poll(struct mst_engine *engine)
@@ -528,7 +531,7 @@ void mst_restart_poll(struct mst_engine *engine)
         review_member(engine, s->changed_pods.rows.v[i]);
     mst_group_log_clear(&s->changed_pods);
     /* The room of a hold that ends goes to the stand-ins without a node first. */
-    for (bool again = false; !again || s->freed; again = true) {
+    for (bool again = false; !again || s->freed || unblock_one(engine); again = true) {
         s->freed = false;
         review_gangs(engine, again);
     }

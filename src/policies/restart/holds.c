@@ -310,16 +310,28 @@ int64_t mst_restart_end(const struct mst_restart_gang *gang)
     return gang->vanished_ns ? MST_MIN(end_ns, gang->vanished_ns + MST_VANISHED_NS) : end_ns;
 }
 
+bool mst_restart_lacks_node(const struct mst_restart_gang *gang)
+{
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (h->stand_in.node == MST_SYM_NONE)
+            return true;
+    return false;
+}
+
+/* Returns whether all replacements exist, and wait for room. */
+static bool waits_for_node(const struct mst_cluster *c, const struct mst_restart_gang *gang)
+{
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (c->pods.v[h->stand_in.row].stands_for == MST_ROW_NONE)
+            return false;
+    return mst_restart_lacks_node(gang);
+}
+
 /* A machine takes longer to replace than a pod. A job without its objects does not return. */
 static bool is_patient(const struct mst_cluster *c, const struct mst_restart_gang *gang,
                        uint32_t root)
 {
-    bool lacks_room = false, all_came = true;
-    MST_EACH_RESTART_HOLD (h, gang) {
-        lacks_room |= h->stand_in.node == MST_SYM_NONE;
-        all_came &= c->pods.v[h->stand_in.row].stands_for != MST_ROW_NONE;
-    }
-    return (lacks_room && all_came) ||
+    return waits_for_node(c, gang) ||
            (gang->terminating &&
             (gang->workload || gang->service || (root != MST_ROW_NONE && c->groups.v[root].known)));
 }
@@ -443,18 +455,52 @@ static void find_anchors(struct mst_engine *engine, const struct mst_restart_gan
     }
 }
 
-static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
+static mst_stand_ins stand_ins_of(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     mst_stand_ins list = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, gang->holds.n) };
-    MST_AUTO(mst_map) anchors = { 0 };
     MST_EACH_RESTART_HOLD (h, gang)
         list.v[list.n++] = &h->stand_in;
+    return list;
+}
+
+static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    const mst_stand_ins list = stand_ins_of(engine, gang);
+    MST_AUTO(mst_map) anchors = { 0 };
     find_anchors(engine, gang, &anchors);
     const bool moved = mst_stand_ins_relocate(engine, list, gang->service ? NULL : &anchors);
     MST_EACH_RESTART_HOLD (h, gang)
         if (h->stand_in.displaced) /* as it might have been by an eviction */
             mst_restart_forfeit(gang, h, MST_HOLD_OUTRANKED);
     return moved;
+}
+
+/* Without team queues, a namespace stands for a team. */
+static bool gives_way(const struct mst_cluster *c, const struct mst_restart_gang *other,
+                      const struct mst_restart_gang *gang)
+{
+    if (other == gang || other->service || other->holds.n > gang->holds.n ||
+        !mst_restart_lacks_node(other))
+        return false;
+    const struct mst_stand_in *theirs = &other->holds.v[0].stand_in,
+                              *own = &gang->holds.v[0].stand_in;
+    return theirs->team == own->team && (own->team != MST_ROW_NONE || other->ns == gang->ns) &&
+           c->pods.v[theirs->row].priority == c->pods.v[own->row].priority;
+}
+
+bool mst_restart_unblock(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (gang->service || !waits_for_node(c, gang))
+        return false;
+    mst_stand_ins others = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *,
+                                            c->restart_holds) };
+    MST_EACH_OPEN_GANG (other, engine)
+        if (gives_way(c, other, gang))
+            MST_EACH_RESTART_HOLD (h, other)
+                if (h->stand_in.node != MST_SYM_NONE && !h->stand_in.bare)
+                    others.v[others.n++] = &h->stand_in;
+    return mst_stand_ins_make_way(engine, stand_ins_of(engine, gang), others);
 }
 
 /* The first line waits for the cause, since a member that has succeeded has a hold until then. */

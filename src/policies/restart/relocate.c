@@ -473,3 +473,40 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
     }
     return moved;
 }
+
+static bool is_homeless(const struct mst_cluster *c, const struct mst_stand_in *s)
+{
+    (void)c;
+    return s->node == MST_SYM_NONE;
+}
+
+bool mst_stand_ins_make_way(struct mst_engine *engine, mst_stand_ins list, mst_stand_ins others)
+{
+    struct mst_cluster *c = &engine->cluster;
+    MST_AUTO(mst_map) needed = { 0 };
+    struct round r;
+    uint32_t placed = 0;
+    if (!others.n || !begin(engine, &r, list, is_homeless))
+        return false;
+    const uint32_t savepoint = mst_txn_begin(c);
+    EACH_STAND_IN (s, others)
+        mst_cluster_nominate(c, s->row, MST_SYM_NONE);
+    for (; placed < r.chosen.n; placed++) {
+        const struct mst_stand_in *s = r.chosen.v[placed];
+        const uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
+        if (row == MST_ROW_NONE)
+            break;
+        mst_cluster_nominate(c, s->row, c->nodes.name[row]);
+        mst_map_set(&needed, MST_KEY(c->nodes.name[row]), 0);
+    }
+    mst_txn_rollback(c, savepoint);
+    end(engine, &r);
+    if (placed < r.chosen.n)
+        return false;
+    EACH_STAND_IN (s, others)
+        if (mst_map_has(&needed, MST_KEY(s->node))) {
+            mst_stand_in_move(engine, s, MST_SYM_NONE);
+            mst_engine_nomination_freed(engine, s->row);
+        }
+    return true;
+}

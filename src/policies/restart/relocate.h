@@ -27,5 +27,10 @@ void mst_stand_in_contest(const struct mst_engine *engine, struct mst_stand_in *
  */
 bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
                             const struct mst_map *anchors);
+/*
+ * Returns whether the room of `others` would give each stand-in of `list` a node. If so, the others
+ * leave the nodes that are needed, and the caller relocates `list` first.
+ */
+bool mst_stand_ins_make_way(struct mst_engine *engine, mst_stand_ins list, mst_stand_ins others);
 
 #endif

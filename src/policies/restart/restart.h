@@ -225,6 +225,12 @@ void mst_restart_advance(struct mst_engine *engine, struct mst_restart_gang *gan
                          struct mst_restart_hold *hold);
 /* Returns INT64_MAX until the first lost member has left its node. */
 int64_t mst_restart_end(const struct mst_restart_gang *gang);
+bool mst_restart_lacks_node(const struct mst_restart_gang *gang);
+/*
+ * Restarts that each hold a part of what they need would block each other until they expire.
+ * Returns whether those of the gang's team that are no larger have freed all that the gang lacks.
+ */
+bool mst_restart_unblock(struct mst_engine *engine, struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root);
 
