@@ -149,8 +149,8 @@ remedies: release deps-tests ## apply the remedies of muster explain and simulat
 first-run: deps-first-run ## test `make run` and the Debian package in a minimal Debian root (as root)
 	@tests/first-run
 
-other-builds: deps-build deps-tests deps-lint ## build with clang, and run the threaded tests under ThreadSanitizer
-	@.ci/run clang tsan
+other-builds: deps-build deps-tests deps-lint ## build with clang; run the threaded tests under ThreadSanitizer, and the long ones under AddressSanitizer
+	@.ci/run clang tsan asan-long
 
 image-test: deps-image ## build the Dockerfile with buildah on a bare Debian root, and run the image (as root)
 	@tests/image

@@ -20,7 +20,7 @@ jobs:
     - uses: ./.github/actions/tools
     - run: .ci/run
     - if: github.ref_type == 'tag' # A release also needs the steps that otherwise run weekly.
-      run: .ci/run clang tsan fuzz first-run
+      run: .ci/run clang tsan asan-long fuzz first-run
     - if: failure()
       uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
