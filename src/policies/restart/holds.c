@@ -41,9 +41,10 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
     if (!gang->holds.n)
         gang->end = MST_HOLD_WHOLE;
-    if (!gang->logged) {
+    if (!gang->untold && !gang->told) {
         gang->logged = mst_logged_job_new(engine, pod);
         gang->logged_ns = engine->now_ns;
+        gang->untold = true;
     }
     mst_vec_push(&gang->holds, hold);
     part->count++;
@@ -520,23 +521,25 @@ static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
         [MST_HOLD_STRANGERS] = "OtherPods",
     };
     struct mst_logged_job *job = gang->logged;
-    if (gang->holds.n > job->sum.pods) {
+    if (job && gang->holds.n > job->sum.pods) {
         job->sum = (struct mst_job_sum){ 0 };
         MST_EACH_RESTART_HOLD (h, gang)
             mst_job_sum_add(engine, &job->sum, h->stand_in.row);
     }
-    if (gang->holds.n && !gang->told && engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
+    if (gang->holds.n && gang->untold && engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
+        gang->untold = false;
         gang->told = true;
-        mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
+        if (job)
+            mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
     }
     if (gang->holds.n)
         return;
-    if (gang->told)
+    if (job && gang->told)
         MST_JOB_LINE(engine, "Hold ended", job, mst_str_of(reasons[gang->end]),
                      MST_KINT("heldSeconds", (engine->now_ns - gang->logged_ns) / MST_NS_PER_S));
     mst_free(job);
     gang->logged = NULL;
-    gang->told = false;
+    gang->untold = gang->told = false;
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
@@ -562,8 +565,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         mst_service_match(engine, gang, moved);
     gang->patient = is_patient(c, gang, root);
     gang->overdue_ns = INT64_MAX;
-    if (gang->logged)
-        log_holds(engine, gang);
+    log_holds(engine, gang);
     MST_EACH_RESTART_HOLD (h, gang) {
         gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
         c->pods.v[h->stand_in.row].runtime.deleted_s =

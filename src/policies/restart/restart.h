@@ -103,7 +103,7 @@ struct mst_restart_gang {
 
     struct mst_logged_job *logged; /* heap; while it has holds and the log is on */
     int64_t logged_ns;             /* The first of them began then. */
-    bool told;                     /* The log has their first line. */
+    bool untold, told;             /* Their first line is still to come, or has been due. */
     mst_hold_end end;              /* why the holds end */
 
     uint64_t carrier, written; /* These are hashes of the object and the message that store it. */
