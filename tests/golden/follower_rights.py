@@ -46,7 +46,7 @@ class Preemption(Case):
     def test_followers_that_outrank_the_victims_evict_them(self):
         for kind in (leader_worker_set, spark):
             for parts in ([kind("top", "high")], [priority("usual", 7, globalDefault=True), kind("top", None)]):
-                self.expect(self.beside_old_gang(parts), {"old": [60]}, new=[62])
+                self.expect(self.beside_old_gang(parts), {"old": [60]}, new=[61])
 
     def test_nothing_is_evicted_for_followers_of_a_missing_class(self):
         late = priority("late", 9)

@@ -48,6 +48,14 @@ class Openings(Case):
                 run = Run(in_turn(5, closed=closed), job("oldest", 3, at=600), later(6))
                 self.expect(run, oldest=[T + 4], later=[T + 6, T + 8])
 
+    def test_gangs_keep_their_order_within_a_second(self):
+        for arrival in (-0.9, -0.4, 0.2):
+            with self.subTest(arrival):
+                jobs = job("oldest", 3, at=T - 2), job("second", 3, at=T + arrival)
+                untainted = [node(f"c{i}", at=T + 0.5 + i / 8) for i in range(3)]
+                machines = [cordoned(f"c{i}") for i in range(3)] + [tainted(f"c{i}", at=T + 0.35) for i in range(3)]
+                self.expect(Run(machines, untainted, *jobs, clusterGrows="Never"), oldest=[T + 1], second=[])
+
     def test_devices_that_return(self):
         def devices(name, at):
             spec = {"driver": "gpu.example.com", "nodeName": name, "devices": [{"name": f"g{i}"} for i in range(8)]}

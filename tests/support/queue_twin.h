@@ -216,12 +216,13 @@ static void requeue(struct twin *x, struct twin_entity *e, mst_requeue how);
 
 static void help_group(struct twin *x, struct twin_entity *e)
 {
-    if (x->w->now - e->since >= SEC(1) || (e->timed_retry && !e->errors)) {
+    const int64_t from = e->errors ? e->since : e->since - e->since % SEC(1);
+    if (x->w->now - from >= SEC(1) || (e->timed_retry && !e->errors)) {
         e->timed_retry = false;
         requeue(x, e, MST_REQUEUE_NOW);
     } else if (!e->errors) {
         e->helped = true;
-        e->backoff = MST_MIN(e->backoff, e->since + SEC(1));
+        e->backoff = MST_MIN(e->backoff, from + SEC(1) - 1);
     }
 }
 

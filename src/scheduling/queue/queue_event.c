@@ -211,8 +211,9 @@ static bool may_make_placements(const struct mst_cluster_event *event)
 
 /*
  * An event may let the group fit. Events cause at most one attempt per initial backoff, so an early
- * one shortens the backoff instead of ending it. A timed retry does not count: it would hand the
- * capacity freed just after it to entities further back.
+ * one shortens the backoff instead of ending it. That backoff counts in whole seconds of the clock,
+ * so groups that wait for the same events wake together, and in their order. A timed retry does not
+ * count: it would hand the capacity freed just after it to entities further back.
  */
 static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
 {
@@ -221,8 +222,8 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
     if (e->not_before_ns > now_ns)
         return;
     const int64_t initial_s = queue->o.config->initial_backoff_s;
-    if ((now_ns - e->queued_ns) / MST_Q_SECOND >= initial_s ||
-        (e->timed_retry && !e->errors_count)) {
+    const int64_t from_ns = e->errors_count ? e->queued_ns : mst_q_floor_second(e->queued_ns);
+    if ((now_ns - from_ns) / MST_Q_SECOND >= initial_s || (e->timed_retry && !e->errors_count)) {
         e->timed_retry = false;
         mst_q_requeue_as(queue, id, MST_REQUEUE_NOW, now_ns);
         return;
@@ -230,9 +231,9 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
     if (e->errors_count)
         return; /* failed bindings cause events themselves and must keep backing off */
     e->helped = true;
-    if ((e->backoff_ns - e->queued_ns) / MST_Q_SECOND < initial_s)
+    if ((e->backoff_ns - from_ns) / MST_Q_SECOND < initial_s)
         return;
-    e->backoff_ns = e->queued_ns + initial_s * MST_Q_SECOND;
+    e->backoff_ns = from_ns + initial_s * MST_Q_SECOND - 1;
     mst_heap_put(&queue->error_backoff, id);
 }
 
