@@ -4,7 +4,7 @@ import copy
 import re
 
 from builders import GPU, make
-from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, team, times
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, replica, revision, service, team, times
 
 DRA, DRIVER = "resource.k8s.io/v1", "gpu.nvidia.com"
 MOVABLE = {"scheduling.muster/movable": "true"}
@@ -74,6 +74,14 @@ class DevicePlugin(Case):
     def test_refused_pod_outlasts_the_backoff(self):
         run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=1), job("j", 2), pod("later", 1, at=1))
         self.expect(run, j=[0, 10], later=[])
+
+    def test_refused_pod_gets_the_room_of_a_hold_that_ends(self):
+        machines = node("n2"), node("n0", at=590), faults(node("n1", at=590), refuse_pods=1)
+        other = [revision(1, 1, 1), replica("h", delete=500)]
+        gang = members("g", 2, at=600) + members("g", 2, [2], at=650)
+        run = self.run_of(*machines, other, gang, pod("later", at=601))
+        self.expect(run, g=[600, 650], later=[620])
+        assert (run.nodes["g"], run.nodes["later"]) == (["n2"], ["n1"]), run.nodes
 
     def test_loop_of_refusals_ends(self):
         run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=999), job("j", 2), pod("later", 1, at=1))

@@ -496,16 +496,24 @@ void mst_restart_lose(struct mst_engine *engine, uint32_t pod, bool with_node)
     leave(s, &s->members.v[pod]);
 }
 
+static bool seeks_node(const struct mst_restart_gang *gang)
+{
+    MST_EACH_RESTART_HOLD (h, gang)
+        if (h->stand_in.node == MST_SYM_NONE || h->stand_in.refused)
+            return true;
+    return false;
+}
+
 /* Trials walk the list of open gangs. A gang's minimum gets its replacements before a service. */
-static void review_gangs(struct mst_engine *engine, bool only_without_node)
+static void review_gangs(struct mst_engine *engine, bool only_seekers)
 {
     const struct mst_restarts *s = engine->restarts;
     for (uint32_t i = 0; i < s->open.n; i++)
-        if (!s->open.v[i]->service && (!only_without_node || mst_restart_lacks_node(s->open.v[i])))
+        if (!s->open.v[i]->service && (!only_seekers || seeks_node(s->open.v[i])))
             review_gang(engine, s->open.v[i]);
     for (uint32_t i = 0; i < s->open.n; i++) {
         struct mst_restart_gang *gang = s->open.v[i];
-        if (gang->service && (only_without_node ? mst_restart_lacks_node(gang) : gang->holds.n > 0))
+        if (gang->service && (only_seekers ? seeks_node(gang) : gang->holds.n > 0))
             mst_restart_settle(engine, gang, MST_ROW_NONE);
     }
 }
@@ -530,7 +538,7 @@ void mst_restart_poll(struct mst_engine *engine)
     for (uint32_t i = 0; i < s->changed_pods.rows.n; i++)
         review_member(engine, s->changed_pods.rows.v[i]);
     mst_group_log_clear(&s->changed_pods);
-    /* The room of a hold that ends goes to the stand-ins without a node first. */
+    /* The room of a hold that ends goes to the stand-ins that seek a node first. */
     for (bool again = false; !again || s->freed || unblock_one(engine); again = true) {
         s->freed = false;
         review_gangs(engine, again);
