@@ -27,7 +27,7 @@ class Pools(Case):
     def test_a_replacement_without_a_node_reclaims_in_its_pool(self):
         parts = node("a0"), node("a1", delete=HOUR), node("a2", at=5), job("a/g", 2), pod("b/loan", at=9)
         run = Run(*parts, teams=[self.TEAMS[0], team("b")], pools=True)
-        self.expect(run, {"loan": [3610]}, g=[0, 3612])
+        self.expect(run, {"loan": [3610]}, g=[0, 3611])
 
 
 class WhoTakesAHold(Case):
@@ -66,6 +66,11 @@ class WhoTakesAHold(Case):
         extra = node("n2", at=5), pod("a/bypass", at=6, nodeName="n2"), pod("a/cpu", 0, at=3610, rank="high")
         run = Run(nodes(2), restarting("a/g"), *extra, pod("next", at=9), teams=[team("a", limit=16)])
         self.expect(run, cpu=[3610], next=[3720])
+
+    def test_a_hold_without_a_node_gives_up_the_limit_after_min_runtime(self):
+        jobs = job("a/g", 2, gpus=4, on="n0"), pod("a/urgent", at=310, rank="high")
+        run = Run(node("n0", delete=300), node("n1"), *jobs, teams=[team("a", limit=8, minRuntime="10m")])
+        self.expect(run, g=[0], urgent=[600])
 
     def test_room_under_a_common_limit(self):
         teams = [team("a", parent="both"), team("b", 8, parent="both"), {"name": "both", "limit": {GPU: 16}}]

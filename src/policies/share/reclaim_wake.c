@@ -18,6 +18,7 @@ enum {
     EXPOSED_RUNS = 2 * EXPOSED_UNSHARED,
     EXPOSED_TO_OTHERS = EXPOSED_RUNS - 1,
     EXPOSED_AS_HOLD = 2 * EXPOSED_RUNS,
+    EXPOSED_NOWHERE = 2 * EXPOSED_AS_HOLD,
 };
 
 /* Returns a hash of the bounds that the parent and its ancestors exceed; 0 if they exceed none. */
@@ -77,20 +78,25 @@ static uint32_t expose(struct mst_reclaim *r, const struct mst_ledger *l, uint32
         for (uint32_t m = u->first_pod; m != MST_NO_UNIT; m = list->members.v[m].next) {
             const uint32_t pod = list->members.v[m].pod, row = place_of(c, pod);
             const bool open = from_ns == MST_EVICTABLE_NOW && !u->non_preemptible;
-            const uint32_t now = open && row != MST_ROW_NONE
+            /* A hold without a node still has room under a limit to give up. */
+            const bool held = mst_pod_stands_in(&c->pods.v[pod]) || c->pods.v[pod].inherits;
+            const uint32_t now = open && (row != MST_ROW_NONE || held)
                                      ? exposure_of(r, &source, &list->members.v[m], level)
                                      : 0;
             uint32_t *seen = &r->exposure.v[pod * l->levels + level];
-            const uint32_t as_hold = c->pods.v[pod].node == MST_ROW_NONE ? EXPOSED_AS_HOLD : 0;
-            if ((*seen & EXPOSED_AS_HOLD) != as_hold) /* Its start exposes it anew. */
-                *seen = 0;
+            const uint32_t form = row == MST_ROW_NONE                   ? EXPOSED_NOWHERE
+                                  : c->pods.v[pod].node == MST_ROW_NONE ? EXPOSED_AS_HOLD
+                                                                        : 0;
+            if ((*seen & (EXPOSED_AS_HOLD | EXPOSED_NOWHERE)) != form)
+                *seen = 0; /* A node or a start exposes the pod anew. */
             const uint32_t gained = now & (~*seen | (wider ? EXPOSED_TO_OTHERS : 0));
-            *seen = now | as_hold;
-            if (gained)
-                mst_backlog_recount_node(r->engine, row);
-            if (gained && l->tree->teams.v[leaf].min_runtime_ns) /* for deferred resizes */
-                mst_nodes_restamp(&r->engine->cluster.nodes, row);
+            *seen = now | form;
             any |= gained;
+            if (!gained || row == MST_ROW_NONE)
+                continue;
+            mst_backlog_recount_node(r->engine, row);
+            if (l->tree->teams.v[leaf].min_runtime_ns) /* for deferred resizes */
+                mst_nodes_restamp(&r->engine->cluster.nodes, row);
         }
     }
     return any;
