@@ -164,6 +164,12 @@ class Order(unittest.TestCase):
             f"not before {date(3 * HOUR)}, where the forecast stops"
         ] * 3
 
+    def test_endless_turns_end_the_forecast(self):
+        services = [timeline.service("Deployment", f"lab/{name}", 1, schedulerName="muster") for name in "ab"]
+        c = Cluster(nodes(1), queues(team("lab", 8, maxRuntime="1h")), services, job("lab/huge", MINUTE, size=2))
+        assert date(HOUR) < c.forecast()["stoppedAt"] < date(100 * HOUR)
+        assert c.forecast("--until", "200h")["stoppedAt"] == date(200 * HOUR)
+
     def test_namespace_is_a_filter_only(self):
         c = Cluster(*line(), job("other/x", 0, deadline=HOUR))
         assert c.waits("-n", "other") == [("x", 840)]

@@ -13,6 +13,8 @@
 /* A step costs as much as there are nodes and waiting jobs. This budget takes some seconds. */
 #define WORK_MAX INT64_C(400000000)
 enum { TEAMS_WEIGHT = 4 }; /* With team queues, a step costs so many times as much. */
+/* Under time limits, pods can take turns for ever. So many rounds without progress end the run. */
+enum { IDLE_ROUNDS_MAX = 4 };
 enum { CAUSES_MAX = 200, PROGRESS_DELAY_MS = 1000 };
 
 /* The members of a gang end together. */
@@ -48,6 +50,7 @@ struct mst_starts {
     const struct mst_start *awaited;
     int64_t until_ns, work_left;
     uint64_t steps_counted;
+    int64_t idle_binds, idle_binds_max; /* since a job first started or a pod finished */
     bool asked, over;
     struct mst_starts_summary summary;
     struct mst_status_line progress;
@@ -161,6 +164,8 @@ static void on_object(void *ctx, const struct mst_served *served)
     s->last_leaver = leaver;
     if (served->live)
         s->summary.basis = MST_MAX(s->summary.basis, running->basis);
+    if (served->live && leaver->how == MST_LEFT_ENDED)
+        s->idle_binds = 0;
     if (running->gang)
         s->gangs.v[running->gang - 1].members--;
     s->unknown_pods -= running->unknown;
@@ -186,6 +191,7 @@ static void begin(struct mst_starts *s, struct mst_start *start)
     start->basis = s->summary.basis;
     start->before = s->jobs_started - (*first != NULL);
     s->jobs_started += !*first;
+    s->idle_binds = 0;
     *first = start;
     mst_vec_push(&s->started, start);
     if (start == s->awaited || s->started.n == s->all.n)
@@ -220,6 +226,7 @@ static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
     struct mst_served *served = served_of(s, &c->pods.v[row]);
     struct mst_start *start = *slot_of_entity(s, mst_pod_entity(c, row));
     let_run(s, row, served);
+    s->idle_binds++;
     if (start && start->at_ns == MST_NEVER)
         begin(s, start);
     if (start && s->run.clock.now_ns - start->at_ns < MST_NS_PER_S)
@@ -233,9 +240,10 @@ static void on_progress(void *ctx, const struct mst_run *run)
     const int64_t weight = mst_share_is_on(run->engine) ? TEAMS_WEIGHT : 1;
     s->work_left -= (int64_t)(run->step_count - s->steps_counted) * (100 + size) * weight;
     s->steps_counted = run->step_count;
-    if (s->work_left < 0 && !s->over)
+    const bool spent = s->work_left < 0 || s->idle_binds > s->idle_binds_max;
+    if (spent && !s->over)
         pause_run(s);
-    s->over |= s->work_left < 0;
+    s->over |= spent;
     mst_status_line_show(&s->progress, "forecast: %u of %u starts, %lld hours ahead", s->started.n,
                          s->all.n,
                          (long long)((run->clock.now_ns - run->clock.start_ns) / MST_NS_PER_S /
@@ -349,6 +357,9 @@ struct mst_starts *mst_starts_new(const struct mst_starts_options *options)
                                    &err);
     mst_assert(rc == MST_OK); /* as it did for the run that it is like */
     load(s);
+    s->idle_binds_max = options->until_ns == MST_NEVER
+                            ? IDLE_ROUNDS_MAX * (int64_t)mst_engine_cluster(s->run.engine)->pods.n
+                            : INT64_MAX;
     s->summary.finished_jobs = s->times.finished_jobs;
     swap_docs(s);
     return s;
