@@ -236,11 +236,9 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     const struct mst_cluster *c = &engine->cluster;
     uint32_t free_holds = 0, strangers = 0, seekers = 0;
     MST_AUTO(mst_map) firsts = { 0 };
-    bool lacks_room = false, waits = false;
-    MST_EACH_RESTART_HOLD (h, gang) {
+    bool waits = false;
+    MST_EACH_RESTART_HOLD (h, gang)
         free_holds += c->pods.v[h->stand_in.row].stands_for == MST_ROW_NONE;
-        lacks_room |= h->stand_in.node == MST_SYM_NONE;
-    }
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod)) {
         const struct mst_pod_row *p = &c->pods.v[pod];
@@ -268,7 +266,7 @@ static void match(struct mst_engine *engine, struct mst_restart_gang *gang, uint
     }
     if (waits && news)
         mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
-    if (!waits || !lacks_room)
+    if (!waits || !mst_restart_lacks_node(gang))
         return;
     MST_AUTO(mst_losses) lost = { 0 };
     MST_EACH_RESTART_HOLD (h, gang)

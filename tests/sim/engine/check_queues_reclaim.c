@@ -201,7 +201,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
         note_release(s, sim_group_of(s, e));
     /* A victim whose binding is cancelled gets this Event, and no eviction. */
     const bool preempts = e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "Preempted") &&
-                          memmem(e->note.p, e->note.n, "scheduler memory", 16);
+                          mst_str_contains(e->note, "scheduler memory");
     for (int i = 0; i < SIM_PODS && preempts && s->attempted != SIM_NONE; i++)
         w->pods[i].evicted_others |= sim_together(w, i, s->attempted);
     if (!w->queues.on || e->kind != MST_EFFECT_EVICT || sim_is_release(e) || sim_is_move(e))
