@@ -96,10 +96,10 @@ static const struct {
 } group_wakes[] = {
     { "helps the second member", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_ASSIGNED_POD,
       MST_ACT_DELETE, "k1", 1000, true },
-    { "too early", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "k1", 1,
-      false },
+    { "too early", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "k1",
+      749, false },
     { "in the next second of the clock", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_ASSIGNED_POD,
-      MST_ACT_DELETE, "k1", 999, true },
+      MST_ACT_DELETE, "k1", 750, true },
     { "helps nobody", BIT(SLOT_FIT), MST_GROUP_REJECTED, MST_ON_ASSIGNED_POD, MST_ACT_DELETE, "k2",
       1000, false },
     { "no placement, node added", 0, MST_GROUP_REJECTED, MST_ON_NODE, MST_ACT_ADD, "k2", 1000,
