@@ -41,10 +41,10 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
     if (!gang->holds.n)
         gang->end = MST_HOLD_WHOLE;
-    if (!gang->untold && !gang->told) {
+    if (gang->log == MST_HOLD_LOG_NONE) {
         gang->logged = mst_logged_job_new(engine, pod);
         gang->logged_ns = engine->now_ns;
-        gang->untold = true;
+        gang->log = MST_HOLD_LOG_PENDING;
     }
     mst_vec_push(&gang->holds, hold);
     part->count++;
@@ -524,20 +524,20 @@ static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
         MST_EACH_RESTART_HOLD (h, gang)
             mst_job_sum_add(engine, &job->sum, h->stand_in.row);
     }
-    if (gang->holds.n && gang->untold && engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
-        gang->untold = false;
-        gang->told = true;
+    if (gang->holds.n && gang->log == MST_HOLD_LOG_PENDING &&
+        engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
+        gang->log = MST_HOLD_LOG_BEGUN;
         if (job)
             mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
     }
     if (gang->holds.n)
         return;
-    if (job && gang->told)
+    if (job && gang->log == MST_HOLD_LOG_BEGUN)
         MST_JOB_LINE(engine, "Hold ended", job, mst_str_of(reasons[gang->end]),
                      MST_KINT("heldSeconds", (engine->now_ns - gang->logged_ns) / MST_NS_PER_S));
     mst_free(job);
     gang->logged = NULL;
-    gang->untold = gang->told = false;
+    gang->log = MST_HOLD_LOG_NONE;
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)

@@ -82,6 +82,13 @@ struct mst_service {
     bool matched;           /* No pending pod could get a better hold. */
 };
 
+/* The state advances with the log off too, so that the verbosity does not change any step. */
+typedef enum {
+    MST_HOLD_LOG_NONE,
+    MST_HOLD_LOG_PENDING, /* The line "Hold began" waits for the cause of the loss. */
+    MST_HOLD_LOG_BEGUN,
+} mst_hold_log;
+
 struct mst_restart_gang {
     mst_sym ns;
     struct mst_str name;         /* It is on the heap. */
@@ -103,7 +110,7 @@ struct mst_restart_gang {
 
     struct mst_logged_job *logged; /* heap; while it has holds and the log is on */
     int64_t logged_ns;             /* The first of them began then. */
-    bool untold, told;             /* Their first line is still to come, or has been due. */
+    mst_hold_log log;              /* how far their log has come */
     mst_hold_end end;              /* why the holds end */
 
     uint64_t carrier, written; /* These are hashes of the object and the message that store it. */

@@ -179,7 +179,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
     MST_EACH_OPEN_GANG (gang, engine) {
         if (gang->holds.n)
             due_ns = MST_MIN(due_ns, MST_MIN(gang->overdue_ns, mst_restart_end(gang)));
-        if (gang->holds.n && gang->untold) /* The verbosity must not change when steps happen. */
+        if (gang->holds.n && gang->log == MST_HOLD_LOG_PENDING)
             due_ns = MST_MIN(due_ns, gang->logged_ns + MST_RESTART_CAUSE_NS);
     }
     return MST_MAX(due_ns, now_ns);
