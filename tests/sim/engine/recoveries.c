@@ -1,9 +1,10 @@
 /*
- * recoveries.c - three worlds in which jobs must recover with the least loss.
+ * recoveries.c - four worlds in which jobs must recover with the least loss.
  *
  * Broken gangs: if the others fit the nodes of the smallest, only that one is released, whatever
  * the gaps between the losses. A bad node: only the member that keeps failing first leaves its
  * node, and only for a free one. Doubtful nodes: a job puts no more pods on them than it must.
+ * Blocked restarts: if the nodes suffice for one of two gangs, the larger or earlier one starts.
  */
 #include "script.h"
 
@@ -63,6 +64,41 @@ static void broken_gangs(struct sim *s)
         sim_fail(s, "of %d broken gangs, %llu are released and %d larger ones repaired", count,
                  (unsigned long long)s->counts[SIM_COUNT_RELEASE], whole);
     s->counts[SIM_COUNT_RESCUED]++;
+}
+
+static void blocked_restarts(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    int sizes[2], lost_node[2];
+    for (int g = 0, node = 0; g < 2; node += sizes[g++]) {
+        sizes[g] = 2 + sim_draw(w, SIM_NODES / 2 - 1);
+        lost_node[g] = node + sim_draw(w, sizes[g]);
+        start_gang(s, g, node, sizes[g]);
+    }
+    sim_wait(s, 600 * SIM_SECOND);
+    const int stranger = sim_submit(s, sim_shape(SIM_NONE, NODE_CPU, 0)), first = sim_draw(w, 2);
+    for (int g = 0; g < 2; g++)
+        sim_remove_node(s, lost_node[g]);
+    for (int node = 0; node < sizes[0] + sizes[1]; node++) {
+        sim_remove_pod(s, pod_on(w, node));
+        sim_wait(s, sim_draw(w, 5) * SIM_SECOND);
+    }
+    for (int turn = 0; turn < 2; turn++) {
+        for (int i = 0; i < sizes[first ^ turn]; i++)
+            (void)sim_submit(s, sim_shape(first ^ turn, NODE_CPU, 0));
+        sim_wait(s, (3 + sim_draw(w, 30)) * SIM_SECOND);
+    }
+    const int winner = sizes[first] >= sizes[!first] ? first : !first;
+    if (sim_running(w, winner) != sizes[winner])
+        sim_fail(s, "the restart of g%d is blocked by one that cannot start", winner);
+    for (int g = 0; g < 2; g++) {
+        sim_add_plain_node(s, lost_node[g], NODE_CPU);
+        sim_wait(s, (3 + sim_draw(w, 30)) * SIM_SECOND);
+    }
+    if (sim_running(w, !winner) != sizes[!winner])
+        sim_fail(s, "g%d gave way, and does not get the nodes that return", !winner);
+    sim_expect_node(s, stranger, SIM_NONE);
+    s->counts[SIM_COUNT_UNBLOCKED]++;
 }
 
 /* The watch of failed pods may report before or after the pod watch, and more than once. */
@@ -146,7 +182,8 @@ static void doubtful_nodes(struct sim *s)
 
 static void run(struct sim *s)
 {
-    static void (*const worlds[])(struct sim *) = { broken_gangs, bad_node, doubtful_nodes };
+    static void (*const worlds[])(struct sim *) = { broken_gangs, bad_node, doubtful_nodes,
+                                                    blocked_restarts };
     s->world.release_after_s = RELEASE_AFTER_S;
     worlds[sim_draw(&s->world, MST_COUNT(worlds))](s);
 }
