@@ -184,11 +184,14 @@ static void step(struct sim *s)
     }
 }
 
-/* A failed binding leaves a nomination, which the API may not show. */
+/* A failed binding leaves a nomination, which the API may not show. The write may still arrive. */
 static void answered(struct sim *s, mst_effect_kind kind, const struct sim_request *r, bool done)
 {
-    if (kind == MST_EFFECT_BIND && !done)
-        s->attempts[r->pod].unsettled = true;
+    if (kind != MST_EFFECT_BIND || done)
+        return;
+    s->attempts[r->pod].unsettled = true;
+    s->attempts[r->pod].failed_node = r->node;
+    s->attempts[r->pod].failed_labels = s->world.pods[r->pod].charge.labels;
 }
 
 /* A label that has changed since the last step, or of a terminating pod, may have its way. */

@@ -96,14 +96,15 @@ unsigned sim_shared_by(const struct sim_world *w, int pod)
            w->queues.shared;
 }
 
-/* Leaves out the CPU and memory that may come with a guarantee that does not name them. */
+/* Leaves out the CPU and memory that may come with the nearest guarantee, which omits them. */
 static unsigned counted_for(const struct sim_world *w, int pod)
 {
-    const struct sim_amounts guarantee = w->queues.v[sim_leaf_of(&w->pods[pod])].guarantee;
+    const unsigned shared = sim_shared_by(w, pod);
     unsigned named = 0;
-    for (int r = 0; r < SIM_COUNTERS; r++)
-        named |= (unsigned)(guarantee.n[r] > 0) << r;
-    return sim_shared_by(w, pod) & (sim_shared_by(w, pod) & named ? named : ~0u);
+    for (int q = sim_leaf_of(&w->pods[pod]); !named && q != SIM_CLUSTER; q = w->queues.v[q].parent)
+        for (int r = 0; r < SIM_COUNTERS; r++)
+            named |= shared & (unsigned)(w->queues.v[q].guarantee.n[r] > 0) << r;
+    return named ? named : shared;
 }
 
 bool sim_is_within(struct sim_amounts amounts, struct sim_amounts bound, unsigned resources)

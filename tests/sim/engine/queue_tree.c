@@ -172,6 +172,7 @@ void sim_queues_charge(struct sim *s)
             continue;
         c.labels =
             (has_started(s, i) ? p->charge.labels : 0) | (c.pinned ? 0 : labels_for(s, i, jobs));
+        c.labels |= p->node == s->attempts[i].failed_node ? s->attempts[i].failed_labels : 0;
         if (w->queues.in_force && !p->other_scheduler)
             resolve(&w->queues, choices, &c);
         p->charge = c;

@@ -43,6 +43,8 @@ struct sim_write {
 
 /* What the effects tell about a pod's last attempt. */
 struct sim_attempt {
+    int failed_node;        /* of the last binding that was answered with an error */
+    unsigned failed_labels; /* sim_charge.labels during that binding */
     uint64_t step;
     bool preparing; /* it may be assumed on an unknown node while claims or volumes are written */
     bool alone;     /* as a standalone pod, or in a group without a minimum */
