@@ -202,6 +202,10 @@ void mst_stand_in_restore(struct mst_cluster *c, struct mst_stand_in *s)
 
 void mst_stand_in_end(struct mst_engine *engine, const struct mst_stand_in *s, bool requeue)
 {
+    /* Other teams may now wait for the old pod, which can be on another node than its stand-in. */
+    const uint32_t old = mst_stand_in_old_pod(&engine->cluster, s->row);
+    if (old != MST_ROW_NONE && engine->cluster.victim_rule)
+        mst_backlog_recount_node(engine, engine->cluster.pods.v[old].node);
     mst_stand_in_assign(&engine->cluster, s, MST_ROW_NONE);
     mst_stand_in_detach(&engine->cluster, s);
     engine->cluster.stand_ins--;

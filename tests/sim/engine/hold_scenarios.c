@@ -373,6 +373,30 @@ static void replacement_beside_lower_hold(struct sim *s)
     sim_expect_node(s, pod, 0);
 }
 
+/* The node of a lost member is worth waiting for once the hold has ended on another node. */
+static void hold_ends_away_from_its_pod(struct sim *s)
+{
+    struct sim_queue *teams = sim_declare_teams(s);
+    struct sim_pod large = sim_shape(SIM_NONE, 4000, 1);
+    teams[0].guarantee.n[SIM_CPU] = 2000;
+    teams[1].guarantee.n[SIM_CPU] = 4000;
+    SIM_FEATURES(s, list);
+    s->grace_s = 60;
+    sim_add_plain_node(s, 0, 4000);
+    sim_submit_gang(s, 1, 2000);
+    sim_wait(s, 600 * SIM_SECOND);
+    sim_add_plain_node(s, 1, 2000);
+    s->world.nodes[0].tainted = large.tolerates = true;
+    sim_send_node(s, 0);
+    sim_terminate(s, 0);
+    const int pod = sim_submit(s, large);
+    sim_wait(s, 10 * SIM_SECOND);
+    (void)sim_submit(s, sim_shape(GANG, 2000, 0));
+    sim_wait(s, 5 * SIM_SECOND);
+    if (s->world.pods[pod].nominated != 0)
+        sim_fail(s, "p%d is not nominated to the node that is being cleared", pod);
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 
@@ -402,5 +426,7 @@ const struct sim_script sim_hold_scenarios[] = {
     { SCENARIO(reservation_behind_dormant_hold), .args = "reserveAfter: 2s, drainAfter: 0s, " },
     { SCENARIO(destination_taken_at_once), .args = MOVES, .features = { &sim_feature_moves } },
     { SCENARIO(replacement_beside_lower_hold) },
+    { SCENARIO(hold_ends_away_from_its_pod), .args = "queues: {source: ConfigMap}, ",
+      .features = { &sim_feature_queues } },
     { 0 },
 };
