@@ -58,6 +58,7 @@ bool *mst_victim_rows(const struct mst_preempt *x, struct mst_ref preemptor);
 /*
  * Lists by name the first `most` rows that terminating victims may clear for the pod, unless such
  * victims count like others. It leaves out those that `cache` refuses, which may be NULL.
+ * The pod's nominated node comes first.
  */
 uint32_t mst_clearing_rows(const struct mst_preempt *x, uint32_t pod, uint32_t most,
                            const struct mst_dry_cache *cache, uint32_t **ret_rows);

@@ -59,12 +59,19 @@ uint32_t mst_clearing_rows(const struct mst_preempt *x, uint32_t pod, uint32_t m
         return 0;
     const uint32_t count = c->nodes.count;
     uint32_t *rows = *ret_rows = mst_arena_alloc(x->arena, c->index_leaving * sizeof(*rows)), n = 0;
+    /* A nominee that changed its node for nothing could displace another one again and again. */
+    const mst_sym name = c->pods.v[pod].nominated;
+    const uint32_t own =
+        name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+    if (own != MST_ROW_NONE && nodes[own].leaving && may_clear(c, pod, own))
+        rows[n++] = own;
+    const uint32_t first = n;
     for (uint32_t row = 0; row < count; row++)
-        if (nodes[row].leaving && (!cache || cache->state[row] != MST_DRY_REFUSED) &&
+        if (nodes[row].leaving && row != own && (!cache || cache->state[row] != MST_DRY_REFUSED) &&
             may_clear(c, pod, row) && has_leaving_victim(c, pod, row))
             rows[n++] = row;
-    if (n > 1)
-        mst_sort(rows, n, sizeof(*rows), by_name, (void *)mst_nodes_rank(&c->nodes));
+    if (n > first + 1)
+        mst_sort(rows + first, n - first, sizeof(*rows), by_name, (void *)mst_nodes_rank(&c->nodes));
     return MST_MIN(n, most);
 }
 

@@ -273,7 +273,29 @@ static void eviction_beside_borrowers_reservation(struct sim *s)
     expect_one_followed(s);
 }
 
+/* A nominee that changed between equally good nodes could displace another one without end. */
+static void nominee_keeps_its_node(struct sim *s)
+{
+    struct sim_pod urgent = sim_shape(SIM_NONE, NODE_CPU, 0);
+    s->grace_s = 40;
+    for (int node = 0; node < 3; node++) {
+        const int cpu = node < 2 ? NODE_CPU : NODE_CPU / 2;
+        sim_add_plain_node(s, node, cpu);
+        (void)sim_start_on(s, sim_shape(SIM_NONE, cpu, 0), node);
+    }
+    sim_terminate(s, 1);
+    urgent.priority = 10;
+    const int pod = sim_submit(s, urgent);
+    sim_wait(s, 5 * SIM_SECOND);
+    sim_terminate(s, 0);
+    sim_remove_pod(s, 2);
+    sim_wait(s, 15 * SIM_SECOND);
+    if (s->world.pods[pod].nominated != 1)
+        sim_fail(s, "p%d has left the node to which it was nominated", pod);
+}
+
 const struct sim_script sim_eviction_scenarios[] = {
+    { SCENARIO(nominee_keeps_its_node) },
     { SCENARIO(eviction_beside_borrowers_reservation), .args = ARGS,
       .features = { &sim_feature_queues } },
     { SCENARIO(passing_of_kept_room), .args = ARGS, .features = { &sim_feature_queues } },
