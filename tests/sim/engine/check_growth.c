@@ -25,8 +25,11 @@ static void check_kept_nodes(struct sim *s, struct mst_str name)
         const struct mst_waiter *holder = s->engine->backlog->holders.v[h];
         if (!mst_str_eq(mst_ref_meta(c, holder->entity).name, name))
             continue;
-        const int64_t from_s =
-            MST_MAX(holder->failed_ns / SIM_SECOND, s->now / SIM_SECOND - ALLOWANCE_S);
+        /* A new leader goes on with the stored nodes, and may date the wait later. */
+        const int64_t waits_ns = holder->failed_ns < s->engine->backlog->takeover_ns
+                                     ? MST_MIN(holder->failed_ns, holder->kept_from_ns)
+                                     : holder->failed_ns;
+        const int64_t from_s = MST_MAX(waits_ns / SIM_SECOND, s->now / SIM_SECOND - ALLOWANCE_S);
         for (uint32_t k = 0; k < holder->plan.holds.n; k++) {
             const struct mst_member_hold *hold = &holder->plan.holds.v[k];
             for (int i = 0; i < SIM_NODES; i++)

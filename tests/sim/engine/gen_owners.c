@@ -105,7 +105,7 @@ static void pod_added(struct sim *s, int pod)
                    (w->pods[i].node == SIM_NONE || w->pods[i].dirty);
     if (!pending || !g->pending_ns)
         g->pending_ns = s->now;
-    g->added_ns = s->now;
+    g->added_ns = s->now - s->now % SIM_SECOND; /* as in its creationTimestamp */
     p->owner_life = g->life;
     p->other_scheduler = false; /* it would be no member */
 }
