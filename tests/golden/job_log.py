@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 from builders import MUSTER, muster
-from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, replica, revision, team
 
 
 def log(*flags, level=2, until=12 * HOUR):
@@ -76,6 +76,11 @@ class Log(Case):
         told = story("job/train", "gpus")
         assert told.index(("Hold began", "PodsLost", 16)) < told.index(("Hold ended", "Whole", 16)), told
         assert ("Job started", "HeldNodes", 16) in told and ("Job ended", "Deleted", 16) in told, told
+
+    def test_the_holds_of_a_service_bear_its_name(self):
+        Run(nodes(2), revision(1, 2, 2), replica("a", delete=HOUR), replica("b", delete=HOUR), pod("p", at=2 * HOUR))
+        for line in only("Hold began"), only("Hold ended"):
+            assert (line["group"], line["pods"]) == ("deployment:s", 2) and "pod" not in line, line
 
     def test_a_broken_gang_is_released(self):
         Run(node("n0"), node("n1", delete=600), members("g", 2), releaseBrokenAfter="5m")

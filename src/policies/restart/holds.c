@@ -2,6 +2,8 @@
  * holds.c - the stand-ins of one gang, from a member's loss until its replacement has a node.
  */
 
+#include <stdio.h>
+
 #include "share/holds.h"
 
 #include "cluster/job_queue.h"
@@ -43,6 +45,10 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
         gang->end = MST_HOLD_WHOLE;
     if (gang->log == MST_HOLD_LOG_NONE) {
         gang->logged = mst_logged_job_new(engine, pod);
+        if (gang->logged && gang->service) { /* The pod's gang may have holds of its own. */
+            gang->logged->grouped = true;
+            snprintf(gang->logged->part, sizeof(gang->logged->part), "%.*s", MST_ARG(gang->name));
+        }
         gang->logged_ns = engine->now_ns;
         gang->log = MST_HOLD_LOG_PENDING;
     }
