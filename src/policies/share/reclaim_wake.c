@@ -231,6 +231,16 @@ static bool has_common_ceiling(const struct mst_ledger *l)
 
 /* ---- failed jobs that are not parked ---- */
 
+/* Catches up on skipped pods now. Otherwise an explanation could decide when they seem new. */
+static void note_waiter(struct mst_reclaim *r, uint32_t leaf)
+{
+    if (r->leaves.v[leaf].has_waiter)
+        return;
+    r->leaves.v[leaf].has_waiter = true;
+    r->leaves.v[leaf].seen_generation = UINT64_MAX;
+    (void)look_at_leaf(r, mst_reclaim_ledger(r), leaf, false);
+}
+
 static void unwatch(struct mst_reclaim *r, uint32_t at)
 {
     r->waiting_at.v[mst_entity_slot(r->waiting.v[at].job)] = 0;
@@ -252,8 +262,8 @@ static void requeue_waiting(struct mst_reclaim *r, bool borrowed, bool all)
             unwatch(r, at);
             continue;
         }
-        struct mst_leaf_units *own = &r->leaves.v[standing.leaf];
-        own->has_waiter = true;
+        const struct mst_leaf_units *own = &r->leaves.v[standing.leaf];
+        note_waiter(r, standing.leaf);
         const bool has_candidate =
             (borrowed && mst_standing_reaches_out(r, &standing)) ||
             (own->has_candidate && mst_leaf_priority_min(r, standing.leaf) < standing.priority);
@@ -344,5 +354,5 @@ void mst_reclaim_watch(struct mst_reclaim *r, struct mst_ref job)
         return;
     mst_vec_push(&r->waiting, (struct mst_reclaim_waiter){ job, standing.levels });
     r->waiting_at.v[slot] = r->waiting.n;
-    r->leaves.v[standing.leaf].has_waiter = true;
+    note_waiter(r, standing.leaf);
 }
