@@ -3,11 +3,14 @@
  *
  * While a team's largest fraction of a shared resource is u, its history h approaches u, by half
  * in each half-life. Time counts in whole seconds, and all arithmetic is in integers.
+ * Between changes of usage, the order of teams sees h in steps of RANK_STEP_S, so that it changes
+ * only at known times.
  *
  * The stored form has h and u, so it needs a write only after usage has changed:
  *     {"time": SECONDS, "queues": {"NAME": [h, u]}}, in units of 2^-40
  */
 #include "api/queue_objects.h"
+#include "backlog/backlog.h"
 #include "codec/json.h"
 #include "effects/queue_writes.h"
 #include "share/share_internal.h"
@@ -15,7 +18,7 @@
 #define WRITE_NS (60 * MST_NS_PER_S)
 #define ONE (INT64_C(1) << 60)
 #define LN_2 INT64_C(799144290325165979) /* times ONE */
-enum { TERMS = 18, HALVINGS_MAX = 48 };
+enum { TERMS = 18, HALVINGS_MAX = 48, RANK_STEP_S = 60 };
 
 /* 2^(-seconds / half-life), times ONE. */
 static int64_t decay(int64_t seconds, int64_t half_life_ns)
@@ -42,14 +45,38 @@ static int64_t now_s(const struct mst_share *s)
     return s->engine->now_ns / MST_NS_PER_S;
 }
 
+static int64_t step_s(const struct mst_share *s)
+{
+    return now_s(s) - MST_MAX(now_s(s) - s->history.at_s, (int64_t)0) % RANK_STEP_S;
+}
+
+static int64_t decay_until(const struct mst_share *s, int64_t at_s)
+{
+    return decay(at_s - s->history.at_s, s->ledger.args.half_life_ns);
+}
+
 int64_t mst_team_history_of(const struct mst_share *s, uint32_t team)
 {
-    const int64_t half_life_ns = s->ledger.args.half_life_ns;
-    if (!half_life_ns)
-        return 0;
-    return decayed(s->teams[team].history, now_s(s) == s->history.ranked_s
-                                               ? s->history.factor
-                                               : decay(now_s(s) - s->history.at_s, half_life_ns));
+    return s->ledger.args.half_life_ns ? decayed(s->teams[team].history, decay_until(s, now_s(s)))
+                                       : 0;
+}
+
+int64_t mst_team_history_ranked(const struct mst_share *s, uint32_t team)
+{
+    const int64_t at_s = step_s(s);
+    return decayed(s->teams[team].history,
+                   at_s == s->history.ranked_s ? s->history.factor : decay_until(s, at_s));
+}
+
+int64_t mst_team_history_deadline(const struct mst_share *s)
+{
+    struct mst_ref holder;
+    if (!s->ledger.tree)
+        return INT64_MAX;
+    /* A new order can let jobs pass a reservation. */
+    if (s->ledger.args.half_life_ns && mst_backlog_holder(s->engine, 0, &holder))
+        return MST_MIN(s->history.write_ns, (step_s(s) + RANK_STEP_S) * MST_NS_PER_S);
+    return s->history.write_ns;
 }
 
 static int64_t fraction_of(const struct mst_ledger *l, uint32_t team)
@@ -66,8 +93,11 @@ static int64_t fraction_of(const struct mst_ledger *l, uint32_t team)
 
 static void advance(struct mst_share *s)
 {
-    for (uint32_t team = 0; s->history.at_s != now_s(s) && team < s->team_count; team++)
-        s->teams[team].history.past = mst_team_history_of(s, team);
+    if (s->history.at_s == now_s(s))
+        return;
+    const int64_t factor = decay_until(s, now_s(s));
+    for (uint32_t team = 0; team < s->team_count; team++)
+        s->teams[team].history.past = decayed(s->teams[team].history, factor);
     s->history.at_s = now_s(s);
     s->history.factor = ONE;
 }
@@ -119,17 +149,17 @@ void mst_team_history_poll(struct mst_share *s)
 {
     if (!s->ledger.args.half_life_ns || !s->ledger.tree)
         return;
-    if (s->history.ranked_s != now_s(s)) {
-        s->history.ranked_s = now_s(s);
-        s->history.factor = decay(now_s(s) - s->history.at_s, s->ledger.args.half_life_ns);
-        for (uint32_t team = 0; team < s->team_count; team++)
-            if (s->ranks[team].slot != MST_SLOT_NONE)
-                mst_order_touch(s, team);
-    }
     if (s->history.generation != s->ledger.accounts[MST_TEAM_ROOT].usage_generation ||
         s->history.capacity_generation != s->capacity_generation)
         follow_usage(s);
     s->history.generation = s->ledger.accounts[MST_TEAM_ROOT].usage_generation;
+    if (s->history.ranked_s != step_s(s)) {
+        s->history.ranked_s = step_s(s);
+        s->history.factor = decay_until(s, s->history.ranked_s);
+        for (uint32_t team = 0; team < s->team_count; team++)
+            if (s->ranks[team].slot != MST_SLOT_NONE)
+                mst_order_touch(s, team);
+    }
     if (s->history.write_ns <= s->engine->now_ns)
         store(s);
 }

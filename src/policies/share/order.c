@@ -190,7 +190,7 @@ static uint64_t weighted_history(const struct mst_share *s, uint32_t team)
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
         if (s->ledger.counters.v[r].shared)
             weight = MST_MAX(weight, s->ledger.accounts[team].of[r].weight);
-    return weight ? (uint64_t)(mst_team_history_of(s, team) * MST_TEAM_WEIGHT_ONE / weight)
+    return weight ? (uint64_t)(mst_team_history_ranked(s, team) * MST_TEAM_WEIGHT_ONE / weight)
                   : UINT64_MAX;
 }
 

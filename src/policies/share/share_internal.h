@@ -262,7 +262,7 @@ struct mst_share {
     /* history.c */
     struct {
         int64_t at_s;             /* of every mst_team_history.past */
-        int64_t ranked_s, factor; /* the second of the last poll, and the decay until then */
+        int64_t ranked_s, factor; /* the second that ranks see, and the decay until then */
         uint64_t generation, capacity_generation;
         int64_t write_ns, written_ns;
         struct mst_buf written;                  /* the stored form, as of then */
@@ -512,6 +512,9 @@ int64_t mst_room_kept(struct mst_share *s, uint32_t slot, uint32_t team, uint32_
 
 /* As of the last whole second. */
 int64_t mst_team_history_of(const struct mst_share *s, uint32_t team);
+/* The same as the order of teams sees it, up to a minute ago. The queues must have a half-life. */
+int64_t mst_team_history_ranked(const struct mst_share *s, uint32_t team);
+int64_t mst_team_history_deadline(const struct mst_share *s);
 /* Takes the ConfigMap that the last leader wrote. */
 void mst_team_history_read(struct mst_share *s, const struct mst_object *object);
 /* Applies what was read, once there are teams. */

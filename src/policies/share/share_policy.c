@@ -69,7 +69,7 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     const struct mst_share *s = engine->share;
     const int64_t room_ns = MST_MIN(s->sweep_ns, s->review_ns);
-    const int64_t other_ns = MST_MIN(s->held_ns, s->ledger.tree ? s->history.write_ns : INT64_MAX);
+    const int64_t other_ns = MST_MIN(s->held_ns, mst_team_history_deadline(s));
     return MST_MAX(MST_MIN(s->leaving_ns, MST_MIN(room_ns, other_ns)), now_ns);
 }
 
