@@ -71,7 +71,8 @@ uint32_t mst_clearing_rows(const struct mst_preempt *x, uint32_t pod, uint32_t m
             may_clear(c, pod, row) && has_leaving_victim(c, pod, row))
             rows[n++] = row;
     if (n > first + 1)
-        mst_sort(rows + first, n - first, sizeof(*rows), by_name, (void *)mst_nodes_rank(&c->nodes));
+        mst_sort(rows + first, n - first, sizeof(*rows), by_name,
+                 (void *)mst_nodes_rank(&c->nodes));
     return MST_MIN(n, most);
 }
 

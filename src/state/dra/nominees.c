@@ -116,7 +116,7 @@ static void push_reserved(struct mst_devices *d, uint32_t pod)
 void mst_devices_hold_for_nominees(struct mst_devices *d, const uint32_t *pods, uint32_t n)
 {
     const struct mst_cluster *c = d->cluster;
-    bool remote = false;
+    bool remote = false, nominated = false;
     mst_assert(!d->nominees.n);
     if (!d->options.preempt_for_devices || !c->nominated_pod_count)
         return;
@@ -127,12 +127,14 @@ void mst_devices_hold_for_nominees(struct mst_devices *d, const uint32_t *pods, 
     /* Stand-ins have no group, so those of one trial precede each other. None blocks itself. */
     for (uint32_t i = 0; i < n; i++) {
         struct mst_pod_claims *own = mst_pod_claims(d, pods[i]);
+        nominated |= c->pods.v[pods[i]].status_nominated != MST_SYM_NONE;
         if (own && own->nominee) {
             own->nominee = false;
             mst_hold_release(d, own);
         }
     }
-    if (remote && c->reservations_applied)
+    /* With team queues, a reservation drives no job off its nominated nodes, even from afar. */
+    if (remote && c->reservations_applied && !(nominated && c->victim_rule))
         push_reserved(d, pods[0]);
 }
 
