@@ -278,9 +278,32 @@ static void test_scenarios(struct mst_test *t)
     }
 }
 
+/* These failures need too much of a random world for a scenario. */
+static void test_past_failures(struct mst_test *t)
+{
+    static const struct {
+        uint64_t seed;
+        const char *with;
+    } seeds[] = {
+        { 3632, "queues" }, /* Two nominees took turns on one node. */
+        { 7934, "queues" }, /* Past usage changed the order of teams before any deadline. */
+        { 9436, "queues" }, /* A reservation took a nominee's remote device, and gave it back. */
+        { 9786, "queues" }, /* An explanation made old pods look like new candidates. */
+    };
+    struct tally tally = { 0 };
+    for (size_t i = 0; i < MST_COUNT(seeds); i++) {
+        common = (struct sim_options){ 0 };
+        feature_flags[0] = '\0';
+        t_ok(t, !seeds[i].with || take_option("--with", seeds[i].with));
+        run_seed(seeds[i].seed, MUSTER, &tally);
+    }
+    t_int(t, tally.failures, 0);
+}
+
 int main(int argc, char **argv)
 {
-    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios) };
+    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
+                                                   T(test_past_failures) };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);
