@@ -86,7 +86,10 @@ static void check_amount(struct sim *s, const struct sim_books *b, int pod, int 
 static bool may_have_slot(const struct sim *s, int pod)
 {
     const struct sim_world *w = &s->world;
+    const int group = w->pods[pod].group;
     bool has = s->attempts[pod].step != s->steps;
+    /* Placeholders keep their nodes when the binding of a member fails. */
+    has |= s->attempts[pod].failed_labels && group != SIM_NONE && sim_placeholders_max(s, group);
     for (int i = 0; i < SIM_PODS; i++)
         has |= w->pods[i].live && sim_together(w, i, pod) && !s->attempts[i].bound_now &&
                (sim_node_of(s, i) != SIM_NONE || s->attempts[i].preparing);
