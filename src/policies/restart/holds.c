@@ -563,7 +563,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         gang->patience_ns = MST_MAX(gang->patience_ns, engine->now_ns + MST_VANISHED_NS);
     if (gang->keeps_nodes && gang->holds.n && root != MST_ROW_NONE)
         match(engine, gang, root, moved);
-    if (!gang->keeps_nodes || gang->service)
+    if (!gang->keeps_nodes || gang->service || moved) /* A stand-in may have met its stuck pod. */
         drop_holds(engine, gang, root);
     if (gang->service)
         mst_service_match(engine, gang, moved);

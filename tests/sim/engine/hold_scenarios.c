@@ -397,6 +397,23 @@ static void hold_ends_away_from_its_pod(struct sim *s)
         sim_fail(s, "p%d is not nominated to the node that is being cleared", pod);
 }
 
+/* A stand-in that returns to the node of its stuck pod is overdue in that very step. */
+static void hold_returns_to_stuck_pod(struct sim *s)
+{
+    s->grace_s = 30;
+    sim_add_plain_node(s, 0, 2000);
+    sim_submit_gang(s, 1, 2000);
+    sim_wait(s, 900 * SIM_SECOND);
+    sim_terminate(s, 0);
+    for (int tainted = 1; tainted >= 0; tainted--) {
+        s->world.nodes[0].tainted = tainted;
+        sim_send_node(s, 0);
+        sim_wait(s, (tainted ? 400 : 1) * SIM_SECOND);
+        if (s->holds.n != (uint32_t)tainted)
+            sim_fail(s, "the gang has %u holds instead of %d", s->holds.n, tainted);
+    }
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 #define MOVES "consolidateAfter: 1s, moveMinRuntime: 0s, "
 
@@ -426,6 +443,7 @@ const struct sim_script sim_hold_scenarios[] = {
     { SCENARIO(reservation_behind_dormant_hold), .args = "reserveAfter: 2s, drainAfter: 0s, " },
     { SCENARIO(destination_taken_at_once), .args = MOVES, .features = { &sim_feature_moves } },
     { SCENARIO(replacement_beside_lower_hold) },
+    { SCENARIO(hold_returns_to_stuck_pod) },
     { SCENARIO(hold_ends_away_from_its_pod), .args = "queues: {source: ConfigMap}, ",
       .features = { &sim_feature_queues } },
     { 0 },
