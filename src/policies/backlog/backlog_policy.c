@@ -66,6 +66,9 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     if (b)
         note_update(engine, row, added || p->assigned);
+    /* The node's hash has the mark of a victim, which can come after the deletion has begun. */
+    if (b && p->node != MST_ROW_NONE && mst_pod_preempted(p))
+        mst_nodes_restamp(&engine->cluster.nodes, p->node);
     /* The hash of its node leaves out its labels and times. */
     if (b && (p->node != MST_ROW_NONE || p->nominated != MST_SYM_NONE) &&
         (engine->cluster.pods_matter || b->times_before != times_key(engine, row)))
