@@ -70,7 +70,7 @@ struct planner {
     const struct mst_levels *levels; /* They are NULL unless the gang prefers to be compact. */
     const int64_t *liking;           /* It is by row, or NULL. */
     bool awaits_claims;              /* of pods that have ended */
-    bool wants_reason;               /* A gang that provably does not fit is tried all the same. */
+    bool insists;                    /* A gang whose need is not met is tried all the same. */
     const struct mst_group_try *failed, *placed;
 };
 
@@ -322,11 +322,11 @@ static uint32_t shortest_prefix(struct planner *p)
         const struct mst_domain_tally *tally = &p->engine->backlog->tally;
         const bool counted = p->leaving_count && need_is_all(p, &need);
         const uint32_t prefix = counted ? try_shortcut(p, &need) : 0;
-        if (!counted || (!prefix && (p->wants_reason || tally->max >= need.count)))
+        if (!counted || (!prefix && (p->insists || tally->max >= need.count)))
             remove_hopeless(p, &need);
         const bool hopeless = tally->max < need.count;
         mst_need_done(&need);
-        if (prefix || (hopeless && !p->wants_reason))
+        if (prefix || (hopeless && !p->insists))
             return prefix;
     }
     uint32_t enough = p->removed;
@@ -478,6 +478,19 @@ static struct mst_str find_members(const struct mst_plan_trial *trial, struct ms
     return MST_STR_NONE;
 }
 
+/* A need counts both a reserved member and the pod that it replaces, if that pod stays here. */
+static bool counts_twice(const struct mst_engine *engine, const struct mst_outlook *outlook)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    struct mst_leaving leaving;
+    for (uint32_t i = 0; i < engine->backlog->applied.n; i++) {
+        const uint32_t pod = engine->backlog->applied.v[i];
+        if (c->pods.v[pod].node != MST_ROW_NONE && !mst_pod_leaves(c, outlook, pod, &leaving))
+            return true;
+    }
+    return false;
+}
+
 /* `partial`: for the members that fit without waiting for any pod. */
 static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_waiter *w,
                               bool partial, struct mst_start_plan *out)
@@ -489,13 +502,13 @@ static struct mst_str plan_in(const struct mst_plan_trial *trial, struct mst_wai
                          .placer = trial->placer,
                          .budget = trial->budget,
                          .known_ns = INT64_MAX,
-                         .wants_reason = mst_reservation_wants_reason(c, w),
                          .awaits_claims = trial->awaits_claims };
     const struct mst_str refusal = find_members(trial, w, &p.gang);
     if (refusal.p)
         return refusal;
     w->drain_ns = mst_drain_wait(engine, w, &p.gang);
     const struct mst_outlook outlook = mst_outlook_of(engine, w);
+    p.insists = mst_reservation_wants_reason(c, w) || counts_twice(engine, &outlook);
     out->patience_ns = outlook.patience_ns;
     out->waited_ns = outlook.waited_ns;
     struct mst_whatif whatif = { .cluster = c };
