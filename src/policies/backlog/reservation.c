@@ -333,8 +333,10 @@ static void adopt(struct mst_engine *engine, struct mst_waiter *w,
         mst_reservation_log_begin(engine, w);
     /* Even a first plan can leave capacity over that makes up for what another one takes. */
     if (mst_reservation_find_replaced(engine, w, true) &&
-        (renewed || engine->backlog->holders.n > 1))
+        (renewed || engine->backlog->holders.n > 1)) {
         wake_others(engine, w);
+        mst_backlog_note_change(engine);
+    }
     w->members_key = mst_reservation_members_key(engine, w);
     w->plan_ns = MST_MIN(w->plan_ns, plan->review_ns);
     w->plan_ns = MST_MIN(w->plan_ns, w->limit_ns);
