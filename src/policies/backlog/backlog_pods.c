@@ -132,12 +132,15 @@ void mst_pod_waiter_watch(struct mst_engine *engine, struct mst_waiter *w, uint3
     const bool foreign = team && c->pods.v[pod].team && c->pods.v[pod].team != team;
     if (start->priority > w->need.priority && !foreign)
         return;
-    /* Nor does age, if the waiter was too large to compete in the fair order. */
+    /* Team queues recount nodes that have not changed, whose last start may precede the wait. */
+    const struct mst_queued_group queued = mst_queue_entity(engine->queue, w->entity);
+    if (team && start->at_ns < queued.since_ns)
+        return;
+    /* Age gives no right either, if the waiter was too large to compete in the fair order. */
     const bool by_age = start->priority == w->need.priority &&
                         (!foreign || mst_need_room(&w->need, c, row, &pod, 1));
-    const int64_t delay_ns = mst_queue_entity(engine->queue, w->entity).delay_ns;
     const struct mst_turn turn =
-        by_age ? start->turn : (struct mst_turn){ start->at_ns + delay_ns, UINT64_MAX };
+        by_age ? start->turn : (struct mst_turn){ start->at_ns + queued.delay_ns, UINT64_MAX };
     if (!mst_turn_before(w->overtaker, turn) || !mst_need_competes(&w->need, c, pod))
         return;
     w->overtaker = turn;
