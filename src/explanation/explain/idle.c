@@ -143,7 +143,10 @@ static void divide(struct survey *s, uint32_t row, uint32_t i, const struct mst_
     const int64_t total = 1000 * (int64_t)(spare.cards.total - tainted.unused_cards);
     const int64_t idle = milli(mst_cards_idle(&spare.cards));
     const int64_t stranded = milli(mst_stranded(mix, &spare));
-    const int64_t free = MST_MIN(idle + cell->placeholders, total);
+    /* A pod that another component has bound may have taken the cards of a placeholder. */
+    const int64_t left = a->column == MST_RES_NONE ? 0 : mst_nodes_left(&c->nodes, a->column, row);
+    const int64_t taken = 1000 * -MST_MAX(MST_MIN(left, (int64_t)0), -cell->placeholders / 1000);
+    const int64_t free = MST_MIN(idle + cell->placeholders - taken, total);
     const bool closed =
         c->nodes.unschedulable[row] || node->fault.n || c->nodes.maintenance[row] & MST_NODE_CLOSED;
     int64_t by_reason[MST_IDLE_REASONS] = { [MST_IDLE_UNWANTED] = free };
