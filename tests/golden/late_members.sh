@@ -57,6 +57,17 @@ member w-launcher-2 'apiVersion: batch/v1, kind: Job' 'training.kubeflow.org/job
 sim 3 'pods: 3 bound, 1 pending' 3 --no-expand --until 7m
 has '^other .* Unschedulable'
 
+# A launcher that has succeeded does not count beside its own placeholder, in place of a worker.
+of_w='training.kubeflow.org/operator-name: mpi-operator, training.kubeflow.org/job-name: w'
+{
+    mpi w "{spec: {containers: [{name: c, image: i}]}}"
+    member w-launcher 'apiVersion: batch/v1, kind: Job' "$of_w, training.kubeflow.org/job-role: launcher" |
+        sed 's/^spec: {/status: {phase: Succeeded}\n&nodeName: gone, /'
+    for index in 0 1; do member w-worker-$index 'apiVersion: kubeflow.org/v2beta1, kind: MPIJob' "$of_w"; done
+} >in.yaml
+sim 3 'pods: 0 bound, 2 pending' 1 --no-expand --until 1m
+sim 0 'pods: 2 bound, 0 pending' 2 --no-expand --until 1m
+
 # ---- JobSet ----
 
 # job NAME PODS [AWAITED_JOB [STATUS [TEMPLATE]]]

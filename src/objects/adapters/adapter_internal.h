@@ -95,6 +95,7 @@ struct mst_gang_part {
     uint32_t pods, children;
     uint32_t present, bound, succeeded; /* `present` counts ready children in a composite */
     uint32_t initializers;              /* among `succeeded` */
+    uint32_t placeholders;              /* those that are not among `present` */
     bool surplus, dropped;
     struct mst_gang_progress progress; /* see mst_adapted_branch */
 };

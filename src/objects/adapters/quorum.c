@@ -57,9 +57,10 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
     }
     for (uint32_t i = 0; i < l->expected.n; i++) {
         const struct mst_expected_pods *e = &l->expected.v[i];
-        l->parts.v[e->part].pods += gang->owner ? e->count : 0;
+        struct mst_gang_part *part = &l->parts.v[e->part];
+        part->pods += gang->owner ? e->count : 0;
         /* A Job that waits for room for its placeholders is not short, and keeps its minimum. */
-        l->parts.v[e->part].present += l->of_jobs ? e->count : 0;
+        *(l->of_jobs ? &part->present : &part->placeholders) += e->count;
     }
     return totals;
 }
@@ -95,7 +96,8 @@ static bool count_parts(struct mst_layout *l)
             .completing = p->present + p->initializers < p->min && p->succeeded > p->initializers,
         };
         l->progress.completing |= p->progress.completing;
-        p->min = mst_minimum_left(p->min, p->present, p->succeeded);
+        /* The engine counts a placeholder as a pending member, which no success makes up for. */
+        p->min = mst_minimum_left(p->min, p->present + p->placeholders, p->succeeded);
         if (!i)
             break;
         parent->children++;
