@@ -190,7 +190,6 @@ static struct mst_str joined_gates(struct mst_cluster *cluster, const mst_strs *
 static void take_properties(struct mst_cluster *cluster, uint32_t row, const struct mst_pod *pod)
 {
     struct mst_pod_row *p = &cluster->pods.v[row];
-    cluster->pod_changes++;
     if (p->deleting != pod->meta.deleted.set && p->node != MST_ROW_NONE)
         mst_nodes_touch(&cluster->nodes, p->node); /* spreading does not count those that go */
     const struct mst_time start = pod->status.start_time;
@@ -386,6 +385,7 @@ static void take_class(struct mst_cluster *cluster, uint32_t row, const struct m
     if (usage != old_usage && node != MST_ROW_NONE)
         mst_cluster_unplace(cluster, row);
     p->usage = usage;
+    cluster->pod_changes += usage != old_usage;
     if (usage != old_usage && node != MST_ROW_NONE)
         mst_cluster_place(cluster, row, node);
     if (old_usage != UINT32_MAX)
@@ -428,6 +428,7 @@ static void become_assigned(struct mst_cluster *cluster, uint32_t row, mst_sym n
         occupy(cluster, row, node_name);
     }
     mst_group_count(cluster, p, -1);
+    cluster->pod_changes++;
     p->assigned = true;
     p->assumed = false;
     mst_group_count(cluster, p, +1);

@@ -270,7 +270,7 @@ struct mst_cluster {
     MST_VEC(struct mst_pod_row) pods;
     MST_VEC(uint32_t) free_pods;
     struct mst_map pod_ids; /* "ns/name" -> row */
-    uint64_t pod_changes;   /* pods added, updated or removed so far */
+    uint64_t pod_changes;   /* pods added, bound, resized or removed so far */
     uint64_t stand_ins_made;
     MST_VEC(struct mst_group_row) groups;
     MST_VEC(uint32_t) free_groups;
