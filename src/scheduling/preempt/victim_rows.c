@@ -60,9 +60,7 @@ uint32_t mst_clearing_rows(const struct mst_preempt *x, uint32_t pod, uint32_t m
     const uint32_t count = c->nodes.count;
     uint32_t *rows = *ret_rows = mst_arena_alloc(x->arena, c->index_leaving * sizeof(*rows)), n = 0;
     /* A nominee that changed its node for nothing could displace another one again and again. */
-    const mst_sym name = c->pods.v[pod].nominated;
-    const uint32_t own =
-        name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+    const uint32_t own = mst_nodes_row(&c->nodes, c->pods.v[pod].nominated);
     if (own != MST_ROW_NONE && nodes[own].leaving && may_clear(c, pod, own))
         rows[n++] = own;
     const uint32_t first = n;
