@@ -103,22 +103,27 @@ static void test_mix_counts_running_and_pending_pods_that_can_fit(struct mst_tes
     host_free(h);
 }
 
-static void test_idle_updates_do_not_hasten_a_recount(struct mst_test *t)
+static void test_recounts_follow_only_the_changes_of_the_mix(struct mst_test *t)
 {
     struct host *h = host_new(false);
     struct mst_packer *packer = mst_packer_new(mst_engine_cluster(h->engine), (mst_sym_list){ 0 });
-    add_node(h, 0, 16);
-    for (uint32_t i = 0; i < 8; i++)
+    add_node(h, 0, 32);
+    for (uint32_t i = 0; i < 12; i++)
         add_pod(h, i, 4, 1, "nodeName: n0,");
-    t_ok(t, mst_packer_observe(packer, false));
-    add_pod(h, 8, 4, 2, "");
-    for (uint32_t i = 0; i < 8; i++)
+    t_ok(t, mst_packer_observe(packer, false)); /* From here on, every fourth change is due. */
+    add_pod(h, 12, 4, 2, "");
+    for (uint32_t i = 0; i < 12; i++)
         add_pod(h, i, 4, 1, "nodeName: n0, activeDeadlineSeconds: 60,");
-    t_ok(t, !mst_packer_observe(packer, false));
-    add_pod(h, 8, 4, 2, "nodeName: n0,");
-    t_ok(t, !mst_packer_observe(packer, false));
+    add_pod(h, 12, 4, 2, "nodeName: n0,");
     add_pod(h, 0, 5, 1, "nodeName: n0,");
-    t_ok(t, mst_packer_observe(packer, false)); /* three changes exceed a quarter of eight pods */
+    t_ok(t, !mst_packer_observe(packer, false)); /* an arrival, a binding and a resize */
+    for (uint32_t i = 13; i < 16; i++)
+        add_pod(h, i, 4, 2, "");
+    t_ok(t, mst_packer_observe(packer, false)); /* two changes late */
+    add_pod(h, 16, 4, 2, "");
+    t_ok(t, !mst_packer_observe(packer, false));
+    add_pod(h, 17, 4, 2, "");
+    t_ok(t, mst_packer_observe(packer, false));
     mst_packer_free(packer);
     host_free(h);
 }
@@ -248,5 +253,5 @@ MST_TEST_MAIN(T(test_take_prefers_the_fullest_card), T(test_cards_keep_the_large
               T(test_stranded), T(test_mix_counts_running_and_pending_pods_that_can_fit),
               T(test_mix_sizes_claims_before_and_after_allocation),
               T(test_accelerators_that_appear_later_are_packed),
-              T(test_idle_updates_do_not_hasten_a_recount), T(test_caches_change_no_cost),
+              T(test_recounts_follow_only_the_changes_of_the_mix), T(test_caches_change_no_cost),
               T(test_tighter_devices_keep_the_constraints))

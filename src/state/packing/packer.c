@@ -7,7 +7,7 @@
 #include "packing/usable.h"
 
 enum {
-    RECOUNT_SHARE = 4,
+    RECOUNT_SHARE = 3,
     BEST_FIT_SHARE = 256, /* an idle card that the pod leaves on its node costs this part of one */
     UNITS_UNSCALED = 64,  /* costs shrink for resources with more units per node */
     MEMO_SLOTS = 1024,
@@ -114,7 +114,10 @@ static bool count_mixes(struct mst_packer *p)
         changed = true;
     }
     mst_free(mixes);
-    p->recount_at = c->pod_changes + 1 + (c->pods.n - c->free_pods.n) / RECOUNT_SHARE;
+    /* Counts are due at multiples of a power of two, so that a late one delays no other. */
+    const uint32_t most = 1 + (c->pods.n - c->free_pods.n) / RECOUNT_SHARE;
+    const uint64_t period = UINT64_C(1) << (31 - __builtin_clz(most));
+    p->recount_at = (c->pod_changes / period + 1) * period;
     return changed;
 }
 

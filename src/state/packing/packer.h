@@ -19,8 +19,8 @@ mst_sym_list mst_packer_wanted(const struct mst_packer *packer);
 bool mst_packer_packs_driver(const void *packer, mst_sym driver);
 
 /*
- * Finds the accelerators if nodes changed, and counts the mixes once a quarter of the pods has, or
- * with `afresh`. Returns whether costs changed. Amortised O(1) per change of a pod.
+ * Finds the accelerators if nodes changed, and counts the mixes once about a quarter of the pods
+ * has, or with `afresh`. Returns whether costs changed. Amortised O(1) per change of a pod.
  */
 bool mst_packer_observe(struct mst_packer *packer, bool afresh);
 
