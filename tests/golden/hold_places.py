@@ -164,6 +164,33 @@ class DevicePlugin(Case):
         run = self.run_of(old, small, large, racked(job("j", 2)), racked(later))
         assert (run.nodes["j"], run.starts["later"]) == (["x0", "x1"], []), run.starts
 
+    def beside_reservation(self, workload, *more, lost="a"):
+        """`w` has reserved the free node n1 when n0 is lost. Only x0, in another rack, is too small for `w`."""
+        cluster = in_rack("n0", lost, delete=1800), in_rack("n1", "a", at=5), in_rack("x0", "b", at=5, gpus=6)
+        busy = in_rack("n2", "b", at=5), pod("busy", at=6, on="n2", run=HOUR, deadline=HOUR + 1)
+        return self.run_of(*cluster, *busy, *more, workload, job("w", 2, at=10), compactLevels=["rack"])
+
+    def test_replica_spares_a_reserved_node(self):
+        run = self.beside_reservation(service("StatefulSet", replicas=1, gpus=1))
+        assert (run.nodes["s"], run.starts["w"]) == (["x0"], [HOUR + 6]), run.starts
+
+    def test_gang_on_one_node_spares_a_reserved_node(self):
+        run = self.beside_reservation(job("j", 2, gpus=2))
+        assert (run.nodes["j"], run.starts["w"]) == (["x0", "x0"], [HOUR + 6]), run.starts
+
+    def test_gang_takes_a_reserved_node_only_to_stay_in_one_rack(self):
+        for rack, expected in ("a", "n1"), ("c", "x0"):
+            run = self.beside_reservation(job("j", 2, gpus=5), in_rack("n3", rack))
+            assert run.nodes["j"] == [expected], (rack, run.nodes)
+
+    def test_replica_takes_a_reserved_node_if_no_other_has_room(self):
+        run = self.beside_reservation(service("StatefulSet", replicas=1, gpus=7))
+        assert (run.nodes["s"], run.starts["s"]) == (["n1"], [0, 1800]), run.starts
+
+    def test_gang_changes_to_a_domain_without_a_reservation(self):
+        run = self.beside_reservation(racked(job("j", 2, gpus=2)), lost="c")
+        assert (run.nodes["j"], run.starts["w"]) == (["x0", "x0"], [HOUR + 6]), run.starts
+
     def test_hold_that_ends_serves_one_without_a_node(self):
         cluster = node("n0"), node("n1", delete=HOUR - 5), node("n2", at=2)
         gang = members("a", 2) + members("a", 2, [2], at=HOUR + 60)

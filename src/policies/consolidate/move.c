@@ -69,6 +69,7 @@ static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node)
             MST_MAX(engine->gang_options[p->profile].hold_for_restart_ns, ARRIVAL_NS);
         mst_stand_in_locate(engine, &hold.stand_in, mst_domains_of(c, p->group),
                             mst_nodes_row(&c->nodes, node));
+        hold.stand_in.common_levels = hold.gang == MST_ROW_NONE ? 0 : MST_LEVELS_MAX;
         hold.owner = p->movable_owner;
         hold.job = mst_restart_job_of(engine, pod);
         mst_vec_push(&s->victims, pod);

@@ -19,6 +19,30 @@
 
 /* ---- the beginning ---- */
 
+/*
+ * A service, or a gang on one node, has no common levels. Members may be gone before the last hold
+ * begins, so the first hold decides for all.
+ */
+static uint32_t common_levels(struct mst_engine *engine, const struct mst_restart_gang *gang,
+                              const struct mst_stand_in *s, uint32_t row)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_levels *levels =
+        mst_framework_levels(&engine->frameworks[c->pods.v[s->row].profile]);
+    uint32_t common = UINT32_MAX;
+    if (gang->service || !levels)
+        return 0;
+    if (gang->holds.n)
+        return gang->holds.v[0].stand_in.common_levels;
+    for (uint32_t pod = mst_restart_next_pod(engine, gang, MST_ROW_NONE); pod != MST_ROW_NONE;
+         pod = mst_restart_next_pod(engine, gang, pod)) {
+        const uint32_t other = c->pods.v[pod].node;
+        if (other != MST_ROW_NONE && other != row && mst_levels_concern(levels, c, pod))
+            common = MST_MIN(common, mst_stand_in_shared_levels(&c->nodes, s, other));
+    }
+    return common == UINT32_MAX ? 0 : common;
+}
+
 static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_restart_gang *gang,
                                       uint32_t at, uint32_t pod, mst_sym node)
 {
@@ -38,6 +62,7 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
         c->pods.v[stand_in.row].job_id = mst_job_id_named(gang->ns, gang->name);
     const uint32_t own = mst_nodes_row(&c->nodes, node), row = own == MST_ROW_NONE ? p->node : own;
     mst_stand_in_locate(engine, &hold.stand_in, part->required, row);
+    hold.stand_in.common_levels = common_levels(engine, gang, &hold.stand_in, row);
     while (engine->restarts->hold_at.n <= stand_in.row)
         mst_vec_push(&engine->restarts->hold_at, 0);
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;

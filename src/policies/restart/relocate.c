@@ -3,6 +3,8 @@
  */
 #include "restart/relocate.h"
 
+#include "backlog/backlog.h"
+#include "backlog/reservation.h"
 #include "cluster/closing.h"
 #include "cluster/eligible.h"
 #include "cluster/fit.h"
@@ -48,6 +50,16 @@ void mst_stand_in_locate(struct mst_engine *engine, struct mst_stand_in *s,
         const mst_sym key = i < required.n ? required.keys[i] : levels->keys[i - required.n];
         s->place[i] = (struct mst_label){ key, mst_nodes_label_of(&c->nodes, node, key) };
     }
+}
+
+uint32_t mst_stand_in_shared_levels(const struct mst_nodes *nodes, const struct mst_stand_in *s,
+                                    uint32_t row)
+{
+    uint32_t i = s->place_count;
+    while (i > s->required.n &&
+           mst_nodes_label_of(nodes, row, s->place[i - 1].key) == s->place[i - 1].value)
+        i--;
+    return s->place_count - i;
 }
 
 uint32_t mst_stand_in_team(const struct mst_cluster *c, const struct mst_stand_in *s)
@@ -195,36 +207,53 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
 
 /* ---- where else it could be ---- */
 
-/*
- * Returns -1 outside the required domains. Else it has a bit for each level that the node shares
- * with the old one, a higher one unless it is doubtful, and the highest if its kubelet has refused
- * no such pod.
- */
-static int64_t nearness(const struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row)
+/* Returns for each row whether a reservation plans on it. */
+static const bool *reserved_rows(struct mst_engine *engine)
 {
-    int64_t bits = (int64_t)!has_refused(c, s->row, row) << (s->place_count + 1) |
-                   (int64_t)!mst_closing_doubts(c, row) << s->place_count;
+    bool *reserved = MST_NEW_N(&engine->arena, bool, engine->cluster.nodes.count);
+    struct mst_ref holder;
+    for (uint32_t i = 0; mst_backlog_holder(engine, i, &holder); i++)
+        for (uint32_t k = 0, pod, row; mst_backlog_reserved_member(engine, i, k, &pod, &row); k++)
+            if (row != MST_ROW_NONE)
+                reserved[row] = true;
+    return reserved;
+}
+
+/*
+ * Returns -1 outside the required domains. Else the result has a bit for each level that the node
+ * shares with the old one, a higher one unless the node is doubtful, and the highest if its kubelet
+ * has refused no such pod. The bit for an unreserved node lies just below the gang's common levels.
+ */
+static int64_t nearness(const struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row,
+                        bool reserved)
+{
+    const uint32_t minor = s->place_count - MST_MIN(s->common_levels, s->place_count);
+    int64_t bits = (int64_t)!has_refused(c, s->row, row) << (s->place_count + 2) |
+                   (int64_t)!mst_closing_doubts(c, row) << (s->place_count + 1) |
+                   (int64_t)!reserved << minor;
     for (uint32_t i = 0; i < s->place_count; i++) {
         const mst_sym value = mst_nodes_label_of(&c->nodes, row, s->place[i].key);
         const bool same = s->loose >> i & 1 ? value != MST_SYM_NONE : value == s->place[i].value;
         if (!same && i < s->required.n)
             return -1;
-        bits |= (int64_t)same << i;
+        bits |= (int64_t)same << (i < minor ? i : i + 1);
     }
     return bits;
 }
 
 /* Returns the nearest node with room, and of those the one with the highest score. */
-static uint32_t best_node(struct mst_eval *eval, const struct mst_stand_in *s)
+static uint32_t best_node(struct mst_engine *engine, const struct mst_stand_in *s)
 {
+    struct mst_eval *eval = eval_of(engine, s);
     uint32_t best = MST_ROW_NONE;
     int64_t best_near = -1, best_score = INT64_MAX;
     if (eval->pre_code != MST_SUCCESS || !eval->feasible_count)
         return best;
-    for (uint32_t row = 0; row < eval->fw->view.nodes->count; row++) {
+    const bool *reserved = reserved_rows(engine);
+    for (uint32_t row = 0; row < engine->cluster.nodes.count; row++) {
         if (eval->verdict[row] != MST_VERDICT_OK)
             continue;
-        const int64_t near = nearness(eval->fw->view.cluster, s, row);
+        const int64_t near = nearness(&engine->cluster, s, row, reserved[row]);
         if ((near == best_near ? eval->total[row] > best_score : near > best_near) &&
             mst_eval_verdict(eval, s->row, row) == MST_VERDICT_OK) {
             best = row;
@@ -259,11 +288,11 @@ static void seek_node(struct mst_engine *engine, struct mst_stand_in *s,
     const mst_sym left = s->node;
     mst_stand_in_move(engine, s, MST_SYM_NONE);
     const bool hopeless = s->bare || (failed && left == MST_SYM_NONE && are_alike(c, s, failed));
-    uint32_t row = hopeless ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
+    uint32_t row = hopeless ? (uint32_t)MST_ROW_NONE : best_node(engine, s);
     /* The old pod's own place looks taken, and costs the cluster nothing. */
     if (c->pods.v[s->row].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, s->row)) {
         const uint32_t own = c->pods.v[mst_stand_in_old_pod(c, s->row)].node;
-        if (nearness(c, s, own) >= (row == MST_ROW_NONE ? 0 : nearness(c, s, row)) &&
+        if (nearness(c, s, own, false) >= (row == MST_ROW_NONE ? 0 : nearness(c, s, row, false)) &&
             may_stay(engine, s, own))
             row = own;
     }
@@ -313,7 +342,7 @@ static bool try_domain(struct mst_engine *engine, mst_stand_ins set, uint64_t sc
     pin(nodes, set, set.v[0], 1u << level_of(set.v[0], scope), row);
     for (; placed < set.n; placed++) {
         struct mst_stand_in *s = set.v[placed];
-        const uint32_t node = best_node(eval_of(engine, s), s);
+        const uint32_t node = best_node(engine, s);
         if (node == MST_ROW_NONE)
             break;
         mst_stand_in_move(engine, s, nodes->name[node]);
@@ -345,9 +374,12 @@ static uint64_t room_on(struct mst_card_count *count, uint32_t stand_in, uint32_
     return most;
 }
 
-/* Moves the scope's stand-ins to the first domain that has room for all, if there is one. */
-static void change_domain(struct mst_engine *engine, mst_stand_ins all,
-                          const struct mst_stand_in *homeless, uint32_t level)
+/*
+ * Moves the scope's stand-ins to the first domain that has room for all, and returns whether there
+ * is one. Room on the rows of `avoided`, which may be NULL, does not count.
+ */
+static bool change_domain(struct mst_engine *engine, mst_stand_ins all,
+                          const struct mst_stand_in *homeless, uint32_t level, const bool *avoided)
 {
     const struct mst_cluster *c = &engine->cluster;
     const uint32_t usage = c->pods.v[homeless->row].usage;
@@ -359,7 +391,7 @@ static void change_domain(struct mst_engine *engine, mst_stand_ins all,
         if (level_of(s, scope) == s->required.n)
             continue;
         if (s->bare)
-            return;
+            return false;
         set.v[set.n++] = s;
         alike += c->pods.v[s->row].usage == usage;
     }
@@ -367,13 +399,14 @@ static void change_domain(struct mst_engine *engine, mst_stand_ins all,
     uint32_t rows[DOMAINS_TRIED_MAX], found = 0;
     struct mst_eval *eval = eval_of(engine, homeless);
     if (eval->pre_code != MST_SUCCESS || !eval->feasible_count)
-        return;
+        return false;
     MST_AUTO(mst_card_count) count = mst_card_count_of(c, c->pods.v[homeless->row].profile,
                                                        mst_framework_accelerators(eval->fw));
     for (uint32_t row = 0; row < c->nodes.count && found < DOMAINS_TRIED_MAX; row++) {
         const mst_sym domain = mst_nodes_label_of(&c->nodes, row, own.key);
         uint64_t before = 0;
         if (eval->verdict[row] != MST_VERDICT_OK || domain == MST_SYM_NONE || domain == own.value ||
+            (avoided && avoided[row]) ||
             mst_eval_verdict(eval, homeless->row, row) != MST_VERDICT_OK)
             continue;
         (void)mst_map_get(&room, MST_KEY(domain), &before);
@@ -384,7 +417,8 @@ static void change_domain(struct mst_engine *engine, mst_stand_ins all,
     }
     for (uint32_t i = 0; i < found; i++)
         if (try_domain(engine, set, scope, rows[i]))
-            return;
+            return true;
+    return false;
 }
 
 static void change_domains(struct mst_engine *engine, mst_stand_ins all,
@@ -394,8 +428,11 @@ static void change_domains(struct mst_engine *engine, mst_stand_ins all,
     EACH_STAND_IN (s, all)
         for (uint32_t i = 0; i < s->required.n && s->node == MST_SYM_NONE; i++) {
             const struct mst_str scope = MST_KEY(s->required.scopes[i]);
-            if (!mst_map_has(anchors, scope) && mst_map_set(&tried, scope, 0))
-                change_domain(engine, all, s, i);
+            if (mst_map_has(anchors, scope) || !mst_map_set(&tried, scope, 0))
+                continue;
+            if (!mst_reservation_counts_of(engine).active ||
+                !change_domain(engine, all, s, i, reserved_rows(engine)))
+                (void)change_domain(engine, all, s, i, NULL);
         }
 }
 
@@ -493,7 +530,7 @@ bool mst_stand_ins_make_way(struct mst_engine *engine, mst_stand_ins list, mst_s
         mst_cluster_nominate(c, s->row, MST_SYM_NONE);
     for (; placed < r.chosen.n; placed++) {
         const struct mst_stand_in *s = r.chosen.v[placed];
-        const uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(eval_of(engine, s), s);
+        const uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(engine, s);
         if (row == MST_ROW_NONE)
             break;
         mst_cluster_nominate(c, s->row, c->nodes.name[row]);
