@@ -277,6 +277,19 @@ class Random(Case):
             assert all(group == group[0] * 2 for group in groups), (seed, pools)
 
 
+class Choice(Case):
+    def test_a_node_that_the_job_may_not_use_breaks_no_tie(self):
+        gang = keyed(job(2, GPU))
+        gang["spec"]["template"]["spec"] |= {"tolerations": [{"key": "devices", "operator": "Exists"}]}
+        term = {"matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["a3"]}]}
+        required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+        gang["spec"]["template"]["spec"]["affinity"] = {"nodeAffinity": required}
+        tainted = node("a2", GPU) | {"spec": {"taints": [{"key": "other", "effect": "NoSchedule"}]}}
+        cordoned = node("a2", GPU) | {"spec": {"unschedulable": True}}
+        for extra in [], [tainted], [cordoned], [node("a3", GPU)]:
+            assert running([*nodes(GPU, "a0 a1 b0 b1"), *extra, gang]) == "aa", extra
+
+
 class Causes(Case):
     def test_a_pool_that_the_job_may_not_use_is_not_the_cause(self):
         for other in "a", "z":  # The pool of CPUs comes first or last.

@@ -92,7 +92,7 @@ static int64_t capacity_of(const struct mst_eval *eval, struct mst_domain *domai
         return 0;
     bool is_new;
     struct mst_domain_memo *memo =
-        mst_domain_memo(eval->fw->view.nodes, domain, MST_RES_MAX + 1 + eval->compiled, &is_new);
+        mst_domain_memo(eval->fw->view.nodes, domain, eval->compiled, &is_new);
     for (uint32_t i = 0; is_new && i < domain->nodes.n; i++) {
         const mst_verdict verdict = eval->verdict[domain->nodes.rows[i]];
         if (verdict == MST_VERDICT_OK) {

@@ -283,7 +283,7 @@ static struct mst_str placement_score(const struct mst_view *view, const void *i
                                       const struct mst_proposals *proposals, int64_t *scores)
 {
     const struct fit_instance *instance = instance_;
-    mst_fit_score_placements(view->cluster, &instance->args, proposals, scores);
+    mst_fit_score_placements(view, &instance->args, proposals, scores);
     return MST_STR_NONE;
 }
 

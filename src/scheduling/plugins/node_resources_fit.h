@@ -32,7 +32,7 @@ void mst_fit_score(const struct mst_nodes *nodes, const struct mst_fit_args *arg
                    int64_t *raw);
 
 /* scores[i] for each proposal. */
-void mst_fit_score_placements(const struct mst_cluster *cluster, const struct mst_fit_args *args,
+void mst_fit_score_placements(const struct mst_view *view, const struct mst_fit_args *args,
                               const struct mst_proposals *proposals, int64_t *scores);
 
 #endif

@@ -21,9 +21,12 @@ static mst_nano request_of(const struct mst_cluster *cluster, const struct mst_p
     return sum;
 }
 
-void mst_fit_score_placements(const struct mst_cluster *cluster, const struct mst_fit_args *args,
+void mst_fit_score_placements(const struct mst_view *view, const struct mst_fit_args *args,
                               const struct mst_proposals *proposals, int64_t *scores)
 {
+    const struct mst_cluster *cluster = view->cluster;
+    const struct mst_class *user =
+        view->behaviour.score_usable_nodes ? proposals->typical.klass : NULL;
     int64_t *weights = MST_NEW_N(proposals->arena, int64_t, proposals->n);
     memset(scores, 0, proposals->n * sizeof(*scores));
     for (uint32_t r = 0; r < args->resources.n; r++) {
@@ -37,7 +40,7 @@ void mst_fit_score_placements(const struct mst_cluster *cluster, const struct ms
             if (resource >= MST_RES_FIXED && !request)
                 continue;
             const struct mst_domain_usage usage =
-                mst_domain_usage(&cluster->nodes, p->domain, resource);
+                mst_domain_usage(&cluster->nodes, p->domain, resource, user);
             if (!usage.allocatable)
                 continue;
             const mst_nano used = MST_MIN(MST_MAX(usage.requested + request, 0), usage.allocatable);

@@ -4,6 +4,7 @@
 #include "cluster/topology.h"
 
 #include "base/sort.h"
+#include "cluster/eligible.h"
 #include "cluster/volumes.h"
 
 enum { BYTES_PER_NODE_MAX = 2048, BYTES_MIN = 1 << 20 };
@@ -175,17 +176,21 @@ static int64_t saturating_add(int64_t a, int64_t b)
 }
 
 struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct mst_domain *domain,
-                                         uint32_t resource)
+                                         uint32_t resource, const struct mst_class *user)
 {
     mst_assert(resource < nodes->resource_count);
+    const uint64_t key = MST_DOMAIN_USAGE_KEYS + (user ? user->serial + 1 : 0) * MST_RES_MAX;
     bool is_new;
-    struct mst_domain_memo *memo = mst_domain_memo(nodes, domain, resource + 1, &is_new);
+    struct mst_domain_memo *memo = mst_domain_memo(nodes, domain, key + resource, &is_new);
     const int64_t *requested = resource == MST_RES_CPU      ? nodes->nonzero_cpu
                                : resource == MST_RES_MEMORY ? nodes->nonzero_memory
                                                             : nodes->requested[resource];
     for (uint32_t i = 0; is_new && i < domain->nodes.n; i++) {
         const uint32_t row = domain->nodes.rows[i];
         if (nodes->allocatable[resource][row] <= 0)
+            continue;
+        if (user && (nodes->unschedulable[row] || !mst_class_selects(user, nodes, row) ||
+                     !mst_class_tolerates(user, nodes, row, true)))
             continue;
         memo->sum[0] = saturating_add(memo->sum[0], nodes->allocatable[resource][row]);
         memo->sum[1] = saturating_add(memo->sum[1], requested[row]);

@@ -24,7 +24,8 @@ struct mst_domain_memo {
     uint64_t key;
     int64_t sum[2];
 };
-enum { MST_DOMAIN_MEMOS = 16 }; /* Each class takes two, and each resource one. */
+enum { MST_DOMAIN_MEMOS = 16 }; /* Each class takes two, and one for each resource. */
+#define MST_DOMAIN_USAGE_KEYS (UINT64_C(1) << 62)
 
 struct mst_domain {
     struct mst_node_set nodes;
@@ -57,8 +58,9 @@ struct mst_str mst_domain_name(const struct mst_syms *syms, const struct mst_dom
                                struct mst_arena *arena);
 
 /*
- * The memo for a key; *ret_new: it is zeroed and the caller must fill it in. Keys up to MST_RES_MAX
- * belong to mst_domain_usage. O(nodes of the domain) once after any node of the cluster changed.
+ * The memo for a key; *ret_new: it is zeroed and the caller must fill it in. Keys with the bit
+ * MST_DOMAIN_USAGE_KEYS belong to mst_domain_usage. O(nodes of the domain) once after any node of
+ * the cluster changed.
  */
 struct mst_domain_memo *mst_domain_memo(const struct mst_nodes *nodes, struct mst_domain *domain,
                                         uint64_t key, bool *ret_new);
@@ -67,9 +69,9 @@ struct mst_domain_usage {
     int64_t allocatable;
     int64_t requested; /* on nodes that have the resource; with the defaults for cpu and memory */
 };
-/* The sums of a resource column, saturating. */
+/* Returns the saturating sums of a column over the nodes that admit `user`, or with NULL all. */
 struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct mst_domain *domain,
-                                         uint32_t resource);
+                                         uint32_t resource, const struct mst_class *user);
 
 /*
  * The annotations of a group's pods or Job, which apply where its object sets nothing. Either may
