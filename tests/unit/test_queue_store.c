@@ -1,6 +1,7 @@
 /*
  * test_queue_store.c - order of the active store, backoff arithmetic, PreEnqueue of entities.
  */
+#include "queue/queue_backlog.h"
 #include "queue_helper.h"
 #include "tap.h"
 
@@ -29,6 +30,21 @@ static void test_active_order(struct mst_test *t)
         mst_queue_pod_scheduled(w.queue, order[i]);
     }
     t_int(t, pop(&w), MST_ROW_NONE);
+    mst_queue_check(w.queue);
+    world_done(&w);
+}
+
+static void test_pod_regains_its_turn_among_those_of_one_instant(struct mst_test *t)
+{
+    struct world w;
+    world_init(&w, false);
+    const uint32_t a = add(&w, (struct pod_spec){ .name = "a" });
+    const uint32_t b = add(&w, (struct pod_spec){ .name = "b" });
+    mst_queue_pod_keep_turn(w.queue, a, w.now);
+    mst_queue_pod_yield_turn(w.queue, a);
+    t_bool(t, mst_queue_before(w.queue, mst_pod_ref(a), mst_pod_ref(b)), false);
+    mst_queue_pod_keep_turn(w.queue, a, w.now);
+    t_bool(t, mst_queue_before(w.queue, mst_pod_ref(a), mst_pod_ref(b)), true);
     mst_queue_check(w.queue);
     world_done(&w);
 }
@@ -196,7 +212,7 @@ static void test_raised_min_count_gates_at_next_change(struct mst_test *t)
     world_done(&w);
 }
 
-MST_TEST_MAIN(T(test_active_order), T(test_backoff_duration), T(test_backoff_is_computed_once),
-              T(test_floor_second), T(test_gate_of_group),
-              T(test_gate_last_member_upstream_first_muster),
+MST_TEST_MAIN(T(test_active_order), T(test_pod_regains_its_turn_among_those_of_one_instant),
+              T(test_backoff_duration), T(test_backoff_is_computed_once), T(test_floor_second),
+              T(test_gate_of_group), T(test_gate_last_member_upstream_first_muster),
               T(test_raised_min_count_gates_at_next_change))

@@ -226,6 +226,7 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     p->e.delay_ns = mst_q_pod_delay(queue, pod);
     p->member_order = row->member_order;
     mst_q_stamp(queue, &p->e, now_ns);
+    p->e.arrival_serial = p->e.since_serial;
     if (p->group != MST_ROW_NONE) {
         mst_q_want_group(queue, p->group);
         mst_q_add_member(queue, pod, now_ns);

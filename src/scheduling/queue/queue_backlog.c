@@ -132,6 +132,7 @@ void mst_queue_pod_keep_turn(struct mst_queue *queue, uint32_t pod, int64_t sinc
         return;
     e->keeps_turn = true;
     e->since_ns = since_ns;
+    e->since_serial = e->arrival_serial;
     mst_q_reorder(queue, mst_q_pod_id(pod));
 }
 

@@ -32,6 +32,7 @@ struct mst_entity {
     int64_t since_ns;  /* upstream's Timestamp, as the key of the order */
     int64_t queued_ns; /* the same as the start of backoff and timeout; never kept */
     uint64_t since_serial;
+    uint64_t arrival_serial;         /* the first since_serial of a pod */
     int64_t delay_ns;                /* The order adds it to since_ns (queue_delay.c). */
     int64_t initial_ns;              /* first entry to the active store */
     uint64_t unschedulable, pending; /* slots that rejected a pod; groups: always 0 (1.1) */
