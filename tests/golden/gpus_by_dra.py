@@ -136,5 +136,16 @@ class Waiting(Case):
             assert "estimated start" not in run.text, name
 
 
+class Moments(Case):
+    def test_claims_take_no_simulated_time(self):
+        def ends(form):
+            objects = [node("n0"), node("n1", at=5), job("j", 2, at=5, run=60), pod("later", at=6, run=60)]
+            ask(form(objects), "simulate", "--record", "run.jsonl")
+            lines = map(json.loads, Path("run.jsonl").read_text().splitlines())
+            return [e["at"] for e in lines if e.get("set", {}).get("status", {}).get("phase") == "Succeeded"]
+
+        assert len(ends(list)) == 3 and ends(claimed) == ends(list), (ends(claimed), ends(list))
+
+
 if __name__ == "__main__":
     main()

@@ -52,6 +52,13 @@ static void publish_gone(struct mst_apiserver *server, struct mst_served *served
 
 /* ---- what is due when ---- */
 
+/* Timers inherit ticks, so with ticks for claims and slices, DRA would reorder those of one instant. */
+static void take_time(struct mst_apiserver *server, const struct mst_object *object)
+{
+    if (object->kind != MST_KIND_RESOURCE_CLAIM && object->kind != MST_KIND_RESOURCE_SLICE)
+        mst_clock_tick(server->clock);
+}
+
 static bool due_before(const void *ctx, uint32_t a, uint32_t b)
 {
     const struct mst_apiserver *server = ctx;
@@ -460,7 +467,7 @@ struct mst_served *mst_apiserver_create(struct mst_apiserver *server,
         *ret_error = mst_arena_str(&server->arena, mst_diags_first_error(&diags));
         return NULL;
     }
-    mst_clock_tick(server->clock);
+    take_time(server, &doc.object);
     const int64_t now_ns = server->clock->now_ns;
     doc.object.u.meta.created = (struct mst_time){ .unix_s = now_ns / MST_NS_PER_S, .set = true };
     if (doc.delete_ns <= now_ns - server->clock->start_ns)
@@ -521,7 +528,7 @@ bool mst_apiserver_step(struct mst_apiserver *server, int64_t now_ns)
         return true; /* of an earlier life, or gone already */
     if (served && mst_faults_defer(server, &due))
         return true;
-    mst_clock_tick(server->clock);
+    take_time(server, served ? &served->object : &server->scenario->docs.v[due.subject].object);
     switch (due.kind) {
     case MST_DUE_WORKLOAD: break;
     case MST_DUE_ARRIVE:

@@ -8,7 +8,7 @@
 #include "manifest/scenario.h"
 
 #define MST_SIM_START_NS (MST_SIM_START_S * MST_NS_PER_S)
-/* Every event and every attempt takes this long: no two things happen at the same time. */
+/* Every attempt takes this long, and every event except those of claims and ResourceSlices. */
 #define MST_SIM_TICK_NS 1000LL
 
 struct mst_clock {
