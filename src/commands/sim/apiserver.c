@@ -52,7 +52,7 @@ static void publish_gone(struct mst_apiserver *server, struct mst_served *served
 
 /* ---- what is due when ---- */
 
-/* Timers inherit ticks, so with ticks for claims and slices, DRA would reorder those of one instant. */
+/* Timers inherit ticks, so ticks for claims and slices would reorder the timers of one instant. */
 static void take_time(struct mst_apiserver *server, const struct mst_object *object)
 {
     if (object->kind != MST_KIND_RESOURCE_CLAIM && object->kind != MST_KIND_RESOURCE_SLICE)

@@ -1,8 +1,8 @@
 /*
  * relocate.h - keeps each stand-in, of a restart or a move, where its pod could start now.
  *
- * Relocation precedes every attempt, so it is ahead of all waiting jobs. A stand-in takes a reserved
- * node only if no other has room, or to keep its gang in one domain.
+ * Relocation precedes every attempt, so it is ahead of all waiting jobs. A stand-in takes a
+ * reserved node only if no other has room, or to keep its gang in one domain.
  */
 #ifndef MST_RESTART_RELOCATE_H
 #define MST_RESTART_RELOCATE_H
