@@ -240,6 +240,9 @@ endforeach()
 
 # The longest tests start first, and take minutes under sanitizers.
 set_tests_properties(test_engine_sim golden_oracle PROPERTIES COST 100 TIMEOUT 1500)
+if(CMAKE_CROSSCOMPILING) # Its thousands of runs take half an hour of CPU time under emulation.
+  set_tests_properties(golden_oracle PROPERTIES TIMEOUT 3600)
+endif()
 
 file(GLOB fuzz_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/fuzz/fuzz_*.c)
 foreach(source IN LISTS fuzz_sources)
